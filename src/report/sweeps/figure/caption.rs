@@ -1,7 +1,7 @@
 //! The sentences that the captions of figures share: what was simulated, how often, what the marks mean, and the source.
 
-use crate::engine::{Dist, ROUNDING_ERROR, math};
-use crate::experiment::assumptions::Assumption;
+use crate::engine::{Dist, OrderBy, ROUNDING_ERROR, math};
+use crate::experiment::assumptions::{Assumption, AssumptionEffect, MovedFigure};
 use crate::experiment::summary::SweepSummary;
 use crate::problem::one_line;
 use crate::report::VERSION;
@@ -145,6 +145,8 @@ pub(in crate::report) fn add_defaults(caption: &mut Caption, defaults: &[Assumpt
     let (named, mut others): (Vec<&Assumption>, Vec<&Assumption>) =
         defaults.iter().partition(|default| known.contains(default.text()));
     others.retain(|default| !default.moves_only_unstated_tokens());
+    // A figure is mainly about time, and may not show the cost at all.
+    others.order_by(|a, b| change_beyond_spending(b).total_cmp(&change_beyond_spending(a)));
     let room = MOST_REQUIRED.saturating_sub(named.len());
     let large: Vec<&str> =
         others.extract_if(.., |default| default.has_large_effect()).take(room).map(Assumption::text).collect();
@@ -157,6 +159,13 @@ pub(in crate::report) fn add_defaults(caption: &mut Caption, defaults: &[Assumpt
         let texts: Vec<&str> = others.into_iter().map(Assumption::text).collect();
         caption.add_before_source(CaptionPriority::Detail, format!("{label}: {}.", texts.join("; ")));
     }
+}
+
+/// Returns the largest relative change that a default makes to anything but the cost or the tokens.
+fn change_beyond_spending(default: &Assumption) -> f64 {
+    let effects = default.effects().iter();
+    let others = effects.filter(|effect| !matches!(effect.figure, MovedFigure::Cost | MovedFigure::Tokens));
+    others.map(AssumptionEffect::change).fold(0.0, f64::max)
 }
 
 /// Names the version and the seed.

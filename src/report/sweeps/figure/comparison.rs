@@ -72,10 +72,34 @@ impl<'a> Comparison<'a> {
 
     pub(super) fn panels(&self) -> Vec<FigurePanel> {
         let mut panels: Vec<FigurePanel> = self.groups.iter().map(|group| self.panel(group)).collect();
+        if self.work.has_equal_panels() {
+            self.keep_one(&mut panels);
+        }
         if self.shows_times {
             spread_short_times(&mut panels);
         }
         panels
+    }
+
+    /// Replaces equal panels with one that stands for all of them.
+    fn keep_one(&self, panels: &mut Vec<FigurePanel>) {
+        for other in panels.split_off(1) {
+            for (line, twin) in panels[0].lines.iter_mut().zip(other.lines) {
+                line.curves.extend(twin.curves);
+                for (mark, twin) in line.marks.iter_mut().zip(&twin.marks) {
+                    mark.is_ringed |= twin.is_ringed;
+                }
+            }
+        }
+
+        let axes = self.work.summary.curve_axes();
+        let name = conditions::chart_names(self.work.panel_axis.map(|axis| axes[axis].name.as_str()).into_iter());
+        panels[0].title = format!("The same for each {name}");
+    }
+
+    /// Returns a curve of each value on the axis of the panels.
+    pub(super) fn first_curves(&self) -> impl Iterator<Item = &'a ShownCurve> {
+        self.groups.iter().map(|group| group[0])
     }
 
     /// Returns the sentences that the caption needs for these panels.
@@ -114,7 +138,7 @@ impl<'a> Comparison<'a> {
 
         for curve in group {
             let line = self.line(curve);
-            if named.iter().any(|other| row_of(other) == row_of(curve)) {
+            if work.is_named(curve) {
                 panel.lines.push(FigureLine { label: work.label(curve), ..line });
                 panel.lines.extend(work.measurements(curve));
             } else {

@@ -1,13 +1,15 @@
 //! The curves of one kind of work in a figure: which are drawn, and the name, colour and symbol of each.
 
+use crate::engine::ROUNDING_ERROR;
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::highlights::LawCurves;
 use crate::experiment::summary::shown_curve::{ShownCurve, ShownTeam};
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::figure::{ChartMark, FigureLine, FigurePanel, Stroke};
-use crate::report::render::chart::style::{STYLES, for_architecture, for_curves};
+use crate::report::render::chart::style::{STYLES, crossed, for_architecture, for_curves, for_value};
 use crate::report::sweeps::figure::guides;
+use crate::report::sweeps::figure::measurements::{MeasuredTeam, Measurements};
 use crate::report::wording::conditions;
 use crate::report::wording::findings::FindingWords;
 use crate::report::wording::job::unusual_baseline;
@@ -21,13 +23,10 @@ const MOST_HIGHLIGHTED: usize = 6;
 const MOST_PANELS: usize = 4;
 const MOST_IN_PANEL: usize = 5;
 
-/// Gives the measured speedup of a row, if there is one.
-pub(crate) type MeasuredSpeedups<'a> = &'a dyn Fn(usize) -> Option<f64>;
-
 pub(super) struct DrawnCurves<'a> {
     pub(super) summary: &'a SweepSummary,
     pub(super) law: &'a LawCurves,
-    pub(super) measured: MeasuredSpeedups<'a>,
+    pub(super) measured: Option<Measurements<'a>>,
     /// Every curve; empty if there is only one, or if they are too many to draw.
     pub(super) all: Vec<ShownCurve>,
     /// The index, among the axes of the curves, of the axis whose values each get a panel.
@@ -51,14 +50,61 @@ impl<'a> DrawnCurves<'a> {
     pub(super) fn new(
         summary: &'a SweepSummary,
         law: &'a LawCurves,
-        measured: MeasuredSpeedups<'a>,
+        measured: Option<Measurements<'a>>,
     ) -> DrawnCurves<'a> {
         let total: usize = summary.highlights.laws.iter().map(|law| law.curves).sum();
         if law.curves == 1 || total > MOST_CURVES {
             return DrawnCurves { summary, law, measured, all: Vec::new(), panel_axis: None };
         }
         let all = summary.all_curves(law.typical.is_scaled);
-        DrawnCurves { summary, law, measured, all, panel_axis: panel_axis(summary) }
+        let mut curves = DrawnCurves { summary, law, measured, all, panel_axis: None };
+        curves.panel_axis = curves.choose_panel_axis();
+        curves
+    }
+
+    /// Chooses the axis whose values each get a panel, if the curves differ on two short axes. That is an axis that
+    /// changes no time, such as a price; or the serial share, because a panel then has one law; or the shorter axis.
+    fn choose_panel_axis(&self) -> Option<usize> {
+        let axes = self.summary.curve_axes();
+        if axes.len() != 2 || self.summary.highlights.laws.len() > 1 {
+            return None;
+        }
+
+        let length = |axis: usize| axes[axis].values.len();
+        let fitting =
+            [1, 0].into_iter().filter(|&axis| length(axis) <= MOST_PANELS && length(1 - axis) <= MOST_IN_PANEL);
+        // In a tie, the architectures stay together in each panel: their axis is the first.
+        fitting.min_by_key(|&axis| {
+            (self.changes_times(axis), axes[axis].name != conditions::PARALLEL_FRACTION, length(axis))
+        })
+    }
+
+    /// Returns false if all curves that differ only on this axis take the same times.
+    pub(super) fn changes_times(&self, axis: usize) -> bool {
+        let mut seen: Vec<(Vec<&str>, &ShownCurve)> = Vec::new();
+        for curve in &self.all {
+            let mut values = self.summary.curve_values(row_of(curve));
+            values.remove(axis);
+            match seen.iter().find(|(known, _)| *known == values) {
+                Some((_, other)) if !self.take_same_times(curve, other) => return true,
+                Some(_) => {}
+                None => seen.push((values, curve)),
+            }
+        }
+        // In a sampled sweep, no two curves may differ on this axis alone.
+        seen.len() == self.all.len()
+    }
+
+    fn take_same_times(&self, one: &ShownCurve, other: &ShownCurve) -> bool {
+        let seconds = |team: &ShownTeam| self.summary.baseline_seconds(team.point) / team.speedup.estimate;
+        let mut pairs = one.teams.iter().zip(&other.teams);
+        one.teams.len() == other.teams.len()
+            && pairs.all(|(a, b)| (seconds(a) - seconds(b)).abs() <= ROUNDING_ERROR * seconds(a))
+    }
+
+    /// Returns true if each panel of speedups or times would show the same curves.
+    pub(super) fn has_equal_panels(&self) -> bool {
+        self.measured.is_none() && self.panel_axis.is_some_and(|axis| !self.changes_times(axis))
     }
 
     /// Returns the rows of the curves that may be drawn.
@@ -66,6 +112,17 @@ impl<'a> DrawnCurves<'a> {
         let falling = self.law.falling.iter().map(|(curve, _)| &**curve);
         let curves = self.all.iter().chain([&*self.law.typical]).chain(falling);
         curves.flat_map(|curve| &curve.teams).map(|team| team.point)
+    }
+
+    /// Returns the curves that have a name in some panel.
+    pub(super) fn drawn(&self) -> impl Iterator<Item = &ShownCurve> {
+        let named = self.all.iter().filter(|curve| self.is_named(curve));
+        named.chain([&*self.law.typical])
+    }
+
+    /// Returns false for a curve that is only a grey line among many.
+    pub(super) fn is_named(&self, curve: &ShownCurve) -> bool {
+        self.named_beside(curve).iter().any(|other| row_of(other) == row_of(curve))
     }
 
     /// Returns the value of a curve on the axis of the panels, if there is such an axis.
@@ -141,10 +198,11 @@ impl<'a> DrawnCurves<'a> {
         FigureLine::series("", self.style(curve), Stroke::Solid, marks)
     }
 
-    /// Returns the mark of a team at the height `y`, with a ring if the team is advised.
+    /// Returns the mark of a team at the height `y`, with a ring if the team is advised and the simulation stands.
     pub(super) fn mark(&self, team: &ShownTeam, y: f64) -> ChartMark {
         let is_pale = self.summary.team_beyond_log(team.point).is_some();
-        ChartMark { is_pale, is_ringed: team.is_advised, ..ChartMark::at((team.agents.into(), y)) }
+        let is_ringed = team.is_advised && !self.is_contradicted();
+        ChartMark { is_pale, is_ringed, ..ChartMark::at((team.agents.into(), y)) }
     }
 
     /// Builds the line of a curve's simulated speedups, with their intervals.
@@ -157,11 +215,23 @@ impl<'a> DrawnCurves<'a> {
         FigureLine { label, curves, ..self.line_through(curve, marks.collect()) }
     }
 
-    /// Returns the measured speedups of a curve as dots, if it has any.
+    pub(super) fn is_contradicted(&self) -> bool {
+        self.measured.is_some_and(|measured| measured.is_contradiction)
+    }
+
+    pub(super) fn measured_teams(&self, curve: &ShownCurve) -> Vec<MeasuredTeam> {
+        self.measured.map(|measured| measured.on_curve_of(row_of(curve))).unwrap_or_default()
+    }
+
+    /// Returns the measured speedups of a curve as crosses, if it has any. Among several curves, they have its colour.
     pub(super) fn measurements(&self, curve: &ShownCurve) -> Option<FigureLine> {
-        let points = curve.teams.iter().filter_map(|team| Some((team.agents.into(), (self.measured)(team.point)?)));
-        let dots = FigureLine::new("measured", Stroke::Dots, points.collect());
-        (!dots.marks.is_empty()).then_some(dots)
+        let teams = self.measured_teams(curve);
+        let last = teams.last()?;
+        let size = if last.agents == curve.largest().agents { String::new() } else { format!(" at {}", last.agents) };
+        let label = format!("measured {}{size}", finding_words(self.summary).speedup(last.measured));
+        let style = if self.all.is_empty() { for_value(0, 1) } else { self.style(curve) };
+        let marks = teams.iter().map(|team| ChartMark::at((team.agents.into(), team.measured)));
+        Some(FigureLine::series(label, crossed(style), Stroke::Dots, marks.collect()))
     }
 
     /// Returns a panel of speedups by size, without lines.
@@ -180,18 +250,4 @@ impl<'a> DrawnCurves<'a> {
             ..FigurePanel::default()
         }
     }
-}
-
-/// Chooses the axis whose values each get a panel, if the curves differ on two short axes. That is the serial share,
-/// because a panel then has one law, or else the shorter axis.
-fn panel_axis(summary: &SweepSummary) -> Option<usize> {
-    let axes = summary.curve_axes();
-    if axes.len() != 2 || summary.highlights.laws.len() > 1 {
-        return None;
-    }
-
-    let length = |axis: usize| axes[axis].values.len();
-    let fitting = [1, 0].into_iter().filter(|&axis| length(axis) <= MOST_PANELS && length(1 - axis) <= MOST_IN_PANEL);
-    // In a tie, the architectures stay together in each panel: their axis is the first.
-    fitting.min_by_key(|&axis| (axes[axis].name != conditions::PARALLEL_FRACTION, length(axis)))
 }

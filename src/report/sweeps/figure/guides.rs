@@ -35,7 +35,7 @@ pub(in crate::report) fn of_curve(words: &FindingWords<'_>, curve: &LawVerdict) 
     lines.extend(limit(words, curve));
     if curve.is_telling() {
         lines.extend(fit(curve));
-        lines.extend(prediction(words, curve));
+        lines.extend(prediction(curve));
     }
     lines
 }
@@ -59,7 +59,8 @@ fn limit(words: &FindingWords<'_>, curve: &LawVerdict) -> Option<FigureLine> {
     let first = curve.teams.iter().rposition(|team| team.law <= height(team)).unwrap_or(0);
     let points = curve.teams[first..].iter().filter_map(|team| Some((team.agents.into(), height(team)?)));
 
-    let label = format!("{} {} {}", bound_label(limit.kind), allows(limit.kind), words.speedup(limit.speedup));
+    let scope = words.scope_of_bound(limit.kind);
+    let label = format!("{} {} {}{scope}", bound_label(limit.kind), allows(limit.kind), words.speedup(limit.speedup));
     Some(FigureLine::new(label, Stroke::Limit, points.collect()))
 }
 
@@ -82,9 +83,9 @@ fn fit(curve: &LawVerdict) -> Option<FigureLine> {
     Some(FigureLine::new("Gunther's fit", Stroke::Fitted, points.collect()))
 }
 
-fn prediction(words: &FindingWords<'_>, curve: &LawVerdict) -> Option<FigureLine> {
+fn prediction(curve: &LawVerdict) -> Option<FigureLine> {
     let prediction = curve.quoted_prediction()?;
     let points = curve.teams.iter().filter_map(|team| Some((team.agents.into(), prediction.speedup(team.agents)?)));
-    let label = format!("Gunther's prediction from {}", words.fitted_sizes(prediction));
+    let label = format!("Gunther's prediction from sizes up to {}", prediction.up_to);
     Some(FigureLine::new(label, Stroke::Diamonds, points.collect()))
 }

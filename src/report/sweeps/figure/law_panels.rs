@@ -19,7 +19,10 @@ pub(super) fn typical_curve(work: &DrawnCurves<'_>) -> FigurePanel {
         (false, true) => "Amdahl: the same request, more steps at once",
         (false, false) => "Amdahl: the same job, more agents",
     });
-    panel.bands = bands(curve);
+    // The bands would explain a gap that the measurements do not have.
+    if !work.is_contradicted() {
+        panel.bands = bands(curve);
+    }
 
     let name = conditions::chart_label(&work.settings(curve));
     let is_beside_its_rivals = !work.all.is_empty() && work.summary.parts.len() == 1;
@@ -66,7 +69,7 @@ pub(super) fn notes_on_typical_curve(work: &DrawnCurves<'_>) -> Caption {
     let summary = work.summary;
     let curve = &work.law.typical;
 
-    let has_bands = !bands(curve).is_empty();
+    let has_bands = !work.is_contradicted() && !bands(curve).is_empty();
     let mut notes = Caption::default();
     if work.all.is_empty() && work.law.curves > 1 {
         let curves = plural(number::count(summary.verdicts.curves.len() as u64), "curve");
@@ -79,7 +82,8 @@ pub(super) fn notes_on_typical_curve(work: &DrawnCurves<'_>) -> Caption {
     }
     // Like the screen, the figure compares several curves at their largest teams.
     let is_only_curve = summary.verdicts.curves.len() == 1;
-    if let Some(verdict) = work.verdict(curve)
+    if !work.is_contradicted()
+        && let Some(verdict) = work.verdict(curve)
         && let Some(losses) = if is_only_curve { summary.main_losses(verdict) } else { summary.shown_losses(verdict) }
         && let Some(clause) = ranking::clause(&losses.ranking, finding_words(summary).terms)
     {
@@ -162,6 +166,11 @@ fn falling_curve<'a>(work: &DrawnCurves<'a>) -> Option<(&'a ShownCurve, u32)> {
     // A lead can make every team slower than one agent. That step is no decline with size, and the fit leaves it out.
     let mut led_teams = curve.teams.iter().filter(|team| team.agents > 1);
     if curve.has_lead && *peak == 1 && led_teams.all(|team| team.speedup.estimate <= curve.largest().speedup.high()) {
+        return None;
+    }
+
+    // A curve that falls from the start has no peak to show, and the comparison already draws it.
+    if *peak == 1 && !work.all.is_empty() {
         return None;
     }
 

@@ -3,7 +3,7 @@
 //! | sweep | panels |
 //! |---|---|
 //! | one curve | its bands, after Gunther's fit if it falls |
-//! | two short axes besides the size | one for each value of one axis |
+//! | two short axes besides the size | one for each value of one axis; if that axis changes only the cost, those panels show the cost |
 //! | any other | all curves, unless they are too many; the bands of the typical curve; Gunther's fit to a falling one |
 //!
 //! Finished runs and quality follow if they vary. Cost follows if it varies and completes a row.
@@ -15,6 +15,7 @@ mod curves;
 pub(in crate::report) mod guides;
 mod law_panels;
 pub(in crate::report) mod load;
+mod measurements;
 pub(in crate::report) mod outcome_panels;
 mod title;
 
@@ -23,7 +24,8 @@ use crate::report::render::chart::caption::{Caption, CaptionPriority};
 use crate::report::render::chart::figure::{Figure, FigurePanel};
 use crate::report::render::chart::scaling::{can_share_y_axis, fit_to_curves};
 use comparison::Comparison;
-use curves::{DrawnCurves, MeasuredSpeedups, row_of};
+use curves::{DrawnCurves, row_of};
+pub(crate) use measurements::Measurements;
 
 /// The panels of a figure, with the words that they need.
 struct Parts {
@@ -38,14 +40,14 @@ struct Parts {
 }
 
 /// Builds the figure with the panels for which the sweep has data; `None` without a curve to compare with a law.
-pub(crate) fn law_figure(summary: &SweepSummary, measured: MeasuredSpeedups<'_>) -> Option<Figure> {
+pub(crate) fn law_figure(summary: &SweepSummary, measured: Option<Measurements<'_>>) -> Option<Figure> {
     Some(Parts::new(summary, measured)?.into_figure(summary))
 }
 
 /// Builds the same figure in two parts: the title with the panels that it refers to, and all other panels.
 pub(in crate::report) fn split_law_figure(
     summary: &SweepSummary,
-    measured: MeasuredSpeedups<'_>,
+    measured: Option<Measurements<'_>>,
 ) -> Option<[Figure; 2]> {
     let mut main = Parts::new(summary, measured)?;
     let count = main.main_panels;
@@ -58,7 +60,7 @@ pub(in crate::report) fn split_law_figure(
 }
 
 impl Parts {
-    fn new(summary: &SweepSummary, measured: MeasuredSpeedups<'_>) -> Option<Parts> {
+    fn new(summary: &SweepSummary, measured: Option<Measurements<'_>>) -> Option<Parts> {
         let laws = summary.highlights.laws.iter().filter(|law| law.typical.teams.len() > 1);
         let works: Vec<DrawnCurves<'_>> = laws.map(|law| DrawnCurves::new(summary, law, measured)).collect();
         let first = works.first()?;
@@ -86,9 +88,13 @@ impl Parts {
             parts.add_each(gunther_panel.take());
         }
         let first_speedup = parts.panels.len();
+        let mut costs = outcome_panels::cost_by_panel(first);
         for (index, work) in works.iter().enumerate() {
-            parts.add_speedups(work, index == 0);
+            parts.add_speedups(work, index == 0, costs.len());
         }
+        let has_costs = !costs.is_empty();
+        fit_to_curves(&mut costs);
+        parts.panels.append(&mut costs);
         if let [fixed, growing] = &works[..]
             && growing.law.typical.is_scaled
         {
@@ -101,14 +107,32 @@ impl Parts {
 
         parts.add_each(outcome_panels::finished_runs(first));
         parts.add_each(outcome_panels::quality(first));
-        if !parts.panels.len().is_multiple_of(2) {
+        if !has_costs && !parts.panels.len().is_multiple_of(2) {
             parts.add_each(outcome_panels::cost(first));
         }
+        parts.add_measurements(first);
         Some(parts)
     }
 
-    /// Adds the panels of fixed or of scaled work. The first kind of work gives the figure its title.
-    fn add_speedups(&mut self, work: &DrawnCurves<'_>, is_first: bool) {
+    /// Lets the measurements decide the title, if there are any, and explains their marks.
+    fn add_measurements(&mut self, work: &DrawnCurves<'_>) {
+        let Some(measured) = work.measured else { return };
+        if measured.are_comparable()
+            && let Some(title) = title::of_measurements(work)
+        {
+            self.title = title;
+        } else if measured.is_contradiction {
+            self.title.push_str(" (simulated; the measurements contradict it)");
+        }
+
+        if work.drawn().any(|curve| !work.measured_teams(curve).is_empty()) {
+            self.subject.add(CaptionPriority::Required, [measured.key()]);
+        }
+    }
+
+    /// Adds the panels of fixed or of scaled work. The first kind of work gives the figure its title. The typical
+    /// curve may complete the row that these and `later_panels` leave open.
+    fn add_speedups(&mut self, work: &DrawnCurves<'_>, is_first: bool, later_panels: usize) {
         let start = self.panels.len();
         let mut first_speedup = start;
         let mut typical = law_panels::typical_curve(work);
@@ -120,16 +144,23 @@ impl Parts {
                 self.main_panels = panels.len();
                 self.add_notes(start, CaptionPriority::Required, comparison.notes());
             }
+            let has_open_row = !(panels.len() + later_panels).is_multiple_of(2);
             needs_typical_curve = if comparison.shows_times {
                 // In a grid of times, one panel of speedups would look like another condition.
-                panels.len() == 1
+                panels.len() == 1 && has_open_row
             } else {
                 // If the speedups do not tell the curves apart, their cost completes the row instead.
                 let is_about_cost = comparison.has_equal_speedups() && outcome_panels::cost(work).is_some();
-                !is_about_cost && law_panels::explains_a_gap(&typical) && !panels.len().is_multiple_of(2)
+                !is_about_cost && law_panels::explains_a_gap(&typical) && has_open_row
             };
-            if comparison.shows_times && typical.subtitle.is_empty() && !typical.bands.is_empty() {
-                "Lost speedup only: delays that one agent also has do not count".clone_into(&mut typical.subtitle);
+            // The bands are not the distances between the compared curves.
+            if typical.subtitle.is_empty() && !typical.bands.is_empty() {
+                let caveat = if comparison.shows_times {
+                    "Lost speedup only: delays that one agent also has do not count"
+                } else {
+                    "Shares of the gap, not the gains from removing each cause"
+                };
+                caveat.clone_into(&mut typical.subtitle);
             }
             self.panels.extend(panels);
             // With another serial share, a curve is about another job.

@@ -5,11 +5,14 @@ use crate::experiment::summary::shown_curve::{ShownCurve, ShownTeam};
 use crate::report::render::chart::axis::ChartAxis;
 use crate::report::render::chart::figure::{ChartMark, FigureLine, FigurePanel};
 use crate::report::render::number;
+use crate::report::sweeps::figure::comparison::Comparison;
 use crate::report::sweeps::figure::curves::DrawnCurves;
 use crate::report::wording::conditions;
 
 /// Teams cost about the same if the highest cost is within this factor of the lowest.
 const SAME_COST_FACTOR: f64 = 1.02;
+/// If a mean time is uncertain by more than this share, the other figures of its runs are probably rough too.
+const NOTABLE_NOISE: f64 = 0.1;
 
 /// Draws the share of the runs that finish, for the curve with the lowest share and those of its panel.
 pub(super) fn finished_runs(work: &DrawnCurves<'_>) -> Option<FigurePanel> {
@@ -33,8 +36,23 @@ pub(super) fn quality(work: &DrawnCurves<'_>) -> Option<FigurePanel> {
     (highest - lowest > QUALITY_TOLERANCE).then_some(panel)
 }
 
-/// Draws the cost of the typical curve and those of its panel, unless the only costs are tokens that nobody stated.
+/// Draws the cost of the typical curve and those of its panel, if it varies.
 pub(super) fn cost(work: &DrawnCurves<'_>) -> Option<FigurePanel> {
+    cost_beside(work, &work.law.typical).filter(has_varying_cost)
+}
+
+/// Draws the cost for each value on the axis of the panels, if that axis changes the cost but no time.
+pub(super) fn cost_by_panel(work: &DrawnCurves<'_>) -> Vec<FigurePanel> {
+    let Some(comparison) = Comparison::new(work).filter(|_| work.has_equal_panels()) else { return Vec::new() };
+    let panels: Vec<FigurePanel> = comparison.first_curves().filter_map(|curve| cost_beside(work, curve)).collect();
+
+    let highest = panels.iter().map(|panel| extremes(panel).1);
+    let lowest = highest.clone().fold(f64::INFINITY, f64::min);
+    if highest.fold(0.0, f64::max) > SAME_COST_FACTOR * lowest { panels } else { Vec::new() }
+}
+
+/// Draws the cost of a curve and those of its panel, unless the only costs are tokens that nobody stated.
+fn cost_beside(work: &DrawnCurves<'_>, curve: &ShownCurve) -> Option<FigurePanel> {
     let summary = work.summary;
     let (name, axis) = if summary.parts.first()?.best.has_prices {
         ("Cost", ChartAxis::money("cost per run"))
@@ -51,7 +69,7 @@ pub(super) fn cost(work: &DrawnCurves<'_>) -> Option<FigurePanel> {
     } else {
         name.to_owned()
     };
-    let mut panel = panel(work, &title, axis, &work.law.typical, &|curve| marks_of(work, curve, |team| team.cost));
+    let mut panel = panel(work, &title, axis, curve, &|curve| marks_of(work, curve, |team| team.cost));
     if let [line] = &mut panel.lines[..] {
         line.label.push_str(" a run");
     }
@@ -64,7 +82,7 @@ pub(super) fn cost(work: &DrawnCurves<'_>) -> Option<FigurePanel> {
         let separator = if panel.subtitle.is_empty() { "" } else { "; " };
         panel.subtitle = format!("{}{separator}{input} in and {output} out per million tokens", panel.subtitle);
     }
-    has_varying_cost(&panel).then_some(panel)
+    Some(panel)
 }
 
 /// Returns false if all points of a panel of costs or tokens are about equally high.
@@ -95,7 +113,14 @@ fn panel(
     }
 
     let (shared, _) = work.shared_and_own_settings(curves[0]);
-    FigurePanel { subtitle: conditions::chart_label(&shared), y, lines, ..work.empty_panel(title) }
+    let mut remarks = vec![conditions::chart_label(&shared)];
+    // The caption explains the whiskers of other panels, so their absence here would suggest precise values.
+    let mut teams = curves.iter().flat_map(|curve| &curve.teams);
+    if teams.any(|team| team.has_interval && work.summary.time_noise(team.point) > NOTABLE_NOISE) {
+        remarks.push("intervals are not drawn".to_owned());
+    }
+    remarks.retain(|remark| !remark.is_empty());
+    FigurePanel { subtitle: remarks.join("; "), y, lines, ..work.empty_panel(title) }
 }
 
 fn marks_of(work: &DrawnCurves<'_>, curve: &ShownCurve, value: fn(&ShownTeam) -> Option<f64>) -> Vec<ChartMark> {

@@ -36,6 +36,28 @@ pub(super) fn of_curve(summary: &SweepSummary, curve: &ShownCurve) -> String {
     conditions::capitalised(&format!("{scope}{claim}{}", bound.unwrap_or_default()))
 }
 
+/// Compares a measured speedup with the simulated one: "Measured: 8 agents are 2.5x as fast as one, not the simulated
+/// 4.4x". The team is the largest, or the one that contradicts the simulation most.
+pub(super) fn of_measurements(work: &DrawnCurves<'_>) -> Option<String> {
+    let teams = work.drawn().flat_map(|curve| work.measured_teams(curve).into_iter().map(move |team| (curve, team)));
+    let teams = teams.filter(|(_, team)| team.agents > 1);
+    let (curve, team) = if work.is_contradicted() {
+        teams.max_by(|(_, a), (_, b)| a.error_factor().total_cmp(&b.error_factor()))?
+    } else {
+        teams.max_by_key(|(_, team)| team.agents)?
+    };
+
+    let [measured, simulated] = [team.measured, team.simulated].map(|value| finding_words(work.summary).speedup(value));
+    let claim = speedup_claim(work.summary, curve, team.agents, &measured);
+    let settings = conditions::chart_label(&work.settings(curve));
+    let scope = if settings.is_empty() { settings } else { format!(" with {settings}") };
+    Some(if work.is_contradicted() {
+        format!("Measured{scope}: {claim}, not the simulated {simulated}")
+    } else {
+        format!("Measured{scope}: {claim} (simulated: {simulated})")
+    })
+}
+
 /// Returns the smallest size from which all teams up to `last` have its speedup, as far as the title shows it.
 fn start_of_plateau(summary: &SweepSummary, curve: &ShownCurve, last: &ShownTeam) -> Option<u32> {
     let shown = |team: &ShownTeam| finding_words(summary).speedup(team.speedup.estimate);
@@ -86,7 +108,8 @@ pub(super) fn of_comparison(work: &DrawnCurves<'_>, shows_times: bool) -> String
         }
     };
     let axes = summary.curve_axes();
-    let names = conditions::chart_names(axes.iter().map(|axis| axis.name.as_str()));
+    let named = (0..axes.len()).filter(|&axis| low == high || work.changes_times(axis));
+    let names = conditions::chart_names(named.map(|axis| axes[axis].name.as_str()));
     conditions::capitalised(&if low == high {
         format!("{}, whatever the {names}", claim(&low))
     } else if axes.len() == 1 && summary.architectures.len() > 1 {

@@ -18,7 +18,6 @@ use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::sweeps::sweep_summary::serial_law;
 use crate::report::wording::conditions;
 use crate::report::wording::findings::times;
-use crate::report::wording::outcome::between;
 
 /// A sweep with more points than this gets no bar chart.
 const MOST_BARS: usize = 30;
@@ -61,7 +60,7 @@ pub(super) fn with_caption(view: &SweepView<'_>, mut panel: FigurePanel) -> Figu
     Figure { caption, ..figure }
 }
 
-/// Gives the ends of a single curve, or the range of several at their right end.
+/// Gives the ends of a single curve, or the lowest and the highest of several at their right end.
 fn describe_values(panel: &FigurePanel) -> Option<String> {
     let show = panel.y.shown;
     let curves: Vec<&FigureLine> = panel.lines.iter().filter(|line| line.stroke == Stroke::Solid).collect();
@@ -71,11 +70,19 @@ fn describe_values(panel: &FigurePanel) -> Option<String> {
         return Some(format!("from {from} to {to}"));
     }
 
-    let ends = curves.iter().filter_map(|curve| curve.marks.last());
-    let right = ends.clone().map(|mark| mark.x).reduce(f64::max)?;
-    let values = ends.filter(|mark| mark.x >= right).map(|mark| mark.y);
-    let range = between(values.clone().reduce(f64::min)?, values.reduce(f64::max)?, show);
-    Some(format!("{range} at {}", panel.x.label(right)))
+    let ends = curves.iter().filter_map(|curve| Some((&curve.label, curve.marks.last()?)));
+    let right = ends.clone().map(|(_, mark)| mark.x).reduce(f64::max)?;
+    let ends = ends.filter(|(_, mark)| mark.x >= right);
+    let (low_name, lowest) = ends.clone().min_by(|(_, a), (_, b)| a.y.total_cmp(&b.y))?;
+    let (high_name, highest) = ends.max_by(|(_, a), (_, b)| a.y.total_cmp(&b.y))?;
+
+    let [low, high] = [lowest.y, highest.y].map(show);
+    let place = panel.x.label(right);
+    Some(if low == high {
+        format!("{low} at {place}")
+    } else {
+        format!("at {place}, it is {low} with {low_name} and {high} with {high_name}")
+    })
 }
 
 /// Explains the marks of some panels, and says what they leave out.

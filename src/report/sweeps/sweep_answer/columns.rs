@@ -235,7 +235,7 @@ pub(super) fn describe_precision(view: &SweepView<'_>, is_verbose: bool) -> Opti
         return Some("Single runs; --reps 100 shows how much they vary.".to_owned());
     }
     if has_failed_runs(view.sweep) {
-        return Some(format!("Means of the finished runs among {count}."));
+        return Some(format!("{count} runs each; the figures count only the runs that finished."));
     }
 
     let margins = notable_margins(view, is_verbose);

@@ -288,8 +288,7 @@ impl<'a> SweepAnswer<'a> {
     /// caption, and then its other panels.
     #[doc(hidden)]
     pub fn figure_in_parts(&self, is_narrow: bool) -> [Option<String>; 2] {
-        let measured_speedup = |row| self.measured_speedup(row);
-        let Some([first, others]) = figure::split_law_figure(self.summary(), &measured_speedup) else {
+        let Some([first, others]) = figure::split_law_figure(self.summary(), self.measurements()) else {
             return [None, None];
         };
         let is_file = false;
@@ -318,19 +317,22 @@ impl<'a> SweepAnswer<'a> {
 
     /// Builds a chart with a panel for each law and a panel for cost. The caller renders the chart.
     pub(crate) fn law_figure(&self) -> Option<Figure> {
-        self.with_proviso(figure::law_figure(self.summary(), &|row| self.measured_speedup(row))?)
+        self.with_proviso(figure::law_figure(self.summary(), self.measurements())?)
     }
 
-    fn measured_speedup(&self, row: usize) -> Option<f64> {
-        self.findings().measured.as_ref()?.value(row, "speedup")
+    fn measurements(&self) -> Option<figure::Measurements<'_>> {
+        Some(figure::Measurements {
+            sweep: self.view.sweep,
+            comparison: self.findings().measured.as_ref()?,
+            is_contradiction: self.findings().verdict_basis() == Some(VerdictBasis::Contradicted),
+        })
     }
 
-    /// Adds a warning to the title of a figure that measurements contradict, or that is only a guess.
+    /// Adds the warnings to a figure, and says in its title if it is only a guess.
     /// Returns `None` if the laws must not be shown.
     fn with_proviso(&self, mut figure: Figure) -> Option<Figure> {
-        if self.findings().verdict_basis()? == VerdictBasis::Contradicted {
-            figure.title.push_str(" (simulated; the measurements contradict it)");
-        } else if matches!(self.findings().focus.subject, Subject::Session { .. }) {
+        self.findings().verdict_basis()?;
+        if matches!(self.findings().focus.subject, Subject::Session { .. }) {
             figure.title.push_str(" (a guess from one recorded run)");
         }
         warnings::add_to_caption(&self.view, &mut figure);

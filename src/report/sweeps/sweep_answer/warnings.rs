@@ -69,8 +69,8 @@ pub(super) fn add_to_caption(view: &SweepView<'_>, figure: &mut Figure) {
             }
         };
         let place = match failing[..] {
-            _ if ringed.len() == 1 => "the ring".to_owned(),
-            _ if failing.len() == ringed.len() => "every ring".to_owned(),
+            _ if ringed.len() == 1 => "the advised size (ring)".to_owned(),
+            _ if failing.len() == ringed.len() => "every advised size (rings)".to_owned(),
             [row] => format!("the ring for {}", condition(row)),
             [first, second] => format!("the rings for {} and {}", condition(first), condition(second)),
             _ => format!("{} of the rings", failing.len()),

@@ -17,7 +17,7 @@ use crate::report::wording::conditions;
 /// map of the grid. `is_narrow` lays it out for a phone. If `is_file`, the SVG will stand alone, and includes a style
 /// sheet.
 pub(crate) fn main_picture(summary: &SweepSummary, is_narrow: bool, is_file: bool) -> Option<String> {
-    let mut figure = law_figure(summary, &|_| None);
+    let mut figure = law_figure(summary, None);
     // The laws do not predict the response times of a stream.
     if !summary.is_stream {
         figure = figure.or_else(|| by_condition(summary));

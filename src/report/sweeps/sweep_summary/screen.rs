@@ -65,7 +65,7 @@ pub(crate) fn whole_screen(title: &str, summary: &SweepSummary, closing_line: St
     screen.warnings.extend(grounds::overload_line(summary));
     screen.closing.push(closing_line);
     if detail.is_page() {
-        screen.picture = law_figure(summary, &|_| None).map(|figure| figure.to_html()).unwrap_or_default();
+        screen.picture = law_figure(summary, None).map(|figure| figure.to_html()).unwrap_or_default();
     }
     screen
 }

@@ -215,11 +215,7 @@ impl FindingWords<'_> {
         let ceiling = curve.ceiling_below_law()?;
         let verb = allows(&ceiling.kind);
         let subject = conditions::capitalised(&bound_name(&ceiling.kind));
-
-        // Work that is redone uses up a capacity too, so the bound is higher without conflicts.
-        let conflicts = self.summary.agent_outline().and_then(|agents| agents.conflict_probability);
-        let counts_rework = matches!(ceiling.kind, BoundKind::Capacity(_)) && conflicts.is_some_and(|rate| rate > 0.0);
-        let scope = if counts_rework { " with these conflicts" } else { "" };
+        let scope = self.scope_of_bound(&ceiling.kind);
 
         let limit = curve.approached_limit().filter(|limit| limit.kind == ceiling.kind);
         Some(match limit.map(|limit| self.speedup(limit.speedup.estimate)) {
@@ -227,6 +223,14 @@ impl FindingWords<'_> {
             Some(limit) => format!("{subject} {verb} no team more than {limit}{scope}."),
             None => format!("{subject} {verb} no more than {} at that size.", self.speedup(ceiling.speedup)),
         })
+    }
+
+    /// Returns the words that follow the value of a bound. Work that is redone uses up a capacity too, so that bound
+    /// is higher without conflicts.
+    pub(crate) fn scope_of_bound(&self, kind: &BoundKind) -> &'static str {
+        let conflicts = self.summary.agent_outline().and_then(|agents| agents.conflict_probability);
+        let counts_rework = matches!(kind, BoundKind::Capacity(_)) && conflicts.is_some_and(|rate| rate > 0.0);
+        if counts_rework { " with these conflicts" } else { "" }
     }
 
     /// Names a smaller team that clearly falls short of the law, although the largest team reaches it.
