@@ -4,6 +4,7 @@ pub mod compare;
 pub(crate) mod compare_report;
 pub(crate) mod concurrency;
 pub(crate) mod designs;
+mod front_panel;
 pub mod front_picture;
 pub mod optimal;
 mod optimal_answer;

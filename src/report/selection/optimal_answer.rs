@@ -98,7 +98,7 @@ impl OptimalWords<'_> {
     }
 
     /// Explains why the advised team was chosen.
-    fn reason(self) -> String {
+    pub(super) fn reason(self) -> String {
         let result = self.result;
         let question = &result.question;
         let choice = result.rule_choice();

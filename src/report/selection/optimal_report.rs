@@ -97,8 +97,15 @@ impl OptimalReport {
             advised: self.team(),
             terms: self.terms,
             shows_spending: self.shows_tokens(),
+            reason: self.reason_for_figure(),
         };
         picture.draw(&self.scenario, &self.setting.description, Some(self.seed))
+    }
+
+    /// Returns why the team is advised, unless a workflow or a policy has a rule of its own.
+    fn reason_for_figure(&self) -> Option<String> {
+        let has_own_rule = self.terms.is_workflow || advice::of_policy(&self.policy, self.terms).is_some();
+        (self.advised.is_some() && !has_own_rule).then(|| self.words().reason())
     }
 
     fn words(&self) -> OptimalWords<'_> {
