@@ -36,7 +36,7 @@ pub(super) fn title(curves: &[CurveView<'_>], x: &str, y: &str) -> String {
         Some("linear") if study.linearity() == Linearity::Sublinear => "do not single out a law".to_owned(),
         Some("linear") if study.linearity() == Linearity::AlmostLinear => "scale almost linearly".to_owned(),
         Some("linear") => "scale linearly".to_owned(),
-        Some("saturation") if study.levels_off() => "level off".to_owned(),
+        Some("saturation") if study.levels_off() && !is_unsure => "level off".to_owned(),
         Some("saturation") => "may level off".to_owned(),
         Some("power") => "follow a power law".to_owned(),
         Some(law) if is_unsure => format!("may follow {}", law_name(law)),
@@ -58,7 +58,7 @@ pub(super) fn title(curves: &[CurveView<'_>], x: &str, y: &str) -> String {
     {
         // On a plateau, noise decides which size is fastest.
         let level = match study.sample.kind {
-            MeasurementKind::Throughput => number::plain(limit),
+            MeasurementKind::Throughput => format!("{} {}", number::plain(limit), y.replace('_', " ")),
             _ => number::speedup(limit / study.one, 1),
         };
         let start = words.start_of_plateau(study, &fitted.fit);

@@ -76,11 +76,22 @@ fn figure(report: &FitReport, mut all_curves: Vec<CurveView<'_>>, is_in_seconds:
 
     let mut caption = fit_caption::describe(&curves, &report.x, &report.y, time_unit);
     caption.add(CaptionPriority::Required, caption::intervals(&panels));
+    if has_extrapolation(&panels[0]) {
+        caption.add(CaptionPriority::Required, ["Beyond the measured sizes, the law may not hold.".to_owned()]);
+    }
     if curves.len() < report.curves.len() {
         let sample = format!("Shown are {SAMPLED_CURVES} of {} curves, from most to least gain.", report.curves.len());
         caption.add(CaptionPriority::Required, [sample]);
     }
     Some(Figure { title, panels, caption })
+}
+
+/// Returns true if a panel has a prediction for a size above all measured ones.
+fn has_extrapolation(panel: &FigurePanel) -> bool {
+    let (predicted, others): (Vec<_>, Vec<_>) = panel.lines.iter().partition(|line| line.stroke == Stroke::Diamonds);
+    let measured = others.into_iter().filter(|line| line.style.is_some()).flat_map(|line| &line.marks);
+    let largest = measured.map(|mark| mark.x).fold(0.0, f64::max);
+    predicted.into_iter().flat_map(|line| &line.marks).any(|mark| mark.x > largest)
 }
 
 /// Returns all curves or, if there are too many, a sample at even steps from the highest gain to the lowest.
@@ -100,9 +111,11 @@ fn only_curve(curve: &CurveView<'_>, predicted_sizes: &[f64]) -> Vec<FigureLine>
     let marks = measured_marks(study, scale(study));
     let value = drawn_value(study, marks[marks.len() - 1].y);
     let stroke = if curve.law().is_some() { Stroke::Dots } else { Stroke::Solid };
-    let mut lines = vec![FigureLine::series(format!("measured {value}"), 0, stroke, marks)];
     let predicted = predictions(curve, predicted_sizes);
     let end = predicted.iter().flat_map(|line| &line.marks).map(|mark| mark.x).fold(0.0, f64::max);
+    let largest = marks[marks.len() - 1].x;
+    let size = if end > largest { format!(" at {}", number::plain(largest)) } else { String::new() };
+    let mut lines = vec![FigureLine::series(format!("measured {value}{size}"), 0, stroke, marks)];
     lines.extend(predicted);
 
     // Amdahl's and Gunther's laws are drawn for comparison, unless they would lie on a law that is simpler.
@@ -114,7 +127,11 @@ fn only_curve(curve: &CurveView<'_>, predicted_sizes: &[f64]) -> Vec<FigureLine>
     for fit in study.laws.iter().map(|fitted| &fitted.fit) {
         let law = fit.law.name;
         let is_followed = curve.law() == Some(law);
-        if !is_followed && !rivals.contains(&law) {
+        // The caption says so if Gunther's law fits more closely than a ceiling.
+        let is_closer = law == "usl"
+            && curve.law() == Some("saturation")
+            && study.follows().is_some_and(|followed| fit.rss < followed.fit.rss);
+        if !is_followed && !is_closer && !rivals.contains(&law) {
             continue;
         }
 
@@ -131,7 +148,7 @@ fn only_curve(curve: &CurveView<'_>, predicted_sizes: &[f64]) -> Vec<FigureLine>
         }
         if is_followed {
             line.ribbon = ribbon(study, fit);
-        } else if is_worse {
+        } else if is_worse || is_closer {
             line = line.coloured(GREY);
         }
         if is_followed && let Some(peak) = measured_peak(curve) {

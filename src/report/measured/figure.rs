@@ -135,7 +135,13 @@ impl<'a> MeasuredCurves<'a> {
                     measured_points.push((self.x(row), y));
                 }
             }
-            lines.extend(line_and_dots(label.clone(), style, [simulated_points, measured_points]));
+            let [mut line, mut dots] = line_and_dots(label.clone(), style, [simulated_points, measured_points]);
+            if label.is_empty() {
+                // The symbol belongs to the measurements, so it must not stand beside the word "simulated".
+                line = FigureLine { label: "simulated".to_owned(), style: None, ..line };
+                "measured".clone_into(&mut dots.label);
+            }
+            lines.extend([line, dots]);
         }
 
         let x = match self.x_axis {
@@ -157,7 +163,7 @@ fn is_numeric(sweep: &SweepResult, axis: usize) -> bool {
     sweep.rows.iter().all(|row| axis_number(&row.axes[axis]).is_some())
 }
 
-/// Names a curve by its values on these axes.
+/// Names a curve by its values on these axes. The name of the only curve is empty.
 fn label(sweep: &SweepResult, axes: &[usize], row: usize) -> String {
     let mut parts = Vec::new();
     for &axis in axes {
@@ -165,5 +171,5 @@ fn label(sweep: &SweepResult, axes: &[usize], row: usize) -> String {
         let is_number = axis_number(value).is_some();
         parts.push(if is_number { format!("{} {value}", axis_name(&sweep.axes, axis)) } else { value.clone() });
     }
-    if parts.is_empty() { "simulated".to_owned() } else { parts.join(", ") }
+    parts.join(", ")
 }

@@ -259,6 +259,12 @@ fn caption_warns_if_the_advised_team_runs_out_of_retries() {
 fn title_over_another_axis_gives_the_ends_of_the_curve() {
     let figure = saved("", &["sweep --tasks 4 --latency 10s,20s -n 2"]).figure;
     assert!(title(&figure).contains(": from 20.0 s at 10") && title(&figure).contains(" to 40.0 s at 20"), "{figure}");
+
+    let figure = saved("", &["sweep --tasks 4,8 --latency 10s,20s,30s -n 2"]).figure;
+    assert!(
+        title(&figure).contains(", it is 1m 00s with ") && title(&figure).contains(" and 2m 00s with "),
+        "{figure}"
+    );
 }
 
 fn fitted(table: &str) -> String {
@@ -329,7 +335,7 @@ fn unit_in_the_cells_overrides_that_of_the_column() {
 #[test]
 fn title_of_a_plateau_gives_its_level_and_start() {
     let figure = fitted("workers,rps\n1,100\n2,200\n4,400\n6,600\n8,800\n12,800\n16,795\n24,800\n32,805\n");
-    assert_eq!(title(&figure), "The measurements level off near 800 from about 8 workers");
+    assert_eq!(title(&figure), "The measurements level off near 800 rps from about 8 workers");
     assert!(figure.contains("ceiling, fitted"), "{figure}");
 }
 
@@ -361,7 +367,8 @@ fn fit_draws_its_prediction() {
     let table = "cores,seconds\n1,100\n2,55\n4,32.5\n8,21.25\n16,15.625\n";
     brooks("fit - --resamples 20 --predict 64 --svg fit.svg").stdin(table.as_bytes()).within(&folder).run().exits(0);
     let figure = std::fs::read_to_string(folder.path().join("fit.svg")).expect("a figure");
-    assert!(figure.contains("predicted 8.8x"), "{figure}");
+    assert!(figure.contains("predicted 8.8x") && figure.contains("measured 6.4x at 16"), "{figure}");
+    assert!(figure.contains("the law may not hold"), "{figure}");
 }
 
 #[test]
@@ -393,4 +400,112 @@ fn curve_with_the_leftmost_ring_lies_on_top() {
     let [unlimited, limited] =
         ["c25", "c29"].map(|shade| figure.find(&format!("<g class=\"{shade}\">")).expect("a line"));
     assert!(unlimited < limited, "{figure}");
+}
+
+#[test]
+fn three_panels_of_times_share_one_row_and_its_labels() {
+    let figure = saved("", &["sweep --tasks 8 --latency 10s,20s,40s --serial 0,25%,50% -n 1,2,4"]).figure;
+
+    let panels = panels(&figure);
+    let has_axis: Vec<bool> = panels.iter().map(|panel| panel.contains(">mean time")).collect();
+    let has_labels: Vec<bool> = panels.iter().map(|panel| panel.contains(">20s tasks<")).collect();
+    assert_eq!(has_axis, [true, false, false], "{figure}");
+    assert_eq!(has_labels, [false, false, true], "{figure}");
+}
+
+#[test]
+fn axis_that_changes_only_prices_gets_panels_of_cost() {
+    let job = "--tasks 12 --latency 10s --conflict-probability 0,0.3 --output-tokens 500 --set prices.input=2";
+    let figure = saved("", &[&format!("sweep {job} --axis prices.output=8,16,32 -n 1,4,12")]).figure;
+
+    assert!(title(&figure).ends_with("depending on the conflict probability"), "{figure}");
+    let panels = panels(&figure);
+    let shows_cost: Vec<bool> = panels.iter().map(|panel| panel.contains(">cost per run<")).collect();
+    assert_eq!(shows_cost, [false, true, true, true], "{figure}");
+    assert_eq!(panels[0].matches("data-curve").count(), 6);
+}
+
+#[test]
+fn limit_says_that_it_depends_on_the_conflicts() {
+    for (conflicts, is_said) in [(0.3, true), (0.0, false)] {
+        let job = format!("--tasks 48 --latency 20s --conflict-probability {conflicts} --rate-limit 12");
+        let figure = saved("", &[&format!("sweep {job} -n 1,4,16")]).figure;
+        assert!(figure.contains("; rate limit allows "), "{figure}");
+        assert_eq!(figure.contains("with these conflicts"), is_said, "{figure}");
+    }
+}
+
+/// Returns the figure of eight tasks of 10 s, whose simulated speedup is the team size, beside these measurements.
+fn beside_measurements(table: &str) -> String {
+    let folder = TempDir::new().expect("a folder");
+    std::fs::write(folder.path().join("times.csv"), table).expect("a file");
+    brooks("sweep --tasks 8 --latency 10s -n 1,2,8 -r 2 --measured times.csv -o out").within(&folder).run().exits(0);
+    std::fs::read_to_string(folder.path().join("out/curve.svg")).expect("a figure").replace('\u{a0}', " ")
+}
+
+#[test]
+fn title_gives_the_measured_speedup_of_a_size_that_the_sweep_lacks() {
+    let figure = beside_measurements("agents,seconds\n1,80\n2,41\n4,21\n");
+
+    assert_eq!(title(&figure), "Measured: 4 agents are 3.8x as fast as one (simulated: 4.0x)");
+    assert!(figure.contains(">measured 3.8x at 4<") && figure.contains(">use 8"), "{figure}");
+}
+
+#[test]
+fn contradicted_curve_gets_no_advice() {
+    let figure = beside_measurements("agents,seconds\n1,80\n2,50\n8,40\n");
+
+    assert_eq!(title(&figure), "Measured: 8 agents are 2.0x as fast as one, not the simulated 8.0x");
+    assert!(!figure.contains(">use ") && !figure.contains("<circle class=\"ink\""), "{figure}");
+}
+
+fn optimal_figure(flags: &str) -> String {
+    let folder = TempDir::new().expect("a folder");
+    brooks(&format!("optimal --tasks 8 --latency 10s {flags} --svg best.svg")).within(&folder).run().exits(0);
+    std::fs::read_to_string(folder.path().join("best.svg")).expect("a figure").replace('\u{a0}', " ")
+}
+
+#[test]
+fn optimal_figure_draws_the_deadline_and_the_late_teams() {
+    // One, two and three agents take 80, 40 and 30 s.
+    let figure = optimal_figure("--deadline 25s");
+
+    assert!(figure.contains(">deadline 25.0 s<") && figure.contains(">use 4<"), "{figure}");
+    assert_eq!(figure.matches("mark pale").count(), 3, "{figure}");
+    assert!(caption_lines(&figure).join(" ").contains("Pale teams may be late in over 5 % of runs."), "{figure}");
+}
+
+#[test]
+fn optimal_figure_says_that_no_team_is_on_time_although_its_mean_is() {
+    // With eight agents, 43 % of the runs have no error and take 10 s. The mean is about 16 s.
+    let folder = TempDir::new().expect("a folder");
+    let command = "optimal --tasks 8 --latency 10s --error-rate 0.1 -n 4,8 --deadline 19s --svg best.svg";
+    brooks(command).within(&folder).run().exits(1);
+
+    let figure = std::fs::read_to_string(folder.path().join("best.svg")).expect("a figure").replace('\u{a0}', " ");
+    assert!(title(&figure).starts_with("No team was shown to meet a deadline of 19.0 s; the closest is"), "{figure}");
+    assert!(figure.contains(">95 % quantile<"), "{figure}");
+}
+
+#[test]
+fn optimal_figure_plots_sizes_if_the_costs_hardly_differ() {
+    let figure = optimal_figure("--output-tokens 1000 --set prices.input=0 --set prices.output=10");
+    assert_eq!(title(&figure), "Use 8 agents: 10.0 s and $0.080 a run");
+    assert!(figure.contains(">agents") && !figure.contains("cost of a run"), "{figure}");
+}
+
+#[test]
+fn plateau_has_a_tick_above_it() {
+    let figure = fitted("clients,rps\n1,50\n4,200\n16,800\n32,1600\n64,1590\n128,1610\n256,1600\n");
+    assert!(figure.contains(">2,000<"), "{figure}");
+}
+
+#[test]
+fn optimal_figure_shades_the_costs_above_a_budget() {
+    // Each attempt costs one cent, and only conflicts add attempts.
+    let job = "--conflict-probability 0.3 --output-tokens 1000 --set prices.input=0 --set prices.output=10";
+    for (budget, is_shaded) in [("0.10", true), ("1.00", false)] {
+        let figure = optimal_figure(&format!("{job} --budget {budget}usd"));
+        assert_eq!(figure.contains(&format!(">over the budget of ${budget}<")), is_shaded, "{figure}");
+    }
 }
