@@ -89,7 +89,7 @@ impl<'a> TextTimeline<'a> {
         let mut notes = Vec::new();
         if self.lanes.len() < self.agents {
             let all = counted(self.agents, if are_agents { "agent" } else { "lane" });
-            notes.push(format!("{} of the {all} are shown. The shares cover all of them.", self.lanes.len()));
+            notes.push(format!("{} of the {all} are shown. The percentages include the others.", self.lanes.len()));
         }
         let caption = match self.agents {
             1 => "Share of the time:",

@@ -71,7 +71,7 @@ impl Meaning {
             Meaning::Quota { has_other_backoffs: false } => QUOTA.to_owned(),
             Meaning::AnyWait => SpanClass::Waiting.name().to_owned(),
             Meaning::Barrier => "barrier".to_owned(),
-            Meaning::CriticalPath => "critical path".to_owned(),
+            Meaning::CriticalPath => "steps that set the finishing time".to_owned(),
             Meaning::Crash => "crash".to_owned(),
             Meaning::ProviderOutage => "provider outage begins".to_owned(),
             Meaning::Incident(name) => name.to_owned(),

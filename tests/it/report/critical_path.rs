@@ -128,7 +128,11 @@ fn outlined_steps<'a>(facts: &Facts, log: &'a Log) -> Vec<&'a Step> {
     let svg = timeline::to_svg("job", facts, log);
     let lanes = bars(&svg, "p12");
     let outlines = bars(&svg, "critical");
-    assert_eq!(svg.contains(">critical path<"), !outlines.is_empty(), "the legend names only what is drawn");
+    assert_eq!(
+        svg.contains(">steps that set the finishing time<"),
+        !outlines.is_empty(),
+        "the legend names only what is drawn"
+    );
 
     let is_drawn_at = |step: &Step, [left, top, width]: [f64; 3]| {
         let [lane_left, lane_top, _] = lanes[step.agent.index()];

@@ -14,7 +14,9 @@ pub(super) enum Kind {
     /// A lost message. It takes a row, but does not advance the recipient's clock.
     Loss,
     Local,
-    /// A decision, an election, a fault.
+    /// A decision or an election.
+    Milestone,
+    /// A fault.
     Incident,
     /// One edge of a cycle of waits, to the holder of the lock.
     WaitsFor(AgentId),
@@ -174,6 +176,9 @@ fn local_row(log: &Log, line: Line) -> Option<(usize, Row)> {
         }
         Some(Entry::Incident(incident)) if incident.kind == IncidentKind::Deadlocked => {
             incident.other.map_or(Kind::Incident, Kind::WaitsFor)
+        }
+        Some(Entry::Incident(incident)) if matches!(incident.kind, IncidentKind::Decided | IncidentKind::Elected) => {
+            Kind::Milestone
         }
         Some(Entry::Task(event)) if matches!(event.kind, TaskEventKind::Overwritten { .. }) => Kind::Incident,
         Some(Entry::Incident(_) | Entry::Step(_)) | None => Kind::Incident,

@@ -212,6 +212,7 @@ impl<'a> Layout<'a> {
             Kind::Loss => return,
             Kind::Send | Kind::Receive => ("sent", "sent"),
             Kind::Local => ("dot", ""),
+            Kind::Milestone => ("dot", "name"),
             Kind::Incident | Kind::WaitsFor(_) => ("alert", "alert"),
         };
         svg.push(&format!("<circle class=\"{dot}\" cx=\"{x:.0}\" cy=\"{y}\" r=\"3\"/>"));

@@ -5,7 +5,7 @@ use crate::report::diagrams::lane_paint::bar;
 use crate::report::render::chart::svg::{self, Svg, cut};
 use crate::team::{AgentId, ReplicaEntry};
 
-const KEY: &str = "The logs at the end, coloured by term. A solid box with ✓ is an entry that a lead has committed.";
+const KEY: &str = "The logs at the end, coloured by term. A solid box with ✓ is an entry that a lead treats as final.";
 /// The fills are translucent, so they suit both light and dark paper.
 const TERM_COLOURS: [&str; 6] = ["#0072b2", "#e69f00", "#009e73", "#cc79a7", "#56b4e9", "#d55e00"];
 const STYLE: &str = "<style>.entry{fill-opacity:.3;stroke-dasharray:4 3}\

@@ -206,7 +206,7 @@ impl<'a> SpaceTime<'a> {
 
 /// Says how to read the diagram. Only the marks that occur are explained.
 fn reading_key(events: &Events) -> String {
-    let mut sentences = vec!["Time runs down."];
+    let mut sentences = vec!["Time runs from top to bottom."];
     if events.rows.iter().any(|row| row.kind == Kind::Receive) {
         sentences.push("Blue arrows are messages.");
     }
