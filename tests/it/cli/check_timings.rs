@@ -180,6 +180,13 @@ fn baseline_of_timings_keeps_its_columns_and_survives_a_formatter() {
 }
 
 #[test]
+fn workers_of_a_pool_are_not_offered_as_sizes() {
+    let folder = project(&[("pool.csv", include_str!("../../../traces/pool.csv"))]);
+    let notes = run(&folder, "baseline record pool.csv -r 2 -n 8").exits(0).stderr;
+    assert!(notes.contains("102 calls") && !notes.contains("warning"), "{notes}");
+}
+
+#[test]
 fn options_that_do_not_apply_to_an_input_are_refused() {
     let with_ids = format!("id,agents,seconds\n{}", "a,1,9\nb,2,5\nc,4,3\nd,8,2\n");
     let job = "name: job\nworkload: { tasks: 2 }\n";

@@ -67,7 +67,9 @@ pub(super) fn record(
         return Err(Failure::Usage(ONLY_FOR_RECORDINGS.to_owned()));
     }
     prepared.describe(console);
-    if let Some(note) = note_on_other_reading(&source.scenario, flags) {
+    // The numbers of a pool's workers can pass for team sizes.
+    let is_pool = prepared.file.workflow().is_some_and(|workflow| workflow.pool().is_some());
+    if !is_pool && let Some(note) = note_on_other_reading(&source.scenario, flags) {
         console.tell(note);
     }
     let Prepared { file: scenario, details, .. } = &prepared;
