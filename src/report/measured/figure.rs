@@ -30,7 +30,8 @@ pub(crate) fn section(sweep: &SweepResult, measured: &MeasuredComparison) -> Doc
     let mut section = Document::default();
     section.heading("Measured and simulated").paragraphs(errors::sentences(sweep, measured));
     if !measured.figures.is_empty() {
-        section.markup(format!("<figure>{}</figure>", for_page(&build_picture(sweep, measured))));
+        let picture = format!("<figure>{}</figure>", for_page(&build_picture(sweep, measured)));
+        section.figure("Each measured figure beside the simulation", &picture);
         section.captioned_table(errors::CAPTION, errors::table(measured), TableFit::Whole);
     }
     section

@@ -449,6 +449,18 @@ fn title_gives_the_measured_speedup_of_a_size_that_the_sweep_lacks() {
 
     assert_eq!(title(&figure), "Measured: 4 agents are 3.8x as fast as one (simulated: 4.0x)");
     assert!(figure.contains(">measured 3.8x at 4<") && figure.contains(">use 8"), "{figure}");
+    assert!(caption_lines(&figure).join(" ").contains("their intervals are not drawn"), "{figure}");
+}
+
+#[test]
+fn page_folds_its_chart_of_the_measurements() {
+    let folder = TempDir::new().expect("a folder");
+    std::fs::write(folder.path().join("times.csv"), "agents,seconds\n1,80\n2,41\n").expect("a file");
+    brooks("sweep --tasks 8 --latency 10s -n 1,2 --measured times.csv --html page.html").within(&folder).run().exits(0);
+
+    let page = std::fs::read_to_string(folder.path().join("page.html")).expect("a page");
+    let (before, _) = page.split_once("job: measured and simulated").expect("the chart");
+    assert!(before.rfind("<details class=\"card\">") > before.rfind("</details>"), "{page}");
 }
 
 #[test]

@@ -58,7 +58,7 @@ impl Measurements<'_> {
 
     /// Explains the marks, for the caption.
     pub(super) fn key(self) -> String {
-        let scope = if self.are_comparable() { "" } else { ", under other settings" };
-        format!("Crosses were measured{scope} ({}).", self.comparison.table.source)
+        let scope = if self.are_comparable() { "" } else { " under other settings" };
+        format!("Crosses are means measured in {}{scope}; their intervals are not drawn.", self.comparison.table.source)
     }
 }
