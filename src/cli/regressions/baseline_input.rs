@@ -230,6 +230,11 @@ impl Prepared {
         self.recording.is_some()
     }
 
+    /// Returns true if the input is the log of a worker pool.
+    pub(in crate::cli) fn is_pool_log(&self) -> bool {
+        self.recording.as_ref().is_some_and(|recording| recording.scenario.pool_origin.is_some())
+    }
+
     /// Returns the ledger of the recorded session or requests, if there are any.
     pub(in crate::cli) fn ledger(&self) -> Option<Ledger> {
         let session = self.recording.as_ref().and_then(|recording| recording.in_use().session.as_ref());

@@ -68,8 +68,9 @@ pub(super) fn record(
     }
     prepared.describe(console);
     // The numbers of a pool's workers can pass for team sizes.
-    let is_pool = prepared.file.workflow().is_some_and(|workflow| workflow.pool().is_some());
-    if !is_pool && let Some(note) = note_on_other_reading(&source.scenario, flags) {
+    if !prepared.is_pool_log()
+        && let Some(note) = note_on_other_reading(&source.scenario, flags)
+    {
         console.tell(note);
     }
     let Prepared { file: scenario, details, .. } = &prepared;
