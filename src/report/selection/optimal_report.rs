@@ -15,6 +15,7 @@ use crate::report::document::{Detail, Document, Report, TableFit, TableReport};
 use crate::report::render::chart::figure::Figure;
 use crate::report::render::number;
 use crate::report::runs::setting::RunSetting;
+use crate::report::selection::front_panel::FrontPanel;
 use crate::report::selection::front_picture::FrontPicture;
 use crate::report::selection::optimal_answer::{OptimalWords, offer_of_every_size, sizes_tried};
 use crate::report::selection::team_lines::TeamLines;
@@ -92,13 +93,8 @@ impl OptimalReport {
     }
 
     fn figure(&self) -> Figure {
-        let picture = FrontPicture {
-            answer: &self.result,
-            advised: self.team(),
-            terms: self.terms,
-            shows_spending: self.shows_tokens(),
-            reason: self.reason_for_figure(),
-        };
+        let panel = FrontPanel::new(&self.result, self.team(), self.terms, self.shows_tokens());
+        let picture = FrontPicture { panel, reason: self.reason_for_figure() };
         picture.draw(&self.scenario, &self.setting.description, Some(self.seed))
     }
 
