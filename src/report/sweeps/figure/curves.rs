@@ -63,7 +63,7 @@ impl<'a> DrawnCurves<'a> {
     }
 
     /// Chooses the axis whose values each get a panel, if the curves differ on two short axes. That is an axis that
-    /// changes no time, such as a price; or the serial share, because a panel then has one law; or the shorter axis.
+    /// changes only the costs; or the serial share, because a panel then has one law; or the shorter axis.
     fn choose_panel_axis(&self) -> Option<usize> {
         let axes = self.summary.curve_axes();
         if axes.len() != 2 || self.summary.highlights.laws.len() > 1 {
@@ -75,36 +75,45 @@ impl<'a> DrawnCurves<'a> {
             [1, 0].into_iter().filter(|&axis| length(axis) <= MOST_PANELS && length(1 - axis) <= MOST_IN_PANEL);
         // In a tie, the architectures stay together in each panel: their axis is the first.
         fitting.min_by_key(|&axis| {
-            (self.changes_times(axis), axes[axis].name != conditions::PARALLEL_FRACTION, length(axis))
+            (!self.changes_only_costs(axis), axes[axis].name != conditions::PARALLEL_FRACTION, length(axis))
         })
     }
 
     /// Returns false if all curves that differ only on this axis take the same times.
     pub(super) fn changes_times(&self, axis: usize) -> bool {
+        self.changes(axis, |team| self.summary.baseline_seconds(team.point) / team.speedup.estimate)
+    }
+
+    /// Returns true for an axis such as a price, unless the only costs are tokens that nobody stated.
+    fn changes_only_costs(&self, axis: usize) -> bool {
+        let has_costs = self.summary.states_tokens() || self.summary.parts.iter().any(|part| part.best.has_prices);
+        has_costs && !self.changes_times(axis) && self.changes(axis, |team| team.cost.unwrap_or(0.0))
+    }
+
+    /// Returns false if all curves that differ only on this axis have the same `value` at each size.
+    fn changes(&self, axis: usize, value: impl Fn(&ShownTeam) -> f64) -> bool {
         let mut seen: Vec<(Vec<&str>, &ShownCurve)> = Vec::new();
         for curve in &self.all {
             let mut values = self.summary.curve_values(row_of(curve));
             values.remove(axis);
-            match seen.iter().find(|(known, _)| *known == values) {
-                Some((_, other)) if !self.take_same_times(curve, other) => return true,
-                Some(_) => {}
-                None => seen.push((values, curve)),
+            let Some((_, other)) = seen.iter().find(|(known, _)| *known == values) else {
+                seen.push((values, curve));
+                continue;
+            };
+
+            let mut pairs = curve.teams.iter().zip(&other.teams);
+            let differs = pairs.any(|(a, b)| (value(a) - value(b)).abs() > ROUNDING_ERROR * value(a));
+            if differs || curve.teams.len() != other.teams.len() {
+                return true;
             }
         }
         // In a sampled sweep, no two curves may differ on this axis alone.
         seen.len() == self.all.len()
     }
 
-    fn take_same_times(&self, one: &ShownCurve, other: &ShownCurve) -> bool {
-        let seconds = |team: &ShownTeam| self.summary.baseline_seconds(team.point) / team.speedup.estimate;
-        let mut pairs = one.teams.iter().zip(&other.teams);
-        one.teams.len() == other.teams.len()
-            && pairs.all(|(a, b)| (seconds(a) - seconds(b)).abs() <= ROUNDING_ERROR * seconds(a))
-    }
-
-    /// Returns true if each panel of speedups or times would show the same curves.
+    /// Returns true if the axis of the panels changes only the costs, so that one panel can show all speedups or times.
     pub(super) fn has_equal_panels(&self) -> bool {
-        self.measured.is_none() && self.panel_axis.is_some_and(|axis| !self.changes_times(axis))
+        self.measured.is_none() && self.panel_axis.is_some_and(|axis| self.changes_only_costs(axis))
     }
 
     /// Returns the rows of the curves that may be drawn.

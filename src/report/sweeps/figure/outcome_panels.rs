@@ -44,11 +44,7 @@ pub(super) fn cost(work: &DrawnCurves<'_>) -> Option<FigurePanel> {
 /// Draws the cost for each value on the axis of the panels, if that axis changes the cost but no time.
 pub(super) fn cost_by_panel(work: &DrawnCurves<'_>) -> Vec<FigurePanel> {
     let Some(comparison) = Comparison::new(work).filter(|_| work.has_equal_panels()) else { return Vec::new() };
-    let panels: Vec<FigurePanel> = comparison.first_curves().filter_map(|curve| cost_beside(work, curve)).collect();
-
-    let highest = panels.iter().map(|panel| extremes(panel).1);
-    let lowest = highest.clone().fold(f64::INFINITY, f64::min);
-    if highest.fold(0.0, f64::max) > SAME_COST_FACTOR * lowest { panels } else { Vec::new() }
+    comparison.first_curves().filter_map(|curve| cost_beside(work, curve)).collect()
 }
 
 /// Draws the cost of a curve and those of its panel, unless the only costs are tokens that nobody stated.

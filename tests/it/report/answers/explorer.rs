@@ -78,7 +78,7 @@ fn fit_and_prediction_have_different_labels() {
     assert_eq!(guides[0]["label"], "Amdahl's law 16.7x at 48");
     assert_eq!(guides[1]["label"], "Gunther's fit to all sizes, within 1 %");
     assert_eq!(guides[2]["label"], "Gunther's prediction from sizes up to 24");
-    for label in [">Gunther's fit<", ">prediction from 1<"] {
+    for label in [">Gunther's fit<", ">sizes up to 24<"] {
         assert!(figure.contains(label), "{label}: {figure}");
     }
     assert!(data["overview"].is_null());

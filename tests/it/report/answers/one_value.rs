@@ -134,7 +134,7 @@ fn a_figure_says_that_measurements_contradict_it() {
         brooks(&format!("sweep job.yaml {options}")).within(&folder).run().done();
         let path = if is_contradicted { "measured/report.html" } else { "plain/report.html" };
         let page = fs::read_to_string(folder.path().join(path)).unwrap();
-        assert_eq!(page.contains("8 agents are 0.60x as fast as one, not the simulated"), is_contradicted, "{options}");
+        assert_eq!(page.contains("8 agents are 0.6x as fast as one, not the simulated"), is_contradicted, "{options}");
     }
 }
 
