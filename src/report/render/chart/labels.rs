@@ -191,7 +191,7 @@ fn draw_label(svg: &mut Svg, plot: &PlotArea, label: &MarginLabel<'_>, lines: &[
         }
         LabelKind::Diamond => svg.path("ink", &format!("M{left:.1} {:.1}l4.5 -4.5 4.5 4.5 -4.5 4.5z", top + 7.0)),
         LabelKind::Ring => {
-            svg.path("ink", &format!("M{left:.1} {:.1}a4.5 4.5 0 1 0 9 0a4.5 4.5 0 1 0 -9 0z", top + 7.0))
+            svg.path("ink", &format!("M{left:.1} {:.1}a4.5 4.5 0 1 0 9 0a4.5 4.5 0 1 0 -9 0z", top + 7.0));
         }
         LabelKind::Symbols(colour, style) | LabelKind::Model(colour, style) => {
             let place = format!("translate({:.1} {:.1})", left + 4.5, top + 7.0);
