@@ -261,10 +261,7 @@ fn title_over_another_axis_gives_the_ends_of_the_curve() {
     assert!(title(&figure).contains(": from 20.0 s at 10") && title(&figure).contains(" to 40.0 s at 20"), "{figure}");
 
     let figure = saved("", &["sweep --tasks 4,8 --latency 10s,20s,30s -n 2"]).figure;
-    assert!(
-        title(&figure).contains(", it is 1m 00s with ") && title(&figure).contains(" and 2m 00s with "),
-        "{figure}"
-    );
+    assert!(title(&figure).contains(", between 1m 00s (") && title(&figure).contains(") and 2m 00s ("), "{figure}");
 }
 
 fn fitted(table: &str) -> String {

@@ -81,7 +81,7 @@ fn describe_values(panel: &FigurePanel) -> Option<String> {
     Some(if low == high {
         format!("{low} at {place}")
     } else {
-        format!("at {place}, it is {low} with {low_name} and {high} with {high_name}")
+        format!("at {place}, between {low} ({low_name}) and {high} ({high_name})")
     })
 }
 
