@@ -130,7 +130,7 @@ fn label_of_a_ring_moves_past_other_lines_and_gets_a_pointer() {
     let level = |y: f64| FigureLine::new("", Stroke::Thin, vec![(0.0, y), (10.0, y)]);
     let mut mark = ChartMark::at((5.0, 100.0));
     mark.ring("use 5".to_owned());
-    let lines = vec![level(100.0), level(91.0), FigureLine::series("", 0, Stroke::Dots, vec![mark])];
+    let lines = vec![level(107.0), level(100.0), level(91.0), FigureLine::series("", 0, Stroke::Dots, vec![mark])];
 
     let svg = FigurePanel { lines, ..FigurePanel::default() }.alone().to_svg(true).expect("marks");
 
