@@ -142,6 +142,8 @@ fn hyperfine_runs_that_fail_are_counted_and_not_timed() {
     let timings = &check["scenarios"][0]["timings"];
     assert_eq!(timings["failed_runs"], json!([0, 6]));
     assert_eq!(timings["curves"][0]["missing_sizes"], json!([4.0, 16.0]));
+    let notes = check["notes"].as_array().unwrap();
+    assert!(notes.iter().any(|note| note["code"] == "rows-left-out"), "{notes:?}");
 }
 
 #[test]

@@ -13,7 +13,7 @@ use crate::experiment::baseline::timings::{
     CurveTimings, MatchedTable, TimingComparison, TimingFinding, TimingTable, TimingTolerances,
 };
 use crate::experiment::baseline::{Overall, Settings};
-use crate::problem::{one_line, plural};
+use crate::problem::{Note, one_line, plural};
 use crate::report::check::CheckedScenario;
 use crate::report::checks::result::{Allowed, CheckResult};
 use crate::report::checks::timings as words;
@@ -88,6 +88,12 @@ impl TimingsJob {
         result.add_input_warnings(&self.now.notes);
 
         let comparison = self.compare(TimingTolerances::new(&settings.tolerances));
+        // The reports count these runs themselves, but scripts look for the warning by its code.
+        let failed_runs = comparison.failures.total.failed[1] + comparison.failures.in_new_curves;
+        if failed_runs > 0 {
+            console.tell(Note::warning("rows-left-out", format!("left out {}", plural(failed_runs, "failed run"))));
+        }
+
         let unchecked = words::not_checked(&comparison);
         for (name, reason) in &unchecked {
             result.skip(name, reason);
