@@ -349,7 +349,7 @@ fn read_recording(
 ) -> Result<Recording, Failure> {
     let prices = PriceArgs { prices: prices.map(Path::to_owned) };
     let picker = RunPicker::for_baseline(built_ins.clone());
-    let picker = if rules.is_current() { picker } else { picker.without_pools() };
+    let picker = if rules.is_since_model_13() { picker } else { picker.without_pools() };
     // There is no scenario file, so file names are relative to the working directory.
     let files = input::files(PathBuf::new(), "");
     Recording::read_with(args, &prices, files, picker, rules, &mut |trace: &mut Trace| collector.add(trace))

@@ -15,6 +15,8 @@ const FORMER_RULES: &str = "x.former_rules";
 pub enum ReadingRules {
     #[default]
     Current,
+    /// As in brooks 0.12.0.
+    Model13,
     /// As in brooks 0.11.0. No table is a worker pool, a remote agent's call takes no time, and the file of a Claude
     /// Code subagent is known only by its name.
     Model12,
@@ -39,6 +41,7 @@ impl ReadingRules {
             10 => ReadingRules::Model10,
             11 => ReadingRules::Model11,
             12 => ReadingRules::Model12,
+            13 => ReadingRules::Model13,
             _ => ReadingRules::Current,
         }
     }
@@ -59,7 +62,12 @@ impl ReadingRules {
 
     /// Returns true for the rules of brooks 0.11.0 and later.
     pub(super) fn is_since_model_12(self) -> bool {
-        matches!(self, ReadingRules::Current | ReadingRules::Model12)
+        self.is_since_model_13() || self == ReadingRules::Model12
+    }
+
+    /// Returns true for the rules of brooks 0.12.0 and later.
+    pub fn is_since_model_13(self) -> bool {
+        matches!(self, ReadingRules::Current | ReadingRules::Model13)
     }
 }
 

@@ -210,7 +210,7 @@ fn from_scenario(command: &CheckCommand, settings: &Settings, scenario: &str) ->
 /// Returns true if an input that was read without its baseline can be compared with `stored`. If the baseline requires
 /// other rules, options, built-in profiles or prices, the input must be read again.
 fn can_reuse_input(command: &CheckCommand, stored: &StoredBaseline) -> Result<bool, Failure> {
-    if !ReadingRules::for_model(stored.model()).is_current() || !stored.details.import.is_empty() {
+    if !ReadingRules::for_model(stored.model()).is_since_model_13() || !stored.details.import.is_empty() {
         return Ok(false);
     }
     let has_current_built_ins = built_ins_of(Some(stored))?.is_present();

@@ -176,7 +176,7 @@ impl<'a> Transcript<'a> {
         let lines = file.bytes.split(|&byte| byte == b'\n');
         let first = LineOwner::first_in(lines.clone());
         // A session can open with lines that still have the id of its predecessor.
-        let last = if rules.is_current() { LineOwner::first_in(lines.rev()) } else { LineOwner::default() };
+        let last = if rules.is_since_model_13() { LineOwner::first_in(lines.rev()) } else { LineOwner::default() };
 
         let kind = match file_kind(&file.path) {
             FileKind::Main if first.is_sidechain == Some(true) && last.is_sidechain == Some(true) => {

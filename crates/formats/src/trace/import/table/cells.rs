@@ -84,7 +84,7 @@ impl MappedTable<'_> {
 
     /// Returns true if a call without a duration gets an estimate, instead of being refused.
     pub(super) fn estimates_durations(&self) -> bool {
-        self.is_repaired() || (self.rules.is_current() && self.has(StepField::Task))
+        self.is_repaired() || (self.rules.is_since_model_13() && self.has(StepField::Task))
     }
 
     /// Records that a row does not become a step.

@@ -64,7 +64,7 @@ impl Layout {
         if should_find_call_ids {
             wanted.extend(rows.names.iter().filter(|name| is_response_id(name)).cloned());
         }
-        if rows.rules.is_current() && preset.is_none() && !map.contains_key(&StepField::Task) {
+        if rows.rules.is_since_model_13() && preset.is_none() && !map.contains_key(&StepField::Task) {
             wanted.extend(rows.names.iter().filter(|name| task_ids::names_item(name)).cloned());
         }
         wanted.sort_unstable();
@@ -94,7 +94,7 @@ impl Layout {
             layout.merge_columns(&rows.file.path, context);
             layout.unmap_needless_event_names(mapping);
         } else if preset.is_none()
-            && rows.rules.is_current()
+            && rows.rules.is_since_model_13()
             && let Some(column) = layout.guesses.choose_cost(&layout.table, &layout.wanted)
         {
             layout.map.insert(StepField::Cost, column);
@@ -368,7 +368,7 @@ fn map_columns(rows: &FlatRows<'_>, preset: Option<&TablePreset>, mapping: &Mapp
         }
         map.insert(field, MappedColumn { name, unit, is_explicit: true });
     }
-    if rows.rules.is_current() && preset.is_none() {
+    if rows.rules.is_since_model_13() && preset.is_none() {
         map_lone_total(names, &guesses, mapping, &mut map);
     }
     (map, guesses)

@@ -27,7 +27,7 @@ fn folded_key(column: &str) -> String {
 /// Returns the column of ids, and where the importer puts them. Returns `None` for a table that cannot be a pool's log.
 pub(super) fn find<'a>(source: &MappedTable<'a>) -> Option<(&'a MappedColumn, IdPlace)> {
     let is_timed = source.has_ends() && !source.lacks_stamps();
-    if !source.rules.is_current() || source.preset.is_some() || !is_timed || source.table.rows() < FEWEST_TASKS {
+    if !source.rules.is_since_model_13() || source.preset.is_some() || !is_timed || source.table.rows() < FEWEST_TASKS {
         return None;
     }
     if source.names.iter().any(|name| DEPENDENCY_COLUMNS.contains(&map::plain(name).as_str())) {
