@@ -1,4 +1,6 @@
 //! The process and its terminal: arguments, output, progress and signals.
+//!
+//! `progress` draws the bars, and `status_line` the spinner before and after them. `safe_output` escapes what is printed.
 
 pub(super) mod arguments;
 pub(super) mod console;

@@ -1,4 +1,7 @@
 //! Sweeps: the answer, the summary, the page, and the rows for files.
+//!
+//! `screen` orders the parts of the screen, and `sweep_answer` and `verdict_table` word them. A page adds `sweep_page`.
+//! `figure` has the panels of the figure, and `appended_columns` the order of the columns in files.
 
 pub(crate) mod appended_columns;
 pub mod corrected_speedups;

@@ -90,7 +90,7 @@ fn paths_in_the_code_map_exist() {
         let mut places = vec![root().join("src"), root().to_owned()];
         places
             .extend(["base", "laws", "sim", "formats", "study"].map(|name| root().join(format!("crates/{name}/src"))));
-        for path in line.split('`').skip(1).step_by(2).filter(|path| is_file(path)) {
+        for path in line.split('`').skip(1).step_by(2).filter(|path| is_file(path) || path.ends_with('/')) {
             let is_pattern = path.contains(['*', ' ']) || path.contains("NAME");
             let found = places.iter().map(|place| place.join(path)).find(|path| path.exists());
             assert!(is_pattern || found.is_some(), "{path} is named and not there");
