@@ -16,7 +16,7 @@ use crate::commands::accepted::{Kind, kinds_of};
 use crate::commands::answer::Answer;
 use crate::commands::changes::Changes;
 use crate::commands::input_kind::InputKind;
-use crate::commands::pool_route;
+use crate::commands::opener::{open_traces, reopen};
 use crate::commands::reruns::CauseVisibility;
 use crate::engine::OrderBy;
 use crate::experiment::advice::{Focus, RealRun, Subject};
@@ -28,16 +28,16 @@ use crate::experiment::scenario_notes::AskedPoints;
 use crate::experiment::sweep::{ReplicationCount, settings_of};
 use crate::experiment::{PointResult, Sweep, SweepResult, Variant};
 use crate::prediction::answer::Findings;
-use crate::prediction::what_if::{PoolOrigin, RecordedSession, Recording, Reproduction, RunPicker, WorkflowSweep};
+use crate::prediction::what_if::{RecordedSession, Recording, Reproduction, WorkflowSweep};
 use crate::problem::{Note, Problem, Problems};
 use crate::report::answer::{SessionAdvice, TeamsAdvice, VotesAdvice, WorkflowAdvice};
 use crate::report::recordings::reproduction::{REPRODUCTION, reproduction_note};
 use crate::report::recordings::workflow::{WorkflowReport, speed_doubt};
+use crate::report::wording::terms::Terms;
 use crate::scenario::library::Files;
-use crate::scenario::{Node, PriceFile, ScenarioFile};
+use crate::scenario::{Node, ScenarioFile};
 use crate::table::SourceFile;
 use crate::trace::read::{self, CallerFiles, Memory, Runs};
-use crate::trace::{BilledCalls, Trace};
 
 /// The limit on replications per point in an adaptive sweep. It equals the default of `--max-reps`.
 const MAX_REPLICATIONS: u64 = 100_000;
@@ -79,15 +79,14 @@ pub struct Job {
     setting_notes: Vec<Note>,
     /// The command line that an answer quotes; may be empty.
     pub(super) command: String,
-    /// Set if the input was recognised as the log of a worker pool.
-    pool: Option<OpenedPool>,
+    /// Set if the input is a recording that a change may give another reading.
+    opened: Option<OpenedRecording>,
 }
 
-/// What a job needs to start again from the imported runs, if a change does not apply to their pool.
+/// A recording as it was opened, and all changes since then.
 #[derive(Clone)]
-struct OpenedPool {
-    origin: Arc<PoolOrigin>,
-    unchanged: Arc<ScenarioFile>,
+struct OpenedRecording {
+    recording: Arc<Recording>,
     changes: Changes,
 }
 
@@ -151,7 +150,7 @@ impl Job {
             note_lines: Vec::new(),
             setting_notes: Vec::new(),
             command: String::new(),
-            pool: None,
+            opened: None,
         }
     }
 
@@ -181,30 +180,27 @@ impl Job {
     }
 
     fn from_runs(name: &str, Runs { traces, mut notes, .. }: Runs, files: Files) -> Result<Job, Problems> {
-        let (recording, price_notes) = pick_recording(name, traces)?;
-        let file = recording.with_sizes()?.with_more_files(files);
+        let (recording, price_notes) = open_traces(name, traces, Some(files))?;
+        let file = recording.with_sizes()?;
 
-        if let Some(origin) = &recording.pool_origin {
-            origin.reading.revise_notes(&mut notes);
-        }
+        recording.reading.revise_notes(&mut notes);
         notes.extend(price_notes);
-        notes.extend(recording.notes);
+        notes.extend_from_slice(&recording.notes);
         if let Some(session) = &recording.session
             && let Some(reproduction) = &session.reproduction
         {
             notes.push(reproduction_note(session, reproduction));
         }
-        Ok(Job::new(file, recording.session).with_notes(notes).with_pool_origin(recording.pool_origin))
+        Ok(Job::of_recording(file, recording).with_notes(notes))
     }
 
-    /// Gives an unchanged job the imported runs of its pool, if it has one.
-    pub(crate) fn with_pool_origin(self, origin: Option<Arc<PoolOrigin>>) -> Job {
-        let pool = origin.map(|origin| OpenedPool {
-            origin,
-            unchanged: Arc::new(self.file.clone()),
-            changes: Changes::default(),
-        });
-        Job { pool, ..self }
+    /// Creates the job of an unchanged recording. `file` is its scenario with the default sizes.
+    pub(crate) fn of_recording(file: ScenarioFile, recording: Recording) -> Job {
+        let mut job = Job::new(file, recording.session.clone());
+        if recording.origin.is_some() {
+            job.opened = Some(OpenedRecording { recording: Arc::new(recording), changes: Changes::default() });
+        }
+        job
     }
 
     /// Replaces the notes on the recording.
@@ -221,16 +217,19 @@ impl Job {
     ///
     /// Unknown keys and invalid values.
     pub fn with(&self, changes: &Changes) -> Result<Job, Problems> {
-        let pool = self.pool.clone().map(|pool| OpenedPool { changes: pool.changes.followed_by(changes), ..pool });
-        if let Some(pool) = &pool
-            && let Some(imported) = pool_route::for_changes(&pool.origin, &pool.unchanged, &pool.changes, &[])
+        let opened = self
+            .opened
+            .clone()
+            .map(|opened| OpenedRecording { changes: opened.changes.followed_by(changes), ..opened });
+        if let Some(opened) = &opened
+            && let Some(imported) = reopen(&opened.recording, &opened.changes.clone().into())
         {
             let notes = [&self.recording_notes[..], &imported.notes].concat();
             let job = Job::new(imported.with_sizes()?, imported.session).with_notes(notes);
-            return job.repeated_by(&self.command).with(&pool.changes);
+            return job.repeated_by(&self.command).with(&opened.changes);
         }
 
-        let mut job = Job { pool, ..self.apply_changes(changes, Changes::apply)? };
+        let mut job = Job { opened, ..self.apply_changes(changes, Changes::apply)? };
         job.setting_notes.extend(changes.notes(&self.file));
         Ok(job)
     }
@@ -603,10 +602,8 @@ impl Job {
     pub(crate) fn axis_name<'a>(&self, label: &'a str) -> &'a str {
         if !self.subject.is_workflow() || !crate::experiment::result::is_agents(label) {
             label
-        } else if self.subject.is_pool() {
-            "workers"
         } else {
-            "concurrency"
+            Terms::of_subject(self.subject).words().sizes
         }
     }
 
@@ -670,15 +667,4 @@ fn can_restore_scenario(focus: &Focus) -> bool {
     let no_axis_values: &[String] = &[];
     let runs = 0;
     reloaded.source.study((no_axes, no_axis_values), runs, |_| Some(())).is_some()
-}
-
-/// Picks the runs of a recording that belong in one scenario, and builds that scenario. Also returns the notes on the
-/// prices of those runs.
-pub(super) fn pick_recording(name: &str, traces: Vec<Trace>) -> Result<(Recording, Vec<Note>), Problems> {
-    let mut runs = RunPicker::default();
-    for trace in traces {
-        runs.add(trace);
-    }
-    let notes = PriceFile::built_in().caveats(&BilledCalls::of(runs.picked()), "the prices of the scenario");
-    Ok((runs.recording(name, None)?, notes))
 }

@@ -18,7 +18,7 @@ mod input_kind;
 #[cfg(feature = "recordings")]
 mod inspect_pilot;
 mod job;
-pub(crate) mod pool_route;
+pub(crate) mod opener;
 mod race;
 mod recording;
 mod rendering;
@@ -53,6 +53,8 @@ pub use inspect_pilot::open_inspect_pilot;
 pub use job::Job;
 #[doc(hidden)]
 pub use job::NoteScope;
+#[doc(hidden)]
+pub use opener::open_traces;
 #[doc(hidden)]
 pub use race::{Entrant, RaceRuns};
 pub(crate) use recording::{Question, Questions};

@@ -1,6 +1,7 @@
 //! Uses a recording instead of a scenario, for callers that hold the recorded runs in memory.
 
-use crate::commands::job::{Job, pick_recording};
+use crate::commands::job::Job;
+use crate::commands::opener::open_traces;
 use crate::experiment::SweepResult;
 use crate::prediction::what_if::RunPicker;
 use crate::problem::{Note, Problems};
@@ -39,7 +40,7 @@ impl RecordingAnswer {
     ///
     /// If the runs contain no work.
     pub fn new(name: &str, traces: Vec<Trace>) -> Result<RecordingAnswer, Problems> {
-        let (recording, price_notes) = pick_recording(name, traces)?;
+        let (recording, price_notes) = open_traces(name, traces, None)?;
         let job = Job::new(recording.with_sizes()?, recording.session);
 
         let sweep = job.plan(None, u64::MAX);

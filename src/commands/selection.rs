@@ -309,7 +309,7 @@ impl Job {
             setting: if is_workflow { RunSetting::default() } else { describe_search(&result, advised_team, &focus) },
             larger_teams: if is_workflow { None } else { result.larger_teams(Some(&self.file)) },
             policy,
-            terms: Terms { is_workflow, is_pool: self.subject.is_pool(), time: result.time() },
+            terms: Terms { time: result.time(), ..Terms::of_subject(self.subject) },
             workflow: self.workflow_view(workflow, shows_workflow, &focus),
             diagnosis: LazyLock::new(Box::new(move || to_diagnose?.diagnose())),
             point: LazyLock::new(Box::new(move || pending?.point_in_sweep(&focus))),
@@ -641,7 +641,7 @@ fn reconcile_with_selection(workflow: &mut WorkflowSweep, result: &OptimalResult
     if is_default_question(&result.question) && !advised_size_fails {
         return true;
     }
-    let terms = Terms::of_workflow(workflow.pool().is_some());
+    let terms = Terms::of_workflow(workflow);
     workflow.choose(result.teams[selected_index].agents, concurrency::reason(result, terms))
 }
 

@@ -39,7 +39,8 @@ pub(in crate::cli) fn compare(console: &Console, command: &CompareCommand) -> Co
         return compare_designs::compare(console, args, others, input_flags, prices, timeline);
     }
 
-    let input = job_flags.open(JobCommand::COMPARE, &args.scenario.scenario, &input_flags.options(), prices)?;
+    let options = input_flags.options().asking(&args.scenario.set, None, args.between.as_deref());
+    let input = job_flags.open(JobCommand::COMPARE, &args.scenario.scenario, &options, prices)?;
     let job_with = |scenario_args: &ScenarioArgs| -> Result<Job, Failure> {
         let file = input.scenario_among(console, scenario_args, &args.architectures, args.between.as_deref())?;
         Ok(input.job(file))

@@ -74,7 +74,8 @@ fn open_designs<'a>(
         // a scenario reports the error.
         let is_priced = !has_recording || input::is_recording(argument);
         let own_prices = if is_priced { prices.clone() } else { PriceArgs::default() };
-        let mut input = Input::open_priced(argument, &plan.options(), &own_prices)?;
+        let options = plan.options().asking(&args.scenario.set, None, None);
+        let mut input = Input::open_priced(argument, &options, &own_prices)?;
 
         // Taking the session out of the input suppresses the note on how well a simulation reproduces it. A session
         // that is shown as recorded needs no such note.

@@ -44,15 +44,12 @@ pub(in crate::cli) struct OptimalCommand {
 
 pub(in crate::cli) fn optimal(console: &Console, command: &OptimalCommand) -> CommandResult {
     let OptimalCommand { args: WithLoad { args, is_load }, response_time, input_flags, prices, job } = command;
-    let (input, args) = job.open(console, args, &input_flags.options(), prices)?;
-    let args = &args;
-    let options =
+    let mut options = input_flags.options().asking(&args.scenario.set, None, args.between.as_deref());
+    let not_for_pools =
         [(*is_load, "--objective load"), (response_time.is_some(), "--response-time"), (args.mix.is_some(), "--mix")];
-    if let Some(recording) = &input.recording
-        && let Some((_, option)) = options.iter().find(|(is_given, _)| *is_given)
-    {
-        recording.leave_pool(option);
-    }
+    options.asked.option = not_for_pools.into_iter().find_map(|(is_given, option)| is_given.then_some(option));
+    let (input, args) = job.open(console, args, &options, prices)?;
+    let args = &args;
 
     let file = input.scenario_among(console, &args.scenario, &args.architectures, args.between.as_deref())?;
     let job = input.job(file);

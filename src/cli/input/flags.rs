@@ -2,12 +2,16 @@
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use clap::Args;
 
 use crate::cli::args::{DecimalChoice, TraceArgs};
+use crate::cli::input::changes::{axes, variants};
 use crate::cli::input::plan_flags::PlanFlags;
+use crate::commands::opener::Asked;
 use crate::plan::ReadOptions;
+use crate::scenario::ScenarioFile;
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct InputFlags {
@@ -67,15 +71,13 @@ pub(in crate::cli) struct InputOptions {
     pub(in crate::cli) recording: Option<RecordingFlags>,
     /// True if `--decimal` may be meant for a table of measurements.
     pub(in crate::cli) may_have_measurements: bool,
+    /// The question, which can affect how a recording is read.
+    pub(in crate::cli) asked: Asked,
 }
 
 impl InputFlags {
     pub(in crate::cli) fn options(&self) -> InputOptions {
-        InputOptions {
-            plan: self.plan.options(),
-            recording: Some(self.recording.clone()),
-            may_have_measurements: false,
-        }
+        InputOptions { plan: self.plan.options(), recording: Some(self.recording.clone()), ..InputOptions::default() }
     }
 }
 
@@ -86,6 +88,17 @@ impl From<ReadOptions> for InputOptions {
 }
 
 impl InputOptions {
+    /// Adds the values of `--set`, `--architecture` and `--between`. The command reports invalid ones when it applies
+    /// them.
+    pub(in crate::cli) fn asking(mut self, set: &[String], architecture: Option<&str>, between: Option<&str>) -> Self {
+        self.asked.changes = axes(set, None, architecture).unwrap_or_default();
+        if let Some(list) = between.map(str::to_owned) {
+            self.asked.variants =
+                Some(Arc::new(move |file: &ScenarioFile| variants(file, &[], Some(&list)).unwrap_or_default()));
+        }
+        self
+    }
+
     /// Returns true if an option is given that applies only to recordings.
     pub(super) fn is_for_recording(&self) -> bool {
         let Some(flags) = &self.recording else { return false };

@@ -34,7 +34,7 @@ use crate::cli::args::{PriceArgs, ScenarioArgs, SweepArgs, TraceArgs};
 use crate::cli::input::recording::Recording;
 use crate::cli::terminal::console::{Console, Failure, repeat_without};
 pub(super) use crate::commands::InputKind;
-use crate::commands::{Changes, DefaultTeams, EqualTasks, Job};
+use crate::commands::{DefaultTeams, EqualTasks, Job};
 use crate::plan::{ONLY_FOR_PLANS, ReadOptions, has_no_plan_format};
 use crate::prediction::what_if::SavedScenario;
 use crate::problem::Problems;
@@ -157,7 +157,7 @@ impl Input {
         agent_flags::check_not_overridden(&self.file, self.file.axes())?;
         let changes = with_seed(axes(&args.set, args.agents.as_deref(), sweep.architecture.as_deref())?, console.seed);
         let with_all_axes = with_axis_options(changes.clone(), &sweep.questions.axis)?;
-        let base = self.base_for(&with_all_axes, sweep.questions.between.as_deref())?;
+        let base = self.file.clone();
         let file = if let Some(between) = &sweep.questions.between {
             with_settings(base, &args.set, &[], Compared::Variants(&[], Some(between)), console.seed)?
         } else {
@@ -167,7 +167,7 @@ impl Input {
         self.print_notes_once.call_once(|| {
             // A session gets a note on how well the simulation reproduces it. That note depends on the swept
             // architectures.
-            let is_session = self.recording.as_ref().is_some_and(|recording| recording.in_use().session.is_some());
+            let is_session = self.recording.as_ref().is_some_and(|recording| recording.scenario.session.is_some());
             let with_swept_axes = if is_session { changes.apply_axes(file.clone()).ok() } else { None };
             self.describe(console, with_swept_axes.as_ref().unwrap_or(&file), &args.set, Some(sweep));
         });
@@ -210,7 +210,7 @@ impl Input {
     /// Returns the job for `file`, which must be the scenario of this input, possibly with changes.
     pub(super) fn job(&self, file: ScenarioFile) -> Job {
         let command = repeat_without(file.seed(), &["--resume"]);
-        let session = self.recording.as_ref().and_then(|recording| recording.in_use().session.clone());
+        let session = self.recording.as_ref().and_then(|recording| recording.scenario.session.clone());
         Job::new(file, session).repeated_by(&command)
     }
 
@@ -223,26 +223,9 @@ impl Input {
         flag_values: &[changes::FlagValue<'_>],
         compared: Compared<'_>,
     ) -> Result<ScenarioFile, Failure> {
-        let between = match compared {
-            Compared::Variants(_, between) => between,
-            Compared::Nothing => None,
-        };
-        let architecture = flag_values.iter().find(|(_, path, _)| *path == "architecture").map(|(_, _, name)| *name);
-        let base = self.base_for(&axes(set, None, architecture)?, between)?;
-        let file = with_settings(base, set, flag_values, compared, console.seed)?;
+        let file = with_settings(self.file.clone(), set, flag_values, compared, console.seed)?;
         self.print_notes_once.call_once(|| self.describe(console, &file, set, None));
         Ok(file)
-    }
-
-    /// Returns the scenario to which `changes` and `--between` are applied. Only a pool's log has more than one.
-    fn base_for(&self, changes: &Changes, between: Option<&str>) -> Result<ScenarioFile, Failure> {
-        let Some(recording) = &self.recording else { return Ok(self.file.clone()) };
-        // The command reports invalid variants itself.
-        let variants = between.and_then(|list| variants(&self.file, &[], Some(list)).ok()).unwrap_or_default();
-        match recording.replacement_for(changes, &variants) {
-            Some(imported) => Ok(imported.with_sizes()?),
-            None => Ok(self.file.clone()),
-        }
     }
 
     /// Prints the notes on the plan, the settings, the recording and the prices.
@@ -270,10 +253,9 @@ impl Input {
 
     /// Returns the job for the unchanged input, with its notes.
     pub(super) fn into_job(self) -> Job {
-        let Some(recording) = &self.recording else { return self.file.into() };
-        Job::new(self.file, recording.scenario.session.clone())
-            .with_notes(recording.notes())
-            .with_pool_origin(recording.scenario.pool_origin.clone())
+        let Some(recording) = self.recording else { return self.file.into() };
+        let notes = recording.notes();
+        Job::of_recording(self.file, recording.scenario).with_notes(notes)
     }
 
     /// Returns the names and SHA-256 sums of the files that the scenario has named so far.
@@ -376,7 +358,7 @@ fn read_recording(
     hashes: &FileHashes,
 ) -> Result<(ScenarioFile, Option<Recording>), Failure> {
     refuse_plan_options(name, options.plan)?;
-    let read = Recording::read(&options.trace_args(name), prices, hashes.reader(PathBuf::new(), ""));
+    let read = Recording::read(&options.trace_args(name), prices, hashes.reader(PathBuf::new(), ""), &options.asked);
     let accepts_import_options = options.recording.is_some();
     let recording = if accepts_import_options {
         read?

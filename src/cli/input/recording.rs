@@ -1,13 +1,10 @@
 //! Turns a recorded run into a scenario, so that it can take the place of one, as in `brooks sweep session.jsonl`.
 
-use std::sync::OnceLock;
-
 use crate::cli::args::{Format, PriceArgs, TraceArgs};
 use crate::cli::input::prices::Billing;
 use crate::cli::input::traces;
 use crate::cli::terminal::console::{Console, Failure};
-use crate::commands::{Changes, pool_route};
-use crate::experiment::Variant;
+use crate::commands::opener::{Asked, open_runs};
 use crate::prediction::what_if::{self, RunPicker};
 use crate::problem::Note;
 use crate::report::recordings::read_summary::ReadingBlock;
@@ -15,7 +12,6 @@ use crate::report::recordings::reproduction::{REPRODUCTION, reproduction_note};
 use crate::scenario::ScenarioFile;
 use crate::scenario::library::Files;
 use crate::trace::ledger::ReadSummary;
-use crate::trace::pool::PoolReading;
 use crate::trace::read::ImportCaller;
 use crate::trace::{ReadingRules, Trace};
 
@@ -23,8 +19,6 @@ use crate::trace::{ReadingRules, Trace};
 pub(in crate::cli) struct Recording {
     /// The scenario that was inferred from the recording, with the recorded session if there is one.
     pub(in crate::cli) scenario: what_if::Recording,
-    /// What takes the place of a pool's `scenario` for this command, if anything. The first question decides that.
-    replacement: OnceLock<Option<what_if::Recording>>,
     import_notes: Vec<Note>,
     /// How the files were read. `None` if the caller has read them, and reports that itself.
     summary: Option<ReadSummary>,
@@ -36,43 +30,18 @@ pub(in crate::cli) struct Recording {
 }
 
 impl Recording {
-    pub(in crate::cli) fn read(args: &TraceArgs, prices: &PriceArgs, files: Files) -> Result<Recording, Failure> {
-        Recording::read_with(args, prices, files, RunPicker::default(), ReadingRules::Current, &mut |_| ())
-    }
-
-    /// Returns the recording as it was imported, if it is a pool's log and the command asks what a pool cannot answer.
-    pub(in crate::cli) fn replacement_for(
-        &self,
-        changes: &Changes,
-        variants: &[Variant],
-    ) -> Option<&what_if::Recording> {
-        let origin = self.scenario.pool_origin.as_ref()?;
-        self.replacement
-            .get_or_init(|| pool_route::for_changes(origin, &self.scenario.file, changes, variants))
-            .as_ref()
-    }
-
-    /// Reads a pool's log as it was imported, because the `option` does not apply to a pool.
-    pub(in crate::cli) fn leave_pool(&self, option: &str) {
-        if let Some(origin) = &self.scenario.pool_origin {
-            self.replacement.get_or_init(|| pool_route::as_imported(origin, &self.scenario.file, option));
-        }
-    }
-
-    /// Returns the scenario that the command uses: the inferred one, or its replacement.
-    pub(in crate::cli) fn in_use(&self) -> &what_if::Recording {
-        self.replacement.get().and_then(Option::as_ref).unwrap_or(&self.scenario)
-    }
-
-    fn pool_reading(&self) -> Option<&PoolReading> {
-        Some(&self.in_use().pool_origin.as_ref()?.reading)
+    pub(in crate::cli) fn read(
+        args: &TraceArgs,
+        prices: &PriceArgs,
+        files: Files,
+        asked: &Asked,
+    ) -> Result<Recording, Failure> {
+        Recording::read_with(args, prices, files, asked, RunPicker::default(), ReadingRules::Current, &mut |_| ())
     }
 
     fn import_notes(&self) -> Vec<Note> {
         let mut notes = self.import_notes.clone();
-        if let Some(reading) = self.pool_reading() {
-            reading.revise_notes(&mut notes);
-        }
+        self.scenario.reading.revise_notes(&mut notes);
         notes
     }
 
@@ -87,6 +56,7 @@ impl Recording {
         args: &TraceArgs,
         prices: &PriceArgs,
         files: Files,
+        asked: &Asked,
         mut runs: RunPicker,
         rules: ReadingRules,
         visit: &mut dyn FnMut(&mut Trace),
@@ -99,7 +69,7 @@ impl Recording {
         runs.add_removed(&intake.removed);
 
         let name = args.traces.first().map(|path| path.display().to_string()).unwrap_or_default();
-        let mut recording = Recording::of(&name, runs, prices, files)
+        let mut recording = Recording::of(&name, runs, prices, files, asked)
             .map_err(|failure| with_suggested_columns(failure, intake.draft.as_ref()))?;
 
         recording.draft = intake.draft;
@@ -115,6 +85,7 @@ impl Recording {
         runs: RunPicker,
         prices: &PriceArgs,
         files: Files,
+        asked: &Asked,
     ) -> Result<Recording, Failure> {
         let mut billing = Billing::new(prices)?;
         // The bills themselves are not needed. Billing records the calls, from which the notes on prices are made.
@@ -122,11 +93,8 @@ impl Recording {
             billing.bill(trace);
         }
         let user_prices = if prices.prices.is_some() { Some(&*billing.table) } else { None };
-        let mut scenario = runs.recording(name, user_prices)?;
-        scenario.file = scenario.file.with_more_files(files);
         Ok(Recording {
-            scenario,
-            replacement: OnceLock::new(),
+            scenario: open_runs(name, runs, user_prices, Some(files), asked)?,
             import_notes: Vec::new(),
             summary: None,
             mapping_hint: None,
@@ -149,8 +117,8 @@ impl Recording {
     }
 
     fn scenario_notes(&self, changed_scenario: &ScenarioFile) -> Vec<Note> {
-        let mut notes = self.in_use().notes.clone();
-        if let Some(session) = &self.in_use().session
+        let mut notes = self.scenario.notes.clone();
+        if let Some(session) = &self.scenario.session
             && let Some(reproduction) = session.reproduction_in(changed_scenario)
         {
             notes.push(reproduction_note(session, &reproduction));
@@ -160,7 +128,7 @@ impl Recording {
 
     pub(in crate::cli) fn print_notes(&self, console: &Console) {
         self.print_reading(console, None);
-        self.print_scenario_notes(console, &self.in_use().file, false);
+        self.print_scenario_notes(console, &self.scenario.file, false);
     }
 
     /// Prints how the files were read and billed. A command that may read several recordings gives a `name`.
@@ -172,7 +140,7 @@ impl Recording {
     pub(in crate::cli) fn print_reading_before_answer(&self, console: &Console) {
         let mut notes = self.import_notes();
         if let Some(summary) = &self.summary
-            && self.in_use().session.is_none()
+            && self.scenario.session.is_none()
         {
             traces::withhold_notes_on_missing_ids(console, summary, &mut notes);
         }
@@ -181,9 +149,7 @@ impl Recording {
 
     fn print_reading_with(&self, console: &Console, name: Option<&str>, notes: &[Note]) {
         if let Some(mut summary) = self.summary.clone() {
-            if let Some(reading) = self.pool_reading() {
-                reading.revise_summary(&mut summary);
-            }
+            self.scenario.reading.revise_summary(&mut summary);
             let mapping_hint = self.mapping_hint.clone();
             traces::print_reading(console, &ReadingBlock { summary: &summary, notes, name, mapping_hint });
             if let Some(draft) = &self.draft {
@@ -201,7 +167,7 @@ impl Recording {
         changed_scenario: &ScenarioFile,
         is_sweep: bool,
     ) {
-        let real_run = self.in_use().session.as_ref().and_then(|session| session.real_run_in(changed_scenario));
+        let real_run = self.scenario.session.as_ref().and_then(|session| session.real_run_in(changed_scenario));
         let is_screen = console.format == Format::Table && !console.verbose;
         let hides_simulation = is_sweep && is_screen && real_run.is_some_and(|run| run.is_repeated);
 

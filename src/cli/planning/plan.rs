@@ -25,7 +25,7 @@ pub(in crate::cli) struct PlanCommand {
 }
 
 pub(in crate::cli) fn plan(console: &Console, PlanCommand { args, flags, page, tasks }: &PlanCommand) -> CommandResult {
-    let input = Input::open(&args.scenario.scenario, flags.options())?;
+    let input = Input::open(&args.scenario.scenario, flags.options().asking(&args.scenario.set, None, None))?;
     let file = input.scenario(console, &args.scenario)?;
     input.job(file.clone()).refuse_pilot("plan")?;
     if *tasks {

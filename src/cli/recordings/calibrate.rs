@@ -19,13 +19,13 @@ use crate::prediction::calibration::tool_loop::LoggedSession;
 use crate::prediction::calibration::{CallLog, Options, calibrate_demonstrations};
 use crate::prediction::cross_validation;
 use crate::prediction::validation::Case;
+use crate::prediction::what_if::{Purpose, Reading};
 use crate::problem::{Note, plural, quantity};
 use crate::report;
 use crate::report::calibrate::CalibrateReport;
 use crate::scenario::learned_profile::SamplingMethod;
 use crate::scenario::{MAX_BYTES, PriceFile};
 use crate::table::timestamp;
-use crate::trace::pool::PoolLog;
 use crate::trace::read::{Intake, RunKind};
 use crate::trace::{BilledCalls, Trace};
 
@@ -162,19 +162,20 @@ impl Recordings {
     /// Reads the calls as a worker pool if they all belong to one, and adds a note if only some of them do.
     fn find_pool(&mut self, model: Option<&str>) {
         let runs = std::mem::take(&mut self.runs_with_tasks);
-        let mut tables = runs.chunk_by(|_, next| !next.header.may_begin_pool());
-        let Some(log) = tables.find_map(PoolLog::find) else { return };
-        if log.trace.steps.len() < self.calls.calls() || model.is_some_and(|model| !self.calls.is_all_of(model)) {
+        let tables = runs.chunk_by(|_, next| !next.header.may_begin_pool());
+        let readings: Vec<Reading> = tables.map(|table| Reading::of(table, Purpose::Description)).collect();
+        drop(runs);
+
+        let Some(log) = readings.iter().find_map(Reading::pool) else { return };
+        if log.trace().steps.len() < self.calls.calls() || model.is_some_and(|model| !self.calls.is_all_of(model)) {
             let text = "tasks, pauses and rate limits are learned only from the whole log of one worker pool, so each \
                         call counts on its own here";
             self.intake.notes.push(Note::new("not-as-pool", text));
             return;
         }
 
-        if let Some(reading) = &log.reading {
-            reading.revise_summary(&mut self.intake.summary);
-            reading.revise_notes(&mut self.intake.notes);
-        }
+        log.revise_summary(&mut self.intake.summary);
+        log.revise_notes(&mut self.intake.notes);
         self.calls = CallLog::from_pool(log);
     }
 }

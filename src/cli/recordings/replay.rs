@@ -15,7 +15,7 @@ use crate::cli::recordings::lone_durations;
 use crate::cli::recordings::trace_format::TraceFormat;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, repeat, shell_word};
 use crate::commands::{Answer, Changes, Job, Question, Questions, Studies};
-use crate::prediction::what_if::{self, SavedScenario};
+use crate::prediction::what_if::{Purpose, Reading, SavedScenario};
 use crate::problem::{Note, one_line};
 use crate::record::Log;
 use crate::report::document::Document;
@@ -25,7 +25,6 @@ use crate::report::timeline::{Heading, Timeline};
 use crate::report::wording::terms::Terms;
 use crate::scenario::ScenarioFile;
 use crate::trace::Trace;
-use crate::trace::pool::PoolLog;
 use crate::trace::read::Intake;
 use crate::trace::replay::{self, replay as replay_trace};
 
@@ -165,15 +164,6 @@ fn overrides(console: &Console, options: &ReplayCommand) -> Result<Changes, Fail
     input::with_axis_options(input::with_seed(changes, console.seed), &options.axis)
 }
 
-/// Returns the scenario of a recording that suits the changes of the command line.
-fn scenario_for<'a>(
-    console: &Console,
-    options: &ReplayCommand,
-    recording: &'a Recording,
-) -> Result<&'a what_if::Recording, Failure> {
-    Ok(recording.replacement_for(&overrides(console, options)?, &[]).unwrap_or(&recording.scenario))
-}
-
 /// Writes the scenario that `brooks sweep` makes of the recording, with the changes of the command line.
 fn save(console: &Console, options: &ReplayCommand, path: &Path) -> CommandResult {
     let args = &options.args;
@@ -183,9 +173,9 @@ fn save(console: &Console, options: &ReplayCommand, path: &Path) -> CommandResul
 
     // The saved scenario looks for the files that it names in its own folder.
     let files = input::files(path.parent().unwrap_or(Path::new("")).to_owned(), "");
-    let recording = Recording::read(&args.traces, &args.prices, files)?;
+    let recording = Recording::read(&args.traces, &args.prices, files, &overrides(console, options)?.into())?;
     let stem = path.file_stem().unwrap_or_default().to_string_lossy();
-    let file = scenario_for(console, options, &recording)?.with_sizes()?;
+    let file = recording.scenario.with_sizes()?;
     // A setting is parsed as YAML, so a name such as `2027` needs quotes to remain text.
     let quoted_name = serde_json::Value::from(&*stem).to_string();
     let renamed = file.with(&[("name".to_owned(), quoted_name)])?;
@@ -243,10 +233,11 @@ fn print_predictions(
     // The JSON of several runs is a list, even if they share one prediction.
     let is_json_list = has_several_predictions || questions.iter().any(|question| question.runs.picked().len() > 1);
 
+    let asked = overrides(console, options)?.into();
     let mut json_documents = Vec::new();
     let mut csv_tables = Vec::new();
     for (index, Question { number, name, runs }) in questions.into_iter().enumerate() {
-        let recording = Recording::of(&name, runs, &args.prices, input::files(PathBuf::new(), ""))?;
+        let recording = Recording::of(&name, runs, &args.prices, input::files(PathBuf::new(), ""), &asked)?;
         let job = prediction_job(console, options, &recording)?;
         let answer = job.sweep()?;
         recording.print_reading(console, None);
@@ -283,7 +274,7 @@ fn print_prediction(console: &Console, answer: &Answer<'_>, page: Option<&Path>)
 
 /// Returns the job that simulates the recorded work with the changes of the command line.
 fn prediction_job(console: &Console, options: &ReplayCommand, recording: &Recording) -> Result<Job, Failure> {
-    let scenario = scenario_for(console, options, recording)?;
+    let scenario = &recording.scenario;
     let file = apply_overrides(console, scenario.file.clone(), options)?;
     let command = repeat(file.seed());
     Ok(Job::new(file, scenario.session.clone()).repeated_by(&command))
@@ -296,10 +287,9 @@ fn read_questions(console: &Console, args: &ReplayArgs) -> Result<(Vec<Question>
         collector.add(trace);
         Ok(())
     })?;
-    if let Some(reading) = PoolLog::find(collector.workflow.picked()).and_then(|log| log.reading) {
-        reading.revise_summary(&mut intake.summary);
-        reading.revise_notes(&mut intake.notes);
-    }
+    let reading = Reading::of(collector.workflow.picked(), Purpose::Prediction);
+    reading.revise_summary(&mut intake.summary);
+    reading.revise_notes(&mut intake.notes);
     traces::print_intake_briefly(console, &mut intake);
     collector.workflow.add_removed(&intake.removed);
 

@@ -16,6 +16,7 @@ use crate::cli::input::{agent_flags, prices, regular_file, traces};
 use crate::cli::terminal::console::{Console, Failure, shell_word};
 use crate::commands::Changes;
 use crate::commands::accepted::Kind;
+use crate::commands::opener::{Asked, reopen};
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::{RequestComparison, Tolerances, compare_resent};
 use crate::experiment::baseline::{BaselineDetails, BaselineKind, ScenarioSource};
@@ -75,6 +76,7 @@ pub(in crate::cli) struct Prepared {
     pub(in crate::cli) details: BaselineDetails,
     /// The seed that a new baseline gets without `--seed`.
     pub(in crate::cli) default_seed: u64,
+    pub(in crate::cli) is_pool_log: bool,
     recording: Option<Recording>,
     /// The prices of `--prices`, if there are recorded calls to apply them to.
     price_table: Option<PriceFile>,
@@ -167,7 +169,7 @@ impl BaselineInput {
     }
 
     /// Applies the overrides in `source` (`-a`, `-n` and `--set`). If `seed` is given, it replaces the scenario's seed.
-    pub(in crate::cli) fn prepare(self, source: &ScenarioSource, seed: Option<u64>) -> Result<Prepared, Failure> {
+    pub(in crate::cli) fn prepare(mut self, source: &ScenarioSource, seed: Option<u64>) -> Result<Prepared, Failure> {
         let ScenarioSource { agents, architecture, set, .. } = source;
         let default_seed = self.file.seed();
         // The seed needs setting only if it differs from the scenario's, or if a `--set` may change the scenario's.
@@ -180,10 +182,15 @@ impl BaselineInput {
 
         agent_flags::check_not_overridden(&self.file, self.file.axes())?;
         let changes = input::axes(set, agents.as_deref(), architecture.as_deref())?;
-        let base = match self.recording.as_ref().and_then(|recording| recording.replacement_for(&changes, &[])) {
-            Some(imported) => imported.with_sizes()?.with_built_ins(self.file.built_ins())?,
-            None => self.file,
-        };
+        // The changes may come from the stored baseline, which is found by the name of the opened input.
+        let is_pool_log = self.recording.as_ref().is_some_and(|recording| recording.scenario.origin.is_some());
+        let mut base = self.file;
+        if let Some(recording) = &mut self.recording
+            && let Some(imported) = reopen(&recording.scenario, &changes.clone().into())
+        {
+            base = imported.with_sizes()?.with_built_ins(base.built_ins())?;
+            recording.scenario = imported;
+        }
         let mut file = changes.apply_axes(input::with_seed(changes.clone(), seed).apply_settings(base)?)?;
 
         let (prices_path, price_table) = self.prices.unzip();
@@ -220,7 +227,7 @@ impl BaselineInput {
                 add_session_models(&mut details.built_in, recording, &file);
             }
         }
-        Ok(Prepared { file, written, details, default_seed, recording: self.recording, price_table })
+        Ok(Prepared { file, written, details, default_seed, is_pool_log, recording: self.recording, price_table })
     }
 }
 
@@ -230,14 +237,9 @@ impl Prepared {
         self.recording.is_some()
     }
 
-    /// Returns true if the input is the log of a worker pool.
-    pub(in crate::cli) fn is_pool_log(&self) -> bool {
-        self.recording.as_ref().is_some_and(|recording| recording.scenario.pool_origin.is_some())
-    }
-
     /// Returns the ledger of the recorded session or requests, if there are any.
     pub(in crate::cli) fn ledger(&self) -> Option<Ledger> {
-        let session = self.recording.as_ref().and_then(|recording| recording.in_use().session.as_ref());
+        let session = self.recording.as_ref().and_then(|recording| recording.scenario.session.as_ref());
         session.map(|session| session.ledger.clone()).or_else(|| self.file.ledger())
     }
 
@@ -262,7 +264,7 @@ impl Prepared {
         match &self.recording {
             Some(recording) => {
                 recording.print_reading(console, Some(self.file.name()));
-                recording.print_scenario_notes(console, &recording.in_use().file, false);
+                recording.print_scenario_notes(console, &recording.scenario.file, false);
             }
             None => traces::print_reading_of_scenario(console, &self.file, Some(self.file.name())),
         }
@@ -348,11 +350,12 @@ fn read_recording(
     collector: &mut RequestCollector,
 ) -> Result<Recording, Failure> {
     let prices = PriceArgs { prices: prices.map(Path::to_owned) };
-    let picker = RunPicker::for_baseline(built_ins.clone());
-    let picker = if rules.is_since_model_13() { picker } else { picker.without_pools() };
+    let picker = RunPicker::for_baseline(built_ins.clone(), rules);
     // There is no scenario file, so file names are relative to the working directory.
     let files = input::files(PathBuf::new(), "");
-    Recording::read_with(args, &prices, files, picker, rules, &mut |trace: &mut Trace| collector.add(trace))
+    Recording::read_with(args, &prices, files, &Asked::default(), picker, rules, &mut |trace: &mut Trace| {
+        collector.add(trace)
+    })
 }
 
 /// If a scenario names a recording as its workflow, passes the traces to `collector`, which may reduce them.
@@ -376,7 +379,7 @@ fn with_reduced_traces(file: &ScenarioFile, traces: &[Trace]) -> Result<Scenario
 /// If the recording is a session (of a coding agent or a task board, rather than an application's requests), adds the
 /// built-in prices of the models that it called to `used`.
 fn add_session_models(used: &mut UsedBuiltIns, recording: &Recording, file: &ScenarioFile) {
-    let Some(session) = &recording.in_use().session else { return };
+    let Some(session) = &recording.scenario.session else { return };
     let models: BTreeSet<_> = session.trace.steps.iter().filter_map(|step| session.trace.model_of(step)).collect();
     for model in models {
         used.add_model(file.built_ins(), model);

@@ -3,12 +3,11 @@
 //! If the scenario is too large or uses features that the explorer lacks, the command suggests a reduced version.
 
 use crate::cli::args::{ExploreArgs, Format};
-use crate::cli::input::Input;
+use crate::cli::input::{Input, InputOptions};
 use crate::cli::teaching::diagram::DiagramOptions;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, repeat, shell_word};
 use crate::cli::terminal::progress::Progress;
 use crate::experiment::LoggedRun;
-use crate::plan::ReadOptions;
 use crate::problem::{Problem, Problems};
 use crate::report::explore::ExplorationReport;
 use crate::report::{GuidedReport, SpaceTime, narrate};
@@ -51,7 +50,8 @@ pub(in crate::cli) fn explore(console: &Console, options: &ExploreCommand) -> Co
     options.diagram.check_title(has_timeline)?;
 
     let args = &options.args;
-    let input = Input::open(&args.scenario.scenario, ReadOptions::default())?;
+    let input_options = InputOptions::default().asking(&args.scenario.set, args.architecture.as_deref(), None);
+    let input = Input::open(&args.scenario.scenario, input_options)?;
     let file = input.point(console, &args.scenario, args.architecture.as_deref())?;
     let scenario = file.scenario()?;
     let bounds = search_bounds(&scenario, args);

@@ -52,7 +52,8 @@ pub(in crate::cli) fn run(
     diagram.check_title(args.timeline.is_some() || args.page.html.is_some())?;
     // An unknown format of `--trace-out` is reported before the run, not after it.
     let format = args.trace_out.as_deref().map(TraceFormat::from_path).transpose()?;
-    let input = job_flags.open(JobCommand::RUN, &args.scenario.scenario, &input_flags.options(), prices)?;
+    let options = input_flags.options().asking(&args.scenario.set, args.architecture.as_deref(), None);
+    let input = job_flags.open(JobCommand::RUN, &args.scenario.scenario, &options, prices)?;
     let file = input.point(console, &args.scenario, args.architecture.as_deref())?;
     if args.step {
         return step_through(console, &file.scenario()?.of_replication(args.replication), args.replication, diagram);

@@ -185,13 +185,7 @@ impl CompareReport {
             let noun = if terms.is_workflow { "request" } else { "task" };
             notes.push(format!("Calls, tokens and cost are those of one {noun}."));
         }
-        let baseline = if terms.is_pool {
-            "one worker"
-        } else if terms.is_workflow {
-            "a concurrency of 1"
-        } else {
-            baseline_in_words(&self.rows.baseline)
-        };
+        let baseline = if terms.is_workflow { terms.words().smallest } else { baseline_in_words(&self.rows.baseline) };
         let runs = plural(self.replications, "run");
         notes.push(format!("Each team has {runs}, on the same random numbers. Speedups are relative to {baseline}."));
         notes.extend(compare::noise(&self.comparisons));

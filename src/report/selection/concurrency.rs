@@ -79,7 +79,8 @@ pub(super) fn higher_concurrency_hint(answer: &OptimalResult, widest: usize, ter
     if !are_all_late || widest <= highest as usize {
         return None;
     }
-    let (size, steps) = (terms.candidate(), if terms.is_pool { "tasks" } else { "steps" });
+    let size = terms.candidate();
+    let steps = terms.words().parts;
     Some(format!(
         "No {size} above {highest} was tried, but up to {widest} {steps} can run at once; try -n {highest},{widest}."
     ))

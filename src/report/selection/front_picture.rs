@@ -13,7 +13,7 @@ use crate::report::wording::terms::Terms;
 /// Returns an SVG; `None` if no team completes.
 pub fn to_svg(scenario: &str, answer: &OptimalResult) -> Option<String> {
     let advised = answer.advised().map(|(_, team)| team);
-    let terms = Terms { is_workflow: false, is_pool: false, time: answer.time() };
+    let terms = Terms { time: answer.time(), ..Terms::default() };
     let panel = FrontPanel::new(answer, advised, terms, true);
     FrontPicture { panel, reason: None }.draw(scenario, &[], None).to_svg(true)
 }

@@ -40,17 +40,6 @@ fn parameters(fit: &Fit, with_intervals: bool) -> String {
     parts.join(", ")
 }
 
-/// Returns the nouns for one unit of size and for several sizes, such as `agent` and `team sizes`.
-fn nouns(terms: Terms) -> (&'static str, &'static str) {
-    if terms.is_pool {
-        ("worker", "pool sizes")
-    } else if terms.is_workflow {
-        ("slot", "concurrencies")
-    } else {
-        ("agent", "team sizes")
-    }
-}
-
 /// Describes the trend of a curve, and the law that fits it.
 fn verdict_in(verdict: &CurveVerdict, terms: Terms) -> String {
     let Some(trend) = verdict.judgement.trend else { return describe_without_trend(&verdict.fits, terms) };
@@ -69,7 +58,7 @@ fn verdict_in(verdict: &CurveVerdict, terms: Terms) -> String {
 
 /// Describes `trend`, followed by the clause on the `law` and by the `warning` where they add something.
 fn describe_trend(verdict: &CurveVerdict, trend: Trend, law: &str, warning: &str, terms: Terms) -> String {
-    let (unit, _) = nouns(terms);
+    let unit = terms.words().unit;
     let largest = verdict.fits.largest;
 
     // A curve that has reached its bound cannot rise much further, so it is not described as rising.
@@ -111,7 +100,8 @@ fn describe_trend(verdict: &CurveVerdict, trend: Trend, law: &str, warning: &str
 
 /// Explains why no law was fitted to a curve that has a trend.
 fn why_no_law_fits(verdict: &CurveVerdict, terms: Terms) -> String {
-    let (unit, sizes) = nouns(terms);
+    let unit = terms.words().unit;
+    let sizes = terms.words().several_sizes;
     if matches!(verdict.fits.verdict, Verdict::NoRegime(NoRegime::Undecided { .. })) {
         return format!("too few {sizes} to fit a law");
     }
@@ -132,7 +122,8 @@ fn why_no_law_fits(verdict: &CurveVerdict, terms: Terms) -> String {
 
 /// Describes a curve on which no team is clearly faster than the smallest.
 fn describe_without_trend(fits: &Fits, terms: Terms) -> String {
-    let (unit, sizes) = nouns(terms);
+    let unit = terms.words().unit;
+    let sizes = terms.words().several_sizes;
     match fits.verdict {
         Verdict::NoRegime(NoRegime::Flat { .. }) => "no team is over 5 % faster than the smallest".to_owned(),
         Verdict::NoRegime(NoRegime::Falling { gain }) => {

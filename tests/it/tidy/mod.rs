@@ -130,6 +130,24 @@ fn front_ends_do_not_decide_whether_a_recording_is_a_workflow() {
 }
 
 #[test]
+fn recordings_are_opened_and_classified_in_one_place() {
+    let owners = [
+        (".into_recording", "src/commands/opener.rs"),
+        (".as_imported", "src/commands/opener.rs"),
+        ("PoolLog::find", "src/prediction/what_if/reading.rs"),
+    ];
+    let mut files = sources(&ALL_FOLDERS);
+    files.retain(|file| !file.path.starts_with("src/trace/"));
+
+    for (call, owner) in owners {
+        let (allowed, offences): (Vec<_>, Vec<_>) =
+            calls::of(&files, &[call]).into_iter().partition(|line| line.starts_with(owner));
+        assert!(!allowed.is_empty(), "{owner} no longer calls {call}");
+        assert_none(&offences);
+    }
+}
+
+#[test]
 fn code_does_not_search_the_text_of_its_own_messages() {
     let list = std::fs::read_to_string(root().join("tests/it/tidy/text_readers.txt")).expect("the list");
     let readers: Vec<&str> = list.lines().filter(|line| !line.is_empty() && !line.starts_with('#')).collect();

@@ -1,6 +1,6 @@
 //! The job of a race, and what each side makes of it.
 
-use brooks::prediction::what_if::RunPicker;
+use brooks::commands::open_traces;
 use brooks::scenario::ScenarioFile;
 use brooks::trace::Trace;
 
@@ -58,9 +58,7 @@ impl Sides {
 
 /// Returns the scenario that `brooks run` makes of a recording. A workflow keeps the order and the times of its calls.
 fn recorded_job(trace: &Trace, seed: Option<&str>) -> Result<ScenarioFile, Failure> {
-    let mut runs = RunPicker::default();
-    runs.add(trace.clone());
-    let recording = runs.recording("recording", None)?;
+    let (recording, _) = open_traces("recording", vec![trace.clone()], None)?;
 
     let settings = Vec::from_iter(seed.map(|seed| ("seed".to_owned(), seed.to_owned())));
     with_settings(&recording.file, &settings)

@@ -68,7 +68,7 @@ pub(super) fn record(
     }
     prepared.describe(console);
     // The numbers of a pool's workers can pass for team sizes.
-    if !prepared.is_pool_log()
+    if !prepared.is_pool_log
         && let Some(note) = note_on_other_reading(&source.scenario, flags)
     {
         console.tell(note);

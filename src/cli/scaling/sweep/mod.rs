@@ -26,7 +26,7 @@ use crate::cli::input::agent_flags;
 use crate::cli::input::idle_settings;
 use crate::cli::input::job_flags::{self, JobCommand, JobFlags};
 use crate::cli::input::traces::pilot::asks_for_votes;
-use crate::cli::input::{Input, InputFlags, InputOptions, profile_flag};
+use crate::cli::input::{self, Input, InputFlags, InputOptions, profile_flag};
 use crate::cli::scaling::sweep::overridden::TypedOption;
 use crate::cli::scaling::sweep::stream::PlannedSweep;
 use crate::cli::stored::totals;
@@ -161,6 +161,12 @@ fn check_and_run(planned: PlannedSweep<'_>) -> CommandResult {
 /// votes, the input is read as a pilot.
 fn open_input(command: &SweepCommand, args: &SweepArgs) -> Result<Input, Failure> {
     let options = InputOptions { may_have_measurements: true, ..command.input_flags.options() };
+    let mut options = options.asking(&[], None, args.questions.between.as_deref());
+    options.asked.changes =
+        input::axes(&args.scenario.set, args.scenario.agents.as_deref(), args.architecture.as_deref())
+            .and_then(|changes| input::with_axis_options(changes, &args.questions.axis))
+            .unwrap_or_default();
+
     let is_about_votes = asks_for_votes(args.scenario.set.iter().chain(&args.questions.axis));
     if job_flags::replace_scenario(args) || !is_about_votes {
         return command.job_flags.open(JobCommand::SWEEP, &args.scenario.scenario, &options, &command.prices);

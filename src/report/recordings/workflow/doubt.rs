@@ -9,6 +9,7 @@ use crate::problem::{Note, one_line};
 use crate::report::listed;
 use crate::report::recordings::reproduction::unreliable;
 use crate::report::render::number;
+use crate::report::wording::terms::Terms;
 use crate::trace::ledger::Stamps;
 
 /// The maximum number of models that are named.
@@ -21,7 +22,7 @@ const POOL_REMEDY: &str = "Record the agent of each call, or add --set workload.
 /// Returns the sentence that takes the place of the advice if the simulation misses the recorded time.
 pub(super) fn unreproduced_sentence(answer: &WorkflowSweep) -> Option<String> {
     let recorded = answer.recorded.as_ref()?;
-    let size = if answer.pool().is_some() { "a pool of" } else { "a concurrency of" };
+    let size = Terms::of_workflow(answer).words().of_size;
     answer.is_unreliable().then(|| unreliable(&recorded.reproduction, size))
 }
 

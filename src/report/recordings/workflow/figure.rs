@@ -19,6 +19,7 @@ use crate::report::sweeps::request_sentences::describe_load;
 use crate::report::sweeps::request_table::RequestRow;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::wording::conditions;
+use crate::report::wording::terms::Terms;
 
 /// The maximum number of curves in the figure.
 const MAX_CURVES: usize = 8;
@@ -129,8 +130,7 @@ impl<'a> RequestTimes<'a> {
     fn x_axis(&self) -> ChartAxis {
         match self.along {
             Along::Slots(owner) => ChartAxis::chosen(slots_noun(owner), AxisUnit::Whole),
-            Along::Concurrency if self.answer.pool().is_some() => ChartAxis::chosen("workers", AxisUnit::Whole),
-            Along::Concurrency => ChartAxis::chosen("concurrency", AxisUnit::Whole),
+            Along::Concurrency => ChartAxis::chosen(Terms::of_workflow(self.answer).sizes(), AxisUnit::Whole),
             Along::Rate => ChartAxis::chosen("requests a minute", AxisUnit::Number),
             Along::Number => {
                 ChartAxis::chosen(conditions::name(axis_name(&self.answer.result.axes, self.axis)), AxisUnit::Number)

@@ -14,6 +14,7 @@ use crate::report::recordings::workflow::{application, doubt, load, pool, readin
 use crate::report::render::number;
 use crate::report::wording::bill_check::{bounded_cost, mismatches};
 use crate::report::wording::conditions::{capitalised, tied_points};
+use crate::report::wording::terms::Terms;
 
 /// Turns the answer to a sweep of a workflow into sentences.
 pub(super) struct WorkflowWording<'a> {
@@ -165,7 +166,7 @@ impl WorkflowWording<'_> {
         if is_same(seconds, fastest_seconds) {
             let is_lowest_concurrency = curve.len() > 1 && row == curve[0];
             let has_parallel_steps = self.answer.widest > 1;
-            let more = if self.answer.pool().is_some() { "More workers do" } else { "A higher concurrency does" };
+            let more = Terms::of_workflow(self.answer).words().more_do;
             return (is_lowest_concurrency && has_parallel_steps)
                 .then(|| format!("{more} not help with these settings."));
         }
@@ -305,7 +306,7 @@ impl WorkflowWording<'_> {
         } else if self.answer.reading.may_have_pools {
             format!("If the calls form chains, use a concurrency of {concurrency}")
         } else if self.recorded_concurrency() == Some(concurrency) {
-            format!("Use {size}, the recorded {}", if self.answer.pool().is_some() { "number" } else { "one" })
+            format!("Use {size}, {}", Terms::of_workflow(self.answer).words().recorded_size)
         } else {
             format!("Use {size}")
         }

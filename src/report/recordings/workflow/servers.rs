@@ -9,6 +9,7 @@ use crate::prediction::what_if::WorkflowSweep;
 use crate::problem::{one_line, plural};
 use crate::report::recordings::workflow::{doubt, pool};
 use crate::report::render::shell::shell_word;
+use crate::report::wording::terms::Terms;
 use crate::scenario::{ModelSharing, servers_text};
 use crate::spec::ServerSpec;
 
@@ -65,12 +66,10 @@ fn describe_slowdown(answer: &WorkflowSweep, model: &ModelSharing) -> String {
             " No concurrency makes it more than {:.1} times as fast as one call at a time.",
             server.greatest_speedup()
         )
-    } else if answer.pool().is_some() && !has_other_steps {
-        " More workers will not help.".to_owned()
     } else if has_other_steps {
         " More concurrency will not help those calls, only the other steps.".to_owned()
     } else {
-        " More concurrency will not help.".to_owned()
+        format!(" {} will not help.", Terms::of_workflow(answer).words().more)
     };
     let model_clause = to_model_clause(answer, std::slice::from_ref(model));
     format!("Calls{model_clause} slowed each other down, as on a server with {kind}.{outlook}")

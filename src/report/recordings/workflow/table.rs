@@ -52,7 +52,7 @@ pub(super) fn points<'a>(answer: &'a WorkflowSweep, findings: &Findings) -> Poin
     columns.extend(failure_column(answer, if shows_exact_failures { number::percent_of } else { number::percent }));
     columns.extend(request_table::load_columns(&requests));
 
-    let terms = Terms::of_workflow(answer.pool().is_some());
+    let terms = Terms::of_workflow(answer);
     PointFigures { sweep: &answer.result, terms, columns, marks: marks(answer, findings) }
 }
 

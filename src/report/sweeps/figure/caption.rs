@@ -11,6 +11,7 @@ use crate::report::render::number;
 use crate::report::wording::job::{agents_sentences, job_line, swept_line};
 use crate::report::wording::logged_load;
 use crate::report::wording::outcome::between;
+use crate::report::wording::terms::Terms;
 
 /// The panels and their labels show up to this many axes, including the size. The caption lists any more.
 const MOST_SHOWN_AXES: usize = 3;
@@ -106,8 +107,7 @@ pub(in crate::report) fn intervals(panels: &[FigurePanel]) -> Option<String> {
 pub(in crate::report) fn rings(summary: &SweepSummary, panels: &[FigurePanel]) -> Option<String> {
     let most_rings = panels.iter().map(|panel| panel.marks().filter(|mark| mark.is_ringed).count()).max()?;
     let advice = match summary.plain_rule_tolerance() {
-        _ if summary.is_pool => "the advised number of workers".to_owned(),
-        _ if summary.is_workflow => "the advised concurrency".to_owned(),
+        _ if summary.is_workflow => format!("the advised {}", Terms::of_summary(summary).candidate()),
         Some(tolerance) => format!("the cheapest team within {} of the best time seen", number::percent(tolerance)),
         None => "the advised team".to_owned(),
     };

@@ -34,11 +34,7 @@ pub(super) struct DrawnCurves<'a> {
 }
 
 pub(super) fn finding_words(summary: &SweepSummary) -> FindingWords<'_> {
-    FindingWords {
-        summary,
-        terms: Terms { is_workflow: summary.is_workflow, is_pool: summary.is_pool, ..Terms::default() },
-        advised: None,
-    }
+    FindingWords { summary, terms: Terms::of_summary(summary), advised: None }
 }
 
 /// Returns the row that identifies a curve.

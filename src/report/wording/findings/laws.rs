@@ -131,13 +131,7 @@ pub(crate) fn has_notable_height(fit: &GuntherFit) -> bool {
 
 /// Says that the teams of some curves reach their law. `error` is the largest relative distance from it.
 pub(crate) fn within_law(words: &FindingWords<'_>, curves: &[&LawVerdict], error: f64) -> String {
-    let subject = if words.terms.is_pool {
-        "pool"
-    } else if words.terms.is_workflow {
-        "concurrency"
-    } else {
-        "team"
-    };
+    let subject = words.terms.words().group;
     let all_finish = curves.iter().all(|curve| curve.teams.len() == curve.points.len());
     let finishing = if all_finish { "" } else { " that finishes" };
     let is_certain = curves.iter().all(|curve| curve.serial.is_some_and(|test| test.outcome == LawOutcome::Holds));
@@ -302,13 +296,7 @@ impl FindingWords<'_> {
     /// Names the sizes behind Gunther's prediction: `1 to 24 agents`.
     pub(crate) fn fitted_sizes(&self, prediction: &GuntherPrediction) -> String {
         let range = format!("{} to {}", prediction.from, prediction.up_to);
-        if self.terms.is_pool {
-            format!("{range} workers")
-        } else if self.terms.is_workflow {
-            format!("concurrencies of {range}")
-        } else {
-            format!("{range} agents")
-        }
+        self.terms.range(&range)
     }
 
     /// Compares the fastest team of a curve with the largest, if Gunther's law has found a peak between them.
@@ -394,13 +382,7 @@ pub(super) fn slower(
 ) -> String {
     let largest = finding.rows[0];
     let fastest = finding.rows[1];
-    let subject = if words.terms.is_pool {
-        "More workers are"
-    } else if words.terms.is_workflow {
-        "A higher concurrency is"
-    } else {
-        "More agents are"
-    };
+    let subject = words.terms.words().more_are;
     let why = causes.and_then(grounds::reason).map_or(String::new(), |reason| format!(" because {reason}"));
 
     let settings = words.summary.curve_settings(largest);

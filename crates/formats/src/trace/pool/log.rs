@@ -1,5 +1,7 @@
 //! Joins the runs that a table was imported as into the one trace of a pool.
 
+use std::sync::Arc;
+
 use super::stages::WorkerPool;
 use super::table_ids::{IdPlace, StampSide, TableIds};
 use crate::engine::Time;
@@ -18,18 +20,11 @@ const NOTES_ON_SIDE: [&str; 2] = ["times-read-as-ends", "unclear-stamps"];
 /// A recording that was recognised as a pool.
 #[doc(hidden)]
 pub struct PoolLog {
-    /// All calls, with their tasks and their recorded times.
-    pub trace: Trace,
+    /// Holds one trace, in the form that a scenario shares.
+    joined: Arc<[Trace]>,
     pub pool: WorkerPool,
     /// `None` if the recording had been joined before.
-    pub reading: Option<PoolReading>,
-}
-
-/// How the reading of a pool differs from that of its importer.
-#[derive(Clone)]
-#[doc(hidden)]
-pub struct PoolReading {
-    task_column: String,
+    task_column: Option<String>,
     /// The side of its calls that the time stamps mark, if the importer had guessed the other one.
     corrected_side: Option<StampSide>,
 }
@@ -49,7 +44,7 @@ impl PoolLog {
             && trace.header.is_pool()
         {
             let pool = WorkerPool::find(trace)?;
-            return Some(PoolLog { trace: trace.clone(), pool, reading: None });
+            return Some(PoolLog { joined: Arc::from(runs), pool, task_column: None, corrected_side: None });
         }
         let ids = runs.first()?.header.table_ids()?;
         match ids.place {
@@ -114,13 +109,28 @@ impl PoolLog {
         let mut trace = builder.finish(is_dated);
         removed.move_to(std::slice::from_mut(&mut trace));
         let pool = WorkerPool::find(&trace)?;
-        Some(PoolLog { trace, pool, reading: Some(PoolReading { task_column: ids.column.clone(), corrected_side }) })
+        Some(PoolLog { joined: Arc::from([trace]), pool, task_column: Some(ids.column.clone()), corrected_side })
     }
-}
 
-impl PoolReading {
+    /// Returns all calls, with their tasks and their recorded times.
+    pub fn trace(&self) -> &Trace {
+        &self.joined[0]
+    }
+
+    /// Returns the trace as the only run of a workflow.
+    pub fn as_runs(&self) -> Arc<[Trace]> {
+        Arc::clone(&self.joined)
+    }
+
+    /// Returns true if the recording was already the trace of a pool, as beside a saved scenario.
+    pub fn was_joined(&self) -> bool {
+        self.task_column.is_none()
+    }
+
     pub fn revise_summary(&self, summary: &mut ReadSummary) {
-        summary.read_as_pool(&self.task_column, self.corrected_side.is_some());
+        if let Some(column) = &self.task_column {
+            summary.read_as_pool(column, self.corrected_side.is_some());
+        }
     }
 
     /// Removes the importer's notes that do not hold for the pool, and notes a corrected side of the stamps.

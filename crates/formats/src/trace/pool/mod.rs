@@ -18,7 +18,7 @@ mod table_ids;
 
 pub use limit::FittedLimit;
 pub(in crate::trace) use limit::names_refusal;
-pub use log::{PoolLog, PoolReading, PooledRequests};
+pub use log::{PoolLog, PooledRequests};
 pub(in crate::trace) use stages::FEWEST_TASKS;
 pub use stages::{PoolCall, PoolStage, PoolTask, WorkerPool};
 pub(in crate::trace) use table_ids::{IdPlace, StampSide, TableIds};

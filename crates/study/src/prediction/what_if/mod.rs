@@ -6,7 +6,7 @@
 //! - If not, its steps are cut into segments of work that take their recorded time. The segments of a coding agent
 //!   are tool loops, and teams incur the overheads of `teamwork`.
 //!
-//! A workflow is simulated call by call instead (`workflow.rs`). `recording.rs` chooses between these, and
+//! A workflow is simulated call by call instead (`workflow.rs`). `reading.rs` chooses between these, and
 //! `uncertainty.rs` adds prediction intervals. `real_run.rs` limits what a real team in rounds predicts. See
 //! docs/mechanisms/replay.md.
 
@@ -14,6 +14,7 @@ mod as_workload;
 mod coding_session;
 mod learned_policy;
 mod limited_range;
+mod reading;
 mod real_run;
 mod recorded_scenario;
 mod recording;
@@ -24,10 +25,12 @@ mod workflow;
 #[doc(hidden)]
 pub use as_workload::{Reproduction, SavedScenario};
 #[doc(hidden)]
+pub use reading::{Purpose, Reading};
+#[doc(hidden)]
 pub use real_run::{is_real_run, measure_task_list};
 pub use recorded_scenario::scenario;
 #[doc(hidden)]
-pub use recording::{PoolOrigin, RecordedSession, Recording, RunPicker};
+pub use recording::{ImportedRuns, RecordedSession, Recording, RunPicker};
 pub use uncertainty::{BETWEEN_RUNS, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, WhatIfAnswer};
 #[doc(hidden)]
 pub use uncertainty::{REAL_RUN_LOG_SD, TEAMWORK_LOG_SD, range_of_real_run};

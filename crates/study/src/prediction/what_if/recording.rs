@@ -10,15 +10,16 @@ use crate::engine::{SortedSet, Time};
 use crate::experiment::advice::{RealRun, RunEvidence, Subject};
 use crate::experiment::anchor::Anchor;
 use crate::prediction::what_if::as_workload::error;
+use crate::prediction::what_if::reading::{Purpose, Reading};
 use crate::prediction::what_if::recorded_scenario::{FILE, scenario_name};
 use crate::prediction::what_if::{Reproduction, WhatIf, real_run};
 use crate::problem::{Note, Problem, Problems, one_line, plural};
 use crate::scenario::library::Files;
 use crate::scenario::{BuiltIns, Node, PriceFile, RecordedRuns, ScenarioFile, TEAM_SIZE};
 use crate::trace::ledger::{Ledger, RemovedRows};
-use crate::trace::pool::{PoolLog, PoolReading};
+use crate::trace::pool::PoolLog;
 use crate::trace::read::{RunCounts, RunKind, require_durations};
-use crate::trace::{Trace, TraceStep, native, work_of};
+use crate::trace::{ReadingRules, Trace, TraceStep, native, work_of};
 
 /// The code of the notes on how a recording became a scenario.
 const NOTE_CODE: &str = "recording";
@@ -37,33 +38,35 @@ const DIVIDED_TOKENS: &str =
 const TASK_LIST_HINT: &str = "; import the run again with the folder tasks/ beside it";
 
 /// The scenario of a recording, with the team as it was recorded.
+#[derive(Clone)]
 #[doc(hidden)]
 pub struct Recording {
     pub file: ScenarioFile,
     /// `None` for a workflow, whose scenario holds its runs.
     pub session: Option<Arc<RecordedSession>>,
     pub notes: Vec<Note>,
-    /// Set if the imported runs were recognised as a worker pool.
-    pub pool_origin: Option<Arc<PoolOrigin>>,
+    pub reading: Reading,
+    /// Set if the reading has rearranged the runs.
+    pub origin: Option<Arc<ImportedRuns>>,
 }
 
-/// The runs of a pool's log as they were imported, for the questions that a pool cannot answer.
+/// The runs of a log as they were imported, for the questions that its reading cannot answer.
 #[doc(hidden)]
-pub struct PoolOrigin {
-    pub reading: PoolReading,
+pub struct ImportedRuns {
     runs: RunPicker,
     name: String,
     prices: Option<PriceFile>,
 }
 
-impl PoolOrigin {
+impl ImportedRuns {
     /// Builds the scenario of the runs as a team or as requests, with a note that `cause` has asked for that.
     ///
     /// # Errors
     ///
-    /// As for [`RunPicker::recording`].
+    /// As for [`RunPicker::into_recording`].
     pub fn as_imported(&self, cause: &str) -> Result<Recording, Problems> {
-        let mut recording = self.runs.clone().without_pools().recording(&self.name, self.prices.as_ref())?;
+        let imported = Reading::as_imported(self.runs.picked());
+        let mut recording = self.runs.clone().build(imported, &self.name, self.prices.as_ref())?;
         let reading = if recording.session.is_some() {
             "the work of a team, which leaves out retries, rate limits and serial stages"
         } else {
@@ -213,10 +216,7 @@ pub struct RunPicker {
     session: Option<PickedSession>,
     /// The real runs in rounds.
     real_runs: Vec<PickedSession>,
-    /// True if real runs in rounds are treated like any other session.
-    is_for_baseline: bool,
-    /// True if the log of a worker pool stays a team or a set of requests.
-    ignores_pools: bool,
+    purpose: Purpose,
     /// The rows of the runs that can no longer be picked.
     other_rows: Ledger,
     counts: RunCounts,
@@ -228,13 +228,12 @@ impl RunPicker {
     ///
     /// A baseline compares unscaled simulations, and stored ones must keep their run and their scenario. So the rules
     /// for real runs in rounds do not apply.
-    pub fn for_baseline(built_ins: BuiltIns) -> RunPicker {
-        RunPicker { built_ins, is_for_baseline: true, ..RunPicker::default() }
+    pub fn for_baseline(built_ins: BuiltIns, rules: ReadingRules) -> RunPicker {
+        RunPicker { built_ins, purpose: Purpose::Baseline(rules), ..RunPicker::default() }
     }
 
-    #[must_use]
-    pub fn without_pools(self) -> RunPicker {
-        RunPicker { ignores_pools: true, ..self }
+    fn is_for_baseline(&self) -> bool {
+        matches!(self.purpose, Purpose::Baseline(_))
     }
 
     pub fn add(&mut self, trace: Trace) {
@@ -245,7 +244,7 @@ impl RunPicker {
 
         let work: Time = work_of(&trace).tasks.iter().filter_map(|task| task.recorded).map(|cost| cost.time).sum();
         let most_work = self.session.as_ref().map_or(Time::ZERO, |session| session.work);
-        let is_real_run = !self.is_for_baseline && real_run::is_real_run(&trace);
+        let is_real_run = !self.is_for_baseline() && real_run::is_real_run(&trace);
         let session = PickedSession { work, number: self.counts.all, trace };
         if is_real_run && work > Time::ZERO {
             self.real_runs.push(session);
@@ -289,7 +288,7 @@ impl RunPicker {
         )
     }
 
-    /// Returns the runs that [`RunPicker::recording`] will use.
+    /// Returns the runs that [`RunPicker::into_recording`] will use.
     pub fn picked(&self) -> &[Trace] {
         // A recording counts as an application if at least half of its runs are requests.
         let median = self.picked_real_run().map(|index| &self.real_runs[index]);
@@ -304,30 +303,29 @@ impl RunPicker {
     /// # Errors
     ///
     /// If the runs have no successful model calls or no durations, or if their scenario is invalid.
-    pub fn recording(self, name: &str, prices: Option<&PriceFile>) -> Result<Recording, Problems> {
+    pub fn into_recording(self, name: &str, prices: Option<&PriceFile>) -> Result<Recording, Problems> {
         self.counts.require_calls(name)?;
         require_durations(name, self.picked())?;
 
-        let log = if self.ignores_pools { None } else { PoolLog::find(self.picked()) };
-        let Some(PoolLog { trace, reading: Some(reading), .. }) = log else {
-            return self.into_imported(name, prices, Vec::new());
-        };
-        if self.is_for_baseline && self.counts.is_application() {
-            return self.into_imported(name, prices, vec![BASELINE_OF_REQUESTS.to_owned()]);
-        }
-        self.into_pool(name, prices, trace, reading)
+        let reading = Reading::of(self.picked(), self.purpose);
+        self.build(reading, name, prices)
     }
 
-    /// Builds the scenario of the pool that the picked runs form. `trace` holds all their calls.
-    fn into_pool(
-        self,
-        name: &str,
-        prices: Option<&PriceFile>,
-        trace: Trace,
-        reading: PoolReading,
-    ) -> Result<Recording, Problems> {
-        let mut runs =
-            RecordedRuns::new(FILE, Arc::from([trace])).ok_or_else(|| self.explain_missing_work(name, true))?;
+    fn build(self, reading: Reading, name: &str, prices: Option<&PriceFile>) -> Result<Recording, Problems> {
+        match reading {
+            Reading::Pool(log) if !log.was_joined() => self.into_pool(name, prices, log),
+            Reading::TasksAsRequests => {
+                self.into_imported(reading, name, prices, vec![BASELINE_OF_REQUESTS.to_owned()])
+            }
+            Reading::Pool(_) | Reading::Requests | Reading::Team => {
+                self.into_imported(reading, name, prices, Vec::new())
+            }
+        }
+    }
+
+    /// Builds the scenario of the pool that the picked runs form.
+    fn into_pool(self, name: &str, prices: Option<&PriceFile>, log: Arc<PoolLog>) -> Result<Recording, Problems> {
+        let mut runs = RecordedRuns::new(FILE, log.as_runs()).ok_or_else(|| self.explain_missing_work(name, true))?;
         runs.other_rows = self.other_rows.clone();
         let sessions = self.session.iter().chain(&self.real_runs).map(|session| &session.trace);
         let picked = self.picked().as_ptr_range();
@@ -344,24 +342,26 @@ impl RunPicker {
             _ => vec![describe_left_out(self.picked().len(), count)],
         };
         let mut file = workflow_scenario(name, &Arc::new(runs), prices)?;
-        if self.is_for_baseline {
+        if self.is_for_baseline() {
             // A log finds its stored baseline by this name, whether or not it is read as a pool.
             let quoted_name = serde_json::Value::from(scenario_name(&self.picked()[0])).to_string();
             file = file.with(&[("name".to_owned(), quoted_name)])?;
         }
 
-        let origin = PoolOrigin { reading, runs: self, name: name.to_owned(), prices: prices.cloned() };
+        let origin = ImportedRuns { runs: self, name: name.to_owned(), prices: prices.cloned() };
         Ok(Recording {
             file,
             session: None,
             notes: Note::from_texts(NOTE_CODE, &notes),
-            pool_origin: Some(Arc::new(origin)),
+            reading: Reading::Pool(log),
+            origin: Some(Arc::new(origin)),
         })
     }
 
     /// Builds the scenario of the requests, or of the picked session.
     fn into_imported(
         mut self,
+        reading: Reading,
         name: &str,
         prices: Option<&PriceFile>,
         mut notes: Vec<String>,
@@ -380,7 +380,8 @@ impl RunPicker {
                 file,
                 session: None,
                 notes: Note::from_texts(NOTE_CODE, &notes),
-                pool_origin: None,
+                reading,
+                origin: None,
             });
         }
 
@@ -476,7 +477,13 @@ fn workflow_scenario(
 impl Recording {
     fn of_session(session: RecordedSession, notes: &[String]) -> Recording {
         let notes = Note::from_texts(NOTE_CODE, notes);
-        Recording { file: session.what_if.file.clone(), session: Some(Arc::new(session)), notes, pool_origin: None }
+        Recording {
+            file: session.what_if.file.clone(),
+            session: Some(Arc::new(session)),
+            notes,
+            reading: Reading::Team,
+            origin: None,
+        }
     }
 
     /// Returns the scenario with an axis of team sizes that includes the recorded one.

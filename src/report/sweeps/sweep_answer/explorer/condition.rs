@@ -105,12 +105,9 @@ impl Builder<'_> {
 
     fn scale(&self, measure: &Measure, range: AxisRange, is_scaled: bool) -> Scale {
         let view = self.view();
-        let is_pool = view.terms().is_pool;
-        let serves_requests = view.terms().is_workflow && !is_pool;
-        let baseline = if is_pool {
-            "one worker"
-        } else if serves_requests {
-            "a concurrency of 1"
+        let serves_requests = view.terms().serves_requests();
+        let baseline = if view.terms().is_workflow {
+            view.terms().words().smallest
         } else if view.sweep.rows.iter().any(|row| row.over_one_agent) {
             unusual_baseline(self.answer.summary()).unwrap_or("one agent")
         } else {

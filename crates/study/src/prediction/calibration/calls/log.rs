@@ -69,9 +69,11 @@ pub(super) struct TokenTally {
 
 impl CallLog {
     /// Returns the calls of a worker pool. If its refusals show a rate limit, they are left out.
-    pub fn from_pool(PoolLog { mut trace, pool, .. }: PoolLog) -> CallLog {
+    pub fn from_pool(pool_log: &PoolLog) -> CallLog {
+        let pool = &pool_log.pool;
+        let mut trace = pool_log.trace().clone();
         let stages = if pool.limit.is_some() { pool.stages_without_refusals() } else { pool.stages.clone() };
-        let mut log = CallLog { pool: Some(PoolAttempts::new(&trace, &pool, &stages)), ..CallLog::default() };
+        let mut log = CallLog { pool: Some(PoolAttempts::new(&trace, pool, &stages)), ..CallLog::default() };
 
         let kept: BTreeSet<usize> = stages.iter().flat_map(PoolStage::calls).map(|call| call.step).collect();
         trace.steps = kept.into_iter().map(|index| std::mem::take(&mut trace.steps[index])).collect();

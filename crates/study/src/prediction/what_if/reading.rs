@@ -1,0 +1,79 @@
+//! Decides what a recording is. Every command takes its answer from here, so that they all describe the same job.
+
+use std::sync::Arc;
+
+use crate::problem::Note;
+use crate::trace::ledger::ReadSummary;
+use crate::trace::pool::PoolLog;
+use crate::trace::read::RunKind;
+use crate::trace::{ReadingRules, Trace};
+
+/// Why a recording is opened.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum Purpose {
+    /// To simulate the recorded work with other sizes or settings.
+    #[default]
+    Prediction,
+    /// To show the recording or to learn a profile from it, without a scenario.
+    Description,
+    /// To record or check a baseline, by the rules of the release that wrote it.
+    Baseline(ReadingRules),
+}
+
+/// What the runs of a recording are taken for.
+#[derive(Clone)]
+#[doc(hidden)]
+pub enum Reading {
+    /// One job, whose tasks were shared among the workers of a pool.
+    Pool(Arc<PoolLog>),
+    /// A pool whose tasks a baseline compares one by one.
+    TasksAsRequests,
+    /// The requests of an application.
+    Requests,
+    /// A coding session or a task board.
+    Team,
+}
+
+impl Reading {
+    /// Returns the reading of runs that belong together: one session, or all runs of a table or an application.
+    pub fn of(runs: &[Trace], purpose: Purpose) -> Reading {
+        let imported = Reading::as_imported(runs);
+        if matches!(purpose, Purpose::Baseline(rules) if !rules.is_since_model_13()) {
+            return imported;
+        }
+
+        let Some(log) = PoolLog::find(runs) else { return imported };
+        match (purpose, imported) {
+            (Purpose::Baseline(_), Reading::Requests) if !log.was_joined() => Reading::TasksAsRequests,
+            _ => Reading::Pool(Arc::new(log)),
+        }
+    }
+
+    /// Returns the reading that leaves the runs as their importer made them.
+    pub(super) fn as_imported(runs: &[Trace]) -> Reading {
+        let are_requests = runs.first().is_some_and(|run| RunKind::of(run) == RunKind::Request);
+        if are_requests { Reading::Requests } else { Reading::Team }
+    }
+
+    pub fn pool(&self) -> Option<&PoolLog> {
+        match self {
+            Reading::Pool(log) => Some(log),
+            _ => None,
+        }
+    }
+
+    /// Makes the importer's summary describe this reading.
+    pub fn revise_summary(&self, summary: &mut ReadSummary) {
+        if let Some(log) = self.pool() {
+            log.revise_summary(summary);
+        }
+    }
+
+    /// Replaces the importer's notes that do not hold for this reading.
+    pub fn revise_notes(&self, notes: &mut Vec<Note>) {
+        if let Some(log) = self.pool() {
+            log.revise_notes(notes);
+        }
+    }
+}

@@ -1,0 +1,109 @@
+//! Opens a recording for the command line, Python and the playground.
+//!
+//! `what_if::Reading` decides what the runs are. If the user asks something that this reading cannot answer, such as
+//! the effect of a load on a worker pool, the runs are used as they were imported.
+
+use std::sync::Arc;
+
+use crate::commands::changes::Changes;
+use crate::experiment::Variant;
+use crate::experiment::result::is_agents;
+use crate::prediction::what_if::{Recording, RunPicker};
+use crate::problem::{Note, Problems};
+use crate::scenario::library::Files;
+use crate::scenario::{PriceFile, ScenarioFile};
+use crate::trace::{BilledCalls, Trace};
+
+const LOAD: &str = "workload.requests";
+
+/// Returns the variants of a scenario that a command compares.
+pub(crate) type VariantsOf = Arc<dyn Fn(&ScenarioFile) -> Vec<Variant> + Send + Sync>;
+
+/// What the user asks about a recording.
+#[derive(Clone, Default)]
+pub(crate) struct Asked {
+    pub(crate) changes: Changes,
+    pub(crate) variants: Option<VariantsOf>,
+    /// A given option that applies only to requests or to a team, such as `--mix`.
+    pub(crate) option: Option<&'static str>,
+}
+
+impl From<Changes> for Asked {
+    fn from(changes: Changes) -> Asked {
+        Asked { changes, ..Asked::default() }
+    }
+}
+
+/// Reads the runs for the purpose of their picker, and builds the scenario that suits the question. The changes are
+/// not applied yet. `prices` replace the built-in ones, and `files` reads the files that settings name.
+pub(crate) fn open_runs(
+    name: &str,
+    runs: RunPicker,
+    prices: Option<&PriceFile>,
+    files: Option<Files>,
+    asked: &Asked,
+) -> Result<Recording, Problems> {
+    let mut recording = runs.into_recording(name, prices)?;
+    if let Some(files) = files {
+        recording.file = recording.file.with_more_files(files);
+    }
+    Ok(reopen(&recording, asked).unwrap_or(recording))
+}
+
+/// Opens runs for a prediction at the built-in prices. Also returns the notes on those prices.
+///
+/// # Errors
+///
+/// If the runs contain no work.
+pub fn open_traces(name: &str, traces: Vec<Trace>, files: Option<Files>) -> Result<(Recording, Vec<Note>), Problems> {
+    let mut runs = RunPicker::default();
+    for trace in traces {
+        runs.add(trace);
+    }
+    let notes = PriceFile::built_in().caveats(&BilledCalls::of(runs.picked()), "the prices of the scenario");
+    Ok((open_runs(name, runs, None, files, &Asked::default())?, notes))
+}
+
+/// Returns another reading of an opened recording, if the question suits only that one.
+pub(crate) fn reopen(recording: &Recording, asked: &Asked) -> Option<Recording> {
+    recording.origin.as_ref()?;
+    if let Some(option) = asked.option {
+        return as_imported(recording, option);
+    }
+
+    let file = &recording.file;
+    let variants = asked.variants.as_ref().map(|variants_of| variants_of(file)).unwrap_or_default();
+    let compared = variants.iter().flat_map(|variant| &variant.settings).map(|(path, _)| path.as_str());
+    let mut paths: Vec<&str> =
+        asked.changes.paths().chain(compared).filter(|path| !is_agents(path) && *path != "seed").collect();
+    if paths.iter().any(|path| file.full_path(path).starts_with(LOAD)) {
+        return as_imported(recording, "a load");
+    }
+    if paths.is_empty() || accepts(file, &asked.changes, &variants) {
+        return None;
+    }
+
+    paths.dedup();
+    let cause = format!("this setting of {}", paths.join(" with "));
+    as_imported(recording, &cause).filter(|imported| accepts(&imported.file, &asked.changes, &variants))
+}
+
+/// Returns the recording as it was imported, with a note that `cause` does not apply to its first reading.
+fn as_imported(recording: &Recording, cause: &str) -> Option<Recording> {
+    let mut imported = recording.origin.as_ref()?.as_imported(cause).ok()?;
+    imported.file = imported.file.with_more_files(recording.file.files().clone());
+    Some(imported)
+}
+
+/// Returns true if the settings are valid, and so is each variant and each value of an axis on its own.
+fn accepts(file: &ScenarioFile, changes: &Changes, variants: &[Variant]) -> bool {
+    let Ok(file) = changes.apply(file.clone()) else { return false };
+    let mut points = Vec::new();
+    for axis in file.axes().iter().filter(|axis| !is_agents(&axis.path)) {
+        points.extend(axis.values.iter().map(|value| vec![(axis.path.as_str(), value)]));
+    }
+    for variant in variants {
+        points.push(variant.settings.iter().map(|(path, value)| (path.as_str(), value)).collect());
+    }
+    points.iter().all(|point| file.at(point).is_ok())
+}
