@@ -14,6 +14,8 @@ fn main() -> Result<(), Problems> {
     for line in answer.headline() {
         println!("{line}");
     }
-    println!("advised size: {:?}", answer.advised_size());
+    for team in answer.chosen() {
+        println!("chosen size: {}", team.agents);
+    }
     Ok(())
 }

@@ -99,7 +99,7 @@
 //! let job = Job::open("hello", &no_files())?.with(&changes)?;
 //! let answer = job.sweep()?;
 //!
-//! assert!(answer.advised_size() > Some(1));
+//! assert!(answer.chosen()[0].agents > 1);
 //! println!("{}", answer.to_text());
 //!
 //! // The library prints nothing, so show the notes to your users.
@@ -259,8 +259,8 @@ pub use crate::{
 // The types that the items above name directly.
 #[doc(no_inline)]
 pub use types::{
-    Agent, AgentRandom, Architecture, Axis, Baseline, Bound, Changes, Choice, Consistency, Control, Curve, CurveLaws,
-    DependencyCheck, Digest, Estimate, FTest, Facts, FaultBudget, Finished, FinishedTasks, FitError, Focus,
+    Agent, AgentRandom, Architecture, Axis, Baseline, Bound, Changes, Choice, ChosenTeam, Consistency, Control, Curve,
+    CurveLaws, DependencyCheck, Digest, Estimate, FTest, Facts, FaultBudget, Finished, FinishedTasks, FitError, Focus,
     GraphSource, GuidedRun, History, IncidentCounts, Law, Laws, Learned, Limits, Log, Mechanisms, MinuteLimits, Node,
     Pacing, Peak, PlanEstimates, PlanTag, PointAccumulator, PriceFile, Prices, Property, Quota, ReadFile, Reading,
     Reference, ReplicationCount, Replications, RepoHistory, Resource, Shape, SharedFiles, Situation, Spend, Table,

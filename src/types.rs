@@ -5,7 +5,7 @@
 #[doc(inline)]
 pub use crate::architecture::{AgentRandom, Architecture, ProtocolSpec};
 #[doc(inline)]
-pub use crate::commands::{Changes, CurveLaws, FollowedLaw};
+pub use crate::commands::{Changes, ChosenTeam, CurveLaws, FollowedLaw};
 #[doc(inline)]
 pub use crate::engine::{Digest, Dist, Sampler, Samplers, Stream};
 #[doc(inline)]

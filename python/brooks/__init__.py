@@ -2,7 +2,7 @@
 
     >>> import brooks
     >>> answer = brooks.advise(tasks=200, serial=0.1, latency="30s", error_rate=0.1, conflict_probability=0.02)
-    >>> answer["answer"]["advised"][0]["agents"]
+    >>> answer["answer"]["chosen"][0]["agents"]
     32
 
 `advise` gives the advice on such a job, a scenario, a plan, a trace or a pilot.

@@ -130,6 +130,11 @@ class Table:
         `speedup_stacks` divides the gap between a law and each team among its causes.
         For a pilot, `headline` and `advice` are those of `brooks.advise`.
         """
+    def chosen(self) -> list[dict[str, Any]]:
+        """The team to use under each condition: `answer.chosen` of `brooks sweep --format json`.
+
+        Unless the sizes were stated, this searches those between the rows, which takes further runs.
+        """
     def to_csv(self, path: str | os.PathLike[str]) -> None:
         """Writes the same bytes as `sweep.csv` of `brooks sweep`."""
     def to_parquet(self, path: str | os.PathLike[str]) -> None:

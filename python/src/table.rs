@@ -191,25 +191,41 @@ impl Table {
         if self.numbers.len() < self.plan.points {
             return Ok(None);
         }
-        Ok(SweepAnswer::new(&self.result()?, &self.focus()).chart())
+        let focus = self.focus();
+        if focus.has_open_sizes {
+            return Ok(self.answer()?.curves().and_then(|curves| curves.chart()));
+        }
+        Ok(SweepAnswer::new(&self.result()?, &focus).chart())
+    }
+
+    /// Returns the answer to a table that has all rows of its sweep.
+    fn answer(&self) -> Result<brooks::Answer<'_>, String> {
+        if self.numbers.len() < self.plan.points {
+            return Err("this table has only some points of its sweep; merge all shards first".to_owned());
+        }
+
+        let result = self.result()?;
+        let Some(source) = self.source.as_ref().map(Py::get) else {
+            return Ok(brooks::Answer::from_stored(result, &self.focus(), ""));
+        };
+        let plan = source.sweep();
+        let answer = source.job().answer(&plan, SweepResult { rows: result.rows, ..plan.head() });
+        answer.map_err(|problems| problems.to_string())
     }
 
     /// Returns the summary of the rows as JSON text.
     fn summary_text(&self) -> Result<String, String> {
-        let sweep = self.result()?;
         let is_complete = self.numbers.len() == self.plan.points;
         let source = if is_complete { self.source.as_ref().map(Py::get) } else { None };
         let Some(source) = source else {
             let focus = Focus::from_text(&self.plan.focus).unwrap_or_default();
-            return Ok(SweepAnswer::new(&sweep, &focus).summary_json().to_string());
+            return Ok(SweepAnswer::new(&self.result()?, &focus).summary_json().to_string());
         };
 
-        let plan = source.sweep();
-        let answer = source.job().answer(&plan, SweepResult { rows: sweep.rows, ..plan.head() });
-        let answer = answer.map_err(|problems| problems.to_string())?;
+        let answer = self.answer()?;
         // The rows of a large sweep of teams would not fit into memory as JSON.
         let mut summary =
-            answer.curves().map_or_else(|| answer.to_json()["summary"].take(), |curves| curves.summary_json());
+            answer.curves_of_rows().map_or_else(|| answer.to_json()["summary"].take(), |curves| curves.summary_json());
         if let Some(measured) = answer.measured_json() {
             summary["measured"] = measured;
         }
@@ -365,6 +381,14 @@ impl Table {
     fn summary<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
         let text = work::run(py, 0, None, |_| self.summary_text())?.map_err(PyValueError::new_err)?;
         py.import("json")?.getattr("loads")?.call1((text,))
+    }
+
+    /// The team to use under each condition: `answer.chosen` of `brooks sweep --format json`.
+    ///
+    /// Unless the sizes were stated, this searches those between the rows, which takes further runs.
+    fn chosen<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
+        let text = work::run(py, 0, None, |_| self.answer().map(|answer| answer.chosen_json().to_string()))?;
+        py.import("json")?.getattr("loads")?.call1((text.map_err(PyValueError::new_err)?,))
     }
 
     /// Notes on the input and the scenario, as under `notes` of `brooks sweep --format json`. It is empty for a table

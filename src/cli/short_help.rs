@@ -27,7 +27,7 @@ The job, the agents and the cost (a list of numbers, such as 0,0.1, tries each):
     JOB,
     "\
 The teams, any other setting (see `brooks explain KEY`), and the results:
-  -n, --agents SIZES            Team sizes: 1,2,4 or 1..8
+  -n, --agents SIZES            Team sizes: 1,2,4 or 1..8, or auto to search
   -a, --architecture NAMES      self_claim, lead_dynamic and others, or all
       --set KEY=VALUE           Change a setting: crash_rate=0.01
       --axis KEY=VALUES         Sweep a setting: scaling=fixed,scaled
@@ -156,7 +156,7 @@ The job, the agents and the cost (a list of numbers, such as 0,0.1, tries each):
     JOB,
     "\
 The teams, and any other setting (see `brooks explain KEY`):
-  -n, --agents SIZES            Team sizes: 1,2,4 or 1..8
+  -n, --agents SIZES            Team sizes: 1,2,4 or 1..8, or auto to search
   -a, --architecture NAMES      self_claim, lead_dynamic and others, or all
       --set KEY=VALUE           Change a setting: crash_rate=0.01
 

@@ -3,18 +3,21 @@
 //! Every output takes two steps. `Answer::study` runs the further simulations that the output needs (`reruns.rs`), and
 //! returns a `Rendering`, which turns the results into text or data (`rendering.rs`).
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use serde_json::Value;
 
+use crate::commands::chosen::ChosenTeam;
 use crate::commands::curve_laws::CurveLaws;
 use crate::commands::grounds::Grounds;
 use crate::commands::rendering::Rendering;
-use crate::commands::reruns::{CauseVisibility, Reruns, Studies};
+use crate::commands::reruns::{CauseVisibility, Reruns, ShownTeams, Studies};
+use crate::commands::searched::SearchedAnswer;
 use crate::experiment::advice::{Focus, Subject};
 use crate::experiment::assumptions::Assumption;
 use crate::experiment::doubts;
 use crate::experiment::measured::{PaperGap, PaperReproduction};
+use crate::experiment::size_search::SearchedSweep;
 use crate::experiment::{PointResult, SweepResult};
 use crate::prediction::answer::Findings;
 use crate::problem::Note;
@@ -28,8 +31,8 @@ use crate::report::sweeps::sweep_page::Provenance;
 
 /// The answer to a [`Job`](crate::Job). All formats give the same advice, or the same refusal.
 ///
-/// The advice is decided when the answer is created. Finding the causes behind it takes further runs. They run only
-/// once, when the first format that shows causes is requested.
+/// The best of the rows is known when the answer is created. Searching the sizes between them, and finding the causes
+/// behind the advice, take further runs. They run only once, when the first format that shows them is requested.
 pub struct Answer<'a> {
     advice: Box<dyn Advice + 'a>,
     /// Why no advice is given. The headline shows this reason.
@@ -37,15 +40,26 @@ pub struct Answer<'a> {
     /// The command line that repeats the answer; may be empty.
     command: String,
     reruns: Reruns,
+    /// The outcome of the search for the best size; `None` if it has added no team.
+    searched: OnceLock<Option<SearchedAnswer>>,
+    is_searched: bool,
 }
 
 impl<'a> Answer<'a> {
     pub(super) fn new(advice: impl Advice + 'a, command: &str) -> Answer<'a> {
-        Answer { advice: Box::new(advice), refusal: None, command: command.to_owned(), reruns: Reruns::default() }
+        Answer {
+            advice: Box::new(advice),
+            refusal: None,
+            command: command.to_owned(),
+            reruns: Reruns::default(),
+            searched: OnceLock::new(),
+            is_searched: false,
+        }
     }
 
     /// Answers from the rows of a sweep and what was stored beside them.
-    pub(crate) fn from_stored(result: SweepResult, focus: &Focus, command: &str) -> Answer<'a> {
+    #[doc(hidden)]
+    pub fn from_stored(result: SweepResult, focus: &Focus, command: &str) -> Answer<'a> {
         let findings = Findings::of_teams(&result, &focus.with_overloads(&result));
         let advice = TeamsAdvice { result, findings: findings.clone(), command: command.to_owned() };
         if let Some(run) = focus.subject.real_run().filter(|run| run.is_repeated) {
@@ -63,7 +77,7 @@ impl<'a> Answer<'a> {
             }
             None => Answer::new(advice, command).with_findings(findings, CauseVisibility::Everywhere),
         };
-        answer.with_grounds_from_rows()
+        Answer { is_searched: focus.has_open_sizes, ..answer.with_grounds_from_rows() }
     }
 
     /// Sets the source of the answer's notes and assumptions.
@@ -102,23 +116,81 @@ impl<'a> Answer<'a> {
 
     /// Runs the further simulations that an output needs, and returns the answer ready for rendering.
     pub(crate) fn study(&self, studies: Studies) -> Rendering<'_> {
-        self.reruns.run(studies);
-        Rendering {
-            advice: &*self.advice,
-            findings: self.reruns.findings.as_deref(),
-            refusal: self.refusal.as_ref(),
-            assumptions: self.reruns.grounds.assumptions(),
+        let searched = if studies.teams == ShownTeams::Rows { None } else { self.searched() };
+        let (advice, reruns, beside_rows): (&dyn Advice, _, _) = match searched {
+            Some(searched) if studies.teams == ShownTeams::Searched => (&searched.advice, &searched.reruns, None),
+            _ => (&*self.advice, &self.reruns, searched),
+        };
+        reruns.run(studies);
+
+        let mut assumptions = reruns.grounds.assumptions();
+        if studies.tests_defaults
+            && let Some(searched) = beside_rows
+        {
+            assumptions = searched.assumptions_with(assumptions);
         }
+        let refusal = self.refusal.as_ref();
+        Rendering { advice, findings: reruns.findings.as_deref(), refusal, assumptions, searched: beside_rows }
+    }
+
+    /// Searches for the best size, unless that has been done. Returns `None` if the rows are the whole answer.
+    fn searched(&self) -> Option<&SearchedAnswer> {
+        self.searched_by(SearchedSweep::search)
+    }
+
+    fn searched_by(
+        &self,
+        search: impl FnOnce(&SweepResult, &Focus) -> Option<SearchedSweep>,
+    ) -> Option<&SearchedAnswer> {
+        if !self.is_searched {
+            return None;
+        }
+        let searched = self.searched.get_or_init(|| {
+            let findings = self.reruns.findings.as_ref()?;
+            SearchedAnswer::new(search(self.advice.sweep()?.sweep(), &findings.focus)?, findings, &self.command)
+        });
+        searched.as_ref()
+    }
+
+    #[cfg(feature = "cli")]
+    pub(crate) fn is_searched(&self) -> bool {
+        self.is_searched
+    }
+
+    /// Takes the teams that an earlier search has `added`, instead of searching again.
+    #[cfg(feature = "cli")]
+    pub(crate) fn restore_search(&self, added: Vec<PointResult>) {
+        self.searched_by(|sweep, focus| Some(SearchedSweep::new(sweep, focus, added)));
+    }
+
+    /// Returns the teams that the search has added, or `None` if the sizes are not searched.
+    #[cfg(feature = "cli")]
+    pub(crate) fn searched_teams(&self) -> Option<SweepResult> {
+        if !self.is_searched {
+            return None;
+        }
+        let table = self.curves()?.sweep();
+        let added = self.searched().into_iter().flat_map(SearchedAnswer::added_rows);
+        let rows = added.map(|row| table.rows[row].clone()).collect();
+        Some(SweepResult { rows, axes: SearchedSweep::axes(table), ..table.clone() })
     }
 
     /// Returns what the user should know about the input and the scenario, such as a key that has no effect.
     pub fn notes(&self) -> Vec<Note> {
-        [self.reruns.grounds.notes(), self.notes_on_advice(), self.measured_warnings()].concat()
+        let grounds = &self.reruns.grounds;
+        let of_input = match self.searched() {
+            // Settings that do nothing for a single agent matter once the search has added teams.
+            Some(searched) if self.rows().len() == 1 => {
+                [grounds.input_notes.clone(), searched.reruns.grounds.notes()].concat()
+            }
+            _ => grounds.notes(),
+        };
+        [of_input, self.notes_on_advice(), self.measured_warnings()].concat()
     }
 
     /// Returns the notes that depend on which team is advised.
     pub(crate) fn notes_on_advice(&self) -> Vec<Note> {
-        Vec::from_iter(self.advice.sweep().and_then(|sweep| sweep.best_minute_note()))
+        Vec::from_iter(self.study(Studies::HEADLINE).sweep().and_then(|sweep| sweep.best_minute_note()))
     }
 
     /// Returns the warnings on the measurements that arise only from comparing them with the simulation.
@@ -133,7 +205,7 @@ impl<'a> Answer<'a> {
     ///
     /// It is empty under `diagnosis.runs: 0`, and for a job that is too large for further runs.
     pub fn assumptions(&self) -> &[Assumption] {
-        self.study(Studies::DEFAULTS).assumptions()
+        self.study(Studies::DEFAULTS_AS_DATA).assumptions()
     }
 
     /// Returns the key `measured` of the JSON document, if the sweep has measurements.
@@ -144,11 +216,26 @@ impl<'a> Answer<'a> {
 
     /// Returns the advice or the refusal, followed by its caveats, one line each.
     pub fn headline(&self) -> Vec<String> {
-        self.study(Studies::NONE).headline()
+        self.study(Studies::HEADLINE).headline()
     }
 
-    /// Returns the advised team size, concurrency or number of votes. It is `None` if nothing is advised, or if the
-    /// sweep covers several conditions.
+    /// Returns the team that the headline names, or one for each condition of the sweep. Unless the sizes were stated,
+    /// the first call searches those between the rows. There is none if nothing is advised, or if the answer has no rows.
+    pub fn chosen(&self) -> Vec<ChosenTeam> {
+        match self.searched() {
+            Some(searched) => ChosenTeam::all(&searched.advice.answer(), &|row| searched.sweep_rows[row]),
+            None => self.advice.sweep().map(|rows| ChosenTeam::all(&rows, &Some)).unwrap_or_default(),
+        }
+    }
+
+    /// Returns the key `answer.chosen` of the JSON document.
+    #[doc(hidden)]
+    pub fn chosen_json(&self) -> Value {
+        self.study(Studies::DEFAULTS_AS_DATA.without_defaults()).chosen_json()
+    }
+
+    /// Returns the best team size, concurrency or number of votes among the rows; [`Answer::chosen`] may find a better
+    /// size between them. It is `None` if nothing is advised, or if the sweep covers several conditions.
     pub fn advised_size(&self) -> Option<u32> {
         self.advice.advised_size()
     }
@@ -209,6 +296,12 @@ impl<'a> Answer<'a> {
     /// Returns the speedup curves with their scaling laws, if this kind of answer shows them.
     #[doc(hidden)]
     pub fn curves(&self) -> Option<SweepAnswer<'_>> {
+        self.searched().map(|searched| searched.advice.answer()).or_else(|| self.curves_of_rows())
+    }
+
+    /// Like `curves`, without the teams that a search adds.
+    #[doc(hidden)]
+    pub fn curves_of_rows(&self) -> Option<SweepAnswer<'_>> {
         let sweep = self.advice.sweep()?;
         // Only the answer about plain teams shows curves, and it is the only one that shows causes in every format.
         (self.reruns.causes_shown == CauseVisibility::Everywhere).then_some(sweep)

@@ -6,7 +6,6 @@
 //! The rule of precedence between settings and axes is in `scenario/file/precedence.rs`.
 
 use crate::architecture::organisation;
-use crate::experiment::result::is_agents;
 use crate::experiment::{Variant, named_architecture};
 use crate::problem::{Note, Problems};
 use crate::scenario::{Axis, Node, ScenarioFile, TEAM_SIZE, given_by};
@@ -103,12 +102,6 @@ impl Changes {
     pub(super) fn with_architectures_first(mut self) -> Changes {
         self.axes.sort_by_key(|axis| axis.option.as_deref() != Some("--architecture"));
         self
-    }
-
-    /// Returns true if these changes choose the team sizes of `file`.
-    pub(crate) fn states_sizes(&self, file: &ScenarioFile) -> bool {
-        let mut paths = self.settings.iter().chain(&self.axes).map(|change| file.full_path(&change.path));
-        paths.any(|path| path == "sweep" || is_agents(path.strip_prefix("sweep.").unwrap_or(&path)))
     }
 
     /// Returns the scenario with these changes.

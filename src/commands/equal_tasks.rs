@@ -9,7 +9,6 @@ use crate::architecture::Registry;
 use crate::commands::agent_flag::{AgentFlag, ONLY_ONE_VALUE, invalid};
 use crate::commands::changes::Changes;
 use crate::commands::job::Job;
-use crate::experiment::default_sizes;
 use crate::plan::ReadOptions;
 use crate::problem::{Problems, quantity};
 use crate::scenario::library::{Files, no_files};
@@ -37,7 +36,7 @@ pub(crate) const DEFAULT_TEAM: u32 = 4;
 ///     .output_tokens(800)
 ///     .with(&Changes::default().axis("agents", "1,4"))
 ///     .job()?;
-/// assert_eq!(job.sweep()?.advised_size(), Some(4));
+/// assert_eq!(job.sweep()?.chosen()[0].agents, 4);
 /// # Ok::<(), brooks::Problems>(())
 /// ```
 #[derive(Clone, Debug)]
@@ -57,8 +56,8 @@ pub struct EqualTasks {
 pub enum DefaultTeams {
     /// The sizes of a scaling curve.
     Curve,
-    /// Every size up to the end of that curve.
-    EverySize,
+    /// The same sizes, for a command that takes only one job.
+    CurveOfOneJob,
     /// One small team.
     One,
 }
@@ -127,7 +126,8 @@ impl EqualTasks {
     }
 
     /// Returns the job. Unless you have stated team sizes, it sweeps the powers of two up to the number of tasks that
-    /// can run at once, and that number itself, but at most 64 agents.
+    /// can run at once, and that number itself, but at most 64 agents. Its answer then searches for the best size; see
+    /// [`Answer::chosen`](crate::Answer::chosen).
     ///
     /// # Errors
     ///
@@ -172,21 +172,9 @@ impl EqualTasks {
     #[doc(hidden)]
     pub fn build(&self, teams: DefaultTeams, files: &Files, registry: Registry) -> Result<Job, Problems> {
         let changes = self.all_changes(teams)?;
-        let job = Job::from(self.bare_scenario(teams, files, registry, ReadOptions::default())?).with(&changes)?;
-        if teams == DefaultTeams::Curve
-            && !changes.states_sizes(job.scenario())
-            && let Some(sizes) = EqualTasks::curve_sizes(job.scenario())
-        {
-            return job.with_axes(&Changes::default().axis("agents", &sizes));
-        }
+        let mut job = Job::from(self.bare_scenario(teams, files, registry, ReadOptions::default())?).with(&changes)?;
+        job.file = job.file.with_pinned_grid();
         Ok(job)
-    }
-
-    /// Returns the default sizes of a curve as the values of an axis. `file` must have all its settings and other axes,
-    /// because they can change how many agents have work.
-    #[doc(hidden)]
-    pub fn curve_sizes(file: &ScenarioFile) -> Option<String> {
-        default_sizes::for_scenario(file).map(|sizes| comma_separated(&sizes))
     }
 
     /// Returns the scenario with only the tasks and the team sizes. Its profile sets nothing, so that only the user's own
@@ -200,17 +188,7 @@ impl EqualTasks {
     ) -> Result<ScenarioFile, Problems> {
         let yaml = self.to_yaml(teams)?;
         let file = ScenarioFile::parse_as("--tasks", yaml.as_bytes(), files, registry, options)?;
-        if teams == DefaultTeams::One {
-            return Ok(file);
-        }
-
-        let mut sizes = default_sizes::for_scenario(&file).unwrap_or_default();
-        if teams == DefaultTeams::EverySize {
-            return file.with_axis("agents", &format!("1..{}", sizes.last().unwrap_or(&1)));
-        }
-        // These are the range of a search for a crossover. A sweep replaces them once all settings are known.
-        sizes.retain(|size| size.is_power_of_two());
-        file.with_axis("agents", &comma_separated(&sizes))
+        if teams == DefaultTeams::One { Ok(file) } else { file.with_auto_sizes() }
     }
 
     fn to_yaml(&self, teams: DefaultTeams) -> Result<String, Problems> {

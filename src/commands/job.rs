@@ -538,6 +538,7 @@ impl Job {
     pub(crate) fn focus(&self, sweep: &Sweep<'_>) -> Focus {
         let mut focus = sweep.focus();
         focus.subject = self.subject_of(sweep);
+        focus.has_open_sizes &= focus.subject == Subject::Teams;
         focus
     }
 

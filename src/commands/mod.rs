@@ -9,6 +9,7 @@ pub(crate) mod agent_flag;
 mod answer;
 mod causes;
 mod changes;
+mod chosen;
 mod curve_laws;
 mod designs;
 mod dropped_files;
@@ -26,6 +27,7 @@ mod reruns;
 mod response_search;
 mod run;
 mod run_setting;
+mod searched;
 mod selection;
 
 #[doc(hidden)]
@@ -35,6 +37,7 @@ pub use answer::Answer;
 pub use causes::gap_json;
 pub use changes::Changes;
 pub(crate) use changes::scenario_key;
+pub use chosen::ChosenTeam;
 pub use curve_laws::{CurveLaws, FollowedLaw};
 #[doc(hidden)]
 pub use designs::{ComparedJob, compare_designs};
@@ -64,6 +67,6 @@ pub(crate) use rendering::Rendering;
 #[cfg(feature = "cli")]
 pub(crate) use reruns::Studies;
 pub use run::RunAnswer;
-pub(crate) use selection::{Selected, SelectionEnd, default_variants};
+pub(crate) use selection::{Selected, SelectionEnd, TriedSizes, default_variants};
 
 pub use crate::compat::answers::{sweep_pilot, workflow_answer};

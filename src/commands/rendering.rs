@@ -5,6 +5,7 @@
 
 use serde_json::Value;
 
+use crate::commands::searched::SearchedAnswer;
 use crate::experiment::SweepResult;
 use crate::experiment::advice::TimeMetric;
 use crate::experiment::assumptions::Assumption;
@@ -12,7 +13,7 @@ use crate::experiment::doubts::{self, sentences};
 use crate::experiment::measured::MeasuredComparison;
 use crate::prediction::answer::Findings;
 use crate::problem::Note;
-use crate::report::answer::{Advice, Audience};
+use crate::report::answer::{Advice, Audience, data};
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
 use crate::report::measured::advice::MeasuredHeadline;
@@ -29,12 +30,25 @@ pub(crate) struct Rendering<'a> {
     pub(super) refusal: Option<&'a Note>,
     /// The defaults that matter; `None` if they were not tested.
     pub(super) assumptions: Option<&'a [Assumption]>,
+    /// The teams that a search has added, if `advice` is about the rows alone.
+    pub(super) searched: Option<&'a SearchedAnswer>,
 }
 
 impl<'a> Rendering<'a> {
     /// Returns the advice or the refusal, followed by its caveats, one line each.
     pub(crate) fn headline(&self) -> Vec<String> {
-        self.measured_headline().around(self.advice.headline())
+        match self.searched {
+            Some(searched) => searched.advice.headline(),
+            None => self.measured_headline().around(self.advice.headline()),
+        }
+    }
+
+    /// Returns the teams that the headline names, as JSON.
+    pub(crate) fn chosen_json(&self) -> Value {
+        match self.searched {
+            Some(searched) => searched.chosen_json(),
+            None => self.sweep().map_or(Value::Array(Vec::new()), |rows| data::advised_teams(&rows, &Some)),
+        }
     }
 
     /// Returns all reasons to distrust the figures.
@@ -180,7 +194,7 @@ impl crate::report::laws::fit_of_sweep::SweepJudgement for Rendering<'_> {
 
     fn judgement_json(&self) -> Value {
         let mut sweep = self.advice.json();
-        serde_json::json!({ "laws": sweep["laws"].take(), "advice": sweep["advice"].take() })
+        serde_json::json!({ "laws": sweep["laws"].take(), "advice": sweep["advice"].take(), "chosen": self.chosen_json() })
     }
 }
 
@@ -196,6 +210,11 @@ impl Report for Rendering<'_> {
         let mut document = self.advice.json();
         document["doubts"] = self.doubts().iter().map(Note::doubt_json).collect();
         document["assumed"] = self.assumed_json();
+        if let Some(searched) = self.searched {
+            document["answer"]["headline"] = self.headline().into();
+            document["answer"]["chosen"] = searched.chosen_json();
+            document["searched"] = searched.added_json();
+        }
 
         // A sweep and a comparison have this warning under `answer`.
         if self.advice.sweep().is_none()

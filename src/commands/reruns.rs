@@ -21,7 +21,19 @@ const LARGEST_TEAM_ONLY: bool = false;
 pub(crate) struct Studies {
     causes: Causes,
     /// True if the output names the defaults that matter.
-    tests_defaults: bool,
+    pub(super) tests_defaults: bool,
+    pub(super) teams: ShownTeams,
+}
+
+/// The teams that an output is about, if the sizes of its sweep are searched.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum ShownTeams {
+    /// The rows alone, so that no search is needed.
+    Rows,
+    /// The rows, with the chosen team beside them.
+    RowsAndChosen,
+    /// The table with the teams that the search has added.
+    Searched,
 }
 
 /// The causes to search for, by the output that shows them.
@@ -40,18 +52,24 @@ enum Causes {
 }
 
 impl Studies {
-    /// For the headline, the notes and CSV, which follow from the rows alone.
-    pub(crate) const NONE: Studies = Studies { causes: Causes::None, tests_defaults: false };
-    pub(crate) const DEFAULTS: Studies = Studies { causes: Causes::None, tests_defaults: true };
-    pub(crate) const NOTES_BESIDE_CSV: Studies = Studies { causes: Causes::StreamWarning, tests_defaults: true };
-    pub(crate) const TEXT: Studies = Studies { causes: Causes::Text, tests_defaults: true };
-    pub(crate) const CHART: Studies = Studies { causes: Causes::Figures, tests_defaults: false };
-    pub(crate) const PAGE: Studies = Studies { causes: Causes::Figures, tests_defaults: true };
-    pub(crate) const FOLDER: Studies = Studies { causes: Causes::StoredTables, tests_defaults: true };
-    pub(crate) const JSON: Studies = Studies { causes: Causes::Json, tests_defaults: true };
+    /// For CSV and measurements, which follow from the rows alone.
+    pub(crate) const NONE: Studies = Studies::new(Causes::None, ShownTeams::Rows).without_defaults();
+    pub(crate) const HEADLINE: Studies = Studies::DEFAULTS.without_defaults();
+    pub(crate) const DEFAULTS: Studies = Studies::new(Causes::None, ShownTeams::Searched);
+    pub(crate) const DEFAULTS_AS_DATA: Studies = Studies::new(Causes::None, ShownTeams::RowsAndChosen);
+    pub(crate) const NOTES_BESIDE_CSV: Studies = Studies::new(Causes::StreamWarning, ShownTeams::Rows);
+    pub(crate) const TEXT: Studies = Studies::new(Causes::Text, ShownTeams::Searched);
+    pub(crate) const CHART: Studies = Studies::PAGE.without_defaults();
+    pub(crate) const PAGE: Studies = Studies::new(Causes::Figures, ShownTeams::Searched);
+    pub(crate) const FOLDER: Studies = Studies::new(Causes::StoredTables, ShownTeams::RowsAndChosen);
+    pub(crate) const JSON: Studies = Studies::new(Causes::Json, ShownTeams::RowsAndChosen);
+
+    const fn new(causes: Causes, teams: ShownTeams) -> Studies {
+        Studies { causes, tests_defaults: true, teams }
+    }
 
     /// Returns the same studies for an output that names no defaults.
-    pub(crate) fn without_defaults(self) -> Studies {
+    pub(crate) const fn without_defaults(self) -> Studies {
         Studies { tests_defaults: false, ..self }
     }
 }

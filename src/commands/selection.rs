@@ -15,6 +15,7 @@ use std::sync::LazyLock;
 
 use crate::commands::advised_team::{AdvisedTeam, describe_search};
 use crate::commands::answer::Answer;
+use crate::commands::equal_tasks::DEFAULT_TEAM;
 use crate::commands::grounds::Grounds;
 use crate::commands::job::Job;
 use crate::commands::reruns::CauseVisibility;
@@ -22,8 +23,8 @@ use crate::experiment::advice::{Focus, Mismatch, Policy, Subject};
 use crate::experiment::assumptions::{StudiedTeams, fastest_of_largest};
 use crate::experiment::compare::{self, Comparison};
 use crate::experiment::optimal::{
-    CandidateTeam, DeadlineOf, Objective, OptimalProgress, OptimalQuestion, OptimalResult, SweepRuns, TeamStanding,
-    is_stream, optimal_with_rows,
+    CandidateTeam, DeadlineOf, Objective, OptimalProgress, OptimalQuestion, OptimalResult, SearchedSelection,
+    SweepRuns, TeamStanding, is_stream, optimal_with_rows, search,
 };
 use crate::experiment::requests::Bottleneck;
 use crate::experiment::sweep::{describe, label};
@@ -38,7 +39,7 @@ use crate::report::selection::compare::as_sweep;
 use crate::report::selection::compare_report::CompareReport;
 use crate::report::selection::concurrency;
 use crate::report::selection::optimal::runs_to_be_sure;
-use crate::report::selection::optimal_report::OptimalReport;
+use crate::report::selection::optimal_report::{OptimalReport, SizeSearch};
 use crate::report::wording::terms::Terms;
 use crate::scaling::kim_nelson::End;
 use crate::scenario::{Node, ScenarioFile, TEAM_SIZE};
@@ -63,6 +64,14 @@ pub(crate) struct Selected<'a> {
     pub(crate) runs: usize,
     /// The warning that some axes of a workflow kept one value.
     pub(crate) unsearched_axes: Option<Note>,
+}
+
+/// How `optimal` treats the sizes of its question.
+pub(crate) enum TriedSizes {
+    /// It tries exactly these sizes.
+    Listed,
+    /// It searches from this `grid`. The sizes of the question run only if an output lists every team.
+    Searched { grid: Vec<u32>, lists_every_team: bool },
 }
 
 /// How the selection of the best team ended.
@@ -124,6 +133,10 @@ impl Job {
     ) -> Result<Vec<Node>, Problems> {
         let team_size = self.file.scenario()?.team.len() as u32;
         let swept_sizes = self.swept_sizes();
+        let has_team = [TEAM_SIZE, "team.members"].iter().any(|key| self.file.root().get(key).is_some());
+        if self.file.has_auto_sizes() && !has_team {
+            return Ok(vec![Node::from(DEFAULT_TEAM)]);
+        }
 
         // With one agent, all architectures behave alike. A workflow keeps its architecture by default.
         let is_single_agent = team_size <= 1;
@@ -273,12 +286,28 @@ impl Job {
     pub(crate) fn optimal(
         &self,
         question: OptimalQuestion,
+        sizes: TriedSizes,
         deadline_of: DeadlineOf,
         sweep_runs: SweepRuns,
         fixed_axes: Option<String>,
         progress: OptimalProgress<'_>,
     ) -> Result<Selected<'_>, Problems> {
-        let (result, rows) = optimal_with_rows(&self.file, question, deadline_of, progress, sweep_runs)?;
+        let is_workflow = self.subject.is_workflow();
+        let (result, rows, larger_teams, size_search) = match sizes {
+            TriedSizes::Listed => {
+                let (result, rows) = optimal_with_rows(&self.file, question, deadline_of, progress, sweep_runs)?;
+                let larger_teams = if is_workflow { None } else { result.larger_teams(Some(&self.file)) };
+                (result, rows, larger_teams, None)
+            }
+            TriedSizes::Searched { grid, lists_every_team } => {
+                let on_grid = OptimalQuestion { sizes: grid, ..question.clone() };
+                let SearchedSelection { result, larger_teams, sweep } =
+                    search(&self.file, on_grid, progress, sweep_runs)?;
+                let every_team =
+                    lists_every_team.then(|| result.with_every_size(&self.file, question, progress, sweep_runs));
+                (result, Vec::new(), larger_teams, Some(SizeSearch { sweep, every_team: every_team.transpose()? }))
+            }
+        };
         let replications = rows.first().map_or(sweep_runs.count(), |row| row.runs as u64);
         let runs = result.runs();
         let selected_index = selected_team_index(&result);
@@ -295,7 +324,6 @@ impl Job {
         let pending = if needs_diagnosis { self.prepare_diagnosis(&result, advised_choice) } else { None };
         let to_diagnose = pending.clone();
         let focus = self.simulated_focus(replications);
-        let is_workflow = self.subject.is_workflow();
 
         // The other axes of a workflow, such as the size of a pool, are usually what its sweep advises on.
         let (fixed, unsearched_axes) = match self.file.workflow() {
@@ -307,7 +335,8 @@ impl Job {
             doubts,
             advised: advised_index,
             setting: if is_workflow { RunSetting::default() } else { describe_search(&result, advised_team, &focus) },
-            larger_teams: if is_workflow { None } else { result.larger_teams(Some(&self.file)) },
+            larger_teams,
+            search: size_search,
             policy,
             terms: Terms { time: result.time(), ..Terms::of_subject(self.subject) },
             workflow: self.workflow_view(workflow, shows_workflow, &focus),

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use brooks::EqualTasks;
-use brooks::scenario::{Axis, ScenarioFile};
+use brooks::scenario::{AUTO, Axis, ScenarioFile};
 use brooks::simulation::Scenario;
 use brooks::team::Fallibility;
 use serde_json::{Map, Value};
@@ -24,8 +23,6 @@ struct Control {
 
 /// Name of the control for the largest team size. It sets an axis instead of a single value.
 const LARGEST: &str = "largest";
-/// The value of that control with which the team sizes follow the job, as in `brooks sweep --tasks`.
-const AUTOMATIC: &str = "auto";
 
 const fn control(
     name: &'static str,
@@ -93,20 +90,11 @@ pub(crate) fn changes(file: &ScenarioFile, moved: &BTreeMap<String, String>) -> 
     settings.extend(moved.get("limit").and_then(|limit| rate_limit::setting(file, limit)));
 
     let team_sizes = match moved.get(LARGEST).map(String::as_str) {
-        // These sizes depend on all other changes; see `automatic_sizes`.
-        Some(AUTOMATIC) => None,
+        // Only a job of equal tasks leaves its sizes to the search, as in `brooks sweep --tasks`.
+        Some(AUTO) => file.root().get("workload.amdahl").map(|_| AUTO.to_owned()),
         largest => largest.map(sizes),
     };
     Changes { settings, axes: team_sizes.map(|values| ("agents".to_owned(), values)).into_iter().collect() }
-}
-
-/// Returns the team sizes that `brooks sweep --tasks` would give the `changed` scenario, if the controls ask for them and
-/// the job is one of equal tasks.
-pub(crate) fn automatic_sizes(changed: &ScenarioFile, moved: &BTreeMap<String, String>) -> Option<String> {
-    if moved.get(LARGEST)? != AUTOMATIC || changed.root().get("workload.amdahl").is_none() {
-        return None;
-    }
-    EqualTasks::curve_sizes(changed)
 }
 
 /// Returns the axis of team sizes, if the scenario has one.

@@ -106,13 +106,7 @@ impl Setup {
         for (path, values) in &changes.axes {
             all = all.axis(path, values);
         }
-        let mut file = all.apply(original.clone())?;
-
-        if let Some(sizes) = controls::automatic_sizes(&file, &self.controls) {
-            file = file.with_axis("agents", &sizes)?;
-            changes.axes.retain(|(path, _)| path != "agents");
-            changes.axes.insert(0, ("agents".to_owned(), sizes));
-        }
+        let file = all.apply(original.clone())?;
         Ok(Changed { original, changes, file })
     }
 }

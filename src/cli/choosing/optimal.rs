@@ -7,7 +7,7 @@ use crate::cli::input::idle_settings;
 use crate::cli::input::{self, Input, InputFlags};
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::progress::Progress;
-use crate::commands::{Job, Selected, SelectionEnd, Studies};
+use crate::commands::{Job, Selected, SelectionEnd, Studies, TriedSizes};
 use crate::engine::SECONDS_PER_HOUR;
 use crate::experiment::mixed_teams;
 use crate::experiment::optimal::{
@@ -19,7 +19,7 @@ use crate::experiment::scenario_notes::AskedPoints;
 use crate::experiment::variant::Variant;
 use crate::problem::quantity::{duration, money, money_per_hour, size};
 use crate::problem::{Note, plural};
-use crate::scenario::{ArrivalKind, Node, ScenarioFile, TEAM_SIZE};
+use crate::scenario::{AUTO, ArrivalKind, Node, ScenarioFile, TEAM_SIZE};
 
 /// Default maximum team size.
 const DEFAULT_MAX_AGENTS: u32 = 8;
@@ -83,13 +83,21 @@ fn search_team(
     let deadline_of = if response_limit.is_some() { DeadlineOf::Task } else { DeadlineOf::Run };
     let replications = args.reps.map_or(SweepRuns::Default(file.replications()), SweepRuns::Stated);
     let fixed_axes = input::fixed_axes(file, &question.variants, "team.agents");
+    let sizes = match auto_grid(file, args)? {
+        Some(grid) if !job.is_recording() && question.suits_search(file) => {
+            let has_details = console.verbose || console.width == usize::MAX;
+            let has_chart = args.svg.is_some() || args.page.html.is_some();
+            TriedSizes::Searched { grid, lists_every_team: !console.is_prose() || has_details || has_chart }
+        }
+        _ => TriedSizes::Listed,
+    };
 
     let progress = Progress::new(console, 0);
     let add_expected_runs = |runs| progress.expect(runs);
     let add_finished_runs = |runs| progress.add(runs);
     let callbacks = OptimalProgress { ahead: &add_expected_runs, done: &add_finished_runs };
     let Selected { answer, end, runs, unsearched_axes } =
-        job.optimal(question, deadline_of, replications, fixed_axes, callbacks)?;
+        job.optimal(question, sizes, deadline_of, replications, fixed_axes, callbacks)?;
     let elapsed_s = progress.finish().as_secs_f64();
     console.verbose(&format!("{runs} runs in {elapsed_s:.2} s"));
 
@@ -211,7 +219,10 @@ fn parse_response_limit(file: &ScenarioFile, text: &str) -> Result<f64, Failure>
 fn queue_scenario_notes(console: &Console, input: &Input, args: &OptimalArgs) {
     let question_for = |scenario_args: &ScenarioArgs| {
         let file = input.scenario_among(console, scenario_args, &args.architectures, args.between.as_deref())?;
-        let sizes = team_sizes(&file, args)?;
+        let sizes = match auto_grid(&file, args)? {
+            Some(grid) if args.mix.is_none() => grid,
+            _ => team_sizes(&file, args)?,
+        };
         let size_nodes: Vec<Node> = sizes.iter().map(|&size| size.into()).collect();
         Ok(AskedPoints::of_teams(&file, &candidate_variants(&file, args, &sizes)?, &size_nodes))
     };
@@ -230,7 +241,7 @@ fn build_question(file: &ScenarioFile, args: &OptimalArgs) -> Result<OptimalQues
     let variants = candidate_variants(file, args, &sizes)?;
     // A mix already determines the size of its team.
     let teams = if args.mix.is_some() { variants.len() } else { sizes.len() * variants.len() };
-    if teams > MAX_TEAMS {
+    if teams > MAX_TEAMS && (args.mix.is_some() || !has_auto_sizes(file, args)) {
         return Err(Failure::Usage(format!(
             "{teams} teams ({}, {}); expected at most {MAX_TEAMS}: narrow them with --agents 1,2,4,8,16 or --architectures",
             plural(sizes.len(), "size"),
@@ -271,6 +282,12 @@ fn build_question(file: &ScenarioFile, args: &OptimalArgs) -> Result<OptimalQues
 
 /// Returns the variants of the scenario to search among. With `--mix`, each is expanded into the mixes of two profiles.
 fn candidate_variants(file: &ScenarioFile, args: &OptimalArgs, sizes: &[u32]) -> Result<Vec<Variant>, Failure> {
+    let variants = unmixed_variants(file, args)?;
+    let Some(mix) = &args.mix else { return Ok(variants) };
+    Ok(mixed_teams::mixes(&variants, sizes, parse_mix(mix)?)?)
+}
+
+fn unmixed_variants(file: &ScenarioFile, args: &OptimalArgs) -> Result<Vec<Variant>, Failure> {
     let has_no_selection = args.architectures.is_empty() && args.between.is_none();
     let variants = match file.axes().iter().find(|axis| axis.path == "architecture") {
         // If the scenario sweeps a single architecture, search only that one, rather than all architectures.
@@ -279,9 +296,7 @@ fn candidate_variants(file: &ScenarioFile, args: &OptimalArgs, sizes: &[u32]) ->
         }
         _ => input::variants(file, &args.architectures, args.between.as_deref())?,
     };
-
-    let Some(mix) = &args.mix else { return Ok(variants) };
-    Ok(mixed_teams::mixes(&variants, sizes, parse_mix(mix)?)?)
+    Ok(variants)
 }
 
 /// Splits the value of `--mix` into the names of its two profiles.
@@ -324,9 +339,28 @@ fn initial_run_count(file: &ScenarioFile, args: &OptimalArgs) -> Result<u64, Fai
     Ok(initial_runs)
 }
 
+fn has_auto_sizes(file: &ScenarioFile, args: &OptimalArgs) -> bool {
+    match args.scenario.agents.as_deref() {
+        Some(sizes) => sizes == AUTO,
+        None => args.max_agents.is_none() && file.has_auto_sizes(),
+    }
+}
+
+/// Returns the sizes from which a search starts, unless the sizes are stated.
+fn auto_grid(file: &ScenarioFile, args: &OptimalArgs) -> Result<Option<Vec<u32>>, Failure> {
+    if !has_auto_sizes(file, args) {
+        return Ok(None);
+    }
+    let variants = unmixed_variants(file, args)?;
+    let teams: Vec<_> = variants.iter().map(Variant::point).collect();
+    Ok(Some(file.size_grid_among(&teams)))
+}
+
 /// Returns the distinct team sizes in ascending order.
 fn team_sizes(file: &ScenarioFile, args: &OptimalArgs) -> Result<Vec<u32>, Failure> {
-    let mut sizes = if let Some(agents) = &args.scenario.agents {
+    let mut sizes = if let Some(largest) = auto_grid(file, args)?.and_then(|mut grid| grid.pop()) {
+        (1..=largest).collect()
+    } else if let Some(agents) = &args.scenario.agents {
         let swept = input::with_axis(file, "--agents", "agents", agents)?;
         sizes_on_axis(&swept)
             .ok_or_else(|| Failure::Usage(format!("--agents {agents}: expected team sizes, such as 1..8 or 1,2,4")))?

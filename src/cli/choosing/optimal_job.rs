@@ -12,8 +12,8 @@ pub(super) struct JobOptions {
 }
 
 impl JobOptions {
-    /// Opens the scenario, or else the job that the flags describe. Returns it with the arguments, in which such a job
-    /// has only its own architecture unless the user names others.
+    /// Opens the scenario, or else the job that the flags describe. Returns it with the arguments, in which a job with
+    /// `agents: auto` has only its own architecture unless the user or an axis names others.
     pub(super) fn open(
         &self,
         console: &Console,
@@ -24,7 +24,12 @@ impl JobOptions {
         let input = self.flags.open(JobCommand::OPTIMAL, &args.scenario.scenario, options, prices)?;
 
         let mut args = args.clone();
-        if args.scenario.scenario.is_empty() && args.architectures.is_empty() && args.between.is_none() {
+        let sweeps_architectures = input.file.axes().iter().any(|axis| axis.path == "architecture");
+        if input.file.has_auto_sizes()
+            && !sweeps_architectures
+            && args.architectures.is_empty()
+            && args.between.is_none()
+        {
             let team = input.scenario(console, &args.scenario)?.scenario()?;
             args.architectures.push(team.architecture_name);
         }

@@ -40,9 +40,8 @@ pub(in crate::cli) struct JobCommand {
 impl JobCommand {
     pub(in crate::cli) const SWEEP: JobCommand =
         JobCommand::new("sweep", DefaultTeams::Curve, "--serial 10% --error-rate 0.1");
-    // A deadline is often met between two of the sizes that a sweep tries.
     pub(in crate::cli) const OPTIMAL: JobCommand =
-        JobCommand::new("optimal", DefaultTeams::EverySize, "--deadline 10m");
+        JobCommand::new("optimal", DefaultTeams::CurveOfOneJob, "--deadline 10m");
     pub(in crate::cli) const RUN: JobCommand = JobCommand::new("run", DefaultTeams::One, "-n 8");
     pub(in crate::cli) const COMPARE: JobCommand = JobCommand::new("compare", DefaultTeams::One, "-a all");
     pub(in crate::cli) const DIFF: JobCommand =
@@ -71,10 +70,8 @@ impl JobCommand {
                 ("sides", _) => argument.required(false),
                 ("tasks" | "serial", DefaultTeams::Curve) => argument.help(help + "; a list or range makes an axis"),
                 ("profile", DefaultTeams::Curve) => argument.help(help + "; a list makes an axis"),
-                ("tasks", DefaultTeams::EverySize) => argument.help(format!(
-                    "{help}. By default, self_claim is then tried at every size up to the number of parallel tasks, \
-                     at most 64"
-                )),
+                ("tasks", DefaultTeams::CurveOfOneJob) => argument
+                    .help(format!("{help}. By default, the best size of a self_claim team is then searched for")),
                 ("tasks", DefaultTeams::One) => {
                     argument.help(format!("{help}. The team then has {DEFAULT_TEAM} agents by default"))
                 }

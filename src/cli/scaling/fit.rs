@@ -99,7 +99,7 @@ fn fit_swept_curves(
     }
 
     let job = stored_scenario::open(&args.table, plan, &command())?;
-    let answer = stored_scenario::answer(job.as_ref(), plan, result, &command())?;
+    let answer = stored_scenario::answer(job.as_ref(), plan, result, &args.table, &command())?;
     print_fit(console, args, fitted, options.seed, Some(&answer), false)
 }
 

@@ -53,7 +53,11 @@ pub(in crate::cli) fn merge(console: &Console, args: &MergeArgs) -> CommandResul
 
     let job = carry_over_scenario(console, args, &plan, &command)?;
     stored_scenario::note_missing_runs(console, job.as_ref(), &plan);
-    let answer = stored_scenario::answer(job.as_ref(), &plan, result, &command)?;
+    let answer = stored_scenario::answer(job.as_ref(), &plan, result, &args.output, &command)?;
+    if answer.is_searched() && !plan.focus.source.is_known() {
+        console
+            .note("sizes between the rows were not searched, because the shards do not hold all files of the scenario");
+    }
     console.tell_later(answer.notes());
     sweep::write_findings(console, &answer, &args.output)?;
     console.expect_page();

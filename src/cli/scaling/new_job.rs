@@ -41,7 +41,7 @@ const COMMENTS: [(&str, &str); 19] = [
     ("replications", "runs of each team"),
     ("seed", "the same seed gives the same results"),
     ("sweep", "`brooks sweep` tries every combination, in place of the values above"),
-    ("sweep.agents", "team sizes; `brooks optimal` also tries only these"),
+    ("sweep.agents", "team sizes: a list, a range, or auto to search for the best"),
     ("sweep.architecture", "ways to divide the tasks"),
 ];
 
@@ -49,7 +49,7 @@ const COMMENTS: [(&str, &str); 19] = [
 struct NewJob {
     #[command(flatten)]
     flags: JobFlags,
-    /// Team sizes to sweep: 1,2,4 or 1..8 [default: those of brooks sweep]
+    /// Team sizes to sweep: 1,2,4 or 1..8 [default: auto]
     #[arg(short = 'n', long)]
     agents: Option<String>,
     /// Architectures to sweep: preassigned,self_claim or all
@@ -132,6 +132,12 @@ fn document(job: &Job) -> Node {
     let mut settings = Vec::new();
     if file.root().get(TEAM_SIZE).is_none() && file.root().get("team.members").is_none() {
         settings.push((TEAM_SIZE.to_owned(), DEFAULT_TEAM.to_string()));
+    }
+    if file.root().key("architecture").is_none()
+        && file.axes().iter().all(|axis| !axis.path.starts_with("architecture"))
+        && let Ok(team) = file.scenario()
+    {
+        settings.push(("architecture".to_owned(), team.architecture_name));
     }
     for axis in file.axes() {
         let is_own_value = if axis.path == TEAM_SIZE {

@@ -37,7 +37,7 @@ pub(in crate::cli) fn report(console: &Console, args: &ReportArgs) -> CommandRes
 
     let origin = provenance(&plan, &gathered.missing_shards);
     let missing_warning = missing_points_warning(&gathered.result, &origin);
-    let answer = stored_scenario::answer(job.as_ref(), &plan, gathered.result, &command())?;
+    let answer = stored_scenario::answer(job.as_ref(), &plan, gathered.result, &args.folder, &command())?;
     console.tell_later(stored_notes::read(&args.folder).unwrap_or_else(|| answer.notes()));
 
     let is_verbose = false;
@@ -118,7 +118,7 @@ fn print_prose_summary(console: &Console, answer: &Answer<'_>, page: &WrittenPag
         console.show(rendering.document(console.detail()).warn_first(page.missing_warning));
         return Ok(());
     };
-    let sweep_result = sweep_answer.sweep();
+    let sweep_result = answer.curves_of_rows().map_or(sweep_answer.sweep(), |rows| rows.sweep());
 
     let mut sections = sweep_answer.parts(console.detail());
     // Unless the curves are condensed into an overview, the legend also says how the runs ended.
@@ -142,13 +142,15 @@ fn print_data_summary(
     origin: Provenance,
     page: &WrittenPage<'_>,
 ) -> CommandResult {
-    let has_curves = answer.curves().is_some();
     let rendering = answer.study(if console.format == Format::Json { Studies::JSON } else { Studies::FOLDER });
     // An answer that does not rest on a sweep has no points to summarise.
     let Some(sweep_answer) = rendering.sweep() else { return console.emit(&rendering, None) };
     let report = SweepReport { sweep: sweep_answer.sweep(), origin };
 
-    let simulated_verdict = if has_curves { report.verdict_of(&sweep_answer) } else { sweep_answer.headline() };
+    let simulated_verdict = match answer.curves() {
+        Some(curves) => report.verdict_of(&curves),
+        None => sweep_answer.headline(),
+    };
     let verdict = full_verdict(&rendering, simulated_verdict, page.missing_warning);
 
     let mut json = report.json_of(&sweep_answer, &verdict);
@@ -196,6 +198,7 @@ fn add_page_fields(json: &mut Value, answer: &Rendering<'_>, page: &WrittenPage<
     if let Some(measured) = answer.measured_json() {
         fields.insert("measured".to_owned(), measured);
     }
+    fields.insert("chosen".to_owned(), answer.chosen_json());
     fields.insert("assumed".to_owned(), answer.assumed_json());
     fields.insert("page".to_owned(), page.path.display().to_string().into());
     fields.insert("doubts".to_owned(), answer.doubts().iter().map(Note::doubt_json).collect());

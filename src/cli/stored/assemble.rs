@@ -10,8 +10,8 @@ use crate::cli::args::{Format, PerRun};
 use crate::cli::stored::merged_points::MergedPoints;
 use crate::cli::stored::plan::PlanFile;
 use crate::cli::stored::row_file::{RowFile, RunFile};
-use crate::cli::stored::stored_model;
 use crate::cli::stored::totals::{HELD, SHOWN as MAX_SHOWN_POINTS, SUMMARISED, Total};
+use crate::cli::stored::{searched_rows, stored_model};
 use crate::cli::terminal::console::{Console, Failure};
 use crate::experiment::advice::Focus;
 use crate::experiment::summary::SummaryBuilder;
@@ -55,6 +55,7 @@ pub(in crate::cli) fn assemble(
         let all = plan.points;
         return Err(Failure::Incomplete(format!("{missing} of {all} points are missing; {}", plan.how_to_finish())));
     }
+    searched_rows::remove(output)?;
     let (result, total) = assembly.finish()?;
     Ok(Assembled { result, total, duplicates: points.duplicates })
 }

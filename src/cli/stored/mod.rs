@@ -9,6 +9,7 @@ pub(super) mod merged_points;
 pub(super) mod part;
 pub(super) mod plan;
 pub(super) mod row_file;
+pub(super) mod searched_rows;
 pub(super) mod shard;
 pub(super) mod stored_model;
 pub(super) mod stored_notes;

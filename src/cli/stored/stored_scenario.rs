@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use crate::cli::input::Input;
 use crate::cli::input::regular_file;
 use crate::cli::stored::plan::PlanFile;
+use crate::cli::stored::searched_rows;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::commands::{Answer, Job};
 use crate::engine::MODEL_VERSION;
@@ -91,15 +92,26 @@ fn note_corrections(console: &Console, file: &ScenarioFile, model: u32) {
     }
 }
 
-/// Answers from stored rows. `job` is their stored scenario, if there is one.
+/// Answers from the rows in `folder`. `job` is their stored scenario, if there is one.
 pub(in crate::cli) fn answer<'a>(
     job: Option<&'a Job>,
     plan: &PlanFile,
     result: SweepResult,
+    folder: &Path,
     command: &str,
 ) -> Result<Answer<'a>, Failure> {
-    let Some(job) = job else { return Ok(Answer::from_stored(result, &plan.focus, command)) };
-    Ok(job.answer_stored(result, &plan.focus, plan.replications)?)
+    if let Some(job) = job {
+        return Ok(job.answer_stored(result, &plan.focus, plan.replications)?);
+    }
+
+    let mut focus = plan.focus.clone();
+    focus.has_open_sizes &= result.rows.len() == plan.points;
+    let answer = Answer::from_stored(result, &focus, command);
+    // Unless the rows have been assembled here, any stored teams belong to an earlier sweep.
+    if PlanFile::read(folder)?.is_some_and(|own| own.complete && own.plan == plan.plan) {
+        searched_rows::restore(&answer, &plan.head(), folder)?;
+    }
+    Ok(answer)
 }
 
 /// Stores a scenario beside the rows of its sweep, so that `report` and `merge` can give the same answer.

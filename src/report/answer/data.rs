@@ -40,6 +40,7 @@ pub(crate) fn sweep(
     let contests = &findings.decision.by_settings;
     contents["advice"] = contests.iter().map(entry).collect();
     contents["rows"] = rows::objects(sweep, &answer.summary().verdicts);
+    contents["searched"] = json!([]);
     contents["fits"] = sweep.curves().iter().map(|curve| curve_fits(answer, curve)).collect();
     contents["laws"] = sweep_summary::curve_json(answer.summary());
     contents["speedup_stacks"] = sweep_summary::stacks_json(answer.summary());
@@ -106,12 +107,12 @@ fn overloaded_rows(answer: &SweepAnswer<'_>) -> Value {
 /// combination of the axes that the advice takes as given.
 pub(crate) fn advised(answer: &SweepAnswer<'_>) -> Value {
     let findings = answer.findings();
-    let mut teams: Vec<Value> = findings.decision.advised.iter().map(|row| advised_team(answer, row)).collect();
-    teams.extend(findings.added_advice(answer.sweep()).into_iter().map(|(_, team)| added_team(answer.sweep(), team)));
+    let teams = advised_teams(answer, &Some);
     json!({
         "headline": answer.headline(),
         "metric": findings.decision.metric,
         "advised": teams,
+        "chosen": teams,
         "causes_of_row": findings.diagnosis().map(|(row, _)| row),
         "overloaded": overloaded_rows(answer),
         "stream_warning": answer.stream_warning().as_ref().map(Note::text),
@@ -121,23 +122,33 @@ pub(crate) fn advised(answer: &SweepAnswer<'_>) -> Value {
     })
 }
 
+/// Returns the advised team under each condition. `sweep_row` translates an index in the answer's table to one in the
+/// key `rows`.
+pub(crate) fn advised_teams(answer: &SweepAnswer<'_>, sweep_row: &dyn Fn(usize) -> Option<usize>) -> Value {
+    let findings = answer.findings();
+    let simulated = findings.decision.advised.iter().map(|row| advised_team(answer, row, sweep_row));
+    let measured = findings.added_advice(answer.sweep()).into_iter().map(|(_, team)| added_team(answer.sweep(), team));
+    simulated.chain(measured).collect()
+}
+
 /// Returns one advised team, with the rows of the other teams that tie with it.
-fn advised_team(answer: &SweepAnswer<'_>, advised: &AdvisedRow) -> Value {
+fn advised_team(answer: &SweepAnswer<'_>, advised: &AdvisedRow, sweep_row: &dyn Fn(usize) -> Option<usize>) -> Value {
     let sweep = answer.sweep();
     let index = advised.row;
     let row = &sweep.rows[index];
     let axes: Value = sweep.axes.iter().cloned().zip(row.axes.iter().cloned()).collect();
     let time = answer.findings().teams.outcomes[index]
         .map(|team| json!({ "mean": team.time.mean, "p10": team.time.p10, "p90": team.time.p90 }));
-    let tied_rows: Vec<_> = advised.ties.iter().filter(|&&tie| !answer.is_same_team(tie, index)).collect();
+    let ties = advised.ties.iter().filter(|&&tie| !answer.is_same_team(tie, index));
+    let tied_rows: Vec<usize> = ties.filter_map(|&tie| sweep_row(tie)).collect();
 
     let demand = answer.demand(index).map(|demand| {
         json!({ "requests_per_minute": demand.requests_per_minute, "tokens_per_minute": demand.tokens_per_minute })
     });
 
     json!({
-        "row": index, "agents": row.agents, "architecture": sweep.architecture(row), "axes": axes, "time_s": time,
-        "tied_rows": tied_rows, "settled": advised.is_settled, "demand": demand,
+        "row": sweep_row(index), "agents": row.agents, "architecture": sweep.architecture(row), "axes": axes,
+        "time_s": time, "tied_rows": tied_rows, "settled": advised.is_settled, "demand": demand,
     })
 }
 

@@ -24,7 +24,7 @@ pub(crate) struct TeamsAdvice {
 }
 
 impl TeamsAdvice {
-    pub(super) fn answer(&self) -> SweepAnswer<'_> {
+    pub(crate) fn answer(&self) -> SweepAnswer<'_> {
         SweepAnswer::of(&self.result, &self.findings)
     }
 }

@@ -7,11 +7,12 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use crate::experiment::baseline::curve::GUSTAFSON_PARAMETER;
-use crate::experiment::baseline::{MetricOutcome, PointOutcome, RuleOutcome, UTILISATION};
+use crate::experiment::baseline::{MetricOutcome, PointOutcome, RuleOutcome, StoredChoice, UTILISATION};
 use crate::experiment::requests::Bottleneck;
 use crate::experiment::result::curve_of;
 use crate::prediction::answer::{BestTeam, CapacityChange, CurveStudy};
 use crate::problem::{one_line, plural};
+use crate::report::checks::chosen_team;
 use crate::report::checks::figures::{figure_name, per_request, shown};
 use crate::report::checks::point_names::{PointNames, ValueNames};
 use crate::report::checks::scenario::{CheckedScenario, LONGEST_CURVE_NAME};
@@ -26,6 +27,9 @@ use crate::report::wording::terms::Terms;
 #[derive(Default)]
 pub(crate) struct CurveChange {
     pub(crate) study: CurveStudy,
+    /// The teams that a search chose when the baseline was recorded, and those that it chooses now.
+    pub(crate) chosen_before: Vec<StoredChoice>,
+    pub(crate) chosen_now: Vec<StoredChoice>,
     /// True if the size of a team is the concurrency of a workflow.
     pub(crate) is_workflow: bool,
     /// The time by which the scenario's teams are judged, if the scenario is known.
@@ -39,9 +43,12 @@ pub(crate) struct CurveChange {
 
 /// Returns the lines that say how the curves of a result have changed. The advice comes first.
 pub(super) fn lines(change: &CurveChange, result: &CheckedScenario, names: PointNames) -> Vec<String> {
-    let mut lines = Vec::new();
-    if let Some(advice) = describe_advice(change) {
-        let scope = if change.is_partial { "among the recorded points, " } else { "" };
+    let mut lines = chosen_team::lines(&change.chosen_before, &change.chosen_now);
+    if lines.is_empty()
+        && let Some(advice) = describe_advice(change)
+    {
+        let has_other_teams = change.is_partial || !change.chosen_before.is_empty();
+        let scope = if has_other_teams { "among the recorded points, " } else { "" };
         lines.push(format!("{scope}{advice}"));
     }
     if let [point] = result.points() {
@@ -178,6 +185,7 @@ impl CurveChange {
     pub(crate) fn details(&self) -> Option<String> {
         let moved: Vec<&BestTeam> = self.study.advice.iter().filter(|team| team.has_moved()).collect();
         if moved.is_empty()
+            || !self.chosen_now.is_empty()
             || matches!(moved[..], [only] if self.values.shorten(&only.condition).len() <= LONGEST_CURVE_NAME)
         {
             return None;

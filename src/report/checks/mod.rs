@@ -3,6 +3,7 @@
 mod assertion_sentence;
 pub mod check;
 mod check_curves;
+mod chosen_team;
 mod curve_change;
 pub(crate) mod figures;
 pub(crate) mod findings;

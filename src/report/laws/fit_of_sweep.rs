@@ -12,7 +12,7 @@ pub(crate) trait SweepJudgement {
     /// Returns the advice and the lines on the laws; `None` if no curve has a verdict to show.
     fn verdict(&self, detail: Detail) -> Option<Document>;
 
-    /// Returns the keys `laws` and `advice` of the sweep's JSON.
+    /// Returns the keys `laws`, `advice` and `chosen` of the sweep's JSON.
     fn judgement_json(&self) -> Value;
 }
 

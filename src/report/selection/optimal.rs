@@ -20,7 +20,14 @@ use crate::scaling::{Interval, Variances};
 /// Returns the answer, followed by the teams within the limits and the value of one more agent.
 pub fn verdict(answer: &OptimalResult) -> Vec<String> {
     let larger_teams = answer.larger_teams(None);
-    let words = OptimalWords { result: answer, larger_teams, quotes_spending: true, omits_architecture: false };
+    let words = OptimalWords {
+        result: answer,
+        larger_teams,
+        sweep: None,
+        is_searched: false,
+        quotes_spending: true,
+        omits_architecture: false,
+    };
     [words.answer(), details(words)].concat()
 }
 

@@ -3,7 +3,7 @@
 use crate::engine::SECONDS_PER_HOUR;
 use crate::experiment::advice::{AdviceGoal, TeamOutcome};
 use crate::experiment::optimal::{
-    CandidateTeam, FIRST, LargerTeams, MOST_TEAMS, Objective, OptimalResult, TeamStanding,
+    CandidateTeam, FIRST, LargerTeams, MOST_TEAMS, Objective, OptimalResult, SweepDifference, TeamStanding,
 };
 use crate::problem::plural;
 use crate::report::listed;
@@ -24,6 +24,9 @@ const OFFERED_SIZES: u64 = 4;
 pub(super) struct OptimalWords<'a> {
     pub(super) result: &'a OptimalResult,
     pub(super) larger_teams: Option<LargerTeams>,
+    pub(super) sweep: Option<SweepDifference>,
+    /// True if a search has chosen the sizes.
+    pub(super) is_searched: bool,
     /// False if the tokens or dollars rest only on defaults.
     pub(super) quotes_spending: bool,
     /// True if another line names the only architecture.
@@ -32,15 +35,41 @@ pub(super) struct OptimalWords<'a> {
 
 impl OptimalWords<'_> {
     pub(super) fn answer(self) -> Vec<String> {
-        let mut lines = self
-            .advice()
-            .unwrap_or_else(|| [why_no_advice(self.result, "team")].into_iter().chain(self.closest_team()).collect());
+        let mut lines =
+            self.advice().unwrap_or_else(|| [self.why_no_team()].into_iter().chain(self.closest_team()).collect());
         if self.result.best.is_none() && self.result.closest_team().is_none() {
             lines.push("To see why the runs fail, use brooks sweep with the same job.".to_owned());
         }
-        lines.extend(describe_skipped_sizes(self.result));
+        if !self.is_searched {
+            lines.extend(describe_skipped_sizes(self.result));
+        }
+        lines.extend(self.sweep.map(|difference| self.describe_sweep(difference)));
         lines.extend(self.larger_teams.map(|larger| describe_larger_teams(self.result, larger)));
         lines
+    }
+
+    /// Returns true if a search has ruled out some sizes without trying them.
+    pub(super) fn skips_searched_sizes(self) -> bool {
+        self.is_searched && !is_consecutive(&sizes(self.result))
+    }
+
+    fn why_no_team(self) -> String {
+        match sizes(self.result).last() {
+            Some(&largest) if self.skips_searched_sizes() => {
+                format!("{} Sizes up to {} were searched.", missed_goal(self.result, "team"), number::count(largest))
+            }
+            _ => why_no_advice(self.result, "team"),
+        }
+    }
+
+    fn describe_sweep(self, difference: SweepDifference) -> String {
+        let (SweepDifference::FewerRuns(index) | SweepDifference::GridOnly(index)) = difference;
+        let team = &self.result.teams[index];
+        let name = team_names::in_short(team.agents, &self.organisation(team));
+        match difference {
+            SweepDifference::FewerRuns(_) => format!("This is a close call; a sweep's fewer runs give {name}."),
+            SweepDifference::GridOnly(_) => format!("A sweep only doubles the size of this team, and gives {name}."),
+        }
     }
 
     /// Returns the advice, the range of its times and the reason for it; `None` if no team is advised.
@@ -248,17 +277,20 @@ fn single_agent_needs_name(result: &OptimalResult, agent: &CandidateTeam) -> boo
 
 /// Explains why nothing is advised, and which sizes were tried. `what` is the noun for a candidate, such as `team`.
 pub(super) fn why_no_advice(result: &OptimalResult, what: &str) -> String {
-    let tried = sizes_tried(result);
+    format!("{} {}", missed_goal(result, what), sizes_tried(result))
+}
+
+fn missed_goal(result: &OptimalResult, what: &str) -> String {
     let (Some(limits), Some(_)) = (limits(result), result.closest_team()) else {
-        return format!("No {what} completes 99 % of its runs. {tried}");
+        return format!("No {what} completes 99 % of its runs.");
     };
-    let Some(runs) = runs_to_be_sure(result) else { return format!("No {what} meets {limits}. {tried}") };
+    let Some(runs) = runs_to_be_sure(result) else { return format!("No {what} meets {limits}.") };
 
     // Choosing among the teams takes a first stage of `FIRST` further replications, which must also fit under
     // `--max-reps`. The suggested maximum is twice the runs, which leaves room for that stage.
     let max_reps =
         if runs + FIRST > result.question.most { format!(" --max-reps {}", 2 * runs) } else { String::new() };
-    format!("There are too few runs to be sure that a {what} meets {limits}; try --reps {runs}{max_reps}. {tried}")
+    format!("There are too few runs to be sure that a {what} meets {limits}; try --reps {runs}{max_reps}.")
 }
 
 /// Estimates how many replications would show that a team is within the limits, rounded up to a thousand.

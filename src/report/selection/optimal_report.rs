@@ -8,7 +8,7 @@ use crate::experiment::PointResult;
 use crate::experiment::advice::{Policy, TimeMetric};
 use crate::experiment::causes::Diagnosis;
 use crate::experiment::doubts::sentences;
-use crate::experiment::optimal::{CandidateTeam, LargerTeams, Objective, OptimalResult};
+use crate::experiment::optimal::{CandidateTeam, LargerTeams, Objective, OptimalResult, SweepDifference};
 use crate::problem::{Note, plural};
 use crate::report::answer::{Advice, Audience, WorkflowView};
 use crate::report::document::{Detail, Document, Report, TableFit, TableReport};
@@ -28,6 +28,13 @@ use crate::report::{footer, with_header};
 /// A study needs further runs, so it is made only when an output format first shows it.
 type LazyStudy<T> = LazyLock<Option<T>, Box<dyn FnOnce() -> Option<T> + Send>>;
 
+/// What a report needs besides the result, if the sizes were searched instead of listed.
+pub(crate) struct SizeSearch {
+    pub(crate) sweep: Option<SweepDifference>,
+    /// The comparison of all sizes, if an output lists them.
+    pub(crate) every_team: Option<OptimalResult>,
+}
+
 /// The result of the search for the best team, and the advice that follows from it.
 pub(crate) struct OptimalReport {
     pub(crate) result: OptimalResult,
@@ -39,6 +46,7 @@ pub(crate) struct OptimalReport {
     pub(crate) point: LazyStudy<PointResult>,
     pub(crate) setting: RunSetting,
     pub(crate) larger_teams: Option<LargerTeams>,
+    pub(crate) search: Option<SizeSearch>,
     pub(crate) policy: Policy,
     pub(crate) terms: Terms,
     pub(crate) workflow: WorkflowView,
@@ -56,6 +64,19 @@ impl OptimalReport {
         self.result.team(self.advised?)
     }
 
+    /// Returns the result that data, charts and details show, with the advised team in it.
+    fn every_team(&self) -> (&OptimalResult, Option<&CandidateTeam>) {
+        match self.search.as_ref().and_then(|search| search.every_team.as_ref()) {
+            Some(all) => (all, self.team().and_then(|team| all.team(all.index_of(team)?))),
+            None => (&self.result, self.team()),
+        }
+    }
+
+    fn details(&self) -> Vec<String> {
+        let (result, _) = self.every_team();
+        optimal::details(OptimalWords { result, ..self.words() })
+    }
+
     /// Returns the advice, followed by the doubts that it does not mention. The advice comes from the first of these
     /// that applies: the workflow's report, the advice policy, the selected concurrency, the selected team.
     fn verdict(&self, is_long: bool) -> Vec<String> {
@@ -68,7 +89,7 @@ impl OptimalReport {
         } else if self.terms.is_workflow {
             self.concurrency_advice()
         } else if is_long {
-            [self.words().answer(), optimal::details(self.words())].concat()
+            [self.words().answer(), self.details()].concat()
         } else {
             self.words().answer()
         };
@@ -93,7 +114,8 @@ impl OptimalReport {
     }
 
     fn figure(&self) -> Figure {
-        let panel = FrontPanel::new(&self.result, self.team(), self.terms, self.shows_tokens());
+        let (all, advised) = self.every_team();
+        let panel = FrontPanel::new(all, advised, self.terms, self.shows_tokens());
         let picture = FrontPicture { panel, reason: self.reason_for_figure() };
         picture.draw(&self.scenario, &self.setting.description, Some(self.seed))
     }
@@ -111,6 +133,8 @@ impl OptimalReport {
         OptimalWords {
             result: &self.result,
             larger_teams: self.larger_teams,
+            sweep: self.search.as_ref().and_then(|search| search.sweep),
+            is_searched: self.search.is_some(),
             quotes_spending: self.shows_tokens() && !has_guessed_cost,
             omits_architecture: question.variants.len() == 1 && is_about_teams,
         }
@@ -125,7 +149,9 @@ impl OptimalReport {
 
         // Without advice, the answer has already named the sizes.
         let mut legend = Vec::new();
-        if self.advised.is_some() {
+        if self.advised.is_some() && self.words().skips_searched_sizes() {
+            legend.extend(["* advised.", advice::SIZES_WERE_SEARCHED].map(str::to_owned));
+        } else if self.advised.is_some() {
             legend.extend(["* advised.".to_owned(), sizes_tried(&self.result)]);
             legend.extend(offer_of_every_size(&self.result));
         }
@@ -144,6 +170,7 @@ impl OptimalReport {
     fn size_of_alternatives(&self) -> &'static str {
         let question = &self.result.question;
         match question.objective {
+            _ if self.words().skips_searched_sizes() => "best tried size",
             Objective::Time if question.deadline.is_some() => "cheapest on-time size, or else its fastest",
             Objective::Time if question.budget.is_some() => "fastest affordable size, or else its cheapest",
             Objective::Time => "fastest size",
@@ -161,7 +188,8 @@ impl OptimalReport {
             return;
         }
 
-        let (mut table, hidden_teams) = optimal_table::short_with(&self.result, self.team());
+        let (all, advised) = self.every_team();
+        let (mut table, hidden_teams) = optimal_table::short_with(all, advised);
         table.retain(|column, _| column.key != "tokens.mean" || self.shows_tokens());
         // The advice and the response time rank right after the two columns that name the team.
         let mut important = optimal_table::IMPORTANT.to_vec();
@@ -172,7 +200,7 @@ impl OptimalReport {
         if hidden_teams > 0 {
             document.table_note(&format!("--format csv or json adds {}.", plural(hidden_teams, "more team")));
         }
-        document.gap().paragraphs(optimal::details(self.words())).paragraphs(optimal::method(&self.result));
+        document.gap().paragraphs(self.details()).paragraphs(optimal::method(all));
     }
 
     /// Warns if the times of the advised team have not settled.
@@ -227,14 +255,16 @@ impl Report for OptimalReport {
 
     fn json(&self) -> Value {
         let subject = self.scenario.clone();
-        let mut json = optimal_table::json_with(&self.result, self.team());
+        let (all, advised) = self.every_team();
+        let mut json = optimal_table::json_with(all, advised);
         json["findings"] = findings::of_team_json(self.diagnosis.as_ref());
         let report = TableReport { subject, verdict: self.verdict(true), json, ..TableReport::default() };
         with_header(Some(self.seed), &self.command, report.json())
     }
 
     fn csv(&self) -> String {
-        optimal_table::full_with(&self.result, self.team()).to_csv()
+        let (all, advised) = self.every_team();
+        optimal_table::full_with(all, advised).to_csv()
     }
 }
 

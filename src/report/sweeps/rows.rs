@@ -310,7 +310,7 @@ fn row_object(series: &[Series], row: usize) -> Map<String, Value> {
 }
 
 /// Returns the rows as JSON objects; unknown values are null.
-pub(in crate::report) fn objects(sweep: &SweepResult, verdicts: &Verdicts) -> Value {
+pub(crate) fn objects(sweep: &SweepResult, verdicts: &Verdicts) -> Value {
     let mut series = series(sweep);
     add_curve_columns(&mut series, verdicts, 0..sweep.rows.len());
     (0..sweep.rows.len()).map(|row| Value::from(row_object(&series, row))).collect()

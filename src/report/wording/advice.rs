@@ -10,6 +10,9 @@ use crate::report::render::number;
 use crate::report::wording::terms::Terms;
 use crate::scaling::bounds;
 
+/// The footnote of a table that skips sizes which a search has covered.
+pub(crate) const SIZES_WERE_SEARCHED: &str = "Sizes in between were searched too.";
+
 /// A quality that is more than this below the best one is contrasted with it.
 const NOTABLE_QUALITY_GAP: f64 = 0.05;
 

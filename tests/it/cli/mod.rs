@@ -45,6 +45,7 @@ mod releases;
 mod report;
 mod schedules;
 mod short_help;
+mod size_search;
 mod starters;
 mod step;
 #[cfg(target_os = "linux")]

@@ -4,12 +4,12 @@
 //! that are far from their curve.
 
 use crate::engine::number;
-use crate::experiment::sweep::law_fits::is_led;
 use crate::problem::{Note, Problem, Problems};
 use crate::scaling::law::all_laws;
 use crate::scaling::outliers::{Outlier, outliers};
 use crate::scaling::study::StudyOptions;
 use crate::scaling::{LAWS, Law, MeasurementKind, Sample, Study, law};
+use crate::scenario::is_led;
 use crate::table::SourceFile;
 use crate::table::encoding::unmarked_file;
 use crate::table::measurements::{Columns, CurveContext, MeasuredRow, MeasuredTable, Measurements};

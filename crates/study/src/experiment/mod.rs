@@ -8,6 +8,7 @@
 //! | compare architectures on common random numbers | [`compare`] |
 //! | select the best team | [`optimal`] |
 //! | advise a team size from the points of a sweep or a selection | [`advice`] |
+//! | choose the team sizes to try | `size_search` |
 //! | find what holds a team back, and what helps | `causes` |
 //! | leave out teams that the scenario refuses | [`refused`] |
 //! | find where two curves cross | [`crossover`] |
@@ -30,8 +31,6 @@ pub mod compare;
 #[doc(hidden)]
 pub mod corrections;
 pub mod crossover;
-#[doc(hidden)]
-pub mod default_sizes;
 #[doc(hidden)]
 pub mod doubts;
 #[doc(hidden)]
@@ -60,6 +59,8 @@ pub mod result;
 #[doc(hidden)]
 pub mod scenario_notes;
 pub mod sensitivity;
+#[doc(hidden)]
+pub mod size_search;
 pub mod solo_baseline;
 mod spend;
 #[doc(hidden)]

@@ -9,7 +9,7 @@ use crate::experiment::requests::{KnownWork, exact_work};
 use crate::simulation::Scenario;
 use crate::spec::Spec;
 use crate::team::{Latency, Profile, Role};
-use crate::workload::measure::{Measure, exact_width, work_and_span};
+use crate::workload::measure::{exact_width, work_and_span};
 use crate::workload::serial::serial_tasks;
 use crate::workload::{Task, TaskGraph};
 
@@ -159,19 +159,6 @@ impl SerialShare {
 /// replication or discovered during a run, and for large graphs.
 pub fn width(scenario: &Scenario) -> Option<u64> {
     if scenario.graphs.is_some() { None } else { exact_width(&scenario.graph) }
-}
-
-/// Like [`width`], for jobs of any size. For thousands of tasks, it is a lower bound. A random job has a width only if
-/// its first draws have the same dependencies.
-pub(crate) fn least_width(scenario: &Scenario) -> Option<u64> {
-    const COMPARED_DRAWS: usize = 4;
-    let graph = &scenario.graph;
-    if scenario.graphs.is_some()
-        && planned(scenario).take(COMPARED_DRAWS).any(|drawn| !drawn.graph.has_same_structure(graph))
-    {
-        return None;
-    }
-    exact_width(graph).or_else(|| Some(Measure::by_size(graph).width.value()))
 }
 
 /// Returns the scenario in each of the first [`PLANNED`] replications, or once if its work is always the same.

@@ -5,7 +5,7 @@ use crate::architecture::Registry;
 use crate::engine::SortedMap;
 use crate::problem::quantity::Unit;
 use crate::problem::{Problem, Problems};
-use crate::scenario::axis_values::values;
+use crate::scenario::axis_values::{AUTO, values};
 use crate::scenario::keys::{Expects, SCENARIO, distribution_at, expected_at};
 use crate::scenario::resolver::file_at;
 use crate::scenario::syntax::node::{Node, quoted};
@@ -55,6 +55,10 @@ pub(super) fn axes(file: &str, root: &Node, registry: &Registry) -> Result<Vec<A
         }
         if path == "sweep" || path.starts_with("sweep.") {
             report(key.line, "path", "a sweep can't vary itself".to_owned(), "");
+            continue;
+        }
+        if node.text() == Some(AUTO) && path != TEAM_SIZE {
+            report(key.line, "sweep", "only the team size can be auto".to_owned(), "a range such as 1..16, or a list");
             continue;
         }
 

@@ -6,6 +6,9 @@ use crate::scenario::keys::Expects;
 use crate::scenario::syntax::commas;
 use crate::scenario::syntax::node::{Node, NodeKind, quoted, split_unit};
 
+/// The value with which an axis leaves the team sizes to brooks.
+#[doc(hidden)]
+pub const AUTO: &str = "auto";
 /// The maximum number of values on one axis.
 pub const MAX_VALUES: usize = 1_000_000;
 /// The maximum number of digits in a number of a range. A whole number counts as if it ended in `.0`.
@@ -21,6 +24,8 @@ pub(super) fn values(node: &Node) -> Result<Vec<Node>, String> {
         NodeKind::List(items) if items.is_empty() => Err("has no values".to_owned()),
         NodeKind::List(items) if items.len() > MAX_VALUES => Err(too_many(items.len())),
         NodeKind::List(items) => Ok(items.clone()),
+        // The other sizes depend on the job, and are added once it has been resolved.
+        NodeKind::Text(text) if text == AUTO => Ok(vec![Node { kind: NodeKind::Int(1), ..*node }]),
         NodeKind::Text(text) if text.contains(" step ") => {
             Err(format!("{} is not a range; write '{}'", quoted(text), text.replace(" step ", " by ")))
         }

@@ -13,6 +13,7 @@
 //! There are two kinds of architecture. A protocol only decides how agents coordinate. An organisation also brings
 //! settings for other keys, which are added to the document before it is resolved.
 
+mod auto_sizes;
 mod changes;
 mod opening;
 mod points;
@@ -20,7 +21,7 @@ mod precedence;
 mod repricing;
 
 use std::borrow::Cow;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use crate::architecture::Registry;
 use crate::plan::{Plan, ReadOptions};
@@ -50,6 +51,8 @@ use crate::table::commas::DecimalMark;
 use crate::table::encoding::unmarked_file;
 use crate::trace::import::decompress::{MAX_UNPACKED_BYTES, unpacked};
 
+pub(crate) use auto_sizes::{least_width, suggested_sizes};
+
 /// The team that speedups are measured against.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Baseline {
@@ -75,7 +78,12 @@ pub struct ScenarioFile {
     registry: Registry,
     /// The workload, the team and the other parts that were resolved from the document.
     parts: Parts,
+    /// The axes as they are written. `agents: auto` has only its first size here.
     axes: Vec<Axis>,
+    /// The axes with all sizes of `agents: auto`, which take time to find; `None` if the scenario has no such axis.
+    auto_axes: OnceLock<Option<Vec<Axis>>>,
+    /// The sizes of `agents: auto`, if they no longer follow changes to the job.
+    pinned_grid: Option<Vec<u32>>,
     /// The settings that the user has typed. They must also hold in the values of axes that are added later.
     typed: Vec<TypedSetting>,
     /// The plan that the document was generated from, or that it names as `workload.file`.
@@ -279,6 +287,7 @@ impl ScenarioFile {
         let mut scenario = ScenarioFile::from_tree(root, inputs)?;
         scenario.measured_decimal = self.measured_decimal;
         scenario.typed.clone_from(&self.typed);
+        scenario.pinned_grid.clone_from(&self.pinned_grid);
 
         // A document that was generated from a plan lists the tasks and does not name the plan, so the plan is carried
         // over.
@@ -323,6 +332,8 @@ impl ScenarioFile {
             registry,
             parts,
             axes,
+            auto_axes: OnceLock::new(),
+            pinned_grid: None,
             typed: Vec::new(),
             plan: named_plan.map(|named_plan| Arc::new(named_plan.plan)),
             plan_options,
@@ -404,7 +415,7 @@ impl ScenarioFile {
 
     /// Returns the expanded axes of the sweep; at most [`MAX_POINTS`](crate::scenario::MAX_POINTS) points in all.
     pub fn axes(&self) -> &[Axis] {
-        &self.axes
+        self.auto_axes.get_or_init(|| self.axes_with_grid()).as_ref().unwrap_or(&self.axes)
     }
 
     /// Returns the number of runs of each point.

@@ -16,6 +16,7 @@ pub mod extrapolation;
 mod file;
 mod from_plan;
 pub mod keys;
+mod leads;
 pub mod learned_profile;
 pub mod library;
 mod logged_load;
@@ -43,7 +44,7 @@ pub(crate) use assumptions::{Assumption, assumptions, overlap};
 pub use axes::{Axis, MAX_POINTS};
 pub use axis_values::MAX_VALUES;
 #[doc(hidden)]
-pub use axis_values::{argument_values, has_several_values, missing_step};
+pub use axis_values::{AUTO, argument_values, has_several_values, missing_step};
 #[doc(hidden)]
 pub use built_ins::BuiltIns;
 #[doc(hidden)]
@@ -57,8 +58,10 @@ pub(crate) use defaults::UnsetDefault;
 #[doc(hidden)]
 pub use defaults::assumed_defaults;
 pub use file::{Baseline, ScenarioFile, about, given_by};
+pub(crate) use file::{least_width, suggested_sizes};
 pub(crate) use from_plan::{CI, PlanScenario, REVIEW, SETUPS, median_share, rewrite, team_sizes};
 pub use from_plan::{MinuteLimits, PlanSettings, Quota, SharedFiles};
+pub(crate) use leads::{LARGEST_SEARCHED, Leads, is_led};
 #[doc(hidden)]
 pub use logged_load::{LoggedLoad, LoggedTeam};
 pub(crate) use mentions::Mentions;

@@ -19,7 +19,9 @@ use crate::cli::regressions::unrecorded::Unrecorded;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::progress::Progress;
 use crate::experiment::advice::Subject;
-use crate::experiment::baseline::{self, Grid, Held, RecordedPoint, ScenarioSource, file, usual_replications};
+use crate::experiment::baseline::{
+    self, BaselineDetails, Grid, Held, RecordedPoint, ScenarioSource, StoredChoice, file, usual_replications,
+};
 use crate::problem::{Note, plural};
 use crate::report::VERSION;
 use crate::scenario::ScenarioFile;
@@ -86,6 +88,7 @@ pub(super) fn record(
     let took = progress.finish();
     console.verbose(&format!("recorded in {:.2} s", took.as_secs_f64()));
 
+    let details = &BaselineDetails { chosen: StoredChoice::find_all(scenario, replications), ..details.clone() };
     let contents = file::write_with(&recorded, details);
     console.write(&path, contents.as_bytes())?;
 

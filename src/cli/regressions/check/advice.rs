@@ -14,7 +14,7 @@ use crate::cli::regressions::baseline_input::{BaselineInput, InputReading};
 use crate::cli::terminal::console::{CommandResult, Console, Failure, shell_word};
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::{
-    self, BaselineDetails, BaselineKind, CheckVerdict, Grid, Overall, file, usual_replications,
+    self, BaselineDetails, BaselineKind, CheckVerdict, Grid, Overall, StoredChoice, file, usual_replications,
 };
 use crate::problem::plural;
 use crate::report::VERSION;
@@ -43,7 +43,7 @@ pub(super) fn update_pending(
     let Some(checked) = &result.checked else { return Ok(()) };
 
     let advice = if overall == Overall::Fail {
-        Some(handle_failed_check(console, job, path, &stored.recorded, checked)?)
+        Some(handle_failed_check(console, job, path, &stored.recorded, checked, &result.change.chosen_now)?)
     } else {
         // The results supersede a pending file only if the check used the baseline's seed.
         let has_recorded_seed = checked.shared;
@@ -70,6 +70,7 @@ fn handle_failed_check(
     path: &Path,
     recorded: &baseline::RecordedBaseline,
     checked: &baseline::Checked,
+    chosen: &[StoredChoice],
 ) -> Result<String, Failure> {
     let name = shell_word(&path.display().to_string());
     // The results can replace the baseline only if the check used the baseline's seed.
@@ -84,7 +85,7 @@ fn handle_failed_check(
         return Ok(format!("if the change is intended, run this and commit the result: {record}"));
     }
 
-    let contents = render_pending_baseline(job, recorded, checked, runs)?;
+    let contents = render_pending_baseline(job, recorded, checked, runs, chosen)?;
     console.write(&pending_path(path), contents.as_bytes())?;
     Ok(format!("to see the changes: brooks baseline review {name}; to keep them: brooks baseline accept {name}"))
 }
@@ -109,12 +110,14 @@ fn is_worth_updating(job: &CheckJob, checked: &baseline::Checked) -> bool {
 /// Returns the contents of the pending file: a baseline of the scenario as it is now.
 ///
 /// `runs` is the number of runs per point, or `None` for the usual number. The runs of the check are reused if they
-/// cover exactly the points and runs of the new baseline. Otherwise the scenario is simulated again.
+/// cover exactly the points and runs of the new baseline. Otherwise the scenario is simulated again. The same holds
+/// for the teams that the check has `chosen`, if any.
 fn render_pending_baseline(
     job: &CheckJob,
     recorded: &baseline::RecordedBaseline,
     checked: &baseline::Checked,
     runs: Option<u64>,
+    chosen: &[StoredChoice],
 ) -> Result<String, Failure> {
     let mut source = recorded.source.clone();
     if is_former_version(&job.source.scenario, &source.scenario) {
@@ -144,7 +147,8 @@ fn render_pending_baseline(
         baseline::record(&now.file, &grid, source, runs, VERSION, &|_| ())
     };
 
-    let details = BaselineDetails { checked: checked_path, ..now.details.clone() };
+    let chosen = if chosen.is_empty() { StoredChoice::find_all(&now.file, runs) } else { chosen.to_vec() };
+    let details = BaselineDetails { checked: checked_path, chosen, ..now.details.clone() };
     Ok(file::write_with(&new_baseline, &details))
 }
 

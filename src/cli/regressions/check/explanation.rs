@@ -6,7 +6,7 @@ use super::job::CheckJob;
 use crate::cli::input::InputKind;
 use crate::experiment::advice::Subject;
 use crate::experiment::baseline::file::StoredBaseline;
-use crate::experiment::baseline::{Alignment, Overall, TermChange};
+use crate::experiment::baseline::{Alignment, Overall, StoredChoice, TermChange};
 use crate::prediction::answer::CurveStudy;
 use crate::report::checks::result::CheckResult;
 use crate::report::listed;
@@ -19,6 +19,10 @@ pub(super) fn explain(job: &CheckJob, stored: &StoredBaseline, result: &mut Chec
     let simulated = job.counterparts.as_ref().unwrap_or(&job.grid);
     result.change.study = CurveStudy::new(&Alignment::new(file, &job.grid, stored), simulated, checked);
     result.change.is_workflow = Subject::of(file).is_workflow();
+    if !stored.details.chosen.is_empty() && !result.change.study.advice.is_empty() {
+        result.change.chosen_before.clone_from(&stored.details.chosen);
+        result.change.chosen_now = StoredChoice::find_all(file, stored.recorded.replications);
+    }
     if let Some(details) = result.change.details() {
         let note = format!("{}: {details}", result.scenario);
         result.notes.push(note);

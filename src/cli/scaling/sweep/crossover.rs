@@ -170,7 +170,10 @@ fn search_range(args: &SweepArgs, file: &ScenarioFile) -> Result<SearchRange, Fa
 /// Returns the smallest and the largest team size that the scenario sweeps over.
 fn team_size_range(file: &ScenarioFile) -> Option<(i128, i128)> {
     let axis = file.axes().iter().find(|axis| is_agents(&axis.path))?;
-    let sizes = axis.values.iter().filter_map(Node::whole);
+    // The range of automatic sizes ends at their last doubling.
+    let is_auto = file.has_auto_sizes();
+    let sizes =
+        axis.values.iter().filter_map(Node::whole).filter(|size| !is_auto || size.unsigned_abs().is_power_of_two());
     Some((sizes.clone().min()?, sizes.max()?))
 }
 

@@ -13,15 +13,15 @@ mod measured;
 mod overridden;
 mod pilot;
 mod prepare;
+mod resumed_sizes;
 mod sensitivity;
 mod show;
 mod stream;
-mod team_sizes;
 mod verify;
 
 use std::path::Path;
 
-use crate::cli::args::{PriceArgs, ScenarioArgs, SweepArgs};
+use crate::cli::args::{Format, PriceArgs, ScenarioArgs, SweepArgs};
 use crate::cli::input::agent_flags;
 use crate::cli::input::idle_settings;
 use crate::cli::input::job_flags::{self, JobCommand, JobFlags};
@@ -215,6 +215,10 @@ fn scenario_notes(console: &Console, input: &Input, args: &SweepArgs) -> Vec<Not
         let file = input.scenario_under(console, settings, &args)?;
         let job = prepare::with_axes(&input.job(file.clone()), &args)?;
         let sweep = prepare::with_design(prepare::sweep(&job, &args)?, job.scenario(), &args)?;
+        // The answer to a file without sizes shows a whole curve, but its CSV has only the one row.
+        if sweep.axes().is_empty() && console.format != Format::Csv && job.focus(&sweep).has_open_sizes {
+            return Ok(AskedPoints::of_file(&job.scenario().with_auto_sizes()?));
+        }
         let question = AskedPoints::of_sweep(job.scenario(), &sweep);
 
         // The file may have keys for the architectures that `--architecture` leaves out.

@@ -2,7 +2,7 @@
 
 use crate::cli::args::SweepArgs;
 use crate::cli::input;
-use crate::cli::scaling::sweep::team_sizes;
+use crate::cli::scaling::sweep::resumed_sizes::with_resumed_sizes;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::threads::precision;
 use crate::commands::Job;
@@ -28,7 +28,7 @@ pub(super) fn with_axes(job: &Job, args: &SweepArgs) -> Result<Job, Failure> {
         };
         changes = changes.axis_by("--axis", path, &values);
     }
-    team_sizes::with_default_sizes(job.with_axes(&changes)?, &changes, args)
+    with_resumed_sizes(job.with_axes(&changes)?, args)
 }
 
 /// Returns the ends of a range such as `0..0.5`. Returns `None` if it has a comma, a parenthesis or a step.

@@ -5,8 +5,8 @@ use std::path::Path;
 use serde_json::{Value, json};
 
 use crate::cli::args::Format;
-use crate::cli::stored::stored_notes;
 use crate::cli::stored::totals::{SUMMARISED, Total};
+use crate::cli::stored::{searched_rows, stored_notes};
 use crate::cli::terminal::console::{CommandResult, Console};
 use crate::commands::{Answer, Studies};
 use crate::experiment::scenario_notes::is_last_attempt_note;
@@ -54,6 +54,8 @@ fn can_plot(result: &SweepResult) -> bool {
 /// Writes the findings of a sweep into its folder: the comparison with measurements, the notes, the main chart, the
 /// scaling laws of each curve, and the *speedup stacks*, which split the lost speedup of a team by cause.
 pub(in crate::cli) fn write_findings(console: &Console, answer: &Answer<'_>, folder: &Path) -> CommandResult {
+    searched_rows::write(answer, folder)?;
+
     // The chart shows no causes that only the tables need, so it is drawn first.
     let chart = answer.study(Studies::PAGE).chart();
     let rendering = answer.study(Studies::FOLDER);

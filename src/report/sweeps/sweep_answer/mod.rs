@@ -493,7 +493,8 @@ impl<'a> SweepAnswer<'a> {
         let (speedups, omission) = comparison.speedups(&points);
         screen.points = None;
         screen.comparison = vec![(at_one_size, legend), (speedups, Vec::new())];
-        screen.legend = self.notes_on_speedups(false).into_iter().chain(omission).collect();
+        screen.legend =
+            self.note_on_search().into_iter().chain(self.notes_on_speedups(false)).chain(omission).collect();
 
         let curve = comparison.main_curve();
         let laws = VerdictTable::beside_speedups(&self.finding_words(), curve, &comparison.name(curve));
@@ -502,6 +503,12 @@ impl<'a> SweepAnswer<'a> {
         found.retain(|finding| !matches!(finding.claim, Claim::Choice(_)));
         screen.findings = self.findings_beside(Some(&laws), &found, false);
         screen.laws = Some(laws);
+    }
+
+    fn note_on_search(&self) -> Option<String> {
+        let findings = self.findings();
+        let is_searched = findings.covers_gaps.get() == Some(&true) && !findings.decision.advised.is_empty();
+        is_searched.then(|| advice::SIZES_WERE_SEARCHED.to_owned())
     }
 
     /// Says what the speedups are measured against, if that is not obvious, and how exact the figures are.
@@ -530,6 +537,7 @@ impl<'a> SweepAnswer<'a> {
         let has_fixed_and_scaled_work = self.summary().parts.len() > 1;
         let mark_meaning = if has_fixed_and_scaled_work { "advised; if scaled, by speedup" } else { "advised" };
         let mut legend = points.legend(mark_meaning);
+        legend.extend(self.note_on_search());
         if grid.has_column("calls") {
             legend.extend(columns::describe_calls(self.sweep()));
         }

@@ -42,6 +42,13 @@ pub struct Focus {
     /// True if the runs were adaptive: teams that had clearly lost were stopped early.
     #[doc(hidden)]
     pub is_adaptive: bool,
+    /// True if the best size is to be searched for, between and beyond those of the rows.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[doc(hidden)]
+    pub has_open_sizes: bool,
+    /// The sizes that such a search has added to the rows.
+    #[serde(skip)]
+    pub(crate) searched_sizes: Vec<u32>,
     /// The regression that corrects the simulated times of each architecture.
     corrections: Vec<Regression>,
     /// The scenario of the sweep, from which further runs can be made.
@@ -90,6 +97,8 @@ impl Focus {
             has_arrivals,
             has_partial_cost: file.workflow().is_some_and(|workflow| workflow.has_partial_cost),
             is_adaptive: false,
+            has_open_sizes: false,
+            searched_sizes: Vec::new(),
             can_scale: accepts_scaled_work(file),
             corrections,
             source: SweepSource::new(file),

@@ -105,6 +105,11 @@ impl SweepAdvice {
         if is_same { self.decisions[group].as_ref() } else { None }
     }
 
+    /// Returns the input of the rule for a row, if it has the figures.
+    pub(crate) fn contender(&self, row: usize) -> Option<Contender> {
+        self.contenders[row]
+    }
+
     /// True if the rule minimises the metric in question instead of the cost.
     pub fn minimises_metric(&self) -> bool {
         self.metric == "tokens" || COUNTS.contains(&self.metric.as_str())

@@ -45,6 +45,14 @@ impl Default for AdviceGoal {
     }
 }
 
+impl AdviceGoal {
+    /// Returns the goal for teams whose eligibility already says whether they meet the deadline, if there is one. The
+    /// rule then excludes no further team as late, and advises the cheapest.
+    pub(crate) fn among_punctual_teams(has_deadline: bool) -> AdviceGoal {
+        AdviceGoal { deadline: has_deadline.then_some(f64::INFINITY), ..AdviceGoal::default() }
+    }
+}
+
 /// A team to choose from.
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[non_exhaustive]

@@ -14,7 +14,7 @@ use crate::experiment::baseline::recorded::{CurveParameter, RecordedBaseline};
 use crate::experiment::baseline::rows::{ComparedRows, simulated_rows};
 use crate::experiment::result::{Curve, curve_of, is_scaled_at};
 use crate::experiment::summary::verdict::{GuntherFit, Verdicts};
-use crate::experiment::sweep::law_fits::{CurveVerdict, is_led};
+use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::experiment::{Replications, SweepResult};
 use crate::scaling::sample::SizeGroup;
 use crate::scaling::shapes::judgement::{CurveKind, Judgement};
@@ -22,6 +22,7 @@ use crate::scaling::shapes::trend::Trend;
 use crate::scaling::study::StudyOptions;
 use crate::scaling::{MeasurementKind, Ranged, Sample, Study, law};
 use crate::scenario::ScenarioFile;
+use crate::scenario::is_led;
 
 #[doc(hidden)]
 pub use crate::compat::paths::experiment_baseline_curve::*;

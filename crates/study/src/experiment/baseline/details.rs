@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::Deserialize;
 
 use crate::engine::{Digest, OrderBy};
+use crate::experiment::baseline::chosen::StoredChoice;
 use crate::experiment::baseline::terms::{ContractTerms, TermChange};
 use crate::experiment::baseline::timings::TimingTable;
 use crate::problem::one_line;
@@ -45,6 +46,8 @@ pub struct BaselineDetails {
     pub requests: Vec<RequestRecord>,
     /// The scenario's values by their paths, to name a change. Since brooks 0.6.0.
     pub values: BTreeMap<String, String>,
+    /// The teams that a sweep chooses, if the sizes are `auto`. Since brooks 0.13.0.
+    pub chosen: Vec<StoredChoice>,
     /// The file of `--prices`.
     pub prices: Option<String>,
     /// The options with which the recording was read, such as `--columns`, and their values.

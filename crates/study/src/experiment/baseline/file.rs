@@ -76,6 +76,9 @@ fn detail_fields(details: &BaselineDetails) -> Vec<String> {
             fields.push(format!("\"{key}\": {}", text(path)));
         }
     }
+    if !details.chosen.is_empty() {
+        fields.push(format!("\"chosen\": {}", json!(details.chosen)));
+    }
     if !details.import.is_empty() {
         fields.push(format!("\"import\": {}", json!(details.import)));
     }

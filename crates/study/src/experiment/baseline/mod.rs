@@ -17,6 +17,7 @@ mod arrival_claims;
 mod arrival_edit;
 mod assertion;
 pub mod check;
+mod chosen;
 mod claim_status;
 pub mod contract;
 pub mod curve;
@@ -54,6 +55,8 @@ pub use alignment::{Alignment, SweepEdits};
 pub use check::{Checked, Settings, check, review};
 #[doc(hidden)]
 pub use check::{EditDoubt, Edits, check_edit};
+#[doc(hidden)]
+pub use chosen::StoredChoice;
 pub use contract::{AssertOutcome, Claim, ClaimStatus};
 pub use curve::RuleOutcome;
 #[doc(hidden)]

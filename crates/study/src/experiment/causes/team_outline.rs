@@ -2,7 +2,7 @@
 
 use crate::experiment::causes::capacity::has_plain_tasks;
 use crate::experiment::causes::subject::Subject;
-use crate::experiment::work_bounds::least_width;
+use crate::scenario::least_width;
 use crate::spec::Spec;
 
 /// How much room a job has for a team.

@@ -37,7 +37,10 @@ impl TeamRunner<'_> {
                 can_refine_figures = false;
                 // All rivals get the same runs, so that their figures still compare in pairs.
                 let eligible = indices_where(&result.teams, |team| result.shortfall(team).is_none());
-                self.run_for_advice(&eligible, result.question.pilot..full_runs, &mut result.teams);
+                for index in eligible {
+                    let runs_so_far = result.teams[index].runs.advice_run_count() as u64;
+                    self.run_for_advice(&[index], runs_so_far..full_runs, &mut result.teams);
+                }
             }
 
             let Some((advice, _)) = result.advised() else { return };

@@ -2,11 +2,10 @@
 
 use crate::experiment::advice::{AdviceGoal, COMPLETING, TimeMetric};
 use crate::experiment::optimal::{CandidateTeam, Objective, OptimalResult, TeamStanding};
-use crate::experiment::work_bounds::{TaskWeight, WorkBounds, least_width};
+use crate::experiment::work_bounds::{TaskWeight, WorkBounds};
 use crate::record::IncidentKind;
-use crate::scenario::{Node, ScenarioFile, TEAM_SIZE};
+use crate::scenario::{Leads, Node, ScenarioFile, TEAM_SIZE, least_width};
 use crate::simulation::Scenario;
-use crate::team::Role;
 use crate::workload::serial::serial_tasks;
 
 /// The offered size exceeds the size that the work alone needs by this factor, which leaves room for losses.
@@ -44,7 +43,14 @@ pub enum LargerTeams {
 struct JobLimits {
     /// The size beyond which agents find no task.
     useful_size: Option<u64>,
+    /// The size that has at most half the workers of the largest team.
+    half_size: u32,
     times: Option<JobTimes>,
+}
+
+/// Returns half the size of a team, or less if that leaves it over half its workers, as in a small hierarchy.
+fn half_of(leads: Leads, agents: u32) -> u32 {
+    leads.smallest_team(leads.workers(agents) / 2).min(agents / 2)
 }
 
 /// The expected seconds of all tasks, of the critical path, and of the tasks that nothing can overlap.
@@ -86,22 +92,23 @@ impl JobLimits {
         let scenarios: Vec<Scenario> =
             variants.filter_map(|variant| file?.at(&variant.at(&[(TEAM_SIZE, &size)])).ok()).collect();
         let Some((first, others)) = scenarios.split_first() else {
-            return JobLimits { useful_size: result.width, times: None };
+            return JobLimits { useful_size: result.width, half_size: largest / 2, times: None };
         };
 
-        let leads =
-            scenarios.iter().map(|scenario| scenario.team.iter().filter(|agent| agent.role != Role::Worker).count());
-        let useful_size = least_width(first).map(|width| width + leads.min().unwrap_or(0) as u64);
+        let leads: Vec<Leads> = scenarios.iter().map(Leads::of_team).collect();
+        let useful_size = least_width(first)
+            .and_then(|width| leads.iter().map(|leads| u64::from(leads.smallest_team(width as u32))).min());
+        let half_size = leads.iter().map(|leads| half_of(*leads, largest)).max().unwrap_or(largest / 2);
 
         let needs_times = result.best.is_none() && result.time() == TimeMetric::Makespan;
         if !needs_times || result.question.on_time < MIN_SHARE_FOR_BOUNDS {
-            return JobLimits { useful_size, times: None };
+            return JobLimits { useful_size, half_size, times: None };
         }
         let times = JobTimes::new(first).filter(|&times| {
             others.iter().all(|other| JobTimes::new(other) == Some(times))
                 && result.teams.iter().all(|team| times.bound(team))
         });
-        JobLimits { useful_size, times }
+        JobLimits { useful_size, half_size, times }
     }
 
     /// Limits a wanted size to the useful ones. Returns `None` if the `largest` size tried has reached that limit.
@@ -121,6 +128,18 @@ impl OptimalResult {
             Some((_, advised)) => self.beyond_advice(advised, largest, &limits),
             None => self.beyond_late_teams(largest, &limits),
         }
+    }
+
+    /// Like `larger_teams`, for a search that has found out whether the largest team `is_still_gaining`.
+    pub(super) fn larger_than_searched(&self, file: &ScenarioFile, is_still_gaining: bool) -> Option<LargerTeams> {
+        let Some((_, advised)) = self.advised() else { return self.larger_teams(Some(file)) };
+        if !is_still_gaining {
+            return self.larger_teams(Some(file)).filter(|larger| matches!(larger, LargerTeams::RateLimited));
+        }
+
+        let largest = self.teams.last()?.agents;
+        let offer = JobLimits::new(self, Some(file), largest).offer(largest, 2 * u64::from(largest))?;
+        Some(LargerTeams::MayBeBetter { offer, is_largest_advised: advised.agents == largest })
     }
 
     fn beyond_advice(&self, advised: &CandidateTeam, largest: u32, limits: &JobLimits) -> Option<LargerTeams> {
@@ -145,7 +164,7 @@ impl OptimalResult {
             objective => objective == Objective::CostWithTime,
         };
         let tolerated = (1.0 + AdviceGoal::default().time_tolerance) * self.shortest_time_up_to(largest)?;
-        let has_levelled_off = self.shortest_time_up_to(largest / 2).is_some_and(|time| time <= tolerated);
+        let has_levelled_off = self.shortest_time_up_to(limits.half_size).is_some_and(|time| time <= tolerated);
         if !is_among_best || !wants_speed || has_levelled_off {
             return None;
         }
@@ -202,7 +221,7 @@ impl OptimalResult {
         let Some(offer) = limits.offer(largest, wanted) else { return Some(LargerTeams::NoMoreTasks) };
 
         let shortest = self.shortest_time_up_to(largest)?;
-        let last_gain = self.shortest_time_up_to(largest / 2).map_or(f64::INFINITY, |time| time - shortest);
+        let last_gain = self.shortest_time_up_to(limits.half_size).map_or(f64::INFINITY, |time| time - shortest);
         let is_small_gain = last_gain <= AdviceGoal::default().time_tolerance * shortest;
         // A limit on the response time is about single tasks, which the times of the runs do not show.
         let stays_late = self.response_limit().is_some() || reached - REMAINING_GAIN_FACTOR * last_gain > deadline;

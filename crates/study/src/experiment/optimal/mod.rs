@@ -21,6 +21,7 @@ mod larger_teams;
 mod notable_teams;
 mod result;
 mod runs;
+mod search;
 mod short_pilot;
 mod steps;
 mod tasks_on_time;
@@ -48,6 +49,8 @@ pub use larger_teams::LargerTeams;
 #[doc(hidden)]
 pub use notable_teams::Shortfall;
 pub use runs::{OBJECTIVES, Objective, Runs};
+#[doc(hidden)]
+pub use search::{SearchedSelection, SweepDifference, search};
 pub use steps::{Pays, SizeStep, stops};
 
 #[doc(hidden)]
@@ -244,14 +247,7 @@ pub fn optimal_with_rows(
     let SearchedTeams { admitted, refused } = admit_teams(file, &question, time)?;
     let mut teams: Vec<CandidateTeam> =
         admitted.iter().map(|team| new_candidate(team, &question, time, is_workflow)).collect();
-    let scenarios: Vec<Scenario> = admitted.iter().map(|team| team.scenario.clone()).collect();
-
-    let width = scenarios.first().and_then(work_bounds::width);
-    let has_prices = scenarios.iter().any(Scenario::has_prices);
-    let price_of_second = question.pays.second();
-    let advice_samples = vec![Replications::default(); teams.len()];
-    let mut team_runner =
-        TeamRunner { scenarios: &scenarios, advice_samples, first_round: FIRST, has_prices, price_of_second, progress };
+    let mut team_runner = TeamRunner::new(&admitted, &question, progress);
 
     // Stage 1: the pilot shows which teams are eligible.
     let all_teams: Vec<usize> = (0..teams.len()).collect();
@@ -279,20 +275,7 @@ pub fn optimal_with_rows(
     }
 
     // Stage 2: select the best of the eligible teams.
-    let mut result = OptimalResult {
-        question,
-        has_prices,
-        teams,
-        best: None,
-        indifference_zone: 0.0,
-        selection: None,
-        choice: 0,
-        noise: Variances::default(),
-        steps: Vec::new(),
-        later: None,
-        refused,
-        width,
-    };
+    let mut result = team_runner.start_result(question, teams, refused);
     team_runner.select_best(&mut result);
 
     // Stage 3: settle the advice if it is a close call. The advice on a workflow's concurrency comes from `rows`.
@@ -432,7 +415,8 @@ fn set_standings(question: &OptimalQuestion, teams: &mut [CandidateTeam]) {
         let (before, from_here) = teams.split_at_mut(index);
         let team = &mut from_here[0];
         let standing = judge_limits(question, team);
-        let twin = before.iter().position(|other| other.runs.is_twin(&team.runs));
+        let is_original = |other: &CandidateTeam| !matches!(other.standing, TeamStanding::Twin(_));
+        let twin = before.iter().position(|other| is_original(other) && other.runs.is_twin(&team.runs));
         team.standing = twin.map_or(standing, TeamStanding::Twin);
     }
 }
@@ -492,7 +476,7 @@ fn indifference_zone_of(question: &OptimalQuestion, teams: &[CandidateTeam], eli
 
 /// Simulates replications of the candidate teams. `scenarios` has one entry for each team, in the same order.
 struct TeamRunner<'a> {
-    scenarios: &'a [Scenario],
+    scenarios: Vec<Scenario>,
     /// For each team, the replications behind the advice.
     advice_samples: Vec<Replications>,
     /// The replications in the first round of Kim and Nelson's procedure.
@@ -502,7 +486,41 @@ struct TeamRunner<'a> {
     progress: OptimalProgress<'a>,
 }
 
-impl TeamRunner<'_> {
+impl<'a> TeamRunner<'a> {
+    fn new(teams: &[AdmittedTeam], question: &OptimalQuestion, progress: OptimalProgress<'a>) -> TeamRunner<'a> {
+        TeamRunner {
+            scenarios: teams.iter().map(|team| team.scenario.clone()).collect(),
+            advice_samples: vec![Replications::default(); teams.len()],
+            first_round: FIRST,
+            has_prices: teams.iter().any(|team| team.scenario.has_prices()),
+            price_of_second: question.pays.second(),
+            progress,
+        }
+    }
+
+    /// Returns a result in which nothing is selected yet.
+    fn start_result(
+        &self,
+        question: OptimalQuestion,
+        teams: Vec<CandidateTeam>,
+        refused: Vec<RefusedTeam>,
+    ) -> OptimalResult {
+        OptimalResult {
+            question,
+            has_prices: self.has_prices,
+            teams,
+            best: None,
+            indifference_zone: 0.0,
+            selection: None,
+            choice: 0,
+            noise: Variances::default(),
+            steps: Vec::new(),
+            later: None,
+            refused,
+            width: self.scenarios.first().and_then(work_bounds::width),
+        }
+    }
+
     /// Adds `replications` to the runs behind the advice for the teams at `indices`, and summarises those runs again.
     ///
     /// The selection may already have run some of them. They are repeated, because it keeps only a few of their figures.
@@ -557,7 +575,7 @@ impl TeamRunner<'_> {
         let baseline = (teams[0].agents == 1).then(|| (&samples[0], WorkBounds::new(&self.scenarios[0])));
 
         let mut rows = Vec::new();
-        for ((team, sample), scenario) in teams.iter().zip(samples).zip(self.scenarios) {
+        for ((team, sample), scenario) in teams.iter().zip(samples).zip(&self.scenarios) {
             // A team with another number of tasks than the first team has work that grows with the team.
             let is_scaled = scenario.graph.len() != self.scenarios[0].graph.len();
             let row =
@@ -577,7 +595,7 @@ impl TeamRunner<'_> {
             most_runs: question.most,
         };
 
-        let shares = runner::map(self.scenarios, |scenario| tasks_on_time::measure(scenario, &goal));
+        let shares = runner::map(&self.scenarios, |scenario| tasks_on_time::measure(scenario, &goal));
         for (team, share) in teams.iter_mut().zip(shares) {
             team.on_time = Some(share);
         }

@@ -169,13 +169,8 @@ impl OptimalResult {
             Objective::Cost | Objective::Quality => return None,
         };
 
-        // The standings already reflect the limits, at the confidence that was asked for. An infinite deadline excludes
-        // no further team, but makes the rule choose the cheapest one.
-        let goal = AdviceGoal {
-            deadline: self.question.deadline.map(|_| f64::INFINITY),
-            value_of_hour,
-            ..AdviceGoal::default()
-        };
+        // The standings already reflect the limits, at the confidence that was asked for.
+        let goal = AdviceGoal { value_of_hour, ..AdviceGoal::among_punctual_teams(self.question.deadline.is_some()) };
         let (indices, teams) = self.contenders();
         Some(TeamDecision::new(&teams, &goal)?.reindexed(&indices))
     }
@@ -186,7 +181,7 @@ impl OptimalResult {
     }
 
     /// Returns a team in the form that the advice rule takes, or `None` if the team is not eligible.
-    fn contender(&self, team: &CandidateTeam) -> Option<Contender> {
+    pub(super) fn contender(&self, team: &CandidateTeam) -> Option<Contender> {
         let mut candidate = self.outcome(team).filter(|outcome| outcome.is_eligible)?.candidate(self.has_prices);
         let sums = team.runs.batch_sums();
         // The standing may rest on fewer runs than the advice, so the share of completed runs is checked again.
@@ -232,6 +227,12 @@ impl OptimalResult {
     #[doc(hidden)]
     pub fn response_limit(&self) -> Option<f64> {
         if self.time() == TimeMetric::Response { self.question.deadline } else { None }
+    }
+
+    /// Returns the index of the team that has the size and the variant of `team`.
+    #[doc(hidden)]
+    pub fn index_of(&self, team: &CandidateTeam) -> Option<usize> {
+        self.teams.iter().position(|other| other.agents == team.agents && other.organisation() == team.organisation())
     }
 
     /// Returns the team of an index.

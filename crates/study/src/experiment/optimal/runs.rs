@@ -222,10 +222,12 @@ impl Runs {
         Variances::from_pairs(self.pairs(other, objective))
     }
 
-    /// Returns true if both teams have the same completion and the same value of every objective in each run.
+    /// Returns true if both teams have the same completion and the same value of every objective in each run that
+    /// both have made.
     pub(super) fn is_twin(&self, other: &Runs) -> bool {
         let mut values = self.columns.iter().zip(&other.columns).flat_map(|(own, theirs)| own.iter().zip(theirs));
-        self.completed == other.completed && values.all(|(a, b)| a.total_cmp(b).is_eq())
+        self.completed.iter().zip(&other.completed).all(|(own, theirs)| own == theirs)
+            && values.all(|(a, b)| a.total_cmp(b).is_eq())
     }
 }
 

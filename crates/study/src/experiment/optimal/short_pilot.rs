@@ -39,6 +39,13 @@ impl TeamRunner<'_> {
         true
     }
 
+    /// Starts the selection with a short round, if the full pilot has shown that all teams are steady.
+    pub(super) fn shorten_first_round(&mut self, teams: &[CandidateTeam]) {
+        if teams.iter().all(is_steady) {
+            self.first_round = SHORT_PILOT;
+        }
+    }
+
     /// Adds runs until the advice is settled, and the teams that it rests on have the full pilot.
     pub(super) fn finish_short_pilot(&mut self, result: &mut OptimalResult) {
         while result.teams.iter().all(is_steady) {

@@ -37,7 +37,6 @@ pub mod law_line;
 pub mod law_test;
 #[doc(hidden)]
 pub mod laws;
-pub(crate) mod leads;
 mod logged_load;
 #[doc(hidden)]
 pub mod overload;

@@ -10,11 +10,11 @@ use crate::experiment::batches::{BatchMeans, WeighedFigure};
 use crate::experiment::causes::{Subject, SweepSource, Usage};
 use crate::experiment::result::{PointResult, SweepResult, axis_name, axis_number, is_agents, is_scaled_at};
 use crate::experiment::result::{evenly, middle_index};
-use crate::experiment::summary::leads::Leads;
 use crate::experiment::sweep::law_fits::{Overheads, TimeScatter, has_lead};
 use crate::experiment::sweep::law_fits::{measured_speedup, predicted_speedup, ratio_noise};
 use crate::experiment::value_names;
 use crate::scaling::{Interval, Proportion};
+use crate::scenario::Leads;
 use crate::table::measurements::MIN_FINISHED_SHARE;
 
 /// Number of ranges into which the values of a sampled condition are divided.
@@ -194,6 +194,8 @@ pub(super) struct PointStore {
     /// True if the points ran only once, but further runs would be the same.
     pub(super) is_deterministic: bool,
     pub(super) source: SweepSource,
+    /// The sizes that a search has added to the grid.
+    pub(super) searched_sizes: Vec<u32>,
     /// The level of each point on each axis, point after point.
     levels: Vec<u32>,
     /// The path of each axis in the scenario.
@@ -212,6 +214,7 @@ impl PointStore {
             is_sampled: false,
             is_deterministic: false,
             source: focus.source.clone(),
+            searched_sizes: focus.searched_sizes.clone(),
             levels: Vec::with_capacity(points * head.axes.len()),
             paths: head.axes.clone(),
             is_scaled: head.scaled,

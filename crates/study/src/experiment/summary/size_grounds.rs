@@ -1,12 +1,11 @@
 //! Decides whether the advised size follows from the job, or from where the tried sizes end.
 
+use crate::experiment::advice::INDIFFERENCE;
 use crate::experiment::batches::WeighedFigure;
-use crate::experiment::causes::NOTABLE;
-use crate::experiment::default_sizes;
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::findings::Gap;
 use crate::scaling::Interval;
-use crate::scenario::TEAM_SIZE;
+use crate::scenario::{TEAM_SIZE, suggested_sizes};
 
 /// What the advised size of a fixed job rests on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -16,7 +15,7 @@ pub enum SizeGrounds {
     OnePerTask { has_serial_tasks: bool, has_leads: bool },
     /// The advised team is the largest that was tried, and the job has room for more agents.
     IsLargest { width: u64 },
-    /// A smaller team is advised, but the largest is clearly the fastest, and the job has room for more agents.
+    /// A smaller team is advised, but the largest is about as fast as any, and the job has room for more agents.
     NearLargest { width: u64 },
 }
 
@@ -38,11 +37,20 @@ impl SweepSummary {
 
         if self.is_still_gaining(advised, room.width) {
             Some(SizeGrounds::IsLargest { width: room.width })
-        } else if self.is_still_gaining(fastest, room.width) {
+        } else if self.largest_as_fast_as(fastest).is_some_and(|row| self.is_still_gaining(row, room.width)) {
             Some(SizeGrounds::NearLargest { width: room.width })
         } else {
             None
         }
+    }
+
+    /// Returns the largest team on the curve of a row, if it is about as fast. Tasks come in whole rounds, so sizes
+    /// often tie.
+    fn largest_as_fast_as(&self, row: usize) -> Option<usize> {
+        let curve = self.verdicts.of_row(row)?;
+        let largest = curve.largest()?;
+        let speedup = curve.team(self.agents(row))?.speedup.estimate;
+        (speedup <= (1.0 + INDIFFERENCE) * largest.speedup.estimate).then_some(largest.point)
     }
 
     /// Returns true if a row is the largest team and clearly faster than one of half its size, and if neither the
@@ -50,21 +58,12 @@ impl SweepSummary {
     fn is_still_gaining(&self, row: usize, width: u64) -> bool {
         let point = &self.store.points[row];
         let Some(curve) = self.verdicts.of_row(row) else { return false };
-        let Some((largest, smaller)) = curve.teams.split_last() else { return false };
-        let is_largest = largest.point == row && self.largest_team == Some(point.agents);
-        if !is_largest || u64::from(point.leads.workers(point.agents)) >= width {
+        let is_largest = curve.largest().is_some_and(|team| team.point == row);
+        if !is_largest || self.largest_team != Some(point.agents) {
             return false;
         }
 
-        let speedup = largest.speedup.estimate;
-        if curve.limit.as_ref().is_some_and(|limit| limit.speedup.estimate <= (1.0 + NOTABLE) * speedup) {
-            return false;
-        }
-
-        let Some(half) = smaller.iter().rfind(|team| 2 * team.agents <= point.agents).or(smaller.first()) else {
-            return false;
-        };
-        let ratio = speedup / half.speedup.estimate;
+        let Some((half, ratio)) = curve.last_gain(width) else { return false };
         let noise = if self.is_deterministic { 0.0 } else { self.store.noise([half.point, row], WeighedFigure::Time) };
         curve.has_known_noise && Gap::of(Interval { estimate: ratio - 1.0, half_width: ratio * noise }) == Gap::Higher
     }
@@ -72,7 +71,7 @@ impl SweepSummary {
     /// Returns the sizes up to the `width` of a row's job. Returns `None` if none is larger than those that were tried.
     pub fn larger_sizes(&self, row: usize, width: u64) -> Option<Vec<u32>> {
         let point = &self.store.points[row];
-        let sizes = default_sizes::suggested(width, point.leads);
+        let sizes = suggested_sizes(width, point.leads);
         (*sizes.last()? > self.largest_team.unwrap_or(point.agents)).then_some(sizes)
     }
 

@@ -12,6 +12,7 @@ use crate::experiment::anchor::Anchor;
 use crate::experiment::measured::MeasuredPoints;
 use crate::experiment::replication::runner;
 use crate::experiment::result::{SweepResult, is_agents};
+use crate::experiment::sweep::open_sizes::has_open_sizes;
 use crate::experiment::sweep::points::{PointValues, baseline_settings, describe, key_of, shard_of, with};
 use crate::experiment::sweep::rivals::conditions_key;
 use crate::experiment::work_bounds;
@@ -248,6 +249,7 @@ impl<'a> Sweep<'a> {
         let mut focus = Focus::new(self.file, self.learned().as_deref());
         focus.is_adaptive = self.is_adaptive();
         focus.measured = MeasuredPoints::read_or_note(self.file);
+        focus.has_open_sizes = self.chosen.is_none() && !self.is_independent && has_open_sizes(self.file, &focus);
         focus
     }
 

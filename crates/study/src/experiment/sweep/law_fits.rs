@@ -1,7 +1,6 @@
 //! Fits the scaling laws to a curve, which is a team's speedup over its sizes, and judges whether the curve rises,
 //! reaches a plateau or falls. USL is Gunther's universal scalability law.
 
-use crate::architecture::{ArchitectureLabel, protocol};
 use crate::experiment::batches::{BatchMeans, WeighedFigure};
 use crate::experiment::result::{Curve, PointResult};
 use crate::problem::plural;
@@ -10,6 +9,7 @@ use crate::scaling::shapes::judgement::{CurveKind, CurveShape, Judgement, MISFIT
 use crate::scaling::shapes::trend::{DECLINE, Trend};
 use crate::scaling::stats::t95;
 use crate::scaling::{Fit, Interval, MeasurementKind, Sample, Verdict, amdahl, fit, gustafson, law};
+use crate::scenario::is_led;
 use crate::table::measurements::MIN_FINISHED_SHARE;
 
 /// The laws for work of fixed size.
@@ -161,12 +161,6 @@ pub fn predicted_speedup(row: &PointResult, is_scaled: bool) -> f64 {
 #[doc(hidden)]
 pub fn has_lead(row: &PointResult) -> bool {
     is_led(&row.architecture)
-}
-
-/// True if the architecture with this label, such as `lead_dynamic (per_call: all)`, has a lead that does no tasks.
-pub(crate) fn is_led(architecture: &str) -> bool {
-    let name = ArchitectureLabel::parse(architecture).name;
-    protocol(name).is_some_and(|entry| entry.default_spec().has_lead)
 }
 
 /// The fits of a curve, its judgement, and warnings about larger teams.

@@ -18,6 +18,7 @@ pub mod model1;
 #[cfg(feature = "cli")]
 #[doc(hidden)]
 pub mod model1_part;
+mod open_sizes;
 #[cfg(feature = "cli")]
 pub mod part;
 mod points;
@@ -35,6 +36,7 @@ pub(crate) use points::{baseline_settings, with};
 pub use points::{describe, label, name_of};
 #[doc(hidden)]
 pub use queue_names::QueueNames;
+pub(crate) use stream::FurtherPoints;
 
 #[doc(hidden)]
 pub use crate::compat::paths::experiment_sweep::*;

@@ -28,7 +28,7 @@ use crate::experiment::work_bounds::WorkBounds;
 use crate::problem::Problems;
 use crate::scaling::Precision;
 use crate::scaling::stats::{paired_ratio, t95};
-use crate::scenario::{Baseline as BaselineChoice, Node};
+use crate::scenario::{Baseline as BaselineChoice, Node, ScenarioFile};
 use crate::spec::Spec;
 
 /// Greatest number of points of a block.
@@ -120,6 +120,33 @@ impl StreamState<'_> {
         let speedup = paired_ratio(job.sums.reference.paired(alone))?;
         let correction = self.focus.as_ref()?.correction(&job.scenario.architecture_name, speedup.estimate)?;
         Some(correction.factor)
+    }
+}
+
+/// Runs points that are chosen one at a time, and keeps their baselines from one to the next.
+pub(crate) struct FurtherPoints<'a> {
+    file: &'a ScenarioFile,
+    baselines: BaselineCache,
+}
+
+impl<'a> FurtherPoints<'a> {
+    pub(crate) fn new(file: &'a ScenarioFile) -> FurtherPoints<'a> {
+        FurtherPoints { file, baselines: BaselineCache::default() }
+    }
+
+    /// Returns the row of the point with these `values` on the axes, or `None` if the scenario refuses that point.
+    pub(crate) fn run(&mut self, values: Vec<Node>, replications: u64) -> Option<PointResult> {
+        let sweep = Sweep::new(self.file, replications).with_ties().of_points(vec![values]);
+        let mut state = StreamState {
+            settings: baseline_settings(&self.file.baseline()),
+            baselines: std::mem::take(&mut self.baselines),
+            samplers: Samplers::default(),
+            focus: Some(sweep.focus_for_rivals()),
+            control: &Control::default(),
+        };
+        let finished = sweep.run_block(&BlockPlan { numbers: vec![0], ..BlockPlan::default() }, &mut state);
+        self.baselines = state.baselines;
+        Some(finished.ok()??.pop()?.row)
     }
 }
 

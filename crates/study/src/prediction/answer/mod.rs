@@ -37,6 +37,8 @@ pub struct Findings {
     /// What the model leaves out of these teams, where it matters.
     pub doubts: Vec<Note>,
     pub measured: Option<MeasuredComparison>,
+    /// True once a search has covered the sizes between those of the rows.
+    pub covers_gaps: OnceLock<bool>,
     row_to_diagnose: Option<StudiedRow>,
     axes: Vec<String>,
     /// The number of runs in the sweep, which limits the effort of further simulations.
@@ -162,6 +164,7 @@ impl Findings {
             refuted_rows: measured.as_ref().map(|measured| measured.refuted_rows(sweep)).unwrap_or_default(),
             single_agent_rows: (0..sweep.rows.len()).filter(|&row| sweep.rows[row].agents == 1).collect(),
             measured,
+            covers_gaps: OnceLock::new(),
             focus: focus.clone(),
             decision,
             teams: Arc::new(teams),

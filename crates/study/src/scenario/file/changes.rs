@@ -5,7 +5,7 @@ use crate::problem::{Problem, Problems};
 use crate::scenario::checks::hints;
 use crate::scenario::keys::{Expects, expected_at};
 use crate::scenario::syntax::node::{Node, NodeKey, NodeKind};
-use crate::scenario::syntax::path::canonical;
+use crate::scenario::syntax::path::{TEAM_SIZE, canonical};
 use crate::scenario::syntax::{commas, read, short_paths};
 use crate::scenario::{axis_values, model_axis};
 
@@ -65,7 +65,8 @@ impl ScenarioFile {
 
     /// Returns a copy with the axis `path`, where `values` is a range or a list without brackets.
     fn with_values(&self, path: &str, values: &str) -> Result<ScenarioFile, Problems> {
-        let axis = if axis_values::is_range(values) {
+        let is_auto = values == axis_values::AUTO && canonical(path) == TEAM_SIZE;
+        let axis = if is_auto || axis_values::is_range(values) {
             Node::from(values)
         } else {
             axis_values::with_whole_ranges(

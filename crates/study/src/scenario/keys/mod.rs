@@ -158,7 +158,8 @@ pub static SCENARIO: Section = section(
 );
 
 const SWEEP_ABOUT: &str = "Axes: each path with a range or a list. Ranges are `1..16`, `1..64 by 4` and \
-                           `1..64 by x2`, ends included. The end of a path is enough where it is unique, such as `error_rate`. \
+                           `1..64 by x2`, ends included. With `agents: auto`, brooks searches for the best size. \
+                           The end of a path is enough where it is unique, such as `error_rate`. \
                            `KEY.mean` and `KEY.cv` vary the mean and the spread of any distribution. `team.model` lists \
                            profiles as conditions, each with its own advice; those of `team.profile` compete.";
 

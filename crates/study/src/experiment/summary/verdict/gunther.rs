@@ -5,13 +5,13 @@
 
 use crate::engine::ROUNDING_ERROR;
 use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawOutcome, LawTest};
-use crate::experiment::summary::leads::Leads;
 use crate::experiment::summary::points::PointStore;
 use crate::experiment::summary::verdict::JudgedTeam;
 use crate::experiment::summary::verdict::coherency::{allows_kappa, is_seen_to_fall, may_hide_kappa};
 use crate::experiment::sweep::law_fits::{TimeScatter, sample_of};
 use crate::scaling::shapes::trend::DECLINE;
 use crate::scaling::{Fit, Point, PureError, Ranged, fit, law, usl};
+use crate::scenario::Leads;
 
 /// The law has three parameters, so a prediction needs this many smaller teams.
 const FEWEST_SIZES_TO_PREDICT: usize = 3;

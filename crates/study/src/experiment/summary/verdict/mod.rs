@@ -16,7 +16,7 @@ use std::sync::OnceLock;
 
 use crate::engine::OrderBy;
 use crate::experiment::advice::{Focus, TimeMetric};
-use crate::experiment::causes::{Capacity, Cause, Trial};
+use crate::experiment::causes::{Capacity, Cause, NOTABLE, Trial};
 use crate::experiment::replication::runner;
 use crate::experiment::result::{PointResult, SweepResult};
 use crate::experiment::summary::law_line::LawLine;
@@ -157,6 +157,10 @@ impl LawVerdict {
         let serial = LawTest::new(teams.iter().filter_map(|team| Some((team.agents, team.speedup, team.law?))));
         let may_be_beaten = has_known_noise && serial.is_some_and(|test| test.outcome != LawOutcome::Holds);
 
+        // A search picks its sizes by their results, which would bias a fit.
+        let on_grid: Vec<JudgedTeam> =
+            teams.iter().filter(|team| !store.searched_sizes.contains(&team.agents)).copied().collect();
+
         let mut verdict = LawVerdict {
             id,
             is_scaled: smallest.is_scaled,
@@ -168,8 +172,8 @@ impl LawVerdict {
             above_law: if may_be_beaten { furthest_above_law(store, &teams) } else { None },
             ceiling: teams.last().and_then(|team| bounds.lowest_at(team)),
             limit: bounds.limit(&teams),
-            prediction: GuntherPrediction::new(store, &teams, leads),
-            fit: GuntherFit::new(store, &teams, leads),
+            prediction: GuntherPrediction::new(store, &on_grid, leads),
+            fit: GuntherFit::new(store, &on_grid, leads),
             follows: Follows::None,
             is_settled: false,
             ranking: OnceLock::new(),
@@ -256,6 +260,20 @@ impl LawVerdict {
     pub fn last_doubling(&self) -> Option<f64> {
         let mut even_teams = self.teams.iter().rev().filter(|team| team.agents.is_multiple_of(2));
         even_teams.find_map(|team| Some(team.speedup.estimate / self.team(team.agents / 2)?.speedup.estimate - 1.0))
+    }
+
+    /// Returns the team of about half the largest size, and how many times as fast the largest is. Returns `None` if
+    /// the `width` of the job or a limit keeps larger teams from being faster still.
+    pub(crate) fn last_gain(&self, width: u64) -> Option<(&JudgedTeam, f64)> {
+        let (largest, smaller) = self.teams.split_last()?;
+        let speedup = largest.speedup.estimate;
+        let is_at_limit = self.limit.as_ref().is_some_and(|limit| limit.speedup.estimate <= (1.0 + NOTABLE) * speedup);
+        if is_at_limit || u64::from(largest.workers) >= width {
+            return None;
+        }
+
+        let half = smaller.iter().rfind(|team| 2 * team.agents <= largest.agents).or(smaller.first())?;
+        Some((half, speedup / half.speedup.estimate))
     }
 
     /// Returns the limit if some team reaches half of it. A limit that is further away explains nothing.

@@ -1,11 +1,18 @@
 //! The members of a team who do no tasks. Gunther's law counts only the others, the workers.
 
-use crate::architecture::{ArchitectureLabel, Hierarchical};
-use crate::experiment::sweep::law_fits::is_led;
+use crate::architecture::{ArchitectureLabel, Hierarchical, protocol};
 use crate::simulation::Scenario;
 
+/// A search for the best size, and a suggestion of larger teams, end here.
+pub(crate) const LARGEST_SEARCHED: u32 = 1024;
 /// The peak of a fit may lie at any size. Beyond this many workers, the number of leads is taken to stay the same.
 const MOST_WORKERS: f64 = 1e9;
+
+/// True if the architecture with this label, such as `lead_dynamic (per_call: all)`, has a lead that does no tasks.
+pub(crate) fn is_led(architecture: &str) -> bool {
+    let name = ArchitectureLabel::parse(architecture).name;
+    protocol(name).is_some_and(|entry| entry.default_spec().has_lead)
+}
 
 /// Who leads the teams of a curve.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -17,7 +24,7 @@ pub(crate) enum Leads {
 }
 
 impl Leads {
-    pub(super) fn of_architecture(label: &str) -> Leads {
+    pub(crate) fn of_architecture(label: &str) -> Leads {
         if ArchitectureLabel::parse(label).name == "hierarchical" {
             Leads::Hierarchy
         } else if is_led(label) {
@@ -36,7 +43,7 @@ impl Leads {
     }
 
     /// Returns the workers in a team. A lead that is alone has none.
-    pub(super) fn workers(self, agents: u32) -> u32 {
+    pub(crate) fn workers(self, agents: u32) -> u32 {
         let leads = match self {
             Leads::None => 0,
             Leads::One => 1,
@@ -46,7 +53,7 @@ impl Leads {
     }
 
     /// Like `workers`, but interpolates between whole team sizes, as a figure needs.
-    pub(super) fn workers_at(self, agents: f64) -> f64 {
+    pub(crate) fn workers_at(self, agents: f64) -> f64 {
         let below = f64::from(self.workers(agents.floor() as u32));
         let above = f64::from(self.workers(agents.ceil() as u32));
         below + agents.fract() * (above - below)
@@ -62,8 +69,14 @@ impl Leads {
         agents
     }
 
+    /// Returns twice the size of a team, but no more than a job of this `width` can use, or a search may try.
+    pub(crate) fn doubled(self, agents: u32, width: u64) -> u32 {
+        let useful = self.smallest_team(width.min(LARGEST_SEARCHED.into()) as u32);
+        (2 * agents).min(useful).min(LARGEST_SEARCHED)
+    }
+
     /// Like `smallest_team`, for a number of workers that is not whole.
-    pub(super) fn team_at(self, workers: f64) -> f64 {
+    pub(crate) fn team_at(self, workers: f64) -> f64 {
         let whole_workers = workers.min(MOST_WORKERS).ceil() as u32;
         workers + f64::from(self.smallest_team(whole_workers) - whole_workers)
     }

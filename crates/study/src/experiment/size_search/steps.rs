@@ -1,0 +1,180 @@
+//! Decides which teams a search for the best size tries next.
+
+use crate::engine::{OrderBy, SortedSet};
+use crate::experiment::advice::{AdviceGoal, Candidate, INDIFFERENCE, choose};
+use crate::experiment::causes::NOTABLE;
+use crate::experiment::summary::verdict::{BoundKind, LawVerdict};
+use crate::scenario::LARGEST_SEARCHED;
+
+/// A team that the search has tried.
+#[derive(Clone, Copy)]
+pub(crate) struct TriedSize {
+    /// The index of the team's curve. The teams of a curve differ only in size.
+    pub(crate) curve: usize,
+    pub(crate) team: Candidate,
+    /// True if adaptive runs have ruled the team out. Its figures still show what its neighbours can achieve.
+    pub(crate) is_dropped: bool,
+}
+
+impl TriedSize {
+    /// Describes a team that the scenario refuses, or whose runs all fail.
+    pub(crate) fn failed(curve: usize, agents: u32) -> TriedSize {
+        let endless = Candidate::new(agents, f64::INFINITY, f64::INFINITY, f64::INFINITY);
+        TriedSize { curve, team: Candidate { quality: 0.0, is_eligible: false, ..endless }, is_dropped: false }
+    }
+
+    fn candidate(&self) -> Candidate {
+        Candidate { is_eligible: self.team.is_eligible && !self.is_dropped, ..self.team }
+    }
+}
+
+/// What teams beyond the largest tried size promise.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Growth {
+    /// The curve has levelled off, or no more tasks can run at once.
+    Ended,
+    /// The curve still rises, and a rate limit or a server will stop it within reach of the search.
+    TowardsCapacity,
+    /// The curve still rises, so the fastest team is unknown.
+    Open,
+}
+
+impl Growth {
+    /// Judges a curve whose job can run `width` tasks at once.
+    pub(crate) fn of_curve(curve: &LawVerdict, width: u64) -> Growth {
+        if !curve.last_gain(width).is_some_and(|(_, ratio)| ratio > 1.0 + NOTABLE) {
+            return Growth::Ended;
+        }
+
+        let can_grow = curve.largest().is_some_and(|team| team.agents < LARGEST_SEARCHED);
+        let has_capacity_in_reach = curve.limit.as_ref().is_some_and(|limit| {
+            matches!(limit.kind, BoundKind::Capacity(_)) && limit.speedup.estimate <= f64::from(LARGEST_SEARCHED)
+        });
+        if can_grow && has_capacity_in_reach { Growth::TowardsCapacity } else { Growth::Open }
+    }
+}
+
+/// The tried teams that compete under one condition.
+pub(crate) struct SizeContest {
+    /// The teams by size, and then by curve.
+    teams: Vec<TriedSize>,
+    goal: AdviceGoal,
+}
+
+impl SizeContest {
+    pub(crate) fn new(mut teams: Vec<TriedSize>, goal: AdviceGoal) -> SizeContest {
+        teams.order_by_key(|tried| (tried.team.agents, tried.curve));
+        SizeContest { teams, goal }
+    }
+
+    pub(crate) fn advised(&self) -> Option<&TriedSize> {
+        Some(&self.teams[choose(&self.candidates(), &self.goal)?.team])
+    }
+
+    /// Returns the fastest of the largest teams, if it is about as fast as any team.
+    pub(crate) fn leading_largest(&self) -> Option<&TriedSize> {
+        let largest = self.teams.last()?.team.agents;
+        let rivals = self.teams.iter().filter(|tried| tried.team.agents == largest && tried.team.is_eligible);
+        let leader = fastest_among(rivals)?;
+
+        // A faster team than `fastest` has been ruled out by its quality.
+        let fastest = self.fastest()?.team.time;
+        let is_as_fast = (leader.team.time - fastest).abs() <= INDIFFERENCE * fastest;
+        is_as_fast.then_some(leader)
+    }
+
+    /// Returns the curve and the size in the middle of the first gap that could change the advice.
+    pub(crate) fn next_team(&self) -> Option<(usize, u32)> {
+        let candidates = self.candidates();
+        let advised = choose(&candidates, &self.goal).map(|choice| choice.team);
+        let peak = self.peak();
+
+        let last_curve = self.teams.iter().map(|tried| tried.curve).max()?;
+        for curve in 0..=last_curve {
+            let teams: Vec<&Candidate> = self.teams_of(curve).collect();
+            for (low, high) in teams.iter().zip(teams.iter().skip(1)) {
+                if high.agents - low.agents < 2 {
+                    continue;
+                }
+
+                let with_best_case = [&candidates[..], &[best_case_between(low, high)]].concat();
+                let changes_advice = choose(&with_best_case, &self.goal).map(|choice| choice.team) != advised;
+                let is_beside_peak = peak == Some((curve, low.agents)) || peak == Some((curve, high.agents));
+                if changes_advice || is_beside_peak {
+                    return Some((curve, low.agents.midpoint(high.agents)));
+                }
+            }
+        }
+        None
+    }
+
+    /// Adds the advised size to the `sizes` of a table. If those rows alone would lead to other advice, it also adds the
+    /// sizes that the advice rests on.
+    pub(crate) fn add_deciding_sizes(&self, sizes: &mut SortedSet<u32>) {
+        let Some(advised) = self.advised() else { return };
+        sizes.insert(advised.team.agents);
+
+        let fastest = self.fastest().unwrap_or(advised);
+        let time_limit = (1.0 + self.goal.time_tolerance) * fastest.team.time;
+        let mut by_cost: Vec<&TriedSize> = self.teams.iter().collect();
+        by_cost.order_by(|a, b| {
+            let fast_ones_first = (a.team.time > time_limit).cmp(&(b.team.time > time_limit));
+            fast_ones_first.then(a.team.cost.total_cmp(&b.team.cost))
+        });
+
+        for witness in std::iter::once(fastest).chain(by_cost) {
+            let shown = self.teams.iter().filter(|tried| sizes.contains(&tried.team.agents));
+            let table = SizeContest { teams: shown.copied().collect(), goal: self.goal };
+            if table.advised().is_some_and(|other| other.curve == advised.curve && other.team == advised.team) {
+                // A headline must not call the advised team the fastest if the search has found a faster one.
+                let seems_fastest = table.fastest().is_some_and(|other| other.team == advised.team);
+                if !seems_fastest || fastest.team.time >= advised.team.time {
+                    return;
+                }
+            }
+            sizes.insert(witness.team.agents);
+        }
+    }
+
+    fn candidates(&self) -> Vec<Candidate> {
+        self.teams.iter().map(TriedSize::candidate).collect()
+    }
+
+    fn teams_of(&self, curve: usize) -> impl DoubleEndedIterator<Item = &Candidate> {
+        self.teams.iter().filter(move |tried| tried.curve == curve).map(|tried| &tried.team)
+    }
+
+    fn fastest(&self) -> Option<&TriedSize> {
+        Some(&self.teams[choose(&self.candidates(), &self.goal)?.fastest])
+    }
+
+    /// Returns the curve and the size of the fastest team, if a still faster one may lie beside it and would matter.
+    fn peak(&self) -> Option<(usize, u32)> {
+        let (fastest, least_fall) = match (self.fastest(), self.goal.deadline) {
+            (Some(fastest), None) => (fastest, NOTABLE),
+            // No team is on time yet, so even a small gain may decide.
+            (None, Some(_)) => (fastest_among(self.teams.iter())?, 0.0),
+            _ => return None,
+        };
+        let largest = self.teams_of(fastest.curve).next_back()?;
+        (largest.time > (1.0 + least_fall) * fastest.team.time).then_some((fastest.curve, fastest.team.agents))
+    }
+}
+
+fn fastest_among<'a>(teams: impl Iterator<Item = &'a TriedSize>) -> Option<&'a TriedSize> {
+    teams.min_by(|a, b| a.team.time.total_cmp(&b.team.time))
+}
+
+/// Imagines the smallest team of a gap, with the better figures of both ends.
+fn best_case_between(low: &Candidate, high: &Candidate) -> Candidate {
+    let better_quality = if low.quality >= high.quality { low } else { high };
+    Candidate {
+        agents: low.agents + 1,
+        time: low.time.min(high.time),
+        time_p90: low.time_p90.min(high.time_p90),
+        cost: low.cost.min(high.cost),
+        quality: better_quality.quality,
+        quality_margin: better_quality.quality_margin,
+        is_eligible: low.is_eligible || high.is_eligible,
+    }
+}

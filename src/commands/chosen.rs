@@ -1,0 +1,57 @@
+//! The team that an answer's headline names, for programs.
+
+use crate::experiment::PointResult;
+use crate::report::sweeps::sweep_answer::SweepAnswer;
+
+/// The team that a sweep recommends under one condition. Its size may lie between those of the rows.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct ChosenTeam {
+    /// Its index in [`Answer::rows`](crate::Answer::rows); `None` if it is not one of the rows.
+    pub row: Option<usize>,
+    /// The size of the team.
+    pub agents: u32,
+    /// Its architecture, with any parameters.
+    pub architecture: String,
+    /// The name of each axis of the sweep, with the team's value on it.
+    pub axes: Vec<(String, String)>,
+    /// The indices of the rows that are as good.
+    pub tied_rows: Vec<usize>,
+    /// False if more runs could change the choice.
+    pub is_settled: bool,
+    /// Its time, its cost and all other simulated figures.
+    pub result: PointResult,
+}
+
+impl ChosenTeam {
+    /// Returns the advised teams of a table. `sweep_row` translates an index in that table to one in the sweep.
+    pub(super) fn all(table: &SweepAnswer<'_>, sweep_row: &dyn Fn(usize) -> Option<usize>) -> Vec<ChosenTeam> {
+        let mut teams = Vec::new();
+        for advised in &table.findings().decision.advised {
+            let ties = advised.ties.iter().filter(|&&tie| !table.is_same_team(tie, advised.row));
+            teams.push(ChosenTeam {
+                row: sweep_row(advised.row),
+                tied_rows: ties.filter_map(|&tie| sweep_row(tie)).collect(),
+                is_settled: advised.is_settled,
+                ..ChosenTeam::new(table, &table.sweep().rows[advised.row])
+            });
+        }
+
+        let measured_sizes = table.findings().added_advice(table.sweep());
+        teams.extend(measured_sizes.into_iter().map(|(_, team)| ChosenTeam::new(table, team)));
+        teams
+    }
+
+    fn new(table: &SweepAnswer<'_>, team: &PointResult) -> ChosenTeam {
+        let sweep = table.sweep();
+        ChosenTeam {
+            row: None,
+            agents: team.agents,
+            architecture: sweep.architecture(team).to_owned(),
+            axes: sweep.axes.iter().cloned().zip(team.axes.iter().cloned()).collect(),
+            tied_rows: Vec::new(),
+            is_settled: true,
+            result: team.clone(),
+        }
+    }
+}

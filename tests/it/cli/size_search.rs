@@ -1,0 +1,124 @@
+//! The search for the best team size, from flags, files, folders, baselines and Rust.
+
+use brooks::{Changes, EqualTasks};
+use serde_json::Value;
+use tempfile::TempDir;
+
+use crate::support::binary::{brooks, done, fails, run_outside_ci};
+
+/// After 10 serial tasks, 40 agents need one round. From 20 agents on they need two, and 12 is within 10 % of 11.
+const STAIRCASE: &str = "--tasks 50 --serial 20% --latency 20s --set diagnosis.runs=0";
+const WITHOUT_SIZES: &str = "
+workload: { tasks: 60 }
+servers: [{ slots: 6 }]
+team: { profile: { latency: 10s } }
+diagnosis: { runs: 0 }
+";
+
+fn json(line: &str) -> Value {
+    brooks(&format!("{line} --format json")).run().json()
+}
+
+fn sizes(rows: &Value) -> Vec<u64> {
+    rows.as_array().unwrap().iter().map(|row| row["agents"].as_u64().unwrap()).collect()
+}
+
+fn edit(folder: &TempDir, name: &str, from: &str, to: &str) {
+    let path = folder.path().join(name);
+    let text = std::fs::read_to_string(&path).unwrap();
+    assert!(text.contains(from), "{text}");
+    std::fs::write(path, text.replace(from, to)).unwrap();
+}
+
+#[test]
+fn searched_team_has_the_runs_of_a_stated_one_and_leaves_the_rows_alone() {
+    let job = format!("sweep {STAIRCASE} --error-rate 0.05 -r 10");
+    let searched = json(&job);
+    let on_grid = json(&format!("{job} -n 1,2,4,8,16,32,40"));
+    for key in ["rows", "laws", "advice", "summary"] {
+        assert_eq!(searched[key], on_grid[key], "{key}");
+    }
+
+    let chosen = &searched["answer"]["chosen"][0];
+    let every_size = json(&format!("{job} -n 1..40"));
+    assert!(chosen["row"].is_null());
+    for key in ["agents", "time_s", "demand"] {
+        assert_eq!(chosen[key], every_size["answer"]["advised"][0][key], "{key}");
+    }
+}
+
+#[test]
+fn rust_answer_names_the_chosen_team_beside_the_best_row() {
+    let job = EqualTasks::new(50).serial(0.2).latency("20s").job().unwrap();
+    let answer = job.sweep().unwrap();
+    let chosen = &answer.chosen()[0];
+    assert_eq!((chosen.agents, chosen.row, answer.advised_size()), (20, None, Some(32)));
+    assert!(answer.headline()[0].starts_with("Use 20 agents"));
+
+    let wider = job.with(&Changes::default().set("workload.amdahl.tasks", "60")).unwrap();
+    assert_eq!(wider.sweep().unwrap().rows().last().unwrap().agents, 40);
+}
+
+#[test]
+fn folder_keeps_the_searched_teams() {
+    let folder = tempfile::tempdir().unwrap();
+    std::fs::write(folder.path().join("job.yaml"), WITHOUT_SIZES).unwrap();
+    for (job, output, size) in [(STAIRCASE, "flags", 20), ("job.yaml", "file", 6), ("--tasks 8", "grid", 8)] {
+        run_outside_ci(&folder, &format!("sweep {job} -r 3 -o {output}")).done();
+        let report = run_outside_ci(&folder, &format!("report {output}")).done();
+        assert!(report.starts_with(&format!("Use {size} agents")), "{report}");
+    }
+
+    // Without its stored team, the folder falls back on the grid, which shows that nothing is searched again.
+    std::fs::copy(folder.path().join("grid/searched.csv"), folder.path().join("flags/searched.csv")).unwrap();
+    assert!(run_outside_ci(&folder, "report flags").done().starts_with("Use 32 agents"));
+}
+
+#[test]
+fn failed_check_names_the_teams_that_sweeps_choose() {
+    let folder = tempfile::tempdir().unwrap();
+    run_outside_ci(&folder, &format!("new job.yaml {STAIRCASE}")).done();
+    run_outside_ci(&folder, "baseline record job.yaml").done();
+
+    edit(&folder, "job.yaml", "tasks: 50", "tasks: 60");
+    let check = run_outside_ci(&folder, "check").exits(1).stdout;
+    assert!(check.contains("from 20 agents to 24, and the time from 4m 00s to 4m 40s"), "{check}");
+
+    run_outside_ci(&folder, "baseline accept baselines/job.json").done();
+    edit(&folder, "job.yaml", "20s", "30s");
+    let check = run_outside_ci(&folder, "check").exits(1).stdout;
+    assert!(check.contains("still has 24 agents, and the time went from 4m 40s to 7m 00s"), "{check}");
+}
+
+#[test]
+fn optimal_gives_every_format_the_same_team() {
+    let job = "optimal --tasks 300 --latency 20s --deadline 65s --set diagnosis.runs=0";
+    assert!(done(job).starts_with("Use 100 agents"));
+
+    let answer = json(job);
+    assert_eq!(answer["advised"]["agents"], 100);
+    let listed = sizes(&answer["teams"]);
+    assert!((1..=64).chain([99, 100, 128]).all(|size| listed.contains(&size)), "{listed:?}");
+}
+
+#[test]
+fn small_hierarchy_is_not_said_to_have_levelled_off() {
+    let job = "optimal --tasks 60 --latency 30s -a hierarchical --deadline 10m --set diagnosis.runs=0";
+    let capped = brooks(&format!("{job} --max-agents 6")).run().exits(1).stdout;
+    assert!(capped.contains("try --max-agents"), "{capped}");
+    assert!(done(job).starts_with("Use 7 agents"));
+}
+
+#[test]
+fn independent_points_and_growing_jobs_keep_the_grid() {
+    for flags in ["--independent", "--axis scaling=fixed,scaled"] {
+        let answer = json(&format!("sweep {STAIRCASE} -r 2 {flags}"));
+        assert_eq!(sizes(&answer["searched"]), [0; 0], "{flags}");
+        assert_eq!(answer["answer"]["chosen"], answer["answer"]["advised"]);
+    }
+}
+
+#[test]
+fn only_the_size_can_be_auto() {
+    fails("sweep hello --set sweep.seed=auto", 2, "only the team size can be auto");
+}
