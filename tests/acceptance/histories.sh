@@ -97,10 +97,11 @@ check 'a renamed plan keeps the pace of its ticks, or a note says why not' renam
 
 linked() {
     boxes 'Add part' 3 0 >plan.md; echo old >shared.md; ln -s shared.md schedule.md
-    forecast plan.md --schedule schedule.md || (($? == 2)) || fail "neither written nor refused"
+    must_forecast plan.md --schedule schedule.md
+    grep -q 'Add part 2' shared.md || fail 'the target of the link has no schedule'
     [[ -L schedule.md ]] || fail 'the link became a regular file'
 }
-check 'an output that is a symbolic link is written through or refused, not replaced' linked
+check 'an output that is a symbolic link is written through, not replaced' linked
 
 chain() { printf 'id,title,time,depends_on,files\na,Add the parser,30m,,pkg/__init__.py\nb,Add the writer,30m,a,pkg/_write.py\nc,Add the tests,30m,b,tests/io.py\n' >plan.csv; }
 stalled() {
