@@ -207,6 +207,32 @@ sweep: { agents: [1, 2, 4, 8] }
 TIMINGS = "workers,seconds\n" + "".join(
     f"{workers},{(10 + 90 / workers) * noise:.2f}\n" for noise in [0.99, 1.0, 1.02, 0.98] for workers in [1, 2, 4, 8]
 )
+SIZELESS = """\
+name: sizeless
+workload: { amdahl: { tasks: 12, parallel_fraction: 0.75, free: after } }
+team: { profile: { latency: "lognormal(mean=30s, cv=0.3)", error_rate: 0.1 } }
+"""
+# The model has a higher price for prompts of over 100 k tokens.
+LONG_PROMPT = "--tasks 8 --latency 30s --input-tokens 120k --output-tokens 1k --model claude-haiku-5-5"
+# A plain loop over 24 documents. Calls take 2, 3 and 4 seconds in turn.
+SEQUENCE = "start,duration_s,doc_id,model,input_tokens,output_tokens\n" + "".join(
+    f"{1790000000 + 9 * (item // 3) + [0, 2, 5][item % 3] + item / 250:.3f},{2 + item % 3},d{item},gpt-4.1,"
+    f"{500 + 170 * (item * 3 % 5)},{100 + 50 * (item % 3)}\n"
+    for item in range(24)
+)
+# Three workers make twelve attempts each. Every fourth attempt conflicts, and its task is done again.
+CONFLICTS = "start,duration,worker,task,status\n" + "".join(
+    f"{worker + turn * (10 + worker)},{10 + worker},w{worker},t{worker + 3 * (turn - (turn + 2) // 4)},"
+    f"{'conflict' if turn % 4 == 1 else 'ok'}\n"
+    for turn in range(12)
+    for worker in range(3)
+)
+# A link of the playground, and the command that has the same rows.
+LINK = "#view=sweep&scenario=hello&tasks=12&parallel=0.5&errors=0.2&conflicts=0.05&largest=4&seed=7&runs=10"
+LINKED = (
+    "sweep hello --set workload.amdahl.tasks=12 --set workload.amdahl.parallel_fraction=0.5 "
+    "--set team.profile.error_rate=0.2 --set team.profile.conflict_probability=0.05 -n 1..4 --seed 7 -r 10"
+)
 # Each release takes these recordings from the fixtures of the first release that had them.
 RECORDINGS = [
     Path(__file__).with_name("83d8e53d") / name
@@ -303,6 +329,15 @@ WRITERS = [
     "baseline record growing.yaml --reps 30 -o growing/growing.json",
     "sweep growing.yaml -r 10 -o growing-sweep",
     "sweep growing.yaml --adaptive -o growing-adaptive",
+    f"new written.yaml {FLAGS}",
+    f"new long-prompt.yaml {LONG_PROMPT}",
+    *(f"baseline record {name}.yaml --reps 10 -o jobs/{name}.json" for name in ["written", "sizeless", "long-prompt"]),
+    f"run {FLAGS} --conflict-probability 0.1 -n 3 --trace-out native.steps.jsonl",
+    "baseline record native.steps.jsonl --reps 10 -o programs/native.json",
+    *(f"baseline record {name}.csv --reps 10 -o programs/{name}.json" for name in ["sequence", "conflicts"]),
+    "calibrate native.steps.jsonl --agents 3 -o native.yaml",
+    "baseline record uses-native.yaml --reps 10 -o jobs/uses-native.json",
+    "sweep --tasks 60 --latency 40s --rate-limit 15 -r 3 -o rate-limit-sweep",
 ]
 READERS = [
     "run mine.yaml",
@@ -391,6 +426,12 @@ READERS = [
     "sweep workers.csv -r 5",
     "sweep growing.yaml -r 10",
     "calibrate workers-queued.csv -o queued-again.yaml",
+    *(f"check --baselines {name}" for name in ["jobs", "programs"]),
+    *(f"sweep {name}.yaml -r 10" for name in ["written", "sizeless"]),
+    *(f"{command} {name}.csv" for name in ["sequence", "conflicts"] for command in ["replay", "sweep -r 5"]),
+    "sweep native.steps.jsonl -r 5",
+    "calibrate native.steps.jsonl --agents 3 -o native-again.yaml",
+    "report rate-limit-sweep",
     f"optimal {FLAGS} --max-agents 4 --deadline 10m",
     *(f"{command} mapped.jsonl --columns mapped.columns" for command in ["replay", "sweep"]),
     *(f"list {table}" for table in ["architectures", "scenarios", "profiles", "metrics", "importers", "laws"]),
@@ -465,6 +506,13 @@ def record_profiles(checkout: Path, folder: Path) -> None:
         run(f"baseline record profiles/{name}.yaml --reps 10 -o profiles/{name}.json", folder).check_returncode()
 
 
+def record_link(folder: Path) -> None:
+    """Records a link of the playground with the digests of its rows."""
+    rows = json.loads(run(f"{LINKED} --format json", folder).stdout)["rows"]
+    link = {"link": LINK, "digests": [row["digest"] for row in rows]}
+    (folder / "playground.json").write_text(json.dumps(link, indent=2) + "\n")
+
+
 def main() -> None:
     package, folder = Path(sys.argv[2]) / "python/brooks", Path(sys.argv[3])
     folder.mkdir()
@@ -501,7 +549,10 @@ def main() -> None:
     shutil.copy(spans, folder / "spans.otlp.jsonl.gz")
     (folder / "growing.yaml").write_text(GROWING)
     (folder / "timings.csv").write_text(TIMINGS)
-    for name in ["queued", "refused"]:
+    (folder / "sizeless.yaml").write_text(SIZELESS)
+    (folder / "sequence.csv").write_text(SEQUENCE)
+    (folder / "conflicts.csv").write_text(CONFLICTS)
+    for name in ["queued", "refused", "native"]:
         job = PROFILED.replace("PROFILE", f"{name}.yaml").replace("[1, 3]", "[1, 3, 6]")
         (folder / f"uses-{name}.yaml").write_text(f"name: uses-{name}\n{job}")
     for recording in RECORDINGS:
@@ -509,6 +560,7 @@ def main() -> None:
     for line in WRITERS:
         run(line, folder).check_returncode()
     record_profiles(Path(sys.argv[2]), folder)
+    record_link(folder)
     (folder / "pilot.json").write_text(run("sweep answers.csv --format json", folder).stdout)
     kept = {path for path in folder.rglob("*") if not path.name.endswith((".lock", ".parquet", ".svg"))}
     interface = [*flags("", folder), *outputs(folder)]

@@ -115,6 +115,13 @@ test('the copied command gives the same digests natively', async () => {
   assert.deepEqual(faults, []);
 });
 
+test('a link of 0.12.0 opens the rows that it had', async () => {
+  const { link, digests } = JSON.parse(readFileSync(new URL('../../tests/releases/c37c1a2e/playground.json', import.meta.url)));
+  const { page, faults } = await open(browser, server.address + link);
+  assert.deepEqual(await page.locator('#points tbody td:last-child').allTextContents(), digests);
+  assert.deepEqual(faults, []);
+});
+
 test('the advice is that of a plain `brooks sweep`', async () => {
   for (const name of ['hello', 'conflicts']) {
     const { page } = await open(browser, `${server.address}#scenario=${name}`);

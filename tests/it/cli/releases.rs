@@ -11,7 +11,7 @@ use tempfile::TempDir;
 use crate::support::binary::{Ran, brooks};
 
 /// Released commits and their model versions.
-const RELEASES: [(&str, u32); 12] = [
+const RELEASES: [(&str, u32); 13] = [
     ("3cb26da", 1),
     ("bcbf2db", 2),
     ("39cf432", 3),
@@ -24,6 +24,7 @@ const RELEASES: [(&str, u32); 12] = [
     ("a960f93f", 10),
     ("67206953", 11),
     ("83d8e53d", 12),
+    ("c37c1a2e", 13),
 ];
 
 fn copy(from: &Path, to: &Path) {
@@ -207,9 +208,64 @@ fn slow_the_cli_keeps_the_flags_and_outputs_of_release_67206953() {
 }
 
 #[test]
-#[ignore = "left to CI: runs many commands"]
+#[ignore = "left to CI: an older release"]
 fn slow_the_cli_keeps_the_flags_and_outputs_of_release_83d8e53d() {
     assert_interface_remains("83d8e53d", true);
+}
+
+#[test]
+#[ignore = "left to CI: runs many commands"]
+fn slow_the_cli_keeps_the_flags_and_outputs_of_release_c37c1a2e() {
+    assert_interface_remains("c37c1a2e", true);
+}
+
+#[test]
+#[ignore = "left to CI: an older release"]
+fn slow_a_baseline_from_model_version_13_passes_on_unchanged_inputs() {
+    let folder = fixtures("c37c1a2e");
+    let names = "baselines streams applications tables workflows logs teams paper learned coding priced handwritten \
+                 profiles requests mappings curves settled timed workers growing jobs programs";
+
+    for name in names.split(' ') {
+        let check = brooks(&format!("check --baselines {name}")).within(&folder).run().done();
+        assert!(!check.contains("its defaults differ") && !check.contains("not compared"), "{name}: {check}");
+    }
+}
+
+#[test]
+fn jobs_and_logs_are_identical_to_their_baselines_from_model_version_13() {
+    let folder = fixtures("c37c1a2e");
+    let verdicts = [
+        ("jobs/written", "all 5 points identical"),
+        ("jobs/sizeless", "the only point is identical"),
+        ("jobs/long-prompt", "all 4 points identical"),
+        ("jobs/uses-native", "all 3 points identical"),
+        ("workers/refused", "all 3 points identical"),
+        ("workers/workers", "all 11 points identical"),
+        ("programs/sequence", "both points identical"),
+        ("programs/conflicts", "all 10 points identical"),
+        ("programs/native", "all 8 points identical"),
+    ];
+
+    for (name, verdict) in verdicts {
+        let check = brooks(&format!("check {name}.json")).within(&folder).run().done();
+        assert!(check.starts_with("pass: ") && check.contains(verdict), "{name}: {check}");
+    }
+}
+
+#[test]
+fn sweeps_of_flags_from_model_version_13_keep_their_rows_and_their_advice() {
+    let folder = fixtures("c37c1a2e");
+
+    for (name, advice) in [("flags-sweep", "Use 8 agents: 3m 00s"), ("rate-limit-sweep", "Use 16 agents: 3m 40s")] {
+        let stored = table(&folder.path().join(name).join("sweep.csv"));
+        for line in [format!("report {name}"), format!("merge {name} -o {name}-merged")] {
+            let screen = brooks(&line).within(&folder).run().done();
+            assert!(screen.starts_with(advice), "{line}: {screen}");
+        }
+        assert!(!stored.is_empty(), "{name}");
+        assert_eq!(stored, table(&folder.path().join(format!("{name}-merged/sweep.csv"))), "{name}");
+    }
 }
 
 #[test]

@@ -1,0 +1,14 @@
+# How many agents should work on this job? Edit the numbers, then run `brooks sweep` on this file.
+name: written
+workload:
+  amdahl:
+    tasks: 12                        # number of equal tasks
+    parallel_fraction: 0.75          # 1 minus the share of tasks that run one after another
+    free: after                      # when the parallel tasks can start, relative to the serial ones
+team:
+  profile:
+    latency: { task: "30s" }         # time of a task
+    error_rate: 0.1                  # chance that an attempt is wrong and is done again
+  agents: 4                          # the team size for `brooks run`, `compare` and `diff`
+sweep:                               # `brooks sweep` tries every combination, in place of the values above
+  agents: [1, 2, 4, 8, 9]            # team sizes; `brooks optimal` also tries only these
