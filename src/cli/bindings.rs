@@ -11,6 +11,7 @@ use crate::cli::input::{regular_file, traces};
 use crate::cli::terminal::console::{Console, Failure};
 use crate::commands::Job;
 use crate::plan::ReadOptions;
+use crate::prediction::what_if::{Purpose, Reading};
 use crate::problem::{Note, Problems};
 use crate::report::document::Report;
 use crate::report::replay::ReplayReport;
@@ -99,11 +100,20 @@ pub fn replayed(args: &TraceArgs, prices: Option<PathBuf>, command: &str) -> Res
 fn replay_to_json(args: &TraceArgs, prices: Option<PathBuf>, command: &str) -> Result<Value, Failure> {
     let mut billing = Billing::new(&PriceArgs { prices })?;
     let mut report = ReplayReport::default();
-    let intake = traces::each(&Console::silent(), args, |trace| {
+    let mut table = Vec::new();
+    let mut intake = traces::each(&Console::silent(), args, |trace| {
+        let may_be_pool = !table.is_empty() || (report.is_empty() && trace.header.may_begin_pool());
         report.add(&trace, replay::replay(&trace, &mut ()), billing.bill(&trace));
         report.itemize(&trace, &billing.table);
+        if may_be_pool {
+            table.push(trace);
+        }
         Ok(())
     })?;
+    if let Some(log) = Reading::of(&table, Purpose::Description).pool() {
+        report.set_pool(&log.pool);
+        log.revise_notes(&mut intake.notes);
+    }
     report.ledger.removed.add_all(&intake.removed);
     report.bill_check = billing.check();
     report.rank_roles();

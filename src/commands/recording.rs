@@ -126,6 +126,14 @@ impl Questions {
         self.sessions.push(Session { question, has_calls: kind == RunKind::Session });
     }
 
+    /// Returns the runs of the only session, or else those of the workflow.
+    pub(crate) fn only_runs(&self) -> &[Trace] {
+        match &self.sessions[..] {
+            [session] if self.runs == 1 => session.question.runs.picked(),
+            _ => self.workflow.picked(),
+        }
+    }
+
     /// Returns the questions, and the names of the runs without work. The workflow's question gets `name`.
     pub(crate) fn finish(self, name: &str) -> (Vec<Question>, Vec<String>) {
         let has_workflow = !self.workflow.picked().is_empty();

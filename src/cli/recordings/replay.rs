@@ -2,31 +2,24 @@
 //!
 //! For a what-if, the recorded runs are grouped into *questions*. Each question gets one prediction.
 
+mod as_recorded;
+
 use std::path::{Path, PathBuf};
 
 use clap::Args;
 
-use crate::cli::args::{Format, ReplayArgs, TraceArgs};
+use crate::cli::args::{Format, ReplayArgs};
 use crate::cli::input;
 use crate::cli::input::agent_flags;
 use crate::cli::input::recording::Recording;
-use crate::cli::input::{prices, traces};
-use crate::cli::recordings::lone_durations;
-use crate::cli::recordings::trace_format::TraceFormat;
+use crate::cli::input::traces;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, repeat, shell_word};
 use crate::commands::{Answer, Changes, Job, Question, Questions, Studies};
 use crate::prediction::what_if::{Purpose, Reading, SavedScenario};
 use crate::problem::{Note, one_line};
-use crate::record::Log;
 use crate::report::document::Document;
 use crate::report::render::table::joined_csv;
-use crate::report::replay::{ReplayReport, log_timeline};
-use crate::report::timeline::{Heading, Timeline};
-use crate::report::wording::terms::Terms;
 use crate::scenario::ScenarioFile;
-use crate::trace::Trace;
-use crate::trace::read::Intake;
-use crate::trace::replay::{self, replay as replay_trace};
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct ReplayCommand {
@@ -53,103 +46,7 @@ pub(in crate::cli) fn replay(console: &Console, options: &ReplayCommand) -> Comm
     if is_what_if {
         return what_if(console, options);
     }
-    replay_as_recorded(console, args)
-}
-
-/// A replayed run with the log of its events, from which a timeline or an exported trace is made.
-struct LoggedReplay {
-    trace: Trace,
-    log: Log,
-}
-
-/// Replays each recorded run exactly, prints the report, and writes the requested files.
-fn replay_as_recorded(console: &Console, args: &ReplayArgs) -> CommandResult {
-    let export_format = args.trace_out.as_deref().map(TraceFormat::from_path).transpose()?;
-    let Replayed { mut report, billing, only_run, intake } = replay_with_lone_durations(console, args)?;
-    traces::print_intake_of_replay(console, intake);
-
-    billing.print_notes(console);
-    report.bill_check = billing.check();
-    // Ranking the roles of a workflow takes further simulations, so it is done only for output that people read.
-    if console.is_prose() || args.page.html.is_some() {
-        report.rank_roles();
-    }
-
-    if let (Some(path), Some(run)) = (&args.timeline, &only_run) {
-        console.write(path, draw_timeline(run, Timeline::to_svg).as_bytes())?;
-    }
-    if let Some(path) = &args.page.html {
-        let picture = only_run.as_ref().map(|run| draw_timeline(run, Timeline::to_html));
-        console.write_html(path, report.to_page(picture, &command()))?;
-    }
-    if let (Some(run), Some(path), Some(format)) = (&only_run, &args.trace_out, &export_format) {
-        console.write(path, format.write_recorded(&run.trace, &run.log).as_bytes())?;
-    }
-
-    console.emit_with_footer(&report, None, None)
-}
-
-/// The replayed and billed runs of a recording.
-struct Replayed {
-    report: ReplayReport,
-    billing: prices::Billing,
-    /// Set if there is exactly one run, and a requested file needs its events.
-    only_run: Option<LoggedReplay>,
-    intake: Intake,
-}
-
-/// Replays a recording, including a column of durations that the importers pass over for want of time stamps.
-fn replay_with_lone_durations(console: &Console, args: &ReplayArgs) -> Result<Replayed, Failure> {
-    let first_reading = replay_files(console, args, &args.traces);
-    let files = match &first_reading {
-        Ok(replayed) => lone_durations::with_lone_duration(&args.traces, &replayed.intake),
-        Err(_) => lone_durations::as_bare_log(&args.traces),
-    };
-    let second_reading = files.and_then(|files| replay_files(console, args, &files).ok());
-    second_reading.map_or(first_reading, Ok)
-}
-
-fn replay_files(console: &Console, args: &ReplayArgs, files: &TraceArgs) -> Result<Replayed, Failure> {
-    let mut billing = prices::Billing::new(&args.prices)?;
-    let mut report = ReplayReport::default();
-    report.omits_lanes = !console.is_prose() && args.page.html.is_none();
-    let requires_single_run = args.timeline.is_some() || args.trace_out.is_some();
-    let wants_log = requires_single_run || args.page.html.is_some();
-    // An exported trace needs the checksums of its source files.
-    let with_checksums = args.trace_out.is_some();
-
-    let mut only_run = None;
-    let intake = traces::read_for_replay(console, files, with_checksums, &mut |trace| {
-        let is_first = only_run.is_none() && report.is_empty();
-        if requires_single_run && !is_first {
-            return Err(Failure::Usage(
-                "--timeline and --trace-out take one run; the files contain several, so pass FILE#N".to_owned(),
-            ));
-        }
-
-        let mut log = if wants_log && is_first { Some(Log::default()) } else { None };
-        let replayed = match &mut log {
-            Some(log) => replay_trace(&trace, log),
-            None => replay_trace(&trace, &mut ()),
-        };
-        report.add(&trace, replayed, billing.bill(&trace));
-        report.itemize(&trace, &billing.table);
-
-        // A second run resets this to `None`, because the HTML page shows a timeline only for a single run.
-        only_run = log.map(|log| LoggedReplay { trace, log });
-        Ok(())
-    })?;
-    report.ledger.removed.add_all(&intake.removed);
-    Ok(Replayed { report, billing, only_run, intake })
-}
-
-/// Draws the timeline of a run. `render` chooses between a file and a part of a page.
-fn draw_timeline(LoggedReplay { trace, log }: &LoggedReplay, render: fn(&Timeline) -> String) -> String {
-    let title = timeline_title(&trace.header.trace, trace.header.architecture.as_deref());
-    // `log_timeline` declines simulated runs and runs in rounds. Those are drawn from the events of the replay.
-    log_timeline(&title, trace).unwrap_or_else(|| {
-        render(&Timeline::new(Heading::Subject(&title), &replay::facts(trace), log, Terms::default()))
-    })
+    as_recorded::replay(console, args)
 }
 
 /// Applies `--set`, `--seed`, `--agents`, `--architecture` and `--axis`.
@@ -287,7 +184,7 @@ fn read_questions(console: &Console, args: &ReplayArgs) -> Result<(Vec<Question>
         collector.add(trace);
         Ok(())
     })?;
-    let reading = Reading::of(collector.workflow.picked(), Purpose::Prediction);
+    let reading = Reading::of(collector.only_runs(), Purpose::Prediction);
     reading.revise_summary(&mut intake.summary);
     reading.revise_notes(&mut intake.notes);
     traces::print_intake_briefly(console, &mut intake);
@@ -305,10 +202,4 @@ fn read_questions(console: &Console, args: &ReplayArgs) -> Result<(Vec<Question>
         console.note(&format!("{name}: no recorded work; the run is left out"));
     }
     Ok((questions, count))
-}
-
-/// Returns the last part of the trace's name, followed by its architecture if that is known.
-fn timeline_title(trace: &str, architecture: Option<&str>) -> String {
-    let name = trace.rsplit('/').next().unwrap_or(trace);
-    architecture.map_or_else(|| name.to_owned(), |architecture| format!("{name}: {architecture}"))
 }

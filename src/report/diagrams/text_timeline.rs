@@ -71,12 +71,24 @@ impl<'a> TextTimeline<'a> {
     }
 
     pub(in crate::report) fn add(&mut self, agent: usize, start: Time, end: Time, label: SpanLabel<'a>) {
+        self.add_drawn_as(agent, start, end, label, label.symbol);
+    }
+
+    /// Adds a span whose lane shows another symbol than the legend.
+    pub(in crate::report) fn add_drawn_as(
+        &mut self,
+        agent: usize,
+        start: Time,
+        end: Time,
+        label: SpanLabel<'a>,
+        symbol: LaneSymbol,
+    ) {
         if end <= start {
             return;
         }
         *self.totals.entry(label).or_default() += end - start;
         if let Some(lane) = self.lanes.get_mut(&agent) {
-            lane.spans.push((start, end, label.symbol));
+            lane.spans.push((start, end, symbol));
         }
     }
 

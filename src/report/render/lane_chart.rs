@@ -19,6 +19,8 @@ const GAP: &str = "  ";
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum LaneSymbol {
     Useful,
+    /// Useful too; it sets a task apart from its neighbours.
+    Shaded,
     Wasted,
     Coordination,
     Service,
@@ -31,6 +33,7 @@ impl LaneSymbol {
     fn repeated(self, count: usize, color: bool) -> String {
         let (character, style) = match self {
             LaneSymbol::Useful => ("█", "34"),
+            LaneSymbol::Shaded => ("▓", "34"),
             LaneSymbol::Wasted => ("x", "31"),
             LaneSymbol::Coordination => ("c", "33"),
             LaneSymbol::Service => ("s", "36"),

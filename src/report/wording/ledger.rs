@@ -41,7 +41,9 @@ pub(crate) fn describe_steps(ledger: &Ledger, is_table: bool, name: Option<&str>
 
     let has_rows = is_table || ledger.requests > 0;
     let rows = if has_rows { format!("{} as ", counted(ledger.rows(), "row")) } else { String::new() };
-    let runs = if ledger.lacks_requests() {
+    let runs = if let Some(slots) = ledger.pool_slots {
+        format!("in a pool of {slots}")
+    } else if ledger.lacks_requests() {
         "without requests".to_owned()
     } else {
         format!("in {}", counted(ledger.runs, if ledger.requests == ledger.runs { "request" } else { "run" }))

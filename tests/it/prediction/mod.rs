@@ -7,6 +7,7 @@ mod calibrate_sessions;
 mod corrections;
 mod forecast_history;
 mod logged_load;
+mod pool_forms;
 mod reach;
 mod real_runs;
 mod shared_servers;

@@ -76,7 +76,7 @@ fn pool_is_recognised_under_any_header_and_clock() {
 fn items_of_a_log_that_is_no_pool_stay_unused() {
     let mut log = "start,duration_s,doc_id,model,input_tokens,output_tokens\n".to_owned();
     for call in 0..30 {
-        writeln!(log, "{},2.5,doc-{call},gpt-4o-mini,100,10", 3 * call).unwrap();
+        writeln!(log, "{},2.5,doc-{call},gpt-4o-mini,100,10", 30 * call).unwrap();
     }
     let folder = folder_with(&log);
     assert!(brooks("replay log.csv").within(&folder).run().stderr.contains("doc_id."));
@@ -174,7 +174,7 @@ fn job_keeps_earlier_changes_when_it_leaves_the_pool() {
 fn request_ids_stay_requests_with_a_hint() {
     let folder = folder_with(&pool_log("start,duration_s,request_id,model,input_tokens,output_tokens", EPOCH));
     let screen = brooks("sweep log.csv").within(&folder).run().done();
-    assert!(screen.contains("task=request_id"), "{screen}");
+    assert!(screen.contains("as=pool"), "{screen}");
     assert_eq!(json(&folder, "sweep log.csv -n 1 --columns task=request_id")["recorded"]["agents"], 4);
 }
 

@@ -15,7 +15,7 @@ const FORMER_RULES: &str = "x.former_rules";
 pub enum ReadingRules {
     #[default]
     Current,
-    /// As in brooks 0.12.0.
+    /// As in brooks 0.12.0. A pool needs task ids and several busy slots, and its refusals can only show a rate.
     Model13,
     /// As in brooks 0.11.0. No table is a worker pool, a remote agent's call takes no time, and the file of a Claude
     /// Code subagent is known only by its name.
@@ -80,8 +80,12 @@ impl ReadingMark {
     pub fn add(&mut self, trace: &Trace) {
         let bills_failures = is_workflow(trace) && !trace.header.has_former_rules();
         // A baseline of requests keeps them, so only the log of a team can turn into a pool.
-        let is_pool = !trace.header.is_application() && PoolLog::find(std::slice::from_ref(trace)).is_some();
-        self.0.add(is_pool.into());
+        if !trace.header.is_application()
+            && let Some(PoolLog { pool, .. }) = PoolLog::find(std::slice::from_ref(trace))
+        {
+            let rate = pool.limit.map_or(0, |limit| limit.per_minute);
+            self.0.add_all([pool.form as u64, pool.workers as u64, pool.cap.unwrap_or(0) as u64, rate]);
+        }
         self.0.add(trace.steps.len() as u64);
         for step in &trace.steps {
             let [input, output] = [step.usage.input, step.usage.output].map(|tokens| u64::from(tokens.unwrap_or(0)));

@@ -497,6 +497,11 @@ impl Parts {
 
     /// Returns the work for a team of `size` agents, which is larger than the document's if the workload is scaled.
     fn work_for(&self, size: u32, source: ScenarioDocument<'_>) -> Result<Work, Problems> {
+        if let Some(workflow) = self.workflow().and_then(|workflow| workflow.for_workers(size)) {
+            let (graph, graph_source) = workflow.graphs(self.seed, None);
+            return Ok(Work { graph, graph_source, parallel_fraction: self.workload.parallel_fraction });
+        }
+
         let scaled_generator = self.workload.grows.as_ref().and_then(|generator| generator.for_team(u64::from(size)));
         // A single agent always gets the document's own work, even if the workload is scaled.
         let scaled_generator = if size >= 2 { scaled_generator } else { None };

@@ -8,6 +8,7 @@ use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::number;
 use crate::report::render::shell::shell_word;
 use crate::report::render::table::{Cell, Column, Table};
+use crate::report::wording::ledger::counted;
 use crate::report::wording::logged_load::{describe_server, suggested_limit};
 use crate::team::Prices;
 
@@ -29,7 +30,11 @@ impl CallReport<'_> {
             let check =
                 pool.simulated_seconds.map(|seconds| format!("; the profile gives {}", number::seconds(seconds)));
             let time = number::seconds(pool.recorded_seconds);
-            lines.push(format!("The log took {time} with {} workers{}.", pool.workers, check.unwrap_or_default()));
+            lines.push(format!(
+                "The log took {time} with {}{}.",
+                counted(pool.workers, "worker"),
+                check.unwrap_or_default()
+            ));
         }
         lines
     }

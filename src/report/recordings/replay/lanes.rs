@@ -1,5 +1,6 @@
 //! The lanes of a recorded run for the terminal, with the same spans as the picture of `--timeline`.
 
+use super::backoff::{self, AFTER_REFUSAL};
 use super::pictures::{agent_labels, long_pauses};
 use super::spending::{ACTIVITIES, is_log, working_time};
 use super::streams::lifetimes;
@@ -62,16 +63,21 @@ fn final_state(facts: &Facts, log: &Log, ending: Ending) -> String {
 
 /// A log does not say whether work was useful, so its lanes show activities.
 fn log_chart(trace: &Trace) -> Option<LaneChart> {
-    let agents = lifetimes(trace);
+    let mut agents = lifetimes(trace);
+    let working = working_time(&agents);
     let lead = trace.header.agents.iter().position(|agent| agent.role.as_deref() == Some("lead"));
     let mut timeline = TextTimeline::new(&agent_labels(trace), lead);
+    for (index, pauses) in backoff::take_pauses(trace, &mut agents).into_iter().enumerate() {
+        for (start, end) in pauses {
+            timeline.add(index, start, end, SpanLabel::waiting(AFTER_REFUSAL));
+        }
+    }
     for (index, agent) in agents.iter().enumerate() {
         for &(start, end, activity) in &agent.spans {
             timeline.add(index, start, end, label(activity));
         }
     }
 
-    let working = working_time(&agents);
     let are_agents = true;
     let mut chart = timeline.finish(working.end, are_agents)?;
     if agents.len() > 1 {
@@ -81,7 +87,7 @@ fn log_chart(trace: &Trace) -> Option<LaneChart> {
     Some(chart)
 }
 
-fn label(activity: AgentActivity) -> SpanLabel<'static> {
+pub(super) fn label(activity: AgentActivity) -> SpanLabel<'static> {
     let symbol = match activity {
         AgentActivity::Model => LaneSymbol::Useful,
         AgentActivity::Tool => LaneSymbol::Service,

@@ -13,9 +13,11 @@
 //! `ReplayReport` collects the runs, and `ReplayScreen` lays them out. `ReplayedRun` provides the
 //! counts, tables and JSON of one run. The *length* of a run is its wall-clock time.
 
+mod backoff;
 mod cost;
 mod lanes;
 mod pictures;
+mod pool;
 mod run;
 mod screen;
 mod spending;
@@ -41,6 +43,7 @@ use crate::scenario::PriceFile;
 use crate::scenario::library::no_files;
 use crate::scenario::{RecordedRuns, ScenarioFile};
 use crate::trace::ledger::Ledger;
+use crate::trace::pool::WorkerPool;
 use crate::trace::read::lacks_durations;
 use crate::trace::replay::Replay;
 use crate::trace::{Bill, BillCheck, StatedRest, Trace};
@@ -48,6 +51,7 @@ use crate::trace::{Bill, BillCheck, StatedRest, Trace};
 use cost::{CostWords, priced_cost};
 use lanes::RunPicture;
 pub(crate) use pictures::log_timeline;
+use pool::ReplayedPool;
 use run::ReplayedRun;
 use screen::ReplayScreen;
 use spending::Spending;
@@ -66,11 +70,53 @@ pub struct ReplayReport {
     pub(crate) ledger: Ledger,
     /// True if only JSON or CSV is wanted, which saves the work of drawing a run.
     pub(crate) omits_lanes: bool,
+    /// Set if the only run is a pool, with an agent for each slot.
+    shown_pool: Option<ReplayedPool>,
+    /// The JSON of the pool that the runs form, or null.
+    pool_json: Value,
 }
 
 impl ReplayReport {
     /// Adds a run.
-    pub fn add(&mut self, trace: &Trace, mut replay: Replay, bill: Option<Bill>) {
+    pub fn add(&mut self, trace: &Trace, replay: Replay, bill: Option<Bill>) {
+        let picture =
+            if self.runs.is_empty() && !self.omits_lanes { RunPicture::new(trace) } else { RunPicture::default() };
+        self.add_run(trace, replay, bill, WorkflowRun::of(trace), picture);
+    }
+
+    /// Returns the report that shows a pool as one job. `trace` has an agent for each slot.
+    pub(crate) fn of_pool(
+        trace: &Trace,
+        pool: &WorkerPool,
+        replay: Replay,
+        bill: Option<Bill>,
+        sweep_command: String,
+    ) -> ReplayReport {
+        let mut report =
+            ReplayReport { shown_pool: Some(ReplayedPool::new(pool, sweep_command)), ..ReplayReport::default() };
+        report.add_run(
+            trace,
+            replay,
+            bill,
+            None,
+            RunPicture { chart: pool::chart(trace, pool), ..RunPicture::default() },
+        );
+        report
+    }
+
+    /// Adds the pool that the runs form to the JSON.
+    pub(crate) fn set_pool(&mut self, pool: &WorkerPool) {
+        self.pool_json = pool::to_json(pool);
+    }
+
+    fn add_run(
+        &mut self,
+        trace: &Trace,
+        mut replay: Replay,
+        bill: Option<Bill>,
+        workflow: Option<WorkflowRun>,
+        picture: RunPicture,
+    ) {
         let is_first = self.runs.is_empty();
         if !is_first {
             self.drop_rounds(&mut replay);
@@ -78,7 +124,6 @@ impl ReplayReport {
 
         let is_analysed = is_first && trace.steps.len() <= MAX_ANALYSED_STEPS;
         let is_untimed = lacks_durations(trace);
-        let workflow = WorkflowRun::of(trace);
         let is_timed_workflow = !is_untimed && workflow.is_some();
 
         self.ledger.add(trace, bill.as_ref());
@@ -96,7 +141,7 @@ impl ReplayReport {
             workflow,
             source: if is_analysed && is_timed_workflow { workflow_source(trace) } else { SweepSource::default() },
             diagnosis: None,
-            picture: if is_first && !self.omits_lanes { RunPicture::new(trace) } else { RunPicture::default() },
+            picture,
             is_simulated: trace.header.source.format == "simulation",
             is_table: trace.header.source.format == "table",
             has_workflow_lanes: trace.has_workflow_lanes(),
@@ -304,6 +349,7 @@ impl Report for ReplayReport {
             runs: &self.runs,
             is_untimed: logs.is_some() && self.is_untimed(),
             logs,
+            pool: self.shown_pool.as_ref(),
             workflows: self.workflows(),
             ledger: &self.ledger,
             cost: self.cost_words(),
@@ -319,6 +365,7 @@ impl Report for ReplayReport {
         document["runs"] = runs;
         document["summary"] = summary;
         document["ledger"] = ledger::to_json(&self.ledger);
+        document["pool"] = self.pool_json.clone();
         document
     }
 

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::fmt::Write as _;
 
+use super::backoff::{self, AFTER_REFUSAL};
 use super::streams::lifetimes;
 use crate::engine::{OrderBy, Time};
 use crate::report::recordings::replay::spending::{ACTIVITIES, ActivityStyle, Times, is_log, working_time};
@@ -42,6 +43,10 @@ const MIN_CLOCK_RUN_S: f64 = 3600.0;
 const COST_COLOUR: &str = "p10";
 /// The colour class of shortened pauses.
 const PAUSE_COLOUR: &str = "p11";
+/// The colour class of the pauses after refused calls.
+const BACKOFF_COLOUR: &str = "p2";
+/// With more calls in a row than this, lines between the tasks would hide the bars.
+const MAX_DIVIDED_CALLS: usize = 200;
 
 /// Returns bar charts of wall-clock time by activity and of cost by token category.
 pub(super) fn breakdown(times: &Times, bill: Option<&Bill>) -> String {
@@ -77,7 +82,7 @@ pub(crate) fn log_timeline(title: &str, trace: &Trace) -> Option<String> {
     if !is_log(trace) {
         return None;
     }
-    let agents = lifetimes(trace);
+    let mut agents = lifetimes(trace);
     let names = agent_labels(trace);
 
     let left = MARGIN + 10.0 + names.iter().map(|name| svg::width(name)).fold(0.0, f64::max);
@@ -87,12 +92,22 @@ pub(crate) fn log_timeline(title: &str, trace: &Trace) -> Option<String> {
     let mut svg = Svg::new(left + WIDTH + 2.0 * MARGIN, bottom + 46.0, title, description, Some(STYLE));
     svg.text("title", MARGIN, 28.0, &cut(title, 80));
 
-    let legend_end = draw_legend(&mut svg, &agents);
+    let backoffs = backoff::take_pauses(trace, &mut agents);
+    let mut legend_end = draw_legend(&mut svg, &agents);
+    if backoffs.iter().any(|pauses| !pauses.is_empty()) {
+        legend_end = draw_legend_entry(&mut svg, legend_end, BACKOFF_COLOUR, &format!("waiting {AFTER_REFUSAL}"));
+    }
 
     scale.draw(&mut svg, bottom);
     for (row, (name, agent)) in names.iter().zip(&agents).enumerate() {
         svg.text("end", left - 8.0, row_top(row) + 12.0, name);
         draw_row(&mut svg, &scale, name, agent, row_top(row));
+        if !backoffs[row].is_empty() {
+            svg.path(BACKOFF_COLOUR, &bars_of(&scale, backoffs[row].iter().copied(), row_top(row)));
+        }
+    }
+    if trace.header.is_pool() && trace.steps.len() <= MAX_DIVIDED_CALLS * agents.len() {
+        draw_task_starts(&mut svg, &scale, trace);
     }
     if draw_spawns(&mut svg, &scale, trace, &agents) {
         svg.text("faint", legend_end, 52.0, "↓ starts a subagent");
@@ -115,12 +130,29 @@ fn draw_legend(svg: &mut Svg, agents: &[AgentLifetime]) -> f64 {
     let mut x = MARGIN;
     for ActivityStyle { activity, label, class, .. } in ACTIVITIES {
         if agents.iter().any(|agent| agent.total(activity) > Time::ZERO) {
-            svg.path(class, &rectangle(x, x + 12.0, 42.0, 12.0));
-            svg.text("faint", x + 16.0, 52.0, label);
-            x += svg::width(label) + 28.0;
+            x = draw_legend_entry(svg, x, class, label);
         }
     }
     x
+}
+
+fn draw_legend_entry(svg: &mut Svg, x: f64, class: &str, label: &str) -> f64 {
+    svg.path(class, &rectangle(x, x + 12.0, 42.0, 12.0));
+    svg.text("faint", x + 16.0, 52.0, label);
+    x + (svg::width(label) + 28.0)
+}
+
+/// Draws a line wherever a worker turns to another task, because its calls would otherwise form one bar.
+fn draw_task_starts(svg: &mut Svg, scale: &PausedScale, trace: &Trace) {
+    let mut current_tasks = vec![None; trace.header.agents.len()];
+    let mut data = String::new();
+    for step in &trace.steps {
+        let row = step.agent.index();
+        if std::mem::replace(&mut current_tasks[row], step.task) != step.task {
+            let _ = write!(data, "M{:.1} {:.0}v{BAR_HEIGHT:.0}", scale.x(step.start), row_top(row));
+        }
+    }
+    svg.path("rule", &data);
 }
 
 /// Formats a time as `25:05:00`, which keeps the ticks after a long pause apart.
@@ -136,22 +168,22 @@ fn row_top(row: usize) -> f64 {
 /// Draws the bars of one agent, with one path for each activity.
 fn draw_row(svg: &mut Svg, scale: &PausedScale, name: &str, agent: &AgentLifetime, y: f64) {
     for ActivityStyle { activity, label, class, .. } in ACTIVITIES {
-        let ranges = pixel_ranges(scale, agent, activity);
-        if !ranges.is_empty() {
-            let data: String = ranges.into_iter().map(|(from, to)| rectangle(from, to, y, BAR_HEIGHT)).collect();
+        let spans = agent.spans.iter().filter(|(_, _, kind)| *kind == activity);
+        let data = bars_of(scale, spans.map(|&(start, end, _)| (start, end)), y);
+        if !data.is_empty() {
             let tooltip = escaped(&format!("{name}: {label} {}", agent.total(activity)));
             svg.push(&format!("<path class=\"{class}\" d=\"{data}\"><title>{tooltip}</title></path>\n"));
         }
     }
 }
 
-/// Returns the left and right edge of each bar that shows `activity` in an agent's row.
+/// Returns the path of the bars that show some spans in the row at `y`.
 ///
 /// A span that starts within half a pixel of the previous bar's start gets no bar of its own, and widens that bar by
 /// its length instead. This bounds the size of the file.
-fn pixel_ranges(scale: &PausedScale, agent: &AgentLifetime, activity: AgentActivity) -> Vec<(f64, f64)> {
+fn bars_of(scale: &PausedScale, spans: impl Iterator<Item = (Time, Time)>, y: f64) -> String {
     let mut ranges: Vec<(f64, f64)> = Vec::new();
-    for &(start, end, _) in agent.spans.iter().filter(|(_, _, kind)| *kind == activity) {
+    for (start, end) in spans {
         let from = scale.x(start);
         let to = scale.x(end);
         if let Some((last_from, last_to)) = ranges.last_mut()
@@ -162,7 +194,7 @@ fn pixel_ranges(scale: &PausedScale, agent: &AgentLifetime, activity: AgentActiv
             ranges.push((from, to));
         }
     }
-    ranges
+    ranges.into_iter().map(|(from, to)| rectangle(from, to, y, BAR_HEIGHT)).collect()
 }
 
 /// Draws an arrow from each parent to the start of its subagent. Returns false if there is none.

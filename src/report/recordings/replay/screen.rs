@@ -1,6 +1,7 @@
 //! The screen of a replay: the answer, then the lanes of one run or a table of many, and then labelled lines.
 
 use super::cost::CostWords;
+use super::pool::ReplayedPool;
 use super::run::ReplayedRun;
 use super::spending::{self, Spending, time_cell};
 use super::stated::{self, StatedTotals};
@@ -32,6 +33,7 @@ pub(super) struct ReplayScreen<'a> {
     pub(super) runs: &'a [ReplayedRun],
     /// The spending of each run, if all are logs of real agents.
     pub(super) logs: Option<Vec<&'a Spending>>,
+    pub(super) pool: Option<&'a ReplayedPool>,
     pub(super) workflows: Vec<&'a WorkflowRun>,
     pub(super) ledger: &'a Ledger,
     pub(super) cost: CostWords,
@@ -46,7 +48,7 @@ impl ReplayScreen<'_> {
     pub(super) fn document(&self) -> Document {
         let mut document = Document::default();
         document.wrapped_headline(self.answer()).paragraphs(ledger::line(self.ledger, self.detail));
-        if self.logs.is_some() && !self.is_untimed {
+        if self.logs.is_some() && !self.is_untimed && self.pool.is_none() {
             self.add_workflow(&mut document);
         }
         document.end_section();
@@ -67,6 +69,9 @@ impl ReplayScreen<'_> {
         document.paragraphs(&self.cost.warnings).paragraphs(self.order_warning());
         if chart.is_some() && self.logs.is_some() && self.detail.is_screen() {
             document.line("-v adds a table of who took how much time and money.");
+        }
+        if let Some(pool) = self.pool {
+            document.line(&format!("To predict other numbers of workers: {}", pool.sweep_command));
         }
         if self.detail.is_page() {
             self.add_page_sections(&mut document);
@@ -109,6 +114,10 @@ impl ReplayScreen<'_> {
     fn answer(&self) -> Vec<String> {
         let time = self.total_time();
         let cost = self.cost.amount.as_ref().map(|amount| format!(" and cost {amount}")).unwrap_or_default();
+
+        if let Some(pool) = self.pool {
+            return [&[format!("{} took {time}{cost}.", pool.job)], &pool.remarks[..]].concat();
+        }
 
         let mut lines = Vec::new();
         if self.is_untimed || (self.logs.is_some() && time == Time::ZERO) {

@@ -70,10 +70,14 @@ fn find_doubtful_row(answer: &WorkflowSweep) -> Option<(usize, Doubt)> {
     candidates.filter(|&row| !answer.rows[row].is_overloaded()).find_map(|row| Some((row, answer.rows[row].doubt?)))
 }
 
+fn pool_remedy(answer: &WorkflowSweep) -> &'static str {
+    if answer.other_reading.is_some() { "For a pool, add --columns as=pool." } else { POOL_REMEDY }
+}
+
 /// Says what the recording cannot show about the order of steps, the range of times that follows, and how to find out.
 pub(super) fn unknown_order_sentence(answer: &WorkflowSweep) -> Option<String> {
     let Some((row, doubt)) = find_doubtful_row(answer) else {
-        let sentence = format!("{POOL_OR_CHAINS}; in a pool, a higher concurrency would help. {POOL_REMEDY}");
+        let sentence = format!("{POOL_OR_CHAINS}; in a pool, a higher concurrency would help. {}", pool_remedy(answer));
         return answer.reading.may_have_pools.then_some(sentence);
     };
     let (unknown, better_setup) = match doubt {
@@ -95,7 +99,7 @@ pub(super) fn unknown_order_sentence(answer: &WorkflowSweep) -> Option<String> {
         Some(widest) if widest > recorded_concurrency && matches!(doubt, Doubt::Calls) => {
             format!("The table has measured times up to a concurrency of {widest}.")
         }
-        _ if matches!(doubt, Doubt::Pool) => POOL_REMEDY.to_owned(),
+        _ if matches!(doubt, Doubt::Pool) => pool_remedy(answer).to_owned(),
         _ => format!("Record it again with {better_setup}."),
     };
 

@@ -10,7 +10,7 @@ use crate::experiment::PointResult;
 use crate::experiment::advice::AdviceGoal;
 use crate::prediction::what_if::{WorkflowRow, WorkflowSweep, is_same};
 use crate::report::recordings::workflow::sameness::{is_same_cost, is_same_time};
-use crate::report::recordings::workflow::{application, doubt, load, pool, reading, remarks};
+use crate::report::recordings::workflow::{application, doubt, load, other_reading, pool, reading, remarks};
 use crate::report::render::number;
 use crate::report::wording::bill_check::{bounded_cost, mismatches};
 use crate::report::wording::conditions::{capitalised, tied_points};
@@ -74,7 +74,11 @@ impl WorkflowWording<'_> {
 
         // If the simulation does not reproduce the recording, no advice is given.
         if let Some(refusal) = doubt::unreproduced_sentence(answer) {
-            return HeadlineParts { opening: [vec![refusal], alarms].concat(), current_state: Vec::new(), caveats };
+            return HeadlineParts {
+                opening: [vec![refusal], Vec::from_iter(other_reading::sentence(answer)), alarms].concat(),
+                current_state: Vec::new(),
+                caveats,
+            };
         }
 
         let summary = application::summary(answer);
@@ -84,10 +88,15 @@ impl WorkflowWording<'_> {
             return HeadlineParts { opening, current_state: summary, caveats };
         }
 
-        let advice = match remarks::replacement_advice(answer) {
-            Some(text) => vec![text],
-            None => self.concurrency_advice().into_iter().chain(pool::advice_beyond_log(answer)).collect(),
-        };
+        let replacement = remarks::replacement_advice(answer);
+        let beyond_log = if replacement.is_none() { pool::advice_beyond_log(answer) } else { None };
+        let mut advice = replacement.map_or_else(|| self.concurrency_advice(), |text| vec![text]);
+        if let Some(second_answer) = other_reading::sentence(answer) {
+            advice.insert(advice.len().min(1), second_answer);
+        }
+        advice.extend(pool::describe_hidden_limit(answer));
+        advice.extend(beyond_log);
+
         let (lines, mut current_state) =
             if self.leads_with_advice() { (advice, summary) } else { ([summary, advice].concat(), Vec::new()) };
         current_state.extend(load::describe_capacity(answer));
@@ -115,7 +124,9 @@ impl WorkflowWording<'_> {
         lines.extend(self.advice_beside_summary(curve, *advised));
         if let Some(reason) = &self.answer.reason {
             lines.push(reason.clone());
-        } else if let Some(row) = *advised {
+        } else if let Some(row) = *advised
+            && self.answer.hidden_limit.is_none()
+        {
             lines.extend(self.why_not_faster(curve, row));
         }
         lines
@@ -128,8 +139,11 @@ impl WorkflowWording<'_> {
         };
 
         if curve.len() == 1 {
-            // There is no concurrency to choose, so only a guess or a hint is left to mention.
-            self.independence_caveat(row).or_else(|| Some(format!("{}.", pool::hint_for_requests(self.answer)?)))
+            // There is no concurrency to choose, so only a guess is left to mention.
+            self.independence_caveat(row)
+        } else if self.is_chain() && self.answer.other_reading.is_some() {
+            // The second answer is about the concurrency that can help: that among the requests.
+            None
         } else if row == summarised_row {
             Some(format!("{}.", self.advice_opening(curve, row)))
         } else {
@@ -245,12 +259,6 @@ impl WorkflowWording<'_> {
             }
             return format!("The requests have {figures}.");
         }
-        if self.is_chain()
-            && self.answer.rows[row].rate.is_none()
-            && let Some(hint) = pool::hint_for_requests(self.answer)
-        {
-            return format!("A request has {figures}. {hint}.");
-        }
         format!("{}: {figures}.", self.advice_opening(curve, row))
     }
 
@@ -294,9 +302,7 @@ impl WorkflowWording<'_> {
         let is_under_load = self.answer.rows[row].rate.is_some();
         if self.is_chain() && !is_under_load {
             let is_order_in_doubt = self.answer.rows.iter().any(|row| row.doubt.is_some());
-            if let Some(hint) = pool::hint_for_requests(self.answer) {
-                hint
-            } else if is_order_in_doubt {
+            if self.answer.other_reading.is_some() || is_order_in_doubt {
                 "Concurrency does not help if each step waits for the one before".to_owned()
             } else {
                 "Concurrency does not help, because each step waits for the one before".to_owned()
@@ -307,6 +313,8 @@ impl WorkflowWording<'_> {
             format!("If the calls form chains, use a concurrency of {concurrency}")
         } else if self.recorded_concurrency() == Some(concurrency) {
             format!("Use {size}, {}", Terms::of_workflow(self.answer).words().recorded_size)
+        } else if let Some(condition) = other_reading::condition(self.answer) {
+            format!("{condition}, use {size}")
         } else {
             format!("Use {size}")
         }

@@ -14,8 +14,9 @@ mod figure;
 mod headline;
 mod load;
 mod notes;
+mod other_reading;
 mod paths;
-mod pool;
+pub(super) mod pool;
 mod reading;
 mod recovery;
 mod remarks;
@@ -91,7 +92,7 @@ impl WorkflowReport {
 
     /// Returns the "if" clause that opens the advice when the steps are only guessed to be independent.
     pub(crate) fn condition(&self) -> Option<String> {
-        reading::independence_clause(&self.answer)
+        reading::independence_clause(&self.answer).or_else(|| other_reading::condition(&self.answer))
     }
 
     /// Returns the warning that the times are not those of the steady state.
@@ -111,6 +112,8 @@ impl WorkflowReport {
             (OVERLOADED_SLOTS, load::describe_overload(answer)),
             ("rare_step", paths::describe_rare_step(answer)),
             ("guessed_fan_out", guess),
+            ("assumed_independence", if answer.pool().is_some() { other_reading::sentence(answer) } else { None }),
+            ("hidden_retries", pool::describe_hidden_limit(answer)),
             ("unknown_order", doubt::unknown_order_sentence(answer)),
             (doubt::stamps_kind(answer), doubt::stamps_sentence(answer)),
             ("unknown_speed", doubt::speed_sentence(answer)),
@@ -224,7 +227,9 @@ impl WorkflowReport {
     fn document_without_requests(&self, rows: &Ledger, detail: Detail) -> Document {
         let [cause, ways_on @ ..] = ledger::WITHOUT_REQUESTS;
         let mut document = Document::titled(self.answer.result.scenario.clone());
-        document.wrapped_headline([format!("No advice. {cause}")]).gap();
+        document
+            .wrapped_headline([format!("No advice. {cause}")].into_iter().chain(other_reading::sentence(&self.answer)))
+            .gap();
         document.paragraphs(ledger::line(rows, detail)).lines(ways_on).end_section();
         document.footer(&footer(self.answer.result.seed, &self.command));
         document

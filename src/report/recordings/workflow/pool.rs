@@ -4,11 +4,12 @@
 use serde_json::{Value, json};
 
 use crate::prediction::what_if::WorkflowSweep;
-use crate::problem::{one_line, plural};
+use crate::problem::plural;
+use crate::report::listed;
 use crate::report::render::number;
-use crate::report::render::shell::shell_word;
 use crate::report::wording::ledger::counted;
 use crate::report::wording::logged_load::{BEYOND_THE_LOG, describe_limit, suggested_limit};
+use crate::trace::pool::{FittedLimit, PoolForm, WorkerPool};
 
 /// Names a size: `8 workers`, or `a concurrency of 8`.
 pub(super) fn size(answer: &WorkflowSweep, size: u32) -> String {
@@ -20,17 +21,41 @@ pub(super) fn at_size(answer: &WorkflowSweep, count: u32) -> String {
     format!("{} {}", if answer.pool().is_some() { "with" } else { "at" }, size(answer, count))
 }
 
+fn workers(count: usize) -> String {
+    if count == 1 { "one worker".to_owned() } else { counted(count, "worker") }
+}
+
+/// Returns "40 tasks on 4 workers".
+pub(in crate::report) fn describe_job(pool: &WorkerPool) -> String {
+    format!("{} on {}", counted(pool.task_count, "task"), workers(pool.workers))
+}
+
+/// Says how the workers share the tasks, unless they simply take the next one.
+pub(in crate::report) fn describe_form(pool: &WorkerPool) -> Option<String> {
+    Some(match pool.form {
+        PoolForm::ItemQueue => return None,
+        PoolForm::Batches => {
+            "The tasks run in batches of one per worker, and each batch waits for its slowest task.".to_owned()
+        }
+        PoolForm::CallQueue => "A task queues again for each of its calls.".to_owned(),
+        PoolForm::Pipeline => {
+            let shares: Vec<String> = pool.stations.iter().map(usize::to_string).collect();
+            format!("The tasks pass through a pipeline, whose stations have {} of these workers.", listed(&shares))
+        }
+    })
+}
+
 /// Returns a line such as "Recorded: 400 tasks on 32 workers in 3m 26s (simulated: 3m 26s)."
 pub(super) fn describe_recording(answer: &WorkflowSweep) -> Option<String> {
     let pool = answer.pool()?;
     let (recorded, simulated) = answer.recorded.as_ref()?.reproduction.seconds;
     let mut sentences = vec![format!(
-        "Recorded: {} on {} in {} (simulated: {}).",
-        counted(pool.task_count, "task"),
-        counted(pool.workers, "worker"),
+        "Recorded: {} in {} (simulated: {}).",
+        describe_job(pool),
         number::seconds(recorded),
         number::seconds(simulated)
     )];
+    sentences.extend(describe_form(pool));
     if pool.failed_tasks > 0 {
         let tasks = counted(pool.failed_tasks, "task");
         sentences.push(format!("{tasks} ended in an error, and no time is added for finishing that work."));
@@ -42,6 +67,11 @@ pub(super) fn describe_recording(answer: &WorkflowSweep) -> Option<String> {
 pub(super) fn describe_refusals(answer: &WorkflowSweep) -> Option<String> {
     let pool = answer.pool().filter(|pool| pool.refusals > 0)?;
     let refusals = counted(pool.refusals, "refusal");
+    if let Some(cap) = pool.cap {
+        let ending =
+            if answer.servers.fitted.is_empty() { "your servers replace it" } else { "--set 'servers=[]' removes it" };
+        return Some(format!("{refusals} suggest a cap of {} at once; {ending}.", counted(cap, "call")));
+    }
     Some(match pool.limit {
         Some(limit) if !answer.states_limits => suggested_limit(pool.refusals, limit),
         Some(limit) => format!("{refusals} suggest {}; your rate_limits replace it.", describe_limit(limit)),
@@ -59,24 +89,28 @@ pub(super) fn assumes_no_limit(answer: &WorkflowSweep) -> bool {
 
 /// Says what the advice assumes, if it is for more workers than the log had.
 pub(super) fn advice_beyond_log(answer: &WorkflowSweep) -> Option<String> {
-    let workers = answer.pool()?.workers;
+    let workers = workers(answer.pool()?.workers);
     let advised = answer.advised().map(|row| &answer.result.rows[row]);
     let largest = advised.filter(|row| row.is_extrapolated() == Some(true)).map(|row| row.agents).max()?;
-    Some(format!("The log had {workers} workers, so this assumes that your provider keeps up with {largest}."))
+    Some(format!("The log had {workers}, so this assumes that your provider keeps up with {largest}."))
 }
 
 /// Names the sizes beyond the log, for a table that cannot mark each of them.
 pub(super) fn sizes_beyond_log(answer: &WorkflowSweep) -> Option<String> {
-    let workers = answer.pool()?.workers;
+    let workers = workers(answer.pool()?.workers);
     let has_any = answer.result.rows.iter().any(|row| row.is_extrapolated() == Some(true));
-    has_any.then(|| format!("Pools of over {workers} workers are {BEYOND_THE_LOG}."))
+    has_any.then(|| format!("Pools of over {workers} are {BEYOND_THE_LOG}."))
 }
 
-/// Tells how to read requests as a pool, if they ran like one. The text has no final stop.
-pub(super) fn hint_for_requests(answer: &WorkflowSweep) -> Option<String> {
-    let requests = answer.recorded.as_ref()?.pooled_requests.as_ref()?;
-    let mapping = shell_word(&one_line(&format!("task={}", requests.column)));
-    Some(format!("These requests ran {} at a time. To size that pool, add --columns {mapping}", requests.slots))
+/// Warns that the client may have hidden a rate limit, and offers the logged rate.
+pub(super) fn describe_hidden_limit(answer: &WorkflowSweep) -> Option<String> {
+    let FittedLimit { per_minute, burst } = answer.hidden_limit?;
+    Some(format!(
+        "Later calls took much longer than the first ones, as if the client had retried at a rate limit, so no more \
+         than {} are advised. To simulate that limit, add \
+         --set 'rate_limits=[{{requests_per_minute: {per_minute}, burst: {burst}}}]'; 'rate_limits=[]' rules it out.",
+        workers(answer.pool()?.workers)
+    ))
 }
 
 pub(super) fn to_json(answer: &WorkflowSweep) -> Value {
@@ -86,5 +120,7 @@ pub(super) fn to_json(answer: &WorkflowSweep) -> Value {
         "failed_tasks": pool.failed_tasks,
         "refusals": pool.refusals,
         "rate_limit": pool.limit.map(|limit| json!({ "requests_per_minute": limit.per_minute, "burst": limit.burst })),
+        "form": pool.form,
+        "concurrency_cap": pool.cap,
     })
 }

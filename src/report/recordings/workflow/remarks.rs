@@ -29,7 +29,11 @@ pub(super) fn replacement_advice(answer: &WorkflowSweep) -> Option<String> {
 
 /// Returns the sentences that follow the advice.
 pub(super) fn caveats(answer: &WorkflowSweep) -> Vec<String> {
-    let mut caveats = Vec::from_iter(reading::guessed_order_sentence(answer));
+    let mut caveats = Vec::new();
+    // The second answer says the same, and has a simpler remedy.
+    if answer.other_reading.is_none() {
+        caveats.extend(reading::guessed_order_sentence(answer));
+    }
     if !answer.depends_on_unknown_sharing() {
         caveats.extend(servers::unknown_sharing_sentence(answer));
     }
@@ -65,7 +69,7 @@ fn higher_concurrency(answer: &WorkflowSweep) -> Option<String> {
     let highest = rows.iter().map(|row| row.agents).max().unwrap_or(1);
     let is_highest_advised = answer.advised().any(|row| rows[row].agents == highest);
     let has_several_concurrencies = answer.curves.first().is_some_and(|(curve, _)| curve.len() > 1);
-    let has_more_parallel_steps = widest > highest as usize;
+    let has_more_parallel_steps = widest > highest as usize && answer.hidden_limit.is_none();
     (is_highest_advised && has_several_concurrencies && has_more_parallel_steps).then(|| {
         if answer.pool().is_some() {
             let larger = widest.min(2 * highest as usize);

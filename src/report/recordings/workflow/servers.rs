@@ -18,6 +18,10 @@ const MAX_SERVERS: usize = 3;
 
 /// Describes the servers that were fitted to the recording.
 pub(super) fn describe_slowdowns(answer: &WorkflowSweep) -> Vec<String> {
+    // The line on the refusals describes a cap.
+    if answer.pool().is_some_and(|pool| pool.cap.is_some()) {
+        return Vec::new();
+    }
     answer.servers.fitted.iter().take(MAX_SERVERS).map(|model| describe_slowdown(answer, model)).collect()
 }
 
@@ -196,7 +200,9 @@ fn fit_caveat(answer: &WorkflowSweep, overlap: usize) -> String {
     let max_trusted_overlap = 2 * overlap;
     let steps_at_once = |concurrency: u32| answer.widest.min(concurrency as usize);
     let is_extrapolated = answer.result.rows.iter().any(|row| steps_at_once(row.agents) > max_trusted_overlap);
-    if has_one_slot {
+    if answer.pool().is_some_and(|pool| pool.cap.is_some()) {
+        String::new()
+    } else if has_one_slot {
         " The contention of more slots is unknown, so their gain is a best case.".to_owned()
     } else if is_extrapolated {
         format!(" At most {overlap} calls overlapped, so times beyond twice that are extrapolated.")

@@ -34,6 +34,8 @@ pub struct Ledger {
     pub runs: usize,
     /// The runs that are requests of an application.
     pub requests: usize,
+    /// The number of slots, if the calls are described as one pool.
+    pub pool_slots: Option<usize>,
     /// The rows that became steps, including tools and agents.
     pub billed_rows: usize,
     /// Model calls, including failed and untimed ones.

@@ -115,28 +115,33 @@ impl ReadSummary {
         }
     }
 
-    /// Describes the table as the one run of a pool, with its task ids in `column`. `swaps_stamps` is true if the pool
-    /// reads the time stamps on the other side of their calls.
-    pub(in crate::trace) fn read_as_pool(&mut self, column: &str, swaps_stamps: bool) {
+    /// Describes the table as the one run of a pool, with the columns of its `items` and `workers`. `swaps_stamps` is
+    /// true if the pool reads the time stamps on the other side of their calls.
+    pub(in crate::trace) fn read_as_pool(
+        &mut self,
+        slots: usize,
+        items: Option<&str>,
+        workers: Option<&str>,
+        swaps_stamps: bool,
+    ) {
         let [table] = &mut self.tables[..] else { return };
+        self.ledger.pool_slots = Some(slots);
         self.ledger.runs = 1;
         self.ledger.requests = 0;
         self.ledger.ungrouped_calls = 0;
         table.lacks_request_ids = false;
+        table.unused.retain(|name| ![items, workers].contains(&Some(name.as_str())));
 
-        let task_part = format!("task={column}");
-        let mut parts = Vec::new();
+        let mut parts = Vec::from_iter(items.map(|column| format!("task={column}")));
         for part in table.mapping.split(',') {
             let (field, rest) = part.split_at(part.find([':', '=']).unwrap_or(0));
             parts.push(match field {
-                "run" | "agent" if rest.strip_prefix('=') == Some(column) => task_part.clone(),
+                "task" => continue,
+                "run" | "agent" if items.is_some() && rest.strip_prefix('=') == items => continue,
                 "start" if swaps_stamps => format!("end{rest}"),
                 "end" if swaps_stamps => format!("start{rest}"),
                 _ => part.to_owned(),
             });
-        }
-        if !parts.contains(&task_part) {
-            parts.push(task_part);
         }
         table.mapping = parts.join(",");
     }

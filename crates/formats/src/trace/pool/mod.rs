@@ -1,24 +1,41 @@
-//! Worker pools: logs in which a fixed number of workers take independent tasks from a queue. The rules are in
-//! docs/mechanisms/pools.md.
+//! Worker pools: logs in which a fixed number of workers, possibly one, work through independent items. The rules are
+//! in docs/mechanisms/pools.md.
 //!
-//! A *slot* is one worker's capacity to run a task. A *stage* is a set of independent tasks, which waits for the stage
-//! before it. A *refusal* is a call that failed with 429 or the like.
+//! An *item* is a unit of the job, such as a document. A *slot* is one worker's capacity, and a *task* is the calls for
+//! which an item holds a slot. A *stage* is a set of tasks that waits for the stage before it. A *refusal* is a call
+//! that failed with 429 or the like.
 //!
 //! | step | file |
 //! |---|---|
-//! | the importer of tables notes where the task ids are | `table_ids` |
-//! | the runs of such a table are joined into one trace | `log` |
-//! | its calls form tasks, stages and slots, or are not a pool | `stages` |
-//! | its refusals may show a rate limit | `limit` |
+//! | the importer asks once whether a table is a pool | `decision` |
+//! | the values of its columns give the items and the workers | `labels` |
+//! | its times give the form and the slots | `forms`, with `tasks`, `slots` and `barriers` |
+//! | its tokens may show that tasks depend on each other | `prompts` |
+//! | the decision is kept in the header of the first run | `stored` |
+//! | the runs are joined into one trace | `joining`, for `log` |
+//! | that trace is divided into stages and slots | `stages` |
+//! | its calls may show a limit of the provider | `limit` |
 
+mod barriers;
+mod decision;
+mod forms;
+mod joining;
+mod labels;
 mod limit;
 mod log;
+mod prompts;
+mod slots;
 mod stages;
-mod table_ids;
+mod stored;
+mod tasks;
 
+pub(in crate::trace) use decision::{CallTable, Decision};
+pub(in crate::trace) use labels::{LabelColumn, LabelUse, may_hold_labels};
 pub use limit::FittedLimit;
 pub(in crate::trace) use limit::names_refusal;
-pub use log::{PoolLog, PooledRequests};
-pub(in crate::trace) use stages::FEWEST_TASKS;
-pub use stages::{PoolCall, PoolStage, PoolTask, WorkerPool};
-pub(in crate::trace) use table_ids::{IdPlace, StampSide, TableIds};
+pub use log::PoolLog;
+pub use stages::{PoolStage, WorkerPool};
+pub(in crate::trace) use stored::{IdPlace, Joining, LabelSource, StampSide, StatedReading, TableIds, TablePool};
+pub use stored::{PoolDoubt, PoolForm};
+pub(in crate::trace) use tasks::{FEWEST_TASKS, is_independent_call};
+pub use tasks::{PoolCall, PoolTask, is_refusal};

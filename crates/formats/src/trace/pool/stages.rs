@@ -1,41 +1,44 @@
-//! Groups the calls of a trace into tasks, stages and slots, and decides whether they ran as in a pool.
+//! Divides the joined trace of a pool into stages and slots, in the shape that its importer found.
 
-use std::cmp::Reverse;
-use std::collections::{BTreeMap, BinaryHeap};
+use std::collections::BTreeMap;
 
-use super::limit::{FittedLimit, names_refusal};
+use super::barriers::unbroken_stretches;
+use super::forms;
+use super::limit::{self, FittedLimit};
+use super::slots::{SLOT_SLACK, Slots, TaskSpan};
+use super::stored::{PoolForm, PoolShape};
+use super::tasks::{FEWEST_TASKS, LabelledCalls, PoolCall, PoolTask, is_independent_call, spans_of, stations};
 use crate::engine::Time;
+use crate::scaling::stats::mean;
 use crate::trace::model::{Trace, TraceStep};
-
-/// Fewer tasks than this can follow each other closely by chance.
-pub(in crate::trace) const FEWEST_TASKS: usize = 20;
-/// An overlap of up to this time within one slot is put down to the way in which times are logged.
-const SLOT_SLACK: Time = Time::from_us(20_000);
-/// A task may overlap those before it by this time, the usual rounding of durations, and still run after them.
-const ROUNDING: Time = Time::from_us(1_000);
-/// The slots are busy for at least this share of the time until the last task starts.
-const LEAST_BUSY_SHARE: f64 = 2.0 / 3.0;
-/// Tasks stay with their worker if they are taken up fewer times than this on average.
-const MOST_STARTS_PER_TASK: f64 = 1.5;
 
 /// The structure of a pool's run.
 #[derive(Clone, Debug)]
 #[doc(hidden)]
 pub struct WorkerPool {
+    pub form: PoolForm,
     pub stages: Vec<PoolStage>,
     /// The slots of the stage with the most tasks.
     pub workers: usize,
+    /// Those slots by station. Only a pipeline has several stations.
+    pub stations: Vec<usize>,
+    /// True if the log would look the same had its tasks depended on each other, or arrived over time.
+    pub is_assumed: bool,
     /// The number of distinct task ids.
     pub task_count: usize,
     /// The tasks whose last call failed.
     pub failed_tasks: usize,
     pub refusals: usize,
     pub limit: Option<FittedLimit>,
+    /// The most calls that the provider admitted at once, if that explains the refusals.
+    pub cap: Option<usize>,
+    /// The logged rate, if calls slowed down as they do when a client retries refusals without logging them.
+    pub hidden_limit: Option<FittedLimit>,
     /// The time from the first start to the last end.
     pub duration: Time,
 }
 
-/// Independent tasks, in the order of their starts. A stage with one task is serial.
+/// The tasks of independent items, in the order of their starts. A stage with one task is serial.
 #[derive(Clone, Debug)]
 #[doc(hidden)]
 pub struct PoolStage {
@@ -44,66 +47,69 @@ pub struct PoolStage {
     pub tasks: Vec<PoolTask>,
 }
 
-/// The calls that a worker made for one task, without turning to another.
-#[derive(Clone, Debug)]
-#[doc(hidden)]
-pub struct PoolTask {
-    pub calls: Vec<PoolCall>,
-    worker: Option<usize>,
-    start: Time,
-    end: Time,
-}
-
-#[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
-pub struct PoolCall {
-    /// The index among the steps of the trace.
-    pub step: usize,
-    pub start: Time,
-    pub end: Time,
-    /// The time until the next call of its slot: a backoff, or the worker's own work.
-    pub pause: Time,
-    pub is_refusal: bool,
-    has_estimated_end: bool,
-}
-
 impl WorkerPool {
-    /// Returns the pool of a trace, or `None` if its calls did not run as in a pool.
+    /// Returns the pool of a joined trace. A trace of brooks 0.12 has no shape, and gets the test of that release.
     pub fn find(trace: &Trace) -> Option<WorkerPool> {
         if !trace.steps.iter().all(is_independent_call) || !trace.steps.iter().any(TraceStep::is_call) {
             return None;
         }
-        let tasks = group_calls(trace)?;
+        let stored_shape = trace.header.pool_shape();
+        let has_current_rules = stored_shape.is_some();
+        let form = stored_shape.as_ref().map_or(PoolForm::ItemQueue, |shape| shape.form);
+        let slack = stored_shape.as_ref().map_or(SLOT_SLACK, |shape| Time::from_us(shape.slack_us));
+
+        let tasks = tasks_of(trace, form, slack)?;
         let last_calls: BTreeMap<_, _> = trace.steps.iter().map(|call| (call.task, call)).collect();
-        let task_count = last_calls.len();
-        if task_count < FEWEST_TASKS || tasks.len() as f64 >= MOST_STARTS_PER_TASK * task_count as f64 {
-            return None;
-        }
+        let shape = stored_shape.or_else(|| former_shape(&tasks, last_calls.len()))?;
 
-        let typical_task = median_duration(&tasks);
-        let stretches = unbroken_stretches(tasks);
-        let longest_stretch = stretches.iter().map(|stretch| stretch.tasks.len()).max()?;
-        let mut stages = join_stretches(stretches, typical_task);
+        let mut stages = split(tasks, &shape.barriers);
+        let mut slots_by_stage: Vec<_> = stages.iter_mut().map(|stage| stage.fill_slots(form, slack)).collect();
+        let main = (0..stages.len()).max_by_key(|&stage| stages[stage].tasks.len())?;
+        let stations = slots_by_stage.swap_remove(main);
 
-        let slots_by_stage: Vec<Vec<Time>> = stages.iter_mut().map(PoolStage::fill_slots).collect();
-        let (main, slot_starts) = stages.iter().zip(&slots_by_stage).max_by_key(|(stage, _)| stage.tasks.len())?;
-        let workers = slot_starts.len();
-        // Without named workers, a slot that opens late means that tasks arrive over time.
-        let has_fixed_slots =
-            main.tasks[0].worker.is_some() || slot_starts[workers - 1] < slot_starts[0] + typical_task;
-        if workers < 2 || longest_stretch <= 2 * workers || !has_fixed_slots || !main.keeps_busy(workers) {
-            return None;
-        }
-
-        Some(WorkerPool {
-            workers,
-            task_count,
+        let mut pool = WorkerPool {
+            form,
+            workers: stations.iter().sum(),
+            stations,
+            is_assumed: shape.is_assumed,
+            task_count: last_calls.len(),
             failed_tasks: last_calls.values().filter(|call| call.more().error.is_some()).count(),
             refusals: stages.iter().flat_map(PoolStage::calls).filter(|call| call.is_refusal).count(),
-            limit: FittedLimit::fit(&main.call_starts(false), &main.call_starts(true), workers),
+            limit: None,
+            cap: None,
+            hidden_limit: None,
             duration: stages.iter().flat_map(PoolStage::calls).map(|call| call.end).max()?,
             stages,
-        })
+        };
+        pool.fit_limits(trace, main, has_current_rules);
+        Some(pool)
+    }
+
+    /// Looks for a limit of the provider in one stage.
+    fn fit_limits(&mut self, trace: &Trace, stage: usize, has_current_rules: bool) {
+        let stage = &self.stages[stage];
+        let admitted = stage.sorted_seconds(|call| (!call.is_refusal).then_some(call.start));
+        let refused = stage.sorted_seconds(|call| call.is_refusal.then_some(call.start));
+        self.limit = FittedLimit::fit(&admitted, &refused, self.workers);
+        if !has_current_rules {
+            return;
+        }
+
+        let ends = stage.sorted_seconds(|call| (!call.is_refusal).then_some(call.end));
+        self.cap = limit::find_cap(&admitted, &ends, &refused).filter(|&cap| cap < self.workers);
+        if self.cap.is_some() {
+            self.limit = None;
+        } else if self.limit.is_some() {
+            self.limit = FittedLimit::between_refusals(&admitted, &refused).or(self.limit);
+        } else if self.refusals == 0 && self.workers > 1 && stage.slows_down(trace, self.workers) {
+            let seconds = TaskSpan::around(&spans_of(&stage.tasks)).duration().as_secs();
+            self.hidden_limit = Some(FittedLimit::at_logged_rate(admitted.len(), seconds, self.workers));
+        }
+    }
+
+    /// Returns true if a fitted rate or cap takes the place of the logged refusals.
+    pub fn explains_refusals(&self) -> bool {
+        self.limit.is_some() || self.cap.is_some()
     }
 
     /// Returns the stages without the refusals and the pauses after them, which a simulated limit replaces.
@@ -125,143 +131,118 @@ impl PoolStage {
         self.tasks.iter().flat_map(|task| &task.calls)
     }
 
-    /// Returns the sorted starts of the refusals, or of the other calls, in seconds.
-    fn call_starts(&self, are_refusals: bool) -> Vec<f64> {
-        let calls = self.calls().filter(|call| call.is_refusal == are_refusals);
-        let mut starts: Vec<f64> = calls.map(|call| call.start.as_secs()).collect();
-        starts.sort_by(f64::total_cmp);
-        starts
+    fn sorted_seconds(&self, time_of: fn(&PoolCall) -> Option<Time>) -> Vec<f64> {
+        let mut seconds: Vec<f64> = self.calls().filter_map(time_of).map(Time::as_secs).collect();
+        seconds.sort_by(f64::total_cmp);
+        seconds
     }
 
-    /// Gives each task its worker's slot, or else the slot that came free first, and sets the pauses between the tasks.
-    /// Returns the time at which each slot was first used.
-    fn fill_slots(&mut self) -> Vec<Time> {
-        let mut slot_starts = Vec::new();
-        let mut last_task_by_worker = BTreeMap::new();
-        let mut running: BinaryHeap<Reverse<(Time, usize)>> = BinaryHeap::new();
-        for index in 0..self.tasks.len() {
-            let PoolTask { worker, start, .. } = self.tasks[index];
-            let predecessor = if let Some(worker) = worker {
-                last_task_by_worker.insert(worker, index)
-            } else {
-                let is_slot_free = running.peek().is_some_and(|Reverse((end, _))| *end <= start + SLOT_SLACK);
-                let finished = if is_slot_free { running.pop() } else { None };
-                running.push(Reverse((self.tasks[index].certain_end(), index)));
-                finished.map(|Reverse((_, task))| task)
-            };
-            match predecessor {
-                Some(task) => self.tasks[task].hold_until(start),
-                None => slot_starts.push(start),
+    /// Compares only the first calls of the items, because later calls may do other work.
+    fn slows_down(&self, trace: &Trace, slots: usize) -> bool {
+        let first_calls = self.tasks.iter().filter(|task| task.station == 0).map(|task| &task.calls[0]);
+        let mut replies = Vec::new();
+        let mut seconds = Vec::new();
+        for call in first_calls.filter(|call| !call.has_failed) {
+            replies.push(f64::from(trace.steps[call.step].usage.output.unwrap_or(0)));
+            seconds.push((call.end - call.start).as_secs());
+        }
+        limit::slows_down(&replies, &seconds, slots)
+    }
+
+    /// Sets the slot of each task and the pause after it. Returns the number of slots by station.
+    fn fill_slots(&mut self, form: PoolForm, slack: Time) -> Vec<usize> {
+        match form {
+            PoolForm::ItemQueue | PoolForm::CallQueue => vec![self.fill_queue(slack)],
+            PoolForm::Batches => vec![self.fill_batches(slack)],
+            PoolForm::Pipeline => self.fill_stations(slack),
+        }
+    }
+
+    fn fill_queue(&mut self, slack: Time) -> usize {
+        let spans = spans_of(&self.tasks);
+        let slots = Slots::new(&spans, slack);
+        for (task, &slot) in self.tasks.iter_mut().zip(&slots.slot_of_task) {
+            task.slot = slot;
+        }
+
+        // Coarse stamps make up both pauses and overlaps, which cancel out only in their mean.
+        let common_pause = if slack > SLOT_SLACK { mean(slots.pauses()) } else { None };
+        for &(before, after) in &slots.handovers {
+            match common_pause {
+                Some(seconds) => self.tasks[before].set_pause(Time::from_secs(seconds.max(0.0))),
+                None => self.tasks[before].hold_until(spans[after].start),
             }
         }
-        slot_starts
+        slots.count()
     }
 
-    fn keeps_busy(&self, slots: usize) -> bool {
-        let [first, .., last] = &self.tasks[..] else { return false };
-        let busy: f64 = self.tasks.iter().map(|task| (task.end.min(last.start) - task.start).as_secs()).sum();
-        busy >= LEAST_BUSY_SHARE * slots as f64 * (last.start - first.start).as_secs()
-    }
-}
+    /// The wait for the slowest task is simulated, so a pause is only the program's mean time between two batches.
+    fn fill_batches(&mut self, slack: Time) -> usize {
+        let spans = spans_of(&self.tasks);
+        let batches = unbroken_stretches(&spans, slack);
+        let slowest = batches.iter().filter_map(|batch| spans[batch.clone()].iter().map(TaskSpan::duration).max());
+        let between = TaskSpan::around(&spans).duration() - slowest.sum::<Time>();
+        let pause = Time::from_us(between.as_us() / batches.len() as u64);
 
-impl PoolTask {
-    /// Returns the time until which the task is known to have run.
-    fn certain_end(&self) -> Time {
-        self.calls.last().filter(|call| call.has_estimated_end).map_or(self.end, |call| call.start)
-    }
-
-    /// Records that the next call in this task's slot starts at `next_start`.
-    fn hold_until(&mut self, next_start: Time) {
-        let Some(call) = self.calls.last_mut() else { return };
-        if call.has_estimated_end {
-            call.end = call.end.min(next_start).max(call.start);
-        }
-        call.pause = next_start - call.end;
-        self.end = call.end;
-    }
-}
-
-fn is_independent_call(step: &TraceStep) -> bool {
-    let is_call = step.is_call() || step.is_failed_attempt();
-    is_call && step.round == 0 && step.after.is_empty() && step.more().parent.is_none()
-}
-
-/// Returns the tasks in the order of their starts, or `None` if the calls of one worker or of one task overlap.
-fn group_calls(trace: &Trace) -> Option<Vec<PoolTask>> {
-    let has_workers = trace.header.agents.len() > 1;
-    let mut tasks: Vec<PoolTask> = Vec::new();
-    let mut latest_by_worker: BTreeMap<usize, usize> = BTreeMap::new();
-    let mut latest_by_id: BTreeMap<usize, usize> = BTreeMap::new();
-    for (index, step) in trace.steps.iter().enumerate() {
-        let id = step.task?.index();
-        let worker = has_workers.then(|| step.agent.index());
-        let same_id = latest_by_id.get(&id).copied();
-        let same_worker = worker.map_or(same_id, |worker| latest_by_worker.get(&worker).copied());
-        if same_id.into_iter().chain(same_worker).any(|task| step.start + SLOT_SLACK < tasks[task].certain_end()) {
-            return None;
-        }
-
-        let current = match same_id {
-            Some(task) if same_id == same_worker => task,
-            _ => {
-                tasks.push(PoolTask { calls: Vec::new(), worker, start: step.start, end: step.end });
-                tasks.len() - 1
+        for batch in &batches {
+            for (slot, task) in self.tasks[batch.clone()].iter_mut().enumerate() {
+                task.slot = slot;
+                task.set_pause(pause);
             }
-        };
-        latest_by_id.insert(id, current);
-        latest_by_worker.extend(worker.map(|worker| (worker, current)));
-
-        let task = &mut tasks[current];
-        task.hold_until(step.start);
-        task.end = step.end;
-        task.calls.push(PoolCall {
-            step: index,
-            start: step.start,
-            end: step.end,
-            pause: Time::ZERO,
-            is_refusal: !step.is_call() && step.more().error.is_some_and(|error| names_refusal(trace.name(error))),
-            has_estimated_end: step.is_untimed(),
-        });
-    }
-    Some(tasks)
-}
-
-fn median_duration(tasks: &[PoolTask]) -> Time {
-    let mut durations: Vec<Time> = tasks.iter().map(|task| task.end - task.start).collect();
-    durations.sort_unstable();
-    durations[durations.len() / 2]
-}
-
-/// Cuts the tasks wherever none of them is running.
-fn unbroken_stretches(tasks: Vec<PoolTask>) -> Vec<PoolStage> {
-    let mut stretches: Vec<PoolStage> = Vec::new();
-    let mut busy_until = Time::ZERO;
-    for task in tasks {
-        let end = task.end;
-        match stretches.last_mut() {
-            Some(stretch) if task.start + ROUNDING < busy_until => stretch.tasks.push(task),
-            _ => stretches.push(PoolStage { idle: task.start - busy_until, tasks: vec![task] }),
         }
-        busy_until = busy_until.max(end);
+        batches.iter().map(ExactSizeIterator::len).max().unwrap_or(1)
     }
-    stretches
+
+    /// The waits for other stations are simulated, so all tasks get the usual pause of the station that waits least.
+    fn fill_stations(&mut self, slack: Time) -> Vec<usize> {
+        let mut counts = Vec::new();
+        let mut pauses = Vec::new();
+        for (indices, spans) in stations(&self.tasks) {
+            let slots = Slots::fewest(&spans, slack);
+            let first_slot: usize = counts.iter().sum();
+            for (&task, slot) in indices.iter().zip(&slots.slot_of_task) {
+                self.tasks[task].slot = first_slot + slot;
+            }
+            counts.push(slots.count());
+            pauses.push(slots.median_pause());
+        }
+
+        let pause = pauses.into_iter().min().unwrap_or_default();
+        for task in &mut self.tasks {
+            task.set_pause(pause);
+        }
+        counts
+    }
 }
 
-/// Joins the stretches that only chance has separated. A task that ran alone stays a serial stage if it is the first,
-/// the last, or longer than a typical task.
-fn join_stretches(stretches: Vec<PoolStage>, typical_task: Time) -> Vec<PoolStage> {
-    let last_index = stretches.len() - 1;
+fn tasks_of(trace: &Trace, form: PoolForm, slack: Time) -> Option<Vec<PoolTask>> {
+    let steps = &trace.steps;
+    let calls: Vec<_> =
+        steps.iter().enumerate().map(|(index, step)| PoolCall::new(trace, step, index, Time::ZERO)).collect();
+    let items: Vec<usize> = steps.iter().map(|step| Some(step.task?.index())).collect::<Option<_>>()?;
+    let agents: Vec<usize> = steps.iter().map(|step| step.agent.index()).collect();
+    let workers = (trace.header.agents.len() > 1).then_some(&agents[..]);
+    LabelledCalls { calls: &calls, items: &items, workers, slack }.tasks(form)
+}
+
+fn former_shape(tasks: &[PoolTask], item_count: usize) -> Option<PoolShape> {
+    if item_count < FEWEST_TASKS || !forms::stay_with_workers(tasks) {
+        return None;
+    }
+    let fit = forms::as_busy_queue(&spans_of(tasks), SLOT_SLACK)?;
+    Some(PoolShape { form: fit.form, slack_us: SLOT_SLACK.as_us(), barriers: fit.barriers, is_assumed: false })
+}
+
+fn split(tasks: Vec<PoolTask>, barriers: &[usize]) -> Vec<PoolStage> {
     let mut stages: Vec<PoolStage> = Vec::new();
-    let mut follows_serial = false;
-    for (index, stretch) in stretches.into_iter().enumerate() {
-        let is_outermost = index == 0 || index == last_index;
-        let is_serial = matches!(&stretch.tasks[..], [task] if is_outermost || task.end - task.start > typical_task);
-        let continues_stage = !is_serial && !follows_serial && stretch.idle <= typical_task;
+    let mut busy_until = Time::ZERO;
+    for (index, task) in tasks.into_iter().enumerate() {
+        let span = task.span();
         match stages.last_mut() {
-            Some(stage) if continues_stage => stage.tasks.extend(stretch.tasks),
-            _ => stages.push(stretch),
+            Some(stage) if barriers.binary_search(&index).is_err() => stage.tasks.push(task),
+            _ => stages.push(PoolStage { idle: span.start - busy_until, tasks: vec![task] }),
         }
-        follows_serial = is_serial;
+        busy_until = busy_until.max(span.end);
     }
     stages
 }

@@ -355,7 +355,9 @@ impl Search<'_> {
     }
 
     fn note_unused_columns(&mut self, name: &str, format: &str) {
-        if self.mapping.describes_log() && !self.found.misfits.contains(name) {
+        let asks_for_table =
+            self.mapping.describes_log() || (self.mapping.reading.is_some() && !self.mapping.is_team());
+        if asks_for_table && !self.found.misfits.contains(name) {
             let note = format!("{name}: --columns applies to the format {TABLE_FORMAT}, and this is read as {format}");
             self.found.notes.push(Note::new("mapping-unused", note).with_key(COLUMNS));
         }

@@ -82,7 +82,7 @@ use self::tasks::SlotUse;
 use crate::engine::{Keys, SortedMap, SortedSet, Time};
 use crate::table::timestamp;
 use crate::trace::model::{Trace, TraceStep};
-use crate::trace::pool::{PoolStage, WorkerPool};
+use crate::trace::pool::{PoolForm, PoolStage, WorkerPool};
 
 /// Most steps of a workflow with added items or speakers.
 const MAX_STEPS: usize = 1_000_000;
@@ -257,12 +257,14 @@ impl Workflow {
     /// Returns the workflow of a pool's trace. `stages` are those of `pool`, with or without its refusals.
     pub fn of_pool(trace: &Trace, pool: &WorkerPool, stages: &[PoolStage]) -> Workflow {
         let tree::FlatSteps { mut steps, roles, models } = worker_pool::steps(trace, stages);
-        let arrangement = worker_pool::arrange(stages, &mut steps);
+        let arrangement = worker_pool::arrange(pool.form, stages, &mut steps);
         let mut spans = vec![(StepClass::Untraced, tree::PROGRAM.to_owned())];
         add_retries_span(&arrangement, &mut steps, &mut spans);
 
+        let slot_use = if pool.form.is_per_call() { SlotUse::Answer } else { SlotUse::Branch };
         Workflow {
-            tasks: tasks::tasks(&arrangement, &steps, SlotUse::Branch),
+            tasks: tasks::tasks(&arrangement, &steps, slot_use),
+            slot_use,
             roles,
             models,
             spans,
@@ -271,6 +273,18 @@ impl Workflow {
             arrangement,
             steps,
             ..Workflow::default()
+        }
+    }
+
+    /// Adds the dependencies that the batches or stations of `pool` have with this number of workers.
+    pub fn fit_to_workers(&mut self, pool: &WorkerPool, workers: usize) {
+        match pool.form {
+            PoolForm::Batches => {
+                self.arrangement = worker_pool::in_batches(&self.arrangement, workers.max(1), &mut self.steps);
+                self.tasks = tasks::tasks(&self.arrangement, &self.steps, self.slot_use);
+            }
+            PoolForm::Pipeline => worker_pool::queue_at_stations(&mut self.tasks, &pool.stations, workers),
+            PoolForm::ItemQueue | PoolForm::CallQueue => {}
         }
     }
 

@@ -28,6 +28,8 @@ pub(super) enum SlotUse {
     Branch,
     /// Each call, with the tools after it, as under a semaphore around the model's client.
     Call,
+    /// Each answered call, with the failed attempts before it.
+    Answer,
 }
 
 impl SlotUse {
@@ -285,7 +287,14 @@ impl Cutter<'_> {
             return;
         }
 
-        let needs_own_slot = self.slot_use == SlotUse::Call && step.is_call;
+        let needs_own_slot = match self.slot_use {
+            SlotUse::Branch => false,
+            SlotUse::Call => step.is_call,
+            SlotUse::Answer => {
+                let previous = frontier.tasks.first().and_then(|&task| self.tasks[task].steps.last());
+                previous.is_some_and(|&previous| !self.steps[previous].failed)
+            }
+        };
         if frontier.has_slot && !needs_own_slot {
             let current_task = frontier.tasks[0];
             self.tasks[current_task].steps.push(index);

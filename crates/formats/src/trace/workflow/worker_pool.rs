@@ -1,12 +1,15 @@
-//! Arranges the log of a worker pool: each stage is a fan-out, and each task is one of its branches.
+//! Arranges the log of a worker pool: each stage is a fan-out, and each item is one of its branches. Batches and
+//! stations add dependencies that change with the number of workers.
 
-use std::collections::BTreeSet;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 
 use super::step::{GraphPart, WorkflowStep, role_stem};
+use super::tasks::WorkflowTask;
 use super::tree::{FlatSteps, agent};
 use crate::engine::Time;
 use crate::trace::model::Trace;
-use crate::trace::pool::{PoolStage, PoolTask};
+use crate::trace::pool::{PoolForm, PoolStage, PoolTask};
 
 /// The role of workers that have no name in common, such as thread ids, or only a letter.
 const WORKER: &str = "worker";
@@ -29,7 +32,7 @@ pub(super) fn steps(trace: &Trace, stages: &[PoolStage]) -> FlatSteps {
 }
 
 /// Returns the arrangement of the stages, and sets the gaps of their steps.
-pub(super) fn arrange(stages: &[PoolStage], steps: &mut Vec<WorkflowStep>) -> GraphPart {
+pub(super) fn arrange(form: PoolForm, stages: &[PoolStage], steps: &mut Vec<WorkflowStep>) -> GraphPart {
     let mut parts = Vec::new();
     for stage in stages {
         let Some(first_call) = stage.calls().next() else { continue };
@@ -44,10 +47,69 @@ pub(super) fn arrange(stages: &[PoolStage], steps: &mut Vec<WorkflowStep>) -> Gr
         let start = stage.calls().map(|call| call.start).min().unwrap_or_default();
         parts.push(GraphPart::Step(steps.len()));
         steps.push(WorkflowStep { role, start, gap: stage.idle, span: PROGRAM_SPAN, ..WorkflowStep::default() });
-        parts
-            .push(GraphPart::FanOut(stage.tasks.iter().map(|task| GraphPart::Sequence(branch(task, steps))).collect()));
+        parts.push(fan_out(form, &stage.tasks, steps));
     }
     GraphPart::Sequence(parts)
+}
+
+fn fan_out(form: PoolForm, tasks: &[PoolTask], steps: &mut [WorkflowStep]) -> GraphPart {
+    let mut branches: Vec<Vec<GraphPart>> = Vec::new();
+    let mut branch_of_item = BTreeMap::new();
+    for task in tasks {
+        let next = branches.len();
+        let index = if form.is_per_call() { *branch_of_item.entry(task.item).or_insert(next) } else { next };
+        match branches.get_mut(index) {
+            Some(earlier_calls) => earlier_calls.extend(branch(task, steps)),
+            None => branches.push(branch(task, steps)),
+        }
+    }
+    GraphPart::FanOut(branches.into_iter().map(GraphPart::Sequence).collect())
+}
+
+/// Cuts each fan-out into batches of `size`, which run one after another.
+pub(super) fn in_batches(arrangement: &GraphPart, size: usize, steps: &mut Vec<WorkflowStep>) -> GraphPart {
+    let mut parts = Vec::new();
+    for part in arrangement.parts() {
+        let GraphPart::FanOut(branches) = part else {
+            parts.push(part.clone());
+            continue;
+        };
+        for batch in branches.chunks(size) {
+            // The empty step joins the batch, so that each task of the next one has a single dependency.
+            parts.extend([GraphPart::FanOut(batch.to_vec()), GraphPart::Step(steps.len())]);
+            steps.push(WorkflowStep::default());
+        }
+    }
+    GraphPart::Sequence(parts)
+}
+
+/// Divides `size` workers among the stations of a pipeline, in the proportion of their `recorded` slots. Each task then
+/// also waits for the task that frees a slot of its station.
+pub(super) fn queue_at_stations(tasks: &mut [WorkflowTask], recorded: &[usize], size: usize) {
+    let mut shares = vec![1; recorded.len()];
+    for _ in recorded.len()..size {
+        let by_share = |&a: &usize, &b: &usize| (shares[a] * recorded[b]).cmp(&(shares[b] * recorded[a]));
+        let furthest_behind = (0..recorded.len()).min_by(by_share).unwrap_or(0);
+        shares[furthest_behind] += 1;
+    }
+
+    let mut running: Vec<BinaryHeap<Reverse<(Time, usize)>>> = vec![BinaryHeap::new(); recorded.len()];
+    let mut next_stations: Vec<usize> = Vec::with_capacity(tasks.len());
+    let mut ends: Vec<Time> = Vec::with_capacity(tasks.len());
+    for (index, task) in tasks.iter_mut().enumerate() {
+        let station = task.after.first().map_or(0, |&before| next_stations[before]).min(recorded.len() - 1);
+        next_stations.push(station + usize::from(task.steps.iter().any(|step| step.is_call)));
+
+        if running[station].len() >= shares[station]
+            && let Some(Reverse((_, first_to_end))) = running[station].pop()
+            && !task.after.contains(&first_to_end)
+        {
+            task.after.push(first_to_end);
+        }
+        let start = task.after.iter().map(|&before| ends[before]).max().unwrap_or_default();
+        ends.push(start + task.steps.iter().map(|step| step.gap + step.time).sum::<Time>());
+        running[station].push(Reverse((ends[index], index)));
+    }
 }
 
 /// Returns the calls of a task. A step has a gap only before it, so the pause after the last call moves to the front.

@@ -37,9 +37,9 @@ pub use uncertainty::{REAL_RUN_LOG_SD, TEAMWORK_LOG_SD, range_of_real_run};
 pub(crate) use workflow::advise_rows;
 #[doc(hidden)]
 pub use workflow::{
-    Capacity, Doubt, FEWEST_FOR_INTERVAL, LoadTrial, MAX_ADVISED_FAILURES, NARROW, Overload, RANGED, RecordedWorkflow,
-    RecoveryChoice, RequestFigures, SlotAdvice, SlotFindings, SlowRequests, SlowStep, Suggestion, Suggestions,
-    TOLERATED_FAILURES, TimeRanges, WorkflowChange, WorkflowRow, WorkflowSweep, is_same,
+    Capacity, Doubt, FEWEST_FOR_INTERVAL, LoadTrial, MAX_ADVISED_FAILURES, NARROW, OtherReading, Overload, RANGED,
+    RecordedWorkflow, RecoveryChoice, RequestFigures, SlotAdvice, SlotFindings, SlowRequests, SlowStep, Suggestion,
+    Suggestions, TOLERATED_FAILURES, TimeRanges, WorkflowChange, WorkflowRow, WorkflowSweep, is_same,
 };
 
 use crate::experiment::advice::{Mismatch, Subject};

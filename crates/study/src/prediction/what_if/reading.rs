@@ -7,6 +7,7 @@ use crate::trace::ledger::ReadSummary;
 use crate::trace::pool::PoolLog;
 use crate::trace::read::RunKind;
 use crate::trace::{ReadingRules, Trace};
+use crate::workload::MAX_TASKS;
 
 /// Why a recording is opened.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -43,6 +44,10 @@ impl Reading {
             return imported;
         }
 
+        if purpose == Purpose::Prediction && runs.len() > 1 && !fits_one_run(runs) {
+            return imported;
+        }
+
         let Some(log) = PoolLog::find(runs) else { return imported };
         match (purpose, imported) {
             (Purpose::Baseline(_), Reading::Requests) if !log.was_joined() => Reading::TasksAsRequests,
@@ -54,6 +59,25 @@ impl Reading {
     pub(super) fn as_imported(runs: &[Trace]) -> Reading {
         let are_requests = runs.first().is_some_and(|run| RunKind::of(run) == RunKind::Request);
         if are_requests { Reading::Requests } else { Reading::Team }
+    }
+
+    /// Returns a note if the runs could be a pool, and the answer for this reading does not say so itself.
+    pub(super) fn note_on_unused_pool(&self, runs: &[Trace]) -> Option<Note> {
+        let text = match self {
+            Reading::Team if runs.first()?.header.has_doubted_pool() => {
+                "the log is read as the work of a team; if its tasks are independent and all wait from the start, add \
+                 --columns as=pool"
+            }
+            Reading::Requests if runs.first()?.header.may_begin_pool() && !fits_one_run(runs) => {
+                "this log has too many calls to simulate as a worker pool, so each task is read as a request; to size \
+                 the pool, sweep a part of the log"
+            }
+            Reading::Requests if runs.len() > 1 && runs.iter().any(|run| run.header.begins_decided_pool()) => {
+                "only the whole log of one run is read as a worker pool, so these calls keep their recorded order"
+            }
+            _ => return None,
+        };
+        Some(Note::new("not-as-pool", text))
     }
 
     pub fn pool(&self) -> Option<&PoolLog> {
@@ -76,4 +100,9 @@ impl Reading {
             log.revise_notes(notes);
         }
     }
+}
+
+/// Returns true if one simulated run can hold all steps of these runs.
+pub(super) fn fits_one_run(runs: &[Trace]) -> bool {
+    runs.iter().map(|run| run.steps.len() as u64).sum::<u64>() < MAX_TASKS
 }

@@ -17,7 +17,7 @@ use crate::problem::{Note, Problem, Problems, one_line, plural};
 use crate::scenario::library::Files;
 use crate::scenario::{BuiltIns, Node, PriceFile, RecordedRuns, ScenarioFile, TEAM_SIZE};
 use crate::trace::ledger::{Ledger, RemovedRows};
-use crate::trace::pool::PoolLog;
+use crate::trace::pool::{PoolLog, WorkerPool};
 use crate::trace::read::{RunCounts, RunKind, require_durations};
 use crate::trace::{ReadingRules, Trace, TraceStep, native, work_of};
 
@@ -70,7 +70,7 @@ impl ImportedRuns {
         let reading = if recording.session.is_some() {
             "the work of a team, which leaves out retries, rate limits and serial stages"
         } else {
-            "separate requests, one for each task"
+            "requests whose calls keep their recorded order"
         };
         let text = format!("{} does not apply to a worker pool, so the log is read as {reading}", one_line(cause));
         recording.notes.push(Note::new("not-as-pool", text));
@@ -308,7 +308,10 @@ impl RunPicker {
         require_durations(name, self.picked())?;
 
         let reading = Reading::of(self.picked(), self.purpose);
-        self.build(reading, name, prices)
+        let note = reading.note_on_unused_pool(self.picked());
+        let mut recording = self.build(reading, name, prices)?;
+        recording.notes.extend(note);
+        Ok(recording)
     }
 
     fn build(self, reading: Reading, name: &str, prices: Option<&PriceFile>) -> Result<Recording, Problems> {
@@ -474,6 +477,14 @@ fn workflow_scenario(
     }
 }
 
+/// Returns the default sizes of a pool in ascending order. At most `widest` of its tasks can run at once.
+pub(super) fn pool_sizes(pool: &WorkerPool, widest: usize) -> Vec<u32> {
+    let recorded = pool.workers as u32;
+    let largest = LARGEST_POOL.max(2 * recorded).min(widest as u32);
+    let powers_of_two = (0..=largest.ilog2()).map(|power| 1 << power);
+    (1..=LARGEST_TEAM).chain(powers_of_two).chain([recorded, largest]).collect::<SortedSet<_>>().into_iter().collect()
+}
+
 impl Recording {
     fn of_session(session: RecordedSession, notes: &[String]) -> Recording {
         let notes = Note::from_texts(NOTE_CODE, notes);
@@ -494,10 +505,7 @@ impl Recording {
     pub fn with_sizes(&self) -> Result<ScenarioFile, Problems> {
         let mut sizes: Vec<u32> = match self.file.workflow() {
             None => (1..=LARGEST_TEAM).collect(),
-            Some(workflow) if let Some(pool) = workflow.pool() => {
-                let largest = LARGEST_POOL.max(2 * pool.workers as u32).min(workflow.widest as u32);
-                (1..=LARGEST_TEAM).chain((0..=largest.ilog2()).map(|power| 1 << power)).chain([largest]).collect()
-            }
+            Some(workflow) if let Some(pool) = workflow.pool() => pool_sizes(pool, workflow.widest),
             Some(workflow) => {
                 // Try a concurrency of 2 if any interpretation of the recorded order lets two steps run at once.
                 // If chains may be a pool, try its full width, because only there the two differ.

@@ -143,6 +143,7 @@ impl Resolver<'_> {
             runs,
             items: None,
             speakers: None,
+            workers: None,
             load,
             slots: ScriptSlots::default(),
             changes: StepChanges::default(),
@@ -354,7 +355,10 @@ fn most_concurrent_steps(source: &WorkflowSource) -> usize {
         Some(design) => design.size(Counts::new(source.items, source.speakers)).widest as usize,
         None => source.all_runs().map(|run| run.widest()).max().unwrap_or(1),
     };
-    widest.max(1)
+    // A pipeline gains from more workers until its smallest station has one for each item.
+    let pool = source.recording().and_then(|runs| runs.pool.as_ref());
+    let workers_per_item = pool.and_then(|pool| Some(pool.workers.div_ceil(*pool.stations.iter().min()?)));
+    (widest * workers_per_item.unwrap_or(1)).max(1)
 }
 
 fn count_at(node: &Node, path: &str) -> Option<usize> {

@@ -96,6 +96,15 @@ impl ResolvedWorkflow {
         self.recording()?.pool.as_deref()
     }
 
+    /// Returns the workflow for this number of workers, or `None` if its graph is the same for any number.
+    pub(in crate::scenario) fn for_workers(&self, workers: u32) -> Option<ResolvedWorkflow> {
+        if !self.pool()?.form.depends_on_size() {
+            return None;
+        }
+        let source = WorkflowSource { workers: Some(workers as usize), ..WorkflowSource::clone(&self.source) };
+        Some(ResolvedWorkflow { source: Arc::new(source), ..self.clone() })
+    }
+
     /// Returns the seconds for which prompts stay in the cache, if a cache is simulated.
     pub(in crate::scenario) fn cache_seconds(&self) -> Option<f64> {
         self.source.pricing.cache_seconds

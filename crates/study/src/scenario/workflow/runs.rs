@@ -14,7 +14,7 @@ use crate::scenario::syntax::node::Node;
 use crate::scenario::workflow::sharing::RecordedSharing;
 use crate::spec::ServerSpec;
 use crate::trace::ledger::{Ledger, ReadSummary};
-use crate::trace::pool::WorkerPool;
+use crate::trace::pool::{FittedLimit, WorkerPool};
 use crate::trace::read::{self, CallerFiles};
 use crate::trace::workflow::{Handovers, OrderReading, Workflow, WorkflowStep};
 use crate::trace::{BilledCalls, ReadingRules, Trace};
@@ -55,7 +55,7 @@ pub struct RecordedRuns {
     pub(crate) other_rows: Ledger,
     /// Set if the only trace is that of a worker pool.
     pub pool: Option<Arc<WorkerPool>>,
-    /// True if the run of the pool leaves out its refusals, because a rate limit is simulated instead.
+    /// True if the run of the pool leaves out its refusals, because a limit is simulated instead.
     pub omits_refusals: bool,
 }
 
@@ -186,9 +186,12 @@ impl RecordedRuns {
             && trace.header.is_pool()
             && let Some(pool) = WorkerPool::find(trace)
         {
-            let omits_refusals = pool.limit.is_some();
+            let omits_refusals = pool.explains_refusals();
             let runs = vec![pool_readings(trace, &pool, omits_refusals)];
-            let runs = RecordedRuns::from_readings(name, traces, runs)?;
+            let mut runs = RecordedRuns::from_readings(name, traces, runs)?;
+            if let Some(cap) = pool.cap {
+                runs.sharing.set_cap(cap);
+            }
             return Some(RecordedRuns { pool: Some(Arc::new(pool)), omits_refusals, ..runs });
         }
 
@@ -236,7 +239,7 @@ impl RecordedRuns {
     /// Returns the runs for a scenario that states a rate limit, or does not. A limit replaces the refusals of a pool.
     pub(super) fn under_limit(self: Arc<Self>, is_stated: bool) -> Arc<RecordedRuns> {
         let Some(pool) = &self.pool else { return self };
-        let omits_refusals = pool.limit.is_some() || (is_stated && pool.refusals > 0);
+        let omits_refusals = pool.explains_refusals() || (is_stated && pool.refusals > 0);
         if omits_refusals == self.omits_refusals {
             return self;
         }
@@ -253,6 +256,11 @@ impl RecordedRuns {
         }
         let sharing = self.sharing.for_servers(&self.runs.iter().chain(&self.failed_runs).collect::<Vec<_>>(), servers);
         Arc::new(RecordedRuns { sharing, ..Arc::unwrap_or_clone(self) })
+    }
+
+    /// Returns the logged rate of a pool whose calls slowed down, unless a fitted server explains that.
+    pub(crate) fn hidden_limit(&self) -> Option<FittedLimit> {
+        if self.sharing.shown().next().is_some() { None } else { self.pool.as_ref()?.hidden_limit }
     }
 
     /// Returns the names of the recorded models.

@@ -178,6 +178,18 @@ impl RecordedSharing {
         RecordedSharing { models, ..RecordedSharing::default() }
     }
 
+    /// Puts all calls on one server that admits at most `cap` at once. A server that was fitted to the only model keeps
+    /// its contention.
+    pub(super) fn set_cap(&mut self, cap: usize) {
+        let fitted = match self.models[..] {
+            [ModelSharing { sharing: Sharing::Shown(server), .. }] => server,
+            _ => SharedServer::default(),
+        };
+        let server = SharedServer { slots: Some(fitted.slots.unwrap_or(u32::MAX).min(cap as u32)), ..fitted };
+        self.models =
+            vec![ModelSharing { model: None, sharing: Sharing::Shown(server), overlap: cap, may_be_alias: false }];
+    }
+
     /// Returns the models whose calls slowed each other down.
     pub(crate) fn shown(&self) -> impl Iterator<Item = &ModelSharing> {
         self.models.iter().filter(|model| matches!(model.sharing, Sharing::Shown(_)))

@@ -50,6 +50,8 @@ pub(super) struct WorkflowSource {
     pub(super) runs: Runs,
     pub(super) items: Option<usize>,
     pub(super) speakers: Option<usize>,
+    /// The number of workers, if the dependencies of a recorded pool change with it.
+    pub(super) workers: Option<usize>,
     pub(super) load: Option<Load>,
     pub(super) slots: ScriptSlots,
     pub(super) changes: StepChanges,
@@ -100,7 +102,12 @@ impl WorkflowSource {
         if let Some(Ok(changed)) = self.speakers.map(|count| run.with_speakers(count)) {
             run = Cow::Owned(changed);
         }
-        self.changes.retime(run)
+
+        let mut run = self.changes.retime(run);
+        if let Some((pool, workers)) = runs.pool.as_ref().zip(self.workers) {
+            run.to_mut().fit_to_workers(pool, workers);
+        }
+        run
     }
 
     /// Returns the steps of one request, and its course.

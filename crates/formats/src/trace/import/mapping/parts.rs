@@ -8,6 +8,7 @@ use serde_json::Value;
 use super::{fields, path};
 use crate::problem::Problem;
 use crate::table::ColumnMap;
+use crate::trace::pool::StatedReading;
 
 /// The notation of counts that are running totals.
 const CUMULATIVE: &str = "cumulative";
@@ -31,8 +32,8 @@ pub(crate) struct Mapping {
     /// Path of the value that tells several running totals apart.
     pub(in crate::trace::import) counter: Option<String>,
     pub(in crate::trace::import) fields: Vec<FieldPart>,
-    /// True for `as=team`, which reads a table as the log of a team of agents, whatever its columns suggest.
-    pub(in crate::trace::import) is_team: bool,
+    /// The value of `as=`, which settles what a table records, whatever its columns suggest.
+    pub(in crate::trace) reading: Option<StatedReading>,
 }
 
 /// The source of one field.
@@ -127,7 +128,9 @@ impl Mapping {
         let has_colon = left != keyword;
 
         match keyword {
-            "as" if right == "team" => self.is_team = true,
+            "as" => {
+                set_once(&mut self.reading, StatedReading::from_name(right).ok_or("as=pool, as=requests or as=team")?)?
+            }
             "keep" => self.keep.push(Condition::new("keep", detail, right)?),
             "drop" => self.drop.push(Condition::new("drop", detail, right)?),
             "first" => set_once(&mut self.first, Condition::new("first", detail, right)?)?,
@@ -150,6 +153,10 @@ impl Mapping {
     /// Returns true if the mapping says anything about rows or fields.
     pub(crate) fn describes_log(&self) -> bool {
         !self.fields.is_empty() || self.changes_rows()
+    }
+
+    pub(in crate::trace) fn is_team(&self) -> bool {
+        self.reading == Some(StatedReading::Team)
     }
 
     /// Returns true if the mapping selects rows or merges them.
@@ -187,7 +194,7 @@ impl Mapping {
 
     /// Returns true if the importer of spans can follow every part.
     pub(crate) fn fits_spans(&self) -> bool {
-        !self.changes_rows() && !self.is_team && self.fields.iter().all(FieldPart::fits_spans)
+        !self.changes_rows() && self.reading.is_none() && self.fields.iter().all(FieldPart::fits_spans)
     }
 
     /// Returns the paths of all parts except `rows`.
@@ -208,9 +215,7 @@ impl Mapping {
             parts.extend(key.as_ref().map(|key| format!("{keyword}={key}")));
         }
         parts.extend(self.conditions().map(Condition::written));
-        if self.is_team {
-            parts.push("as=team".to_owned());
-        }
+        parts.extend(self.reading.map(|reading| format!("as={}", reading.name())));
         parts
     }
 

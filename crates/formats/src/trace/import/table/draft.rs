@@ -95,7 +95,13 @@ impl Draft {
 
         let lines = selection.to_lines(&file.path, &mapping);
         let names = table::names(&lines, ignored)?;
-        let flat = FlatRows { file: &lines, names: &names, is_reshaped: true, rules: ReadingRules::Current };
+        let flat = FlatRows {
+            file: &lines,
+            names: &names,
+            is_reshaped: true,
+            rules: ReadingRules::Current,
+            task_implies_team: true,
+        };
         let mut layout = Layout::new(&flat, &mapping, ignored);
         if !is_spans && is_stamped_at_end(&layout, traces, is_text) {
             move_start_to_end(&mut layout);

@@ -8,12 +8,13 @@ use super::cells::{is_blank, whole_count};
 use super::guesses::{Guesses, is_session, unit_of_duration};
 use super::map::{self, Map, MappedColumn, StepField, TablePreset, TimeNotation};
 use super::reshape::{COUNTER, FIRST, PAIR};
-use super::{merging, sendings, subject, task_ids};
+use super::{merging, sendings, subject};
 use crate::engine::{SortedMap, SortedSet};
 use crate::problem::plural;
 use crate::table::{self, CellValue, DataTable, ImportContext, SourceFile};
 use crate::trace::import::mapping::parts::Mapping;
 use crate::trace::ledger::{Removal, RemovedRows};
+use crate::trace::pool::StatedReading;
 use crate::trace::rules::ReadingRules;
 
 /// Column for the time of the last row of a call that has several.
@@ -26,6 +27,8 @@ pub(super) struct FlatRows<'a> {
     /// True if the rows were produced by applying a mapping, and not read directly from the file.
     pub(super) is_reshaped: bool,
     pub(super) rules: ReadingRules,
+    /// True if `task=` makes the table the log of a team, instead of only naming the items of a pool.
+    pub(super) task_implies_team: bool,
 }
 
 /// The columns that were read from a table, with the field that each one holds.
@@ -64,9 +67,6 @@ impl Layout {
         if should_find_call_ids {
             wanted.extend(rows.names.iter().filter(|name| is_response_id(name)).cloned());
         }
-        if rows.rules.is_since_model_13() && preset.is_none() && !map.contains_key(&StepField::Task) {
-            wanted.extend(rows.names.iter().filter(|name| task_ids::names_item(name)).cloned());
-        }
         wanted.sort_unstable();
         wanted.dedup();
 
@@ -85,7 +85,8 @@ impl Layout {
             layout.drop_repeated_headers(&rows.file.path, context);
         }
         layout.unmap_unusable_total();
-        layout.is_team = preset.is_some() || mapping.is_team || layout.looks_like_team(rows.is_reshaped);
+        let may_be_team = mapping.reading != Some(StatedReading::Requests);
+        layout.is_team = preset.is_some() || mapping.is_team() || (may_be_team && layout.looks_like_team(rows));
         if !layout.is_team {
             layout.choose_columns(should_guess_phase);
             if should_find_call_ids {
@@ -139,14 +140,16 @@ impl Layout {
     }
 
     /// Returns true if the rows seem to be the log of a team, and not that of an application.
-    fn looks_like_team(&self, is_reshaped: bool) -> bool {
-        if is_reshaped {
-            return [StepField::Task, StepField::Round].into_iter().any(|field| self.is_explicit(field));
+    fn looks_like_team(&self, rows: &FlatRows<'_>) -> bool {
+        let is_mapped_as_team =
+            self.is_explicit(StepField::Round) || (rows.task_implies_team && self.is_explicit(StepField::Task));
+        if rows.is_reshaped {
+            return is_mapped_as_team;
         }
         // A log with models or tokens but no durations can only be priced, and is read as an application's.
         let may_have_duration = self.may_have(StepField::End) || self.may_have(StepField::Duration);
         let has_only_untimed_calls = self.guesses.has_model_or_tokens() && !may_have_duration;
-        !has_only_untimed_calls && subject::is_team(&self.table, &self.map, &self.indices())
+        !has_only_untimed_calls && (is_mapped_as_team || subject::is_team(&self.table, &self.map, &self.indices()))
     }
 
     /// Returns true if a field has a column or a candidate for one.
@@ -338,7 +341,7 @@ fn sortable_time(cell: &CellValue) -> Option<f64> {
 fn map_columns(rows: &FlatRows<'_>, preset: Option<&TablePreset>, mapping: &Mapping) -> (Map, Guesses) {
     let names = rows.names;
     let mut map = preset.map_or_else(|| map::match_names(names), |preset| preset.map(names));
-    let is_fixed = preset.is_some() || mapping.is_team;
+    let is_fixed = preset.is_some() || mapping.is_team();
     let mut guesses = if is_fixed { Guesses::default() } else { Guesses::new(names, &map) };
     if rows.rules.is_since_model_11() {
         guesses.exclude_false_ends();

@@ -17,8 +17,7 @@
 //! - `event_name` interprets names such as `llm_start`.
 //! - `events` picks the rows that are calls, `clock_changes`, `lone_stamps`, `requests` and `untimed` settle their
 //!   times, and `rows` makes the steps.
-//! - `final_columns` writes down the reading that was used, and `task_ids` what a worker pool is recognised from.
-//!   `item_column` finds the tasks of a pool under other names.
+//! - `final_columns` writes down the reading that was used, and `pools` whether the table is a worker pool.
 
 mod call_ids;
 mod cells;
@@ -31,7 +30,6 @@ mod events;
 mod evidence;
 mod final_columns;
 mod guesses;
-mod item_column;
 mod kv_cache;
 mod layout;
 mod log_lines;
@@ -40,6 +38,7 @@ mod map;
 mod merging;
 mod nested;
 mod pairs;
+mod pools;
 mod repeated;
 mod requests;
 mod reshape;
@@ -50,7 +49,6 @@ mod span_rows;
 mod statuses;
 mod subject;
 mod suspects;
-mod task_ids;
 mod torn_line;
 mod untimed;
 mod wrappers;
@@ -75,6 +73,7 @@ use crate::trace::import::mapping::{headerless, records};
 use crate::trace::import::observations;
 use crate::trace::ledger::{Removal, RemovedRows};
 use crate::trace::model::Trace;
+use crate::trace::pool::StatedReading;
 use crate::trace::rules::ReadingRules;
 
 pub(crate) use draft::Draft;
@@ -114,23 +113,57 @@ const NEEDED_COLUMNS: &str = "a start and an end or a duration: --columns start=
 pub(super) fn read(files: &[SourceFile], rules: ReadingRules, context: &mut ImportContext) -> Vec<Trace> {
     let Some(mapping) = checked_mapping(context) else { return Vec::new() };
 
+    let maps_task = mapping.fields.iter().any(|part| part.name == StepField::Task.name() && part.column().is_some());
+    let may_name_items = maps_task && rules.is_current() && matches!(mapping.reading, None | Some(StatedReading::Pool));
+
     let mut traces = Vec::new();
     for file in files {
-        let earlier_problems = context.problem_count();
-        let mut reading = FileReading { mapping: &mapping, rules, removed: RemovedRows::default(), earlier_problems };
-        let complete_lines =
-            if rules.repairs_recordings() { torn_line::cut_off(file, &mut reading.removed, context) } else { None };
-        let file = complete_lines.as_ref().unwrap_or(file);
-        let mut own_traces = if kv_cache::is_session(&file.bytes) && !mapping.describes_log() {
-            kv_cache::read(file, context).into_iter().collect()
-        } else if let Some(detected) = read_detected(file, &mut reading, context) {
-            detected
+        if may_name_items {
+            traces.extend(read_with_stated_tasks(file, &mapping, context));
         } else {
-            read_reshaped(file, &mut reading, context)
-        };
-        reading.removed.move_to(&mut own_traces);
-        traces.extend(own_traces);
+            traces.extend(read_file(file, &mapping, rules, true, context));
+        }
     }
+    traces
+}
+
+/// Reads a table under `task=`, which makes it the log of a team. Such a log gets no guessed columns, merged rows or
+/// repaired times. If a pool needs any of those, `task=` only names its items.
+fn read_with_stated_tasks(file: &SourceFile, mapping: &Mapping, context: &mut ImportContext) -> Vec<Trace> {
+    let [as_team, as_items] = [true, false].map(|task_implies_team| {
+        let mut pending =
+            ImportContext { columns: context.columns.clone(), decimal: context.decimal, ..ImportContext::default() };
+        (read_file(file, mapping, ReadingRules::Current, task_implies_team, &mut pending), pending)
+    });
+
+    let (traces, mut pending) = if pools::is_better_pool(&as_items.0, &as_team.0) { as_items } else { as_team };
+    context.take_notes(&mut pending);
+    context.problems.append(pending.problems);
+    traces
+}
+
+fn read_file(
+    file: &SourceFile,
+    mapping: &Mapping,
+    rules: ReadingRules,
+    task_implies_team: bool,
+    context: &mut ImportContext,
+) -> Vec<Trace> {
+    let earlier_problems = context.problem_count();
+    let mut reading =
+        FileReading { mapping, rules, task_implies_team, removed: RemovedRows::default(), earlier_problems };
+    let complete_lines =
+        if rules.repairs_recordings() { torn_line::cut_off(file, &mut reading.removed, context) } else { None };
+    let file = complete_lines.as_ref().unwrap_or(file);
+
+    let mut traces = if kv_cache::is_session(&file.bytes) && !mapping.describes_log() {
+        kv_cache::read(file, context).into_iter().collect()
+    } else if let Some(detected) = read_detected(file, &mut reading, context) {
+        detected
+    } else {
+        read_reshaped(file, &mut reading, context)
+    };
+    reading.removed.move_to(&mut traces);
     traces
 }
 
@@ -138,6 +171,7 @@ pub(super) fn read(files: &[SourceFile], rules: ReadingRules, context: &mut Impo
 struct FileReading<'a> {
     mapping: &'a Mapping,
     rules: ReadingRules,
+    task_implies_team: bool,
     removed: RemovedRows,
     /// The number of problems that were reported before the file was opened.
     earlier_problems: usize,
@@ -150,7 +184,7 @@ fn checked_mapping(context: &mut ImportContext) -> Option<Mapping> {
 
     let fields: Vec<&str> = FIELDS.iter().map(|(_, name, _)| *name).collect();
     let expected = format!(
-        "one of {}; times with a unit as in start:ms; or rows, keep:KEY, drop:KEY, unique, pair, first:KEY, counter or as=team",
+        "one of {}; times with a unit as in start:ms; or rows, keep:KEY, drop:KEY, unique, pair, first:KEY, counter or as",
         fields.join(", ")
     );
     context.bad("--columns", 0, &unknown.written(), "unknown field", &expected);
@@ -190,7 +224,7 @@ fn read_detected(file: &SourceFile, reading: &mut FileReading<'_>, context: &mut
         return Some(observations::read(&[spans], reading.rules, context));
     }
 
-    if !mapping.is_team
+    if !mapping.is_team()
         && let Some((flat, flat_names)) = flatten_calls(&file, &names, &mut pending)
     {
         file = Cow::Owned(flat);
@@ -203,7 +237,13 @@ fn read_detected(file: &SourceFile, reading: &mut FileReading<'_>, context: &mut
 
     report_pending(pending, context);
     reading.removed.add_all(&other_lines);
-    let flat = FlatRows { file: &file, names: &names, is_reshaped: false, rules: reading.rules };
+    let flat = FlatRows {
+        file: &file,
+        names: &names,
+        is_reshaped: false,
+        rules: reading.rules,
+        task_implies_team: reading.task_implies_team,
+    };
     let layout = Layout::new(&flat, mapping, context);
     reading.removed.add_problems(context, reading.earlier_problems);
     Some(read_table(&flat, layout, reading, context))
@@ -234,7 +274,13 @@ fn read_reshaped(file: &SourceFile, reading: &mut FileReading<'_>, context: &mut
 
     let lines = selection.to_lines(&file.path, mapping);
     let Some(names) = table::names(&lines, context) else { return Vec::new() };
-    let flat = FlatRows { file: &lines, names: &names, is_reshaped: true, rules: reading.rules };
+    let flat = FlatRows {
+        file: &lines,
+        names: &names,
+        is_reshaped: true,
+        rules: reading.rules,
+        task_implies_team: reading.task_implies_team,
+    };
     let mut layout = Layout::new(&flat, mapping, context);
     reading.removed.add_problems(context, reading.earlier_problems);
     layout.table.separator = records.separator;
@@ -319,7 +365,7 @@ fn read_table(
         return Vec::new();
     }
 
-    let mut columns = layout.indices();
+    let columns = layout.indices();
     drop_totals(file, &columns, &mut layout, context);
     let mut dates = dates::DateColumns { file, table: &mut layout.table, map: &mut layout.map, columns: &columns };
     if !dates.convert_texts(context) || !settle_numbers(file, &columns, &layout.wanted, dates.table, context) {
@@ -330,14 +376,6 @@ fn read_table(
         running_totals::subtract(file, &mut layout, mapping, context);
     }
 
-    let maps_task = mapping.fields.iter().any(|part| part.name == StepField::Task.name());
-    let items =
-        if maps_task { None } else { item_column::find(&mapped_table(flat, &layout, columns.clone()), &layout.wanted) };
-    if let Some(column) = items {
-        columns.extend(layout.wanted.binary_search(&column.name).ok().map(|index| (StepField::Task, index)));
-        layout.map.insert(StepField::Task, column);
-    }
-
     let source = mapped_table(flat, &layout, columns);
     let (mut traces, times) = rows::read(&source, context);
     if layout.preset.is_none()
@@ -346,9 +384,7 @@ fn read_table(
         final_columns::describe(&source, &times, mapping, &layout.merged).store_in(first);
     }
 
-    if !mapping.is_team {
-        task_ids::store(&source, times.has_only_ends, &mut traces);
-    }
+    pools::store_reading(&source, mapping, &times.runs, times.has_only_ends, &mut traces, context);
 
     let removed = source.removed.into_inner();
     let step_count: usize = traces.iter().map(|trace| trace.steps.len()).sum();

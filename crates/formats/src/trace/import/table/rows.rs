@@ -3,6 +3,7 @@
 //! The rows are first given a start and an end, and grouped by the id of their run. The log of an application needs
 //! more cleaning than other tables: it also has rows that are not calls, and its time stamps may mark starts or ends.
 
+use std::cell::RefCell;
 use std::ops::Range;
 
 use compact_str::CompactString;
@@ -13,9 +14,10 @@ use super::events::{self, Event};
 use super::guesses::{is_reusable, is_session};
 use super::lone_stamps::{self, StampReading};
 use super::map::{MappedColumn, StepField};
+use super::pools::RunRows;
 use super::requests::{self, CutGroup, TimedRow};
-use super::{clock_changes, repeated, statuses, suspects, task_ids, untimed, wrappers};
-use crate::engine::{SortedMap, SortedSet, Time};
+use super::{clock_changes, pools, repeated, statuses, suspects, untimed, wrappers};
+use crate::engine::{SortedMap, Time};
 use crate::problem::{Note, plural};
 use crate::table::ImportContext;
 use crate::team::AgentId;
@@ -34,7 +36,8 @@ const UNIQUE_IDS: &str = "unique ids, or --columns unique=KEY to drop repeated r
 /// A run under construction.
 struct TableRun {
     builder: Builder,
-    ids: SortedSet<CompactString>,
+    /// The row of each step, by its id.
+    ids: SortedMap<CompactString, usize>,
     /// True if a row has no round.
     lacks_rounds: bool,
 }
@@ -48,6 +51,7 @@ struct StepsByRun {
 }
 
 /// The steps that become one trace.
+#[derive(Clone)]
 struct TableRequest {
     name: String,
     rows: Vec<TimedRow>,
@@ -61,6 +65,8 @@ pub(super) struct SettledTimes {
     pub(super) clock: Clock,
     /// True if the column of starts holds ends.
     pub(super) has_only_ends: bool,
+    /// Where each run is in the table.
+    pub(super) runs: Vec<RunRows>,
 }
 
 /// Returns the traces of a table, one per run, in order of their first rows.
@@ -76,7 +82,7 @@ pub(super) fn read(source: &MappedTable<'_>, context: &mut ImportContext) -> (Ve
         let events = (0..source.table.rows()).map(|row| Event::from_row(source, row)).collect();
         let mut steps = source.group_by_run(events, &clock, context);
         untimed::estimate(source, &mut steps.groups, context);
-        if task_ids::find(source).is_some() {
+        if pools::has_team_tasks(source) {
             lone_stamps::warn_of_ends(source, &steps.groups, context);
         }
         steps
@@ -84,14 +90,14 @@ pub(super) fn read(source: &MappedTable<'_>, context: &mut ImportContext) -> (Ve
     let StampReading { has_only_ends, doubt } = steps.stamps;
     let mut requests = source.split_runs(steps, context);
     if source.is_repaired() && source.has_timed_stamps(&requests) {
-        source.repair_times(&mut requests, context);
+        source.repair_times(&mut requests, has_only_ends, &clock, context);
     }
     if doubt > Time::ZERO {
         for request in &mut requests {
             request.stamps.get_or_insert_default().side_doubt = doubt;
         }
     }
-    let traces = source.build_traces(requests, has_only_ends, &clock, context);
+    let (traces, runs) = source.build_traces(requests, has_only_ends, &clock, context);
 
     if traces.is_empty() && context.problems.is_empty() {
         context.bad(file, 0, "", "no row is a model call with a duration", "one row per call");
@@ -102,7 +108,7 @@ pub(super) fn read(source: &MappedTable<'_>, context: &mut ImportContext) -> (Ve
 
     // The times of all rows were checked before the other cells, so the problems are out of order.
     context.problems.order_by_line(earlier_problems);
-    (traces, SettledTimes { clock, has_only_ends })
+    (traces, SettledTimes { clock, has_only_ends, runs })
 }
 
 impl MappedTable<'_> {
@@ -165,7 +171,19 @@ impl MappedTable<'_> {
         !self.lacks_stamps() && requests.iter().flat_map(|request| &request.rows).any(|row| row.end > row.start)
     }
 
-    fn repair_times(&self, requests: &mut [TableRequest], context: &mut ImportContext) {
+    fn is_steady_pool(&self, requests: &[TableRequest], has_only_ends: bool, clock: &Clock) -> bool {
+        let trial = MappedTable { columns: self.columns.clone(), removed: RefCell::default(), ..*self };
+        let (traces, runs) = trial.build_traces(requests.to_vec(), has_only_ends, clock, &mut ImportContext::default());
+        pools::is_steady_pool(&trial, &runs, has_only_ends, &traces)
+    }
+
+    fn repair_times(
+        &self,
+        requests: &mut [TableRequest],
+        has_only_ends: bool,
+        clock: &Clock,
+        context: &mut ImportContext,
+    ) {
         let mut written = Vec::with_capacity(requests.len());
         for request in requests.iter() {
             let steps = request.rows.iter().map(|row| self.written_step(row)).collect();
@@ -175,6 +193,10 @@ impl MappedTable<'_> {
         let has_both_columns = self.has(StepField::Start) && self.has(StepField::End);
         let results = times::repair(&mut written, has_both_columns || (has_opening_rows && !self.has_ends()));
         if let Some(warning) = times::delay_warning(self.file, &results) {
+            // Workers that pause between their tasks look like fewer workers with late stamps.
+            if self.rules.is_current() && self.is_steady_pool(requests, has_only_ends, clock) {
+                return;
+            }
             context.tell(warning);
         }
 
@@ -194,15 +216,10 @@ impl MappedTable<'_> {
         is_stamped_at_end: bool,
         clock: &Clock,
         context: &mut ImportContext,
-    ) -> Vec<Trace> {
-        let mut traces = Vec::new();
-        // Without dates, only this start tells how the tasks of a pool overlapped.
-        let keeps_starts = !clock.since_1970 && requests.len() > 1 && task_ids::find(self).is_some();
+    ) -> (Vec<Trace>, Vec<RunRows>) {
+        let mut built = (Vec::new(), Vec::new());
         for request in requests {
             let mut run = self.begin_run(&request.name);
-            if keeps_starts && let Some(start) = request.rows.iter().map(|row| row.start).min() {
-                run.builder.header().set_table_start(start);
-            }
             if is_stamped_at_end {
                 run.builder.quality("start_us", Quality::Inferred);
             }
@@ -218,9 +235,9 @@ impl MappedTable<'_> {
             for row in request.rows {
                 self.add_step(row, clock, &mut run, context);
             }
-            traces.extend(self.finish(run, clock, context));
+            built.extend(self.finish(run, clock, context));
         }
-        traces
+        built
     }
 
     /// Gives each event its times, and groups the events by run.
@@ -587,7 +604,7 @@ impl MappedTable<'_> {
 
         // Rounds are recorded as a barrier, at which all agents wait for the end of the round.
         builder.header().barrier = has(StepField::Round);
-        TableRun { builder, ids: SortedSet::new(), lacks_rounds: false }
+        TableRun { builder, ids: SortedMap::new(), lacks_rounds: false }
     }
 
     /// Adds the step of a row to a run.
@@ -695,10 +712,10 @@ impl MappedTable<'_> {
         let stated_id = self.text(row, StepField::Id).map(|id| naming::id(&id));
         // The events of one span share an id, and in an application the rows of one call are merged by now.
         let replaces_repeated_ids = self.has(StepField::Kind) || self.is_repaired();
-        let usable_id = stated_id.filter(|id| !replaces_repeated_ids || !run.ids.contains(id.as_str()));
+        let usable_id = stated_id.filter(|id| !replaces_repeated_ids || !run.ids.contains_key(id.as_str()));
         let id: CompactString = usable_id.unwrap_or_else(|| format!("row-{line}")).into();
 
-        if !run.ids.insert(id.clone()) {
+        if *run.ids.entry(id.clone()).or_insert(row) != row {
             self.report_cell(row, StepField::Id, "the id occurs twice", UNIQUE_IDS, context);
             context.problems.advise("--columns");
             return None;
@@ -752,10 +769,8 @@ impl MappedTable<'_> {
     }
 
     /// Completes the trace of a run. Returns `None` if the run has no steps.
-    fn finish(&self, mut run: TableRun, clock: &Clock, context: &mut ImportContext) -> Option<Trace> {
-        if run.builder.steps().is_empty() {
-            return None;
-        }
+    fn finish(&self, mut run: TableRun, clock: &Clock, context: &mut ImportContext) -> Option<(Trace, RunRows)> {
+        let start = run.builder.steps().iter().map(|step| step.start).min()?;
 
         let has_class = run.builder.steps().iter().any(|step| step.class.is_some());
         run.builder.quality("class", if has_class { Quality::Inferred } else { Quality::Absent });
@@ -781,7 +796,8 @@ impl MappedTable<'_> {
             let note = "calls overlap and no column has their agent; set it with --columns agent=NAME";
             context.tell(Note::new("unknown-agents", format!("{}: {note}", self.file)).with_key("--columns"));
         }
-        Some(trace)
+        let rows = trace.steps.iter().filter_map(|step| run.ids.get(&step.id).copied()).collect();
+        Some((trace, RunRows { start, rows }))
     }
 
     /// Ensures that every step of a trace with rounds has one, counted from 1.
@@ -815,7 +831,7 @@ impl MappedTable<'_> {
 
         let mut removed = 0;
         for step in run.builder.steps().iter_mut() {
-            let is_parent_missing = step.more().parent.as_ref().is_some_and(|parent| !run.ids.contains(parent));
+            let is_parent_missing = step.more().parent.as_ref().is_some_and(|parent| !run.ids.contains_key(parent));
             if is_parent_missing {
                 step.more_mut().parent = None;
                 removed += 1;

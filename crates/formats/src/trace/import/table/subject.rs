@@ -18,8 +18,6 @@ const SUM_COLUMNS: &str =
 /// Returns true for the log of a team: agents that edit files, work in rounds, or take tasks from a board.
 pub(super) fn is_team(table: &DataTable, map: &Map, columns: &SortedMap<StepField, usize>) -> bool {
     let has = |field| map.contains_key(&field);
-    let user_mapped_tasks_or_rounds =
-        [StepField::Task, StepField::Round].iter().any(|field| map.get(field).is_some_and(|column| column.is_explicit));
     let cells = |field| columns.get(&field).map_or(&[][..], |column| table.column(*column));
     let edits_files =
         cells(StepField::Tool).iter().any(|cell| matches!(cell, CellValue::Text(tool) if is_editor(tool)));
@@ -30,7 +28,7 @@ pub(super) fn is_team(table: &DataTable, map: &Map, columns: &SortedMap<StepFiel
     let looks_like_application = has(StepField::Model) || has_requests;
     // Applications number their rounds too, so in their logs rounds indicate a team only together with tasks.
     let works_in_rounds = has(StepField::Round) && (has(StepField::Task) || !looks_like_application);
-    if user_mapped_tasks_or_rounds || edits_files || works_in_rounds {
+    if edits_files || works_in_rounds {
         return true;
     }
 

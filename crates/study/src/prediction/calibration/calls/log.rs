@@ -72,7 +72,7 @@ impl CallLog {
     pub fn from_pool(pool_log: &PoolLog) -> CallLog {
         let pool = &pool_log.pool;
         let mut trace = pool_log.trace().clone();
-        let stages = if pool.limit.is_some() { pool.stages_without_refusals() } else { pool.stages.clone() };
+        let stages = if pool.explains_refusals() { pool.stages_without_refusals() } else { pool.stages.clone() };
         let mut log = CallLog { pool: Some(PoolAttempts::new(&trace, pool, &stages)), ..CallLog::default() };
 
         let kept: BTreeSet<usize> = stages.iter().flat_map(PoolStage::calls).map(|call| call.step).collect();

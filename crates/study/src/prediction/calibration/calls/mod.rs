@@ -196,6 +196,9 @@ impl CallLog {
     ) -> Option<ProfiledPool> {
         let pool = self.pool.as_ref()?;
         log.rate_limit = pool.limit;
+        if let Some(cap) = pool.cap {
+            log.server.get_or_insert_default().slots.get_or_insert(cap as u32);
+        }
         log.concurrency = Some(pool.summary.workers as u32);
 
         // A server and a rate limit act on single calls.

@@ -38,6 +38,7 @@ pub struct ProfiledPool {
 pub(super) struct PoolAttempts {
     pub(super) calls: Vec<Attempt>,
     pub(super) limit: Option<FittedLimit>,
+    pub(super) cap: Option<usize>,
     pub(super) summary: ProfiledPool,
     tasks: Vec<TaskShape>,
     /// The time between the stages.
@@ -77,7 +78,7 @@ impl PoolAttempts {
             simulated_seconds: None,
         };
         let idle_seconds = stages.iter().map(|stage| stage.idle).sum::<Time>().as_secs();
-        PoolAttempts { calls, limit: pool.limit, summary, tasks, idle_seconds }
+        PoolAttempts { calls, limit: pool.limit, cap: pool.cap, summary, tasks, idle_seconds }
     }
 
     /// Returns true if a task in a parallel stage has several answered calls.

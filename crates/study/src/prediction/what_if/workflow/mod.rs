@@ -9,6 +9,7 @@
 //! requests fail or the recording is too uncertain for any advice.
 
 mod capacity;
+mod other_reading;
 mod overload;
 mod question;
 mod ranges;
@@ -25,6 +26,8 @@ mod suggestions;
 
 #[doc(hidden)]
 pub use capacity::{Capacity, LoadTrial, TOLERATED_FAILURES};
+#[doc(hidden)]
+pub use other_reading::OtherReading;
 #[doc(hidden)]
 pub use overload::Overload;
 #[doc(hidden)]
@@ -60,7 +63,7 @@ use crate::scaling::proportion::MAJORITY;
 use crate::scenario::{Baseline, Node, RecordedRuns, ResolvedWorkflow, ScenarioFile, StepTotals, TEAM_SIZE};
 use crate::trace::BillCheck;
 use crate::trace::ledger::Ledger;
-use crate::trace::pool::WorkerPool;
+use crate::trace::pool::{FittedLimit, WorkerPool};
 use crate::trace::workflow::Workflow;
 use std::sync::Arc;
 
@@ -114,6 +117,9 @@ pub struct WorkflowSweep {
     pub ledger: Option<Ledger>,
     /// True if the scenario sets or sweeps `rate_limits`.
     pub states_limits: bool,
+    pub other_reading: Option<OtherReading>,
+    /// The logged rate of a pool whose client may have retried refused calls. No larger pool is then advised.
+    pub hidden_limit: Option<FittedLimit>,
 }
 
 /// The time of a request for two numbers of items, each with a concurrency equal to its items. Gustafson's law assumes
@@ -147,8 +153,7 @@ impl WorkflowSweep {
             add_stamp_ranges(runs, ledger, result, &mut rows);
         }
 
-        let recorded_concurrency = recording.map_or(1, |runs| runs.width());
-        let CurveChoices { curves, best } = choose_rows(result, &rows, recorded_concurrency);
+        let CurveChoices { curves, best } = choose_rows(question, result, &rows);
         let slots = SlotFindings::new(question, result, &rows, &best);
 
         let widest = rows.iter().map(|row| row.widest).fold(workflow.widest, usize::max);
@@ -174,6 +179,8 @@ impl WorkflowSweep {
             diagnosis: None,
             suggestions: None,
             states_limits: is_set_or_swept(question, "rate_limits"),
+            other_reading: if question.has_load() { None } else { recording.and_then(|runs| OtherReading::find(runs)) },
+            hidden_limit: hidden_limit(question),
             bill: file.check_bill(),
             ledger,
             steps: if varies_only_concurrency { workflow.totals() } else { None },
@@ -356,7 +363,7 @@ pub(crate) fn advise_rows(file: &ScenarioFile, sweep: &Sweep<'_>, result: &Sweep
         }
     }
 
-    let CurveChoices { curves, best } = choose_rows(result, &rows, recording.map_or(1, |runs| runs.width()));
+    let CurveChoices { curves, best } = choose_rows(question, result, &rows);
     let by_slots = SlotFindings::new(question, result, &rows, &best).advice;
     if by_slots.is_empty() {
         return Some(curves);
@@ -391,17 +398,34 @@ struct CurveChoices {
 }
 
 /// Finds the best row of each curve, and advises that row unless it is overloaded.
-fn choose_rows(result: &SweepResult, rows: &[WorkflowRow], recorded_concurrency: u32) -> CurveChoices {
+fn choose_rows(question: Question<'_>, result: &SweepResult, rows: &[WorkflowRow]) -> CurveChoices {
+    let recorded_concurrency = question.file.recording().map_or(1, |runs| runs.width());
+    let largest_advised = if hidden_limit(question).is_some() { recorded_concurrency } else { u32::MAX };
+
     let mut curves = Vec::new();
     let mut best = Vec::new();
     for curve in result.curves() {
         let indices: Vec<usize> = curve.rows.into_iter().filter_map(|row| index_of(result, row)).collect();
-        let best_of_curve = best_row(&indices, rows, |row| result.rows[row].agents >= recorded_concurrency);
-        let advised = best_of_curve.filter(|&row| !rows[row].is_overloaded());
+        let allowed = indices.iter().skip(1).take_while(|&&row| result.rows[row].agents <= largest_advised).count() + 1;
+        let best_of_curve = best_row(&indices[..allowed.min(indices.len())], rows, |row| {
+            result.rows[row].agents >= recorded_concurrency
+        });
+        let advised =
+            best_of_curve.filter(|&row| !rows[row].is_overloaded() && result.rows[row].agents <= largest_advised);
         curves.push((indices, advised));
         best.push(best_of_curve);
     }
     CurveChoices { curves, best }
+}
+
+/// Returns the limit that a pool's log may hide, unless the user has described the provider.
+fn hidden_limit(question: Question<'_>) -> Option<FittedLimit> {
+    let has_servers = question.file.root().key("servers").is_some_and(|servers| !servers.items().is_empty());
+    if has_servers || is_set_or_swept(question, "rate_limits") {
+        None
+    } else {
+        question.file.recording()?.hidden_limit()
+    }
 }
 
 fn index_of(result: &SweepResult, row: &PointResult) -> Option<usize> {

@@ -12,7 +12,6 @@ use crate::problem::Problems;
 use crate::scaling::stats::quantile;
 use crate::scenario::library::no_files;
 use crate::scenario::{RecordedRuns, ScenarioFile};
-use crate::trace::pool::PooledRequests;
 use crate::trace::workflow::Workflow;
 
 /// The runs that were recorded, beside their simulation.
@@ -40,8 +39,6 @@ pub struct RecordedWorkflow {
     /// True if no two calls overlapped in any run.
     pub is_sequential: bool,
     pub reproduction: Reproduction,
-    /// Set if the requests ran as the tasks of a worker pool would.
-    pub pooled_requests: Option<PooledRequests>,
 }
 
 impl RecordedWorkflow {
@@ -51,8 +48,9 @@ impl RecordedWorkflow {
         let file = ScenarioFile::of_workflow(name, runs, &no_files())?;
 
         // If calls slowed each other down on a server, the recorded times already include those waits, so the
-        // reproduction runs without servers.
-        let has_shared_server = runs.sharing.shown().next().is_some();
+        // reproduction runs without servers. The waits at a cap were refusals, which only its server brings back.
+        let has_cap = runs.pool.as_ref().is_some_and(|pool| pool.cap.is_some());
+        let has_shared_server = !has_cap && runs.sharing.shown().next().is_some();
         let scenario = if has_shared_server {
             file.with(&[("servers".to_owned(), "[]".to_owned())])?.scenario()?
         } else {
@@ -90,7 +88,6 @@ impl RecordedWorkflow {
                 Some(pool) => pool.task_count as u64,
                 None => runs.mean(|run| run.tasks.len() as f64).round() as u64,
             },
-            pooled_requests: PooledRequests::find(&runs.traces),
             work: WorkBounds::new(&scenario),
             is_sequential: runs.likely().all(Workflow::is_sequential),
             // The cost of the recording is also taken from the simulation, so only the times can differ.

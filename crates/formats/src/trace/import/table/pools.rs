@@ -1,0 +1,274 @@
+//! Hands the calls and the labels of a table to `trace::pool`, and stores its decision in the first run.
+
+use std::collections::BTreeMap;
+
+use super::cells::MappedTable;
+use super::lone_stamps;
+use super::map::{self, StepField};
+use crate::engine::Time;
+use crate::problem::Note;
+use crate::table::{self, ImportContext};
+use crate::trace::import::mapping::parts::Mapping;
+use crate::trace::import::naming;
+use crate::trace::import::spans::key_words::words;
+use crate::trace::model::{Trace, TraceStep, TraceTask};
+use crate::trace::pool::{
+    CallTable, Decision, FEWEST_TASKS, IdPlace, Joining, LabelColumn, LabelSource, LabelUse, PoolCall, StampSide,
+    StatedReading, TableIds, TablePool, is_independent_call, may_hold_labels,
+};
+use crate::workload::TaskId;
+
+/// Columns that order the tasks, which are then not independent. The names are folded.
+const DEPENDENCY_COLUMNS: [&str; 4] = ["dependson", "dependencies", "deps", "blockedby"];
+/// At most this many unmapped columns are searched for labels, which bounds the memory for a wide export.
+const MOST_UNMAPPED_COLUMNS: usize = 32;
+const LABEL_FIELDS: [(StepField, LabelUse); 4] = [
+    (StepField::Task, LabelUse::Task),
+    (StepField::Run, LabelUse::Run),
+    (StepField::Agent, LabelUse::Agent),
+    (StepField::Id, LabelUse::Other),
+];
+
+/// The place of a run in its table.
+pub(super) struct RunRows {
+    /// The start on the table's clock.
+    pub(super) start: Time,
+    /// The row of each step.
+    pub(super) rows: Vec<usize>,
+}
+
+/// Returns true for the log of a single team with enough timed tasks for a pool.
+pub(super) fn has_team_tasks(source: &MappedTable<'_>) -> bool {
+    let has_tasks = !source.is_application && source.has(StepField::Task) && !source.has(StepField::Run);
+    has_tasks && source.rules.is_since_model_13() && source.table.rows() >= FEWEST_TASKS && has_columns_of_pool(source)
+}
+
+fn has_columns_of_pool(source: &MappedTable<'_>) -> bool {
+    let has_dependencies = source.names.iter().any(|name| DEPENDENCY_COLUMNS.contains(&map::plain(name).as_str()));
+    source.preset.is_none() && source.has_ends() && !source.lacks_stamps() && !has_dependencies
+}
+
+/// Returns true if one reading of a table is a pool, and the other is not, or has different calls.
+pub(super) fn is_better_pool(one: &[Trace], other: &[Trace]) -> bool {
+    let is_pool = |runs: &[Trace]| runs.first().is_some_and(|run| run.header.may_begin_pool());
+    let facts =
+        |step: &TraceStep| (step.start, step.end, step.usage, step.model.is_some(), step.more().error.is_some());
+    is_pool(one) && !(is_pool(other) && steps(one).map(facts).eq(steps(other).map(facts)))
+}
+
+fn steps(traces: &[Trace]) -> impl Iterator<Item = &TraceStep> {
+    traces.iter().flat_map(|trace| &trace.steps)
+}
+
+/// Decides whether the table is a pool. `has_only_ends` is true if its column of starts was read as ends.
+pub(super) fn store_reading(
+    source: &MappedTable<'_>,
+    mapping: &Mapping,
+    runs: &[RunRows],
+    has_only_ends: bool,
+    traces: &mut [Trace],
+    context: &mut ImportContext,
+) {
+    let Some(first) = traces.first_mut() else { return };
+    let is_forced = mapping.reading == Some(StatedReading::Pool);
+    if let Some(reading) = mapping.reading {
+        first.header.set_stated_reading(reading);
+        if !is_forced {
+            return;
+        }
+    }
+
+    if !source.rules.is_current() && !is_forced {
+        return store_former_ids(source, guessed_side(source, has_only_ends), first);
+    }
+
+    if !has_columns_of_pool(source) || !steps(traces).all(is_independent_call) {
+        if is_forced {
+            let expected = "calls with time stamps and durations, and without tools, parents, rounds or dependencies";
+            context.bad(source.file, 0, "as=pool", "this table cannot be read as a pool", expected);
+        }
+        return;
+    }
+    let has_several_teams = !source.is_application && traces.len() > 1;
+    if !is_forced && (has_several_teams || steps(traces).count() < FEWEST_TASKS) {
+        return;
+    }
+
+    let table = CallTable { is_forced, ..call_table(source, runs, has_only_ends, traces) };
+    let Some(decision) = table.decide() else { return };
+    if is_forced {
+        warn_of_unused_ids(source.file, &table, &decision, context);
+    }
+    store_decision(source, decision, runs, traces);
+}
+
+/// Returns true if the runs are a pool whose tasks follow each other evenly.
+pub(super) fn is_steady_pool(
+    source: &MappedTable<'_>,
+    runs: &[RunRows],
+    has_only_ends: bool,
+    traces: &[Trace],
+) -> bool {
+    has_columns_of_pool(source)
+        && steps(traces).all(is_independent_call)
+        && call_table(source, runs, has_only_ends, traces).decide().is_some_and(|decision| decision.is_steady_pool())
+}
+
+fn guessed_side(source: &MappedTable<'_>, has_only_ends: bool) -> Option<StampSide> {
+    let side = if has_only_ends { StampSide::End } else { StampSide::Start };
+    lone_stamps::is_side_open(source).then_some(side)
+}
+
+fn call_table(source: &MappedTable<'_>, runs: &[RunRows], has_only_ends: bool, traces: &[Trace]) -> CallTable {
+    let mut calls = Vec::new();
+    for (trace, run) in traces.iter().zip(runs) {
+        for step in &trace.steps {
+            calls.push(PoolCall::new(trace, step, calls.len(), run.start));
+        }
+    }
+    CallTable {
+        calls,
+        tokens: steps(traces).map(|step| step.usage).collect(),
+        columns: label_columns(source, runs),
+        guessed_side: guessed_side(source, has_only_ends),
+        is_forced: false,
+    }
+}
+
+/// Marks the task ids of a team's log for a baseline of brooks 0.12. Its baselines of other tables compare requests.
+fn store_former_ids(source: &MappedTable<'_>, guessed_side: Option<StampSide>, trace: &mut Trace) {
+    if has_team_tasks(source) {
+        let column = source.column(StepField::Task).to_owned();
+        trace.header.set_table_ids(&TableIds {
+            column,
+            place: IdPlace::Tasks,
+            runs: 1,
+            guessed_side,
+            has_roles: false,
+        });
+    }
+}
+
+fn warn_of_unused_ids(file: &str, table: &CallTable, decision: &Decision<'_>, context: &mut ImportContext) {
+    let mut ids = table.columns.iter().filter(|column| matches!(column.used_as, LabelUse::Task | LabelUse::Run));
+    if decision.items.is_none()
+        && let Some(column) = ids.find(|column| column.value_count() > 1)
+    {
+        let text =
+            format!("{file}: calls with the same {} overlap, so each call counts as an independent task", column.name);
+        context.tell(Note::warning("overlapping-items", text).with_key("--columns"));
+    }
+}
+
+fn words_of(column: &str) -> Vec<String> {
+    words(column.rsplit('.').next().unwrap_or(column))
+}
+
+fn label_columns(source: &MappedTable<'_>, runs: &[RunRows]) -> Vec<LabelColumn> {
+    let rows: Vec<usize> = runs.iter().flat_map(|run| &run.rows).copied().collect();
+    let mut columns = Vec::new();
+    for (field, used_as) in LABEL_FIELDS {
+        let Some(mapped) = source.map.get(&field) else { continue };
+        let mut column =
+            LabelColumn::new(&mapped.name, words_of(&mapped.name), rows.iter().map(|&row| source.text(row, field)));
+        column.used_as = used_as;
+        column.is_stated = mapped.is_explicit;
+        columns.push(column);
+    }
+    columns.extend(unmapped_columns(source, &rows));
+    columns
+}
+
+/// Reads the other columns in a pass of their own, so that a fault in one of them cannot reject the log.
+fn unmapped_columns(source: &MappedTable<'_>, rows: &[usize]) -> Vec<LabelColumn> {
+    let unmapped = source.names.iter().filter(|name| source.map.values().all(|column| column.name != **name));
+    let mut names: Vec<String> = unmapped
+        .filter(|name| !name.is_empty() && may_hold_labels(&words_of(name)))
+        .take(MOST_UNMAPPED_COLUMNS)
+        .cloned()
+        .collect();
+    names.sort_unstable();
+    names.dedup();
+    if names.is_empty() {
+        return Vec::new();
+    }
+
+    let whole = table::read(source.source_file, &names, &mut ImportContext::default());
+    // The mapped table may have lost rows, such as repeated headers.
+    let has_same_rows = whole.positions == source.table.positions;
+    let find_row = |&row: &usize| {
+        if has_same_rows { Some(row) } else { whole.positions.binary_search(source.table.positions.get(row)?).ok() }
+    };
+    let rows: Vec<Option<usize>> = rows.iter().map(find_row).collect();
+
+    let columns = names.iter().enumerate().map(|(index, name)| {
+        LabelColumn::new(name, words_of(name), rows.iter().map(|&row| whole.cell(row?, index).text()))
+    });
+    columns.filter(LabelColumn::has_labels).collect()
+}
+
+fn store_decision(source: &MappedTable<'_>, decision: Decision<'_>, runs: &[RunRows], traces: &mut [Trace]) {
+    let leads = decision.doubt.is_none();
+    let call_count = steps(traces).count();
+    let items = match decision.items {
+        None => LabelSource::Absent,
+        Some(column) => match column.used_as {
+            LabelUse::Task => LabelSource::Tasks,
+            LabelUse::Run if column.blanks == 0 && column.value_count() == traces.len() => LabelSource::Runs,
+            LabelUse::Other if leads && traces.len() == 1 && !source.has(StepField::Task) => {
+                set_tasks(&mut traces[0], listed_labels(column, call_count, leads));
+                LabelSource::Tasks
+            }
+            _ => LabelSource::Listed(listed_labels(column, call_count, leads)),
+        },
+    };
+
+    // An agent that made all calls gives the pool its role.
+    let mut agents = traces.iter().flat_map(|trace| &trace.header.agents).map(|agent| &agent.name);
+    let has_one_agent = agents.next().is_some_and(|first| agents.all(|other| other == first));
+    let workers = match decision.workers {
+        Some(column) if column.used_as != LabelUse::Agent => {
+            LabelSource::Listed(listed_labels(column, call_count, leads))
+        }
+        None if !has_one_agent => LabelSource::Absent,
+        _ => LabelSource::Agents,
+    };
+
+    // Without dates, only these starts tell how the runs overlapped.
+    for (trace, run) in traces.iter_mut().zip(runs) {
+        if runs.len() > 1 && trace.header.table_start().is_none() {
+            trace.header.set_table_start(run.start);
+        }
+    }
+    let joining = Joining {
+        runs: traces.len(),
+        item_column: decision.items.map(|column| column.name.clone()),
+        worker_column: decision.workers.map(|column| column.name.clone()),
+        items,
+        workers,
+        corrected_side: decision.corrected_side,
+    };
+    traces[0].header.set_table_pool(&TablePool { joining, shape: decision.shape, doubt: decision.doubt });
+}
+
+/// Returns the label of each call. Numbers replace the labels of a column that is reported as unused or may be secret.
+fn listed_labels(column: &LabelColumn, call_count: usize, is_used: bool) -> Vec<Option<String>> {
+    let keeps_values = is_used && !column.may_be_secret();
+    let labels = (0..call_count).map(|call| {
+        let label = column.label(call)?;
+        Some(if keeps_values { naming::id(label) } else { column.alias(call).to_string() })
+    });
+    labels.collect()
+}
+
+fn set_tasks(trace: &mut Trace, labels: Vec<Option<String>>) {
+    let mut known = BTreeMap::new();
+    let tasks = &mut trace.header.tasks;
+    for (step, label) in trace.steps.iter_mut().zip(labels) {
+        let Some(label) = label else { continue };
+        step.task = Some(*known.entry(label).or_insert_with_key(|id| {
+            tasks.push(TraceTask { id: id.clone(), ..TraceTask::default() });
+            TaskId::at(tasks.len() - 1)
+        }));
+    }
+}

@@ -1,0 +1,274 @@
+//! The header keys that keep the reading of a table, so that it is decided only once.
+
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::engine::Time;
+use crate::table::timestamp;
+use crate::trace::model::Header;
+
+/// Header key of the [`TablePool`], in the first run of a table.
+const TABLE_POOL: &str = "x.table_pool";
+/// Header key of the value of `as=`, in the first run of a table.
+const STATED_READING: &str = "x.stated_reading";
+/// Header key of the [`PoolShape`], in the joined trace of a pool.
+const POOL_SHAPE: &str = "x.pool_shape";
+/// Header key of the [`TableIds`], in the first run of a table.
+const TABLE_IDS: &str = "x.table_ids";
+/// Header key of the start of a run on its table's clock, if that clock does not count from 1970.
+const TABLE_START: &str = "x.table_start_us";
+/// Header key that marks the joined trace of a pool. Its value says how the importer had read the table.
+const POOL: &str = "x.pool";
+const FROM_TEAM: &str = "team";
+const FROM_REQUESTS: &str = "requests";
+
+/// A value of `--columns as=..`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::trace) enum StatedReading {
+    Pool,
+    Requests,
+    Team,
+}
+
+impl StatedReading {
+    pub(in crate::trace) fn from_name(name: &str) -> Option<StatedReading> {
+        [StatedReading::Pool, StatedReading::Requests, StatedReading::Team]
+            .into_iter()
+            .find(|known| known.name() == name)
+    }
+
+    pub(in crate::trace) fn name(self) -> &'static str {
+        match self {
+            StatedReading::Pool => "pool",
+            StatedReading::Requests => "requests",
+            StatedReading::Team => "team",
+        }
+    }
+}
+
+/// How a program hands its items to its slots.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[doc(hidden)]
+pub enum PoolForm {
+    /// Each group of items waits for the slowest item of the group before it.
+    Batches,
+    /// An item takes the next free slot, and holds it for all its calls.
+    ItemQueue,
+    /// The first calls of the items have their own slots, a *station*, and so have the second calls.
+    Pipeline,
+    /// An item queues again for each call.
+    CallQueue,
+}
+
+impl PoolForm {
+    /// Returns true if an item gives up its slot after each answer.
+    pub fn is_per_call(self) -> bool {
+        matches!(self, PoolForm::Pipeline | PoolForm::CallQueue)
+    }
+
+    /// Returns true if the number of workers changes which tasks wait for each other.
+    pub fn depends_on_size(self) -> bool {
+        matches!(self, PoolForm::Batches | PoolForm::Pipeline)
+    }
+}
+
+/// Why a table is not read as a pool, although its times fit one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[doc(hidden)]
+pub enum PoolDoubt {
+    /// The slots were not full, so the tasks may have arrived over time.
+    Arrivals,
+    /// The lengths of the prompts depend on the replies before them.
+    Prompts,
+    /// A column with few values, such as `book`, never overlaps itself.
+    Chains,
+    NoItems,
+    Requests,
+}
+
+/// What is needed to divide the calls of a pool into stages and slots.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(in crate::trace) struct PoolShape {
+    pub(super) form: PoolForm,
+    /// The longest overlap within a slot that is put down to the way in which times are logged.
+    pub(super) slack_us: u64,
+    /// The index of the first task of each stage but the first.
+    pub(super) barriers: Vec<usize>,
+    /// True if dependent tasks would have left the same times, and the user has not settled that.
+    pub(super) is_assumed: bool,
+}
+
+/// A table whose times fit a pool.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(in crate::trace) struct TablePool {
+    pub(in crate::trace) joining: Joining,
+    pub(in crate::trace) shape: PoolShape,
+    /// Set if the pool is only the second answer.
+    pub(in crate::trace) doubt: Option<PoolDoubt>,
+}
+
+/// How the runs of a table become the one trace of a pool.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(in crate::trace) struct Joining {
+    /// The number of runs that the table was read as.
+    pub(in crate::trace) runs: usize,
+    pub(in crate::trace) item_column: Option<String>,
+    pub(in crate::trace) worker_column: Option<String>,
+    pub(in crate::trace) items: LabelSource,
+    pub(in crate::trace) workers: LabelSource,
+    /// The side of its calls that the time stamps mark, if the importer had guessed the other one.
+    pub(in crate::trace) corrected_side: Option<StampSide>,
+}
+
+/// Where the imported runs hold the item or the worker of each call.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(in crate::trace) enum LabelSource {
+    Absent,
+    Tasks,
+    Agents,
+    Runs,
+    /// A label for each step of each run.
+    Listed(Vec<Option<String>>),
+}
+
+/// The column of task ids, as brooks 0.12 stored it. That release tested for a pool whenever it opened the runs.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(in crate::trace) struct TableIds {
+    pub(in crate::trace) column: String,
+    pub(in crate::trace) place: IdPlace,
+    /// The number of runs that the table was read as.
+    pub(in crate::trace) runs: usize,
+    /// How the only time stamp of a call was read, if neither its name nor a mapping says what it marks.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(in crate::trace) guessed_side: Option<StampSide>,
+    /// True if the agents come from a column such as `step`, and so need not be workers.
+    #[serde(default)]
+    pub(in crate::trace) has_roles: bool,
+}
+
+/// Where the importer has put the ids.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(in crate::trace) enum IdPlace {
+    /// The task ids are the tasks of the steps.
+    Tasks,
+    /// The task ids were taken for roles, and are the agents of the steps.
+    Agents,
+    /// Each task became a run.
+    Runs,
+    /// Each id became a run, and the column is not named like a task. Such a table is never read as a pool.
+    Requests,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(in crate::trace) enum StampSide {
+    Start,
+    End,
+}
+
+impl StampSide {
+    pub(super) fn opposite(self) -> StampSide {
+        match self {
+            StampSide::Start => StampSide::End,
+            StampSide::End => StampSide::Start,
+        }
+    }
+
+    /// Returns the start and the end of a call whose stamp marks this side, but was read as the opposite one.
+    pub(super) fn correct(self, start: Time, end: Time) -> (Time, Time) {
+        let duration = end - start;
+        match self {
+            StampSide::Start => (end, end + duration),
+            StampSide::End => (start - duration, start),
+        }
+    }
+}
+
+impl Header {
+    pub(super) fn table_pool(&self) -> Option<TablePool> {
+        TablePool::deserialize(self.extra.get(TABLE_POOL)?).ok()
+    }
+
+    pub(in crate::trace) fn set_table_pool(&mut self, pool: &TablePool) {
+        self.extra.set(TABLE_POOL, serde_json::to_value(pool).unwrap_or_default());
+    }
+
+    pub(super) fn pool_shape(&self) -> Option<PoolShape> {
+        PoolShape::deserialize(self.extra.get(POOL_SHAPE)?).ok()
+    }
+
+    pub(super) fn set_pool_shape(&mut self, shape: &PoolShape) {
+        self.extra.set(POOL_SHAPE, serde_json::to_value(shape).unwrap_or_default());
+    }
+
+    /// Returns true for the first run of a table that was read with `as=`.
+    #[doc(hidden)]
+    pub fn has_stated_reading(&self) -> bool {
+        self.extra.get(STATED_READING).is_some()
+    }
+
+    /// Returns true for the first run of a table that its importer has found to be a pool.
+    #[doc(hidden)]
+    pub fn begins_decided_pool(&self) -> bool {
+        self.extra.get(TABLE_POOL).is_some() && !self.has_doubted_pool()
+    }
+
+    /// Returns true for the first run of a table whose pool is only the second answer.
+    #[doc(hidden)]
+    pub fn has_doubted_pool(&self) -> bool {
+        self.extra.get(TABLE_POOL).is_some_and(|pool| !pool["doubt"].is_null())
+    }
+
+    pub(in crate::trace) fn set_stated_reading(&mut self, reading: StatedReading) {
+        self.extra.set(STATED_READING, reading.name());
+    }
+
+    pub(super) fn table_ids(&self) -> Option<TableIds> {
+        TableIds::deserialize(self.extra.get(TABLE_IDS)?).ok()
+    }
+
+    pub(in crate::trace) fn set_table_ids(&mut self, ids: &TableIds) {
+        self.extra.set(TABLE_IDS, serde_json::to_value(ids).unwrap_or_default());
+    }
+
+    /// Returns the start of the run on the clock of its table.
+    pub(in crate::trace) fn table_start(&self) -> Option<Time> {
+        match timestamp::parse(&self.origin) {
+            Some(origin) => Some(origin.at),
+            None => Some(Time::from_us(self.extra.get(TABLE_START)?.as_u64()?).min(timestamp::LATEST)),
+        }
+    }
+
+    pub(in crate::trace) fn set_table_start(&mut self, start: Time) {
+        self.extra.set(TABLE_START, start.as_us());
+    }
+
+    /// Returns true for the first run of a table that may be a pool, and for the joined trace of a pool.
+    #[doc(hidden)]
+    pub fn may_begin_pool(&self) -> bool {
+        self.begins_decided_pool()
+            || self.is_pool()
+            || self.table_ids().is_some_and(|ids| ids.place != IdPlace::Requests)
+    }
+
+    /// Returns true for the joined trace of a pool.
+    #[doc(hidden)]
+    pub fn is_pool(&self) -> bool {
+        self.extra.get(POOL).is_some()
+    }
+
+    /// Returns true for a pool whose table the importer had read as the log of a team.
+    #[doc(hidden)]
+    pub fn is_pool_from_team(&self) -> bool {
+        self.extra.get(POOL).and_then(Value::as_str) == Some(FROM_TEAM)
+    }
+
+    pub(super) fn set_pool(&mut self, imported: &Header) {
+        self.extra.set(POOL, if imported.is_application() { FROM_REQUESTS } else { FROM_TEAM });
+        self.set_application();
+    }
+}

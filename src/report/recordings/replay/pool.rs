@@ -1,0 +1,88 @@
+//! A worker pool as one job, with a lane for each slot.
+
+use serde_json::{Value, json};
+
+use super::backoff::AFTER_REFUSAL;
+use super::lanes::label;
+use super::pictures::agent_labels;
+use crate::report::diagrams::text_timeline::{SpanLabel, TextTimeline, UNRECORDED_CAUSE};
+use crate::report::json_seconds;
+use crate::report::recordings::workflow::pool::{describe_form, describe_job};
+use crate::report::render::lane_chart::{LaneChart, LaneSymbol};
+use crate::report::wording::ledger::counted;
+use crate::trace::pool::{PoolCall, PoolForm, WorkerPool};
+use crate::trace::{AgentActivity, Trace};
+
+#[derive(Clone, Debug)]
+pub(super) struct ReplayedPool {
+    /// Such as "40 tasks on 4 workers".
+    pub(super) job: String,
+    pub(super) remarks: Vec<String>,
+    /// The command that predicts other sizes.
+    pub(super) sweep_command: String,
+}
+
+impl ReplayedPool {
+    pub(super) fn new(pool: &WorkerPool, sweep_command: String) -> ReplayedPool {
+        let mut remarks = Vec::from_iter(describe_form(pool));
+        if pool.failed_tasks > 0 {
+            remarks.push(format!("{} ended in an error.", counted(pool.failed_tasks, "task")));
+        }
+        ReplayedPool { job: describe_job(pool), remarks, sweep_command }
+    }
+}
+
+pub(super) fn to_json(pool: &WorkerPool) -> Value {
+    json!({ "tasks": pool.task_count, "workers": pool.workers, "recorded_s": json_seconds(pool.duration) })
+}
+
+/// What a slot has done so far.
+#[derive(Clone, Copy, Default)]
+struct Lane {
+    tasks: usize,
+    stage: usize,
+    last_call: Option<PoolCall>,
+}
+
+/// Draws the slots, which are the agents of `trace`.
+pub(super) fn chart(trace: &Trace, pool: &WorkerPool) -> Option<LaneChart> {
+    let mut timeline = TextTimeline::new(&agent_labels(trace), None);
+    let mut lanes = vec![Lane::default(); trace.header.agents.len()];
+    let tasks =
+        pool.stages.iter().enumerate().flat_map(|(index, stage)| stage.tasks.iter().map(move |task| (index, task)));
+    for (stage, task) in tasks {
+        let slot = trace.steps[task.calls.first()?.step].agent.index();
+        let lane = &mut lanes[slot];
+        let symbol = if lane.tasks.is_multiple_of(2) { LaneSymbol::Useful } else { LaneSymbol::Shaded };
+
+        for (position, call) in task.calls.iter().enumerate() {
+            let cause = match lane.last_call {
+                Some(before) if before.is_refusal => AFTER_REFUSAL,
+                Some(before) if before.has_failed && position > 0 => "before retries",
+                _ if position > 0 => UNRECORDED_CAUSE,
+                _ if lane.stage != stage => "for the stage before",
+                _ if pool.form == PoolForm::Batches => "for the next batch",
+                _ => UNRECORDED_CAUSE,
+            };
+            let free_since = lane.last_call.map_or(call.start, |before| before.end);
+            timeline.add(slot, free_since, call.start, SpanLabel::waiting(cause));
+
+            if call.has_failed {
+                timeline.add(slot, call.start, call.end, label(AgentActivity::FailedCall));
+            } else {
+                timeline.add_drawn_as(slot, call.start, call.end, label(AgentActivity::Model), symbol);
+            }
+            lane.last_call = Some(*call);
+        }
+        lane.tasks += 1;
+        lane.stage = stage;
+    }
+
+    let are_agents = false;
+    let mut chart = timeline.finish(pool.duration, are_agents)?;
+    chart.notes.push("The shade changes with each task.".to_owned());
+    if lanes.len() > 1 {
+        chart.caption = "Share of the workers' time, each from its first call to its last:";
+    }
+    Some(chart)
+}

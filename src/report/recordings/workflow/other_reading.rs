@@ -1,0 +1,63 @@
+//! The two answers for a log that cannot show whether its tasks are independent.
+
+use serde_json::{Value, json};
+
+use crate::prediction::what_if::{OtherReading, WorkflowSweep};
+use crate::problem::plural;
+use crate::report::render::number;
+use crate::report::wording::ledger::counted;
+use crate::trace::pool::{PoolDoubt, PoolForm};
+
+/// Returns "If the 40 tasks are independent", for a pool whose times are no evidence of that.
+pub(super) fn condition(answer: &WorkflowSweep) -> Option<String> {
+    let pool = answer.pool().filter(|pool| pool.is_assumed && (pool.workers == 1 || pool.form == PoolForm::Batches))?;
+    if has_other_items(answer) {
+        return Some("If the tasks are independent".to_owned());
+    }
+    let tasks = pool.stages.iter().map(|stage| stage.tasks.len()).max()?.min(pool.task_count);
+    Some(format!("If the {} are independent", counted(tasks, "task")))
+}
+
+/// Gives the second answer with its reason, and the option that selects it.
+pub(super) fn sentence(answer: &WorkflowSweep) -> Option<String> {
+    let other = answer.other_reading?;
+    let proviso =
+        if answer.is_changed || answer.states_limits || has_other_items(answer) { " without your changes" } else { "" };
+    let time = format!("{}{proviso}", number::seconds(other.seconds));
+
+    let statement = if let Some(doubt) = other.doubt {
+        let verb = if other.workers == 1 { "takes" } else { "take" };
+        format!("{}, {} {verb} {time}", describe_doubt(doubt), plural(other.workers, "worker"))
+    } else if answer.pool()?.form == PoolForm::Batches {
+        format!("If each batch needs the one before, it stays at {time}")
+    } else if other.workers == 1 {
+        format!("If each task needs the one before, it stays at {time}")
+    } else {
+        format!("The pauses between tasks are uneven. If the tasks arrived over time, it stays at {time}")
+    };
+    Some(format!("{statement}; add {}.", option(other)))
+}
+
+/// Gustafson's law is checked exactly if the sweep has another number of items than the log.
+fn has_other_items(answer: &WorkflowSweep) -> bool {
+    answer.gustafson.is_some()
+}
+
+fn describe_doubt(doubt: PoolDoubt) -> &'static str {
+    match doubt {
+        PoolDoubt::Arrivals => "The calls seem to arrive over time. If they are independent tasks of one job",
+        PoolDoubt::Prompts => "The prompts seem to contain earlier replies. If the tasks are independent all the same",
+        PoolDoubt::Chains => "A column divides the calls into a few chains. If their order does not matter",
+        PoolDoubt::NoItems => "No column names items. If the calls are independent",
+        PoolDoubt::Requests => "Each request started as another ended. If they are independent tasks of one job",
+    }
+}
+
+fn option(other: OtherReading) -> String {
+    format!("--columns {}", other.mapping())
+}
+
+pub(super) fn to_json(answer: &WorkflowSweep) -> Value {
+    let Some(other) = answer.other_reading else { return Value::Null };
+    json!({ "option": option(other), "agents": other.workers, "makespan_s": other.seconds })
+}
