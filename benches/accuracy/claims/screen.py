@@ -1,11 +1,16 @@
 """Checks of all that is no finding: the advice, the table, the job, and that the screen says what the findings say."""
 
 import re
+import sys
 from collections import Counter
 from collections.abc import Iterator
+from pathlib import Path
 
 from generated import LEADS, Json
 from runs import Sweep, finished, speedup
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from quoted_team import is_described_alone, quoted_team
 
 Claim = tuple[str, bool, str]  # its kind, whether it holds, and what was seen
 
@@ -183,20 +188,18 @@ def quoted_causes(law: Json, sweep: Sweep) -> list[Json]:
 
 
 def quotes_ranking(text: str, sweep: Sweep) -> bool:
-    """Returns true if a text gives the advised or the largest team and the savings of its first causes, as in JSON."""
+    """Returns true if a text gives the expected team of a curve and the savings of its first causes, as in JSON."""
     quoted = re.search(r"(\d+) agents would take (.*)", " ".join(text.split()))
     if not quoted:
         return False
 
     savings = [int(number) for number in re.findall(r"(\d+) % less", quoted[2])]
-    rankings = list(sweep.json["laws"])
-    if len(advised := sweep.json["answer"]["advised"]) == 1:
-        by_time = sorted(sweep.json["causes"] or [], key=lambda cause: -cause.get("together_with", cause)["time_saved"])
-        rankings += [law | {"largest_agents": advised[0]["agents"], "causes": by_time} for law in sweep.json["laws"]]
-    for law in rankings:
-        causes = [cause.get("together_with", cause) for cause in quoted_causes(law, sweep)]
+    alone = [law for law in sweep.json["laws"] if is_described_alone(sweep.json, law)]
+    for law in alone or sweep.json["laws"]:
+        agents, ranking = quoted_team(sweep.json, law)
+        causes = [cause.get("together_with", cause) for cause in quoted_causes(law | {"causes": ranking}, sweep)]
         ranked = [100 * cause["time_saved"] for cause in causes[: len(savings)]]
-        if law["largest_agents"] == int(quoted[1]) and len(ranked) == len(savings):
+        if agents == int(quoted[1]) and len(ranked) == len(savings):
             if all(abs(shown - saved) <= 1 for shown, saved in zip(savings, ranked, strict=True)):
                 return True
     return False
