@@ -38,6 +38,11 @@ fn is_plain(c: char) -> bool {
     c.is_ascii_alphanumeric() || "-_=./:,%+@".contains(c)
 }
 
+/// Joins the arguments of a command, each quoted if necessary.
+pub(crate) fn shell_words(words: &[String]) -> String {
+    words.iter().map(|word| shell_word(word)).collect::<Vec<_>>().join(" ")
+}
+
 #[cfg(test)]
 mod tests {
     use super::shell_word;

@@ -4,6 +4,7 @@ use crate::experiment::advice::Subject;
 use crate::experiment::summary::demand::Demand;
 use crate::problem::plural;
 use crate::report::render::number;
+use crate::report::render::shell::shell_words;
 use crate::report::sweeps::sweep_answer::grounds::is_plain_advice;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::wording::conditions;
@@ -91,6 +92,9 @@ pub(super) fn retries_line(view: &SweepView<'_>) -> Option<String> {
     let others = affected.count().saturating_sub(1);
     if others > 0 {
         sentences.push(format!("Retries also run out under {}.", plural(others, "other condition")));
+    }
+    if let Some(arguments) = view.findings.summary.waiting_client(row, &view.sweep.rows[row]) {
+        sentences.push(format!("If your client waits its turn, add {}.", shell_words(&arguments)));
     }
     Some(sentences.join(" "))
 }

@@ -2,8 +2,9 @@
 
 use crate::experiment::causes::capacity::has_plain_tasks;
 use crate::experiment::causes::subject::Subject;
-use crate::scenario::least_width;
+use crate::scenario::{Node, NodeKind, least_width, overlap};
 use crate::spec::Spec;
+use crate::team::WhenLimited;
 
 /// How much room a job has for a team.
 pub(crate) struct JobRoom {
@@ -46,6 +47,21 @@ impl Subject<'_> {
             has_growing_histories: team.scenario.team.iter().any(|agent| agent.profile.tokens.history_limit > 0),
             shares_server: !team.rules.servers.is_empty(),
         })
+    }
+
+    /// Returns the arguments of a command that make calls wait at every rate limit. Returns `None` if no limit refuses
+    /// calls, or if an axis decides that.
+    pub fn waiting_client(&self) -> Option<Vec<String>> {
+        let team = self.with(&[])?;
+        let limits = team.rules.provider.limits.iter().enumerate();
+        let refusing = limits.filter(|(_, limit)| limit.when_limited == WhenLimited::Error);
+        let paths: Vec<String> = refusing.map(|(index, _)| format!("rate_limits[{index}].when_limited")).collect();
+
+        let is_swept = paths.iter().any(|path| self.file.axes().iter().any(|axis| overlap(&axis.path, path)));
+        if paths.is_empty() || is_swept {
+            return None;
+        }
+        self.file.arguments_to_set(&paths, &Node::new(NodeKind::Text("wait".to_owned())))
     }
 
     /// Returns what the team's defaults assume, as far as they decide how it ranks among other architectures.

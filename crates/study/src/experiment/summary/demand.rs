@@ -5,6 +5,7 @@
 
 use crate::experiment::PointResult;
 use crate::experiment::summary::SweepSummary;
+use crate::record::IncidentKind;
 
 const SECONDS_PER_MINUTE: f64 = 60.0;
 /// A lower demand is within the lowest tiers of the large providers.
@@ -55,6 +56,14 @@ impl SweepSummary {
             sustained_tokens: has_token_demand.then(|| rounded_up(sustained * tokens_per_call)),
             is_notable: requests_per_minute >= NOTABLE_REQUESTS && !provider.shares_server,
         })
+    }
+
+    /// Returns the arguments that make the calls of a team wait at its rate limits, if most of its failed calls are
+    /// refusals. Waiting does not help against the provider's errors.
+    pub fn waiting_client(&self, index: usize, row: &PointResult) -> Option<Vec<String>> {
+        let refusals = row.incident(IncidentKind::CallRefused as usize)?;
+        let errors = row.incident(IncidentKind::CallFailed as usize).unwrap_or(0.0);
+        if refusals > errors { self.store.inspect(index, |team| team.waiting_client()) } else { None }
     }
 }
 

@@ -9,10 +9,15 @@ use crate::scenario::syntax::short_paths;
 impl ScenarioFile {
     /// Returns words such as `--set` and `latency.cv=1`, or `None` if the command would refuse the value.
     pub(crate) fn arguments_for(&self, default: &UnsetDefault) -> Option<Vec<String>> {
+        self.arguments_to_set(&default.paths, &default.other)
+    }
+
+    /// Like `arguments_for`, for any `value` of the keys at `paths`.
+    pub(crate) fn arguments_to_set(&self, paths: &[String], value: &Node) -> Option<Vec<String>> {
         let mut words = Vec::new();
-        for path in &default.paths {
-            words.push(self.option_for(path, &default.other)?.to_owned());
-            words.push(format!("{}={}", self.short_path(path), default.other));
+        for path in paths {
+            words.push(self.option_for(path, value)?.to_owned());
+            words.push(format!("{}={value}", self.short_path(path)));
         }
         Some(words)
     }
