@@ -21,7 +21,6 @@ mod teaching;
 mod terminal;
 mod threads;
 
-use std::io::IsTerminal;
 use std::process::ExitCode;
 
 use clap::{ArgMatches, FromArgMatches};
@@ -105,10 +104,10 @@ fn execute() -> u8 {
     }
 }
 
-/// Runs a command, and shows on a terminal that it is working.
+/// Runs a command, and shows that it is working.
 fn dispatch_with_status(console: &Console, command: &AnyCommand, matches: &ArgMatches) -> CommandResult {
     let may_prompt = matches!(command, AnyCommand::Lesson(_)) || arguments::all().any(|word| word == "--step");
-    if may_prompt || !console.progress || !std::io::stderr().is_terminal() {
+    if may_prompt || !console.progress {
         return dispatch(console, command, matches);
     }
     let reads_stdin = arguments::all().any(|word| word == "-" || word.to_string_lossy().ends_with("=-"));

@@ -18,6 +18,7 @@ pub(in crate::cli) fn notes(args: &ScenarioArgs, ask: Ask<'_>, replication: Opti
     let Ok(question) = ask(args) else { return Vec::new() };
 
     let mut notes = Vec::new();
+    let mut untried = Vec::new();
     let mut unnoted = Vec::new();
     for index in 0..args.set.len() {
         let mut others = args.clone();
@@ -27,6 +28,12 @@ pub(in crate::cli) fn notes(args: &ScenarioArgs, ask: Ask<'_>, replication: Opti
             && let Some(model) = agent_flags::model_replacing(&path, value)
         {
             notes.push(Note::new(OVERRIDDEN, one_line(&format!("{model} overrides --set {setting}"))).with_key(path));
+            continue;
+        }
+
+        // Without a scenario, the flags describe the agents instead of changing them, so an idle flag is not a mistake.
+        if args.scenario.is_empty() && agent_flags::is_typed(&path) {
+            untried.push(path);
             continue;
         }
 
@@ -45,7 +52,7 @@ pub(in crate::cli) fn notes(args: &ScenarioArgs, ask: Ask<'_>, replication: Opti
     // If a network setting already has a note, the general note on the network would only repeat it.
     let has_idle_network = notes.iter().filter_map(Note::key).any(|key| key.starts_with("network"));
     let is_repeated = |note: &Note| has_idle_network && note.code() == NO_EFFECT && note.key() == Some("network");
-    let mut scenario_notes = question.notes_besides(&notes);
+    let mut scenario_notes = question.notes_besides(&notes, &untried);
     for (path, without) in &unnoted {
         scenario_notes.retain(|note| !is_about_added_section(note, path, &question, without));
     }
@@ -56,7 +63,7 @@ pub(in crate::cli) fn notes(args: &ScenarioArgs, ask: Ask<'_>, replication: Opti
     notes.retain(|note| !note.key().is_some_and(|key| overridden.contains(&key)));
     notes.extend(scenario_notes.into_iter().filter(|note| !is_repeated(note)));
 
-    // Without a scenario, the flags describe the agents instead of changing them, so an idle flag is not a mistake.
+    // The notes that need no trial runs can also call such a flag idle.
     if args.scenario.is_empty() {
         notes.retain(|note| note.code() != NO_EFFECT || !note.key().is_some_and(agent_flags::is_typed));
     }

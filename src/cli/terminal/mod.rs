@@ -5,6 +5,7 @@
 pub(super) mod arguments;
 pub(super) mod console;
 pub(super) mod interrupt;
+pub(super) mod long_wait;
 pub(super) mod note_log;
 pub(super) mod progress;
 pub(super) mod safe_output;

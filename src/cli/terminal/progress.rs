@@ -2,30 +2,19 @@
 
 use std::io::{IsTerminal, Write};
 use std::sync::Mutex;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use crate::cli::terminal::console::Console;
+use crate::cli::terminal::status_line::LINE_INTERVAL;
 use crate::engine::Time;
-
-/// Interval between lines without a terminal.
-const LINE_INTERVAL: Duration = Duration::from_secs(10);
-/// A hint on saving time appears if the work is expected to take more than this many seconds.
-const LONG_WAIT_SECONDS: f64 = 20.0;
-/// The rate is too uncertain for that expectation until this many seconds have passed.
-const WARM_UP_SECONDS: f64 = 1.0;
 
 pub(in crate::cli) struct Progress {
     bar: ProgressBar,
     unit: &'static str,
     /// Text for the end of each progress line, such as ", 3 of 8 points done".
     suffix: Mutex<String>,
-    /// Says how to save time.
-    hint: Option<&'static str>,
-    /// True once the wait has turned out to be long.
-    shows_hint: AtomicBool,
     started: Instant,
     /// When the last progress line was printed. `None` if there is a bar instead, or progress is hidden.
     last_line: Option<Mutex<Instant>>,
@@ -67,7 +56,7 @@ impl Progress {
                 "{{spinner}} {{bar:20}} {{human_pos}} of {{human_len}} {unit}, {{per_sec:0}}, {{eta}} left{{msg}}{{prefix}}"
             )
         } else {
-            format!("{{spinner}} {{human_pos}} {unit}, {{per_sec:0}}{{msg}}")
+            format!("{{spinner}} {{human_pos}} {unit}, {{per_sec:0}}{{msg}}{{prefix}}")
         };
         if let Ok(style) = ProgressStyle::with_template(&template) {
             bar.set_style(style);
@@ -82,26 +71,8 @@ impl Progress {
             bar,
             unit,
             suffix: Mutex::default(),
-            hint: None,
-            shows_hint: AtomicBool::new(false),
             started: now,
             last_line: (console.progress && !on_terminal).then(|| Mutex::new(now)),
-        }
-    }
-
-    /// Ends the progress line with a `hint` if the work turns out to take long.
-    pub(in crate::cli) fn with_hint(self, hint: Option<&'static str>) -> Progress {
-        Progress { hint, ..self }
-    }
-
-    fn show_hint_if_slow(&self) {
-        if let Some(hint) = self.hint
-            && !self.shows_hint.load(Ordering::Relaxed)
-            && is_long_wait(self.bar.position(), self.bar.length().unwrap_or(0), self.elapsed().as_secs_f64())
-        {
-            self.shows_hint.store(true, Ordering::Relaxed);
-            // The prefix is the bar's second field for free text, and the template puts it last.
-            self.bar.set_prefix(format!("; {hint}"));
         }
     }
 
@@ -114,7 +85,6 @@ impl Progress {
     /// Adds finished units of work: runs, states or files.
     pub(in crate::cli) fn add(&self, finished: u64) {
         self.bar.inc(finished);
-        self.show_hint_if_slow();
         let Some(last_line) = &self.last_line else { return };
         // If the lock is taken, another thread is already writing a line.
         let Ok(mut last_line) = last_line.try_lock() else { return };
@@ -166,22 +136,5 @@ impl Progress {
     pub(in crate::cli) fn finish(&self) -> Duration {
         self.bar.finish_and_clear();
         self.started.elapsed()
-    }
-}
-
-/// Returns true if the `total` will take long, given that `done` of it took `seconds`.
-fn is_long_wait(done: u64, total: u64, seconds: f64) -> bool {
-    seconds >= WARM_UP_SECONDS && seconds * total as f64 > LONG_WAIT_SECONDS * done as f64
-}
-
-#[cfg(test)]
-mod tests {
-    use super::is_long_wait;
-
-    #[test]
-    fn wait_is_long_if_a_settled_rate_predicts_over_twenty_seconds() {
-        assert!(is_long_wait(90, 1000, 2.0));
-        assert!(!is_long_wait(110, 1000, 2.0));
-        assert!(!is_long_wait(1, 1000, 0.1));
     }
 }

@@ -1,17 +1,22 @@
 //! Keeps the last line of a terminal moving while a command works.
 //!
-//! The line shows the command's progress bar if it has one. Before and after that bar, such as during the reruns that
-//! explain a sweep, a spinner takes its place.
+//! The line shows the command's progress bar if it has one. Before and after that bar, such as during the search for
+//! a size and the reruns that explain a sweep, a spinner takes its place. Without a terminal, the spinner becomes a line
+//! every ten seconds.
 
+use std::io::{IsTerminal, Write};
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use indicatif::{ProgressBar, WeakProgressBar};
 
+use crate::cli::terminal::long_wait::{Shortcuts, WaitEstimate};
 use crate::experiment::replication::RunCounter;
 use crate::report::render::number;
 
+/// Interval between lines without a terminal.
+pub(super) const LINE_INTERVAL: Duration = Duration::from_secs(10);
 const REDRAW_INTERVAL: Duration = Duration::from_millis(200);
 /// The spinner appears after this much silence, so that quick commands do not flicker.
 const MAX_SILENCE: Duration = Duration::from_millis(700);
@@ -27,6 +32,8 @@ struct LineState {
     bar: Option<WeakProgressBar>,
     spinner: Option<ProgressBar>,
     last_output: Instant,
+    shortcuts: Shortcuts,
+    wait: WaitEstimate,
 }
 
 impl LineState {
@@ -44,7 +51,13 @@ impl LineState {
 impl StatusLine {
     pub(super) fn new() -> StatusLine {
         let now = Instant::now();
-        let state = LineState { bar: None, spinner: None, last_output: now };
+        let state = LineState {
+            bar: None,
+            spinner: None,
+            last_output: now,
+            shortcuts: Shortcuts::default(),
+            wait: WaitEstimate::default(),
+        };
         StatusLine { counter: RunCounter::default(), started: now, state: Mutex::new(state) }
     }
 
@@ -57,7 +70,8 @@ impl StatusLine {
         std::thread::scope(|scope| {
             // Nothing is sent. Dropping the sender ends the thread, also after a panic.
             let (_sender, receiver) = channel::<()>();
-            scope.spawn(move || {
+            // If the system refuses another thread, the command runs without the line.
+            let _ = std::thread::Builder::new().spawn_scoped(scope, move || {
                 while receiver.recv_timeout(REDRAW_INTERVAL) == Err(RecvTimeoutError::Timeout) {
                     self.redraw(reads_stdin);
                 }
@@ -65,6 +79,11 @@ impl StatusLine {
             });
             work()
         })
+    }
+
+    /// Ends the line with one of the `shortcuts` if the command turns out to take long.
+    pub(in crate::cli) fn offer(&self, shortcuts: Shortcuts) {
+        self.lock().shortcuts = shortcuts;
     }
 
     /// Gives the line to a progress bar, until that is finished or dropped.
@@ -88,22 +107,44 @@ impl StatusLine {
 
     fn redraw(&self, reads_stdin: bool) {
         let mut state = self.lock();
+        let on_terminal = std::io::stderr().is_terminal();
+        let offer = self.update_offer(&mut state).map(|offer| format!("; {offer}")).unwrap_or_default();
         if let Some(bar) = state.running_bar() {
+            // The prefix is the bar's second field for free text, and the template puts it last.
+            bar.set_prefix(offer);
             bar.tick();
+            if !on_terminal {
+                state.last_output = Instant::now();
+            }
             return;
         }
 
         let runs = self.counter.runs();
-        if state.last_output.elapsed() < MAX_SILENCE || (reads_stdin && runs == 0) {
+        let max_silence = if on_terminal { MAX_SILENCE } else { LINE_INTERVAL };
+        if state.last_output.elapsed() < max_silence || (reads_stdin && runs == 0) {
             return;
         }
 
-        let activity = if state.bar.is_some() && runs > 0 { "Analysing the results" } else { "Working" };
+        let follows_runs = state.bar.is_some() && runs > 0;
+        let activity = if follows_runs { "Analysing the results" } else { "Working" };
         let seconds = self.started.elapsed().as_secs();
         let count = if runs > 1 { format!("{} runs in ", number::count(runs)) } else { String::new() };
-        let spinner = state.spinner.get_or_insert_with(ProgressBar::new_spinner);
-        spinner.set_message(format!("{activity}: {count}{seconds}s so far"));
-        spinner.tick();
+        let message = format!("{activity}: {count}{seconds}s so far{offer}");
+        if on_terminal {
+            let spinner = state.spinner.get_or_insert_with(ProgressBar::new_spinner);
+            spinner.set_message(message);
+            spinner.tick();
+        } else if follows_runs {
+            let _ = writeln!(std::io::stderr(), "{message}");
+            state.last_output = Instant::now();
+        }
+    }
+
+    /// Updates the estimate of the wait, and returns a way to save time if the wait is long.
+    fn update_offer(&self, state: &mut LineState) -> Option<String> {
+        let runs_left = state.running_bar().and_then(|bar| bar.length()?.checked_sub(bar.position()));
+        state.wait.update(self.started.elapsed().as_secs_f64(), self.counter.runs(), runs_left.unwrap_or(0));
+        if state.wait.is_long { state.shortcuts.offer(&self.counter) } else { None }
     }
 
     fn lock(&self) -> MutexGuard<'_, LineState> {

@@ -60,8 +60,9 @@ impl Architecture for Counted {
 #[test]
 fn many_identical_runs_take_the_decisions_of_one() {
     // `solo` is the baseline of a sweep from flags.
-    for architecture in ["self_claim", "solo"] {
-        let scenario = scenario(&job(23, 0.9, 3, architecture));
+    let unreached_limit = "rate_limits: [{ requests_per_minute: 500 }]";
+    for (architecture, limit) in [("self_claim", ""), ("solo", ""), ("self_claim", unreached_limit)] {
+        let scenario = scenario(&(job(23, 0.9, 3, architecture) + limit));
         let counted =
             Arc::new(Counted { protocol: Arc::clone(&scenario.architecture), decisions: AtomicUsize::new(0) });
         let scenario = scenario.with_architecture("counted", counted.clone());
@@ -85,6 +86,13 @@ fn equal_agents_on_equal_tasks_repeat_their_first_run() {
             }
         }
     }
+}
+
+#[test]
+fn runs_differ_under_a_rate_limit_only_if_it_is_reached() {
+    let plain = job(29, 0.9, 8, "self_claim");
+    assert!(!assert_equal_to_single_runs(&format!("{plain}rate_limits: [{{ tokens_per_minute: 9000000 }}]")));
+    assert!(assert_equal_to_single_runs(&format!("{plain}rate_limits: [{{ requests_per_minute: 10 }}]")));
 }
 
 #[test]

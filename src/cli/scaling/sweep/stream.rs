@@ -8,12 +8,15 @@ use crate::cli::input::Input;
 use crate::cli::stored::totals::SHOWN;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::interrupt;
+use crate::cli::terminal::long_wait::Shortcuts;
 use crate::cli::terminal::progress::Progress;
 use crate::commands::Job;
 use crate::experiment::Sweep;
+use crate::experiment::causes::Subject;
 use crate::experiment::requests::open_ended_kind;
 use crate::experiment::sweep::{Control, Finished};
 use crate::problem::quantity::duration;
+use crate::report::render::shell::shell_words;
 
 /// The time that a block should take, as a fraction of the time between two saves.
 const BLOCK_SHARE_OF_INTERVAL: f64 = 0.5;
@@ -23,8 +26,8 @@ const WARM_UP_SECONDS: f64 = 0.01;
 const ASSUMED_RATE: f64 = 1e4;
 /// The smallest budget of runs for a block, for each thread.
 const MIN_BLOCK_RUNS_PER_THREAD: f64 = 512.0;
-/// The runs of each point with which the hint on `--adaptive` starts a sweep.
-const FIRST_ADAPTIVE_RUNS: u64 = 10;
+/// The runs of each point that are offered to shorten a long sweep.
+const FEW_RUNS: u64 = 10;
 /// The seconds between two saves that are assumed if `--save-every` is not a valid duration.
 const FALLBACK_INTERVAL_SECONDS: f64 = 1.0;
 /// A lower bound on the elapsed seconds, which prevents a division by zero.
@@ -56,6 +59,9 @@ impl PlannedSweep<'_> {
     ) -> Result<bool, Failure> {
         interrupt::listen();
         let progress = self.progress(points)?;
+        self.console
+            .status_line
+            .offer(Shortcuts { fewer_runs: self.fewer_runs(), waiting_client: self.waiting_client() });
 
         let interval = duration(&self.args.save_every).unwrap_or(FALLBACK_INTERVAL_SECONDS);
         let runs_done = AtomicU64::new(0);
@@ -100,9 +106,7 @@ impl PlannedSweep<'_> {
 
     /// Creates the progress bar for `points` points. The bar has no total if the number of runs depends on the results.
     fn progress(&self, points: usize) -> Result<Progress, Failure> {
-        // The number of long runs is not known in advance either.
-        let has_long_runs = open_ended_kind(self.job.scenario()).is_some();
-        if self.args.precision.is_some() || self.sweep.is_adaptive() || has_long_runs {
+        if !self.has_fixed_runs() {
             // Report invalid points before the bar appears.
             self.sweep.check()?;
             return Ok(Progress::open_ended(self.console));
@@ -110,16 +114,32 @@ impl PlannedSweep<'_> {
         // Scale the runs of the whole sweep to the points that this process runs. This is an estimate, because points
         // share their baseline runs with finished points and with other shards.
         let runs = (self.sweep.runs()? as f64 * points as f64 / self.sweep.points().max(1) as f64) as u64;
-        Ok(Progress::new(self.console, runs).with_hint(self.adaptive_hint()))
+        Ok(Progress::new(self.console, runs))
     }
 
-    /// Suggests `--adaptive`, unless the sweep already has as few runs as that would make.
-    fn adaptive_hint(&self) -> Option<&'static str> {
-        let replications = self.sweep.replications();
-        // An adaptive sweep starts with any stated number of runs, so it saves time only if that is lowered too.
-        let is_stated = self.args.reps.is_some() || self.job.scenario().first_replications() >= replications;
-        let hint = if is_stated { "--adaptive -r 10 may be faster" } else { "--adaptive may be faster" };
-        (replications > FIRST_ADAPTIVE_RUNS).then_some(hint)
+    /// Returns true if the number of runs is known in advance.
+    fn has_fixed_runs(&self) -> bool {
+        let has_long_runs = open_ended_kind(self.job.scenario()).is_some();
+        self.args.precision.is_none() && !self.sweep.is_adaptive() && !has_long_runs
+    }
+
+    /// Returns the option that lowers the number of runs, unless the sweep already has few.
+    fn fewer_runs(&self) -> Option<&'static str> {
+        (self.has_fixed_runs() && self.sweep.replications() > FEW_RUNS).then_some("-r 10")
+    }
+
+    /// Returns the options that make calls wait at the rate limits of the last point.
+    fn waiting_client(&self) -> Option<String> {
+        let file = self.job.scenario();
+        // Building a point takes time if the job is large.
+        let has_limits = file.root().key("rate_limits").is_some()
+            || file.axes().iter().any(|axis| axis.path.starts_with("rate_limits"));
+        if !has_limits {
+            return None;
+        }
+
+        let point = self.sweep.point(self.sweep.points().checked_sub(1)?);
+        Some(shell_words(&Subject::of(file, &point).waiting_client()?))
     }
 }
 

@@ -196,8 +196,7 @@ impl<'a> TeamStudy<'a> {
         // One run gives a better estimate.
         let mut unchanged = Sampled::new(trial);
         unchanged.extend_to(1, samplers);
-        let TrialRun { events, refusals, .. } = unchanged.outcomes[0];
-        let max_runs = budget.runs_per_scenario((events + refusals).max(1));
+        let max_runs = budget.runs_per_scenario(unchanged.outcomes[0].effort().max(1));
         if max_runs < MIN_RUNS {
             return None;
         }

@@ -12,7 +12,7 @@ use crate::experiment::causes::ideal::{GraphGap, ideal_speedup};
 use crate::experiment::causes::stack::MEMBER_SPEED_CAUSES;
 use crate::experiment::causes::subject::Subject;
 use crate::experiment::causes::switches::{Cause, without};
-use crate::experiment::causes::trial::{Trial, mean_time};
+use crate::experiment::causes::trial::{Trial, TrialRun, mean_time};
 
 /// Runs of each variant when explaining the gap to a law. A few are enough, because the causes only have to be named.
 const GAP_RUNS: u64 = 6;
@@ -57,18 +57,19 @@ impl TeamPair {
 
         let samplers = Samplers::default();
         let mut causes = Vec::new();
-        let mut events = 0;
+        let mut probes = Vec::new();
         for side in &mut sides {
             let new_causes: Vec<Cause> =
                 Cause::active(side).into_iter().filter(|cause| !causes.contains(cause)).collect();
             causes.extend(new_causes);
             let first_run = side.run(0..1, &samplers);
             side.limit_calls(&first_run);
-            events += first_run[0].events;
+            probes.extend(first_run);
         }
 
         let variants = 2 * causes.len() as u64 + EXTRA_VARIANTS;
-        let runs = choose_runs(subject.affordable_runs(events, variants)?);
+        let runs = choose_runs(subject.affordable_runs_like(&probes, variants)?);
+        let events = probes.iter().map(TrialRun::effort).sum();
         Some(TeamPair { sides, causes, events, runs, samplers })
     }
 

@@ -121,7 +121,7 @@ impl Subject<'_> {
             if !run.is_complete {
                 failed.push((replication, run));
             }
-            let is_costly = replication >= self.spare_runs(run.events + run.refusals) / 2;
+            let is_costly = replication >= self.spare_runs(run.effort()) / 2;
             if failed.len() >= ENOUGH_FAILURES || (is_costly && !failed.is_empty()) {
                 break;
             }

@@ -50,7 +50,7 @@ impl Pair {
         baseline.limit_calls(&first_runs);
 
         let causes = Cause::active_among(&team, |cause| !cause.is_about_tasks());
-        let events = first_runs.iter().map(|run| run.events + run.refusals).sum();
+        let events = first_runs.iter().map(TrialRun::effort).sum();
         let variants = causes.len().max(1) as u64;
         let affordable = subject.stated_runs().unwrap_or_else(|| subject.spare_runs(events) / variants);
         let screening_runs = affordable.min(SCREENING_RUNS).min(known.runs);

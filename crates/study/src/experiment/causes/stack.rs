@@ -236,7 +236,7 @@ impl StackBudget {
             return Some(StackBudget { pairs: UNLIMITED_BUDGET, wanted_runs, screening_variants });
         }
 
-        let events = study.first_runs.iter().map(|run| run.events + run.refusals).sum::<u64>().max(1);
+        let events = study.first_runs.iter().map(TrialRun::effort).sum::<u64>().max(1);
         let spare_pairs = team.spare_runs(events);
         if 2 * spare_pairs < screening_variants {
             return None;

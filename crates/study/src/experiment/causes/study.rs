@@ -193,7 +193,7 @@ impl<'a> CauseStudy<'a> {
         let mut unchanged_runs = team.run(0..1, &samplers);
         let roles = subject.file.workflow().map(ResolvedWorkflow::named_steps).unwrap_or_default();
         let variants = 2 * causes.len() as u64 + CONFIRMING_FACTOR * roles.len() as u64 + FURTHER_VARIANTS;
-        let planned_runs = subject.affordable_runs(unchanged_runs[0].events, variants)?;
+        let planned_runs = subject.affordable_runs_like(&unchanged_runs, variants)?;
         unchanged_runs.extend(team.run(1..planned_runs, &samplers));
         let runs = Self::revised_runs(subject, &unchanged_runs, planned_runs, variants);
 
@@ -574,7 +574,7 @@ fn further_suspects_to_confirm(suspects: &[Suspect<'_>], goal: RemedyGoal) -> Ve
 
 /// Returns the events and refused calls of a mean run.
 fn mean_effort(runs: &[TrialRun]) -> u64 {
-    runs.iter().map(|run| run.events + run.refusals).sum::<u64>() / runs.len().max(1) as u64
+    runs.iter().map(TrialRun::effort).sum::<u64>() / runs.len().max(1) as u64
 }
 
 /// Orders suspects by their effect on completion if that is the goal, and then by their weight.

@@ -6,7 +6,7 @@
 
 use crate::experiment::causes::minute_limits;
 use crate::experiment::causes::switches::Cause;
-use crate::experiment::causes::trial::Trial;
+use crate::experiment::causes::trial::{Trial, TrialRun};
 use crate::experiment::sweep::baseline_settings;
 use crate::experiment::work_bounds::{PLANNED as MAX_DRAWS, SerialShare};
 use crate::scenario::{Node, ScenarioFile};
@@ -123,6 +123,14 @@ impl<'a> Subject<'a> {
         }
         let wanted_runs = (FEWEST_EVENTS / events_per_run.max(1)).clamp(SCREENING_RUNS, MAX_SCREENING_RUNS);
         Some((runs_per_variant / 2).clamp(MIN_RUNS_FOR_INTERVAL, wanted_runs))
+    }
+
+    /// Like `affordable_runs`, if one run of a variant costs as much as all the `probes`. Refusals lower the number of
+    /// runs, but do not rule out a study, because the remedies for a rate limit matter most when it is tight.
+    pub(super) fn affordable_runs_like(&self, probes: &[TrialRun], variants: u64) -> Option<u64> {
+        let _ = self.affordable_runs(probes.iter().map(|run| run.events).sum(), variants)?;
+        let effort = probes.iter().map(TrialRun::effort).sum();
+        Some(self.affordable_runs(effort, variants).unwrap_or(MIN_RUNS_FOR_INTERVAL))
     }
 
     /// Returns the number of runs that a study of several teams may add to a sweep.

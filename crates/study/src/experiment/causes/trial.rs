@@ -56,13 +56,18 @@ pub(crate) struct TrialRun {
     /// Dollars, or tokens if they have no price.
     pub(super) cost: f64,
     pub(crate) quality: f64,
-    /// Roughly the number of events, which is what the run costs to simulate.
+    /// Roughly the number of events other than refusals.
     pub(crate) events: u64,
     /// Calls that a rate limit refused. They are not among the `events`, but also take time to simulate.
     pub(crate) refusals: u64,
 }
 
 impl TrialRun {
+    /// Returns what the run costs to simulate. Far beyond a rate limit, that is mostly refusals.
+    pub(crate) fn effort(&self) -> u64 {
+        self.events + self.refusals
+    }
+
     /// Returns the dollars spent, which are 0 without prices.
     pub(crate) fn money(&self) -> f64 {
         let [_seconds, money, ..] = self.usage;

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use crate::engine::Samplers;
-use crate::experiment::replication::identical_runs::has_identical_runs;
-use crate::experiment::replication::run_counter::count_runs;
-use crate::record::{Ending, Metrics, Stats};
+use crate::experiment::replication::identical_runs::has_identical_runs_unless_refused;
+use crate::experiment::replication::run_counter::RunTally;
+use crate::record::{Ending, IncidentKind, Metrics, Stats};
 use crate::simulation::Simulator;
 use crate::spec::Spec;
 use crate::workload::TaskGraph;
@@ -27,23 +27,30 @@ pub(crate) fn measure_each_run(
     on_run: &mut dyn FnMut(u64, &Metrics, &Stats),
 ) {
     let mut stats = Stats::new(spec.team_prices());
-    let are_runs_identical = has_identical_runs(spec);
+    let are_runs_identical = has_identical_runs_unless_refused(spec);
     let mut repeated: Option<Metrics> = None;
-    let mut runs = 0;
+    let mut tally = RunTally::default();
 
     for_each_run(spec, replications, samplers, on_draw, &mut |simulator, replication| {
-        runs += 1;
         if let Some(metrics) = &repeated {
+            tally.add(metrics);
             return on_run(replication, metrics, &stats);
         }
         let metrics = simulator.measure(replication, &mut stats, stop);
+        tally.add(&metrics);
+        if tally.is_due() {
+            tally.publish();
+        }
         on_run(replication, &metrics, &stats);
         // The order of replies can decide what a run has done when a limit ends it.
-        if are_runs_identical && metrics.ending == Ending::Completed {
+        if are_runs_identical
+            && metrics.ending == Ending::Completed
+            && metrics.incidents.of(IncidentKind::CallRefused) == 0
+        {
             repeated = Some(metrics);
         }
     });
-    count_runs(runs);
+    tally.publish();
 }
 
 /// Calls `run` with a simulator for each replication. If the work is random, `on_draw` sees each graph before its run.

@@ -7,11 +7,18 @@
 use crate::engine::Time;
 use crate::simulation::{DependencyCheck, Pacing};
 use crate::spec::{Rules, Spec};
-use crate::team::{Agent, Batching, Consistency, Fallibility, Latency, Profile, Role, Tokens, Variation};
+use crate::team::{
+    Agent, Batching, Consistency, Fallibility, Latency, LimitScope, Profile, Role, Tokens, Variation, WhenLimited,
+};
 use crate::workload::{Task, TaskGraph};
 
 /// Returns true if the figures of a completed run cannot depend on its random numbers.
 pub(super) fn has_identical_runs(spec: &Spec<'_>) -> bool {
+    spec.rules.provider.limits.is_empty() && has_identical_runs_unless_refused(spec)
+}
+
+/// Returns true if all runs are the same, provided that one of them completes without a refused call.
+pub(super) fn has_identical_runs_unless_refused(spec: &Spec<'_>) -> bool {
     spec.architecture.is_indifferent_to_order()
         && has_no_mechanisms(spec)
         && has_equal_constant_agents(spec.team)
@@ -25,7 +32,19 @@ fn has_no_mechanisms(spec: &Spec<'_>) -> bool {
         && spec.consistency == Consistency::LastWriterWins
         && spec.dependency_check == DependencyCheck::Claim
         && spec.resources.is_empty()
-        && *spec.rules == Rules::default()
+        && has_only_refusing_limits(&spec.rules)
+}
+
+/// Returns true if the only rules, if any, are rate limits that the whole team shares and that refuse calls. Such a
+/// limit sees the same calls in any order of the agents, and does nothing until it refuses one.
+fn has_only_refusing_limits(rules: &Rules) -> bool {
+    let mut limits_alone = Rules::default();
+    limits_alone.provider.limits.clone_from(&rules.provider.limits);
+    limits_alone.provider.counting.clone_from(&rules.provider.counting);
+
+    let mut limits = rules.provider.limits.iter();
+    *rules == limits_alone
+        && limits.all(|limit| limit.scope == LimitScope::Team && limit.when_limited == WhenLimited::Error)
 }
 
 fn has_equal_constant_agents(team: &[Agent]) -> bool {

@@ -12,3 +12,4 @@ pub(crate) use each_run::measure_each_run;
 pub use replications::Replications;
 #[doc(hidden)]
 pub use run_counter::RunCounter;
+pub(crate) use run_counter::RunTally;

@@ -14,7 +14,7 @@ use crate::experiment::scenario_notes::question::{AskedPoints, borrowed};
 use crate::experiment::scenario_notes::replaced_parameters;
 use crate::experiment::scenario_notes::winners::{self, IdleCause};
 use crate::problem::Note;
-use crate::record::Metrics;
+use crate::record::{IncidentKind, Metrics};
 use crate::scenario::keys::is_descriptive;
 use crate::scenario::{Node, ScenarioFile, is_learned_profile, overlap};
 use crate::spec::Spec;
@@ -29,8 +29,10 @@ const UNTRIED_KEYS: &str =
     "workload architecture seed scaling agents count name about origin role base prices behaviour task";
 /// Keys that only group others.
 const GROUPING_KEYS: [&str; 3] = ["team", "profile", "members"];
-/// The maximum number of tasks that the runs of the changed scenario may have in all, when one setting is tested.
+/// A setting is not tested if one run of every point has more tasks than this in all.
 const MAX_TASKS: usize = 200_000;
+/// The points get further runs until these add up to this many events, counting one for each task and each refusal.
+const MAX_EVENTS: usize = 200_000;
 /// The maximum number of runs of a point.
 const MAX_RUNS: usize = 20;
 /// Trying a key builds the workload again, so the keys of a larger job are not tried.
@@ -89,8 +91,8 @@ pub(super) fn of_setting(
 }
 
 /// Returns a note for each key of the file that changes the settings but none of the runs, unless a `known` note covers
-/// it.
-pub(super) fn notes(question: &AskedPoints, known: &[Note]) -> Vec<Note> {
+/// it or it is among the `untried` paths.
+pub(super) fn notes(question: &AskedPoints, known: &[Note], untried: &[String]) -> Vec<Note> {
     let file = &question.file;
     let runs = TrialRuns::new(question, None);
     let Some(Trial { scenario: first_scenario, .. }) = runs.points.first().and_then(|point| point.trial(question))
@@ -104,7 +106,7 @@ pub(super) fn notes(question: &AskedPoints, known: &[Note]) -> Vec<Note> {
         return Vec::new();
     }
 
-    let mut search = KeySearch { runs: &runs, known, found: Vec::new() };
+    let mut search = KeySearch { runs: &runs, known, untried, found: Vec::new() };
     search.visit("", file.root());
     search.found
 }
@@ -132,6 +134,7 @@ enum InnerKeys {
 struct KeySearch<'a> {
     runs: &'a TrialRuns<'a>,
     known: &'a [Note],
+    untried: &'a [String],
     found: Vec<Note>,
 }
 
@@ -160,6 +163,9 @@ impl KeySearch<'_> {
         let file = &question.file;
         // A key that the points vary is not tried as a whole, but it may contain other keys that they leave alone.
         if is_varied(question, path) {
+            return InnerKeys::Try;
+        }
+        if self.untried.iter().any(|untried| overlap(untried, path)) {
             return InnerKeys::Try;
         }
         let has_note = self.known.iter().filter_map(Note::key).any(|key| overlap(key, path));
@@ -224,6 +230,15 @@ struct ComparedPoint<'a> {
     runs: &'a PointRuns,
     original: &'a Trial,
     changed: Trial,
+}
+
+impl ComparedPoint<'_> {
+    /// Estimates the events of a run from the first one. A team far beyond a rate limit has many refusals for each task.
+    fn events(&self) -> usize {
+        let first_run = self.runs.first.get().and_then(|runs| runs.first());
+        let refusals = first_run.map_or(0, |run| run.incidents.of(IncidentKind::CallRefused));
+        self.original.scenario.graph.len() + refusals as usize
+    }
 }
 
 impl PointRuns {
@@ -322,8 +337,8 @@ impl<'a> TrialRuns<'a> {
     /// Compares further runs of the first points, which are the question's sample. Returns the number of these runs,
     /// or `None` if any differs.
     fn compare_later_runs(&self, points: &[ComparedPoint<'_>]) -> Option<usize> {
-        let tasks: usize = points.iter().map(|point| point.original.scenario.graph.len()).sum();
-        let affordable_runs = (MAX_TASKS / tasks.max(1)).min(MAX_RUNS);
+        let events: usize = points.iter().map(ComparedPoint::events).sum();
+        let affordable_runs = (MAX_EVENTS / events.max(1)).clamp(1, MAX_RUNS);
         let later_runs = 1..affordable_runs as u64;
 
         let mut compared_runs = 0;

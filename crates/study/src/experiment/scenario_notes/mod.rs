@@ -23,13 +23,14 @@ use crate::problem::Note;
 impl AskedPoints {
     /// Returns all notes. The keys of the scenario are tried by leaving them out, which takes a few runs each.
     pub fn notes(&self) -> Vec<Note> {
-        self.notes_besides(&[])
+        self.notes_besides(&[], &[])
     }
 
-    /// Like [`AskedPoints::notes`], but does not try the keys that the `known` notes are about.
-    pub fn notes_besides(&self, known: &[Note]) -> Vec<Note> {
+    /// Like [`AskedPoints::notes`], but does not try the keys that the `known` notes are about, or the `untried`
+    /// paths.
+    pub fn notes_besides(&self, known: &[Note], untried: &[String]) -> Vec<Note> {
         let reasoned = self.reasoned_notes();
-        let idle = idle_keys::notes(self, &[known, &reasoned].concat());
+        let idle = idle_keys::notes(self, &[known, &reasoned].concat(), untried);
         [reasoned, idle].concat()
     }
 

@@ -170,9 +170,14 @@ fn runs_out_of_attempts(scenario: &Scenario) -> bool {
     }
 
     let mut has_given_up = false;
-    Replications::run_on(scenario, 0..TRIAL_RUNS, &Samplers::default(), Digest::default(), |run| {
-        has_given_up |= run.incidents.of(IncidentKind::CallRefused) > run.incidents.of(IncidentKind::CallRetried);
-    });
+    for replication in 0..TRIAL_RUNS {
+        Replications::run_on(scenario, replication..replication + 1, &Samplers::default(), Digest::default(), |run| {
+            has_given_up = run.incidents.of(IncidentKind::CallRefused) > run.incidents.of(IncidentKind::CallRetried);
+        });
+        if has_given_up {
+            break;
+        }
+    }
     has_given_up
 }
 

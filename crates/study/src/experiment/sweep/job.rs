@@ -9,8 +9,8 @@ use crate::engine::{Digest, Samplers};
 use crate::experiment::Replications;
 use crate::experiment::advice::RuleMetrics;
 use crate::experiment::batches::BatchSums;
-use crate::experiment::replication::measure_each_run;
 use crate::experiment::replication::runner::{self, PIECE};
+use crate::experiment::replication::{RunTally, measure_each_run};
 use crate::experiment::requests::RequestSample;
 use crate::experiment::result::PointResult;
 use crate::experiment::sweep::accumulator::PointAccumulator;
@@ -26,8 +26,6 @@ const ROUND: u64 = 1 << 18;
 const PIECES_PER_THREAD: u64 = 16;
 /// With fewer pieces for each thread, the slowest piece would leave the other threads idle, so they share each piece.
 const ENOUGH_PIECES_PER_THREAD: usize = 8;
-/// A piece reports its finished runs whenever they have made this many calls, which take about 10 ms.
-const CALLS_PER_REPORT: u64 = 20_000;
 
 /// Control of a running sweep.
 pub struct Control<'a> {
@@ -182,24 +180,20 @@ fn run_share(
     (runs, works)
 }
 
-/// Finished runs that `Control::done` has not received yet. Reporting each short run would slow the threads down.
+/// Finished runs that `Control::done` has not received yet.
 #[derive(Default)]
-struct UnreportedRuns {
-    runs: u64,
-    calls: u64,
-}
+struct UnreportedRuns(RunTally);
 
 impl UnreportedRuns {
     fn add(&mut self, run: &Metrics, control: &Control<'_>) {
-        self.runs += 1;
-        self.calls += u64::from(run.llm_calls);
-        if self.calls >= CALLS_PER_REPORT {
+        self.0.add(run);
+        if self.0.is_due() {
             self.report(control);
         }
     }
 
     fn report(&mut self, control: &Control<'_>) {
-        let runs = std::mem::take(self).runs;
+        let runs = std::mem::take(&mut self.0).runs;
         if runs > 0 {
             (control.done)(runs);
         }
