@@ -37,6 +37,7 @@ use crate::report::recordings::workflow::CapacityReport;
 use crate::report::runs::setting::RunSetting;
 use crate::report::selection::compare::as_sweep;
 use crate::report::selection::compare_report::CompareReport;
+use crate::report::selection::compared_conditions::ComparedConditions;
 use crate::report::selection::concurrency;
 use crate::report::selection::optimal::runs_to_be_sure;
 use crate::report::selection::optimal_report::{OptimalReport, SizeSearch};
@@ -181,6 +182,7 @@ impl Job {
 
         let grounds = self.comparison_grounds(variants, &result.rows, &findings, replications);
         let report = CompareReport {
+            conditions: ComparedConditions::new(file, variants, &result, &findings.focus),
             comparisons,
             rows: result,
             findings: findings.clone(),

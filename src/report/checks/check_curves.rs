@@ -11,6 +11,7 @@ use crate::experiment::baseline::curve::GUSTAFSON_PARAMETER;
 use crate::experiment::baseline::{CheckVerdict, Checked, MetricOutcome, PointOutcome, RuleOutcome, UTILISATION};
 use crate::experiment::result::{axis_name, axis_number, curve_of};
 use crate::problem::plural;
+use crate::report::checks::curve_change::shown_reason;
 use crate::report::checks::figures::{figure_name, shown, total_behind};
 use crate::report::checks::mermaid::{BeforeAndNow, ChartPoint};
 use crate::report::checks::result::CheckResult;
@@ -135,7 +136,7 @@ fn section(result: &CheckResult, curve: &str, points: &[&PointOutcome], along: A
     let title = if name.is_empty() { scenario.to_owned() } else { format!("{scenario}: {name}") };
     let _ = writeln!(text, "\n#### {}\n", markdown(&title));
     if let Some(rule) = law_rule(result.rules(), curve) {
-        text.push_str(&law_paragraph(rule));
+        text.push_str(&law_paragraph(result, rule));
     }
 
     let shown_points: Vec<PointOutcome> = points.iter().map(|point| as_shown(result, point)).collect();
@@ -166,8 +167,12 @@ fn law_rule<'a>(rules: &'a [RuleOutcome], curve: &str) -> Option<&'a RuleOutcome
     rules.iter().find(|rule| rule.curve == curve && rule.rule == "law")
 }
 
-fn law_paragraph(rule: &RuleOutcome) -> String {
-    if rule.verdict.is_change() { format!("**The shape changed:** {}.\n\n", rule.reason) } else { String::new() }
+fn law_paragraph(result: &CheckResult, rule: &RuleOutcome) -> String {
+    if rule.verdict.is_change() {
+        format!("**The shape changed:** {}.\n\n", shown_reason(result, rule))
+    } else {
+        String::new()
+    }
 }
 
 /// Returns the figure to draw: the time, unless another figure has a graver verdict. Overloaded points have no time, so

@@ -248,7 +248,7 @@ fn describe_shape(change: &CurveChange, result: &CheckedScenario) -> Option<Stri
     let of_advised = changed.iter().find(|rule| advised.as_ref() == Some(&rule.curve));
     let curve = &of_advised.or(changed.first())?.curve;
 
-    let law = changed.iter().find(|rule| rule.curve == *curve && rule.rule == "law");
+    let law = changed.iter().find(|rule| rule.curve == *curve && rule.rule == "law" && !hides_loss(result, rule));
     let text = match (law, describe_speedup(change, result, curve)) {
         (Some(law), Some((_, figures))) => format!("{} ({figures})", law.reason),
         (Some(law), None) => law.reason.clone(),
@@ -268,13 +268,32 @@ fn describe_shape(change: &CurveChange, result: &CheckedScenario) -> Option<Stri
     Some(format!("{name} changed: {text}"))
 }
 
+/// Returns why a rule has its verdict, for people to read.
+pub(super) fn shown_reason<'a>(result: &CheckedScenario, rule: &'a RuleOutcome) -> &'a str {
+    if hides_loss(result, rule) { "the largest team has lost speedup" } else { &rule.reason }
+}
+
+/// Returns true if a curve has changed to a rising shape, although its largest team has lost speedup. A lower curve can
+/// lose its plateau, and saying that it keeps rising would then read as good news.
+fn hides_loss(result: &CheckedScenario, rule: &RuleOutcome) -> bool {
+    let is_now_rising =
+        rule.rule == "law" && rule.verdict.is_change() && !matches!(rule.now.as_str(), "saturation" | "usl" | "no law");
+    is_now_rising
+        && ends_of_curve(result, &rule.curve)
+            .is_some_and(|[(_, small), (_, large)]| small[1] / large[1] < small[0] / large[0])
+}
+
+/// Returns the size of the smallest and of the largest team of a curve, each with its time before and now.
+fn ends_of_curve(result: &CheckedScenario, curve: &str) -> Option<[(u32, [f64; 2]); 2]> {
+    let points = result.points().iter().filter(|point| curve_of(&result.axes, &point.axes) == curve);
+    let timed = points.filter_map(|point| Some((point.agents, makespans(point)?)));
+    Some([timed.clone().min_by_key(|(size, _)| *size)?, timed.max_by_key(|(size, _)| *size)?])
+}
+
 /// Compares the largest team of a curve with the smallest. Returns a sentence, such as `the speedup of 16 agents went
 /// from 16x to 4.0x`, and its short form, `16 agents: 16x -> 4.0x`.
 fn describe_speedup(change: &CurveChange, result: &CheckedScenario, curve: &str) -> Option<(String, String)> {
-    let on_curve = result.points().iter().filter(|point| curve_of(&result.axes, &point.axes) == curve);
-    let timed: Vec<(u32, [f64; 2])> = on_curve.filter_map(|point| Some((point.agents, makespans(point)?))).collect();
-    let &(smallest, small_times) = timed.iter().min_by_key(|(size, _)| *size)?;
-    let &(largest, large_times) = timed.iter().max_by_key(|(size, _)| *size)?;
+    let [(smallest, small_times), (largest, large_times)] = ends_of_curve(result, curve)?;
 
     // If the work grows with the team, a ratio of times is not a speedup.
     let does_work_grow = result.rules().iter().any(|rule| rule.curve == curve && rule.rule == GUSTAFSON_PARAMETER);

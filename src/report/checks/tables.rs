@@ -9,6 +9,7 @@ use crate::engine::OrderBy;
 use crate::experiment::baseline::{CheckVerdict, ClaimStatus, MetricOutcome, PointOutcome};
 use crate::report::checks::assertion_sentence;
 use crate::report::checks::check_curves::compare_points;
+use crate::report::checks::curve_change::shown_reason;
 use crate::report::checks::figures::{figure_name, shown};
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::scenario::{claim_found_with, short_difference, tolerance};
@@ -132,8 +133,11 @@ pub(super) fn rules(entries: &[CheckResult]) -> Table {
     for entry in entries {
         for rule in entry.rules().iter().filter(|rule| rule.verdict.is_change() || !rule.reason.is_empty()) {
             let verdict = if rule.verdict.is_change() { "changed" } else { rule.verdict.name() };
-            let verdict =
-                if rule.reason.is_empty() { verdict.to_owned() } else { format!("{verdict}: {}", rule.reason) };
+            let verdict = if rule.reason.is_empty() {
+                verdict.to_owned()
+            } else {
+                format!("{verdict}: {}", shown_reason(entry, rule))
+            };
             let [name, recorded, now] = match rule.rule.as_str() {
                 "law" => ["shape", shape_name(&rule.recorded), shape_name(&rule.now)],
                 "peak_agents" => ["peak", rule.recorded.as_str(), rule.now.as_str()],

@@ -5,7 +5,7 @@ use serde_json::Value;
 use crate::experiment::advice::TimeMetric;
 use crate::experiment::causes::{Diagnosis, RemedyGoal};
 use crate::problem::Note;
-use crate::record::{ClassTimes, Ending, IncidentKind, Metrics};
+use crate::record::{ClassTimes, Ending, IncidentKind};
 use crate::report::document::{Detail, Document, Report};
 use crate::report::footer;
 use crate::report::render::lane_chart::LaneChart;
@@ -84,8 +84,7 @@ impl<'a> DiagnosedRun<'a> {
 
     fn count_lines(&self, detail: Detail) -> Vec<LabelledLine> {
         let run = &self.report.run;
-        let served_calls = run.llm_calls.saturating_sub(run.incidents.of(IncidentKind::RetriesExhausted));
-        let mut lines = vec![counts::calls(&Metrics { llm_calls: served_calls, ..*run }, self.shows_tokens())];
+        let mut lines = vec![counts::calls(&counts::with_served_calls(run), self.shows_tokens())];
         if !detail.is_screen() {
             lines.extend(self.detail_lines());
         }

@@ -2,7 +2,7 @@
 
 pub mod attribution;
 pub(super) mod budget;
-pub(super) mod counts;
+pub(crate) mod counts;
 pub(crate) mod delay;
 pub(super) mod diagnosed_run;
 pub(super) mod law_line;

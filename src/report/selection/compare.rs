@@ -338,11 +338,7 @@ fn standard_cells(
             request_cell(row, RequestFigure::Cost, number::money),
         ]
     } else {
-        [
-            sweep_table::mean(row, "llm_calls", number::mean_count),
-            sweep_table::tokens(row),
-            sweep_table::mean(row, "cost", number::money),
-        ]
+        [sweep_table::calls(row), sweep_table::tokens(row), sweep_table::mean(row, "cost", number::money)]
     };
 
     let time_share = |part: &str| Cell::shown((row.completed > 0).then(|| row.shares.part(part)), number::percent);

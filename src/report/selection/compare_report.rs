@@ -17,6 +17,7 @@ use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::runs::setting::RunSetting;
+use crate::report::selection::compared_conditions::ComparedConditions;
 use crate::report::selection::team_lines::TeamLines;
 use crate::report::selection::{compare, refused};
 use crate::report::sweeps::sweep_answer::SweepAnswer;
@@ -36,6 +37,8 @@ pub(crate) struct CompareReport {
     pub(crate) rows: SweepResult,
     /// The advice and the doubts that follow from `rows`.
     pub(crate) findings: Arc<Findings>,
+    /// The same rows as a sweep over conditions, if the variants offer no choice.
+    pub(crate) conditions: Option<ComparedConditions>,
     pub(crate) workflow: WorkflowView,
     pub(crate) replications: u64,
     pub(crate) has_prices: bool,
@@ -69,6 +72,11 @@ impl CompareReport {
         let advice = answer.headline();
         let doubts = sentences(&self.workflow.doubts()).into_iter().filter(|doubt| !advice.contains(doubt)).collect();
         answer.with_headline([advice, doubts].concat())
+    }
+
+    /// Returns the advice that people read. Unlike the `answer` in JSON, it does not choose between conditions.
+    fn shown_answer(&self) -> SweepAnswer<'_> {
+        self.conditions.as_ref().map_or_else(|| self.answer(), ComparedConditions::answer)
     }
 
     fn is_overloaded(&self, row: &PointResult) -> bool {
@@ -132,7 +140,10 @@ impl CompareReport {
                 .iter()
                 .position(|row| row.agents == entry.row.agents && row.architecture == entry.row.architecture)
         });
-        let points = answer.points();
+        let mut points = answer.points();
+        if let Some(conditions) = &self.conditions {
+            points.marks = conditions.answer().points().marks;
+        }
         let teams = answer.team_table(&points, rows.collect());
         let mut table = teams.figures(&format!("with {size}"));
         let mut legend = teams.legend(&table);
@@ -218,14 +229,17 @@ impl Report for CompareReport {
             shown.iter().filter_map(|comparison| self.without_overloaded(comparison)).collect();
 
         let mut document = Document::titled(format!("{}: a comparison", self.rows.scenario));
-        document.wrapped_headline(answer.headline()).gap();
+        let shown_answer = self.shown_answer();
+        document.wrapped_headline(shown_answer.headline()).gap();
 
         if detail.is_page() {
             let differences: String = ranked
                 .iter()
-                .filter_map(|comparison| compare::differences_in_terms(comparison, answer.advised(), terms))
+                .filter_map(|comparison| compare::differences_in_terms(comparison, shown_answer.advised(), terms))
                 .collect();
-            document.figure("Teams", &answer.page_chart().unwrap_or_default()).figure("Differences", &differences);
+            document
+                .figure("Teams", &shown_answer.page_chart().unwrap_or_default())
+                .figure("Differences", &differences);
             if !terms.is_workflow {
                 document.figure("Details", &sweep_page::pictures(&self.rows));
             }
@@ -280,7 +294,7 @@ impl Advice for CompareReport {
     }
 
     fn headline(&self) -> Vec<String> {
-        self.answer().headline()
+        self.shown_answer().headline()
     }
 
     fn sweep(&self) -> Option<SweepAnswer<'_>> {

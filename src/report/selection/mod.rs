@@ -2,6 +2,7 @@
 
 pub mod compare;
 pub(crate) mod compare_report;
+pub(crate) mod compared_conditions;
 pub(crate) mod concurrency;
 pub(crate) mod designs;
 mod front_panel;

@@ -169,7 +169,7 @@ fn cells(row: &PointResult, focus: &Focus, is_fastest: bool, is_cheapest: bool) 
         amdahl,
         gustafson,
         Cell::speedup(Some(row.laws.work_span)),
-        mean_cell("llm_calls", number::mean_count),
+        calls(row),
         tokens(row),
         mean_cell("cost", number::money).tinted(good_if(is_cheapest)),
         Cell::shown(row.cost_per_completed(), number::money),
@@ -197,6 +197,12 @@ fn quantile(row: &PointResult, metric: &str, read_quantile: fn(&Summary) -> f64,
 /// Returns the cell of a metric's mean.
 pub(in crate::report) fn mean(row: &PointResult, metric: &str, show: fn(f64) -> String) -> Cell {
     Cell::shown(row.metric(metric).map(|summary| summary.mean), show)
+}
+
+/// Returns a cell that shows the answered calls. Its value in CSV also counts the calls that used up their retries.
+pub(in crate::report) fn calls(row: &PointResult) -> Cell {
+    let shown = Cell::shown(row.served_calls(), number::mean_count).shown;
+    Cell { shown, ..mean(row, "llm_calls", number::mean_count) }
 }
 
 /// Returns the cell of the mean makespan with its interval.

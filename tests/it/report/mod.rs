@@ -6,6 +6,7 @@ mod answers;
 mod application;
 mod architectures;
 mod choice_screens;
+mod consistent_screens;
 mod critical_path;
 mod diagrams;
 mod findings;

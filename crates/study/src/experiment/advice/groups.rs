@@ -127,6 +127,11 @@ impl SweepAdvice {
         if let Some(decision) = self.decision(rows) {
             return Some(decision.choice);
         }
+        self.choose_in_order(rows)
+    }
+
+    /// Like `choose`, but an exact tie goes to the team that comes first in `rows`.
+    pub(crate) fn choose_in_order(&self, rows: &[usize]) -> Option<TeamChoice> {
         let (contender_rows, contenders) = select_contenders(rows, &self.contenders);
         let teams: Vec<Candidate> = contenders.iter().map(|contender| contender.team).collect();
         Some(choose(&teams, &AdviceGoal::default())?.reindexed(&contender_rows))

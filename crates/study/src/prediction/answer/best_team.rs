@@ -92,7 +92,7 @@ pub struct CurveStudy {
     /// What a sweep advises in each contest in which some point has changed, the largest move first.
     pub advice: Vec<BestTeam>,
     /// The entries of `best_teams` in JSON. They are the `advice`, unless that has not moved but the best size within a
-    /// single curve has. They are then the best size of each curve.
+    /// single curve has. They are then the best size of each curve. Exact ties follow the order of the baseline.
     pub teams: Vec<BestTeam>,
     /// The cause that the change has made clearly larger, if there is one.
     pub grown_cause: Option<GrownCause>,
@@ -121,13 +121,15 @@ impl CurveStudy {
         let file = alignment.file;
         // Neither votes nor work that grows with the team have a best team.
         let mut by_curve = Vec::new();
+        let mut as_swept = None;
         let mut advice = if Subject::of(file) == Subject::Votes || file.is_scaled() {
             Vec::new()
         } else if file.workflow().is_some() {
             comparison.advise_workflow().unwrap_or_default()
         } else {
-            by_curve = comparison.advise_teams(&is_agents);
-            comparison.advise_teams(&|path| is_agents(path) || is_choice(path))
+            by_curve = comparison.advise_teams(is_agents, TieOrder::Baseline);
+            as_swept = Some(comparison.advise_teams(is_team_axis, TieOrder::Sweep));
+            comparison.advise_teams(is_team_axis, TieOrder::Baseline)
         };
         sort_by_move(&mut advice);
         sort_by_move(&mut by_curve);
@@ -140,6 +142,8 @@ impl CurveStudy {
             team.ranking = comparison.ranking(*row);
         }
 
+        let mut advice = as_swept.unwrap_or(advice);
+        sort_by_move(&mut advice);
         let (former_row, grown_cause) = match advice.first() {
             Some((team, row)) => {
                 let former_row = checked.points.iter().position(|point| point.axes == team.before.axes);
@@ -151,6 +155,19 @@ impl CurveStudy {
         let [advice, teams] = [advice, teams].map(|teams| teams.into_iter().map(|(team, _)| team).collect());
         CurveStudy { advice, teams, grown_cause, capacity: former_row.and_then(|row| comparison.capacity_change(row)) }
     }
+}
+
+/// The order of the points, which decides between teams with the same figures.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum TieOrder {
+    /// Sorted by name.
+    Baseline,
+    /// As the scenario lists them.
+    Sweep,
+}
+
+fn is_team_axis(path: &str) -> bool {
+    is_agents(path) || is_choice(path)
 }
 
 /// Puts the team that has moved most first.
@@ -238,15 +255,28 @@ impl<'a> Comparison<'a> {
     }
 
     /// Returns the best team of each contest, with its present row. Teams compete on the axes that are `is_chosen`.
-    fn advise_teams(&self, is_chosen: &dyn Fn(&str) -> bool) -> Vec<(BestTeam, usize)> {
+    fn advise_teams(&self, is_chosen: fn(&str) -> bool, order: TieOrder) -> Vec<(BestTeam, usize)> {
         let [before, now] =
             [&self.rows.before, &self.rows.now].map(|sweep| SweepAdvice::new(sweep, &self.focus.with_overloads(sweep)));
         let conditions = self.axes_where(&|path| !is_chosen(path));
-        let contests = group_rows(&self.rows.now, &conditions).into_iter().filter_map(|rows| {
-            let advised = [&before, &now].map(|advice| Some(advice.choose(&rows)?.team));
+        let contests = group_rows(&self.rows.now, &conditions).into_iter().filter_map(|mut rows| {
+            if order == TieOrder::Sweep {
+                rows.order_by_key(|&row| self.place_in_sweep(row));
+            }
+            let advised = [&before, &now].map(|advice| Some(advice.choose_in_order(&rows)?.team));
             self.best_team(&rows, advised)
         });
         contests.collect()
+    }
+
+    /// Returns the position of a row's value on each axis of the scenario. A value that is no longer listed comes last.
+    fn place_in_sweep(&self, row: usize) -> Vec<usize> {
+        let mut place = Vec::new();
+        for axis in self.file.axes() {
+            let value = self.settings[row].iter().find(|(path, _)| *path == axis.path).map(|(_, value)| label(value));
+            place.push(axis.values.iter().position(|listed| Some(label(listed)) == value).unwrap_or(usize::MAX));
+        }
+        place
     }
 
     /// Like `advise_teams`, for the concurrency or the slots of a workflow.
@@ -376,7 +406,9 @@ impl<'a> Comparison<'a> {
 
         let is_other_curve = advised.is_some_and(|row| !curve.contains(&row));
         let other_curve = is_other_curve.then(|| curve_of(&self.rows.now.axes, &self.rows.now.rows[row].axes));
-        Some(GrownCause { other_curve, ranking: now.grown_since(&before)? })
+        let [former_time, time] = [&self.rows.before, &self.rows.now].map(|sweep| sweep.rows[row].metric("makespan_s"));
+        let slowdown = time?.mean / former_time?.mean;
+        Some(GrownCause { other_curve, ranking: now.grown_since(&before, slowdown)? })
     }
 
     /// Returns true if a row clearly takes longer, or is more overloaded.

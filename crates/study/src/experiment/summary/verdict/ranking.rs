@@ -41,9 +41,12 @@ impl CauseRanking {
         CauseRanking { row, agents, causes, together, diagnosis }
     }
 
-    /// Keeps only the cause whose share of the time has grown most since `before`. Returns `None` unless that growth is
-    /// notable, and more than chance.
-    pub(crate) fn grown_since(mut self, before: &CauseRanking) -> Option<CauseRanking> {
+    /// Keeps only the cause that best explains why the team takes `slowdown` times as long as `before`. Returns `None`
+    /// unless the share of some cause has grown notably, and by more than chance.
+    ///
+    /// One cause can inflate another, as conflicts do to variable task times. The one to blame is that without which
+    /// both versions would take most nearly the same time.
+    pub(crate) fn grown_since(mut self, before: &CauseRanking, slowdown: f64) -> Option<CauseRanking> {
         if before.diagnosis.is_partial {
             self.causes.retain(|finding| before.diagnosis.has_measured(&finding.cause));
             self.together = None;
@@ -54,18 +57,22 @@ impl CauseRanking {
             let pair = &self.causes[..self.causes.len().min(2)];
             let alone = pair.iter().map(|finding| before.saving_of(&finding.cause));
             let former = alone.chain(before.together.map(|effect| effect.time));
-            if growth(former.max_by(|a, b| a.estimate.total_cmp(&b.estimate))?, together.time).is_some() {
+            if has_grown(former.max_by(|a, b| a.estimate.total_cmp(&b.estimate))?, together.time) {
                 self.causes.truncate(2);
                 return Some(self);
             }
             self.together = None;
         }
 
-        let grown = self
-            .causes
-            .iter()
-            .filter_map(|finding| Some((finding, growth(before.saving_of(&finding.cause), finding.effect.time)?)));
-        let (finding, _) = grown.max_by(|(_, a), (_, b)| a.total_cmp(b))?;
+        let mut suspects = Vec::new();
+        for finding in &self.causes {
+            let former = before.saving_of(&finding.cause);
+            if has_grown(former, finding.effect.time) {
+                let unexplained = slowdown * (1.0 - finding.effect.time.estimate) - (1.0 - former.estimate);
+                suspects.push((finding, unexplained.abs()));
+            }
+        }
+        let (finding, _) = suspects.into_iter().min_by(|(_, a), (_, b)| a.total_cmp(b))?;
         self.causes = vec![finding.clone()];
         Some(self)
     }
@@ -77,9 +84,9 @@ impl CauseRanking {
     }
 }
 
-/// Returns the rise of a saved share, if it is notable and exceeds its margin of error.
-fn growth(before: Interval, now: Interval) -> Option<f64> {
+/// Returns true if the rise of a saved share is notable and exceeds its margin of error.
+fn has_grown(before: Interval, now: Interval) -> bool {
     let rise = now.estimate - before.estimate;
     let margin = (before.half_width * before.half_width + now.half_width * now.half_width).sqrt();
-    (rise >= NOTABLE && rise > margin).then_some(rise)
+    rise >= NOTABLE && rise > margin
 }
