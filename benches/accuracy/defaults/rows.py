@@ -29,6 +29,14 @@ def read_effects(text: str) -> dict[str, float]:
         effects[FIGURES[word]] = float(factor.replace(",", "")) - 1
     for percent, word in re.findall(r"(\d+) % of the \w+ (?:end up )?(fail|wrong)", text):
         effects[FIGURES[word]] = 1 - int(percent) / 100
+
+    # Sentences word these figures with verbs.
+    for percent, direction in re.findall(r"costs? (?:about )?(\d+) % (less|more)", text):
+        effects["cost"] = int(percent) / (100 if direction == "more" else -100)
+    for factor in re.findall(r"([\d.,]+) times as much", text):
+        effects["cost"] = float(factor.replace(",", "")) - 1
+    for percent in re.findall(r"fails? (?:about )?(\d+) % of the", text):
+        effects["finished"] = 1 - int(percent) / 100
     return effects
 
 
@@ -40,10 +48,13 @@ def read_rows(screen: str) -> list[Row]:
 
     rows = []
     if head := re.search(rf"rough effect on {TEAM}", block[0]):
-        for setting, wrapped in re.findall(rf"{SETTING}  +(.*)", re.sub(r"\n {4,}", "  ", block[0])):
-            effect = " ".join(wrapped.split())
+        for setting, effect in re.findall(rf"{SETTING}  +(.*)", block[0]):
             team = re.search(rf"\({TEAM}", effect) or head
             rows.append(Row(shlex.split(setting), int(team[1]), read_effects(effect)))
+    elif block[0].startswith("Assumed:\n"):
+        for sentence in " ".join(block[0].split()).split(" Otherwise, ")[1:]:
+            if found := re.match(rf"{TEAM}(.*?)\.{SETTING}", sentence):
+                rows.append(Row(shlex.split(found[3]), int(found[1]), read_effects(found[2])))
     else:
         text = " ".join(block[0].split())
         for setting, effect, size in re.findall(rf"With{SETTING}: roughly (.*?) \({TEAM}", text):

@@ -1,15 +1,17 @@
 //! One assumption in words: the setting to try instead, its rough effect, and the team on which that was measured.
 
 use crate::experiment::assumptions::{Assumption, AssumptionEffect, MovedFigure};
-use crate::problem::{one_line, plural};
+use crate::problem::{listed, one_line, plural};
 use crate::report::render::number;
-use crate::report::render::shell::shell_word;
+use crate::report::render::shell::shell_words;
 use crate::report::wording::conditions;
 
 /// Effects rest on fewer runs than the table of a report, so they are rounded to this many percentage points.
 const STEP: u32 = 5;
 /// The share in percent from which an increase is given as a factor.
 const WHOLE: u32 = 100;
+/// A brief sentence lists the settings of its team only if there are at most this many.
+const MOST_SETTINGS: usize = 2;
 
 pub(super) struct AssumedRow<'a> {
     pub(super) assumption: &'a Assumption,
@@ -17,10 +19,13 @@ pub(super) struct AssumedRow<'a> {
     pub(super) setting: Option<String>,
     /// Such as "20 % less time, 40 % lower cost".
     pub(super) effect: String,
+    /// The effects that the row quotes.
+    effects: Vec<&'a AssumptionEffect>,
     /// One of the effects, which identifies the team.
     pub(super) team: &'a AssumptionEffect,
     /// The largest change. It is 0 for tokens without a price.
     pub(super) weight: f64,
+    is_brief: bool,
 }
 
 impl<'a> AssumedRow<'a> {
@@ -35,19 +40,52 @@ impl<'a> AssumedRow<'a> {
         }
         effects.sort_by_key(|effect| (!effect.figure.is_share(), effect.figure != MovedFigure::Time));
 
-        let words: Vec<String> = assumption.arguments().iter().map(|word| shell_word(word)).collect();
+        let words = assumption.arguments();
         let weighed = effects.iter().filter(|effect| effect.figure != MovedFigure::Tokens);
         AssumedRow {
             assumption,
-            setting: (!words.is_empty()).then(|| words.join(" ")),
+            setting: (!words.is_empty()).then(|| shell_words(words)),
             effect: effects.iter().map(|effect| describe(effect)).collect::<Vec<_>>().join(", "),
             team: effects[0],
             weight: weighed.map(|effect| effect.change()).fold(0.0, f64::max),
+            effects,
+            is_brief,
         }
     }
 
+    /// Returns "Task times never vary. Otherwise, 8 agents take about 20 % more time."
+    pub(super) fn sentence(&self) -> String {
+        // Without the conditions of the team, the sentence says only what can happen.
+        let omits_conditions = self.is_brief && !self.team.is_workflow && self.team.settings.len() > MOST_SETTINGS;
+        let (subject, ending) = if omits_conditions {
+            (format!("{} with {} can", self.team_size(), one_line(&self.team.architecture)), "")
+        } else if self.team.is_workflow || self.team.agents == 1 {
+            (self.team_name(), "s")
+        } else {
+            (self.team_name(), "")
+        };
+
+        let mut predicates = Vec::new();
+        for effect in &self.effects {
+            let (verb, amount) = verb_and_amount(effect);
+            let about = if predicates.is_empty() && !omits_conditions { "about " } else { "" };
+            predicates.push(format!("{verb}{ending} {about}{amount}"));
+        }
+
+        let assumed = conditions::capitalised(self.assumption.text());
+        format!("{assumed}. Otherwise, {subject} {}.", listed(&predicates))
+    }
+
+    /// Returns the footnotes on the settings of some rows.
+    pub(super) fn explain_settings(rows: &[AssumedRow<'_>]) -> Vec<String> {
+        let mut notes: Vec<String> = rows.iter().filter_map(AssumedRow::explain_setting).map(str::to_owned).collect();
+        notes.sort_unstable();
+        notes.dedup();
+        notes
+    }
+
     /// Explains a setting whose name does not show how it relates to the assumption.
-    pub(super) fn explain_setting(&self) -> Option<&'static str> {
+    fn explain_setting(&self) -> Option<&'static str> {
         match self.assumption.key().rsplit('.').next()? {
             "idle" => Some("latency.idle is the time of a call that works on no task."),
             "run_by" => Some("run_by=harness lets ordinary code assign the tasks, without model calls."),
@@ -90,6 +128,18 @@ fn describe(effect: &AssumptionEffect) -> String {
         MovedFigure::Finished if effect.is_workflow => describe_share(effect, "of the requests fail"),
         MovedFigure::Finished => describe_share(effect, "of the runs fail"),
         _ => describe_share(effect, "of the tasks end up wrong"),
+    }
+}
+
+/// Words an effect as something that a team does, such as "take" and "20 % less time".
+fn verb_and_amount(effect: &AssumptionEffect) -> (&'static str, String) {
+    match effect.figure {
+        MovedFigure::Time => ("take", describe(effect)),
+        MovedFigure::Cost => ("cost", describe_amount(effect, ["less", "more", "as much"])),
+        MovedFigure::Tokens => ("use", describe(effect)),
+        MovedFigure::Finished if effect.is_workflow => ("fail", describe_share(effect, "of the requests")),
+        MovedFigure::Finished => ("fail", describe_share(effect, "of the runs")),
+        _ => ("get", describe_share(effect, "of the tasks wrong")),
     }
 }
 

@@ -4,6 +4,7 @@
 //! when the key is set to another value.
 
 use serde_json::Value;
+use unicode_width::UnicodeWidthStr;
 
 use crate::experiment::assumptions::Assumption;
 use crate::problem::{Note, one_line, plural};
@@ -14,6 +15,8 @@ use crate::report::wording::conditions::capitalised;
 
 /// A screen describes at most this many assumptions.
 const MOST_NAMED: usize = 4;
+/// A screen of several curves has less room, and describes at most this many.
+const MOST_NAMED_FOR_CURVES: usize = 3;
 /// At most this many further assumptions are mentioned without their effects.
 const MOST_BARE_KEYS: usize = 3;
 pub(crate) const LABEL: &str = "Assumed:";
@@ -73,22 +76,20 @@ pub(crate) fn add(document: &mut Document, assumptions: &[Assumption], detail: D
     if assumptions.is_empty() {
         return;
     }
-    let (rows, others) = select(assumptions, if detail.is_screen() { MOST_NAMED } else { usize::MAX });
-
-    let mut notes: Vec<String> = rows.iter().filter_map(AssumedRow::explain_setting).map(str::to_owned).collect();
-    notes.sort_unstable();
-    notes.dedup();
-    notes.extend(hint(&others));
+    // A team has settings only if they tell it from other curves.
+    let has_several_curves = assumptions.iter().flat_map(Assumption::effects).any(|effect| !effect.settings.is_empty());
+    let most_on_screen = if has_several_curves { MOST_NAMED_FOR_CURVES } else { MOST_NAMED };
+    let (rows, others) = select(assumptions, if detail.is_screen() { most_on_screen } else { usize::MAX });
 
     if let Some(list) = document.list_mut(LABEL) {
         list.extend(sentences(&rows));
         list.extend((!others.is_empty()).then(|| format!("and {}", plural(others.len(), "more default"))));
-    } else if detail.is_terminal()
-        && let Some(lines) = assumed_table::lines(LABEL, &rows, &notes, detail.width.min(detail.columns))
-    {
-        document.end_section().lines(lines);
+    } else if detail.is_terminal() {
+        let hint = one_line_hint(&others, detail.width.saturating_sub(assumed_table::GAP.len()));
+        let width = detail.width.min(detail.columns);
+        document.end_section().lines(assumed_table::lines(LABEL, &rows, hint.as_deref(), width));
     } else {
-        let items: Vec<String> = sentences(&rows).into_iter().chain(notes).collect();
+        let items = [sentences(&rows), AssumedRow::explain_settings(&rows)].concat();
         document.end_section().list(LABEL, &items);
     }
 }
@@ -136,8 +137,7 @@ fn select(assumptions: &[Assumption], most: usize) -> (Vec<AssumedRow<'_>>, Vec<
 /// Counts the assumptions that have no row, and names those that have a large effect or concern unstated tokens.
 fn hint(others: &[&Assumption]) -> Option<String> {
     let large = others.iter().filter(|other| other.has_large_effect() || other.moves_only_unstated_tokens());
-    let named: Vec<String> =
-        large.take(MOST_BARE_KEYS).map(|other| format!("{} ({})", other.text(), one_line(other.key()))).collect();
+    let named: Vec<String> = large.take(MOST_BARE_KEYS).map(|other| text_with_key(other)).collect();
 
     let count = others.len();
     if others.is_empty() {
@@ -149,6 +149,32 @@ fn hint(others: &[&Assumption]) -> Option<String> {
     } else {
         Some(format!("-v lists {count} more, including: {}.", named.join("; ")))
     }
+}
+
+/// Names the assumptions that have no row in `width` columns: in words if those fit, and otherwise by as many of their
+/// keys as fit.
+fn one_line_hint(others: &[&Assumption], width: usize) -> Option<String> {
+    if others.is_empty() {
+        return None;
+    }
+
+    let opening = format!("-v lists {} more", others.len());
+    let in_words: Vec<String> = others.iter().map(|other| text_with_key(other)).collect();
+    let keys: Vec<String> = others.iter().map(|other| short_key(other)).collect();
+    let mut candidates =
+        vec![format!("{opening}: {}.", in_words.join("; ")), format!("{opening}: {}.", keys.join(", "))];
+    candidates.extend((1..keys.len()).rev().map(|count| format!("{opening}, such as {}.", keys[..count].join(", "))));
+    candidates.into_iter().find(|line| line.width() <= width).or(Some(opening + "."))
+}
+
+fn text_with_key(assumption: &Assumption) -> String {
+    format!("{} ({})", assumption.text(), one_line(assumption.key()))
+}
+
+/// Returns the key of an assumption as its setting spells it.
+fn short_key(assumption: &Assumption) -> String {
+    let setting = assumption.arguments().iter().find_map(|word| word.split_once('='));
+    one_line(setting.map_or(assumption.key(), |(key, _)| key)).into_owned()
 }
 
 fn sentences(rows: &[AssumedRow<'_>]) -> Vec<String> {

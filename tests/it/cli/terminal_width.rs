@@ -38,11 +38,13 @@ fn narrow_terminal_shows_every_word_of_the_piped_output() {
 
         assert!(piped.lines().any(|line| line.chars().count() > 80), "{piped}");
         assert!(narrow.lines().all(|line| line.chars().count() <= 80), "{narrow}");
-        // The table of assumptions becomes sentences, which have no titles and add punctuation.
+        // The table of assumptions becomes sentences, which word the same settings and figures differently.
         let (body, assumed) = piped.split_once("  try instead").unwrap_or((&piped, ""));
-        for word in assumed.lines().skip(1).filter(|line| !line.starts_with("  Tested")).flat_map(str::split_whitespace)
+        let rows = assumed.lines().filter(|line| line.contains("--set "));
+        for word in
+            rows.flat_map(str::split_whitespace).filter(|word| word.contains('=') || word.parse::<f64>().is_ok())
         {
-            assert!(narrow.contains(word.trim_end_matches('.')), "{word} is lost:\n{narrow}");
+            assert!(narrow.contains(word), "{word} is lost:\n{narrow}");
         }
         for word in body.split_whitespace() {
             assert!(count(&narrow, word) >= count(body, word), "{word} is lost:\n{narrow}");

@@ -80,6 +80,30 @@ fn answer_warns_of_used_up_retries_in_place_of_the_note() {
 }
 
 #[test]
+fn offered_waiting_client_ends_the_warning_on_retries() {
+    let job = "--tasks 25 --latency 2s -n 1 -r 3 --set diagnosis.runs=0";
+    let setting = "--set rate_limits.when_limited=wait";
+
+    let refused = sweep(&format!("{job} --rate-limit 4"));
+    assert!(refused.contains(&format!("waits its turn, add {setting}.")), "{refused}");
+    let waiting = sweep(&format!("{job} --rate-limit 4 {setting}"));
+    assert!(!waiting.contains("retries"), "{waiting}");
+
+    let failing = sweep(&format!("{job} --rate-limit 5000 --set api_errors.rate=0.6"));
+    assert!(failing.contains("use up their retries") && !failing.contains(setting), "{failing}");
+}
+
+#[test]
+fn assumptions_that_do_not_fit_the_table_become_three_sentences() {
+    let text = done("sweep --tasks 12 --latency 30s --error-rate 0.1 -n 1,4 -a self_claim,lead_dynamic -r 10");
+    let (_, assumed) = text.split_once("\nAssumed:\n").expect(&text);
+
+    assert_eq!(assumed.matches(" Otherwise, ").count(), 3, "{text}");
+    assert_eq!(assumed.matches(".\n    --set ").count(), 3, "{text}");
+    assert!(assumed.lines().rev().nth(1).unwrap().starts_with("  -v lists "), "{text}");
+}
+
+#[test]
 fn table_counts_only_the_calls_that_were_served() {
     let text = done("sweep --tasks 40 --latency 1s -n 16 --set requests_per_minute=10 -r 2 --set diagnosis.runs=0");
     let row = text.lines().find(|line| line.starts_with("      16  ")).expect("a row");
