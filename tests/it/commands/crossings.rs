@@ -418,7 +418,7 @@ fn a_pilot_is_simulated_only_if_needed_and_with_its_measured_values() {
     let simulated = sweep("--axis error_correlation=0,0.5 --set agreement.of=1 --set prices.input=3 -r 5");
     assert!(simulated.stderr.contains("-n is the number of agents"), "{}", simulated.stderr);
     let screen = simulated.done();
-    assert!(!screen.contains("a task takes 10 s") && !screen.contains("no prompt"), "{screen}");
+    assert!(!screen.contains("task takes 10 s") && !screen.contains("no prompt"), "{screen}");
 
     assert_eq!(sweep("-n 1,3 --dry-run --format json").json()["runs"], 0);
     sweep("-n 1,3 -o out").done();

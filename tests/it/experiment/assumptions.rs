@@ -28,7 +28,7 @@ fn commands_that_give_advice_report_the_assumed_latency_of_the_lead() {
     for line in ["sweep -", "run -", "compare - -n 4 -a lead_dynamic,self_claim", "optimal - -n 4,13 -a lead_dynamic"] {
         assert!(keys(&ask(LED, line)).contains(&IDLE), "{line}");
         let screen = brooks(line).stdin(LED.as_bytes()).run().stdout;
-        assert!(screen.contains("Assumed: ") && screen.contains("--set latency.idle=2s"), "{line}: {screen}");
+        assert!(screen.contains("Assumed:") && screen.contains("--set latency.idle=2s"), "{line}: {screen}");
     }
 }
 
@@ -313,13 +313,15 @@ fn sweep_of_recorded_workflow_prints_one_list_of_assumptions() {
 }
 
 #[test]
-fn screen_gives_the_keys_of_further_defaults_only_if_their_effect_is_large() {
+fn one_line_names_the_further_defaults_in_words_or_by_their_keys() {
     let job = "--tasks 12 --error-rate 0.3 --conflict-probability 0.2 -n 1,12 -r 4";
     let prices = "--set tokens.system=2000 --set prices.model=claude-sonnet-5";
-    // The cache saves a third of the cost with short outputs, but only about a tenth with long ones.
     for (size, hint) in [
-        ("", "(team.profile.conflict_cost); prompts are not cached (team.profile.tokens.cache_lifetime)."),
-        ("--set workload.size=1000tokens", "-v lists 1 more."),
+        ("", "-v lists 2 more: conflict_cost, tokens.cache_lifetime."),
+        (
+            "--set workload.size=1000tokens",
+            "-v lists 1 more: prompts are not cached (team.profile.tokens.cache_lifetime).",
+        ),
     ] {
         let screen = flat(&brooks(&format!("sweep {job} {prices} {size}")).run().stdout);
         assert!(screen.contains(hint), "{screen}");

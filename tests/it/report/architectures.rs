@@ -28,9 +28,9 @@ fn defaults_that_decide_the_order_are_quoted_with_their_times() {
     let text = flat("-a all");
 
     // With late claims, all four agents do the same task, so they are no faster than one.
-    let claims = "self_claim.claims=at_commit 4.0 times as long";
-    assert!(text.contains(claims) && text.contains("Tested with self_claim"), "{text}");
-    assert!(text.contains("--set latency.idle=2s 45 % less time (4 agents with lead_dynamic)"), "{text}");
+    let claims = "self_claim take about 4.0 times as long. --set architecture.self_claim.claims=at_commit";
+    assert!(text.contains(claims), "{text}");
+    assert!(text.contains("4 agents with lead_dynamic take about 45 % less time. --set latency.idle=2s"), "{text}");
     assert!(!flat("").contains("self_claim.claims"));
 }
 

@@ -145,9 +145,9 @@ fn recording_gets_no_note_on_the_prices_that_brooks_has_set() {
 }
 
 #[test]
-fn team_with_a_lead_names_it_and_keeps_the_table_of_assumptions() {
+fn team_with_a_lead_names_it_and_its_assumptions() {
     let screen = done("run --tasks 12 --latency 30s -n 4 -a hierarchical");
-    for part in ["The lead is agent 1.", "  try instead  ", "run_by=harness lets", "messages cost no tokens"] {
+    for part in ["The lead is agent 1.", "Leads call a model", "run_by=harness\n", "messages cost no tokens"] {
         assert!(screen.contains(part), "{screen}");
     }
 }

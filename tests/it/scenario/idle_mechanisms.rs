@@ -86,8 +86,8 @@ fn output_names_the_default_detection_if_only_the_lead_overrides_it() {
 fn output_mentions_the_default_profile_only_when_an_agent_falls_back_to_it() {
     let ask = |text: &str, line: &str| brooks(line).stdin(text.as_bytes()).run().exits(0);
     let bare = "workload: { tasks: 4 }";
-    assert!(ask(bare, "run -").stdout.contains("agents are the example profile plain"));
-    assert!(!ask(bare, "run - --set team.profile=plain").stdout.contains("agents are the example"));
+    assert!(ask(bare, "run -").stdout.contains("are the example profile plain"));
+    assert!(!ask(bare, "run - --set team.profile=plain").stdout.contains("are the example"));
     let mixed = "workload: { tasks: 24 }
 team: { members: [{ count: 2, profile: { latency: 10s } }, { profile: { latency: 40s } }] }";
     let listed = ask(mixed, "sweep - -n 3 -a self_claim");
