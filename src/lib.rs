@@ -13,7 +13,7 @@
 //! }
 //! let laws = &answer.laws()[0];
 //! println!("follows {:?}\nσ: {:.3?}\nκ: {:.5?}", laws.follows, laws.sigma, laws.kappa);
-//! # assert_eq!(answer.advised_size(), Some(32));
+//! # assert_eq!(answer.chosen()[0].agents, 32);
 //! # Ok::<(), brooks::Problems>(())
 //! ```
 //!

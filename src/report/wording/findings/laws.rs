@@ -53,8 +53,18 @@ pub(crate) fn drawn_fit(curve: &LawVerdict) -> Option<&GuntherFit> {
 }
 
 /// Names the line of Gunther's fit, so that it is not taken for the prediction.
-pub(crate) fn fit_label(fit: &GuntherFit) -> String {
-    format!("Gunther's fit to all sizes, within {}", at_most(fit.error.abs()))
+pub(crate) fn fit_label(curve: &LawVerdict, fit: &GuntherFit) -> String {
+    format!("Gunther's fit to {}, within {}", sizes_of_fit(curve), at_most(fit.error.abs()))
+}
+
+/// Returns `all sizes`, or `all sizes but 20` if a search has added that one.
+fn sizes_of_fit(curve: &LawVerdict) -> String {
+    match curve.searched_sizes[..] {
+        [] => "all sizes".to_owned(),
+        [only] => format!("all sizes but {only}"),
+        [first, second] => format!("all sizes but {first} and {second}"),
+        _ => "all but the searched sizes".to_owned(),
+    }
 }
 
 /// Formats a speedup, such as `3.1x`. Small speedups get two decimals.
@@ -269,7 +279,8 @@ impl FindingWords<'_> {
         // The parameters come from all sizes. They also describe the prediction only if that holds.
         let is_mispredicted = curve.quoted_prediction().is_some_and(|found| found.test.outcome != LawOutcome::Holds);
         Some(if is_mispredicted {
-            format!("{claim}. Fitted to all sizes, it has contention σ {sigma}{}{height}.", kappa_after(" and"))
+            let sizes = sizes_of_fit(curve);
+            format!("{claim}. Fitted to {sizes}, it has contention σ {sigma}{}{height}.", kappa_after(" and"))
         } else {
             format!("{claim} (contention σ {sigma}{}{height}).", kappa_after(","))
         })
@@ -287,7 +298,9 @@ impl FindingWords<'_> {
             (Follows::Limit, None) if self.dip(curve).is_some() => "It does not fit a curve with steps".to_owned(),
             (Follows::Limit, None) => "It does not fit a curve that ends at a hard limit".to_owned(),
             // A contended server sets a limit too, but the curve approaches it just as the law does.
-            (Follows::Limit, Some(fit)) => format!("Fitted to all sizes, it is within {}", at_most(fit.error.abs())),
+            (Follows::Limit, Some(fit)) => {
+                format!("Fitted to {}, it is within {}", sizes_of_fit(curve), at_most(fit.error.abs()))
+            }
             (_, Some(fit)) if !fit.kappa.is_negligible => "It is close to Amdahl's law at these sizes".to_owned(),
             _ => "It is the same as Amdahl's law at these sizes".to_owned(),
         })
@@ -317,8 +330,8 @@ impl FindingWords<'_> {
 fn outcome(words: &FindingWords<'_>, curve: &LawVerdict, prediction: &GuntherPrediction) -> String {
     let test = prediction.test;
     let error = test.error().abs();
-    let predicted: Vec<u32> =
-        curve.teams.iter().map(|team| team.agents).filter(|&agents| agents > prediction.up_to).collect();
+    let mut predicted: Vec<u32> = curve.teams.iter().map(|team| team.agents).collect();
+    predicted.retain(|agents| *agents > prediction.up_to && !curve.searched_sizes.contains(agents));
     let off = format!("it is {} off at {}", whole_percent(error), test.agents);
 
     match (test.outcome, &predicted[..]) {

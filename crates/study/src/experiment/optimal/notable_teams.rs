@@ -46,13 +46,17 @@ impl OptimalResult {
     }
 
     /// Returns the index of the team that misses the limits by least: the cheapest of those that are on time, or else
-    /// the one that comes closest to being on time.
+    /// the one that comes closest to being on time. That is never a team that another beats in time, cost and the share
+    /// of runs on time.
     #[doc(hidden)]
     pub fn closest_team(&self) -> Option<usize> {
         let with_standing =
             |standing| (0..self.teams.len()).filter(move |&index| self.teams[index].standing == standing);
+        let late = with_standing(TeamStanding::Late);
+        let unbeaten =
+            late.clone().filter(|&index| !late.clone().any(|other| beats(&self.teams[other], &self.teams[index])));
         self.lowest(with_standing(TeamStanding::Dear), |team| loss(team, Objective::Cost))
-            .or_else(|| self.lowest(with_standing(TeamStanding::Late), |team| self.lateness(team)))
+            .or_else(|| self.lowest(unbeaten, |team| self.lateness(team)))
     }
 
     /// Orders teams by how far they are from being on time. With a limit on the response time, this is the share of
@@ -171,6 +175,12 @@ impl OptimalResult {
         let figures = indices.map(|index| (index, figure(self.original(&self.teams[index]))));
         figures.min_by(|(_, a), (_, b)| a.total_cmp(b)).map(|(index, _)| index)
     }
+}
+
+/// Returns true if a team is on time more often than `other`, and is neither slower nor more expensive.
+fn beats(team: &CandidateTeam, other: &CandidateTeam) -> bool {
+    team.on_time.zip(other.on_time).is_some_and(|(own, theirs)| own.estimate() > theirs.estimate())
+        && [Objective::Time, Objective::Cost].into_iter().all(|figure| loss(team, figure) <= loss(other, figure))
 }
 
 fn loss(team: &CandidateTeam, objective: Objective) -> f64 {

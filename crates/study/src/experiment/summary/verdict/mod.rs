@@ -101,6 +101,8 @@ pub struct LawVerdict {
     pub has_tasks_beside_serial: bool,
     /// The teams that finish, in ascending order. There are none if the baseline does not finish.
     pub teams: Vec<JudgedTeam>,
+    /// The sizes among them that a search has added. Gunther's law is neither fitted to these nor tested on them.
+    pub searched_sizes: Vec<u32>,
     /// The share of the work behind Amdahl's or Gustafson's law.
     pub serial_share: Option<f64>,
     /// The test of that law at every size.
@@ -158,8 +160,8 @@ impl LawVerdict {
         let may_be_beaten = has_known_noise && serial.is_some_and(|test| test.outcome != LawOutcome::Holds);
 
         // A search picks its sizes by their results, which would bias a fit.
-        let on_grid: Vec<JudgedTeam> =
-            teams.iter().filter(|team| !store.searched_sizes.contains(&team.agents)).copied().collect();
+        let (searched, on_grid): (Vec<JudgedTeam>, Vec<JudgedTeam>) =
+            teams.iter().partition(|team| store.searched_sizes.contains(&team.agents));
 
         let mut verdict = LawVerdict {
             id,
@@ -168,6 +170,7 @@ impl LawVerdict {
             has_known_noise,
             has_tasks_beside_serial: stored().any(|point| point.has_tasks_beside_serial),
             serial_share: LawLine::new(store, &points).and_then(|line| serial_share(&line)),
+            searched_sizes: searched.iter().map(|team| team.agents).collect(),
             serial,
             above_law: if may_be_beaten { furthest_above_law(store, &teams) } else { None },
             ceiling: teams.last().and_then(|team| bounds.lowest_at(team)),
