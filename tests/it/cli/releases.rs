@@ -235,21 +235,24 @@ fn slow_a_baseline_from_model_version_13_passes_on_unchanged_inputs() {
 #[test]
 fn jobs_and_logs_are_identical_to_their_baselines_from_model_version_13() {
     let folder = fixtures("c37c1a2e");
-    let verdicts = [
-        ("jobs/written", "all 5 points identical"),
-        ("jobs/sizeless", "the only point is identical"),
-        ("jobs/long-prompt", "all 4 points identical"),
-        ("jobs/uses-native", "all 3 points identical"),
-        ("workers/refused", "all 3 points identical"),
-        ("workers/workers", "all 11 points identical"),
-        ("programs/sequence", "both points identical"),
-        ("programs/conflicts", "all 10 points identical"),
-        ("programs/native", "all 8 points identical"),
+    let baselines = [
+        ("jobs/written", 5),
+        ("jobs/sizeless", 1),
+        ("jobs/long-prompt", 4),
+        ("jobs/uses-native", 3),
+        ("workers/refused", 3),
+        ("workers/workers", 11),
+        ("programs/sequence", 2),
+        ("programs/conflicts", 10),
+        ("programs/native", 8),
     ];
 
-    for (name, verdict) in verdicts {
-        let check = brooks(&format!("check {name}.json")).within(&folder).run().done();
-        assert!(check.starts_with("pass: ") && check.contains(verdict), "{name}: {check}");
+    for (name, count) in baselines {
+        let check = brooks(&format!("check {name}.json --format json")).within(&folder).run().json();
+        let points = check["points"].as_array().unwrap();
+        assert_eq!(check["verdict"], "pass", "{name}");
+        assert_eq!(points.len(), count, "{name}");
+        assert!(points.iter().all(|point| point["verdict"] == "identical"), "{name}: {points:?}");
     }
 }
 
