@@ -15,7 +15,7 @@ pub struct CheckArgs {
     #[arg(long, value_name = "DIR", default_value = "baselines")]
     pub baselines: PathBuf,
     /// Allowed relative change in time, or in a named metric: 5%, cost=10%, request_p95_s=10%, completed=0; for measured
-    /// timings also speedup=10%
+    /// timings and logged runs also speedup=10%
     #[arg(long, value_name = "[METRIC=]PERCENT")]
     pub tolerance: Vec<String>,
     /// Maximum runs per point before the check ends as inconclusive [default: 10 times the runs in the baseline]

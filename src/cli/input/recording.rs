@@ -39,6 +39,11 @@ impl Recording {
         Recording::read_with(args, prices, files, asked, RunPicker::default(), ReadingRules::Current, &mut |_| ())
     }
 
+    /// Returns how the importer read the files.
+    pub(in crate::cli) fn summary(&self) -> Option<&ReadSummary> {
+        self.summary.as_ref()
+    }
+
     fn import_notes(&self) -> Vec<Note> {
         let mut notes = self.import_notes.clone();
         self.scenario.reading.revise_notes(&mut notes);

@@ -13,13 +13,15 @@ use crate::cli::args::{PriceArgs, TraceArgs};
 use crate::cli::input::recording::Recording;
 use crate::cli::input::{self, Input, InputKind, InputOptions, RecordingFlags};
 use crate::cli::input::{agent_flags, prices, regular_file, traces};
+use crate::cli::regressions::logged_run;
 use crate::cli::terminal::console::{Console, Failure, shell_word};
 use crate::commands::Changes;
 use crate::commands::accepted::Kind;
 use crate::commands::opener::{Asked, reopen};
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::{RequestComparison, Tolerances, compare_resent};
-use crate::experiment::baseline::{BaselineDetails, BaselineKind, ScenarioSource};
+use crate::experiment::baseline::run::{RunComparison, RunRecord};
+use crate::experiment::baseline::{BaselineDetails, BaselineKind, Overall, RunTimes, ScenarioSource};
 use crate::prediction::what_if::RunPicker;
 use crate::problem::Note;
 use crate::scenario::{BuiltIns, PriceFile, ScenarioFile, UsedBuiltIns};
@@ -31,6 +33,8 @@ use crate::trace::{ReadingMark, ReadingRules, Trace, native};
 
 /// The file name under which a scenario finds the reduced copy of its recording, which exists only in memory.
 const REDUCED_RECORDING: &str = "reduced.steps.jsonl";
+/// A request takes about 150 bytes of a baseline for each call, so a larger run is stored only by its tasks.
+const MOST_TASKS_AS_REQUESTS: usize = 20_000;
 
 /// The input of `baseline record` or `check`, before the command line's overrides are applied.
 pub(in crate::cli) struct BaselineInput {
@@ -40,6 +44,11 @@ pub(in crate::cli) struct BaselineInput {
     recording: Option<Recording>,
     /// All requests of the recording, also the failed ones.
     requests: Vec<RequestRecord>,
+    /// The tasks of the recording, if it is one run of a pool or a team.
+    run: Option<RunRecord>,
+    times: RunTimes,
+    /// True if the input is compared with a baseline that has no run, and may therefore list the names of its tasks.
+    keeps_task_names: bool,
     /// The file of `--prices`, if there are recorded calls to apply it to.
     prices: Option<(PathBuf, PriceFile)>,
     /// The options of the importers that were used.
@@ -82,9 +91,10 @@ pub(in crate::cli) struct Prepared {
     price_table: Option<PriceFile>,
 }
 
-/// Collects the requests of a recording from its traces.
+/// Collects the requests and the times of a recording from its traces.
 struct RequestCollector {
     runs: ApplicationRuns,
+    times: RunTimes,
     /// True if each trace must be reduced to match an older baseline.
     must_reduce: bool,
     /// True if reducing a trace has dropped any costs.
@@ -95,7 +105,12 @@ impl RequestCollector {
     /// Returns an empty collector for a comparison with `stored`, or for a new baseline.
     fn new(stored: Option<&StoredBaseline>) -> RequestCollector {
         let must_reduce = stored.is_some_and(StoredBaseline::is_up_to_0_5);
-        RequestCollector { runs: ApplicationRuns::default(), must_reduce, has_dropped_costs: false }
+        RequestCollector {
+            runs: ApplicationRuns::default(),
+            times: RunTimes::default(),
+            must_reduce,
+            has_dropped_costs: false,
+        }
     }
 
     /// Adds a trace, after reducing it in place if necessary.
@@ -105,6 +120,7 @@ impl RequestCollector {
             self.has_dropped_costs |= had_newer_costs;
         }
         self.runs.add(trace);
+        self.times.add(trace);
     }
 
     fn into_requests(self) -> Vec<RequestRecord> {
@@ -121,6 +137,49 @@ impl BaselineInput {
         flags: &RecordingFlags,
         stored: Option<&StoredBaseline>,
     ) -> Result<BaselineInput, Failure> {
+        let input = BaselineInput::read_with(name, prices, flags, stored, None)?;
+        let Some(mapping) = stored.and_then(|stored| input.mapping_for(stored)) else { return Ok(input) };
+        // If a column has been renamed, the former mapping fails, and the log is compared as it was read.
+        let Ok(mut again) = BaselineInput::read_with(name, prices, flags, stored, Some(mapping)) else {
+            return Ok(input);
+        };
+
+        // The requests of the baseline were stored as they were imported, so the mapping applies only to the run.
+        if stored.is_some_and(|stored| stored.details.requests.len() > 1) {
+            return Ok(BaselineInput { run: again.run, ..input });
+        }
+        // The name finds the baseline, so it must not depend on the mapping.
+        if again.name() != input.name() {
+            again.file = again.file.with(&[("name".to_owned(), serde_json::Value::from(input.name()).to_string())])?;
+        }
+        Ok(again)
+    }
+
+    /// Returns the mapping with which a log must be read again to be comparable with the run in `stored`.
+    fn mapping_for(&self, stored: &StoredBaseline) -> Option<String> {
+        // The user's own options win.
+        if self.import != stored.details.import {
+            return None;
+        }
+        let before = stored.details.run.as_ref()?.reading.as_ref()?;
+        before.mapping_for(&logged_run::table_reading(self.recording.as_ref()?)?)
+    }
+
+    /// Returns true if an input that was read without `stored` has the run or the requests that it is compared by.
+    pub(in crate::cli) fn suits(&self, stored: &StoredBaseline) -> bool {
+        self.run.is_some() == stored.details.run.is_some()
+            && self.requests.is_empty() == stored.details.requests.is_empty()
+            && self.mapping_for(stored).is_none()
+    }
+
+    /// Like [`BaselineInput::read`]. A `mapping` replaces `--columns`, but is not stored as an option.
+    fn read_with(
+        name: &str,
+        prices: Option<&Path>,
+        flags: &RecordingFlags,
+        stored: Option<&StoredBaseline>,
+        mapping: Option<String>,
+    ) -> Result<BaselineInput, Failure> {
         let mut import = stored.map(|stored| stored.details.import.clone()).unwrap_or_default();
         import.extend(flags.to_stored());
         let options = InputOptions { recording: Some(RecordingFlags::from_stored(&import)), ..InputOptions::default() };
@@ -131,7 +190,9 @@ impl BaselineInput {
         let rules = stored.map_or(ReadingRules::Current, |stored| ReadingRules::for_model(stored.model()));
         let mut collector = RequestCollector::new(stored);
         let (file, recording, reading) = if let Some(mut args) = recording_args {
-            if !has_import_options {
+            if mapping.is_some() {
+                args.columns = mapping;
+            } else if !has_import_options {
                 keep_reading_as_team(&mut args, stored);
             }
             let reading = choose_reading(&args, rules);
@@ -145,6 +206,7 @@ impl BaselineInput {
 
         let file = file.with_built_ins(&built_ins)?;
         let is_reduced = collector.has_dropped_costs;
+        let times = std::mem::take(&mut collector.times);
         // Only the recording of an application, whose steps are in the scenario, is compared request by request.
         let requests = if file.has_recorded_steps() { collector.into_requests() } else { Vec::new() };
         let has_recorded_calls = recording.is_some() || file.has_recorded_steps();
@@ -152,7 +214,50 @@ impl BaselineInput {
             Some(path) if has_recorded_calls => Some((path.to_owned(), prices::table(Some(path))?.into_owned())),
             _ => None,
         };
-        Ok(BaselineInput { file, recording, requests, prices, import, is_reduced, reading })
+        let keeps_task_names = stored.is_some_and(|stored| stored.details.run.is_none());
+        let mut input = BaselineInput {
+            file,
+            recording,
+            requests,
+            run: None,
+            times,
+            keeps_task_names,
+            prices,
+            import,
+            is_reduced,
+            reading,
+        };
+        input.add_run(stored);
+        Ok(input)
+    }
+
+    /// Sums up the run of a pool or a team, and drops the requests that it replaces.
+    fn add_run(&mut self, stored: Option<&StoredBaseline>) {
+        let named_trace = if self.recording.is_none() { logged_run::named_trace(&self.file) } else { None };
+        if self.recording.is_none() && named_trace.is_none() && !self.file.has_recorded_steps() {
+            return;
+        }
+
+        // The scenario of a recorded team has prices that brooks has averaged over its models.
+        let written = self.recording.is_none().then_some(&self.file);
+        let given_table = self.prices.as_ref().map(|(_, table)| table);
+        let prices_of = price_lookup(written, given_table, self.file.built_ins().prices());
+        let is_expected = stored.is_some_and(|stored| stored.details.run.is_some());
+        self.run = if let Some(recording) = &self.recording {
+            logged_run::in_recording(recording, is_expected, &prices_of)
+        } else if let Some(trace) = &named_trace {
+            self.times.add(trace);
+            logged_run::of_team(trace, &prices_of)
+        } else {
+            logged_run::in_scenario(&self.file, is_expected, &prices_of)
+        };
+
+        let Some(run) = &self.run else { return };
+        let is_one_request = self.requests.len() == 1 && run.has_ids();
+        let has_needless_requests = is_one_request || run.task_count() > MOST_TASKS_AS_REQUESTS;
+        if has_needless_requests && stored.is_none_or(|stored| stored.details.requests.is_empty()) {
+            self.requests = Vec::new();
+        }
     }
 
     /// Returns the name of the scenario.
@@ -195,6 +300,18 @@ impl BaselineInput {
 
         let (prices_path, price_table) = self.prices.unzip();
         let mut details = BaselineDetails::new(&file, self.requests);
+        (details.recorded_s, details.several_runs) = self.times.finish();
+        if let Some(run) = self.run {
+            // The importer may have split a pool into requests, or read its stamps on the wrong side.
+            if file.has_recorded_steps() || details.several_runs.is_some_and(|runs| runs.span_s.is_some()) {
+                details.recorded_s = Some(run.seconds());
+                details.several_runs = None;
+            }
+            details.set_run(&file, run);
+            if !self.keeps_task_names {
+                details.forget_task_names();
+            }
+        }
         details.add_terms(&file, written.as_ref());
         if let Some(terms) = &mut details.contract {
             if self.recording.is_some() {
@@ -213,7 +330,7 @@ impl BaselineInput {
         if let Some(table) = &price_table
             && self.recording.is_none()
         {
-            file = with_prices_of_called_models(&file, table, &details.requests)?;
+            file = with_prices_of_called_models(&file, table)?;
         }
 
         details.built_in = UsedBuiltIns::new(&file);
@@ -253,8 +370,9 @@ impl Prepared {
         ))
     }
 
-    /// Prints the notes on the plan or the recording.
-    pub(in crate::cli) fn describe(&self, console: &Console) {
+    /// Prints the notes on the plan or the recording. How well the simulation reproduces a recording matters only if
+    /// the command `uses_simulation`.
+    pub(in crate::cli) fn describe(&self, console: &Console, uses_simulation: bool) {
         input::describe_plan(console, &self.file);
         if Kind::if_pilot(&self.file).is_some() {
             let text =
@@ -264,7 +382,13 @@ impl Prepared {
         match &self.recording {
             Some(recording) => {
                 recording.print_reading(console, Some(self.file.name()));
-                recording.print_scenario_notes(console, &recording.scenario.file, false);
+                if uses_simulation {
+                    recording.print_scenario_notes(console, &recording.scenario.file, false);
+                } else {
+                    for note in &recording.scenario.notes {
+                        console.tell(note.clone());
+                    }
+                }
             }
             None => traces::print_reading_of_scenario(console, &self.file, Some(self.file.name())),
         }
@@ -279,21 +403,20 @@ fn args_if_recording(name: &str, options: &InputOptions, has_import_options: boo
     if is_declared_recording || input::is_recording(name) { Some(options.trace_args(name)) } else { None }
 }
 
-/// Returns the scenario with the prices that `table` lists for the models that `requests` call.
-fn with_prices_of_called_models(
-    file: &ScenarioFile,
-    table: &PriceFile,
-    requests: &[RequestRecord],
-) -> Result<ScenarioFile, Failure> {
+/// Returns the scenario with the prices that `table` lists for the models that its recording calls.
+fn with_prices_of_called_models(file: &ScenarioFile, table: &PriceFile) -> Result<ScenarioFile, Failure> {
+    let requests: Vec<RequestRecord> = recorded_traces(file).iter().map(RequestRecord::of).collect();
     let models: BTreeSet<&str> = requests.iter().flat_map(RequestRecord::models).collect();
     Ok(file.with(&[("workload.prices".to_owned(), table.excerpt(models.into_iter()))])?)
 }
 
 /// Makes the importer read a table of requests as the log of a team, if the baseline was recorded that way.
 ///
-/// Up to brooks 0.5, every table was read as the log of a team. Such a baseline is recognized by having no requests.
+/// Up to brooks 0.5, every table was read as the log of a team. Such a baseline is recognized by having neither
+/// requests nor a run.
 fn keep_reading_as_team(args: &mut TraceArgs, stored: Option<&StoredBaseline>) {
-    let baseline_lacks_requests = stored.is_some_and(|stored| stored.details.kind() != BaselineKind::Requests);
+    let baseline_lacks_requests =
+        stored.is_some_and(|stored| stored.details.kind() != BaselineKind::Requests && stored.details.run.is_none());
     if baseline_lacks_requests && is_read_as_application(args) {
         args.columns = Some("as=team".to_owned());
     }
@@ -410,37 +533,52 @@ fn recorded_traces(file: &ScenarioFile) -> &[Trace] {
     file.recording().map_or(&[], |runs| &runs.traces[..])
 }
 
-/// Compares two recordings under the prices and tolerances of their scenario, if it is known. The tolerances in
-/// `overrides` take precedence over the scenario's.
-pub(in crate::cli) fn compare(
-    scenario: Option<&Prepared>,
-    recordings: [&[RequestRecord]; 2],
-    overrides: &[(String, f64)],
-) -> RequestComparison {
+/// Returns the tolerances of a scenario, if it is known, followed by the `overrides` that take precedence.
+pub(in crate::cli) fn tolerances_of(scenario: Option<&Prepared>, overrides: &[(String, f64)]) -> Tolerances {
     let mut tolerances = Vec::new();
     if let Some(scenario) = scenario {
         tolerances.extend(scenario.file.tolerances().map(|(metric, share)| (metric.to_owned(), share)));
     }
     tolerances.extend_from_slice(overrides);
-    compare_under(scenario, recordings, &Tolerances(tolerances))
+    Tolerances(tolerances)
 }
 
-/// Like [`compare`], but ignores the scenario's tolerances and uses only `tolerances`.
-pub(in crate::cli) fn compare_under(
+/// Compares the requests and the runs of two recordings, as far as both have them and they differ. Requests are billed
+/// at the prices of the `scenario`, if it is known.
+pub(in crate::cli) fn compare(
     scenario: Option<&Prepared>,
-    recordings: [&[RequestRecord]; 2],
+    [before, now]: [&BaselineDetails; 2],
     tolerances: &Tolerances,
-) -> RequestComparison {
-    let file = scenario.map(|scenario| &scenario.file);
-    let uniform_prices = file.and_then(prices_for_all_models);
+) -> (Option<RequestComparison>, Option<RunComparison>) {
+    let runs = before.run.as_ref().zip(now.run.as_ref());
+    let run = runs.and_then(|(before, now)| RunComparison::new([before, now], tolerances));
+    if before.requests.is_empty() || now.requests.is_empty() || before.requests == now.requests {
+        return (None, run);
+    }
 
-    // Unless the scenario sets one price for all models, use `--prices`, `workload.prices` or the built-in table.
-    let workload_table = file.and_then(|file| file.root().get("workload.prices")).map(PriceFile::of_models);
     let given_table = scenario.and_then(|scenario| scenario.price_table.as_ref());
-    let table = given_table.or(workload_table.as_ref()).unwrap_or(PriceFile::built_in());
+    let prices_of = price_lookup(scenario.map(|scenario| &scenario.file), given_table, PriceFile::built_in());
+    let steps = compare_resent([&before.requests, &now.requests], &prices_of, tolerances);
 
-    let prices_of = |model: &str| uniform_prices.clone().or_else(|| prices_in(table, model));
-    compare_resent(recordings, &prices_of, tolerances)
+    // A whole run that was read as one request shows no noise, so only the replies of a mock make its steps count.
+    let is_whole_run = run.is_some() && before.requests.len() == 1;
+    let is_exact = steps.has_same_replies && steps.overall() != Overall::Inconclusive;
+    ((!is_whole_run || is_exact).then_some(steps), run)
+}
+
+/// Returns a function that finds the prices of a model. Unless the scenario sets one price for all models, they come
+/// from `--prices`, `workload.prices` or the built-in table.
+fn price_lookup<'a>(
+    file: Option<&ScenarioFile>,
+    given_table: Option<&'a PriceFile>,
+    built_in: &'a PriceFile,
+) -> impl Fn(&str) -> Option<ModelPrices> + use<'a> {
+    let uniform_prices = file.and_then(prices_for_all_models);
+    let workload_table = file.and_then(|file| file.root().get("workload.prices")).map(PriceFile::of_models);
+    move |model| {
+        let table = given_table.or(workload_table.as_ref()).unwrap_or(built_in);
+        uniform_prices.clone().or_else(|| prices_in(table, model))
+    }
 }
 
 /// Returns the prices that the scenario's key `prices` sets for all models, if the key is there and the scenario is

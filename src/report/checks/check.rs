@@ -14,7 +14,7 @@ use crate::report::checks::check_curves::MOST_CURVES;
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::summary::{COMMENT_BYTES, summary};
 use crate::report::checks::tables::{MOST_ROWS, claims, rules};
-use crate::report::checks::{steps, timing_tables, timings};
+use crate::report::checks::{run_tables, steps, timing_tables, timings};
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::table::{TERMINAL_WIDTH, Table};
 use crate::report::wording::ledger;
@@ -89,7 +89,7 @@ impl Report for Review<'_> {
 #[derive(Clone, Copy)]
 pub(crate) enum Length {
     Screen,
-    /// Like `Screen`, but measured curves are shown even if they pass.
+    /// Like `Screen`, but measured curves and runs are shown even if they pass.
     Verbose,
     Full,
 }
@@ -98,6 +98,7 @@ pub(crate) enum Length {
 fn document(entries: &[CheckResult], headline: Vec<String>, length: Length) -> Document {
     let mut document = Document::default();
     document.headline(headline);
+    add_run_tables(&mut document, entries, length);
     add_step_tables(&mut document, entries, length);
     add_timing_tables(&mut document, entries, length);
     add_point_table(&mut document, entries, length);
@@ -112,6 +113,19 @@ fn document(entries: &[CheckResult], headline: Vec<String>, length: Length) -> D
         document.gap().lines(remarks);
     }
     document
+}
+
+/// Adds a table of figures for each scenario that compares two runs. The short screen omits it if nothing has changed.
+fn add_run_tables(document: &mut Document, entries: &[CheckResult], length: Length) {
+    for entry in entries {
+        let Some(words) = entry.run_words() else { continue };
+        let allows_better = false;
+        let is_notable = entry.run_leads() && words.run.decisive(allows_better).is_some();
+        if is_notable || !matches!(length, Length::Screen) {
+            let label = (entries.len() > 1).then(|| format!("{}:", entry.scenario));
+            document.gap().lines(label).table(run_tables::table(words), TableFit::Wrap);
+        }
+    }
 }
 
 /// Adds a table of roles and tools for each scenario that compares two recordings and does not pass.
@@ -249,6 +263,13 @@ fn scenario_json(entry: &CheckResult, strict: bool) -> Value {
     }
     if let Some(comparison) = &entry.steps {
         steps::extend_json(&mut json, comparison);
+    }
+    if let Some(time) = entry.time {
+        let [before, now] = time.seconds;
+        json["recorded_s"] = json!([(!time.is_simulated).then_some(before), now]);
+    }
+    if let Some(run) = &entry.run {
+        json["run"] = run_tables::to_json(run);
     }
     if let Some(comparison) = &entry.timings {
         json["timings"] = timing_tables::to_json(comparison);

@@ -1,11 +1,14 @@
 //! Check results as `JUnit` XML for CI servers. Each scenario is a suite, with a case for each point, rule, claim,
-//! finding on a step, measured curve, and item that was not checked.
+//! finding on a step, figure of a run, measured curve, and item that was not checked.
 
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
 use crate::experiment::baseline::timings::TimingComparison;
 use crate::experiment::baseline::{CheckVerdict, Overall, PointOutcome};
+use crate::report::checks::recorded_time;
 use crate::report::checks::result::{CheckResult, Skipped, StepCase};
+use crate::report::checks::run::RunWords;
+use crate::report::checks::run_tables::shown_change;
 use crate::report::checks::scenario::{
     CheckedScenario, claim_found_with, claim_name, difference, overall_of, reason_with,
 };
@@ -43,6 +46,9 @@ fn scenario_suite(entry: &CheckResult, strict: bool) -> TestSuite {
     if let Some(comparison) = &entry.timings {
         suite.add_test_cases(timing_cases(entry, comparison, strict));
     }
+    if let Some(words) = entry.run_words() {
+        suite.add_test_cases(run_cases(entry, words, strict));
+    }
     for point in entry.judged_points() {
         suite.add_test_case(point_case(entry, point, strict));
     }
@@ -62,11 +68,26 @@ fn scenario_suite(entry: &CheckResult, strict: bool) -> TestSuite {
         suite.add_test_case(skipped(entry, "not checked", name, reason));
     }
 
-    let remarks: Vec<&str> = entry.remarks().collect();
+    let longer = entry.longer_time().map(recorded_time::describe);
+    let remarks: Vec<&str> = longer.as_deref().into_iter().chain(entry.remarks()).collect();
     if !remarks.is_empty() {
         suite.set_system_out(remarks.join("\n"));
     }
     suite
+}
+
+/// Returns a case for each figure of two runs. A figure that is not judged is a skipped case.
+fn run_cases(entry: &CheckResult, words: RunWords<'_>, strict: bool) -> Vec<TestCase> {
+    let mut cases = Vec::new();
+    for metric in &words.run.metrics {
+        let name = metric.figure.key();
+        let text = format!("{}: {}", words.finding(metric), shown_change(metric));
+        cases.push(match metric.verdict {
+            Some(verdict) => case(entry, "run", name, entry.overall_of_figure(verdict, strict), verdict.name(), &text),
+            None => skipped(entry, "run", name, &format!("not judged: {text}")),
+        });
+    }
+    cases
 }
 
 /// Returns a case for each measured curve, and one for the failed runs if there are any.

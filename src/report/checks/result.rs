@@ -1,6 +1,6 @@
 //! The result of the check of one scenario, and the rules that combine its parts into one verdict.
 //!
-//! A check has up to five parts:
+//! A check has up to six parts:
 //!
 //! - Each *point* (one team size and setting of the sweep) is compared with a recorded baseline.
 //! - A *rule* compares a property of a whole curve, such as its scaling law.
@@ -8,6 +8,8 @@
 //! - For a recorded application, the *steps* (its model-calling roles and its tools) of the old and the new recording
 //!   are compared. The new recording is a *repeat* if the same requests completed with the same replies. Unless it is
 //!   a repeat, the steps are judged instead of the simulated points.
+//! - For a recorded pool or team, the tasks of the old and the new *run* are compared, if they differ. They too are
+//!   judged instead of the points.
 //! - A table of measured *timings* is compared with the recorded table. Such a check has none of the other parts.
 //!
 //! Points and rules have a `CheckVerdict`. In ascending order, the verdicts are identical, equivalent, inconclusive,
@@ -20,14 +22,18 @@
 use std::ops::{Deref, DerefMut};
 
 use crate::experiment::baseline::requests::{Certainty, RequestComparison, StepFigure};
+use crate::experiment::baseline::run::RunComparison;
 use crate::experiment::baseline::timings::TimingComparison;
-use crate::experiment::baseline::{CheckVerdict, Checked, MetricOutcome, Overall, PointOutcome, RuleOutcome};
+use crate::experiment::baseline::{
+    CheckVerdict, Checked, MetricOutcome, Overall, PointOutcome, RuleOutcome, TimeChange,
+};
 use crate::problem::Note;
 use crate::report::checks::curve_change::{self, CurveChange};
 use crate::report::checks::figures::{figure_name, figure_names, shown};
 use crate::report::checks::point_names::{PointNames, ValueNames};
+use crate::report::checks::run::RunWords;
 use crate::report::checks::scenario::{CheckedScenario, overall_of, verdict_of_claims};
-use crate::report::checks::{findings, steps, timings};
+use crate::report::checks::{findings, recorded_time, steps, timings};
 use crate::trace::ledger::Ledger;
 
 /// The value of `strict` for a check without `--strict`.
@@ -70,6 +76,12 @@ pub(crate) struct CheckResult {
     /// The comparison of two recordings. It replaces the verdicts of the points, unless the new recording
     /// repeats the old one.
     pub(crate) steps: Option<RequestComparison>,
+    /// The comparison of two runs by their tasks.
+    pub(super) run: Option<RunComparison>,
+    /// True if the run replaces the verdicts of the points.
+    run_replaces_points: bool,
+    /// The time of the recording, before and now.
+    pub(crate) time: Option<TimeChange>,
     /// The comparison of two tables of measured timings.
     pub(crate) timings: Option<TimingComparison>,
     /// True if inconclusive points that may be noise are excused, which lets them pass.
@@ -156,6 +168,9 @@ impl CheckResult {
             change: CurveChange { values: ValueNames::new(scenario.points()), ..CurveChange::default() },
             base: scenario,
             steps,
+            run: None,
+            run_replaces_points: false,
+            time: None,
             timings: None,
             excuses_noise: false,
             has_unjudged_settings: false,
@@ -171,6 +186,64 @@ impl CheckResult {
             warnings: Vec::new(),
             input_warnings: Vec::new(),
         }
+    }
+
+    /// Adds the comparison of two runs.
+    pub(crate) fn set_run(&mut self, run: RunComparison) {
+        let allows_better = false;
+        let verdict = run.verdict(allows_better);
+        // The times of a mock are exact, so its simulation can show a loss that only other team sizes would suffer.
+        let has_worse_point = self.points().iter().any(|point| point.verdict == CheckVerdict::Worse);
+        let keeps_points = self.steps.is_some() || (run.is_mock && has_worse_point);
+        self.run_replaces_points = verdict == CheckVerdict::Worse || !keeps_points;
+
+        if self.run_replaces_points
+            && let Some(curve) = &mut self.base.checked
+        {
+            defer_to(curve, verdict.is_change().then_some(verdict));
+        }
+        self.run = Some(run);
+    }
+
+    pub(crate) fn run_words(&self) -> Option<RunWords<'_>> {
+        Some(RunWords { run: self.run.as_ref()?, time: self.time, allows_better: self.allowed.better })
+    }
+
+    /// Returns true if the first line is about the run, because neither the steps nor the points have a graver result.
+    pub(super) fn run_leads(&self) -> bool {
+        let Some(run) = &self.run else { return false };
+        let is_rest_clean = self.overall_of_steps(NOT_STRICT) == Overall::Pass
+            && self.judged_points().iter().all(|point| self.overall_of_point(point, NOT_STRICT) == Overall::Pass);
+        self.run_replaces_points || (is_rest_clean && run.overall(self.allowed.better) != Overall::Inconclusive)
+    }
+
+    /// Returns what a verdict on the run, or on one of its figures, contributes to the verdict of the check.
+    pub(super) fn overall_of_figure(&self, verdict: CheckVerdict, strict: bool) -> Overall {
+        match verdict {
+            _ if strict => Overall::Fail,
+            CheckVerdict::Better if self.allowed.better => Overall::Pass,
+            // The requests can decide without the run.
+            CheckVerdict::Inconclusive if self.steps.is_some() => Overall::Pass,
+            _ => Overall::new(verdict, strict),
+        }
+    }
+
+    /// Returns the times of a recording that took much longer than its baseline.
+    pub(crate) fn longer_time(&self) -> Option<TimeChange> {
+        self.time.filter(TimeChange::is_much_longer)
+    }
+
+    /// Returns true if reports for people leave out the simulated points, because the run decides, or because the points
+    /// contradict a much longer recording.
+    pub(super) fn hides_simulation(&self) -> bool {
+        let verdicts = self.points().iter().flat_map(|point| &point.metrics).map(|metric| metric.verdict);
+        let is_only_worse = verdicts.filter(|verdict| verdict.is_change()).min() == Some(CheckVerdict::Worse);
+        self.run_leads() || (self.longer_time().is_some() && !is_only_worse)
+    }
+
+    /// Returns the points that the tables for people may list.
+    pub(super) fn shown_points(&self) -> &[PointOutcome] {
+        if self.hides_simulation() { &[] } else { self.judged_points() }
     }
 
     /// Converts all `scenarios` to results. None of the results has a comparison of steps.
@@ -213,6 +286,9 @@ impl CheckResult {
     /// possible because the simulation includes the provider's speed. The simulation also runs independent calls in
     /// parallel, even if the application no longer does.
     pub(super) fn shows_curves(&self) -> bool {
+        if self.hides_simulation() {
+            return false;
+        }
         let Some(steps) = &self.steps else { return true };
         if steps.overall() == Overall::Pass {
             // Only the points of a repeat are judged. Any other curve may have moved although the steps pass.
@@ -238,7 +314,7 @@ impl CheckResult {
     /// Returns true if the simulated points count towards the verdict. They do not if two different recordings are
     /// compared.
     pub(super) fn has_judged_points(&self) -> bool {
-        self.steps.as_ref().is_none_or(|steps| steps.is_repeat)
+        !self.run_replaces_points && self.steps.as_ref().is_none_or(|steps| steps.is_repeat)
     }
 
     /// Names the verdict of a point or a metric in tables, JSON and CSV. If the steps are judged instead of the points
@@ -256,7 +332,8 @@ impl CheckResult {
     /// Returns true if a table of the steps explains the verdict.
     pub(super) fn shows_steps(&self) -> bool {
         let has_steps = self.steps.as_ref().is_some_and(|steps| !steps.rows.is_empty());
-        has_steps && self.of_baseline(NOT_STRICT) != Overall::Pass
+        let is_only_run = self.run_leads() && self.overall_of_steps(NOT_STRICT) == Overall::Pass;
+        has_steps && self.of_baseline(NOT_STRICT) != Overall::Pass && !is_only_run
     }
 
     /// Returns true if the point is excused: it is inconclusive, but passes because its differences may be noise.
@@ -333,7 +410,9 @@ impl CheckResult {
         let rules = self.rules().iter().map(|rule| self.overall_of_rule(rule, strict));
         let omissions = self.omissions.iter().map(|(overall, _)| *overall);
         let timings = self.timings.iter().map(|comparison| comparison.overall(self.allowed.better, strict));
-        points.chain(rules).chain(omissions).chain(timings).fold(self.overall_of_steps(strict), Overall::max)
+        let run = self.run.iter().map(|run| self.overall_of_figure(run.verdict(self.allowed.better), strict));
+        let parts = points.chain(rules).chain(omissions).chain(timings).chain(run);
+        parts.fold(self.overall_of_steps(strict), Overall::max)
     }
 
     /// Returns the verdict that sets the exit code.
@@ -346,10 +425,15 @@ impl CheckResult {
         if let Some(comparison) = &self.timings {
             return timings::summary(comparison, self.allowed.better);
         }
-        let Some(steps) = &self.steps else { return self.base.summary_with(self.names) };
+        if let Some(words) = self.run_words()
+            && self.run_leads()
+        {
+            return self.with_claims(words.summary());
+        }
+        let Some(steps) = &self.steps else { return self.summary_of_points() };
         if steps.is_repeat && steps.overall() == Overall::Pass {
             // The steps have nothing to report, so the points and claims describe the outcome.
-            return self.base.summary_with(self.names) + &findings::cost_caveat(steps);
+            return self.summary_of_points() + &findings::cost_caveat(steps);
         }
 
         let mut parts = vec![findings::headline(steps)];
@@ -362,11 +446,27 @@ impl CheckResult {
         let has_unsettled_point = self.points().iter().any(|point| point.verdict > CheckVerdict::Equivalent);
         if steps.is_repeat && has_unsettled_point {
             // The points of a repeat are judged, so the usual summary of a check applies too.
-            parts.push(self.base.summary_with(self.names));
-        } else if !self.claims.is_empty() {
-            parts.push(verdict_of_claims(&self.claims));
+            parts.push(self.summary_of_points());
+            return parts.join("; ");
         }
-        parts.join("; ")
+        if let Some(time) = self.longer_time() {
+            let contrast = if steps.overall_if_better_passes() == Overall::Pass { "but " } else { "" };
+            parts.push(format!("{contrast}{}", recorded_time::describe(time)));
+        }
+        self.with_claims(parts.join("; "))
+    }
+
+    /// Describes the outcome of the points and the claims.
+    fn summary_of_points(&self) -> String {
+        match self.longer_time() {
+            Some(time) if self.hides_simulation() => self.with_claims(recorded_time::with_points(time, self.points())),
+            Some(time) => format!("{}; {}", recorded_time::describe(time), self.base.summary_with(self.names)),
+            None => self.base.summary_with(self.names),
+        }
+    }
+
+    fn with_claims(&self, summary: String) -> String {
+        if self.claims.is_empty() { summary } else { format!("{summary}; {}", verdict_of_claims(&self.claims)) }
     }
 
     /// Returns the outcome in one line, such as `pass: hello: all 9 points identical`.
@@ -420,15 +520,22 @@ impl CheckResult {
         }
 
         let mut lines = Vec::new();
+        if let Some(words) = self.run_words() {
+            if self.run_leads() {
+                lines.extend(words.explanation());
+            } else if words.run.overall(self.allowed.better) == Overall::Fail {
+                lines.push(words.summary());
+            }
+        }
         if let Some(comparison) = &self.steps
             && self.shows_steps()
         {
             lines.extend(steps::request_time_line(comparison));
         }
-        if self.has_judged_points() {
+        if self.has_judged_points() && !self.hides_simulation() {
             lines.extend(curve_change::lines(&self.change, &self.base, self.names));
         }
-        if self.fails_only_by_improving() {
+        if self.fails_only_by_improving() && !self.hides_simulation() {
             lines.push("nothing got worse, but the baseline is out of date; --allow-better lets this pass".to_owned());
         }
         for correction in &self.corrections {
@@ -481,12 +588,16 @@ fn defer_to_steps(curve: &mut Checked, steps: &RequestComparison) {
         .filter(|finding| finding.certainty == Certainty::Clear)
         .map(|finding| if finding.is_worse() { CheckVerdict::Worse } else { CheckVerdict::Better })
         .max();
+    defer_to(curve, clear_verdict);
+}
 
+/// Gives the changed points the `clear_verdict` on the recordings, or else makes them inconclusive.
+fn defer_to(curve: &mut Checked, clear_verdict: Option<CheckVerdict>) {
     for point in &mut curve.points {
         if point.verdict == CheckVerdict::Identical {
             continue;
         }
-        // A metric keeps its verdict only if the steps clearly show the same.
+        // A metric keeps its verdict only if the recordings clearly show the same.
         for metric in &mut point.metrics {
             if Some(metric.verdict) != clear_verdict {
                 metric.verdict = CheckVerdict::Inconclusive;

@@ -7,7 +7,7 @@ use crate::engine::OrderBy;
 use crate::experiment::baseline::Overall;
 use crate::problem::{first_few, plural};
 use crate::report::checks::result::CheckResult;
-use crate::report::checks::{check_curves, steps, tables};
+use crate::report::checks::{check_curves, run_tables, steps, tables};
 use crate::report::render::table::{Table, markdown};
 
 /// The start of every summary.
@@ -119,6 +119,10 @@ fn details(entries: &[CheckResult], gravest_first: &[&CheckResult], max_rows: us
     let mut sections = Vec::new();
     let mut has_curves = false;
     for entry in gravest_first {
+        if let Some(words) = entry.run_words() {
+            let table = run_tables::table(words).to_markdown();
+            sections.push(format!("\n#### {}: the two runs\n\n{table}", escape_line(&entry.scenario)));
+        }
         if let Some(section) = steps_section(entry, max_rows) {
             sections.push(section);
         }

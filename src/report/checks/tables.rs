@@ -13,7 +13,7 @@ use crate::report::checks::curve_change::shown_reason;
 use crate::report::checks::figures::{figure_name, shown};
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::scenario::{claim_found_with, short_difference, tolerance};
-use crate::report::checks::{findings, timing_tables};
+use crate::report::checks::{findings, run_tables, timing_tables};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
 
@@ -38,9 +38,9 @@ pub(crate) fn points(entries: &[CheckResult], is_full_table: bool) -> Table {
         Column::text("verdict", "verdict"),
     ]);
 
-    let gravest = entries.iter().flat_map(CheckResult::judged_points).map(|point| point.verdict).max();
+    let gravest = entries.iter().flat_map(CheckResult::shown_points).map(|point| point.verdict).max();
     for entry in entries {
-        let listed_points = if is_full_table { entry.points() } else { entry.judged_points() };
+        let listed_points = if is_full_table { entry.points() } else { entry.shown_points() };
         let mut points: Vec<&PointOutcome> = listed_points.iter().collect();
         if !is_full_table {
             points.order_by(|a, b| compare_points(a, b));
@@ -60,6 +60,11 @@ pub(crate) fn points(entries: &[CheckResult], is_full_table: bool) -> Table {
         }
         if is_full_table && let Some(steps) = &entry.steps {
             for row in findings::csv_rows(&entry.scenario, steps) {
+                table.push(row);
+            }
+        }
+        if is_full_table && let Some(run) = &entry.run {
+            for row in run_tables::csv_rows(&entry.scenario, run) {
                 table.push(row);
             }
         }
@@ -130,7 +135,7 @@ pub(super) fn rules(entries: &[CheckResult]) -> Table {
     let titles = ["scenario", "curve", "rule", "recorded [95 %]", "now [95 %]", "verdict"];
     let mut table = Table::new(names.iter().zip(titles).map(|(name, title)| Column::text(name, title)).collect());
 
-    for entry in entries {
+    for entry in entries.iter().filter(|entry| !entry.hides_simulation()) {
         for rule in entry.rules().iter().filter(|rule| rule.verdict.is_change() || !rule.reason.is_empty()) {
             let verdict = if rule.verdict.is_change() { "changed" } else { rule.verdict.name() };
             let verdict = if rule.reason.is_empty() {

@@ -55,7 +55,7 @@ pub(super) fn table(comparison: &TimingComparison, curve: &CurveTimings, max_row
 }
 
 /// Formats a measured time. Benchmarks are often short, so a time below a minute keeps three digits.
-fn duration(seconds: f64) -> String {
+pub(super) fn duration(seconds: f64) -> String {
     let units = [(60.0, 1.0, "s"), (1.0, 1e3, "ms"), (1e-3, 1e6, "µs"), (1e-6, 1e9, "ns")];
     match units.into_iter().rfind(|(limit, ..)| seconds < *limit) {
         Some((_, factor, symbol)) => format!("{} {symbol}", number::significant(seconds * factor)),
@@ -142,18 +142,22 @@ pub(super) fn csv_rows(scenario: &str, comparison: &TimingComparison) -> Vec<Vec
 }
 
 /// The figures of one row of the CSV.
-struct CsvRow {
+pub(super) struct CsvRow {
     /// The recorded value and the present one.
-    values: Option<[f64; 2]>,
-    change: Option<Change>,
-    tolerance: Option<f64>,
-    runs: usize,
-    verdict: &'static str,
+    pub(super) values: Option<[f64; 2]>,
+    pub(super) change: Option<Change>,
+    pub(super) tolerance: Option<f64>,
+    pub(super) runs: usize,
+    pub(super) verdict: &'static str,
 }
 
 impl CsvRow {
     /// `names` are the scenario, the point and the figure.
     fn cells(&self, names: [&str; 3]) -> Vec<Cell> {
+        self.cells_with(names, DifferenceMethod::Unpaired)
+    }
+
+    pub(super) fn cells_with(&self, names: [&str; 3], method: DifferenceMethod) -> Vec<Cell> {
         let [before, now] = self.values.map_or([None; 2], |values| values.map(Some));
         let [low, high] = self.change.and_then(|change| change.interval).map_or([None; 2], |ends| ends.map(Some));
         let numbers = [before, now, self.change.map(|change| change.estimate), low, high, self.tolerance];
@@ -161,7 +165,7 @@ impl CsvRow {
         let mut cells = names.map(Cell::text).to_vec();
         cells.extend(numbers.map(|value| Cell::optional(value, number_cell)));
         cells.push(Cell::count(self.runs as u64));
-        cells.extend([DifferenceMethod::Unpaired.name(), self.verdict].map(Cell::text));
+        cells.extend([method.name(), self.verdict].map(Cell::text));
         cells
     }
 }

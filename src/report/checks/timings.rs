@@ -47,7 +47,12 @@ impl Change {
 
     /// Formats `-51 % [-55, -46]`.
     fn with_interval(self) -> String {
-        let estimate = signed_percent(self.estimate);
+        self.in_unit("%")
+    }
+
+    /// Like [`Change::with_interval`], with another word for hundredths.
+    pub(super) fn in_unit(self, unit: &str) -> String {
+        let estimate = format!("{} {unit}", signed_whole(self.estimate));
         let Some(ends) = self.interval else { return estimate };
         let [low, high] = ends.map(signed_whole);
         format!("{estimate} [{low}, {high}]")

@@ -255,6 +255,8 @@ fn slow_the_check_and_diff_commands_blame_the_same_step_for_a_regression() {
         let finding = leading_finding(&diff, checked.strip_prefix("fail: app: ").expect(&checked));
         assert_worse(finding, step, &expected);
         let headline = checked.lines().next().unwrap().trim_start_matches("fail: app: ");
+        // Only a check appends the times of a much longer recording.
+        let headline = headline.split("; the average request takes").next().unwrap();
         assert_eq!(diff["verdict"][0], format!("Compared with old.jsonl, {headline}."));
         assert_eq!(diff["steps"][0]["name"], step);
         for figure in ["time_s", "cost", "calls"] {

@@ -13,6 +13,7 @@ mod check_files;
 mod check_on_servers;
 mod check_recordings;
 mod check_repository;
+mod check_reruns;
 mod check_reviews;
 mod check_summary;
 mod check_timings;

@@ -358,7 +358,8 @@ impl TraceStep {
     }
 
     /// Returns true for an attempt at a call that failed without a reply. Its tokens are billed, if it has any.
-    pub(crate) fn is_failed_attempt(&self) -> bool {
+    #[doc(hidden)]
+    pub fn is_failed_attempt(&self) -> bool {
         matches!(self.operation, Operation::Other(_)) && self.more().error.is_some()
     }
 

@@ -50,7 +50,7 @@ impl BuiltIns {
     }
 
     /// Returns the list prices.
-    pub(crate) fn prices(&self) -> &PriceFile {
+    pub fn prices(&self) -> &PriceFile {
         self.prices.as_deref().unwrap_or(PriceFile::built_in())
     }
 

@@ -11,6 +11,7 @@ use crate::cli::args::Format;
 use crate::cli::regressions::unrecorded::Unrecorded;
 use crate::cli::terminal::console::{Console, repeat};
 use crate::experiment::baseline::curve::FEWEST_SIZES;
+use crate::experiment::baseline::run::RunRecord;
 use crate::experiment::baseline::{BaselineDetails, BaselineKind, Held, RecordedBaseline};
 use crate::problem::plural;
 use crate::report::checks::figures::figure_names;
@@ -46,7 +47,9 @@ impl NewBaseline<'_> {
             return;
         }
 
-        let mut text = if self.details.kind() == BaselineKind::Requests {
+        let mut text = if let Some(run) = &self.details.run {
+            self.describe_run(run)
+        } else if self.details.kind() == BaselineKind::Requests {
             self.describe_requests()
         } else {
             self.describe_sweep(console.verbose)
@@ -71,7 +74,8 @@ impl NewBaseline<'_> {
         let sizes: BTreeSet<u32> = self.results.points.iter().map(|point| point.agents).collect();
         // A workflow often has just the concurrency at which it runs, and a recording is compared step by step.
         let is_single_workflow = self.is_workflow && sizes.len() == 1 && self.results.source.agents.is_none();
-        let expects_curve = !is_single_workflow && self.details.kind() != BaselineKind::Requests;
+        let expects_curve =
+            !is_single_workflow && self.details.kind() != BaselineKind::Requests && self.details.run.is_none();
         (expects_curve && sizes.len() < FEWEST_SIZES).then_some(sizes.len())
     }
 
@@ -89,6 +93,9 @@ impl NewBaseline<'_> {
         document["bytes"] = self.bytes.into();
         document["held"] = json!(self.metrics());
         document["requests"] = self.details.requests.len().into();
+        if let Some(run) = &self.details.run {
+            document["tasks"] = run.task_count().into();
+        }
         document["reach_percent"] = json!(self.detectable_change.map(|fraction| 100.0 * fraction));
         document["too_few_sizes"] = self.too_few_sizes().is_some().into();
         document["not_recorded"] = json!(self.unrecorded.names());
@@ -122,6 +129,36 @@ impl NewBaseline<'_> {
                 "With another --seed, a check detects only changes in time of over {} % (raise --reps).",
                 number::significant(100.0 * fraction)
             );
+        }
+        text
+    }
+
+    /// Describes a baseline of one logged run, and warns if its tasks may not suffice for a check.
+    fn describe_run(&self, run: &RunRecord) -> String {
+        let unit = if run.has_ids() { "task" } else { "call" };
+        let workers = run.workers.map(|workers| format!(" on {}", plural(workers, "worker"))).unwrap_or_default();
+        let mut text = format!(
+            "recorded {}: {} ({} failed){workers}, {}, {} kB\n\
+             A check compares the next run's concurrency, calls, cost and failures.\n\
+             Slower calls pass, because a provider's speed varies; check --tolerance 10% gates the time too.\n",
+            self.results.scenario,
+            plural(run.task_count(), unit),
+            run.failed_tasks(),
+            plural(self.results.points.len(), "point"),
+            self.bytes.div_ceil(1000)
+        );
+
+        if self.details.requests.len() > 1 {
+            text += "It also compares the tasks step by step, as requests.\n";
+        }
+        if run.task_count() < RunRecord::FEWEST_TASKS {
+            let fewest = RunRecord::FEWEST_TASKS;
+            let _ = writeln!(text, "Unless a mock repeats the replies, another run needs {fewest} {unit}s to pass.");
+        }
+        if let Some(advice) = &self.request_ids_advice
+            && !run.has_ids()
+        {
+            let _ = writeln!(text, "The log counts as one job, because {advice}.");
         }
         text
     }

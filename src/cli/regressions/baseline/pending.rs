@@ -43,7 +43,7 @@ impl Pending {
         let grid = Grid::new(&now.file).ok();
         let has_same_points = grid.as_ref().is_some_and(|grid| grid.identity() == recorded.identity);
         let has_same_requests = details.kind() != BaselineKind::Requests || details.requests == now.details.requests;
-        let has_same_runs = has_same_points && has_same_requests;
+        let has_same_runs = has_same_points && has_same_requests && !details.has_other_run(&now.details);
 
         let mut changes = self.edited_settings(now, grid.as_ref(), has_same_runs);
         changes.extend(details.term_changes(&now.details).iter().map(terms::change));

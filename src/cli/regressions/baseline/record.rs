@@ -68,7 +68,8 @@ pub(super) fn record(
     if prices.is_some() && prepared.details.prices.is_none() {
         return Err(Failure::Usage(ONLY_FOR_RECORDINGS.to_owned()));
     }
-    prepared.describe(console);
+    let uses_simulation = true;
+    prepared.describe(console, uses_simulation);
     // The numbers of a pool's workers can pass for team sizes.
     if !prepared.is_pool_log
         && let Some(note) = note_on_other_reading(&source.scenario, flags)

@@ -7,12 +7,12 @@ use super::paths::pending_path;
 use super::pending::{Pending, read_pending_results};
 use crate::cli::args::{Format, PendingArgs};
 use crate::cli::atomic_file;
-use crate::cli::regressions::baseline_input::{Prepared, compare};
+use crate::cli::regressions::baseline_input::{Prepared, compare, tolerances_of};
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, shell_word};
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::infer_cut_offs;
 use crate::experiment::baseline::traffic::for_other_arrivals;
-use crate::experiment::baseline::{self, Alignment, BaselineKind, Grid, RecordedBaseline};
+use crate::experiment::baseline::{self, Alignment, BaselineKind, Grid, RecordedBaseline, TimeChange};
 use crate::report::check::{self, CheckedScenario, first_few};
 use crate::report::checks::point_names::PointNames;
 use crate::report::checks::result::CheckResult;
@@ -93,11 +93,11 @@ fn compare_with_baseline(result: &Pending) -> Result<Option<CheckResult>, Failur
 
     let old = &stored.recorded;
     let new = &pending.recorded;
-    let recordings = [&stored.details.requests[..], &pending.details.requests];
-    let both_have_requests = [stored.details.kind(), pending.details.kind()] == [BaselineKind::Requests; 2];
-    let steps = both_have_requests.then(|| compare(scenario.as_ref(), recordings, &[]));
+    let tolerances = tolerances_of(scenario.as_ref(), &[]);
+    let (steps, run) = compare(scenario.as_ref(), [&stored.details, &pending.details], &tolerances);
 
-    let mut notes = describe_edits(&stored, pending, both_have_requests);
+    let both_have_requests = [stored.details.kind(), pending.details.kind()] == [BaselineKind::Requests; 2];
+    let mut notes = describe_edits(&stored, pending, both_have_requests || run.is_some());
     // If the arrivals have changed, only a part of the old baseline can still be compared.
     let mut comparable = None;
     if let Some((comparable_part, note)) = for_other_arrivals(&stored, &pending.details) {
@@ -128,6 +128,10 @@ fn compare_with_baseline(result: &Pending) -> Result<Option<CheckResult>, Failur
         advice: Vec::new(),
     };
     let mut review = CheckResult::new(scenario, steps);
+    if let Some(run) = run {
+        review.set_run(run);
+    }
+    review.time = TimeChange::find(&stored, &pending.details);
     review.names = names;
     review.change.requests = requests;
     Ok(Some(review))
@@ -155,12 +159,12 @@ fn review_edited_workflow(
 }
 
 /// Returns notes on the differences between two baselines other than their results.
-fn describe_edits(stored: &StoredBaseline, pending: &StoredBaseline, both_have_requests: bool) -> Vec<String> {
+fn describe_edits(stored: &StoredBaseline, pending: &StoredBaseline, are_recordings: bool) -> Vec<String> {
     let name = &pending.recorded.scenario;
     let mut notes = Vec::new();
 
     // A new recording changes the fingerprint by itself. That is expected, and does not count as an edit.
-    let is_only_new_recording = both_have_requests && stored.details.settings == pending.details.settings;
+    let is_only_new_recording = are_recordings && stored.details.settings == pending.details.settings;
     if let Some(model) = stored.older_model {
         notes.push(format!("{name}: the old baseline is from model {model}; the model has changed since"));
     } else if stored.recorded.identity != pending.recorded.identity && !is_only_new_recording {

@@ -87,6 +87,9 @@ fn handle_failed_check(
 
     let contents = render_pending_baseline(job, recorded, checked, runs, chosen)?;
     console.write(&pending_path(path), contents.as_bytes())?;
+    if job.run.is_some() {
+        return Ok(format!("if the change is intended: brooks baseline accept {name}"));
+    }
     Ok(format!("to see the changes: brooks baseline review {name}; to keep them: brooks baseline accept {name}"))
 }
 
@@ -101,7 +104,8 @@ fn runs_to_record(job: &CheckJob, recorded: &baseline::RecordedBaseline) -> Opti
 fn is_worth_updating(job: &CheckJob, checked: &baseline::Checked) -> bool {
     let has_recorded_seed = checked.shared;
     let needs_more_runs = checked.enough.is_some();
-    let differs_from_baseline = job.counterparts.is_some()
+    // The sizes of a recording's sweep can differ from run to run.
+    let differs_from_baseline = (job.counterparts.is_some() && job.run.is_none())
         || !job.term_changes.is_empty()
         || checked.points.iter().any(|point| matches!(point.verdict, CheckVerdict::Equivalent | CheckVerdict::Better));
     has_recorded_seed && !needs_more_runs && differs_from_baseline
@@ -181,7 +185,7 @@ pub(super) fn advise_recording(job: &CheckJob, result: &mut CheckResult) {
     advise_if_undecided(job, stored, result);
 
     let failed = requests.iter().filter(|request| request.failed).count();
-    if failed > 0 && stored.details.kind() != BaselineKind::Requests {
+    if failed > 0 && stored.details.run.is_none() && stored.details.kind() != BaselineKind::Requests {
         let all = plural(requests.len(), "request");
         result.warn(format!(
             "{name}: {failed} of {all} failed. The baseline holds no failures to compare; record it again"

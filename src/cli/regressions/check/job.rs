@@ -6,6 +6,7 @@
 //! - Its *claims* are its assertions. Its assertions and tolerances together are its *terms*, or its *contract*.
 //! - A *recording* of an application holds requests, which consist of *steps* such as model calls. Two different
 //!   recordings are compared step by step. That comparison then decides the check, and the curve is only shown.
+//! - The recording of a pool or a team is a *run*. Two different runs are compared by their tasks, which also decide.
 //! - The *model* of a baseline is the version of brooks's simulation model, not a language model.
 
 use std::path::{Path, PathBuf};
@@ -19,6 +20,7 @@ use crate::cli::regressions::baseline_input::{InputReading, Prepared};
 use crate::cli::regressions::unrecorded::Unrecorded;
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::RequestComparison;
+use crate::experiment::baseline::run::RunComparison;
 use crate::experiment::baseline::{
     self, BaselineKind, Grid, OverriddenEdits, ScenarioSource, SweepEdits, TermChange, usual_replications,
 };
@@ -64,6 +66,8 @@ pub(super) struct CheckJob {
     pub(super) counterparts: Option<Grid>,
     /// The step-by-step comparison of the baseline's recording with the present one, if they differ.
     pub(super) steps: Option<RequestComparison>,
+    /// The comparison of the baseline's run with the present one, if their tasks differ.
+    pub(super) run: Option<RunComparison>,
     pub(super) notes: Vec<String>,
     /// The points that were added to the sweep, removed from it or replaced.
     pub(super) edits: SweepEdits,
@@ -138,7 +142,12 @@ impl CheckJob {
     /// Returns true if the simulated curve decides the check. That is so unless there is a new recording that does more
     /// than repeat the baseline's recording.
     pub(super) fn does_curve_decide(&self) -> bool {
-        self.steps.as_ref().is_none_or(|steps| steps.is_repeat)
+        self.steps.as_ref().map_or(self.run.is_none(), |steps| steps.is_repeat)
+    }
+
+    /// Returns true if the requests or the tasks of the recording differ from those in the baseline.
+    pub(super) fn has_new_recording(&self) -> bool {
+        self.steps.is_some() || self.run.is_some()
     }
 
     /// Returns true if the user has edited the scenario's settings since the baseline. A new recording is not an edit.

@@ -195,7 +195,8 @@ fn from_scenario(command: &CheckCommand, settings: &Settings, scenario: &str) ->
                 return Err(of_other_kind(&path, &stored, scenario));
             }
             let source = ScenarioSource { scenario: scenario.to_owned(), ..stored.recorded.source.clone() };
-            let reusable_input = if can_reuse_input(command, &stored)? { Some(input) } else { None };
+            let reusable_input =
+                if can_reuse_input(command, &stored)? && input.suits(&stored) { Some(input) } else { None };
             prepare_job(command, settings, source, Some((path, stored)), reusable_input)
         }
         None if input.has_claims() => prepare_job(command, settings, source, None, Some(input)),
@@ -289,6 +290,7 @@ fn prepare_job(
         baseline,
         counterparts: None,
         steps: None,
+        run: None,
         notes,
         edits: SweepEdits::default(),
         changed_settings: Vec::new(),

@@ -14,6 +14,7 @@ mod job;
 mod loading;
 mod reconcile;
 mod repository;
+mod rerun;
 mod scenario_notes;
 mod terms;
 mod timings;
@@ -191,8 +192,11 @@ fn check_all(
 
     let jobs: Vec<&CheckJob> = targets.iter().filter_map(Target::simulated).collect();
     let has_tables = jobs.len() < targets.len();
-    if !has_tables && failures.is_empty() && TimingTolerances::new(&settings.tolerances).speedup.is_some() {
-        let text = "--tolerance: \"speedup\" is not a checked metric of a scenario; it applies to measured timings";
+    let has_runs = jobs.iter().filter_map(|job| job.baseline.as_ref()).any(|(_, stored)| stored.details.run.is_some());
+    if !has_tables && !has_runs && failures.is_empty() && TimingTolerances::new(&settings.tolerances).speedup.is_some()
+    {
+        let text = "--tolerance: \"speedup\" is not a checked metric of a scenario; it applies to measured timings, \
+                    and to a baseline with the tasks of a logged run";
         return Err(Failure::Usage(text.to_owned()));
     }
     if jobs.is_empty() {
@@ -233,7 +237,7 @@ fn check_simulated(
     let mut input_notes = Vec::new();
     for job in jobs {
         let earlier_notes = console.notes();
-        job.now.describe(console);
+        job.now.describe(console, job.run.is_none());
         let mut notes = console.notes();
         notes.retain(|note| !earlier_notes.contains(note));
         input_notes.push(notes);
@@ -249,6 +253,7 @@ fn check_simulated(
     for ((mut result, job), notes) in finished_jobs.into_iter().zip(input_notes) {
         result.add_input_warnings(&notes);
         result.allowed = Allowed { better: command.allow_better, inconclusive: command.allow_inconclusive };
+        rerun::advise(job, &mut result);
         if let Err(failure) = update_pending(console, &command.args, job, &mut result) {
             failures.push(failure);
         }
@@ -345,6 +350,9 @@ fn run_job(job: &CheckJob, settings: &Settings, on_progress: &(dyn Fn(u64) + Syn
     };
 
     let mut result = CheckResult::new(scenario, job.steps.clone());
+    if let Some(run) = &job.run {
+        result.set_run(run.clone());
+    }
     result.names = PointNames::new(&job.now.file, job.grid.points.iter().map(|point| point.agents));
     result.change.time_metric = Some(Focus::new(&job.now.file, None).time().name());
     result.skipped.extend(job.skipped.iter().cloned());
@@ -378,7 +386,7 @@ fn compare_curve(
     on_progress: &(dyn Fn(u64) + Sync),
 ) -> CurveComparison {
     let mut settings = settings.clone();
-    if !job.does_curve_decide() {
+    if !job.does_curve_decide() && job.run.as_ref().is_none_or(|run| !run.is_mock) {
         // The curve is only shown, so an uncertain point needs no further runs.
         settings.max_replications = Some(0);
     }
@@ -419,6 +427,7 @@ fn add_changes_since_baseline(
     // A step-by-step comparison of two recordings does not show the effect of an edit of the scenario.
     result.has_unjudged_settings = !job.does_curve_decide() && job.has_edited_settings();
     result.unwatched.clone_from(&job.missing_key_metrics);
+    rerun::add_to_verdict(job, stored, settings, result);
 
     if job.does_curve_decide() {
         coverage::add_omissions(job, stored, result);

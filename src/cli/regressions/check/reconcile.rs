@@ -3,11 +3,12 @@
 use std::path::Path;
 
 use super::job::{CheckCommand, CheckJob, stores_values};
-use crate::cli::regressions::baseline_input::{InputReading, compare};
+use crate::cli::regressions::baseline_input::{InputReading, compare, tolerances_of};
 use crate::cli::terminal::console::{Failure, shell_word};
 use crate::engine::SortedSet;
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::infer_cut_offs;
+use crate::experiment::baseline::run::RunFigure;
 use crate::experiment::baseline::{
     self, Alignment, BaselineKind, COMPLETED, FAILED_REQUESTS, Grid, Held, Identity, Settings, WAITING_TIMES,
 };
@@ -110,32 +111,30 @@ fn note_former_reading(job: &mut CheckJob) {
     }
 }
 
-/// Compares the requests step by step, if they differ from the baseline's.
+/// Compares the requests step by step and the run by its tasks, if they differ from the baseline's.
 fn compare_recordings(settings: &Settings, job: &mut CheckJob) {
     let Some((_, stored)) = &job.baseline else { return };
-    let old_requests = &stored.details.requests[..];
-    let new_requests = &job.now.details.requests[..];
-    if old_requests.is_empty() || new_requests.is_empty() || old_requests == new_requests {
-        return;
-    }
-
-    job.steps = Some(compare(Some(&job.now), [old_requests, new_requests], &settings.tolerances));
+    let tolerances = tolerances_of(Some(&job.now), &settings.tolerances);
+    (job.steps, job.run) = compare(Some(&job.now), [&stored.details, &job.now.details], &tolerances);
     if !job.does_curve_decide() {
         note_unused_tolerances(settings, job);
-        note_uncounted_prices(job);
+        if job.run.is_none() {
+            note_uncounted_prices(job);
+        }
     }
 }
 
-/// Adds a note for each tolerance that a step-by-step comparison does not use.
+/// Adds a note for each tolerance that a comparison of recordings does not use.
 fn note_unused_tolerances(settings: &Settings, job: &mut CheckJob) {
     let Some((_, stored)) = &job.baseline else { return };
     let name = &stored.recorded.scenario;
     let from_flags = settings.tolerances.iter().map(|(metric, _)| metric.as_str());
     let from_scenario = job.now.file.tolerances().map(|(metric, _)| metric);
     let metrics_with_tolerance: SortedSet<&str> = from_flags.chain(from_scenario).collect();
+    let parts = if job.steps.is_some() { "steps" } else { "tasks" };
     for metric in metrics_with_tolerance {
         if metric == "quality" || WAITING_TIMES.contains(&metric) {
-            job.notes.push(format!("{name}: the tolerance of {metric} has no effect, because the steps decide"));
+            job.notes.push(format!("{name}: the tolerance of {metric} has no effect, because the {parts} decide"));
         }
     }
 }
@@ -175,7 +174,7 @@ fn require_same_kind_of_workload(job: &CheckJob) -> Result<(), Failure> {
 /// Checks that the baseline contains every metric with an explicit tolerance. A missing metric that is only compared by
 /// default is skipped with a note.
 fn require_metrics(settings: &Settings, job: &mut CheckJob) -> Result<(), Failure> {
-    let Some((path, StoredBaseline { recorded, .. })) = &job.baseline else { return Ok(()) };
+    let Some((path, StoredBaseline { recorded, details, .. })) = &job.baseline else { return Ok(()) };
     // A step-by-step comparison has every metric, so only the curve can lack one.
     if !job.does_curve_decide() {
         return Ok(());
@@ -186,7 +185,11 @@ fn require_metrics(settings: &Settings, job: &mut CheckJob) -> Result<(), Failur
     // The fraction of completed runs is available in every baseline.
     // The p95 of a handwritten workflow is compared by simulating both versions.
     let is_simulated = |metric: &str| metric == RequestFigure::P95.name() && job.now.file.is_handwritten_workflow();
-    let is_in_baseline = |metric: &str| metric == COMPLETED || recorded.has(metric) || is_simulated(metric);
+    let has_tasks = details.run.is_some() && job.now.is_recording();
+    let is_in_baseline = |metric: &str| {
+        let is_in_tasks = has_tasks && RunFigure::ALL.iter().any(|figure| figure.key() == metric);
+        metric == COMPLETED || recorded.has(metric) || is_simulated(metric) || is_in_tasks
+    };
     let missing_metrics = compared_metrics.iter().map(|held| held.metric).filter(|metric| !is_in_baseline(metric));
     let (required, optional): (Vec<&str>, Vec<&str>) =
         missing_metrics.partition(|metric| has_explicit_tolerance(metric, settings, &job.now.file));
@@ -266,7 +269,10 @@ fn account_for_scenario_change(command: &CheckCommand, job: &mut CheckJob) -> Re
     if let Some(renamed) = &renamed {
         job.notes.push(format!("{name}: compared as renamed tasks: {}", renamed.description));
     }
-    job.notes.push(format!("{name}: {}", change.describe(job, stored)));
+    // A comparison of two runs already shows that the recording is new.
+    if job.run.is_none() || job.has_edited_settings() {
+        job.notes.push(format!("{name}: {}", change.describe(job, stored)));
+    }
     job.changed_settings = change.edits;
     match_points(job, renamed);
     Ok(())
@@ -327,7 +333,7 @@ impl ScenarioChange {
             return None;
         }
 
-        let has_new_recording = job.steps.is_some();
+        let has_new_recording = job.has_new_recording();
         if has_new_recording && !job.has_edited_settings() {
             let changed_part = "the recording".to_owned();
             return Some(ScenarioChange { changed_part, edits: Vec::new(), may_be_new_reading: false });
@@ -386,7 +392,7 @@ impl ScenarioChange {
             && stored.details.is_written_like(&job.now.details);
         knows_all_edits
             && (self.edits.is_empty() || is_newly_applied)
-            && job.steps.is_none()
+            && !job.has_new_recording()
             && !corrections::since(stored.model(), file).is_empty()
     }
 
@@ -394,7 +400,7 @@ impl ScenarioChange {
     /// the user has evidently changed the input.
     fn describe_uncertain_cause(&self, job: &CheckJob) -> Option<&'static str> {
         if job.now.file.has_recorded_steps() {
-            let has_new_recording = job.steps.is_some();
+            let has_new_recording = job.has_new_recording();
             return if has_new_recording { None } else { Some("the recording or its scenario may have changed") };
         }
         if job.now.is_recording() {

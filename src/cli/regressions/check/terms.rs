@@ -6,9 +6,10 @@
 use super::as_recorded::add_evaded_assertions;
 use super::claims::Claims;
 use super::job::CheckJob;
-use crate::cli::regressions::baseline_input::compare_under;
+use crate::cli::regressions::baseline_input::compare;
 use crate::experiment::baseline::file::StoredBaseline;
-use crate::experiment::baseline::requests::Tolerances;
+use crate::experiment::baseline::requests::{RequestComparison, Tolerances};
+use crate::experiment::baseline::run::{RunComparison, RunFigure};
 use crate::experiment::baseline::{AssertOutcome, CheckVerdict, Held, MetricOutcome, Overall, Settings, TermChange};
 use crate::report::check::first_few;
 use crate::report::checks::figures::figure_name;
@@ -173,14 +174,15 @@ fn widenings_needed_by_steps(
     recorded: &[(&str, f64)],
     settings: &Settings,
 ) -> Vec<String> {
-    if job.steps.as_ref().is_none_or(|steps| steps.overall() != Overall::Pass) {
+    if !job.has_new_recording() || !do_recordings_pass(job.steps.as_ref(), job.run.as_ref()) {
         return Vec::new();
     }
 
     let given = settings.tolerances.iter().map(|(metric, share)| (metric.as_str(), *share));
     let present: Vec<(&str, f64)> = job.now.file.tolerances().chain(given).collect();
     let mut changed = Vec::new();
-    for metric in Held::names() {
+    let concurrency = job.run.is_some().then_some(RunFigure::Concurrency.key());
+    for metric in Held::names().chain(concurrency) {
         let before = tolerance_of(metric, recorded);
         let now = tolerance_of(metric, &present);
         if before != now {
@@ -192,9 +194,17 @@ fn widenings_needed_by_steps(
     }
 
     let tolerances = Tolerances(recorded.iter().map(|&(metric, share)| (metric.to_owned(), share)).collect());
-    let recordings = [&stored.details.requests[..], &job.now.details.requests];
-    let passes_as_recorded = compare_under(Some(&job.now), recordings, &tolerances).overall() == Overall::Pass;
-    if passes_as_recorded { Vec::new() } else { changed }
+    let (steps, run) = compare(Some(&job.now), [&stored.details, &job.now.details], &tolerances);
+    if do_recordings_pass(steps.as_ref(), run.as_ref()) { Vec::new() } else { changed }
+}
+
+fn do_recordings_pass(steps: Option<&RequestComparison>, run: Option<&RunComparison>) -> bool {
+    let allows_better = false;
+    let of_run = run.map_or(Overall::Pass, |run| run.overall(allows_better));
+    match steps {
+        Some(steps) => steps.overall() == Overall::Pass && of_run != Overall::Fail,
+        None => of_run == Overall::Pass,
+    }
 }
 
 /// Looks up a metric's tolerance. The last entry wins, so that `--tolerance` overrides the scenario.

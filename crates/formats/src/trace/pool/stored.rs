@@ -236,7 +236,8 @@ impl Header {
     }
 
     /// Returns the start of the run on the clock of its table.
-    pub(in crate::trace) fn table_start(&self) -> Option<Time> {
+    #[doc(hidden)]
+    pub fn table_start(&self) -> Option<Time> {
         match timestamp::parse(&self.origin) {
             Some(origin) => Some(origin.at),
             None => Some(Time::from_us(self.extra.get(TABLE_START)?.as_u64()?).min(timestamp::LATEST)),

@@ -10,6 +10,8 @@ use serde::Deserialize;
 
 use crate::engine::{Digest, OrderBy};
 use crate::experiment::baseline::chosen::StoredChoice;
+use crate::experiment::baseline::recorded_time::SeveralRuns;
+use crate::experiment::baseline::run::RunRecord;
 use crate::experiment::baseline::terms::{ContractTerms, TermChange};
 use crate::experiment::baseline::timings::TimingTable;
 use crate::problem::one_line;
@@ -23,7 +25,7 @@ const STORED_DESCRIPTIVE_KEYS: [&str; 3] = ["metric", "diagnosis", "adaptive"];
 const NOT_VALUES: [&str; 3] = ["measured", "seed", "replications"];
 /// Further settings that are left out of the fingerprint of a recorded application, because they follow from the
 /// recording.
-const IGNORED_FOR_RECORDINGS: [&str; 3] = ["sweep", "team.agents", "workload.workflow"];
+const IGNORED_FOR_RECORDINGS: [&str; 4] = ["sweep", "team.agents", "workload.trace", "workload.workflow"];
 /// A longer value is stored as a fingerprint, which starts with [`FINGERPRINT_PREFIX`].
 const MAX_VALUE_LENGTH: usize = 60;
 const FINGERPRINT_PREFIX: char = '#';
@@ -44,6 +46,11 @@ pub struct BaselineDetails {
     /// Fingerprint of the scenario's settings, apart from the recording.
     pub settings: String,
     pub requests: Vec<RequestRecord>,
+    /// The tasks of a recorded pool or team. Since brooks 0.13.0, like the next two fields.
+    pub run: Option<RunRecord>,
+    /// The time that the recording took.
+    pub recorded_s: Option<f64>,
+    pub several_runs: Option<SeveralRuns>,
     /// The scenario's values by their paths, to name a change. Since brooks 0.6.0.
     pub values: BTreeMap<String, String>,
     /// The teams that a sweep chooses, if the sizes are `auto`. Since brooks 0.13.0.
@@ -100,6 +107,20 @@ impl BaselineDetails {
         BaselineDetails { tasks: file.task_names(), settings, requests, values, workflow, ..BaselineDetails::default() }
     }
 
+    /// Adds the tasks of the run that the scenario `file` simulates.
+    pub fn set_run(&mut self, file: &ScenarioFile, run: RunRecord) {
+        if self.settings.is_empty() {
+            self.settings = fingerprint_settings(file).to_string();
+        }
+        self.run = Some(run);
+    }
+
+    /// Removes the list of tasks that brooks has derived from a log, because their ids may be confidential.
+    pub fn forget_task_names(&mut self) {
+        self.tasks.clear();
+        self.values.retain(|path, _| !path.starts_with("workload.tasks"));
+    }
+
     /// Returns the value at a path, unless it was not set or only its fingerprint was kept.
     pub fn value(&self, path: &str) -> Option<&str> {
         self.values.get(path).map(String::as_str).filter(|value| !value.starts_with(FINGERPRINT_PREFIX))
@@ -120,10 +141,15 @@ impl BaselineDetails {
         let (Some(recorded), Some(present)) = (&self.contract, &now.contract) else { return Vec::new() };
         let mut changes = recorded.changes(present);
         // For any other input, an edited file changes the simulation, and is among the changed settings.
-        if self.kind() == BaselineKind::Requests {
+        if self.kind() == BaselineKind::Requests || self.has_other_run(now) {
             changes.extend(recorded.files.edits(&present.files).into_iter().map(TermChange::File));
         }
         changes
+    }
+
+    /// Returns true if both have a run, and its tasks differ.
+    pub fn has_other_run(&self, now: &BaselineDetails) -> bool {
+        matches!((&self.run, &now.run), (Some(before), Some(now)) if !before.has_same_tasks(now))
     }
 
     /// Returns false if the stored workflow lists its roles in another order than `file`.

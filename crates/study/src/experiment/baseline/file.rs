@@ -14,6 +14,7 @@ use crate::experiment::baseline::outcome::Held;
 use crate::experiment::baseline::recorded::{
     CurveParameter, MODEL, RecordedBaseline, RecordedCurve, RecordedPoint, SCHEMA, ScenarioSource,
 };
+use crate::experiment::baseline::run::RunRecord;
 use crate::experiment::baseline::timings::TimingTable;
 use crate::experiment::baseline::values::MetricValues;
 use crate::problem::{Problem, Problems, one_line};
@@ -96,8 +97,17 @@ fn detail_fields(details: &BaselineDetails) -> Vec<String> {
     if let Some(workflow) = &details.workflow {
         fields.push(format!("\"workflow\": {}", text(workflow)));
     }
-    if !details.requests.is_empty() {
+    if let Some(seconds) = details.recorded_s {
+        fields.push(format!("\"recorded_s\": {}", json!(seconds)));
+    }
+    if let Some(runs) = details.several_runs {
+        fields.push(format!("\"several_runs\": {}", json!(runs)));
+    }
+    if !details.requests.is_empty() || details.run.is_some() {
         fields.push(format!("\"settings\": {}", text(&details.settings)));
+    }
+    fields.extend(details.run.as_ref().map(run_field));
+    if !details.requests.is_empty() {
         fields.push(list_field("requests", details.requests.iter().map(|request| json!(request))));
     }
     if let Some(TimingTable { columns, failed_runs, curves }) = &details.timings {
@@ -106,6 +116,16 @@ fn detail_fields(details: &BaselineDetails) -> Vec<String> {
         fields.push(format!("\"timings\": {{\"columns\": {columns}, \"failed_runs\": {failed_runs}, {curves}}}"));
     }
     fields
+}
+
+fn run_field(run: &RunRecord) -> String {
+    let RunRecord { workers, reading, priced, refusals, tasks } = run;
+    let tasks = list_field("tasks", tasks.iter().map(|task| json!(task)));
+    format!(
+        "\"run\": {{\"workers\": {}, \"reading\": {}, \"priced\": {priced}, \"refusals\": {refusals}, {tasks}}}",
+        json!(workers),
+        json!(reading)
+    )
 }
 
 /// Formats a field whose value is an array, with one entry per line.
@@ -278,7 +298,9 @@ pub fn read_stored(file: &str, bytes: &[u8], command: &str) -> Result<StoredBase
 fn read_contents(document: &Value) -> Option<(RecordedBaseline, BaselineDetails)> {
     let recorded = Reader::recorded(document)?;
     let details = BaselineDetails::deserialize(document).ok()?;
-    details.timings.as_ref().is_none_or(TimingTable::is_valid).then_some((recorded, details))
+    let is_valid = details.timings.as_ref().is_none_or(TimingTable::is_valid)
+        && details.run.as_ref().is_none_or(RunRecord::is_valid);
+    is_valid.then_some((recorded, details))
 }
 
 /// Returns the text of a file without a byte order mark and with Unix line ends, or the reason why it is no baseline.

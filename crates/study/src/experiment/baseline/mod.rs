@@ -34,14 +34,18 @@ mod outcome;
 mod overrides;
 mod profile_files;
 mod recorded;
+mod recorded_time;
 mod recording;
 #[doc(hidden)]
 pub mod requests;
 mod rows;
+#[doc(hidden)]
+pub mod run;
 mod setting_edits;
 mod settings_text;
 mod successors;
 mod terms;
+mod time_change;
 #[doc(hidden)]
 pub mod timings;
 #[doc(hidden)]
@@ -76,11 +80,15 @@ pub use overrides::OverriddenEdits;
 pub use profile_files::EditedProfile;
 pub use recorded::{CurveParameter, MODEL, RecordedBaseline, RecordedCurve, RecordedPoint, SCHEMA, ScenarioSource};
 #[doc(hidden)]
+pub use recorded_time::{RunTimes, SeveralRuns};
+#[doc(hidden)]
 pub use recording::needed_replications;
 pub use recording::{LEAST_REPLICATIONS, MOST_REPLICATIONS, from_samples, record, usual_replications};
 pub(crate) use rows::ComparedRows;
 #[doc(hidden)]
 pub use terms::{ContractTerms, TermChange, stated_assertions};
+#[doc(hidden)]
+pub use time_change::{TimeChange, TimedPart};
 #[doc(hidden)]
 pub use {arrival_edit::ArrivalEdit, workflow_edit::WorkflowEdit};
 

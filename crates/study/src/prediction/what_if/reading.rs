@@ -28,8 +28,8 @@ pub enum Purpose {
 pub enum Reading {
     /// One job, whose tasks were shared among the workers of a pool.
     Pool(Arc<PoolLog>),
-    /// A pool whose tasks a baseline compares one by one.
-    TasksAsRequests,
+    /// A pool whose tasks a baseline simulates and compares as requests, besides comparing the whole run.
+    TasksAsRequests(Arc<PoolLog>),
     /// The requests of an application.
     Requests,
     /// A coding session or a task board.
@@ -50,7 +50,12 @@ impl Reading {
 
         let Some(log) = PoolLog::find(runs) else { return imported };
         match (purpose, imported) {
-            (Purpose::Baseline(_), Reading::Requests) if !log.was_joined() => Reading::TasksAsRequests,
+            // Baselines of brooks 0.12 also kept a pool that was imported as a single request.
+            (Purpose::Baseline(rules), Reading::Requests)
+                if !log.was_joined() && (runs.len() > 1 || !rules.is_current()) =>
+            {
+                Reading::TasksAsRequests(Arc::new(log))
+            }
             _ => Reading::Pool(Arc::new(log)),
         }
     }

@@ -30,9 +30,6 @@ const HIGHEST_CONCURRENCY: u32 = 128;
 /// A sweep of a pool doubles its size up to here, or up to twice the recorded size.
 const LARGEST_POOL: u32 = 64;
 
-const BASELINE_OF_REQUESTS: &str = "the baseline compares the tasks of this worker pool one by one, as requests; to guard \
-    the time of the whole job, map their ids with --columns task=NAME";
-
 const DIVIDED_TOKENS: &str =
     "only the run's total tokens are recorded, so they are divided among its calls: input equally, output by duration";
 const TASK_LIST_HINT: &str = "; import the run again with the folder tasks/ beside it";
@@ -317,11 +314,8 @@ impl RunPicker {
     fn build(self, reading: Reading, name: &str, prices: Option<&PriceFile>) -> Result<Recording, Problems> {
         match reading {
             Reading::Pool(log) if !log.was_joined() => self.into_pool(name, prices, log),
-            Reading::TasksAsRequests => {
-                self.into_imported(reading, name, prices, vec![BASELINE_OF_REQUESTS.to_owned()])
-            }
-            Reading::Pool(_) | Reading::Requests | Reading::Team => {
-                self.into_imported(reading, name, prices, Vec::new())
+            Reading::Pool(_) | Reading::TasksAsRequests(_) | Reading::Requests | Reading::Team => {
+                self.into_imported(reading, name, prices)
             }
         }
     }
@@ -345,7 +339,7 @@ impl RunPicker {
             _ => vec![describe_left_out(self.picked().len(), count)],
         };
         let mut file = workflow_scenario(name, &Arc::new(runs), prices)?;
-        if self.is_for_baseline() {
+        if self.is_for_baseline() && !self.counts.is_application() {
             // A log finds its stored baseline by this name, whether or not it is read as a pool.
             let quoted_name = serde_json::Value::from(scenario_name(&self.picked()[0])).to_string();
             file = file.with(&[("name".to_owned(), quoted_name)])?;
@@ -367,8 +361,8 @@ impl RunPicker {
         reading: Reading,
         name: &str,
         prices: Option<&PriceFile>,
-        mut notes: Vec<String>,
     ) -> Result<Recording, Problems> {
+        let mut notes = Vec::new();
         let count = self.counts.all;
         let has_only_workflows = self.session.is_none() && self.real_runs.is_empty() && !self.workflows.is_empty();
         let is_of_workflows = self.counts.is_application() || has_only_workflows;

@@ -60,11 +60,16 @@ fn unpaired_failures(sample: &RequestSample<'_>) -> Option<(Shift, f64)> {
 
 /// Returns the p-value of a rise in the share of failures between two independent samples, or 1 if it has not risen.
 pub(in crate::experiment::baseline) fn p_of_more_failures(failed: [usize; 2], total: [usize; 2]) -> f64 {
-    let flags = [BEFORE, NOW].map(|side| (0..total[side]).map(|index| Some(flag(index < failed[side]))).collect());
-    match test_unpaired_flags(&flags) {
-        Some((shift, p)) if shift.difference() > 0.0 => p,
+    match shift_of_share(failed, total) {
+        Some(shift) if shift.difference() > 0.0 => one_sided(shift.p(), &shift),
         _ => 1.0,
     }
+}
+
+/// Returns the shift in the share of failures, or of successes, between two independent samples.
+pub(in crate::experiment::baseline) fn shift_of_share(count: [usize; 2], total: [usize; 2]) -> Option<Shift> {
+    let flags = [BEFORE, NOW].map(|side| (0..total[side]).map(|index| Some(flag(index < count[side]))).collect());
+    Shift::of(&flags, Pairing::None, FAILURE_SPREAD)
 }
 
 /// Compares two independent samples in which 1 stands for a failure.

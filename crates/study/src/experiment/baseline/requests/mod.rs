@@ -40,9 +40,13 @@ pub use comparison::{RequestComparison, StepRow};
 pub use cut_offs::infer_cut_offs;
 #[doc(hidden)]
 pub use doubts::advice_on_doubt;
-pub(super) use failures::p_of_more_failures;
+pub(super) use failures::{p_of_more_failures, shift_of_share};
 #[doc(hidden)]
 pub use finding::{Certainty, StepFigure, StepFinding};
+pub(super) use pairing::have_scatter;
+#[doc(hidden)]
+pub use sample::PriceOf;
+pub(super) use shift::Shift;
 #[doc(hidden)]
 pub use totals::{RiseBound, Tolerances};
 #[doc(hidden)]

@@ -128,14 +128,20 @@ fn is_live<'a>(pairs: impl Iterator<Item = [&'a Observed<'a>; 2]>) -> bool {
         .filter(|(old, new)| old.step == new.step);
     let times: Vec<[f64; 2]> = calls.map(|(old, new)| [old, new].map(|call| call.recorded.seconds())).collect();
 
-    let shorter: Vec<f64> = times.iter().map(|&[old, new]| old.min(new)).collect();
+    times.len() >= LEAST_LIVE_PAIRS && typical_seconds(&times) > LIVE_SECONDS && have_scatter(&times)
+}
+
+/// Returns true if neither one factor nor one delay explains how pairs of times in seconds differ.
+pub(in crate::experiment::baseline) fn have_scatter(times: &[[f64; 2]]) -> bool {
     let log_ratios: Vec<f64> = times.iter().map(|&[old, new]| log_seconds(new) - log_seconds(old)).collect();
     let delays: Vec<f64> = times.iter().map(|&[old, new]| new - old).collect();
-    let typical_seconds = median(&shorter).unwrap_or(0.0);
-    times.len() >= LEAST_LIVE_PAIRS
-        && typical_seconds > LIVE_SECONDS
-        && scatter(&log_ratios) > LIVE_SCATTER
-        && scatter(&delays) > LIVE_SCATTER * typical_seconds
+    scatter(&log_ratios) > LIVE_SCATTER && scatter(&delays) > LIVE_SCATTER * typical_seconds(times)
+}
+
+/// Returns the median of the shorter time of each pair.
+fn typical_seconds(times: &[[f64; 2]]) -> f64 {
+    let shorter: Vec<f64> = times.iter().map(|&[old, new]| old.min(new)).collect();
+    median(&shorter).unwrap_or(0.0)
 }
 
 /// Returns the median absolute deviation.

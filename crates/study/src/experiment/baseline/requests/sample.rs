@@ -18,7 +18,8 @@ use crate::trace::TokenUsage;
 use crate::trace::workflow::{RequestRecord, RequestStep, Schedule, SpeedFit};
 
 /// Returns the prices of a model.
-pub(crate) type PriceOf<'a> = &'a dyn Fn(&str) -> Option<ModelPrices>;
+#[doc(hidden)]
+pub type PriceOf<'a> = &'a dyn Fn(&str) -> Option<ModelPrices>;
 
 /// The name of the metric for the time of a whole request.
 pub(super) const TIME: &str = "makespan_s";

@@ -32,13 +32,13 @@ pub(super) enum Pairing {
 
 /// The mean difference of a figure.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Shift {
+pub(in crate::experiment::baseline) struct Shift {
     /// Before and now.
-    pub(super) means: [f64; 2],
+    pub(in crate::experiment::baseline) means: [f64; 2],
     /// The standard error of the difference between the means.
-    pub(super) error: f64,
+    pub(in crate::experiment::baseline) error: f64,
     /// The degrees of freedom of `error`.
-    pub(super) df: f64,
+    pub(in crate::experiment::baseline) df: f64,
 }
 
 impl Shift {
@@ -96,12 +96,12 @@ impl Shift {
         Shift { means, error: (squares / df * weight).sqrt(), df }
     }
 
-    pub(super) fn difference(&self) -> f64 {
+    pub(in crate::experiment::baseline) fn difference(&self) -> f64 {
         self.means[1] - self.means[0]
     }
 
     /// Returns the two-sided p-value.
-    pub(super) fn p(&self) -> f64 {
+    pub(in crate::experiment::baseline) fn p(&self) -> f64 {
         let size = self.difference().abs();
         if size == 0.0 {
             1.0
@@ -113,7 +113,7 @@ impl Shift {
     }
 
     /// Returns half the width of the 90 % interval.
-    pub(super) fn half_width(&self) -> f64 {
+    pub(in crate::experiment::baseline) fn half_width(&self) -> f64 {
         t_quantile(0.95, self.df) * self.error
     }
 }

@@ -38,7 +38,7 @@ type CountOf = fn(&Call<'_>) -> u32;
 pub struct Tolerances(pub Vec<(String, f64)>);
 
 impl Tolerances {
-    fn user_tolerance(&self, metric: &str) -> Option<f64> {
+    pub(in crate::experiment::baseline) fn user_tolerance(&self, metric: &str) -> Option<f64> {
         let applies = |name: &str| match metric {
             TOKENS => name == COST,
             COMPLETED => name == COMPLETED || name == FAILED_REQUESTS,

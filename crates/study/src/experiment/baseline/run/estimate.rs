@@ -1,0 +1,81 @@
+//! Estimates how a ratio of sums over tasks has changed between two runs.
+
+use std::cmp::Ordering;
+
+use super::record::{RunRecord, TaskRecord};
+use crate::engine::math;
+use crate::experiment::baseline::requests::{Shift, have_scatter};
+
+pub(super) type Amount = fn(&TaskRecord) -> u64;
+
+/// The tasks of two runs, each beside its partner if it has one.
+pub(super) struct PairedTasks<'a> {
+    runs: [&'a RunRecord; 2],
+    pairs: Vec<[Option<&'a TaskRecord>; 2]>,
+    /// True if every task got the same replies, in times that differ by one factor or one delay.
+    pub(super) is_mock: bool,
+}
+
+impl<'a> PairedTasks<'a> {
+    pub(super) fn new(runs: [&'a RunRecord; 2]) -> PairedTasks<'a> {
+        let is_mock = is_mock(runs);
+        let [mut before, mut now] = runs.map(|run| run.tasks.iter().peekable());
+        let mut pairs = Vec::new();
+        while let (Some(old), Some(new)) = (before.peek(), now.peek()) {
+            pairs.push(match old.id.cmp(&new.id) {
+                // The replies of a mock identify even the calls without an id.
+                Ordering::Equal if old.id.is_some() || is_mock => [before.next(), now.next()],
+                Ordering::Equal | Ordering::Less => [before.next(), None],
+                Ordering::Greater => [None, now.next()],
+            });
+        }
+        pairs.extend(before.map(|old| [Some(old), None]));
+        pairs.extend(now.map(|new| [None, Some(new)]));
+        PairedTasks { runs, pairs, is_mock }
+    }
+
+    /// Returns the number of tasks that are in both runs.
+    pub(super) fn partners(&self) -> usize {
+        self.pairs.iter().filter(|pair| pair.iter().all(Option::is_some)).count()
+    }
+
+    /// Returns the ratio of two sums in each run, and the shift of its logarithm. There is no shift if a sum is zero.
+    ///
+    /// A task moves the logarithm of A / B by its influence, a/A − b/B. The squared changes of the influences add up to
+    /// about the variance that resampling the tasks would give.
+    pub(super) fn ratio(&self, numerator: Amount, denominator: Amount) -> ([f64; 2], Option<Shift>) {
+        let sums = self.runs.map(|run| [run.sum(numerator), run.sum(denominator)]);
+        let values = sums.map(|[above, below]| above / below);
+        if sums.as_flattened().contains(&0.0) {
+            return (values, None);
+        }
+
+        let mut squares = 0.0;
+        for pair in &self.pairs {
+            let [before, now] = [0, 1].map(|side| {
+                let [above, below] = sums[side];
+                pair[side].map_or(0.0, |task| numerator(task) as f64 / above - denominator(task) as f64 / below)
+            });
+            squares += (now - before) * (now - before);
+        }
+
+        let [old_count, new_count] = self.runs.map(RunRecord::task_count);
+        let count = old_count.min(new_count).max(2) as f64;
+        let df = count - 1.0;
+        (values, Some(Shift { means: values.map(math::ln), error: (squares * count / df).sqrt(), df }))
+    }
+}
+
+fn is_mock([before, now]: [&RunRecord; 2]) -> bool {
+    if !before.tasks.iter().map(replies).eq(now.tasks.iter().map(replies)) {
+        return false;
+    }
+    let pairs = before.tasks.iter().zip(&now.tasks);
+    let seconds: Vec<[f64; 2]> = pairs.map(|(old, new)| [old, new].map(|task| task.work_us as f64 / 1e6)).collect();
+    !have_scatter(&seconds)
+}
+
+/// Returns what a mock repeats exactly.
+fn replies(task: &TaskRecord) -> (Option<u64>, [u64; 3]) {
+    (task.id, [task.calls, task.refusals, task.output_tokens])
+}

@@ -1,0 +1,24 @@
+//! Compares two logged runs of one pool or team by their tasks. The rules are in docs/mechanisms/statistics.md.
+//!
+//! The time of a run is tasks × calls per task × time of a call / mean concurrency. The time of a call belongs to the
+//! provider, and the other factors to the program, so they are judged separately.
+//!
+//! | step | file |
+//! |---|---|
+//! | decide whether a log without ids is one run | `bare_log` |
+//! | read a table as that of the baseline was read | `reading` |
+//! | sum up the calls of each task | `tally`, into the types of `record` |
+//! | estimate the change in each figure, and its noise | `estimate` |
+//! | give each figure a verdict | `comparison` |
+
+mod bare_log;
+mod comparison;
+mod estimate;
+mod reading;
+mod record;
+mod tally;
+
+pub use bare_log::looks_like_one_job;
+pub use comparison::{CostBasis, RunComparison, RunDoubt, RunFigure, RunMetric};
+pub use reading::TableReading;
+pub use record::RunRecord;

@@ -1,0 +1,123 @@
+//! The section `run` of a baseline.
+
+use serde::{Deserialize, Serialize};
+
+use super::reading::TableReading;
+
+/// One logged run of a pool or a team.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[doc(hidden)]
+pub struct RunRecord {
+    /// `None` if the log does not show how many workers there were.
+    pub workers: Option<usize>,
+    /// Set if the log is a table, whose columns and kind may have been guessed.
+    pub reading: Option<TableReading>,
+    /// False if a call with tokens has no price.
+    pub(in crate::experiment::baseline) priced: bool,
+    /// All refusals, including those without a task id.
+    pub(in crate::experiment::baseline) refusals: u64,
+    /// Sorted by id. Tasks without an id come first, sorted by their tokens.
+    pub(in crate::experiment::baseline) tasks: Vec<TaskRecord>,
+}
+
+/// The sums over the calls of one task. Failed attempts are calls, but refusals are not.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(into = "TaskRow", from = "TaskRow")]
+pub(in crate::experiment::baseline) struct TaskRecord {
+    /// The hash of the id. A call without an id is a task of its own.
+    pub(super) id: Option<u64>,
+    pub(super) calls: u64,
+    pub(super) refusals: u64,
+    pub(super) input_tokens: u64,
+    pub(super) output_tokens: u64,
+    pub(super) nanodollars: u64,
+    /// What the calls would have cost without the prompt cache.
+    pub(super) uncached_nanodollars: u64,
+    /// The duration of the calls.
+    pub(super) work_us: u64,
+    /// The task's share of the run. Running calls share each moment equally, and a pause belongs to the next call.
+    pub(super) clock_us: u64,
+    /// True if the last attempt failed.
+    pub(super) failed: bool,
+}
+
+/// A task as it is stored: an array without keys, which keeps the baseline of a large run small.
+#[derive(Serialize, Deserialize)]
+struct TaskRow(Option<u64>, u64, u64, u64, u64, u64, u64, u64, u64, bool);
+
+impl From<TaskRecord> for TaskRow {
+    fn from(task: TaskRecord) -> TaskRow {
+        TaskRow(
+            task.id,
+            task.calls,
+            task.refusals,
+            task.input_tokens,
+            task.output_tokens,
+            task.nanodollars,
+            task.uncached_nanodollars,
+            task.work_us,
+            task.clock_us,
+            task.failed,
+        )
+    }
+}
+
+impl From<TaskRow> for TaskRecord {
+    fn from(row: TaskRow) -> TaskRecord {
+        TaskRecord {
+            id: row.0,
+            calls: row.1,
+            refusals: row.2,
+            input_tokens: row.3,
+            output_tokens: row.4,
+            nanodollars: row.5,
+            uncached_nanodollars: row.6,
+            work_us: row.7,
+            clock_us: row.8,
+            failed: row.9,
+        }
+    }
+}
+
+impl RunRecord {
+    /// With fewer tasks than this, their spread is too uncertain for a check to pass.
+    pub const FEWEST_TASKS: usize = 20;
+
+    pub fn task_count(&self) -> usize {
+        self.tasks.len()
+    }
+
+    pub fn failed_tasks(&self) -> usize {
+        self.tasks.iter().filter(|task| task.failed).count()
+    }
+
+    /// Returns true if the log names the task of any call.
+    pub fn has_ids(&self) -> bool {
+        self.tasks.iter().any(|task| task.id.is_some())
+    }
+
+    /// Returns the time from the start of the first call to the end of the last.
+    pub fn seconds(&self) -> f64 {
+        // The shares of the tasks are rounded, so their sum is not exact to the microsecond.
+        (self.sum(|task| task.clock_us) / 1e3).round() / 1e3
+    }
+
+    /// Returns true if the run has timed calls, and its ids are in order.
+    pub(in crate::experiment::baseline) fn is_valid(&self) -> bool {
+        let is_timed = self.tasks.iter().any(|task| task.calls > 0 && task.work_us > 0 && task.clock_us > 0);
+        is_timed && self.tasks.is_sorted_by_key(|task| task.id)
+    }
+
+    /// Returns true if both runs have the same tasks. Costs are ignored, because they also depend on the prices.
+    pub fn has_same_tasks(&self, other: &RunRecord) -> bool {
+        self.tasks.iter().map(without_cost).eq(other.tasks.iter().map(without_cost))
+    }
+
+    pub(super) fn sum(&self, amount: fn(&TaskRecord) -> u64) -> f64 {
+        self.tasks.iter().map(|task| amount(task) as f64).sum()
+    }
+}
+
+fn without_cost(task: &TaskRecord) -> TaskRecord {
+    TaskRecord { nanodollars: 0, uncached_nanodollars: 0, ..*task }
+}

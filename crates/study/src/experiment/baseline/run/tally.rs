@@ -1,0 +1,172 @@
+//! Sums up the calls of a logged run by task.
+
+use std::collections::BTreeMap;
+
+use super::record::{RunRecord, TaskRecord};
+use crate::engine::{Digest, OrderBy, Time};
+use crate::experiment::baseline::requests::PriceOf;
+use crate::team::prices::ModelPrices;
+use crate::trace::model::{Operation, TaskNoteKind};
+use crate::trace::pool::is_refusal;
+use crate::trace::{Trace, TraceStep};
+
+/// A hash keeps this many bits, so that tools that read JSON numbers as floats do not round it.
+const HASH_BITS: u32 = 48;
+pub(super) const NANODOLLARS_PER_DOLLAR: f64 = 1e9;
+
+impl RunRecord {
+    /// Sums up a run, which is either one trace, or a trace for each task. Returns `None` if no call has a duration, or
+    /// if the traces have no common clock.
+    pub fn new(traces: &[Trace], prices_of: PriceOf<'_>) -> Option<RunRecord> {
+        let mut tally = Tally::default();
+        if let [trace] = traces {
+            for step in &trace.steps {
+                let task = step.task.and_then(|task| trace.header.tasks.get(task.index()));
+                tally.add(trace, step, task.map(|task| task.id.as_str()), Time::ZERO, prices_of);
+            }
+        } else {
+            for trace in traces {
+                let origin = trace.header.table_start()?;
+                for step in &trace.steps {
+                    tally.add(trace, step, Some(&trace.header.trace), origin, prices_of);
+                }
+            }
+        }
+        tally.share_clock();
+
+        let Tally { mut tasks, refusals, has_unpriced_calls, .. } = tally;
+        tasks.order_by_key(|task| (task.id, task.output_tokens, task.input_tokens));
+        let run = RunRecord { workers: None, reading: None, priced: !has_unpriced_calls, refusals, tasks };
+        run.is_valid().then_some(run)
+    }
+}
+
+/// The start or the end of a call, with the index of its task, or of a wait for a person.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Event {
+    CallStarts(usize),
+    CallEnds(usize),
+    WaitStarts,
+    WaitEnds,
+}
+
+#[derive(Default)]
+struct Tally<'a> {
+    tasks: Vec<TaskRecord>,
+    index_by_id: BTreeMap<u64, usize>,
+    events: Vec<(Time, Event)>,
+    prices_by_model: BTreeMap<&'a str, Option<ModelPrices>>,
+    refusals: u64,
+    has_unpriced_calls: bool,
+}
+
+impl<'a> Tally<'a> {
+    /// Adds a step of a trace that starts at `origin`. The steps of a task must come in order.
+    fn add(&mut self, trace: &'a Trace, step: &'a TraceStep, id: Option<&str>, origin: Time, prices_of: PriceOf<'_>) {
+        let end = origin + step.end;
+        // A simulated step includes its time in queues, which is waiting.
+        let start = (origin + step.start + step.waited()).min(end);
+        if step.operation == Operation::HumanWait {
+            self.events.extend([(start, Event::WaitStarts), (end, Event::WaitEnds)]);
+        }
+        if !step.is_call() && !step.is_failed_attempt() {
+            return;
+        }
+
+        if is_refusal(trace, step) {
+            self.refusals += 1;
+            if id.is_some() {
+                let index = self.index_of(id);
+                self.tasks[index].refusals += 1;
+                self.tasks[index].failed = true;
+            }
+            return;
+        }
+
+        let index = self.index_of(id);
+        let task = &mut self.tasks[index];
+        task.calls += 1;
+        task.work_us = task.work_us.saturating_add((end - start).as_us());
+        task.failed = step.more().error.is_some() || step.events.iter().any(|note| note.event == TaskNoteKind::Fail);
+        self.events.extend([(start, Event::CallStarts(index)), (end, Event::CallEnds(index))]);
+        self.charge(index, trace.model_of(step).unwrap_or_default(), step, prices_of);
+    }
+
+    /// Returns the index of a task, and adds the task if it is new or has no id.
+    fn index_of(&mut self, id: Option<&str>) -> usize {
+        let id = id.map(hash);
+        let next = self.tasks.len();
+        let index = id.map_or(next, |id| *self.index_by_id.entry(id).or_insert(next));
+        if index == next {
+            self.tasks.push(TaskRecord { id, ..TaskRecord::default() });
+        }
+        index
+    }
+
+    /// Adds the tokens and the cost of a call to its task.
+    fn charge(&mut self, index: usize, model: &'a str, call: &TraceStep, prices_of: PriceOf<'_>) {
+        let Some(tokens) = call.tokens().filter(|tokens| tokens.input() + tokens.output > 0) else { return };
+        let task = &mut self.tasks[index];
+        task.input_tokens += tokens.input();
+        task.output_tokens += tokens.output;
+
+        let mut uncached = tokens;
+        uncached.fresh_input = tokens.input();
+        uncached.cache_read = 0;
+        uncached.cache_write = 0;
+        uncached.cache_write_1h = 0;
+
+        let prices = self.prices_by_model.entry(model).or_insert_with(|| prices_of(model));
+        for (sum, tokens) in [(&mut task.nanodollars, tokens), (&mut task.uncached_nanodollars, uncached)] {
+            match prices.as_ref().and_then(|prices| tokens.cost(prices)) {
+                Some(dollars) => *sum = sum.saturating_add((dollars * NANODOLLARS_PER_DOLLAR).round() as u64),
+                None => self.has_unpriced_calls = true,
+            }
+        }
+    }
+
+    /// Divides the time from the first call to the last among the tasks. A wait for a person belongs to none of them.
+    fn share_clock(&mut self) {
+        self.events.sort_unstable();
+        let mut clocks = vec![0.0; self.tasks.len()];
+        let mut running = 0_u32;
+        let mut waiting = 0_u32;
+        // The share of a call that had run from the beginning. A real call gets the growth of this sum while it runs.
+        let mut shared = 0.0;
+        let mut pause = 0.0;
+        let mut previous = self.events.first().map_or(Time::ZERO, |(time, _)| *time);
+
+        for &(time, event) in &self.events {
+            let elapsed = (time - previous).as_us() as f64;
+            previous = time;
+            if running > 0 {
+                shared += elapsed / f64::from(running);
+            } else if waiting == 0 {
+                pause += elapsed;
+            }
+
+            match event {
+                Event::CallStarts(task) => {
+                    clocks[task] += std::mem::take(&mut pause) - shared;
+                    running += 1;
+                }
+                Event::CallEnds(task) => {
+                    clocks[task] += shared;
+                    running -= 1;
+                }
+                Event::WaitStarts => waiting += 1,
+                Event::WaitEnds => waiting -= 1,
+            }
+        }
+
+        for (task, clock) in self.tasks.iter_mut().zip(clocks) {
+            task.clock_us = f64::round(clock) as u64;
+        }
+    }
+}
+
+fn hash(id: &str) -> u64 {
+    let mut digest = Digest::default();
+    digest.add_text(id);
+    digest.value() >> (u64::BITS - HASH_BITS)
+}

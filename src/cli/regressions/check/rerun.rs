@@ -1,0 +1,142 @@
+//! Adds the warnings and the advice on a recording that has been made again.
+
+use super::job::CheckJob;
+use crate::cli::regressions::baseline_input::tolerances_of;
+use crate::experiment::baseline::file::StoredBaseline;
+use crate::experiment::baseline::run::{CostBasis, RunComparison, RunFigure, RunRecord};
+use crate::experiment::baseline::timings::TimingTolerances;
+use crate::experiment::baseline::{Overall, Settings, TimeChange};
+use crate::problem::plural;
+use crate::report::checks::recorded_time;
+use crate::report::checks::result::CheckResult;
+use crate::scenario::TEAM_SIZE;
+
+/// Adds the recorded times, and the reasons why a comparison of runs cannot decide.
+pub(super) fn add_to_verdict(job: &CheckJob, stored: &StoredBaseline, settings: &Settings, result: &mut CheckResult) {
+    if stored.details.run.is_some() && job.now.details.run.is_none() && job.now.details.recorded_s.is_some() {
+        let text = "the tasks were not compared, because the new recording is not one timed run".to_owned();
+        result.omissions.push((Overall::Inconclusive, text));
+    }
+    if result.has_unjudged_settings && job.steps.is_none() {
+        let text = "the scenario changed too, and the logs do not show that effect; change one at a time".to_owned();
+        result.omissions.push((Overall::Inconclusive, text));
+    }
+
+    let Some(time) = TimeChange::find(stored, &job.now.details) else { return };
+    // The fingerprint of a workflow covers all its times, so an equal one rules out a longer recording. That of a team
+    // omits retries and pauses.
+    let has_same_work = stored.recorded.identity.work == job.grid.identity().work;
+    if time.is_simulated && has_same_work && job.now.file.has_recorded_steps() {
+        return;
+    }
+
+    // A scenario may simulate another team than the recorded one.
+    let workers = job.now.details.run.as_ref().and_then(|run| run.workers);
+    let size = stored.details.value(TEAM_SIZE).and_then(|size| size.parse().ok());
+    if time.is_simulated && has_same_work && !job.now.is_recording() && workers != size {
+        return;
+    }
+
+    result.time = Some(time);
+    let [before, now] = time.seconds;
+    let tolerance = TimingTolerances::new(&tolerances_of(Some(&job.now), &settings.tolerances).0).time;
+    let is_tolerated = tolerance.is_some_and(|tolerance| now <= (1.0 + tolerance) * before);
+    if time.is_much_longer() && !is_tolerated && is_older_pool(job, stored) {
+        result.omissions.push((Overall::Fail, recorded_time::describe(time)));
+    }
+}
+
+/// Returns true for the baseline of a pool that holds no tasks, but whose time is that of the recorded run.
+fn is_older_pool(job: &CheckJob, stored: &StoredBaseline) -> bool {
+    let old = &stored.details;
+    if old.recorded_s.is_some() {
+        return false;
+    }
+    match old.requests.len() {
+        0 => job.now.is_recording() && old.values.contains_key("workload.workflow") && job.source.set.is_empty(),
+        1 => job.now.details.run.as_ref().is_some_and(RunRecord::has_ids),
+        _ => false,
+    }
+}
+
+/// Adds the remarks that depend on the final verdict.
+pub(super) fn advise(job: &CheckJob, result: &mut CheckResult) {
+    let Some((_, stored)) = &job.baseline else { return };
+    let name = result.scenario.clone();
+    let strict = false;
+    let overall = result.of_baseline(strict);
+
+    if let Some(run) = &job.run {
+        note_gaps(run, result);
+    }
+    if let Some(words) = result.run_words()
+        && let Some(advice) = words.advice()
+        && overall != Overall::Fail
+    {
+        let doubt = if job.steps.is_some() { format!("{}; ", words.summary()) } else { String::new() };
+        result.warn(format!("{name}: {doubt}to decide, {advice}"));
+    }
+
+    if let Some(time) = result.longer_time()
+        && overall == Overall::Pass
+    {
+        result.warn(format!("warning: {name}: {}", explain_pass(job, time)));
+    }
+
+    if let (Some(before), Some(now)) = (stored.details.several_runs, job.now.details.several_runs)
+        && before.overlap
+        && now.span_s.is_none()
+    {
+        let reason = "the time stamps of the new requests have no dates";
+        result.skip("the time of the whole recording", reason);
+        result.annotate(format!("{name}: the time of the whole recording is not compared, because {reason}"));
+    }
+
+    let is_older = stored.details.recorded_s.is_none() && job.now.details.recorded_s.is_some();
+    let has_other_work = stored.recorded.identity.work != job.grid.identity().work;
+    if !is_older || !has_other_work {
+        return;
+    }
+    let is_one_job = job.now.details.run.is_some() || job.now.details.several_runs.is_some_and(|runs| runs.overlap);
+    if overall != Overall::Pass && job.now.details.run.is_some() && stored.details.requests.len() <= 1 {
+        result.notes.push(format!("{name}: this baseline cannot tell a change from chance; record it again"));
+    } else if result.time.is_none() || (is_one_job && job.steps.is_some()) {
+        result.annotate(format!("{name}: this baseline lacks the time of the whole recording; record it again"));
+    }
+}
+
+/// Says why a much longer recording passes.
+fn explain_pass(job: &CheckJob, time: TimeChange) -> &'static str {
+    if time.is_simulated {
+        return "this baseline holds only simulated times, which can omit retries and pauses; record it again";
+    }
+    match job.run.as_ref().and_then(|run| run.metric(RunFigure::Time)) {
+        Some(metric) if metric.tolerance.is_none() => "the longer time is not judged; to check it, add --tolerance 10%",
+        Some(_) => "the run is much longer, but its time per task is not clearly beyond the tolerance",
+        None => "the recording is much longer, which may come from the provider or from pauses between the calls",
+    }
+}
+
+/// Notes what the comparison of two runs has left out or replaced.
+fn note_gaps(run: &RunComparison, result: &mut CheckResult) {
+    // A comparison of requests has its own notes on these gaps.
+    if result.steps.is_some() {
+        return;
+    }
+    let name = result.scenario.clone();
+
+    if run.metric(RunFigure::Cost).is_none() {
+        result.skip("cost", "the baseline has no token counts");
+        result.notes.push(format!("{name}: the cost is not compared, because the baseline has no token counts"));
+    } else if run.cost_basis == CostBasis::Tokens {
+        result.notes.push(format!("{name}: tokens are compared instead of the cost, because a call has no price"));
+    } else if run.cost_basis == CostBasis::BaselineCache {
+        result.notes.push(format!("{name}: the prompt cache saves more than in the baseline, which is not counted"));
+    }
+
+    let [before, now] = run.tasks;
+    if run.has_ids == [true; 2] && now < before {
+        let missing = plural(before - now, "task");
+        result.annotate(format!("{name}: the new log lacks {missing}; the run may have stopped early"));
+    }
+}

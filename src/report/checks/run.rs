@@ -1,0 +1,247 @@
+//! Words the comparison of two logged runs: the verdict, the lines below it, and the advice.
+
+use crate::experiment::baseline::run::{CostBasis, RunComparison, RunDoubt, RunFigure, RunMetric, RunRecord};
+use crate::experiment::baseline::{CheckVerdict, TimeChange};
+use crate::problem::plural;
+use crate::report::checks::{recorded_time, timing_tables};
+use crate::report::listed;
+use crate::report::render::number;
+
+/// A comparison of two runs, with what its wording depends on.
+#[derive(Clone, Copy)]
+pub(crate) struct RunWords<'a> {
+    pub(super) run: &'a RunComparison,
+    pub(super) time: Option<TimeChange>,
+    pub(super) allows_better: bool,
+}
+
+impl RunWords<'_> {
+    /// Returns the first line, without the verdict and the name.
+    pub(crate) fn summary(&self) -> String {
+        let longer = self.time.filter(TimeChange::is_much_longer).map(recorded_time::describe);
+        let Some(metric) = self.stated_metric() else {
+            if let Some(longer) = longer {
+                return format!("no regression found, but {longer}");
+            }
+            let times = self.time.map(|time| time.seconds.map(number::seconds));
+            let times = times.map(|[before, now]| format!(" ({before} before, {now} now)")).unwrap_or_default();
+            return format!("no regression found in {}{times}", plural(self.run.tasks[1], self.unit()));
+        };
+
+        match (metric.figure, metric.verdict, self.time) {
+            (RunFigure::Concurrency, Some(verdict), Some(time)) if verdict.is_change() => {
+                format!("it scales {}: {}", verdict.name(), recorded_time::describe(time))
+            }
+            (RunFigure::Time, Some(verdict), Some(time)) if verdict.is_change() => recorded_time::describe(time),
+            _ => self.finding(metric) + &longer.map(|longer| format!(", and {longer}")).unwrap_or_default(),
+        }
+    }
+
+    /// Returns the figure that the first line names. An improvement is named even if it passes.
+    fn stated_metric(&self) -> Option<&RunMetric> {
+        self.run.decisive(self.allows_better).or(self.run.first_with(CheckVerdict::Better))
+    }
+
+    /// Describes the change in a figure, or says why it is inconclusive.
+    pub(super) fn finding(&self, metric: &RunMetric) -> String {
+        let [before, now] = self.run.tasks;
+        match metric.doubt {
+            None => self.change(metric),
+            Some(RunDoubt::OtherIds) => "only one of the two logs has task ids".to_owned(),
+            Some(RunDoubt::OtherSize) => {
+                format!("the log has {} instead of {}", plural(now, self.unit()), number::count(before as u64))
+            }
+            Some(RunDoubt::LostTokens) => format!("the new log shows no {}", self.label(metric.figure)),
+            Some(RunDoubt::FewTasks) => {
+                format!("{} cannot tell a change from chance", plural(before.min(now), self.unit()))
+            }
+            Some(RunDoubt::Suspected) => format!("{}, which may be chance", self.change(metric)),
+            Some(RunDoubt::Noisy) => {
+                let loss = self.largest_loss(metric).unwrap_or_else(|| "a regression".to_owned());
+                format!("the {}s vary too much to rule out {loss}", self.unit())
+            }
+        }
+    }
+
+    fn change(&self, metric: &RunMetric) -> String {
+        let [before, now] = metric.values.map(|value| self.value(metric.figure, value));
+        let unit = self.unit();
+        match metric.figure {
+            RunFigure::Completed => {
+                let [before, now] = self.run.failed.map(|failed| number::count(failed as u64));
+                format!("{now} of {} failed instead of {before}", plural(self.run.tasks[1], unit))
+            }
+            RunFigure::Calls if self.lacks_ids() => format!("the run makes {now} calls instead of {before}"),
+            RunFigure::Calls => {
+                let [before, now] = metric.values.map(number::plain);
+                let noun = if now == "1" { "call" } else { "calls" };
+                format!("a task needs {now} {noun} instead of {before}")
+            }
+            RunFigure::Concurrency => format!("{now} calls ran at a time instead of {before}"),
+            RunFigure::Cost if self.has_prices() => format!("a {unit} costs {now} instead of {before}"),
+            RunFigure::Cost | RunFigure::InputTokens | RunFigure::OutputTokens => {
+                format!("a {unit} needs {now} {} instead of {before}", self.noun(metric.figure))
+            }
+            RunFigure::Time => format!("the run takes {now} per {unit} instead of {before}"),
+            RunFigure::CallTime => format!("a call takes {now} instead of {before}"),
+        }
+    }
+
+    /// Returns the lines below the verdict.
+    pub(super) fn explanation(&self) -> Vec<String> {
+        let run = self.run;
+        let stated = self.stated_metric();
+        let mut lines = Vec::new();
+
+        let concurrency = run.metric(RunFigure::Concurrency);
+        let has_other_workers = matches!(run.workers, [Some(before), Some(now)] if before != now);
+        if let Some(metric) = concurrency
+            && (metric.verdict.is_some_and(CheckVerdict::is_change) || has_other_workers)
+        {
+            lines.push(format!("{}, with {}", self.change(metric), self.sizes()));
+        } else if run.tasks[0] != run.tasks[1] && stated.is_none() {
+            lines.push(format!("the run had {}", self.sizes()));
+        }
+        let [refused_before, refused_now] = run.refusals;
+        if refused_now > refused_before {
+            let before = number::count(refused_before);
+            lines.push(format!("the provider refused {} instead of {before}", plural(refused_now as usize, "call")));
+        }
+
+        let is_longer = self.time.is_some_and(|time| time.is_much_longer());
+        let is_about_time = stated.is_some_and(|metric| metric.figure == RunFigure::Time);
+        if is_about_time && run.is_mock {
+            lines.push("the replies repeat as if from a mock, so the time is checked too".to_owned());
+        } else if let Some(rise) = run.slower_calls()
+            && (is_longer || is_about_time)
+        {
+            let rise = number::percent(rise);
+            lines.push(format!(
+                "a call takes {rise} longer, which may be the provider's speed or a wait inside the call"
+            ));
+        }
+
+        if stated.is_none() {
+            lines.push(self.bounds());
+        } else if run.verdict(self.allows_better) == CheckVerdict::Better && run.decisive(true).is_none() {
+            lines.push("the baseline is out of date; --allow-better lets an improvement pass".to_owned());
+        }
+        lines
+    }
+
+    /// Formats `8 workers and 120 tasks`, with the former numbers where they differ.
+    fn sizes(&self) -> String {
+        let tasks = count_and_former(self.run.tasks, self.unit());
+        let [Some(before), Some(now)] = self.run.workers else { return tasks };
+        let workers = count_and_former([before, now], "worker");
+        if before == now { format!("the same {workers} and {tasks}") } else { format!("{workers}, and {tasks}") }
+    }
+
+    /// Says what a pass has ruled out: `at most 6 % less concurrency and 4 % more calls; no worse in cost`.
+    fn bounds(&self) -> String {
+        let mut losses = Vec::new();
+        let mut unharmed = Vec::new();
+        for metric in &self.run.metrics {
+            let has_no_failures = metric.figure == RunFigure::Completed && self.run.failed[1] == 0;
+            if metric.verdict.is_none() || metric.interval.is_none() || has_no_failures {
+                continue;
+            }
+            match self.largest_loss(metric) {
+                Some(loss) => losses.push(loss),
+                None => unharmed.push(self.noun(metric.figure)),
+            }
+        }
+
+        let mut parts = Vec::new();
+        if !losses.is_empty() {
+            parts.push(format!("at most {}", listed(&losses)));
+        }
+        if !unharmed.is_empty() {
+            parts.push(format!("no worse in {}", listed(&unharmed)));
+        }
+        parts.join("; ")
+    }
+
+    /// Formats the worse end of a figure's interval, unless even that is no loss.
+    fn largest_loss(&self, metric: &RunMetric) -> Option<String> {
+        let [low, high] = metric.interval?;
+        let (loss, direction) = match metric.figure {
+            RunFigure::Concurrency => (-low, "% less"),
+            RunFigure::Completed => (-low, "percentage points more"),
+            RunFigure::Cost if self.has_prices() => (high, "% higher"),
+            _ => (high, "% more"),
+        };
+        let percent = (100.0 * loss).round();
+        (percent > 0.0).then(|| format!("{} {direction} {}", number::plain(percent), self.noun(metric.figure)))
+    }
+
+    /// Says how to settle an inconclusive comparison.
+    pub(crate) fn advice(&self) -> Option<String> {
+        Some(match self.run.decisive(self.allows_better)?.doubt? {
+            RunDoubt::OtherIds | RunDoubt::LostTokens => "log the same columns as for the baseline".to_owned(),
+            RunDoubt::OtherSize => "run the same tasks as for the baseline, or record it again".to_owned(),
+            RunDoubt::FewTasks => {
+                format!("log {} or more {}s, and record the baseline again", RunRecord::FEWEST_TASKS, self.unit())
+            }
+            RunDoubt::Suspected | RunDoubt::Noisy => {
+                "run the program again, or record the baseline with more tasks".to_owned()
+            }
+        })
+    }
+
+    /// Names a figure in a table.
+    pub(super) fn label(&self, figure: RunFigure) -> String {
+        match figure {
+            RunFigure::Completed => format!("successful {}s", self.unit()),
+            RunFigure::Calls if self.lacks_ids() => "calls".to_owned(),
+            RunFigure::Concurrency => "mean concurrency".to_owned(),
+            RunFigure::Time => format!("run time per {}", self.unit()),
+            RunFigure::CallTime => "time of a call".to_owned(),
+            _ => format!("{} per {}", self.noun(figure), self.unit()),
+        }
+    }
+
+    pub(super) fn value(&self, figure: RunFigure, value: f64) -> String {
+        match figure {
+            RunFigure::Completed => number::percent_of(value),
+            RunFigure::Calls if self.lacks_ids() => number::count(value as u64),
+            RunFigure::Calls => number::significant(value),
+            RunFigure::Concurrency => number::fixed(value, 1),
+            // Two digits could hide a change beyond the tolerance.
+            RunFigure::Cost if self.has_prices() => format!("${}", number::significant(value)),
+            RunFigure::Cost | RunFigure::InputTokens | RunFigure::OutputTokens => number::mean_count(value),
+            RunFigure::Time | RunFigure::CallTime => timing_tables::duration(value),
+        }
+    }
+
+    fn noun(&self, figure: RunFigure) -> &'static str {
+        match figure {
+            RunFigure::Completed => "failures",
+            RunFigure::Calls => "calls",
+            RunFigure::Concurrency => "concurrency",
+            RunFigure::Cost if self.has_prices() => "cost",
+            RunFigure::Cost => "tokens",
+            RunFigure::InputTokens => "input tokens",
+            RunFigure::OutputTokens => "output tokens",
+            RunFigure::Time | RunFigure::CallTime => "time",
+        }
+    }
+
+    fn unit(&self) -> &'static str {
+        if self.lacks_ids() { "call" } else { "task" }
+    }
+
+    fn lacks_ids(&self) -> bool {
+        self.run.has_ids == [false; 2]
+    }
+
+    fn has_prices(&self) -> bool {
+        self.run.cost_basis != CostBasis::Tokens
+    }
+}
+
+/// Formats `4 workers instead of 8`, or `8 workers`.
+fn count_and_former([before, now]: [usize; 2], noun: &str) -> String {
+    let count = plural(now, noun);
+    if before == now { count } else { format!("{count} instead of {}", number::count(before as u64)) }
+}

@@ -1,0 +1,92 @@
+//! The table, CSV and JSON of the comparison of two logged runs.
+
+use serde_json::{Map, Value, json};
+
+use crate::experiment::baseline::run::{CostBasis, RunComparison, RunFigure, RunMetric};
+use crate::experiment::baseline::{CheckVerdict, DifferenceMethod};
+use crate::report::checks::run::RunWords;
+use crate::report::checks::timing_tables::CsvRow;
+use crate::report::checks::timings::Change;
+use crate::report::render::table::{Cell, Column, Table, Tint};
+
+/// Returns a row for each figure. The share of successful tasks is left out if none has failed.
+pub(super) fn table(words: RunWords<'_>) -> Table {
+    let mut table = Table::new(vec![
+        Column::text("figure", "figure"),
+        Column::number("before", "before"),
+        Column::number("now", "now"),
+        Column::number("change", "change [90 %]"),
+        Column::text("verdict", "verdict"),
+    ]);
+
+    for metric in &words.run.metrics {
+        if metric.figure == RunFigure::Completed && words.run.failed == [0, 0] {
+            continue;
+        }
+        let [before, now] = metric.values.map(|value| Cell::number(value, words.value(metric.figure, value)));
+        let tint = match metric.verdict {
+            Some(CheckVerdict::Worse) => Tint::Bad,
+            Some(CheckVerdict::Better) => Tint::Good,
+            _ => Tint::Plain,
+        };
+        table.push(vec![
+            Cell::text(words.label(metric.figure)),
+            before,
+            now,
+            Cell::number(metric.change, shown_change(metric)),
+            Cell::text(if metric.verdict == Some(CheckVerdict::Equivalent) { "pass" } else { verdict_name(metric) })
+                .tinted(tint),
+        ]);
+    }
+    table
+}
+
+/// Formats `-49 % [-52, -46]`.
+pub(super) fn shown_change(metric: &RunMetric) -> String {
+    change(metric).in_unit(if metric.figure == RunFigure::Completed { "points" } else { "%" })
+}
+
+fn change(metric: &RunMetric) -> Change {
+    Change { estimate: metric.change, interval: metric.interval }
+}
+
+fn verdict_name(metric: &RunMetric) -> &'static str {
+    metric.verdict.map_or("not judged", CheckVerdict::name)
+}
+
+/// Returns a row for each figure, in the columns of the points of a check.
+pub(super) fn csv_rows(scenario: &str, run: &RunComparison) -> Vec<Vec<Cell>> {
+    let mut rows = Vec::new();
+    for metric in &run.metrics {
+        let is_paired = run.partners > 0 && metric.figure != RunFigure::Completed;
+        let method = if is_paired { DifferenceMethod::Paired } else { DifferenceMethod::Unpaired };
+        let is_tokens = metric.figure == RunFigure::Cost && run.cost_basis == CostBasis::Tokens;
+        let row = CsvRow {
+            values: Some(metric.values),
+            change: Some(change(metric)),
+            tolerance: metric.tolerance,
+            runs: run.tasks[1],
+            verdict: verdict_name(metric),
+        };
+        rows.push(row.cells_with([scenario, "run", if is_tokens { "tokens" } else { metric.figure.key() }], method));
+    }
+    rows
+}
+
+/// Returns the value of `scenarios[].run`.
+pub(super) fn to_json(run: &RunComparison) -> Value {
+    let mut metrics = Map::new();
+    for metric in &run.metrics {
+        let [recorded, now] = metric.values;
+        let json = json!({
+            "verdict": verdict_name(metric), "tolerance": metric.tolerance, "recorded": recorded, "now": now,
+            "difference_percent": 100.0 * metric.change,
+            "ci90": metric.interval.map(|ends| ends.map(|end| 100.0 * end)),
+        });
+        metrics.insert(metric.figure.key().to_owned(), json);
+    }
+    json!({
+        "tasks": run.tasks, "refusals": run.refusals, "workers": run.workers, "has_ids": run.has_ids,
+        "mock": run.is_mock, "cost_in_tokens": run.cost_basis == CostBasis::Tokens, "metrics": metrics,
+    })
+}
