@@ -36,7 +36,7 @@ fn prediction_without_tokens_has_the_stated_cost_and_no_draft() {
 fn range_starts_no_lower_than_the_rate_limit_allows() {
     // 20 calls pass at once, and the other 20 need a minute.
     for (limit, words) in [("20", "20 calls a minute"), ("tokens=24000", "24,000 tokens a minute")] {
-        let screen = flat(&replay_with_tokens(&format!("--rate-limit {limit}")).stdout);
+        let screen = flat(&replay_with_tokens(&format!("--columns as=team --rate-limit {limit}")).stdout);
         assert!(screen.contains(words) && screen.contains("may take 1m 00s to"), "{screen}");
     }
 }

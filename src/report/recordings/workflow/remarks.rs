@@ -29,11 +29,7 @@ pub(super) fn replacement_advice(answer: &WorkflowSweep) -> Option<String> {
 
 /// Returns the sentences that follow the advice.
 pub(super) fn caveats(answer: &WorkflowSweep) -> Vec<String> {
-    let mut caveats = Vec::new();
-    // The second answer says the same, and has a simpler remedy.
-    if answer.other_reading.is_none() {
-        caveats.extend(reading::guessed_order_sentence(answer));
-    }
+    let mut caveats = Vec::from_iter(reading::guessed_order_sentence(answer));
     if !answer.depends_on_unknown_sharing() {
         caveats.extend(servers::unknown_sharing_sentence(answer));
     }
