@@ -203,7 +203,9 @@ fn read_recordings(
     has_method: bool,
 ) -> Result<Recordings, Failure> {
     let mut recordings = Recordings::default();
-    let intake = traces::each_without_notes(console, files, &mut |trace| {
+    let mut has_chains = false;
+    let mut intake = traces::each_without_notes(console, files, &mut |trace| {
+        has_chains |= trace.header.suggests_chains();
         let is_tool_loop = LoggedSession::is_tool_loop(&trace);
         if is_tool_loop && !has_method {
             recordings.logs.add(&trace, args.model.as_deref());
@@ -226,6 +228,11 @@ fn read_recordings(
         }
         Ok(())
     })?;
+    if has_chains {
+        let text = "these calls seem to depend on each other, but a sweep with --tasks takes them to be independent; \
+                    brooks sweep LOG keeps their order";
+        intake.notes.push(Note::warning("dependent-calls", text));
+    }
     Ok(Recordings { intake, ..recordings })
 }
 

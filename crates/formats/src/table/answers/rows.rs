@@ -139,7 +139,8 @@ fn check_columns(file: &SourceFile, names: &[String], known: &[usize], context: 
         context.bad(&file.path, 1, "task", format!("no column names the task{others}"), expected);
     }
     if names::grades(names).is_empty() {
-        let expected = "a column called right or correct, with 1 or 0, and a row for each answer";
+        let expected = "a column called right or correct, with 1 or 0, and a row for each answer; if the rows \
+                        are model calls, name their times with --columns start=NAME,end=NAME";
         context.bad(&file.path, 1, "right", format!("no column says whether an answer is right{others}"), expected);
     }
 

@@ -223,6 +223,13 @@ impl Header {
         self.extra.get(TABLE_POOL).is_some_and(|pool| !pool["doubt"].is_null())
     }
 
+    /// Returns true for the first run of a table whose prompts or labels suggest that its calls form chains.
+    #[doc(hidden)]
+    pub fn suggests_chains(&self) -> bool {
+        let doubt = self.extra.get(TABLE_POOL).and_then(|pool| PoolDoubt::deserialize(&pool["doubt"]).ok());
+        matches!(doubt, Some(PoolDoubt::Prompts | PoolDoubt::Chains))
+    }
+
     pub(in crate::trace) fn set_stated_reading(&mut self, reading: StatedReading) {
         self.extra.set(STATED_READING, reading.name());
     }

@@ -179,7 +179,11 @@ impl WorkflowSweep {
             diagnosis: None,
             suggestions: None,
             states_limits: is_set_or_swept(question, "rate_limits"),
-            other_reading: if question.has_load() { None } else { recording.and_then(|runs| OtherReading::find(runs)) },
+            other_reading: if question.has_load() {
+                None
+            } else {
+                recording.and_then(|runs| OtherReading::find(runs, &result.rows))
+            },
             hidden_limit: hidden_limit(question),
             bill: file.check_bill(),
             ledger,

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use crate::experiment::PointResult;
 use crate::experiment::advice::AdviceGoal;
 use crate::prediction::what_if::reading::fits_one_run;
 use crate::prediction::what_if::recording::pool_sizes;
@@ -21,7 +22,7 @@ pub struct OtherReading {
 }
 
 impl OtherReading {
-    pub(super) fn find(runs: &RecordedRuns) -> Option<OtherReading> {
+    pub(super) fn find(runs: &RecordedRuns, rows: &[PointResult]) -> Option<OtherReading> {
         // A scenario that names a recording has settled its reading.
         if runs.summary.is_some() {
             return None;
@@ -36,7 +37,11 @@ impl OtherReading {
             return None;
         }
         let (log, doubt) = PoolLog::doubted(&runs.traces)?;
-        let (workers, seconds) = smallest_fast_pool(&log)?;
+        let asked_size = match rows {
+            [only] if only.agents > runs.width() => Some(only.agents),
+            _ => None,
+        };
+        let (workers, seconds) = smallest_fast_pool(&log, asked_size)?;
         Some(OtherReading { doubt: Some(doubt), workers, seconds })
     }
 
@@ -46,12 +51,15 @@ impl OtherReading {
     }
 }
 
-/// Returns the smallest default size that is nearly as fast as the largest, with its time.
-fn smallest_fast_pool(log: &PoolLog) -> Option<(u32, f64)> {
+/// Returns the asked size, or else the smallest default size that is nearly as fast as the largest, with its time.
+fn smallest_fast_pool(log: &PoolLog, asked_size: Option<u32>) -> Option<(u32, f64)> {
     let runs = Arc::new(RecordedRuns::new("pool", log.as_runs())?);
     let file = ScenarioFile::of_workflow("pool", &runs, &no_files()).ok()?;
     let mut sizes = pool_sizes(&log.pool, file.workflow()?.widest);
     sizes.retain(|&size| runs.hidden_limit().is_none() || size <= runs.width());
+    if let Some(size) = asked_size {
+        sizes = vec![size];
+    }
 
     let mut times = sizes.into_iter().rev().filter_map(|size| {
         let scenario = file.at(&[(TEAM_SIZE, &Node::from(size))]).ok()?;

@@ -29,6 +29,8 @@ pub(super) struct StampErrors {
     doubtful_share: f64,
     /// The seconds of error that do not average out over the requests.
     systematic: f64,
+    /// The workers of a recorded pool. More workers divide the systematic error among them.
+    pool_workers: Option<f64>,
     /// The mean seconds by which late stamps lengthen a call.
     call_bias: f64,
     /// The number of times that the role changes in a request.
@@ -49,6 +51,7 @@ impl StampErrors {
             branch_bias: runs.mean(|run| run.branch_roles().len() as f64) * duration_step / 2.0,
             doubtful_share: if stamps.is_irregular { share_of_short_gaps(runs, stamps) } else { 0.0 },
             systematic: (stamps.delay + stamps.side_doubt).as_secs(),
+            pool_workers: runs.pool.as_ref().map(|pool| pool.workers as f64),
             call_bias: if stamps.has_late_ends { stamps.delay.as_secs() / 2.0 } else { 0.0 },
             gaps,
         }
@@ -58,8 +61,9 @@ impl StampErrors {
     pub(super) fn apply_to(&self, row: &mut WorkflowRow, concurrency: u32) {
         let slots = f64::from(concurrency).min(self.widest);
         let variance = self.gap_variance + self.duration_variance * self.calls / slots;
-        let of_mean = STANDARD_ERRORS * (variance / self.requests).sqrt() + self.systematic;
-        let of_percentile = of_mean.max(variance.sqrt() + self.systematic);
+        let systematic = self.systematic * self.pool_workers.map_or(1.0, |workers| (workers / slots).min(1.0));
+        let of_mean = STANDARD_ERRORS * (variance / self.requests).sqrt() + systematic;
+        let of_percentile = of_mean.max(variance.sqrt() + systematic);
         let branch_bias = if slots > 1.0 { self.branch_bias } else { 0.0 };
         let calls_in_sequence = self.calls.min(self.gaps + self.calls / slots);
         let bias = branch_bias + self.call_bias * calls_in_sequence;
