@@ -61,9 +61,14 @@ pub(super) fn describe_search(result: &OptimalResult, advised: Option<&Candidate
             rows.push(PointResult { axes, ..row.clone() });
         }
     }
+    let advised_row = advised.and_then(|team| team.runs.row());
+    let advised_index = advised.and_then(|team| {
+        rows.iter().position(|row| row.agents == team.agents && row.architecture == team.architecture)
+    });
     let summary = SweepSummary::new(&SweepResult { rows, ..as_sweep("", 0, "", &[]) }, focus, None);
 
-    let mut setting = RunSetting::new(&summary, advised.and_then(|team| team.runs.row()).is_some_and(has_lead));
+    let mut setting = RunSetting::new(&summary, advised_row.is_some_and(has_lead));
+    setting.waiting_client = advised_index.zip(advised_row).and_then(|(index, row)| summary.waiting_client(index, row));
     // The agents of a mix are not those of the scenario.
     if result.teams.iter().any(|team| team.mix.is_some()) {
         setting.description = Vec::from_iter(job_line_without_team(&summary));

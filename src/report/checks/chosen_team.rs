@@ -11,13 +11,14 @@ pub(super) fn lines(recorded: &[StoredChoice], present: &[StoredChoice]) -> Vec<
         let Some(now) = present.iter().find(|now| now.condition == before.condition) else { continue };
         let scope = if now.condition.is_empty() { String::new() } else { format!(" ({})", one_line(&now.condition)) };
         let figures = changed_figures(before, now);
+        let caveat = now.cut_off_at.map(|size| format!("; more than {size} may be faster")).unwrap_or_default();
 
         if !before.is_same_team(now) {
             let effect = figures.map(|(name, values)| format!(", and the {name} {values}")).unwrap_or_default();
-            lines.push(format!("the best team{scope} went {}{effect}", old_and_new(before, now)));
+            lines.push(format!("the best team{scope} went {}{effect}{caveat}", old_and_new(before, now)));
         } else if figures.is_some() || recorded.len() == 1 {
             let effect = figures.map(|(name, values)| format!(", and the {name} went {values}")).unwrap_or_default();
-            lines.push(format!("the best team{scope} still has {}{effect}", plural(now.agents, "agent")));
+            lines.push(format!("the best team{scope} still has {}{effect}{caveat}", plural(now.agents, "agent")));
         }
     }
     lines

@@ -249,6 +249,9 @@ fn describe_shape(change: &CurveChange, result: &CheckedScenario) -> Option<Stri
     let curve = &of_advised.or(changed.first())?.curve;
 
     let law = changed.iter().find(|rule| rule.curve == *curve && rule.rule == "law" && !hides_loss(result, rule));
+    // A search can find the plateau that begins between the last two sizes of the grid.
+    let has_plateau = matches!(&change.chosen_now[..], [team] if team.cut_off_at.is_none());
+    let law = law.filter(|rule| !(has_plateau && is_now_rising(rule)));
     let text = match (law, describe_speedup(change, result, curve)) {
         (Some(law), Some((_, figures))) => format!("{} ({figures})", law.reason),
         (Some(law), None) => law.reason.clone(),
@@ -276,11 +279,13 @@ pub(super) fn shown_reason<'a>(result: &CheckedScenario, rule: &'a RuleOutcome) 
 /// Returns true if a curve has changed to a rising shape, although its largest team has lost speedup. A lower curve can
 /// lose its plateau, and saying that it keeps rising would then read as good news.
 fn hides_loss(result: &CheckedScenario, rule: &RuleOutcome) -> bool {
-    let is_now_rising =
-        rule.rule == "law" && rule.verdict.is_change() && !matches!(rule.now.as_str(), "saturation" | "usl" | "no law");
-    is_now_rising
+    is_now_rising(rule)
         && ends_of_curve(result, &rule.curve)
             .is_some_and(|[(_, small), (_, large)]| small[1] / large[1] < small[0] / large[0])
+}
+
+fn is_now_rising(rule: &RuleOutcome) -> bool {
+    rule.rule == "law" && rule.verdict.is_change() && !matches!(rule.now.as_str(), "saturation" | "usl" | "no law")
 }
 
 /// Returns the size of the smallest and of the largest team of a curve, each with its time before and now.

@@ -9,6 +9,8 @@ use crate::report::wording::job::{agents_line, job_line_without_team, unusual_ba
 pub(crate) struct RunSetting {
     /// The lines `Job:` and `Agents:`.
     pub(crate) description: Vec<String>,
+    /// The arguments that make calls wait at a rate limit that refuses them.
+    pub(crate) waiting_client: Option<Vec<String>>,
     /// True if nobody stated tokens or prices.
     pub(in crate::report) assumes_tokens: bool,
     /// True if there are prices, but nobody stated how much a task writes.

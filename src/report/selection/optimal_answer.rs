@@ -68,7 +68,9 @@ impl OptimalWords<'_> {
         let name = team_names::in_short(team.agents, &self.organisation(team));
         match difference {
             SweepDifference::FewerRuns(_) => format!("This is a close call; a sweep's fewer runs give {name}."),
-            SweepDifference::GridOnly(_) => format!("A sweep only doubles the size of this team, and gives {name}."),
+            SweepDifference::GridOnly(_) => {
+                format!("A sweep gives {name}, because it skips the sizes in between while larger teams still gain.")
+            }
         }
     }
 

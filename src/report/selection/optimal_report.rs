@@ -22,7 +22,7 @@ use crate::report::selection::team_lines::TeamLines;
 use crate::report::selection::{concurrency, optimal, optimal_table, refused};
 use crate::report::sweeps::request_sentences;
 use crate::report::wording::terms::Terms;
-use crate::report::wording::{advice, findings};
+use crate::report::wording::{advice, findings, retries};
 use crate::report::{footer, with_header};
 
 /// A study needs further runs, so it is made only when an output format first shows it.
@@ -203,6 +203,17 @@ impl OptimalReport {
         document.gap().paragraphs(self.details()).paragraphs(optimal::method(all));
     }
 
+    /// Warns if the calls of the advised team use up their retries.
+    fn retries_warning(&self) -> Option<String> {
+        if self.terms.is_workflow {
+            return None;
+        }
+        let team = self.team()?;
+        let mut sentences = vec![retries::warning(&plural(team.agents, "agent"), team.runs.row()?.abandoned_calls()?)];
+        sentences.extend(self.setting.waiting_client.as_deref().map(retries::offer_to_wait));
+        Some(sentences.join(" "))
+    }
+
     /// Warns if the times of the advised team have not settled.
     fn unsettled_warning(&self) -> Option<Note> {
         let row = self.team()?.runs.row()?;
@@ -218,7 +229,9 @@ impl Report for OptimalReport {
 
         let subject = self.terms.candidate();
         let mut document = Document::titled(format!("{}: the best {subject}", self.scenario));
-        document.wrapped_headline(self.headline()).gap();
+        let mut opening = self.headline();
+        opening.extend(self.retries_warning());
+        document.wrapped_headline(opening).gap();
         if detail.is_page() {
             let front = self.figure();
             document

@@ -15,6 +15,7 @@ pub(crate) mod ledger;
 pub(crate) mod logged_load;
 pub(super) mod outcome;
 pub(crate) mod ranking;
+pub(crate) mod retries;
 pub(crate) mod size_words;
 pub(crate) mod streams;
 pub(crate) mod team_gap;

@@ -122,3 +122,19 @@ fn independent_points_and_growing_jobs_keep_the_grid() {
 fn only_the_size_can_be_auto() {
     fails("sweep hello --set sweep.seed=auto", 2, "only the team size can be auto");
 }
+
+#[test]
+fn optimal_warns_of_used_up_retries() {
+    let screen = done("optimal --tasks 25 --latency 2s --rate-limit 4 -n 1 --set diagnosis.runs=0");
+    assert!(screen.contains("use up their retries") && screen.contains("when_limited=wait"), "{screen}");
+}
+
+#[test]
+fn limit_that_only_searched_teams_reach_is_not_called_idle() {
+    for (limit, is_idle) in [(100, false), (50_000, true)] {
+        let folder = tempfile::tempdir().unwrap();
+        run_outside_ci(&folder, &format!("new job.yaml --tasks 150 --latency 20s --rate-limit {limit}")).done();
+        let notes = run_outside_ci(&folder, "sweep job.yaml -r 2 --set diagnosis.runs=0").exits(0).stderr;
+        assert_eq!(notes.contains("the same without it"), is_idle, "{notes}");
+    }
+}

@@ -66,7 +66,7 @@ fn largest_size_is_flagged_only_if_the_job_is_wider() {
 
 #[test]
 fn table_has_the_advised_team_its_neighbours_and_the_fastest() {
-    let text = optimal("--tasks 18 --deadline 90s").done();
+    let text = optimal("--tasks 18 --deadline 90s --max-agents 18").done();
 
     let rows = rows(&text);
     assert_eq!(rows.iter().map(|row| row[0]).collect::<Vec<_>>(), ["1", "3", "5", "6", "12", "18"], "{text}");

@@ -4,10 +4,10 @@ use crate::experiment::advice::Subject;
 use crate::experiment::summary::demand::Demand;
 use crate::problem::plural;
 use crate::report::render::number;
-use crate::report::render::shell::shell_words;
 use crate::report::sweeps::sweep_answer::grounds::is_plain_advice;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::wording::conditions;
+use crate::report::wording::retries;
 
 /// Returns the demand of the team in a row.
 pub(super) fn demand(view: &SweepView<'_>, row: usize) -> Option<Demand> {
@@ -78,13 +78,8 @@ pub(super) fn retries_line(view: &SweepView<'_>) -> Option<String> {
     let team = plural(view.sweep.rows[row].agents, "agent");
     let conditions = view.findings.summary.conditions(row);
     let scope = if conditions.is_empty() { team } else { format!("{team} and {}", conditions::phrase(&conditions)) };
-    let calls = if calls.round() >= 1.0 { number::count(calls.round() as u64) } else { number::mean_count(calls) };
-    let warning = format!(
-        "With {scope}, calls use up their retries about {} a run. The time assumes that those tasks are sent again.",
-        plural(calls, "time")
-    );
 
-    let mut sentences = vec![warning];
+    let mut sentences = vec![retries::warning(&scope, calls)];
     if view.is_along_agents() {
         sentences.push(size_within_retries(view, row));
     }
@@ -94,7 +89,7 @@ pub(super) fn retries_line(view: &SweepView<'_>) -> Option<String> {
         sentences.push(format!("Retries also run out under {}.", plural(others, "other condition")));
     }
     if let Some(arguments) = view.findings.summary.waiting_client(row, &view.sweep.rows[row]) {
-        sentences.push(format!("If your client waits its turn, add {}.", shell_words(&arguments)));
+        sentences.push(retries::offer_to_wait(&arguments));
     }
     Some(sentences.join(" "))
 }

@@ -20,23 +20,30 @@ pub struct StoredChoice {
     pub choices: String,
     pub time_s: f64,
     pub cost: Option<f64>,
+    /// The largest size that was tried, if larger teams may be faster.
+    pub cut_off_at: Option<u32>,
 }
 
 impl StoredChoice {
     /// Sweeps and searches a scenario with this many `runs` of each team. The result is empty unless its sizes are
     /// searched.
     pub fn find_all(file: &ScenarioFile, runs: u64) -> Vec<StoredChoice> {
-        let Some(SearchedSweep { table, focus, .. }) = search(file, runs) else { return Vec::new() };
+        let Some(searched) = search(file, runs) else { return Vec::new() };
+        let still_gaining = searched.still_gaining().unwrap_or_default();
+        let SearchedSweep { table, focus, .. } = searched;
+        let largest = table.rows.iter().map(|row| row.agents).max();
         let advice = SweepAdvice::new(&table, &focus);
 
         let mut chosen = Vec::new();
-        for row in advice.groups.iter().filter_map(|(_, choice)| Some(choice.as_ref()?.team)) {
+        for ((_, choice), is_gaining) in advice.groups.iter().zip(still_gaining) {
+            let Some(row) = choice.map(|choice| choice.team) else { continue };
             chosen.extend(advice.outcomes[row].map(|outcome| StoredChoice {
                 condition: name(&table, row, &advice.conditions),
                 agents: table.rows[row].agents,
                 choices: name(&table, row, &advice.choices),
                 time_s: outcome.time.mean,
                 cost: outcome.cost.map(|cost| cost.mean),
+                cut_off_at: if is_gaining { largest } else { None },
             }));
         }
         chosen

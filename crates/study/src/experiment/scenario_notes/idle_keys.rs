@@ -9,6 +9,7 @@ use crate::engine::Samplers;
 use crate::experiment::causes::Trial;
 use crate::experiment::requests::Load;
 use crate::experiment::requests::open_ended_kind;
+use crate::experiment::result::is_agents;
 use crate::experiment::scenario_notes::codes::NO_EFFECT;
 use crate::experiment::scenario_notes::question::{AskedPoints, borrowed};
 use crate::experiment::scenario_notes::replaced_parameters;
@@ -16,7 +17,7 @@ use crate::experiment::scenario_notes::winners::{self, IdleCause};
 use crate::problem::Note;
 use crate::record::{IncidentKind, Metrics};
 use crate::scenario::keys::is_descriptive;
-use crate::scenario::{Node, ScenarioFile, is_learned_profile, overlap};
+use crate::scenario::{LARGEST_SEARCHED, Node, ScenarioFile, is_learned_profile, least_width, overlap};
 use crate::spec::Spec;
 use crate::workload::Script;
 
@@ -299,8 +300,37 @@ impl<'a> TrialRuns<'a> {
             return None;
         }
 
+        if let Some(larger) = points.first().and_then(|largest| self.beyond_grid(largest)) {
+            TrialRuns::new(&larger, self.replication).compare_first_runs(changed_file)?;
+        }
+
         let compared_runs = points.len() + later_runs;
         (compared_runs > 0).then_some(compared_runs)
+    }
+
+    /// Returns the largest team that a search for the size may try, if it could run into a rate limit or a server that
+    /// the `largest` team of the grid does not reach.
+    fn beyond_grid(&self, largest: &ComparedPoint<'_>) -> Option<AskedPoints> {
+        let file = &self.question.file;
+        let Trial { scenario, rules, .. } = largest.original;
+        let has_capacity = !rules.provider.limits.is_empty() || !rules.servers.is_empty();
+        let has_refusals = largest.events() > scenario.graph.len();
+        if !has_capacity || has_refusals || !file.has_auto_sizes() {
+            return None;
+        }
+
+        let agents = scenario.team.len() as u32;
+        let size = least_width(scenario)?.min(LARGEST_SEARCHED.into()) as u32;
+        if size <= agents || file.size_grid().last() != Some(&agents) {
+            return None;
+        }
+        let mut point = self.question.points[largest.runs.index].clone();
+        let (_, value) = point.iter_mut().find(|(path, _)| is_agents(path))?;
+        *value = size.into();
+
+        let mut larger = AskedPoints::of_team(file);
+        larger.points = vec![point];
+        Some(larger)
     }
 
     /// Compares one run of each point. Returns the compared points, or `None` if any differs or the job is too large.

@@ -66,11 +66,15 @@ impl SearchedSweep {
 
     /// Returns true if the table skips sizes, and the search has covered them under every condition.
     pub fn covers_gaps(&self) -> bool {
-        let Some(file) = self.focus.source.scenario() else { return false };
-        let Some(search) = Search::new(file, self.table.clone(), &self.focus) else { return false };
-        let sizes = search.sizes();
+        let sizes: SortedSet<u32> = self.table.rows.iter().map(|row| row.agents).collect();
         let has_gaps = sizes.iter().max().is_some_and(|&largest| largest as usize > sizes.len());
-        has_gaps && search.growth().iter().all(|(growth, _)| *growth == Growth::Ended)
+        has_gaps && self.still_gaining().is_some_and(|conditions| !conditions.contains(&true))
+    }
+
+    /// Returns for each condition whether its largest team is still gaining; `None` if the scenario is not available.
+    pub(crate) fn still_gaining(&self) -> Option<Vec<bool>> {
+        let search = Search::new(self.focus.source.scenario()?, self.table.clone(), &self.focus)?;
+        Some(search.growth().iter().map(|(growth, _)| *growth != Growth::Ended).collect())
     }
 }
 
@@ -167,12 +171,21 @@ impl<'a> Search<'a> {
             let mut sizes = doubled.clone();
             for contest in &contests {
                 contest.add_deciding_sizes(&mut sizes);
+                sizes.extend(contest.advised().and_then(|advised| self.size_within_retries(advised)));
             }
             // A team that only completes the table may still turn out to be better.
             if !sizes.iter().any(|&size| self.run_all_curves(size)) {
                 return sizes;
             }
         }
+    }
+
+    /// If the calls of the `advised` team use up their retries, returns the next smaller tried size that avoids this.
+    /// The answer offers that size, so the table needs it.
+    fn size_within_retries(&self, advised: &TriedSize) -> Option<u32> {
+        let rows = self.curves[advised.curve].sizes.iter().filter_map(|&(_, row)| Some(&self.tried.rows[row?]));
+        let safe_rows = rows.filter(|row| row.completed > 0 && row.abandoned_calls().is_none());
+        safe_rows.map(|row| row.agents).filter(|&size| size <= advised.team.agents).max()
     }
 
     fn sizes(&self) -> SortedSet<u32> {

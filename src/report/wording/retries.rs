@@ -1,0 +1,19 @@
+//! The warning that the calls of an advised team use up their retries.
+
+use crate::problem::plural;
+use crate::report::render::number;
+use crate::report::render::shell::shell_words;
+
+/// Says that a `team`, such as `8 agents`, gives up this many `calls` in a run.
+pub(crate) fn warning(team: &str, calls: f64) -> String {
+    let calls = if calls.round() >= 1.0 { number::count(calls.round() as u64) } else { number::mean_count(calls) };
+    format!(
+        "With {team}, calls use up their retries about {} a run. The time assumes that those tasks are sent again.",
+        plural(calls, "time")
+    )
+}
+
+/// Offers the `arguments` that make calls wait at a rate limit.
+pub(crate) fn offer_to_wait(arguments: &[String]) -> String {
+    format!("If your client waits its turn, add {}.", shell_words(arguments))
+}
