@@ -13,6 +13,11 @@ use crate::trace::{ReadingRules, Trace, native};
 
 /// Returns the run in a recording. With `is_expected`, the baseline has a run, so requests count as its tasks.
 pub(super) fn in_recording(recording: &Recording, is_expected: bool, prices_of: PriceOf<'_>) -> Option<RunRecord> {
+    // Without the times at which its calls ran, a log says nothing about their concurrency.
+    if !is_expected && recording.notes().iter().any(|note| note.code() == "order-assumed") {
+        return None;
+    }
+
     let opened = &recording.scenario;
     let mut run = match &opened.session {
         Some(session) => of_team(&session.trace, prices_of),

@@ -103,7 +103,7 @@ impl RunWords<'_> {
             lines.push(format!("the run had {}", self.sizes()));
         }
         let [refused_before, refused_now] = run.refusals;
-        if refused_now > refused_before {
+        if run.has_more_refusals() {
             let before = number::count(refused_before);
             lines.push(format!("the provider refused {} instead of {before}", plural(refused_now as usize, "call")));
         }

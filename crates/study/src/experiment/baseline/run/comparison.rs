@@ -167,6 +167,12 @@ impl RunComparison {
         Overall::new(self.verdict(allows_better), strict)
     }
 
+    /// Returns true if the refusals have risen by over two standard deviations of the difference of two counts.
+    pub fn has_more_refusals(&self) -> bool {
+        let [before, now] = self.refusals.map(|count| count as f64);
+        now - before > 2.0 * (before + now).sqrt()
+    }
+
     /// Returns the rise in the time of a call, if it is clear and accounts for most of a rise in the time per task.
     pub fn slower_calls(&self) -> Option<f64> {
         let call = self.metric(RunFigure::CallTime)?;
