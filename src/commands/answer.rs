@@ -28,6 +28,7 @@ use crate::report::document::{Detail, Report, notes};
 use crate::report::render::table::TERMINAL_WIDTH;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page::Provenance;
+use crate::scenario::ScenarioFile;
 
 /// The answer to a [`Job`](crate::Job). All formats give the same advice, or the same refusal.
 ///
@@ -43,6 +44,8 @@ pub struct Answer<'a> {
     /// The outcome of the search for the best size; `None` if it has added no team.
     searched: OnceLock<Option<SearchedAnswer>>,
     is_searched: bool,
+    /// The scenario, if it was learned from a recording of attempts.
+    learned: Option<ScenarioFile>,
 }
 
 impl<'a> Answer<'a> {
@@ -54,6 +57,7 @@ impl<'a> Answer<'a> {
             reruns: Reruns::default(),
             searched: OnceLock::new(),
             is_searched: false,
+            learned: None,
         }
     }
 
@@ -104,9 +108,17 @@ impl<'a> Answer<'a> {
     /// Attaches the findings. `causes_shown` names the formats whose studies include their causes.
     pub(super) fn with_findings(mut self, findings: Arc<Findings>, causes_shown: CauseVisibility) -> Answer<'a> {
         let subject = findings.focus.subject;
+        if let Some(file) = findings.focus.source.scenario() {
+            self = self.with_rates_of(file);
+        }
         self.reruns.findings = Some(findings);
         self.reruns.causes_shown = causes_shown;
         self.with_refusal_for(subject)
+    }
+
+    /// Makes the answer show the learned rates, if `file` is the scenario of a recording of attempts.
+    pub(super) fn with_rates_of(self, file: &ScenarioFile) -> Answer<'a> {
+        Answer { learned: file.rates().is_some().then(|| file.clone()), ..self }
     }
 
     /// Makes the answer refuse to advise if `subject` is a recording that the simulation does not reproduce.
@@ -130,7 +142,14 @@ impl<'a> Answer<'a> {
             assumptions = searched.assumptions_with(assumptions);
         }
         let refusal = self.refusal.as_ref();
-        Rendering { advice, findings: reruns.findings.as_deref(), refusal, assumptions, searched: beside_rows }
+        Rendering {
+            advice,
+            findings: reruns.findings.as_deref(),
+            refusal,
+            assumptions,
+            searched: beside_rows,
+            learned: self.learned.as_ref(),
+        }
     }
 
     /// Searches for the best size, unless that has been done. Returns `None` if the rows are the whole answer.

@@ -288,7 +288,7 @@ impl Job {
 
     /// Returns true if the scenario was made from a recorded session or from recorded runs of a workflow.
     pub(crate) fn is_recording(&self) -> bool {
-        self.session.is_some() || self.file.workflow().is_some_and(|workflow| workflow.recording().is_some())
+        self.session.is_some() || self.file.rates().is_some() || self.file.has_recorded_steps()
     }
 
     pub(super) fn session(&self) -> Option<&RecordedSession> {
@@ -616,7 +616,7 @@ impl Job {
 
     /// Returns true if the answer's CSV is just the rows of the sweep, so that they can be printed as they finish.
     pub(crate) fn has_plain_rows(&self) -> bool {
-        matches!(self.subject, Subject::Teams | Subject::Votes)
+        matches!(self.subject, Subject::Teams | Subject::Votes) && self.file.rates().is_none()
     }
 
     /// Fails if the input is a pilot, and `command` does not take one.

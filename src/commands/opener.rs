@@ -68,7 +68,7 @@ pub fn open_traces(name: &str, traces: Vec<Trace>, files: Option<Files>) -> Resu
 pub(crate) fn reopen(recording: &Recording, asked: &Asked) -> Option<Recording> {
     recording.origin.as_ref()?;
     if let Some(option) = asked.option {
-        return as_imported(recording, option);
+        return next_reading(recording, option, asked);
     }
 
     let file = &recording.file;
@@ -77,7 +77,7 @@ pub(crate) fn reopen(recording: &Recording, asked: &Asked) -> Option<Recording> 
     let mut paths: Vec<&str> =
         asked.changes.paths().chain(compared).filter(|path| !is_agents(path) && *path != "seed").collect();
     if paths.iter().any(|path| file.full_path(path).starts_with(LOAD)) {
-        return as_imported(recording, "a load");
+        return next_reading(recording, "a load", asked);
     }
     if paths.is_empty() || accepts(file, &asked.changes, &variants) {
         return None;
@@ -85,14 +85,18 @@ pub(crate) fn reopen(recording: &Recording, asked: &Asked) -> Option<Recording> 
 
     paths.dedup();
     let cause = format!("this setting of {}", paths.join(" with "));
-    as_imported(recording, &cause).filter(|imported| accepts(&imported.file, &asked.changes, &variants))
+    next_reading(recording, &cause, asked).filter(|imported| accepts(&imported.file, &asked.changes, &variants))
 }
 
-/// Returns the recording as it was imported, with a note that `cause` does not apply to its first reading.
-fn as_imported(recording: &Recording, cause: &str) -> Option<Recording> {
-    let mut imported = recording.origin.as_ref()?.as_imported(cause).ok()?;
-    imported.file = imported.file.with_more_files(recording.file.files().clone());
-    Some(imported)
+/// Returns the next reading of a recording that suits the question, with a note that `cause` has ruled out this one.
+fn next_reading(recording: &Recording, cause: &str, asked: &Asked) -> Option<Recording> {
+    let origin = recording.origin.as_ref()?;
+    let mut next = match recording.reading.attempts() {
+        Some(log) => origin.without_rates(log, cause).ok()?,
+        None => origin.as_imported(cause).ok()?,
+    };
+    next.file = next.file.with_more_files(recording.file.files().clone());
+    Some(reopen(&next, asked).unwrap_or(next))
 }
 
 /// Returns true if the settings are valid, and so is each variant and each value of an axis on its own.

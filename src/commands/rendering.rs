@@ -18,14 +18,18 @@ use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
 use crate::report::measured::advice::MeasuredHeadline;
 use crate::report::measured::{advice, errors, figure};
+use crate::report::recordings::rates;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page::Provenance;
 use crate::report::wording::assumptions;
+use crate::scenario::ScenarioFile;
 
 /// The advice with the results of its studies, as `Answer::study` returns it. It shows only what has been studied.
 pub(crate) struct Rendering<'a> {
     pub(super) advice: &'a dyn Advice,
     pub(super) findings: Option<&'a Findings>,
+    /// The scenario, if it was learned from a recording of attempts.
+    pub(super) learned: Option<&'a ScenarioFile>,
     /// Why no advice is given. The headline shows this reason.
     pub(super) refusal: Option<&'a Note>,
     /// The defaults that matter; `None` if they were not tested.
@@ -71,8 +75,11 @@ impl<'a> Rendering<'a> {
         assumptions::assumed_line(&self.assumptions_not_in_doubts())
     }
 
-    /// Ends a document with the assumptions.
+    /// Ends a document with the assumptions, and adds any learned rates.
     pub(crate) fn add_assumptions(&self, document: &mut Document, detail: Detail) {
+        if let Some(file) = self.learned {
+            rates::words::add_to(document, file, detail);
+        }
         // A screen has little room, so it does not repeat the assumptions that a doubt already mentions.
         let shown = if detail.is_screen() { self.assumptions_not_in_doubts() } else { self.assumptions().to_vec() };
         assumptions::add(document, &shown, detail);
@@ -145,6 +152,9 @@ impl<'a> Rendering<'a> {
         if let Some((sweep, measured)) = self.comparison_to_add() {
             outline.method.extend(errors::beside_finding(sweep, measured));
         }
+        if let Some(learned) = self.learned.and_then(ScenarioFile::rates) {
+            outline.method.splice(0..0, rates::words::sentences(learned));
+        }
         outline.method.extend(self.assumed_line());
         outline
     }
@@ -158,6 +168,9 @@ impl<'a> Rendering<'a> {
         });
         if let Some((sweep, measured)) = self.comparison_to_add() {
             page.open_sections_with(figure::section(sweep, measured));
+        }
+        if let Some(file) = self.learned {
+            rates::words::add_to_page(&mut page, file);
         }
         page
     }
@@ -214,6 +227,9 @@ impl Report for Rendering<'_> {
             document["answer"]["headline"] = self.headline().into();
             document["answer"]["chosen"] = searched.chosen_json();
             document["searched"] = searched.added_json();
+        }
+        if let Some(learned) = self.learned.and_then(ScenarioFile::rates) {
+            rates::data::add_to_answer(&mut document, learned);
         }
 
         // A sweep and a comparison have this warning under `answer`.

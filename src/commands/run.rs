@@ -216,7 +216,8 @@ impl Job {
     /// against the length of the recording, so the simulated waste may be of another kind.
     #[doc(hidden)]
     pub fn simulated_waste_note(&self, run: &RunAnswer<'_>) -> Option<Note> {
-        if !self.is_recording() {
+        // The waste of a recording of attempts was learned from it.
+        if !self.is_recording() || self.file.rates().is_some() {
             return None;
         }
 
@@ -280,7 +281,7 @@ impl Job {
 
         let doubts = self.doubts_about_run(&run.scenario);
         let advice = RunAdvice { report, diagnosed, workflow, doubts, timeline };
-        Ok(Answer::new(advice, &self.command).with_grounds(Grounds::of_team(file)))
+        Ok(Answer::new(advice, &self.command).with_grounds(Grounds::of_team(file)).with_rates_of(file))
     }
 
     /// Returns the answer about a workflow at the concurrency of this run, or `None` for any other input.

@@ -351,7 +351,10 @@ impl Job {
             command: self.command.clone(),
         };
         let end = selection_end(&report, selected_index.is_some());
-        let answer = Answer::new(report, &self.command).with_refusal_for(subject).with_grounds(grounds);
+        let answer = Answer::new(report, &self.command)
+            .with_refusal_for(subject)
+            .with_grounds(grounds)
+            .with_rates_of(&self.file);
         Ok(Selected { answer, end, runs, unsearched_axes })
     }
 

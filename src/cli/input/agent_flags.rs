@@ -158,12 +158,31 @@ pub(in crate::cli) fn parse(
     words.splice(start_of_options..start_of_options, base.iter().map(|setting| format!("--{SET}={setting}").into()));
 
     let end_of_options = words.iter().position(|word| word == "--").unwrap_or(words.len());
+    words.splice(end_of_options..end_of_options, later_limits(given));
     for setting in flags.iter().rev() {
         words.insert(end_of_options, format!("--{}={}", option_of(setting), assignment(setting)).into());
     }
     TYPED.get_or_init(|| flags);
     words.splice(end_of_options..end_of_options, replacements.options.into_iter().map(OsString::from));
     Ok((with_last_value_winning(definition).try_get_matches_from(words)?, replacements.notes))
+}
+
+/// Returns the `--set` options that change a key of a limit after `--rate-limit`, as a pasted remedy does. They are
+/// repeated after the flag's own settings, which would otherwise undo them.
+fn later_limits(given: &ArgMatches) -> Vec<OsString> {
+    let flag = AgentFlag::RateLimit.path();
+    let (Ok(Some(_)), Ok(Some(settings))) = (given.try_get_one::<String>(flag), given.try_get_many::<String>(SET))
+    else {
+        return Vec::new();
+    };
+
+    let mut options = Vec::new();
+    for (setting, index) in settings.zip(given.indices_of(SET).into_iter().flatten()) {
+        if setting.starts_with("rate_limits[") && Some(index) > given.index_of(flag) {
+            options.push(format!("--{SET}={setting}").into());
+        }
+    }
+    options
 }
 
 fn innermost(matches: &ArgMatches) -> &ArgMatches {

@@ -2,10 +2,11 @@
 
 use std::path::Path;
 
-const EXAMPLES: [(&str, &[u8]); 6] = [
+const EXAMPLES: [(&str, &[u8]); 7] = [
     ("traces/centralized.steps.jsonl", include_bytes!("../../../traces/centralized.steps.jsonl")),
     ("traces/decentralized.steps.jsonl", include_bytes!("../../../traces/decentralized.steps.jsonl")),
     ("traces/loop.csv", include_bytes!("../../../traces/loop.csv")),
+    ("traces/merges.csv", include_bytes!("../../../traces/merges.csv")),
     ("traces/pool.csv", include_bytes!("../../../traces/pool.csv")),
     ("traces/research.steps.jsonl", include_bytes!("../../../traces/research.steps.jsonl")),
     ("scenarios/plans/web-shop.md", brooks_scenarios::WEB_SHOP_PLAN.as_bytes()),

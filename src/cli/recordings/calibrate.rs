@@ -1,6 +1,7 @@
 //! `brooks calibrate`: a profile learned from the logs of coding agents, from recordings of small teams, or else from
 //! any log of calls.
 
+mod attempts;
 mod calls;
 pub(in crate::cli) mod method;
 pub(in crate::cli) mod sessions;
@@ -8,6 +9,7 @@ pub(in crate::cli) mod sessions;
 use std::path::Path;
 
 use clap::ArgMatches;
+use clap::parser::ValueSource;
 
 use crate::cli::args::{CalibrateArgs, CalibrateMethod, TraceArgs};
 use crate::cli::input::traces;
@@ -17,9 +19,9 @@ use crate::cli::terminal::console::{CommandResult, Console, Failure, command};
 use crate::engine::Time;
 use crate::prediction::calibration::tool_loop::LoggedSession;
 use crate::prediction::calibration::{CallLog, Options, calibrate_demonstrations};
-use crate::prediction::cross_validation;
 use crate::prediction::validation::Case;
 use crate::prediction::what_if::{Purpose, Reading};
+use crate::prediction::{cross_validation, self_check};
 use crate::problem::{Note, plural, quantity};
 use crate::report;
 use crate::report::calibrate::CalibrateReport;
@@ -27,7 +29,7 @@ use crate::scenario::learned_profile::SamplingMethod;
 use crate::scenario::{MAX_BYTES, PriceFile};
 use crate::table::timestamp;
 use crate::trace::read::{Intake, RunKind};
-use crate::trace::{BilledCalls, Trace};
+use crate::trace::{BilledCalls, Trace, has_conflicts};
 
 /// The team sizes that are learned from without `--agents`.
 const DEFAULT_SIZES: std::ops::RangeInclusive<u32> = 1..=1;
@@ -44,6 +46,14 @@ pub(in crate::cli) fn calibrate(console: &Console, args: &CalibrateArgs, matches
     let mut recordings = read_with_lone_durations(console, args, has_method)?;
     let has_team_options = options.agents != Some(DEFAULT_SIZES) || args.no_correction;
 
+    let readings = recordings.read_jobs();
+    if method.is_none() && recordings.are_attempts(&readings, args.model.as_deref()) {
+        let source = matches.subcommand().and_then(|(_, arguments)| arguments.value_source("agents"));
+        let sizes = if source == Some(ValueSource::CommandLine) { options.agents.as_ref() } else { None };
+        let logs = attempts::select(console, &readings, recordings.intake, sizes)?;
+        return attempts::write(console, args, &logs, &name, &origin);
+    }
+
     if method == Some(Method::ToolLoop) {
         if recordings.logs.count() == 0 {
             return Err(Failure::Usage("--method tool-loop: no recording uses tools; leave the option out".to_owned()));
@@ -53,7 +63,7 @@ pub(in crate::cli) fn calibrate(console: &Console, args: &CalibrateArgs, matches
         if has_team_options || (has_method && !recordings.method_hides_tools) {
             console.note("--agents, --method and --no-correction do not apply to a log of calls");
         }
-        recordings.find_pool(args.model.as_deref());
+        recordings.find_pool(&readings, args.model.as_deref());
         let mut profile = calls::learn(console, args, &recordings.calls, recordings.intake, has_method)?;
         profile.notes.extend(PriceFile::built_in().stated_cost_notes(&recordings.billed, "the profile"));
         return calls::write(console, args, &profile, &name, &origin);
@@ -96,6 +106,9 @@ fn write_team_profile(
     calibration.date = calibration.date.or_else(date_of_build);
     // Check the size first, so that no time is spent on cross-validating a profile that is too large.
     fits(&args.output, &calibration.to_yaml(name, origin))?;
+    if let Some(warning) = self_check::warning(&cases, options, &calibration) {
+        console.tell(warning);
+    }
     cross_validation::assess(cases, options, &mut calibration);
 
     let text = calibration.to_yaml(name, origin);
@@ -136,7 +149,7 @@ struct Recordings {
     /// The calls of all recordings. They are not needed, and not all collected, if there are sessions.
     calls: CallLog,
     billed: BilledCalls,
-    /// The runs from the first table with task ids on, which may be a worker pool.
+    /// The runs that may be a worker pool or attempts, and the requests that follow them.
     runs_with_tasks: Vec<Trace>,
     /// The number of evaluations of Inspect that ran several samples at once.
     evaluations: usize,
@@ -159,13 +172,40 @@ impl Recordings {
         self.calls.calls() > 0 && self.logs.count() == 0 && self.evaluations == self.cases.len()
     }
 
-    /// Reads the calls as a worker pool if they all belong to one, and adds a note if only some of them do.
-    fn find_pool(&mut self, model: Option<&str>) {
+    /// Returns the reading of each recorded job that has tasks.
+    fn read_jobs(&mut self) -> Vec<Reading> {
         let runs = std::mem::take(&mut self.runs_with_tasks);
-        let tables = runs.chunk_by(|_, next| !next.header.may_begin_pool());
-        let readings: Vec<Reading> = tables.map(|table| Reading::of(table, Purpose::Description)).collect();
-        drop(runs);
+        // If one table marks its conflicts, the others show how often there are none.
+        let marks_conflicts = has_conflicts(&runs);
 
+        let mut readings = Vec::new();
+        for job in runs.chunk_by(|_, next| !may_begin_job(next)) {
+            let reading = Reading::of(job, Purpose::Description);
+            self.intake.notes.extend(reading.warning_on_conflicts(job));
+            readings.push(if marks_conflicts { reading.into_attempts(job) } else { reading });
+        }
+        readings
+    }
+
+    /// Returns true if all calls are attempts of the wanted model, and adds a warning if only some of them are.
+    fn are_attempts(&mut self, readings: &[Reading], model: Option<&str>) -> bool {
+        let steps: usize = readings.iter().filter_map(Reading::attempts).map(|log| log.trace().steps.len()).sum();
+        if steps == 0 {
+            return false;
+        }
+
+        let has_other_calls = self.logs.count() > 0 || steps < self.calls.calls();
+        if has_other_calls || model.is_some_and(|model| !self.calls.is_all_of(model)) {
+            let cause = if has_other_calls { "only some runs consist of attempts" } else { "--model leaves out calls" };
+            let text = format!("{cause}, so no conflict probability is learned");
+            self.intake.notes.push(Note::warning("conflicts-not-learned", text));
+            return false;
+        }
+        true
+    }
+
+    /// Reads the calls as a worker pool if they all belong to one, and adds a note if only some of them do.
+    fn find_pool(&mut self, readings: &[Reading], model: Option<&str>) {
         let Some(log) = readings.iter().find_map(Reading::pool) else { return };
         if log.trace().steps.len() < self.calls.calls() || model.is_some_and(|model| !self.calls.is_all_of(model)) {
             let text = "tasks, pauses and rate limits are learned only from the whole log of one worker pool, so each \
@@ -178,6 +218,13 @@ impl Recordings {
         log.revise_notes(&mut self.intake.notes);
         self.calls = CallLog::from_pool(log);
     }
+}
+
+/// Returns true if a run may be the first or the only one of a pool, or of a recording of attempts.
+fn may_begin_job(trace: &Trace) -> bool {
+    let header = &trace.header;
+    let is_table_of_team = header.source.format == "table" && !header.is_application() && !header.tasks.is_empty();
+    header.may_begin_pool() || is_table_of_team || Reading::may_list_attempts(trace)
 }
 
 /// Reads the recordings, including a column of durations that the importers pass over for want of time stamps. They
@@ -223,7 +270,10 @@ fn read_recordings(
 
         let is_evaluation = trace.header.source.format.starts_with("inspect") && trace.header.agents.len() > 1;
         recordings.evaluations += usize::from(is_evaluation);
-        if trace.header.may_begin_pool() || (trace.header.is_application() && !recordings.runs_with_tasks.is_empty()) {
+        if may_begin_job(&trace)
+            || has_conflicts(std::slice::from_ref(&trace))
+            || (trace.header.is_application() && !recordings.runs_with_tasks.is_empty())
+        {
             recordings.runs_with_tasks.push(trace);
         }
         Ok(())

@@ -197,7 +197,10 @@ impl BaselineInput {
             }
             let reading = choose_reading(&args, rules);
             let rules = if reading == InputReading::Current { ReadingRules::Current } else { rules };
-            let recording = read_recording(&args, prices, &built_ins, rules, &mut collector)?;
+            let former = stored.and_then(|stored| stored.details.run.as_ref()?.reading.as_ref());
+            let had_rates = former.is_some_and(|former| former.has_rates);
+            let picker = RunPicker::for_baseline(built_ins.clone(), rules).keeping_rates(had_rates);
+            let recording = read_recording(&args, prices, picker, rules, &mut collector)?;
             (recording.scenario.with_sizes()?, Some(recording), reading)
         } else {
             let (file, reading) = read_by_rules(name, Input::open(name, options)?.file, rules)?;
@@ -468,12 +471,11 @@ fn read_by_rules(name: &str, file: ScenarioFile, rules: ReadingRules) -> Result<
 fn read_recording(
     args: &TraceArgs,
     prices: Option<&Path>,
-    built_ins: &BuiltIns,
+    picker: RunPicker,
     rules: ReadingRules,
     collector: &mut RequestCollector,
 ) -> Result<Recording, Failure> {
     let prices = PriceArgs { prices: prices.map(Path::to_owned) };
-    let picker = RunPicker::for_baseline(built_ins.clone(), rules);
     // There is no scenario file, so file names are relative to the working directory.
     let files = input::files(PathBuf::new(), "");
     Recording::read_with(args, &prices, files, &Asked::default(), picker, rules, &mut |trace: &mut Trace| {
@@ -502,8 +504,12 @@ fn with_reduced_traces(file: &ScenarioFile, traces: &[Trace]) -> Result<Scenario
 /// If the recording is a session (of a coding agent or a task board, rather than an application's requests), adds the
 /// built-in prices of the models that it called to `used`.
 fn add_session_models(used: &mut UsedBuiltIns, recording: &Recording, file: &ScenarioFile) {
-    let Some(session) = &recording.scenario.session else { return };
-    let models: BTreeSet<_> = session.trace.steps.iter().filter_map(|step| session.trace.model_of(step)).collect();
+    let trace = match (&recording.scenario.session, recording.scenario.reading.attempts()) {
+        (Some(session), _) => &session.trace,
+        (None, Some(log)) => log.trace(),
+        (None, None) => return,
+    };
+    let models: BTreeSet<_> = trace.steps.iter().filter_map(|step| trace.model_of(step)).collect();
     for model in models {
         used.add_model(file.built_ins(), model);
     }

@@ -21,6 +21,10 @@ pub(super) fn in_recording(recording: &Recording, is_expected: bool, prices_of: 
     let opened = &recording.scenario;
     let mut run = match &opened.session {
         Some(session) => of_team(&session.trace, prices_of),
+        None if let Some(log) = opened.reading.attempts() => match &log.pool {
+            Some(pool) => of_pool(pool, prices_of),
+            None => of_team(log.trace(), prices_of),
+        },
         None => of_workflow(&opened.file, &opened.reading, recording.summary(), is_expected, prices_of),
     }?;
     run.reading = table_reading(recording);
@@ -69,11 +73,14 @@ fn of_workflow(
     is_expected: bool,
     prices_of: PriceOf<'_>,
 ) -> Option<RunRecord> {
-    if let Reading::Pool(log) | Reading::TasksAsRequests(log) = reading {
+    if let Reading::TasksAsRequests(log) = reading {
+        return of_pool(log, prices_of);
+    }
+    if let Some(log) = reading.pool() {
         return of_pool(log, prices_of);
     }
 
-    let is_team = matches!(reading, Reading::Team);
+    let is_team = matches!(reading, Reading::Team | Reading::Attempts(_));
     let lacks_request_ids = summary.is_some_and(|summary| summary.tables.iter().any(|table| table.lacks_request_ids));
     match &file.recording()?.traces[..] {
         [trace] if is_expected || is_team || (lacks_request_ids && looks_like_one_job(trace)) => {
@@ -92,9 +99,14 @@ pub(super) fn table_reading(recording: &Recording) -> Option<TableReading> {
             log.revise_summary(&mut summary);
             "pool"
         }
+        Reading::Attempts(log) if let Some(pool) = &log.pool => {
+            pool.revise_summary(&mut summary);
+            "pool"
+        }
         Reading::Requests => "requests",
-        Reading::Team => "team",
+        Reading::Team | Reading::Attempts(_) => "team",
     };
     let [table] = &summary.tables[..] else { return None };
-    Some(TableReading { columns: table.mapping.clone(), kind: kind.to_owned() })
+    let has_rates = recording.scenario.reading.attempts().is_some();
+    Some(TableReading { columns: table.mapping.clone(), kind: kind.to_owned(), has_rates })
 }

@@ -13,6 +13,7 @@ use crate::report::answer::{Advice, Explored, data};
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
 use crate::report::measured::advice::MeasuredHeadline;
+use crate::report::recordings::rates;
 use crate::report::sweeps::figure::caption;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::{rows, sweep};
@@ -35,12 +36,18 @@ impl Report for TeamsAdvice {
     }
 
     fn json(&self) -> Value {
-        data::teams(&self.answer(), &self.command)
+        let mut document = data::teams(&self.answer(), &self.command);
+        rates::data::extend_json(&mut document, &self.result, &self.findings);
+        document
     }
 
     fn csv(&self) -> String {
         let mut series = rows::series(&self.result);
-        rows::add_curve_columns(&mut series, &self.findings.summary.verdicts, 0..self.result.rows.len());
+        // All recordings share their columns, which do not include these.
+        if self.findings.rates().is_none() {
+            rows::add_curve_columns(&mut series, &self.findings.summary.verdicts, 0..self.result.rows.len());
+        }
+        rates::data::extend_csv(&mut series, &self.result, &self.findings);
         rows::csv_head(&series) + &rows::csv_rows(&series)
     }
 }

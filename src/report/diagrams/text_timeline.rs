@@ -41,7 +41,7 @@ impl SpanLabel<'_> {
         SpanLabel::new(LaneSymbol::Waiting, SpanClass::Waiting.name(), cause)
     }
 
-    fn wasted(cause: &'static str) -> Self {
+    pub(in crate::report) fn wasted(cause: &'static str) -> Self {
         SpanLabel::new(LaneSymbol::Wasted, "wasted", cause)
     }
 

@@ -4,6 +4,7 @@
 //! per model. The *noise floor* is the error that even a perfect model would show against so few recorded runs.
 
 pub(crate) mod calls;
+pub(crate) mod rates;
 pub(crate) mod tool_loop;
 
 use serde_json::{Value, json};

@@ -5,6 +5,7 @@ pub(crate) mod application;
 pub mod calibrate;
 pub mod import;
 pub mod paper;
+pub(crate) mod rates;
 pub(crate) mod read_summary;
 pub(crate) mod real_run;
 pub mod replay;

@@ -34,7 +34,7 @@ use crate::trace::{StatedRest, Trace};
 /// The assumptions if the work is simulated as segments of recorded length.
 const SEGMENT_ASSUMPTIONS: [&str; 2] = [
     "each task is one call of about its recorded time, and assigning it takes no time",
-    "agents make no errors beyond the recorded ones, unless you set team.profile.error_rate",
+    "the simulated agents make no errors, unless you set --error-rate",
 ];
 /// The assumptions if the work is simulated as tool loops.
 const TOOL_LOOP_ASSUMPTIONS: [&str; 2] = [
@@ -52,6 +52,7 @@ const FIXED_TOKENS_ASSUMPTION: &str = "each task uses its recorded tokens in a t
 /// an agent asks for a task that another agent gets.
 pub(super) const LOST_CLAIMS_ASSUMPTION: &str = "all free agents claim the first ready task and only one gets it; \
     for a board that prevents this, use --architecture \"self_claim: { claims: at_decision }\"";
+const LEARNED_CLAIMS_ASSUMPTION: &str = "several agents may claim the same task, and only one gets it";
 
 /// A recorded run, and its work under other teams.
 pub struct WhatIfReport<'a> {
@@ -329,7 +330,9 @@ impl WhatIfReport<'_> {
         }
 
         if self.has_lost_claims() {
-            assumptions.push(LOST_CLAIMS_ASSUMPTION.to_owned());
+            // A learned policy claims as its recording did under any board, so it gets no remedy.
+            let is_learned = matches!(self.what_if.basis, Basis::LearnedPolicy(_));
+            assumptions.push(if is_learned { LEARNED_CLAIMS_ASSUMPTION } else { LOST_CLAIMS_ASSUMPTION }.to_owned());
         }
         assumptions
     }

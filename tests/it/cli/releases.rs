@@ -126,8 +126,19 @@ fn assert_interface_remains(release: &str, keeps_column_order: bool) {
         let is_reshaped = |name: &str| {
             name == "/summary/fixed/laws/shapes/amdahl" && ran.line.contains("--tasks 12 --profile from-calls.yaml")
         };
+        // Learned rates give the trace's curve another shape. The table's tasks have no roles, so these lists are empty.
+        let is_relearned = |name: &str| {
+            let of_roles = ["/causes/role", "/causes/time_factor", "/steps/", "/suggestions/changes/"];
+            (ran.line.contains(" conflicts.csv ") && of_roles.iter().any(|key| name.starts_with(key)))
+                || (ran.line.contains(" native.steps.jsonl ") && name == "/summary/fixed/laws/shapes/plateau")
+        };
         let is_excused = |name: &str| {
-            is_alias(name) || is_refused(name) || is_unhelpful(name) || is_decided(name) || is_reshaped(name)
+            is_alias(name)
+                || is_refused(name)
+                || is_unhelpful(name)
+                || is_decided(name)
+                || is_reshaped(name)
+                || is_relearned(name)
         };
         let is_gone = |name: &&String| !now.contains(name) && !is_excused(name);
         let gone: Vec<_> = before.iter().filter(is_gone).collect();

@@ -8,6 +8,7 @@ mod corrections;
 mod forecast_history;
 mod logged_load;
 mod pool_forms;
+mod rates;
 mod reach;
 mod real_runs;
 mod shared_servers;

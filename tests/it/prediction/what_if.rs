@@ -218,7 +218,9 @@ fn replay_uses_fewer_simulated_runs_to_predict_a_long_session() {
         b"workload: { amdahl: { tasks: 1800, parallel_fraction: 1 } }\nteam: { agents: 4, profile: { latency: 8s } }";
     crate::support::binary::brooks("run - --trace-out long.steps.jsonl").within(&folder).stdin(scenario).run().done();
     let text = crate::support::binary::brooks("replay long.steps.jsonl --agents 1,4").within(&folder).run().done();
-    assert!(text.starts_with("Use 4 agents") && text.contains(": 1h 00m") && text.contains(" 88 runs"), "{text}");
+    assert!(text.starts_with("Use 4 agents: 1h 00m"), "{text}");
+    let ran = crate::support::binary::brooks("replay long.steps.jsonl --agents 4 --format json").within(&folder).run();
+    assert_eq!(ran.json()["rows"][0]["runs"], 27);
 }
 
 #[test]

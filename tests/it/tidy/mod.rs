@@ -134,6 +134,8 @@ fn recordings_are_opened_and_classified_in_one_place() {
     let owners = [
         (".into_recording", "src/commands/opener.rs"),
         (".as_imported", "src/commands/opener.rs"),
+        ("AttemptLog::from_table", "src/prediction/what_if/reading.rs"),
+        ("AttemptLog::from_task_list", "src/prediction/what_if/reading.rs"),
         ("PoolLog::find", "src/prediction/what_if/reading.rs"),
     ];
     let mut files = sources(&ALL_FOLDERS);

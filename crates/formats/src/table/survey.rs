@@ -14,6 +14,8 @@ use crate::table::{format, totals, units};
 
 /// At most this many columns are examined.
 pub(super) const MAX_COLUMNS: usize = 256;
+/// The table of a sweep has over 500 columns, and must be read whole.
+const MAX_READ_COLUMNS: usize = 1_024;
 
 /// The rows of a table, without its totals.
 pub(super) struct Survey {
@@ -93,7 +95,7 @@ impl Survey {
     ) -> Survey {
         // The number of lines serves as an estimate of the number of rows.
         let lines = memchr::memchr_iter(b'\n', &file.bytes).count() + 1;
-        let max_columns = (MAX_CELLS / lines).clamp(2, MAX_COLUMNS);
+        let max_columns = (MAX_CELLS / lines).clamp(2, MAX_READ_COLUMNS);
         let titles = &titles[..titles.len().min(max_columns)];
         let mut table = format::read(file, titles, context);
 

@@ -15,7 +15,7 @@ pub enum AgentActivity {
     Model,
     /// Compacting the context.
     Compaction,
-    /// A model call that failed or returned nothing.
+    /// A model call that failed, returned nothing, or ended in a conflict.
     FailedCall,
     /// Waiting for a person.
     Person,
@@ -30,7 +30,8 @@ pub enum AgentActivity {
 impl TraceStep {
     /// Returns what the step's time was spent on.
     pub fn activity(&self, names: &Names) -> AgentActivity {
-        let has_failed = self.class == Some(Class::Wait) && self.more().error.is_some();
+        let is_unanswered = self.class == Some(Class::Wait) && self.more().error.is_some();
+        let has_failed = is_unanswered || self.rejection().is_some();
         match self.operation {
             Operation::Chat | Operation::Plan if has_failed => AgentActivity::FailedCall,
             Operation::Chat | Operation::Plan => AgentActivity::Model,

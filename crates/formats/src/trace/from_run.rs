@@ -28,6 +28,7 @@ use crate::workload::{Script, ScriptStep};
 
 /// The `error.type` of a simulated failed call. OpenTelemetry uses this value if the kind of error is unknown.
 const UNKNOWN_ERROR: &str = "_OTHER";
+const TOOL_LOOP_WARNING: &str = "a simulated coding agent's calls for one task are one step, and count as one call";
 
 /// Facts about a simulated run that its log does not contain.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -150,7 +151,12 @@ impl Trace {
     /// Warns the readers of a run of coding agents that its steps are not single calls.
     #[doc(hidden)]
     pub fn warn_of_tool_loops(&mut self) {
-        self.header.add_warning("a simulated coding agent's calls for one task are one step, and count as one call");
+        self.header.add_warning(TOOL_LOOP_WARNING);
+    }
+
+    /// Returns true for a simulated run of coding agents. Stored traces have no other mark of that than their warning.
+    pub(super) fn has_tool_loops(&self) -> bool {
+        self.header.warnings().any(|warning| warning == TOOL_LOOP_WARNING)
     }
 
     /// Turns the steps that repeat the failed calls of a recording into failed calls again. The log of a run of

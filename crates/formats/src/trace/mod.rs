@@ -5,6 +5,7 @@
 //! | replay a recorded run through the engine | [`replay`] |
 //! | turn a framework's recording into a graph of calls | `workflow` |
 //! | recognise the log of a worker pool | `pool` |
+//! | count the attempts, failures and conflicts of a run | `attempts` |
 //! | read and write the native format | [`native`] |
 //! | read a recording of any format | `read` |
 //! | account for every row of a recording | `ledger` |
@@ -12,6 +13,8 @@
 //! | write other formats | [`export`] |
 
 mod activity;
+#[doc(hidden)]
+pub mod attempts;
 pub mod bill;
 mod billed_calls;
 pub mod builder;
@@ -33,6 +36,7 @@ pub mod pool;
 mod quota_reading;
 #[doc(hidden)]
 pub mod read;
+mod rejection;
 pub mod replay;
 mod rules;
 mod run_classes;
@@ -63,6 +67,8 @@ pub use model::{
 pub use person_time::time_for_persons;
 #[doc(hidden)]
 pub use quota_reading::QuotaReading;
+#[doc(hidden)]
+pub use rejection::{Rejection, has_conflicts};
 #[doc(hidden)]
 pub use rules::{ReadingMark, ReadingRules};
 #[doc(hidden)]

@@ -92,6 +92,7 @@ impl ReadingMark {
             let has_failed = step.more().error.is_some();
             let is_billed_failure = bills_failures && input > 0 && has_failed;
             self.0.add(has_failed.into());
+            self.0.add(step.rejection().is_some().into());
             self.0.add_all([step.start.as_us(), step.end.as_us(), input, output, is_billed_failure.into()]);
         }
     }

@@ -15,7 +15,7 @@ use crate::workload::TaskId;
 /// Key of the messages.
 const MESSAGES_KEY: &str = "x.messages";
 /// Key of the incidents.
-const INCIDENTS_KEY: &str = "x.incidents";
+pub(super) const INCIDENTS_KEY: &str = "x.incidents";
 /// Name of the harness, which is a member of the team without being an agent of the header.
 const HARNESS: &str = "harness";
 

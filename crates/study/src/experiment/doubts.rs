@@ -10,7 +10,7 @@ use crate::experiment::advice::{RunEvidence, Subject};
 use crate::experiment::independent_errors::assumes_independence;
 use crate::problem::{Note, one_line};
 use crate::scaling::votes::shared_difficulty::TYPICAL_CORRELATION;
-use crate::scenario::{Node, ScenarioFile};
+use crate::scenario::{Node, Rate, ScenarioFile};
 use crate::simulation::Scenario;
 use crate::spec::Spec;
 use crate::team::Profile;
@@ -20,6 +20,7 @@ const MOST_POINTS: usize = 12;
 /// Once this share of outputs has undetected errors, quality can decide between architectures.
 const NOTABLE_ERRORS: f64 = 0.05;
 
+const CONFLICTS_UNKNOWN: &str = "conflicts_unknown";
 const INDEPENDENT_REVIEWERS: &str = "independent_reviewers";
 const INDEPENDENT_VOTES: &str = "independent_votes";
 const LEAD_ERRORS: &str = "lead_errors";
@@ -62,7 +63,7 @@ pub fn of_teams(
     let points: Vec<PointSettings> = sampled_indices(point_count, advised).into_iter().filter_map(point_at).collect();
     // Building a scenario takes long if its workload is large, so that is avoided where no doubt can arise.
     if !may_have_doubts(file, &points) || file.workflow().is_some() {
-        return Vec::new();
+        return of_learned_rates(file);
     }
 
     let teams: Vec<SampledTeam<'_>> = points.iter().filter_map(|point| SampledTeam::build(file, point)).collect();
@@ -77,7 +78,22 @@ pub fn of_teams(
         weak_lead_doubt(lead_candidates, &specs),
         plan_quality_doubt(&specs, is_about_quality || has_quality_metric),
     ];
-    doubts.into_iter().flatten().collect()
+    of_learned_rates(file).into_iter().chain(doubts.into_iter().flatten()).collect()
+}
+
+/// Returns the doubts about what a recording of attempts could not show.
+fn of_learned_rates(file: &ScenarioFile) -> Vec<Note> {
+    let Some(rates) = file.rates() else { return Vec::new() };
+    let mut doubts = Vec::new();
+    if rates.agents.conflict_probability.is_none() && !file.states_rate(Rate::Conflicts) {
+        let text = "No recorded tasks overlapped, so this assumes no conflicts; try --conflict-probability 0.02.";
+        doubts.push(Note::doubt(CONFLICTS_UNKNOWN, "time", text));
+    }
+    if rates.job.is_table() && rates.job.agents == 1 {
+        let text = "The log had one worker, so speedups hold only if no task needs the one before it.";
+        doubts.push(Note::doubt("inferred_tasks", "time", text));
+    }
+    doubts
 }
 
 /// A sampled point, with the scenario at that point.

@@ -10,7 +10,7 @@ use crate::scenario::{Node, ScenarioFile};
 
 /// In a list of architectures, this word stands for those that suit any job of tasks.
 const ALL: &str = "all";
-const GENERAL_ARCHITECTURES: [&str; 4] = ["self_claim", "preassigned", "lead_dynamic", "hierarchical"];
+pub(crate) const GENERAL_ARCHITECTURES: [&str; 4] = ["self_claim", "preassigned", "lead_dynamic", "hierarchical"];
 
 /// Replaces the word `all` in a list by the general architectures that the list lacks. If a program has registered an
 /// architecture of that name, the word stays.

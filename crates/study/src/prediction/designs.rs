@@ -17,6 +17,7 @@ use crate::scaling::stats::{Welford, paired_difference, quantile};
 use crate::scenario::{RareStep, RecordedRuns, ScenarioFile, SharedSteps};
 use crate::simulation::Scenario;
 use crate::spec::Spec;
+use crate::trace::Trace;
 use crate::trace::replay::replay;
 
 /// An interval needs at least two runs, so even a scenario without randomness gets two.
@@ -141,11 +142,11 @@ impl DesignRow {
     }
 
     /// Fills the row from a recorded session with this time and cost. A replay supplies the other figures.
-    fn with_recorded_session(mut self, session: &RecordedSession, seconds: f64, cost: Option<f64>) -> DesignRow {
-        let metrics = replay(&session.trace, &mut ()).metrics;
+    fn with_recorded_session(mut self, trace: &Trace, seconds: f64, cost: Option<f64>) -> DesignRow {
+        let metrics = replay(trace, &mut ()).metrics;
         let seconds = if self.timed == Timed::TaskOfStream { metrics.response_s } else { seconds };
         self.runs = vec![Some(RunFigures { seconds, cost: cost.unwrap_or(0.0), ..figures_of(&metrics) })];
-        self.success = session.trace.header.outcome.as_ref().and_then(|outcome| outcome.success).map(f64::from);
+        self.success = trace.header.outcome.as_ref().and_then(|outcome| outcome.success).map(f64::from);
         self.has_prices = cost.is_some();
         self.is_recorded = true;
         self
@@ -469,12 +470,17 @@ fn design_row(
         if let Some(recording) = recording {
             return row.with_recorded_requests(scenario, recording);
         }
+        if let Some(rates) = contender.file.rates()
+            && let Some(trace) = &rates.trace
+        {
+            return row.with_recorded_session(trace, rates.job.seconds, rates.job.cost);
+        }
         if let Some(session) = contender.session
             && let Some(reproduction) = session.reproduction
         {
             let (recorded_seconds, _) = reproduction.seconds;
             let recorded_cost = reproduction.cost.map(|(recorded, _)| recorded).or_else(|| session.ledger.cost());
-            return row.with_recorded_session(session, recorded_seconds, recorded_cost);
+            return row.with_recorded_session(&session.trace, recorded_seconds, recorded_cost);
         }
     }
 

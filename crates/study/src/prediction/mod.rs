@@ -6,6 +6,8 @@
 //! | compare scenarios and recordings in one table | `designs` |
 //! | forecast the team, time and cost of a plan | [`forecast`] |
 //! | learn a profile from recordings | [`calibration`] |
+//! | learn the three rates of the core model from attempts | `rates` |
+//! | check that a learned policy repeats its own runs | `self_check` |
 //! | score a profile on recorded teams | [`validation`] |
 //! | score a profile on the runs that it was learned from | [`cross_validation`] |
 //! | give the work of a recorded run to another team | [`what_if`] |
@@ -17,5 +19,9 @@ pub mod cross_validation;
 #[doc(hidden)]
 pub mod designs;
 pub mod forecast;
+#[doc(hidden)]
+pub mod rates;
+#[doc(hidden)]
+pub mod self_check;
 pub mod validation;
 pub mod what_if;

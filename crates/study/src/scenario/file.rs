@@ -18,6 +18,7 @@ mod changes;
 mod opening;
 mod points;
 mod precedence;
+mod rates;
 mod repricing;
 
 use std::borrow::Cow;
@@ -35,6 +36,7 @@ use crate::scenario::library::{BuiltIn, Files};
 use crate::scenario::memo::Memo;
 use crate::scenario::model_axis;
 use crate::scenario::pilot::{Pilot, PilotQuestion};
+use crate::scenario::recorded_rates::RecordedRates;
 use crate::scenario::resolve::{self, Parts, ReusableParts};
 use crate::scenario::resolver::ScenarioDocument;
 use crate::scenario::sections::{architecture, hard_tasks, organisation, prices};
@@ -92,6 +94,8 @@ pub struct ScenarioFile {
     plan_options: ReadOptions,
     /// The pilot that the document was generated from.
     pilot: Option<Arc<Pilot>>,
+    /// What was learned from the recording of attempts that the document was generated from.
+    rates: Option<Arc<RecordedRates>>,
     /// The decimal separator of the table of measurements; `None` if it is inferred.
     pub(crate) measured_decimal: Option<DecimalMark>,
     /// Documents that earlier points have resolved, keyed by the text of all their settings.
@@ -288,6 +292,7 @@ impl ScenarioFile {
         scenario.measured_decimal = self.measured_decimal;
         scenario.typed.clone_from(&self.typed);
         scenario.pinned_grid.clone_from(&self.pinned_grid);
+        scenario.rates.clone_from(&self.rates);
 
         // A document that was generated from a plan lists the tasks and does not name the plan, so the plan is carried
         // over.
@@ -338,6 +343,7 @@ impl ScenarioFile {
             plan: named_plan.map(|named_plan| Arc::new(named_plan.plan)),
             plan_options,
             pilot,
+            rates: None,
             measured_decimal: None,
             resolved: Memo::default(),
             workloads: Memo::default(),

@@ -29,6 +29,7 @@ pub mod pilot;
 mod price_file;
 mod profile_chain;
 mod profile_file;
+mod recorded_rates;
 mod resolve;
 mod resolver;
 mod same_json;
@@ -67,6 +68,10 @@ pub use logged_load::{LoggedLoad, LoggedTeam};
 pub(crate) use mentions::Mentions;
 pub use price_file::{PriceFile, PriceMatch};
 pub(crate) use profile_chain::is_learned_profile;
+#[doc(hidden)]
+pub use recorded_rates::{
+    AgentRates, AttemptFormat, AttemptTokens, Rate, RateEstimate, RecordedJob, RecordedRates, SelfCheck,
+};
 pub(crate) use same_json::is_same_json;
 pub use schema::schema;
 #[doc(hidden)]

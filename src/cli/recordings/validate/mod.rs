@@ -5,8 +5,9 @@
 //!
 //! There are two kinds of profile. A profile with a *tool loop* models a coding agent that alternates between model
 //! calls and tool calls; `team_logs` validates it. A profile with a *learned policy* holds behaviour that was
-//! calibrated on recorded teams; this file validates it.
+//! calibrated on recorded teams; this file validates it. A profile of learned rates is validated in the same way.
 
+mod simple_profile;
 mod team_logs;
 
 use std::path::Path;
@@ -16,6 +17,7 @@ use crate::cli::args::{TraceArgs, ValidateArgs};
 use crate::cli::input::regular_file;
 use crate::cli::input::traces;
 use crate::cli::recordings::calibrate;
+use crate::cli::recordings::validate::simple_profile::SimpleProfile;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, repeat};
 use crate::cli::terminal::progress::Progress;
 use crate::prediction::calibration::Options;
@@ -45,6 +47,15 @@ struct ProfileFile<'a> {
 impl ProfileFile<'_> {
     fn parse(&self) -> Result<LearnedProfile, Failure> {
         Ok(LearnedProfile::parse(&self.path.to_string_lossy(), &self.bytes)?)
+    }
+
+    /// Returns the profile if it is a file with rates, as `calibrate` writes for recordings of attempts.
+    fn simple(&self) -> Option<SimpleProfile> {
+        if !self.path.is_file() || self.parse().is_ok() {
+            return None;
+        }
+        let files: Files = Arc::new(|name| read_file(Path::new(name)).map_err(|error| error.to_string()));
+        SimpleProfile::open(&self.path.to_string_lossy(), files)
     }
 
     /// Returns true if the profile models a coding agent with a tool loop, rather than a learned policy.
@@ -98,7 +109,12 @@ fn validate_learned_policy(
     profile_file: Option<&ProfileFile<'_>>,
     traces: &TraceArgs,
 ) -> CommandResult {
-    let profile = profile_file.map(ProfileFile::parse).transpose()?;
+    let simple = profile_file.and_then(ProfileFile::simple);
+    if simple.is_some() && (holdout.is_some() || args.update_profile.is_some()) {
+        let message = "--holdout and --update-profile need a learned policy; calibrate with --method resampled";
+        return Err(Failure::Usage(message.to_owned()));
+    }
+    let profile = if simple.is_some() { None } else { profile_file.map(ProfileFile::parse).transpose()? };
     if args.update_profile.is_some() && profile.is_none() {
         return Err(Failure::Usage("--update-profile: expected a profile among the inputs".to_owned()));
     }
@@ -118,6 +134,11 @@ fn validate_learned_policy(
         test_on_holdout(console, args, &holdout, profile.as_ref(), cases, plan)?
     } else if let (Some(file), Some(profile)) = (profile_file, &profile) {
         test_given_profile(console, file.path, profile, cases, &plan)?
+    } else if let (Some(file), Some(simple)) = (profile_file, &simple) {
+        console.note("this profile does not list its own runs, so none are left out; test it on other recordings");
+        let make_scenario = |_: &ValidationCell, condition: &Condition| simple.scenario(condition, plan.seed);
+        let validation = simulate(console, &cases, &plan, &make_scenario);
+        Outcome { validation, profile_description: format!("profile {}", file.path.display()), left_out_runs: 0 }
     } else {
         return Err(Failure::Usage("expected a profile or --holdout".to_owned()));
     };

@@ -100,7 +100,7 @@ impl CallReport<'_> {
         )
     }
 
-    fn table(&self) -> Table {
+    pub(super) fn table(&self) -> Table {
         let profile = self.profile;
         let noun =
             if profile.pool.is_some() && profile.log.calls_per_task.is_some() { "task" } else { profile.log.noun() };
@@ -154,12 +154,16 @@ impl CallReport<'_> {
 
     fn sweep_command(&self) -> String {
         let tasks = (self.profile.attempts - self.profile.failed_attempts).min(MOST_SUGGESTED_TASKS);
+        let serial_share = self.profile.pool.map(|pool| pool.serial_share).filter(|share| *share > 0.0);
+        let serial = serial_share.map(|share| format!(" --serial {:.1}%", 100.0 * share)).unwrap_or_default();
+        format!("brooks sweep --tasks {tasks}{serial} {}", self.profile_flag())
+    }
+
+    pub(super) fn profile_flag(&self) -> String {
         // Without a dot or a slash, the file could be mistaken for a built-in profile, and with a hyphen for a flag.
         let is_clear = self.file.contains(['.', '/']) && !self.file.starts_with('-');
         let folder = if is_clear { "" } else { "./" };
-        let serial_share = self.profile.pool.map(|pool| pool.serial_share).filter(|share| *share > 0.0);
-        let serial = serial_share.map(|share| format!(" --serial {:.1}%", 100.0 * share)).unwrap_or_default();
-        format!("brooks sweep --tasks {tasks}{serial} --profile {}", shell_word(&format!("{folder}{}", self.file)))
+        format!("--profile {}", shell_word(&format!("{folder}{}", self.file)))
     }
 }
 
@@ -175,6 +179,7 @@ fn describe_prices(prices: &CallPrices) -> (&'static str, String) {
     match prices.source {
         PriceSource::Model(_) => ("list prices", in_and_out),
         PriceSource::MeanListPrices => ("list prices", format!("{in_and_out}, on average")),
+        PriceSource::StatedCosts if input != output => ("logged costs", in_and_out),
         PriceSource::StatedCosts => ("logged costs", format!("{input} per million tokens, in or out")),
     }
 }

@@ -11,7 +11,7 @@ use crate::report::recordings::workflow::pool::{describe_form, describe_job};
 use crate::report::render::lane_chart::{LaneChart, LaneSymbol};
 use crate::report::wording::ledger::counted;
 use crate::trace::pool::{PoolCall, PoolForm, WorkerPool};
-use crate::trace::{AgentActivity, Trace};
+use crate::trace::{AgentActivity, Rejection, Trace};
 
 #[derive(Clone, Debug)]
 pub(super) struct ReplayedPool {
@@ -68,7 +68,13 @@ pub(super) fn chart(trace: &Trace, pool: &WorkerPool) -> Option<LaneChart> {
             timeline.add(slot, free_since, call.start, SpanLabel::waiting(cause));
 
             if call.has_failed {
-                timeline.add(slot, call.start, call.end, label(AgentActivity::FailedCall));
+                let waste = match trace.steps[call.step].rejection() {
+                    Some(Rejection::Conflict) => SpanLabel::wasted("on conflicts"),
+                    Some(Rejection::Failure) if call.is_refusal => SpanLabel::wasted("on refusals"),
+                    Some(Rejection::Failure) => SpanLabel::wasted("on errors"),
+                    None => label(AgentActivity::FailedCall),
+                };
+                timeline.add(slot, call.start, call.end, waste);
             } else {
                 timeline.add_drawn_as(slot, call.start, call.end, label(AgentActivity::Model), symbol);
             }

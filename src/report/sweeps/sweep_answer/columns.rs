@@ -51,6 +51,7 @@ pub(super) fn point_figures<'a>(view: &SweepView<'a>, is_detailed: bool) -> Poin
         ],
     };
 
+    columns.extend(likely_range_column(view));
     columns.extend(measured::columns::of(sweep, &view.findings));
 
     // For a stream of tasks, the speedup only reflects the arrival rate, so it is left out.
@@ -76,7 +77,7 @@ pub(super) fn point_figures<'a>(view: &SweepView<'a>, is_detailed: bool) -> Poin
     columns.extend(finished_column(sweep));
 
     // Without a choice of teams, the range of the runs is part of the answer.
-    if requests.is_none() && (is_detailed || view.advice.choices.is_empty()) {
+    if requests.is_none() && view.findings.likely_times.is_empty() && (is_detailed || view.advice.choices.is_empty()) {
         columns.push(FigureColumn::new(
             "range",
             if has_failed_runs(sweep) { "8 in 10 finished" } else { "8 in 10 runs" },
@@ -86,6 +87,17 @@ pub(super) fn point_figures<'a>(view: &SweepView<'a>, is_detailed: bool) -> Poin
     }
 
     PointFigures { sweep, terms: view.terms(), columns, marks: marks(view) }
+}
+
+/// Returns the ranges of the times that are predicted from a recording of attempts.
+fn likely_range_column(view: &SweepView<'_>) -> Option<FigureColumn> {
+    let ranges = &view.findings.likely_times;
+    if ranges.is_empty() {
+        return None;
+    }
+    let texts = ranges.iter().map(|range| range.map(|(low, high)| between(low, high, number::seconds)));
+    let cells = texts.map(|text| text.map(Cell::text).unwrap_or_default()).collect();
+    Some(FigureColumn::new("range", "likely range", SingleAxis, cells))
 }
 
 /// Returns the column of the speedup, followed by the columns of the scaling laws.

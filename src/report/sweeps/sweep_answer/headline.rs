@@ -115,6 +115,12 @@ pub(super) fn advice_by_work_rate(view: &SweepView<'_>, advised: usize) -> Strin
     format!("Use {team} for the most work per hour{rate}.{limit}")
 }
 
+/// Says that the fastest team is no more expensive, unless the runs have no tokens to show that.
+fn same_cost_clause(view: &SweepView<'_>) -> &'static str {
+    let has_tokens = view.advice.outcomes.iter().flatten().any(|team| team.tokens > 0.0);
+    if has_tokens { ", which costs about the same" } else { "" }
+}
+
 fn team_of_growing_job(view: &SweepView<'_>, row: usize) -> String {
     if view.advice.choices.is_empty() { plural(view.sweep.rows[row].agents, "agent") } else { view.team_in_words(row) }
 }
@@ -264,7 +270,7 @@ fn explain_choice(view: &SweepView<'_>, rows: &[usize], choice: TeamChoice) -> S
     } else if is_fastest {
         format!("It is the fastest{among}.")
     } else if choice.wins_by_size || !view.advice.is_decided_by_cost(choice) {
-        format!("It is the smallest team within {tolerance} of the fastest{among}, which costs about the same.")
+        format!("It is the smallest team within {tolerance} of the fastest{among}{}.", same_cost_clause(view))
     } else {
         format!("It is the cheapest team within {tolerance} of the fastest{among}.")
     };
@@ -416,7 +422,7 @@ fn advice_by_condition(view: &SweepView<'_>, advised: &[usize]) -> Vec<String> {
         let rule = if are_fastest || choices.iter().any(|&choice| view.advice.is_decided_by_cost(choice)) {
             format!("Each is the cheapest team within {tolerance} of the fastest{tried}.")
         } else {
-            format!("Each is the smallest team within {tolerance} of the fastest{tried}, which costs about the same.")
+            format!("Each is the smallest team within {tolerance} of the fastest{tried}{}.", same_cost_clause(view))
         };
         match grounds::size_sentence(&size_grounds) {
             Some(sentence) if are_fastest => sentence,

@@ -40,6 +40,15 @@ impl Decision<'_> {
     pub(in crate::trace) fn is_steady_pool(&self) -> bool {
         self.doubt.is_none() && self.fit.is_steady
     }
+
+    /// Returns true if an item has several of the `calls`, but none has several that succeed.
+    pub(in crate::trace) fn repeats_only_failures(&self, calls: &[PoolCall]) -> bool {
+        let Some(items) = self.items else { return false };
+        let mut done: Vec<usize> =
+            calls.iter().filter(|call| !call.has_failed).map(|call| items.numbers[call.step]).collect();
+        done.sort_unstable();
+        items.value_count() + items.blanks < calls.len() && done.windows(2).all(|pair| pair[0] != pair[1])
+    }
 }
 
 /// What the columns of a table stand for.
@@ -121,8 +130,8 @@ impl CallTable {
             best = Some(shared);
         }
         if best.is_none() && self.is_forced {
-            let tasks = unnamed.tasks(PoolForm::ItemQueue)?;
-            workers = None;
+            let named = LabelledCalls { workers: workers.map(|column| &column.numbers[..]), ..unnamed };
+            let tasks = named.tasks(PoolForm::ItemQueue)?;
             best = Some((FormFit::queue(Vec::new(), &Slots::new(&spans_of(&tasks), slack), 0), tasks));
         }
 

@@ -13,6 +13,7 @@ pub(in crate::trace) const FEWEST_TASKS: usize = 20;
 
 #[derive(Clone, Copy, Debug)]
 #[doc(hidden)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about the call")]
 pub struct PoolCall {
     /// The index among the steps of the trace.
     pub step: usize,
@@ -22,6 +23,8 @@ pub struct PoolCall {
     pub pause: Time,
     pub is_refusal: bool,
     pub has_failed: bool,
+    /// True if the work was rejected in a table with conflicts, so that the item may have gone back to the queue.
+    is_rejected: bool,
     has_estimated_end: bool,
 }
 
@@ -33,7 +36,8 @@ impl PoolCall {
             end: origin + step.end,
             pause: Time::ZERO,
             is_refusal: is_refusal(trace, step),
-            has_failed: step.more().error.is_some(),
+            has_failed: step.more().error.is_some() || step.rejection().is_some(),
+            is_rejected: step.rejection().is_some() && !is_refusal(trace, step),
             has_estimated_end: step.is_untimed(),
         }
     }
@@ -134,7 +138,10 @@ impl LabelledCalls<'_> {
             }
 
             let follows_answer = same_item.is_some_and(|task| !tasks[task].last_call().has_failed);
-            let has_left_slot = same_item != same_worker || (form.is_per_call() && follows_answer);
+            let previous = same_item.map(|task| tasks[task].last_call());
+            let is_requeued =
+                worker.is_none() && previous.is_some_and(|last| last.is_rejected && last.end + self.slack < call.start);
+            let has_left_slot = same_item != same_worker || is_requeued || (form.is_per_call() && follows_answer);
             let current = match same_item {
                 Some(task) if !has_left_slot => {
                     tasks[task].hold_until(call.start);

@@ -4,7 +4,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::experiment::advice::rule::AdviceGoal;
-use crate::scenario::ScenarioFile;
+use crate::scenario::{ScenarioFile, SelfCheck};
 
 /// What a question is about. It determines the rule and the wording, and is stored beside the rows of a sweep.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -102,7 +102,7 @@ pub enum RunEvidence {
 }
 
 impl Subject {
-    /// Returns the subject of a scenario. This is never `Session`, which only the recording can reveal.
+    /// Returns the subject of a scenario. It is `Session` only for a recording of attempts that is not reproduced.
     pub fn of(file: &ScenarioFile) -> Subject {
         const LOAD: &str = "workload.requests";
 
@@ -114,6 +114,11 @@ impl Subject {
                 has_load: is_swept || file.root().get(LOAD).is_some(),
                 is_pool: workflow.pool().is_some(),
             }
+        } else if let Some(rates) = file.rates()
+            && let SelfCheck::Missed(simulated_s) = rates.job.check
+        {
+            let mismatch = Some(Mismatch { agents: rates.job.agents, recorded_s: rates.job.seconds, simulated_s });
+            Subject::Session { is_coding: false, mismatch, proven_agents: None, is_learned: false, real_run: None }
         } else {
             Subject::Teams
         }

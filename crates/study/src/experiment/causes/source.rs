@@ -11,7 +11,7 @@ use crate::experiment::causes::subject::Subject;
 use crate::experiment::corrections;
 use crate::experiment::variant::settings_of_row;
 use crate::scenario::library::Files;
-use crate::scenario::{BuiltIns, ScenarioFile, to_yaml};
+use crate::scenario::{BuiltIns, RecordedRates, ScenarioFile, to_yaml};
 
 /// The longest scenario that is stored beside the rows.
 const MOST_BYTES: usize = 1 << 18;
@@ -31,6 +31,8 @@ struct StoredSource {
     /// The name and the text of each profile file that the scenario uses.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     profiles: Vec<(String, String)>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    rates: Option<RecordedRates>,
 }
 
 impl StoredSource {
@@ -43,7 +45,8 @@ impl StoredSource {
         if profiles.iter().map(|(_, text)| text.len()).sum::<usize>() > room {
             profiles.clear();
         }
-        Some(StoredSource { model_version: MODEL_VERSION, scenario, profiles })
+        let rates = file.rates().map(|rates| RecordedRates::clone(rates));
+        Some(StoredSource { model_version: MODEL_VERSION, scenario, profiles, rates })
     }
 
     /// Parses the scenario, provided that the present model can repeat its runs.
@@ -54,7 +57,7 @@ impl StoredSource {
             None => Err("it is not stored with the sweep".to_owned()),
         });
         let file = ScenarioFile::parse("sweep.yaml", self.scenario.as_bytes(), &files).ok()?;
-        corrections::for_further_runs(self.model_version, file)
+        corrections::for_further_runs(self.model_version, file.with_rates(self.rates.clone()))
     }
 }
 

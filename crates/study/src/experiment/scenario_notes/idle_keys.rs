@@ -117,7 +117,7 @@ fn has_generated_keys(file: &ScenarioFile) -> bool {
     let root = file.root();
     let is_recorded = root.get("workload.trace").is_some() || root.get("team.profile").is_some_and(is_learned_profile);
     let is_plan = file.plan().is_some() && root.get("workload.file").is_none();
-    file.pilot().is_some() || is_recorded || is_plan
+    file.pilot().is_some() || file.rates().is_some() || is_recorded || is_plan
 }
 
 fn describe_same_runs(runs: usize) -> String {

@@ -103,6 +103,15 @@ pub fn variant_states_tokens(file: &ScenarioFile, settings: &[(String, Node)]) -
 /// Returns true if a part of a scenario states tokens, sizes or prices, or names a source that has its own tokens: a
 /// file, a recording, or a profile that has them.
 pub(crate) fn states_tokens(file: &ScenarioFile, node: &Node) -> bool {
+    // If a recording of attempts has no tokens of its own, the sizes of its tasks stand only for their times.
+    let lacks_recorded_tokens = file.rates().is_some_and(|rates| !rates.agents.tokens.are_stated());
+    if lacks_recorded_tokens && std::ptr::eq(node, file.root()) {
+        let mut typed = file.typed_settings().iter();
+        return node.key("prices").is_some()
+            || node.key("sweep").is_some_and(|axes| states_tokens(file, axes))
+            || typed.any(|set| is_about_tokens(file, &set.path, &set.value) || states_tokens(file, &set.value));
+    }
+
     node.items().iter().any(|item| states_tokens(file, item))
         || node
             .entries()

@@ -16,9 +16,11 @@ use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::findings::{self, Claim, Finding};
 use crate::experiment::variant::settings_of_row;
 use crate::experiment::{PointResult, SweepResult};
+use crate::prediction::rates::likely_times;
 use crate::prediction::what_if::WorkflowSweep;
 use crate::problem::Note;
 use crate::scaling::Ranged;
+use crate::scenario::RecordedRates;
 
 #[doc(hidden)]
 pub use best_team::{BestTeam, Capacity, CapacityChange, CurveStudy, GrownCause};
@@ -39,6 +41,8 @@ pub struct Findings {
     pub measured: Option<MeasuredComparison>,
     /// True once a search has covered the sizes between those of the rows.
     pub covers_gaps: OnceLock<bool>,
+    /// For the sweep of a recording of attempts, the likely range of each row's time. Otherwise it is empty.
+    pub likely_times: Vec<Option<(f64, f64)>>,
     row_to_diagnose: Option<StudiedRow>,
     axes: Vec<String>,
     /// The number of runs in the sweep, which limits the effort of further simulations.
@@ -108,7 +112,14 @@ impl Findings {
     /// Decides on teams of agents.
     pub fn of_teams(sweep: &SweepResult, focus: &Focus) -> Arc<Findings> {
         let speedups = sweep.rows.iter().filter(|row| row.agents > 1).filter_map(|row| Some(row.speedup?.estimate));
-        Findings::new(sweep, focus, Policy::for_teams(focus.subject, speedups))
+        let mut findings = Findings::decide(sweep, focus, Policy::for_teams(focus.subject, speedups));
+        findings.likely_times = focus.source.scenario().map(|file| likely_times(file, sweep)).unwrap_or_default();
+        Arc::new(findings)
+    }
+
+    /// Returns what was learned, if the rows are predictions from a recording of attempts.
+    pub fn rates(&self) -> Option<&RecordedRates> {
+        self.focus.source.scenario()?.rates().map(Arc::as_ref)
     }
 
     /// Adopts the decision on a workflow that `answer` already holds.
@@ -165,6 +176,7 @@ impl Findings {
             single_agent_rows: (0..sweep.rows.len()).filter(|&row| sweep.rows[row].agents == 1).collect(),
             measured,
             covers_gaps: OnceLock::new(),
+            likely_times: Vec::new(),
             focus: focus.clone(),
             decision,
             teams: Arc::new(teams),

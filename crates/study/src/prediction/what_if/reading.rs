@@ -2,11 +2,13 @@
 
 use std::sync::Arc;
 
-use crate::problem::Note;
+use crate::experiment::named_architecture::GENERAL_ARCHITECTURES;
+use crate::problem::{Note, one_line};
+use crate::trace::attempts::{AttemptLog, NotAttempts};
 use crate::trace::ledger::ReadSummary;
 use crate::trace::pool::PoolLog;
 use crate::trace::read::RunKind;
-use crate::trace::{ReadingRules, Trace};
+use crate::trace::{ReadingRules, Trace, has_conflicts};
 use crate::workload::MAX_TASKS;
 
 /// Why a recording is opened.
@@ -26,6 +28,8 @@ pub enum Purpose {
 #[derive(Clone)]
 #[doc(hidden)]
 pub enum Reading {
+    /// Attempts at tasks, from which the rates of the core model are learned.
+    Attempts(Arc<AttemptLog>),
     /// One job, whose tasks were shared among the workers of a pool.
     Pool(Arc<PoolLog>),
     /// A pool whose tasks a baseline simulates and compares as requests, besides comparing the whole run.
@@ -39,6 +43,83 @@ pub enum Reading {
 impl Reading {
     /// Returns the reading of runs that belong together: one session, or all runs of a table or an application.
     pub fn of(runs: &[Trace], purpose: Purpose) -> Reading {
+        let repeated = Reading::without_rates(runs, purpose);
+        let has_former_rules = matches!(purpose, Purpose::Baseline(rules) if !rules.is_current());
+        match runs {
+            _ if has_former_rules => repeated,
+            [trace] if Reading::may_list_attempts(trace) => {
+                AttemptLog::from_task_list(trace).map_or(repeated, |log| Reading::Attempts(Arc::new(log)))
+            }
+            _ if has_conflicts(runs) => repeated.into_attempts(runs),
+            _ => repeated,
+        }
+    }
+
+    /// Returns true for a run of a team that the core model can describe, if its steps agree.
+    pub fn may_list_attempts(trace: &Trace) -> bool {
+        let architecture = trace.header.architecture.as_deref();
+        !trace.header.barrier && architecture.is_some_and(|name| GENERAL_ARCHITECTURES.contains(&name))
+    }
+
+    /// Reads the `runs` of a table as attempts if they can be, even without conflicts, unless the user has stated `as=`.
+    #[must_use]
+    pub fn into_attempts(self, runs: &[Trace]) -> Reading {
+        match self.attempts_in_table(runs) {
+            Some(Ok(log)) => Reading::Attempts(Arc::new(log)),
+            _ => self,
+        }
+    }
+
+    /// Reads a pool as attempts because its baseline was read that way, whatever the table or its mapping says now.
+    pub(super) fn keeping_rates(self, runs: &[Trace]) -> Reading {
+        let Reading::Pool(pool) = &self else { return self };
+        AttemptLog::from_table(runs, Some(Arc::clone(pool))).map_or(self, |log| Reading::Attempts(Arc::new(log)))
+    }
+
+    fn attempts_in_table(&self, runs: &[Trace]) -> Option<Result<AttemptLog, NotAttempts>> {
+        let header = &runs.first()?.header;
+        if header.has_stated_reading() || header.architecture.is_some() {
+            return None;
+        }
+        match self {
+            Reading::Attempts(_) | Reading::TasksAsRequests(_) => None,
+            Reading::Pool(log) => Some(AttemptLog::from_table(runs, Some(Arc::clone(log)))),
+            Reading::Requests | Reading::Team => Some(AttemptLog::from_table(runs, None)),
+        }
+    }
+
+    /// Returns a warning if the `runs` have conflicts from which this reading learns nothing.
+    pub fn warning_on_conflicts(&self, runs: &[Trace]) -> Option<Note> {
+        if !has_conflicts(runs) {
+            return None;
+        }
+        let reason = match self.attempts_in_table(runs)?.err()? {
+            NotAttempts::WithoutTasks => {
+                "its rows are not the tasks of one job (--columns task=NAME names them)".to_owned()
+            }
+            NotAttempts::NotPlainCalls => "it has tools, rounds or nested calls, or lacks durations".to_owned(),
+            NotAttempts::ContinuedTask(id) => {
+                format!("task {} goes on after a success, so a row is not one attempt", one_line(&id))
+            }
+            NotAttempts::NoRetries => "no task is tried again after a conflict, or none succeeds".to_owned(),
+            NotAttempts::TooManyTasks => "it has more tasks than a scenario can hold".to_owned(),
+        };
+        let text = format!(
+            "the log has conflicts, but their probability is not learned, because {reason}; larger teams may be much \
+             slower than predicted"
+        );
+        Some(Note::warning("conflicts-not-learned", text))
+    }
+
+    pub fn attempts(&self) -> Option<&AttemptLog> {
+        match self {
+            Reading::Attempts(log) => Some(log),
+            _ => None,
+        }
+    }
+
+    /// Returns the reading that repeats the recorded calls instead of learning rates from them.
+    fn without_rates(runs: &[Trace], purpose: Purpose) -> Reading {
         let imported = Reading::as_imported(runs);
         if matches!(purpose, Purpose::Baseline(rules) if !rules.is_since_model_13()) {
             return imported;
@@ -85,8 +166,10 @@ impl Reading {
         Some(Note::new("not-as-pool", text))
     }
 
+    /// Returns the pool that made the calls. The attempts of a table have one too.
     pub fn pool(&self) -> Option<&PoolLog> {
         match self {
+            Reading::Attempts(log) => log.pool.as_deref(),
             Reading::Pool(log) => Some(log),
             _ => None,
         }

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use crate::engine::{SortedSet, Time};
 use crate::experiment::advice::{RealRun, RunEvidence, Subject};
 use crate::experiment::anchor::Anchor;
+use crate::prediction::rates;
 use crate::prediction::what_if::as_workload::error;
 use crate::prediction::what_if::reading::{Purpose, Reading};
 use crate::prediction::what_if::recorded_scenario::{FILE, scenario_name};
@@ -16,6 +17,7 @@ use crate::prediction::what_if::{Reproduction, WhatIf, real_run};
 use crate::problem::{Note, Problem, Problems, one_line, plural};
 use crate::scenario::library::Files;
 use crate::scenario::{BuiltIns, Node, PriceFile, RecordedRuns, ScenarioFile, TEAM_SIZE};
+use crate::trace::attempts::AttemptLog;
 use crate::trace::ledger::{Ledger, RemovedRows};
 use crate::trace::pool::{PoolLog, WorkerPool};
 use crate::trace::read::{RunCounts, RunKind, require_durations};
@@ -56,6 +58,22 @@ pub struct ImportedRuns {
 }
 
 impl ImportedRuns {
+    /// Builds the scenario that repeats the recorded attempts, with a note that `cause` has asked for that.
+    ///
+    /// # Errors
+    ///
+    /// As for [`RunPicker::into_recording`].
+    pub fn without_rates(&self, log: &AttemptLog, cause: &str) -> Result<Recording, Problems> {
+        let reading = log.pool.clone().map_or_else(|| Reading::as_imported(self.runs.picked()), Reading::Pool);
+        let mut recording = self.runs.clone().build(reading, &self.name, self.prices.as_ref())?;
+        let text = format!(
+            "{} does not apply to learned rates, so the recorded work is repeated, and conflicts do not grow with the team",
+            one_line(cause)
+        );
+        recording.notes.push(Note::new("not-as-attempts", text));
+        Ok(recording)
+    }
+
     /// Builds the scenario of the runs as a team or as requests, with a note that `cause` has asked for that.
     ///
     /// # Errors
@@ -214,6 +232,7 @@ pub struct RunPicker {
     /// The real runs in rounds.
     real_runs: Vec<PickedSession>,
     purpose: Purpose,
+    keeps_rates: bool,
     /// The rows of the runs that can no longer be picked.
     other_rows: Ledger,
     counts: RunCounts,
@@ -227,6 +246,12 @@ impl RunPicker {
     /// for real runs in rounds do not apply.
     pub fn for_baseline(built_ins: BuiltIns, rules: ReadingRules) -> RunPicker {
         RunPicker { built_ins, purpose: Purpose::Baseline(rules), ..RunPicker::default() }
+    }
+
+    /// With `keeps_rates`, a table is read as attempts even without conflicts, as the rerun of such a baseline must be.
+    #[must_use]
+    pub fn keeping_rates(self, keeps_rates: bool) -> RunPicker {
+        RunPicker { keeps_rates, ..self }
     }
 
     fn is_for_baseline(&self) -> bool {
@@ -304,8 +329,11 @@ impl RunPicker {
         self.counts.require_calls(name)?;
         require_durations(name, self.picked())?;
 
-        let reading = Reading::of(self.picked(), self.purpose);
-        let note = reading.note_on_unused_pool(self.picked());
+        let mut reading = Reading::of(self.picked(), self.purpose);
+        if self.keeps_rates {
+            reading = reading.keeping_rates(self.picked());
+        }
+        let note = reading.warning_on_conflicts(self.picked()).or_else(|| reading.note_on_unused_pool(self.picked()));
         let mut recording = self.build(reading, name, prices)?;
         recording.notes.extend(note);
         Ok(recording)
@@ -313,6 +341,7 @@ impl RunPicker {
 
     fn build(self, reading: Reading, name: &str, prices: Option<&PriceFile>) -> Result<Recording, Problems> {
         match reading {
+            Reading::Attempts(log) => self.into_rates(name, prices, log),
             Reading::Pool(log) if !log.was_joined() => self.into_pool(name, prices, log),
             Reading::Pool(_) | Reading::TasksAsRequests(_) | Reading::Requests | Reading::Team => {
                 self.into_imported(reading, name, prices)
@@ -320,14 +349,28 @@ impl RunPicker {
         }
     }
 
-    /// Builds the scenario of the pool that the picked runs form.
-    fn into_pool(self, name: &str, prices: Option<&PriceFile>, log: Arc<PoolLog>) -> Result<Recording, Problems> {
-        let mut runs = RecordedRuns::new(FILE, log.as_runs()).ok_or_else(|| self.explain_missing_work(name, true))?;
-        runs.other_rows = self.other_rows.clone();
+    /// Builds the scenario of the recorded tasks with the learned rates.
+    fn into_rates(self, name: &str, prices: Option<&PriceFile>, log: Arc<AttemptLog>) -> Result<Recording, Problems> {
+        let (mut ledger, notes) = self.unpicked_runs();
+        let table = prices.unwrap_or(self.built_ins.prices());
+        table.add_to_ledger(log.trace(), prices.is_some(), &mut ledger);
+
+        // A log finds its stored baseline by this name, whether or not it has conflicts.
+        let title = (!self.counts.is_application()).then(|| scenario_name(&self.picked()[0]));
+        let file = rates::scenario(name, title, &log, &table.bill(log.trace()), ledger)?;
+        let notes = [Note::from_texts(NOTE_CODE, &notes), rates::notes(&file)].concat();
+
+        let origin = ImportedRuns { runs: self, name: name.to_owned(), prices: prices.cloned() };
+        Ok(Recording { file, session: None, notes, reading: Reading::Attempts(log), origin: Some(Arc::new(origin)) })
+    }
+
+    /// Returns the rows of the runs that are not picked, and a note on them.
+    fn unpicked_runs(&self) -> (Ledger, Vec<String>) {
+        let mut rows = self.other_rows.clone();
         let sessions = self.session.iter().chain(&self.real_runs).map(|session| &session.trace);
         let picked = self.picked().as_ptr_range();
         for other in sessions.chain(&self.workflows).filter(|run| !picked.contains(&std::ptr::from_ref(*run))) {
-            runs.other_rows.leave_out(other);
+            rows.leave_out(other);
         }
 
         let count = self.counts.all;
@@ -338,6 +381,14 @@ impl RunPicker {
             }
             _ => vec![describe_left_out(self.picked().len(), count)],
         };
+        (rows, notes)
+    }
+
+    /// Builds the scenario of the pool that the picked runs form.
+    fn into_pool(self, name: &str, prices: Option<&PriceFile>, log: Arc<PoolLog>) -> Result<Recording, Problems> {
+        let mut runs = RecordedRuns::new(FILE, log.as_runs()).ok_or_else(|| self.explain_missing_work(name, true))?;
+        let (other_rows, notes) = self.unpicked_runs();
+        runs.other_rows = other_rows;
         let mut file = workflow_scenario(name, &Arc::new(runs), prices)?;
         if self.is_for_baseline() && !self.counts.is_application() {
             // A log finds its stored baseline by this name, whether or not it is read as a pool.
@@ -498,6 +549,9 @@ impl Recording {
     /// If the scenario rejects one of the sizes.
     pub fn with_sizes(&self) -> Result<ScenarioFile, Problems> {
         let mut sizes: Vec<u32> = match self.file.workflow() {
+            None if let Some((log, rates)) = self.reading.pool().zip(self.file.rates()) => {
+                pool_sizes(&log.pool, rates.job.tasks - rates.job.serial_tasks)
+            }
             None => (1..=LARGEST_TEAM).collect(),
             Some(workflow) if let Some(pool) = workflow.pool() => pool_sizes(pool, workflow.widest),
             Some(workflow) => {

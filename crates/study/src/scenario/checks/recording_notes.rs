@@ -32,7 +32,7 @@ impl ScenarioFile {
     /// Returns the ledger of the recording. Its cost is that of `brooks replay`, whatever the scenario changes.
     #[doc(hidden)]
     pub fn ledger(&self) -> Option<Ledger> {
-        let runs = self.recording()?;
+        let Some(runs) = self.recording() else { return self.rates()?.ledger.clone() };
         let stated_prices = self.root().get("workload.prices").map(PriceFile::of_models);
         let table = stated_prices.as_ref().unwrap_or(self.built_ins().prices());
 

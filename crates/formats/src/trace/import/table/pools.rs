@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use super::cells::MappedTable;
-use super::lone_stamps;
 use super::map::{self, StepField};
+use super::{lone_stamps, statuses};
 use crate::engine::Time;
 use crate::problem::Note;
 use crate::table::{self, ImportContext};
@@ -16,12 +16,15 @@ use crate::trace::pool::{
     CallTable, Decision, FEWEST_TASKS, IdPlace, Joining, LabelColumn, LabelSource, LabelUse, PoolCall, StampSide,
     StatedReading, TableIds, TablePool, is_independent_call, may_hold_labels,
 };
+use crate::trace::rejection::has_conflicts;
 use crate::workload::TaskId;
 
 /// Columns that order the tasks, which are then not independent. The names are folded.
 const DEPENDENCY_COLUMNS: [&str; 4] = ["dependson", "dependencies", "deps", "blockedby"];
 /// At most this many unmapped columns are searched for labels, which bounds the memory for a wide export.
 const MOST_UNMAPPED_COLUMNS: usize = 32;
+/// A column with more distinct values than this does not hold statuses.
+const MOST_STATUSES: usize = 8;
 const LABEL_FIELDS: [(StepField, LabelUse); 4] = [
     (StepField::Task, LabelUse::Task),
     (StepField::Run, LabelUse::Run),
@@ -90,11 +93,22 @@ pub(super) fn store_reading(
         return;
     }
     let has_several_teams = !source.is_application && traces.len() > 1;
-    if !is_forced && (has_several_teams || steps(traces).count() < FEWEST_TASKS) {
+    let may_be_attempts = has_conflicts(traces);
+    if !is_forced && (has_several_teams || (steps(traces).count() < FEWEST_TASKS && !may_be_attempts)) {
         return;
     }
 
-    let table = CallTable { is_forced, ..call_table(source, runs, has_only_ends, traces) };
+    let mut table = CallTable { is_forced, ..call_table(source, runs, has_only_ends, traces) };
+    if !may_be_attempts {
+        warn_of_unread_conflicts(source, runs, &table, context);
+    } else if !is_forced {
+        // Tasks that are repeated after conflicts form one job, however their times fit together.
+        table.is_forced = true;
+        if let Some(decision) = table.decide().filter(|decision| decision.repeats_only_failures(&table.calls)) {
+            return store_decision(source, decision, runs, traces);
+        }
+        table.is_forced = false;
+    }
     let Some(decision) = table.decide() else { return };
     if is_forced {
         warn_of_unused_ids(source.file, &table, &decision, context);
@@ -160,6 +174,31 @@ fn warn_of_unused_ids(file: &str, table: &CallTable, decision: &Decision<'_>, co
     }
 }
 
+/// Warns of an unused column with few values, such as `result`, in which a value reports a conflict.
+fn warn_of_unread_conflicts(
+    source: &MappedTable<'_>,
+    runs: &[RunRows],
+    table: &CallTable,
+    context: &mut ImportContext,
+) {
+    // A column of results often holds replies, so it is not among the labels.
+    let rows: Vec<usize> = runs.iter().flat_map(|run| &run.rows).copied().collect();
+    let results = unmapped_columns(source, &rows, |words| words.last().is_some_and(|word| word == "result"));
+
+    let file = source.file;
+    for column in table.columns.iter().chain(&results) {
+        let may_be_status = column.used_as == LabelUse::Other && column.value_count() <= MOST_STATUSES;
+        if may_be_status && (0..table.calls.len()).filter_map(|call| column.label(call)).any(statuses::names_conflict) {
+            let name = &column.name;
+            let text = format!(
+                "{file}: {name} mentions conflicts, but is not read; if it holds the outcomes of attempts, add --columns \
+                 status={name}"
+            );
+            context.tell(Note::warning("conflicts-not-learned", text).with_key("--columns"));
+        }
+    }
+}
+
 fn words_of(column: &str) -> Vec<String> {
     words(column.rsplit('.').next().unwrap_or(column))
 }
@@ -175,15 +214,15 @@ fn label_columns(source: &MappedTable<'_>, runs: &[RunRows]) -> Vec<LabelColumn>
         column.is_stated = mapped.is_explicit;
         columns.push(column);
     }
-    columns.extend(unmapped_columns(source, &rows));
+    columns.extend(unmapped_columns(source, &rows, may_hold_labels));
     columns
 }
 
 /// Reads the other columns in a pass of their own, so that a fault in one of them cannot reject the log.
-fn unmapped_columns(source: &MappedTable<'_>, rows: &[usize]) -> Vec<LabelColumn> {
+fn unmapped_columns(source: &MappedTable<'_>, rows: &[usize], is_wanted: fn(&[String]) -> bool) -> Vec<LabelColumn> {
     let unmapped = source.names.iter().filter(|name| source.map.values().all(|column| column.name != **name));
     let mut names: Vec<String> = unmapped
-        .filter(|name| !name.is_empty() && may_hold_labels(&words_of(name)))
+        .filter(|name| !name.is_empty() && is_wanted(&words_of(name)))
         .take(MOST_UNMAPPED_COLUMNS)
         .cloned()
         .collect();

@@ -28,6 +28,7 @@ use crate::trace::import::{naming, repeats, session};
 use crate::trace::ledger::{Removal, Stamps};
 use crate::trace::model::{Operation, Outcome, Quality, Trace, TraceStep, Usage};
 use crate::trace::pool::names_refusal;
+use crate::trace::rejection::Rejection;
 use crate::trace::stated::THINKING_NOTE;
 
 /// The advice in the error about a repeated id.
@@ -218,6 +219,7 @@ impl MappedTable<'_> {
         context: &mut ImportContext,
     ) -> (Vec<Trace>, Vec<RunRows>) {
         let mut built = (Vec::new(), Vec::new());
+        let has_conflicts = (0..self.table.rows()).any(|row| self.is_conflict(row));
         for request in requests {
             let mut run = self.begin_run(&request.name);
             if is_stamped_at_end {
@@ -233,11 +235,30 @@ impl MappedTable<'_> {
                 }
             }
             for row in request.rows {
+                let next_step = run.builder.steps().len();
                 self.add_step(row, clock, &mut run, context);
+                if has_conflicts && let Some(step) = run.builder.steps().get_mut(next_step) {
+                    self.mark_outcome(row.event.row, step);
+                }
             }
             built.extend(self.finish(run, clock, context));
         }
         built
+    }
+
+    fn is_conflict(&self, row: usize) -> bool {
+        let cells = [StepField::Status, StepField::Error].map(|field| self.cell(row, field));
+        self.rules.is_current() && cells.into_iter().any(statuses::is_conflict)
+    }
+
+    /// Marks a step of a table with conflicts. Its row decides which of two attempts that end together came first.
+    fn mark_outcome(&self, row: usize, step: &mut TraceStep) {
+        step.more_mut().extra.set("x.order", row + 1);
+        if self.is_conflict(row) {
+            step.set_rejection(Rejection::Conflict);
+        } else if step.more().error.is_some() {
+            step.set_rejection(Rejection::Failure);
+        }
     }
 
     /// Gives each event its times, and groups the events by run.
@@ -496,7 +517,8 @@ impl MappedTable<'_> {
             return;
         }
         let calls = groups.iter().flatten().filter(|row| row.event.kind == RowKind::Call).map(|row| row.event.row);
-        let successes = calls.filter(|&row| self.error(row).is_none()).map(|row| self.cell(row, StepField::Status));
+        let successes = calls.filter(|&row| self.error(row).is_none() && !self.is_conflict(row));
+        let successes = successes.map(|row| self.cell(row, StepField::Status));
         if let Some(note) = statuses::note_on_successes(self.file, self.column(StepField::Status), successes) {
             context.tell(note);
         }

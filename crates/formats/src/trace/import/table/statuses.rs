@@ -1,4 +1,4 @@
-//! Tells failures from successes in a column of statuses.
+//! Tells failures and conflicts from successes in a column of statuses.
 
 use std::cmp::Reverse;
 
@@ -15,6 +15,7 @@ const FAILURES: [&str; 8] = ["error", "fail", "timeout", "timed", "exception", "
 const SUCCESSES: [&str; 4] = ["no", "noerror", "ok", "success"];
 /// For older baselines, a status is a failure only if it starts with one of these.
 const FORMER_FAILURES: [&str; 4] = ["error", "fail", "timeout", "timed"];
+const CONFLICT: &[u8] = b"conflict";
 /// The most statuses that a note lists.
 const MAX_LISTED: usize = 5;
 
@@ -31,6 +32,18 @@ pub(super) fn error_in(cell: &CellValue, rules: ReadingRules) -> Option<String> 
         FORMER_FAILURES.iter().any(|failure| status.starts_with(failure))
     };
     has_failed.then(|| naming::error_type(status))
+}
+
+/// Returns true for a status such as `merge_conflict`, but not for `no conflict`.
+pub(super) fn is_conflict(cell: &CellValue) -> bool {
+    matches!(cell, CellValue::Text(status) if names_conflict(status))
+}
+
+pub(super) fn names_conflict(status: &str) -> bool {
+    if !status.as_bytes().windows(CONFLICT.len()).any(|part| part.eq_ignore_ascii_case(CONFLICT)) {
+        return false;
+    }
+    words(status).first().is_some_and(|first| !SUCCESSES.contains(&first.as_str()) && !first.starts_with("noconflict"))
 }
 
 /// Returns the text of a cell, unless it is a number.

@@ -16,6 +16,9 @@ pub struct TableReading {
     pub columns: String,
     /// The value of `as=`.
     pub kind: String,
+    /// True if rates were learned from the table's attempts.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_rates: bool,
 }
 
 impl TableReading {
@@ -23,7 +26,7 @@ impl TableReading {
     /// Other columns stay as they are now, because a column of errors may have been empty before.
     pub fn mapping_for(&self, now: &TableReading) -> Option<String> {
         let kept = self.kept_parts();
-        if self.kind == now.kind && kept == now.kept_parts() {
+        if self.kind == now.kind && self.has_rates == now.has_rates && kept == now.kept_parts() {
             return None;
         }
 

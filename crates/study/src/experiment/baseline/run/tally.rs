@@ -87,7 +87,9 @@ impl<'a> Tally<'a> {
         let task = &mut self.tasks[index];
         task.calls += 1;
         task.work_us = task.work_us.saturating_add((end - start).as_us());
-        task.failed = step.more().error.is_some() || step.events.iter().any(|note| note.event == TaskNoteKind::Fail);
+        task.failed = step.more().error.is_some()
+            || step.rejection().is_some()
+            || step.events.iter().any(|note| note.event == TaskNoteKind::Fail);
         self.events.extend([(start, Event::CallStarts(index)), (end, Event::CallEnds(index))]);
         self.charge(index, trace.model_of(step).unwrap_or_default(), step, prices_of);
     }

@@ -10,6 +10,7 @@ mod notes;
 mod pool;
 mod prices;
 mod profile_text;
+mod rates;
 mod times;
 
 use std::collections::BTreeMap;
@@ -24,7 +25,7 @@ use crate::prediction::calibration::calls::log::Calls;
 use crate::prediction::calibration::calls::prices::listed_name;
 use crate::problem::{Note, plural};
 use crate::scaling::stats::{mean, quantile};
-use crate::scenario::{LoggedLoad, is_hosted};
+use crate::scenario::{AgentRates, LoggedLoad, is_hosted};
 
 /// The numbers of a simple profile, and what they were learned from.
 #[doc(hidden)]
@@ -52,6 +53,8 @@ pub struct CallProfile {
     pub prices: Option<CallPrices>,
     pub log: LoggedLoad,
     pub pool: Option<ProfiledPool>,
+    /// Set if the profile was learned from recordings of attempts.
+    pub rates: Option<AgentRates>,
     pub notes: Vec<Note>,
 }
 
@@ -157,9 +160,7 @@ impl CallLog {
         let mut notes = Vec::from_iter(notes::on_small_sample(seconds.len(), log.noun()));
         notes.extend(short_failures);
         if models.len() > 1 && log.calls_per_task.is_none() {
-            let models = notes::describe_models(&by_model);
-            let text = format!("the profile mixes several models: {models}; --model NAME selects one");
-            notes.push(Note::warning("mixed-models", text).with_key("--model"));
+            notes.push(notes::on_mixed_models(&by_model));
         }
         notes.extend(self.left_out_notes(&calls, is_per_request));
         notes.extend(notes::on_untimed(attempts.len() - seconds.len(), log.noun()));
@@ -182,6 +183,7 @@ impl CallLog {
             prices: prices::of_calls(&calls, only_model),
             log,
             pool,
+            rates: None,
             notes,
         };
         Ok(profile.with_pool_checked())
@@ -270,6 +272,6 @@ impl CallProfile {
 
     /// Returns the share of the attempts that failed.
     pub fn error_rate(&self) -> f64 {
-        self.failed_attempts as f64 / self.attempts as f64
+        self.rates.as_ref().map_or(self.failed_attempts as f64 / self.attempts as f64, |rates| rates.error_rate.value)
     }
 }

@@ -100,3 +100,8 @@ pub(super) fn on_missing_amounts(calls: &Calls, models: &BTreeMap<&str, Calls>) 
     }
     notes
 }
+
+pub(super) fn on_mixed_models(models: &BTreeMap<&str, Calls>) -> Note {
+    let text = format!("the profile mixes several models: {}; --model NAME selects one", describe_models(models));
+    Note::warning("mixed-models", text).with_key("--model")
+}

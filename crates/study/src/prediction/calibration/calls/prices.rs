@@ -23,7 +23,7 @@ pub enum PriceSource {
     Model(String),
     /// The means over calls with different list prices.
     MeanListPrices,
-    /// The costs that the log states. Input and output then have the same price.
+    /// The costs that the log states.
     StatedCosts,
 }
 

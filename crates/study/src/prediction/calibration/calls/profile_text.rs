@@ -12,11 +12,14 @@ impl CallProfile {
         let noun = self.log.noun();
         let attempts = plural(self.attempts, noun);
         let times = if self.log.server.is_some() { "without waiting for the server" } else { "recorded" };
+        let (means, unseen) = if self.rates.is_some() {
+            ("the times are those of first attempts".to_owned(), "unnoticed errors")
+        } else {
+            (format!("the means include failed {noun}s"), "wrong answers, conflicts")
+        };
         let mut lines = vec![
-            format!(
-                "# Learned from {attempts}. Each {noun} is one attempt at a task, and the means include failed {noun}s."
-            ),
-            "# A log does not show wrong answers, conflicts, or how the provider behaves at a higher load.".to_owned(),
+            format!("# Learned from {attempts}. Each {noun} is one attempt at a task, and {means}."),
+            format!("# A log does not show {unseen}, or how the provider behaves at a higher load."),
             format!("name: {}", Value::from(name)),
             format!("origin: {}", Value::from(origin)),
             format!(
@@ -25,8 +28,15 @@ impl CallProfile {
                 rounded(self.p95_seconds)
             ),
             format!("  task: {}", Value::from(self.latency.as_str())),
-            format!("error_rate: {}   # {} of {attempts} failed", self.rounded_error_rate(), self.failed_attempts),
         ];
+        let lead_time = self.rates.as_ref().and_then(|rates| rates.lead_time.as_deref());
+        lines.extend(lead_time.map(|time| format!("  idle: {}   # the calls of a lead", Value::from(time))));
+        lines.push(format!(
+            "error_rate: {}   # {} of {attempts} failed",
+            self.rounded_error_rate(),
+            self.failed_attempts
+        ));
+        lines.extend(self.conflict_lines());
         lines.extend(self.token_lines());
         lines.extend(self.prices.as_ref().map(|prices| self.price_line(prices)));
         lines.extend(self.server_line());
@@ -39,6 +49,24 @@ impl CallProfile {
     fn rounded_error_rate(&self) -> f64 {
         let rate = self.error_rate();
         if rate <= 0.5 { rounded(rate) } else { ((1.0 - rounded(1.0 - rate)) * 1e12).round() / 1e12 }
+    }
+
+    fn conflict_lines(&self) -> Vec<String> {
+        let Some(rates) = &self.rates else { return Vec::new() };
+        let Some(probability) = rates.conflict_probability else {
+            return vec!["# conflict_probability is unknown, because no tasks overlapped.".to_owned()];
+        };
+
+        let mut lines = vec![format!(
+            "conflict_probability: {}   # {} in {}; likely {} to {}",
+            rounded(probability.value),
+            plural(rates.conflicts, "conflict"),
+            plural(rates.overlaps, "overlap"),
+            rounded(probability.low),
+            rounded(probability.high)
+        )];
+        lines.extend(rates.repair_seconds.map(|time| format!("conflict_cost: {}s   # a mean repair", rounded(time))));
+        lines
     }
 
     fn token_lines(&self) -> Vec<String> {
@@ -95,7 +123,7 @@ impl CallProfile {
             "rate_limit: {{ requests_per_minute: {}, burst: {} }}   # suggested by {}",
             limit.per_minute,
             limit.burst,
-            plural(self.pool?.refusals, "refusal")
+            plural(self.pool.map_or(0, |pool| pool.refusals), "refusal")
         ))
     }
 

@@ -4,6 +4,7 @@
 //! distribution is used if it also has about the right shape. Otherwise, equally spaced quantiles are listed.
 
 use crate::engine::{Dist, math};
+pub(super) use crate::prediction::rates::three_digits as rounded;
 use crate::scaling::stats::quantile;
 
 pub(super) const P95: f64 = 0.95;
@@ -37,11 +38,6 @@ pub(super) fn distribution(sorted: &[f64], mean: f64) -> String {
     }
     let values: Vec<String> = quantiles.iter().map(|&seconds| format!("{}s", rounded(seconds))).collect();
     format!("empirical([{}])", values.join(", "))
-}
-
-/// Rounds to three significant digits, which changes a value by at most 0.5 %.
-pub(super) fn rounded(value: f64) -> f64 {
-    format!("{value:.2e}").parse().unwrap_or(value)
 }
 
 /// Returns the coefficient of variation of the lognormal distribution with the mean and the 95th percentile of the

@@ -1,0 +1,36 @@
+//! Simulates recorded teams with a profile that holds rates, and no learned policy.
+
+use serde_json::{Value, json};
+
+use crate::prediction::validation::CellScenario;
+use crate::problem::Problems;
+use crate::scenario::ScenarioFile;
+use crate::scenario::learned_profile::Condition;
+use crate::scenario::library::Files;
+use crate::simulation::Scenario;
+
+pub(super) struct SimpleProfile {
+    name: String,
+    files: Files,
+}
+
+impl SimpleProfile {
+    /// Returns `None` if the profile is invalid, or has a learned policy.
+    pub(super) fn open(name: &str, files: Files) -> Option<SimpleProfile> {
+        let profile = SimpleProfile { name: name.to_owned(), files };
+        let trial = profile.build(json!({ "workload": { "chain": { "tasks": 1 } } }), 1).ok()?;
+        trial.team[0].profile.learned_policy.is_none().then_some(profile)
+    }
+
+    pub(super) fn scenario(&self, condition: &Condition, seed: u64) -> Result<CellScenario, Problems> {
+        let specs = condition.tasks.to_specs();
+        let tasks: Value = specs.iter().map(|task| json!({ "id": task.id, "depends_on": task.depends_on })).collect();
+        let job = json!({ "workload": { "tasks": tasks }, "architecture": condition.architecture, "seed": seed });
+        Ok(CellScenario { scenario: self.build(job, condition.agents)?, is_pooled: false, recalibration: None })
+    }
+
+    fn build(&self, mut job: Value, agents: u32) -> Result<Scenario, Problems> {
+        job["team"] = json!({ "agents": agents, "profile": self.name });
+        ScenarioFile::parse("validate", job.to_string().as_bytes(), &self.files)?.scenario()
+    }
+}

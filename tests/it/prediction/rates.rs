@@ -1,0 +1,153 @@
+//! A recording of attempts gives the latency, the error rate and the conflict probability.
+
+use std::fmt::Write as _;
+
+use brooks::commands::Changes;
+use brooks::{Job, no_files};
+use serde_json::Value;
+use tempfile::TempDir;
+
+use crate::support::binary::brooks;
+use crate::support::files::project;
+use crate::support::json::assert_near;
+
+const HEADER: &str = "start,duration,worker,task,status";
+const QUICK: &str = "-r 10 --set diagnosis.runs=0";
+
+/// Returns 40 attempts of 30 s by two workers, who start half a cycle apart. Every tenth attempt has the status
+/// `conflict`, and is repeated. Each attempt but the first overlaps the one before it, so there are 35 overlaps.
+fn log(header: &str, conflict: &str, pause: u32) -> String {
+    let mut text = format!("{header}\n");
+    for row in 0..40 {
+        let start = 1_790_000_000 + row * (15 + pause / 2);
+        let cells = header.split(',').map(|name| match name {
+            "start" => start.to_string(),
+            "end" => (start + 30).to_string(),
+            "duration" => "30".to_owned(),
+            "worker" => format!("w{}", row % 2),
+            "status" => if row % 10 == 3 { conflict } else { "ok" }.to_owned(),
+            "model" => "claude-sonnet-5".to_owned(),
+            "input_tokens" => "2000".to_owned(),
+            "output_tokens" => "500".to_owned(),
+            _ => format!("t{}", if row % 10 == 5 { row - 2 } else { row }),
+        });
+        writeln!(text, "{}", cells.collect::<Vec<_>>().join(",")).unwrap();
+    }
+    text
+}
+
+fn folder_with(log: &str) -> TempDir {
+    project(&[("log.csv", log)])
+}
+
+fn json(folder: &TempDir, line: &str) -> Value {
+    brooks(&format!("{line} --format json")).within(folder).run().json()
+}
+
+fn sweep(folder: &TempDir, options: &str) -> Value {
+    json(folder, &format!("sweep log.csv {options} {QUICK}"))
+}
+
+fn has_note(answer: &Value, code: &str) -> bool {
+    answer["notes"].as_array().unwrap().iter().any(|note| note["code"] == code)
+}
+
+#[test]
+fn conflicts_are_counted_under_any_header_and_spelling() {
+    let tables = [
+        (HEADER, "Merge conflict"),
+        ("start,end,task,status", "CONFLICT"),
+        ("start,end,task_id,model,input_tokens,output_tokens,status", "MergeConflictError"),
+    ];
+    for (header, status) in tables {
+        let answer = sweep(&folder_with(&log(header, status, 0)), "-n 1");
+        assert_eq!(answer["recorded"]["agents"], 2, "{header}");
+        assert_near(&answer["rates"]["conflict_probability"]["estimate"], 4.0 / 35.0, 1e-6);
+        assert_near(&answer["rows"][0]["makespan_s.mean"], 36.0 * 30.0, 1e-6);
+    }
+}
+
+#[test]
+fn stated_latency_replaces_the_learned_one() {
+    let answer = sweep(&folder_with(&log(HEADER, "conflict", 0)), "-n 1 --latency 10s --error-rate 0");
+    for column in ["makespan_s.mean", "makespan_s.ci95_low", "makespan_s.ci95_high"] {
+        assert_near(&answer["rows"][0][column], 360.0, 1e-6);
+    }
+}
+
+#[test]
+fn pauses_of_workers_count_as_part_of_their_attempts() {
+    let answer = sweep(&folder_with(&log(HEADER, "conflict", 10)), "-n 1");
+    assert_near(&answer["rows"][0]["makespan_s.mean"], 36.0 * 40.0, 1e-6);
+    assert!(!has_note(&answer, "reproduction"));
+}
+
+#[test]
+fn table_with_a_model_is_billed_per_attempt() {
+    let header = format!("{HEADER},model,input_tokens,output_tokens");
+    let answer = sweep(&folder_with(&log(&header, "conflict", 0)), "-n 1");
+    assert_near(&answer["rows"][0]["cost.mean"], 36.0 * 0.009, 1e-6);
+}
+
+#[test]
+fn unlearned_conflicts_get_a_warning() {
+    let continued = log(HEADER, "conflict", 0) + "1790000600,30,w0,t0,ok\n";
+    let folder = folder_with(&continued);
+    for answer in [sweep(&folder, "-n 1"), json(&folder, "calibrate log.csv -o p.yaml")] {
+        assert!(answer["rates"].is_null() && has_note(&answer, "conflicts-not-learned"), "{}", answer["notes"]);
+    }
+}
+
+#[test]
+fn idle_hour_in_a_log_withholds_the_advice_and_warns_of_the_profile() {
+    let folder = folder_with(&(log(HEADER, "conflict", 0) + "1790004200,30,w0,late,ok\n"));
+    let answer = sweep(&folder, "-n 1,2");
+    assert_eq!(answer["unreliable"], true);
+    assert!(answer["advice"][0]["agents"].is_null());
+    assert!(has_note(&json(&folder, "calibrate log.csv -o p.yaml"), "reproduction"));
+}
+
+#[test]
+fn csv_has_the_columns_of_a_pool() {
+    let [with_conflicts, pool] = ["conflict", "failed"].map(|status| {
+        let job = Job::from_recording("log.csv", log(HEADER, status, 0).into_bytes(), no_files()).unwrap();
+        let job = job.with(&Changes::default().axis("agents", "1,2")).unwrap();
+        job.sweep().unwrap().to_csv().lines().next().unwrap().to_owned()
+    });
+    assert_eq!(with_conflicts, pool);
+}
+
+#[test]
+fn stored_sweep_keeps_its_rates_and_ranges() {
+    let folder = folder_with(&log(HEADER, "conflict", 0));
+    sweep(&folder, "-n 1,4 -o out");
+    let screen = brooks("report out").within(&folder).run().done();
+    assert!(screen.contains("4 conflicts in 35 overlaps") && screen.contains("18m 00s to "), "{screen}");
+}
+
+#[test]
+fn calibrate_pools_a_log_without_conflicts_with_the_others() {
+    let folder = project(&[("a.csv", &log(HEADER, "conflict", 0)), ("b.csv", &log(HEADER, "failed", 0))]);
+    let rates = &json(&folder, "calibrate a.csv b.csv -o p.yaml")["rates"];
+    assert_near(&rates["error_rate"]["estimate"], 4.0 / 80.0, 1e-6);
+    assert_near(&rates["conflict_probability"]["estimate"], 4.0 / (35.0 + 31.0), 1e-6);
+}
+
+#[test]
+fn conflicts_in_an_unread_column_get_a_warning() {
+    let folder = folder_with(&log(HEADER, "conflict", 0).replace("status", "result"));
+    assert!(has_note(&sweep(&folder, "-n 1"), "conflicts-not-learned"));
+    assert_eq!(sweep(&folder, "-n 1 --columns status=result")["rates"]["conflicts"], 4);
+}
+
+#[test]
+fn rerun_is_read_as_its_baseline_was_with_or_without_conflicts() {
+    // As rates, failures cost one agent more time than conflicts do. A pool repeats both alike.
+    for (before, now, verdict) in [("conflict", "failed", "1 agent"), ("failed", "conflict", "pass:")] {
+        let folder = folder_with(&log(HEADER, before, 0));
+        json(&folder, "baseline record log.csv -n 1 -r 40 -o base.json");
+        std::fs::write(folder.path().join("log.csv"), log(HEADER, now, 0)).unwrap();
+        let screen = brooks("check base.json").within(&folder).run().stdout;
+        assert!(screen.lines().next().unwrap().contains(verdict), "{screen}");
+    }
+}
