@@ -42,7 +42,7 @@ pub(in crate::report) fn messages(run: &Metrics) -> Option<LabelledLine> {
 }
 
 /// Describes the calls that a limit has refused, unless calls have also failed for other reasons.
-pub(super) fn refusals(run: &Metrics) -> Option<LabelledLine> {
+pub(in crate::report) fn refusals(run: &Metrics) -> Option<LabelledLine> {
     let refused = run.incidents.of(IncidentKind::CallRefused);
     if refused == 0 || run.incidents.of(IncidentKind::CallFailed) > 0 {
         return None;

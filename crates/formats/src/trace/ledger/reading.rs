@@ -160,7 +160,8 @@ impl ReadSummary {
 }
 
 fn is_timed_reply(step: &TraceStep) -> bool {
-    step.is_call() && step.more().error.is_none() && !step.is_untimed() && !step.is_side_call()
+    let only_waited = step.end > step.start && step.waited() >= step.end - step.start;
+    step.is_call() && step.more().error.is_none() && !step.is_untimed() && !step.is_side_call() && !only_waited
 }
 
 fn is_estimated(trace: &Trace, step: &TraceStep, key: &str) -> bool {
