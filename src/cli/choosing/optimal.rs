@@ -294,8 +294,8 @@ fn unmixed_variants(file: &ScenarioFile, args: &OptimalArgs) -> Result<Vec<Varia
         Some(axis) if has_no_selection && axis.values.len() == 1 => {
             vec![Variant::of_architecture(axis.values[0].clone()).with_typed_settings(file)]
         }
-        // A table shows neither leads nor messages, so it gives no times for the architectures that need them.
-        None if has_no_selection && file.rates().is_some_and(|rates| rates.job.is_table()) => {
+        // Attempts give no times for the leads and messages of other architectures than the recorded one.
+        None if has_no_selection && file.rates().is_some() => {
             input::variants(file, &[file.scenario()?.architecture_name], None)?
         }
         _ => input::variants(file, &args.architectures, args.between.as_deref())?,

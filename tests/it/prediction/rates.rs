@@ -134,10 +134,47 @@ fn calibrate_pools_a_log_without_conflicts_with_the_others() {
 }
 
 #[test]
+fn conflicts_are_found_in_columns_of_outcomes_and_in_flags() {
+    let columns = [
+        ("outcome", "merge_conflict", "merged"),
+        ("result", "CONFLICT", "SUCCESS"),
+        ("conflict", "True", "False"),
+        ("had_conflict", "1", "0"),
+    ];
+    for (name, conflict, success) in columns {
+        let folder = folder_with(&log(HEADER, conflict, 0).replace("status", name).replace("ok", success));
+        let rates = &sweep(&folder, "-n 1")["rates"];
+        assert_near(&rates["conflict_probability"]["estimate"], 4.0 / 35.0, 1e-6);
+    }
+
+    let topics = folder_with(&log(HEADER, "conflict", 0).replace("status", "result").replace("ok", "sport"));
+    assert_eq!(sweep(&topics, "-n 1")["rates"], Value::Null);
+}
+
+#[test]
+fn a_native_trace_is_swept_up_to_the_width_of_its_job() {
+    let folder = project(&[]);
+    json(&folder, "run --tasks 20 --latency 30s -n 4 --trace-out t.steps.jsonl");
+    for command in ["sweep", "optimal"] {
+        let screen = brooks(&format!("{command} t.steps.jsonl")).within(&folder).run().stdout;
+        assert!(screen.starts_with("Use 20 agents"), "{screen}");
+    }
+}
+
+#[test]
+fn replay_counts_only_the_served_calls() {
+    let folder = project(&[]);
+    json(&folder, "run --tasks 60 --latency 5s --rate-limit 30 -n 12 --trace-out t.steps.jsonl");
+    let replay = brooks("replay t.steps.jsonl").within(&folder).run();
+    assert!(replay.stdout.contains("Calls    60,"), "{}", replay.stdout);
+    assert!(replay.stderr.contains("A typical call takes 5.0 s"), "{}", replay.stderr);
+}
+
+#[test]
 fn conflicts_in_an_unread_column_get_a_warning() {
-    let folder = folder_with(&log(HEADER, "conflict", 0).replace("status", "result"));
+    let folder = folder_with(&log(HEADER, "conflict", 0).replace("status", "git"));
     assert!(has_note(&sweep(&folder, "-n 1"), "conflicts-not-learned"));
-    assert_eq!(sweep(&folder, "-n 1 --columns status=result")["rates"]["conflicts"], 4);
+    assert_eq!(sweep(&folder, "-n 1 --columns status=git")["rates"]["conflicts"], 4);
 }
 
 #[test]

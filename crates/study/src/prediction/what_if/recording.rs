@@ -19,7 +19,7 @@ use crate::scenario::library::Files;
 use crate::scenario::{BuiltIns, Node, PriceFile, RecordedRuns, ScenarioFile, TEAM_SIZE};
 use crate::trace::attempts::AttemptLog;
 use crate::trace::ledger::{Ledger, RemovedRows};
-use crate::trace::pool::{PoolLog, WorkerPool};
+use crate::trace::pool::PoolLog;
 use crate::trace::read::{RunCounts, RunKind, require_durations};
 use crate::trace::{ReadingRules, Trace, TraceStep, native, work_of};
 
@@ -523,9 +523,8 @@ fn workflow_scenario(
 }
 
 /// Returns the default sizes of a pool in ascending order. At most `widest` of its tasks can run at once.
-pub(super) fn pool_sizes(pool: &WorkerPool, widest: usize) -> Vec<u32> {
-    let recorded = pool.workers as u32;
-    let largest = LARGEST_POOL.max(2 * recorded).min(widest as u32);
+pub(super) fn pool_sizes(recorded: u32, widest: usize) -> Vec<u32> {
+    let largest = LARGEST_POOL.max(2 * recorded).min(widest.max(1) as u32);
     let powers_of_two = (0..=largest.ilog2()).map(|power| 1 << power);
     (1..=LARGEST_TEAM).chain(powers_of_two).chain([recorded, largest]).collect::<SortedSet<_>>().into_iter().collect()
 }
@@ -549,11 +548,11 @@ impl Recording {
     /// If the scenario rejects one of the sizes.
     pub fn with_sizes(&self) -> Result<ScenarioFile, Problems> {
         let mut sizes: Vec<u32> = match self.file.workflow() {
-            None if let Some((log, rates)) = self.reading.pool().zip(self.file.rates()) => {
-                pool_sizes(&log.pool, rates.job.tasks - rates.job.serial_tasks)
+            None if let Some(rates) = self.file.rates() => {
+                pool_sizes(rates.job.agents, rates.job.tasks - rates.job.serial_tasks)
             }
             None => (1..=LARGEST_TEAM).collect(),
-            Some(workflow) if let Some(pool) = workflow.pool() => pool_sizes(pool, workflow.widest),
+            Some(workflow) if let Some(pool) = workflow.pool() => pool_sizes(pool.workers as u32, workflow.widest),
             Some(workflow) => {
                 // Try a concurrency of 2 if any interpretation of the recorded order lets two steps run at once.
                 // If chains may be a pool, try its full width, because only there the two differ.

@@ -129,7 +129,7 @@ impl Mapping {
 
         match keyword {
             "as" => {
-                set_once(&mut self.reading, StatedReading::from_name(right).ok_or("as=pool, as=requests or as=team")?)?
+                set_once(&mut self.reading, StatedReading::from_name(right).ok_or("as=pool, as=requests or as=team")?)?;
             }
             "keep" => self.keep.push(Condition::new("keep", detail, right)?),
             "drop" => self.drop.push(Condition::new("drop", detail, right)?),

@@ -8,7 +8,7 @@ use super::cells::{is_blank, whole_count};
 use super::guesses::{Guesses, is_session, unit_of_duration};
 use super::map::{self, Map, MappedColumn, StepField, TablePreset, TimeNotation};
 use super::reshape::{COUNTER, FIRST, PAIR};
-use super::{merging, sendings, subject};
+use super::{merging, outcomes, sendings, subject};
 use crate::engine::{SortedMap, SortedSet};
 use crate::problem::plural;
 use crate::table::{self, CellValue, DataTable, ImportContext, SourceFile};
@@ -51,7 +51,18 @@ impl Layout {
     /// Reads the columns that may hold a field, and chooses among them.
     pub(super) fn new(rows: &FlatRows<'_>, mapping: &Mapping, context: &mut ImportContext) -> Layout {
         let preset = TablePreset::find(rows.names);
-        let (map, guesses) = map_columns(rows, preset, mapping);
+        let (mut map, mut guesses) = map_columns(rows, preset, mapping);
+
+        let is_status_settled = preset.is_some()
+            || map.contains_key(&StepField::Status)
+            || mapping.fields.iter().any(|part| part.name == StepField::Status.name());
+        if rows.rules.is_current()
+            && !is_status_settled
+            && let Some(column) = outcomes::column_with_conflicts(rows.file, rows.names, &map)
+        {
+            guesses.exclude(&column.name);
+            map.insert(StepField::Status, column);
+        }
 
         let maps_phase = mapping.fields.iter().any(|part| part.name == StepField::Phase.name());
         let should_guess_phase = guesses.has_model_or_tokens() && !maps_phase && !mapping.pairs_rows();

@@ -7,8 +7,8 @@
 //! Where to find what:
 //!
 //! - `evidence` recognises a file of calls.
-//! - `layout` decides which column holds each field, with `map`, and for home-made logs with `guesses`, `call_ids`
-//!   and `merging`.
+//! - `layout` decides which column holds each field, with `map`, and for home-made logs with `guesses`, `call_ids`,
+//!   `outcomes` and `merging`.
 //! - `reshape`, `pairs` and `running_totals` apply a mapping to the rows, and `draft` proposes a mapping.
 //! - `nested`, `log_lines` and `span_rows` turn lists of calls, text logs and tables of spans into flat rows.
 //! - `subject` tells the log of an application from the log of a team.
@@ -37,6 +37,7 @@ mod lone_stamps;
 mod map;
 mod merging;
 mod nested;
+mod outcomes;
 mod pairs;
 mod pools;
 mod repeated;

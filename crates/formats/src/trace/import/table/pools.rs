@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use super::cells::MappedTable;
 use super::map::{self, StepField};
+use super::outcomes::MOST_STATUSES;
 use super::{lone_stamps, statuses};
 use crate::engine::Time;
 use crate::problem::Note;
@@ -23,8 +24,6 @@ use crate::workload::TaskId;
 const DEPENDENCY_COLUMNS: [&str; 4] = ["dependson", "dependencies", "deps", "blockedby"];
 /// At most this many unmapped columns are searched for labels, which bounds the memory for a wide export.
 const MOST_UNMAPPED_COLUMNS: usize = 32;
-/// A column with more distinct values than this does not hold statuses.
-const MOST_STATUSES: usize = 8;
 const LABEL_FIELDS: [(StepField, LabelUse); 4] = [
     (StepField::Task, LabelUse::Task),
     (StepField::Run, LabelUse::Run),

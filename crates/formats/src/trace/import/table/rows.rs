@@ -16,7 +16,7 @@ use super::lone_stamps::{self, StampReading};
 use super::map::{MappedColumn, StepField};
 use super::pools::RunRows;
 use super::requests::{self, CutGroup, TimedRow};
-use super::{clock_changes, pools, repeated, statuses, suspects, untimed, wrappers};
+use super::{clock_changes, outcomes, pools, repeated, statuses, suspects, untimed, wrappers};
 use crate::engine::{SortedMap, Time};
 use crate::problem::{Note, plural};
 use crate::table::ImportContext;
@@ -248,7 +248,8 @@ impl MappedTable<'_> {
 
     fn is_conflict(&self, row: usize) -> bool {
         let cells = [StepField::Status, StepField::Error].map(|field| self.cell(row, field));
-        self.rules.is_current() && cells.into_iter().any(statuses::is_conflict)
+        let is_flagged = outcomes::flags_conflict(self.column(StepField::Status), cells[0]);
+        self.rules.is_current() && (is_flagged || cells.into_iter().any(statuses::is_conflict))
     }
 
     /// Marks a step of a table with conflicts. Its row decides which of two attempts that end together came first.

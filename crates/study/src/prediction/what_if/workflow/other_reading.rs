@@ -55,7 +55,7 @@ impl OtherReading {
 fn smallest_fast_pool(log: &PoolLog, asked_size: Option<u32>) -> Option<(u32, f64)> {
     let runs = Arc::new(RecordedRuns::new("pool", log.as_runs())?);
     let file = ScenarioFile::of_workflow("pool", &runs, &no_files()).ok()?;
-    let mut sizes = pool_sizes(&log.pool, file.workflow()?.widest);
+    let mut sizes = pool_sizes(log.pool.workers as u32, file.workflow()?.widest);
     sizes.retain(|&size| runs.hidden_limit().is_none() || size <= runs.width());
     if let Some(size) = asked_size {
         sizes = vec![size];
