@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::support::binary::{Ran, brooks};
+use crate::support::files::project;
 
 /// Both architectures need two rounds of equal tasks.
 const EQUAL_TASKS: &str = "
@@ -49,9 +50,11 @@ fn compare_reports_the_ties_of_a_sweep() {
 #[test]
 fn compare_calls_no_team_slower_that_its_headline_calls_a_tie() {
     // Two rounds take 20 s, 20.2 s and 22 s. Only the second is within 2 % of the first.
-    let screen = ask(EQUAL_TASKS, "compare - -v --between latency=10s,latency=10.1s,latency=11s").done();
-    assert!(screen.contains("it ties with latency=10.1s.\n"), "{screen}");
-    assert!(screen.contains("it is not clearly faster than latency=10.1s\n"), "{screen}");
+    let folder = project(&[("a.yaml", "latency: 10s"), ("b.yaml", "latency: 10.1s"), ("c.yaml", "latency: 11s")]);
+    let line = "compare --tasks 8 -n 4 -v --between profile=a.yaml,profile=b.yaml,profile=c.yaml";
+    let screen = brooks(line).within(&folder).run().done();
+    assert!(screen.contains("it ties with profile=b.yaml.\n"), "{screen}");
+    assert!(screen.contains("it is not clearly faster than profile=b.yaml\n"), "{screen}");
 }
 
 #[test]

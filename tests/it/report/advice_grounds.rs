@@ -56,9 +56,9 @@ fn larger_teams_are_not_offered_at_a_hard_limit() {
 }
 
 #[test]
-fn scenario_without_sizes_is_offered_some() {
+fn scenario_without_sizes_is_searched() {
     let job = "workload: { tasks: 6 }\nreplications: 2\n";
-    assert!(screen(job, "").contains("Larger teams may be faster: try -n 1,2,4,6."));
+    assert!(screen(job, "").contains("Sizes in between were searched too."));
     assert!(!screen(job, "-n 2").contains("Larger teams"));
 }
 
