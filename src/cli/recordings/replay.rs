@@ -19,6 +19,7 @@ use crate::prediction::what_if::{Purpose, Reading, SavedScenario};
 use crate::problem::{Note, one_line};
 use crate::report::document::Document;
 use crate::report::render::table::joined_csv;
+use crate::report::sweeps::sweep_page::Provenance;
 use crate::scenario::ScenarioFile;
 
 #[derive(Debug, Args)]
@@ -150,7 +151,7 @@ fn print_predictions(
         match console.format {
             Format::Json if is_json_list => json_documents.push(answer.to_json()),
             Format::Csv if has_several_predictions => csv_tables.push((name, answer.to_csv())),
-            _ => print_prediction(console, &answer, args.page.html.as_deref())?,
+            _ => print_prediction(console, &job, &answer, args.page.html.as_deref())?,
         }
     }
 
@@ -164,9 +165,17 @@ fn print_predictions(
 }
 
 /// Prints one prediction in the chosen format, and writes its page if one is asked for.
-fn print_prediction(console: &Console, answer: &Answer<'_>, page: Option<&Path>) -> CommandResult {
+fn print_prediction(console: &Console, job: &Job, answer: &Answer<'_>, page: Option<&Path>) -> CommandResult {
     console.emit(&answer.study(console.studies()), None)?;
-    page.map_or(Ok(()), |path| console.write_page(path, &answer.study(Studies::PAGE)))
+    let Some(path) = page else { return Ok(()) };
+
+    let report = answer.study(Studies::PAGE);
+    if job.scenario().rates().is_some() {
+        // Learned rates give a sweep of teams, whose charts are only on the page of a sweep.
+        console.write_html(path, report.page(&Provenance::default(), console.verbose))
+    } else {
+        console.write_page(path, &report)
+    }
 }
 
 /// Returns the job that simulates the recorded work with the changes of the command line.

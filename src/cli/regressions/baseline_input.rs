@@ -479,7 +479,7 @@ fn read_recording(
     // There is no scenario file, so file names are relative to the working directory.
     let files = input::files(PathBuf::new(), "");
     Recording::read_with(args, &prices, files, &Asked::default(), picker, rules, &mut |trace: &mut Trace| {
-        collector.add(trace)
+        collector.add(trace);
     })
 }
 

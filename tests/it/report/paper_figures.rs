@@ -171,8 +171,17 @@ fn pool_figure_shows_the_overload_and_whether_smaller_sizes_were_tried() {
 }
 
 #[test]
-fn recording_page_has_one_table_and_marks_the_recorded_team() {
+fn figure_of_learned_rates_names_the_recorded_run() {
     let commands = ["run input.yaml -n 2 --trace-out run.steps.jsonl", "sweep run.steps.jsonl -n 1,2,3"];
+    let figure = saved(CHAINS, &commands).figure;
+    assert!(figure.contains("Predicted from one recorded run, in which 2 agents took 30.0 s."), "{figure}");
+}
+
+#[test]
+fn recording_page_has_one_table_and_marks_the_recorded_team() {
+    // A run in rounds gives no rates, so its work is repeated.
+    let commands =
+        ["run input.yaml -n 2 --set pacing=rounds --trace-out run.steps.jsonl", "sweep run.steps.jsonl -n 1,2,3"];
     let Saved { figure, page } = saved(CHAINS, &commands);
 
     assert!(title(&figure).starts_with("2 agents took 30.0 s; from this one run"), "{figure}");

@@ -71,7 +71,7 @@ impl ReplayScreen<'_> {
             document.line("-v adds a table of who took how much time and money.");
         }
         if let Some(pool) = self.pool {
-            document.line(&format!("To predict other numbers of workers: {}", pool.sweep_command));
+            document.line(format!("To predict other numbers of workers: {}", pool.sweep_command));
         }
         if self.detail.is_page() {
             self.add_page_sections(&mut document);

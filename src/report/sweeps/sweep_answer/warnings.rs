@@ -9,6 +9,7 @@ use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::wording::conditions::chart_label;
 use crate::report::wording::grounds;
+use crate::scenario::ScenarioFile;
 
 pub(super) fn warnings(view: &SweepView<'_>) -> Vec<String> {
     let mut lines = Vec::new();
@@ -48,6 +49,12 @@ pub(super) fn add_to_caption(view: &SweepView<'_>, figure: &mut Figure) {
     let mut ringed: Vec<_> = view.findings.decision.advised.iter().collect();
     ringed.retain(|advice| verdicts.of_row(advice.row).is_some_and(|verdict| curves.contains(&verdict.id)));
 
+    if let Some(rates) = view.findings.focus.source.scenario().and_then(ScenarioFile::rates) {
+        let team = plural(rates.job.agents, "agent");
+        let basis =
+            format!("Predicted from one recorded run, in which {team} took {}.", number::seconds(rates.job.seconds));
+        figure.caption.add_before_source(CaptionPriority::Main, basis);
+    }
     for doubt in sentences(&view.findings.doubts) {
         figure.caption.add_before_source(CaptionPriority::Main, doubt);
     }
