@@ -147,6 +147,11 @@ fn conflicts_are_found_in_columns_of_outcomes_and_in_flags() {
         assert_near(&rates["conflict_probability"]["estimate"], 4.0 / 35.0, 1e-6);
     }
 
+    let flags = log(HEADER, "False,True", 0).replace("status", "success,conflict").replace("ok", "True,False");
+    let with_failure = folder_with(&flags.replacen("False,True", "False,False", 1));
+    let rates = &sweep(&with_failure, "-n 1")["rates"];
+    assert_eq!([&rates["errors"], &rates["conflicts"]], [1, 3]);
+
     let topics = folder_with(&log(HEADER, "conflict", 0).replace("status", "result").replace("ok", "sport"));
     assert_eq!(sweep(&topics, "-n 1")["rates"], Value::Null);
 }

@@ -52,16 +52,8 @@ impl Layout {
     pub(super) fn new(rows: &FlatRows<'_>, mapping: &Mapping, context: &mut ImportContext) -> Layout {
         let preset = TablePreset::find(rows.names);
         let (mut map, mut guesses) = map_columns(rows, preset, mapping);
-
-        let is_status_settled = preset.is_some()
-            || map.contains_key(&StepField::Status)
-            || mapping.fields.iter().any(|part| part.name == StepField::Status.name());
-        if rows.rules.is_current()
-            && !is_status_settled
-            && let Some(column) = outcomes::column_with_conflicts(rows.file, rows.names, &map)
-        {
-            guesses.exclude(&column.name);
-            map.insert(StepField::Status, column);
+        if preset.is_none() && rows.rules.is_current() {
+            outcomes::map_columns(rows.file, rows.names, mapping, &mut map, &mut guesses);
         }
 
         let maps_phase = mapping.fields.iter().any(|part| part.name == StepField::Phase.name());

@@ -2,11 +2,13 @@
 //!
 //! A name such as `result` is not enough, because that column often holds replies or grades. Its values decide.
 
-use super::map::{Map, MappedColumn, TimeNotation};
+use super::guesses::Guesses;
+use super::map::{self, Map, MappedColumn, StepField, TimeNotation};
 use super::statuses;
 use crate::engine::SortedSet;
 use crate::table::name_words::words;
 use crate::table::{self, CellValue, ImportContext, SourceFile};
+use crate::trace::import::mapping::parts::Mapping;
 
 /// A column with more distinct values than this does not hold statuses.
 pub(super) const MOST_STATUSES: usize = 8;
@@ -16,12 +18,41 @@ const OUTCOME_NAMES: [&str; 4] = ["outcome", "result", "state", "status"];
 const ACCEPTED: [&str; 9] = ["ok", "succe", "merged", "done", "pass", "complete", "accepted", "committed", "clean"];
 /// The name of a column that flags conflicts has no other words than these.
 const FLAG_WORDS: [&str; 7] = ["conflict", "conflicted", "merge", "had", "has", "is", "was"];
+/// The names of a column that flags the accepted attempts.
+const SUCCESS_NAMES: [&str; 3] = ["success", "succeeded", "ok"];
 
-/// Returns the first column that `map` does not use, and that marks some attempts as conflicts.
-pub(super) fn column_with_conflicts(file: &SourceFile, names: &[String], map: &Map) -> Option<MappedColumn> {
-    let unused = names.iter().filter(|name| map.values().all(|column| column.name != **name));
+/// Maps the column with the conflicts to the status, unless the table has one. A flag of conflicts does not show the
+/// other failures, so a flag of successes is mapped with it.
+pub(super) fn map_columns(
+    file: &SourceFile,
+    names: &[String],
+    mapping: &Mapping,
+    map: &mut Map,
+    guesses: &mut Guesses,
+) {
+    let is_stated = |field: StepField| mapping.fields.iter().any(|part| part.name == field.name());
+    if map.contains_key(&StepField::Status) || is_stated(StepField::Status) {
+        return;
+    }
+    let unused: Vec<&String> = names.iter().filter(|name| map.values().all(|column| column.name != **name)).collect();
+    let Some(status) = column_with_conflicts(file, &unused) else { return };
+
+    let mut found = vec![(StepField::Status, status)];
+    if !is_stated(StepField::Success) {
+        let success = unused.into_iter().find(|name| SUCCESS_NAMES.contains(&map::plain(name).as_str()));
+        found.extend(success.map(|name| (StepField::Success, name.clone())));
+    }
+    for (field, name) in found {
+        guesses.exclude(&name);
+        guesses.forget(field);
+        map.insert(field, MappedColumn { name, unit: TimeNotation::Unknown, is_explicit: false });
+    }
+}
+
+/// Returns the first column that marks some attempts as conflicts.
+fn column_with_conflicts(file: &SourceFile, names: &[&String]) -> Option<String> {
     let mut candidates: Vec<String> =
-        unused.filter(|name| is_outcome_name(name) || is_flag_name(name)).cloned().collect();
+        names.iter().copied().filter(|name| is_outcome_name(name) || is_flag_name(name)).cloned().collect();
     if candidates.is_empty() {
         return None;
     }
@@ -34,7 +65,7 @@ pub(super) fn column_with_conflicts(file: &SourceFile, names: &[String], map: &M
         let cells = || (0..table.rows()).map(|row| table.cell(row, *column));
         holds_outcomes(cells()) || cells().any(|cell| flags_conflict(name, cell))
     })?;
-    Some(MappedColumn { name: name.clone(), unit: TimeNotation::Unknown, is_explicit: false })
+    Some(name.clone())
 }
 
 /// Returns true for a true value in a column such as `had_conflict`.
