@@ -54,6 +54,7 @@ pub(super) fn add_to_caption(view: &SweepView<'_>, figure: &mut Figure) {
         let basis =
             format!("Predicted from one recorded run, in which {team} took {}.", number::seconds(rates.job.seconds));
         figure.caption.add_before_source(CaptionPriority::Main, basis);
+        figure.caption.warn("The uncertainty of the learned rates is not drawn.".to_owned());
     }
     for doubt in sentences(&view.findings.doubts) {
         figure.caption.add_before_source(CaptionPriority::Main, doubt);
