@@ -30,4 +30,4 @@ def test_the_lines_in_the_main_readme_advise_a_team():
     readme = (Path(os.environ.get("BROOKS_ROOT", FOLDER.parent)) / "README.md").read_text(encoding="utf-8")
     program = re.search(r"```python\n(.*?)```", readme, re.DOTALL).group(1)
     printed = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=True).stdout
-    assert printed.startswith("Use 32 agents: 6m 16s")
+    assert printed.startswith("Use 20 agents: 6m 35s")
