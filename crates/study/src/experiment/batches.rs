@@ -8,9 +8,9 @@ use std::str::FromStr;
 
 use crate::scaling::stats::{Welford, t95};
 
-const BATCHES: usize = 10;
+pub(crate) const BATCHES: usize = 10;
 /// The number of variants of `WeighedFigure`.
-const FIGURES: usize = 3;
+pub(crate) const FIGURES: usize = 3;
 /// The hexadecimal digits of one deviation in the text form.
 const HEX_DIGITS: usize = 4;
 /// Deviations are stored as integer multiples of `1 / RESOLUTION`, so that they survive a round trip through text.
@@ -32,16 +32,13 @@ pub(crate) enum WeighedFigure {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[doc(hidden)]
 pub struct BatchMeans {
-    deviations: [[i16; BATCHES]; FIGURES],
-    batches: u8,
+    pub(crate) deviations: [[i16; BATCHES]; FIGURES],
+    pub(crate) batches: u8,
     /// True if adaptive runs have shown that the team is not the one to advise, and have stopped early.
     pub is_dropped: bool,
 }
 
 impl BatchMeans {
-    /// The length of the form that [`BatchMeans::to_numbers`] returns.
-    pub(super) const NUMBERS: usize = 2 + FIGURES * BATCHES;
-
     /// Takes the deviations of the time from other runs. `times` has the time of each, or `None` if it did not complete.
     pub(crate) fn with_times(mut self, times: &[Option<f64>]) -> BatchMeans {
         let batches = usize::from(self.batches).max(1);
@@ -66,21 +63,6 @@ impl BatchMeans {
 
     pub(crate) fn dropped(self, is_dropped: bool) -> BatchMeans {
         BatchMeans { is_dropped, ..self }
-    }
-
-    /// Returns the form that [`BatchMeans::from_numbers`] reads.
-    pub(super) fn to_numbers(self) -> impl Iterator<Item = f64> {
-        let head = [f64::from(self.batches), f64::from(self.is_dropped)];
-        head.into_iter().chain(self.deviations.into_iter().flatten().map(f64::from))
-    }
-
-    pub(super) fn from_numbers(numbers: &[f64]) -> Option<BatchMeans> {
-        let ([batches, is_dropped], values) = numbers.split_first_chunk()?;
-        (values.len() == FIGURES * BATCHES).then(|| BatchMeans {
-            deviations: std::array::from_fn(|row| std::array::from_fn(|batch| values[row * BATCHES + batch] as i16)),
-            batches: (*batches as u8).min(BATCHES as u8),
-            is_dropped: *is_dropped > 0.0,
-        })
     }
 }
 

@@ -293,23 +293,6 @@ impl PointResult {
         self.appended().is_extrapolated
     }
 
-    pub(crate) fn appended(&self) -> Appended {
-        Appended::from_numbers(self.incidents.get(INCIDENTS.len()..).unwrap_or_default())
-    }
-
-    pub(crate) fn set_appended(&mut self, appended: Appended) {
-        self.incidents.truncate(INCIDENTS.len());
-        let Appended { batches, load, steadiness, is_extrapolated } = appended;
-        if batches.is_none() && load.is_none() && steadiness.is_none() && is_extrapolated.is_none() {
-            return;
-        }
-        self.incidents.resize(INCIDENTS.len(), 0.0);
-        self.incidents.extend(batches.into_iter().flat_map(BatchMeans::to_numbers));
-        self.incidents.extend(load.into_iter().flat_map(Load::to_numbers));
-        self.incidents.extend(steadiness.into_iter().flat_map(Steadiness::to_numbers));
-        self.incidents.extend(is_extrapolated.map(|flag| EXTRAPOLATION_CODES[usize::from(flag)]));
-    }
-
     /// Returns true if requests fail only by the workflow's own timeouts, retries and fallbacks. Unlike refusals by a
     /// rate limit, such failures are not a sign of overload.
     pub(crate) fn fails_by_design(&self, script: &Script) -> bool {
@@ -368,40 +351,14 @@ impl PointResult {
     }
 }
 
-/// What a row stores after its incidents, because [`PointResult`] cannot gain a field.
+/// The values of a row that have no field, because [`PointResult`] cannot gain one. `PointResult::appended` reads them,
+/// and `PointResult::set_appended` replaces them.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Appended {
     pub(crate) batches: Option<BatchMeans>,
     pub(crate) load: Option<Load>,
     pub(crate) steadiness: Option<Steadiness>,
     pub(crate) is_extrapolated: Option<bool>,
-}
-
-/// The last number of a row whose `is_extrapolated` is false, and true. No other part ends in a negative fraction.
-const EXTRAPOLATION_CODES: [f64; 2] = [-0.25, -0.75];
-
-impl Appended {
-    /// Any part may be missing. The last one is told by its value. Each of the others is longer than those after it
-    /// together, so the length reveals which are there.
-    pub(crate) fn from_numbers(mut numbers: &[f64]) -> Appended {
-        let mut appended = Appended::default();
-        if let Some((last, rest)) = numbers.split_last()
-            && let Some(index) = EXTRAPOLATION_CODES.iter().position(|code| code.to_bits() == last.to_bits())
-        {
-            appended.is_extrapolated = Some(index > 0);
-            numbers = rest;
-        }
-        if let Some((batches, rest)) = numbers.split_at_checked(BatchMeans::NUMBERS) {
-            appended.batches = BatchMeans::from_numbers(batches);
-            numbers = rest;
-        }
-        if let Some((load, rest)) = numbers.split_first_chunk() {
-            appended.load = Some(Load::from_numbers(*load));
-            numbers = rest;
-        }
-        appended.steadiness = numbers.first_chunk().copied().map(Steadiness::from_numbers);
-        appended
-    }
 }
 
 /// All rows of a sweep, with the data needed to interpret them.

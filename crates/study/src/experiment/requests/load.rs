@@ -24,9 +24,6 @@ pub struct Load {
 }
 
 impl Load {
-    /// The length of the form that [`Load::to_numbers`] returns.
-    pub(crate) const NUMBERS: usize = 3;
-
     /// Returns the demand of a workflow on its tightest resource, or `None` if its requests share nothing that is
     /// limited. `RequestPoint::load` also covers streams, and requests that fail.
     pub fn of(scenario: &Scenario) -> Option<Load> {
@@ -47,14 +44,6 @@ impl Load {
     pub fn is_clearly_too_high(self) -> bool {
         self.utilisation.is_some_and(|utilisation| utilisation >= 1.0 + CLEAR_EXCESS)
     }
-
-    pub(crate) fn to_numbers(self) -> [f64; Load::NUMBERS] {
-        [self.utilisation.unwrap_or(0.0), self.sustained, f64::from(self.is_overloaded)]
-    }
-
-    pub(crate) fn from_numbers([utilisation, sustained, is_overloaded]: [f64; Load::NUMBERS]) -> Load {
-        Load { utilisation: (utilisation > 0.0).then_some(utilisation), sustained, is_overloaded: is_overloaded > 0.0 }
-    }
 }
 
 /// What the long runs of a point have found. Only work that arrives without a stated count has them.
@@ -67,16 +56,6 @@ pub struct Steadiness {
 }
 
 impl Steadiness {
-    /// The length of the form that [`Steadiness::to_numbers`] returns.
-    pub(crate) const NUMBERS: usize = 2;
     /// The steadiness of a point that got no long runs, for example because it is overloaded.
     pub(crate) const UNMEASURED: Steadiness = Steadiness { is_steady: false, failed_share: None };
-
-    pub(crate) fn to_numbers(self) -> [f64; Steadiness::NUMBERS] {
-        [f64::from(self.is_steady), self.failed_share.unwrap_or(-1.0)]
-    }
-
-    pub(crate) fn from_numbers([is_steady, failed_share]: [f64; Steadiness::NUMBERS]) -> Steadiness {
-        Steadiness { is_steady: is_steady > 0.0, failed_share: (failed_share >= 0.0).then_some(failed_share) }
-    }
 }

@@ -17,7 +17,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::engine::MODEL_VERSION;
 use crate::experiment::PointResult;
-use crate::experiment::result::Appended;
 use crate::experiment::sweep::model1_part::{StoredRow, StoredRun};
 use crate::experiment::sweep::{Finished, model1};
 use crate::record::{INCIDENTS, METRICS, Metrics};
@@ -74,7 +73,7 @@ impl PartLayout<'_> {
             let stored_metric = |position: usize| row.metrics.get(position).copied().flatten();
             row.metrics = metric_positions.iter().map(|position| position.and_then(stored_metric)).collect();
             // A row stores further data after its incidents.
-            let appended = Appended::from_numbers(row.incidents.get(self.incidents.len()..).unwrap_or_default());
+            let appended = row.appended_after(self.incidents.len());
             row.incidents =
                 incident_positions.iter().map_while(|&position| row.incidents.get(position).copied()).collect();
             row.set_appended(appended);

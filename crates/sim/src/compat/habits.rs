@@ -10,7 +10,7 @@
 
 use std::sync::Arc;
 
-use crate::team::habits::values::Habits;
+use crate::team::Habits;
 use crate::team::learned_policy::{CallModel, LearnedPolicy};
 use crate::team::profile::Profile;
 
