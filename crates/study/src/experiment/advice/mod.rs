@@ -99,6 +99,14 @@ pub fn advise(teams: &[TriedTeam<'_>], zone: f64) -> Option<TeamAdvice> {
     Some(TeamAdvice { team: advised.index, least: fewest_agents, larger })
 }
 
+/// Returns the advice for a team that another rule has chosen. That rule has already weighed the smaller teams, and it
+/// weighs more than one figure, so larger teams are never called worse.
+pub(crate) fn advise_chosen(teams: &[TriedTeam<'_>], chosen: usize) -> TeamAdvice {
+    let team = &teams[chosen];
+    let larger = describe_larger_teams(team, teams, &eligible_teams(teams));
+    TeamAdvice { team: chosen, least: team.agents, larger }
+}
+
 /// An eligible team that has a finite value.
 struct EligibleTeam<'a> {
     /// Index among all teams that were tried.
@@ -129,8 +137,17 @@ fn judge_larger_teams(
     if advised.agents == 1 && are_all_worse {
         return LargerTeams::Worse;
     }
+    describe_larger_teams(advised, tried, eligible)
+}
 
-    let same_architecture = larger.iter().filter(|other| other.team.architecture == advised.architecture);
+/// Says how far the sizes of the advised architecture go beyond `advised`.
+fn describe_larger_teams(
+    advised: &TriedTeam<'_>,
+    tried: &[TriedTeam<'_>],
+    eligible: &[EligibleTeam<'_>],
+) -> LargerTeams {
+    let larger = eligible.iter().filter(|other| other.team.agents > advised.agents);
+    let same_architecture = larger.filter(|other| other.team.architecture == advised.architecture);
     if let Some(largest) = same_architecture.map(|other| other.team.agents).max() {
         return LargerTeams::NoBetter(largest);
     }

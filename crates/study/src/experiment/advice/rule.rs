@@ -37,11 +37,27 @@ pub struct AdviceGoal {
     pub value_of_hour: Option<f64>,
     /// Fraction by which the advised team may be slower than the fastest, without a deadline or a value of time.
     pub time_tolerance: f64,
+    eligibility: Eligibility,
+}
+
+/// What [`Candidate::is_eligible`] has already taken into account.
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Eligibility {
+    /// The rule applies the goal's deadline, if there is one.
+    IgnoresDeadline,
+    /// There is a deadline, and only the teams that meet it are eligible.
+    RequiresPunctuality,
 }
 
 impl Default for AdviceGoal {
     fn default() -> AdviceGoal {
-        AdviceGoal { deadline: None, budget: None, value_of_hour: None, time_tolerance: TIME_TOLERANCE }
+        AdviceGoal {
+            deadline: None,
+            budget: None,
+            value_of_hour: None,
+            time_tolerance: TIME_TOLERANCE,
+            eligibility: Eligibility::IgnoresDeadline,
+        }
     }
 }
 
@@ -49,7 +65,13 @@ impl AdviceGoal {
     /// Returns the goal for teams whose eligibility already says whether they meet the deadline, if there is one. The
     /// rule then excludes no further team as late, and advises the cheapest.
     pub(crate) fn among_punctual_teams(has_deadline: bool) -> AdviceGoal {
-        AdviceGoal { deadline: has_deadline.then_some(f64::INFINITY), ..AdviceGoal::default() }
+        let eligibility = if has_deadline { Eligibility::RequiresPunctuality } else { Eligibility::IgnoresDeadline };
+        AdviceGoal { eligibility, ..AdviceGoal::default() }
+    }
+
+    /// Returns true if there is a deadline, whether the rule or the caller applies it.
+    pub(crate) fn has_deadline(&self) -> bool {
+        self.deadline.is_some() || self.eligibility == Eligibility::RequiresPunctuality
     }
 }
 
@@ -259,7 +281,7 @@ impl<'a> Shortlist<'a> {
         if let Some(value_of_hour) = goal.value_of_hour {
             self.keep_near_lowest(|team| team.cost + value_of_hour * team.time / SECONDS_PER_HOUR, 0.0);
         } else {
-            if goal.deadline.is_none() {
+            if !goal.has_deadline() {
                 self.keep_near_lowest(|team| team.time, goal.time_tolerance);
             }
             self.keep_near_lowest(|team| team.cost, INDIFFERENCE);

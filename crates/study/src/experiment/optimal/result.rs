@@ -2,7 +2,8 @@
 
 use crate::engine::{OrderBy, SECONDS_PER_HOUR};
 use crate::experiment::advice::{
-    AdviceGoal, COMPLETING, Contender, TeamAdvice, TeamChoice, TeamDecision, TeamOutcome, TimeMetric, TriedTeam, advise,
+    AdviceGoal, COMPLETING, Contender, TeamAdvice, TeamChoice, TeamDecision, TeamOutcome, TimeMetric, TriedTeam,
+    advise, advise_chosen,
 };
 use crate::experiment::optimal::runs::{Objective, Runs};
 use crate::experiment::optimal::steps::{self, SizedRuns, stops};
@@ -22,20 +23,6 @@ fn cheapest_teams(teams: &[TriedTeam<'_>], zone: f64) -> Vec<usize> {
     let extra_cost = |index: usize| if teams[index].is_eligible { teams[index].value } else { None };
     let Some(least) = (0..teams.len()).filter_map(extra_cost).reduce(f64::min) else { return Vec::new() };
     (0..teams.len()).filter(|&index| extra_cost(index).is_some_and(|extra| extra <= least + zone)).collect()
-}
-
-/// Returns the advice for a team that is already chosen, which also describes the larger teams.
-///
-/// `advise` picks the smallest eligible team within a zone of the best. It therefore picks the chosen team if the zone
-/// is infinite and all other eligible teams are larger.
-fn advise_chosen_team(teams: &mut [TriedTeam<'_>], chosen: usize) -> Option<TeamAdvice> {
-    let chosen_size = teams[chosen].agents;
-    for (index, team) in teams.iter_mut().enumerate() {
-        if index != chosen && team.agents <= chosen_size {
-            team.is_eligible = false;
-        }
-    }
-    advise(teams, f64::INFINITY)
 }
 
 impl OptimalResult {
@@ -114,7 +101,7 @@ impl OptimalResult {
     /// the advised team is the smallest that is indistinguishable from the best; if it is cost, the fastest such team.
     pub fn advised(&self) -> Option<(TeamAdvice, &CandidateTeam)> {
         let best = self.team(self.best?)?;
-        let mut teams: Vec<TriedTeam<'_>> = self.teams.iter().map(|team| self.as_tried_team(team)).collect();
+        let teams: Vec<TriedTeam<'_>> = self.teams.iter().map(|team| self.as_tried_team(team)).collect();
         let mean = best.runs.summary(self.question.objective).map_or(0.0, |value| value.mean.abs());
         let zone = self.question.indifference_zone * mean;
 
@@ -123,7 +110,7 @@ impl OptimalResult {
             None => self.fastest_of_cheapest(&teams, zone),
         };
         let advice = match chosen {
-            Some(chosen) => advise_chosen_team(&mut teams, chosen)?,
+            Some(chosen) => advise_chosen(&teams, chosen),
             None => advise(&teams, zone)?,
         };
         Some((advice, self.team(advice.team)?))
@@ -170,7 +157,9 @@ impl OptimalResult {
         };
 
         // The standings already reflect the limits, at the confidence that was asked for.
-        let goal = AdviceGoal { value_of_hour, ..AdviceGoal::among_punctual_teams(self.question.deadline.is_some()) };
+        let mut goal = AdviceGoal::among_punctual_teams(self.question.deadline.is_some());
+        goal.value_of_hour = value_of_hour;
+
         let (indices, teams) = self.contenders();
         Some(TeamDecision::new(&teams, &goal)?.reindexed(&indices))
     }

@@ -150,10 +150,10 @@ impl SizeContest {
 
     /// Returns the curve and the size of the fastest team, if a still faster one may lie beside it and would matter.
     fn peak(&self) -> Option<(usize, u32)> {
-        let (fastest, least_fall) = match (self.fastest(), self.goal.deadline) {
-            (Some(fastest), None) => (fastest, NOTABLE),
+        let (fastest, least_fall) = match (self.fastest(), self.goal.has_deadline()) {
+            (Some(fastest), false) => (fastest, NOTABLE),
             // No team is on time yet, so even a small gain may decide.
-            (None, Some(_)) => (fastest_among(self.teams.iter())?, 0.0),
+            (None, true) => (fastest_among(self.teams.iter())?, 0.0),
             _ => return None,
         };
         let largest = self.teams_of(fastest.curve).next_back()?;
