@@ -5,7 +5,7 @@
 
 use crate::engine::math;
 use crate::scaling::regression::time_models;
-use crate::scaling::stats::upper_median;
+use crate::scaling::stats::{nth_smallest, upper_median};
 use crate::scaling::{MeasurementKind, Sample, fit, law};
 
 /// Larger samples are not searched, because each measurement needs a separate fit.
@@ -47,10 +47,9 @@ pub struct BreakRule {
 impl BreakRule {
     pub fn new(floor: f64, durations: impl Iterator<Item = f64>) -> BreakRule {
         let mut durations: Vec<f64> = durations.collect();
-        durations.sort_by(f64::total_cmp);
-        // Drop the longest duration, and take the lower median of the rest.
-        durations.pop();
-        let typical = if durations.is_empty() { 0.0 } else { durations[(durations.len() - 1) / 2] };
+        // The lower median of all but the longest duration is the last one in the shorter half.
+        let index = (durations.len() / 2).checked_sub(1);
+        let typical = index.and_then(|index| nth_smallest(&mut durations, index)).unwrap_or(0.0);
         BreakRule { typical, limit: floor.max(BREAK_FACTOR * typical) }
     }
 }

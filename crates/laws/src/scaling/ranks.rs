@@ -4,6 +4,7 @@
 //! ranks. Each test gives the figures of `scipy.stats` (1.17) on the same data. Where scipy has no answer, for an empty
 //! sample or a NaN, the result is `None`.
 
+use crate::scaling::stats::{lower_median, upper_median};
 use crate::scaling::tails::{chi_square_upper, normal_two_sided};
 
 /// Returns the rank of each value, counted from 1; equal values share their average. All are NaN if one value is.
@@ -25,15 +26,13 @@ pub fn median(values: &[f64]) -> Option<f64> {
         return None;
     }
 
+    // The median of statrs adds the two middle values, which can overflow.
     let mut values = values.to_vec();
-    let middle = values.len() / 2;
-    let is_even = values.len().is_multiple_of(2);
-    let (lower_half, &mut upper, _) = values.select_nth_unstable_by(middle, f64::total_cmp);
-    if !is_even {
-        return Some(upper);
+    let lower = lower_median(&mut values)?;
+    if !values.len().is_multiple_of(2) {
+        return Some(lower);
     }
-    let lower = lower_half.iter().copied().max_by(f64::total_cmp)?;
-    Some(lower.midpoint(upper))
+    Some(lower.midpoint(upper_median(&mut values)?))
 }
 
 /// Result of the Mann-Whitney test.

@@ -2,6 +2,8 @@
 //!
 //! Sums are taken in the order given, so the same sample gives the same bits.
 
+use statrs::statistics::{Data, OrderStatistics};
+
 use crate::scaling::tails::t_quantile;
 
 /// Returns the arithmetic mean, or `None` if there are no values.
@@ -18,18 +20,42 @@ pub fn squared_deviations(values: &[f64]) -> f64 {
     values.iter().map(|value| (value - mean) * (value - mean)).sum()
 }
 
-/// Returns the median, or the larger of the two middle values.
+/// Returns the value that sorting by [`f64::total_cmp`] would put at `index`. May change the order of the values.
+#[doc(hidden)]
+pub fn nth_smallest(values: &mut [f64], index: usize) -> Option<f64> {
+    let last = values.len().checked_sub(1)?;
+    // statrs uses this order only between the extremes. It finds those with `<`, which treats NaN and -0 differently.
+    match index {
+        0 => values.iter().copied().min_by(f64::total_cmp),
+        _ if index == last => values.iter().copied().max_by(f64::total_cmp),
+        _ if index > last => None,
+        _ => Some(Data::new(values).order_statistic(index + 1)),
+    }
+}
+
+/// Returns the median, or the smaller of the two middle values. May change the order of the values.
+#[doc(hidden)]
+pub fn lower_median(values: &mut [f64]) -> Option<f64> {
+    let index = values.len().checked_sub(1)? / 2;
+    nth_smallest(values, index)
+}
+
+/// Returns the median, or the larger of the two middle values. May change the order of the values.
 #[doc(hidden)]
 pub fn upper_median(values: &mut [f64]) -> Option<f64> {
-    values.sort_by(f64::total_cmp);
-    values.get(values.len() / 2).copied()
+    let index = values.len() / 2;
+    nth_smallest(values, index)
 }
 
 /// Returns the [`quantile`] of a sample in any order, or `None` if it is empty.
 #[doc(hidden)]
 pub fn quantile_of(mut values: Vec<f64>, q: f64) -> Option<f64> {
-    values.sort_by(f64::total_cmp);
-    (!values.is_empty()).then(|| quantile(&values, q))
+    // The quantiles of statrs are R's type 8, so only the two neighbours come from it.
+    let position = q * values.len().checked_sub(1)? as f64;
+    let below = position as usize;
+    let low = nth_smallest(&mut values, below)?;
+    let high = nth_smallest(&mut values, below + 1).unwrap_or(low);
+    Some(low + (position - below as f64) * (high - low))
 }
 
 /// Summary of a sample.

@@ -7,7 +7,7 @@ use crate::experiment::batches::BatchSums;
 use crate::experiment::requests::RequestFigure;
 use crate::experiment::{PointResult, Replications};
 use crate::record::Ending;
-use crate::scaling::stats::{Summary, paired_difference};
+use crate::scaling::stats::{Summary, nth_smallest, paired_difference};
 use crate::scaling::{Interval, Variances};
 
 /// Objective of a selection.
@@ -171,9 +171,8 @@ impl Runs {
     /// Quantile over all runs, completed or not; infinite where too few complete.
     pub fn quantile(&self, objective: Objective, share: f64) -> f64 {
         let mut values: Vec<f64> = self.completed_values(objective).collect();
-        values.sort_by(f64::total_cmp);
         let rank = (share * self.len() as f64).ceil() as usize;
-        values.get(rank.max(1) - 1).copied().unwrap_or(f64::INFINITY)
+        nth_smallest(&mut values, rank.max(1) - 1).unwrap_or(f64::INFINITY)
     }
 
     /// Summary over completed runs; `None` if no run completed.

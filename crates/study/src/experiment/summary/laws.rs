@@ -14,6 +14,7 @@ use crate::experiment::summary::law_line::LawLine;
 use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawTest};
 use crate::experiment::summary::points::{AxisRole, PointStore, by_size};
 use crate::experiment::summary::verdict::{FEW_CURVES, GuntherPrediction, Verdicts};
+use crate::scaling::ranks;
 use crate::scaling::shapes::judgement::CurveShape;
 
 /// A curve needs this many team sizes to be compared with the laws.
@@ -34,11 +35,10 @@ pub struct ValueRange {
 
 impl ValueRange {
     fn of(values: impl Iterator<Item = f64>) -> Option<ValueRange> {
-        let mut values: Vec<f64> = values.filter(|value| value.is_finite()).collect();
-        values.sort_by(f64::total_cmp);
-        let low = *values.first()?;
-        let high = *values.last()?;
-        let median = f64::midpoint(values[(values.len() - 1) / 2], values[values.len() / 2]);
+        let values: Vec<f64> = values.filter(|value| value.is_finite()).collect();
+        let low = values.iter().copied().min_by(f64::total_cmp)?;
+        let high = values.iter().copied().max_by(f64::total_cmp)?;
+        let median = ranks::median(&values)?;
         Some(ValueRange { low, median, high })
     }
 }

@@ -119,8 +119,8 @@ fn longest_latency_s(demonstrations: &[&Demonstration]) -> f64 {
     if latencies.len() < MIN_CALLS {
         return 0.0;
     }
-    latencies.sort_by(f64::total_cmp);
-    latencies[(latencies.len() as f64 * LONGEST_QUANTILE) as usize]
+    let index = (latencies.len() as f64 * LONGEST_QUANTILE) as usize;
+    stats::nth_smallest(&mut latencies, index).unwrap_or(0.0)
 }
 
 /// The log standard deviations of the latency among similar calls of one agent.

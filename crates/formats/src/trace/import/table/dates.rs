@@ -9,6 +9,7 @@ use super::durations::SHORTEST_MEDIAN_CALL;
 use super::map::{Map, StepField, TimeNotation};
 use crate::engine::{SortedMap, Time};
 use crate::problem::{Note, TimeUnit};
+use crate::scaling::stats::lower_median;
 use crate::table::local_time::{self, DAY, DateOrder};
 use crate::table::timestamp::Instant;
 use crate::table::{CellValue, DataTable, ImportContext};
@@ -303,6 +304,5 @@ fn seconds_of_day(cell: &CellValue) -> Option<f64> {
 /// Returns the median of the positive values.
 fn median_of_positive(mut values: Vec<f64>) -> Option<f64> {
     values.retain(|value| *value > 0.0);
-    values.sort_by(f64::total_cmp);
-    values.get(values.len().checked_sub(1)? / 2).copied()
+    lower_median(&mut values)
 }

@@ -7,6 +7,7 @@ use super::requests::TimedRow;
 use super::sendings::tokens;
 use crate::engine::{SortedSet, Time};
 use crate::problem::{Note, plural};
+use crate::scaling::stats::nth_smallest;
 use crate::table::ImportContext;
 use crate::trace::import::spans::cached::is_faster_than_any_model;
 use crate::trace::import::spans::key_words::{has_any, words};
@@ -86,8 +87,8 @@ pub(super) fn warn_of_slow_replies(source: &MappedTable<'_>, calls: &[AnsweredCa
     }
     let plausible_calls = calls.iter().filter(|call| !is_faster_than_any_model(call.tokens[1], call.duration));
     let mut paces: Vec<f64> = plausible_calls.map(AnsweredCall::pace).collect();
-    paces.sort_unstable_by(f64::total_cmp);
-    let Some(&fast_pace) = paces.get(paces.len() / FAST_CALL_DIVISOR) else { return };
+    let fast_calls = paces.len() / FAST_CALL_DIVISOR;
+    let Some(fast_pace) = nth_smallest(&mut paces, fast_calls) else { return };
 
     let limit = SLOWEST_PACE.max(SLOW_FACTOR * fast_pace);
     let slow_calls = calls.iter().filter(|call| call.pace() > limit);

@@ -6,7 +6,7 @@
 use crate::engine::math;
 use crate::prediction::calibration::habits::tally::Tally;
 use crate::prediction::calibration::{Demonstration, input_tokens, latency_curve};
-use crate::scaling::stats::squared_deviations;
+use crate::scaling::stats::{nth_smallest, squared_deviations};
 use crate::scenario::learned_profile::run_effect::log_latency;
 use crate::team::{CallModel, RecordedCall};
 
@@ -53,8 +53,8 @@ fn longest_reply_s(runs: &[&Demonstration], tokens_per_second: f64) -> Option<f6
     let long_replies = calls.clone().filter(|call| call.files >= LONG_REPLY_FILES);
     let mut latencies: Vec<f64> = long_replies.map(|call| call.latency_s).collect();
     if latencies.len() >= MIN_LONG_REPLIES && calls.clone().any(|call| call.is_truncated) {
-        latencies.sort_by(f64::total_cmp);
-        return Some(latencies[(latencies.len() as f64 * CAP_QUANTILE) as usize]);
+        let index = (latencies.len() as f64 * CAP_QUANTILE) as usize;
+        return nth_smallest(&mut latencies, index);
     }
     (tokens_per_second > 0.0).then(|| f64::from(limit) / tokens_per_second)
 }

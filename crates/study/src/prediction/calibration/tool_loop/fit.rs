@@ -7,7 +7,7 @@
 
 use crate::engine::{Dist, ROUNDING_ERROR, math};
 use crate::prediction::calibration::tool_loop::session::{InputMeans, LoggedSession, TaskMeans, total};
-use crate::scaling::stats::{self, quantile};
+use crate::scaling::stats;
 use crate::team::tool_loop::{LoopContext, LoopUsage, ToolLoop, lognormal_factor};
 use crate::trace::TokenUsage;
 
@@ -177,9 +177,8 @@ fn median_of(values: Vec<f64>) -> f64 {
     quantile_of(values, 0.5)
 }
 
-fn quantile_of(mut values: Vec<f64>, share: f64) -> f64 {
-    values.sort_by(f64::total_cmp);
-    quantile(&values, share)
+fn quantile_of(values: Vec<f64>, share: f64) -> f64 {
+    stats::quantile_of(values, share).unwrap_or(0.0)
 }
 
 /// Returns the agent with a head start: its first call has `tokens` more input, all of it cached. The growth of the
