@@ -2,7 +2,9 @@
 
 use std::fmt::Write as _;
 
-use crate::experiment::sweep::fingerprint::sha256;
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use sha2::{Digest as _, Sha256};
+
 use crate::problem::is_obeyed;
 
 /// The parts that a script adds to a page.
@@ -21,7 +23,7 @@ impl PageScript {
     pub(crate) fn new(code: &str, style: &'static str, json: &str) -> PageScript {
         let json = escaped_json(json);
         PageScript {
-            policy: format!("; script-src 'sha256-{}'", hex_to_base64(&sha256(code.as_bytes()))),
+            policy: format!("; script-src 'sha256-{}'", BASE64_STANDARD.encode(Sha256::digest(code.as_bytes()))),
             style,
             elements: format!(
                 "<script type=\"application/json\" id=\"sweep\">{json}</script>\n<script type=\"module\">{code}</script>\n"
@@ -41,25 +43,6 @@ fn escaped_json(json: &str) -> String {
         } else {
             text.push(c);
         }
-    }
-    text
-}
-
-fn hex_to_base64(hex: &str) -> String {
-    const ALPHABET: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-
-    // Three hexadecimal digits hold twelve bits, as do two characters of Base64.
-    let digits: Vec<usize> = hex.chars().filter_map(|c| c.to_digit(16)).map(|digit| digit as usize).collect();
-    let mut text = String::new();
-    for group in digits.chunks(3) {
-        let bits = (0..3).fold(0, |bits, place| 16 * bits + group.get(place).copied().unwrap_or(0));
-        text.push(char::from(ALPHABET[bits / 64]));
-        if group.len() > 1 {
-            text.push(char::from(ALPHABET[bits % 64]));
-        }
-    }
-    while !text.len().is_multiple_of(4) {
-        text.push('=');
     }
     text
 }

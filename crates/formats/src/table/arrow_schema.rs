@@ -3,6 +3,9 @@
 //! Parquet has no type for durations. pandas, Polars and pyarrow store them as plain integers, and record the unit in
 //! an Arrow schema in the footer. That schema is a `FlatBuffers` message in base64.
 
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD_PAD_INDIFFERENT;
+
 use crate::problem::TimeUnit;
 
 /// The key of the schema among the metadata of the file.
@@ -28,7 +31,7 @@ const DURATION: u8 = 18;
 /// Returns the name and the unit of each column of durations, or `None` if the schema is damaged. The name of a nested
 /// column is its path, joined by dots.
 pub(super) fn durations(encoded: &[u8]) -> Option<Vec<(String, TimeUnit)>> {
-    let decoded = from_base64(encoded)?;
+    let decoded = STANDARD_PAD_INDIFFERENT.decode(encoded).ok()?;
     let (_length, message) = decoded.strip_prefix(&CONTINUATION).unwrap_or(&decoded).split_first_chunk::<4>()?;
     let schema = Table::referenced_at(message, 0)?.table(MESSAGE_HEADER)?;
 
@@ -63,23 +66,6 @@ fn duration_unit(duration: Table<'_>) -> Option<TimeUnit> {
         Some(3) => Some(TimeUnit::Nanosecond),
         Some(_) => None,
     }
-}
-
-fn from_base64(text: &[u8]) -> Option<Vec<u8>> {
-    const DIGITS: &[u8] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-
-    let mut bytes = Vec::new();
-    let mut bits = 0_u32;
-    let mut bit_count = 0;
-    for letter in text.iter().take_while(|letter| **letter != b'=') {
-        bits = (bits << 6) | DIGITS.iter().position(|digit| digit == letter)? as u32;
-        bit_count += 6;
-        if bit_count >= 8 {
-            bit_count -= 8;
-            bytes.push((bits >> bit_count) as u8);
-        }
-    }
-    Some(bytes)
 }
 
 /// A table of `FlatBuffers`. It starts with the distance back to a list of the offsets of its fields.

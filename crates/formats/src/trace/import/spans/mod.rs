@@ -61,6 +61,12 @@ mod untimed;
 pub(super) mod usage;
 mod workers;
 
+use std::fmt::Write as _;
+
+use base64::Engine as _;
+use base64::alphabet::STANDARD;
+use base64::engine::general_purpose::{GeneralPurpose, NO_PAD};
+
 use self::dialects::SpanField;
 pub(super) use self::sniff::KeyShape;
 pub(super) use self::span::Span;
@@ -404,31 +410,15 @@ pub(super) fn id(text: &str) -> String {
     if text.bytes().all(|byte| byte == b'0') { String::new() } else { text.to_ascii_lowercase() }
 }
 
+/// Accepts the standard alphabet and the one for URLs.
 fn base64_to_hex(text: &str) -> Option<String> {
-    let mut bits = 0_u32;
-    let mut pending_bits = 0;
+    const DECODER: GeneralPurpose = GeneralPurpose::new(&STANDARD, NO_PAD.with_decode_allow_trailing_bits(true));
+
+    let standard = text.trim_end_matches('=').replace('-', "+").replace('_', "/");
     let mut hex = String::new();
-    for byte in text.trim_end_matches('=').bytes() {
-        let value = match byte {
-            b'A'..=b'Z' => byte - b'A',
-            b'a'..=b'z' => byte - b'a' + 26,
-            b'0'..=b'9' => byte - b'0' + 52,
-            b'+' | b'-' => 62,
-            b'/' | b'_' => 63,
-            _ => return None,
-        };
-
-        // Each letter adds six bits, and each hex digit takes four.
-        bits = ((bits << 6) | u32::from(value)) & 0xffff;
-        pending_bits += 6;
-        while pending_bits >= 4 {
-            pending_bits -= 4;
-            hex.push(char::from_digit((bits >> pending_bits) & 0xf, 16)?);
-        }
+    for byte in DECODER.decode(standard).ok()? {
+        write!(hex, "{byte:02x}").ok()?;
     }
-
-    // The last two or four bits of the text are padding.
-    hex.truncate(hex.len() / 2 * 2);
     Some(hex)
 }
 
@@ -439,6 +429,7 @@ mod tests {
     #[test]
     fn hex_and_base64_spellings_give_the_same_span_id() {
         assert_eq!(id("cqL+9hmOrII="), "72a2fef6198eac82");
+        assert_eq!(id("cqL-9hmOrII="), "72a2fef6198eac82");
         assert_eq!(id("72A2FEF6198EAC82"), "72a2fef6198eac82");
         assert_eq!(id("0x72a2fef6198eac82"), "72a2fef6198eac82");
         assert_eq!(id("YaDoNiV3HZyaMwOstiVaew=="), "61a0e83625771d9c9a3303acb6255a7b");
