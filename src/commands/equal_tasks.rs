@@ -3,14 +3,12 @@
 use std::collections::BTreeMap;
 use std::fmt::Display;
 
-use serde_json::Value;
-
 use crate::architecture::Registry;
 use crate::commands::agent_flag::{AgentFlag, ONLY_ONE_VALUE, invalid};
 use crate::commands::changes::Changes;
 use crate::commands::job::Job;
 use crate::plan::ReadOptions;
-use crate::problem::{Problems, quantity};
+use crate::problem::{Problems, quantity, yaml};
 use crate::scenario::library::{Files, no_files};
 use crate::scenario::{ScenarioFile, argument_values, has_several_values};
 use crate::workload::MAX_TASKS;
@@ -82,7 +80,7 @@ impl EqualTasks {
     /// Starts from a built-in profile of the agents, or from a file that [`EqualTasks::job_with_files`] reads. All other
     /// values apply on top of it.
     pub fn profile(self, name: &str) -> EqualTasks {
-        EqualTasks { profile: Some(Value::from(name).to_string()), ..self }
+        EqualTasks { profile: Some(yaml::quoted(name)), ..self }
     }
 
     /// Sets the time of a task, such as `30s` or `lognormal(median=30s, p95=90s)`.

@@ -2,10 +2,8 @@
 
 use std::path::Path;
 
-use serde_json::Value;
-
 use crate::commands::equal_tasks::PROFILE_KEY;
-use crate::problem::one_line;
+use crate::problem::{one_line, yaml};
 use crate::scenario::library::{self, PROFILES};
 
 /// Returns true if `value` names several profiles, which make an axis.
@@ -42,5 +40,5 @@ fn resolve(name: &str, is_elsewhere: bool) -> Result<String, String> {
     }
     // A scenario takes a name without a dot or a slash for a built-in profile.
     let prefix = if path.contains(['.', '/']) { "" } else { "./" };
-    Ok(Value::from(format!("{prefix}{path}")).to_string())
+    Ok(yaml::quoted(&format!("{prefix}{path}")))
 }

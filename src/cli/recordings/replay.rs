@@ -16,7 +16,7 @@ use crate::cli::input::traces;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, repeat, shell_word};
 use crate::commands::{Answer, Changes, Job, Question, Questions, Studies};
 use crate::prediction::what_if::{Purpose, Reading, SavedScenario};
-use crate::problem::{Note, one_line};
+use crate::problem::{Note, one_line, yaml};
 use crate::report::document::Document;
 use crate::report::render::table::joined_csv;
 use crate::report::sweeps::sweep_page::Provenance;
@@ -75,7 +75,7 @@ fn save(console: &Console, options: &ReplayCommand, path: &Path) -> CommandResul
     let stem = path.file_stem().unwrap_or_default().to_string_lossy();
     let file = recording.scenario.with_sizes()?;
     // A setting is parsed as YAML, so a name such as `2027` needs quotes to remain text.
-    let quoted_name = serde_json::Value::from(&*stem).to_string();
+    let quoted_name = yaml::quoted(&stem);
     let renamed = file.with(&[("name".to_owned(), quoted_name)])?;
     let saved = SavedScenario::new(&apply_overrides(console, renamed, options)?, &stem)?;
 

@@ -23,7 +23,7 @@ use crate::experiment::baseline::requests::{RequestComparison, Tolerances, compa
 use crate::experiment::baseline::run::{RunComparison, RunRecord};
 use crate::experiment::baseline::{BaselineDetails, BaselineKind, Overall, RunTimes, ScenarioSource};
 use crate::prediction::what_if::RunPicker;
-use crate::problem::Note;
+use crate::problem::{Note, yaml};
 use crate::scenario::{BuiltIns, PriceFile, ScenarioFile, UsedBuiltIns};
 use crate::team::prices::ModelPrices;
 use crate::trace::ledger::Ledger;
@@ -150,7 +150,7 @@ impl BaselineInput {
         }
         // The name finds the baseline, so it must not depend on the mapping.
         if again.name() != input.name() {
-            again.file = again.file.with(&[("name".to_owned(), serde_json::Value::from(input.name()).to_string())])?;
+            again.file = again.file.with(&[("name".to_owned(), yaml::quoted(input.name()))])?;
         }
         Ok(again)
     }

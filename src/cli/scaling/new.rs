@@ -7,6 +7,7 @@ use clap::ArgMatches;
 
 use crate::cli::scaling::new_job;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, shell_word};
+use crate::problem::yaml;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::scenario::ScenarioFile;
 use crate::scenario::library::{self, SCENARIOS};
@@ -108,7 +109,7 @@ fn find_starter(name: &str) -> Option<&'static Starter> {
 /// Quotes a name that YAML would not read as that text, such as `2027` or `a: b`.
 fn quoted_if_needed(name: &str) -> String {
     let is_plain = ScenarioFile::setting("name", name).is_ok_and(|(_, value)| value.text() == Some(name));
-    if is_plain { name.to_owned() } else { serde_json::Value::from(name).to_string() }
+    if is_plain { name.to_owned() } else { yaml::quoted(name) }
 }
 
 /// Returns the text of a scenario with its `name:` line set to the stem of `path`.

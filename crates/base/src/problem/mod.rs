@@ -12,6 +12,8 @@ pub mod quantity;
 pub mod suggest;
 mod time_unit;
 mod word_list;
+#[doc(hidden)]
+pub mod yaml;
 
 use std::fmt;
 

@@ -4,6 +4,7 @@
 use std::fmt::Write;
 
 use crate::problem::quantity::{self, duration};
+use crate::problem::yaml::quoted;
 use crate::problem::{Problems, TimeUnit};
 use crate::scaling::Proportion;
 use crate::table::SourceFile;
@@ -66,7 +67,6 @@ impl SummaryFigures {
 
     /// Returns the profile as a file for scenarios. `source` names the table.
     pub fn to_yaml(&self, name: &str, source: &str) -> String {
-        let quoted = |text: &str| serde_json::Value::from(text).to_string();
         let seconds = self.seconds_per_attempt();
         let mut text = format!("name: {}\norigin: {}\n", quoted(name), quoted(source));
         text += "# Mean: hours of the agents over attempts, waiting included. Spread: assumed.\n";

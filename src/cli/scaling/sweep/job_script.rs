@@ -8,8 +8,8 @@ use std::path::Path;
 
 use crate::cli::args::{Engine, SweepArgs};
 use crate::cli::terminal::console::{CommandResult, Console, shell_os_word, shell_word, words_without};
-use crate::cli::terminal::safe_output;
 use crate::experiment::Sweep;
+use crate::problem::yaml;
 
 pub(super) fn print(
     console: &Console,
@@ -108,15 +108,7 @@ fn for_github(text: &str) -> String {
 
 /// Quotes the path of a folder for YAML in a GitHub workflow, if it needs quotes.
 fn yaml_text(path: &Path) -> String {
-    let text = path.to_string_lossy();
-    let is_plain = text.starts_with(|c: char| c.is_ascii_alphanumeric())
-        && text.chars().all(|c| c.is_ascii_alphanumeric() || "-_./".contains(c));
-    if is_plain {
-        text.into_owned()
-    } else {
-        // A JSON string is also a valid YAML string.
-        for_github(&safe_output::json(&serde_json::Value::from(&*text).to_string()))
-    }
+    for_github(&yaml::scalar(&path.to_string_lossy()))
 }
 
 /// Returns a Kubernetes job with one pod per shard. The merge command appears only in a comment.

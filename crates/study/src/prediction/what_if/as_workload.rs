@@ -12,7 +12,7 @@ use crate::experiment::advice::Mismatch;
 use crate::prediction::what_if::coding_session::{CodingSession, is_delegated};
 use crate::prediction::what_if::recorded_scenario::mean;
 use crate::prediction::what_if::{WhatIf, learned_policy};
-use crate::problem::Problems;
+use crate::problem::{Problems, yaml};
 use crate::scenario::{Node, ScenarioFile, TEAM_SIZE, to_yaml};
 use crate::trace::replay::replay;
 use crate::trace::{Bill, Trace};
@@ -377,7 +377,7 @@ impl SavedScenario {
             if wanted == companion_name { Ok(bytes.clone()) } else { Err("there is no other file".to_owned()) }
         }));
         // A setting takes its value as source text, so the name is quoted.
-        let quoted_name = serde_json::Value::from(name.as_str()).to_string();
+        let quoted_name = yaml::quoted(&name);
         let renamed = with_companion.with(&[(key.to_owned(), quoted_name)])?;
         Ok(SavedScenario { yaml: to_yaml(renamed.root()), companion: Some((name, contents)) })
     }

@@ -14,7 +14,7 @@ use crate::prediction::what_if::as_workload::error;
 use crate::prediction::what_if::reading::{Purpose, Reading};
 use crate::prediction::what_if::recorded_scenario::{FILE, scenario_name};
 use crate::prediction::what_if::{Reproduction, WhatIf, real_run};
-use crate::problem::{Note, Problem, Problems, one_line, plural};
+use crate::problem::{Note, Problem, Problems, one_line, plural, yaml};
 use crate::scenario::library::Files;
 use crate::scenario::{BuiltIns, Node, PriceFile, RecordedRuns, ScenarioFile, TEAM_SIZE};
 use crate::trace::attempts::AttemptLog;
@@ -392,7 +392,7 @@ impl RunPicker {
         let mut file = workflow_scenario(name, &Arc::new(runs), prices)?;
         if self.is_for_baseline() && !self.counts.is_application() {
             // A log finds its stored baseline by this name, whether or not it is read as a pool.
-            let quoted_name = serde_json::Value::from(scenario_name(&self.picked()[0])).to_string();
+            let quoted_name = yaml::quoted(&scenario_name(&self.picked()[0]));
             file = file.with(&[("name".to_owned(), quoted_name)])?;
         }
 

@@ -6,6 +6,7 @@
 use serde_json::{Map, Value};
 
 use super::ScenarioFile;
+use crate::problem::yaml;
 use crate::scenario::axes::Axis;
 use crate::scenario::default_profile::TEAM_PROFILE;
 use crate::scenario::profile_chain::ProfileChain;
@@ -45,7 +46,7 @@ impl ScenarioFile {
         let mut settings = vec![
             ("prices".to_owned(), Value::from(common.clone()).to_string()),
             // Another setting of this key would otherwise apply after its section.
-            ("prices.model".to_owned(), Value::from(model).to_string()),
+            ("prices.model".to_owned(), yaml::quoted(model)),
         ];
         for (path, prices) in inner_sections {
             settings.push((path, Value::from(with_kept_keys(common.clone(), &prices)).to_string()));

@@ -2,22 +2,16 @@
 
 use std::fmt::Write as _;
 
-use serde_json::Value;
-
-use crate::problem::one_line;
+use crate::problem::{one_line, yaml};
 use crate::scenario::syntax::node::{Node, NodeKind};
 
-/// Characters that YAML allows only as escapes, besides control characters.
-const UNPRINTABLE: [char; 3] = ['\u{feff}', '\u{fffe}', '\u{ffff}'];
-
 pub(super) fn printable(text: &str) -> String {
-    one_line(text).replace(UNPRINTABLE, "")
+    one_line(text).replace(yaml::UNPRINTABLE, "")
 }
 
-/// Quotes a text for YAML. It uses JSON's syntax, which YAML accepts.
+/// Quotes a text of a plan for YAML, with spaces in place of line breaks and other control characters.
 pub(super) fn quoted(text: &str) -> String {
-    let json = Value::from(one_line(text)).to_string();
-    UNPRINTABLE.iter().fold(json, |json, &c| json.replace(c, &format!("\\u{:x}", u32::from(c))))
+    yaml::quoted(&one_line(text))
 }
 
 /// Returns each line with the top-level key that it belongs to.
@@ -54,17 +48,11 @@ pub(crate) fn with_changes(yaml: &str, before: &Node, after: &Node) -> String {
         } else {
             let _ = writeln!(text, "{}:", key.name);
             for (key, value) in value.entries() {
-                let _ = writeln!(text, "  {}: {}", yaml_key(&key.name), to_flow_style(value));
+                let _ = writeln!(text, "  {}: {}", yaml::scalar(&one_line(&key.name)), to_flow_style(value));
             }
         }
     }
     text
-}
-
-/// Returns a key as YAML, in quotes unless it is a plain word.
-fn yaml_key(key: &str) -> String {
-    let is_plain = key.starts_with(char::is_alphabetic) && key.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
-    if is_plain { key.to_owned() } else { quoted(key) }
 }
 
 /// Returns a value in YAML's one-line flow style, such as `{ a: [1, 2] }`.
@@ -73,8 +61,9 @@ fn to_flow_style(node: &Node) -> String {
         NodeKind::Text(text) => quoted(text),
         NodeKind::List(items) => format!("[{}]", items.iter().map(to_flow_style).collect::<Vec<_>>().join(", ")),
         NodeKind::Map(entries) => {
-            let entries =
-                entries.iter().map(|(key, value)| format!("{}: {}", yaml_key(&key.name), to_flow_style(value)));
+            let entries = entries
+                .iter()
+                .map(|(key, value)| format!("{}: {}", yaml::scalar(&one_line(&key.name)), to_flow_style(value)));
             format!("{{ {} }}", entries.collect::<Vec<_>>().join(", "))
         }
         scalar => scalar.to_string(),

@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use crate::problem::{Problem, Problems};
+use crate::problem::{Problem, Problems, yaml};
 use crate::scaling::recalibration::TeamGroup;
 use crate::scenario::Node;
 
@@ -20,7 +20,7 @@ pub(super) fn write(text: &mut String, teams: &[TeamGroup]) -> std::fmt::Result 
     for TeamGroup { architecture, name, speedups } in teams {
         let pairs: Vec<String> =
             speedups.iter().map(|(recorded, simulated)| format!("[{recorded}, {simulated}]")).collect();
-        let [architecture, name] = [architecture, name].map(|text| serde_json::Value::from(text.as_str()).to_string());
+        let [architecture, name] = [architecture, name].map(|text| yaml::quoted(text));
         writeln!(text, "  - {{ architecture: {architecture}, group: {name}, speedups: [{}] }}", pairs.join(", "))?;
     }
     Ok(())

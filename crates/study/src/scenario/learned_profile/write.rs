@@ -6,6 +6,7 @@
 use std::fmt::Write;
 
 use crate::problem::plural;
+use crate::problem::yaml::quoted;
 use crate::scenario::learned_profile::habits;
 use crate::scenario::learned_profile::model::{
     DEFAULT_LEAD_LATENCY_S, LEAD_CALL_SIGMA, LearnedProfile, ModelPart, SamplingMethod, VERSION,
@@ -261,9 +262,4 @@ fn write_call(text: &mut String, recorded: &RecordedCall) -> std::fmt::Result {
     }
     let RecordedCall { latency_s, tests, tests_s, output_tokens, common_files, .. } = recorded;
     writeln!(text, "{latency_s},{tests},{tests_s},{output_tokens},{common_files}]")
-}
-
-/// Returns a text as a quoted YAML scalar.
-fn quoted(text: &str) -> String {
-    serde_json::Value::from(text).to_string()
 }

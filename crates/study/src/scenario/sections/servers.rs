@@ -1,7 +1,7 @@
 //! Reads, writes and checks the key `servers`, which lists the model servers that calls share.
 
 use crate::engine::SortedSet;
-use crate::problem::{Problems, one_line};
+use crate::problem::{Problems, one_line, yaml};
 use crate::scaling::shared_server::SharedServer;
 use crate::scenario::keys::profile::{CONTENTION, SLOTS};
 use crate::scenario::keys::{Expects, Section, key, section};
@@ -48,7 +48,7 @@ pub fn servers_text(servers: &[ServerSpec]) -> String {
 fn server_text(ServerSpec { model, server }: &ServerSpec) -> String {
     let mut fields = Vec::new();
     if let Some(model) = model.as_deref() {
-        fields.push(format!("model: {}", serde_json::Value::from(model)));
+        fields.push(format!("model: {}", yaml::quoted(model)));
     }
     if let Some(slots) = server.slots {
         fields.push(format!("slots: {slots}"));

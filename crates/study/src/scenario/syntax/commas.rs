@@ -1,5 +1,6 @@
 //! Commas inside a distribution, which YAML takes for separators within `[ ]` and `{ }`.
 
+use crate::problem::yaml;
 use crate::scenario::syntax::distribution::FAMILIES;
 use crate::scenario::syntax::node::{Node, NodeKind};
 
@@ -62,5 +63,5 @@ pub(in crate::scenario) fn split_values(values: &str) -> Vec<&str> {
 /// Quotes a complete distribution, and leaves any other item as it is.
 fn quote_distribution(item: &str) -> String {
     let is_whole = is_distribution(item.trim()) && item.trim().ends_with(')');
-    if is_whole { serde_json::Value::from(item.trim()).to_string() } else { item.to_owned() }
+    if is_whole { yaml::quoted(item.trim()) } else { item.to_owned() }
 }

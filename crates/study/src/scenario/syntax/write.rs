@@ -2,12 +2,11 @@
 
 use std::fmt::Write as _;
 
+use crate::problem::yaml::scalar;
 use crate::scenario::syntax::node::{Node, NodeKind};
 
 /// Longest map or list that shares a line with its key.
 const MAX_INLINE: usize = 80;
-/// Words that some YAML parsers do not read as text.
-const RESERVED: [&str; 12] = ["true", "false", "null", "yes", "no", "on", "off", "y", "n", "nan", "inf", "infinity"];
 
 /// Returns a document with one line for each short value and for each item of a long list.
 #[doc(hidden)]
@@ -50,23 +49,4 @@ fn inline(node: &Node) -> String {
         }
         other => other.to_string(),
     }
-}
-
-/// Quotes a text unless it is a simple word.
-fn scalar(text: &str) -> String {
-    let is_word = text.starts_with(|first: char| first.is_ascii_alphabetic())
-        && text.chars().all(|c| c.is_ascii_alphanumeric() || "_-./".contains(c));
-    if is_word && !RESERVED.contains(&text.to_lowercase().as_str()) {
-        return text.to_owned();
-    }
-
-    let mut quoted = String::from('"');
-    for c in text.chars() {
-        match c {
-            '"' | '\\' => quoted.extend(['\\', c]),
-            _ if c == ' ' || c.is_ascii_graphic() || c.is_alphanumeric() => quoted.push(c),
-            _ => _ = write!(quoted, "\\U{:08x}", u32::from(c)),
-        }
-    }
-    quoted + "\""
 }

@@ -4,6 +4,7 @@
 //! of a workload were stated.
 
 use crate::problem::Note;
+use crate::problem::yaml::quoted;
 use crate::scenario::checks::unused_keys::is_given;
 use crate::scenario::resolver::{Resolver, ScenarioDocument};
 use crate::scenario::syntax::node::Node;
@@ -62,10 +63,6 @@ fn flow_yaml(node: &Node) -> String {
 
     let entries = node.entries().iter().map(|(key, value)| format!("{}: {}", quoted(&key.name), flow_yaml(value)));
     format!("{{ {} }}", entries.collect::<Vec<_>>().join(", "))
-}
-
-fn quoted(text: &str) -> String {
-    serde_json::Value::from(text).to_string()
 }
 
 /// Points out a common size beside tasks that have their own times, for agents that make one call per task.

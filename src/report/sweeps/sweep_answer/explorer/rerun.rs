@@ -3,9 +3,8 @@
 //! It is the command of the sweep without the options that define the conditions, followed by an `--axis` with a
 //! single value for each of them. Appending would not be enough, because a flag with a list beats `--axis`.
 
-use serde_json::Value;
-
 use crate::experiment::sweep::label;
+use crate::problem::yaml;
 use crate::report::render::shell::shell_word;
 use crate::report::sweeps::sweep_answer::explorer::data::Rerun;
 use crate::report::sweeps::sweep_answer::explorer::grid::Grid;
@@ -145,5 +144,5 @@ fn to_yaml(value: &Node) -> String {
 
 fn scalar(text: &str) -> String {
     let is_other_type = text.parse::<f64>().is_ok() || matches!(text, "true" | "false" | "null");
-    if is_plain(text) && !is_other_type { text.to_owned() } else { Value::from(text).to_string() }
+    if is_plain(text) && !is_other_type { text.to_owned() } else { yaml::quoted(text) }
 }

@@ -1,10 +1,8 @@
 //! Writes the file of a profile that was learned from a log of calls.
 
-use serde_json::Value;
-
 use crate::prediction::calibration::calls::times::rounded;
 use crate::prediction::calibration::calls::{CallPrices, CallProfile, PriceSource};
-use crate::problem::plural;
+use crate::problem::{plural, yaml};
 
 impl CallProfile {
     /// Returns the profile as commented YAML.
@@ -20,17 +18,17 @@ impl CallProfile {
         let mut lines = vec![
             format!("# Learned from {attempts}. Each {noun} is one attempt at a task, and {means}."),
             format!("# A log does not show {unseen}, or how the provider behaves at a higher load."),
-            format!("name: {}", Value::from(name)),
-            format!("origin: {}", Value::from(origin)),
+            format!("name: {}", yaml::quoted(name)),
+            format!("origin: {}", yaml::quoted(origin)),
             format!(
                 "latency:   # {times}: {}s on average, and 95 % within {}s",
                 rounded(self.mean_seconds),
                 rounded(self.p95_seconds)
             ),
-            format!("  task: {}", Value::from(self.latency.as_str())),
+            format!("  task: {}", yaml::quoted(&self.latency)),
         ];
         let lead_time = self.rates.as_ref().and_then(|rates| rates.lead_time.as_deref());
-        lines.extend(lead_time.map(|time| format!("  idle: {}   # the calls of a lead", Value::from(time))));
+        lines.extend(lead_time.map(|time| format!("  idle: {}   # the calls of a lead", yaml::quoted(time))));
         lines.push(format!(
             "error_rate: {}   # {} of {attempts} failed",
             self.rounded_error_rate(),
@@ -92,7 +90,7 @@ impl CallProfile {
     fn price_line(&self, prices: &CallPrices) -> String {
         let source = match &prices.source {
             PriceSource::Model(model) => {
-                return format!("prices: {{ model: {} }}   # its list prices", Value::from(model.as_str()));
+                return format!("prices: {{ model: {} }}   # its list prices", yaml::quoted(model));
             }
             PriceSource::MeanListPrices => "the mean list prices of these calls",
             PriceSource::StatedCosts => "the log's own costs",
