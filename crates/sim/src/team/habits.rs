@@ -1,4 +1,4 @@
-//! The values of habits, and their names in files.
+//! Habits: the few dozen numbers from which the replies of an agent are drawn, and their names in files.
 
 use crate::team::learned_policy::CallModel;
 
