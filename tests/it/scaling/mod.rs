@@ -2,5 +2,6 @@
 
 mod closeness;
 mod fit_coverage;
+mod order_statistics;
 mod same_law;
 mod shapes;
