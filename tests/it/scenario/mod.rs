@@ -16,6 +16,7 @@ mod published_consistency;
 mod published_quality;
 mod published_reading;
 mod published_teams;
+mod quoting;
 mod spellings;
 mod studies;
 mod workload;
