@@ -1,4 +1,5 @@
-//! Progress with rate and remaining time: a bar on a terminal, otherwise a line every ten seconds.
+//! Progress with rate and remaining time: a bar on a terminal, otherwise a line every ten seconds. The first line comes
+//! earlier if it can offer a way to shorten a long wait.
 
 use std::io::{IsTerminal, Write};
 use std::sync::Mutex;
@@ -88,7 +89,8 @@ impl Progress {
         let Some(last_line) = &self.last_line else { return };
         // If the lock is taken, another thread is already writing a line.
         let Ok(mut last_line) = last_line.try_lock() else { return };
-        if last_line.elapsed() >= LINE_INTERVAL {
+        let is_first_offer = *last_line == self.started && !self.bar.prefix().is_empty();
+        if is_first_offer || last_line.elapsed() >= LINE_INTERVAL {
             *last_line = Instant::now();
             self.print_line();
         }
