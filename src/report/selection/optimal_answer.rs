@@ -354,6 +354,9 @@ fn describe_larger_teams(result: &OptimalResult, larger: LargerTeams) -> String 
                 number::seconds(seconds)
             )
         }
+        LargerTeams::ArrivesTooLate(seconds) => {
+            format!("The last task arrives after about {}, so no size is fast enough.", number::seconds(seconds))
+        }
         LargerTeams::NoMoreTasks => {
             "Larger teams are unlikely to help, because no more tasks can run at once.".to_owned()
         }

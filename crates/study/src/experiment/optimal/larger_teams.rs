@@ -1,8 +1,8 @@
 //! Decides whether teams beyond the searched sizes are worth trying.
 
 use crate::experiment::advice::{AdviceGoal, COMPLETING, TimeMetric};
-use crate::experiment::optimal::{CandidateTeam, Objective, OptimalResult, TeamStanding};
-use crate::experiment::work_bounds::{TaskWeight, WorkBounds};
+use crate::experiment::optimal::{CandidateTeam, Objective, OptimalResult, TeamStanding, is_stream};
+use crate::experiment::work_bounds::{TaskWeight, WorkBounds, planned};
 use crate::record::IncidentKind;
 use crate::scenario::{Leads, Node, ScenarioFile, TEAM_SIZE, least_width};
 use crate::simulation::Scenario;
@@ -31,11 +31,13 @@ pub enum LargerTeams {
     TooSerial(f64),
     /// The critical path takes this many seconds, which is beyond the deadline.
     PathTooLong(f64),
+    /// The last task arrives after this many seconds, which is beyond the deadline.
+    ArrivesTooLate(f64),
     /// No team is on time, and the largest has an agent for every task that can run.
     NoMoreTasks,
     /// No team is on time, and the last doubling of the size gained too little.
     LevelledOff,
-    /// A team is advised, and the times have stopped falling at a rate limit.
+    /// The times have stopped falling at a rate limit.
     RateLimited,
 }
 
@@ -46,6 +48,19 @@ struct JobLimits {
     /// The size that has at most half the workers of the largest team.
     half_size: u32,
     times: Option<JobTimes>,
+    /// The mean time at which the last task arrives, if that can explain why no team is on time.
+    last_arrival: Option<f64>,
+}
+
+/// Returns the mean number of seconds until the last task of a run arrives.
+fn mean_last_arrival(scenario: &Scenario) -> f64 {
+    let mut sum = 0.0;
+    let mut draws = 0;
+    for drawn in planned(scenario) {
+        sum += drawn.graph.tasks().iter().map(|task| task.release.as_secs()).fold(0.0, f64::max);
+        draws += 1;
+    }
+    sum / f64::from(draws)
 }
 
 /// Returns half the size of a team, or less if that leaves it over half its workers, as in a small hierarchy.
@@ -92,7 +107,7 @@ impl JobLimits {
         let scenarios: Vec<Scenario> =
             variants.filter_map(|variant| file?.at(&variant.at(&[(TEAM_SIZE, &size)])).ok()).collect();
         let Some((first, others)) = scenarios.split_first() else {
-            return JobLimits { useful_size: result.width, half_size: largest / 2, times: None };
+            return JobLimits { useful_size: result.width, half_size: largest / 2, times: None, last_arrival: None };
         };
 
         let leads: Vec<Leads> = scenarios.iter().map(Leads::of_team).collect();
@@ -100,15 +115,21 @@ impl JobLimits {
             .and_then(|width| leads.iter().map(|leads| u64::from(leads.smallest_team(width as u32))).min());
         let half_size = leads.iter().map(|leads| half_of(*leads, largest)).max().unwrap_or(largest / 2);
 
-        let needs_times = result.best.is_none() && result.time() == TimeMetric::Makespan;
-        if !needs_times || result.question.on_time < MIN_SHARE_FOR_BOUNDS {
-            return JobLimits { useful_size, half_size, times: None };
+        let mut limits = JobLimits { useful_size, half_size, times: None, last_arrival: None };
+        if result.best.is_some() || result.question.on_time < MIN_SHARE_FOR_BOUNDS {
+            return limits;
         }
-        let times = JobTimes::new(first).filter(|&times| {
-            others.iter().all(|other| JobTimes::new(other) == Some(times))
-                && result.teams.iter().all(|team| times.bound(team))
-        });
-        JobLimits { useful_size, half_size, times }
+
+        if result.time() == TimeMetric::Makespan {
+            limits.times = JobTimes::new(first).filter(|&times| {
+                others.iter().all(|other| JobTimes::new(other) == Some(times))
+                    && result.teams.iter().all(|team| times.bound(team))
+            });
+        }
+        if result.response_limit().is_none() && file.is_some_and(is_stream) {
+            limits.last_arrival = scenarios.iter().map(mean_last_arrival).reduce(f64::min);
+        }
+        limits
     }
 
     /// Limits a wanted size to the useful ones. Returns `None` if the `largest` size tried has reached that limit.
@@ -191,6 +212,11 @@ impl OptimalResult {
         if self.teams.iter().any(|team| team.standing == TeamStanding::Dear) {
             return None;
         }
+        if let Some(arrival) = limits.last_arrival
+            && arrival >= deadline
+        {
+            return Some(LargerTeams::ArrivesTooLate(arrival));
+        }
         if let Some(JobTimes { span, serial, .. }) = limits.times
             && span > deadline * (1.0 + SLACK)
         {
@@ -225,10 +251,12 @@ impl OptimalResult {
         let is_small_gain = last_gain <= AdviceGoal::default().time_tolerance * shortest;
         // A limit on the response time is about single tasks, which the times of the runs do not show.
         let stays_late = self.response_limit().is_some() || reached - REMAINING_GAIN_FACTOR * last_gain > deadline;
-        Some(if is_small_gain && stays_late {
-            LargerTeams::LevelledOff
-        } else {
+        Some(if !is_small_gain || !stays_late {
             LargerTeams::MayBeOnTime { offer, needed }
+        } else if self.hits_rate_limit(largest) {
+            LargerTeams::RateLimited
+        } else {
+            LargerTeams::LevelledOff
         })
     }
 
