@@ -9,7 +9,7 @@
 use crate::experiment::advice::AdviceGoal;
 use crate::prediction::forecast::Forecast;
 use crate::report::forecast::words::{advice, label, rough_money, rough_time};
-use crate::report::wording::advice::{ReasonWords, reason_clause, reason_in_words};
+use crate::report::wording::advice::{ReasonWords, reason_clause, reason_with_rival};
 
 /// Returns a sentence each for the advice, the likely range of time and cost, and the reason for the advice. The reason
 /// is left out for a plain chain without a goal.
@@ -31,16 +31,21 @@ fn reason(forecast: &Forecast) -> Option<String> {
     let opening = format!("With a mean of {mean}, it is");
     // These words form a sentence such as "With a mean of 25 min, it is the fastest team other than peers, ...".
     // `eligible` is used if teams with the architecture `peers` were simulated, but may not be advised.
-    let words = ReasonWords { has_prices: team.cost.is_some(), eligible: "team other than peers", opening: &opening };
+    let words = ReasonWords {
+        has_prices: team.cost.is_some(),
+        eligible: "team other than peers",
+        opening: &opening,
+        ..ReasonWords::USUAL
+    };
 
     // If another team lost only because of its lower quality, the sentence names that team instead of the goal.
     if choice.lower_quality.is_some() {
-        return Some(reason_in_words(goal, choice, &|index| describe_rejected_team(forecast, index), words));
+        return Some(reason_with_rival(goal, choice, &|index| describe_rejected_team(forecast, index), words));
     }
     if has_goal {
         return Some(format!("{} ({}).", reason_clause(goal, choice, words), deciding_figures(forecast)));
     }
-    Some(reason_in_words(goal, choice, &|index| compare_mean_times(forecast, index), words))
+    Some(reason_with_rival(goal, choice, &|index| compare_mean_times(forecast, index), words))
 }
 
 /// Describes the team at `index`, which was ruled out for its quality: `4 agents, subagents (mean 20 min)`.

@@ -9,6 +9,7 @@ use crate::problem::plural;
 use crate::report::listed;
 use crate::report::render::number;
 use crate::report::selection::optimal_table::{cost, short_organisation};
+use crate::report::wording::advice::ReasonWords;
 use crate::report::wording::{advice, outcome, team_names};
 use crate::scaling::kim_nelson::End;
 
@@ -168,7 +169,9 @@ impl OptimalWords<'_> {
                 let mut goal = AdviceGoal::default();
                 let puts_price_on_time = question.objective == Objective::CostWithTime;
                 goal.value_of_hour = puts_price_on_time.then_some(SECONDS_PER_HOUR * question.pays.second());
-                advice::reason_with_rival(&goal, &choice, &|index| self.team_with_figures(&result.teams[index]))
+                let may_omit_faster_teams = matches!(self.larger_teams, Some(LargerTeams::MayBeBetter { .. }));
+                let words = ReasonWords { may_omit_faster_teams, ..ReasonWords::USUAL };
+                advice::reason_with_rival(&goal, &choice, &|index| self.team_with_figures(&result.teams[index]), words)
             }
         };
 

@@ -30,10 +30,13 @@ pub(in crate::report) struct ReasonWords<'a> {
     pub(in crate::report) eligible: &'a str,
     /// The words before "the fastest" if the advised team is the fastest, such as "It is".
     pub(in crate::report) opening: &'a str,
+    /// True if teams beyond the tried sizes may be faster.
+    pub(in crate::report) may_omit_faster_teams: bool,
 }
 
 impl ReasonWords<'_> {
-    const USUAL: ReasonWords<'static> = ReasonWords { has_prices: true, eligible: "reliable team", opening: "It is" };
+    pub(in crate::report) const USUAL: ReasonWords<'static> =
+        ReasonWords { has_prices: true, eligible: "reliable team", opening: "It is", may_omit_faster_teams: false };
 }
 
 /// Returns a [`reason`] without its full stop.
@@ -231,15 +234,6 @@ pub(in crate::report) fn reason_with_rival(
     goal: &AdviceGoal,
     choice: &TeamChoice,
     describe: &dyn Fn(usize) -> String,
-) -> String {
-    reason_in_words(goal, choice, describe, ReasonWords::USUAL)
-}
-
-/// Like [`reason_with_rival`], with the wording of a particular command.
-pub(in crate::report) fn reason_in_words(
-    goal: &AdviceGoal,
-    choice: &TeamChoice,
-    describe: &dyn Fn(usize) -> String,
     words: ReasonWords<'_>,
 ) -> String {
     if let Some(index) = choice.lower_quality {
@@ -257,6 +251,7 @@ pub(in crate::report) fn reason_in_words(
     }
 
     // Under the default goal, the reason ends in "the fastest", so the fastest team can be appended.
-    let among = eligible_group(choice, words).map_or(String::new(), |among| format!(" {among}"));
+    let among = eligible_group(choice, words).or(words.may_omit_faster_teams.then_some("tried"));
+    let among = among.map_or(String::new(), |among| format!(" {among}"));
     format!("{}{among} ({}).", reason_clause(goal, choice, words), describe(choice.fastest))
 }
