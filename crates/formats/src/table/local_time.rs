@@ -1,4 +1,5 @@
 //! Dates and times as spreadsheets show them: `03/14/2026 9:00 AM`, `14.03.2026 09:00`, `Mar 14, 2026 09:00:00 UTC`.
+//! Also those of logs: `Sat Mar 14 09:00:00 UTC 2026` and `[14/Mar/2026:09:00:00 +0000]`.
 
 use jiff::civil::Date;
 
@@ -17,6 +18,14 @@ const MONTHS: [&str; 12] = [
 ];
 /// Words of a date that carry no information.
 const FILLERS: [&str; 8] = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday", "at"];
+/// Names of zones, with their offsets in minutes. `cst` is American as in RFC 5322, `bst` British and `ist` Indian.
+#[rustfmt::skip]
+const ZONES: [(&str, i16); 30] = [
+    ("hst", -600), ("akst", -540), ("akdt", -480), ("pst", -480), ("pdt", -420), ("mst", -420), ("mdt", -360),
+    ("cst", -360), ("cdt", -300), ("est", -300), ("edt", -240), ("ut", 0), ("wet", 0), ("west", 60), ("bst", 60),
+    ("cet", 60), ("cest", 120), ("eet", 120), ("eest", 180), ("msk", 180), ("ist", 330), ("hkt", 480), ("sgt", 480),
+    ("awst", 480), ("jst", 540), ("kst", 540), ("aest", 600), ("aedt", 660), ("nzst", 720), ("nzdt", 780),
+];
 
 /// Order of day and month in a date such as `03/04/2026`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,17 +36,46 @@ pub(crate) enum DateOrder {
 
 /// Parses a date with an optional time and zone. `order` applies only where the notation leaves it open.
 pub(crate) fn parse(text: &str, order: DateOrder) -> Option<Instant> {
-    let text = text.trim().to_ascii_lowercase();
-    // The time starts with the digits before the first colon.
-    let date_end = text.find(':').map(|colon| text[..colon].trim_end_matches(|c: char| c.is_ascii_digit()).len());
-    let (date, time) = text.split_at(date_end.unwrap_or(text.len()));
-    let (seconds, offset) = if time.is_empty() { (0.0, None) } else { time_of_day(time)? };
+    let (date, time) = split_date_and_time(text);
+    let (seconds, offset) = if time.is_empty() { (0.0, None) } else { time_of_day(&time)? };
 
     // In `2026-03-14t09:00`, the date ends with the separator `t`.
-    let date = parse_date(date.strip_suffix('t').unwrap_or(date), order)?;
+    let date = parse_date(date.strip_suffix('t').unwrap_or(&date), order)?;
     let midnight = date.duration_since(Date::constant(1970, 1, 1));
     let at = since_1970(midnight.as_secs_f64() - offset.unwrap_or(0.0) + seconds)?;
     Some(Instant { at, has_zone: offset.is_some() })
+}
+
+/// Splits a text into its date and its time of day, both in lower case. A year after the time moves to the date.
+fn split_date_and_time(text: &str) -> (String, String) {
+    let text = text.trim().trim_start_matches('[').trim_end_matches(']').to_ascii_lowercase();
+    let Some((before, after)) = text.split_once(':') else { return (text, String::new()) };
+
+    // The time starts with the digits before the first colon, unless those are the year of an access log.
+    let date = before.trim_end_matches(|c: char| c.is_ascii_digit());
+    if is_year(&before[date.len()..]) {
+        return (before.to_owned(), after.to_owned());
+    }
+    let time = &text[date.len()..];
+    match time.split_whitespace().find(|word| is_year(word)) {
+        Some(year) => {
+            let rest: Vec<&str> = time.split_whitespace().filter(|word| *word != year).collect();
+            (format!("{date} {year}"), rest.join(" "))
+        }
+        None => (date.to_owned(), time.to_owned()),
+    }
+}
+
+fn is_year(word: &str) -> bool {
+    word.len() == 4 && word.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+/// Returns the name of the zone in a date that is valid apart from that name.
+pub(crate) fn unknown_zone(text: &str, order: DateOrder) -> Option<&str> {
+    let (_, time) = text.split_once(':')?;
+    let zone = time.split_whitespace().rfind(|word| word.chars().all(char::is_alphabetic))?;
+    let (before, after) = text.rsplit_once(zone)?;
+    (parse(text, order).is_none() && parse(&format!("{before}{after}"), order).is_some()).then_some(zone)
 }
 
 /// Converts a spreadsheet's count of days, which is precise to about a millisecond.
@@ -104,8 +142,12 @@ pub(crate) fn time_of_day(text: &str) -> Option<(f64, Option<f64>)> {
     Some((seconds, if zone.is_empty() { None } else { Some(parse_zone_offset(zone)?) }))
 }
 
-/// Parses `utc`, `gmt+1`, `-05:00` or `+0100cet`. Other abbreviations are ambiguous without an offset.
+/// Parses `utc`, `gmt+1`, `-05:00`, `+0100cet` or a name in `ZONES`.
 fn parse_zone_offset(zone: &str) -> Option<f64> {
+    if let Some(&(_, minutes)) = ZONES.iter().find(|(name, _)| *name == zone) {
+        return Some(f64::from(minutes) * 60.0);
+    }
+
     let zone = ["utc", "gmt", "z"].iter().find_map(|name| zone.strip_prefix(name)).unwrap_or(zone);
     if zone.is_empty() {
         return Some(0.0);

@@ -49,7 +49,7 @@ impl DateColumns<'_> {
         if column.contains([' ', '(']) { format!("--columns {value:?}") } else { format!("--columns {value}") }
     }
 
-    /// Converts local dates and times of day. Returns false if the user must settle the order of day and month.
+    /// Converts local dates and times of day. Returns false after reporting an ambiguous date or an unknown zone.
     pub(super) fn convert_texts(&mut self, context: &mut ImportContext) -> bool {
         // Stamps that also name the runs keep their text.
         let stamps_name_runs =
@@ -65,6 +65,25 @@ impl DateColumns<'_> {
         }
 
         self.convert_times_of_day(order, context);
+        self.has_known_zones(order, context)
+    }
+
+    /// Returns false after reporting a column in which no time could be read, because the name of its zone is unknown.
+    fn has_known_zones(&self, order: DateOrder, context: &mut ImportContext) -> bool {
+        for field in INSTANTS {
+            let cells = self.cells(field);
+            let mut texts =
+                cells.iter().zip(&self.table.positions).filter_map(|(cell, line)| Some((local_text(cell)?, line)));
+            if !cells.iter().any(|cell| matches!(cell, CellValue::Time(_)))
+                && let Some((text, &line)) = texts.next()
+                && let Some(zone) = local_time::unknown_zone(text, order)
+            {
+                let column = self.map.get(&field).map_or("", |column| column.name.as_str());
+                let message = format!("the time zone {zone:?} in {text:?} is unknown");
+                context.bad(self.file, line as usize, column, message, "an offset such as +02:00 in its place, or UTC");
+                return false;
+            }
+        }
         true
     }
 
