@@ -3,6 +3,7 @@
 mod critical_path;
 mod lane_paint;
 mod lanes;
+pub(super) mod natural_order;
 pub(crate) mod race;
 pub(super) mod space_time;
 mod step_tasks;

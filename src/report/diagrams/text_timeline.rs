@@ -7,6 +7,7 @@ use crate::engine::{ROUNDING_ERROR, Time};
 use crate::problem::one_line;
 use crate::record::{ConflictEffect, Entry, Facts, Log, RunSpan, SpanClass, WaitCause};
 use crate::report::diagrams::lanes::DrawnRun;
+use crate::report::diagrams::natural_order::natural_order;
 use crate::report::render::lane_chart::{ChartLane, LaneChart, LaneShare, LaneSymbol};
 use crate::report::render::number;
 use crate::report::wording::ledger::counted;
@@ -56,6 +57,8 @@ impl SpanLabel<'_> {
 /// Collects the spans of all agents, and keeps those of the agents that get a lane.
 pub(in crate::report) struct TextTimeline<'a> {
     agents: usize,
+    /// The agents that get a lane, from top to bottom.
+    shown: Vec<usize>,
     lanes: BTreeMap<usize, ChartLane>,
     totals: BTreeMap<SpanLabel<'a>, Time>,
 }
@@ -63,11 +66,16 @@ pub(in crate::report) struct TextTimeline<'a> {
 impl<'a> TextTimeline<'a> {
     /// `lead` is the index of an agent that gets a lane however large the team is.
     pub(in crate::report) fn new(names: &[String], lead: Option<usize>) -> Self {
+        let order = natural_order(names);
+        let place_of_lead = order.iter().position(|&agent| Some(agent) == lead);
+        let shown: Vec<usize> =
+            shown_places(names.len(), place_of_lead).into_iter().map(|place| order[place]).collect();
+
         let mut lanes = BTreeMap::new();
-        for agent in shown_agents(names.len(), lead) {
+        for &agent in &shown {
             lanes.insert(agent, ChartLane { name: names[agent].clone(), spans: Vec::new() });
         }
-        TextTimeline { agents: names.len(), lanes, totals: BTreeMap::new() }
+        TextTimeline { agents: names.len(), shown, lanes, totals: BTreeMap::new() }
     }
 
     pub(in crate::report) fn add(&mut self, agent: usize, start: Time, end: Time, label: SpanLabel<'a>) {
@@ -93,7 +101,7 @@ impl<'a> TextTimeline<'a> {
     }
 
     /// Returns the chart, or `None` if no time has passed. `are_agents` is false for the roles or requests of a workflow.
-    pub(in crate::report) fn finish(self, end: Time, are_agents: bool) -> Option<LaneChart> {
+    pub(in crate::report) fn finish(mut self, end: Time, are_agents: bool) -> Option<LaneChart> {
         if self.totals.is_empty() || end == Time::ZERO {
             return None;
         }
@@ -110,12 +118,13 @@ impl<'a> TextTimeline<'a> {
         };
 
         let shares = shares(self.totals);
-        Some(LaneChart { lanes: self.lanes.into_values().collect(), length: end, end, notes, caption, shares })
+        let lanes = self.shown.iter().filter_map(|agent| self.lanes.remove(agent)).collect();
+        Some(LaneChart { lanes, length: end, end, notes, caption, shares })
     }
 }
 
-/// Returns all agents of a small team, or an even sample in which the lead replaces its nearest neighbour.
-fn shown_agents(agents: usize, lead: Option<usize>) -> Vec<usize> {
+/// Returns all places in a small team, or an even sample in which the lead replaces its nearest neighbour.
+fn shown_places(agents: usize, lead: Option<usize>) -> Vec<usize> {
     if agents <= MAX_LANES {
         return (0..agents).collect();
     }

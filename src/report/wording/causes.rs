@@ -89,6 +89,7 @@ pub(crate) fn roles_at(diagnosis: &Diagnosis, place: &str) -> Option<String> {
         return None;
     }
 
+    let others: Vec<_> = others.iter().filter(|(_, effect)| time_saved_percent(effect) != percent(0.0)).collect();
     let mut named: Vec<_> = others
         .iter()
         .take(MOST_ROLES - 1)

@@ -42,6 +42,7 @@ mod rules;
 mod run_classes;
 mod run_events;
 mod run_files;
+mod run_start;
 mod run_steps;
 mod run_times;
 mod span_tree;
@@ -71,6 +72,8 @@ pub use quota_reading::QuotaReading;
 pub use rejection::{Rejection, has_conflicts};
 #[doc(hidden)]
 pub use rules::{ReadingMark, ReadingRules};
+#[doc(hidden)]
+pub use run_start::SharedStart;
 #[doc(hidden)]
 pub use stated::{StatedAndRead, StatedRest};
 pub use summary::TraceSummary;

@@ -16,6 +16,7 @@ pub enum ReadingRules {
     #[default]
     Current,
     /// As in brooks 0.12.0. A pool needs task ids and several busy slots, and its refusals can only show a rate.
+    /// Claude Code's stream-json is a plain table, and a model called `unknown` keeps that name.
     Model13,
     /// As in brooks 0.11.0. No table is a worker pool, a remote agent's call takes no time, and the file of a Claude
     /// Code subagent is known only by its name.
@@ -91,6 +92,7 @@ impl ReadingMark {
             let [input, output] = [step.usage.input, step.usage.output].map(|tokens| u64::from(tokens.unwrap_or(0)));
             let has_failed = step.more().error.is_some();
             let is_billed_failure = bills_failures && input > 0 && has_failed;
+            self.0.add_text(trace.model_of(step).unwrap_or_default());
             self.0.add(has_failed.into());
             self.0.add(step.rejection().is_some().into());
             self.0.add_all([step.start.as_us(), step.end.as_us(), input, output, is_billed_failure.into()]);

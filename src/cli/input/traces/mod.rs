@@ -90,10 +90,13 @@ pub(in crate::cli) fn read_for_replay(
     read_selected(console, args, needs, take)
 }
 
-/// Prints how a replayed log was read. The screen says itself if nothing ties the calls into requests, so the notes on
-/// that are only recorded.
+/// Prints how a replayed log was read. The screen itself counts the spans, and says if nothing ties the calls into
+/// requests, so the notes on that are only recorded.
 pub(in crate::cli) fn print_intake_of_replay(console: &Console, mut intake: Intake) {
     withhold_notes_on_missing_ids(console, &intake.summary, &mut intake.notes);
+    if console.format == Format::Table && !console.verbose {
+        console.record(intake.notes.extract_if(.., |note| note.code() == "span-counts"));
+    }
     print_intake_briefly(console, &mut intake);
 }
 

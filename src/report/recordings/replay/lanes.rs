@@ -1,15 +1,16 @@
 //! The lanes of a recorded run for the terminal, with the same spans as the picture of `--timeline`.
 
-use super::backoff::{self, AFTER_REFUSAL};
-use super::pictures::{agent_labels, long_pauses};
-use super::spending::{ACTIVITIES, is_log, working_time};
-use super::streams::lifetimes;
+use super::backoff::AFTER_REFUSAL;
+use super::log_lanes::LogLanes;
+use super::pictures::long_pauses;
+use super::spending::{ACTIVITIES, MIN_SHARE, is_log};
 use crate::engine::Time;
 use crate::problem::{one_line, plural};
 use crate::record::{AgentFacts, Ending, Facts, Log, RunLanes, SpanClass};
 use crate::report::diagrams::text_timeline::{self, SpanLabel, TextTimeline, UNRECORDED_CAUSE};
 use crate::report::render::lane_chart::{LaneChart, LaneSymbol};
 use crate::report::runs::witness::{self, Witness};
+use crate::trace::workflow::is_workflow;
 use crate::trace::{AgentActivity, Trace, replay};
 
 /// A shortened pause is drawn as the remaining time divided by this number, which gives it about three cells.
@@ -21,6 +22,8 @@ const MAX_EXPLAINED_TASKS: usize = 10_000;
 #[derive(Clone, Debug, Default)]
 pub(super) struct RunPicture {
     pub(super) chart: Option<LaneChart>,
+    /// True for a log whose lanes overlap, so that the shares in the chart cover more than the elapsed time.
+    pub(super) has_summed_shares: bool,
     /// The share of the agents' time in tasks that another agent also did.
     pub(super) duplicated_share: f64,
     /// The state in which a simulated run ended, if it did not finish.
@@ -30,7 +33,7 @@ pub(super) struct RunPicture {
 impl RunPicture {
     pub(super) fn new(trace: &Trace) -> RunPicture {
         if is_log(trace) {
-            return RunPicture { chart: log_chart(trace), ..RunPicture::default() };
+            return log_picture(trace);
         }
 
         let mut log = Log::default();
@@ -48,7 +51,8 @@ impl RunPicture {
         };
         let times = RunLanes::new(&log).totals();
         let duplicated_share = times.get(SpanClass::Duplicated).as_us() as f64 / times.total().as_us().max(1) as f64;
-        RunPicture { chart: text_timeline::chart(&facts, &log, !trace.has_workflow_lanes()), duplicated_share, witness }
+        let chart = text_timeline::chart(&facts, &log, !trace.has_workflow_lanes());
+        RunPicture { chart, has_summed_shares: false, duplicated_share, witness }
     }
 }
 
@@ -62,29 +66,51 @@ fn final_state(facts: &Facts, log: &Log, ending: Ending) -> String {
 }
 
 /// A log does not say whether work was useful, so its lanes show activities.
-fn log_chart(trace: &Trace) -> Option<LaneChart> {
-    let mut agents = lifetimes(trace);
-    let working = working_time(&agents);
-    let lead = trace.header.agents.iter().position(|agent| agent.role.as_deref() == Some("lead"));
-    let mut timeline = TextTimeline::new(&agent_labels(trace), lead);
-    for (index, pauses) in backoff::take_pauses(trace, &mut agents).into_iter().enumerate() {
-        for (start, end) in pauses {
+fn log_picture(trace: &Trace) -> RunPicture {
+    let LogLanes { lanes, working, .. } = LogLanes::new(trace);
+    let names: Vec<String> = lanes.iter().map(|lane| lane.name.clone()).collect();
+    let lead = lanes.iter().position(|lane| trace.header.agents[lane.agent].role.as_deref() == Some("lead"));
+    // The agents of a workflow take turns, so most of their pauses have a plain cause.
+    let takes_turns = is_workflow(trace);
+    let idle_times: Vec<(Time, Time)> =
+        working.spans.iter().filter(|span| span.2 == AgentActivity::Other).map(|span| (span.0, span.1)).collect();
+
+    let mut timeline = TextTimeline::new(&names, lead);
+    let mut sum = Time::ZERO;
+    for (index, lane) in lanes.iter().enumerate() {
+        for &(start, end) in &lane.backoffs {
             timeline.add(index, start, end, SpanLabel::waiting(AFTER_REFUSAL));
+            sum += end - start;
         }
-    }
-    for (index, agent) in agents.iter().enumerate() {
-        for &(start, end, activity) in &agent.spans {
-            timeline.add(index, start, end, label(activity));
+        for &(start, end, activity) in &lane.spans {
+            if takes_turns && activity == AgentActivity::Other {
+                add_pause(&mut timeline, index, (start, end), &idle_times);
+            } else {
+                timeline.add(index, start, end, label(activity));
+            }
+            sum += end - start;
         }
     }
 
-    let are_agents = true;
-    let mut chart = timeline.finish(working.end, are_agents)?;
-    if agents.len() > 1 {
-        chart.caption = "Share of the agents' time, each from its first step to its last:";
-    }
+    let are_agents = lanes.len() == trace.header.agents.len();
+    let Some(mut chart) = timeline.finish(working.end, are_agents) else { return RunPicture::default() };
+    let has_summed_shares = (sum - working.end).as_secs() > MIN_SHARE * working.end.as_secs();
+    chart.caption = if has_summed_shares { "Share of the time, summed over all lanes:" } else { "Share of the time:" };
     shorten_pauses(&mut chart, &long_pauses(&working));
-    Some(chart)
+    RunPicture { chart: Some(chart), has_summed_shares, ..RunPicture::default() }
+}
+
+/// Adds a pause of an agent. It is unexplained only during the sorted `idle_times`, in which no agent works.
+fn add_pause(timeline: &mut TextTimeline<'_>, lane: usize, (start, end): (Time, Time), idle_times: &[(Time, Time)]) {
+    let explained = SpanLabel::waiting("while other agents work");
+    let first = idle_times.partition_point(|idle| idle.1 <= start);
+    let mut now = start;
+    for &(idle_start, idle_end) in idle_times[first..].iter().take_while(|idle| idle.0 < end) {
+        timeline.add(lane, now, idle_start, explained);
+        now = idle_end.min(end);
+        timeline.add(lane, idle_start.max(start), now, label(AgentActivity::Other));
+    }
+    timeline.add(lane, now, end, explained);
 }
 
 pub(super) fn label(activity: AgentActivity) -> SpanLabel<'static> {

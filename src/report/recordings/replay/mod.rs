@@ -16,6 +16,8 @@
 mod backoff;
 mod cost;
 mod lanes;
+mod log_lanes;
+mod period;
 mod pictures;
 mod pool;
 mod run;
@@ -44,7 +46,7 @@ use crate::scenario::library::no_files;
 use crate::scenario::{RecordedRuns, ScenarioFile};
 use crate::trace::ledger::Ledger;
 use crate::trace::pool::WorkerPool;
-use crate::trace::read::lacks_durations;
+use crate::trace::read::{RunKind, lacks_durations};
 use crate::trace::replay::Replay;
 use crate::trace::{Bill, BillCheck, StatedRest, Trace};
 
@@ -79,8 +81,8 @@ pub struct ReplayReport {
 impl ReplayReport {
     /// Adds a run.
     pub fn add(&mut self, trace: &Trace, replay: Replay, bill: Option<Bill>) {
-        let picture =
-            if self.runs.is_empty() && !self.omits_lanes { RunPicture::new(trace) } else { RunPicture::default() };
+        let is_drawn = self.may_be_only_shown(trace) && !self.omits_lanes;
+        let picture = if is_drawn { RunPicture::new(trace) } else { RunPicture::default() };
         self.add_run(trace, replay, bill, WorkflowRun::of(trace), picture);
     }
 
@@ -117,12 +119,11 @@ impl ReplayReport {
         workflow: Option<WorkflowRun>,
         picture: RunPicture,
     ) {
-        let is_first = self.runs.is_empty();
-        if !is_first {
+        if !self.runs.is_empty() {
             self.drop_rounds(&mut replay);
         }
 
-        let is_analysed = is_first && trace.steps.len() <= MAX_ANALYSED_STEPS;
+        let is_analysed = self.may_be_only_shown(trace) && trace.steps.len() <= MAX_ANALYSED_STEPS;
         let is_untimed = lacks_durations(trace);
         let is_timed_workflow = !is_untimed && workflow.is_some();
 
@@ -142,11 +143,24 @@ impl ReplayReport {
             source: if is_analysed && is_timed_workflow { workflow_source(trace) } else { SweepSource::default() },
             diagnosis: None,
             picture,
+            is_without_calls: is_without_calls(trace),
             is_simulated: trace.header.source.format == "simulation",
             is_table: trace.header.source.format == "table",
             has_workflow_lanes: trace.has_workflow_lanes(),
             end_reason: trace.header.outcome.as_ref().and_then(|outcome| outcome.reason.clone()),
         });
+    }
+
+    /// Returns true if the next run may turn out to be the only one on the screen.
+    fn may_be_only_shown(&self, next: &Trace) -> bool {
+        self.runs.is_empty() || (!is_without_calls(next) && self.runs.iter().rev().all(|run| run.is_without_calls))
+    }
+
+    /// Returns the runs that screens and pages describe. Beside the requests of a workflow, traces without calls would
+    /// distort the means and the shares.
+    fn shown_runs(&self) -> Vec<&ReplayedRun> {
+        let has_workflows = self.runs.iter().any(|run| run.workflow.is_some());
+        self.runs.iter().filter(|run| !(has_workflows && run.is_without_calls)).collect()
     }
 
     /// Removes the rounds from the replay of a further run, and from the first run. Rounds are reported only if the
@@ -172,10 +186,11 @@ impl ReplayReport {
     }
 
     /// Lets the caller rank the roles of a workflow. Returns the scenario to simulate and the slot in which to store
-    /// the resulting diagnosis, or `None` unless the report has exactly one run.
+    /// the resulting diagnosis, or `None` unless the report has exactly one run with calls.
     pub(crate) fn only_run_mut(&mut self) -> Option<(&SweepSource, &mut Option<Diagnosis>)> {
-        let [only] = &mut self.runs[..] else { return None };
-        Some((&only.source, &mut only.diagnosis))
+        let mut runs = self.runs.iter_mut().filter(|run| !run.is_without_calls);
+        let only = runs.next()?;
+        runs.next().is_none().then_some((&only.source, &mut only.diagnosis))
     }
 
     /// Returns the runs that are workflows.
@@ -183,12 +198,12 @@ impl ReplayReport {
         self.runs.iter().filter_map(|run| run.workflow.as_ref()).collect()
     }
 
-    /// Returns the spending of all runs if all are logs of real agents.
+    /// Returns the spending of the shown runs if all are logs of real agents.
     fn spending_of_logs(&self) -> Option<Vec<&Spending>> {
         if self.runs.is_empty() {
             return None;
         }
-        self.runs.iter().map(|run| run.spending.as_ref()).collect()
+        self.shown_runs().into_iter().map(|run| run.spending.as_ref()).collect()
     }
 
     fn is_untimed(&self) -> bool {
@@ -275,7 +290,8 @@ impl ReplayReport {
         }
         figures.extend(timeline.map(|picture| ("Timeline".to_owned(), picture)));
         if let Some(logs) = logs {
-            let breakdown = pictures::breakdown(&spending::elapsed(&logs), self.ledger.total_bill().as_ref());
+            let title = if logs.len() == 1 { "Wall-clock time" } else { "Time, summed over the runs" };
+            let breakdown = pictures::breakdown(title, &spending::elapsed(&logs), self.ledger.total_bill().as_ref());
             figures.push(("Where time and money went".to_owned(), breakdown));
         }
         figures
@@ -346,7 +362,7 @@ impl Report for ReplayReport {
 
         let logs = self.spending_of_logs();
         let screen = ReplayScreen {
-            runs: &self.runs,
+            runs: self.shown_runs(),
             is_untimed: logs.is_some() && self.is_untimed(),
             logs,
             pool: self.shown_pool.as_ref(),
@@ -372,6 +388,12 @@ impl Report for ReplayReport {
     fn csv(&self) -> String {
         self.full_table().to_csv()
     }
+}
+
+fn is_without_calls(trace: &Trace) -> bool {
+    let has_failed = trace.header.outcome.as_ref().is_some_and(|outcome| outcome.success == Some(false));
+    let has_embeddings = trace.steps.iter().any(|step| !step.embeddings().is_empty());
+    spending::is_log(trace) && RunKind::of(trace) == RunKind::WithoutCalls && !has_failed && !has_embeddings
 }
 
 /// Builds the scenario of a recorded workflow, or returns the default source if that fails.

@@ -3,10 +3,10 @@
 use std::cmp::Reverse;
 use std::fmt::Write as _;
 
-use super::backoff::{self, AFTER_REFUSAL};
-use super::streams::lifetimes;
+use super::backoff::AFTER_REFUSAL;
+use super::log_lanes::{LogLane, LogLanes};
 use crate::engine::{OrderBy, Time};
-use crate::report::recordings::replay::spending::{ACTIVITIES, ActivityStyle, Times, is_log, working_time};
+use crate::report::recordings::replay::spending::{ACTIVITIES, ActivityStyle, Times, is_log};
 use crate::report::render::chart::axis::ChartAxis;
 use crate::report::render::chart::bars::{BarChart, ValueBar};
 use crate::report::render::chart::style::STYLE;
@@ -29,8 +29,6 @@ const BAR_HEIGHT: f64 = 16.0;
 const PAUSE_WIDTH: f64 = 54.0;
 /// The maximum number of pauses that are shortened.
 const MAX_PAUSES: usize = 6;
-/// The maximum length of the label of an agent's row.
-const MAX_NAME: usize = 24;
 /// The minimum distance between two ticks of the time axis.
 const MIN_TICK_DISTANCE: f64 = 64.0;
 /// The approximate maximum number of steps between the ticks of the time axis.
@@ -48,14 +46,14 @@ const BACKOFF_COLOUR: &str = "p2";
 /// With more calls in a row than this, lines between the tasks would hide the bars.
 const MAX_DIVIDED_CALLS: usize = 200;
 
-/// Returns bar charts of wall-clock time by activity and of cost by token category.
-pub(super) fn breakdown(times: &Times, bill: Option<&Bill>) -> String {
+/// Returns bar charts of time by activity and of cost by token category.
+pub(super) fn breakdown(time_title: &str, times: &Times, bill: Option<&Bill>) -> String {
     let times = ACTIVITIES.iter().zip(times).map(|(style, time)| (style.label, style.class, time.as_secs()));
     let cost_labels = ["fresh input", "cache write", "cache read", "output"];
     let cost_parts = bill.map_or([0.0; 4], |bill| bill.parts);
     let costs = cost_labels.into_iter().zip(cost_parts).map(|(label, cost)| (label, COST_COLOUR, cost));
 
-    let time_chart = bars("Wall-clock time", ChartAxis::time(""), times.collect());
+    let time_chart = bars(time_title, ChartAxis::time(""), times.collect());
     html::grid(&(time_chart + &bars("Cost", ChartAxis::new("", number::money), costs.collect())))
 }
 
@@ -82,54 +80,43 @@ pub(crate) fn log_timeline(title: &str, trace: &Trace) -> Option<String> {
     if !is_log(trace) {
         return None;
     }
-    let mut agents = lifetimes(trace);
-    let names = agent_labels(trace);
+    let run = LogLanes::new(trace);
+    let lanes = &run.lanes;
 
-    let left = MARGIN + 10.0 + names.iter().map(|name| svg::width(name)).fold(0.0, f64::max);
-    let scale = PausedScale::new(left, &working_time(&agents));
-    let bottom = row_top(agents.len());
+    let left = MARGIN + 10.0 + lanes.iter().map(|lane| svg::width(&lane.name)).fold(0.0, f64::max);
+    let scale = PausedScale::new(left, &run.working);
+    let bottom = row_top(lanes.len());
     let description = "A row for each agent while it exists, coloured by activity; arrows show who started a subagent";
     let mut svg = Svg::new(left + WIDTH + 2.0 * MARGIN, bottom + 46.0, title, description, Some(STYLE));
     svg.text("title", MARGIN, 28.0, &cut(title, 80));
 
-    let backoffs = backoff::take_pauses(trace, &mut agents);
-    let mut legend_end = draw_legend(&mut svg, &agents);
-    if backoffs.iter().any(|pauses| !pauses.is_empty()) {
+    let mut legend_end = draw_legend(&mut svg, lanes);
+    if lanes.iter().any(|lane| !lane.backoffs.is_empty()) {
         legend_end = draw_legend_entry(&mut svg, legend_end, BACKOFF_COLOUR, &format!("waiting {AFTER_REFUSAL}"));
     }
 
     scale.draw(&mut svg, bottom);
-    for (row, (name, agent)) in names.iter().zip(&agents).enumerate() {
-        svg.text("end", left - 8.0, row_top(row) + 12.0, name);
-        draw_row(&mut svg, &scale, name, agent, row_top(row));
-        if !backoffs[row].is_empty() {
-            svg.path(BACKOFF_COLOUR, &bars_of(&scale, backoffs[row].iter().copied(), row_top(row)));
+    for (row, lane) in lanes.iter().enumerate() {
+        svg.text("end", left - 8.0, row_top(row) + 12.0, &lane.name);
+        draw_row(&mut svg, &scale, lane, row_top(row));
+        if !lane.backoffs.is_empty() {
+            svg.path(BACKOFF_COLOUR, &bars_of(&scale, lane.backoffs.iter().copied(), row_top(row)));
         }
     }
-    if trace.header.is_pool() && trace.steps.len() <= MAX_DIVIDED_CALLS * agents.len() {
-        draw_task_starts(&mut svg, &scale, trace);
+    if trace.header.is_pool() && trace.steps.len() <= MAX_DIVIDED_CALLS * lanes.len() {
+        draw_task_starts(&mut svg, &scale, trace, &run.first_lanes());
     }
-    if draw_spawns(&mut svg, &scale, trace, &agents) {
+    if draw_spawns(&mut svg, &scale, trace, &run) {
         svg.text("faint", legend_end, 52.0, "↓ starts a subagent");
     }
     Some(svg.finish())
 }
 
-/// Returns the label of each agent's row: its kind, if the log records one, and its name.
-pub(super) fn agent_labels(trace: &Trace) -> Vec<String> {
-    let labels =
-        trace.header.agents.iter().map(|agent| match agent.extra.get("x.kind").and_then(|kind| kind.as_str()) {
-            Some(kind) => cut(&format!("{kind} {}", agent.name), MAX_NAME),
-            None => cut(&agent.name, MAX_NAME),
-        });
-    labels.collect()
-}
-
 /// Draws the colour and the label of each activity that occurs. Returns the x at which a further entry can start.
-fn draw_legend(svg: &mut Svg, agents: &[AgentLifetime]) -> f64 {
+fn draw_legend(svg: &mut Svg, lanes: &[LogLane]) -> f64 {
     let mut x = MARGIN;
     for ActivityStyle { activity, label, class, .. } in ACTIVITIES {
-        if agents.iter().any(|agent| agent.total(activity) > Time::ZERO) {
+        if lanes.iter().any(|lane| lane.total(activity) > Time::ZERO) {
             x = draw_legend_entry(svg, x, class, label);
         }
     }
@@ -142,12 +129,13 @@ fn draw_legend_entry(svg: &mut Svg, x: f64, class: &str, label: &str) -> f64 {
     x + (svg::width(label) + 28.0)
 }
 
-/// Draws a line wherever a worker turns to another task, because its calls would otherwise form one bar.
-fn draw_task_starts(svg: &mut Svg, scale: &PausedScale, trace: &Trace) {
-    let mut current_tasks = vec![None; trace.header.agents.len()];
+/// Draws a line wherever a worker turns to another task, because its calls would otherwise form one bar. `rows`
+/// has the row of each worker.
+fn draw_task_starts(svg: &mut Svg, scale: &PausedScale, trace: &Trace, rows: &[usize]) {
+    let mut current_tasks = vec![None; rows.len()];
     let mut data = String::new();
     for step in &trace.steps {
-        let row = step.agent.index();
+        let row = rows[step.agent.index()];
         if std::mem::replace(&mut current_tasks[row], step.task) != step.task {
             let _ = write!(data, "M{:.1} {:.0}v{BAR_HEIGHT:.0}", scale.x(step.start), row_top(row));
         }
@@ -165,13 +153,13 @@ fn row_top(row: usize) -> f64 {
     TOP + ROW_PITCH * row as f64
 }
 
-/// Draws the bars of one agent, with one path for each activity.
-fn draw_row(svg: &mut Svg, scale: &PausedScale, name: &str, agent: &AgentLifetime, y: f64) {
+/// Draws the bars of one lane, with one path for each activity.
+fn draw_row(svg: &mut Svg, scale: &PausedScale, lane: &LogLane, y: f64) {
     for ActivityStyle { activity, label, class, .. } in ACTIVITIES {
-        let spans = agent.spans.iter().filter(|(_, _, kind)| *kind == activity);
+        let spans = lane.spans.iter().filter(|(_, _, kind)| *kind == activity);
         let data = bars_of(scale, spans.map(|&(start, end, _)| (start, end)), y);
         if !data.is_empty() {
-            let tooltip = escaped(&format!("{name}: {label} {}", agent.total(activity)));
+            let tooltip = escaped(&format!("{}: {label} {}", lane.name, lane.total(activity)));
             svg.push(&format!("<path class=\"{class}\" d=\"{data}\"><title>{tooltip}</title></path>\n"));
         }
     }
@@ -198,19 +186,25 @@ fn bars_of(scale: &PausedScale, spans: impl Iterator<Item = (Time, Time)>, y: f6
 }
 
 /// Draws an arrow from each parent to the start of its subagent. Returns false if there is none.
-fn draw_spawns(svg: &mut Svg, scale: &PausedScale, trace: &Trace, agents: &[AgentLifetime]) -> bool {
+fn draw_spawns(svg: &mut Svg, scale: &PausedScale, trace: &Trace, run: &LogLanes) -> bool {
     let index = StepIndex::new(trace);
+    let mut first_starts = vec![None; trace.header.agents.len()];
+    for step in &trace.steps {
+        first_starts[step.agent.index()].get_or_insert(step.start);
+    }
+
+    let rows = run.first_lanes();
     let mut data = String::new();
-    for (row, (agent, time)) in trace.header.agents.iter().zip(agents).enumerate() {
+    for ((agent, first_start), &row) in trace.header.agents.iter().zip(first_starts).zip(&rows) {
         let Some(step) = agent.spawned_by.as_deref().and_then(|id| index.find(id)) else { continue };
-        let parent = trace.steps[step].agent.index();
+        let parent = rows[trace.steps[step].agent.index()];
         // `head_offset` is the vertical offset from the tip of the arrow to the ends of its head.
         let (from, to, head_offset) = if parent < row {
             (row_top(parent) + BAR_HEIGHT, row_top(row), -5)
         } else {
             (row_top(parent), row_top(row) + BAR_HEIGHT, 5)
         };
-        let x = scale.x(time.start.max(trace.steps[step].start));
+        let x = scale.x(run.offset + first_start.unwrap_or_default().max(trace.steps[step].start));
         let _ = write!(data, "M{x:.1} {from:.0}V{to:.0}m-3 {head_offset}L{x:.1} {to:.0}l3 {head_offset}");
     }
 
@@ -226,7 +220,9 @@ pub(super) fn long_pauses(working: &AgentLifetime) -> Vec<(Time, Time)> {
     // A pause is shortened if it is longer than half of all working time, and among the `MAX_PAUSES` longest.
     let mut pauses = Vec::new();
     for &(start, end, activity) in &working.spans {
-        if activity == AgentActivity::Other && work_seconds > 0.0 && (end - start).as_secs() > work_seconds / 2.0 {
+        // The time before the first step and after the last is the request's own work, and stays to scale.
+        let is_between_steps = activity == AgentActivity::Other && start > Time::ZERO && end < working.end;
+        if is_between_steps && work_seconds > 0.0 && (end - start).as_secs() > work_seconds / 2.0 {
             pauses.push((start, end));
         }
     }

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use super::backoff::AFTER_REFUSAL;
 use super::lanes::label;
-use super::pictures::agent_labels;
+use super::log_lanes::agent_labels;
 use crate::report::diagrams::text_timeline::{SpanLabel, TextTimeline, UNRECORDED_CAUSE};
 use crate::report::json_seconds;
 use crate::report::recordings::workflow::pool::{describe_form, describe_job};

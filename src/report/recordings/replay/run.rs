@@ -49,13 +49,15 @@ pub(super) struct ReplayedRun {
     pub(super) spending: Option<Spending>,
     /// The run as a workflow. This is set only for recordings of frameworks.
     pub(super) workflow: Option<WorkflowRun>,
-    /// The scenario that is simulated to rank the roles. It is empty unless this is the first run, has at most
+    /// The scenario that is simulated to rank the roles. It is empty unless this is the first run with calls, has at most
     /// `MAX_ANALYSED_STEPS` steps, and is a workflow with durations.
     pub(super) source: SweepSource,
     /// The analysis that ranks the roles of a workflow, filled in through `ReplayReport::only_run_mut`.
     pub(super) diagnosis: Option<Diagnosis>,
-    /// It is empty unless this is the first run.
+    /// It is empty unless this is the first run, or the first with calls.
     pub(super) picture: RunPicture,
+    /// True for a log without model calls, costs or an error, such as the trace of a health check.
+    pub(super) is_without_calls: bool,
     pub(super) is_simulated: bool,
     /// True for a flat table of calls, in which only the times hint at what depends on what.
     pub(super) is_table: bool,

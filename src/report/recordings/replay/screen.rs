@@ -1,9 +1,10 @@
 //! The screen of a replay: the answer, then the lanes of one run or a table of many, and then labelled lines.
 
 use super::cost::CostWords;
+use super::period::Period;
 use super::pool::ReplayedPool;
 use super::run::ReplayedRun;
-use super::spending::{self, Spending, time_cell};
+use super::spending::{self, MIN_SHARE, Spending, time_cell};
 use super::stated::{self, StatedTotals};
 use super::workflow::{self, WorkflowRun};
 use crate::engine::{OrderBy, Time};
@@ -30,7 +31,7 @@ pub(super) fn max_rows(detail: Detail) -> usize {
 
 pub(super) struct ReplayScreen<'a> {
     /// At least one run.
-    pub(super) runs: &'a [ReplayedRun],
+    pub(super) runs: Vec<&'a ReplayedRun>,
     /// The spending of each run, if all are logs of real agents.
     pub(super) logs: Option<Vec<&'a Spending>>,
     pub(super) pool: Option<&'a ReplayedPool>,
@@ -47,7 +48,8 @@ pub(super) struct ReplayScreen<'a> {
 impl ReplayScreen<'_> {
     pub(super) fn document(&self) -> Document {
         let mut document = Document::default();
-        document.wrapped_headline(self.answer()).paragraphs(ledger::line(self.ledger, self.detail));
+        document.wrapped_headline(self.answer()).paragraphs(self.left_out_runs());
+        document.paragraphs(ledger::line(self.ledger, self.detail));
         if self.logs.is_some() && !self.is_untimed && self.pool.is_none() {
             self.add_workflow(&mut document);
         }
@@ -80,7 +82,7 @@ impl ReplayScreen<'_> {
     }
 
     fn only_run(&self) -> Option<&ReplayedRun> {
-        if let [run] = self.runs { Some(run) } else { None }
+        if let [run] = self.runs[..] { Some(run) } else { None }
     }
 
     fn chart(&self) -> Option<&LaneChart> {
@@ -128,16 +130,16 @@ impl ReplayScreen<'_> {
             });
             lines.push("The time is unknown, because no durations are recorded.".to_owned());
         } else if self.ledger.lacks_requests() {
-            lines.push(format!("{} were spread over {time}{cost}.", self.call_count()));
+            lines.push(match self.period() {
+                Some(period) => format!("{} were spread over {}{cost}.", self.call_count(), period.length),
+                None => format!("Added up, the stretches with {} lasted {time}{cost}.", self.call_count()),
+            });
         } else if let Some(run) = self.only_run() {
             lines.extend(run.failure());
             lines.push(describe_run(run, &format!("took {time}{cost}")));
             return lines;
         } else {
-            let noun = if self.are_all_workflows() { "request" } else { "run" };
-            let mean = number::seconds(time.as_secs() / self.runs.len() as f64);
-            let runs = counted(self.runs.len(), noun);
-            lines.push(format!("In total, {runs} took {time}{cost}. A {noun} took {mean} on average."));
+            lines.push(self.describe_runs(&cost));
         }
 
         lines.extend(workflow::errors(&self.workflows));
@@ -147,6 +149,59 @@ impl ReplayScreen<'_> {
             lines.push(format!("{} did not finish.", counted(unfinished, "run")));
         }
         lines
+    }
+
+    fn left_out_runs(&self) -> Option<String> {
+        let count = self.ledger.runs - self.runs.len();
+        (count > 0).then(|| format!("This leaves out {} without a model call.", counted(count, "other request")))
+    }
+
+    /// Returns the time from the first start to the last end, if it is known.
+    fn period(&self) -> Option<Period> {
+        match self.logs.as_deref()? {
+            [_] => Some(Period { length: self.total_time(), most_at_once: 1 }),
+            logs => Period::of_runs(logs, self.ledger),
+        }
+    }
+
+    fn run_noun(&self) -> &'static str {
+        if self.are_all_workflows() { "request" } else { "run" }
+    }
+
+    /// Describes the time of several runs. `cost` continues the first sentence.
+    fn describe_runs(&self, cost: &str) -> String {
+        let noun = self.run_noun();
+        let runs = counted(self.runs.len(), noun);
+        let sum = self.total_time();
+        let mean = format!("A {noun} took {} on average", number::seconds(sum.as_secs() / self.runs.len() as f64));
+
+        let Some(Period { length, most_at_once }) = self.period() else {
+            return format!("Added up, {runs} took {sum}{cost}. {mean}.");
+        };
+        let overlap = if most_at_once > 1 { format!(", and up to {most_at_once} ran at once") } else { String::new() };
+        format!("{runs} were spread over {length}{cost}. {mean}{overlap}.")
+    }
+
+    /// Describes the shares of the time. If they cover another time than the headline, it names that time.
+    fn describe_times(&self, logs: &[&Spending]) -> Option<String> {
+        let times = spending::elapsed(logs);
+        let shares = spending::describe_times(&times)?;
+        let sum = self.total_time();
+        match self.period() {
+            Some(period) if self.ledger.lacks_requests() && period.length >= sum => {
+                spending::describe_times(&spending::with_pause(times, period.length - sum))
+            }
+            Some(period) if (period.length.as_secs() - sum.as_secs()).abs() > MIN_SHARE * sum.as_secs() => {
+                Some(format!("The {}s add up to {sum}: {shares}", self.run_noun()))
+            }
+            _ if self.has_summed_shares() => Some(format!("Of the {sum} that elapsed, {shares}")),
+            _ => Some(shares),
+        }
+    }
+
+    /// Returns true if the shares below the lanes cover more than the elapsed time.
+    fn has_summed_shares(&self) -> bool {
+        self.chart().is_some() && self.only_run().is_some_and(|run| run.picture.has_summed_shares)
     }
 
     /// A page has a picture of the graph that many requests share, so it leaves out the graph in text.
@@ -215,7 +270,7 @@ impl ReplayScreen<'_> {
 
     /// Builds a table of logged runs, ordered by descending billed cost and then by descending length.
     fn log_table(&self) -> Table {
-        let mut runs: Vec<&ReplayedRun> = self.runs.iter().collect();
+        let mut runs = self.runs.clone();
         runs.order_by(|a, b| {
             b.billed_cost().total_cmp(&a.billed_cost()).then(b.replay.replayed.cmp(&a.replay.replayed))
         });
@@ -243,9 +298,9 @@ impl ReplayScreen<'_> {
         let mut lines = Vec::new();
         if let Some(logs) = &self.logs
             && !self.is_untimed
-            && !(has_lanes && is_screen)
+            && (!has_lanes || !is_screen || self.has_summed_shares())
         {
-            lines.extend(spending::describe_times(&spending::elapsed(logs)).map(|text| ("Time", text)));
+            lines.extend(self.describe_times(logs).map(|text| ("Time", text)));
         }
         // A table of roles counts the calls and tokens, and the lines on the reading count the calls.
         if let Some(run) = run

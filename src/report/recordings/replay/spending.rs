@@ -6,14 +6,14 @@
 use std::cmp::Reverse;
 
 use super::cost::PartCost;
-use super::streams::lifetimes;
+use super::streams::with_true_activities;
 use crate::engine::{OrderBy, SortedMap, Time};
 use crate::problem::listed;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::scenario::PriceFile;
-use crate::trace::workflow::time_outside_steps;
-use crate::trace::{AgentActivity, AgentLifetime, TokenUsage, Trace, TraceStep};
+use crate::trace::workflow::time_around_steps;
+use crate::trace::{AgentActivity, AgentLifetime, SharedStart, TokenUsage, Trace, TraceStep, time_split};
 
 /// An activity, with the names and the colour under which it is shown.
 #[derive(Clone, Copy)]
@@ -38,7 +38,7 @@ pub(super) const ACTIVITIES: [ActivityStyle; 7] = [
 ];
 
 /// Smaller shares of the time round to 0 %, and are left out.
-const MIN_SHARE: f64 = 0.005;
+pub(super) const MIN_SHARE: f64 = 0.005;
 
 /// Time by activity, in the order of [`ACTIVITIES`].
 pub(super) type Times = [Time; ACTIVITIES.len()];
@@ -54,6 +54,8 @@ pub(super) fn is_log(trace: &Trace) -> bool {
 pub(super) struct Spending {
     /// Wall-clock time. An instant counts as waiting only if no agent works.
     pub(super) elapsed: Times,
+    /// The start of the run, if it can be compared with those of other runs.
+    pub(super) start: Option<SharedStart>,
     /// The time of each agent.
     pub(super) agents: Vec<Times>,
     /// Calls whose prompt size is not recorded, so that their cost is too low.
@@ -75,14 +77,17 @@ struct Account {
 
 impl Spending {
     pub(super) fn of(trace: &Trace) -> Spending {
-        let lifetimes = lifetimes(trace);
-        let elapsed = split_wall_clock_time(trace, &lifetimes);
+        let lifetimes = time_split(&with_true_activities(trace));
+        let (before, after) = time_around_steps(trace);
+        let elapsed = split_wall_clock_time(&lifetimes, before + after);
+        let start = trace.header.shared_start().map(|start| SharedStart { at: start.at - before, ..start });
         let agents = lifetimes.iter().map(|agent| ACTIVITIES.map(|style| agent.total(style.activity))).collect();
         let calls_without_input =
             trace.steps.iter().filter(|step| step.is_call() && step.usage.input.is_none()).count();
         let embeddings = trace.steps.iter().map(|step| step.embeddings().len()).sum();
         Spending {
             elapsed,
+            start,
             agents,
             calls_without_input,
             embeddings,
@@ -166,8 +171,8 @@ impl Account {
     }
 }
 
-/// Divides the wall-clock time of a run among the activities.
-fn split_wall_clock_time(trace: &Trace, agents: &[AgentLifetime]) -> Times {
+/// Divides the wall-clock time of a run among the activities. `outside` is its time before and after all steps.
+fn split_wall_clock_time(agents: &[AgentLifetime], outside: Time) -> Times {
     let working = working_time(agents);
     let working_or_awaiting_person = overlay(agents, |activity| activity != AgentActivity::Agent);
 
@@ -176,7 +181,7 @@ fn split_wall_clock_time(trace: &Trace, agents: &[AgentLifetime]) -> Times {
     let unexplained_time = working_or_awaiting_person.total(AgentActivity::Other);
     ACTIVITIES.map(|style| match style.activity {
         AgentActivity::Person => idle_time - unexplained_time,
-        AgentActivity::Other => unexplained_time + time_outside_steps(trace),
+        AgentActivity::Other => unexplained_time + outside,
         activity => working.total(activity),
     })
 }
@@ -199,6 +204,14 @@ fn overlay(agents: &[AgentLifetime], keep: fn(AgentActivity) -> bool) -> AgentLi
 /// Sums the wall-clock time of runs.
 pub(super) fn elapsed(runs: &[&Spending]) -> Times {
     std::array::from_fn(|index| runs.iter().map(|run| run.elapsed[index]).sum())
+}
+
+/// Adds time in which nothing is recorded.
+pub(super) fn with_pause(mut times: Times, pause: Time) -> Times {
+    if let Some(index) = ACTIVITIES.iter().position(|style| style.activity == AgentActivity::Other) {
+        times[index] += pause;
+    }
+    times
 }
 
 /// Describes wall-clock time, the largest part first: "70 % in model calls and 30 % in tools.".

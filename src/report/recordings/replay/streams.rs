@@ -1,11 +1,13 @@
-//! Model calls that stay open while their tools run.
+//! Model calls that stay open while their tools run, and tools that only wait for a subagent.
 //!
 //! In some recordings, an agent starts a tool before its model call has ended. The call is then said to *pause*. As in
 //! the workflow's graph, the time of the pause belongs to the tools and not to the model.
 
+use std::borrow::Cow;
+
 use crate::engine::{SortedMap, Time};
-use crate::trace::workflow::{OrderReading, Workflow, is_workflow};
-use crate::trace::{AgentLifetime, Operation, Trace, TraceStep, time_split};
+use crate::trace::workflow::{OrderReading, Workflow, delegating_tools, is_workflow};
+use crate::trace::{Operation, Trace, TraceStep};
 
 /// Returns the start and the length of the pause in each call that has one, by the index of the call's step.
 pub(super) fn tool_pauses(trace: &Trace) -> SortedMap<usize, (Time, Time)> {
@@ -39,20 +41,30 @@ fn first_tool_start(starts: &[(usize, Time)], call: &TraceStep) -> Option<Time> 
     (call.is_call() && agent == call.agent.index() && start < call.end).then_some(start)
 }
 
-/// Splits the lifetime of each agent by activity, with the pauses taken out of the calls.
-pub(super) fn lifetimes(trace: &Trace) -> Vec<AgentLifetime> {
-    let pauses = tool_pauses(trace);
-    if pauses.is_empty() {
-        return time_split(trace);
+/// Returns the trace with the pauses taken out of its calls, and with waits in place of the tools' time in subagents.
+pub(super) fn with_true_activities(trace: &Trace) -> Cow<'_, Trace> {
+    let mut corrected = Cow::Borrowed(trace);
+    for (index, (start, length)) in tool_pauses(trace) {
+        interrupt(corrected.to_mut(), index, start, start + length);
     }
 
-    // Each call is split into the part before its pause and the part after it.
-    let mut paused = trace.clone();
-    for (index, (start, length)) in pauses {
-        let mut rest = paused.steps[index].clone();
-        rest.start = start + length;
-        paused.steps[index].end = start;
-        paused.steps.push(rest);
+    let has_tools = trace.steps.iter().any(|step| step.operation == Operation::ExecuteTool);
+    if has_tools && trace.header.agents.len() > 1 && is_workflow(trace) {
+        for (index, (start, end)) in delegating_tools(trace) {
+            let tool = &trace.steps[index];
+            let start = start.clamp(tool.start, tool.end);
+            let end = end.clamp(start, tool.end);
+            let wait = TraceStep { operation: Operation::AgentWait, start, end, ..tool.clone() };
+            interrupt(corrected.to_mut(), index, start, end);
+            corrected.to_mut().steps.push(wait);
+        }
     }
-    time_split(&paused)
+    corrected
+}
+
+/// Splits a step into its part before `start` and its part after `end`.
+fn interrupt(trace: &mut Trace, index: usize, start: Time, end: Time) {
+    let rest = TraceStep { start: end, ..trace.steps[index].clone() };
+    trace.steps[index].end = start;
+    trace.steps.push(rest);
 }

@@ -192,10 +192,16 @@ pub(super) fn add_graph(document: &mut Document, runs: &[&WorkflowRun]) {
     }
     sentences.push(match graphs.iter().map(|graph| graph.width).max() {
         Some(width @ 2..) => format!("In the recording, up to {width} steps of a request ran at once."),
+        _ if has_parallel_tools(&graphs) => "In the recording, only tools ran side by side.".to_owned(),
         _ => "In the recording, the steps of a request ran one at a time.".to_owned(),
     });
     sentences.extend(assumption(runs).map(str::to_owned));
     document.paragraphs([sentences.join(" ")]);
+}
+
+fn has_parallel_tools(graphs: &[&Workflow]) -> bool {
+    let mut steps = graphs.iter().flat_map(|graph| graph.tasks.iter()).flat_map(|task| task.steps.iter());
+    steps.any(|step| step.tools > 1)
 }
 
 /// Returns a line that states the assumption, if a fan-out was inferred only from a role that repeats.

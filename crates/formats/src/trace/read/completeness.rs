@@ -95,7 +95,8 @@ fn lacks_expected_input(format: &str, traces: &[Trace]) -> bool {
 }
 
 fn is_instant_long_reply(call: &TraceStep) -> bool {
-    call.end - call.start == Time::ZERO && call.usage.output.is_some_and(|tokens| tokens >= LONG_REPLY)
+    let is_instant = call.end - call.start == Time::ZERO && !call.is_side_call();
+    is_instant && call.usage.output.is_some_and(|tokens| tokens >= LONG_REPLY)
 }
 
 /// Warns of an agent's log without input tokens, and of long replies that take no time in a table with durations.

@@ -23,7 +23,7 @@ use crate::trace::RunFacts;
 use crate::trace::model::{TaskNoteKind, Trace};
 use crate::trace::run_events::PendingEvents;
 use crate::trace::run_times::workflow_quality;
-use crate::trace::workflow::time_outside_steps;
+use crate::trace::workflow::time_around_steps;
 use crate::workload::TaskId;
 
 /// Replays a trace. The observer receives every entry.
@@ -78,7 +78,8 @@ pub fn replay<O: Observer>(trace: &Trace, observer: &mut O) -> Replay {
     replay.fill_waiting_times(trace);
 
     // The outermost span of a request can begin before the first step, and end after the last step.
-    let outside = time_outside_steps(trace);
+    let (before, after) = time_around_steps(trace);
+    let outside = before + after;
     replay.replayed += outside;
     replay.recorded = replay.recorded.map(|steps| steps + outside);
     replay

@@ -74,6 +74,8 @@ pub use speed::SpeedFit;
 pub use step::{StepClass, WorkflowStep, role_stem};
 #[doc(hidden)]
 pub use tasks::WorkflowTask;
+#[doc(hidden)]
+pub use tree::delegating_tools;
 
 use self::pools::PooledStages;
 use self::rounds::{MovedAnswer, RoleLoop};
@@ -158,11 +160,11 @@ fn settle_gaps(arrangement: &GraphPart, steps: &mut [WorkflowStep], slot_use: Sl
     Some(slot_replay)
 }
 
-/// Returns the time of a request before its first step and after its last; zero for any other run.
+/// Returns the time of a request before its first step, and after its last. Both are zero for any other run.
 #[doc(hidden)]
-pub fn time_outside_steps(trace: &Trace) -> Time {
+pub fn time_around_steps(trace: &Trace) -> (Time, Time) {
     let has_spans = is_workflow(trace) && !trace.header.is_application();
-    if has_spans { tree::time_outside_steps(trace).unwrap_or_default() } else { Time::ZERO }
+    if has_spans { tree::time_around_steps(trace).unwrap_or_default() } else { (Time::ZERO, Time::ZERO) }
 }
 
 /// One run of a workflow.

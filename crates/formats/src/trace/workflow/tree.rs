@@ -104,11 +104,25 @@ impl FlatSteps {
     }
 }
 
-/// Returns the time that the outermost spans of a run last before its first step and after its last.
-pub(super) fn time_outside_steps(trace: &Trace) -> Option<Time> {
+/// Returns the time that the outermost spans of a run last before its time zero, and after its last step.
+pub(super) fn time_around_steps(trace: &Trace) -> Option<(Time, Time)> {
     let (start_us, end_us) = FlatSpans::new(trace).whole_interval()?;
     let last_step_end = trace.steps.iter().map(|step| step.end).max()?;
-    Some(Time::from_us((end_us - start_us.min(0)) as u64) - last_step_end)
+    Some((Time::from_us(start_us.min(0).unsigned_abs()), Time::from_us(end_us as u64) - last_step_end))
+}
+
+/// Finds the tools that ran agents which were recorded beside them. Returns the start and the end of those agents' work
+/// by the index of the tool's step.
+#[doc(hidden)]
+pub fn delegating_tools(trace: &Trace) -> BTreeMap<usize, (Time, Time)> {
+    let flat = FlatSpans::new(trace);
+    let mut tools = BTreeMap::new();
+    for (agent, tool) in flat.agents_in_tools(trace) {
+        let (Some(step), Some((start_us, end_us))) = (flat.step_indices[tool], flat.times[agent]) else { continue };
+        let work = (Time::from_us(start_us.max(0) as u64), Time::from_us(end_us.max(0) as u64));
+        tools.entry(step).and_modify(|known| *known = cover(*known, work)).or_insert(work);
+    }
+    tools
 }
 
 /// A start and an end in microseconds on the clock of the trace. Times before the first step are negative.
@@ -153,11 +167,15 @@ impl<'a> FlatSpans<'a> {
         self.spans[index].graph_step.is_some() || has_operation(self.steps[index], Operation::InvokeAgent)
     }
 
+    /// Returns the span of each agent that was recorded beside the tool that ran it, and the span of that tool.
+    fn agents_in_tools(&self, trace: &Trace) -> Vec<(usize, usize)> {
+        let are_calls_sequential = most_calls_at_once(trace) == 1;
+        delegated(&span_facts(trace, self), are_calls_sequential)
+    }
+
     /// Makes each agent that a tool ran a child of that tool, if the agent was recorded beside the tool.
     fn move_agents_into_tools(&mut self, trace: &Trace) {
-        let facts = span_facts(trace, self);
-        let are_calls_sequential = most_calls_at_once(trace) == 1;
-        let moves = delegated(&facts, are_calls_sequential);
+        let moves = self.agents_in_tools(trace);
         if moves.is_empty() {
             return;
         }

@@ -49,6 +49,8 @@ pub(in crate::trace) enum SpanField {
     Model,
     /// Model that answered.
     ResponseModel,
+    /// The best name of a model that is not a placeholder such as `unknown`.
+    NamedModel,
     MaxTokens,
     /// True if the reply came from a cache of the client.
     CacheHit,
@@ -211,6 +213,7 @@ const ATTRIBUTES: KeyList = &[
     ("entity.2.name", SpanField::Model),
     ("model", SpanField::Model),
     ("model_name", SpanField::Model),
+    ("metadata.ls_model_name", SpanField::NamedModel),
     ("gen_ai.response.model", SpanField::ResponseModel),
     ("ai.response.model", SpanField::ResponseModel),
     ("llm.response.model", SpanField::ResponseModel),

@@ -119,6 +119,10 @@ impl SpanAttributes {
             return;
         }
 
+        if field == SpanField::Model {
+            self.put(SpanField::NamedModel, rank, value);
+        }
+
         let best_rank = self.rank(field).unwrap_or(u32::MAX);
         if rank < best_rank
             && let Some(value) = stored_form(field, value)
@@ -158,6 +162,16 @@ impl SpanAttributes {
             self.name(SpanField::Model)
         } else {
             self.name(SpanField::ResponseModel).or_else(|| self.name(SpanField::Model))
+        }
+    }
+
+    /// Replaces a model that is missing, or is a placeholder, with the name that another key gives.
+    pub(super) fn prefer_named_model(&mut self) {
+        if self.text(SpanField::Model).is_none_or(is_placeholder)
+            && let Some((rank, name)) = self.0.get(&SpanField::NamedModel).cloned()
+        {
+            // The rank of the placeholder stays, because it tells the dialect of the span.
+            self.0.insert(SpanField::Model, (self.rank(SpanField::Model).unwrap_or(rank), name));
         }
     }
 
@@ -339,8 +353,14 @@ fn is_unknown_word(field: SpanField, value: &Value) -> bool {
             value.as_str().and_then(SpanKind::from_word).is_none()
         }
         SpanField::ResponseModel => matches!(value.as_str(), Some("unknown" | "None" | "none" | "null")),
+        SpanField::NamedModel => value.as_str().is_none_or(is_placeholder),
         _ => false,
     }
+}
+
+fn is_placeholder(model: &str) -> bool {
+    let placeholders = ["unknown", "unknown_model", "unknown-model", "none", "null", "undefined", "n/a"];
+    placeholders.iter().any(|word| model.trim().eq_ignore_ascii_case(word))
 }
 
 /// Unwraps a typed value of OTLP: `{"stringValue": "x"}` becomes `"x"`.

@@ -141,6 +141,9 @@ fn traces_of_recording(
     assume_calls_in_leaves(file, &mut spans, context);
     for span in &mut spans {
         agents::unnamed_as_call(span);
+        if source.rules.is_current() && span.infer_kind().is_call() {
+            span.facts.prefer_named_model();
+        }
         span.take_model_from_name();
     }
 
@@ -151,7 +154,11 @@ fn traces_of_recording(
 
     let mut counts = SpanCounts { spans: spans.len(), ..SpanCounts::default() };
     let mut runs = group_into_runs(source, spans, &mut counts, context);
-    let repairs = if source.rules.repairs_recordings() { stamps::repair(&mut runs) } else { vec![None; runs.len()] };
+    let repairs = if source.rules.repairs_recordings() {
+        stamps::repair(&mut runs, source.rules)
+    } else {
+        vec![None; runs.len()]
+    };
     if let Some(warning) = times::delay_warning(file, &repairs) {
         context.tell(warning);
     }
@@ -259,6 +266,12 @@ fn note_counts(files: &[SourceFile], counts: &SpanCounts, found: usize, kept: us
         && let Some(note) = counts.note(&name)
     {
         context.remark("span-counts", note);
+    }
+    if counts.unended > 0 {
+        context.remark(
+            "unended-spans",
+            format!("{name}: the end of {} is missing, and estimated", plural(counts.unended, "span")),
+        );
     }
     if kept < found {
         let without = found - kept;

@@ -4,7 +4,7 @@ use super::event_name::EventName;
 use super::guesses::Guesses;
 use super::map::{self, StepField, TablePreset};
 use super::nested::{self, ColumnHints};
-use super::{kv_cache, log_lines, span_rows};
+use super::{claude_stream, kv_cache, log_lines, span_rows};
 use crate::table::{self, CellValue, Head, ImportContext, SourceFile, TableFormat};
 use crate::trace::import::{
     adk, atif, claude_code, cline, codex, copilot_cli, gemini_cli, llm_teams, observations, opencode, otlp, pi,
@@ -41,7 +41,10 @@ pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     if has(StepField::Start) && (has(StepField::End) || has(StepField::Duration)) {
         return Some(TIME_COLUMNS_EVIDENCE);
     }
+    let has_stamp_pair = map::stamp_pair(&names).is_some() && (has(StepField::Agent) || has(StepField::Model));
     sniff_log(head, names)
+        .or_else(|| has_stamp_pair.then_some(TIME_COLUMNS_EVIDENCE))
+        .or_else(|| claude_stream::may_be_stream(head.start).then_some(STREAM_EVIDENCE))
 }
 
 /// Returns the column of durations of a table that has only the durations and the tokens of its calls.
@@ -157,5 +160,6 @@ fn sniff_log(head: &Head<'_>, head_names: Vec<String>) -> Option<&'static str> {
 pub(crate) const WITHOUT_DURATIONS: &str = "records with the model and the tokens of calls, but no durations";
 /// The evidence that any table may give, even one that holds no calls. Such evidence is weak.
 pub(crate) const ANY_TABLE: [&str; 2] = [WORKBOOK_EVIDENCE, TIME_COLUMNS_EVIDENCE];
+const STREAM_EVIDENCE: &str = "the keys of Claude Code's stream-json";
 const WORKBOOK_EVIDENCE: &str = "an Excel workbook";
 const TIME_COLUMNS_EVIDENCE: &str = "columns of times with common names";

@@ -31,7 +31,7 @@ pub(super) fn describe(
         file: source.file.to_owned(),
         mapping: parts.join(","),
         unused: unused_columns(source, mapping, merged),
-        has_swapped_stamps: times.has_only_ends,
+        has_swapped_stamps: times.are_ends,
         lacks_request_ids: source.is_application && !source.has(StepField::Run),
         stamp: source.stamp_column().to_owned(),
     }
@@ -60,7 +60,7 @@ fn written_part(
         _ => String::new(),
     };
 
-    let field = if field == StepField::Start && times.has_only_ends { StepField::End } else { field };
+    let field = if field == StepField::Start && times.are_ends { StepField::End } else { field };
     format!("{}{unit}={}", field.name(), column.name)
 }
 

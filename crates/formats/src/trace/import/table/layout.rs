@@ -70,6 +70,8 @@ impl Layout {
         if should_find_call_ids {
             wanted.extend(rows.names.iter().filter(|name| is_response_id(name)).cloned());
         }
+        let stamp_pair = if may_guess_stamps(rows, mapping) { map::stamp_pair(rows.names) } else { None };
+        wanted.extend(stamp_pair.iter().flatten().map(|column| column.name.clone()));
         wanted.sort_unstable();
         wanted.dedup();
 
@@ -88,6 +90,9 @@ impl Layout {
             layout.drop_repeated_headers(&rows.file.path, context);
         }
         layout.unmap_unusable_total();
+        if let Some(pair) = stamp_pair {
+            layout.map_stamp_pair(pair);
+        }
         let may_be_team = mapping.reading != Some(StatedReading::Requests);
         layout.is_team = preset.is_some() || mapping.is_team() || (may_be_team && layout.looks_like_team(rows));
         if !layout.is_team {
@@ -104,6 +109,20 @@ impl Layout {
             layout.map.insert(StepField::Cost, column);
         }
         layout
+    }
+
+    /// Maps two columns to the start and the end if they hold times, and no other column may have time stamps.
+    fn map_stamp_pair(&mut self, [start, end]: [MappedColumn; 2]) {
+        let fields = [StepField::Start, StepField::End];
+        let mut stamps = fields.iter().flat_map(|field| self.map.get(field).into_iter().chain(self.guesses.of(*field)));
+        let has_other_stamps = stamps.any(|column| column.name != start.name && column.name != end.name);
+        let hold_times = [&start, &end].iter().all(|column| {
+            let first = self.named_cells(&column.name).iter().find(|cell| !is_blank(cell));
+            first.and_then(CellValue::text).is_some_and(|text| text.contains(|c: char| c.is_ascii_digit()))
+        });
+        if hold_times && !has_other_stamps {
+            self.map.extend(fields.into_iter().zip([start, end]));
+        }
     }
 
     /// Unmaps a total that was matched by its name, but holds something other than counts, such as a list of tokens.
@@ -326,6 +345,12 @@ impl Layout {
         lines.sort_unstable();
         self.table.remove_lines(&lines);
     }
+}
+
+fn may_guess_stamps(rows: &FlatRows<'_>, mapping: &Mapping) -> bool {
+    let mut mapped = mapping.fields.iter().filter_map(map::field_of);
+    rows.rules.is_current()
+        && !mapped.any(|(field, _)| matches!(field, StepField::Start | StepField::End | StepField::Duration))
 }
 
 /// Returns true if a column has several values, of which some repeat.

@@ -13,6 +13,8 @@ use crate::trace::import::times::{self, SideFinding, WrittenRequest, WrittenStep
 /// How the stamps of a log were read.
 #[derive(Clone, Copy, Default)]
 pub(super) struct StampReading {
+    /// True if the column of starts is read as the end of each step that has a duration.
+    pub(super) are_ends: bool,
     /// True if the column of starts holds ends, so that no step has a recorded start.
     pub(super) has_only_ends: bool,
     /// The time by which a request may change if the stamps are on the other side of their steps.
@@ -83,7 +85,7 @@ pub(super) fn settle(
         }
     }
     let has_only_ends = are_ends && groups.iter().flatten().all(|row| row.event.opening.is_none());
-    StampReading { has_only_ends, doubt }
+    StampReading { are_ends, has_only_ends, doubt }
 }
 
 /// Warns if the stamps of a team's log, which are always read as starts, fit better as ends.

@@ -212,6 +212,15 @@ pub(super) fn match_names(columns: &[String]) -> Map {
     map
 }
 
+/// Returns the columns of the start and the end if the table has a pair such as `t0` and `t1`. Alone, either name could
+/// mean something else.
+pub(super) fn stamp_pair(columns: &[String]) -> Option<[MappedColumn; 2]> {
+    const PAIRS: [(&str, &str); 4] = [("t0", "t1"), ("started", "ended"), ("started", "finished"), ("began", "ended")];
+    let plain: Vec<String> = columns.iter().map(|name| plain(name)).collect();
+    let find = |field, wanted| unused_column(field, wanted, columns, &plain, &Map::new());
+    PAIRS.into_iter().find_map(|(start, end)| Some([find(Start, start)?, find(End, end)?]))
+}
+
 /// Returns the first column with the `wanted` name that `map` does not use yet. `plain` has the folded names of
 /// `columns`.
 fn unused_column(

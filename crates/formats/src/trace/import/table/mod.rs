@@ -11,6 +11,7 @@
 //!   `outcomes` and `merging`.
 //! - `reshape`, `pairs` and `running_totals` apply a mapping to the rows, and `draft` proposes a mapping.
 //! - `nested`, `log_lines` and `span_rows` turn lists of calls, text logs and tables of spans into flat rows.
+//! - `claude_stream` and `kv_cache` read two formats whose records are not rows of calls.
 //! - `subject` tells the log of an application from the log of a team.
 //! - `cells`, `dates`, `durations` and `statuses` read the values of cells.
 //! - `sendings`, `repeated` and `wrappers` find rows that repeat the tokens of a call, and `suspects` warns of more.
@@ -21,6 +22,7 @@
 
 mod call_ids;
 mod cells;
+mod claude_stream;
 mod clock_changes;
 mod dates;
 mod draft;
@@ -84,7 +86,7 @@ pub(crate) use evidence::{ANY_TABLE, WITHOUT_DURATIONS, lone_duration};
 pub(super) static ROW: Importer = Importer {
     name: "table",
     about: "any table of calls in CSV, .xlsx, JSON lines or Parquet; kv-cache-tester, Azure LLM inference, Mooncake and \
-            BurstGPT are recognized by their columns",
+            BurstGPT are recognized by their columns, and so is the stream-json output of Claude Code",
     obtain: "Write one row per call with its request id, agent, model, tokens, start, and end or duration. Describe any other log with \
              --columns, as docs/calls.md explains. The public traces are at \
              github.com/callanjfox/kv-cache-tester, Azure/AzurePublicDataset, kvcache-ai/Mooncake and HPMLL/BurstGPT.",
@@ -159,6 +161,12 @@ fn read_file(
 
     let mut traces = if kv_cache::is_session(&file.bytes) && !mapping.describes_log() {
         kv_cache::read(file, context).into_iter().collect()
+    } else if rules.is_current()
+        && !mapping.describes_log()
+        && claude_stream::may_be_stream(&file.bytes)
+        && let Some(turns) = claude_stream::read(file, &mut reading.removed, context)
+    {
+        turns
     } else if let Some(detected) = read_detected(file, &mut reading, context) {
         detected
     } else {

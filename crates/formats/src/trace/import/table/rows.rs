@@ -29,6 +29,7 @@ use crate::trace::ledger::{Removal, Stamps};
 use crate::trace::model::{Operation, Outcome, Quality, Trace, TraceStep, Usage};
 use crate::trace::pool::names_refusal;
 use crate::trace::rejection::Rejection;
+use crate::trace::run_start::store_table_starts;
 use crate::trace::stated::THINKING_NOTE;
 
 /// The advice in the error about a repeated id.
@@ -64,7 +65,9 @@ struct TableRequest {
 /// How the times of a table were read.
 pub(super) struct SettledTimes {
     pub(super) clock: Clock,
-    /// True if the column of starts holds ends.
+    /// True if the column of starts is read as the end of each step that has a duration.
+    pub(super) are_ends: bool,
+    /// True if, besides, no step has a separate row for its start.
     pub(super) has_only_ends: bool,
     /// Where each run is in the table.
     pub(super) runs: Vec<RunRows>,
@@ -88,7 +91,7 @@ pub(super) fn read(source: &MappedTable<'_>, context: &mut ImportContext) -> (Ve
         }
         steps
     };
-    let StampReading { has_only_ends, doubt } = steps.stamps;
+    let StampReading { are_ends, has_only_ends, doubt } = steps.stamps;
     let mut requests = source.split_runs(steps, context);
     if source.is_repaired() && source.has_timed_stamps(&requests) {
         source.repair_times(&mut requests, has_only_ends, &clock, context);
@@ -98,7 +101,11 @@ pub(super) fn read(source: &MappedTable<'_>, context: &mut ImportContext) -> (Ve
             request.stamps.get_or_insert_default().side_doubt = doubt;
         }
     }
-    let (traces, runs) = source.build_traces(requests, has_only_ends, &clock, context);
+    let (mut traces, runs) = source.build_traces(requests, has_only_ends, &clock, context);
+    if source.is_application && !clock.since_1970 {
+        let starts: Vec<Time> = runs.iter().map(|run| run.start).collect();
+        store_table_starts(&mut traces, &starts);
+    }
 
     if traces.is_empty() && context.problems.is_empty() {
         context.bad(file, 0, "", "no row is a model call with a duration", "one row per call");
@@ -109,7 +116,7 @@ pub(super) fn read(source: &MappedTable<'_>, context: &mut ImportContext) -> (Ve
 
     // The times of all rows were checked before the other cells, so the problems are out of order.
     context.problems.order_by_line(earlier_problems);
-    (traces, SettledTimes { clock, has_only_ends, runs })
+    (traces, SettledTimes { clock, are_ends, has_only_ends, runs })
 }
 
 impl MappedTable<'_> {
@@ -192,7 +199,8 @@ impl MappedTable<'_> {
         }
         let has_opening_rows = requests.iter().flat_map(|request| &request.rows).any(|row| row.event.opening.is_some());
         let has_both_columns = self.has(StepField::Start) && self.has(StepField::End);
-        let results = times::repair(&mut written, has_both_columns || (has_opening_rows && !self.has_ends()));
+        let has_both_stamps = has_both_columns || (has_opening_rows && !self.has_ends());
+        let results = times::repair(&mut written, has_both_stamps, self.rules);
         if let Some(warning) = times::delay_warning(self.file, &results) {
             // Workers that pause between their tasks look like fewer workers with late stamps.
             if self.rules.is_current() && self.is_steady_pool(requests, has_only_ends, clock) {
@@ -410,35 +418,44 @@ impl MappedTable<'_> {
         clock: &Clock,
         context: &mut ImportContext,
     ) -> Option<(Time, Time)> {
-        let opened_at = self.read_time(opening, StepField::Start, clock, context).ok().flatten();
-        let closed_at = self.read_time(closing, StepField::Start, clock, context).ok().flatten();
-        let only_opening_is_timed = self.has_end_or_duration(opening) && !self.has_end_or_duration(closing);
-        if only_opening_is_timed {
-            return self.times(opening, clock, context);
+        // In a log of events, the only column of stamps times the opening rows too, even if it is mapped to the end.
+        let is_stamped_at_end = self.rules.is_current() && !self.has(StepField::Start);
+        let stamp = if is_stamped_at_end { StepField::End } else { StepField::Start };
+        let timing: &[StepField] =
+            if is_stamped_at_end { &[StepField::Duration] } else { &[StepField::End, StepField::Duration] };
+        let opened_at = self.read_time(opening, stamp, clock, context).ok().flatten();
+        let closed_at = self.read_time(closing, stamp, clock, context).ok().flatten();
+
+        if self.has_any_filled(opening, timing) && !self.has_any_filled(closing, timing) {
+            let (start, end) = self.times(opening, clock, context)?;
+            let opened_at = opened_at.unwrap_or(start);
+            return Some((opened_at, opened_at + (end - start)));
         }
         let (Some(opened_at), Some(closed_at)) = (opened_at, closed_at) else {
             // Without both stamps, the closing row must give the times by itself.
             return self.times(closing, clock, context);
         };
 
-        let has_only_stamps =
-            [StepField::End, StepField::Duration].iter().all(|field| self.cell(closing, *field).is_nothing());
+        let has_only_stamps = timing.iter().all(|field| self.cell(closing, *field).is_nothing());
         if has_only_stamps && opened_at <= closed_at {
             // The step lasts from one stamp to the other.
             return Some((opened_at, closed_at));
         }
 
         let (start, end) = self.times(closing, clock, context)?;
-        if opened_at < closed_at && !self.has(StepField::End) {
+        let is_closed_later = opened_at < closed_at;
+        // A logger may write both rows after the call.
+        let is_written_at_once = self.rules.is_current() && opened_at == closed_at && end - start <= closed_at;
+        if (is_closed_later || is_written_at_once) && !self.has(StepField::End) {
             // The closing row has a duration, and its stamp is the end of the step.
             return Some((closed_at - (end - start), closed_at));
         }
         Some((start, end))
     }
 
-    /// Returns true if a row has an end or a duration other than zero.
-    fn has_end_or_duration(&self, row: usize) -> bool {
-        [StepField::End, StepField::Duration].iter().any(|field| is_filled(self.cell(row, *field)))
+    /// Returns true if a row has a value other than zero in any of some fields.
+    fn has_any_filled(&self, row: usize, fields: &[StepField]) -> bool {
+        fields.iter().any(|field| is_filled(self.cell(row, *field)))
     }
 
     /// Returns the count in a cell, or zero if it has none.

@@ -4,7 +4,7 @@ use super::delays::TOLERATED_OVERLAP;
 use super::stages::{ParallelRoles, most_at_once};
 use super::step::{Step, WrittenRequest, WrittenStep};
 use crate::engine::{OrderBy, SortedMap, SortedSet, Time};
-use crate::trace::ledger::Stamps;
+use crate::trace::ledger::{JITTER, Stamps};
 
 /// Resolutions in microseconds, each with the number of different values that must be its multiples. Finer values are
 /// such multiples by chance in fewer than 1 of 1,000 logs.
@@ -54,6 +54,29 @@ pub(super) fn precision(requests: &[WrittenRequest]) -> Stamps {
         duration_resolution_us: resolution_us(&steps.map(|step| step.end - step.start)),
         ..Stamps::default()
     }
+}
+
+/// Returns true if nearly all later steps start just after another step ends. If only the starts or only the ends were
+/// rounded, that would be rare, so their round values are exact.
+pub(super) fn has_exact_handovers(requests: &[WrittenRequest]) -> bool {
+    const MIN_HANDOVERS: usize = 3;
+    const MIN_EXACT_PERCENT: usize = 90;
+
+    let mut handovers = 0;
+    let mut exact = 0;
+    for request in requests {
+        let steps = timed_steps(std::slice::from_ref(request));
+        let first_start = steps.clone().map(|step| step.start).min().unwrap_or_default();
+        let mut ends: Vec<Time> = steps.clone().map(|step| step.end).collect();
+        ends.sort_unstable();
+
+        for step in steps.filter(|step| step.start > first_start + JITTER && step.end > step.start) {
+            let last_end = ends[..ends.partition_point(|&end| end <= step.start)].last();
+            handovers += 1;
+            exact += usize::from(last_end.is_some_and(|&end| step.start - end <= JITTER));
+        }
+    }
+    handovers >= MIN_HANDOVERS && 100 * exact >= MIN_EXACT_PERCENT * handovers
 }
 
 pub(super) struct Finding {

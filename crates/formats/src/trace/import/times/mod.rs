@@ -35,12 +35,20 @@ pub(super) use self::step::{WrittenRequest, WrittenStep, role_key};
 use crate::engine::{OrderBy, Time};
 use crate::problem::Note;
 use crate::trace::ledger::Stamps;
+use crate::trace::rules::ReadingRules;
 
 /// Repairs the times of all requests of a log, and returns for each request what its trace should store about them.
 ///
 /// `has_both_stamps` is true if the log writes the start and the end of each step, and not one stamp and a duration.
-pub(super) fn repair(requests: &mut [WrittenRequest], has_both_stamps: bool) -> Vec<Option<Stamps>> {
+pub(super) fn repair(
+    requests: &mut [WrittenRequest],
+    has_both_stamps: bool,
+    rules: ReadingRules,
+) -> Vec<Option<Stamps>> {
     let mut stamps = evidence::precision(requests);
+    if rules.is_current() && has_both_stamps && stamps.is_coarse() && evidence::has_exact_handovers(requests) {
+        stamps.resolution_us = stamps.resolution_us.min(stamps.duration_resolution_us);
+    }
     // Round times may be exact, and two stamps that are rounded alike keep their order.
     if !stamps.is_coarse() || (!has_both_stamps && evidence::are_measured(requests, stamps)) {
         stamps.delay = delays::estimate(requests, stamps, has_both_stamps);
