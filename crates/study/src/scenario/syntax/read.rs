@@ -2,7 +2,7 @@
 
 use serde_yaml::granit_parser::{ErrorKind, Event, Marker, Parser, ScalarStyle, ScanError, Tag, options};
 
-use crate::engine::SortedMap;
+use crate::engine::{SortedMap, SortedSet};
 use crate::problem::{Problem, Problems, one_line};
 use crate::scenario::syntax::commas;
 use crate::scenario::syntax::node::{Node, NodeKey, NodeKind};
@@ -14,6 +14,9 @@ pub const MAX_BYTES: usize = 4_000_000;
 pub const MAX_NESTING: usize = 64;
 /// Most values; a value repeated by an alias counts each time.
 pub const MAX_NODES: usize = 2_000_000;
+
+/// The key whose value is a map, or a list of maps, to copy keys from.
+const MERGE_KEY: &str = "<<";
 
 /// Parses one YAML document. `file` is its name in messages.
 ///
@@ -148,7 +151,9 @@ impl Builder {
                 self.start(Node { line, column, kind: NodeKind::Map(Vec::new()) }, anchor, tag.as_deref())
             }
             Event::SequenceEnd | Event::MappingEnd => match self.open.pop() {
-                Some(open) => self.close(open.node, open.anchor, self.nodes - open.nodes_before, line),
+                Some(open) => {
+                    self.close(with_merged_keys(open.node)?, open.anchor, self.nodes - open.nodes_before, line)
+                }
                 None => Ok(()),
             },
             Event::Alias(anchor) => self.copy_anchored_value(anchor, line),
@@ -217,6 +222,31 @@ impl Builder {
         }
         Ok(())
     }
+}
+
+/// Replaces the merge keys of a map by the keys that they bring. The map's own keys win, and then those that come first.
+fn with_merged_keys(mut node: Node) -> Result<Node, ParseError> {
+    let NodeKind::Map(entries) = &mut node.kind else { return Ok(node) };
+    if entries.iter().all(|(key, _)| key.name != MERGE_KEY) {
+        return Ok(node);
+    }
+
+    let mut known: SortedSet<String> = entries.iter().map(|(key, _)| key.name.clone()).collect();
+    for (key, value) in std::mem::take(entries) {
+        if key.name != MERGE_KEY {
+            entries.push((key, value));
+            continue;
+        }
+
+        let sources = if let NodeKind::List(items) = value.kind { items } else { vec![value] };
+        for source in sources {
+            let NodeKind::Map(merged) = source.kind else {
+                return Err(("syntax", key.line, "a merge key (<<) needs a map or a list of maps".to_owned()));
+            };
+            entries.extend(merged.into_iter().filter(|(key, _)| known.insert(key.name.clone())));
+        }
+    }
+    Ok(node)
 }
 
 fn too_many(line: u32) -> ParseError {
