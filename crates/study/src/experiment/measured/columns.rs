@@ -69,6 +69,16 @@ pub(super) struct ColumnRoles<'a> {
     pub(super) unknown: Vec<&'a ResultColumn>,
 }
 
+/// Returns the columns of results if `brooks sweep` wrote the table. Those that match no figure are statistics and
+/// bounds, which need no remark. The axes come before them.
+fn sweep_results(table: &ResultTable) -> &[ResultColumn] {
+    let position = |title: &str| table.columns.iter().position(|column| column.title == title);
+    match (position("runs"), position("makespan_s.ci95_low"), position("digest")) {
+        (Some(first), Some(_), Some(_)) => &table.columns[first..],
+        _ => &[],
+    }
+}
+
 impl<'a> ColumnRoles<'a> {
     pub(super) fn new(table: &'a ResultTable, file: &ScenarioFile) -> ColumnRoles<'a> {
         let unknown = table.columns.iter().collect();
@@ -84,6 +94,9 @@ impl<'a> ColumnRoles<'a> {
         roles.take_size(file);
         roles.take_axes_by_values(file);
         roles.take_fixed_names_by_values(file);
+
+        let sweep_results = sweep_results(table);
+        roles.unknown.retain(|column| sweep_results.iter().all(|result| result.title != column.title));
         roles
     }
 
