@@ -48,6 +48,12 @@ fn tip(flag: &str, command: &Command) -> Option<String> {
         "rpm" | "requests-per-minute" => ("rate-limit", "requests a minute are limited with --rate-limit N"),
         "tpm" | "tokens-per-minute" => ("rate-limit", "tokens a minute are limited with --rate-limit tokens=N"),
         "tokens" => ("input-tokens", "the tokens of a task are set with --input-tokens N and --output-tokens N"),
+        "scaled" | "growing" | "gustafson" if has_option(command, "set") => {
+            let place = if has_option(command, "axis") { "" } else { "in brooks sweep, " };
+            return Some(format!(
+                "{place}--axis scaling=fixed,scaled adds a job that grows with the team (Gustafson's law)"
+            ));
+        }
         "deadline" | "budget" if command.get_name() == "sweep" => {
             return Some(format!("brooks optimal takes --{flag}, with the same scenario or --tasks"));
         }
