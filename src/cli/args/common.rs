@@ -7,6 +7,7 @@ use clap::builder::{PathBufValueParser, TypedValueParser};
 use clap::{Args, ValueEnum};
 
 use crate::problem::quantity;
+use crate::scenario::keys::MAX_REPLICATIONS;
 use crate::table::commas::DecimalMark;
 
 /// Maximum of `--threads`.
@@ -103,6 +104,13 @@ impl<P: TypedValueParser> TypedValueParser for TypedCount<P> {
         let digits = value.to_str().and_then(|text| quantity::count(text).ok()).map(|count| count.to_string());
         self.0.parse_ref(command, arg, digits.as_ref().map_or(value, OsStr::new))
     }
+}
+
+/// Returns a parser for `--reps`, which has the maximum of the key `replications`.
+pub(super) fn runs(least: u64) -> impl TypedValueParser<Value = u64> {
+    TypedCount(clap::value_parser!(u64).range(least..).try_map(|runs| {
+        if runs <= MAX_REPLICATIONS { Ok(runs) } else { Err(format!("expected at most {MAX_REPLICATIONS}")) }
+    }))
 }
 
 /// Parses the value of `--threads`.

@@ -23,7 +23,7 @@ use crate::cli::args;
 pub(super) use commands::with_released_commands;
 pub(super) use common::DecimalChoice;
 pub(super) use common::file_of;
-use common::{TypedCount, threads};
+use common::{TypedCount, runs, threads};
 
 #[doc(hidden)]
 pub use crate::compat::paths::cli_args::*;
@@ -90,7 +90,7 @@ pub struct SweepArgs {
     #[command(flatten)]
     pub page: PageArgs,
     /// Runs per point [default: the number in the scenario]
-    #[arg(short, long, value_parser = TypedCount(clap::value_parser!(u64)))]
+    #[arg(short, long, value_parser = runs(0))]
     pub reps: Option<u64>,
     /// Add runs until every mean time is this precise (95% confidence), such as 2%
     #[arg(long, value_name = "FRACTION", conflicts_with_all = ["reps", "dry_run"], group = "until", value_parser = share)]
@@ -226,7 +226,7 @@ pub struct CompareArgs {
     #[command(flatten)]
     pub page: PageArgs,
     /// Runs of each team [default: the number in the scenario]
-    #[arg(short, long, value_parser = TypedCount(clap::value_parser!(u64)))]
+    #[arg(short, long, value_parser = runs(0))]
     pub reps: Option<u64>,
     /// Add runs until every mean time is this precise (95% confidence), such as 2%
     #[arg(long, value_name = "FRACTION", conflicts_with = "reps", value_parser = share)]
@@ -281,7 +281,7 @@ pub struct OptimalArgs {
     pub indifference: f64,
     /// Initial runs per team [default: the number in the scenario, at least 100; fewer for
     /// clear losers in a large search, and up to 1,000 near a deadline]
-    #[arg(short, long, value_parser = TypedCount(clap::value_parser!(u64)))]
+    #[arg(short, long, value_parser = runs(0))]
     pub reps: Option<u64>,
     /// Maximum runs of a team
     #[arg(long, default_value_t = 100_000, value_parser = TypedCount(clap::value_parser!(u64)))]

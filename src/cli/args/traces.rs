@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 
-use crate::cli::args::common::{DecimalChoice, PageArgs, PriceArgs, TypedCount, file_of, threads};
+use crate::cli::args::common::{DecimalChoice, PageArgs, PriceArgs, TypedCount, file_of, runs, threads};
 
 /// Recorded runs.
 #[derive(Clone, Debug, Default, Args)]
@@ -138,7 +138,7 @@ pub struct ValidateArgs {
     #[arg(long, value_delimiter = ',')]
     pub by: Vec<String>,
     /// Simulated runs per cell
-    #[arg(short, long, default_value_t = 1000, value_parser = TypedCount(clap::value_parser!(u64)))]
+    #[arg(short, long, default_value_t = 1000, value_parser = runs(0))]
     pub reps: u64,
     /// Minimum completed runs of a cell; cells with fewer count only for the completion rate
     #[arg(long, default_value_t = 2, value_name = "RUNS")]
@@ -221,7 +221,7 @@ pub struct AnomaliesArgs {
     #[arg(long = "set", value_name = "PATH=VALUE")]
     pub set: Vec<String>,
     /// Number of runs to simulate; the first is the one that `brooks run` shows
-    #[arg(short, long, default_value_t = 1, value_parser = TypedCount(clap::value_parser!(u64).range(1..)))]
+    #[arg(short, long, default_value_t = 1, value_parser = runs(1))]
     pub reps: u64,
     /// Format of the files (see `brooks list importers`) [default: detected]
     #[arg(long, value_name = "FORMAT")]
