@@ -20,6 +20,7 @@ from __future__ import annotations
 import json
 import operator
 import os
+import re
 import shlex
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, Union
@@ -74,6 +75,9 @@ __all__ = [
     "states",
     "sweep",
 ]
+
+# The maximum of the scenario key `replications`.
+_MAX_REPS = 100_000_000
 
 ScenarioLike = Union[str, "os.PathLike[str]", Mapping[str, Any], Scenario, Frame]
 """Name of a built-in scenario, path, text of a scenario file, its contents as a dict, loaded scenario or data frame."""
@@ -189,7 +193,7 @@ def advise(
     flags, keys = split_keywords(job_keywords(locals()), scenario is not None)
     runs: dict[str, Any] = {} if adaptive is None else {"adaptive": adaptive}
     if reps is not None:
-        runs.update(replications=_whole("reps", reps, 1), adaptive=bool(adaptive))
+        runs.update(replications=_whole("reps", reps, 1, _MAX_REPS), adaptive=bool(adaptive))
     settings = {**(set or {}), **keys, **overrides, **runs}
     loaded = _with_axes(scenario, flags, settings, agents, architecture, axes, columns)
     loaded = _with_measurements(loaded, measured)
@@ -324,7 +328,7 @@ def prepare(
     if seed is not None:
         settings["seed"] = seed
     share = None if precision is None else _text("precision", precision)
-    times = None if reps is None else _whole("reps", reps, 1)
+    times = None if reps is None else _whole("reps", reps, 1, _MAX_REPS)
     if adaptive is not None:
         settings["adaptive"] = adaptive
     if adaptive and share is not None:
@@ -361,7 +365,7 @@ def compare(
     if len(labels) != len(loaded) or len({*labels}) < len(labels):
         raise ValueError(f"names={names!r}: expected {len(loaded)} different names")
 
-    times = None if reps is None else _whole("reps", reps, 1)
+    times = None if reps is None else _whole("reps", reps, 1, _MAX_REPS)
     workers = 0 if threads is None else _whole("threads", threads, 1, 1024)
     words = shlex.split(_command("compare", loaded[0]))
     words[3:3] = ["-" if design.source.startswith("<") else design.source for design in loaded[1:]]
@@ -539,7 +543,14 @@ def _changed(scenario: Scenario, steps: list[Step]) -> Scenario:
 
 
 def _flag_steps(flags: Mapping[str, Any]) -> list[Step]:
-    return [("flag", name, _axis(name, value)) for name, value in flags.items()]
+    return [("flag", name, _flag_text(name, value)) for name, value in flags.items()]
+
+
+def _flag_text(name: str, value: Any) -> str:
+    text = _axis(name, value)
+    # With a space, the list [2, 500] gets no warning that it may be the number 2,500.
+    is_ambiguous_list = not isinstance(value, str) and re.fullmatch(r"\d{1,2},\d{3}", text)
+    return text.replace(",", ", ") if is_ambiguous_list else text
 
 
 def _set_steps(settings: Mapping[str, Any]) -> list[Step]:

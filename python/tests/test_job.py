@@ -5,6 +5,8 @@ import json
 import pickle
 import re
 import shlex
+import warnings
+from typing import Any
 
 import brooks
 import pytest
@@ -120,3 +122,17 @@ def test_a_notebook_shows_only_the_first_rows_and_escapes_their_text():
     assert "60 of 70 rows" in page
     assert "a&lt;b&gt;" in page
     assert "<b>" not in page
+
+
+def test_counts_are_read_like_the_flags() -> None:
+    def warnings_of(**keywords: Any) -> list[str]:
+        with warnings.catch_warnings(record=True) as caught:
+            warnings.simplefilter("always")
+            brooks.prepare(tasks=4, latency="30s", agents=4, reps=2, **keywords)
+        return [str(warning.message) for warning in caught]
+
+    assert any("write 2500" in text for text in warnings_of(input_tokens="2,500"))
+    assert not warnings_of(input_tokens=[2, 500])
+    assert brooks.prepare(tasks="1,000", agents=4, rate_limit="50rpm").points == 1
+    with pytest.raises(ValueError, match="at most 100000000"):
+        brooks.prepare(tasks=4, reps=100_000_001)

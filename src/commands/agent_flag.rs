@@ -3,10 +3,9 @@
 //! Each is a flag of the command line, a method of `EqualTasks` and a keyword in Python.
 
 use crate::commands::changes::{Changes, MODEL_FOR_ALL};
+use crate::commands::typed_counts;
 use crate::problem::{Problem, Problems};
 use crate::scenario::{MinuteLimits, has_several_values, missing_step};
-
-pub(super) const ONLY_ONE_VALUE: &str = "only a sweep takes a list or a range";
 
 /// The flags, in the order of their axes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -82,16 +81,17 @@ impl AgentFlag {
         if self == AgentFlag::Model && has_several_values(value) {
             return Err("expected one name; brooks sweep compares several with --axis prices.model=A,B".to_owned());
         }
-        if self == AgentFlag::RateLimit && value.contains('=') {
-            return Ok(named_limits(&value.parse()?));
-        }
-        let is_count = matches!(self, AgentFlag::InputTokens | AgentFlag::OutputTokens | AgentFlag::RateLimit);
-        if is_count && value.split(',').skip(1).any(is_group_of_digits) {
-            return Err(format!("commas separate the values of a list, so write {value} without them"));
-        }
+        let plain = match self {
+            AgentFlag::RateLimit => match MinuteLimits::bare_requests(value) {
+                Some(requests) => typed_counts::without_thousands(&requests)?,
+                None => return Ok(named_limits(&value.parse()?)),
+            },
+            AgentFlag::InputTokens | AgentFlag::OutputTokens => typed_counts::without_thousands(value)?,
+            _ => value.to_owned(),
+        };
 
         // A range goes in steps of 1 by default, so `0..0.3` would be only 0.
-        let with_step = missing_step(value).map_or_else(|| value.to_owned(), |step| format!("{value} by {step}"));
+        let with_step = missing_step(&plain).map_or_else(|| plain.clone(), |step| format!("{plain} by {step}"));
         Ok(vec![FlagSetting { flag: self, path: self.path(), value: with_step, typed: value.to_owned() }])
     }
 
@@ -104,10 +104,10 @@ impl AgentFlag {
             } else if allows_axis {
                 changes = changes.axis_by(&option, setting.path, &setting.value);
             } else {
-                return Err(invalid(self.name(), ONLY_ONE_VALUE));
+                return Err(only_one_value(self.name(), value));
             }
         }
-        Ok(changes)
+        Ok(changes.with_warning(typed_counts::warning(self.name(), value)))
     }
 }
 
@@ -127,9 +127,9 @@ pub(super) fn invalid(flag: &str, message: &str) -> Problems {
     Problems::one(Problem::new("usage", &format!("--{flag}"), 0, "", message, ""))
 }
 
-/// Returns true for text such as the `000` of `6,000`, which nobody writes as a number of its own.
-fn is_group_of_digits(text: &str) -> bool {
-    text.len() == 3 && text.starts_with('0') && text.bytes().all(|byte| byte.is_ascii_digit())
+/// Returns the error for a list or a range in a command that takes one value.
+pub(super) fn only_one_value(flag: &str, value: &str) -> Problems {
+    invalid(flag, &format!("only a sweep takes a list or a range{}", typed_counts::one_number_hint(flag, value)))
 }
 
 fn named_limits(limits: &MinuteLimits) -> Vec<FlagSetting> {

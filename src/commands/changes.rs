@@ -6,6 +6,7 @@
 //! The rule of precedence between settings and axes is in `scenario/file/precedence.rs`.
 
 use crate::architecture::organisation;
+use crate::commands::paper_names::decentralized_note;
 use crate::experiment::{Variant, named_architecture};
 use crate::problem::{Note, Problems};
 use crate::scenario::{Axis, Node, ScenarioFile, TEAM_SIZE, given_by};
@@ -13,6 +14,7 @@ use crate::scenario::{Axis, Node, ScenarioFile, TEAM_SIZE, given_by};
 /// The key for the number of votes per task.
 const VOTES: &str = "agreement.of";
 const ARCHITECTURE: &str = "architecture";
+pub(crate) const LIMIT_FLAG: &str = "--rate-limit";
 /// The path of the setting that `--model` stands for, and that a baseline stores. It is not a key of a scenario: it sets
 /// `prices.model`, and replaces all prices that would conflict with that key or win over it.
 pub(super) const MODEL_FOR_ALL: &str = "prices.model_for_all";
@@ -38,6 +40,8 @@ pub(crate) fn scenario_key(path: &str) -> &str {
 pub struct Changes {
     settings: Vec<KeyChange>,
     axes: Vec<KeyChange>,
+    /// The warnings on typed values that may have been misread.
+    warnings: Vec<Note>,
 }
 
 #[derive(Clone, Debug)]
@@ -98,6 +102,11 @@ impl Changes {
         self
     }
 
+    pub(super) fn with_warning(mut self, warning: Option<Note>) -> Changes {
+        self.warnings.extend(warning);
+        self
+    }
+
     /// Moves the axis of `--architecture` to the front, where the command line has it.
     pub(super) fn with_architectures_first(mut self) -> Changes {
         self.axes.sort_by_key(|axis| axis.option.as_deref() != Some("--architecture"));
@@ -123,13 +132,20 @@ impl Changes {
         Changes {
             settings: [&self.settings[..], &later.settings].concat(),
             axes: [&self.axes[..], &later.axes].concat(),
+            warnings: [&self.warnings[..], &later.warnings].concat(),
         }
     }
 
-    /// Returns the notes on settings that replace more of `file` than they seem to.
+    /// Returns the notes on values that may not mean what the user expects, and on settings that replace more of `file`
+    /// than they seem to.
     pub(super) fn notes(&self, file: &ScenarioFile) -> Vec<Note> {
         let settings: Vec<_> = self.settings.iter().map(|setting| (&*setting.path, &*setting.value)).collect();
-        file.setting_notes(&settings)
+        let values: Vec<&str> = self.settings.iter().chain(&self.axes).map(|change| &*change.value).collect();
+
+        let mut notes = self.warnings.clone();
+        notes.extend(decentralized_note(file.name(), &values));
+        notes.extend(file.setting_notes(&settings));
+        notes
     }
 
     /// Returns the same changes for a pilot. Every agent casts one vote, so the sizes are the numbers of votes, unless
@@ -182,7 +198,13 @@ impl Changes {
         }
 
         let changed = file.with_typed(&settings, &[]).or_else(|_| other_teams(&file).apply(&file, &settings));
-        changed.map_err(|problems| self.blame_options(problems))
+        let changed = changed.map_err(|problems| self.blame_options(problems))?;
+
+        let last_limit = self.settings.iter().rfind(|setting| setting.path.ends_with("_per_minute"));
+        Ok(match last_limit {
+            Some(limit) => changed.with_limit_flag(limit.option.as_deref() == Some(LIMIT_FLAG)),
+            None => changed,
+        })
     }
 
     /// Attributes each problem with a setting to the option that made the setting.

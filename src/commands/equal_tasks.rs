@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 use std::fmt::Display;
 
 use crate::architecture::Registry;
-use crate::commands::agent_flag::{AgentFlag, ONLY_ONE_VALUE, invalid};
+use crate::commands::agent_flag::{AgentFlag, invalid, only_one_value};
 use crate::commands::changes::Changes;
 use crate::commands::job::Job;
+use crate::commands::typed_counts;
 use crate::plan::ReadOptions;
 use crate::problem::{Problems, quantity, yaml};
 use crate::scenario::library::{Files, no_files};
@@ -98,7 +99,7 @@ impl EqualTasks {
         self.with_agent_flag(AgentFlag::ConflictProbability, probability)
     }
 
-    /// Bills all calls at the list prices of a model. This changes neither their time nor their errors.
+    /// Bills all calls at the list prices of a model. This changes neither the time of a task nor its errors.
     pub fn model(self, name: &str) -> EqualTasks {
         self.with_agent_flag(AgentFlag::Model, name)
     }
@@ -190,9 +191,10 @@ impl EqualTasks {
     }
 
     fn to_yaml(&self, teams: DefaultTeams) -> Result<String, Problems> {
-        check_single("tasks", &self.tasks, teams)?;
+        let tasks = typed_counts::without_thousands(&self.tasks).map_err(|why| invalid("tasks", &why))?;
+        check_single("tasks", &tasks, teams)?;
         check_single("serial", &self.serial, teams)?;
-        let tasks = parse_values("tasks", &self.tasks, parse_task_count)?;
+        let tasks = parse_values("tasks", &tasks, parse_task_count)?;
         let fractions = parallel_fractions(&self.serial)?;
 
         let mut lines = vec![
@@ -220,7 +222,7 @@ impl EqualTasks {
 
     /// Returns the changes to the bare scenario, in the order in which the command line applies them.
     fn all_changes(&self, teams: DefaultTeams) -> Result<Changes, Problems> {
-        let mut changes = Changes::default();
+        let mut changes = Changes::default().with_warning(typed_counts::warning("tasks", &self.tasks));
         if let Some(profile) = &self.profile {
             check_single("profile", profile, teams)?;
             changes = if has_several_values(profile) {
@@ -246,7 +248,7 @@ impl EqualTasks {
 /// Refuses a list or a range, unless the job is for a sweep.
 fn check_single(flag: &str, value: &str, teams: DefaultTeams) -> Result<(), Problems> {
     if teams != DefaultTeams::Curve && has_several_values(value) {
-        return Err(invalid(flag, ONLY_ONE_VALUE));
+        return Err(only_one_value(flag, value));
     }
     Ok(())
 }

@@ -20,6 +20,7 @@ mod input_kind;
 mod inspect_pilot;
 mod job;
 pub(crate) mod opener;
+pub(crate) mod paper_names;
 mod race;
 mod recording;
 mod rendering;
@@ -29,6 +30,7 @@ mod run;
 mod run_setting;
 mod searched;
 mod selection;
+pub(crate) mod typed_counts;
 
 #[doc(hidden)]
 pub use agent_flag::with_agent_flag;
@@ -36,6 +38,8 @@ pub use answer::Answer;
 #[doc(hidden)]
 pub use causes::gap_json;
 pub use changes::Changes;
+#[cfg(feature = "cli")]
+pub(crate) use changes::LIMIT_FLAG;
 pub(crate) use changes::scenario_key;
 pub use chosen::ChosenTeam;
 pub use curve_laws::{CurveLaws, FollowedLaw};

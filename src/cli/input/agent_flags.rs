@@ -8,15 +8,16 @@ use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
 use clap::error::ErrorKind;
-use clap::{Arg, ArgMatches, Command};
+use clap::{Arg, ArgAction, ArgMatches, Command};
 use serde_json::Value;
 
 use crate::cli::input::flag_tips::{has_option, with_tip};
-use crate::cli::input::{later_settings, profile_flag};
+use crate::cli::input::{later_settings, profile_flag, typed_values};
 use crate::cli::terminal::console::{Failure, shell_word};
 use crate::commands::agent_flag::{AgentFlag, FlagSetting};
-use crate::commands::scenario_key;
-use crate::problem::{Note, Problem, Problems, one_line};
+use crate::commands::{scenario_key, typed_counts};
+use crate::experiment::scenario_notes::NO_EFFECT;
+use crate::problem::{Note, Problem, Problems, one_line, quantity};
 use crate::scenario::{Axis, ScenarioFile, given_by};
 
 /// This key rescales whatever `--latency` says.
@@ -63,7 +64,7 @@ fn argument(flag: AgentFlag, command: &Command) -> Arg {
             Some("0,0.05 or '0..0.2 by 0.05'"),
         ),
         AgentFlag::Model => {
-            ("NAME", "Model whose prices replace all stated or recorded ones; it changes nothing else", None)
+            ("NAME", "Model whose prices replace all stated or recorded ones; task times and errors stay", None)
         }
         AgentFlag::InputTokens => ("N", "Tokens in the prompt of each call: 6k", Some("2k,6k")),
         AgentFlag::OutputTokens => ("N", "Tokens that an agent writes for one task: 800", Some("200,800")),
@@ -79,8 +80,11 @@ fn argument(flag: AgentFlag, command: &Command) -> Arg {
         _ => help.to_owned(),
     };
 
+    // An answer may suggest a higher limit, which must work when it is added to the command.
+    let action = if flag == AgentFlag::RateLimit { ArgAction::Append } else { ArgAction::Set };
     Arg::new(flag.path())
         .long(flag.name())
+        .action(action)
         .value_name(value_name)
         .help(help)
         .help_heading("Agent model")
@@ -91,7 +95,7 @@ fn argument(flag: AgentFlag, command: &Command) -> Arg {
 fn flag_settings(command: &Command, given: &ArgMatches) -> Result<Vec<FlagSetting>, String> {
     let mut all = Vec::new();
     for flag in AgentFlag::ALL {
-        let Ok(Some(value)) = given.try_get_one::<String>(flag.path()) else { continue };
+        let Ok(Some(values)) = given.try_get_many::<String>(flag.path()) else { continue };
         let name = flag.name();
         if command.get_name() == FORECAST {
             let reason = match flag {
@@ -103,13 +107,37 @@ fn flag_settings(command: &Command, given: &ArgMatches) -> Result<Vec<FlagSettin
             return Err(format!("--{name} does not apply to a forecast: {reason}"));
         }
 
-        let settings = flag.settings(value).map_err(|why| format!("--{name}: {}", one_line(&why)))?;
-        if settings.iter().any(FlagSetting::is_axis) && !has_option(command, AXIS) {
-            return Err(format!("--{name} takes one value here; brooks sweep takes a list or a range"));
+        for value in values {
+            let settings = flag.settings(value).map_err(|why| format!("--{name}: {}", one_line(&why)))?;
+            if settings.iter().any(FlagSetting::is_axis) && !has_option(command, AXIS) {
+                return Err(takes_one_value(name, value));
+            }
+            all.extend(settings);
         }
-        all.extend(settings);
     }
     Ok(all)
+}
+
+/// Returns the error for a list or a range in a command that takes one value.
+pub(super) fn takes_one_value(flag: &str, value: &str) -> String {
+    let hint = typed_counts::one_number_hint(flag, value);
+    format!("--{flag} takes one value here; brooks sweep takes a list or a range{hint}")
+}
+
+/// Removes the settings that a repeated flag replaces, and returns a note for each one whose value changes.
+fn remove_replaced(settings: &mut Vec<FlagSetting>) -> Vec<Note> {
+    let mut notes = Vec::new();
+    for later in std::mem::take(settings) {
+        for earlier in settings.extract_if(.., |earlier| earlier.path == later.path) {
+            if earlier.value != later.value {
+                let flag = format!("--{}", later.flag.name());
+                let text = format!("{flag} {} overrides {flag} {}", later.typed, earlier.typed);
+                notes.push(Note::new(NO_EFFECT, one_line(&text)).with_key(flag));
+            }
+        }
+        settings.push(later);
+    }
+    notes
 }
 
 /// Returns the settings that must precede the user's own, so that those apply on top of them.
@@ -137,7 +165,7 @@ fn base_settings(command: &Command, given: &ArgMatches) -> Result<Vec<String>, S
     Ok(settings)
 }
 
-/// Parses a command line, program name first, and expands the flags. Also returns notes on overridden flags.
+/// Parses a command line, program name first, and expands the flags. Also returns notes on the typed values.
 pub(in crate::cli) fn parse(
     mut definition: Command,
     mut words: Vec<OsString>,
@@ -148,10 +176,11 @@ pub(in crate::cli) fn parse(
 
     let given = innermost(&matches);
     let base = base_settings(command, given).map_err(invalid_value)?;
-    let flags = flag_settings(command, given).map_err(invalid_value)?;
+    let mut flags = flag_settings(command, given).map_err(invalid_value)?;
     let replacements = later_settings::replacements(&matches);
+    let notes = [typed_values::notes(given), remove_replaced(&mut flags), replacements.notes].concat();
     if base.is_empty() && flags.is_empty() && replacements.options.is_empty() {
-        return Ok((matches, Vec::new()));
+        return Ok((matches, notes));
     }
 
     let start_of_options = words.iter().position(|word| word == command.get_name()).map_or(1, |index| index + 1);
@@ -164,7 +193,7 @@ pub(in crate::cli) fn parse(
     }
     TYPED.get_or_init(|| flags);
     words.splice(end_of_options..end_of_options, replacements.options.into_iter().map(OsString::from));
-    Ok((with_last_value_winning(definition).try_get_matches_from(words)?, replacements.notes))
+    Ok((with_last_value_winning(definition).try_get_matches_from(words)?, notes))
 }
 
 /// Returns the `--set` options that change a key of a limit after `--rate-limit`, as a pasted remedy does. They are
@@ -176,9 +205,10 @@ fn later_limits(given: &ArgMatches) -> Vec<OsString> {
         return Vec::new();
     };
 
+    let last_flag = given.indices_of(flag).and_then(Iterator::max);
     let mut options = Vec::new();
     for (setting, index) in settings.zip(given.indices_of(SET).into_iter().flatten()) {
-        if setting.starts_with("rate_limits[") && Some(index) > given.index_of(flag) {
+        if setting.starts_with("rate_limits[") && Some(index) > last_flag {
             options.push(format!("--{SET}={setting}").into());
         }
     }
@@ -221,6 +251,11 @@ pub(in crate::cli) fn as_typed(setting: &str) -> Option<String> {
     Some(format!("--{} {}", from_flag.flag.name(), from_flag.typed))
 }
 
+/// Returns true if a value of `--set` stands for `--rate-limit`.
+pub(super) fn is_from_limit_flag(setting: &str) -> bool {
+    typed().iter().any(|from_flag| from_flag.flag == AgentFlag::RateLimit && assignment(from_flag) == setting)
+}
+
 /// Returns true if the user has typed `--model`.
 pub(in crate::cli) fn has_model() -> bool {
     typed().iter().any(|setting| setting.flag == AgentFlag::Model)
@@ -241,6 +276,26 @@ pub(in crate::cli) fn model_replacing(key: &str, value: &str) -> Option<String> 
         _ => false,
     };
     is_replaced.then(|| format!("--model {}", model.typed))
+}
+
+/// Says which one wins if a flag and one of the `settings` of `--set` give the key at `path` different values. The
+/// settings include those that the flags stand for.
+pub(super) fn conflict_with_flag(setting: &str, path: &str, settings: &[String]) -> Option<String> {
+    let from_flag = typed().iter().find(|from_flag| !from_flag.is_axis() && sets(from_flag, path))?;
+    let (_, value) = setting.split_once('=')?;
+    let flag_setting = assignment(from_flag);
+    let is_same_number = quantity::ratio(value).is_ok() && quantity::ratio(value) == quantity::ratio(&from_flag.value);
+    if value == from_flag.value || is_same_number || from_flag.flag == AgentFlag::Model {
+        return None;
+    }
+
+    let flag = as_typed(&flag_setting)?;
+    let last = settings.iter().rfind(|other| *other == setting || **other == flag_setting)?;
+    Some(if last == setting {
+        format!("--set {setting} overrides {flag}")
+    } else {
+        format!("{flag} overrides --set {setting}")
+    })
 }
 
 fn is_price(key: &str) -> bool {

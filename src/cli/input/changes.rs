@@ -3,7 +3,7 @@
 use crate::architecture;
 use crate::cli::input::agent_flags;
 use crate::cli::terminal::console::Failure;
-use crate::commands::{Changes, default_variants};
+use crate::commands::{Changes, LIMIT_FLAG, default_variants};
 use crate::experiment::compare;
 use crate::experiment::named_architecture;
 use crate::experiment::result::is_agents;
@@ -73,7 +73,11 @@ fn settings(set: &[String]) -> Result<Changes, Failure> {
         let Some((path, value)) = setting.split_once('=') else {
             return Err(Failure::Usage(format!("--set {setting}: expected PATH=VALUE, such as team.agents=8")));
         };
-        changes = changes.set(path, value);
+        changes = if agent_flags::is_from_limit_flag(setting) {
+            changes.set_by(LIMIT_FLAG, path, value)
+        } else {
+            changes.set(path, value)
+        };
     }
     Ok(changes)
 }

@@ -33,6 +33,9 @@ pub(in crate::cli) fn notes(args: &ScenarioArgs, ask: Ask<'_>, replication: Opti
 
         // Without a scenario, the flags describe the agents instead of changing them, so an idle flag is not a mistake.
         if args.scenario.is_empty() && agent_flags::is_typed(&path) {
+            if let Some(conflict) = agent_flags::conflict_with_flag(&setting, &path, &args.set) {
+                notes.push(Note::new(OVERRIDDEN, one_line(&conflict)).with_key(&path));
+            }
             untried.push(path);
             continue;
         }

@@ -5,12 +5,12 @@ use std::fmt::Display;
 use clap::Command;
 
 use crate::cli::args::{PriceArgs, SweepArgs};
-use crate::cli::input::{Input, InputOptions};
+use crate::cli::input::{Input, InputOptions, agent_flags};
 use crate::cli::terminal::console::{Failure, shell_word};
 use crate::commands::equal_tasks::{
     DEFAULT_TEAM, PARALLEL_KEY, PROFILE_KEY, TASKS_KEY, comma_separated, parallel_fractions,
 };
-use crate::commands::{DefaultTeams, EqualTasks};
+use crate::commands::{DefaultTeams, EqualTasks, typed_counts};
 use crate::problem::one_line;
 use crate::scenario::{ScenarioFile, argument_values, has_several_values};
 
@@ -116,11 +116,13 @@ impl JobFlags {
         }
 
         let tasks = self.equal_tasks()?.ok_or_else(|| command.missing_job())?;
-        for (flag, value) in [("--tasks", &self.tasks), ("--serial", &self.serial)] {
-            if command.teams != DefaultTeams::Curve && value.as_deref().is_some_and(has_several_values) {
-                return Err(Failure::Usage(format!(
-                    "{flag} takes one value here; brooks sweep takes a list or a range"
-                )));
+        let counts = self.tasks.as_deref().and_then(|tasks| typed_counts::without_thousands(tasks).ok());
+        for (flag, value) in [("tasks", &counts), ("serial", &self.serial)] {
+            if let Some(value) = value
+                && command.teams != DefaultTeams::Curve
+                && has_several_values(value)
+            {
+                return Err(Failure::Usage(agent_flags::takes_one_value(flag, value)));
             }
         }
         Input::generated(&tasks, command.teams, options, prices)
@@ -167,7 +169,7 @@ impl JobFlags {
 fn advise_on_tasks(file: &ScenarioFile, tasks: &str) -> String {
     let workload = file.root().key("workload").map_or(&[][..], |workload| workload.entries());
     let counted = workload.iter().find(|(_, value)| value.key("tasks").is_some());
-    let counts = argument_values(tasks).unwrap_or_default();
+    let counts = typed_counts::without_thousands(tasks).and_then(|tasks| argument_values(&tasks)).unwrap_or_default();
     match counted {
         Some((generator, _)) => use_key(&format!("workload.{}.tasks", generator.name), &counts),
         None if file.value_at("workload.workflow").is_some() => use_key("workload.items", &counts),

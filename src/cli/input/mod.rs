@@ -25,6 +25,7 @@ pub(super) mod recording;
 pub(super) mod regular_file;
 pub(super) mod table_file;
 pub(super) mod traces;
+mod typed_values;
 
 use std::path::{Path, PathBuf};
 use std::sync::Once;

@@ -70,6 +70,9 @@ fn note_outdated_built_ins(console: &Console, file: &ScenarioFile) {
             "these results and their causes use {outdated}; this release has newer values, which a new sweep uses"
         ));
     }
+    if let Some(terms) = file.former_model_terms() {
+        console.note(&format!("these results were simulated with {terms}; a new sweep corrects that"));
+    }
 }
 
 /// Prints a note if the runs that explain the stored rows may be billed differently from them, and another if a new

@@ -14,7 +14,7 @@ use crate::problem::{one_line, plural};
 use crate::report::render::chart::axis::ChartAxis;
 use crate::report::render::chart::bars::{BarChart, ValueBar};
 use crate::report::render::number::{self, whole_percent as percent};
-use crate::report::render::shell::shell_word;
+use crate::report::render::shell::shell_words;
 use crate::report::wording::conditions::capitalised;
 use crate::scaling::Interval;
 use crate::scenario::TEAM_SIZE;
@@ -234,18 +234,17 @@ pub(crate) fn remedy(finding: &Finding) -> Option<String> {
 }
 
 fn remedy_for(finding: &Finding, team_phrase: &str) -> Option<String> {
-    let Claim::Remedy { goal, set, effect, team } = &finding.claim else { return None };
-    let options: Vec<String> = set.iter().map(|setting| format!("--set {}", shell_word(setting))).collect();
+    let Claim::Remedy { goal, set, arguments, effect, team } = &finding.claim else { return None };
 
     let outcome = remedy_outcome(*goal, *team, effect);
     // A remedy that sets the size is about another team than the diagnosed one.
     let team_phrase = if set.iter().any(|setting| setting.starts_with(TEAM_SIZE)) { "" } else { team_phrase };
-    Some(format!("{}:{} {outcome}.", options.join(" "), with_comma(team_phrase)))
+    Some(format!("{}:{} {outcome}.", shell_words(arguments), with_comma(team_phrase)))
 }
 
 /// Words a remedy that only changes the size of the team, as in "Try 12 agents (-n 12): 15 % less time."
 pub(crate) fn resizing(finding: &Finding) -> Option<String> {
-    let Claim::Remedy { goal, set, effect, team } = &finding.claim else { return None };
+    let Claim::Remedy { goal, set, effect, team, .. } = &finding.claim else { return None };
     let [setting] = set.as_slice() else { return None };
     let (TEAM_SIZE, size) = setting.split_once('=')? else { return None };
     Some(format!("Try {} (-n {size}): {}.", plural(size, "agent"), remedy_outcome(*goal, *team, effect)))
@@ -418,7 +417,7 @@ pub(super) fn finding_json(finding: &CauseFinding) -> Value {
     }
 
     entry["remedy"] = Value::Null;
-    for Remedy { goal, set, effect } in &finding.remedies {
+    for Remedy { goal, set, effect, .. } in &finding.remedies {
         let key = match goal {
             RemedyGoal::Completion | RemedyGoal::Time => "remedy",
             RemedyGoal::Cost => "cost_remedy",

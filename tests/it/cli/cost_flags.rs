@@ -113,7 +113,7 @@ fn refusals_name_the_flag() {
     for (line, message) in [
         ("sweep --tasks 4 --rate-limit 0", "--rate-limit: "),
         ("sweep --tasks 4 --rate-limit tokens=40,500", "--rate-limit: "),
-        ("sweep --tasks 4 --input-tokens 6,000", "commas separate"),
+        ("sweep --tasks 4 --input-tokens 1,000,2,000", "commas separate"),
         ("sweep --tasks 4 --model a,b", "--axis prices.model"),
         ("run --tasks 4 --output-tokens 5,9", "--output-tokens takes one value"),
         ("run scenarios/plans/web-shop.md --input-tokens 6k", "--input-tokens: "),

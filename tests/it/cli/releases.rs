@@ -268,6 +268,15 @@ fn jobs_and_logs_are_identical_to_their_baselines_from_model_version_13() {
 }
 
 #[test]
+fn only_a_baseline_with_a_long_prompt_is_told_about_its_former_price() {
+    let folder = fixtures("c37c1a2e");
+    for (name, has_note) in [("long-prompt", true), ("written", false)] {
+        let check = brooks(&format!("check jobs/{name}.json")).within(&folder).run().exits(0);
+        assert_eq!((check.stdout + &check.stderr).contains("higher tier"), has_note, "{name}");
+    }
+}
+
+#[test]
 fn sweeps_of_flags_from_model_version_13_keep_their_rows_and_their_advice() {
     let folder = fixtures("c37c1a2e");
 

@@ -320,7 +320,7 @@ fn one_line_names_the_further_defaults_in_words_or_by_their_keys() {
         ("", "-v lists 2 more: conflict_cost, tokens.cache_lifetime."),
         (
             "--set workload.size=1000tokens",
-            "-v lists 1 more: prompts are not cached (team.profile.tokens.cache_lifetime).",
+            "-v lists 1 more: tasks do not all share a cached prompt (team.profile.tokens.cache_lifetime).",
         ),
     ] {
         let screen = flat(&brooks(&format!("sweep {job} {prices} {size}")).run().stdout);

@@ -165,10 +165,22 @@ fn long_prompt_of_a_step_has_its_tier_wherever_the_model_is_named() {
 }
 
 #[test]
-fn tasks_that_reach_a_tier_get_a_note() {
+fn each_agent_is_billed_at_the_tier_of_its_stated_prompt() {
+    let member = |system| format!("{{ profile: {{ latency: 1s, tokens: {{ system: {system}, output: 1000 }} }} }}");
+    let team = format!("workload: {{ tasks: 2 }}\nteam: {{ members: [{}, {}] }}", member(200_000), member(300_000));
+    let answer = sweep(&team, "claude-sonnet-4-5", "");
+
+    // The prices are $3 and $15 up to 200,000 tokens, and $6 and $22.50 above.
+    assert_near(&answer["rows"][0]["cost.mean"], 0.615 + 1.8225, 1e-9);
+    assert!(!answer["notes"].to_string().contains("tier above"), "{}", answer["notes"]);
+}
+
+#[test]
+fn prompts_that_grow_into_a_tier_get_a_note() {
     let has_note = |system: u32| {
-        let tasks = format!("workload: {{ tasks: 1 }}\nteam: {{ profile: {{ tokens: {{ system: {system} }} }} }}");
+        let tokens = format!("{{ system: {system}, briefing: 20000, history_limit: 50000 }}");
+        let tasks = format!("workload: {{ tasks: 1 }}\nteam: {{ profile: {{ tokens: {tokens} }} }}");
         sweep(&tasks, "claude-sonnet-4-5", "")["notes"].to_string().contains("tier above 200000")
     };
-    assert_eq!([150_000, 300_000].map(has_note), [false, true]);
+    assert_eq!([150_000, 190_000, 300_000].map(has_note), [false, true, false]);
 }

@@ -7,6 +7,10 @@ use brooks_scenarios::{FORMER_PRICES, FORMER_PROFILES};
 use crate::scenario::library::{self, PROFILES};
 use crate::scenario::price_file::PriceFile;
 
+/// The first model version in which a named model also sets the tier of a stated prompt, and whether cached input counts
+/// toward a rate limit.
+const MODEL_TERMS_VERSION: u32 = 14;
+
 /// Built-in profiles and prices. The default is those of this release.
 #[derive(Clone, Debug, Default)]
 #[doc(hidden)]
@@ -15,12 +19,14 @@ pub struct BuiltIns {
     profiles: Vec<(String, Arc<str>)>,
     /// The prices that replace the prices of this release.
     prices: Option<Arc<PriceFile>>,
+    /// True if tasks have their model's base prices, and cached input counts toward a limit only where that is stated.
+    has_former_terms: bool,
 }
 
 impl BuiltIns {
     /// Returns the profiles and prices of the release that had this version of the simulation model.
     pub(super) fn of_model(version: u32) -> BuiltIns {
-        let mut built_ins = BuiltIns::default();
+        let mut built_ins = BuiltIns { has_former_terms: version < MODEL_TERMS_VERSION, ..BuiltIns::default() };
 
         // Each former entry has the last version that used it. Going back in time, older entries replace newer ones.
         for (name, last_version, text) in FORMER_PROFILES.iter().rev() {
@@ -38,7 +44,16 @@ impl BuiltIns {
 
     /// Returns true if these are the profiles and prices of the present release, with nothing replaced.
     pub fn is_present(&self) -> bool {
-        self.profiles.is_empty() && self.prices.is_none()
+        self.profiles.is_empty() && self.prices.is_none() && !self.has_former_terms
+    }
+
+    pub(super) fn has_former_terms(&self) -> bool {
+        self.has_former_terms
+    }
+
+    /// Returns the same profiles and prices under the terms of this release.
+    pub(super) fn with_present_terms(&self) -> BuiltIns {
+        BuiltIns { has_former_terms: false, ..self.clone() }
     }
 
     /// Returns the text of a profile.

@@ -88,6 +88,8 @@ pub struct ScenarioFile {
     pinned_grid: Option<Vec<u32>>,
     /// The settings that the user has typed. They must also hold in the values of axes that are added later.
     typed: Vec<TypedSetting>,
+    /// True if `--rate-limit` has set the amounts of the rate limit.
+    pub(crate) has_limit_flag: bool,
     /// The plan that the document was generated from, or that it names as `workload.file`.
     plan: Option<Arc<Plan>>,
     /// How a plan in `workload.file` is read.
@@ -291,6 +293,7 @@ impl ScenarioFile {
         let mut scenario = ScenarioFile::from_tree(root, inputs)?;
         scenario.measured_decimal = self.measured_decimal;
         scenario.typed.clone_from(&self.typed);
+        scenario.has_limit_flag = self.has_limit_flag;
         scenario.pinned_grid.clone_from(&self.pinned_grid);
         scenario.rates.clone_from(&self.rates);
 
@@ -340,6 +343,7 @@ impl ScenarioFile {
             auto_axes: OnceLock::new(),
             pinned_grid: None,
             typed: Vec::new(),
+            has_limit_flag: false,
             plan: named_plan.map(|named_plan| Arc::new(named_plan.plan)),
             plan_options,
             pilot,

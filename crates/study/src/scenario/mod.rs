@@ -76,6 +76,8 @@ pub(crate) use same_json::is_same_json;
 pub use schema::schema;
 #[doc(hidden)]
 pub use sections::servers::servers_text;
+#[doc(hidden)]
+pub use syntax::digit_groups::DigitGroups;
 pub(crate) use syntax::distribution::observations_file;
 pub use syntax::distribution::{FAMILIES, Family, MAX_OBSERVED};
 pub(crate) use syntax::node::is_within;

@@ -205,8 +205,13 @@ impl Resolver<'_> {
 
     fn scenario_prices(&mut self, team: &TeamTemplate, workflow: Option<&ResolvedWorkflow>) -> ScenarioPrices {
         let stated = self.root.key("prices").map(|node| self.prices(node, "prices")).unwrap_or_default();
+        let common_cache_seconds = team.common_cache_seconds();
+        // The steps of a workflow are billed one by one.
+        let applies_tiers = workflow.is_none() && !self.built_ins.has_former_terms();
         ScenarioPrices {
-            common: stated.of_agent(team.common_cache_seconds()),
+            common: stated.of_agent(team.common_profile().billed_prompt(applies_tiers), common_cache_seconds),
+            common_cache_seconds,
+            applies_tiers,
             stated,
             is_workflow: workflow.is_some(),
             workflow_cache_seconds: workflow.and_then(ResolvedWorkflow::cache_seconds),
@@ -316,11 +321,15 @@ impl Parts {
         self.workload.workflow.as_ref()
     }
 
-    /// Returns the list prices that an agent's calls would have if they were billed one by one. The last item applies
-    /// to all further agents.
-    pub(super) fn list_prices(&self, agents: u32) -> Vec<ModelPrices> {
-        let stated = self.team.profiles(agents).map(|profile| profile.prices.as_ref().unwrap_or(&self.prices.stated));
-        stated.map(|prices| prices.list().clone()).collect()
+    /// Returns the list prices of each agent, with the prompt whose tier it is billed at. The last item applies to all
+    /// further agents.
+    pub(super) fn list_prices(&self, agents: u32) -> Vec<(ModelPrices, u64)> {
+        let mut list_prices = Vec::new();
+        for profile in self.team.profiles(agents) {
+            let stated = profile.prices.as_ref().unwrap_or(&self.prices.stated);
+            list_prices.push((stated.list().clone(), profile.billed_prompt(self.prices.applies_tiers)));
+        }
+        list_prices
     }
 
     /// Returns the scenario of a point: this team size and architecture, or those of the document.

@@ -18,6 +18,13 @@ pub(super) fn add_notes(job: &CheckJob, stored: &StoredBaseline, result: &mut Ch
         ));
     }
 
+    if let Some(terms) = job.now.file.former_model_terms() {
+        result.notes.push(format!(
+            "{name}: checked with {terms}, as recorded; this release corrects that. To use the correction: {}",
+            job.record_command(None)
+        ));
+    }
+
     let has_differences = result.points().iter().any(|point| point.verdict != CheckVerdict::Identical)
         || result.claims.iter().any(|claim| claim.status != ClaimStatus::Satisfied);
     if !has_differences {

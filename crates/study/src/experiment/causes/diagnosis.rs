@@ -78,6 +78,8 @@ pub struct Remedy {
     pub goal: RemedyGoal,
     /// Values of `--set`.
     pub set: Vec<String>,
+    /// The words of a command that apply these settings.
+    pub arguments: Vec<String>,
     pub effect: PairedEffect,
 }
 

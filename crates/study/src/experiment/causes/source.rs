@@ -33,6 +33,8 @@ struct StoredSource {
     profiles: Vec<(String, String)>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     rates: Option<RecordedRates>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    has_limit_flag: bool,
 }
 
 impl StoredSource {
@@ -46,7 +48,13 @@ impl StoredSource {
             profiles.clear();
         }
         let rates = file.rates().map(|rates| RecordedRates::clone(rates));
-        Some(StoredSource { model_version: MODEL_VERSION, scenario, profiles, rates })
+        Some(StoredSource {
+            model_version: MODEL_VERSION,
+            scenario,
+            profiles,
+            rates,
+            has_limit_flag: file.has_limit_flag,
+        })
     }
 
     /// Parses the scenario, provided that the present model can repeat its runs.
@@ -57,7 +65,8 @@ impl StoredSource {
             None => Err("it is not stored with the sweep".to_owned()),
         });
         let file = ScenarioFile::parse("sweep.yaml", self.scenario.as_bytes(), &files).ok()?;
-        corrections::for_further_runs(self.model_version, file.with_rates(self.rates.clone()))
+        let file = file.with_rates(self.rates.clone()).with_limit_flag(self.has_limit_flag);
+        corrections::for_further_runs(self.model_version, file)
     }
 }
 

@@ -20,9 +20,9 @@ use crate::workload::Measure;
 
 /// Reported effects are measured on this many times the screening runs.
 const CONFIRMING_FACTOR: u64 = 4;
-/// The range of the number of runs with and without a shared limit, if nothing else can be afforded.
-const FEWEST_LIMIT_RUNS: u64 = 3;
-const MOST_LIMIT_RUNS: u64 = 10;
+/// The range of the number of runs with and without a cause, if a whole study cannot be afforded.
+const FEWEST_BRIEF_RUNS: u64 = 3;
+const MOST_BRIEF_RUNS: u64 = 10;
 /// The number of causes that are measured again and get a remedy.
 const TOP_CAUSES: usize = 3;
 /// The cost of confirmations and remedies, counted in screened variants.
@@ -96,15 +96,39 @@ impl Subject<'_> {
 
         let team = Trial { has_arrivals: false, ..self.with(&[])? };
         let mut diagnosis = Diagnosis::new(&team);
-        let Some(study) = CauseStudy::new(self, team.clone()) else { return self.measure_limits(&team, row_runs) };
+        let Some(study) = CauseStudy::new(self, team.clone()) else {
+            return self.measure_growing_job(&team).or_else(|| self.measure_limits(&team, row_runs));
+        };
         study.explain(&mut diagnosis, row_runs);
         Some(diagnosis)
+    }
+
+    /// Measures each cause of a job that has grown too large for a whole study. Every run averages over thousands of
+    /// tasks, so a few runs are enough.
+    fn measure_growing_job(self, team: &Trial) -> Option<Diagnosis> {
+        if !self.is_growing_job() || !self.can_afford(team, 2 * FEWEST_BRIEF_RUNS) {
+            return None;
+        }
+
+        let causes = Cause::active(team);
+        let variants = causes.len() as u64 + 1;
+        if !self.can_afford(team, variants * FEWEST_BRIEF_RUNS) {
+            return None;
+        }
+        let first_run = team.first_runs(1, &[]);
+        let count = (self.spare_runs(mean_effort(&first_run)) / variants).clamp(FEWEST_BRIEF_RUNS, MOST_BRIEF_RUNS);
+        measure_briefly(team, causes, &team.first_runs(count, &first_run))
+    }
+
+    fn is_growing_job(self) -> bool {
+        let on_axis = self.point.iter().find(|(path, _)| *path == "scaling").map(|(_, value)| *value);
+        on_axis.or(self.file.root().key("scaling")).and_then(Node::text) == Some("scaled")
     }
 
     /// Measures only the shared limits of a team that is too costly for a whole study. Under a tight rate limit, even a
     /// small job makes many calls, but it is quick to simulate without the limit.
     fn measure_limits(self, team: &Trial, row_runs: u64) -> Option<Diagnosis> {
-        let count = row_runs.clamp(FEWEST_LIMIT_RUNS, MOST_LIMIT_RUNS);
+        let count = row_runs.clamp(FEWEST_BRIEF_RUNS, MOST_BRIEF_RUNS);
         if !self.can_afford(team, 2 * count) {
             return None;
         }
@@ -113,26 +137,30 @@ impl Subject<'_> {
             return None;
         }
 
-        let unchanged_runs = team.first_runs(count, &[]);
-        let mut diagnosis = Diagnosis {
-            is_partial: true,
-            runs: unchanged_runs.len(),
-            completed: unchanged_runs.iter().filter(|run| run.is_complete).count(),
-            seconds: mean_time(&unchanged_runs)?,
-            ..Diagnosis::new(team)
-        };
-        for cause in limits {
-            let mut trial = without(team, [&cause]);
-            trial.limit_calls(&unchanged_runs);
-            let runs = trial.first_runs(count, &[]);
-            let effect = PairedEffect::between(&unchanged_runs, &runs);
-            if effect.improves(RemedyGoal::Time, NOTABLE) {
-                diagnosis.findings.push(CauseFinding { cause, effect, remedies: Vec::new(), runs });
-            }
-        }
+        let diagnosis = measure_briefly(team, limits, &team.first_runs(count, &[]))?;
         // So few runs can show that a limit matters, but not that it does not.
-        (!diagnosis.findings.is_empty()).then_some(diagnosis)
+        (!diagnosis.findings.is_empty()).then_some(Diagnosis { is_partial: true, ..diagnosis })
     }
+}
+
+/// Repeats the `unchanged_runs` without each of the `causes`, and keeps the causes that take a notable share of the time.
+fn measure_briefly(team: &Trial, causes: Vec<Cause>, unchanged_runs: &[TrialRun]) -> Option<Diagnosis> {
+    let mut diagnosis = Diagnosis {
+        runs: unchanged_runs.len(),
+        completed: unchanged_runs.iter().filter(|run| run.is_complete).count(),
+        seconds: mean_time(unchanged_runs)?,
+        ..Diagnosis::new(team)
+    };
+    for cause in causes {
+        let mut trial = without(team, [&cause]);
+        trial.limit_calls(unchanged_runs);
+        let runs = trial.first_runs(unchanged_runs.len() as u64, &[]);
+        let effect = PairedEffect::between(unchanged_runs, &runs);
+        if effect.improves(RemedyGoal::Time, NOTABLE) {
+            diagnosis.findings.push(CauseFinding { cause, effect, remedies: Vec::new(), runs });
+        }
+    }
+    Some(diagnosis)
 }
 
 struct CauseStudy<'a> {
@@ -501,7 +529,8 @@ impl<'a> CauseStudy<'a> {
         let effect = PairedEffect::between(&self.unchanged_runs, &self.screen(&trial));
         let set = variant.settings.iter().map(|(path, value)| format!("{path}={value}")).collect();
         let is_promising = effect.on(goal).estimate > TOLERANCE && is_harmless(&effect, goal);
-        is_promising.then_some((Remedy { goal, set, effect }, trial))
+        let arguments = self.subject.file.remedy_arguments(&variant.settings);
+        is_promising.then_some((Remedy { goal, set, arguments, effect }, trial))
     }
 
     /// Returns the first candidate that screens nearly as well as the best one, and whose gain is confirmed on new

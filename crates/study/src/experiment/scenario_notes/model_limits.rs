@@ -51,6 +51,8 @@ pub(super) fn notes(question: &AskedPoints) -> Vec<Note> {
     notes.extend(unused_recovery_notes(&specs));
     notes.extend(file.key_notes(&specs));
     notes.extend(file.guessed_prices());
+    notes.extend(file.reseller_notes());
+    notes.extend(file.counted_cache_note(&specs));
     notes.extend(missing_tokens::note(question));
     // The first point is the largest team.
     if let Some(largest) = scenarios.first() {

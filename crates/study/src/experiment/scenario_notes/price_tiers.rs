@@ -1,6 +1,7 @@
 //! Detects prompts that a model bills at the higher prices of a long-context tier.
 //!
-//! The steps of a workflow are priced one by one. Any other agent has one price for each kind of token.
+//! The steps of a workflow are priced one by one. Any other agent has one price for each kind of token, which is that
+//! of its stated prompt. Its history and the outputs that it reads can take a call into a higher tier.
 
 use crate::engine::Samplers;
 use crate::experiment::scenario_notes::question::{AskedPoints, borrowed, scenario_at};
@@ -15,10 +16,11 @@ const MAX_TRIALS: usize = 4;
 /// Scenarios with more tasks than this get no trial run.
 const MAX_TRIAL_TASKS: usize = 20_000;
 
-/// Finds the lowest tier that a prompt reaches. The calls of a tool loop count with their mean prompt.
+/// Finds the lowest tier that a prompt reaches without being billed at it. The calls of a tool loop count with their mean
+/// prompt.
 struct ReachedTier<'a> {
-    /// By agent. The last item applies to all further agents.
-    prices: &'a [ModelPrices],
+    /// The prices and the billed prompt of each agent. The last item applies to all further agents.
+    prices: &'a [(ModelPrices, u64)],
     /// The number of calls of the step that is recorded next.
     calls: u32,
     threshold: Option<u64>,
@@ -31,9 +33,11 @@ impl Observer for ReachedTier<'_> {
 
     fn step(&mut self, step: &Step) {
         let prompt = step.input_tokens / std::mem::take(&mut self.calls).max(1);
-        let prices = self.prices.get(step.agent.index()).or(self.prices.last());
-        let threshold = prices.and_then(|prices| prices.tier_of(prompt.into()));
-        self.threshold = self.threshold.into_iter().chain(threshold).min();
+        let Some((prices, billed_prompt)) = self.prices.get(step.agent.index()).or(self.prices.last()) else { return };
+        let reached = prices.tier_of(prompt.into());
+        if reached > prices.tier_of(*billed_prompt) {
+            self.threshold = self.threshold.into_iter().chain(reached).min();
+        }
     }
 }
 
@@ -45,7 +49,8 @@ pub(super) fn note(question: &AskedPoints) -> Option<Note> {
     }
 
     let points = question.sample().iter().map(|point| (point, file.list_prices_at(&borrowed(point))));
-    let with_tiers = points.filter(|(_, prices)| prices.iter().any(|prices| prices.long_context_above().is_some()));
+    let with_tiers =
+        points.filter(|(_, prices)| prices.iter().any(|(prices, _)| prices.long_context_above().is_some()));
     let threshold = with_tiers.take(MAX_TRIALS).find_map(|(point, prices)| {
         let scenario = scenario_at(file, point).filter(|scenario| scenario.graph.len() <= MAX_TRIAL_TASKS)?;
         let spec = Spec::of(&scenario);
@@ -55,7 +60,7 @@ pub(super) fn note(question: &AskedPoints) -> Option<Note> {
     })?;
 
     let remark = format!(
-        "some prompts reach the model's tier above {threshold} tokens, but tasks are billed at the base price, so the \
+        "some prompts reach the model's tier above {threshold} tokens, but tasks are billed at a lower one, so the \
          cost is too low; to bill the tier, state its prices as input and output"
     );
     Some(Note::about("prices", "prices", remark))

@@ -9,6 +9,7 @@ pub(super) mod idle_mechanisms;
 pub(super) mod job_kinds;
 pub(super) mod lost_settings;
 pub(super) mod mechanism_checks;
+mod named_models;
 pub(super) mod partial_profiles;
 pub(super) mod recording_notes;
 pub(super) mod scaled_output;

@@ -1,12 +1,63 @@
-//! Spells the other value of a default as arguments that a user can add to the command.
+//! Spells a suggestion, such as the other value of a default, as arguments that a user can add to the command.
 
 use crate::scenario::defaults::point::UnsetDefault;
 use crate::scenario::file::ScenarioFile;
 use crate::scenario::syntax::node::{Node, NodeKind};
-use crate::scenario::syntax::path::canonical;
+use crate::scenario::syntax::path::{canonical, is_none};
 use crate::scenario::syntax::short_paths;
 
+/// The keys of a rate limit that `--rate-limit` sets, each with its name in that flag.
+const LIMIT_FLAG_KEYS: [(&str, &str); 5] = [
+    ("rate_limits[0].requests_per_minute", "requests"),
+    ("rate_limits[0].tokens_per_minute", "tokens"),
+    ("rate_limits[0].input_tokens_per_minute", "input"),
+    ("rate_limits[0].output_tokens_per_minute", "output"),
+    ("rate_limits[0].counts_cached", "cached"),
+];
+
 impl ScenarioFile {
+    /// Records whether `--rate-limit` has set the rate limit, so that a suggestion changes it with the same flag.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_limit_flag(mut self, has_limit_flag: bool) -> ScenarioFile {
+        self.has_limit_flag = has_limit_flag;
+        self
+    }
+
+    /// Returns the words that apply the `settings` of a remedy.
+    pub(crate) fn remedy_arguments(&self, settings: &[(String, Node)]) -> Vec<String> {
+        let mut words = Vec::new();
+        let mut changes_flag = false;
+        for (path, value) in settings {
+            if self.has_limit_flag && LIMIT_FLAG_KEYS.iter().any(|(key, _)| key == path) {
+                changes_flag = true;
+            } else {
+                words.extend(["--set".to_owned(), format!("{path}={value}")]);
+            }
+        }
+        if changes_flag {
+            words.extend(["--rate-limit".to_owned(), self.limit_flag_value(settings)]);
+        }
+        words
+    }
+
+    /// Returns the value of `--rate-limit` under these `settings`. It repeats the unchanged amounts, so that it can
+    /// replace the flag that the user typed.
+    fn limit_flag_value(&self, settings: &[(String, Node)]) -> String {
+        let mut limits = Vec::new();
+        for (key, name) in LIMIT_FLAG_KEYS {
+            let changed = settings.iter().find(|(path, _)| path == key).map(|(_, value)| value);
+            if let Some(value) = changed.or(self.value_at(key)).filter(|value| !is_none(value)) {
+                limits.push((name, value));
+            }
+        }
+
+        if let [("requests", amount)] = limits[..] {
+            return amount.to_string();
+        }
+        limits.iter().map(|(name, value)| format!("{name}={value}")).collect::<Vec<_>>().join(",")
+    }
+
     /// Returns words such as `--set` and `latency.cv=1`, or `None` if the command would refuse the value.
     pub(crate) fn arguments_for(&self, default: &UnsetDefault) -> Option<Vec<String>> {
         self.arguments_to_set(&default.paths, &default.other)

@@ -112,7 +112,7 @@ pub(super) const DEFAULTS: &[AssumedDefault] = &[
     row("team.profile.latency.idle", "2s", "a call to talk or wait takes as long as a task",
         |team| team.has_timed_tasks() && !team.has_lead() && team.has_idle_calls()),
     row("team.profile.latency.per", "attempt", "a slow task is just as slow in every attempt",
-        |team| team.has_timed_tasks() && (team.is_set("failure.hedge") || team.is_set("agreement"))),
+        |team| team.has_timed_tasks() && (team.has_rival_attempts() || team.repeats_random_times())),
     row("team.profile.latency.cv", "1", "task times never vary", |team| team.has_queue() && team.has_equal_times()),
     row("workload.size", "1000 tokens", "a task writes 100 tokens",
         |team| team.has_one_call_per_task() && !team.states_task_sizes())
@@ -121,7 +121,7 @@ pub(super) const DEFAULTS: &[AssumedDefault] = &[
         |team| team.has_one_call_per_task() && team.lists_times()).needing_prices(),
     row("team.profile.tokens.system", "2000", "calls have no prompt",
         |team| team.has_one_call_per_task()).needing_prices(),
-    row("team.profile.tokens.cache_lifetime", "5m", "prompts are not cached",
+    row("team.profile.tokens.cache_lifetime", "5m", "tasks do not all share a cached prompt",
         |team| team.has_one_call_per_task() && !team.is_workflow() && !reads_cache(team.spec)).if_cheaper(),
     AssumedDefault {
         other: OtherValue::OutputsOfDependencies,
@@ -377,6 +377,21 @@ impl Point<'_> {
         });
         let has_one_size = self.spec.graph.tasks().windows(2).all(|pair| pair[0].size.total_cmp(&pair[1].size).is_eq());
         self.has_one_call_per_task() && !self.is_workflow() && has_constant_calls && has_one_size
+    }
+
+    /// Returns true if several agents may attempt a task at once.
+    fn has_rival_attempts(&self) -> bool {
+        self.is_set("failure.hedge") || self.is_set("agreement")
+    }
+
+    /// Returns true if the time of a task is random, and a task may have to be done again.
+    fn repeats_random_times(&self) -> bool {
+        let has_random_times = self
+            .profiles()
+            .any(|profile| matches!(&profile.latency, Latency::PerTask { task, .. } if !task.is_constant()));
+        let can_collide = self.spec.is_team() && (self.has_conflicts() || self.workload_has_key("writes"));
+        let can_fail = self.has_errors() || self.has_fault(|rates| rates.no_progress) || self.spec.can_crash();
+        has_random_times && (can_collide || can_fail || self.has_review())
     }
 
     /// Returns true if a call reads the outputs that its task depends on, unless its agent knows them.

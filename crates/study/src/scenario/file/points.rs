@@ -61,8 +61,9 @@ impl ScenarioFile {
         self.at_with(point, &mut |_, _| ())
     }
 
-    /// Returns the list prices of the agents at a point. The last item applies to all further agents.
-    pub(crate) fn list_prices_at(&self, point: &[(&str, &Node)]) -> Vec<ModelPrices> {
+    /// Returns the list prices of each agent at a point, with the prompt whose tier it is billed at. The last item applies
+    /// to all further agents.
+    pub(crate) fn list_prices_at(&self, point: &[(&str, &Node)]) -> Vec<(ModelPrices, u64)> {
         let mut list_prices = Vec::new();
         let _ = self.at_with(point, &mut |parts, scenario| list_prices = parts.list_prices(scenario.team.len() as u32));
         list_prices

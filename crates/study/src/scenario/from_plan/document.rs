@@ -20,7 +20,7 @@ use crate::scenario::from_plan::rewrite::{printable, quoted};
 use crate::scenario::from_plan::settings::{PlanSettings, SharedFiles};
 use crate::scenario::from_plan::task_size::{TaskSize, median_share};
 use crate::scenario::library::{self, PROFILES};
-use crate::scenario::price_file::PriceFile;
+use crate::scenario::price_file::{Maker, PriceFile};
 use crate::scenario::syntax::read::read;
 use crate::scenario::work::task_times::pace_of;
 use crate::team::tool_loop::{Teamwork, ToolLoop};
@@ -339,6 +339,9 @@ impl PlanScenario {
         ));
         self.explain_price_origin(origin, model, settings);
         self.assumptions.extend(table.prefix_note(model));
+        if settings.recorded_prices.is_none() {
+            self.assumptions.extend(table.reseller_note(model));
+        }
 
         let lacks_cache_discount = list_prices.input > 0.0 && list_prices.cached_input >= list_prices.input;
         if lacks_cache_discount {
@@ -418,11 +421,13 @@ impl PlanScenario {
     fn write_rate_limit(&mut self, settings: &PlanSettings) {
         let Some(limit) = &settings.rate_limit else { return };
         let mut keys: Vec<String> = limit.limits.iter().map(|(key, value)| format!("{key}: {value}")).collect();
-        if limit.counts_cached {
+        let maker_counts_cached = settings.model.as_deref().and_then(Maker::counting_cached).is_some();
+        let counts_cached = limit.counts_cached.unwrap_or(maker_counts_cached && limit.counts_input());
+        if counts_cached {
             keys.push("counts_cached: true".to_owned());
         }
         self.write_line(&format!("rate_limits: [{{ {}, when_limited: wait }}]", keys.join(", ")));
-        let cached = if limit.counts_cached { "counts" } else { "does not count" };
+        let cached = if counts_cached { "counts" } else { "does not count" };
         self.assumptions.push(format!("all agents share the rate limit, which {cached} cache reads"));
     }
 }

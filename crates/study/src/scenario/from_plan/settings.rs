@@ -3,7 +3,7 @@
 use std::str::FromStr;
 
 use crate::plan::{FinishedTasks, RepoHistory};
-use crate::problem::quantity;
+use crate::scenario::from_plan::minute_limits::MinuteLimits;
 use crate::scenario::from_plan::quota::Quota;
 use crate::scenario::price_file::PriceFile;
 use crate::team::Prices;
@@ -109,71 +109,5 @@ impl FromStr for SharedFiles {
     fn from_str(name: &str) -> Result<SharedFiles, String> {
         let known = [SharedFiles::SameLines, SharedFiles::Separate].into_iter().find(|known| known.name() == name);
         known.ok_or_else(|| "expected same-lines or separate".to_owned())
-    }
-}
-
-/// Rate limits per minute, parsed from text such as `requests=50,input=450k,output=90k` or `tokens=2M,cached`. A bare
-/// number counts requests.
-#[derive(Clone, Debug, PartialEq)]
-pub struct MinuteLimits {
-    /// Scenario keys and their values.
-    pub(super) limits: Vec<(&'static str, u64)>,
-    pub(super) counts_cached: bool,
-}
-
-impl MinuteLimits {
-    /// Returns the keys of a rate limit with their values.
-    #[doc(hidden)]
-    pub fn settings(&self) -> Vec<(&'static str, String)> {
-        let mut settings: Vec<_> = self.limits.iter().map(|&(key, amount)| (key, amount.to_string())).collect();
-        if self.counts_cached {
-            settings.push(("counts_cached", "true".to_owned()));
-        }
-        settings
-    }
-}
-
-impl FromStr for MinuteLimits {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<MinuteLimits, String> {
-        let mut limits = Vec::new();
-        let mut counts_cached = false;
-        for (index, part) in text.split(',').enumerate() {
-            // A later number has no name of its own: `tokens=40,500` must not allow 500 requests.
-            let is_bare_number = index == 0 && quantity::count(part).is_ok();
-            let unnamed = if is_bare_number { ("requests", part) } else { (part, "true") };
-            let (name, value) = part.split_once('=').unwrap_or(unnamed);
-            let key = match name.trim().trim_end_matches("_per_minute") {
-                "requests" | "rpm" => "requests_per_minute",
-                "tokens" | "tpm" => "tokens_per_minute",
-                "input" | "input_tokens" | "itpm" => "input_tokens_per_minute",
-                "output" | "output_tokens" | "otpm" => "output_tokens_per_minute",
-                "cached" | "counts_cached" => {
-                    counts_cached = value.trim().parse().map_err(|_| format!("{part}: expected true or false"))?;
-                    continue;
-                }
-                _ => {
-                    return Err(format!(
-                        "unknown limit \"{part}\"; expected requests=N, tokens=N, input=N, output=N or cached"
-                    ));
-                }
-            };
-
-            if limits.iter().any(|&(known, _)| known == key) {
-                return Err(format!("{name} is given twice"));
-            }
-            let Some(count) = quantity::count(value).ok().filter(|&count| count > 0) else {
-                return Err(format!("{part}: expected a count above 0, such as {name}=500k"));
-            };
-            limits.push((key, count));
-        }
-
-        let counts_input = limits.iter().any(|(key, _)| key.starts_with("tokens") || key.starts_with("input"));
-        // Every part but `cached` adds a limit, so an empty list means that `cached` was given alone.
-        if limits.is_empty() || (counts_cached && !counts_input) {
-            return Err("cached needs a limit on tokens or input, such as tokens=2M,cached".to_owned());
-        }
-        Ok(MinuteLimits { limits, counts_cached })
     }
 }

@@ -4,24 +4,8 @@ use serde_json::Value;
 
 use crate::engine::OrderBy;
 use crate::problem::shifted;
-use crate::team::model_name;
+use crate::scenario::price_file::makers::Maker;
 use crate::team::prices::{ListedPrices, ModelPrices, PriceTerms};
-
-/// The providers that make models. Each row holds a provider's names and the beginnings of its models' names, both
-/// separated by spaces. Some makers also resell the models of others.
-const MAKERS: [(&str, &str); 11] = [
-    ("anthropic", "claude"),
-    ("openai", "gpt chatgpt codex o1 o3 o4"),
-    ("google gemini", "gemini gemma"),
-    ("xai", "grok"),
-    ("mistral", "mistral codestral devstral magistral ministral mixtral pixtral"),
-    ("deepseek", "deepseek"),
-    ("moonshot moonshotai", "kimi moonshot"),
-    ("zai zhipuai", "glm"),
-    ("minimax", "minimax"),
-    ("dashscope alibaba", "qwen qwq"),
-    ("cohere cohere_chat", "command"),
-];
 
 /// A model as one provider sells it.
 struct Offer {
@@ -33,10 +17,8 @@ struct Offer {
 
 /// Ranks an offer: the model's maker comes first, then other makers, then resellers.
 fn rank(provider: &str, model: &str) -> u8 {
-    let model = model_name::normalised(model);
-    let maker = MAKERS.iter().find(|(names, _)| names.split(' ').any(|name| name == provider));
-    match maker {
-        Some((_, families)) if families.split(' ').any(|family| model.starts_with(family)) => 0,
+    match Maker::from_provider(provider) {
+        Some(maker) if maker.makes(model) => 0,
         Some(_) => 1,
         None => 2,
     }

@@ -2,12 +2,16 @@
 
 mod built_in;
 mod catalogues;
+mod makers;
 mod notes;
 mod parse;
 
 use std::sync::LazyLock;
 
+pub(crate) use makers::Maker;
+
 use crate::engine::SortedMap;
+use crate::problem::one_line;
 use crate::problem::suggest::suggestion;
 use crate::scenario::syntax::node::{Node, quoted};
 use crate::team::model_name;
@@ -202,6 +206,25 @@ impl PriceFile {
             ));
         }
         entry.contains('/').then(|| format!("{model} is billed as {entry}"))
+    }
+
+    /// Returns a note if a model is named with a reseller's prefix, but gets the list price of its maker.
+    pub(crate) fn reseller_note(&self, model: &str) -> Option<String> {
+        let PriceMatch { name: entry, prices, .. } = self.find(model)?;
+        // A user's own table need not hold list prices, and `prefix_note` covers the offers of a catalogue.
+        if self.has_offers || !prices.terms.api_only || entry == model {
+            return None;
+        }
+
+        // Mistral's open models are listed as `open-mixtral-8x7b` and so on.
+        let maker = Maker::from_model(entry.trim_start_matches("open-"))?;
+        maker.is_resold(model).then(|| {
+            format!(
+                "{} is billed at {}'s list price for {entry}, which a reseller may not charge",
+                one_line(model),
+                maker.name
+            )
+        })
     }
 
     /// Returns the bill of a recorded run.

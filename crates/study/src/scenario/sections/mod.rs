@@ -4,6 +4,7 @@ pub(super) mod agreement;
 pub(super) mod architecture;
 pub(super) mod coding_team;
 pub(super) mod consistency;
+pub(super) mod counted_cache;
 pub(super) mod failure;
 pub(super) mod fitted_limits;
 pub(super) mod hard_tasks;

@@ -55,9 +55,9 @@ impl StatedPrices {
     }
 
     /// Returns the prices of an agent whose cache lasts `kept_seconds`. An agent has one price for each kind of token,
-    /// so the higher prices of long prompts do not apply.
-    pub(in crate::scenario) fn of_agent(&self, kept_seconds: Option<f64>) -> Prices {
-        self.list.for_cache_lifetime(0, kept_seconds.unwrap_or(0.0), self.billed_seconds)
+    /// so all its calls are billed at the tier of one prompt.
+    pub(in crate::scenario) fn of_agent(&self, prompt_tokens: u64, kept_seconds: Option<f64>) -> Prices {
+        self.list.for_cache_lifetime(prompt_tokens, kept_seconds.unwrap_or(0.0), self.billed_seconds)
     }
 }
 
@@ -99,7 +99,8 @@ impl Resolver<'_> {
         let name = model.text()?;
         let found = table.find(name);
         if found.is_none() {
-            let expected = "a model of the built-in price table, or prices.file as well";
+            let expected = "a model of the built-in price table, or prices.file as well. You can also leave out the \
+                            model, and set prices.input and prices.output per million tokens";
             self.report("unknown-name", model.line, &format!("{path}.model"), table.unknown_model(name), expected);
         }
         found.map(|found| found.prices.clone())

@@ -75,6 +75,18 @@ impl ResolvedProfile {
         }
     }
 
+    /// Returns the tokens that every prompt of the agent has at least. Tool loops and learned policies build their own
+    /// prompts, so they have no such minimum.
+    fn stated_prompt(&self) -> u64 {
+        let builds_own_prompts = self.tool_loop.is_some() || self.profile.learned_policy.is_some();
+        if builds_own_prompts { 0 } else { self.profile.tokens.system.into() }
+    }
+
+    /// Returns the length of the prompt whose tier applies to all calls of the agent.
+    pub(in crate::scenario) fn billed_prompt(&self, applies_tiers: bool) -> u64 {
+        if applies_tiers { self.stated_prompt() } else { 0 }
+    }
+
     /// Returns the profile as it applies in a scenario with these prices, whose tasks have this mean size.
     pub(in crate::scenario) fn in_scenario(&self, prices: &ScenarioPrices, task_size: f64) -> ResolvedProfile {
         let mut resolved = self.priced(prices);
@@ -88,14 +100,15 @@ impl ResolvedProfile {
     fn priced(&self, scenario: &ScenarioPrices) -> ResolvedProfile {
         let mut priced = self.clone();
         let stated = self.prices.as_ref().unwrap_or(&scenario.stated);
+        let prompt = self.billed_prompt(scenario.applies_tiers);
         let prices = match &self.prices {
-            Some(own) => Some(own.of_agent(scenario.workflow_cache_seconds.or(self.cache_seconds()))),
+            Some(own) => Some(own.of_agent(prompt, scenario.workflow_cache_seconds.or(self.cache_seconds()))),
             // The steps of a workflow have their own prices.
             None if scenario.is_workflow => return priced,
-            // An agent whose cache lasts longer or shorter than that of the others pays another price for writes.
+            // An agent pays other prices than the rest if its prompt has another tier, or its cache another lifetime.
             None => {
-                let prices = self.cache_seconds().map(|seconds| stated.of_agent(Some(seconds)));
-                prices.filter(|prices| *prices != scenario.common)
+                let prices = stated.of_agent(prompt, self.cache_seconds().or(scenario.common_cache_seconds));
+                (prices != scenario.common).then_some(prices)
             }
         };
         if prices.is_some() {
@@ -122,6 +135,10 @@ pub(in crate::scenario) struct ScenarioPrices {
     pub(in crate::scenario) stated: StatedPrices,
     /// The prices of the agents that have none of their own.
     pub(in crate::scenario) common: Prices,
+    /// The lifetime of the cache for which `common` was looked up.
+    pub(in crate::scenario) common_cache_seconds: Option<f64>,
+    /// True if an agent is billed at the tier of its stated prompt.
+    pub(in crate::scenario) applies_tiers: bool,
     pub(in crate::scenario) is_workflow: bool,
     pub(in crate::scenario) workflow_cache_seconds: Option<f64>,
 }

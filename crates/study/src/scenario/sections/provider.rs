@@ -14,7 +14,7 @@ use crate::scenario::syntax::node::{Node, quoted};
 use crate::scenario::workflow::RecordedRuns;
 use crate::spec::ProviderSpec;
 use crate::team::model_name;
-use crate::team::provider::{CountedTokens, TokenCounting};
+use crate::team::provider::CountedTokens;
 use crate::team::{
     Agent, Allowed, ApiErrors, CountedUse, Jitter, LimitScope, Outage, RateLimit, Renewal, RetryPolicy, WhenLimited,
 };
@@ -43,7 +43,7 @@ static RATE: Section = section(
             "Input tokens per minute, including cache writes.",
         ),
         key("output_tokens_per_minute", Expects::Tokens, "(no limit)", "Output tokens per minute."),
-        key("counts_cached", Expects::Bool, "false", COUNTS_CACHED),
+        key("counts_cached", Expects::Bool, "false", COUNTS_CACHED_PER_MINUTE),
         key("counts_max_tokens", Expects::Bool, "false", COUNTS_MAX_TOKENS),
         key("burst", Expects::Count(1, u64::MAX), "(those of a minute)", "Calls that may come at once."),
         key("model", Expects::Text, MODEL_DEFAULT, MODEL_ABOUT),
@@ -65,6 +65,8 @@ static QUOTA: Section = section(
 );
 
 const COUNTS_CACHED: &str = "With true, input that is read from the prompt cache counts too, as at OpenAI.";
+const COUNTS_CACHED_PER_MINUTE: &str = "With true, input that is read from the prompt cache counts too. That is the \
+    default if the scenario names only OpenAI or Gemini models.";
 const COUNTS_MAX_TOKENS: &str = "With true, a recorded call counts as at least its max_tokens, as at OpenAI.";
 const MODEL_DEFAULT: &str = "any";
 const MODEL_ABOUT: &str = "Profile whose calls are counted, a model of a recorded workflow, or any.";
@@ -132,7 +134,7 @@ impl Resolver<'_> {
         let items = limits.map_or(&[][..], Node::items).iter().enumerate();
         ProviderSpec {
             limits: items.map(|(index, node)| self.rate_limit(index, node)).collect(),
-            counting: token_counting(root),
+            counting: self.token_counting(),
             errors: errors.map_or_else(ApiErrors::default, |node| self.api_errors(node)),
             retry: retry.map_or_else(RetryPolicy::default, Self::retry),
             quotas: self.quotas(),
@@ -303,7 +305,7 @@ fn count_under(node: &Node, key: &str) -> Option<u64> {
 }
 
 /// Returns the token allowances of an item of `rate_limits`, and what each counts.
-fn token_limits(limit: &Node) -> impl Iterator<Item = (u64, CountedTokens)> {
+pub(super) fn token_limits(limit: &Node) -> impl Iterator<Item = (u64, CountedTokens)> {
     let cached = limit.is_on("counts_cached");
     let max_tokens = limit.is_on("counts_max_tokens");
     let all = CountedTokens { cached, max_tokens, ..CountedTokens::DEFAULT };
@@ -317,19 +319,6 @@ fn token_limits(limit: &Node) -> impl Iterator<Item = (u64, CountedTokens)> {
         let amount = token_count(limit.key(key)?)?;
         Some((amount, counted))
     })
-}
-
-/// Resolves which tokens the allowances count. A limit's allowance of requests, if it has one, has index 0.
-fn token_counting(root: &Node) -> TokenCounting {
-    let mut counting = TokenCounting::default();
-    for (index, limit) in root.key("rate_limits").map_or(&[][..], Node::items).iter().enumerate() {
-        let limits_requests = limit.key("requests_per_minute").and_then(Node::whole).is_some();
-        let first_token_allowance = usize::from(limits_requests);
-        for (allowance, (_, counted)) in (first_token_allowance..).zip(token_limits(limit)) {
-            counting.set(index, allowance, counted);
-        }
-    }
-    counting
 }
 
 /// Returns the fewest tokens that a call of an agent takes from an allowance that counts input. Returns `None` for an

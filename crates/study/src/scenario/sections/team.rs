@@ -128,6 +128,11 @@ impl TeamTemplate {
         without_prices.find_map(ResolvedProfile::cache_seconds).or(self.profile.cache_seconds())
     }
 
+    /// Returns the profile of the agents that are not listed as members.
+    pub(in crate::scenario) fn common_profile(&self) -> &ResolvedProfile {
+        &self.profile
+    }
+
     /// Returns the template as it applies in a scenario with these prices, whose tasks have this mean size.
     pub(in crate::scenario) fn in_scenario(&self, prices: &ScenarioPrices, task_size: f64) -> TeamTemplate {
         let profile = self.profile.in_scenario(prices, task_size);

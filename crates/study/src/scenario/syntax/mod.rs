@@ -2,6 +2,7 @@
 
 pub(super) mod backoff;
 pub(super) mod commas;
+pub(super) mod digit_groups;
 pub(super) mod distribution;
 pub(super) mod node;
 pub(super) mod path;

@@ -139,7 +139,7 @@ impl StepPricing {
     /// Returns the prices that a scenario states for a step. They apply even where a list price would not.
     fn under_stated(&self, stated: &StatedPrices, step: &WorkflowStep) -> Prices {
         let prices = self.under_list(stated.list(), stated.billed_seconds(), step);
-        prices.unwrap_or_else(|| stated.of_agent(self.cache_seconds))
+        prices.unwrap_or_else(|| stated.of_agent(0, self.cache_seconds))
     }
 
     /// Returns a model's prices for a step. Returns `None` if the step's input is unknown, or if it ran on a local

@@ -128,6 +128,8 @@ pub enum Claim {
         goal: RemedyGoal,
         /// The settings to change.
         set: Vec<String>,
+        /// The words of a command that change them.
+        arguments: Vec<String>,
         /// The difference between the runs with and without these settings.
         effect: PairedEffect,
         team: DiagnosedTeam,

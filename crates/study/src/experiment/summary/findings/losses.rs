@@ -75,7 +75,13 @@ fn main_loss(diagnosis: &Diagnosis, team: DiagnosedTeam) -> Option<Loss> {
 
 fn remedy(diagnosis: &Diagnosis, goal: RemedyGoal, team: DiagnosedTeam) -> Option<Claim> {
     let remedy = diagnosis.findings.iter().flat_map(|finding| &finding.remedies).find(|remedy| remedy.goal == goal)?;
-    Some(Claim::Remedy { goal, set: remedy.set.clone(), effect: remedy.effect, team })
+    Some(Claim::Remedy {
+        goal,
+        set: remedy.set.clone(),
+        arguments: remedy.arguments.clone(),
+        effect: remedy.effect,
+        team,
+    })
 }
 
 /// Makes a finding of a claim, with the gain from removing the loss or applying the remedy as its figure.

@@ -1,0 +1,30 @@
+//! Notes on values of the command line that may not mean what the user expects.
+
+use clap::ArgMatches;
+
+use crate::commands::agent_flag::AgentFlag;
+use crate::commands::paper_names::decentralized_note;
+use crate::commands::typed_counts;
+use crate::problem::Note;
+
+/// The arguments that can name an architecture.
+const ARCHITECTURE_ARGUMENTS: [&str; 5] = ["architecture", "architectures", "between", "set", "axis"];
+
+pub(super) fn notes(given: &ArgMatches) -> Vec<Note> {
+    let mut notes = Vec::new();
+    let agent_flags = AgentFlag::ALL.map(|flag| (flag.name(), flag.path()));
+    for (flag, id) in [("tasks", "tasks")].into_iter().chain(agent_flags) {
+        notes.extend(values(given, id).into_iter().filter_map(|value| typed_counts::warning(flag, value)));
+    }
+
+    let inputs = [values(given, "scenario"), values(given, "sides")].concat();
+    let architectures: Vec<&str> = ARCHITECTURE_ARGUMENTS.iter().flat_map(|id| values(given, id)).collect();
+    notes.extend(decentralized_note(inputs.first().copied().unwrap_or_default(), &architectures));
+    notes
+}
+
+/// Returns the texts of an argument, or none if the command has no such argument.
+fn values<'a>(given: &'a ArgMatches, id: &str) -> Vec<&'a str> {
+    let values = given.try_get_many::<String>(id).ok().flatten();
+    values.into_iter().flatten().map(String::as_str).collect()
+}
