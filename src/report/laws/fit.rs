@@ -410,8 +410,8 @@ impl Report for PrintedFit<'_> {
         }
 
         if !shows_statistics(detail) {
-            let has_parameters = curves.iter().any(|curve| curve.law().is_some_and(|law| law != "linear"));
-            let brackets = if has_parameters { "Brackets are 95 % intervals. " } else { "" };
+            let has_intervals = curves.iter().any(fit_law_lines::shows_interval);
+            let brackets = if has_intervals { "Brackets are 95 % intervals. " } else { "" };
             document
                 .paragraphs([format!("{brackets}-v adds the statistical tests, the residuals and the other laws.")]);
         }

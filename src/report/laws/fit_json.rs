@@ -9,7 +9,7 @@ use crate::report::laws::fit_words::confidence_for_json;
 use crate::report::sweeps::fits;
 use crate::scaling::curve_features::PeakEvidence;
 use crate::scaling::study::Fitted;
-use crate::scaling::{FTest, Fit};
+use crate::scaling::{FTest, Fit, NoRegime, Verdict};
 
 /// Returns the laws, the tests and the verdict of a curve as JSON. Programs rely on its keys.
 pub(super) fn study_json(curve: &CurveView<'_>, words: &VerdictWords<'_>) -> Map<String, Value> {
@@ -61,6 +61,9 @@ fn verdict_reason(curve: &CurveView<'_>, words: &VerdictWords<'_>, is_doubted: b
         confidence_for_json(study, fitted, is_doubted)
     } else if study.breaks_off() || !study.superlinear().is_empty() {
         words.shape(curve)
+    } else if matches!(study.verdict, Verdict::NoRegime(NoRegime::Irregular { .. })) && !study.sample.is_repeated() {
+        // The usual reason speaks of the noise, about which single runs say nothing.
+        "follows no law: teams differ, but no law passes near the measurements".to_owned()
     } else {
         study.verdict.to_string()
     }

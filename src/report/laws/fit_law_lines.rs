@@ -122,7 +122,7 @@ fn parameters(curve: &CurveView<'_>, fitted: &Fitted, words: &VerdictWords<'_>) 
         "saturation" if undetermined_knee(study, fit).is_some() => {
             vec!["Too few smaller sizes were measured to tell where the ceiling starts.".to_owned()]
         }
-        "saturation" if estimate_of(fit, "p") > 1.0 - MIN_SERIAL_SHARE => {
+        "saturation" if is_linear_below_ceiling(fit) => {
             vec!["Below the ceiling, the speedup is linear.".to_owned()]
         }
         "amdahl" | "gustafson" | "saturation" => {
@@ -133,6 +133,22 @@ fn parameters(curve: &CurveView<'_>, fitted: &Fitted, words: &VerdictWords<'_>) 
         "power" => vec![format!("The exponent is {}; 1 would be linear.", estimate_with_interval(fitted, "exponent"))],
         _ => Vec::new(),
     }
+}
+
+/// Returns true if the sentences of [`parameters`] give some parameter with its interval.
+pub(super) fn shows_interval(curve: &CurveView<'_>) -> bool {
+    let Some(fitted) = curve.law().and(curve.study.follows()) else { return false };
+    let fit = &fitted.fit;
+    let shown: &[&str] = match fit.law.name {
+        "saturation" if undetermined_knee(curve.study, fit).is_some() || is_linear_below_ceiling(fit) => &[],
+        _ => &["sigma", "kappa", "p", "s", "exponent"],
+    };
+    let mut estimates = fit.estimates().iter().zip(&fitted.intervals);
+    estimates.any(|(estimate, interval)| shown.contains(&estimate.name) && interval.is_some())
+}
+
+fn is_linear_below_ceiling(fit: &Fit) -> bool {
+    estimate_of(fit, "p") > 1.0 - MIN_SERIAL_SHARE
 }
 
 /// Splits the lost time of the largest measured size by Gunther's two parameters.

@@ -44,7 +44,11 @@ impl CurveClass {
     fn predicate(self, curves: &[CurveView<'_>]) -> String {
         let CurveClass { verb, complement, .. } = self;
         let members = curves.iter().filter(|curve| curve.class() == self);
-        let ending = if members.clone().count() == 1 { "s" } else { "" };
+        let ending = match members.clone().count() {
+            1 if verb.ends_with("ch") => "es",
+            1 => "s",
+            _ => "",
+        };
         match members.filter_map(|curve| Some(curve.evidence()?.level())).min() {
             Some(ConfidenceLevel::Low) => format!("may {verb} {complement}"),
             Some(ConfidenceLevel::Medium) => format!("probably {verb}{ending} {complement}"),

@@ -18,7 +18,9 @@ pub(super) fn line(curves: &[CurveView<'_>], layout: &TableLayout, x: &str, y: &
 
     let mut kinds: Vec<MeasurementKind> = curves.iter().map(|curve| curve.study.sample.kind).collect();
     kinds.dedup();
-    let mut options = vec![format!("--x {}", shell_word(x)), format!("--y {}", shell_word(y))];
+    // For a wide table, `y` is only a summary of the columns, or their caption.
+    let columns = if layout.stacked_columns.is_empty() { y.to_owned() } else { layout.stacked_columns.join(",") };
+    let mut options = vec![format!("--x {}", shell_word(x)), format!("--y {}", shell_word(&columns))];
     if let [kind] = kinds[..] {
         options.push(format!("--kind {}", kind.name()));
     }

@@ -154,8 +154,13 @@ impl VerdictWords<'_> {
                 plain(n),
                 longer_than(gain)
             ),
-            NoRegime::Irregular { .. } => {
+            NoRegime::Irregular { .. } if study.sample.is_repeated() => {
                 "the measurements follow no law, although the sizes differ by more than their noise".to_owned()
+            }
+            // Single runs say nothing about the noise.
+            NoRegime::Irregular { .. } => {
+                "the measurements follow no law. Each size has only one run, so repeat them to rule out noise"
+                    .to_owned()
             }
             NoRegime::Scatter { .. } => {
                 "the measurements show no scaling: they scatter, and no law fits better than a constant".to_owned()

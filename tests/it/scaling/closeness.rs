@@ -31,6 +31,20 @@ fn fit_selects_power_law_for_square_root_curve() {
 }
 
 #[test]
+fn rates_get_the_verdict_of_their_times() {
+    let amdahl = |n: f64| 50.0 * n / (1.0 + 0.02 * (n - 1.0));
+    let slow_start = |n: f64| if n < 2.0 { 0.8 * amdahl(n) } else { amdahl(n) };
+    let peaked = |n: f64| 50.0 * n / (1.0 + 0.05 * (n - 1.0) + 0.001 * n * (n - 1.0));
+    let ceiling = |n: f64| 50.0 * n.min(12.0);
+
+    let curves: [&dyn Fn(f64) -> f64; 4] = [&amdahl, &slow_start, &peaked, &ceiling];
+    for (rate, law) in curves.into_iter().zip(["amdahl", "amdahl", "usl", "saturation"]) {
+        let times = run(&table("workers,seconds", |n| 1e7 / rate(n)), "--format json").json();
+        assert_eq!([&fitted(rate)["verdict"]["law"], &times["verdict"]["law"]], [law; 2]);
+    }
+}
+
+#[test]
 fn fit_selects_no_law_for_logarithmic_curve() {
     let fit = fitted(|n| 50.0 + 50.0 * n.log2());
     assert!(fit["verdict"]["law"].is_null(), "{}", fit["verdict"]);

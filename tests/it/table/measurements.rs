@@ -324,8 +324,13 @@ fn rejects_number_with_full_width_digits() {
 
 #[test]
 fn fit_describes_a_noisy_curve_with_half_the_ideal_speedup_as_sublinear() {
-    let text = fit("threads,tps / 1,100 / 2,190 / 4,350 / 8,600 / 8,610 / 8,900 / 8,1200 / 16,900", "").done();
+    let table = "threads,tps / 1,100 / 2,190 / 4,350 / 8,600 / 8,610 / 8,900 / 8,1200";
+    let text = fit(&format!("{table} / 16,980"), "").done();
     assert!(text.starts_with("The speedup rises less than linearly"), "{text}");
+
+    // The line is then 52 % above the last size, which no noise excuses.
+    let text = fit(&format!("{table} / 16,900"), "").done();
+    assert!(text.starts_with("The measurements follow no law"), "{text}");
 }
 
 #[test]

@@ -430,6 +430,11 @@ impl ColumnName {
         self.measure().is_some() || self.is_amount() || self.has_any(&lists)
     }
 
+    /// Returns true for a summary of several samples, such as `mean_ms` or `stddev`.
+    pub(super) fn is_statistic(&self) -> bool {
+        self.has_any(&[MEANS, MEDIANS, SPREADS])
+    }
+
     /// Returns true for tokens, messages, calls or cost, and false for their rates.
     pub(super) fn is_amount(&self) -> bool {
         self.has("token message msg call cost") && self.measure().is_none() && !self.has("size byte rate")

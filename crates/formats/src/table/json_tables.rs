@@ -7,7 +7,7 @@ use crate::table::json;
 use crate::table::source::{ImportContext, SourceFile};
 use crate::table::survey::MAX_COLUMNS;
 use crate::table::wanted_titles::{
-    COMPLETE_SCORE, ColumnSamples, PLAUSIBLE_SCORE, Row, SECTION, WantedTitles, has_digit,
+    COMPLETE_SCORE, ColumnSamples, KEY, PLAUSIBLE_SCORE, Row, SECTION, WantedTitles, has_digit,
 };
 
 /// The number of levels of a JSON document that are searched for a table.
@@ -90,14 +90,14 @@ fn is_size_word(word: &str, max_rank: u8) -> bool {
 /// give `threads`. Keys such as `4` and `8` are named by `outer`, the key of the object, if that names a team size.
 fn key_title<'a>(map: &'a Row, outer: &'a str) -> &'a str {
     // The last key stands for all keys.
-    let Some(key) = map.keys().next_back().filter(|key| has_digit(key)) else { return "key" };
+    let Some(key) = map.keys().next_back().filter(|key| has_digit(key)) else { return KEY };
     let word = key.trim_matches(|c: char| !c.is_alphabetic());
     if is_size_word(word, MAX_KEY_RANK) {
         word
     } else if is_size_word(outer, MAX_OUTER_KEY_RANK) {
         outer
     } else {
-        "key"
+        KEY
     }
 }
 
@@ -272,7 +272,10 @@ fn section_of(rows: &[Row]) -> Option<&str> {
 }
 
 fn score_rows(rows: &[Row], wanted_titles: WantedTitles<'_>) -> u8 {
-    wanted_titles.score(&ColumnSamples::from_json(rows), rows.len())
+    let score = wanted_titles.score(&ColumnSamples::from_json(rows), rows.len());
+    // The lists among the settings say what was to be measured, so any plausible table of results beats them.
+    let are_settings = section_of(rows).is_some_and(|section| SETTINGS_KEYS.contains(&section));
+    if are_settings && wanted_titles.measure.is_none() { score.min(PLAUSIBLE_SCORE - 1) } else { score }
 }
 
 /// A table in a JSON document that the user may mean.

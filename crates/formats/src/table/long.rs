@@ -27,7 +27,12 @@ fn size_in(label: &str) -> Option<(String, i64)> {
 
     // `threads_8` is preferred to `8_threads`.
     let size_after_word = words.windows(2).find_map(|pair| parse_size(pair[0], pair[1]));
-    size_after_word.or_else(|| words.windows(2).find_map(|pair| parse_size(pair[1], pair[0])))
+    if let Some((word, size)) = size_after_word {
+        // The dash is a sign in `--workers -1` and `workers=-1`, but not in `workers-1`.
+        let is_negative = [' ', '='].iter().any(|separator| label.contains(&format!("{word}{separator}-{size}")));
+        return Some((word, if is_negative { -size } else { size }));
+    }
+    words.windows(2).find_map(|pair| parse_size(pair[1], pair[0]))
 }
 
 /// Parses `number` if `word` clearly names a team size.

@@ -15,11 +15,13 @@ use crate::engine::OrderBy;
 use crate::engine::math::{exp, ln};
 use crate::scaling::MeasurementKind;
 use crate::scaling::stats;
+use crate::table::cells::CellValue;
 use crate::table::column_identity::is_used_memory;
 use crate::table::column_name::{ColumnName, Measure};
 use crate::table::commas::DecimalMark;
 use crate::table::curve_columns::{self, Condition, Grouping};
 use crate::table::run_endings::failures_in;
+use crate::table::sample_counts::counts_samples;
 use crate::table::survey::{Classes, Survey, SurveyedColumn, plain};
 
 /// The user's options for reading a table. Whatever is not given is inferred from the table.
@@ -180,11 +182,23 @@ fn may_be_setting(survey: &Survey, index: usize, sizes: &Classes, steps: Option<
     let column = &survey.columns[index];
     failures_in(survey, index).is_none()
         && !is_unit(column)
+        && !is_comparison(survey, index)
         && (column.is_label() || !is_used_memory(&column.title))
         && !is_clock(column, steps)
         && !is_steady_amount(column)
         && !is_irregular_outcome(survey, index, sizes)
         && !starts_with_timestamp(survey, index)
+}
+
+/// Returns true for a column that compares each result with another, as `-32.5%` under "Change" or `1.5x faster` does.
+fn is_comparison(survey: &Survey, column: usize) -> bool {
+    if !survey.columns[column].name.has("change factor relative delta diff difference comparison vs") {
+        return false;
+    }
+    survey.table.column(column).iter().filter_map(CellValue::text).any(|text| {
+        let is_signed_percentage = text.starts_with(['+', '-', '−']) && text.ends_with('%');
+        is_signed_percentage || text.contains("faster") || text.contains("slower")
+    })
 }
 
 fn starts_with_timestamp(survey: &Survey, column: usize) -> bool {
@@ -240,7 +254,7 @@ pub(super) fn guessed_size(survey: &Survey, used: &[usize]) -> Option<usize> {
     (0..survey.columns.len()).find(|index| {
         let column = &survey.columns[*index];
         let has_other_role = used.contains(index) || column.name.is_repetition() || column.name.is_figure();
-        !has_other_role && column.sizes() >= Some(LEAST_SIZES)
+        !has_other_role && column.sizes() >= Some(LEAST_SIZES) && !counts_samples(survey, *index)
     })
 }
 
@@ -280,7 +294,7 @@ impl SizeCandidate {
         // A fraction under "user" is CPU time.
         let is_cpu_time = column.name.is_one_member() && column.name.has("user cpu") && !has_whole_numbers(column);
         let may_be_numeric = column.is_numeric || survey.table.rows() == 0;
-        if has_member_ids || is_cpu_time || !may_be_numeric {
+        if has_member_ids || is_cpu_time || !may_be_numeric || counts_samples(survey, index) {
             return None;
         }
 
@@ -456,6 +470,7 @@ impl Curves<'_> {
         for &index in &filled_columns {
             if let Some(measure) = measure_of(self.survey, index)
                 && is_available(index)
+                && !counts_samples(self.survey, index)
             {
                 measures.push((index, measure));
             }

@@ -12,6 +12,7 @@ use crate::table::measurement_columns::{
     Columns, Curves, LEAST_SIZES, grouping, guessed_size, labels, listed, measure_of, one_curve, setups,
     size_candidates,
 };
+use crate::table::sample_counts::counts_samples;
 use crate::table::source::ImportContext;
 use crate::table::survey::{Classes, Survey, plain};
 
@@ -236,11 +237,7 @@ impl<'a> Planner<'a, '_> {
         match candidates.columns[..] {
             [] => {
                 let guess = guessed_size(self.survey, used);
-                self.ask(
-                    "--x",
-                    "no column has a known name of team sizes (n, agents, threads, users, ..)".to_owned(),
-                    guess,
-                );
+                self.ask("--x", self.why_size_is_missing(), guess);
                 return guess;
             }
             [first, other, ..] if candidates.is_tied => {
@@ -263,6 +260,17 @@ impl<'a> Planner<'a, '_> {
             [_] => {}
         }
         candidates.columns.first().copied()
+    }
+
+    fn why_size_is_missing(&self) -> String {
+        let mut columns = 0..self.survey.columns.len();
+        match columns.find(|&column| self.name(column).size_rank().is_some() && counts_samples(self.survey, column)) {
+            Some(count) => format!(
+                "{} seems to count samples, and no other column has a known name of team sizes (agents, threads, users, ..)",
+                self.title(count)
+            ),
+            None => "no column has a known name of team sizes (n, agents, threads, users, ..)".to_owned(),
+        }
     }
 
     /// Reports a column of quality if `--y` names it or is not given. Returns true if it reported one.

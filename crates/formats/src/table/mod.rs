@@ -43,6 +43,8 @@ pub mod result_table;
 mod row_subject;
 #[doc(hidden)]
 pub mod run_endings;
+mod sample_counts;
+mod sized_title;
 mod source;
 pub mod summary_figures;
 mod survey;

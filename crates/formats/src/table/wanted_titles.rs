@@ -4,10 +4,13 @@ use serde_json::{Map, Value};
 
 use crate::engine::{SortedMap, SortedSet};
 use crate::table::column_name::ColumnName;
+use crate::table::sample_counts::may_count_samples;
 use crate::table::text;
 
 /// Name of the column that is added when tables with the same columns are joined. It says where each row comes from.
 pub(super) const SECTION: &str = "section";
+/// Name of the column that holds the keys of a JSON object with one key per row, unless they have a better name.
+pub(super) const KEY: &str = "key";
 /// A useful table has at least this many rows, and this many different sizes.
 const MIN_ROWS: usize = 3;
 /// The part of a table's score for having at least `MIN_ROWS` rows.
@@ -18,6 +21,8 @@ const MEASURE_SCORE: u8 = 2;
 const SIZE_SCORE: u8 = 2;
 /// Replaces `SIZE_SCORE` if the size column has at least `MIN_ROWS` different values.
 const VARIED_SIZE_SCORE: u8 = 3;
+/// Replaces `SIZE_SCORE` if the only possible sizes are unnamed keys such as `"4"` and `"8"`.
+const NUMBERED_KEYS_SCORE: u8 = 1;
 /// The highest score.
 pub(super) const COMPLETE_SCORE: u8 = ROWS_SCORE + MEASURE_SCORE + VARIED_SIZE_SCORE;
 /// The score of a table with enough rows, and either a size or a measure.
@@ -60,6 +65,17 @@ impl ColumnSamples {
         }
         samples
     }
+
+    /// Returns true for a column such as `n` beside `mean`, unless its `values` start like team sizes.
+    fn may_count_samples(&self, title: &str, values: &SortedSet<String>) -> bool {
+        let least = values.iter().filter_map(|value| value.parse().ok()).fold(f64::INFINITY, f64::min);
+        may_count_samples(title, self.by_title.keys().map(String::as_str), least)
+    }
+}
+
+/// Returns true for enough different keys that are all whole numbers. The `values` are JSON strings.
+fn are_numbered_keys(values: &SortedSet<String>) -> bool {
+    values.len() >= MIN_ROWS && values.iter().all(|value| value.trim_matches('"').parse::<u32>().is_ok())
 }
 
 impl WantedTitles<'_> {
@@ -72,7 +88,7 @@ impl WantedTitles<'_> {
             let name = ColumnName::new(title);
             let is_size = match wanted_size {
                 Some(wanted) => wanted.eq_ignore_ascii_case(title),
-                None => name.size_rank().is_some(),
+                None => name.size_rank().is_some() && !samples.may_count_samples(title, values),
             };
             if is_size {
                 let numeric_values = values.iter().filter(|value| has_digit(value)).count();
@@ -80,11 +96,15 @@ impl WantedTitles<'_> {
                 let may_hold_ids = wanted_size.is_none() && name.is_one_member();
                 let is_varied = numeric_values >= MIN_ROWS && !may_hold_ids;
                 size_score = size_score.max(if is_varied { VARIED_SIZE_SCORE } else { SIZE_SCORE });
+            } else if wanted_size.is_none() && title == KEY && are_numbered_keys(values) {
+                size_score = size_score.max(NUMBERED_KEYS_SCORE);
             }
 
+            // A value that several rows share is a setting, such as `max_tokens`, whatever its name.
+            let is_constant = row_count > 1 && values.len() == 1;
             let is_measure = match wanted_measure {
                 Some(wanted) => wanted.eq_ignore_ascii_case(title),
-                None => name.measure().is_some() || name.is_amount(),
+                None => !is_constant && (name.measure().is_some() || name.is_amount()),
             };
             if is_measure {
                 measure_score = MEASURE_SCORE;

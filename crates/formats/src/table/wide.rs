@@ -13,6 +13,7 @@ use crate::table::column_name::{ColumnName, Measure};
 use crate::table::measurement_columns::{
     Columns, Curves, LEAST_SIZES, grouping, guessed_size, measure_of, one_curve, size_candidates,
 };
+use crate::table::sized_title::SizedTitle;
 use crate::table::source::{ImportContext, SourceFile};
 use crate::table::survey::{MAX_COLUMNS, Survey, SurveyedColumn};
 
@@ -95,30 +96,11 @@ impl<'a> Preamble<'a> {
     }
 }
 
-/// A column title that contains one whole number, such as `8 threads`.
-struct SizedTitle {
-    size: u32,
-    /// The rest of the title, such as `threads`. It is empty for a bare number.
-    word: String,
-}
-
-/// Splits a title into its number and its word. Returns `None` unless the title has exactly one whole number.
-fn parse_sized_title(title: &str) -> Option<SizedTitle> {
-    let title = title.strip_suffix(".0").unwrap_or(title);
-    let mut numbers = title.split(|c: char| !c.is_ascii_digit()).filter(|digits| !digits.is_empty());
-    let size = numbers.next()?.parse().ok()?;
-    if numbers.next().is_some() {
-        return None;
-    }
-
-    let word = title.replace(|c: char| c.is_ascii_digit() || c == '=', "");
-    Some(SizedTitle { size, word: word.trim_matches([' ', '_', '-']).to_owned() })
-}
-
 /// Returns the columns whose titles have a size and the same word, such as `1 thread` and `2 threads`, if there are
 /// enough for a curve. `titles` has an entry for every column.
 fn find_sized_columns(titles: &[Option<SizedTitle>]) -> Option<Vec<usize>> {
-    let singular = |title: &SizedTitle| title.word.trim_end_matches('s').to_lowercase();
+    let singular =
+        |title: &SizedTitle| format!("{} {}", title.word.trim_end_matches('s'), title.measure).to_lowercase();
     let stems: Vec<Option<String>> = titles.iter().map(|title| title.as_ref().map(singular)).collect();
     for first in (0..stems.len()).filter(|&index| stems[index].is_some()) {
         let alike: Vec<usize> = (first..stems.len()).filter(|&index| stems[index] == stems[first]).collect();
@@ -182,7 +164,7 @@ fn header_holds_team_sizes(
 /// `system,1 thread,2 threads,4 threads`.
 pub(super) fn transposed(survey: &Survey, wanted: &Columns, context: &mut ImportContext) -> Option<Survey> {
     let sized_titles: Vec<Option<SizedTitle>> =
-        survey.columns.iter().map(|column| parse_sized_title(&column.title)).collect();
+        survey.columns.iter().map(|column| SizedTitle::parse(&column.title)).collect();
     let size_columns = find_sized_columns(&sized_titles)?;
     let first_size_column = size_columns[0];
     let last_size_column = *size_columns.last()?;
@@ -192,7 +174,9 @@ pub(super) fn transposed(survey: &Survey, wanted: &Columns, context: &mut Import
     let quantity = header_quantity(survey, &last_title.word);
     // Every row becomes a column, and the sizes need one more column.
     let has_too_many_rows = survey.table.rows() >= MAX_COLUMNS;
-    if has_too_many_rows || !header_holds_team_sizes(survey, wanted, &quantity, first_size_column) {
+    // The numbers in `worker 1 time` and `worker 2 time` identify members.
+    let has_member_ids = !last_title.measure.is_empty() && ColumnName::new(&last_title.word).is_one_member();
+    if has_too_many_rows || has_member_ids || !header_holds_team_sizes(survey, wanted, &quantity, first_size_column) {
         return None;
     }
 
@@ -208,7 +192,14 @@ pub(super) fn transposed(survey: &Survey, wanted: &Columns, context: &mut Import
     }
 
     context.note(format!("the numbers in the header are taken as {size_title}, and each row is read as a column"));
-    Some(Survey::of_table(&titles, table, wanted.decimal))
+    let mut transposed = Survey::of_table(&titles, table, wanted.decimal);
+    if !last_title.measure.is_empty() {
+        // Every row is a system, whatever its label says, and they all have the measure of the header.
+        for column in &mut transposed.columns[1..] {
+            column.name = ColumnName::new(&format!("variant {}", last_title.measure));
+        }
+    }
+    Some(transposed)
 }
 
 /// Returns the titles of the transposed table: `size_title`, and then a title for each original row, which is made of
@@ -245,7 +236,18 @@ fn listed_columns(survey: &Survey, list: &str) -> Option<Vec<usize>> {
     if let Some(column) = survey.find(list) {
         return Some(vec![column]);
     }
-    list.split(',').map(|name| survey.find(name.trim())).collect()
+
+    // So may a title in a list, which then takes up several of its parts.
+    let mut columns = Vec::new();
+    let mut title_parts = Vec::new();
+    for part in list.split(',') {
+        title_parts.push(part);
+        if let Some(column) = survey.find(title_parts.join(",").trim()) {
+            columns.push(column);
+            title_parts.clear();
+        }
+    }
+    title_parts.is_empty().then_some(columns)
 }
 
 /// Chooses the columns of measurements when `--y` is not given. Several columns are chosen if they hold the same
@@ -344,7 +346,7 @@ fn is_duration(cell: &CellValue) -> bool {
 
 /// Returns true if the titles number repetitions with the same word, as `run 1` and `run 2` do.
 fn are_repetitions(titles: &[String]) -> bool {
-    let word_of = |title: &str| parse_sized_title(title).map(|sized| sized.word);
+    let word_of = |title: &str| SizedTitle::parse(title).map(|sized| sized.word);
     let first_word = titles.first().and_then(|title| word_of(title));
     titles.iter().all(|title| {
         let Some(word) = word_of(title) else { return false };

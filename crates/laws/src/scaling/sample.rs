@@ -147,6 +147,9 @@ const REJECTION_LEVEL: f64 = 0.001;
 /// Above this power of the variance function, errors are nearer to relative (power 1) than to absolute (power 0).
 const RELATIVE_ERROR_POWER: f64 = 0.5;
 
+/// The throughputs whose inverse squares are well within the weights that a fit accepts.
+const WEIGHABLE: std::ops::RangeInclusive<f64> = 1e-20..=1e20;
+
 /// Chooses the weighting, and returns it with the pooled variance function, if the repetitions determine one.
 /// `power` is the power of the variance function, if the caller knows it.
 fn choose_weighting(
@@ -266,6 +269,18 @@ impl Sample {
             groups.push(SizeGroup { n, mean: kind.convert(n, x), sd: moments.sd(), runs: values.len(), values });
         }
         Sample { kind, groups, points, pure, weighting: Weighting::Given }
+    }
+
+    /// Returns the sample with the weights that the same measurements would have as times. Returns `None` if the
+    /// weights are not all alike, or if some throughput is too extreme to give a valid weight, as 0 is.
+    pub(crate) fn with_relative_errors(&self) -> Option<Sample> {
+        if self.weighting != Weighting::Alike || self.points.iter().any(|point| !WEIGHABLE.contains(&point.x)) {
+            return None;
+        }
+
+        // Equal weights are only chosen if no repetitions scatter, so the pure error needs no scaling.
+        let points = self.points.iter().map(|point| Point { weight: point.weight / (point.x * point.x), ..*point });
+        Some(Sample { points: points.collect(), weighting: Weighting::Share, ..self.clone() })
     }
 
     /// Number of measurements.

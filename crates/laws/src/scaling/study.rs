@@ -6,9 +6,9 @@
 use crate::scaling::bootstrap::{self, PeakInterval};
 use crate::scaling::confidence::{Confidence, confidence, of_curve};
 use crate::scaling::law::{POWER, SATURATION};
-use crate::scaling::shapes::closeness::follows_power;
+use crate::scaling::shapes::closeness::{follows_power, is_off_by_half};
 use crate::scaling::shapes::contest::{LEAST_SIZES, ShapeContest};
-use crate::scaling::shapes::judgement::{CurveKind, Judgement};
+use crate::scaling::shapes::judgement::{CurveKind, Judgement, LAW_MISSES_POINTS};
 use crate::scaling::shapes::trend::Trend;
 use crate::scaling::verdict::{intervals, judge_means, needs};
 use crate::scaling::{
@@ -71,6 +71,17 @@ pub struct StudyOptions {
     pub resamples: u32,
 }
 
+/// What a table and its user say about a curve, besides the measurements.
+#[derive(Clone, Copy, Debug, Default)]
+#[doc(hidden)]
+pub struct CurveFacts {
+    /// True if each team has a lead, who does no tasks. The law is then chosen by the number of workers.
+    pub has_lead: bool,
+    /// True if the user has said how the errors grow with the throughput. Otherwise the verdict assumes relative errors
+    /// where no repetitions tell, so that it is the same for rates and for times.
+    pub has_stated_errors: bool,
+}
+
 impl Study {
     /// Fits the laws of `options`.
     ///
@@ -78,14 +89,12 @@ impl Study {
     ///
     /// Returns the first law's error if no law can be fitted.
     pub fn new(sample: Sample, options: &StudyOptions) -> Result<Study, FitError> {
-        let has_lead = false;
-        Study::of_team(sample, options, has_lead)
+        Study::with_facts(sample, options, CurveFacts::default())
     }
 
-    /// Like [`Study::new`], but for teams that may have a lead, who does no tasks. If `has_lead` is true, the law is
-    /// chosen by the number of workers.
+    /// Like [`Study::new`], for a curve about which more is known.
     #[doc(hidden)]
-    pub fn of_team(sample: Sample, options: &StudyOptions, has_lead: bool) -> Result<Study, FitError> {
+    pub fn with_facts(sample: Sample, options: &StudyOptions, facts: CurveFacts) -> Result<Study, FitError> {
         let mut laws = Vec::new();
         let mut left_out = Vec::new();
         for law in &options.laws {
@@ -100,7 +109,7 @@ impl Study {
             return Err(error.clone());
         }
 
-        let verdict = choose_verdict(&sample, options, has_lead, &mut laws);
+        let verdict = choose_verdict(&sample, options, facts, &mut laws);
         let f_test = test_usl_against_amdahl(&laws);
 
         // The last two fields are derived from the rest of the study.
@@ -111,6 +120,12 @@ impl Study {
             study.peak = bootstrap::peak(fit, &study.sample, options.seed, options.resamples);
         }
         Ok(study)
+    }
+
+    /// Replaces the verdict with one that was found elsewhere, unless its law is far from these measurements.
+    #[doc(hidden)]
+    pub fn adopt_verdict(&mut self, verdict: Verdict) {
+        self.verdict = if names_distant_law(verdict, &self.laws, &self.sample) { LAW_MISSES_POINTS } else { verdict };
     }
 
     /// True if the largest team is significantly slower than the fastest.
@@ -282,67 +297,103 @@ fn test_usl_against_amdahl(laws: &[Fitted]) -> Option<FTest> {
     needs(amdahl, usl)
 }
 
-/// Adds a fit of saturation to `laws`, unless the options already list that law or the fit fails.
-fn add_saturation(sample: &Sample, options: &StudyOptions, laws: &mut Vec<Fitted>) {
-    if options.laws.iter().any(|law| law.name == SATURATION.name) {
+/// Adds a fit of `law` to `laws`, unless it is among them or the fit fails.
+fn add_law(law: &'static Law, sample: &Sample, laws: &mut Vec<Fitted>) {
+    if find_fit(laws, law.name).is_some() {
         return;
     }
-    if let Ok(fit) = fit::fit_means(&SATURATION, &sample.points, sample.pure) {
+    if let Ok(fit) = fit::fit_means(law, &sample.points, sample.pure) {
         laws.push(Fitted::new(fit, sample));
     }
 }
 
 /// Returns the verdict on a curve. Adds saturation and the power law to the fitted `laws` where they apply.
-fn choose_verdict(sample: &Sample, options: &StudyOptions, has_lead: bool, laws: &mut Vec<Fitted>) -> Verdict {
-    if options.judge_all {
-        return verdict_among(laws, sample);
-    }
+///
+/// The `laws` are the ones that get reported, so the verdict never names one that is far from the measurements.
+fn choose_verdict(sample: &Sample, options: &StudyOptions, facts: CurveFacts, laws: &mut Vec<Fitted>) -> Verdict {
+    // Rates are fitted by plain least squares, whose coefficients other tools reproduce. But that ignores the small
+    // sizes, so the law is chosen by relative errors.
+    let reweighted = if facts.has_stated_errors { None } else { sample.with_relative_errors() };
+    let judge = Judge { reported: sample, judged: reweighted.as_ref().unwrap_or(sample), options };
 
-    let may_grow = matches!(sample.kind, MeasurementKind::Throughput | MeasurementKind::Response);
-    let judgement = Judgement::new(sample, CurveKind { may_grow, has_lead });
-
-    // Saturation and the power law are tried if there are enough sizes, and the options list no fewer laws than `LAWS`.
-    let tries_further_laws = options.laws.len() >= LAWS.len() && sample.points.len() >= LEAST_SIZES;
-    if tries_further_laws || judgement.law() == Some(SATURATION.name) {
-        add_saturation(sample, options, laws);
+    let mut verdict = judge.verdict(facts.has_lead, laws);
+    if facts.has_lead && names_distant_law(verdict, laws, sample) {
+        // The law describes the workers, but not the sizes of the table, which include the lead.
+        let has_lead = false;
+        verdict = judge.verdict(has_lead, laws);
     }
-
-    // The judgement ignores the options, so it may name a law that this study has not fitted.
-    let names_unfitted_law = judgement.law().is_some_and(|name| find_fit(laws, name).is_none());
-    if names_unfitted_law {
-        return verdict_among(laws, sample);
-    }
-
-    if tries_further_laws && let Some(power) = fit_fallback_power(&judgement, sample) {
-        laws.retain(|fitted| fitted.fit.law.name != POWER.name);
-        laws.push(power);
-        return Verdict::Regime { law: POWER.name };
-    }
-    judgement.verdict
+    if names_distant_law(verdict, laws, sample) { LAW_MISSES_POINTS } else { verdict }
 }
 
-/// Chooses among exactly these laws by statistical tests, without regard to the trend of the curve.
-fn verdict_among(laws: &[Fitted], sample: &Sample) -> Verdict {
-    let fits: Vec<Fit> = laws.iter().map(|fitted| fitted.fit.clone()).collect();
-    judge_means(&sample.points, sample.pure, &fits)
+/// Returns true if the verdict names a law whose fit is off by half or more at some size.
+fn names_distant_law(verdict: Verdict, laws: &[Fitted], sample: &Sample) -> bool {
+    let Verdict::Regime { law } = verdict else { return false };
+    find_fit(laws, law).is_some_and(|fit| is_off_by_half(fit, &sample.points))
+}
+
+/// Chooses the law of a curve. Its two samples hold the same measurements, and may differ in their weights.
+struct Judge<'a> {
+    /// The sample to which the reported laws are fitted.
+    reported: &'a Sample,
+    /// The sample that decides the verdict.
+    judged: &'a Sample,
+    options: &'a StudyOptions,
+}
+
+impl Judge<'_> {
+    fn verdict(&self, has_lead: bool, laws: &mut Vec<Fitted>) -> Verdict {
+        let Judge { reported, judged, options } = *self;
+        if options.judge_all {
+            return self.verdict_among(laws);
+        }
+
+        let may_grow = matches!(judged.kind, MeasurementKind::Throughput | MeasurementKind::Response);
+        let judgement = Judgement::new(judged, CurveKind { may_grow, has_lead });
+
+        // Saturation and the power law are tried if there are enough sizes, and the options list no fewer laws than
+        // `LAWS`.
+        let tries_further_laws = options.laws.len() >= LAWS.len() && judged.points.len() >= LEAST_SIZES;
+        if tries_further_laws || judgement.law() == Some(SATURATION.name) {
+            add_law(&SATURATION, reported, laws);
+        }
+
+        // The judgement ignores the options, so it may name a law that this study has not fitted.
+        let names_unfitted_law = judgement.law().is_some_and(|name| find_fit(laws, name).is_none());
+        if names_unfitted_law {
+            return self.verdict_among(laws);
+        }
+
+        if tries_further_laws && falls_back_to_power(&judgement, judged) {
+            add_law(&POWER, reported, laws);
+            return Verdict::Regime { law: POWER.name };
+        }
+        judgement.verdict
+    }
+
+    /// Chooses among exactly these laws by statistical tests, without regard to the trend of the curve.
+    fn verdict_among(&self, laws: &[Fitted]) -> Verdict {
+        let Sample { points, pure, .. } = self.judged;
+        let fits: Vec<Fit> =
+            laws.iter().filter_map(|fitted| fit::fit_means(fitted.fit.law, points, *pure).ok()).collect();
+        judge_means(points, *pure, &fits)
+    }
 }
 
 fn find_fit<'a>(laws: &'a [Fitted], name: &str) -> Option<&'a Fit> {
     laws.iter().map(|fitted| &fitted.fit).find(|fit| fit.law.name == name)
 }
 
-/// Fits a power law to a curve that keeps rising and follows no other law. Returns `None` unless the power is close.
-fn fit_fallback_power(judgement: &Judgement, sample: &Sample) -> Option<Fitted> {
+/// Returns true if a curve keeps rising, follows no other law, and is close to a power law.
+fn falls_back_to_power(judgement: &Judgement, sample: &Sample) -> bool {
     let follows_no_law = matches!(judgement.verdict, Verdict::NoRegime(NoRegime::Irregular { .. }));
     let is_rising = matches!(judgement.trend, Some(Trend::Rising { .. }));
     if !follows_no_law || !is_rising {
-        return None;
+        return false;
     }
     // A power describes neither a superlinear end nor a straight line whose last point falls short.
     if judgement.is_superlinear || ShapeContest::new(sample).breaks_off() {
-        return None;
+        return false;
     }
 
-    let fit = fit::fit_means(&POWER, &sample.points, sample.pure).ok()?;
-    follows_power(&fit, &sample.points).then(|| Fitted::new(fit, sample))
+    fit::fit_means(&POWER, &sample.points, sample.pure).is_ok_and(|fit| follows_power(&fit, &sample.points))
 }

@@ -7,7 +7,7 @@ use crate::engine::number;
 use crate::problem::{Note, Problem, Problems};
 use crate::scaling::law::all_laws;
 use crate::scaling::outliers::{Outlier, outliers};
-use crate::scaling::study::StudyOptions;
+use crate::scaling::study::{CurveFacts, StudyOptions};
 use crate::scaling::{LAWS, Law, MeasurementKind, Sample, Study, law};
 use crate::scenario::is_led;
 use crate::table::SourceFile;
@@ -50,6 +50,8 @@ pub struct TableLayout {
     pub contexts: Vec<CurveContext>,
     /// The columns of a wide table, each of which gives curves of its own.
     pub sources: Vec<String>,
+    /// The titles of the columns that were rearranged into the measurements; empty if one column was read as it is.
+    pub stacked_columns: Vec<String>,
     /// The fit of all rows as one curve, if the table was split into several. For a wide table, this fit covers only
     /// the first column of measurements.
     pub pooled: Option<Study>,
@@ -179,7 +181,8 @@ pub fn fit_read(
     let is_wide = !table.sources.is_empty();
     let is_pooled = (table.is_split || is_wide) && curves.len() > 1;
     let pooled = if is_pooled {
-        Study::new(Sample::from_rows_with_power(kind, &pooled_rows, power), options).ok()
+        let facts = CurveFacts { has_lead: false, has_stated_errors: power.is_some() };
+        Study::with_facts(Sample::from_rows_with_power(kind, &pooled_rows, power), options, facts).ok()
     } else {
         None
     };
@@ -187,7 +190,15 @@ pub fn fit_read(
     let has_named_laws = options.judge_all;
     Ok(FittedTable {
         measured: MeasuredCurves { x, y, curves, notes: notes.iter().map(|note| note.text().to_owned()).collect() },
-        layout: TableLayout { by: table.by, contexts, sources: table.sources, pooled, has_named_laws, notes },
+        layout: TableLayout {
+            by: table.by,
+            contexts,
+            sources: table.sources,
+            stacked_columns: table.stacked_columns,
+            pooled,
+            has_named_laws,
+            notes,
+        },
     })
 }
 
@@ -225,7 +236,8 @@ impl CurveFitter<'_> {
 
         // One of the parts of the label may name an architecture with a lead.
         let has_lead = label.split(", ").any(is_led);
-        let mut study = Study::of_team(sample, self.options, has_lead).map_err(|error| TableProblem {
+        let facts = CurveFacts { has_lead, has_stated_errors: self.power.is_some() };
+        let mut study = Study::with_facts(sample, self.options, facts).map_err(|error| TableProblem {
             label: label.to_owned(),
             message: error.to_string(),
             expected: String::new(),

@@ -127,7 +127,7 @@ fn study_with_verdict(sample: Sample, judgement: &Judgement, options: &StudyOpti
         let laws = options.laws.iter().copied().chain([fit.law]).collect();
         study = Study::new(sample, &StudyOptions { laws, ..options.clone() }).map_err(|error| error.to_string())?;
     }
-    study.verdict = judgement.verdict;
+    study.adopt_verdict(judgement.verdict);
     Ok(study)
 }
 

@@ -67,6 +67,8 @@ pub(in crate::table) struct ArrangedTable<'a> {
     series: Option<usize>,
     /// The titles of the original columns that `series` tells apart.
     pub(in crate::table) sources: Vec<String>,
+    /// The titles of all columns that were stacked, also if they are repetitions.
+    pub(super) stacked_columns: Vec<String>,
     pub(super) is_sweep: bool,
     /// True for hyperfine and pytest-benchmark, whose times are in seconds unless a column states their unit.
     pub(super) is_from_timer: bool,
@@ -134,6 +136,7 @@ impl<'a> ArrangedTable<'a> {
             fixed_by,
             series: None,
             sources: Vec::new(),
+            stacked_columns: Vec::new(),
             is_sweep,
             is_from_timer,
             counts_as_split: matches!(producer, Producer::SweepRuns | Producer::SweepPoints) && wanted.by.is_empty(),
@@ -212,8 +215,9 @@ impl<'a> ArrangedTable<'a> {
         self.survey = stacked.survey;
         self.series = stacked.series;
         if stacked.series.is_some() {
-            self.sources = stacked.sources;
+            self.sources.clone_from(&stacked.sources);
         }
+        self.stacked_columns = stacked.sources;
     }
 }
 

@@ -83,6 +83,7 @@ impl CurveReader<'_> {
             contexts,
             amounts: plan.amounts.iter().map(title).collect(),
             sources,
+            stacked_columns: Vec::new(),
             notes: note_values.into_iter().map(with_released_code).collect(),
         }
     }

@@ -21,7 +21,7 @@ mod stated_unit;
 use crate::problem::Problems;
 use crate::scaling::{MeasurementKind, amdahl};
 pub use crate::table::measurement_columns::Columns;
-use crate::table::measurement_columns::{LEAST_SIZES, size_candidates};
+use crate::table::measurement_columns::{LEAST_SIZES, guessed_size, size_candidates};
 use crate::table::measurement_plan::ColumnPlan;
 pub(crate) use crate::table::measurement_plan::Suggestion;
 use crate::table::source::{ImportContext, SourceFile};
@@ -61,6 +61,25 @@ pub fn has_team_sizes(file: &SourceFile) -> bool {
         let column = &survey.columns[index];
         column.name.is_plain_team_size() && column.sizes() >= Some(LEAST_SIZES)
     })
+}
+
+/// Returns true for a table with a column that could hold team sizes, whatever its name, and another column of numbers.
+#[doc(hidden)]
+pub fn has_sizes_and_numbers(file: &SourceFile) -> bool {
+    /// A column of whole numbers that starts elsewhere more likely holds the times or the tokens of a log.
+    const FIRST_SIZES: std::ops::RangeInclusive<f64> = 1.0..=64.0;
+
+    let mut scratch_context = ImportContext::default();
+    let Some(table) = ArrangedTable::read(file, &mut Columns::default(), ColumnScope::Fitted, &mut scratch_context)
+    else {
+        return false;
+    };
+
+    let survey = &table.survey;
+    let numeric_columns = survey.columns.iter().filter(|column| column.is_numeric).count();
+    let named_size = size_candidates(survey, &[]).columns.first().copied();
+    let size = named_size.or_else(|| guessed_size(survey, &[]));
+    numeric_columns > 1 && size.is_some_and(|size| FIRST_SIZES.contains(&survey.columns[size].least()))
 }
 
 impl MeasuredTable {
@@ -111,6 +130,7 @@ pub(super) fn read_curves(
     let rows = reader.parse_rows(None, import);
     let mut curves = reader.read_table(&rows, user_named_both, table.is_sweep, table.sources.clone(), import);
     curves.is_split |= table.counts_as_split;
+    curves.stacked_columns.clone_from(&table.stacked_columns);
     if plan.kind == MeasurementKind::Time {
         let bounds = table.amdahl_bounds();
         for context in &mut curves.contexts {

@@ -47,6 +47,8 @@ pub struct MeasuredTable {
     pub amounts: Vec<String>,
     /// The titles of the measured columns of a wide table, each of which gives separate curves.
     pub sources: Vec<String>,
+    /// The titles of all columns that were stacked, also if they are repetitions. Empty if the table is not wide.
+    pub stacked_columns: Vec<String>,
     /// The notes of the `measurements`, which hold only their texts.
     pub notes: Vec<Note>,
 }

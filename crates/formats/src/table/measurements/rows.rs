@@ -66,6 +66,8 @@ struct RowTally {
     zero_amounts: usize,
     /// A description of each row that is left out because it lacks a size or a result.
     gaps: Vec<String>,
+    /// The size of each row that is left out because that size is negative.
+    negative_sizes: Vec<f64>,
     with_unit: usize,
     without_unit: usize,
 }
@@ -104,14 +106,20 @@ impl CurveReader<'_> {
         is_gap(&self.cells[SIZE_CELLS][row]) || is_gap(&self.cells[MEASURE_CELLS][row])
     }
 
+    /// Returns the size of a row if it is a negative whole number. Many tools take -1 for "all cores".
+    fn negative_size(&self, row: usize) -> Option<f64> {
+        self.cells[SIZE_CELLS][row].number().filter(|size| *size < 0.0 && size.fract() == 0.0)
+    }
+
     /// Parses every row. A row that is left out or reported gives `None`.
     ///
     /// A check passes which rows are marked as `failed`. They are not parsed, and any number of rows may lack a result.
     pub(super) fn parse_rows(&self, failed: Option<&[bool]>, import: &mut ImportContext) -> Vec<Option<ValidRow>> {
         let survey = self.plan.curves.survey;
         let scales = self.unit_scales(import);
-        let has_enough_rows =
-            failed.is_some() || (0..survey.table.rows()).filter(|row| !self.has_gap(*row)).count() >= ENOUGH_ROWS;
+        let usable_rows =
+            (0..survey.table.rows()).filter(|&row| !self.has_gap(row) && self.negative_size(row).is_none());
+        let has_enough_rows = failed.is_some() || usable_rows.count() >= ENOUGH_ROWS;
         let is_amount = survey.columns[self.plan.y].name.is_amount();
 
         let mut tally = RowTally::default();
@@ -135,6 +143,8 @@ impl CurveReader<'_> {
                 tally.zero_amounts += 1;
             } else if is_leading_zero || (has_enough_rows && self.has_gap(row)) {
                 tally.gaps.push(self.describe_gap(row, line));
+            } else if has_enough_rows && let Some(size) = self.negative_size(row) {
+                tally.negative_sizes.push(size);
             } else if let Some(parsed) = self.parse_row(row, line as usize, import) {
                 valid_row = Some(parsed.apply_unit(line, &scales, &mut tally));
             }
@@ -159,7 +169,8 @@ impl CurveReader<'_> {
 
     /// Reports a mixture of values with and without units, and adds notes on the rows that are left out.
     fn report_tally(&self, tally: &RowTally, import: &mut ImportContext) {
-        let RowTally { empty: empty_count, zero_amounts, ref gaps, with_unit, without_unit } = *tally;
+        let RowTally { empty: empty_count, zero_amounts, ref gaps, ref negative_sizes, with_unit, without_unit } =
+            *tally;
         let y = self.y;
         if without_unit > 0 && with_unit > 0 {
             let message = format!("{with_unit} values have a unit of time and {without_unit} have no unit");
@@ -171,6 +182,9 @@ impl CurveReader<'_> {
         if zero_amounts > 0 {
             import
                 .leave_out(format!("left out: {} where {y} is 0, which no power reaches", plural(zero_amounts, "row")));
+        }
+        if !negative_sizes.is_empty() {
+            import.leave_out(describe_negative_sizes(self.x, negative_sizes));
         }
         if !gaps.is_empty() {
             let count = plural(gaps.len(), "row");
@@ -230,6 +244,14 @@ impl CurveReader<'_> {
         }
         value
     }
+}
+
+/// Says which rows were left out for their negative `sizes`, and how to include them. `x` is the column of sizes.
+fn describe_negative_sizes(x: &str, sizes: &[f64]) -> String {
+    let rows = plural(sizes.len(), "row");
+    let first = sizes[0];
+    let others = if sizes.iter().all(|size| size.total_cmp(&first).is_eq()) { "" } else { " or another negative size" };
+    format!("left out {rows} with {x} = {first}{others}; if that means all cores, replace it with their number")
 }
 
 fn is_zero(cell: &CellValue) -> bool {

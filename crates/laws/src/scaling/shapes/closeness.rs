@@ -16,6 +16,8 @@ const SMALL_MISS: f64 = 1.1;
 pub const FAR_MISS: f64 = 1.25;
 /// A miss of up to this factor is forgiven if the law is close once it is refitted with relative errors.
 const MISS_BY_WEIGHTS: f64 = 1.5;
+/// A larger miss would be reported as 50 % or more. No law that is so far off is named, however noisy the runs are.
+const LARGEST_NAMED_MISS: f64 = 1.49;
 /// A power law is reported only if it is within this factor of every measurement.
 const MAX_POWER_LAW_MISS: f64 = 1.15;
 /// A law is rejected if its squared relative errors are this many times those of a power or a logarithm.
@@ -58,6 +60,11 @@ pub(crate) fn is_close_at_every_size(fit: &Fit, points: &[Point], pure: PureErro
 
     // A fit with equal weights may miss the smallest size in favour of the large ones, even if the law is right.
     is_within(MISS_BY_WEIGHTS, fit, points) && relative_fit.is_some_and(|refit| is_within(SMALL_MISS, &refit, points))
+}
+
+/// Returns true if a law misses some size by about half or more.
+pub(crate) fn is_off_by_half(fit: &Fit, points: &[Point]) -> bool {
+    !is_within(LARGEST_NAMED_MISS, fit, points)
 }
 
 /// Returns true if the points lie on a power of the team size, and `fit` is within `FAR_MISS` of every point.

@@ -30,7 +30,7 @@ const USL_PARAMETERS: usize = 3;
 /// Fewest sizes from which a limit is extrapolated.
 const LEAST_SIZES_FOR_LIMIT: usize = 5;
 /// The verdict if the best law is withdrawn because it does not describe the measurements.
-const LAW_MISSES_POINTS: Verdict = Verdict::NoRegime(NoRegime::Irregular { p_value: 0.0 });
+pub(crate) const LAW_MISSES_POINTS: Verdict = Verdict::NoRegime(NoRegime::Irregular { p_value: 0.0 });
 
 /// What is known about a curve besides its measurements.
 #[derive(Clone, Copy, Debug, Default)]
