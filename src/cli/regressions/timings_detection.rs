@@ -9,10 +9,10 @@ use crate::cli::regressions::timings_input::{DECIMAL, columns_of};
 use crate::cli::terminal::console::{Failure, shell_word};
 use crate::plan::has_no_plan_format;
 use crate::problem::{Note, Problem, Problems};
-use crate::table::inner_extension;
 use crate::table::load_test::is_load_test;
 use crate::table::measurements::runs::{has_columns_of_calls, is_benchmark_export};
-use crate::table::measurements::{Columns, MeasuredTable, has_team_sizes};
+use crate::table::measurements::{Columns, MeasuredTable, has_sizes_and_numbers, has_team_sizes};
+use crate::table::{SourceFile, inner_extension};
 
 /// The number of entries of a folder that are searched for results.
 const MAX_SEARCHED: usize = 10;
@@ -45,21 +45,44 @@ pub(super) fn is_markdown_export(path: &str) -> bool {
 /// Returns true if an input that is not valid as a scenario, a plan or a recording is probably meant as a table of
 /// timings. The table may still have problems.
 pub(super) fn is_table(path: &str, flags: &RecordingFlags) -> bool {
-    let options = flags.to_stored();
-    if !may_be_table(path) || options.keys().any(|option| option != DECIMAL) {
-        return false;
-    }
-    let Ok(file) = table_file::read(Path::new(path)) else { return false };
+    let Some(file) = read_possible_table(path, flags) else { return false };
     if has_team_sizes(&file) || is_benchmark_export(&file) {
         return true;
     }
     if InputKind::of(path) == InputKind::Recording {
         return false;
     }
-    match MeasuredTable::read(&file, &columns_of(&options)) {
+    match MeasuredTable::read(&file, &columns_of(&flags.to_stored())) {
         Ok(table) => table.amounts.is_empty(),
         Err(_) => false,
     }
+}
+
+/// Returns true for a table of numbers that has no other reading, given its `failure` as a scenario, a plan or a
+/// recording. The reader of timings can then say best what it lacks, such as the name of its column of sizes.
+pub(super) fn is_table_of_numbers(path: &str, flags: &RecordingFlags, failure: &Failure) -> bool {
+    read_possible_table(path, flags).is_some_and(|file| {
+        has_no_other_format(&file, failure) && !has_columns_of_calls(&file) && has_sizes_and_numbers(&file)
+    })
+}
+
+/// Reads a file, unless its name or the options of a recording rule out a table.
+fn read_possible_table(path: &str, flags: &RecordingFlags) -> Option<SourceFile> {
+    if !may_be_table(path) || flags.to_stored().keys().any(|option| option != DECIMAL) {
+        return None;
+    }
+    table_file::read(Path::new(path)).ok()
+}
+
+/// Returns true if a file has failed because its format is unknown, and not because it is a faulty plan or scenario.
+fn has_no_other_format(file: &SourceFile, failure: &Failure) -> bool {
+    let Failure::Problems(problems) = failure else { return false };
+    if is_markdown(&file.path) {
+        // A plan says what to do, so it has more than tables and headings.
+        let text = String::from_utf8_lossy(&file.bytes);
+        return text.lines().map(str::trim).all(|line| line.is_empty() || line.starts_with(['|', '#']));
+    }
+    has_no_plan_format(problems) || is_free_text(&file.path, problems)
 }
 
 /// Returns true for a file of rows and columns, which is cheap to read a second time.

@@ -169,7 +169,7 @@ fn curves_are_matched_by_name_and_never_pooled() {
 fn baseline_of_timings_keeps_its_columns_and_survives_a_formatter() {
     let laps = |seconds: fn(u32) -> f64| table(seconds).replace("agents,seconds", "crew,lap");
     let folder = project(&[("laps.csv", &laps(perfect))]);
-    run(&folder, "baseline record laps.csv").fails(2, "--x COLUMN");
+    run(&folder, "baseline record laps.csv").fails(2, "brooks baseline record laps.csv --x crew");
     run(&folder, "baseline record laps.csv --x crew --y lap --kind time").done();
 
     let path = folder.path().join("baselines/laps.json");

@@ -12,7 +12,7 @@ use crate::cli::atomic_file;
 use crate::cli::input::{RecordingFlags, regular_file};
 use crate::cli::regressions::baseline_input::{BaselineInput, Prepared};
 use crate::cli::regressions::timings_detection::{
-    is_markdown_export, is_stamped_table, is_table, note_on_other_reading, with_hint_on_columns,
+    is_markdown_export, is_stamped_table, is_table, is_table_of_numbers, note_on_other_reading, with_hint_on_columns,
 };
 use crate::cli::regressions::timings_input::{TableFlags, TableOptions};
 use crate::cli::regressions::unrecorded::Unrecorded;
@@ -56,7 +56,9 @@ pub(super) fn record(
         return record_timings(console, args, prices, table_options);
     }
     let input = match BaselineInput::read(&source.scenario, prices, flags, None) {
-        Err(_) if is_table(&source.scenario, flags) => return record_timings(console, args, prices, table_options),
+        Err(failure) if is_table(&source.scenario, flags) || is_table_of_numbers(&source.scenario, flags, &failure) => {
+            return record_timings(console, args, prices, table_options);
+        }
         input => input.map_err(|failure| with_hint_on_columns(&source.scenario, failure))?,
     };
 
