@@ -29,6 +29,15 @@ pub(crate) fn of_results(entries: &[CheckResult], problems: &[(String, u32, Stri
         report.add_test_suite(scenario_suite(entry, strict));
     }
 
+    // Some servers require the times. They are 0, because the same results must give the same bytes.
+    report.time.get_or_insert_default();
+    for suite in &mut report.test_suites {
+        suite.time.get_or_insert_default();
+        for case in &mut suite.test_cases {
+            case.time.get_or_insert_default();
+        }
+    }
+
     // Writing to memory does not fail.
     let xml = report.to_string().unwrap_or_default();
     xml.replace(|c| !is_allowed_in_xml(c), "\u{fffd}")
