@@ -80,11 +80,13 @@ fn build_picture(sweep: &SweepResult, measured: &MeasuredComparison) -> Figure {
         let _ = write!(caption, " Shown are {MAX_LINES} of {} measured curves.", plot.curves.len());
         plot.curves.truncate(MAX_LINES);
     }
-    Figure {
-        title: format!("{}: measured and simulated", sweep.scenario),
-        panels: measured.figures.iter().take(MAX_PANELS).map(|quantity| plot.panel(quantity)).collect(),
-        caption: caption.into(),
+
+    let panels: Vec<FigurePanel> =
+        measured.figures.iter().take(MAX_PANELS).map(|quantity| plot.panel(quantity)).collect();
+    if panels.iter().any(FigurePanel::has_whiskers) {
+        caption.push_str(" Whiskers are their 95 % intervals.");
     }
+    Figure { title: format!("{}: measured and simulated", sweep.scenario), panels, caption: caption.into() }
 }
 
 /// The curves of a sweep that have measurements.
@@ -128,15 +130,20 @@ impl<'a> MeasuredCurves<'a> {
         for (style, MeasuredCurve { label, rows }) in self.curves.iter().enumerate() {
             let mut simulated_points = Vec::new();
             let mut measured_points = Vec::new();
+            let mut intervals = Vec::new();
             for &row in rows {
                 if let Some(y) = simulated(&self.sweep.rows[row], figure.name) {
                     simulated_points.push((self.x(row), y));
                 }
                 if let Some(y) = self.measured.value(row, figure.name) {
                     measured_points.push((self.x(row), y));
+                    intervals.push((self.x(row), self.measured.interval(row, figure.name)));
                 }
             }
             let [mut line, mut dots] = line_and_dots(label.clone(), style, [simulated_points, measured_points]);
+            for dot in &mut dots.marks {
+                dot.interval = intervals.iter().find(|(x, _)| x.total_cmp(&dot.x).is_eq()).and_then(|(_, ends)| *ends);
+            }
             if label.is_empty() {
                 // The symbol belongs to the measurements, so it must not stand beside the word "simulated".
                 line = FigureLine { label: "simulated".to_owned(), style: None, ..line };

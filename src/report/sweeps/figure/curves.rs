@@ -235,7 +235,9 @@ impl<'a> DrawnCurves<'a> {
         let size = if last.agents == curve.largest().agents { String::new() } else { format!(" at {}", last.agents) };
         let label = format!("measured {}{size}", finding_words(self.summary).speedup(last.measured));
         let style = if self.all.is_empty() { for_value(0, 1) } else { self.style(curve) };
-        let marks = teams.iter().map(|team| ChartMark::at((team.agents.into(), team.measured)));
+        let marks = teams
+            .iter()
+            .map(|team| ChartMark { interval: team.interval, ..ChartMark::at((team.agents.into(), team.measured)) });
         Some(FigureLine::series(label, crossed(style), Stroke::Dots, marks.collect()))
     }
 

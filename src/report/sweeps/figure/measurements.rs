@@ -21,6 +21,8 @@ pub(crate) struct Measurements<'a> {
 pub(super) struct MeasuredTeam {
     pub(super) agents: u32,
     pub(super) measured: f64,
+    /// The 95 % interval of the measured speedup, if repeated runs give one.
+    pub(super) interval: Option<(f64, f64)>,
     pub(super) simulated: f64,
 }
 
@@ -44,7 +46,8 @@ impl Measurements<'_> {
                 && let Some(measured) = self.comparison.value(other, SPEEDUP)
                 && let Some(simulated) = simulated(point, SPEEDUP)
             {
-                teams.push(MeasuredTeam { agents: point.agents, measured, simulated });
+                let interval = self.comparison.interval(other, SPEEDUP);
+                teams.push(MeasuredTeam { agents: point.agents, measured, interval, simulated });
             }
         }
         teams.order_by_key(|team| team.agents);
@@ -56,9 +59,19 @@ impl Measurements<'_> {
         self.comparison.table.changes.is_empty()
     }
 
-    /// Explains the marks, for the caption.
-    pub(super) fn key(self) -> String {
+    /// Explains the marks of the drawn `teams`, for the caption.
+    pub(super) fn key(self, teams: &[MeasuredTeam]) -> String {
         let scope = if self.are_comparable() { "" } else { " under other settings" };
-        format!("Crosses are means measured in {}{scope}; their intervals are not drawn.", self.comparison.table.source)
+
+        // The speedup of the smallest team is given, so it needs no interval.
+        let smallest = teams.iter().map(|team| team.agents).min();
+        let caveat = if teams.iter().all(|team| team.interval.is_none()) {
+            "; their intervals are not drawn"
+        } else if teams.iter().any(|team| team.interval.is_none() && Some(team.agents) != smallest) {
+            "; some have too few runs for an interval"
+        } else {
+            ""
+        };
+        format!("Crosses are means measured in {}{scope}{caveat}.", self.comparison.table.source)
     }
 }

@@ -125,8 +125,9 @@ impl Parts {
             self.title.push_str(" (simulated; the measurements contradict it)");
         }
 
-        if work.drawn().any(|curve| !work.measured_teams(curve).is_empty()) {
-            self.subject.add(CaptionPriority::Required, [measured.key()]);
+        let teams: Vec<_> = work.drawn().flat_map(|curve| work.measured_teams(curve)).collect();
+        if !teams.is_empty() {
+            self.subject.add(CaptionPriority::Required, [measured.key(&teams)]);
         }
     }
 

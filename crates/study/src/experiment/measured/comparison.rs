@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use crate::engine::{OrderBy, SortedMap};
+use crate::engine::{OrderBy, SortedMap, math};
 use crate::experiment::measured::added_sizes;
 use crate::experiment::measured::figures::{self, COMPLETION, RATE, SPEEDUP, TIME, TOKENS, simulated};
 use crate::experiment::measured::matching::LeftOutTeam;
-use crate::experiment::measured::means::PointRuns;
+use crate::experiment::measured::means::{PointRuns, welch_half_width};
 use crate::experiment::measured::points::{MeasuredPoints, PointMeans, SetupMeans};
 use crate::experiment::result::{SweepResult, axis_number, is_agents};
 use crate::problem::Note;
@@ -48,6 +48,8 @@ pub struct MeasuredComparison {
     swept_rows: usize,
     /// See [`MeasuredComparison::assumed_baseline`].
     assumed_baselines: BTreeMap<usize, usize>,
+    /// For each row whose speedup is derived from times or rates, the half-width of its interval as a share of it.
+    speedup_margins: BTreeMap<usize, Option<f64>>,
     /// The warnings that arise only from the simulated rows. They are also among the notes of `table`.
     pub warnings: Vec<Note>,
 }
@@ -219,6 +221,11 @@ impl MeasuredComparison {
         }
         rates.order_by_key(|&(row, _)| sweep.rows[row].agents);
 
+        let noises: BTreeMap<usize, (f64, f64)> = rates
+            .iter()
+            .filter_map(|&(row, rate)| Some((row, self.runs.get(&row)?.relative_noise(RATE, rate)?)))
+            .collect();
+
         // For each curve, its smallest team and the speedup that a rate of 1 stands for.
         let mut baselines: SortedMap<Vec<&String>, (usize, f64)> = SortedMap::new();
         for (row, rate) in rates {
@@ -227,6 +234,8 @@ impl MeasuredComparison {
                 let curve = conditions(sweep, row, None);
                 let (smallest, factor) = *baselines.entry(curve).or_insert((row, simulated_speedup / rate));
                 self.rows.entry(row).or_default().insert(SPEEDUP.to_owned(), factor * rate);
+                let both_noises = if row == smallest { None } else { noises.get(&row).zip(noises.get(&smallest)) };
+                self.speedup_margins.insert(row, both_noises.map(|(own, base)| welch_half_width(&[*own, *base])));
                 if sweep.rows[smallest].agents > 1 {
                     self.assumed_baselines.insert(row, smallest);
                 }
@@ -264,6 +273,21 @@ impl MeasuredComparison {
     /// Returns the measured mean of a figure at a row of the sweep.
     pub fn value(&self, row: usize, figure: &str) -> Option<f64> {
         self.rows.get(&row)?.get(figure).copied()
+    }
+
+    /// Returns the ends of the 95 % interval of [`MeasuredComparison::value`], if repeated runs give one.
+    pub fn interval(&self, row: usize, figure: &str) -> Option<(f64, f64)> {
+        let mean = self.value(row, figure)?;
+        if figure == SPEEDUP
+            && let Some(&margin) = self.speedup_margins.get(&row)
+        {
+            // The error of a ratio is symmetric on a logarithmic scale.
+            let factor = math::exp(margin?);
+            return factor.is_finite().then(|| (mean / factor, mean * factor));
+        }
+
+        let margin = mean * welch_half_width(&[self.runs.get(&row)?.relative_noise(figure, mean)?]);
+        Some(((mean - margin).max(0.0), mean + margin))
     }
 
     /// Returns true if the means at a row cover so little of the work that they cannot be compared with other rows.
@@ -361,6 +385,8 @@ impl MeasuredComparison {
             if has_one_agent_baseline {
                 let speedup = speedup * self.measured_work_ratio(sweep, index, single);
                 self.rows.entry(index).or_default().insert(SPEEDUP.to_owned(), speedup);
+                let both_runs = if index == single { None } else { self.runs.get(&index).zip(self.runs.get(&single)) };
+                self.speedup_margins.insert(index, both_runs.and_then(|(team, alone)| team.speedup_margin(alone)));
             }
         }
     }

@@ -37,6 +37,9 @@ pub(super) struct PointRuns {
     pub(super) lacks_work: bool,
     /// True if the point's mix of work is so unlike the table's that its means cannot be compared with other points.
     pub(super) is_partial: bool,
+    /// For each figure but the time, the variance of its mean and the degrees of freedom, if repeated runs give them.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) noises: BTreeMap<String, (f64, f64)>,
 }
 
 /// The mean time of the finished runs on one piece of work.
@@ -94,8 +97,16 @@ impl PointRows {
             }
         }
 
+        let mut noises = BTreeMap::new();
+        for (figure, column) in roles.figures.iter().filter(|(figure, _)| *figure != TIME) {
+            let by_work = self.by_work.values().filter_map(|rows| Times::new(column, rows, &roles.endings));
+            if let Some(noise) = noise_of_mean(by_work) {
+                noises.insert((*figure).to_owned(), noise);
+            }
+        }
+
         let has_failed_work = self.by_work.values().any(|rows| completion(rows, &roles.endings) == Some(0.0));
-        PointRuns { runs, lacks_work: has_failed_work && !times.is_empty(), is_partial: false, times }
+        PointRuns { runs, lacks_work: has_failed_work && !times.is_empty(), is_partial: false, times, noises }
     }
 }
 
@@ -133,6 +144,40 @@ impl PointRuns {
         )
     }
 
+    /// Returns the variance of a figure's mean and its degrees of freedom, relative to the square of that `mean`.
+    /// Returns `None` unless every piece of work has repeated runs.
+    pub(super) fn relative_noise(&self, figure: &str, mean: f64) -> Option<(f64, f64)> {
+        let (variance, df) = if figure == TIME {
+            noise_of_mean(self.times.iter().map(|(_, times)| *times))?
+        } else {
+            *self.noises.get(figure)?
+        };
+        (mean > 0.0).then(|| (variance / (mean * mean), df))
+    }
+
+    /// Returns the half-width of the 95 % interval of [`PointRuns::speedup_over`], as a share of that speedup. Returns
+    /// `None` if the noise is unknown.
+    pub(super) fn speedup_margin(&self, alone: &PointRuns) -> Option<f64> {
+        let pieces: Vec<(&Times, &Times)> = self.shared_with(alone).filter(|(team, _)| team.mean > 0.0).collect();
+        let speedups: Welford = pieces.iter().map(|(team, alone)| alone.mean / team.mean).collect();
+        if pieces.is_empty() || speedups.mean() <= 0.0 {
+            return None;
+        }
+        if pieces.len() >= ENOUGH_PIECES {
+            return Some(speedups.half_width(t95(pieces.len())) / speedups.mean());
+        }
+
+        // To first order, a speedup changes with each of its two times by these slopes.
+        let mut noises = Vec::new();
+        for (team, alone) in &pieces {
+            for (times, slope) in [(team, alone.mean / (team.mean * team.mean)), (alone, 1.0 / team.mean)] {
+                let (variance, df) = times.noise?;
+                noises.push((slope * slope * variance, df));
+            }
+        }
+        Some(welch_half_width(&noises) / pieces.len() as f64 / speedups.mean())
+    }
+
     /// Returns the mean times of this point and of another, on the work that both did.
     pub(super) fn times_beside(&self, other: &PointRuns) -> Option<[f64; 2]> {
         let this = stats::mean(self.shared_with(other).map(|(this, _)| this.mean))?;
@@ -162,9 +207,22 @@ impl PointRuns {
     }
 }
 
+/// Returns the variance of the mean over some pieces of work, and its degrees of freedom by Welch's formula. Returns
+/// `None` if the noise of any piece is unknown.
+fn noise_of_mean(pieces: impl Iterator<Item = Times>) -> Option<(f64, f64)> {
+    let noises: Vec<(f64, f64)> = pieces.map(|piece| piece.noise).collect::<Option<_>>()?;
+    let &(_, first_df) = noises.first()?;
+
+    let variance: f64 = noises.iter().map(|(variance, _)| variance).sum();
+    let df_denominator: f64 = noises.iter().map(|(variance, df)| variance * variance / df).sum();
+    let df = if df_denominator > 0.0 { variance * variance / df_denominator } else { first_df };
+    let count = noises.len() as f64;
+    (variance.is_finite() && df.is_finite()).then(|| (variance / (count * count), df))
+}
+
 /// Returns the half-width of Welch's 95 % interval for a sum or difference of means, from the variance and the degrees
 /// of freedom of each mean.
-fn welch_half_width(noises: &[(f64, f64)]) -> f64 {
+pub(super) fn welch_half_width(noises: &[(f64, f64)]) -> f64 {
     let variance: f64 = noises.iter().map(|(variance, _)| variance).sum();
     let df_denominator: f64 = noises.iter().map(|(variance, df)| variance * variance / df).sum();
     if df_denominator > 0.0 { t_quantile(0.975, variance * variance / df_denominator) * variance.sqrt() } else { 0.0 }
