@@ -106,7 +106,7 @@ fn search_team(
     queue_scenario_notes(console, input, args);
     console.emit_answer(&answer, args.page.html.as_deref())?;
     if let Some(path) = &args.svg {
-        match answer.study(Studies::CHART).chart() {
+        match answer.study(Studies::PAGE).chart() {
             Some(picture) => console.write(path, picture.as_bytes())?,
             None => console.status("no chart written: no team completes"),
         }

@@ -15,6 +15,8 @@ pub(crate) struct RunSetting {
     pub(in crate::report) assumes_tokens: bool,
     /// True if there are prices, but nobody stated how much a task writes.
     pub(in crate::report) assumes_task_size: bool,
+    /// True if nothing random affects the time of an attempt at a task.
+    pub(in crate::report) has_fixed_times: bool,
     pub(super) has_one_task: bool,
     pub(super) is_scaled: bool,
     pub(in crate::report) states_serial_share: bool,
@@ -35,6 +37,7 @@ impl RunSetting {
             description: job_line_without_team(summary).into_iter().chain(agents_line(summary)).collect(),
             assumes_tokens: !summary.states_tokens(),
             assumes_task_size: summary.assumes_task_size(),
+            has_fixed_times: summary.agent_outline().is_some_and(|agents| agents.has_fixed_times),
             has_one_task: summary.job().is_some_and(|job| job.tasks.1 <= 1.0),
             is_scaled: summary.is_scaled(0),
             states_serial_share: summary.job().is_some_and(|job| job.is_amdahl_workload),

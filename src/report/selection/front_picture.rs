@@ -15,13 +15,15 @@ pub fn to_svg(scenario: &str, answer: &OptimalResult) -> Option<String> {
     let advised = answer.advised().map(|(_, team)| team);
     let terms = Terms { time: answer.time(), ..Terms::default() };
     let panel = FrontPanel::new(answer, advised, terms, true);
-    FrontPicture { panel, reason: None }.draw(scenario, &[], None).to_svg(true)
+    FrontPicture { panel, reason: None, has_fixed_times: false }.draw(scenario, &[], None).to_svg(true)
 }
 
 pub(super) struct FrontPicture<'a> {
     pub(super) panel: FrontPanel<'a>,
     /// The screen's sentence on why the team is advised.
     pub(super) reason: Option<String>,
+    /// True if the simulated task times are known to be constant.
+    pub(super) has_fixed_times: bool,
 }
 
 impl FrontPicture<'_> {
@@ -38,6 +40,7 @@ impl FrontPicture<'_> {
         caption.add(CaptionPriority::DescriptionOnly, [format!("{topic}.")]);
         let reason = self.reason.as_ref().map(|reason| format!("The ring marks the advice. {reason}"));
         caption.add(CaptionPriority::Main, reason);
+        caption.add(CaptionPriority::Required, self.deadline_caveat());
         caption.add(CaptionPriority::Required, self.pale_teams());
         caption.add(CaptionPriority::Main, subject.iter().cloned());
         caption.add(CaptionPriority::Required, self.key());
@@ -71,6 +74,15 @@ impl FrontPicture<'_> {
 
         let advice = format!("{name}: {}", self.panel.outcome(self.panel.advised?)?);
         Some(if limits.is_empty() { format!("Use {advice}") } else { format!("For {limits}, use {advice}") })
+    }
+
+    /// Warns that a deadline was met with constant task times. Their spread can decide the share that is on time, even
+    /// where it hardly moves the mean.
+    fn deadline_caveat(&self) -> Option<String> {
+        let promises_deadline = self.panel.answer.question.deadline.is_some() && self.panel.advised.is_some();
+        (promises_deadline && self.has_fixed_times).then(|| {
+            "The advice assumes that task times never vary; if they do, it may often miss the deadline.".to_owned()
+        })
     }
 
     /// Says how many runs lie behind the marks, and explains their labels.

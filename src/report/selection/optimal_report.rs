@@ -6,6 +6,7 @@ use serde_json::Value;
 
 use crate::experiment::PointResult;
 use crate::experiment::advice::{Policy, TimeMetric};
+use crate::experiment::assumptions::Assumption;
 use crate::experiment::causes::Diagnosis;
 use crate::experiment::doubts::sentences;
 use crate::experiment::optimal::{CandidateTeam, LargerTeams, Objective, OptimalResult, SweepDifference};
@@ -20,6 +21,7 @@ use crate::report::selection::front_picture::FrontPicture;
 use crate::report::selection::optimal_answer::{OptimalWords, offer_of_every_size, sizes_tried};
 use crate::report::selection::team_lines::TeamLines;
 use crate::report::selection::{concurrency, optimal, optimal_table, refused};
+use crate::report::sweeps::figure::caption;
 use crate::report::sweeps::request_sentences;
 use crate::report::wording::terms::Terms;
 use crate::report::wording::{advice, findings, retries};
@@ -116,7 +118,8 @@ impl OptimalReport {
     fn figure(&self) -> Figure {
         let (all, advised) = self.every_team();
         let panel = FrontPanel::new(all, advised, self.terms, self.shows_tokens());
-        let picture = FrontPicture { panel, reason: self.reason_for_figure() };
+        let picture =
+            FrontPicture { panel, reason: self.reason_for_figure(), has_fixed_times: self.setting.has_fixed_times };
         picture.draw(&self.scenario, &self.setting.description, Some(self.seed))
     }
 
@@ -301,7 +304,13 @@ impl Advice for OptimalReport {
     }
 
     fn chart(&self) -> Option<String> {
-        self.figure().to_svg(true)
+        self.chart_with_defaults(&[])
+    }
+
+    fn chart_with_defaults(&self, defaults: &[Assumption]) -> Option<String> {
+        let mut figure = self.figure();
+        caption::add_defaults(&mut figure.caption, defaults);
+        figure.to_svg(true)
     }
 
     fn notes(&self, audience: Audience) -> Vec<String> {

@@ -5,7 +5,7 @@ use crate::experiment::causes::subject::Subject;
 use crate::experiment::causes::trial::Trial;
 use crate::scaling::stats::mean;
 use crate::spec::Spec;
-use crate::team::{Latency, Prices};
+use crate::team::{Latency, Prices, Variation};
 
 /// The name that the scenario reader gives a profile without a name.
 const UNNAMED_PROFILE: &str = "inline";
@@ -19,6 +19,8 @@ pub struct AgentOutline {
     pub task_seconds: Option<f64>,
     /// The distribution of the time of a task, scaled to a mean of 1; `None` also if it is constant or not stated.
     pub task_spread: Option<Dist>,
+    /// True if nothing random affects the time of an attempt at a task.
+    pub has_fixed_times: bool,
     /// The output tokens a second, if the time of a call follows from its tokens.
     pub tokens_per_second: Option<f64>,
     pub error_rate: Option<f64>,
@@ -44,6 +46,7 @@ impl AgentOutline {
             profile: if self.profile == other.profile { self.profile } else { None },
             task_seconds: if_equal(self.task_seconds, other.task_seconds),
             task_spread: if self.task_spread == other.task_spread { self.task_spread } else { None },
+            has_fixed_times: self.has_fixed_times && other.has_fixed_times,
             tokens_per_second: if_equal(self.tokens_per_second, other.tokens_per_second),
             error_rate: if_equal(self.error_rate, other.error_rate),
             conflict_probability: if_equal(self.conflict_probability, other.conflict_probability),
@@ -79,6 +82,7 @@ impl Subject<'_> {
                 profile: (profile.name != UNNAMED_PROFILE).then(|| profile.name.clone()),
                 task_seconds: mean_task_seconds(&team, worker),
                 task_spread: task_spread(&team, worker),
+                has_fixed_times: has_fixed_times(&team, worker),
                 tokens_per_second: output_speed(&team, worker),
                 error_rate: Some(profile.fallibility.error_rate),
                 conflict_probability: Some(profile.fallibility.conflict_probability),
@@ -125,6 +129,18 @@ fn task_spread(team: &Trial, worker: usize) -> Option<Dist> {
         Latency::PerTask { task, .. } => Some(task.scaled(task.mean().recip())),
         _ => None,
     }
+}
+
+fn has_fixed_times(team: &Trial, worker: usize) -> bool {
+    let profile = &team.scenario.team[worker].profile;
+    let has_fixed_calls = match deciding_latency(team, worker) {
+        Some(Latency::PerTask { task, .. }) => task.is_constant(),
+        Some(Latency::Tokens { .. }) => true,
+        Some(Latency::Recorded) | None => false,
+    };
+    let has_fixed_tools = profile.tool.as_ref().is_none_or(Dist::is_constant);
+    let has_fixed_job = team.scenario.graphs.is_none();
+    has_fixed_calls && has_fixed_tools && has_fixed_job && profile.variation == Variation::default()
 }
 
 fn mean_task_seconds(team: &Trial, worker: usize) -> Option<f64> {
