@@ -322,7 +322,10 @@ fn title_names_the_advised_architecture_if_another_ends_higher() {
     brooks("sweep plan.md -n 1,3,6 -r 20 -o out").within(&folder).run().exits(0);
 
     let figure = std::fs::read_to_string(folder.path().join("out/curve.svg")).expect("a figure");
-    assert!(title(&figure).starts_with("3 agents") && title(&figure).contains("with worktrees; no team"), "{figure}");
+    assert!(
+        title(&figure).starts_with("3 agents") && title(&figure).contains("as one with worktrees, and "),
+        "{figure}"
+    );
 }
 
 #[test]
@@ -459,6 +462,33 @@ fn title_gives_the_measured_speedup_of_a_size_that_the_sweep_lacks() {
 }
 
 #[test]
+fn repeated_measurements_get_whiskers() {
+    let whiskers = |figure: &str| figure.matches("class=\"whisker\"").count();
+    let single = beside_measurements("agents,seconds\n1,80\n2,41\n8,12\n");
+
+    for table in [
+        "agents,seconds\n1,76\n1,80\n1,84\n2,38\n2,41\n2,44\n8,11\n8,12\n8,13\n",
+        "agents,throughput\n1,9\n1,10\n1,11\n2,18\n2,19\n2,20\n8,62\n8,66\n8,70\n",
+    ] {
+        let figure = beside_measurements(table);
+        // Both teams get a line with two caps. The speedup of one agent is 1 by definition.
+        assert_eq!(whiskers(&figure) - whiskers(&single), 6, "{figure}");
+        let caption = caption_lines(&figure).join(" ");
+        assert!(caption.contains("Whiskers are 95 % intervals") && !caption.contains("not drawn"), "{caption}");
+    }
+}
+
+#[test]
+fn title_and_page_compare_architectures_at_the_advised_size() {
+    // Four agents finish four tasks in one round, so eight are no faster.
+    let Saved { figure, page } = saved("", &["sweep --tasks 4 --latency 10s -a all -n 1,2,4,8 --set diagnosis.runs=0"]);
+
+    assert!(title(&figure).starts_with("4 agents are 4.0x as fast as one with "), "{}", title(&figure));
+    let (header, _) = page.split_once("</header>").expect("a header");
+    assert!(header.contains("with 4 agents") && !header.contains("at 8 agents"), "{header}");
+}
+
+#[test]
 fn page_folds_its_chart_of_the_measurements() {
     let folder = TempDir::new().expect("a folder");
     std::fs::write(folder.path().join("times.csv"), "agents,seconds\n1,80\n2,41\n").expect("a file");
@@ -491,6 +521,14 @@ fn optimal_figure_draws_the_deadline_and_the_late_teams() {
     assert!(figure.contains(">deadline 25.0 s<") && figure.contains(">use 4<"), "{figure}");
     assert_eq!(figure.matches("mark pale").count(), 3, "{figure}");
     assert!(caption_lines(&figure).join(" ").contains("Pale teams may be late in over 5 % of runs."), "{figure}");
+}
+
+#[test]
+fn optimal_figure_says_that_its_deadline_rests_on_constant_times() {
+    for (flags, is_said) in [("--deadline 25s", true), ("--deadline 60s --set latency.cv=0.5", false)] {
+        let caption = caption_lines(&optimal_figure(flags)).join(" ");
+        assert_eq!(caption.contains("task times never vary"), is_said, "{caption}");
+    }
 }
 
 #[test]

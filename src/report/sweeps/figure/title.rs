@@ -84,66 +84,66 @@ pub(super) fn of_both_jobs(summary: &SweepSummary, fixed: &ShownCurve, growing: 
 }
 
 /// States the range of the curves: "64 agents are 3.2x to 12.7x as fast as one, depending on the rate limit".
+/// Architectures are compared at the advised size, as on the screen, and other curves at the largest size.
 pub(super) fn of_comparison(work: &DrawnCurves<'_>, shows_times: bool) -> String {
     let summary = work.summary;
     let words = finding_words(summary);
-    let agents = work.all.iter().map(|curve| curve.largest().agents).max().unwrap_or(0);
-    let value = |curve: &ShownCurve| {
-        let speedup = curve.largest().speedup.estimate;
-        if shows_times { summary.baseline_seconds(row_of(curve)) / speedup } else { speedup }
+    let axes = summary.curve_axes();
+    let compares_architectures = axes.len() == 1 && summary.architectures.len() > 1;
+    let advised = if compares_architectures { advised_size(work) } else { None };
+    let agents = advised.or_else(|| work.all.iter().map(|curve| curve.largest().agents).max()).unwrap_or(0);
+
+    let value = |team: &ShownTeam| {
+        let speedup = team.speedup.estimate;
+        if shows_times { summary.baseline_seconds(team.point) / speedup } else { speedup }
+    };
+    let mut teams = teams_of_size(work, agents);
+    teams.order_by(|(_, a), (_, b)| value(b).total_cmp(&value(a)));
+    let [(highest_curve, highest), .., (lowest_curve, lowest)] = teams[..] else {
+        return of_curve(summary, &work.law.typical);
     };
 
-    let mut curves: Vec<&ShownCurve> = work.all.iter().filter(|curve| curve.largest().agents == agents).collect();
-    curves.order_by(|a, b| value(b).total_cmp(&value(a)));
-    let [highest, .., lowest] = curves[..] else { return of_curve(summary, &work.law.typical) };
-    let ends = [value(lowest), value(highest)];
-    let [low, high] = if shows_times { time_range(ends) } else { ends.map(|speedup| words.speedup(speedup)) };
-
+    let show = |ends: [f64; 2]| if shows_times { time_range(ends) } else { ends.map(|speedup| words.speedup(speedup)) };
     let claim = |figure: &str| {
         if shows_times {
             let takes = if summary.is_workflow { "takes" } else { "take" };
             format!("{} {takes} {figure}", words.terms.in_words(agents, ""))
         } else {
-            speedup_claim(summary, highest, agents, figure)
+            speedup_claim(summary, highest_curve, agents, figure)
         }
     };
-    let axes = summary.curve_axes();
+    let [low, high] = show([value(lowest), value(highest)]);
     let named = (0..axes.len()).filter(|&axis| low == high || work.changes_times(axis));
     let names = conditions::chart_names(named.map(|axis| axes[axis].name.as_str()));
+
     conditions::capitalised(&if low == high {
         format!("{}, whatever the {names}", claim(&low))
-    } else if axes.len() == 1 && summary.architectures.len() > 1 {
-        let winner = if shows_times { lowest } else { highest };
-        of_other_advice(work, winner, shows_times).unwrap_or_else(|| {
-            format!("{} with {}, and {low} with {}", claim(&high), work.label(highest), work.label(lowest))
-        })
+    } else if compares_architectures {
+        // The advised team comes first, and is set against the end of the range that is further from it.
+        let (curve, team) = teams.iter().copied().find(|(_, team)| team.is_advised).unwrap_or(teams[0]);
+        let (other_curve, figure, other_figure) = if value(team) - value(lowest) >= value(highest) - value(team) {
+            let [low, figure] = show([value(lowest), value(team)]);
+            (lowest_curve, figure, low)
+        } else {
+            let [figure, high] = show([value(team), value(highest)]);
+            (highest_curve, figure, high)
+        };
+        format!("{} with {}, and {other_figure} with {}", claim(&figure), work.label(curve), work.label(other_curve))
     } else {
         format!("{}, depending on the {names}", claim(&format!("{low} to {high}")))
     })
 }
 
-/// Compares the advised team with the fastest, unless it is on the curve of the `winner` at the largest size. A title
-/// about that size would then contradict the advice.
-fn of_other_advice(work: &DrawnCurves<'_>, winner: &ShownCurve, shows_times: bool) -> Option<String> {
-    let summary = work.summary;
-    let teams = || work.all.iter().flat_map(|curve| curve.teams.iter().map(move |team| (curve, team)));
-    let (curve, advised) = teams().find(|(_, team)| team.is_advised)?;
-    if row_of(curve) == row_of(winner) || advised.agents == 1 {
-        return None;
-    }
+/// Returns the size of the advised team, unless that is one agent or no other curve has this size.
+fn advised_size(work: &DrawnCurves<'_>) -> Option<u32> {
+    let agents = work.all.iter().flat_map(|curve| &curve.teams).find(|team| team.is_advised)?.agents;
+    (agents > 1 && teams_of_size(work, agents).len() > 1).then_some(agents)
+}
 
-    let name = work.label(curve);
-    if shows_times {
-        let seconds = |team: &ShownTeam| summary.baseline_seconds(team.point) / team.speedup.estimate;
-        let shortest = teams().map(|(_, team)| seconds(team)).reduce(f64::min)?;
-        let [time, shortest] = [seconds(advised), shortest].map(number::seconds);
-        return Some(format!("{} agents take {time} with {name}; no team tried beats {shortest}", advised.agents));
-    }
-
-    let best = teams().map(|(_, team)| team.speedup.estimate).reduce(f64::max)?;
-    let [speedup, best] = [advised.speedup.estimate, best].map(|value| finding_words(summary).speedup(value));
-    let claim = speedup_claim(summary, curve, advised.agents, &speedup);
-    Some(format!("{claim} with {name}; no team tried beats {best}"))
+/// Returns each curve that has a team of this size, with that team.
+fn teams_of_size<'a>(work: &'a DrawnCurves<'_>, agents: u32) -> Vec<(&'a ShownCurve, &'a ShownTeam)> {
+    let teams = work.all.iter().flat_map(|curve| curve.teams.iter().map(move |team| (curve, team)));
+    teams.filter(|(_, team)| team.agents == agents).collect()
 }
 
 fn speedup_claim(summary: &SweepSummary, curve: &ShownCurve, agents: u32, speedup: &str) -> String {

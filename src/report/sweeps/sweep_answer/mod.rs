@@ -485,14 +485,18 @@ impl<'a> SweepAnswer<'a> {
         screen
     }
 
+    /// Returns the table of the architectures at the advised size with its legend, if a screen would compare them.
+    pub(crate) fn architectures_at_advised_size(&self) -> Option<(Table, Vec<String>)> {
+        let (table, mut legend) = ArchitectureComparison::new(&self.view)?.at_one_size(&self.points());
+        legend.extend(spending::fastest_of_other_size(&self.view));
+        Some((table, legend))
+    }
+
     /// Replaces the table of points by the two tables that compare architectures, and adds the laws and findings.
     fn compare_architectures(&self, screen: &mut Screen, comparison: &ArchitectureComparison<'_>) {
-        let points = self.points();
-        let (at_one_size, mut legend) = comparison.at_one_size(&points);
-        legend.extend(spending::fastest_of_other_size(&self.view));
-        let (speedups, omission) = comparison.speedups(&points);
+        let (speedups, omission) = comparison.speedups(&self.points());
         screen.points = None;
-        screen.comparison = vec![(at_one_size, legend), (speedups, Vec::new())];
+        screen.comparison = self.architectures_at_advised_size().into_iter().chain([(speedups, Vec::new())]).collect();
         screen.legend =
             self.note_on_search().into_iter().chain(self.notes_on_speedups(false)).chain(omission).collect();
 

@@ -117,7 +117,8 @@ impl SweepReport<'_> {
 
         let mut sections = Vec::new();
         let mut page = if let Some(explorer) = explorer {
-            explorer.page(self.sweep.question.as_deref(), screen, remarks)
+            let comparison = Vec::from_iter(answer.architectures_at_advised_size());
+            explorer.page(self.sweep.question.as_deref(), Screen { comparison, ..screen }, remarks)
         } else {
             let is_large = answer.overview().is_some();
             let body = points::points(self.sweep, &answer.findings().focus);

@@ -1,9 +1,11 @@
 //! The page around the explorer.
 
-use crate::report::document::{Detail, Document};
+use crate::report::document::{Detail, Document, TableFit};
 use crate::report::render::script::PageScript;
+use crate::report::render::table::Table;
 use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::sweep_answer::explorer::builder::Builder;
+use crate::report::sweeps::verdict_table::VerdictTable;
 
 const MARKUP: &str = include_str!("explorer.html");
 const STYLE: &str = include_str!("explorer.css");
@@ -34,10 +36,7 @@ impl Explorer {
         opening.headline(answer);
         let mut setting = Document::default();
         setting.paragraphs(job).paragraphs(simulated);
-        let mut verdicts = Document::titled("The laws");
-        if let Some(laws) = laws {
-            laws.add_to_header(&mut verdicts);
-        }
+        let (verdicts, later_laws) = beside_answer(screen.comparison, laws);
 
         // The legend of a table of points explains its marks. That of a grid of advice is about the whole sweep.
         let mut table = Screen { title: title.clone(), points, advice, ..Screen::default() };
@@ -70,7 +69,30 @@ impl Explorer {
 
         let Screen { tables, findings, closing, .. } = screen;
         let summary = Screen { title, picture, tables, findings, closing, ..Screen::default() };
-        page.markup(table).append(summary.document(Detail::PAGE)).append(remarks);
+        page.markup(table).append(summary.document(Detail::PAGE));
+        if let Some(laws) = later_laws {
+            page.folded(&laws);
+        }
+        page.append(remarks);
         page
     }
+}
+
+/// Returns what stands beside the answer, and the laws if they have to follow later. The laws are judged at the largest
+/// size, so they give way to a `comparison` at the advised size.
+fn beside_answer(comparison: Vec<(Table, Vec<String>)>, laws: Option<VerdictTable>) -> (Document, Option<Document>) {
+    let laws = laws.map(|laws| {
+        let mut document = Document::titled("The laws");
+        laws.add_to_header(&mut document);
+        document
+    });
+    if comparison.is_empty() {
+        return (laws.unwrap_or_default(), None);
+    }
+
+    let mut teams = Document::titled("The architectures");
+    for (table, legend) in comparison {
+        teams.table(table, TableFit::Wrap).table_note(&legend.join(" "));
+    }
+    (teams, laws)
 }
