@@ -17,6 +17,7 @@ use crate::experiment::advice::{Focus, Subject};
 use crate::experiment::assumptions::Assumption;
 use crate::experiment::doubts;
 use crate::experiment::measured::{PaperGap, PaperReproduction};
+use crate::experiment::scenario_notes::is_last_attempt_note;
 use crate::experiment::size_search::SearchedSweep;
 use crate::experiment::{PointResult, SweepResult};
 use crate::prediction::answer::Findings;
@@ -304,6 +305,28 @@ impl<'a> Answer<'a> {
     #[doc(hidden)]
     pub fn outline(&self, is_narrow: bool) -> AnswerPage {
         self.study(Studies::PAGE).outline(is_narrow)
+    }
+
+    /// Returns what [`Answer::to_text`] says as data, for a front end with its own layout.
+    #[doc(hidden)]
+    pub fn screen_json(&self) -> Value {
+        self.study(Studies::TEXT).screen_json()
+    }
+
+    /// Returns the one among the pictures of [`Answer::outline`] that a page shows first, if that is specified.
+    #[doc(hidden)]
+    pub fn main_picture(&self) -> Option<String> {
+        self.study(Studies::PAGE).advice.document(Detail::PAGE).main_picture().map(str::to_owned)
+    }
+
+    /// Returns the notes that a terminal prints beside the screen.
+    #[doc(hidden)]
+    pub fn notes_beside_screen(&self) -> Vec<Note> {
+        let mut notes = self.notes();
+        if self.curves().is_some_and(|curves| curves.covers_retries()) {
+            notes.retain(|note| !is_last_attempt_note(note));
+        }
+        notes
     }
 
     /// Returns the line that names the largest assumptions, for a front end with its own layout.

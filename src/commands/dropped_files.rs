@@ -19,6 +19,9 @@ pub struct SortedFiles {
     pub traces: Vec<Trace>,
     /// The notes of the import, one line each.
     pub notes: Vec<String>,
+    /// The same notes as values.
+    #[doc(hidden)]
+    pub note_values: Vec<Note>,
     /// The files that are not part of a recording, in their order.
     pub other_files: Vec<SourceFile>,
 }
@@ -45,7 +48,15 @@ impl SortedFiles {
         let runs = read::runs_of(&source, inputs).map_err(|error| error.into_problems(&name_in_errors))?;
 
         files.retain(|file| !used.contains(Path::new(&file.path)));
-        Ok(SortedFiles { traces: runs.traces, notes: runs.notes.iter().map(Note::line).collect(), other_files: files })
+        let notes = runs.notes.iter().map(Note::line).collect();
+        Ok(SortedFiles { traces: runs.traces, notes, note_values: runs.notes, other_files: files })
+    }
+
+    /// Returns true for a scenario file, as opposed to a plan or a recording. It may still be invalid.
+    #[doc(hidden)]
+    pub fn is_scenario(file: &SourceFile) -> bool {
+        let source = Memory::new(std::slice::from_ref(file));
+        InputKind::in_source(&source, Path::new(&file.path)) == InputKind::Scenario
     }
 }
 

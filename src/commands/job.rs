@@ -28,15 +28,18 @@ use crate::experiment::scenario_notes::AskedPoints;
 use crate::experiment::sweep::{ReplicationCount, settings_of};
 use crate::experiment::{PointResult, Sweep, SweepResult, Variant};
 use crate::prediction::answer::Findings;
+use crate::prediction::forecast::TaskSchedule;
 use crate::prediction::what_if::{RecordedSession, Recording, Reproduction, WorkflowSweep};
 use crate::problem::{Note, Problem, Problems};
 use crate::report::answer::{SessionAdvice, TeamsAdvice, VotesAdvice, WorkflowAdvice};
 use crate::report::recordings::reproduction::{REPRODUCTION, reproduction_note};
 use crate::report::recordings::workflow::{WorkflowReport, speed_doubt};
+use crate::report::task_graph;
 use crate::report::wording::terms::Terms;
 use crate::scenario::library::Files;
 use crate::scenario::{Node, ScenarioFile};
 use crate::table::SourceFile;
+use crate::trace::Trace;
 use crate::trace::read::{self, CallerFiles, Memory, Runs};
 
 /// The limit on replications per point in an adaptive sweep. It equals the default of `--max-reps`.
@@ -179,7 +182,17 @@ impl Job {
         Job::from_runs(name, runs, files)
     }
 
-    fn from_runs(name: &str, Runs { traces, mut notes, .. }: Runs, files: Files) -> Result<Job, Problems> {
+    fn from_runs(name: &str, Runs { traces, notes, .. }: Runs, files: Files) -> Result<Job, Problems> {
+        Job::from_traces(name, traces, notes, files)
+    }
+
+    /// Like [`Job::from_recording`], for runs that have been imported with these `notes`.
+    ///
+    /// # Errors
+    ///
+    /// If the runs contain no work.
+    #[doc(hidden)]
+    pub fn from_traces(name: &str, traces: Vec<Trace>, mut notes: Vec<Note>, files: Files) -> Result<Job, Problems> {
         let (recording, price_notes) = open_traces(name, traces, Some(files))?;
         let file = recording.with_sizes()?;
 
@@ -295,6 +308,14 @@ impl Job {
         self.session.as_deref()
     }
 
+    /// Draws the tasks of a recorded session as SVG. Returns `None` for any other input.
+    #[doc(hidden)]
+    pub fn recorded_task_graph(&self) -> Option<String> {
+        self.session.as_ref()?;
+        let scenario = self.file.scenario().ok()?;
+        Some(task_graph::to_svg(&TaskSchedule::new(&scenario, None)))
+    }
+
     /// Returns the scenario that is simulated.
     pub fn scenario(&self) -> &ScenarioFile {
         &self.file
@@ -367,13 +388,29 @@ impl Job {
     ///
     /// All problems of all points.
     pub fn sweep(&self) -> Result<Answer<'_>, Problems> {
+        self.sweep_with_progress(None, &|_, _| ())
+    }
+
+    /// Like [`Job::sweep`], with this number of `runs` for each team. `on_progress` receives the number of runs that have
+    /// just finished, and the number that is planned in all.
+    ///
+    /// # Errors
+    ///
+    /// All problems of all points.
+    #[doc(hidden)]
+    pub fn sweep_with_progress(
+        &self,
+        runs: Option<u64>,
+        on_progress: &(dyn Fn(u64, u64) + Sync),
+    ) -> Result<Answer<'_>, Problems> {
         if let Some(answer) = self.answer_without_runs()? {
             return Ok(answer);
         }
 
         self.check_measurements()?;
-        let sweep = self.plan(None, MAX_REPLICATIONS);
-        self.answer(&sweep, sweep.run(&|_| ())?)
+        let sweep = self.plan(runs.map(ReplicationCount::Fixed), MAX_REPLICATIONS);
+        let planned = sweep.replications().saturating_mul(sweep.points() as u64);
+        self.answer(&sweep, sweep.run(&|finished| on_progress(finished, planned))?)
     }
 
     /// Returns the answer if it needs no simulation, as for most pilots. If it returns `None`, run the sweep and call

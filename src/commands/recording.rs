@@ -28,8 +28,6 @@ pub struct RecordingAnswer {
     result: SweepResult,
     page: AnswerPage,
     advised_size: Option<u32>,
-    /// The recorded team size, if the rows of all other sizes only repeat it.
-    only_known_size: Option<u32>,
     notes: Vec<String>,
 }
 
@@ -54,7 +52,6 @@ impl RecordingAnswer {
             result,
             page,
             advised_size,
-            only_known_size: job.unpredicted_run().map(|run| run.agents),
             notes: price_notes.iter().chain(&recording.notes).map(Note::line).collect(),
         })
     }
@@ -72,12 +69,6 @@ impl RecordingAnswer {
     /// Returns the advised team size or concurrency, or `None` if the recording cannot tell.
     pub fn advised_size(&self) -> Option<u32> {
         self.advised_size
-    }
-
-    /// Returns false for a team size whose row only repeats the recording of another size.
-    #[doc(hidden)]
-    pub fn covers_size(&self, agents: u32) -> bool {
-        self.only_known_size.is_none_or(|recorded| recorded == agents)
     }
 
     /// Returns the notes on prices, and on runs that were left out.

@@ -159,6 +159,20 @@ impl<'a> Rendering<'a> {
         outline
     }
 
+    /// Returns the content of the terminal's screen, for a front end with its own layout.
+    pub(crate) fn screen_json(&self) -> Value {
+        let detail = Detail::FRONT_END;
+        let mut document = self.advice.document(detail);
+        self.add_measurements(&mut document, detail);
+        if let Some(file) = self.learned {
+            rates::words::add_to(&mut document, file, detail);
+        }
+
+        let mut screen = document.to_front_end();
+        screen["assumed"] = assumptions::to_front_end(&self.assumptions_not_in_doubts());
+        screen
+    }
+
     pub(crate) fn page(&self, origin: &Provenance, is_verbose: bool) -> Document {
         let with_explorer = self.advice.explored().and_then(|answer| answer.page(origin, self.assumptions()));
         let mut page = with_explorer.unwrap_or_else(|| {

@@ -1,8 +1,9 @@
 //! The path from a result to its output. A [`Report`] describes itself once, as a [`Document`], and one renderer each
-//! turns that into terminal text, Markdown or a page.
+//! turns that into terminal text, Markdown, a page, or data for a front end.
 
 mod blocks;
 mod common;
+mod front_end;
 mod html;
 mod markdown;
 pub(crate) mod notes;

@@ -3,6 +3,7 @@
 use serde_json::Value;
 
 use crate::report::document::blocks::Document;
+use crate::report::render::table::TERMINAL_WIDTH;
 
 /// The result of a command, in every format.
 pub(crate) trait Report {
@@ -20,6 +21,8 @@ pub(crate) trait Report {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Medium {
     Terminal,
+    /// A front end that shows what a terminal would, in its own layout.
+    FrontEnd,
     Markdown,
     Page,
 }
@@ -52,6 +55,7 @@ impl Detail {
         has_page: false,
     };
     pub(crate) const PAGE: Detail = Detail { medium: Medium::Page, ..Detail::MARKDOWN };
+    pub(crate) const FRONT_END: Detail = Detail { medium: Medium::FrontEnd, ..Detail::terminal(TERMINAL_WIDTH) };
 
     pub(crate) const fn terminal(width: usize) -> Detail {
         Detail { medium: Medium::Terminal, width, ..Detail::MARKDOWN }
@@ -71,6 +75,6 @@ impl Detail {
 
     /// True if the document should fit one screen.
     pub(crate) fn is_screen(self) -> bool {
-        self.is_terminal() && !self.is_verbose
+        matches!(self.medium, Medium::Terminal | Medium::FrontEnd) && !self.is_verbose
     }
 }

@@ -3,7 +3,7 @@
 //! An *assumption* is a key that the scenario leaves at its default. Its *effects* say how the figures of a team change
 //! when the key is set to another value.
 
-use serde_json::Value;
+use serde_json::{Value, json};
 use unicode_width::UnicodeWidthStr;
 
 use crate::experiment::assumptions::Assumption;
@@ -92,6 +92,21 @@ pub(crate) fn add(document: &mut Document, assumptions: &[Assumption], detail: D
         let items = [sentences(&rows), AssumedRow::explain_settings(&rows)].concat();
         document.end_section().list(LABEL, &items);
     }
+}
+
+/// Returns a row for each assumption, with the arguments that try its other value. Those of a screen come first.
+pub(crate) fn to_front_end(assumptions: &[Assumption]) -> Value {
+    let (mut rows, others) = select(assumptions, MOST_NAMED);
+    let is_brief = true;
+    rows.extend(others.into_iter().map(|other| AssumedRow::new(other, is_brief)));
+
+    let row_json = |row: &AssumedRow<'_>| {
+        json!({
+            "text": row.assumption.text(), "arguments": row.assumption.arguments(),
+            "effect": row.effect, "team": row.team_name(),
+        })
+    };
+    rows.iter().map(row_json).collect()
 }
 
 /// Adds the assumptions to the list that a page already has, or else as a section.

@@ -92,7 +92,9 @@ impl<'a> SweepAnswer<'a> {
         self
     }
 
-    pub(crate) fn sweep(&self) -> &'a SweepResult {
+    /// Returns the rows that the answer is about.
+    #[doc(hidden)]
+    pub fn sweep(&self) -> &'a SweepResult {
         self.view.sweep
     }
 
@@ -214,7 +216,6 @@ impl<'a> SweepAnswer<'a> {
     }
 
     /// Returns true if the answer says all that the reader needs to know about calls that use up their retries.
-    #[cfg(feature = "cli")]
     pub(crate) fn covers_retries(&self) -> bool {
         provider::covers_retries(&self.view)
     }

@@ -58,7 +58,6 @@ fn amounts(requests: u64, tokens: Option<u64>) -> String {
 
 /// Returns true if `retries_line` warns, or if it need not because the user chooses only a size and the advised teams
 /// give up no calls.
-#[cfg(feature = "cli")]
 pub(super) fn covers_retries(view: &SweepView<'_>) -> bool {
     let advises_size = is_plain_advice(view) && view.is_along_agents() && !view.advised_rows().is_empty();
     advises_size || retries_line(view).is_some()

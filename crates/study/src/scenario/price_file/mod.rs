@@ -120,6 +120,12 @@ impl PriceFile {
         PriceFile { models, spellings, date: None, matches_prefixes: false, has_offers: false }
     }
 
+    /// Returns the name and the base prices of each model.
+    #[doc(hidden)]
+    pub fn models(&self) -> impl Iterator<Item = (&str, Prices)> {
+        self.models.iter().map(|(name, prices)| (name.as_str(), base_prices(prices)))
+    }
+
     /// Returns the day on which the prices were read, if the table states it.
     pub fn date(&self) -> Option<&str> {
         self.date.as_deref()
