@@ -23,7 +23,8 @@ export type Question =
   | { ask: 'remedies'; race: RaceQuestion; side: number }
   | { ask: 'gap'; race: RaceQuestion }
   | { ask: 'stated'; setup: Setup; paths: string[] }
-  | { ask: 'forecast'; files: [string, number][]; options: Record<string, string> }
+  | { ask: 'job'; flags: Pair[]; settings: Pair[]; axes: Pair[]; is_first: boolean; is_narrow: boolean }
+  | { ask: 'forecast'; files: [string, number][]; options: Record<string, string>; settings: Pair[]; axes: Pair[]; is_narrow: boolean }
   | ({ ask: 'curve'; runs?: number; replications?: number; is_first: boolean; is_narrow: boolean; details: boolean } & Setup)
   | ({ ask: 'run'; crashes: string[]; cuts: string[]; clocks: boolean; find_failure: boolean; events?: string[]; search: boolean; time_outs?: number } & RunChoice & Setup);
 
@@ -43,7 +44,7 @@ export interface RunChoice {
 
 export interface Mistake {
   line: number | null;
-  /** The option of a forecast that is wrong. */
+  /** The flag of a job, or the option of a forecast, that is wrong. */
   field?: string;
   text: string;
 }
@@ -58,6 +59,10 @@ export interface Catalogue {
   /** Only a starter has a `question` outside its text. */
   presets: { name: string; group: string; text: string; question?: string }[];
   lessons: Lesson[];
+  /** Prices are in dollars per million tokens. */
+  models: { name: string; input: number; output: number }[];
+  architectures: { name: string; about: string }[];
+  profiles: string[];
 }
 
 export interface Lesson {
@@ -97,16 +102,61 @@ export interface Team {
   /** Mean seconds and dollars. */
   time: number;
   cost: number | null;
-  /** What 8 in 10 jobs need; absent for a log without a plan. */
-  timeRange?: [number, number];
-  costRange?: [number, number] | null;
+  /** What 8 in 10 jobs need. */
+  timeRange: [number, number];
+  costRange: [number, number] | null;
+}
+
+export type Block =
+  | { kind: 'heading' | 'text' | 'warning' | 'verbatim'; text: string }
+  | { kind: 'list'; label: string; items: string[] }
+  | { kind: 'labelled'; lines: Pair[] }
+  | { kind: 'table'; caption: string; table: Table };
+
+/** A default that matters. */
+export interface Assumed {
+  text: string;
+  /** The words of a command that try another value, such as `--set` and `latency.cv=1`. */
+  arguments: string[];
+  effect: string;
+  team: string;
+}
+
+/** What `brooks sweep` prints; see src/screen.rs. */
+export interface Screen {
+  /** The headline, followed by its reasons and caveats. */
+  answer: string[];
+  sections: Block[][];
+  assumed: Assumed[];
+  warnings: string[];
+  notes: string[];
+  /** HTML parts. A small chart fits beside the table. Each further picture has a heading, which may be empty. */
+  small_chart?: string;
+  chart?: string;
+  pictures: Pair[];
+  points?: string;
+  command: string;
+}
+
+export interface JobScreen extends Screen {
+  /** The runs of each team, if this is only a first estimate. */
+  first_runs: number | null;
+}
+
+/** The answer to dropped files that hold no plan. */
+export interface SweptFiles {
+  plan: null;
+  /** The files and folders that the answer is about. */
+  inputs: string[];
+  unused: string[];
+  /** SVG, or empty. */
+  graph: string;
+  screen: Screen;
 }
 
 export interface Forecast {
-  /** The file that was read as the plan; null for a log alone. */
-  plan: string | null;
-  /** Set if the question is not about agents. */
-  question?: string;
+  /** The file that was read as the plan. */
+  plan: string;
   unused: string[];
   advice: string[];
   findings: string[];
@@ -116,10 +166,8 @@ export interface Forecast {
   table: Table;
   /** SVG. */
   graph: string;
-  /** For the trace of an application: its figures as headings and HTML, which replace the task graph. */
-  pictures?: [string, string][];
   /** YAML, set to the advised team. */
-  scenario: string | null;
+  scenario: string;
   command: string;
 }
 

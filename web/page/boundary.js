@@ -10,10 +10,11 @@
 
 /**
  * @param {WebAssembly.Module} module
+ * @param {(share: number) => void} progress Receives the share of a sweep's runs that has finished.
  * @returns {Promise<Exports>}
  */
-export async function instantiate(module) {
-  const { exports } = await WebAssembly.instantiate(module, {});
+export async function instantiate(module, progress = () => {}) {
+  const { exports } = await WebAssembly.instantiate(module, { page: { progress } });
   return /** @type {any} */ (exports);
 }
 

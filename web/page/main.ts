@@ -2,6 +2,7 @@ import type { Catalogue } from './answers';
 import { byId } from './dom';
 import { ForecastView } from './forecast/view';
 import * as header from './header';
+import { JobView } from './job/view';
 import { Figures } from './lesson/figures';
 import * as lesson from './lesson/page';
 import { Overrides } from './overrides';
@@ -40,6 +41,7 @@ async function start(): Promise<void> {
   const catalogue = (await simulator.ask<Catalogue>({ ask: 'catalogue' })) as Catalogue;
   const session = new Session(simulator, catalogue);
   const views: Record<ViewName, View> = {
+    job: new JobView(session),
     race: new RaceView(session),
     forecast: new ForecastView(session),
     watch: new WatchView(session),
@@ -54,6 +56,7 @@ async function start(): Promise<void> {
     showView(session.state.view);
     guide.show(session.state.race.step);
     results.clear('How many agents should work on this?');
+    byId('progress').hidden = true;
     scenario.show(session);
     overrides.reset();
     view().open?.();

@@ -7,6 +7,7 @@ const MORE_STYLE = `
   :host { display: block } h2 { display: none }
   :host > svg:not(.defs) { display: block; margin: auto }
   :host(.chart) > svg { width: 100%; max-height: 32em }
+  :host(#screen-chart) > svg { overflow: visible }
   :host(#chart) > svg { width: 100%; max-height: 32em }
   :host(:is(#chart, .chart)) ul.key { justify-content: center; margin: 0; font-size: 0.85em }
   .wide:focus-visible { outline: 2px solid var(--accent) }
@@ -56,6 +57,7 @@ export function showSummary({ question, advice, notes, command, warnings = [], t
   list(byId('notes'), notes);
   list(byId('warnings'), warnings);
   byId('table').replaceChildren(table ? drawTable(table) : '');
+  byId('screen').replaceChildren();
   byId('errors').replaceChildren();
   byId('main').dataset.result = 'current';
 }
@@ -71,7 +73,8 @@ export function drawTable({ columns, rows }: Table): HTMLElement {
   const cells = (tag: 'th' | 'td', texts: string[]) =>
     texts.map((text, index) => make(text ? tag : 'td', { className: columns[index]?.numeric ? 'number' : '' }, text));
   const titles = columns.map(({ title }) => title);
-  const body = rows.map((row) => make('tr', { className: row[0]?.startsWith('*') ? 'advised' : '' }, ...cells('td', row)));
+  const isAdvised = (row: string[]) => row[0]?.startsWith('*') || row.some((text) => text.endsWith(' *'));
+  const body = rows.map((row) => make('tr', { className: isAdvised(row) ? 'advised' : '' }, ...cells('td', row)));
   return make('table', {}, make('thead', {}, make('tr', {}, ...cells('th', titles))), make('tbody', {}, ...body));
 }
 

@@ -26,7 +26,6 @@ export function connect(session: Session, overrides: Overrides, refresh: () => v
   byId('reset').onclick = () => {
     const { view, text } = session.state;
     if (preset.value === 'hello') session.go(`#view=${view}`);
-    else if (preset.value === 'job' && view === 'sweep') session.go(byId<HTMLAnchorElement>('tab-sweep').hash);
     else if (preset.value === '') session.go({ ...fresh(view, ''), text });
     else choose();
   };

@@ -24,6 +24,9 @@ async function load(): Promise<WebAssembly.Module> {
 /** Number of workers: more than this gain little, and each has a simulator of its own. */
 const WORKERS = Math.min(navigator.hardwareConcurrency || 1, 8);
 
+/** Receives the share of a sweep's runs that has finished. */
+type Progress = (share: number) => void;
+
 /** Simulator in workers, which answers one question at a time and can be stopped. */
 export class Simulator {
   private workers: Worker[] = [];
@@ -39,12 +42,12 @@ export class Simulator {
   }
 
   /** Asks a question. All workers share the points of a long curve. Undefined if it was stopped. */
-  async ask<Result>(question: Question, isLong = false, files: Uint8Array[] = []): Promise<Answer<Result> | undefined> {
+  async ask<Result>(question: Question, isLong = false, files: Uint8Array[] = [], progress?: Progress): Promise<Answer<Result> | undefined> {
     const module = await this.module;
     while (this.settle) await this.current;
     this.current = new Promise((settle, fail) => {
       this.settle = settle;
-      this.answer(module, question, isLong ? WORKERS : 1, files).then(settle, fail);
+      this.answer(module, question, isLong ? WORKERS : 1, files, progress).then(settle, fail);
     });
     try {
       const answer = await this.current;
@@ -73,12 +76,12 @@ export class Simulator {
   }
 
   /** Lets so many workers run a part of the points each, and the first of them answer. */
-  private async answer(module: WebAssembly.Module, question: Question, count: number, files: Uint8Array[]): Promise<Uint8Array> {
+  private async answer(module: WebAssembly.Module, question: Question, count: number, files: Uint8Array[], progress?: Progress): Promise<Uint8Array> {
     while (this.workers.length < count) this.workers.push(start(module));
     const workers = this.workers.slice(0, count);
     const part = (worker: Worker, number: number) => send(worker, { question: { ...question, part: [number, count] } });
     const parts = count > 1 ? await Promise.all(workers.map(part)) : files;
-    return send(workers[0]!, { question, parts });
+    return send(workers[0]!, { question, parts }, progress);
   }
 
   private end(): void {
@@ -94,9 +97,13 @@ function start(module: WebAssembly.Module): Worker {
 }
 
 /** Sends a question to a worker; fails if the module ends in a trap. */
-function send(worker: Worker, asked: Asked): Promise<Uint8Array> {
+function send(worker: Worker, asked: Asked, progress?: Progress): Promise<Uint8Array> {
   return new Promise((settle, fail) => {
-    worker.onmessage = ({ data }: MessageEvent<Uint8Array | string>) => (typeof data === 'string' ? fail(data) : settle(data));
+    worker.onmessage = ({ data }: MessageEvent<Uint8Array | string | number>) => {
+      if (typeof data === 'number') progress?.(data);
+      else if (typeof data === 'string') fail(data);
+      else settle(data);
+    };
     worker.postMessage(asked);
   });
 }

@@ -1,10 +1,11 @@
 import type { Catalogue, Interval, Pair, RunChoice, Setup } from './answers';
+import { EXAMPLE } from './job/fields';
 import { parse } from './lesson/command';
 import { firstVersion } from './lesson/text';
 import { type Pairing, pairingOf } from './race/lessons';
-import { type Step, linkOfStep, stepOf } from './race/steps';
+import { type Step, stepOf } from './race/steps';
 
-export const VIEWS = ['race', 'forecast', 'watch', 'sweep'] as const;
+export const VIEWS = ['job', 'race', 'forecast', 'watch', 'sweep'] as const;
 export type ViewName = (typeof VIEWS)[number];
 
 /** A crash of one agent, or a cut between two. Agents count from 0. */
@@ -62,7 +63,8 @@ export function fresh(view: ViewName, preset = 'hello'): State {
   return { view, preset, settings: [], axes: [], controls: {}, architectures: [], run: { replication: 0 }, race: { sides: [[], []] }, faults: [] };
 }
 
-function pair(text: string): Pair {
+/** Splits `KEY=VALUE`. */
+export function pair(text: string): Pair {
   const [path = '', ...value] = text.split('=');
   return [path, value.join('=')];
 }
@@ -109,9 +111,18 @@ function isGuided(link: URLSearchParams): boolean {
   return link.get('view') === 'race' && [...link.keys()].every((key) => ['view', 'step', 'run', 't'].includes(key));
 }
 
+/** The keys of a job's link are the flags of `brooks sweep`. Without any, the link opens the example. */
+function jobState(link: URLSearchParams): State {
+  const flags = [...link].filter(([key]) => !['view', 'set', 'axis'].includes(key));
+  const controls = flags.length > 0 ? Object.fromEntries(flags) : { ...EXAMPLE };
+  return { ...fresh('job'), controls, settings: link.getAll('set').map(pair), axes: link.getAll('axis').map(pair) };
+}
+
 /** Reads the part of a link after `#`. A link without a scenario gets the setup of its lesson. */
 export function fromLink(hash: string, { lessons, presets }: Catalogue): State {
-  const link = new URLSearchParams(hash.replace(/^#/, '') || linkOfStep(1).slice(1));
+  const link = new URLSearchParams(hash.replace(/^#/, '') || 'view=job');
+  if (link.get('view') === 'job') return jobState(link);
+
   const number = (key: string, isValid = Number.isSafeInteger) => {
     const value = Number(link.get(key) ?? NaN);
     return isValid(value) && value >= 0 ? value : undefined;
@@ -173,6 +184,9 @@ function linkOf(entries: Entry[]): string {
 /** Returns the part of the link after `#`. */
 export function toLink(state: State): string {
   if (state.view === 'forecast') return '#view=forecast';
+  const changes = [...state.settings.map((setting) => ['set', setting.join('=')]), ...state.axes.map((axis) => ['axis', axis.join('=')])];
+  if (state.view === 'job') return linkOf([['view', 'job'], ...Object.entries(state.controls), ...changes]);
+
   const { step, run } = state.race;
   if (step !== undefined) return linkOf([['view', 'race'], ['step', step], ['run', run], ['t', state.time]]);
 
@@ -183,8 +197,7 @@ export function toLink(state: State): string {
     ['guess', state.guess],
     ['command', state.command],
     ['scenario', state.preset],
-    ...state.settings.map((setting) => ['set', setting.join('=')]),
-    ...state.axes.map((axis) => ['axis', axis.join('=')]),
+    ...changes,
     ...Object.entries(state.controls),
     ...state.architectures.map((value) => ['compare', value]),
     ['seed', state.seed],

@@ -1,11 +1,10 @@
 //! Answers: JSON text, or bytes between workers.
 
 use brooks::problem::Problems;
-use brooks::report::render::table::{Align, Table};
 use serde_json::{Value, json};
 
 use crate::question::Question;
-use crate::{catalogue, curve, forecast, points, race, run, stated};
+use crate::{catalogue, curve, forecast, job, points, race, run, stated};
 
 /// Answers a question, which is one line of JSON. The line may be followed by the files of a forecast or a race, or by
 /// the parts of a curve that other workers have run.
@@ -18,6 +17,7 @@ pub(crate) fn answer(message: &[u8]) -> Vec<u8> {
     let answer = match serde_json::from_slice(&message[..end]) {
         Err(error) => Err(format!("the link or the page is damaged: {error}").into()),
         Ok(Question::Catalogue) => Ok(catalogue::answer()),
+        Ok(Question::Job(question)) => job::answer(&question),
         Ok(Question::Forecast(question)) => forecast::answer(&question, attached),
         Ok(Question::Curve(question)) => match question.part {
             Some(part) => return points::answer(&question, part),
@@ -40,6 +40,11 @@ impl Failure {
     pub(crate) fn at(field: &str, text: &str) -> Failure {
         Failure(vec![json!({ "line": null, "field": field, "text": text })])
     }
+
+    /// Joins the errors of several failures.
+    pub(crate) fn all(failures: Vec<Failure>) -> Failure {
+        Failure(failures.into_iter().flat_map(|Failure(errors)| errors).collect())
+    }
 }
 
 impl From<String> for Failure {
@@ -59,12 +64,4 @@ impl From<Problems> for Failure {
         }
         Failure(errors)
     }
-}
-
-/// Returns a table with its cells as the terminal shows them.
-pub(crate) fn table(table: &Table) -> Value {
-    let columns =
-        table.columns().iter().map(|column| json!({ "title": column.title, "numeric": column.align == Align::Right }));
-    let rows = table.rows().iter().map(|row| row.iter().map(|cell| cell.shown.as_str()).collect::<Value>());
-    json!({ "columns": columns.collect::<Value>(), "rows": rows.collect::<Value>() })
 }

@@ -1,15 +1,17 @@
 //! Scenarios to start from.
 
+use brooks::architecture::ARCHITECTURES;
 use brooks::report::{Lesson, LessonVersion, VERSION, sweep_page};
+use brooks::scenario::PriceFile;
 use brooks::scenario::library::{BuiltIn, LESSON_SCENARIOS, PUBLISHED, SCENARIOS};
-use brooks_scenarios::STARTERS;
+use brooks_scenarios::{PROFILES, STARTERS};
 use serde_json::{Value, json};
 
 /// Scenario that measures brooks itself, and teaches nothing.
 const BENCHMARK: &str = "bench";
 
-/// Returns the starters and built-in scenarios with their texts, the lessons, the version, and the style sheet of pictures
-/// and tables.
+/// Returns the starters and built-in scenarios with their texts, the lessons, the choices of the job's fields, the
+/// version, and the style sheet of pictures and tables.
 pub(crate) fn answer() -> Value {
     let starters = STARTERS.iter().map(|starter| {
         json!({ "name": starter.name, "group": "Starters", "text": starter.text, "question": starter.question })
@@ -23,8 +25,14 @@ pub(crate) fn answer() -> Value {
         json!({ "name": lesson.name(), "title": lesson.title(), "parts": lesson.parts(), "versions": versions })
     });
 
+    let models = PriceFile::built_in().models();
+    let models = models.map(|(name, prices)| json!({ "name": name, "input": prices.input, "output": prices.output }));
+    let architectures = ARCHITECTURES.iter().map(|row| json!({ "name": row.name, "about": row.about }));
+
     json!({
         "version": VERSION, "style": sweep_page::style(),
+        "models": models.collect::<Value>(), "architectures": architectures.collect::<Value>(),
+        "profiles": PROFILES.iter().map(|profile| profile.name).collect::<Value>(),
         "presets": starters.chain(presets).collect::<Value>(), "lessons": lessons.collect::<Value>(),
     })
 }

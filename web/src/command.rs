@@ -43,3 +43,8 @@ pub(crate) fn command_on_all(name: &str, setups: &[&Setup], changes: &Changes, m
 
     words.join(" ")
 }
+
+/// Quotes a file name for the shell, and keeps it from being read as an option.
+pub(crate) fn path_argument(path: &str) -> String {
+    format!("{}{}", if path.starts_with('-') { "./" } else { "" }, shell_word(path))
+}

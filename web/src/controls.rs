@@ -90,7 +90,7 @@ pub(crate) fn changes(file: &ScenarioFile, moved: &BTreeMap<String, String>) -> 
     settings.extend(moved.get("limit").and_then(|limit| rate_limit::setting(file, limit)));
 
     let team_sizes = match moved.get(LARGEST).map(String::as_str) {
-        // Only a job of equal tasks leaves its sizes to the search, as in `brooks sweep --tasks`.
+        // Links of 0.12.0 have this value for a job of equal tasks. No control sets it.
         Some(AUTO) => file.root().get("workload.amdahl").map(|_| AUTO.to_owned()),
         largest => largest.map(sizes),
     };

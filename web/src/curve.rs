@@ -9,7 +9,7 @@ use brooks::scenario::{Node, ScenarioFile};
 use brooks::{Job, Note, Sweep};
 use serde_json::{Value, json};
 
-use crate::answer::{Failure, table};
+use crate::answer::Failure;
 use crate::command::command;
 use crate::controls;
 use crate::points;
@@ -122,7 +122,7 @@ pub(crate) fn answer(question: &CurveQuestion, parts: &[u8]) -> Result<Value, Fa
         "notes": notes,
         "warnings": warnings,
         "chart": chart,
-        "table": outline.tables.first().map(|(_, results)| table(results)),
+        "table": outline.tables.first().map(|(_, results)| results.to_front_end()),
         "pictures": (question.details && has_points).then(|| report.pictures()),
         "points": points_table,
         "replications": replications,

@@ -1,7 +1,7 @@
 //! Playground of brooks: answers to the questions of a page, as WebAssembly.
 //!
-//! A question and its answer are JSON texts ([`question::Question`]). [`answer::answer`] is a pure function from one to the
-//! other; `boundary` passes them between JavaScript and this module. Several copies of the module can share the points of a
+//! A question and its answer are JSON texts ([`question::Question`]). [`answer::answer`] turns one into the other, and
+//! only reports its [`progress`] meanwhile; `boundary` passes them between JavaScript and this module. Several copies of the module can share the points of a
 //! curve ([`points`]).
 
 mod adversary;
@@ -11,14 +11,18 @@ mod catalogue;
 mod command;
 mod controls;
 mod curve;
+mod dropped;
 mod forecast;
+mod job;
 mod latency;
 mod logs;
 mod points;
+mod progress;
 mod question;
 mod race;
 mod rate_limit;
 mod run;
 mod scene;
+mod screen;
 mod setup;
 mod stated;

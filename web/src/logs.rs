@@ -1,7 +1,7 @@
 //! Reads the agent logs among the files that the user dropped.
 
 use brooks::commands::SortedFiles;
-use brooks::problem::Problems;
+use brooks::problem::{Note, Problems};
 use brooks::table::SourceFile;
 use brooks::table::encoding::unmarked_file;
 use brooks::trace::Trace;
@@ -26,14 +26,14 @@ pub(crate) struct Logs {
     pub(crate) traces: Vec<Trace>,
     /// The dropped files and folders that hold logs.
     pub(crate) roots: Vec<String>,
-    pub(crate) notes: Vec<String>,
+    pub(crate) notes: Vec<Note>,
     pub(crate) other_files: Vec<SourceFile>,
 }
 
 impl Logs {
     pub(crate) fn read(files: Vec<SourceFile>) -> Result<Logs, Problems> {
         let paths: Vec<String> = files.iter().map(|file| file.path.clone()).collect();
-        let SortedFiles { traces, notes, other_files, .. } = SortedFiles::read(files)?;
+        let SortedFiles { traces, note_values: notes, other_files, .. } = SortedFiles::read(files)?;
 
         let mut roots: Vec<String> = Vec::new();
         for path in paths.iter().filter(|path| other_files.iter().all(|other| other.path != **path)) {

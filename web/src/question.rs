@@ -12,7 +12,9 @@ use crate::setup::Setup;
 pub(crate) enum Question {
     /// Scenarios to start from, and the style sheet of the pictures.
     Catalogue,
-    /// Advice for a plan or a log.
+    /// Advice for a job of equal tasks.
+    Job(JobQuestion),
+    /// Advice for a plan, a recording or a scenario file.
     Forecast(ForecastQuestion),
     /// Scaling curve.
     Curve(CurveQuestion),
@@ -26,6 +28,22 @@ pub(crate) enum Question {
     Remedies { race: RaceQuestion, side: usize },
     /// The values in a scenario file, before the page's changes.
     Stated { setup: Setup, paths: Vec<String> },
+}
+
+/// Question about the job that the flags of `brooks sweep` describe.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(default)]
+pub(crate) struct JobQuestion {
+    /// The name of each flag without its dashes, and its value.
+    pub(crate) flags: Vec<(String, String)>,
+    /// Values as in `--set`.
+    pub(crate) settings: Vec<(String, String)>,
+    /// Axes as in `--axis`.
+    pub(crate) axes: Vec<(String, String)>,
+    /// True for a first look, in which a large job gets only a few runs.
+    pub(crate) is_first: bool,
+    /// True to draw the charts for a phone.
+    pub(crate) is_narrow: bool,
 }
 
 /// Question about two teams.
@@ -70,6 +88,15 @@ pub(crate) struct ForecastQuestion {
     /// Options of `brooks forecast` by name, without the dashes.
     #[serde(default)]
     pub(crate) options: BTreeMap<String, String>,
+    /// Values as in `--set`, for files that are swept instead of forecast.
+    #[serde(default)]
+    pub(crate) settings: Vec<(String, String)>,
+    /// Axes as in `--axis`, for the same files.
+    #[serde(default)]
+    pub(crate) axes: Vec<(String, String)>,
+    /// True to draw the charts of such a sweep for a phone.
+    #[serde(default)]
+    pub(crate) is_narrow: bool,
 }
 
 /// Question about all points of a scenario.

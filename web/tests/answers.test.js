@@ -114,10 +114,11 @@ test('faults are added to those of the scenario', () => {
 
 test('a log without token counts gets times and no cost', () => {
   const bytes = new TextEncoder().encode('agent,task,start_s,end_s\na,x,0,60\na,y,60,120\n');
-  const { teams, errors } = answer({ ask: 'forecast', files: [['steps.csv', bytes.length]] }, [bytes]);
+  const { screen, errors } = answer({ ask: 'forecast', files: [['steps.csv', bytes.length]] }, [bytes]);
   assert.equal(errors, undefined);
   // A table of calls is an application, whose two calls stay in sequence.
-  assert.deepEqual(teams.map(({ agents, time, cost }) => [agents, time, cost]), [[1, 120, null], [2, 120, null]]);
+  assert.match(screen.answer[0], /2m 00s/);
+  assert.doesNotMatch(JSON.stringify([screen.answer, screen.sections]), /\$\d/);
 });
 
 test('empty and binary files are errors', () => {

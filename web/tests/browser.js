@@ -1,4 +1,5 @@
 // Chromium on the built page, which is served from this machine.
+import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
@@ -72,6 +73,25 @@ export async function repeat(page, { cwd, format = 'json', verbose = false } = {
   const { stdout, stderr } = spawnSync('sh', ['-c', `${command} --format ${format}${verbose ? ' -v' : ''}`, binary], options);
   if (!stdout) throw new Error(`${command}: ${stderr}`);
   return format === 'json' ? JSON.parse(stdout) : stdout;
+}
+
+/** Asserts that the page has the headline, the rows and the lines on the laws that `brooks sweep` has printed. */
+export async function assertScreen(page, printed) {
+  const plain = (words) => words.replaceAll(/\s+/g, ' ').trim();
+  assert.equal(await text(page, 'errors'), '');
+  assert(plain(printed).startsWith(plain(await text(page, 'advice'))), printed);
+
+  // A button stands for an option, and lacks its flag.
+  const cellsOf = (all) => all.map((row) => [...row.querySelectorAll('td:not(:has(button))')].map((cell) => cell.textContent));
+  const rows = await page.locator('#screen .wide-table tbody tr').evaluateAll(cellsOf);
+  const lines = printed.split('\n').map(plain);
+  assert(rows.length > 0);
+  for (const cells of rows) {
+    // A terminal leaves out a label that repeats, and draws a bar after the figures.
+    const figures = plain(cells.slice(1).join(' '));
+    assert(lines.some((line) => line.includes(figures)), `${cells}\n${printed}`);
+  }
+  for (const law of await page.locator('#screen dd:not(:has(button, code))').allTextContents()) assert(plain(printed).includes(law), law);
 }
 
 /** Waits until all runs are done. */

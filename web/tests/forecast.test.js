@@ -1,11 +1,12 @@
 // The Forecast view in Chromium, against the native binary.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 
-import { finished, launch, open, repeat, serve, text } from './browser.js';
+import { assertScreen, binary, finished, launch, open, repeat, serve, text } from './browser.js';
 
 const PLAN = `- [ ] schema: Design the <img src=x> tables (10 min)
 - [ ] api: Serve them (after: schema; 40 min)
@@ -58,6 +59,10 @@ async function assertSameAsCli(page) {
   assert.equal(await page.locator('#teams .team').count(), teams.length);
 }
 
+async function assertSameAsSweep(page) {
+  await assertScreen(page, await repeat(page, { cwd, format: 'table' }));
+}
+
 test('a dropped plan gets the forecast of the CLI, and stays in the browser', async () => {
   const { page, faults } = await open(browser, `${server.address}#view=forecast`);
   page.on('request', (request) => request.url().startsWith('blob:') || faults.push(request.url()));
@@ -80,11 +85,9 @@ test('a dropped plan gets the forecast of the CLI, and stays in the browser', as
 test('a dropped log is simulated with other teams, and then calibrates a plan', async () => {
   const { page, faults } = await open(browser, `${server.address}#view=forecast`);
   await drop(page, 'session');
-  const printed = (await repeat(page, { cwd, format: 'table', verbose: true })).replaceAll(/\s+/g, ' ');
-  const lines = [await text(page, 'advice'), ...(await page.locator('#notes li').allTextContents())];
-  assert(lines.some((line) => line.startsWith('Recorded: 2 agents')));
-  for (const line of lines) assert(printed.includes(line), `${line}\n${printed}`);
-  assert.equal(await page.locator('#teams .team').count(), 8);
+  assert.equal(await text(page, 'command'), 'brooks sweep session');
+  await assertSameAsSweep(page);
+  assert(await page.locator('#graph svg').isVisible());
   await drop(page, 'my plan.md');
   assert.match(await text(page, 'command'), /--sessions session$/);
   await assertSameAsCli(page);
@@ -94,7 +97,7 @@ test('a dropped log is simulated with other teams, and then calibrates a plan', 
 test('a dropped folder opens in the page that is read from disk', async () => {
   const { page, faults } = await open(browser, new URL('../dist/brooks.html#view=forecast', import.meta.url).href);
   await drop(page, 'session');
-  assert.equal(await page.locator('#teams .team').count(), 8);
+  await assertSameAsSweep(page);
   assert.deepEqual(faults, []);
 });
 
@@ -113,12 +116,45 @@ test('the trace of a workflow gets the advice of the CLI', async () => {
   await drop(page, 'research.steps.jsonl');
   const advice = await text(page, 'advice');
   assert.match(advice, /^Use a concurrency of/);
-  assert((await repeat(page, { cwd, format: 'table' })).replaceAll(/\s+/g, ' ').includes(advice));
-  assert.equal(await text(page, 'graph-title'), 'Your application');
-  assert.equal(await text(page, 'question'), 'What would make this application faster?');
-  const [table, figures] = await Promise.all(['#table', '#graph'].map((part) => page.locator(part).boundingBox()));
-  assert(table.y < figures.y);
-  assert.match(await page.locator('#graph svg').first().textContent(), /8 side by side/);
+  await assertSameAsSweep(page);
+  assert.match((await page.locator('#screen svg').allTextContents()).join(), /8 side by side/);
+  assert.deepEqual(faults, []);
+});
+
+test('a dropped pool leads with its times and its table', async () => {
+  cpSync(new URL('../../tests/releases/c37c1a2e/workers.csv', import.meta.url), join(cwd, 'workers.csv'));
+  const { page, faults } = await open(browser, `${server.address}#view=forecast`);
+  await drop(page, 'workers.csv');
+  assert.equal(await text(page, 'command'), 'brooks sweep workers.csv');
+  await assertSameAsSweep(page);
+  assert(await page.locator('#teams svg').isHidden());
+  assert((await page.locator('#screen table').first().boundingBox()).y < page.viewportSize().height);
+  assert.deepEqual(faults, []);
+});
+
+test('the file of `brooks new` can be dropped on the first page, and its assumptions can be tried', async () => {
+  execFileSync(binary, ['new', 'job.yaml', '--tasks', '12', '--latency', '30s', '--error-rate', '0.1'], { cwd, stdio: 'ignore' });
+  const { page, faults } = await open(browser, server.address);
+  await drop(page, 'job.yaml');
+  assert.equal(await text(page, 'command'), 'brooks sweep job.yaml');
+  await assertSameAsSweep(page);
+
+  await page.locator('#assumed li', { hasText: 'never vary' }).getByRole('button').click();
+  await finished(page);
+  assert.equal(await text(page, 'command'), 'brooks sweep job.yaml --set latency.cv=1');
+  await assertSameAsSweep(page);
+  assert.deepEqual(faults, []);
+});
+
+test('a scenario asks for the profile that it names, and uses it once that is dropped', async () => {
+  writeFileSync(join(cwd, 'slow.yaml'), 'latency: { task: 5m }\n');
+  writeFileSync(join(cwd, 'uses.yaml'), 'workload: { amdahl: { tasks: 4, parallel_fraction: 1 } }\nteam: { profile: slow.yaml }\nsweep: { agents: [1, 4] }\n');
+  const { page, faults } = await open(browser, `${server.address}#view=forecast`);
+  await drop(page, 'uses.yaml');
+  assert.match(await text(page, 'errors'), /slow\.yaml.*drop this file/);
+  await drop(page, 'slow.yaml');
+  assert.match(await text(page, 'advice'), /^Use 4 agents: 5m 00s/);
+  await assertSameAsSweep(page);
   assert.deepEqual(faults, []);
 });
 
@@ -143,7 +179,7 @@ test('a pilot gets the advice of the CLI', async () => {
   const advice = await text(page, 'advice');
   assert.match(advice, /^Use \d+ votes/);
   assert((await repeat(page, { cwd, format: 'table' })).replaceAll(/\s+/g, ' ').includes(advice));
-  assert.equal(await text(page, 'question'), 'How many votes?');
+  await assertSameAsSweep(page);
   assert.deepEqual(faults, []);
 });
 

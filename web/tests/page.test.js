@@ -20,6 +20,8 @@ after(async () => {
 });
 
 const sweep = '#scenario=hello';
+/** The link of the tab Sweep in 0.12.0. */
+const RELEASED_SWEEP = '#view=sweep&scenario=job&compare=self_claim&spread=0&largest=auto';
 
 /** Moves a slider with the keyboard, and waits for the new curve. */
 async function press(page, control, key, times = 1) {
@@ -46,11 +48,8 @@ test('a slider moves the curve, and the link holds the state', async () => {
   assert.deepEqual([...faults, ...again.faults], []);
 });
 
-test('Sweep opens on a speedup stack that three sliders reshape', async () => {
-  const { page, faults } = await open(browser, `${server.address}#view=watch`);
-  await page.click('#tab-sweep');
-  await page.locator('#chart svg').waitFor();
-  await finished(page);
+test('three sliders reshape a speedup stack', async () => {
+  const { page, faults } = await open(browser, server.address + RELEASED_SWEEP);
   assert.match(await text(page, 'laws'), /(limits 64 agents to|64 agents reach).* without conflicts/s);
   const bands = () => page.locator('#chart path.loss').evaluateAll((all) => all.map((band) => band.getAttribute('d')).join());
   for (const control of ['conflicts', 'errors', 'limit']) {
@@ -61,10 +60,8 @@ test('Sweep opens on a speedup stack that three sliders reshape', async () => {
   assert.deepEqual(faults, []);
 });
 
-test('Sweep simulates only what was entered, so it advises as the flags of `brooks sweep` do', async () => {
-  const { page, faults } = await open(browser, `${server.address}#view=watch`);
-  await page.click('#tab-sweep');
-  await page.locator('#chart svg').waitFor();
+test('the link of Sweep in 0.12.0 still advises as the flags of `brooks sweep` do', async () => {
+  const { page, faults } = await open(browser, server.address + RELEASED_SWEEP);
   for (const [control, value] of Object.entries({ tasks: '40', parallel: '0.9', latency: '45', errors: '0.05', conflicts: '0.03' })) {
     await page.locator(`#control-${control}`).fill(value);
   }
@@ -195,12 +192,14 @@ for (const [name, options] of Object.entries({
   dark: { colorScheme: 'dark' },
   phone: { colorScheme: 'light', viewport: { width: 375, height: 740 }, isMobile: true, hasTouch: true },
 })) {
-  for (const [view, picture, link] of [['forecast', '#teams', '#view=forecast'], ['watch', '#stage', '#view=watch&crash=2_60&cut=0-4_70&t=80'], ['sweep', '#chart', sweep]]) {
-    test(`${view} is accessible and has its picture on the first screen: ${name}`, async () => {
+  for (const [view, picture, link] of [['job', '#screen-chart', '#view=job'], ['forecast', '#teams', '#view=forecast'], ['watch', '#stage', '#view=watch&crash=2_60&cut=0-4_70&t=80'], ['sweep', '#chart', sweep]]) {
+    // On a phone, the job's first screen has its fields and its headline.
+    const isPictureFirst = view !== 'job' || name !== 'phone';
+    test(`${view} is accessible${isPictureFirst ? ' and has its picture on the first screen' : ''}: ${name}`, async () => {
       const { page, faults } = await open(browser, server.address + link, options);
       const { y, height } = await page.locator(`${picture} svg`).first().boundingBox();
       await screenshot(page, `playground-${view}-${name}`);
-      assert(height > 200 && y + height <= page.viewportSize().height, `the picture spans ${y} to ${y + height}`);
+      assert(height > 200 && (!isPictureFirst || y + height <= page.viewportSize().height), `the picture spans ${y} to ${y + height}`);
       await page.evaluate(() => document.querySelectorAll('details').forEach((part) => (part.open = true)));
       await page.evaluate(axe);
       await finished(page);

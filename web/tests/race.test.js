@@ -167,8 +167,8 @@ test('a race of two equal teams says that they are equal', async () => {
   assert.match(await text(page, 'race-reason'), /^All their figures are the same/);
 });
 
-test('the page opens on the guided path, which names both reasons', async (t) => {
-  const { page, faults } = await open(browser, server.address, { reducedMotion: 'no-preference' });
+test('the guided path names both reasons', async (t) => {
+  const { page, faults } = await open(browser, `${server.address}#view=race&step=1`, { reducedMotion: 'no-preference' });
   const legend = () => page.locator('#race-legend li').allTextContents();
   const calls = async () => Promise.all(['a', 'b'].map(async (team) => Number((await counts(page, team))[1])));
   const factors = async () => (await page.locator('#reasons .factor').allTextContents()).map((factor) => parseFloat(factor));

@@ -15,6 +15,7 @@ export function fromText(path: string, text: string): InputFile {
 
 /** Names pasted text so that its format is recognized, here and on the command line. */
 export function nameOf(text: string): string {
+  if (/^workload:/m.test(text)) return 'pasted.yaml';
   if (/^\s*\{.*\}\s*\n\s*\{/.test(text)) return 'pasted.jsonl';
   return /^\s*(\{|\[\s*\{)/.test(text) ? 'pasted.json' : 'pasted.txt';
 }

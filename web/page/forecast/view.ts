@@ -1,8 +1,11 @@
-// The Forecast view: a plan or a log in; the advice, a chart and the task graph out.
+// The Forecast view: a plan gets the answer of `brooks forecast`, and any other file that of `brooks sweep`.
 import exampleText from '../../../scenarios/plans/web-shop.md?raw';
-import type { Forecast } from '../answers';
+import type { Forecast, SweptFiles } from '../answers';
 import { byId, chip, download, list, onWidthChange } from '../dom';
 import { clear, showErrors, showPicture, showSummary } from '../results';
+import { askWithProgress } from '../screen/progress';
+import { type Tried, phone, showScreen, showTried } from '../screen/screen';
+import { type Option, type Options, withPair } from '../screen/sentences';
 import type { Session, View } from '../session';
 import { fresh } from '../state';
 import { drawTeams } from './chart';
@@ -18,6 +21,14 @@ export class ForecastView implements View {
   /** The file that is in the editor. */
   private plan: InputFile | undefined;
   private forecast: Forecast | undefined;
+  /** The changes that the user has tried on files without a plan. */
+  private tried: Tried = { settings: [], axes: [] };
+  /** Such files have no fields, so the page can only try settings on them. */
+  private readonly options: Options = {
+    labelOf: (flag) => (flag === 'set' || flag === 'axis' ? `--${flag}` : undefined),
+    has: ([, text]) => [...this.tried.settings, ...this.tried.axes].some((both) => both.join('=') === text),
+    apply: (options) => this.apply(options),
+  };
 
   constructor(private readonly session: Session) {
     this.connectFiles();
@@ -63,6 +74,7 @@ export class ForecastView implements View {
     } catch (error) {
       return showErrors([{ line: null, text: `Cannot read the files: ${(error as Error).message}` }]);
     }
+    this.tried = { settings: [], axes: [] };
     if (this.session.state.view !== 'forecast') return this.session.go('#view=forecast');
     clear('Your files');
     this.refresh();
@@ -78,21 +90,35 @@ export class ForecastView implements View {
     this.refresh();
   }
 
+  private apply(options: Option[]): void {
+    for (const [flag, text] of options) {
+      const part = flag === 'set' ? 'settings' : 'axes';
+      this.tried[part] = withPair(this.tried[part], text);
+    }
+    this.refresh();
+    scrollTo(0, 0);
+  }
+
   refresh(): void {
     this.showFiles();
+    showTried(this.tried, (tried) => {
+      this.tried = tried;
+      this.refresh();
+    });
     const parts = this.files.length > 0 ? this.files : [EXAMPLE];
     const fields = [...new FormData(byId<HTMLFormElement>('controls'))].map(([name, value]) => [name, String(value).trim()]);
     const options = Object.fromEntries(fields.filter(([, value]) => value));
     const files = parts.map(({ path, bytes }): [string, number] => [path, bytes.length]);
     const contents = parts.map(({ bytes }) => bytes);
     void this.session.run(async (isCurrent) => {
-      const answer = await this.session.simulator.ask<Forecast>({ ask: 'forecast', files, options }, false, contents);
+      const question = { ask: 'forecast', files, options, ...this.tried, is_narrow: phone.matches } as const;
+      const answer = await askWithProgress<Forecast | SweptFiles>(this.session.simulator, question, contents, isCurrent);
       if (!answer || !isCurrent()) return;
       const isLog = !answer.errors && answer.plan === null;
       byId('options').hidden = byId('save-plan').hidden = isLog;
-      byId('log-only').hidden = !isLog || answer.question !== undefined || Boolean(answer.pictures?.length);
+      byId('log-only').hidden = !isLog || !answer.graph;
       byId('watch-team').hidden = isLog || answer.errors !== undefined;
-      if (!answer.errors) return this.show(answer, parts.find(({ path }) => path === answer.plan));
+      if (!answer.errors) return answer.plan === null ? this.showSweep(answer) : this.showPlan(answer, parts.find(({ path }) => path === answer.plan)!);
       const isInEditor = this.plan && parts.includes(this.plan) && answer.errors[0]?.text.startsWith(this.plan.path);
       showErrors(answer.errors, isInEditor ? editor : undefined);
     });
@@ -101,32 +127,44 @@ export class ForecastView implements View {
   private showFiles(): void {
     const remove = (root: string) => {
       this.files = this.files.filter((file) => rootOf(file) !== root);
+      this.tried = { settings: [], axes: [] };
       this.refresh();
     };
     byId('files').replaceChildren(...[...new Set(this.files.map(rootOf))].map((root) => chip(root, () => remove(root))));
   }
 
-  private show(forecast: Forecast, plan: InputFile | undefined): void {
-    const unused = forecast.unused.filter((path) => path !== this.plan?.path);
-    const more = unused.length > 3 ? ` and ${unused.length - 3} more` : '';
-    const leftOut = unused.length > 0 ? [`Left out, as neither the plan nor a log: ${unused.slice(0, 3).join(', ')}${more}`] : [];
+  /** Forgets the files that an answer has not used, and returns a warning that names them. */
+  private dropUnused(paths: string[], plan: InputFile | undefined): string[] {
+    const unused = paths.filter((path) => path !== this.plan?.path);
     if (plan !== this.plan) editor.value = new TextDecoder().decode(plan?.bytes);
-    this.files = this.files.filter(({ path }) => !forecast.unused.includes(path));
+    this.files = this.files.filter(({ path }) => !paths.includes(path));
     this.plan = plan;
-    this.forecast = forecast;
     this.showFiles();
-    const subject = plan === EXAMPLE ? 'this example plan' : (plan?.path ?? 'the work in this log');
-    const warnings = [...leftOut, ...forecast.warnings];
-    const question = forecast.pictures?.length ? 'What would make this application faster?' : `How many agents for ${subject}?`;
-    showSummary({ ...forecast, question: forecast.question ?? question, notes: forecast.findings, warnings });
+
+    const more = unused.length > 3 ? ` and ${unused.length - 3} more` : '';
+    return unused.length > 0 ? [`Left out, as this answer does not need them: ${unused.slice(0, 3).join(', ')}${more}`] : [];
+  }
+
+  private showPlan(forecast: Forecast, plan: InputFile): void {
+    const warnings = [...this.dropUnused(forecast.unused, plan), ...forecast.warnings];
+    this.forecast = forecast;
+    const question = `How many agents for ${plan === EXAMPLE ? 'this example plan' : plan.path}?`;
+    showSummary({ ...forecast, question, notes: forecast.findings, warnings });
     list(byId('assumptions'), forecast.assumptions);
     drawTeams(byId('teams'), forecast.teams);
-    const figures = (forecast.pictures ?? []).map(([heading, html]) => `<h3>${heading}</h3><figure>${html}</figure>`);
-    byId('graph-title').textContent = forecast.question ? 'Results' : figures.length > 0 ? 'Your application' : 'Task graph';
-    // A recording has many figures, so its table and findings come before them.
-    byId('graph-part').insertAdjacentElement(forecast.plan === null ? 'beforebegin' : 'afterend', byId('details-part'));
-    // The figures have a form for narrow screens, so they need not scroll.
-    byId('graph').classList.toggle('scrolls', figures.length === 0);
-    showPicture('graph', figures.join('') || forecast.graph);
+    showGraph(forecast.graph);
   }
+
+  private showSweep({ inputs, unused, graph, screen }: SweptFiles): void {
+    const warnings = [...this.dropUnused(unused, undefined), ...screen.warnings];
+    this.forecast = undefined;
+    showScreen(`The answer for ${inputs.join(', ')}`, { ...screen, warnings }, this.options);
+    drawTeams(byId('teams'), []);
+    showGraph(graph);
+  }
+}
+
+function showGraph(graph: string): void {
+  byId('graph-part').hidden = !graph;
+  showPicture('graph', graph);
 }

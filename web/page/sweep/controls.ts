@@ -42,7 +42,7 @@ const GROUPS: Group[] = [
     controls: [
       { name: 'errors', label: 'Wrong replies', min: 0, max: 0.6, step: 0.01, show: percent },
       { name: 'conflicts', label: 'Conflicts between tasks', min: 0, max: 0.6, step: 0.01, show: percent },
-      { name: 'limit', label: 'Rate limit', min: 2000, max: 20000, step: 500, show: (n) => `${n} tokens/min`, canBeOff: true },
+      { name: 'limit', label: 'Limit on output tokens', min: 2000, max: 20000, step: 500, show: (n) => `${n} a minute`, canBeOff: true },
     ],
   },
   {

@@ -77,7 +77,7 @@ fn recording(
     let Some((name, _)) = files.first() else { return Ok(None) };
     let logs = Logs::read(attached_files(files, attached)?)?;
 
-    notes.extend(logs.notes);
+    notes.extend(logs.notes.iter().map(brooks::Note::line));
     notes.extend(logs.other_files.iter().map(|file| format!("{} is not a recording, and was left out.", file.path)));
     if logs.traces.len() > 1 {
         notes

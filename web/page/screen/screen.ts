@@ -1,0 +1,127 @@
+// Lays out what `brooks sweep` prints: the answer, the chart, the tables, the laws and the assumptions.
+import type { Assumed, Block, Pair, Screen, Table } from '../answers';
+import { byId, chip, make } from '../dom';
+import { capitalised } from '../format';
+import { drawPicture, drawTable, showSummary } from '../results';
+import { type Option, type Options, withFields } from './sentences';
+
+export const phone = matchMedia('(max-width: 40em)');
+
+/** More notes than these, as on how a log was read, are folded. */
+const MOST_OPEN_NOTES = 2;
+
+/** The values of `--set` and `--axis`. */
+export interface Tried {
+  settings: Pair[];
+  axes: Pair[];
+}
+
+function scroller(label: string, content: HTMLElement): HTMLElement {
+  return make('div', { className: 'wide-table', role: 'group', tabIndex: 0, ariaLabel: label }, content);
+}
+
+function picture(html: string, properties: Partial<HTMLDivElement>): HTMLElement {
+  const host = make('div', properties);
+  drawPicture(host, html);
+  return host;
+}
+
+/** Draws a table. Columns such as `error_rate 10 %: time` share a heading for the part before the colon. */
+function drawGroupedTable({ columns, rows }: Table): HTMLElement {
+  const groups = columns.map(({ title }) => title.slice(0, Math.max(0, title.lastIndexOf(': '))));
+  const plain = columns.map((column, index) => ({ ...column, title: column.title.slice(groups[index] ? groups[index].length + 2 : 0) }));
+  const table = drawTable({ columns: plain, rows });
+  if (!groups.some(Boolean)) return table;
+
+  const headings: HTMLTableCellElement[] = [];
+  for (const [index, group] of groups.entries()) {
+    if (index > 0 && group === groups[index - 1]) headings.at(-1)!.colSpan++;
+    else headings.push(make(group ? 'th' : 'td', { className: group ? 'group' : '' }, group));
+  }
+  table.querySelector('thead')!.prepend(make('tr', {}, ...headings));
+  return table;
+}
+
+function drawBlock(block: Block, options: Options): HTMLElement[] {
+  const words = (text: string) => withFields(text, options);
+  switch (block.kind) {
+    case 'heading':
+      return [make('h2', {}, block.text)];
+    case 'text':
+      return [make('p', {}, ...words(block.text))];
+    case 'warning':
+      return [make('p', { className: 'note' }, ...words(block.text))];
+    case 'verbatim':
+      return [make('pre', { tabIndex: 0 }, block.text)];
+    case 'list': {
+      const list = make('ul', {}, ...block.items.map((item) => make('li', {}, ...words(item))));
+      return block.label ? [make('h2', {}, block.label), list] : [list];
+    }
+    case 'labelled':
+      return [make('dl', {}, ...block.lines.flatMap(([label, text]) => [...(label ? [make('dt', {}, label)] : []), make('dd', {}, ...words(text))]))];
+    case 'table': {
+      const table = drawGroupedTable(block.table);
+      for (const cell of table.querySelectorAll('td')) cell.replaceChildren(...words(cell.textContent));
+      return [make('p', {}, ...words(block.caption)), scroller(block.caption || 'Results', table)];
+    }
+  }
+}
+
+/** Turns words such as `--set` and `latency.cv=1` into options. */
+function optionsOf(words: string[]): Option[] {
+  return words.flatMap((word, index): Option[] => (index % 2 === 0 ? [[word.replace(/^--/, ''), words[index + 1]!]] : []));
+}
+
+function drawAssumed(rows: Assumed[], options: Options): HTMLElement {
+  const items = rows.map((row) => {
+    const changes = optionsOf(row.arguments);
+    const label = `Try ${changes.map(([, text]) => text).join(', ')}`;
+    const button = make('button', { type: 'button', onclick: () => options.apply(changes) }, label);
+    const effect = make('span', { className: 'faint' }, `Otherwise roughly ${row.effect} (${row.team})`);
+    return make('li', {}, make('div', {}, make('span', {}, capitalised(row.text)), effect), changes.length > 0 ? button : '');
+  });
+  return make('section', { id: 'assumed' }, make('h2', {}, 'Assumed'), make('ul', {}, ...items));
+}
+
+/** Creates a folded part that stays open from one answer to the next. */
+function folded(id: string, title: string, ...content: HTMLElement[]): HTMLElement {
+  const open = byId<HTMLDetailsElement>(id)?.open ?? false;
+  return make('details', { id, open }, make('summary', {}, title), ...content);
+}
+
+export function showScreen(question: string, screen: Screen, options: Options): void {
+  const parts = screen.sections.map((blocks) => make('section', {}, ...blocks.flatMap((block) => drawBlock(block, options))));
+
+  // The chart goes with the first table.
+  const first = screen.sections.findIndex((blocks) => blocks.some(({ kind }) => kind === 'table'));
+  const html = screen.small_chart ?? screen.chart;
+  const chart = html === undefined ? '' : picture(html, { id: 'screen-chart', className: screen.small_chart ? 'chart' : '' });
+  if (first >= 0) parts[first] = make('div', { id: 'screen-main' }, parts[first]!, chart);
+  else if (chart) parts.push(chart);
+
+  const items = (texts: string[]) => texts.map((text) => make('li', {}, ...withFields(text, options)));
+  if (screen.assumed.length > 0) parts.push(drawAssumed(screen.assumed, options));
+  const notes = make('ul', { id: 'screen-notes' }, ...items(screen.notes));
+  if (screen.notes.length > MOST_OPEN_NOTES) parts.push(folded('screen-notes-part', `${screen.notes.length} notes`, notes));
+  else if (screen.notes.length > 0) parts.push(make('section', {}, make('h2', {}, 'Notes'), notes));
+
+  const pictures = screen.pictures.flatMap(([heading, html]) => [...(heading ? [make('h2', {}, heading)] : []), picture(html, {})]);
+  if (pictures.length > 0) parts.push(folded('screen-pictures', 'More charts', ...pictures));
+  if (screen.points) parts.push(folded('screen-points', 'All teams, with their spread', picture(screen.points, {})));
+
+  const [headline = '', ...reasons] = screen.answer;
+  showSummary({ question, advice: [], notes: [], command: screen.command });
+  byId('advice').replaceChildren(...withFields(headline, options));
+  byId('reason').replaceChildren(...withFields(reasons.join(' '), options));
+  byId('warnings').replaceChildren(...items(screen.warnings));
+  byId('screen').replaceChildren(...parts);
+}
+
+/** Lists the settings that apply besides the fields or the files, each with a button that removes it. */
+export function showTried({ settings, axes }: Tried, change: (tried: Tried) => void): void {
+  const chips = [...settings, ...axes].map((removed) => {
+    const isKept = (other: Pair) => other !== removed;
+    return chip(removed.join('='), () => change({ settings: settings.filter(isKept), axes: axes.filter(isKept) }));
+  });
+  byId('tried').replaceChildren(...chips);
+}
