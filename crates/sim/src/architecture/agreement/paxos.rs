@@ -183,7 +183,7 @@ pub(in crate::architecture) fn describe(message: &ProtocolMessage) -> Option<Str
             if accepted.ballot == 0 {
                 format!("promise, ballot {ballot}")
             } else {
-                format!("promise, ballot {ballot}, has value {}", accepted.value)
+                format!("promise, ballot {ballot}, value {} from ballot {}", accepted.value, accepted.ballot)
             }
         }
         ACCEPT => format!("accept, ballot {ballot}, value {value}"),
