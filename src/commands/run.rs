@@ -133,12 +133,6 @@ impl<'a> RunAnswer<'a> {
         &self.report
     }
 
-    /// Returns the run in one line, which for a stream gives the response time.
-    #[doc(hidden)]
-    pub fn headline(&self) -> String {
-        self.report.headline(Focus::new(self.file, None).time())
-    }
-
     /// Returns the report together with a diagnosis of the team's bottleneck. The diagnosis takes further runs.
     pub fn diagnosed(&self) -> DiagnosedRun<'_> {
         let mut diagnosed = DiagnosedRun::new(&self.report, self.file);

@@ -26,7 +26,7 @@ export type Question =
   | { ask: 'job'; flags: Pair[]; settings: Pair[]; axes: Pair[]; is_first: boolean; is_narrow: boolean }
   | { ask: 'forecast'; files: [string, number][]; options: Record<string, string>; settings: Pair[]; axes: Pair[]; is_narrow: boolean }
   | ({ ask: 'curve'; runs?: number; replications?: number; is_first: boolean; is_narrow: boolean; details: boolean } & Setup)
-  | ({ ask: 'run'; crashes: string[]; cuts: string[]; clocks: boolean; find_failure: boolean; events?: string[]; search: boolean; time_outs?: number } & RunChoice & Setup);
+  | ({ ask: 'run'; crashes: string[]; cuts: string[]; clocks: boolean; find_failure: boolean; events?: string[]; search: boolean; time_outs?: number; repeats_command: boolean } & RunChoice & Setup);
 
 export interface RaceQuestion {
   setup: Setup;
@@ -71,6 +71,8 @@ export interface Lesson {
   /** Markdown: the text up to the options of the guess, the replies to them, and the explanation. */
   parts: string[];
   versions: Version[];
+  /** Markdown: the answer to the exercise. */
+  answer: string;
 }
 
 /** One side of a lesson's switch. */
@@ -207,8 +209,11 @@ export interface Curve {
 }
 
 export interface Run {
+  /** The lines that open the screen of the same run in a terminal. */
   advice: string[];
-  /** The notes on the scenario. A run with chosen events has none. */
+  /** The team's speedup beside its scaling law. */
+  law?: string | null;
+  /** What holds the team back, and the notes on the scenario. A run with chosen events has none. */
   remarks?: string[];
   completed: boolean;
   /** The invariant that is broken. */
@@ -227,7 +232,7 @@ export interface Run {
   digest?: string;
   command: string;
   /** Present if the user is the adversary; see src/adversary.rs. */
-  guided?: { events: string[]; next: NextEvent[]; property: string | null; search: { found: boolean; verdict: string } | null };
+  guided?: { events: string[]; next: NextEvent[]; property: string | null; search: { found: boolean; verdict: string; assumed: string | null } | null };
 }
 
 export interface NextEvent {

@@ -24,21 +24,26 @@ pub(crate) fn answer(
     scenario: &Scenario,
     events: &[String],
 ) -> Result<Value, Failure> {
-    let mut bounds = ExplorationBounds { states: MAX_STATES, ..ExplorationBounds::of(scenario) };
-    let is_protocol = scenario.architecture.spec().handlers.is_some();
-    let usual_time_outs = bounds.faults.early_time_outs.max(u32::from(is_protocol));
-    bounds.faults.early_time_outs = question.time_outs.unwrap_or(usual_time_outs);
-
+    let bounds = search_bounds(question, scenario);
     let mut events = events.to_vec();
     let mut search = Value::Null;
     if question.search {
         let exploration = explore(scenario, &bounds, &mut |_| {}).map_err(|refused| refused.to_string())?;
         let report = ExplorationReport { scenario, bounds: &bounds, exploration: &exploration, story: "", command: "" };
-        search = json!({ "found": exploration.violation.is_some(), "verdict": report.answer() });
+        search = json!({
+            "found": exploration.violation.is_some(), "verdict": report.answer(), "assumed": report.assumed_line(),
+        });
         if let Some(violation) = &exploration.violation {
             events = GuidedRun::names(scenario, violation);
         }
     }
+
+    // Without any event to play, the command to repeat is the search itself.
+    let option = if question.search && events.is_empty() {
+        ("--time-outs", bounds.faults.early_time_outs.to_string())
+    } else {
+        ("--events", events.join(","))
+    };
 
     let guided = GuidedRun::new(scenario, &events, &bounds.excluded)?;
     let run = LoggedRun::guided(scenario, &guided);
@@ -51,13 +56,25 @@ pub(crate) fn answer(
         "diagram": SpaceTime::new(scenario, &run.facts, &run.log).with_clocks(question.clocks).to_svg(),
         "agents": scenario.team.len(),
         "replication": 0,
-        "command": command("explore", &question.setup, changes, &[("--events", events.join(","))]),
+        "command": command("explore", &question.setup, changes, &[option]),
         "guided": {
             "events": events, "search": search,
             "property": guided.violation.as_ref().map(|violation| violation.property.name()),
             "next": guided.next.iter().filter(|event| event.is_expected).map(next_event).collect::<Value>(),
         },
     }))
+}
+
+fn search_bounds(question: &RunQuestion, scenario: &Scenario) -> ExplorationBounds {
+    let mut bounds = ExplorationBounds { states: MAX_STATES, ..ExplorationBounds::of(scenario) };
+    let time_outs = &mut bounds.faults.early_time_outs;
+    let is_protocol = scenario.architecture.spec().handlers.is_some();
+    if let Some(given) = question.time_outs {
+        *time_outs = given;
+    } else if is_protocol && !question.repeats_command {
+        *time_outs = (*time_outs).max(1);
+    }
+    bounds
 }
 
 fn next_event(event: &NextEvent) -> Value {

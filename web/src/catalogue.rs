@@ -22,7 +22,10 @@ pub(crate) fn answer() -> Value {
     });
     let lessons = Lesson::all().iter().map(|lesson| {
         let versions: Value = lesson.versions().iter().map(version_json).collect();
-        json!({ "name": lesson.name(), "title": lesson.title(), "parts": lesson.parts(), "versions": versions })
+        json!({
+            "name": lesson.name(), "title": lesson.title(), "parts": lesson.parts(), "versions": versions,
+            "answer": lesson.exercise_answer(),
+        })
     });
 
     let models = PriceFile::built_in().models();

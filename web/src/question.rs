@@ -154,4 +154,7 @@ pub(crate) struct RunQuestion {
     pub(crate) search: bool,
     /// The time-outs that a search may fire early; `None` to allow one in any protocol.
     pub(crate) time_outs: Option<u32>,
+    /// True if the search repeats a lesson's `brooks explore`. Without `time_outs`, it then has that command's default.
+    #[serde(default)]
+    pub(crate) repeats_command: bool,
 }

@@ -50,7 +50,8 @@ pub(crate) fn answer(question: &RunQuestion) -> Result<Value, Failure> {
 
     let report = run.report();
     let is_complete = report.run.ending == Ending::Completed;
-    let advice = [vec![run.headline()], run.diagnosed().causes(), vec![report.limits()]].concat();
+    let diagnosed = run.diagnosed();
+    let law = diagnosed.law_line().map(|(name, text)| format!("{name}: {text}"));
     let drawn = run.drawn();
     let has_workflow_lanes = drawn.log.workflow_lanes().is_some();
     let title = if has_workflow_lanes {
@@ -68,12 +69,13 @@ pub(crate) fn answer(question: &RunQuestion) -> Result<Value, Failure> {
     let diagram = inspected
         .as_ref()
         .map(|shown| SpaceTime::new(scenario, &shown.facts, &shown.log).with_clocks(question.clocks).to_svg());
-    let mut remarks = scenario_notes(&file);
+    let mut remarks = [diagnosed.causes(), vec![report.limits()], scenario_notes(&file)].concat();
     remarks.extend(run.abort_note().map(|note| note.to_string()));
 
     Ok(json!({
         "question": file.question(),
-        "advice": advice,
+        "advice": diagnosed.opening(),
+        "law": law,
         "remarks": remarks,
         "completed": is_complete,
         "fault": witness::broken_invariant(facts, log),

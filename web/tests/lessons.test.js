@@ -1,12 +1,16 @@
 // Lessons in Chromium: from the guess to a counterexample, which the CLI and the link reproduce.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { readFileSync, readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { after, before, test } from 'node:test';
 
-import { finished, launch, open, repeat, screenshot, serve, text, visit } from './browser.js';
+import { binary, finished, launch, open, repeat, screenshot, serve, text, visit } from './browser.js';
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
+const BOOK = new URL('../../docs/book/lessons/', import.meta.url);
+/** The name and the page of each lesson. A test of the manual keeps their transcripts equal to those of `brooks lesson`. */
+const LESSONS = readdirSync(BOOK).filter((file) => file.endsWith('.md')).map((file) => [file.slice(0, -3), readFileSync(new URL(file, BOOK), 'utf8')]);
 let server;
 let browser;
 
@@ -46,9 +50,21 @@ async function assertReproduced(page, fault, count) {
   await again.page.close();
 }
 
-/** Scrolls to a live figure of the explanation, and returns it once it is drawn. */
+/** Removes what differs between Markdown, a terminal and the page: line breaks, emphasis and the targets of links. */
+const plain = (words) => words.replaceAll(/\[([^\]]+)\]\([^)]+\)/g, '$1').replaceAll(/\*\*|`| \(needs a terminal\)|\s/g, '');
+
+/** Returns the code blocks of a lesson, without their languages, and the paragraphs between them. */
+function blocksOf(markdown) {
+  const pieces = markdown.split('```');
+  return {
+    fenced: pieces.filter((_, index) => index % 2 === 1).map((piece) => piece.slice(piece.indexOf('\n') + 1)),
+    paragraphs: pieces.filter((_, index) => index % 2 === 0).flatMap((piece) => piece.split('\n\n')).map((piece) => piece.trim()),
+  };
+}
+
+/** Scrolls to a live picture of the explanation, and returns it once it is drawn. */
 async function figure(page, index) {
-  const found = page.locator('#explanation > figure').nth(index);
+  const found = page.locator('#explanation > .picture').nth(index);
   await found.scrollIntoViewIfNeeded();
   await found.and(page.locator('[aria-busy=false]')).waitFor();
   return found;
@@ -296,16 +312,94 @@ test('"Try" runs its experiment in the page, or says that it needs a terminal', 
   await page.close();
 });
 
-test('an explanation draws its evidence live, with the figures that the answer quotes', async () => {
-  const { page, faults } = await open(browser, `${server.address}#lesson=peak&guess=b`);
-  const rows = await (await figure(page, 0)).locator('table').textContent();
-  const quoted = (await text(page, 'reply')).match(/\d\.\dx/g);
-  assert(quoted.length === 2 && quoted.every((speedup) => rows.includes(speedup)), rows);
-  assert.equal(await page.locator('#explanation pre').count(), 0);
+test('every lesson shows all of its text, transcripts and pictures, and folds the answer to its exercise', async () => {
+  const { page, faults } = await open(browser, `${server.address}#lesson=first-run`);
+  assert.equal(await page.locator('#lesson-list a').count(), LESSONS.length);
 
-  await visit(page, '#lesson=fencing&guess=c');
-  assert.match(await (await figure(page, 0)).locator('svg').last().textContent(), /write, token 1/);
+  for (const [name, markdown] of LESSONS) {
+    await visit(page, `#lesson=${name}&guess=none`);
+    const { fenced, paragraphs } = blocksOf(markdown);
+    const shown = plain(`${await page.locator('#lesson').innerText()} ${await page.locator('#explanation').innerText()}`);
+    const prose = paragraphs.filter((paragraph) => !/^(<|!\[|\[Open in|- \(|\*\*Guess)/.test(paragraph));
+    for (const paragraph of prose) assert(shown.includes(plain(paragraph.replaceAll(/^(#+|-) /gm, ''))), `${name}: ${paragraph}`);
+    for (const block of fenced) assert(shown.includes(plain(block)), `${name}: ${block}`);
+
+    const pictures = paragraphs.filter((paragraph) => paragraph.startsWith('!['));
+    assert.equal(await page.locator('#explanation > .picture').count(), pictures.length, name);
+    for (const index of pictures.keys()) assert(await (await figure(page, index)).locator('svg text').first().isVisible(), name);
+
+    const answer = plain(execFileSync(binary, ['lesson', name, '--answer'], { encoding: 'utf8' }));
+    assert(!shown.includes(answer), name);
+    await page.click('#explanation summary');
+    assert.equal(plain(await page.locator('#explanation details p').innerText()), answer);
+  }
   assert.deepEqual(faults, []);
+  await page.close();
+});
+
+test('the stage repeats the figures of every table and the verdict of every search in the lessons', async () => {
+  const { page, faults } = await open(browser, `${server.address}#lesson=first-run`);
+  for (const [lesson, markdown] of LESSONS) {
+    for (const block of blocksOf(markdown).fenced) {
+      const [, command, verb, output] = /^\$ (brooks (sweep|explore) .*)\n([^]*)/.exec(block) ?? [];
+      if (!command || command.includes('--format')) continue;
+      await visit(page, `#${new URLSearchParams({ lesson, guess: 'none', command })}`);
+
+      if (verb === 'sweep') {
+        const cells = (await page.locator('#table td').allTextContents()).join(' ');
+        const rows = output.split('\n\n')[0];
+        for (const quoted of rows.match(/\d+[hm] \d+[ms]|[\d.]+(x| s| %)/g)) assert(cells.includes(quoted), `${command}: ${quoted} is not in ${cells}`);
+      } else if (output.startsWith('no violation')) {
+        assert.equal(plain(await text(page, 'finding')).toLowerCase(), plain(output.replace('\nAssumed:', '. Assumed:')).toLowerCase());
+      } else {
+        const story = plain(await text(page, 'story'));
+        const events = output.match(/^ {2}event .*/gm);
+        for (const event of events) assert(story.includes(plain(event)), `${command}: ${event}`);
+        assert(events.at(-1).startsWith(`  event ${/of (\d+)$/.exec(await text(page, 'clock'))[1]} `), command);
+      }
+    }
+  }
+  assert.deepEqual(faults, []);
+  await page.close();
+});
+
+test('a run in a lesson opens with the sentences and the law that the terminal prints', async () => {
+  const { page, faults } = await open(browser, `${server.address}#lesson=first-run&guess=b`);
+  assert.match(await text(page, 'advice'), /^In this run, 4 agents take 7m 43s/);
+  assert.match(await text(page, 'reason'), /limits 4 agents to 2\.3x\. On average they reach 2\.1x/);
+
+  for (const link of ['first-run', 'work-and-span', 'one-gpu', 'scheduling&version=1']) {
+    await visit(page, `#lesson=${link}&guess=none`);
+    const printed = plain(await repeat(page, { format: 'table' }));
+    const [average, law] = (await text(page, 'reason')).split(/ ?Amdahl's law: /);
+    assert(printed.startsWith(plain((await text(page, 'advice')) + average)), printed);
+    assert(printed.includes(plain(`Amdahl's law ${law}`)), printed);
+  }
+  assert.deepEqual(faults, []);
+  await page.close();
+});
+
+test('Paxos: a promise names the accepted ballot, and duelling proposers delay the decision', async () => {
+  const { page, faults } = await open(browser, `${server.address}#lesson=consensus&guess=b`);
+  const promise = /promise, ballot 5, value 1 from ballot 3/;
+  assert.match(await (await figure(page, 1)).locator('svg').last().textContent(), promise);
+  await click(page, '#show-me');
+  assert.match(await text(page, 'story'), promise);
+
+  await click(page, '#versions button:has-text("Duelling proposers")');
+  assert.equal(await text(page, 'question'), 'Invariant holds in this run');
+  assert.match(await text(page, 'story'), /accept, ballot 11, value 3[^]*accept, ballot 13, value 2[^]*2m 21s +agent 2 +sends "chosen, value 3"/);
+  assert.deepEqual(faults, []);
+  await page.close();
+});
+
+test('an open exercise has its answer folded above the result', async () => {
+  const { page } = await open(browser, `${server.address}#lesson=stragglers&guess=c`);
+  await click(page, '#explanation p:has(> b:text-is("Try:")) a');
+  assert(await page.locator('#exercise details p').isHidden());
+  await page.locator('#exercise summary').press('Enter');
+  assert.match(await page.locator('#exercise details p').innerText(), /both teams take 2m 40s/);
+  assert.match(await text(page, 'table'), /2m 40s.*2m 40s/);
   await page.close();
 });
 

@@ -401,7 +401,7 @@ test('Watch hatches waste, and judges a stream by its response time', async () =
   assert.equal(await page.locator('#lanes .hatched path').count(), 1);
 
   await change(page, () => page.goto(`${server.address}#view=watch&scenario=load-balancing`));
-  assert.match(await text(page, 'advice'), /mean response time of/);
+  assert.match(await text(page, 'advice'), /the mean response time is/);
   assert.equal(await page.locator('#lanes .hatched path').count(), 0);
 });
 

@@ -17,8 +17,6 @@ use crate::report::render::table::{Cell, Column, TERMINAL_WIDTH, Table};
 
 /// Lines of a 24-line terminal, less the prompt.
 const LINES: usize = 23;
-/// A table whose rows hold the names of lessons and the answer to their exercises.
-const ANSWERS: &str = include_str!("../../../docs/book/exercise-answers.md");
 const LETTERS: [&str; 3] = ["a", "b", "c"];
 
 #[derive(Debug, Args)]
@@ -86,9 +84,7 @@ fn print_answer(console: &Console, lesson: Lesson) {
         console.tell(Note::new("no-effect", text).with_key("--seed"));
     }
 
-    let name = format!("`{}`", lesson.name());
-    let mut rows = ANSWERS.lines().filter_map(|line| line.strip_suffix(" |")?.split_once(" | "));
-    let answer = rows.find(|(lessons, _)| lessons.contains(&name)).map_or("", |(_, answer)| answer);
+    let answer = lesson.exercise_answer();
     let text = if console.format == Format::Markdown { format!("{answer}\n") } else { render_paragraph(answer, None) };
     console.print(&text);
 }

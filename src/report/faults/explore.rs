@@ -61,6 +61,12 @@ impl<'a> ExplorationReport<'a> {
         FullExplorationReport { counterexample, ..self.with_default_message_faults() }.answer()
     }
 
+    /// Returns the line that says what the search has left out, if it found no violation.
+    #[doc(hidden)]
+    pub fn assumed_line(&self) -> Option<String> {
+        self.with_default_message_faults().assumed_line()
+    }
+
     /// Returns text for a terminal, with the coverage of the search.
     pub fn to_text(&self) -> String {
         let detail = Detail::terminal(usize::MAX).verbose(true);
@@ -215,6 +221,11 @@ impl FullExplorationReport<'_> {
 
     fn premises(&self) -> Vec<Premise> {
         premises(self.scenario, self.bounds.faults)
+    }
+
+    /// A counterexample stands whatever the search has left out, so it needs no such line.
+    fn assumed_line(&self) -> Option<String> {
+        if self.exploration.violation.is_some() { None } else { assumed_line(&self.premises()) }
     }
 
     /// Says what went wrong and when, with the protocol's own description if the replay has one.
@@ -625,9 +636,7 @@ impl Report for FullExplorationReport<'_> {
     fn document(&self, detail: Detail) -> Document {
         let mut document = Document::default();
         document.headline([self.answer()]);
-        if self.exploration.violation.is_none() {
-            document.paragraphs(assumed_line(&self.premises()));
-        }
+        document.paragraphs(self.assumed_line());
         document.paragraphs(self.describe_unfinished_work());
         document.gap();
 

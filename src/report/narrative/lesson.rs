@@ -7,6 +7,8 @@ use unicode_width::UnicodeWidthStr;
 
 /// The width of a lesson in a terminal.
 const COLUMNS: usize = 80;
+/// A table whose rows hold the names of lessons and the answer to their exercises.
+const ANSWERS: &str = include_str!("../../../docs/book/exercise-answers.md");
 
 /// A lesson: a question, a guess, and the runs that answer it.
 #[derive(Clone, Copy, Debug)]
@@ -90,6 +92,14 @@ impl Lesson {
         let (question, rest) = self.markdown.split_once("<details><summary>Answer</summary>").unwrap_or_default();
         let (replies, explanation) = rest.split_once("</details>").unwrap_or_default();
         [question, replies, explanation]
+    }
+
+    /// Returns the answer to the lesson's exercise, as one paragraph of Markdown.
+    #[doc(hidden)]
+    pub fn exercise_answer(self) -> &'static str {
+        let name = format!("`{}`", self.name);
+        let mut rows = ANSWERS.lines().filter_map(|line| line.strip_suffix(" |")?.split_once(" | "));
+        rows.find(|(lessons, _)| lessons.contains(&name)).map_or("", |(_, answer)| answer)
     }
 
     /// Returns the runs that the playground switches between, or else the run of the first picture.

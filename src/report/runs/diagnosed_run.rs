@@ -69,9 +69,24 @@ impl<'a> DiagnosedRun<'a> {
     }
 
     /// Returns the lines of the answer.
-    pub(crate) fn opening(&self) -> Vec<String> {
+    #[doc(hidden)]
+    pub fn opening(&self) -> Vec<String> {
         Opening { report: self.report, setting: &self.setting, time: self.time, is_overloaded: self.is_overloaded() }
             .lines()
+    }
+
+    /// Returns the line on the team's scaling law, with the name of the law, for a front end with its own layout.
+    #[doc(hidden)]
+    pub fn law_line(&self) -> Option<(&'static str, String)> {
+        self.law().map(|law| law.line())
+    }
+
+    fn law(&self) -> Option<LawLine<'_>> {
+        if self.is_about_speedup() { LawLine::new(self.report, &self.setting) } else { None }
+    }
+
+    fn is_about_speedup(&self) -> bool {
+        self.time == TimeMetric::Makespan && !self.setting.is_teaching_protocol && !self.setting.has_one_task
     }
 
     fn is_overloaded(&self) -> bool {
@@ -160,13 +175,14 @@ impl Report for DiagnosedRun<'_> {
         }
 
         let mut lines = self.count_lines(detail);
-        let mut quotes_serial_share = false;
-        if self.time == TimeMetric::Makespan && !self.setting.is_teaching_protocol && !self.setting.has_one_task {
+        if self.is_about_speedup() {
             lines.extend(room_for_team(report));
-            if let Some(law) = LawLine::new(report, &self.setting) {
-                quotes_serial_share = self.setting.states_serial_share && !law.is_exceeded();
-                lines.push(law.line());
-            }
+        }
+
+        let mut quotes_serial_share = false;
+        if let Some(law) = self.law() {
+            quotes_serial_share = self.setting.states_serial_share && !law.is_exceeded();
+            lines.push(law.line());
         }
 
         let losses = self.diagnosis.as_ref().map(|diagnosis| TeamLosses {

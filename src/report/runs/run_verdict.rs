@@ -1,6 +1,5 @@
-//! A run in one line, for the library, the playground and error messages.
+//! A run in one line, for the library and error messages.
 
-use crate::experiment::advice::TimeMetric;
 use crate::problem::{Note, plural};
 use crate::record::Ending;
 use crate::report::render::number;
@@ -12,12 +11,6 @@ use crate::report::wording::advice::against;
 const NO_INTERVAL: f64 = f64::INFINITY;
 
 impl RunReport {
-    /// Returns the verdict on the time by which the team is judged.
-    pub(crate) fn headline(&self, time: TimeMetric) -> String {
-        let response = if time == TimeMetric::Response { self.response() } else { None };
-        response.unwrap_or_else(|| self.verdict())
-    }
-
     /// Returns one line: the ending of this run, and its speedup with the bound.
     pub fn verdict(&self) -> String {
         let run = &self.run;
@@ -59,35 +52,6 @@ impl RunReport {
     fn team_description(&self) -> String {
         let size = plural(self.run.agents, "agent");
         if self.run.agents > 1 { format!("{size}, {}", self.protocol) } else { size }
-    }
-
-    /// Returns the verdict with the response times instead of the speedup, as suits a stream of tasks. Returns `None`
-    /// unless the run completed.
-    ///
-    /// ```text
-    /// done in 9m 12s with 1 agent: in this run, a mean response time of 38.0 s, and a p95 of 1m 52s
-    /// ```
-    fn response(&self) -> Option<String> {
-        let run = &self.run;
-        if run.ending != Ending::Completed {
-            return None;
-        }
-
-        let baseline_note = match &self.alone {
-            Some(alone) if run.agents > 1 && alone.agents == 1 && alone.ending == Ending::Completed => {
-                format!(" (one agent: {})", number::seconds(alone.response_s))
-            }
-            _ => String::new(),
-        };
-        let p95 = run.response_p95_s();
-        let p95_note = if p95 > 0.0 { format!(", and a p95 of {}", number::seconds(p95)) } else { String::new() };
-
-        let team = self.team_description();
-        let response = number::seconds(run.response_s);
-        Some(format!(
-            "done in {} with {team}: in this run, a mean response time of {response}{baseline_note}{p95_note}",
-            run.makespan
-        ))
     }
 
     pub(in crate::report) fn unsettled_warning(&self) -> Option<Note> {

@@ -64,9 +64,3 @@ export function parse(command, presets) {
   }
   return experiment;
 }
-
-/**
- * Returns a text that is equal for two commands if they differ only in the form of their output.
- * @param {Experiment} experiment
- */
-export const keyOf = (experiment) => JSON.stringify({ ...experiment, command: undefined });

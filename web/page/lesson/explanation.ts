@@ -1,13 +1,11 @@
-// The explanation of a lesson. Its transcripts and pictures become live figures, and its commands become links.
+// The explanation of a lesson. Its transcripts are those of the terminal, its pictures are drawn live, and its commands become links.
 import type { Experiment } from '../answers';
 import { make } from '../dom';
 import type { Session } from '../session';
-import { keyOf, parse } from './command';
-import type { Evidence, Figures } from './figures';
+import { parse } from './command';
+import type { Figures } from './figures';
 import { type DrawCode, block, paragraphs } from './markdown';
-
-/** A paragraph of prose, something that the page can run, or the output of a command that it cannot. */
-type Part = { prose: string } | Evidence | { output: string; isTable: boolean };
+import { transcript } from './transcript';
 
 const EXERCISE = '**Try:**';
 
@@ -39,54 +37,44 @@ function commandsAsLinks(session: Session): DrawCode {
   };
 }
 
-function transcriptPart(session: Session, fenced: string): Part {
-  const output = fenced.slice(fenced.indexOf('\n') + 1);
-  const command = /^\$ (.*?)( \| head -\d+)?\n/.exec(output)?.[1] ?? '';
+/** Returns the link that opens an experiment on the stage. */
+function stageLink(session: Session, experiment: Experiment): HTMLElement {
+  return linkTo(session, experiment, experiment.verb === 'sweep' ? 'Change the settings' : 'Open in the player');
+}
+
+function transcriptFigure(session: Session, fenced: string): HTMLElement {
+  const { command, parts } = transcript(fenced);
   const experiment = parse(command, session.catalogue.presets);
-  return experiment ? { experiment, caption: '' } : { output, isTable: !fenced.startsWith('console\n') };
+  const caption = experiment ? [make('figcaption', {}, stageLink(session, experiment))] : [];
+  return make('figure', { className: 'transcript' }, ...parts, ...caption);
 }
 
-function partsOf(session: Session, markdown: string): Part[] {
-  const parts: Part[] = [];
-  for (const [index, piece] of markdown.split('```').entries()) {
-    if (index % 2 === 1) {
-      parts.push(transcriptPart(session, piece));
-      continue;
-    }
-
-    for (const prose of paragraphs(piece)) {
-      // The title of a picture is the command that draws it.
-      const [, caption, command = ''] = /^!\[(.*)\]\(\S+ "(.*)"\)$/.exec(prose) ?? [];
-      const experiment = parse(command, session.catalogue.presets);
-      if (caption === undefined) parts.push({ prose });
-      else if (experiment) addPicture(parts, { experiment, caption });
-    }
-  }
-  return parts;
+function foldedAnswer(answer: string): HTMLElement {
+  return make('details', { className: 'exercise-answer' }, make('summary', {}, 'Show the answer'), block(answer));
 }
 
-/** A picture takes the place of the transcript before it if both show the same experiment. */
-function addPicture(parts: Part[], picture: Evidence): void {
-  const last = parts.at(-1);
-  if (last && 'experiment' in last && keyOf(last.experiment) === keyOf(picture.experiment)) parts.pop();
-  parts.push(picture);
+function paragraph(session: Session, figures: Figures, text: string): HTMLElement {
+  // The title of a picture is the command that draws it.
+  const [, caption, command = ''] = /^!\[(.*)\]\(\S+ "(.*)"\)$/.exec(text) ?? [];
+  if (caption === undefined) return block(text, commandsAsLinks(session));
+
+  const experiment = parse(command, session.catalogue.presets);
+  if (experiment) return figures.create(experiment, caption, stageLink(session, experiment));
+  return block(`Picture: ${caption}. Draw it with \`${command}\`.`, commandsAsLinks(session));
 }
 
-export function explanation(session: Session, figures: Figures, markdown: string): HTMLElement[] {
-  const { experiment: onStage } = session;
-  return partsOf(session, markdown).map((part) => {
-    if ('prose' in part) return block(part.prose, commandsAsLinks(session));
-    // A table must keep its columns, and scrolls instead of wrapping.
-    if ('output' in part) return make('pre', { tabIndex: 0, className: part.isTable ? '' : 'wraps' }, part.output);
-
-    const isOnStage = session.state.view === 'sweep' && onStage !== undefined && keyOf(onStage) === keyOf(part.experiment);
-    const link = linkTo(session, part.experiment, part.experiment.verb === 'sweep' ? 'Change the settings' : 'Open in the player');
-    return figures.create(part, isOnStage, link);
+/** Draws the explanation, which ends with the exercise, and folds the `answer` to that exercise below it. */
+export function explanation(session: Session, figures: Figures, markdown: string, answer: string): HTMLElement[] {
+  const parts = markdown.split('```').flatMap((piece, index) => {
+    const isFenced = index % 2 === 1;
+    return isFenced ? transcriptFigure(session, piece) : paragraphs(piece).map((text) => paragraph(session, figures, text));
   });
+  return [...parts, foldedAnswer(answer)];
 }
 
 /** Returns the exercise if one of its experiments is open, so that its question can stand above the result. */
-export function openExercise(session: Session, markdown: string): HTMLElement[] {
+export function openExercise(session: Session, markdown: string, answer: string): HTMLElement[] {
   const exercises = paragraphs(markdown).filter((text) => text.startsWith(EXERCISE));
-  return exercises.map((text) => block(text, commandsAsLinks(session))).filter((drawn) => drawn.querySelector('[aria-current]'));
+  const open = exercises.map((text) => block(text, commandsAsLinks(session))).filter((drawn) => drawn.querySelector('[aria-current]'));
+  return open.length > 0 ? [...open, foldedAnswer(answer)] : [];
 }

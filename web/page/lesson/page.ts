@@ -39,8 +39,8 @@ export function show(session: Session, figures: Figures, reveal: () => void): bo
   byId('lesson-title').textContent = lesson.title;
   byId('lesson-setup').replaceChildren(...paragraphs(text.setup).map((paragraph) => block(paragraph)));
   showGuess(text, state.guess, guess);
-  byId('explanation').replaceChildren(...explanation(session, figures, text.explanation));
-  byId('exercise').replaceChildren(...openExercise(session, text.explanation));
+  byId('explanation').replaceChildren(...explanation(session, figures, text.explanation, lesson.answer));
+  byId('exercise').replaceChildren(...openExercise(session, text.explanation, lesson.answer));
   byId('next-lesson').replaceChildren(...(next ? ['Next: ', make('a', { href: `#lesson=${next.name}`, onclick: () => scrollTo(0, 0) }, next.title)] : []));
   return !isAsking;
 }

@@ -10,6 +10,7 @@ interface Option {
 }
 
 export interface LessonText {
+  /** The paragraphs before the question, including the invariant. */
   setup: string;
   invariant: string | undefined;
   question: string;
@@ -27,7 +28,7 @@ export function read({ parts }: Lesson): LessonText {
     const reply = items(replies).find((item) => item.letter === letter)?.rest ?? '';
     return { letter, text: rest, reply: reply.replace(/^Right\. /, ''), isRight: reply.startsWith('Right. ') };
   });
-  const setup = blocks.filter((block) => !/^(#|\*\*|- \()/.test(block)).join('\n\n');
+  const setup = blocks.filter((block) => !/^(#|\*\*Guess:|- \()/.test(block)).join('\n\n');
   return { setup, invariant: labelled('**Invariant:**'), question: labelled('**Guess:**') ?? '', options, explanation };
 }
 

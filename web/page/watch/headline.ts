@@ -34,17 +34,16 @@ export function headline(run: Run, { lesson, version, experiment, state }: Sessi
     return { question: 'The search finds no counterexample', advice: [run.guided.search.verdict], notes: [] };
   }
   if (run.guided) return guided(run, invariant);
-  const [verdict = '', ...notes] = run.advice;
-  // A single task has no speedup to speak of.
-  const ending = run.scene?.tasks.length === 1 ? verdict.split(': in this run')[0]! : verdict;
+
+  const notes = run.remarks ?? [];
   const isRepeated = invariant && experiment?.verb === 'run' && run.repeated;
   const fault =
     run.fault ??
     (invariant && run.overwritten ? `${plural(run.overwritten, 'finished edit')} overwritten` : undefined) ??
     (isRepeated ? `${plural(run.repeated!, 'call')} spent on a task that another agent also did` : undefined);
-  if (fault) return { question: 'Invariant broken in this run', advice: [fault, ending], notes, verdict: 'broken' };
-  if (invariant && run.completed) return { question: 'Invariant holds in this run', advice: [invariant, ending], notes, verdict: 'holds' };
-  const speedup = lesson && !invariant && /speedup [\d.]+x of at most [\d.]+x/.exec(verdict)?.[0];
-  if (speedup) return { question: ending.split(': in this run')[0]!, advice: [`${speedup} with ${plural(run.agents, 'agent')}`, notes[0] ?? ''], notes: notes.slice(1) };
-  return { question: `Run ${run.replication + 1} of ${state.preset || 'your scenario'}`, advice: [ending], notes };
+  if (fault) return { question: 'Invariant broken in this run', advice: [fault, ...run.advice], notes, verdict: 'broken' };
+  if (invariant && run.completed) return { question: 'Invariant holds in this run', advice: [invariant, ...run.advice], notes, verdict: 'holds' };
+
+  const advice = run.law ? [...run.advice, run.law] : run.advice;
+  return { question: `Run ${run.replication + 1} of ${state.preset || 'your scenario'}`, advice, notes };
 }

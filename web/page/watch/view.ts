@@ -121,7 +121,8 @@ export class WatchView implements View {
   private async ask(search?: Search): Promise<Answer<Run> | undefined> {
     const { state, simulator, experiment } = this.session;
     const choice = { ...state.run, ...toYaml(state.faults), clocks: clocks.checked, find_failure: false, search: search === 'counterexample' };
-    const question = { ask: 'run' as const, ...state, ...choice, time_outs: experiment?.timeOuts };
+    const bounds = { time_outs: experiment?.timeOuts, repeats_command: experiment?.verb === 'explore' };
+    const question = { ask: 'run' as const, ...state, ...choice, ...bounds };
     const failing = search === 'failure' && { find_failure: true, replication: state.run.replication + 1 };
     const run = await simulator.ask<Run>({ ...question, ...failing });
     if (!run?.errors) return run;
@@ -197,8 +198,7 @@ export class WatchView implements View {
   private show(run: Run): void {
     const { state } = this.session;
     const before = this.scene?.end ?? 0;
-    const summary = headline(run, this.session);
-    showSummary({ ...run, ...summary, notes: [...summary.notes, ...(run.remarks ?? [])] });
+    showSummary({ ...run, ...headline(run, this.session) });
     showPicture('timeline', run.timeline ?? null);
     showPicture('diagram', run.diagram);
     this.showMode();
@@ -228,7 +228,8 @@ export class WatchView implements View {
     if (time === undefined && this.player.time < scene.end) this.player.play();
     for (const id of ['undo', 'start-over']) byId<HTMLButtonElement>(id).disabled = events.length === 0;
     const tried = isTried && events.length > 0 ? `Your first ${plural(events.length, 'event')}, played on this version.` : '';
-    const found = search && (search.found && property ? 'This is the shortest counterexample that the search finds.' : `${capitalised(search.verdict)}.`);
+    const verdict = search && `${capitalised(search.verdict)}. ${search.assumed ?? ''}`.trimEnd();
+    const found = search?.found && property ? 'This is the shortest counterexample that the search finds.' : verdict;
     byId('finding').textContent = found ?? tried;
     byId('hint').textContent = next.some(({ verb }) => verb === 'deliver') ? 'Click a message to deliver it. It stays in flight until you do.' : '';
   }
