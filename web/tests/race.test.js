@@ -387,7 +387,7 @@ test('four lessons open on a race, and their other links keep their views', asyn
     await screenshot(page, `race-${lesson}`);
   }
   await page.click('#race-end');
-  assert.match(await text(page, 'race-sentence'), /^A wins on mean response time/);
+  assert.match(await text(page, 'race-sentence'), /^A wins this run on mean response time/);
 
   await page.goto(`${server.address}#view=watch&lesson=stragglers&version=1&guess=c`);
   await page.locator('#stage').waitFor();

@@ -60,7 +60,7 @@ export function verdict({ teams, stream }: Race, histories: History[]): Verdict 
   const sentence =
     times[slower] === Infinity
       ? `${winner} wins: ${loser} ${teams[slower]!.ending === 'stalled' ? 'gets stuck' : 'reaches its limit'} with ${finals[slower]!.done} of ${teams[slower]!.tasks.length} tasks done.`
-      : `${winner} wins${stream ? ' on mean response time' : ' this run'}: ${against}.`;
+      : `${winner} wins this run${stream ? ' on mean response time' : ''}: ${against}.`;
   const reasons = [
     stream ? queueing(teams[slower]!, finals[slower]!, loser) : '',
     losses(finals[slower]!, slower),
