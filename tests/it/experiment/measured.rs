@@ -389,3 +389,16 @@ duckdb.sql("copy (select agents, to_seconds(s) as elapsed from (values (1, 300),
         assert_result(&brooks(&line).within(&folder).run().json()["measured"], 3, 0.0, 0);
     }
 }
+
+#[test]
+fn column_added_to_the_table_of_a_sweep_gets_a_note() {
+    let own = brooks("sweep job.yaml --format csv").within(&folder_with("")).run().done();
+    let added = own.lines().enumerate().map(|(row, line)| match row {
+        0 => format!("{line},humidity\n"),
+        _ => format!("{line},4{row}\n"),
+    });
+
+    assert_eq!(compared(&own, "")["notes"], json!([]));
+    let notes = compared(&added.collect::<String>(), "")["notes"].to_string();
+    assert!(notes.contains("humidity") && !notes.contains("ci95_low"), "{notes}");
+}

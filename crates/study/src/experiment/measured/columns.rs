@@ -70,11 +70,13 @@ pub(super) struct ColumnRoles<'a> {
 }
 
 /// Returns the columns of results if `brooks sweep` wrote the table. Those that match no figure are statistics and
-/// bounds, which need no remark. The axes come before them.
+/// bounds, which need no remark. The axes come before them, and columns that the user has added come after them.
 fn sweep_results(table: &ResultTable) -> &[ResultColumn] {
     let position = |title: &str| table.columns.iter().position(|column| column.title == title);
+    // The tables of earlier releases end before that column.
+    let end = position("extrapolated").map_or(table.columns.len(), |last| last + 1);
     match (position("runs"), position("makespan_s.ci95_low"), position("digest")) {
-        (Some(first), Some(_), Some(_)) => &table.columns[first..],
+        (Some(first), Some(_), Some(_)) if first < end => &table.columns[first..end],
         _ => &[],
     }
 }
