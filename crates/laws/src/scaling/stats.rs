@@ -240,6 +240,7 @@ fn quantiles<const N: usize>(sample: &mut [f64], levels: [f64; N]) -> [f64; N] {
 
     let mut keys: Vec<i64> = sample.iter().map(|value| flip_negative(value.to_bits() as i64)).collect();
     // Each selection moves the smaller keys to the front, where the next one need not look.
+    // statrs would search the whole sample twice for each level, and this runs for every metric of every point.
     let mut skipped = 0;
     levels.map(|q| {
         let position = q * (keys.len() - 1) as f64;
