@@ -1,6 +1,6 @@
 //! Text that brooks writes into YAML reads back as the same text.
 
-use brooks::problem::{is_obeyed, yaml};
+use brooks::problem::{is_obeyed, one_line, yaml};
 use brooks::scenario::{Node, ScenarioFile};
 
 #[test]
@@ -13,9 +13,13 @@ fn quoted_text_reads_back_unchanged() {
     for text in [other_types.as_slice(), &syntax, &unprintable, &printable].concat() {
         for written in [yaml::quoted(text), yaml::scalar(text)] {
             assert!(!written.contains(is_obeyed), "{written:?}");
+            let parsed: String = serde_yaml::from_str(&written).expect("valid YAML");
+            assert_eq!(parsed, text);
+
+            // A scenario keeps every text on one line.
             let (_, list) = ScenarioFile::setting("name", &format!("[{written}]")).expect("valid YAML");
             let items: Vec<_> = list.items().iter().map(Node::text).collect();
-            assert_eq!(items, [Some(text)], "{written}");
+            assert_eq!(items, [Some(one_line(text).as_ref())], "{written}");
         }
     }
 }
