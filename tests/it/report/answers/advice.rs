@@ -1,11 +1,14 @@
 //! The advice rule, and its agreement between commands.
 
+use brooks::experiment::Sweep;
 use brooks::experiment::advice::{AdviceGoal, Candidate, choose};
+use brooks::record::METRICS;
 use brooks::scaling::recalibration::TeamGroup;
 use brooks::scenario::learned_profile::LearnedProfile;
 use tempfile::TempDir;
 
 use crate::support::binary::brooks;
+use crate::support::scenarios::parse;
 
 /// Teams of 1 to 4 agents.
 fn teams() -> [Candidate; 4] {
@@ -51,6 +54,25 @@ fn advice_breaks_tie_for_smaller_team_without_claiming_cheapest() {
     let choice = choose(&teams, &AdviceGoal::default()).expect("eligible teams");
     assert_eq!(choice.team, 2);
     assert!(brooks::report::advice::reason(&AdviceGoal::default(), &choice).contains("it is the smallest team"));
+}
+
+#[test]
+#[expect(clippy::float_cmp, reason = "tokens are whole numbers")]
+fn candidates_without_prices_cost_their_input_plus_output_tokens() {
+    let file = parse("workload: { tasks: [{ id: a }] }");
+    let sweep = Sweep::new(&file, 2).run(&|_| ()).expect("a valid sweep");
+    let mut row = sweep.rows[0].clone();
+    for (metric, summary) in METRICS.iter().zip(&mut row.metrics) {
+        let mean = match metric.name {
+            "input_tokens" => 3_000.0,
+            "output_tokens" => 200.0,
+            "cost" => 0.0,
+            _ => continue,
+        };
+        summary.as_mut().expect("the runs complete").mean = mean;
+    }
+
+    assert_eq!(Candidate::from_points([&row])[0].cost, 3_200.0);
 }
 
 /// Returns the team size and the figures of a headline. Only some screens add the architecture and the speedup.
