@@ -20,7 +20,7 @@ fn sample(name: &str) -> String {
 /// Returns the result of a turn with `own` output tokens, after which the running total is `total`.
 fn result(session: &str, own: u32, total: u32) -> Value {
     json!({
-        "type": "result", "session_id": session, "duration_ms": 5000, "duration_api_ms": total,
+        "type": "result", "subtype": "success", "session_id": session, "duration_ms": 5000, "duration_api_ms": total,
         "total_cost_usd": f64::from(total) * 1e-4, "usage": { "input_tokens": 10 * own, "output_tokens": own },
         "modelUsage": { "claude-x[1m]": { "inputTokens": 10 * total, "outputTokens": total } },
     })

@@ -281,29 +281,29 @@ fn reads_handwritten_csv_of_calls() {
 
 #[test]
 fn applies_user_column_mapping() {
-    let text = "who,t0,t1,what\nx,100,350,7\ny,200,300,8\n";
+    let text = "who,c0,c1,what\nx,100,350,7\ny,200,300,8\n";
     let (traces, reading) = read("table", "t.csv", text.as_bytes());
     let said = reading.problems.to_string();
     assert!(
-        traces.is_empty() && said.contains("\"who\", \"t0\", \"t1\", \"what\"") && said.contains("--columns"),
+        traces.is_empty() && said.contains("\"who\", \"c0\", \"c1\", \"what\"") && said.contains("--columns"),
         "{said}"
     );
-    let map = [("start:ms", "t0"), ("end:ms", "t1"), ("agent", "who"), ("output_tokens", "what"), ("run", "who")];
+    let map = [("start:ms", "c0"), ("end:ms", "c1"), ("agent", "who"), ("output_tokens", "what"), ("run", "who")];
     let (traces, reading) = read_mapped("table", "t.csv", text.as_bytes(), &map);
     assert!(reading.problems.is_empty() && reading.notes.is_empty(), "{} {:?}", reading.problems, reading.notes);
     assert_eq!(traces.len(), 2);
     assert_eq!(traces[0].steps[0].end.as_us(), 250_000);
     assert_eq!((traces[0].header.origin.as_str(), traces[0].steps[0].usage.output), ("start", Some(7)));
     for (map, says) in [
-        (vec![("began", "t0")], "unknown field"),
-        (vec![("start:weeks", "t0")], "unknown field"),
+        (vec![("began", "c0")], "unknown field"),
+        (vec![("start:weeks", "c0")], "unknown field"),
         (vec![("agent:ms", "who")], "unknown field"),
         (vec![("start", "when")], "no row has the key when"),
     ] {
         let (traces, reading) = read_mapped("table", "t.csv", text.as_bytes(), &map);
         assert!(traces.is_empty() && reading.problems.to_string().contains(says), "{}", reading.problems);
     }
-    let (traces, _) = read_mapped("table", "t.csv", text.as_bytes(), &[("start", "t0")]);
+    let (traces, _) = read_mapped("table", "t.csv", text.as_bytes(), &[("start", "c0")]);
     assert_eq!((traces[0].steps.len(), traces[0].quality("end_us")), (2, Some(Quality::Absent)), "arrivals");
 }
 
