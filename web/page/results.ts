@@ -7,7 +7,7 @@ const MORE_STYLE = `
   :host { display: block } h2 { display: none }
   :host > svg:not(.defs) { display: block; margin: auto }
   :host(.chart) > svg { width: 100%; max-height: 32em }
-  :host(#screen-chart) > svg { overflow: visible }
+  :host(#screen-chart) svg { overflow: visible }
   :host(#chart) > svg { width: 100%; max-height: 32em }
   :host(:is(#chart, .chart)) ul.key { justify-content: center; margin: 0; font-size: 0.85em }
   .wide:focus-visible { outline: 2px solid var(--accent) }

@@ -19,11 +19,12 @@ function amount(text: string): number {
   return Number(number) * (UNITS[unit] ?? NaN);
 }
 
-/** Moves the slider of a field to the stop that is nearest to its text. */
+/** Moves the slider of a field to the stop that is nearest to its text, or to the first value of a list. */
 function placeSlider({ name, stops }: Field): void {
   if (!stops) return;
   const slider = byId<HTMLInputElement>(`job-${name}-slider`);
-  const distances = stops.map((stop) => Math.abs(amount(stop) - amount(value(name))));
+  const first = amount(value(name).split(/,|\.\./)[0]!);
+  const distances = stops.map((stop) => Math.abs(amount(stop) - first));
   const nearest = distances.indexOf(Math.min(...distances));
   if (nearest >= 0) slider.value = String(nearest);
   slider.ariaValueText = value(name) || 'empty';
