@@ -154,7 +154,7 @@ struct Call {
     cost: f64,
     is_by_subagent: bool,
     /// True for tokens that only the totals have, in a turn that has other calls.
-    is_side_call: bool,
+    is_only_in_totals: bool,
 }
 
 #[derive(Default)]
@@ -169,7 +169,7 @@ impl Turn {
     /// Adds the tokens of a total that its calls lack, and its cost. `is_included` tells by the model of a call whether
     /// the total includes it.
     fn complete(&mut self, model: &str, total: Spent, is_included: impl Fn(&str) -> bool) {
-        let is_side_call = !self.calls.is_empty();
+        let is_only_in_totals = !self.calls.is_empty();
         let mut calls: Vec<&mut Call> = self.calls.iter_mut().filter(|call| is_included(&call.model)).collect();
         let mut missing = total.tokens.minus(Tokens::sum(calls.iter().map(|call| call.tokens)));
         let lacks_call = missing.input != [0; 3] || (calls.is_empty() && missing.output > 0);
@@ -185,7 +185,13 @@ impl Turn {
             calls_left -= 1;
         }
         if lacks_call {
-            self.calls.push(Call { model: model.to_owned(), tokens: missing, cost, is_side_call, ..Call::default() });
+            self.calls.push(Call {
+                model: model.to_owned(),
+                tokens: missing,
+                cost,
+                is_only_in_totals,
+                ..Call::default()
+            });
         }
     }
 
@@ -201,7 +207,7 @@ impl Turn {
         }
 
         let weight = |call: &Call| f64::from(call.tokens.output.max(1));
-        let timed = self.calls.iter().filter(|call| !call.is_side_call);
+        let timed = self.calls.iter().filter(|call| !call.is_only_in_totals);
         let mut calls_left = timed.clone().count() as u64;
         let mut weight_left: f64 = timed.map(weight).sum();
         let mut api_time_left =
@@ -213,7 +219,7 @@ impl Turn {
             let agent = builder.agent(if call.is_by_subagent { "subagent" } else { "main" });
             let id = format!("call-{number}").into();
             let mut step = TraceStep { id, agent, start: now, usage: call.tokens.usage(), ..TraceStep::default() };
-            if call.is_side_call {
+            if call.is_only_in_totals {
                 step.set_side_call();
             } else {
                 let gap = Time::from_us(other_time_left.as_us() / calls_left);
