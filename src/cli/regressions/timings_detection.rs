@@ -42,6 +42,33 @@ pub(super) fn is_markdown_export(path: &str) -> bool {
         && table_file::read(Path::new(path)).is_ok_and(|file| is_benchmark_export(&file))
 }
 
+/// Returns true for Markdown that only tabulates measurements by team size. Its rows can pass for the tasks of a plan.
+pub(super) fn is_markdown_of_timings(path: &str, flags: &RecordingFlags) -> bool {
+    is_markdown(path)
+        && read_possible_table(path, flags).is_some_and(|file| {
+            tabulates_numbers(&file)
+                && has_only_tables(&String::from_utf8_lossy(&file.bytes))
+                && MeasuredTable::read(&file, &Columns::default()).is_ok()
+        })
+}
+
+/// Returns true for Markdown with a table in which no cell could be the title of a task.
+fn tabulates_numbers(markdown: &SourceFile) -> bool {
+    let text = String::from_utf8_lossy(&markdown.bytes);
+    let mut rows = text.lines().filter(|line| line.trim_start().starts_with('|'));
+    let has_titles = rows.next().is_some();
+    has_titles && !rows.flat_map(|row| row.split('|')).any(starts_with_word)
+}
+
+fn starts_with_word(cell: &str) -> bool {
+    cell.chars().find(|c| c.is_alphanumeric()).is_some_and(char::is_alphabetic)
+}
+
+/// Returns true for Markdown without anything but tables and headings.
+fn has_only_tables(markdown: &str) -> bool {
+    markdown.lines().map(str::trim).all(|line| line.is_empty() || line.starts_with(['|', '#']))
+}
+
 /// Returns true if an input that is not valid as a scenario, a plan or a recording is probably meant as a table of
 /// timings. The table may still have problems.
 pub(super) fn is_table(path: &str, flags: &RecordingFlags) -> bool {
@@ -79,8 +106,7 @@ fn has_no_other_format(file: &SourceFile, failure: &Failure) -> bool {
     let Failure::Problems(problems) = failure else { return false };
     if is_markdown(&file.path) {
         // A plan says what to do, so it has more than tables and headings.
-        let text = String::from_utf8_lossy(&file.bytes);
-        return text.lines().map(str::trim).all(|line| line.is_empty() || line.starts_with(['|', '#']));
+        return has_only_tables(&String::from_utf8_lossy(&file.bytes));
     }
     has_no_plan_format(problems) || is_free_text(&file.path, problems)
 }
@@ -103,10 +129,11 @@ pub(super) fn is_stamped_table(path: &str, flags: &RecordingFlags) -> bool {
 /// Returns a note if a file that was read as a plan or a recording would also make a table of timings. A column of ids
 /// is enough for that.
 pub(super) fn note_on_other_reading(path: &str, flags: &RecordingFlags) -> Option<Note> {
-    if !is_delimited(path) || !flags.to_stored().is_empty() {
+    if !(is_delimited(path) || is_markdown(path)) || !flags.to_stored().is_empty() {
         return None;
     }
-    let file = table_file::read(Path::new(path)).ok().filter(has_team_sizes)?;
+    let may_be_timings = if is_markdown(path) { tabulates_numbers } else { has_team_sizes };
+    let file = table_file::read(Path::new(path)).ok().filter(may_be_timings)?;
     let x = MeasuredTable::read(&file, &Columns::default()).ok()?.measurements.x;
     let text = format!(
         "{path} is not read as a table of timings; if each row is a timed run, record it again with --x {}",
