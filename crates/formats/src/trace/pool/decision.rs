@@ -41,6 +41,13 @@ impl Decision<'_> {
         self.doubt.is_none() && self.fit.is_steady
     }
 
+    /// Returns true if the calls fill their slots evenly once their stamps are read as ends, but the pool does not lead.
+    /// The leading reading then takes those stamps for starts.
+    pub(in crate::trace) fn has_misread_ends(&self) -> bool {
+        let is_even = self.fit.is_full && self.fit.is_steady;
+        self.doubt.is_some() && is_even && matches!(self.corrected_side, Some(StampSide::End))
+    }
+
     /// Returns true if an item has several of the `calls`, but none has several that succeed.
     pub(in crate::trace) fn repeats_only_failures(&self, calls: &[PoolCall]) -> bool {
         let Some(items) = self.items else { return false };

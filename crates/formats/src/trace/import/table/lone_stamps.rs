@@ -94,9 +94,13 @@ pub(super) fn warn_of_ends(source: &MappedTable<'_>, groups: &[Vec<TimedRow>], c
     if !is_side_open(source) || !requests::are_stamped_at_end(groups, are_rounded, source.rules) {
         return;
     }
+    context.tell(ends_warning(source));
+}
+
+pub(super) fn ends_warning(source: &MappedTable<'_>) -> Note {
     let (file, name) = (source.file, source.stamp_column());
     let message = format!("{file}: {name} is read as the start of each call, but fits better as --columns end={name}");
-    context.tell(Note::warning("stamps-fit-as-ends", message).with_key("--columns"));
+    Note::warning("stamps-fit-as-ends", message).with_key("--columns")
 }
 
 /// Judges by the names of the events, or else by the times. The rules of older baselines leave the side open here.

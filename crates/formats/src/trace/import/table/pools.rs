@@ -112,6 +112,10 @@ pub(super) fn store_reading(
     if is_forced {
         warn_of_unused_ids(source.file, &table, &decision, context);
     }
+    // A team's log has been tested for that already.
+    if decision.has_misread_ends() && !has_team_tasks(source) {
+        context.tell(lone_stamps::ends_warning(source));
+    }
     store_decision(source, decision, runs, traces);
 }
 
