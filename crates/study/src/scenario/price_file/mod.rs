@@ -184,7 +184,9 @@ impl PriceFile {
 
     /// Returns the message for a model that the table lacks, with a suggestion if a name is similar.
     pub fn unknown_model(&self, model: &str) -> String {
-        format!("no price for the model {}{}", quoted(model), suggestion(model, self.names()))
+        // People often shorten `claude-opus-4-5` to `opus-4.5`.
+        let full_name = self.find(&format!("claude-{model}")).map_or(model, |found| found.name);
+        format!("no price for the model {}{}", quoted(model), suggestion(full_name, self.names()))
     }
 
     /// Returns a note that names the entry by which a model is billed, if the match is uncertain. That is so if the
