@@ -177,13 +177,16 @@ test('the static figure is folded until its heading is clicked', () => visit('gr
   assert.ok(await figure.isVisible());
 }));
 
-test('the table in the header is not clipped on a laptop', async () => {
+test('the tables of six architectures are not clipped on a laptop', async () => {
   const architectures = 'self_claim,preassigned,lead_dynamic,hierarchical,work_stealing,contract_net';
   sweep('hello', '-a', architectures, '-n', '1,2,3,4,8', ...QUICK, '-o', 'six');
   await visit('six', { viewport: { width: 1280, height: 800 } }, async (page) => {
-    const region = page.locator('header .wide');
-    assert.equal(await region.locator('th').count(), 7);
-    assert.equal(await region.evaluate((node) => node.scrollWidth - node.clientWidth), 0);
+    const laws = page.locator('details', { has: page.locator('summary', { hasText: /^The laws$/ }) });
+    await laws.locator('summary').click();
+    for (const [region, columns] of [[page.locator('header .wide'), 3], [laws.locator('.wide'), 7]]) {
+      assert.equal(await region.locator('th[scope=col]').count(), columns);
+      assert.equal(await region.evaluate((node) => node.scrollWidth - node.clientWidth), 0);
+    }
   });
 });
 
