@@ -392,7 +392,8 @@ duckdb.sql("copy (select agents, to_seconds(s) as elapsed from (values (1, 300),
 
 #[test]
 fn column_added_to_the_table_of_a_sweep_gets_a_note() {
-    let own = brooks("sweep job.yaml --format csv").within(folder_with("")).run().done();
+    let folder = folder_with("");
+    let own = brooks("sweep job.yaml --format csv").within(&folder).run().done();
     let added = own.lines().enumerate().map(|(row, line)| match row {
         0 => format!("{line},humidity\n"),
         _ => format!("{line},4{row}\n"),
