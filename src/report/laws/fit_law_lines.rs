@@ -205,6 +205,14 @@ fn rival(evidence: &LawEvidence<'_>, words: &VerdictWords<'_>) -> Option<LawLine
         return Some(line);
     }
 
+    // The test between the laws hardly weighs the small sizes of rates, so it can overlook a large miss there.
+    if evidence.law == "amdahl"
+        && evidence.largest_miss_factor > FAR_MISS
+        && let Some(line) = close_usl(evidence.study)
+    {
+        return Some(line);
+    }
+
     let differs = is_significant(evidence.nested_test?);
     let (law, text) = match evidence.law {
         "usl" | "saturation" if evidence.level() == ConfidenceLevel::High => ("amdahl", "It fits much worse."),
@@ -235,10 +243,8 @@ fn closest_law(study: &Study, words: &VerdictWords<'_>) -> Option<LawLine> {
     if !matches!(study.verdict, Verdict::NoRegime(NoRegime::Irregular { .. })) {
         return None;
     }
-    if let Some(miss) = miss_of_close_usl(study) {
-        let within = at_most(miss.factor - 1.0);
-        let why = format!("It fits every size within {within}, but is named only for a curve that clearly peaks.");
-        return Some((GUNTHER, vec![why, "--law usl gives its parameters.".to_owned()]));
+    if let Some(line) = close_usl(study) {
+        return Some(line);
     }
 
     let fit = &study.best()?.fit;
@@ -247,6 +253,13 @@ fn closest_law(study: &Study, words: &VerdictWords<'_>) -> Option<LawLine> {
     let factor = number::significant(miss.factor);
     let size = words.size_in_words(miss.n as u64);
     Some((label(fit.law.name), vec![format!("It fits best, but is off by a factor of {factor} at {size}.")]))
+}
+
+/// Says that Gunther's law is close to the curve, although it is not the verdict.
+fn close_usl(study: &Study) -> Option<LawLine> {
+    let within = at_most(miss_of_close_usl(study)?.factor - 1.0);
+    let why = format!("It fits every size within {within}, but is named only for a curve that clearly peaks.");
+    Some((GUNTHER, vec![why, "--law usl gives its parameters.".to_owned()]))
 }
 
 /// Returns the largest miss of Gunther's law, if that law is close to a curve without a peak.

@@ -154,9 +154,12 @@ fn fit_of_a_table_says_that_it_counts_a_lead() {
 fn fit_does_not_deny_that_gunther_s_law_is_close() {
     let table = "concurrency,throughput\n1,955\n5,4316\n10,7868\n15,9645\n20,10799\n25,12075\n30,12118\n";
     let folder = project(&[("rates.csv", table)]);
-    let text = brooks("fit rates.csv --resamples 0").within(&folder).run().done();
-    assert!(text.contains("follow no law") && text.contains("Gunther's law  It fits every size within"), "{text}");
-    assert!(!text.contains("It fits best"), "{text}");
+    // By default, these rates get the verdict that they would get as times.
+    for (option, verdict) in [("", "may follow Amdahl's law"), (" --error same", "follow no law")] {
+        let text = brooks(&format!("fit rates.csv --resamples 0{option}")).within(&folder).run().done();
+        assert!(text.contains(verdict) && text.contains("Gunther's law  It fits every size within 5 %"), "{text}");
+        assert!(!text.contains("It fits best") && !text.contains("fits no better"), "{text}");
+    }
 }
 
 #[test]
