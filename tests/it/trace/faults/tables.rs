@@ -126,12 +126,13 @@ fn fit_picks_the_mean_time_and_the_team_size_among_similar_columns() {
         "agents,max time,median time,mean time\n1,120,90,100\n2,66,54,55\n4,39,30,32.5\n8,25,21,21.2\n",
         "n,threads,time\n5000,1,100\n5000,2,55\n5000,4,32.5\n5000,8,21.2\n",
         "n,cores,time\n1,16,100\n2,16,55\n4,16,32.5\n8,16,21.2\n",
+        "cores,n,mean_time\n1,3,100\n2,5,55\n4,5,32.5\n8,4,21.2\n",
     ] {
         let (verdict, note) = fitted(table, "");
         assert_eq!((&verdict, note), (&plain, String::new()), "{table}");
     }
-    // `n` is the number of runs.
-    let (same, note) = fitted("cores,n,mean_time\n1,3,100\n2,5,55\n4,5,32.5\n8,4,21.2\n", "");
+    // Without a mean beside it, `n` may be the number of runs or the team size.
+    let (same, note) = fitted("cores,n,time\n1,3,100\n2,5,55\n4,5,32.5\n8,4,21.2\n", "");
     assert_eq!(same, plain);
     assert!(note.contains("cores is taken as the team size, not n; --x NAME"), "{note}");
     let (_, note) = fitted("n,time,elapsed\n1,100,9\n2,55,8\n4,32.5,7\n", "");
