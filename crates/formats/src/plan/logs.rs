@@ -2,10 +2,12 @@
 
 use crate::plan::draft::problem;
 use crate::plan::input::PlanInput;
-use crate::plan::tree::Tree;
+use crate::plan::tree::{Tree, TreeField};
 use crate::plan::{fields, task_table};
-use crate::problem::Problems;
-use crate::table::RowSubject;
+use crate::problem::{Problems, TimeUnit};
+use crate::table::column_vocabulary::{self, ColumnRole, NameScope};
+use crate::table::name_words::words;
+use crate::table::{RowSubject, units};
 
 const NOT_A_PLAN: &str = "not a plan: the rows look like recorded";
 /// The number of records whose keys are examined.
@@ -40,7 +42,8 @@ pub(super) fn refuse(input: &PlanInput<'_>) -> Result<(), Problems> {
     for record in records {
         add_columns(record, "", MAX_DEPTH, &mut columns);
     }
-    let (row_kind, column) = match RowSubject::of(&columns).or_else(|| calls_by_timestamps(records)) {
+    let by_times = || calls_by_timestamps(records).or_else(|| calls_of_named_tasks(records));
+    let (row_kind, column) = match RowSubject::of(&columns).or_else(by_times) {
         None => return Ok(()),
         Some(RowSubject::Calls(column)) => ("calls", column),
         Some(RowSubject::Traces(column)) => ("traces", column),
@@ -80,6 +83,45 @@ fn calls_by_timestamps(records: &[Tree]) -> Option<RowSubject> {
     let is_unlike_schedule = (are_nameless && !starts_with_date) || has_precise_start;
     let is_log = have_all_ended && !have_titles && is_unlike_schedule;
     is_log.then(|| RowSubject::Calls(start.name.clone()))
+}
+
+/// Recognises calls whose only text is the name of their task. They have all ended, and have a precise start. Their
+/// times may have any name that the reader of calls knows.
+fn calls_of_named_tasks(records: &[Tree]) -> Option<RowSubject> {
+    let describes_work = |key: &str| key != "task" && fields::TITLE.contains(&key);
+    if records.iter().flat_map(Tree::fields).any(|field| describes_work(&field.key)) {
+        return None;
+    }
+
+    let is_end = |field: &TreeField| has_role(field, ColumnRole::End) || has_role(field, ColumnRole::Duration);
+    let has_ended = |record: &Tree| record.fields().iter().any(|field| is_end(field) && is_time(field.value.text()));
+    if !records.iter().all(has_ended) {
+        return None;
+    }
+
+    let start = records.iter().flat_map(Tree::fields).find(|field| is_precise_start(field))?;
+    Some(RowSubject::Calls(start.name.clone()))
+}
+
+/// Returns true if a table of calls would give the field this role. Its name may end with a unit of time.
+fn has_role(field: &TreeField, role: ColumnRole) -> bool {
+    let names = column_vocabulary::names(role, NameScope::CallTable);
+    names.iter().any(|name| field.key == *name || units::after_stem(&field.key, name).is_some())
+}
+
+/// Tells a time from a word, since a column such as `completed` can hold either.
+fn is_time(text: &str) -> bool {
+    text.starts_with(|c: char| c.is_ascii_digit())
+}
+
+/// Returns true for a start that counts seconds or less, or is a precise time stamp.
+fn is_precise_start(field: &TreeField) -> bool {
+    // Trackers also record when a task was created.
+    if field.key == "createdat" || !has_role(field, ColumnRole::Start) {
+        return false;
+    }
+    let unit = units::stated_in(&words(&field.name));
+    unit.is_some_and(|unit| unit <= TimeUnit::Second) || is_precise(field.value.text())
 }
 
 /// Returns true for a Unix timestamp, and for a time of day whose seconds are not `00`.
