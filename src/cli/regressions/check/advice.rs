@@ -208,9 +208,12 @@ fn advise_if_undecided(job: &CheckJob, stored: &StoredBaseline, result: &mut Che
     let strict = false;
     let is_inconclusive = result.of_baseline(strict) == Overall::Inconclusive;
     if is_inconclusive && let Some(steps) = &job.steps {
+        let was_one_request = stored.details.run.is_none() && stored.details.requests.len() <= 1;
         let advice = if result.has_unjudged_settings && steps.overall() == Overall::Pass {
             "the effect of the scenario's change cannot be told from that of the new recording; change one at a time"
                 .to_owned()
+        } else if was_one_request && job.now.details.run.is_some() {
+            format!("a new baseline lets a check compare the tasks of this log: {}", job.record_command(None))
         } else {
             job.now.advice_on_request_ids().unwrap_or_else(|| findings::advice(steps))
         };
