@@ -126,9 +126,23 @@ pub(crate) fn advised(answer: &SweepAnswer<'_>) -> Value {
 /// key `rows`.
 pub(crate) fn advised_teams(answer: &SweepAnswer<'_>, sweep_row: &dyn Fn(usize) -> Option<usize>) -> Value {
     let findings = answer.findings();
-    let simulated = findings.decision.advised.iter().map(|row| advised_team(answer, row, sweep_row));
+    let unrivalled = unrivalled_rows(answer);
+    let rows = findings.decision.advised.iter().chain(&unrivalled);
+    let simulated = rows.map(|row| advised_team(answer, row, sweep_row));
     let measured = findings.added_advice(answer.sweep()).into_iter().map(|(_, team)| added_team(answer.sweep(), team));
     simulated.chain(measured).collect()
+}
+
+/// Returns the rows of a table with conflicts that is swept at one size. The JSON of a pool lists such rows as advised,
+/// and the same script has to read both.
+fn unrivalled_rows(answer: &SweepAnswer<'_>) -> Vec<AdvisedRow> {
+    let findings = answer.findings();
+    let is_table = findings.rates().is_some_and(|rates| rates.job.is_table());
+    if !is_table || !findings.decision.advised.is_empty() {
+        return Vec::new();
+    }
+    let contests = findings.decision.by_settings.iter().filter(|(rows, _)| rows.len() == 1);
+    contests.filter_map(|(_, row)| Some(AdvisedRow { row: (*row)?, ties: Vec::new(), is_settled: true })).collect()
 }
 
 /// Returns one advised team, with the rows of the other teams that tie with it.

@@ -473,7 +473,12 @@ fn design_row(
         if let Some(rates) = contender.file.rates()
             && let Some(trace) = &rates.trace
         {
-            return row.with_recorded_session(trace, rates.job.seconds, rates.job.cost);
+            let mut row = row.with_recorded_session(trace, rates.job.seconds, rates.job.cost);
+            if rates.job.is_table() {
+                // As in a pool, the whole job counts as one answered request.
+                row.success = Some(1.0);
+            }
+            return row;
         }
         if let Some(session) = contender.session
             && let Some(reproduction) = session.reproduction

@@ -110,12 +110,11 @@ fn validate_learned_policy(
     traces: &TraceArgs,
 ) -> CommandResult {
     let simple = profile_file.and_then(ProfileFile::simple);
-    if simple.is_some() && (holdout.is_some() || args.update_profile.is_some()) {
-        let message = "--holdout and --update-profile need a learned policy; calibrate with --method resampled";
-        return Err(Failure::Usage(message.to_owned()));
+    if simple.is_some() && holdout.is_some() {
+        console.note("--holdout tests a learned policy, not the rates in this profile; leave it out to test those");
     }
     let profile = if simple.is_some() { None } else { profile_file.map(ProfileFile::parse).transpose()? };
-    if args.update_profile.is_some() && profile.is_none() {
+    if args.update_profile.is_some() && profile_file.is_none() {
         return Err(Failure::Usage("--update-profile: expected a profile among the inputs".to_owned()));
     }
 
@@ -212,10 +211,14 @@ fn update_profile(
         return Err(Failure::Usage(message));
     }
 
-    let mut profile = file.parse()?;
-    profile.set_accuracy(accuracy);
-    let (name, origin) = title(&file.path.to_string_lossy(), &file.bytes);
-    let text = profile.to_yaml(&name, &origin);
+    let text = if file.simple().is_some() {
+        simple_profile::with_errors(&String::from_utf8_lossy(&file.bytes), &accuracy)
+    } else {
+        let mut profile = file.parse()?;
+        profile.set_accuracy(accuracy);
+        let (name, origin) = title(&file.path.to_string_lossy(), &file.bytes);
+        profile.to_yaml(&name, &origin)
+    };
     // Fail if the profile has become too large for a scenario to read.
     calibrate::fits(into, &text)?;
     regular_file::allow_update(file.path);

@@ -3,11 +3,15 @@
 use serde_json::{Value, json};
 
 use crate::prediction::validation::CellScenario;
-use crate::problem::Problems;
+use crate::problem::{Problems, listed, one_line};
 use crate::scenario::ScenarioFile;
 use crate::scenario::learned_profile::Condition;
 use crate::scenario::library::Files;
 use crate::simulation::Scenario;
+use crate::team::Accuracy;
+
+/// The start of a comment that holds measured errors.
+const ERRORS_COMMENT: &str = "# Validated on ";
 
 pub(super) struct SimpleProfile {
     name: String,
@@ -33,4 +37,25 @@ impl SimpleProfile {
         job["team"] = json!({ "agents": agents, "profile": self.name });
         ScenarioFile::parse("validate", job.to_string().as_bytes(), &self.files)?.scenario()
     }
+}
+
+/// Returns the text of a profile with comments on its measured errors, which replace any earlier ones. Only a learned
+/// policy has a key for them.
+pub(super) fn with_errors(profile: &str, errors: &[Accuracy]) -> String {
+    let kept = profile.lines().filter(|line| !line.starts_with(ERRORS_COMMENT));
+    let mut lines: Vec<String> = kept.map(str::to_owned).collect();
+    lines.extend(errors.iter().filter_map(describe_errors));
+    lines.join("\n") + "\n"
+}
+
+fn describe_errors(accuracy: &Accuracy) -> Option<String> {
+    let describe = |(figure, label)| Some(format!("{} % in {label}", accuracy.figure(figure)?));
+    let figures = [("makespan", "time"), ("speedup", "speedup"), ("tokens", "tokens")];
+    let errors: Vec<String> = figures.into_iter().filter_map(describe).collect();
+    if errors.is_empty() {
+        return None;
+    }
+
+    let runs = format!("{} ({})", accuracy.against, accuracy.architecture);
+    Some(format!("{ERRORS_COMMENT}{}: the error is {}.", one_line(&runs), listed(&errors)))
 }

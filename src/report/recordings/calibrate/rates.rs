@@ -117,6 +117,10 @@ impl Report for RatesReport<'_> {
         document["models"][0]["completed"] = self.logs.len().into();
         document["models"][0]["envelope"] = self.envelope();
         document["rates"] = data::to_json(self.job, self.agents);
+        if self.job.is_table() {
+            document["requests"] = self.agents.tasks.into();
+            document["log"]["calls_per_task"] = (self.agents.attempts as f64 / self.agents.tasks as f64).into();
+        }
         document
     }
 
