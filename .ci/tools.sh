@@ -110,9 +110,9 @@ install_package() {
     pip install --quiet --disable-pip-version-check --force-reinstall --no-deps "$scratch"/brooks-*.whl
 }
 
-# probe_front_end NAME OPTION.. runs the probe of benches/accuracy/matrix that compares a front end with the command.
+# probe_front_end NAME OPTION.. runs the probe of tests/accuracy/matrix that compares a front end with the command.
 probe_front_end() {
-    python3 "$BROOKS_ROOT/benches/accuracy/matrix/score" "$BROOKS_BIN" --cpu-limit 60 --cases 10 --probe "$@" |
+    python3 "$BROOKS_ROOT/tests/accuracy/matrix/score" "$BROOKS_BIN" --cpu-limit 60 --cases 10 --probe "$@" |
         tee "$scratch/probe"
     grep -q '^0 of [1-9][0-9]* checks fail' "$scratch/probe" || fail "the probe $1 failed"
 }

@@ -3,7 +3,7 @@ name: bench
 question: how fast is brooks itself?
 about: >
   20 tasks on a lattice. An attempt is one call and one tool run, and one attempt in seven is wrong. Reference: without
-  rounds n = 4 takes 143.04 s and 23.53 attempts, n = 16 138.45 s; docs/speed.md compares engines on this workload.
+  rounds n = 4 takes 143.04 s and 23.53 attempts, n = 16 138.45 s; docs/reference/speed.md compares engines on this workload.
 workload:
   lattice: { tasks: 20, width: 5, size: 100 tokens }
 team:

@@ -1,4 +1,4 @@
-// Redraws the screenshots of the README in docs/pictures: `node screenshot.js [explorer] [playground]`.
+// Redraws the screenshots of the README: `node screenshot.js [explorer] [playground]`.
 // The explorer needs the CLI, and the playground needs its build.
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
@@ -61,7 +61,8 @@ if (unknown) throw new Error(`no picture is called ${unknown}; expected ${Object
 const browser = await launch();
 try {
   for (const name of names) {
-    const path = fileURLToPath(new URL(`../docs/pictures/${name}.png`, import.meta.url));
+    const part = name === 'playground' ? 'lessons' : 'guide';
+    const path = fileURLToPath(new URL(`../docs/${part}/pictures/${name}.png`, import.meta.url));
     await PICTURES[name](browser, path);
     console.log(`wrote ${path}`);
   }

@@ -40,7 +40,7 @@ jobs:
       - run: rustup target add wasm32-unknown-unknown && rustup component add rust-src
       - run: web/build --small
       - uses: mamba-org/setup-micromamba@v3
-      - run: .ci/book && install -D web/dist/brooks.html target/book/playground/index.html
+      - run: .ci/book && install -D web/dist/brooks.html target/book/lessons/playground/index.html
       - uses: actions/upload-pages-artifact@v5
         with:
           path: target/book

@@ -13,7 +13,7 @@ ROOT = Path(os.environ.get("BROOKS_ROOT", Path(__file__).parents[2]))
 pytestmark = pytest.mark.filterwarnings("ignore::UserWarning")
 
 
-@pytest.mark.parametrize("name", ["traces/research.steps.jsonl", "traces/merges.csv", "docs/book/session"])
+@pytest.mark.parametrize("name", ["traces/research.steps.jsonl", "traces/merges.csv", "docs/annex/session"])
 def test_advice_and_summary_equal_those_of_the_command(command, name):
     printed = json.loads(command("sweep", ROOT / name, "-n", "1,2,8", "-r", 5, "--format", "json").stdout)
     document = brooks.advise(ROOT / name, agents=[1, 2, 8], reps=5)

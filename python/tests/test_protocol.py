@@ -171,6 +171,6 @@ def test_rejects_misuse():
 
 def test_tutorial_runs(capsys):
     root = Path(os.environ.get("BROOKS_ROOT", Path(__file__).parents[2]))
-    page = (root / "docs/book/write-an-architecture.md").read_text()
+    page = (root / "docs/how-to/write-an-architecture.md").read_text()
     exec(page.split("```python\n")[1].split("```")[0], {})  # noqa: S102
     assert "it is lost" in capsys.readouterr().out

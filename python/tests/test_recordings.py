@@ -13,7 +13,7 @@ ROOT = Path(os.environ.get("BROOKS_ROOT", Path(__file__).parents[2]))
 
 
 @pytest.mark.filterwarnings("ignore::UserWarning")
-@pytest.mark.parametrize("name", ["traces/research.steps.jsonl", "docs/book/session", "scenarios/plans/web-shop.md"])
+@pytest.mark.parametrize("name", ["traces/research.steps.jsonl", "docs/annex/session", "scenarios/plans/web-shop.md"])
 def test_sweep_equals_that_of_the_command(command, name):
     printed = json.loads(command("sweep", ROOT / name, "-n", "1,2", "-r", 5, "--format", "json").stdout)
     frame = brooks.sweep(ROOT / name, agents=[1, 2], reps=5).to_pandas()
@@ -22,7 +22,7 @@ def test_sweep_equals_that_of_the_command(command, name):
 
 
 def test_recording_has_notes_and_survives_pickling(tmp_path):
-    shutil.copytree(ROOT / "docs/book/session", tmp_path / "session")
+    shutil.copytree(ROOT / "docs/annex/session", tmp_path / "session")
     loaded = brooks.load(tmp_path / "session")
     assert any("the recorded work took" in note["text"] for note in brooks.simulate(loaded)["notes"])
     pickled = pickle.dumps(loaded)

@@ -1,4 +1,4 @@
-# Prices per million tokens, in US dollars: an example to copy if the built-in list prices are not yours (docs/prices.md).
+# Prices per million tokens, in US dollars: an example to copy if the built-in list prices are not yours (docs/reference/prices.md).
 #   brooks replay SESSION --prices prices.yaml
 #   prices: { file: prices.yaml, model: claude-sonnet-5 }      in a scenario or a profile
 about: platform.claude.com/docs/en/models, and for gpt-5 nicolalazzari.ai/articles/openai-api-pricing-explained-2026

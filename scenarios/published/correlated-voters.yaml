@@ -1,4 +1,4 @@
-# Source:    L. Kish, "Survey Sampling", 1965 (effective number of voters); closed forms in docs/mechanisms/agreement.md.
+# Source:    L. Kish, "Survey Sampling", 1965 (effective number of voters); closed forms in docs/model/agreement.md.
 # Given:     nine voters with accuracy .7, and a pairwise correlation of their errors of .391: they count for 2.18 voters.
 # Assumed:   the origin of the correlation, which the pairwise correlation does not determine.
 # Kind:      exact: no free parameter.

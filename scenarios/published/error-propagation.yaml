@@ -1,4 +1,4 @@
-# Source:    recurrence r(i) = (1 - e) (1 - p + p r(i - 1)) for a chain; see docs/mechanisms/quality.md.
+# Source:    recurrence r(i) = (1 - e) (1 - p + p r(i - 1)) for a chain; see docs/model/quality.md.
 # Given:     a chain of 20 tasks, and 30 % errors that nobody notices.
 # Assumed:   a wrong output spreads to the next task with the same probability everywhere.
 # Kind:      exact: no free parameter.

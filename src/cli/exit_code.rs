@@ -1,4 +1,4 @@
-//! Exit codes, listed in docs/library.md.
+//! Exit codes, listed in docs/how-to/library.md.
 
 use crate::cli::terminal::console::Failure;
 

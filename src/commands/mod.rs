@@ -1,7 +1,7 @@
 //! The entry points that the command line, Python and the playground share, so that they give the same answers.
 //!
 //! A caller opens an input as a `Job`, applies the user's `Changes` to it, and gets an `Answer` that can be printed in
-//! any format. This module does no I/O. "L11" is its layer in `docs/ARCHITECTURE.md`.
+//! any format. This module does no I/O. "L11" is its layer in `docs/reference/ARCHITECTURE.md`.
 
 pub(crate) mod accepted;
 mod advised_team;

@@ -64,7 +64,7 @@ LONG_CHAT_ATTRIBUTES = 300
 
 def listed_packages(title: str) -> list[str]:
     """Returns what the table of the tutorial says to install."""
-    lines = (ROOT / "docs/book/workflow.md").read_text().splitlines()
+    lines = (ROOT / "docs/annex/workflow.md").read_text().splitlines()
     (row,) = (line for line in lines if line.startswith(f"| {title}"))
     return re.findall(r"`([^`]+)`", row.split("|")[2])
 

@@ -235,7 +235,7 @@ LINKED = (
 )
 # Each release takes these recordings from the fixtures of the first release that had them.
 RECORDINGS = [
-    Path(__file__).with_name("83d8e53d") / name
+    Path(__file__).with_name("0.11.0") / name
     for name in ["hyperfine.json", "workers.csv", "workers-refused.csv", "workers-queued.csv"]
 ]
 FLAGS = "--tasks 12 --serial 25% --latency 30s --error-rate 0.1"
@@ -541,9 +541,9 @@ def main() -> None:
     (folder / "curves.csv").write_text(CURVES)
     (folder / "plan.md").write_text(PLAN)
     (folder / "times.csv").write_text("agents,time\n1,100\n2,56\n3,43\n4,36\n6,33\n8,34\n12,40\n16,49\n")
-    shutil.copytree(Path(sys.argv[2]) / "docs/book/runs", folder, dirs_exist_ok=True)
-    shutil.copytree(Path(sys.argv[2]) / "docs/book/session", folder / "session")
-    shutil.copy(Path(sys.argv[2]) / "docs/book/examples/answers.csv", folder)
+    shutil.copytree(Path(sys.argv[2]) / "docs/annex/runs", folder, dirs_exist_ok=True)
+    shutil.copytree(Path(sys.argv[2]) / "docs/annex/session", folder / "session")
+    shutil.copy(Path(sys.argv[2]) / "docs/annex/examples/answers.csv", folder)
     shutil.copy(Path(sys.argv[2]) / "traces/support.steps.jsonl.zst", folder)
     spans = Path(sys.argv[2]) / "tests/workflows/agent-framework-graph.otlp.jsonl.gz"
     shutil.copy(spans, folder / "spans.otlp.jsonl.gz")

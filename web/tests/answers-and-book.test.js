@@ -108,10 +108,10 @@ test('every page of an answer has one chart, sends nothing, and is accessible', 
 });
 
 test('the chapters of the built book open from disk', { skip: !existsSync(book) && 'the book is not built' }, async () => {
-  const lessons = readdirSync(join(book, 'book/lessons')).filter((name) => name.endsWith('.html'));
+  const lessons = readdirSync(join(book, 'lessons')).filter((name) => name.endsWith('.html'));
   assert.ok(lessons.length > 20);
-  for (const name of ['../index.html', ...lessons]) {
-    const { page, faults } = await visit(join(book, 'book/lessons', name), 'light');
+  for (const name of ['../guide/README.html', ...lessons]) {
+    const { page, faults } = await visit(join(book, 'lessons', name), 'light');
     assert.ok((await page.locator('main h1').first().textContent()).length > 3, name);
     const missing = await page.evaluate(() => [...document.images].filter((image) => image.complete && !image.naturalWidth).length);
     assert.deepEqual([...faults, missing], [0], name);

@@ -20,7 +20,7 @@ let browser;
 before(async () => {
   writeFileSync(join(cwd, 'my plan.md'), PLAN);
   writeFileSync(join(cwd, 'cycle.csv'), 'id,depends_on\na,b\nb,a\n');
-  cpSync(new URL('../../docs/book/session', import.meta.url), join(cwd, 'session'), { recursive: true });
+  cpSync(new URL('../../docs/annex/session', import.meta.url), join(cwd, 'session'), { recursive: true });
   cpSync(new URL('../../traces/research.steps.jsonl', import.meta.url), join(cwd, 'research.steps.jsonl'));
   [server, browser] = await Promise.all([serve(), launch()]);
 });
@@ -122,7 +122,7 @@ test('the trace of a workflow gets the advice of the CLI', async () => {
 });
 
 test('a dropped pool leads with its times and its table', async () => {
-  cpSync(new URL('../../tests/releases/c37c1a2e/workers.csv', import.meta.url), join(cwd, 'workers.csv'));
+  cpSync(new URL('../../tests/releases/0.12.0/workers.csv', import.meta.url), join(cwd, 'workers.csv'));
   const { page, faults } = await open(browser, `${server.address}#view=forecast`);
   await drop(page, 'workers.csv');
   assert.equal(await text(page, 'command'), 'brooks sweep workers.csv');

@@ -8,9 +8,9 @@ import { after, before, test } from 'node:test';
 import { binary, finished, launch, open, repeat, screenshot, serve, text, visit } from './browser.js';
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
-const BOOK = new URL('../../docs/book/lessons/', import.meta.url);
+const BOOK = new URL('../../docs/lessons/', import.meta.url);
 /** The name and the page of each lesson. A test of the manual keeps their transcripts equal to those of `brooks lesson`. */
-const LESSONS = readdirSync(BOOK).filter((file) => file.endsWith('.md')).map((file) => [file.slice(0, -3), readFileSync(new URL(file, BOOK), 'utf8')]);
+const LESSONS = readdirSync(BOOK).filter((file) => file.endsWith('.md') && file !== 'exercise-answers.md').map((file) => [file.slice(0, -3), readFileSync(new URL(file, BOOK), 'utf8')]);
 let server;
 let browser;
 
@@ -128,7 +128,7 @@ test('consensus: "Show me" plays the shortest counterexample of `explore`', asyn
   const { page, faults } = await open(browser, `${server.address}#lesson=consensus`);
   await click(page, '#guess-b');
   await click(page, '#show-me');
-  const lesson = readFileSync(new URL('../../docs/book/lessons/consensus.md', import.meta.url), 'utf8');
+  const lesson = readFileSync(new URL('../../docs/lessons/consensus.md', import.meta.url), 'utf8');
   const shortest = Number(/disagreement after (\d+) events/.exec(lesson)[1]);
   await assertReproduced(page, /agent \d decided on value \d, but agent \d on value \d/, shortest);
   await page.click('#back');

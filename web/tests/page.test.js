@@ -113,7 +113,7 @@ test('the copied command gives the same digests natively', async () => {
 });
 
 test('a link of 0.12.0 opens the rows that it had', async () => {
-  const { link, digests } = JSON.parse(readFileSync(new URL('../../tests/releases/c37c1a2e/playground.json', import.meta.url)));
+  const { link, digests } = JSON.parse(readFileSync(new URL('../../tests/releases/0.12.0/playground.json', import.meta.url)));
   const { page, faults } = await open(browser, server.address + link);
   assert.deepEqual(await page.locator('#points tbody td:last-child').allTextContents(), digests);
   assert.deepEqual(faults, []);

@@ -18,7 +18,7 @@ pub struct TraceArgs {
     /// Skip invalid runs and report how many were skipped
     #[arg(long)]
     pub skip_bad: bool,
-    /// Where a log has its fields, or a file that says so: start=ts,input_tokens=usage.in (docs/calls.md)
+    /// Where a log has its fields, or a file that says so: start=ts,input_tokens=usage.in (docs/how-to/calls.md)
     #[arg(long, value_name = "FIELD=COLUMN,..")]
     pub columns: Option<String>,
     /// Decimal separator of the numbers in a table [default: inferred]
@@ -44,7 +44,7 @@ pub struct ImportArgs {
     /// Skip invalid runs and report how many were skipped
     #[arg(long)]
     pub skip_bad: bool,
-    /// Where a log has its fields, or a file that says so: start=ts,input_tokens=usage.in (docs/calls.md)
+    /// Where a log has its fields, or a file that says so: start=ts,input_tokens=usage.in (docs/how-to/calls.md)
     #[arg(long, value_name = "FIELD=COLUMN,..")]
     pub columns: Option<String>,
     /// Decimal separator of the numbers in a table [default: inferred]
@@ -161,7 +161,7 @@ pub struct ValidateArgs {
     /// Skip invalid runs and report how many were skipped
     #[arg(long)]
     pub skip_bad: bool,
-    /// Where a log has its fields, or a file that says so: start=ts,input_tokens=usage.in (docs/calls.md)
+    /// Where a log has its fields, or a file that says so: start=ts,input_tokens=usage.in (docs/how-to/calls.md)
     #[arg(long, value_name = "FIELD=COLUMN,..")]
     pub columns: Option<String>,
 }
@@ -229,7 +229,7 @@ pub struct AnomaliesArgs {
     /// Skip invalid runs and report how many were skipped
     #[arg(long)]
     pub skip_bad: bool,
-    /// Where a log has its fields, or a file that says so: start=ts,input_tokens=usage.in (docs/calls.md)
+    /// Where a log has its fields, or a file that says so: start=ts,input_tokens=usage.in (docs/how-to/calls.md)
     #[arg(long, value_name = "FIELD=COLUMN,..")]
     pub columns: Option<String>,
 }

@@ -30,7 +30,7 @@ pub(in crate::cli) struct RecordingFlags {
     /// Skip the invalid runs of a recording, and report how many were skipped
     #[arg(long)]
     skip_bad: bool,
-    /// Where a log has its fields, or a file that says so: `start=ts,input_tokens=usage.in` (docs/calls.md)
+    /// Where a log has its fields, or a file that says so: `start=ts,input_tokens=usage.in` (docs/how-to/calls.md)
     #[arg(long, value_name = "FIELD=COLUMN,..")]
     pub(in crate::cli) columns: Option<String>,
     /// Decimal separator of the numbers in a table [default: inferred]

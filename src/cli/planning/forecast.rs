@@ -40,7 +40,7 @@ pub(in crate::cli) struct ForecastArgs {
     /// Learn task size, speed and token use from these agent logs (files or folders)
     #[arg(long, value_name = "PATH", num_args = 1..)]
     sessions: Vec<PathBuf>,
-    /// Where the logs of --sessions have their fields, or a file that says so (docs/calls.md)
+    /// Where the logs of --sessions have their fields, or a file that says so (docs/how-to/calls.md)
     #[arg(long, value_name = "FIELD=COLUMN,..", requires = "sessions")]
     columns: Option<String>,
     /// Size tasks from earlier ones: a table with the columns id, time and optionally finished

@@ -1,6 +1,6 @@
 //! The lessons of the book, for the terminal and the playground.
 //!
-//! Each lesson is a Markdown page in docs/book/lessons, which is compiled into the program. Its title, its commands and
+//! Each lesson is a Markdown page in docs/lessons, which is compiled into the program. Its title, its commands and
 //! its settings are all read from that page.
 
 use unicode_width::UnicodeWidthStr;
@@ -8,7 +8,7 @@ use unicode_width::UnicodeWidthStr;
 /// The width of a lesson in a terminal.
 const COLUMNS: usize = 80;
 /// A table whose rows hold the names of lessons and the answer to their exercises.
-const ANSWERS: &str = include_str!("../../../docs/book/exercise-answers.md");
+const ANSWERS: &str = include_str!("../../../docs/lessons/exercise-answers.md");
 
 /// A lesson: a question, a guess, and the runs that answer it.
 #[derive(Clone, Copy, Debug)]
@@ -24,7 +24,7 @@ macro_rules! lessons {
         &[$(Lesson {
             name: $name,
             aliases: &[$($alias),*],
-            markdown: include_str!(concat!("../../../docs/book/lessons/", $name, ".md")),
+            markdown: include_str!(concat!("../../../docs/lessons/", $name, ".md")),
         }),*]
     };
 }

@@ -21,7 +21,7 @@ use crate::team::{Accuracy, Envelope};
 
 /// Advice for a user who has recorded only single agents.
 const SINGLE_AGENT_ADVICE: &str = "runs of single agents say little about teams; add runs of two or three agents and \
-    calibrate with --agents 1..3 (docs/accuracy-annex.md has the measured errors)";
+    calibrate with --agents 1..3 (docs/annex/accuracy.md has the measured errors)";
 
 /// A learned profile, and the file that it was written to.
 #[derive(Clone, Debug)]

@@ -11,11 +11,11 @@ use crate::report::sweeps::sweep_answer::SweepAnswer;
 
 const WHAT_WOULD_TELL: &str =
     "Recordings of the job at other team sizes can tell: pass their folder to brooks analyze or brooks fit.";
-/// What the paper's runs say about the curve of a team with listed, assigned tasks. See docs/accuracy.md.
+/// What the paper's runs say about the curve of a team with listed, assigned tasks. See docs/model/accuracy.md.
 pub(super) const CURVE_EVIDENCE: &str = "On the paper's runs of up to five agents, such curves were about as far off as assuming no change, and always \
      taking five agents did as well as the guess.";
 
-/// Says how much the time differs between two runs of the same team and job. See docs/accuracy.md.
+/// Says how much the time differs between two runs of the same team and job. See docs/model/accuracy.md.
 pub(super) fn describe_repeats(evidence: RunEvidence) -> &'static str {
     if evidence == RunEvidence::Claimed {
         "In the paper's runs with claimed tasks, two repeats typically differ in time by a factor of 1.3, and one pair \

@@ -39,7 +39,7 @@ const SEGMENT_ASSUMPTIONS: [&str; 2] = [
 /// The assumptions if the work is simulated as tool loops.
 const TOOL_LOOP_ASSUMPTIONS: [&str; 2] = [
     "each task takes its recorded time and calls; tasks on different files need no discussion, which favours teams",
-    "teams pay for starting up, discussion, integration and conflicts, as in a forecast (docs/coding-agents.md)",
+    "teams pay for starting up, discussion, integration and conflicts, as in a forecast (docs/annex/coding-agents.md)",
 ];
 /// The assumptions if agents follow a policy that was learned from the recorded calls.
 const POLICY_ASSUMPTIONS: [&str; 2] = [
@@ -351,7 +351,7 @@ impl WhatIfReport<'_> {
                 // Two standard deviations cover about 95 % of runs.
                 number::factor(math::exp(2.0 * BETWEEN_RUNS))
             ),
-            format!("predictions for teams have a lognormal error with sigma {sigma} (docs/mechanisms/replay.md)"),
+            format!("predictions for teams have a lognormal error with sigma {sigma} (docs/model/replay.md)"),
         ]
     }
 

@@ -36,7 +36,7 @@ fn first_line(text: &str) -> &str {
 fn released(files: &[&str]) -> TempDir {
     let folder = TempDir::new().unwrap();
     for file in files {
-        let from = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/releases/361973a5");
+        let from = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/releases/0.5.0");
         let to = folder.path().join(file);
         fs::create_dir_all(to.parent().unwrap()).unwrap();
         fs::copy(from.join(file), to).unwrap();

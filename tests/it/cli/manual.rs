@@ -7,7 +7,7 @@ use crate::support::files::root;
 
 /// The pages of the guide that a reader follows in one folder, in order. Other pages are run from the clone.
 const GUIDE: [&str; 4] =
-    ["docs/book/first-sweep.md", "docs/book/scenarios.md", "docs/book/ci.md", "docs/book/replay.md"];
+    ["docs/guide/first-sweep.md", "docs/guide/scenarios.md", "docs/guide/ci.md", "docs/guide/replay.md"];
 
 /// The console blocks of a page: a command after `$ brooks`, and the output below it up to the end of the block.
 fn transcripts(page: &str) -> Vec<(String, String)> {
@@ -124,7 +124,7 @@ fn readme_transcripts_match_output_outside_repository() {
 #[ignore = "left to CI: runs many commands"]
 fn slow_the_guide_can_be_followed_in_an_empty_folder() {
     let folder = tempfile::TempDir::new().expect("a folder");
-    std::fs::write(folder.path().join("calls.csv"), read("docs/book/examples/calls.csv")).expect("a copy");
+    std::fs::write(folder.path().join("calls.csv"), read("docs/guide/examples/calls.csv")).expect("a copy");
 
     for page in GUIDE {
         follow_page(page, folder.path());
@@ -135,8 +135,8 @@ fn slow_the_guide_can_be_followed_in_an_empty_folder() {
 
 #[test]
 fn guide_explains_the_lines_of_its_first_screen() {
-    let screen = transcripts(&read("docs/book/first-sweep.md")).swap_remove(0).1;
-    let explanation = read("docs/book/reading.md");
+    let screen = transcripts(&read("docs/guide/first-sweep.md")).swap_remove(0).1;
+    let explanation = read("docs/guide/reading.md");
 
     let quotations: Vec<&str> =
         explanation.split("```text\n").skip(1).filter_map(|rest| rest.split("```").next()).collect();
@@ -158,13 +158,13 @@ fn slow_the_sweep_in_the_readme_and_its_picture_are_current() {
     let (_, after) = rest.split_once("```").expect("its end");
     crate::support::golden::check("../../README.md", &format!("{before}```text\n{table}\n```{after}"));
     let drawn = std::fs::read_to_string(folder.path().join("out/curve.svg")).expect("the picture");
-    crate::support::golden::check("../../docs/pictures/teams.svg", &drawn);
+    crate::support::golden::check("../../docs/how-to/pictures/teams.svg", &drawn);
 }
 
 #[test]
 fn forecast_picture_shows_the_plan_of_its_page() {
     let folder = tempfile::TempDir::new().expect("a folder");
-    let plan = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/book/examples/password-reset.md");
+    let plan = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/annex/examples/password-reset.md");
     brooks(&["forecast", plan, "--html", "page.html"]).within(&folder).run().done();
     let page = std::fs::read_to_string(folder.path().join("page.html")).expect("the page");
     let first_chart = &page[page.find("<svg").expect("a chart")..page.find("</svg>").expect("a chart")];
@@ -174,14 +174,14 @@ fn forecast_picture_shows_the_plan_of_its_page() {
     let file = std::fs::read_to_string(folder.path().join("out/curve.svg")).expect("a figure");
     let style = &file[file.find("</desc>").expect("a description")..file.find("<g ").expect("a group")];
     let chart = first_chart.replace("<svg", "<svg xmlns=\"http://www.w3.org/2000/svg\"").replace("</desc>", style);
-    crate::support::golden::check("../../docs/pictures/forecast.svg", &format!("{chart}</svg>\n"));
+    crate::support::golden::check("../../docs/annex/pictures/forecast.svg", &format!("{chart}</svg>\n"));
 }
 
 #[test]
 fn tutorials_show_the_files_that_they_run() {
     let shown = [
-        ("docs/forecast.md", "docs/book/examples/password-reset.md"),
-        ("docs/book/teaching.md", "docs/book/examples/wiki.yaml"),
+        ("docs/annex/forecast.md", "docs/annex/examples/password-reset.md"),
+        ("docs/guide/teaching.md", "docs/guide/examples/wiki.yaml"),
     ];
     for (page, file) in shown {
         assert!(read(page).contains(&read(file)), "{page}: {file}");
@@ -191,24 +191,25 @@ fn tutorials_show_the_files_that_they_run() {
 #[test]
 fn guide_shows_the_scenario_of_the_job_in_the_readme() {
     let sweep = transcripts(&read("README.md")).swap_remove(0).0;
-    assert_eq!(transcripts(&read("docs/book/first-sweep.md"))[0].0, sweep);
+    assert_eq!(transcripts(&read("docs/guide/first-sweep.md"))[0].0, sweep);
     let folder = tempfile::TempDir::new().expect("a folder");
 
     run_in(folder.path(), &sweep.replacen("sweep", "new job.yaml", 1)).exits(0);
 
     let written = std::fs::read_to_string(folder.path().join("job.yaml")).expect("the scenario");
-    assert!(read("docs/book/scenarios.md").contains(&written), "{written}");
+    assert!(read("docs/guide/scenarios.md").contains(&written), "{written}");
 }
 
 #[test]
 fn reference_pages_show_real_output() {
-    assert!(check_folder("docs") + check_folder("docs/mechanisms") >= 4, "the reference has transcripts");
+    assert!(check_folder("docs/reference") + check_folder("docs/model") >= 3, "the reference has transcripts");
 }
 
 #[test]
 #[ignore = "left to CI: runs many commands"]
 fn slow_the_book_shows_the_real_output_of_its_commands() {
-    assert!(check_folder("docs/book") >= 3, "the book has transcripts");
+    let transcripts: usize = ["docs/guide", "docs/how-to", "docs/annex"].into_iter().map(check_folder).sum();
+    assert!(transcripts >= 4, "the book has transcripts");
 }
 
 #[test]
@@ -219,7 +220,7 @@ fn book_summary_lists_every_page() {
     for link in &links {
         assert!(docs.join(link).exists(), "{link}: there is no such page");
     }
-    for folder in ["", "book", "book/lessons", "mechanisms"] {
+    for folder in ["", "guide", "lessons", "how-to", "model", "reference", "annex"] {
         for entry in
             std::fs::read_dir(docs.join(folder)).expect("a folder").map(|entry| entry.expect("an entry").path())
         {

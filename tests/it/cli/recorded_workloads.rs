@@ -6,7 +6,7 @@ use tempfile::TempDir;
 use crate::support::binary::brooks;
 use crate::support::numbers::assert_near;
 
-const SESSION: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/book/session");
+const SESSION: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/annex/session");
 const TEAM: &[u8] =
     b"workload: { amdahl: { tasks: 120, parallel_fraction: 1 } }\nteam: { agents: 3, profile: { latency: 8s } }";
 
@@ -41,7 +41,7 @@ fn sweep_of_recording_slows_down_with_higher_error_rate() {
 #[ignore = "left to CI: runs many commands"]
 fn saved_scenario_gives_the_same_sweep_as_its_recording() {
     let folder = recorded_team();
-    let board = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/book/board.steps.jsonl");
+    let board = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/annex/board.steps.jsonl");
     std::fs::create_dir(folder.path().join("saved")).expect("a folder");
     for log in [SESSION, board, "team.steps.jsonl"] {
         let run = |line: &[&str]| brooks(line).within(&folder).run();

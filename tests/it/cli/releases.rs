@@ -10,21 +10,21 @@ use tempfile::TempDir;
 
 use crate::support::binary::{Ran, brooks};
 
-/// Released commits and their model versions.
+/// The folders of the releases, and their model versions.
 const RELEASES: [(&str, u32); 13] = [
-    ("3cb26da", 1),
-    ("bcbf2db", 2),
-    ("39cf432", 3),
-    ("bcd8bce", 4),
-    ("46eaba39", 5),
-    ("361973a5", 6),
-    ("ad496efb", 7),
-    ("63aad375", 8),
-    ("58d864ca", 9),
-    ("a960f93f", 10),
-    ("67206953", 11),
-    ("83d8e53d", 12),
-    ("c37c1a2e", 13),
+    ("0.1.0-first", 1),
+    ("0.1.0", 2),
+    ("0.2.0", 3),
+    ("0.3.0", 4),
+    ("0.4.0", 5),
+    ("0.5.0", 6),
+    ("0.6.0", 7),
+    ("0.7.0", 8),
+    ("0.8.0", 9),
+    ("0.9.0", 10),
+    ("0.10.0", 11),
+    ("0.11.0", 12),
+    ("0.12.0", 13),
 ];
 
 fn copy(from: &Path, to: &Path) {
@@ -153,87 +153,87 @@ fn assert_interface_remains(release: &str, keeps_column_order: bool) {
 
 #[test]
 #[ignore = "left to CI: an older release"]
-fn slow_the_cli_keeps_the_flags_and_outputs_of_release_3cb26da() {
+fn slow_the_cli_keeps_the_flags_and_outputs_of_release_0_1_0_first() {
     // The two releases order their columns differently, and the later order is the one that is kept.
-    assert_interface_remains("3cb26da", false);
+    assert_interface_remains("0.1.0-first", false);
 }
 
 #[test]
 #[ignore = "left to CI: an older release"]
-fn slow_the_cli_keeps_the_flags_and_outputs_of_release_bcbf2db() {
-    assert_interface_remains("bcbf2db", true);
+fn slow_the_cli_keeps_the_flags_and_outputs_of_release_0_1_0() {
+    assert_interface_remains("0.1.0", true);
 }
 
 #[test]
 #[ignore = "left to CI: an older release"]
-fn slow_the_cli_keeps_the_flags_and_outputs_of_release_39cf432() {
-    assert_interface_remains("39cf432", true);
+fn slow_the_cli_keeps_the_flags_and_outputs_of_release_0_2_0() {
+    assert_interface_remains("0.2.0", true);
 }
 
 #[test]
 #[ignore = "left to CI: an older release"]
-fn slow_the_cli_keeps_the_flags_and_outputs_of_release_bcd8bce() {
-    assert_interface_remains("bcd8bce", true);
+fn slow_the_cli_keeps_the_flags_and_outputs_of_release_0_3_0() {
+    assert_interface_remains("0.3.0", true);
 }
 
 #[test]
 #[ignore = "left to CI: an older release"]
-fn slow_the_cli_keeps_the_flags_and_outputs_of_release_46eaba39() {
-    assert_interface_remains("46eaba39", true);
+fn slow_the_cli_keeps_the_flags_and_outputs_of_release_0_4_0() {
+    assert_interface_remains("0.4.0", true);
 }
 
 #[test]
 #[ignore = "left to CI: an older release"]
-fn slow_the_cli_keeps_the_flags_and_outputs_of_release_361973a5() {
-    assert_interface_remains("361973a5", true);
+fn slow_the_cli_keeps_the_flags_and_outputs_of_release_0_5_0() {
+    assert_interface_remains("0.5.0", true);
 }
 
 #[test]
 #[ignore = "left to CI: an older release"]
-fn slow_the_cli_keeps_the_flags_and_outputs_of_release_ad496efb() {
-    assert_interface_remains("ad496efb", true);
+fn slow_the_cli_keeps_the_flags_and_outputs_of_release_0_6_0() {
+    assert_interface_remains("0.6.0", true);
 }
 
 #[test]
 #[ignore = "left to CI: an older release"]
-fn slow_the_cli_keeps_the_flags_and_outputs_of_release_63aad375() {
-    assert_interface_remains("63aad375", true);
+fn slow_the_cli_keeps_the_flags_and_outputs_of_release_0_7_0() {
+    assert_interface_remains("0.7.0", true);
 }
 
 #[test]
 #[ignore = "left to CI: an older release"]
-fn slow_the_cli_keeps_the_flags_and_outputs_of_release_58d864ca() {
-    assert_interface_remains("58d864ca", true);
+fn slow_the_cli_keeps_the_flags_and_outputs_of_release_0_8_0() {
+    assert_interface_remains("0.8.0", true);
 }
 
 #[test]
 #[ignore = "left to CI: an older release"]
-fn slow_the_cli_keeps_the_flags_and_outputs_of_release_a960f93f() {
-    assert_interface_remains("a960f93f", true);
+fn slow_the_cli_keeps_the_flags_and_outputs_of_release_0_9_0() {
+    assert_interface_remains("0.9.0", true);
 }
 
 #[test]
 #[ignore = "left to CI: an older release"]
-fn slow_the_cli_keeps_the_flags_and_outputs_of_release_67206953() {
-    assert_interface_remains("67206953", true);
+fn slow_the_cli_keeps_the_flags_and_outputs_of_release_0_10_0() {
+    assert_interface_remains("0.10.0", true);
 }
 
 #[test]
 #[ignore = "left to CI: an older release"]
-fn slow_the_cli_keeps_the_flags_and_outputs_of_release_83d8e53d() {
-    assert_interface_remains("83d8e53d", true);
+fn slow_the_cli_keeps_the_flags_and_outputs_of_release_0_11_0() {
+    assert_interface_remains("0.11.0", true);
 }
 
 #[test]
 #[ignore = "left to CI: runs many commands"]
-fn slow_the_cli_keeps_the_flags_and_outputs_of_release_c37c1a2e() {
-    assert_interface_remains("c37c1a2e", true);
+fn slow_the_cli_keeps_the_flags_and_outputs_of_release_0_12_0() {
+    assert_interface_remains("0.12.0", true);
 }
 
 #[test]
 #[ignore = "left to CI: an older release"]
 fn slow_a_baseline_from_model_version_13_passes_on_unchanged_inputs() {
-    let folder = fixtures("c37c1a2e");
+    let folder = fixtures("0.12.0");
     let names = "baselines streams applications tables workflows logs teams paper learned coding priced handwritten \
                  profiles requests mappings curves settled timed workers growing jobs programs";
 
@@ -245,7 +245,7 @@ fn slow_a_baseline_from_model_version_13_passes_on_unchanged_inputs() {
 
 #[test]
 fn jobs_and_logs_are_identical_to_their_baselines_from_model_version_13() {
-    let folder = fixtures("c37c1a2e");
+    let folder = fixtures("0.12.0");
     let baselines = [
         ("jobs/written", 5),
         ("jobs/sizeless", 1),
@@ -269,7 +269,7 @@ fn jobs_and_logs_are_identical_to_their_baselines_from_model_version_13() {
 
 #[test]
 fn only_a_baseline_with_a_long_prompt_is_told_about_its_former_price() {
-    let folder = fixtures("c37c1a2e");
+    let folder = fixtures("0.12.0");
     for (name, has_note) in [("long-prompt", true), ("written", false)] {
         let check = brooks(&format!("check jobs/{name}.json")).within(&folder).run().exits(0);
         assert_eq!((check.stdout + &check.stderr).contains("higher tier"), has_note, "{name}");
@@ -278,7 +278,7 @@ fn only_a_baseline_with_a_long_prompt_is_told_about_its_former_price() {
 
 #[test]
 fn sweeps_of_flags_from_model_version_13_keep_their_rows_and_their_advice() {
-    let folder = fixtures("c37c1a2e");
+    let folder = fixtures("0.12.0");
 
     for (name, advice) in [("flags-sweep", "Use 8 agents: 3m 00s"), ("rate-limit-sweep", "Use 16 agents: 3m 40s")] {
         let stored = table(&folder.path().join(name).join("sweep.csv"));
@@ -294,7 +294,7 @@ fn sweeps_of_flags_from_model_version_13_keep_their_rows_and_their_advice() {
 #[test]
 #[ignore = "left to CI: an older release"]
 fn slow_a_baseline_from_model_version_12_passes_on_unchanged_inputs() {
-    let folder = fixtures("83d8e53d");
+    let folder = fixtures("0.11.0");
     let names = "baselines streams applications tables workflows logs teams paper learned coding priced handwritten \
                  profiles requests mappings curves settled timed workers growing";
 
@@ -306,7 +306,7 @@ fn slow_a_baseline_from_model_version_12_passes_on_unchanged_inputs() {
 
 #[test]
 fn sweeps_of_a_pool_and_a_growing_job_from_model_version_12_keep_their_rows() {
-    let folder = fixtures("83d8e53d");
+    let folder = fixtures("0.11.0");
 
     for name in ["workers-sweep", "growing-sweep", "growing-adaptive"] {
         let stored = table(&folder.path().join(name).join("sweep.csv"));
@@ -320,7 +320,7 @@ fn sweeps_of_a_pool_and_a_growing_job_from_model_version_12_keep_their_rows() {
 #[test]
 #[ignore = "left to CI: an older release"]
 fn slow_a_baseline_from_model_version_11_passes_on_unchanged_inputs() {
-    let folder = fixtures("67206953");
+    let folder = fixtures("0.10.0");
     let names = "baselines streams applications tables workflows logs teams paper learned coding priced handwritten \
                  profiles requests mappings curves settled";
 
@@ -332,7 +332,7 @@ fn slow_a_baseline_from_model_version_11_passes_on_unchanged_inputs() {
 
 #[test]
 fn sweeps_from_model_version_11_keep_their_sizes_advice_and_causes() {
-    let folder = fixtures("67206953");
+    let folder = fixtures("0.10.0");
 
     for name in ["flags", "profile", "resolved"] {
         let stored = table(&folder.path().join(format!("{name}-sweep/sweep.csv")));
@@ -350,7 +350,7 @@ fn sweeps_from_model_version_11_keep_their_sizes_advice_and_causes() {
 #[test]
 #[ignore = "left to CI: an older release"]
 fn slow_a_baseline_from_model_version_10_passes_on_unchanged_inputs() {
-    let folder = fixtures("a960f93f");
+    let folder = fixtures("0.9.0");
     let names = "baselines streams applications tables workflows logs teams paper learned coding priced handwritten \
                  profiles requests mappings curves";
 
@@ -362,7 +362,7 @@ fn slow_a_baseline_from_model_version_10_passes_on_unchanged_inputs() {
 
 #[test]
 fn only_a_baseline_before_model_version_10_lacks_the_fingerprint_of_its_mapping() {
-    for (release, lacks_it) in [("58d864ca", true), ("a960f93f", false)] {
+    for (release, lacks_it) in [("0.8.0", true), ("0.9.0", false)] {
         let folder = fixtures(release);
         let check = brooks("check --baselines mappings").within(&folder).run().done();
         assert_eq!(check.contains("has no fingerprint"), lacks_it, "{release}: {check}");
@@ -371,7 +371,7 @@ fn only_a_baseline_before_model_version_10_lacks_the_fingerprint_of_its_mapping(
 
 #[test]
 fn a_pool_from_model_version_10_keeps_its_advice_and_its_overload() {
-    let folder = fixtures("a960f93f");
+    let folder = fixtures("0.9.0");
 
     for line in ["report pool-sweep", "merge pool-sweep -o merged", "report merged"] {
         let Ran { stdout, stderr, .. } = brooks(line).within(&folder).run().exits(0);
@@ -396,7 +396,7 @@ fn the_summary_keeps_its_line_on_tokens_if_the_scenario_states_none() {
 fn merge_preserves_the_tables_of_sweeps_from_model_version_10() {
     // These columns come from the verdict on a curve, which is judged again.
     const JUDGED: [&str; 2] = ["gunther_predicted", "gunther_fitted"];
-    let folder = fixtures("a960f93f");
+    let folder = fixtures("0.9.0");
 
     for name in ["led", "asserted", "stream", "loaded", "uncounted", "cached"] {
         brooks(&format!("merge {name}-sweep -o {name}-merged")).within(&folder).run().done();
@@ -417,7 +417,7 @@ fn merge_preserves_the_tables_of_sweeps_from_model_version_10() {
 #[test]
 #[ignore = "left to CI: an older release"]
 fn slow_a_baseline_from_model_version_9_passes_on_unchanged_inputs() {
-    let folder = fixtures("58d864ca");
+    let folder = fixtures("0.8.0");
     let names = "baselines streams applications tables workflows logs teams paper learned coding priced handwritten \
                  profiles requests mappings";
 
@@ -429,7 +429,7 @@ fn slow_a_baseline_from_model_version_9_passes_on_unchanged_inputs() {
 
 #[test]
 fn unedited_workflows_are_identical_to_their_baselines_from_model_version_9() {
-    let folder = fixtures("58d864ca");
+    let folder = fixtures("0.8.0");
 
     for name in ["router", "loop", "loaded"] {
         let check = brooks(&format!("check requests/{name}.json")).within(&folder).run().done();
@@ -457,7 +457,7 @@ fn the_check_of_an_edited_workflow_keeps_the_released_figures() {
 #[test]
 #[ignore = "left to CI: an older release"]
 fn merge_preserves_the_tables_of_workflow_sweeps_from_model_version_9() {
-    let folder = fixtures("58d864ca");
+    let folder = fixtures("0.8.0");
 
     for name in ["router", "loop", "loaded", "mapped"] {
         brooks(&format!("merge {name}-sweep -o {name}-merged")).within(&folder).run().done();
@@ -495,7 +495,7 @@ fn fit_keeps_the_pooled_keys_for_the_points_and_the_runs_of_a_sweep() {
 #[test]
 #[ignore = "left to CI: an older release"]
 fn slow_a_baseline_from_model_version_8_passes_on_unchanged_inputs() {
-    let folder = fixtures("63aad375");
+    let folder = fixtures("0.7.0");
     let names =
         "baselines streams applications tables workflows logs teams paper learned coding priced handwritten profiles";
 
@@ -507,7 +507,7 @@ fn slow_a_baseline_from_model_version_8_passes_on_unchanged_inputs() {
 
 #[test]
 fn merge_and_report_preserve_the_tables_of_a_sweep_from_model_version_8() {
-    let folder = fixtures("63aad375");
+    let folder = fixtures("0.7.0");
     fs::remove_file(folder.path().join("measured.csv")).unwrap();
 
     brooks("merge stacked -o merged").within(&folder).run().done();
@@ -528,7 +528,7 @@ fn merge_and_report_preserve_the_tables_of_a_sweep_from_model_version_8() {
 #[test]
 #[ignore = "left to CI: an older release"]
 fn slow_a_baseline_from_model_version_7_passes_on_unchanged_inputs() {
-    let folder = fixtures("ad496efb");
+    let folder = fixtures("0.6.0");
     for name in ["baselines", "streams", "applications", "tables", "workflows", "logs", "teams", "paper", "learned"] {
         let check = brooks(&format!("check --baselines {name}")).within(&folder).run().done();
         assert!(!check.contains("its defaults differ") && !check.contains("not compared"), "{name}: {check}");
@@ -585,7 +585,7 @@ fn merging_old_shards_reproduces_every_cell() {
 #[test]
 #[ignore = "left to CI: an older release"]
 fn report_omits_explanations_for_an_old_sweep_that_a_simulator_correction_affects() {
-    let folder = fixtures("ad496efb");
+    let folder = fixtures("0.6.0");
     let plan = folder.path().join("finished/plan.json");
     let text = fs::read_to_string(&plan).unwrap();
     let notes = |text: &str| {
@@ -674,7 +674,7 @@ fn traces_and_profiles_of_old_releases_still_load() {
 #[test]
 fn check_detects_scenario_changes_against_old_coding_baselines() {
     const CHANGED: &str = "the scenario or its defaults differ";
-    let folder = fixtures("39cf432");
+    let folder = fixtures("0.2.0");
     let check = |name: &str| {
         let ran = brooks(&format!("check coding/{name}.json")).within(&folder).run();
         assert!([0, 1, 4].contains(&ran.code), "{name}: {}{}", ran.stdout, ran.stderr);
@@ -692,7 +692,7 @@ fn check_detects_scenario_changes_against_old_coding_baselines() {
 
 #[test]
 fn old_saved_forecast_and_tool_loop_profile_still_load() {
-    let folder = fixtures("39cf432");
+    let folder = fixtures("0.2.0");
     let forecast = brooks("forecast saved.yaml --format json").within(&folder).run().json();
     // One agent does the 36 minutes that the plan states.
     let alone = forecast["teams"][0]["time_s"]["mean"].as_f64().unwrap();
@@ -703,7 +703,7 @@ fn old_saved_forecast_and_tool_loop_profile_still_load() {
 
 #[test]
 fn old_files_with_quotas_and_escalation_still_load() {
-    let folder = fixtures("bcd8bce");
+    let folder = fixtures("0.3.0");
     let run = brooks("run limited.yaml").within(&folder).run().done();
     assert!(run.contains("2 tasks escalated, 2 done by a person and 1h 27m without quota"), "{run}");
     let replay = brooks("replay limited.steps.jsonl").within(&folder).run().done();
@@ -715,7 +715,7 @@ fn old_files_with_quotas_and_escalation_still_load() {
 
 #[test]
 fn merge_leaves_results_of_old_adaptive_sweep_unchanged() {
-    let folder = fixtures("46eaba39");
+    let folder = fixtures("0.4.0");
     let merged = brooks("merge adaptive -o merged --format json").within(&folder).run().json();
     assert_eq!(merged["model_version"], 5);
     let [before, after] = ["adaptive", "merged"].map(|name| table(&folder.path().join(name).join("sweep.csv")));
@@ -727,7 +727,7 @@ fn merge_leaves_results_of_old_adaptive_sweep_unchanged() {
 
 #[test]
 fn old_imported_workflow_and_its_baseline_still_load() {
-    let folder = fixtures("46eaba39");
+    let folder = fixtures("0.4.0");
     let recorded = table(&folder.path().join("workflow-sweep/sweep.csv"));
     let swept = brooks("sweep workflow.steps.jsonl -n 1,2,4 --format json").within(&folder).run().json();
     for (index, before) in recorded.iter().enumerate() {
@@ -741,7 +741,7 @@ fn old_imported_workflow_and_its_baseline_still_load() {
 
 #[test]
 fn pilot_json_keeps_released_keys() {
-    let folder = fixtures("46eaba39");
+    let folder = fixtures("0.4.0");
     let before = names("keys", &fs::read_to_string(folder.path().join("pilot.json")).unwrap());
     let now = names("keys", &brooks("sweep answers.csv --format json").within(&folder).run().done());
     assert!(before.len() > 10);
@@ -750,14 +750,14 @@ fn pilot_json_keeps_released_keys() {
 
 #[test]
 fn an_old_baseline_of_a_handwritten_workflow_still_gives_identical_results() {
-    let folder = fixtures("46eaba39");
+    let folder = fixtures("0.4.0");
     let check = brooks("check workflows/pipeline.json").within(&folder).run().done();
     assert!(check.contains("identical") && !check.contains("its defaults differ"), "{check}");
 }
 
 #[test]
 fn a_baseline_from_model_version_6_passes_on_unchanged_inputs() {
-    let folder = fixtures("361973a5");
+    let folder = fixtures("0.5.0");
     for name in ["baselines", "streams", "applications", "tables", "workflows"] {
         let check = brooks(&format!("check --baselines {name}")).within(&folder).run().done();
         assert!(!check.contains("its defaults differ"), "{name}: {check}");
@@ -767,7 +767,7 @@ fn a_baseline_from_model_version_6_passes_on_unchanged_inputs() {
 #[test]
 #[ignore = "left to CI: an older release"]
 fn check_attributes_improvement_over_old_baseline_to_model_correction() {
-    let folder = fixtures("361973a5");
+    let folder = fixtures("0.5.0");
     let check = brooks("check --baselines teams").within(&folder).run();
     let headline = check.stdout.lines().next().unwrap();
     assert_eq!(check.code, 1, "{}", check.stderr);
@@ -778,7 +778,7 @@ fn check_attributes_improvement_over_old_baseline_to_model_correction() {
 
 #[test]
 fn merge_keeps_the_results_of_a_sweep_that_an_old_release_stored() {
-    let folder = fixtures("361973a5");
+    let folder = fixtures("0.5.0");
     brooks("merge table-sweep -o merged").within(&folder).run().done();
     let [before, after] = ["table-sweep", "merged"].map(|name| table(&folder.path().join(name).join("sweep.csv")));
     assert_eq!(before, after);
@@ -787,7 +787,7 @@ fn merge_keeps_the_results_of_a_sweep_that_an_old_release_stored() {
 #[test]
 fn run_omits_the_mean_speedup_if_the_single_agent_baseline_does_not_finish() {
     // With this learned profile, one agent forgets a claim and then only looks at the board.
-    let folder = fixtures("63aad375");
+    let folder = fixtures("0.7.0");
     let line = "run mine.yaml -a preassigned --set team.profile=profile.yaml --set replications=100 --set diagnosis.runs=0 --format json";
 
     let run = brooks(line).within(&folder).run().json();

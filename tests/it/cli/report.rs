@@ -231,6 +231,6 @@ fn the_sweep_shown_in_the_book_is_reproducible() {
     let at = folder.path();
     done(at, "sweep hello -n 1,2,4,8 --reps 50 --no-progress -q -o swept");
     for name in ["plan.json", "sweep.csv"] {
-        golden::check(&format!("../../docs/book/swept/{name}"), &read(at.join("swept").join(name)));
+        golden::check(&format!("../../docs/how-to/swept/{name}"), &read(at.join("swept").join(name)));
     }
 }

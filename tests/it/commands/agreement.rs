@@ -187,7 +187,7 @@ fn slow_the_commands_agree_on_the_advice_for_a_plan() {
 #[test]
 #[ignore = "left to CI: runs many commands"]
 fn slow_the_commands_agree_on_the_advice_for_a_session() {
-    let case = Case { settings: &NO_CAUSES, ..Case::shipped("docs/book/session", "1,2") };
+    let case = Case { settings: &NO_CAUSES, ..Case::shipped("docs/annex/session", "1,2") };
     let size = size_in(&case.ask("sweep", &[]).done()).expect("advice");
     case.assert_sweeps_advise(size);
     case.assert_advises("replay", &["/answer/advised/0/agents"], Some(size));

@@ -24,7 +24,7 @@ prices: { input: 1, cached_input: 0, cache_write: 1, output: 1 }
 
 #[test]
 fn a_key_of_the_profile_applies_on_top_of_a_pilot() {
-    let answers = fs::read_to_string(root().join("docs/book/examples/answers.csv")).unwrap();
+    let answers = fs::read_to_string(root().join("docs/annex/examples/answers.csv")).unwrap();
     let folder = project(&[("answers.csv", &answers)]);
     let time = |latency: &str| {
         let line = format!("sweep answers.csv -n 1 -r 2 --set profile=large --set latency={latency} --format json");

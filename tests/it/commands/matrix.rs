@@ -1,4 +1,4 @@
-//! Every command, output flag, starter and scenario section is in a probe of `benches/accuracy/matrix`.
+//! Every command, output flag, starter and scenario section is in a probe of `tests/accuracy/matrix`.
 
 use std::fs;
 
@@ -11,7 +11,7 @@ use crate::support::files::root;
 const OUTPUT_VERBS: [&str; 5] = ["Write ", "Also write ", "Save ", "Print ", "Show "];
 
 fn scorer() -> String {
-    let paths = fs::read_dir(root().join("benches/accuracy/matrix")).unwrap().map(|entry| entry.unwrap().path());
+    let paths = fs::read_dir(root().join("tests/accuracy/matrix")).unwrap().map(|entry| entry.unwrap().path());
     let modules = paths.filter(|path| path.extension().is_some_and(|extension| extension == "py"));
     modules.map(|path| fs::read_to_string(path).unwrap()).collect()
 }
@@ -31,7 +31,7 @@ fn output_flag(line: &str) -> Option<&str> {
 #[test]
 fn every_command_is_probed_with_each_of_its_outputs() {
     // Another test keeps this page equal to the help.
-    let reference = fs::read_to_string(root().join("docs/commands.md")).unwrap();
+    let reference = fs::read_to_string(root().join("docs/reference/commands.md")).unwrap();
     let scorer = scorer();
 
     let mut flags_seen = 0;

@@ -127,7 +127,7 @@ fn sweep_axis_error_reports_line_number() {
 
 #[test]
 fn run_does_not_call_settings_unused_when_they_come_from_a_recorded_session() {
-    let notes = brooks("run docs/book/session --set replications=2").run().exits(0).stderr;
+    let notes = brooks("run docs/annex/session --set replications=2").run().exits(0).stderr;
     assert!(!notes.contains("the same without it"), "{notes}");
 }
 

@@ -52,7 +52,7 @@ fn board() -> String {
 #[test]
 #[ignore = "left to CI: runs many commands"]
 fn book_recordings_are_reproducible() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/book/runs");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/annex/runs");
     for (name, sizes, replications) in [("alone", &[1][..], 8), ("teams", &[2, 4], 5)] {
         let path = folder.join(format!("{name}.steps.jsonl.zst"));
         let made = runs(sizes, replications);
@@ -61,7 +61,7 @@ fn book_recordings_are_reproducible() {
             std::fs::write(&path, zstd::encode_all(made.as_bytes(), 19).expect("packed")).expect("written");
         }
         let shipped = zstd::decode_all(std::fs::File::open(&path).expect("it is there")).expect("unpacked");
-        assert!(shipped == made.as_bytes(), "docs/book/runs/{name}: not what is made; BROOKS_BLESS=1 rewrites it");
+        assert!(shipped == made.as_bytes(), "docs/annex/runs/{name}: not what is made; BROOKS_BLESS=1 rewrites it");
     }
-    crate::support::golden::check("../../docs/book/board.steps.jsonl", &board());
+    crate::support::golden::check("../../docs/annex/board.steps.jsonl", &board());
 }

@@ -1,4 +1,4 @@
-//! docs/commands.md is generated from the help of the command line.
+//! docs/reference/commands.md is generated from the help of the command line.
 
 use std::fmt::Write as _;
 
@@ -55,7 +55,7 @@ fn command_reference_is_current() {
     for name in subcommands(&top) {
         add_section(&mut page, name, &global);
     }
-    crate::support::golden::check("../../docs/commands.md", &page);
+    crate::support::golden::check("../../docs/reference/commands.md", &page);
 }
 
 #[test]

@@ -9,7 +9,7 @@ use brooks::scenario::{ScenarioFile, library::no_files};
 use crate::support::binary::{Brooks, brooks};
 
 fn folder() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/book/lessons")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/lessons")
 }
 
 /// Removes the lanes that a handout has in place of a timeline's picture.
@@ -118,7 +118,7 @@ fn every_figure_in_the_answer_of_a_lesson_appears_in_its_transcripts() {
 
 #[test]
 fn guide_on_teaching_quotes_its_first_lesson_and_the_number_of_lessons() {
-    let guide = fs::read_to_string(folder().join("../teaching.md")).expect("the guide");
+    let guide = fs::read_to_string(folder().join("../guide/teaching.md")).expect("the guide");
     let table = guide.split("```").find_map(|block| block.strip_prefix("text")).expect("a table");
 
     assert!(Lesson::find("amdahl").expect("a lesson").markdown().contains(table), "{table}");

@@ -72,19 +72,59 @@ fn manual_links_only_to_files_that_are_published_with_it() {
 }
 
 #[test]
-fn guide_links_to_the_annex_only_in_closing_sections() {
+fn first_five_pages_of_the_guide_do_not_link_to_the_annex() {
     let annex = pages_of(&part_of_contents("Annex"));
     let guide = part_of_contents("Guide");
     let chapters: String = guide.split_inclusive('\n').filter(|line| line.starts_with("- ")).collect();
     let chapters = pages_of(&chapters);
     assert_eq!(chapters.len(), 6);
 
-    for page in chapters {
-        let text = prose(&page);
-        let (body, _closing_section) = text.rsplit_once("\n## ").expect("a section");
-        for (path, _) in links(body) {
+    for page in &chapters[..5] {
+        for (path, _) in links(&prose(page)) {
             let target = page.parent().expect("a folder").join(path).canonicalize().expect("a file");
             assert!(!annex.contains(&target), "{} links to {path}", page.display());
         }
     }
+}
+
+#[test]
+fn each_part_of_the_contents_has_its_own_folder() {
+    let parts = [
+        ("Guide", &["guide", "lessons"][..]),
+        ("How to", &["how-to"]),
+        ("The model", &["model"]),
+        ("Annex", &["annex"]),
+        ("Reference", &["reference"]),
+    ];
+
+    for (title, folders) in parts {
+        for (path, _) in links(&part_of_contents(title)) {
+            let (folder, _) = path.split_once('/').expect("a folder");
+            assert!(folders.contains(&folder), "{path} is listed under {title}");
+        }
+    }
+}
+
+#[test]
+fn redirects_lead_to_existing_pages() {
+    let settings = std::fs::read_to_string(root().join("docs/book.toml")).expect("the settings of the book");
+    let (_, redirects) = settings.split_once("[output.html.redirect]\n").expect("redirects");
+
+    for line in redirects.lines() {
+        let (old, new) = line.split_once(" = ").expect("two addresses");
+        let old = Path::new(old.trim_matches(['"', '/']));
+        let (new, _) = new.trim_matches('"').split_once(".html").expect("a page");
+
+        // The folder of the old address may not exist, so `..` cannot be left to the file system.
+        let mut page = old.parent().expect("a folder").to_owned();
+        for part in new.split('/') {
+            if part == ".." {
+                page.pop();
+            } else {
+                page.push(part);
+            }
+        }
+        assert!(root().join("docs").join(page).with_extension("md").is_file(), "{line}");
+    }
+    assert!(redirects.lines().count() > 90, "{redirects}");
 }

@@ -29,10 +29,10 @@ fn with_part(page: &str, name: &str, text: &str) -> String {
 
 #[track_caller]
 fn check(file: &str, parts: &[(&str, String)]) {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs").join(file);
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference").join(file);
     let page = std::fs::read_to_string(path).expect("the page").replace("\r\n", "\n");
     let expected = parts.iter().fold(page, |page, (name, text)| with_part(&page, name, text));
-    golden::check(&format!("../../docs/{file}"), &expected);
+    golden::check(&format!("../../docs/reference/{file}"), &expected);
 }
 
 /// Text in a cell of a table.
@@ -106,7 +106,7 @@ fn importers() -> String {
     text
 }
 
-/// The terms of docs/glossary.md, by topic. `brooks explain` has their definitions.
+/// The terms of docs/reference/glossary.md, by topic. `brooks explain` has their definitions.
 const GLOSSARY: [(&str, &[&str]); 4] = [
     (
         "The model",
@@ -178,7 +178,7 @@ fn reference_tables_match_the_program() {
 
 #[test]
 fn formats_page_describes_every_sweep_column() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/FORMATS.md");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/FORMATS.md");
     let page = std::fs::read_to_string(path).expect("the page");
     let file = ScenarioFile::open("amdahl", &no_files()).unwrap_or_else(|problems| panic!("{problems}"));
     let result = Sweep::new(&file, 1).run(&|_| {}).unwrap_or_else(|problems| panic!("{problems}"));
@@ -190,6 +190,6 @@ fn formats_page_describes_every_sweep_column() {
             Some((incident, "mean")) if INCIDENTS.iter().any(|row| row.name == incident) => "`I.mean`".to_owned(),
             _ => format!("`{name}`"),
         };
-        assert!(page.contains(&described), "docs/FORMATS.md says nothing of {name}");
+        assert!(page.contains(&described), "docs/reference/FORMATS.md says nothing of {name}");
     }
 }

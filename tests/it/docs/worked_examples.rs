@@ -44,12 +44,12 @@ fn check_picture(scenario: &str, image: &str) {
     let folder = tempfile::TempDir::new().unwrap();
     brooks(command).within(&folder).stdin(scenario.as_bytes()).run().done();
     let drawn = std::fs::read_to_string(folder.path().join(name)).unwrap();
-    crate::support::golden::check(&format!("../../docs/mechanisms/pictures/{name}"), &drawn);
+    crate::support::golden::check(&format!("../../docs/model/pictures/{name}"), &drawn);
 }
 
 #[test]
 fn mechanism_examples_match_the_simulator() {
-    let pages = std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/mechanisms")).unwrap();
+    let pages = std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/model")).unwrap();
     let texts = pages.filter_map(|page| std::fs::read_to_string(page.unwrap().path()).ok());
     let figures: usize = texts.filter_map(|text| Some(check_example(text.split_once("\n## Example\n")?.1))).sum();
     assert!(figures >= 37, "only {figures} figures were checked");

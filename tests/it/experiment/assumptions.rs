@@ -233,7 +233,7 @@ fn assumption_list_says_when_another_value_would_lower_the_quality() {
 
 #[test]
 fn replay_of_session_prints_one_list_of_assumptions() {
-    let screen = brooks("replay docs/book/session --agents 1..3").run().exits(0).stdout;
+    let screen = brooks("replay docs/annex/session --agents 1..3").run().exits(0).stdout;
     assert!(screen.matches("Assumed:").count() == 1 && screen.contains("--set teamwork.dispatch=0s"), "{screen}");
 }
 

@@ -143,8 +143,8 @@ fn modified_paper_sweep_reports_no_findings() {
 }
 
 #[test]
-fn check_command_accepts_the_paper_baseline_stored_by_release_ad496efb() {
-    brooks("check paper --baselines tests/releases/ad496efb/paper").run().done();
+fn check_command_accepts_the_paper_baseline_stored_by_release_0_6_0() {
+    brooks("check paper --baselines tests/releases/0.6.0/paper").run().done();
 }
 
 #[test]
@@ -153,14 +153,14 @@ fn slow_the_committed_paper_figure_is_up_to_date() {
     let folder = TempDir::new().unwrap();
     brooks("sweep paper -o out").within(&folder).run().done();
     let drawn = fs::read_to_string(folder.path().join("out/curve.svg")).unwrap();
-    crate::support::golden::check("../../docs/pictures/paper.svg", &drawn);
+    crate::support::golden::check("../../docs/how-to/pictures/paper.svg", &drawn);
 }
 
 #[test]
 #[ignore = "left to CI: a large built-in sweep"]
 fn slow_the_table_in_the_paper_tutorial_is_up_to_date() {
     const JOB: &str = "paper --set team.profile=claude-sonnet-4.6 --set parallel_fraction=0.5";
-    let page = fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/docs/book/paper.md")).unwrap();
+    let page = fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/docs/how-to/paper.md")).unwrap();
     assert!(page.contains(JOB));
     let mut lines = Vec::new();
     let mut times = Vec::new();
@@ -189,7 +189,7 @@ fn slow_the_table_in_the_paper_tutorial_is_up_to_date() {
         lines.push(format!("{question} | `{options}` | {seconds} | {tokens} | {finished} | {measured} |"));
         times.push(time);
     }
-    crate::support::golden::check("../../docs/book/paper.md", &(lines.join("\n") + "\n"));
+    crate::support::golden::check("../../docs/how-to/paper.md", &(lines.join("\n") + "\n"));
     // The conclusions below the table.
     let [assigned, claimed, sixteen, _, lead, locks, remembered] = times[..] else { panic!("{times:?}") };
     assert!(sixteen > 0.75 * assigned && locks > 0.85 * claimed, "{times:?}");

@@ -11,7 +11,7 @@ use crate::support::binary::{Ran, brooks};
 use crate::support::json::{assert_near, column};
 use crate::support::notes::Notes;
 
-const EXAMPLE: &str = include_str!("../../../docs/book/examples/answers.csv");
+const EXAMPLE: &str = include_str!("../../../docs/annex/examples/answers.csv");
 const MIX: &str = "team.members=[{profile: large}, {profile: small}]";
 
 /// Runs a command on one file.

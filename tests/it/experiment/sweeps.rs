@@ -414,7 +414,7 @@ fn job_scripts_run_the_sweep_in_shards() {
 
 #[test]
 fn sweep_attributes_retry_waiting_time_to_conflicts() {
-    let sweep = "sweep docs/book/examples/translate.yaml -a self_claim -n 1,8,24 -r 20";
+    let sweep = "sweep docs/how-to/examples/translate.yaml -a self_claim -n 1,8,24 -r 20";
     let line = format!("{sweep} --axis team.profile.conflict_probability=0,0.2 --format json");
     let document = crate::support::binary::brooks(&line).run().json();
 

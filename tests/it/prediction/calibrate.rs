@@ -448,7 +448,7 @@ fn calibration_errors_explain_why_input_is_unusable() {
     let text = calibration.to_yaml("p", "o").replace("manner: 0", "manner: 9");
     let problems = LearnedProfile::parse("p.yaml", text.as_bytes()).expect_err("no such manner");
     assert!(problems.to_string().contains("there is no manner 9; expected below 1"), "{problems}");
-    let text = include_str!("../../releases/ad496efb/parametric.yaml").replace("{ manner: 0", "{ manner: 9");
+    let text = include_str!("../../releases/0.6.0/parametric.yaml").replace("{ manner: 0", "{ manner: 9");
     let problems = LearnedProfile::parse("p.yaml", text.as_bytes()).expect_err("no such manner");
     assert!(problems.to_string().contains("styles[0].manner: there is no manner 9"), "{problems}");
     let text = calibration.to_yaml("p", "o").replace(",12,0,0,1200,0]", ",12,0]");

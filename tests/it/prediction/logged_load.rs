@@ -269,7 +269,7 @@ fn unused_columns_that_may_mark_failures_come_first() {
 
 #[test]
 fn replay_says_once_that_a_log_has_no_requests_and_json_keeps_the_codes() {
-    let folder = project(&[("calls.csv", include_str!("../../../docs/book/examples/calls.csv"))]);
+    let folder = project(&[("calls.csv", include_str!("../../../docs/guide/examples/calls.csv"))]);
     let screen = run(&folder, "replay calls.csv").exits(0);
     assert!(!screen.stderr.contains("no column"), "{}", screen.stderr);
     assert_eq!(screen.stdout.matches("--columns run=").count(), 1);
@@ -281,7 +281,7 @@ fn replay_says_once_that_a_log_has_no_requests_and_json_keeps_the_codes() {
 
 #[test]
 fn sweep_says_once_that_a_log_has_no_requests_and_other_outputs_keep_the_warning() {
-    let folder = project(&[("calls.csv", include_str!("../../../docs/book/examples/calls.csv"))]);
+    let folder = project(&[("calls.csv", include_str!("../../../docs/guide/examples/calls.csv"))]);
     let line = "sweep calls.csv -n 1,2 -r 2 --set diagnosis.runs=0";
     let screen = run(&folder, line).exits(0);
     assert!(!screen.stderr.contains("no column"), "{}", screen.stderr);

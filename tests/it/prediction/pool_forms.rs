@@ -120,7 +120,7 @@ fn stated_pool_is_never_ignored_silently() {
 #[test]
 fn pausing_workers_and_surplus_threads_keep_their_slots() {
     for name in ["polite", "shared_semaphore"] {
-        let line = format!("replay benches/accuracy/programs/unseen/{name}-6.csv.gz --format json");
+        let line = format!("replay tests/accuracy/programs/unseen/{name}-6.csv.gz --format json");
         assert_eq!(brooks(&line).within(root()).run().json()["pool"]["workers"], 6, "{name}");
     }
 }

@@ -1,6 +1,6 @@
 //! What-if replay: what is learned from one session, what it falls back to, and whether the ranges hold the truth.
 //!
-//! `BROOKS_COVERAGE=200` measures the figures of (docs/mechanisms/replay.md) (minutes; the number is that of sessions a world);
+//! `BROOKS_COVERAGE=200` measures the figures of (docs/model/replay.md) (minutes; the number is that of sessions a world);
 //! without it a few sessions stand for them. `BROOKS_SHOW=1` prints them.
 
 use std::collections::BTreeMap;

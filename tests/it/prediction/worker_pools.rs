@@ -46,7 +46,7 @@ fn folder_with(log: &str) -> TempDir {
 }
 
 fn recorded(name: &str) -> String {
-    std::fs::read_to_string(root().join("benches/accuracy/workers/recorded").join(name)).unwrap()
+    std::fs::read_to_string(root().join("tests/accuracy/workers/recorded").join(name)).unwrap()
 }
 
 fn json(folder: &TempDir, line: &str) -> Value {

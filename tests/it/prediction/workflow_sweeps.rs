@@ -308,7 +308,7 @@ fn single_request_that_runs_out_of_retries_does_not_complete() {
 
 #[test]
 fn sweep_and_replay_agree_on_recorded_session() {
-    let session = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/book/session");
+    let session = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/annex/session");
     let [sweep, replay] =
         ["sweep", "replay"].map(|name| brooks(&[name, session, "-n", "1,2", "--format", "json"]).run().json());
     for key in ["rows", "advice", "answer", "unreliable"] {

@@ -1,4 +1,4 @@
-//! What a sweep says about its runs. `benches/accuracy/claims` checks the same findings on generated sweeps.
+//! What a sweep says about its runs. `tests/accuracy/claims` checks the same findings on generated sweeps.
 
 use serde_json::{Value, json};
 

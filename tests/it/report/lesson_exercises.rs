@@ -258,12 +258,12 @@ fn task_board_that_stays_available_in_a_partition_saves_time_but_duplicates_a_ta
 
 #[test]
 fn every_exercise_has_answer_and_valid_link() {
-    let book = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/book");
-    let answers = std::fs::read_to_string(book.join("exercise-answers.md")).expect("the answers");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/lessons");
+    let answers = std::fs::read_to_string(folder.join("exercise-answers.md")).expect("the answers");
     for lesson in Lesson::all() {
         let name = format!("`{}`", lesson.name());
         assert!(answers.lines().any(|row| row.split('|').nth(1).is_some_and(|cell| cell.contains(&name))), "{name}");
         let link = lesson.markdown().split_once("[Open in the playground](").and_then(|(_, it)| it.split_once('#'));
-        assert!(book.join("lessons").join(link.expect("a link").0).is_file(), "{name}");
+        assert!(folder.join(link.expect("a link").0).is_file(), "{name}");
     }
 }

@@ -16,7 +16,7 @@ fn run_job(options: &str) -> String {
 }
 
 fn run_example(name: &str, options: &str) -> String {
-    brooks(&format!("run docs/mechanisms/examples/{name}.yaml {options}")).within(root()).run().done()
+    brooks(&format!("run docs/model/examples/{name}.yaml {options}")).within(root()).run().done()
 }
 
 /// Returns the name and the cells of each lane. The lanes stand above the axis, and start where it does.

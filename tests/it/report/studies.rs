@@ -46,7 +46,7 @@ fn points_csv_stays_within_25_columns() {
 #[test]
 #[ignore = "needs BROOKS_PYTHON"]
 fn python_example_in_the_manual_draws_the_figure_from_the_paper() {
-    let page = include_str!("../../../docs/book/sweeps.md");
+    let page = include_str!("../../../docs/how-to/sweeps.md");
     let recipe = page.split("```python\n").nth(1).and_then(|rest| rest.split("```").next()).unwrap();
     let folder = tempfile::tempdir().unwrap();
     brooks("sweep paper -r 4 --set diagnosis.runs=0 -o out").within(&folder).run().done();

@@ -151,7 +151,7 @@ fn compare_command_draws_a_timeline_for_each_scenario_file() {
 fn readme_race_picture_is_current() {
     let drawn = written("compare paper -a preassigned,self_claim -r 60 --timeline", "race.svg");
 
-    crate::support::golden::check("../../docs/pictures/race.svg", &drawn);
+    crate::support::golden::check("../../docs/how-to/pictures/race.svg", &drawn);
 }
 
 #[test]

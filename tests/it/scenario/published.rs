@@ -113,7 +113,7 @@ const WITHOUT_A_PRESET: [[&str; 4]; 24] = [
     ],
     [
         "checks at every hop beat one at the end only if recall falls with the age of an error",
-        "docs/mechanisms/quality.md",
+        "docs/model/quality.md",
         "ordering",
         "verifying_each_task_beats_final_verification_only_if_recall_decays in tests/it/simulation/quality.rs",
     ],

@@ -90,7 +90,8 @@ fn check_names_a_dropped_default_profile() {
 #[ignore = "left to CI: runs many commands"]
 fn descriptive_keys_do_not_change_the_kind_or_number_of_runs() {
     let workflow = "workload: { workflow: [{ role: a, time: 2s, output: 9 }] }";
-    let pilot = |options: &str| brooks(&format!("sweep docs/book/examples/answers.csv -n 1,3 --format json {options}"));
+    let pilot =
+        |options: &str| brooks(&format!("sweep docs/annex/examples/answers.csv -n 1,3 --format json {options}"));
     let advice = pilot("").run().json()["advice"].clone();
 
     for setting in ["diagnosis.runs=0", "check.tolerance.cost=0.05", "adaptive=false", "about=x"] {

@@ -18,7 +18,7 @@ pub(crate) fn samples() -> PathBuf {
 
 /// Returns the folder of recordings and tables that are easy to misread.
 pub(crate) fn faults() -> PathBuf {
-    root().join("benches/accuracy/faults")
+    root().join("tests/accuracy/faults")
 }
 
 /// Returns a file in memory, as an importer takes it.

@@ -1,4 +1,4 @@
-//! Promises of docs/ARCHITECTURE.md and CONTRIBUTING.md about the sources, held against their syntax.
+//! Promises of docs/reference/ARCHITECTURE.md and CONTRIBUTING.md about the sources, held against their syntax.
 
 mod calls;
 mod facts;
@@ -22,7 +22,7 @@ use source::{ALL_FOLDERS, Source, sources, sources_and_tests};
 use crate::support::files::root;
 
 fn page() -> String {
-    std::fs::read_to_string(root().join("docs/ARCHITECTURE.md")).expect("the page")
+    std::fs::read_to_string(root().join("docs/reference/ARCHITECTURE.md")).expect("the page")
 }
 
 /// The modules of all crates as one tree. Each crate imports the modules below it under their own names.

@@ -25,8 +25,13 @@ const RETIRED: [(&str, &str); 8] = [
 const INTRODUCTION: &str = "law (USL)";
 
 /// These files explain the old words, cite their sources, or recognise them in a user's table.
-const EXEMPT: [&str; 5] =
-    ["src/report/reference/glossary", "src/scaling/law.rs", "src/table/", "docs/upgrading.md", "docs/glossary.md"];
+const EXEMPT: [&str; 5] = [
+    "src/report/reference/glossary",
+    "src/scaling/law.rs",
+    "src/table/",
+    "docs/reference/upgrading.md",
+    "docs/reference/glossary.md",
+];
 
 /// Returns a remark on each retired word in a text. A word that is part of a key, a path or a placeholder is allowed.
 fn retired_words(text: &str) -> Vec<String> {
@@ -120,7 +125,7 @@ fn messages_use_no_retired_words() {
     assert_none(&sources(&ALL_FOLDERS).into_iter().flat_map(offences_in_code).collect::<Vec<_>>());
 }
 
-/// The help is checked too, because docs/commands.md is generated from it.
+/// The help is checked too, because docs/reference/commands.md is generated from it.
 #[test]
 fn manual_uses_no_retired_words() {
     let places = ["docs", "README.md", "SKILL.md", "python/README.md", "web/README.md"];

@@ -12,7 +12,7 @@ use crate::support::binary::brooks;
 use crate::support::files::project;
 use crate::support::files::root;
 
-const SESSION: &str = "docs/book/session/7d0c2a51-6f0e-4b7e-9a43-2f6f5a0c9e11";
+const SESSION: &str = "docs/annex/session/7d0c2a51-6f0e-4b7e-9a43-2f6f5a0c9e11";
 const TRACES: &str = "id,timestamp,name,userId,sessionId,input,output\n\
     a1,2026-05-28T20:26:40Z,chat,u,s,question,answer\nb2,2026-05-28T20:27:21Z,chat,u,s,question,answer\n";
 
@@ -68,7 +68,7 @@ fn assert_agreement(path: &Path) -> bool {
 
 #[test]
 fn library_and_cli_give_the_same_results_for_a_session_with_a_subagent() {
-    for path in [format!("{SESSION}.jsonl"), "docs/book/session".to_owned()] {
+    for path in [format!("{SESSION}.jsonl"), "docs/annex/session".to_owned()] {
         assert!(assert_agreement(&root().join(path)));
     }
 }

@@ -8,7 +8,7 @@ use crate::support::text::flat;
 
 /// The folders with recordings. Those of earlier releases mostly hold copies of these.
 const FOLDERS: [&str; 6] =
-    ["traces", "docs/book", "tests/fixtures", "tests/workflows", "tests/acceptance", "benches/accuracy/faults"];
+    ["traces", "docs", "tests/fixtures", "tests/workflows", "tests/acceptance", "tests/accuracy/faults"];
 const ENDINGS: [&str; 9] = ["csv", "tsv", "json", "jsonl", "log", "gz", "zst", "parquet", "xlsx"];
 
 fn data_files(folder: &Path) -> Vec<PathBuf> {

@@ -8,7 +8,7 @@
 //! One `ChaCha8` block per replication gives one 64-bit key per [`Purpose`]. A [`Stream`] mixes that key with the
 //! entity by two folded multiplications. It then runs wyrand, a counter-based generator with 64 bits of state. Opening
 //! a stream costs about as much as one draw. Statistical tests: `tests/it/engine/random_streams.rs` and
-//! docs/accuracy.md.
+//! docs/model/accuracy.md.
 
 use rand::{Rng, SeedableRng};
 use rand_chacha::ChaCha8Rng;

@@ -53,7 +53,10 @@ pub static ERRORS: &[ErrorCode] = &[
          indentation, an unclosed bracket or quote, a tab, a second document.",
     ),
     error("empty", "The file is empty."),
-    error("unknown-key", "The key does not exist here. `brooks schema` and docs/scenario-keys.md list the keys."),
+    error(
+        "unknown-key",
+        "The key does not exist here. `brooks schema` and docs/reference/scenario-keys.md list the keys.",
+    ),
     error("duplicate-key", "A key is given twice. Remove one of the two."),
     error("missing-key", "A required key is missing; it has no default."),
     error("one-of", "Exactly one of these keys is required; none or several are given."),
@@ -68,7 +71,7 @@ pub static ERRORS: &[ErrorCode] = &[
     error("task-file", "A task file is not in the format of the paper's task files."),
     error(
         "plan-file",
-        "A plan has an invalid value, no open task, or an unknown format. docs/plan-formats.md lists the formats.",
+        "A plan has an invalid value, no open task, or an unknown format. docs/annex/plan-formats.md lists the formats.",
     ),
     error("workload-limit", "The workload exceeds a size limit."),
     error("scaling", "This workload can't grow with the team: its parallel part can't be scaled separately."),

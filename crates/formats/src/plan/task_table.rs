@@ -14,7 +14,7 @@ use crate::table::column_vocabulary::{self, ColumnRole, NameScope};
 const MAX_KEYS: usize = 8;
 
 /// What a file must be if no reader recognises it.
-pub(super) const EXPECTED: &str = "a Markdown plan, a table or JSON list with an id column, or the files of a planning tool; see docs/plan-formats.md";
+pub(super) const EXPECTED: &str = "a Markdown plan, a table or JSON list with an id column, or the files of a planning tool; see docs/annex/plan-formats.md";
 
 /// Returns true if a table has a column for the id of a task.
 pub(super) fn has_id(header: &[String]) -> bool {

@@ -1,7 +1,7 @@
 //! Tables of any origin (CSV, Excel, JSON, Parquet), their source files, and measurements of scaling in them.
 //!
 //! Only the requested columns are kept, at most [`MAX_CELLS`] cells. Parquet files of unknown origin are read by this
-//! module, as the crate `parquet` panics on damaged files (docs/DESIGN.md).
+//! module, as the crate `parquet` panics on damaged files (docs/reference/DESIGN.md).
 
 #[doc(hidden)]
 pub mod answers;

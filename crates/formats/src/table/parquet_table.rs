@@ -1,7 +1,7 @@
 //! Parquet tables.
 //!
 //! The crate `parquet` (version 60) only locates and decompresses pages. On damaged files its other parts can panic,
-//! recurse or allocate without bound (docs/DESIGN.md). The footer is parsed in this file, page headers in
+//! recurse or allocate without bound (docs/reference/DESIGN.md). The footer is parsed in this file, page headers in
 //! [`parquet_guard`](super::parquet_guard), and page contents in [`parquet_pages`](super::parquet_pages).
 //!
 //! Supported are columns of numbers, text, booleans, times and durations, also inside of structures. Lists and other

@@ -1,4 +1,4 @@
-//! The definition of token usage that every importer maps to. docs/logs.md lists the mappings.
+//! The definition of token usage that every importer maps to. docs/reference/logs.md lists the mappings.
 
 use std::ops::AddAssign;
 

@@ -1,4 +1,4 @@
-//! How agents coordinate (layer 3 in `docs/ARCHITECTURE.md`).
+//! How agents coordinate (layer 3 in `docs/reference/ARCHITECTURE.md`).
 //!
 //! An architecture is a coordination protocol: a pure function from what an agent sees to what it does. The harness is
 //! the ordinary code around the agents, which acts without model calls.

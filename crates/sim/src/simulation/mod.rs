@@ -3,7 +3,7 @@
 //!
 //! One step reads top down: `run` fires an event, `pacing` says who may decide, `start` turns a decision into an
 //! attempt, `lifecycle` moves it along and finishes it, and `commit` accepts or rejects its tasks. Everything optional
-//! is in `mechanisms`. docs/ARCHITECTURE.md explains the design.
+//! is in `mechanisms`. docs/reference/ARCHITECTURE.md explains the design.
 
 #![expect(clippy::inline_always, reason = "one step passes through many small functions")]
 

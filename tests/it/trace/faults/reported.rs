@@ -1,4 +1,4 @@
-//! The recordings in `benches/accuracy/faults`, and public samples with the counts of independent readers.
+//! The recordings in `tests/accuracy/faults`, and public samples with the counts of independent readers.
 
 use std::path::{Path, PathBuf};
 

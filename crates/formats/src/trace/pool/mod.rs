@@ -1,5 +1,5 @@
 //! Worker pools: logs in which a fixed number of workers, possibly one, work through independent items. The rules are
-//! in docs/calls.md and docs/mechanisms/pools.md.
+//! in docs/how-to/calls.md and docs/model/pools.md.
 //!
 //! An *item* is a unit of the job, such as a document. A *slot* is one worker's capacity, and a *task* is the calls for
 //! which an item holds a slot. A *stage* is a set of tasks that waits for the stage before it. A *refusal* is a call

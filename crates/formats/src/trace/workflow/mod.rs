@@ -1,5 +1,5 @@
 //! Workflows: recordings of frameworks such as `LangGraph`, as graphs of model calls and tools with roles. The rules
-//! are in docs/mechanisms/workflows.md.
+//! are in docs/annex/workflows.md.
 //!
 //! - A *role* is a node of the graph or an agent.
 //! - A *fan-out* is a set of independent branches, and each branch is an *item*. A fan-out is *guessed* if its only

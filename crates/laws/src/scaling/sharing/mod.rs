@@ -5,7 +5,7 @@
 //! predict their own work; the error of that prediction is the candidate's *misfit*.
 //!
 //! To bound the cost, only a few hundred calls are *judged*, that is, compared with their prediction.
-//! docs/book/servers.md describes the method.
+//! docs/annex/servers.md describes the method.
 
 mod own_work;
 

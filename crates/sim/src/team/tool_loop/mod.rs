@@ -1,4 +1,4 @@
-//! Coding agents: a task is a loop of model calls and tool uses. See docs/coding-agents.md.
+//! Coding agents: a task is a loop of model calls and tool uses. See docs/annex/coding-agents.md.
 //!
 //! Everything here is a pure function of its arguments. The simulator keeps the state.
 

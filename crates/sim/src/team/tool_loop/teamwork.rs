@@ -1,4 +1,4 @@
-//! What it costs coding agents to work at the same time. docs/coding-agents.md gives the source of each default.
+//! What it costs coding agents to work at the same time. docs/annex/coding-agents.md gives the source of each default.
 //!
 //! A task's write set is the set of files that the task changes. The overlap of two tasks measures how similar their
 //! write sets are, from 0 for separate files to 1 for identical sets.

@@ -1,4 +1,4 @@
-//! The rule that chooses a team by weighing time, cost and quality. docs/advice.md describes it for users.
+//! The rule that chooses a team by weighing time, cost and quality. docs/model/advice.md describes it for users.
 //!
 //! The rule starts with all eligible teams, and narrows this shortlist by one figure after another.
 

@@ -1,4 +1,4 @@
-//! The search for the best team size, which `sweep` and `optimal` share. docs/advice.md describes it for users.
+//! The search for the best team size, which `sweep` and `optimal` share. docs/model/advice.md describes it for users.
 //!
 //! The search starts from the *grid*, the sizes that `agents: auto` stands for. It doubles the largest team while that
 //! is worthwhile, and then halves each *gap* between two tried sizes that could hide a better team.

@@ -1,5 +1,5 @@
 //! Learns the latency, the error rate and the conflict probability from recordings of attempts, and simulates the core
-//! model with them. See docs/mechanisms/attempts.md.
+//! model with them. See docs/model/attempts.md.
 //!
 //! | step | file |
 //! |---|---|

@@ -8,7 +8,7 @@
 //!
 //! A workflow is simulated call by call instead (`workflow.rs`). `reading.rs` chooses between these, and
 //! `uncertainty.rs` adds prediction intervals. `real_run.rs` limits what a real team in rounds predicts. See
-//! docs/mechanisms/replay.md.
+//! docs/model/replay.md.
 
 mod as_workload;
 mod coding_session;

@@ -28,16 +28,16 @@ pub const BETWEEN_RUNS: f64 = 0.42;
 
 /// Log standard deviation of the error of a predicted speedup, over recorded conditions and without the noise of the
 /// recordings. The first value is for teams that claim tasks, the second for teams with preassigned tasks. Measured by
-/// `brooks validate` (docs/mechanisms/replay.md).
+/// `brooks validate` (docs/model/replay.md).
 pub const PREDICTION_LOG_SD: [f64; 2] = [0.38, 0.50];
 
-/// Log standard deviation of the prediction error for a team of agents that work in tool loops. See docs/accuracy.md.
+/// Log standard deviation of the prediction error for a team of agents that work in tool loops. See docs/model/accuracy.md.
 #[doc(hidden)]
 pub const TEAMWORK_LOG_SD: f64 = 0.3;
 
 /// Log standard deviation of the time of another real run, around the time that one run in rounds gives for its team
 /// size. The first value is for agents that claim tasks, the second for all others. Chosen on the runs of arXiv
-/// 2603.12229; see docs/accuracy.md.
+/// 2603.12229; see docs/model/accuracy.md.
 #[doc(hidden)]
 pub const REAL_RUN_LOG_SD: [f64; 2] = [0.65, 1.1];
 

@@ -1,6 +1,6 @@
 //! Estimates the size of the tasks of a plan that state none, and the uncertainty of that size.
 //!
-//! The constants are fitted by `benches/accuracy/task_sizes`.
+//! The constants are fitted by `tests/accuracy/task_sizes`.
 
 use crate::engine::math;
 use crate::plan::{FinishedTasks, Plan, PlanFormat};

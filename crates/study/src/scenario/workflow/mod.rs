@@ -1,5 +1,5 @@
 //! The keys `workload.workflow`, `roles` and `tools`: the calls and tools of an agent framework as tasks. See
-//! docs/mechanisms/workflows.md.
+//! docs/annex/workflows.md.
 
 mod changes;
 mod design;

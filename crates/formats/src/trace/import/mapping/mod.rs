@@ -1,4 +1,4 @@
-//! The user's description of a log, as `--columns` gives it. docs/calls.md is its manual.
+//! The user's description of a log, as `--columns` gives it. docs/how-to/calls.md is its manual.
 //!
 //! | to find | look in |
 //! |---|---|

@@ -528,7 +528,13 @@ fn mapped_fields(file: &str, import: &mut ImportContext) -> Vec<MappedField> {
         match field {
             Some(field) if part.path().is_some() => mapped.push(MappedField { field, source: part, is_present: false }),
             Some(_) => {}
-            None => import.bad(file, 0, &part.written(), "unknown field of spans", "a field that docs/calls.md lists"),
+            None => import.bad(
+                file,
+                0,
+                &part.written(),
+                "unknown field of spans",
+                "a field that docs/how-to/calls.md lists",
+            ),
         }
     }
     mapped

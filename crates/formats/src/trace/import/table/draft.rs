@@ -154,7 +154,8 @@ impl Draft {
 
     /// Returns the lines that are printed.
     pub(crate) fn text(&self) -> String {
-        let mut text = format!("draft of a mapping for {} (docs/calls.md explains the parts):\n", one_line(&self.file));
+        let mut text =
+            format!("draft of a mapping for {} (docs/how-to/calls.md explains the parts):\n", one_line(&self.file));
         if self.parts.is_empty() {
             text.push_str("  no key was recognized; start from --columns start=KEY,end=KEY,model=KEY,input_tokens=KEY,output_tokens=KEY\n");
         } else {

@@ -88,7 +88,7 @@ pub(super) static ROW: Importer = Importer {
     about: "any table of calls in CSV, .xlsx, JSON lines or Parquet; kv-cache-tester, Azure LLM inference, Mooncake and \
             BurstGPT are recognized by their columns, and so is the stream-json output of Claude Code",
     obtain: "Write one row per call with its request id, agent, model, tokens, start, and end or duration. Describe any other log with \
-             --columns, as docs/calls.md explains. The public traces are at \
+             --columns, as docs/how-to/calls.md explains. The public traces are at \
              github.com/callanjfox/kv-cache-tester, Azure/AzurePublicDataset, kvcache-ai/Mooncake and HPMLL/BurstGPT.",
     exact: "The values of columns: times, agents, models, tokens, tools, tasks, rounds, runs and parents. In \
             kv-cache-tester also subagents and the time to the first token.",

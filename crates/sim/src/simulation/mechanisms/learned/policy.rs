@@ -255,7 +255,7 @@ impl CompiledPolicy {
         (run.cumulative_weight - weight_before) * math::exp(-0.5 * deviation * deviation)
     }
 
-    /// Returns the row of the recorded call of least cost for an observation (docs/mechanisms/learned-policies.md).
+    /// Returns the row of the recorded call of least cost for an observation (docs/annex/learned-policies.md).
     /// `trajectory` is the agent's own trajectory, and `last` is the row that the agent followed last.
     pub(crate) fn select(
         &self,

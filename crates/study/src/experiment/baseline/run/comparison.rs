@@ -9,7 +9,7 @@ use crate::experiment::baseline::requests::{Shift, Tolerances, shift_of_share};
 use crate::experiment::baseline::timings::TimingTolerances;
 
 /// The one-sided levels of a clear loss, a clear gain and a suspected loss. With these, under 1 % of the harmless pairs
-/// of benches/accuracy/reruns fail.
+/// of tests/accuracy/reruns fail.
 const WORSE_P: f64 = 0.001;
 const BETTER_P: f64 = 0.0001;
 const SUSPECTED_P: f64 = 0.01;

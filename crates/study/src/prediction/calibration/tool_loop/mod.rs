@@ -1,4 +1,4 @@
-//! Learns a tool-loop profile from the logs of coding agents. See docs/calibration.md.
+//! Learns a tool-loop profile from the logs of coding agents. See docs/annex/calibration.md.
 //!
 //! A tool loop is an agent that alternates model calls and tools while its context grows. The learned profile gets a
 //! self-check: it is simulated, and must reproduce the means of the logs.

@@ -1,4 +1,4 @@
-//! A workflow that a scenario describes by hand: a tree of steps and groups. See docs/book/patterns.md.
+//! A workflow that a scenario describes by hand: a tree of steps and groups. See docs/annex/patterns.md.
 //!
 //! | file | job |
 //! |---|---|

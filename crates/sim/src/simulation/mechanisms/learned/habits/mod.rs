@@ -1,4 +1,4 @@
-//! Agents whose replies are drawn from [`Habits`](crate::team::Habits). docs/mechanisms/learned-policies.md has the
+//! Agents whose replies are drawn from [`Habits`](crate::team::Habits). docs/annex/learned-policies.md has the
 //! rules.
 
 mod agent;

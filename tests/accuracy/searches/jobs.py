@@ -1,0 +1,62 @@
+"""Generates ordinary jobs, and holds the rule of docs/model/advice.md for teams of equal quality."""
+import math
+import random
+from collections.abc import Iterable
+from typing import Any, NamedTuple
+
+KINDS = ("plain", "limit", "steps", "conflicts", "server", "architectures", "waiting", "lead")
+
+
+class Team(NamedTuple):
+    agents: int
+    architecture: str
+    time: float
+    slow_time: float  # what a deadline limits
+    cost: float
+
+
+def team_of(row: dict[str, Any]) -> Team:
+    if row["completed"] < 0.99 * row["runs"]:
+        return Team(row["agents"], row["architecture"], math.inf, math.inf, math.inf)
+    cost = row["cost.mean"] or row["input_tokens.mean"] + row["output_tokens.mean"]
+    return Team(row["agents"], row["architecture"], row["makespan_s.mean"], row["makespan_s.p90"], cost)
+
+
+def choose(teams: Iterable[Team]) -> Team | None:
+    left = [t for t in teams if t.time < math.inf]
+    if not left:
+        return None
+    fastest = min(t.time for t in left)
+    left = [t for t in left if t.time <= fastest * (1.1 + 1e-9)]
+    cheapest = min(t.cost for t in left)
+    return min((t for t in left if t.cost <= cheapest * (1.02 + 1e-9)), key=lambda t: (t.agents, t.time))
+
+
+def generate(kind: str, rng: random.Random) -> list[str]:
+    """Returns the flags of a job."""
+    most = {"architectures": 50, "lead": 80, "limit": 160}.get(kind, 200)
+    least = 60 if kind in ("limit", "waiting", "server") else 10
+    tasks = round(math.exp(rng.uniform(math.log(least), math.log(most))))
+    seconds = rng.choice([5, 8, 12] if kind == "limit" else [10, 20, 45, 120])
+    spread = 0 if kind == "steps" else rng.choice([0, 0.3, 0.5, 1])
+    flags = ["--tasks", str(tasks), "--latency", f"lognormal(mean={seconds}s,cv={spread})" if spread else f"{seconds}s"]
+    if kind != "limit":
+        flags += ["--serial", rng.choice(["10%", "20%", "30%"] if kind == "steps" else ["0", "5%", "10%", "25%"])]
+    if kind != "steps":
+        flags += ["--error-rate", rng.choice(["0", "0.05", "0.1", "0.2"])]
+    if kind == "conflicts" or (kind in ("architectures", "waiting", "lead") and rng.random() < 0.5):
+        flags += ["--conflict-probability", rng.choice(["0.02", "0.05", "0.15"])]
+    if kind == "limit":
+        flags += ["--rate-limit", str(round(tasks / rng.uniform(2, 4)))]
+    if kind == "waiting":
+        limit = max(2, min(tasks // 3, round(rng.uniform(3, 25) * 60 / seconds)))
+        flags += ["--set", f"rate_limits=[{{requests_per_minute: {limit}, when_limited: wait}}]"]
+    if kind == "server":
+        flags += ["--set", f"servers=[{{slots: {rng.randint(3, 28)}, contention: {rng.choice([0, 0.05])}}}]"]
+    if kind == "architectures":
+        flags += ["-a", "all"]
+    if kind == "lead":
+        flags += ["-a", rng.choice(["lead_dynamic", "hierarchical"])]
+    if rng.random() < 0.5:
+        flags += ["--model", "claude-sonnet-5", "--input-tokens", "4000", "--output-tokens", "500"]
+    return flags
