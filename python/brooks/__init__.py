@@ -121,6 +121,7 @@ def simulate(
     serial: float | str | None = None,
     profile: Profile | None = None,
     latency: str | Mapping[str, Any] | None = None,
+    spread: float | str | None = None,
     error_rate: float | str | None = None,
     conflict_probability: float | str | None = None,
     model: str | None = None,
@@ -168,6 +169,7 @@ def advise(
     serial: Numbers | None = None,
     profile: Profile | Sequence[Profile] | None = None,
     latency: str | Iterable[str] | None = None,
+    spread: Numbers | None = None,
     error_rate: Numbers | None = None,
     conflict_probability: Numbers | None = None,
     model: str | None = None,
@@ -211,6 +213,7 @@ def sweep(
     serial: Numbers | None = None,
     profile: Profile | Sequence[Profile] | None = None,
     latency: str | Iterable[str] | None = None,
+    spread: Numbers | None = None,
     error_rate: Numbers | None = None,
     conflict_probability: Numbers | None = None,
     model: str | None = None,
@@ -281,6 +284,7 @@ def prepare(
     serial: Numbers | None = None,
     profile: Profile | Sequence[Profile] | None = None,
     latency: str | Iterable[str] | None = None,
+    spread: Numbers | None = None,
     error_rate: Numbers | None = None,
     conflict_probability: Numbers | None = None,
     model: str | None = None,
@@ -308,11 +312,13 @@ def prepare(
 
     - `tasks` equal tasks, of which the share `serial` run first, one after another;
     - the agents' `profile`, and on top of it a task's `latency` (`"30s"`), `error_rate` and `conflict_probability`;
+    - the `spread` of that time, which is its standard deviation as a share of its mean: `0.5` suits real calls;
     - the `model` whose prices apply, and the `input_tokens` and `output_tokens` of a task;
     - the team's `rate_limit` per minute: `50` for requests, or `{"requests": 50, "tokens": "450k"}`.
 
-    A list makes an axis, except for `model`. Beside a scenario, the tokens and `rate_limit` mean the same, and other
-    keywords are paths like any of the `overrides`. So are tokens with a share from 0 to 1, for `check.tolerance`.
+    A list makes an axis, except for `model`. Beside a scenario, the tokens, `spread` and `rate_limit` mean the same, and
+    other keywords are paths like any of the `overrides`. So are tokens with a share from 0 to 1, for `check.tolerance`,
+    and `spread` beside coding agents, for `teamwork.spread`.
 
     `agents` (`range(1, 9)`, `[1, 2, 4]`, `"1..8"`), `architecture` (one or several) and `axes` (values by path) replace
     the axes of the scenario or add to them; `set` and `overrides` set single values, as in `load`. `precision` (`0.02`,
@@ -539,7 +545,19 @@ def _with_measurements(scenario: Scenario, table: Any) -> Scenario:
 
 
 def _changed(scenario: Scenario, steps: list[Step]) -> Scenario:
-    return scenario.changed(steps) if steps else scenario
+    return scenario.changed([_with_own_spread(scenario, step) for step in steps]) if steps else scenario
+
+
+def _with_own_spread(scenario: Scenario, step: Step) -> Step:
+    """Makes `spread` the short path of a key, such as `teamwork.spread`, if the agents have no time to spread."""
+    kind, name, text = step
+    if (kind, name) == ("flag", "spread"):
+        try:
+            scenario.changed([step])
+        except ScenarioError as error:
+            if any(problem.path.startswith("team.profile") for problem in error.problems):
+                return ("set", name, text)
+    return step
 
 
 def _flag_steps(flags: Mapping[str, Any]) -> list[Step]:

@@ -25,6 +25,7 @@ KEYWORDS = (
     "serial",
     "profile",
     "latency",
+    "spread",
     "error_rate",
     "conflict_probability",
     "model",
@@ -59,7 +60,7 @@ def split_keywords(keywords: Mapping[str, Any], has_scenario: bool) -> tuple[dic
 def _is_short_path(name: str, value: Any) -> bool:
     """Returns true if a keyword beside a scenario names one of its keys."""
     if name not in ("input_tokens", "output_tokens"):
-        return name != "rate_limit"
+        return name not in ("spread", "rate_limit")
 
     # These are also keys of `check.tolerance`, which take a share instead of a count.
     text = str(value).strip()

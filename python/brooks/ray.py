@@ -40,6 +40,7 @@ def sweep(
     serial: Numbers | None = None,
     profile: Profile | Sequence[Profile] | None = None,
     latency: str | Iterable[str] | None = None,
+    spread: Numbers | None = None,
     error_rate: Numbers | None = None,
     conflict_probability: Numbers | None = None,
     model: str | None = None,

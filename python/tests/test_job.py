@@ -59,6 +59,21 @@ def test_lists_make_axes_and_the_command_repeats_the_answer(command):
     assert document(command, *shlex.split(answer["command"])[1:])["rows"] == answer["rows"]
 
 
+def test_spread_is_the_flag_and_a_list_of_spreads_is_an_axis(command):
+    answer = brooks.advise(tasks=4, latency="10s", spread=[0, "50%"], agents=[4], set=QUICK)
+    constant, varied = (row["makespan_s.mean"] for row in answer["rows"])
+    assert constant == 10 != varied
+    assert "--spread" in answer["command"]
+    assert document(command, *shlex.split(answer["command"])[1:])["rows"] == answer["rows"]
+
+
+def test_spread_beside_coding_agents_still_sets_their_teamwork():
+    scenario = {"workload": {"amdahl": {"tasks": 4}}, "team": {"agents": 2, "profile": "coding-agent"}}
+    scenario["teamwork"] = {"spread": 0.3}
+    expected = brooks.simulate(scenario, set={"teamwork.spread": 1})["metrics"]
+    assert brooks.simulate(scenario, spread=1)["metrics"] == expected
+
+
 def test_a_pickled_job_keeps_its_sizes_and_its_profile(tmp_path):
     profile = tmp_path / "mine.yaml"
     profile.write_text("latency: 10s\n")
@@ -73,6 +88,7 @@ def test_a_pickled_job_keeps_its_sizes_and_its_profile(tmp_path):
     [
         ("tasks", "workload.amdahl.tasks", 5),
         ("latency", "team.profile.latency", "7s"),
+        ("spread", "team.profile.latency.cv", 2),
         ("profile", "team.profile", "quick"),
         ("input_tokens", "team.profile.tokens.system", 77),
         ("rate_limit", "requests_per_minute", 2),

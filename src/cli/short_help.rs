@@ -8,6 +8,7 @@ const JOB: &str = "      \
       --tasks N                 Number of equal tasks, instead of a scenario
       --serial SHARE            Share of them that must run first, in turn: 10%
       --latency TIME            Per task: 30s, 'lognormal(median=30s, p95=90s)'
+      --spread SHARE            How much that time varies: 50% for real calls
       --error-rate P            Chance that an attempt is wrong and is redone
       --conflict-probability P  Chance of a clash with each task done meanwhile
       --profile NAME|FILE       A built-in profile, or one from `calibrate`

@@ -3,14 +3,15 @@
 //! Each is a flag of the command line, a method of `EqualTasks` and a keyword in Python.
 
 use crate::commands::changes::{Changes, MODEL_FOR_ALL};
-use crate::commands::typed_counts;
-use crate::problem::{Problem, Problems};
+use crate::commands::{typed_counts, typed_spread};
+use crate::problem::{Note, Problem, Problems};
 use crate::scenario::{MinuteLimits, has_several_values, missing_step};
 
 /// The flags, in the order of their axes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum AgentFlag {
     Latency,
+    Spread,
     ErrorRate,
     ConflictProbability,
     Model,
@@ -35,8 +36,9 @@ impl FlagSetting {
 }
 
 impl AgentFlag {
-    pub(crate) const ALL: [AgentFlag; 7] = [
+    pub(crate) const ALL: [AgentFlag; 8] = [
         AgentFlag::Latency,
+        AgentFlag::Spread,
         AgentFlag::ErrorRate,
         AgentFlag::ConflictProbability,
         AgentFlag::Model,
@@ -53,6 +55,7 @@ impl AgentFlag {
     pub(crate) fn name(self) -> &'static str {
         match self {
             AgentFlag::Latency => "latency",
+            AgentFlag::Spread => "spread",
             AgentFlag::ErrorRate => "error-rate",
             AgentFlag::ConflictProbability => "conflict-probability",
             AgentFlag::Model => "model",
@@ -66,6 +69,7 @@ impl AgentFlag {
     pub(crate) fn path(self) -> &'static str {
         match self {
             AgentFlag::Latency => "team.profile.latency.task",
+            AgentFlag::Spread => "team.profile.latency.cv",
             AgentFlag::ErrorRate => "team.profile.error_rate",
             AgentFlag::ConflictProbability => "team.profile.conflict_probability",
             AgentFlag::Model => MODEL_FOR_ALL,
@@ -87,6 +91,7 @@ impl AgentFlag {
                 None => return Ok(named_limits(&value.parse()?)),
             },
             AgentFlag::InputTokens | AgentFlag::OutputTokens => typed_counts::without_thousands(value)?,
+            AgentFlag::Spread => typed_spread::as_numbers(value)?,
             _ => value.to_owned(),
         };
 
@@ -107,7 +112,12 @@ impl AgentFlag {
                 return Err(only_one_value(self.name(), value));
             }
         }
-        Ok(changes.with_warning(typed_counts::warning(self.name(), value)))
+        Ok(changes.with_warning(self.warning(value)))
+    }
+
+    /// Returns a warning if the value may be meant as another number than it is read as.
+    pub(crate) fn warning(self, value: &str) -> Option<Note> {
+        if self == AgentFlag::Spread { typed_spread::warning(value) } else { typed_counts::warning(self.name(), value) }
     }
 }
 

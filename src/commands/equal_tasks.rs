@@ -89,6 +89,12 @@ impl EqualTasks {
         self.with_agent_flag(AgentFlag::Latency, time)
     }
 
+    /// Sets how much the times of tasks vary: their standard deviation as a share of their mean, such as 0.5. The mean
+    /// stays that of [`EqualTasks::latency`].
+    pub fn spread(self, share: f64) -> EqualTasks {
+        self.with_agent_flag(AgentFlag::Spread, share)
+    }
+
     /// Sets the probability that an attempt at a task is wrong.
     pub fn error_rate(self, probability: f64) -> EqualTasks {
         self.with_agent_flag(AgentFlag::ErrorRate, probability)

@@ -31,6 +31,7 @@ mod run_setting;
 mod searched;
 mod selection;
 pub(crate) mod typed_counts;
+mod typed_spread;
 
 #[doc(hidden)]
 pub use agent_flag::with_agent_flag;

@@ -30,11 +30,16 @@ const LATENCY_DOES_NOT_APPLY: &str = "--latency: this job takes its times from i
     or from a profile of coding or learned agents. \
     To scale them, use --set roles.ROLE.time_factor=2 for a workflow, or --set workload.scale=2 for a plan";
 
+const SPREAD_DOES_NOT_APPLY: &str = "--spread: this job takes its times from its tokens, its steps, its plan or its \
+    recording, or from a profile of coding or learned agents. \
+    For times from tokens, add --latency TIME, or use --set variation.call=0.5";
+
 const SET: &str = "set";
 const AXIS: &str = "axis";
 const FORECAST: &str = "forecast";
 /// `plan` simulates no calls, so it has no flags for their cost and their provider.
-const FLAGS_OF_PLAN: [AgentFlag; 3] = [AgentFlag::Latency, AgentFlag::ErrorRate, AgentFlag::ConflictProbability];
+const FLAGS_OF_PLAN: [AgentFlag; 4] =
+    [AgentFlag::Latency, AgentFlag::Spread, AgentFlag::ErrorRate, AgentFlag::ConflictProbability];
 
 /// Adds the flags to every command that has `--set`, unless it has its own flag of that name.
 pub(in crate::cli) fn declare(mut command: Command) -> Command {
@@ -55,6 +60,11 @@ fn argument(flag: AgentFlag, command: &Command) -> Arg {
         AgentFlag::Latency => {
             ("TIME", "Time of a task: 30s or 'lognormal(median=30s, p95=90s)'", Some("10s,30s or '10s..60s by 10s'"))
         }
+        AgentFlag::Spread => (
+            "SHARE",
+            "How much the times of tasks vary, as standard deviation / mean: 50% suits real calls",
+            Some("0,50%"),
+        ),
         AgentFlag::ErrorRate => {
             ("PROBABILITY", "Probability that an attempt at a task is wrong: 0.1", Some("0,0.1 or '0..0.3 by 0.1'"))
         }
@@ -329,7 +339,7 @@ pub(in crate::cli) fn blame(failure: Failure) -> Failure {
         let name = format!("--{}", setting.flag.name());
         // An error may also be reported at a section around the key, or where the value was copied to.
         let sections: &[&str] = match setting.flag {
-            AgentFlag::Latency => &["team.profile.latency"],
+            AgentFlag::Latency | AgentFlag::Spread => &["team.profile.latency"],
             AgentFlag::Model => &["team.profile.prices.model"],
             _ => &[],
         };
@@ -348,6 +358,12 @@ pub(in crate::cli) fn blame(failure: Failure) -> Failure {
         if let Some(problem) = problems.list().iter().find(|problem| is_from_flag(problem)) {
             if setting.flag == AgentFlag::Latency && matches!(problem.code, "path" | "combination") {
                 return Failure::Usage(LATENCY_DOES_NOT_APPLY.to_owned());
+            }
+            // The flag has checked its value, so a problem at its key means that the latency has no such key.
+            let lacks_key =
+                problem.path == setting.path || matches!(problem.code, "path" | "combination" | "missing-key");
+            if setting.flag == AgentFlag::Spread && lacks_key {
+                return Failure::Usage(SPREAD_DOES_NOT_APPLY.to_owned());
             }
 
             let mut renamed = Problems::default();

@@ -47,6 +47,7 @@ fn tip(flag: &str, command: &Command) -> Option<String> {
         "runs" => ("reps", "the number of runs is set with --reps N"),
         "rpm" | "requests-per-minute" => ("rate-limit", "requests a minute are limited with --rate-limit N"),
         "tpm" | "tokens-per-minute" => ("rate-limit", "tokens a minute are limited with --rate-limit tokens=N"),
+        "cv" | "stddev" | "variance" | "jitter" => ("spread", "task times vary with --spread 50%"),
         "tokens" => ("input-tokens", "the tokens of a task are set with --input-tokens N and --output-tokens N"),
         "scaled" | "growing" | "gustafson" if has_option(command, "set") => {
             let place = if has_option(command, "axis") { "" } else { "in brooks sweep, " };

@@ -12,9 +12,9 @@ const ARCHITECTURE_ARGUMENTS: [&str; 5] = ["architecture", "architectures", "bet
 
 pub(super) fn notes(given: &ArgMatches) -> Vec<Note> {
     let mut notes = Vec::new();
-    let agent_flags = AgentFlag::ALL.map(|flag| (flag.name(), flag.path()));
-    for (flag, id) in [("tasks", "tasks")].into_iter().chain(agent_flags) {
-        notes.extend(values(given, id).into_iter().filter_map(|value| typed_counts::warning(flag, value)));
+    notes.extend(values(given, "tasks").into_iter().filter_map(|value| typed_counts::warning("tasks", value)));
+    for flag in AgentFlag::ALL {
+        notes.extend(values(given, flag.path()).into_iter().filter_map(|value| flag.warning(value)));
     }
 
     let inputs = [values(given, "scenario"), values(given, "sides")].concat();

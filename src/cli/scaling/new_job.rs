@@ -178,7 +178,8 @@ fn add_section(lines: &mut Vec<String>, section: &Node, prefix: &str, indent: &s
         }
 
         if let Some((_, comment)) = COMMENTS.iter().find(|(commented, _)| *commented == path) {
-            lines[first_line] = format!("{:COMMENT_COLUMN$} # {comment}", lines[first_line]);
+            let on_spread = if value.key("cv").is_some() { "; cv is its spread" } else { "" };
+            lines[first_line] = format!("{:COMMENT_COLUMN$} # {comment}{on_spread}", lines[first_line]);
         }
     }
 }

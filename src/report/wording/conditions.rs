@@ -10,14 +10,17 @@ use crate::report::render::number;
 
 /// This axis is shown as the serial share, which is what `--serial` takes and what the line on the job states.
 pub(in crate::report) const PARALLEL_FRACTION: &str = "parallel_fraction";
+/// This axis is shown as a percentage, under the name of the flag `--spread`.
+const SPREAD: &str = "latency.cv";
 /// Axes whose key does not say what they are.
-const NAMES: [(&str, &str); 9] = [
+const NAMES: [(&str, &str); 10] = [
     ("agreement.of", "votes per task"),
     ("easy", "share of easy tasks"),
     ("propagation", "error propagation"),
     ("escalation.after", "escalation threshold"),
     (PARALLEL_FRACTION, "serial share"),
     ("latency.task", "task time"),
+    (SPREAD, "spread"),
     ("latency.idle", "time of an idle call"),
     ("system", "system prompt tokens"),
     ("per_message", "tokens per message"),
@@ -32,8 +35,8 @@ fn event_name(axis: &str) -> Option<&'static str> {
 }
 
 /// Returns true for an axis whose values are shown as percentages.
-pub(in crate::report) fn is_probability(axis: &str) -> bool {
-    event_name(axis).is_some()
+pub(in crate::report) fn is_percentage(axis: &str) -> bool {
+    event_name(axis).is_some() || axis == SPREAD
 }
 
 /// Returns the name of an axis in words.
@@ -46,7 +49,7 @@ pub(in crate::report) fn name(axis: &str) -> String {
 
 /// Returns the title of an axis in a table. That is its key, unless the values are shown in other terms.
 pub(in crate::report) fn title(axis: &str) -> String {
-    if axis == PARALLEL_FRACTION { name(axis) } else { one_line(axis).into_owned() }
+    if matches!(axis, PARALLEL_FRACTION | SPREAD) { name(axis) } else { one_line(axis).into_owned() }
 }
 
 /// Formats a parallel fraction as the share that is serial.
@@ -54,7 +57,7 @@ pub(in crate::report) fn serial_share(parallel_fraction: f64) -> String {
     number::percent_of(1.0 - parallel_fraction)
 }
 
-/// Formats a value on an axis. A probability becomes a percentage.
+/// Formats a value on an axis. A probability or a spread becomes a percentage.
 pub(in crate::report) fn value(axis: &str, value: &str) -> String {
     if axis == PARALLEL_FRACTION {
         // The values of a sampled axis are ranges: `0.5 to 0.7`.
@@ -62,7 +65,7 @@ pub(in crate::report) fn value(axis: &str, value: &str) -> String {
         return fractions.map(serial_share).collect::<Vec<_>>().join(" to ");
     }
     match value.parse() {
-        Ok(share) if event_name(axis).is_some() => number::percent_of(share),
+        Ok(share) if is_percentage(axis) => number::percent_of(share),
         _ => one_line(value).into_owned(),
     }
 }
@@ -171,6 +174,8 @@ fn setting_in_words(setting: &str, space: char) -> String {
     match axis {
         "architecture" => value(axis, text),
         PARALLEL_FRACTION => format!("{} serial work", value(axis, text)),
+        SPREAD if text == "0" => format!("no{space}spread"),
+        SPREAD => format!("{}{space}spread", value(axis, text).replace(' ', &space.to_string())),
         "latency.task" | "latency" if quantity::duration(text).is_ok() => format!("{text} tasks"),
         _ => labelled(axis, text),
     }
@@ -179,7 +184,7 @@ fn setting_in_words(setting: &str, space: char) -> String {
 /// Returns true if the name of an axis is known to read well after "every". Many keys, such as `escalation.after` or
 /// `slots`, do not.
 pub(in crate::report) fn is_singular_noun(axis: &str) -> bool {
-    const NOUNS: [&str; 12] = [
+    const NOUNS: [&str; 13] = [
         "capacity",
         "cost",
         "delay",
@@ -190,6 +195,7 @@ pub(in crate::report) fn is_singular_noun(axis: &str) -> bool {
         "rate",
         "share",
         "size",
+        "spread",
         "threshold",
         "time",
     ];

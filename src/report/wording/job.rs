@@ -89,16 +89,14 @@ fn shared_name(cause: &Cause, minute_limits: &[(u64, &str)]) -> String {
 /// Returns `Agents: 30s a task, 10 % errors. They bid for tasks (contract_net).` It has only what is the
 /// same at all points, so it may be `None`.
 pub(crate) fn agents_line(summary: &SweepSummary) -> Option<String> {
-    let (main, claims) = agents_sentences(summary, false)?;
+    let (main, claims) = agents_sentences(summary)?;
     let sentences: Vec<String> = [main].into_iter().chain(claims).chain(logged_load::about_profile(summary)).collect();
     Some(one_line(&sentences.join(" ")).into_owned())
 }
 
 /// Returns the start of [`agents_line`], and its sentence on exclusive claims if that is a separate one.
-/// With `names_every_mean`, even a round task time is called an average if the times vary.
-pub(crate) fn agents_sentences(summary: &SweepSummary, names_every_mean: bool) -> Option<(String, Option<String>)> {
-    let figures =
-        summary.agent_outline().map(|agents| agent_figures(agents, names_every_mean)).unwrap_or_default().join(", ");
+pub(crate) fn agents_sentences(summary: &SweepSummary) -> Option<(String, Option<String>)> {
+    let figures = summary.agent_outline().map(agent_figures).unwrap_or_default().join(", ");
     let has_teams = summary.largest_team.is_some() || (summary.points > 0 && summary.agents(0) > 1);
     let has_one_architecture = has_teams && summary.architectures.len() <= 1;
     let work = if has_one_architecture { team_names::how_they_work(summary.architecture(0)) } else { None };
@@ -119,16 +117,15 @@ pub(crate) fn agents_sentences(summary: &SweepSummary, names_every_mean: bool) -
     Some((one_line(&line).into_owned(), claims))
 }
 
-fn agent_figures(agents: &AgentOutline, names_every_mean: bool) -> Vec<String> {
+fn agent_figures(agents: &AgentOutline) -> Vec<String> {
     let mut figures = Vec::new();
     if let Some(name) = &agents.profile {
         let example = if name == AgentOutline::DEFAULT_PROFILE { "example " } else { "" };
         figures.push(format!("the {example}profile {name}"));
     }
     if let Some(seconds) = agents.task_seconds.filter(|seconds| *seconds > 0.0) {
-        // An odd mean is not the number that the user typed, which may have been a median.
-        let is_mean = agents.task_spread.is_some() && (names_every_mean || !is_whole(seconds));
-        figures.push(format!("{} a task{}", task_time(seconds), if is_mean { " on average" } else { "" }));
+        let average = if agents.has_drawn_times { " on average" } else { "" };
+        figures.push(format!("{} a task{average}", task_time(seconds)));
     } else if let Some(speed) = agents.tokens_per_second {
         figures.push(format!("{} tokens a second", number::plain(speed)));
     }

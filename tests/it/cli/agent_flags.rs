@@ -1,4 +1,4 @@
-//! The flags `--latency`, `--error-rate` and `--conflict-probability`.
+//! The flags `--latency`, `--spread`, `--error-rate` and `--conflict-probability`.
 
 use serde_json::Value;
 
@@ -119,4 +119,46 @@ fn a_single_latency_gets_a_note_only_if_it_discards_another_part() {
     assert!(!is_noted("job.yaml --latency 10s"));
     assert!(!is_noted("job.yaml --set latency=10s --set latency.idle=3s"));
     assert!(!is_noted("job.yaml --set architecture=self_claim"));
+}
+
+#[test]
+fn spread_is_the_cv_of_the_latency_as_a_percentage_or_a_number() {
+    let by_key = time("--set latency.cv=0.5");
+
+    assert!((by_key - time("")).abs() > 0.1);
+    for flags in ["--spread 50%", "--spread 0.5", "--spread 50% --latency 10s"] {
+        assert!((time(flags) - by_key).abs() < 1e-6, "{flags}");
+    }
+}
+
+#[test]
+fn list_or_range_of_spreads_is_an_axis_in_percent() {
+    for spreads in ["0,50%", "0..50% by 50%"] {
+        let job = ["sweep", "--tasks", "4", "--latency", "10s", "-n", "1,4", "-r", "3", "--spread", spreads];
+        let text = brooks(&job[..]).run().done();
+        assert!(text.contains("spread 0 %") && text.contains("spread 50 %"), "{text}");
+        assert!(text.contains("10s a task on average"), "{text}");
+    }
+}
+
+#[test]
+fn new_writes_the_spread() {
+    let folder = project(&[]);
+    let flags = "--tasks 4 --latency 10s --spread 50% -n 4 -r 3";
+    brooks(&format!("new mine.yaml {flags}")).within(&folder).run().done();
+
+    let from_file = brooks("sweep mine.yaml --format json").within(&folder).run().json();
+    assert_eq!(from_file["rows"][0]["makespan_s.mean"], json(&format!("sweep {flags}"))["rows"][0]["makespan_s.mean"]);
+}
+
+#[test]
+fn spread_without_its_percent_sign_is_refused_or_questioned() {
+    fails("run --tasks 4 --spread 50", 2, "write 50%");
+    fails("run --tasks 4 --spread 5s", 2, "not a share of the mean time");
+    assert!(brooks("run --tasks 4 --spread 10").run().exits(0).stderr.contains("write 10%"));
+}
+
+#[test]
+fn spread_is_refused_if_the_profile_has_no_time_of_a_task() {
+    fails("run --tasks 4 --profile gpt-like --spread 50%", 2, "--spread: this job takes its times");
 }

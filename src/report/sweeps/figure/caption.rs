@@ -28,7 +28,7 @@ pub(super) fn ranked_subject(summary: &SweepSummary) -> Vec<(CaptionPriority, St
     if !summary.is_workflow {
         sentences.extend(job_line(summary).map(main));
         let spread = summary.agent_outline().and_then(|agents| task_spread(agents.task_spread.as_ref()?));
-        if let Some((agents, claims)) = agents_sentences(summary, spread.is_some()) {
+        if let Some((agents, claims)) = agents_sentences(summary) {
             sentences.push(main(agents));
             for detail in claims.into_iter().chain(logged_load::about_profile(summary)) {
                 sentences.push((CaptionPriority::Detail, one_line(&detail).into_owned()));

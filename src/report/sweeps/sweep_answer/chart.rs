@@ -258,7 +258,7 @@ fn name_in_words(view: &SweepView<'_>, axis: usize) -> String {
 /// Returns the horizontal axis. It shows times if some value is a duration, such as `30s`.
 fn swept_axis(view: &SweepView<'_>, axis: usize) -> ChartAxis {
     let name = name_in_words(view, axis);
-    if conditions::is_probability(view.axis_name(axis)) {
+    if conditions::is_percentage(view.axis_name(axis)) {
         return ChartAxis { shown: number::percent_of, ..ChartAxis::chosen(name, AxisUnit::Number) };
     }
 

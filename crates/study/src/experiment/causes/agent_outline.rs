@@ -22,6 +22,8 @@ pub struct AgentOutline {
     pub task_spread: Option<Dist>,
     /// True if nothing random affects the time of an attempt at a task.
     pub has_fixed_times: bool,
+    /// True if the time of a task is drawn from a distribution, for some worker at some point.
+    pub has_drawn_times: bool,
     /// The output tokens a second, if the time of a call follows from its tokens.
     pub tokens_per_second: Option<f64>,
     pub error_rate: Option<f64>,
@@ -48,6 +50,7 @@ impl AgentOutline {
             task_seconds: if_equal(self.task_seconds, other.task_seconds),
             task_spread: if self.task_spread == other.task_spread { self.task_spread } else { None },
             has_fixed_times: self.has_fixed_times && other.has_fixed_times,
+            has_drawn_times: self.has_drawn_times || other.has_drawn_times,
             tokens_per_second: if_equal(self.tokens_per_second, other.tokens_per_second),
             error_rate: if_equal(self.error_rate, other.error_rate),
             conflict_probability: if_equal(self.conflict_probability, other.conflict_probability),
@@ -84,6 +87,7 @@ impl Subject<'_> {
                 task_seconds: mean_task_seconds(&team, worker),
                 task_spread: task_spread(&team, worker),
                 has_fixed_times: has_fixed_times(&team, worker),
+                has_drawn_times: task_spread(&team, worker).is_some(),
                 tokens_per_second: output_speed(&team, worker),
                 error_rate: Some(profile.fallibility.error_rate),
                 conflict_probability: Some(profile.fallibility.conflict_probability),

@@ -49,7 +49,7 @@ pub static FAMILIES: &[Family] = &[
     Family { name: "exponential", takes: "mean: exponential(mean=4s)", about: "memoryless" },
     Family {
         name: "lognormal",
-        takes: "mean and cv; median and p95, mean or sigma; or mu and sigma (of the logarithm): \
+        takes: "mean and cv or p95; median and p95, mean or sigma; or mu and sigma (of the logarithm): \
                 lognormal(mean=4s, cv=0.5), lognormal(median=4s, p95=12s)",
         about: "the usual shape of latencies: right-skewed, with a long tail",
     },
@@ -338,6 +338,9 @@ impl<'a> Arguments<'a> {
         if let Some([median, mean]) = self.values_named(["median", "mean"]) {
             return self.lognormal_above_median(median, "mean", mean, |log_ratio| (2.0 * log_ratio).sqrt()).map(Some);
         }
+        if let Some([mean, p95]) = self.values_named(["mean", "p95"]) {
+            return self.lognormal_from_mean_and_p95(mean, p95).map(Some);
+        }
         if let Some([mu, sigma]) = self.values_named(["mu", "sigma"]) {
             let mu = parse_in_range("mu", mu, -MAX_MU, MAX_MU)?;
             let sigma = parse_in_range("sigma", sigma, 0.0, MAX_SIGMA)?;
@@ -366,6 +369,27 @@ impl<'a> Arguments<'a> {
             return Err(format!("{name}: {text} is too far above the median, because sigma would exceed {MAX_SIGMA}"));
         }
         Ok(Dist::lognormal_median_sigma(median, sigma))
+    }
+
+    /// Solves `ln(p95 / mean) = NORMAL_P95 * sigma - sigma^2 / 2`. The larger solution has a cv of at least 3.7, and a
+    /// mean that rests on the rare values beyond the p95, so the smaller one is taken.
+    fn lognormal_from_mean_and_p95(&self, mean_text: &str, p95_text: &str) -> Result<Dist, String> {
+        let mean = self.positive("mean", mean_text)?;
+        let p95 = self.positive("p95", p95_text)?;
+        if p95 < mean {
+            return Err(format!("p95: {p95_text} is below the mean, {mean_text}"));
+        }
+
+        let discriminant = NORMAL_P95 * NORMAL_P95 - 2.0 * math::ln(p95 / mean);
+        if discriminant < 0.0 {
+            return Err(format!(
+                "no lognormal distribution has a mean of {mean_text} and a p95 of {p95_text}, because its p95 is at most \
+                 3.86 times its mean; give the median and the p95 instead"
+            ));
+        }
+
+        let sigma = (NORMAL_P95 - discriminant.sqrt()).max(0.0);
+        Ok(Dist::lognormal_mean_cv(mean, (math::exp(sigma * sigma) - 1.0).sqrt()))
     }
 
     fn gamma(&self) -> Result<Option<Dist>, String> {
@@ -471,10 +495,22 @@ mod tests {
     }
 
     #[test]
+    fn lognormal_from_mean_and_p95_has_both_and_the_smaller_spread() {
+        let node = Node::new(NodeKind::Text("lognormal(mean=10s, p95=20s)".to_owned()));
+        let Ok(Written::Here(Dist::Lognormal { mu, sigma })) = read(&node, Unit::Seconds) else { panic!("{node}") };
+
+        assert!((math::exp(mu + sigma * sigma / 2.0) - 10.0).abs() < 1e-9);
+        assert!((math::exp(mu + NORMAL_P95 * sigma) - 20.0).abs() < 1e-9);
+        assert!(sigma < NORMAL_P95, "{sigma}");
+        assert!(shown("lognormal(mean=10s, p95=39s)").starts_with("no lognormal distribution has"));
+    }
+
+    #[test]
     fn an_invalid_distribution_gives_an_error_that_names_the_mistake() {
         for (text, expected) in [
             ("lognormal(mean=-3s, cv=1)", "mean: -3s is negative"),
             ("lognormal(mean=0s, cv=1)", "mean: 0s is not above 0"),
+            ("lognormal(mean=3s, p95=2s)", "p95: 2s is below the mean, 3s"),
             ("lognormal(mean=3, cv=1)", "mean: 3 has no unit; write \"3s\""),
             ("lognormal(mean=3s, cv=NaN)", "cv: \"NaN\" is not a number"),
             ("lognorml(mean=3s, cv=1)", "\"lognorml\" is not a distribution; did you mean \"lognormal\"?"),

@@ -12,8 +12,9 @@ use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::scenario::{Node, NodeKind};
 
 /// The flags that make an axis, each with the path of that axis.
-const AXIS_FLAGS: [(&str, &str); 3] = [
+const AXIS_FLAGS: [(&str, &str); 4] = [
     ("--latency", "team.profile.latency.task"),
+    ("--spread", "team.profile.latency.cv"),
     ("--error-rate", "team.profile.error_rate"),
     ("--conflict-probability", "team.profile.conflict_probability"),
 ];
