@@ -128,8 +128,8 @@ need_data() {
     BROOKS_DATA="$(realpath -m "${BROOKS_DATA:-../shared/data}")"
     export BROOKS_DATA
     local name
-    for name in call-logs experiments findings outcomes paper paper-all plan-corpus plans recorded-teams samples \
-        scaling-tables teams trace-corpus verification votes; do
+    for name in call-logs experiments findings hosted-batches outcomes paper paper-all plan-corpus plans \
+        recorded-teams samples scaling-tables teams trace-corpus verification votes; do
         [ -d "$BROOKS_DATA/$name" ] || fail "the data set $BROOKS_DATA/$name is missing: set BROOKS_DATA"
     done
 }
