@@ -69,6 +69,7 @@ pub(super) fn describe_search(result: &OptimalResult, advised: Option<&Candidate
 
     let mut setting = RunSetting::new(&summary, advised_row.is_some_and(has_lead));
     setting.waiting_client = advised_index.zip(advised_row).and_then(|(index, row)| summary.waiting_client(index, row));
+    setting.request_pace = advised_index.zip(advised_row).and_then(|(index, row)| summary.request_pace(index, row));
     // The agents of a mix are not those of the scenario.
     if result.teams.iter().any(|team| team.mix.is_some()) {
         setting.description = Vec::from_iter(job_line_without_team(&summary));

@@ -142,12 +142,15 @@ impl<'a> Answer<'a> {
         {
             assumptions = searched.assumptions_with(assumptions);
         }
+        let of_headline = searched.map_or(&self.reruns, |searched| &searched.reruns);
+        let spread = if studies.teams == ShownTeams::Rows { None } else { of_headline.grounds.study_spread() };
         let refusal = self.refusal.as_ref();
         Rendering {
             advice,
             findings: reruns.findings.as_deref(),
             refusal,
             assumptions,
+            spread,
             searched: beside_rows,
             learned: self.learned.as_ref(),
         }

@@ -3,8 +3,10 @@
 
 use std::sync::OnceLock;
 
-use crate::experiment::assumptions::{Assumption, StudiedTeams};
+use crate::experiment::advice::Policy;
+use crate::experiment::assumptions::{Assumption, SpreadEffect, SpreadQuestion, StudiedTeams};
 use crate::experiment::scenario_notes::AskedPoints;
+use crate::experiment::sweep::settings_of;
 use crate::experiment::{SweepResult, Variant};
 use crate::prediction::answer::Findings;
 use crate::problem::Note;
@@ -21,6 +23,9 @@ pub(super) struct Grounds {
     /// The teams that are simulated again with other defaults to find the `assumptions`.
     teams: Option<StudiedTeams>,
     assumptions: OnceLock<Option<Vec<Assumption>>>,
+    /// The team that the headline names, if brooks has chosen its size.
+    spread_question: Option<SpreadQuestion>,
+    spread_effect: OnceLock<Option<SpreadEffect>>,
 }
 
 impl Grounds {
@@ -31,6 +36,7 @@ impl Grounds {
         Grounds {
             question: Some(AskedPoints::of_rows(file, result)),
             teams: Some(StudiedTeams::of_sweep(file, result, &findings.summary, &advised)),
+            spread_question: spread_question(file, result, findings),
             ..Grounds::default()
         }
     }
@@ -65,6 +71,15 @@ impl Grounds {
         Grounds { input_notes, scenario_notes, ..Grounds::default() }
     }
 
+    pub(super) fn with_spread_question(self, spread_question: Option<SpreadQuestion>) -> Grounds {
+        Grounds { spread_question, ..self }
+    }
+
+    /// Returns what constant task times hide, if the headline must say so. Only the first call simulates.
+    pub(super) fn study_spread(&self) -> Option<&SpreadEffect> {
+        self.spread_effect.get_or_init(|| self.spread_question.as_ref()?.study()).as_ref()
+    }
+
     pub(super) fn notes(&self) -> Vec<Note> {
         let of_scenario =
             self.scenario_notes.get_or_init(|| self.question.iter().flat_map(AskedPoints::notes).collect());
@@ -80,4 +95,16 @@ impl Grounds {
     pub(super) fn assumptions(&self) -> Option<&[Assumption]> {
         self.assumptions.get()?.as_deref()
     }
+}
+
+/// Selects the only advised team of a sweep whose sizes are searched.
+fn spread_question(file: &ScenarioFile, result: &SweepResult, findings: &Findings) -> Option<SpreadQuestion> {
+    if !findings.focus.has_open_sizes || findings.decision.policy != Policy::Teams {
+        return None;
+    }
+
+    let team = &result.rows[findings.decision.only?];
+    let settings = settings_of(file, &result.axes, &team.axes)?;
+    let point: Vec<_> = settings.iter().map(|(path, value)| (path.as_str(), value)).collect();
+    Some(SpreadQuestion::new(file, &point, team.agents, team.metric("makespan_s")?.mean))
 }

@@ -8,7 +8,7 @@ use serde_json::Value;
 use crate::commands::searched::SearchedAnswer;
 use crate::experiment::SweepResult;
 use crate::experiment::advice::TimeMetric;
-use crate::experiment::assumptions::Assumption;
+use crate::experiment::assumptions::{Assumption, SpreadEffect};
 use crate::experiment::doubts::{self, sentences};
 use crate::experiment::measured::MeasuredComparison;
 use crate::prediction::answer::Findings;
@@ -21,7 +21,7 @@ use crate::report::measured::{advice, errors, figure};
 use crate::report::recordings::rates;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page::Provenance;
-use crate::report::wording::assumptions;
+use crate::report::wording::{assumptions, spread};
 use crate::scenario::ScenarioFile;
 
 /// The advice with the results of its studies, as `Answer::study` returns it. It shows only what has been studied.
@@ -34,6 +34,8 @@ pub(crate) struct Rendering<'a> {
     pub(super) refusal: Option<&'a Note>,
     /// The defaults that matter; `None` if they were not tested.
     pub(super) assumptions: Option<&'a [Assumption]>,
+    /// What constant task times hide, if that is the second line of the headline.
+    pub(super) spread: Option<&'a SpreadEffect>,
     /// The teams that a search has added, if `advice` is about the rows alone.
     pub(super) searched: Option<&'a SearchedAnswer>,
 }
@@ -41,9 +43,24 @@ pub(crate) struct Rendering<'a> {
 impl<'a> Rendering<'a> {
     /// Returns the advice or the refusal, followed by its caveats, one line each.
     pub(crate) fn headline(&self) -> Vec<String> {
-        match self.searched {
+        self.with_spread(match self.searched {
             Some(searched) => searched.advice.headline(),
             None => self.measured_headline().around(self.advice.headline()),
+        })
+    }
+
+    /// Puts the line on constant task times, if there is one, after the first line of a headline.
+    fn with_spread(&self, mut headline: Vec<String>) -> Vec<String> {
+        if let Some(effect) = self.spread {
+            headline.insert(headline.len().min(1), spread::sentence(effect));
+        }
+        headline
+    }
+
+    /// Like `with_spread`, for a document that opens with the headline.
+    fn add_spread(&self, document: &mut Document) {
+        if let Some(effect) = self.spread {
+            document.insert_second(&spread::sentence(effect));
         }
     }
 
@@ -72,24 +89,26 @@ impl<'a> Rendering<'a> {
 
     /// Returns the line that names the largest assumptions.
     pub(crate) fn assumed_line(&self) -> Option<String> {
-        assumptions::assumed_line(&self.assumptions_not_in_doubts())
+        assumptions::assumed_line(&self.assumptions_not_in_headline())
     }
 
-    /// Ends a document with the assumptions, and adds any learned rates.
+    /// Ends a document with the assumptions, and adds any learned rates. The headline may get one assumption too.
     pub(crate) fn add_assumptions(&self, document: &mut Document, detail: Detail) {
+        self.add_spread(document);
         if let Some(file) = self.learned {
             rates::words::add_to(document, file, detail);
         }
-        // A screen has little room, so it does not repeat the assumptions that a doubt already mentions.
-        let shown = if detail.is_screen() { self.assumptions_not_in_doubts() } else { self.assumptions().to_vec() };
+        // A screen has little room, so it does not repeat the assumptions that its headline mentions.
+        let shown = if detail.is_screen() { self.assumptions_not_in_headline() } else { self.assumptions().to_vec() };
         assumptions::add(document, &shown, detail);
     }
 
-    /// Returns the assumptions that are not already mentioned in a doubt below the advice.
-    fn assumptions_not_in_doubts(&self) -> Vec<Assumption> {
+    /// Returns the assumptions that neither a doubt nor the line on constant times mentions.
+    fn assumptions_not_in_headline(&self) -> Vec<Assumption> {
         let doubts = self.doubts();
-        let keys_in_doubts: Vec<&str> = doubts.iter().filter_map(doubts::assumed_key).collect();
-        self.assumptions().iter().filter(|assumption| !keys_in_doubts.contains(&assumption.key())).cloned().collect()
+        let mut mentioned: Vec<&str> = doubts.iter().filter_map(doubts::assumed_key).collect();
+        mentioned.extend(self.spread.map(|effect| effect.key.as_str()));
+        self.assumptions().iter().filter(|assumption| !mentioned.contains(&assumption.key())).cloned().collect()
     }
 
     /// Returns the rows of the sweep with the decision made from them.
@@ -147,7 +166,7 @@ impl<'a> Rendering<'a> {
     /// Returns the headline, the main chart, the main table and the notes, for a front end with its own layout.
     pub(crate) fn outline(&self, is_narrow: bool) -> AnswerPage {
         let mut outline = self.advice.outline(is_narrow);
-        outline.verdict = self.measured_headline().around(outline.verdict);
+        outline.verdict = self.with_spread(self.measured_headline().around(outline.verdict));
         // `method` holds the lines that explain how the figures were obtained.
         if let Some((sweep, measured)) = self.comparison_to_add() {
             outline.method.extend(errors::beside_finding(sweep, measured));
@@ -163,20 +182,26 @@ impl<'a> Rendering<'a> {
     pub(crate) fn screen_json(&self) -> Value {
         let detail = Detail::FRONT_END;
         let mut document = self.advice.document(detail);
+        self.add_spread(&mut document);
         self.add_measurements(&mut document, detail);
         if let Some(file) = self.learned {
             rates::words::add_to(&mut document, file, detail);
         }
 
         let mut screen = document.to_front_end();
-        screen["assumed"] = assumptions::to_front_end(&self.assumptions_not_in_doubts());
+        screen["assumed"] = assumptions::to_front_end(&self.assumptions_not_in_headline());
         screen
     }
 
     pub(crate) fn page(&self, origin: &Provenance, is_verbose: bool) -> Document {
-        let with_explorer = self.advice.explored().and_then(|answer| answer.page(origin, self.assumptions()));
+        let mut explored = self.advice.explored();
+        if self.spread.is_some() {
+            explored = explored.map(|answer| answer.with_headline(self.headline()));
+        }
+        let with_explorer = explored.and_then(|answer| answer.page(origin, self.assumptions()));
         let mut page = with_explorer.unwrap_or_else(|| {
             let mut page = self.advice.page(origin, is_verbose);
+            self.add_spread(&mut page);
             assumptions::add_to_page(&mut page, self.assumptions());
             page
         });
@@ -255,9 +280,15 @@ impl Report for Rendering<'_> {
         if let Some(measured) = self.measured_json() {
             document["measured"] = measured;
         }
-        // Measurements add lines to the headline, so they replace the headline that the advice has written, if any.
-        if !self.measured_headline().is_empty() && document["answer"].is_object() {
+        // Measurements and the spread add lines to the headline, so they replace the one that the advice has written.
+        if (!self.measured_headline().is_empty() || self.spread.is_some()) && document["answer"].is_object() {
             document["answer"]["headline"] = self.headline().into();
+        }
+        // The headline of `optimal` is the start of its verdict.
+        if let Some(effect) = self.spread
+            && let Some(Value::Array(verdict)) = document.get_mut("verdict")
+        {
+            verdict.insert(verdict.len().min(1), spread::sentence(effect).into());
         }
         document
     }

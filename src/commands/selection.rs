@@ -20,7 +20,7 @@ use crate::commands::grounds::Grounds;
 use crate::commands::job::Job;
 use crate::commands::reruns::CauseVisibility;
 use crate::experiment::advice::{Focus, Mismatch, Policy, Subject};
-use crate::experiment::assumptions::{StudiedTeams, fastest_of_largest};
+use crate::experiment::assumptions::{SpreadQuestion, StudiedTeams, fastest_of_largest};
 use crate::experiment::compare::{self, Comparison};
 use crate::experiment::optimal::{
     CandidateTeam, DeadlineOf, Objective, OptimalProgress, OptimalQuestion, OptimalResult, SearchedSelection,
@@ -319,7 +319,10 @@ impl Job {
         let advised_team = advised_index.and_then(|index| result.team(index));
         let advised_choice = advised_team.and_then(|team| team_choice(&result.question.variants, team));
         let doubts = self.selection_doubts(&result.question, advised_team, deadline_of, subject);
-        let grounds = self.selection_grounds(&result, advised_index);
+        let is_size_chosen = size_search.is_some() && policy == Policy::Teams;
+        let spread =
+            if is_size_chosen { advised_team.and_then(|team| self.spread_question(&result, team)) } else { None };
+        let grounds = self.selection_grounds(&result, advised_index).with_spread_question(spread);
 
         // The report on a workflow has its own diagnosis.
         let needs_diagnosis = selected_index.is_some() && !shows_workflow;
@@ -407,6 +410,14 @@ impl Job {
         let shown: Vec<(usize, u32)> = largest.into_iter().filter_map(variant_and_size).collect();
         let main = advised.or_else(|| result.closest_team()).and_then(|index| variant_and_size(&result.teams[index]));
         Grounds::of_teams(StudiedTeams::of_listed(&self.file, variants, main, &shown, result.runs() as u64))
+    }
+
+    /// Prepares the test of the advised `team` with task times that vary.
+    fn spread_question(&self, result: &OptimalResult, team: &CandidateTeam) -> Option<SpreadQuestion> {
+        let question = &result.question;
+        let variant = &question.variants[variant_of_team(&question.variants, team)?];
+        let spread = SpreadQuestion::new(&self.file, &variant.at(&[]), team.agents, mean_time(team));
+        Some(spread.with_deadline(question.deadline, question.on_time))
     }
 
     /// Copies what the diagnosis of the advised team needs, so that the diagnosis can wait until a format shows it.

@@ -45,6 +45,14 @@ pub(crate) enum Explored<'a> {
 }
 
 impl Explored<'_> {
+    /// Replaces the headline of an answer about teams.
+    pub(crate) fn with_headline(self, headline: Vec<String>) -> Self {
+        match self {
+            Explored::Teams(answer) => Explored::Teams(answer.with_headline(headline)),
+            workflow @ Explored::Workflow(..) => workflow,
+        }
+    }
+
     /// Builds the page with the `defaults` that matter. Returns `None` if the answer's ordinary page is to be shown.
     pub(crate) fn page(&self, origin: &Provenance, defaults: &[Assumption]) -> Option<Document> {
         match self {

@@ -200,6 +200,14 @@ impl Document {
         self
     }
 
+    /// Puts a paragraph after the first line of the opening text.
+    pub(crate) fn insert_second(&mut self, text: &str) -> &mut Document {
+        let rest = self.blocks.split_off(self.opening_length().min(1));
+        self.paragraphs([text]);
+        self.blocks.extend(rest);
+        self
+    }
+
     /// Puts all blocks of another document directly after the opening text.
     pub(crate) fn insert_after_opening(&mut self, other: Document) {
         let start = self.opening_length();

@@ -11,6 +11,8 @@ pub(crate) struct RunSetting {
     pub(crate) description: Vec<String>,
     /// The arguments that make calls wait at a rate limit that refuses them.
     pub(crate) waiting_client: Option<Vec<String>>,
+    /// The seconds between the calls that a limit on requests allows, if that sets the time of the advised team.
+    pub(crate) request_pace: Option<f64>,
     /// True if nobody stated tokens or prices.
     pub(in crate::report) assumes_tokens: bool,
     /// True if there are prices, but nobody stated how much a task writes.

@@ -24,7 +24,7 @@ use crate::report::selection::{concurrency, optimal, optimal_table, refused};
 use crate::report::sweeps::figure::caption;
 use crate::report::sweeps::request_sentences;
 use crate::report::wording::terms::Terms;
-use crate::report::wording::{advice, findings, retries};
+use crate::report::wording::{advice, findings, job, retries};
 use crate::report::{footer, with_header};
 
 /// A study needs further runs, so it is made only when an output format first shows it.
@@ -233,6 +233,7 @@ impl Report for OptimalReport {
         let subject = self.terms.candidate();
         let mut document = Document::titled(format!("{}: the best {subject}", self.scenario));
         let mut opening = self.headline();
+        opening.extend(self.setting.request_pace.map(job::pace_line));
         opening.extend(self.retries_warning());
         document.wrapped_headline(opening).gap();
         if detail.is_page() {

@@ -162,6 +162,16 @@ fn task_time(seconds: f64) -> String {
     }
 }
 
+/// Formats a time for a sentence, without trailing zeros up to two minutes: `6 s` or `0.12 s`.
+pub(crate) fn plain_time(seconds: f64) -> String {
+    if seconds <= MOST_PLAIN_SECONDS { format!("{} s", number::plain(seconds)) } else { number::seconds(seconds) }
+}
+
+/// Gives the pace of a limit on requests, which allows a call every so many `seconds`.
+pub(crate) fn pace_line(seconds: f64) -> String {
+    format!("Your limit allows a call every {}.", plain_time(seconds))
+}
+
 /// Names the baseline of a team whose agents have different profiles.
 pub(crate) fn first_agent(has_lead: bool) -> &'static str {
     if has_lead { "the lead alone" } else { "the first agent alone" }

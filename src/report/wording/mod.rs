@@ -17,6 +17,7 @@ pub(super) mod outcome;
 pub(crate) mod ranking;
 pub(crate) mod retries;
 pub(crate) mod size_words;
+pub(crate) mod spread;
 pub(crate) mod streams;
 pub(crate) mod team_gap;
 pub(super) mod team_names;

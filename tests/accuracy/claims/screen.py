@@ -10,7 +10,7 @@ from generated import LEADS, Json
 from runs import Sweep, finished, speedup
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from quoted_team import is_described_alone, quoted_team
+from quoted_team import gain_end, is_described_alone, is_true_gain_end, quoted_team
 
 Claim = tuple[str, bool, str]  # its kind, whether it holds, and what was seen
 
@@ -196,7 +196,7 @@ def quotes_ranking(text: str, sweep: Sweep) -> bool:
     savings = [int(number) for number in re.findall(r"(\d+) % less", quoted[2])]
     alone = [law for law in sweep.json["laws"] if is_described_alone(sweep.json, law)]
     for law in alone or sweep.json["laws"]:
-        agents, ranking = quoted_team(sweep.json, law)
+        agents, ranking = quoted_team(sweep.json, law, sweep.screen)
         causes = [cause.get("together_with", cause) for cause in quoted_causes(law | {"causes": ranking}, sweep)]
         ranked = [100 * cause["time_saved"] for cause in causes[: len(savings)]]
         if agents == int(quoted[1]) and len(ranked) == len(savings):
@@ -210,7 +210,9 @@ def law_lines(sweep: Sweep, text: str) -> Iterator[Claim]:
         shares = [100 * law["share_of_law"] for law in sweep.json["laws"] if law["share_of_law"]]
         is_known = any(abs(int(found[1]) - share) <= 0.51 for share in shares)
         yield "a share of the law is that of a curve", is_known, f"{found[0]}, JSON {shares}"
-    if line := re.search(r"^(?:Bottleneck|Other losses)  .*(?:\n   +.*)*", sweep.screen, re.MULTILINE):
+    if end := gain_end(sweep.screen):
+        yield "a quoted bottleneck is that of a curve", is_true_gain_end(sweep.json, end), end[0]
+    elif line := re.search(r"^(?:Bottleneck|Other losses)  .*(?:\n   +.*)*", sweep.screen, re.MULTILINE):
         yield "a quoted bottleneck is that of a curve", quotes_ranking(line[0], sweep), line[0]
 
 

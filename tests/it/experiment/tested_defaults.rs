@@ -17,7 +17,7 @@ fn equal_task_times_are_named_where_a_spread_would_slow_the_team() {
     let spread = |flags: &str| entry(&assumed(flags), "team.profile.latency.cv").cloned();
 
     let named = spread("--tasks 16 --latency 20s -n 1,16 -r 10").expect("the slowest of 16 tasks decides");
-    assert_eq!(named["set"], json!(["team.profile.latency.cv=1"]));
+    assert_eq!(named["set"], json!(["team.profile.latency.cv=0.5"]));
     assert!(spread("--tasks 16 --latency 20s -n 1 -r 10").is_none());
     assert!(spread("--tasks 16 --latency exponential(mean=20s) -n 1,16 -r 10").is_none());
     assert!(spread("--tasks 16 --latency 20s --set latency.cv=0 -n 1,16 -r 10").is_none());

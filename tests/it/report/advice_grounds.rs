@@ -67,7 +67,8 @@ fn demand_is_the_rate_at_which_the_agents_call() {
     let job = "--tasks 200 -n 1,8 --latency 10s";
     assert_eq!(demand(job), json!({ "requests_per_minute": 48, "tokens_per_minute": null }));
     assert!(
-        sweep(job).contains("It needs about 48 requests a minute. If your provider allows fewer, add --rate-limit N.")
+        sweep(job)
+            .contains("8 agents need about 48 requests a minute. If your provider allows fewer, add --rate-limit N.")
     );
 
     let with_tokens = demand(&format!("{job} --set tokens.system=900"));

@@ -53,7 +53,7 @@ fn hard_limit_is_named_and_gets_no_error_of_gunthers_law() {
         &[
             "16 agents reach 4.0x of an ideal 16x (25 %). The shared model server allows no team more than 4.0x.",
             "Gunther's law It does not fit a curve that ends at a hard limit.",
-            "16 agents would take 75 % less time if every call had the model server to itself.",
+            "Bottleneck More than 4 agents do not help, because of the shared model server.",
         ],
     );
 }
@@ -99,10 +99,10 @@ fn screen_figure_page_and_json_quote_one_ranking() {
 }
 
 #[test]
-fn remedy_names_the_advised_team_beside_the_ranking_of_the_largest() {
+fn remedy_names_the_advised_team_beside_what_stops_the_gain() {
     let text = screen(FOUR_SLOTS, "-n 1,2,4,8,16,32 --set servers[0].slots=6");
 
-    assert_says(&text, &["Use 8 agents", "Bottleneck 32 agents would take", ": with the same 8 agents, "]);
+    assert_says(&text, &["Use 8 agents", "Bottleneck More than 8 agents", ": with the same 8 agents, "]);
 }
 
 #[test]

@@ -1,12 +1,14 @@
 //! Tests of `src/report`.
 
 mod advice_grounds;
+mod advised_team;
 mod answer_pages;
 mod answers;
 mod application;
 mod architectures;
 mod choice_screens;
 mod consistent_screens;
+mod constant_times;
 mod critical_path;
 mod diagrams;
 mod findings;

@@ -39,13 +39,17 @@ fn slower_team_of_equal_cost_is_advised_for_its_size() {
 }
 
 #[test]
-fn losses_are_those_of_the_advised_team_unless_a_capacity_binds() {
+fn losses_are_those_of_the_advised_team_unless_a_capacity_stops_the_gain() {
     let job = "--tasks 40 --serial 50% --error-rate 0.3 -n 1,2,16,20 -r 10";
     let free = sweep(job);
     assert!(free.contains("Use 16 agents") && free.contains("16 agents would take"), "{free}");
 
     let limited = sweep(&format!("{job} --set slots=2"));
-    assert!(limited.contains("Use 2 agents") && limited.contains("20 agents would take"), "{limited}");
+    assert!(limited.contains("Use 2 agents") && !limited.contains("20 agents would take"), "{limited}");
+    assert!(
+        limited.contains("ore than 2 agents") && limited.contains("because of the shared model server."),
+        "{limited}"
+    );
 }
 
 #[test]
@@ -121,12 +125,12 @@ fn cause_that_was_not_measured_is_marked() {
 fn effect_of_an_assumption_is_what_pasting_its_setting_gives() {
     let job = "--tasks 4 --latency 30s -n 1,4";
     let answer = brooks(&format!("sweep {job} --format json")).run().json();
-    let pasted = brooks(&format!("sweep {job} --set latency.cv=1 -r 1000 --format json")).run().json();
+    let pasted = brooks(&format!("sweep {job} --spread 50% -r 1000 --format json")).run().json();
     let quoted = answer["assumed"][0]["effects"][0]["after"].as_f64().unwrap() - 30.0;
     let truth = pasted["rows"][1]["makespan_s.mean"].as_f64().unwrap() - 30.0;
 
     assert!((quoted - truth).abs() < 0.25 * quoted, "{quoted} against {truth}");
-    assert!(sweep(job).contains("try instead rough effect on 4 agents task times never vary --set latency.cv=1"));
+    assert!(sweep(job).contains("try instead rough effect on 4 agents task times never vary --spread 50%"));
 }
 
 #[test]

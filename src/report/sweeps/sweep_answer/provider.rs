@@ -6,8 +6,7 @@ use crate::problem::plural;
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::grounds::is_plain_advice;
 use crate::report::sweeps::sweep_answer::view::SweepView;
-use crate::report::wording::conditions;
-use crate::report::wording::retries;
+use crate::report::wording::{conditions, job, retries};
 
 /// Returns the demand of the team in a row.
 pub(super) fn demand(view: &SweepView<'_>, row: usize) -> Option<Demand> {
@@ -18,10 +17,17 @@ pub(super) fn demand(view: &SweepView<'_>, row: usize) -> Option<Demand> {
     }
 }
 
-/// Says which rate limit the advised team needs. For several advised teams, it gives the highest.
+/// Says which rate limit the advised team needs. For several advised teams, it gives the highest. If a limit on requests
+/// sets the time of the only advised team, it gives the pace of that limit instead.
 pub(super) fn demand_line(view: &SweepView<'_>) -> Option<String> {
     if !is_plain_advice(view) {
         return None;
+    }
+
+    if let Some(row) = view.findings.decision.only
+        && let Some(seconds) = view.findings.summary.request_pace(row, &view.sweep.rows[row])
+    {
+        return Some(job::pace_line(seconds));
     }
 
     let advised = view.advised_rows();
@@ -42,7 +48,12 @@ pub(super) fn demand_line(view: &SweepView<'_>) -> Option<String> {
         peak
     };
 
-    let needs = if advised.len() > 1 { "They need up to" } else { "It needs about" };
+    // The line before may have ended on another team, so a single advised team is named.
+    let needs = match advised[..] {
+        [row] if view.sweep.rows[row].agents == 1 => "One agent needs about".to_owned(),
+        [row] => format!("{} need about", plural(view.sweep.rows[row].agents, "agent")),
+        _ => "They need up to".to_owned(),
+    };
     let limit = if tokens.is_some() { "requests=N,tokens=N" } else { "N" };
     Some(format!("{needs} {rate} a minute. If your provider allows fewer, add --rate-limit {limit}."))
 }

@@ -161,7 +161,8 @@ impl Comparison<'_> {
             && let Some(line) =
                 common(self.curves.iter().map(|curve| one_curve::losses(words, &words.summary.shown_losses(curve)?)))
         {
-            self.verdicts.lines.push(line);
+            let ends = self.curves.iter().map(|curve| one_curve::gain_end(&words.summary.gain_end(curve)?));
+            self.verdicts.lines.push(common(ends).unwrap_or(line));
             return;
         }
 

@@ -1,11 +1,13 @@
 //! The verdict on a single curve: a line for each law, and one for the bottleneck.
 
+use crate::experiment::summary::gain_end::{CurveBottleneck, GainEnd, GainEndReason};
 use crate::experiment::summary::shown_losses::ShownLosses;
 use crate::experiment::summary::verdict::LawVerdict;
+use crate::report::listed;
 use crate::report::sweeps::verdict_table::content::{BOTTLENECK, OTHER_LOSSES, VerdictTable};
 use crate::report::wording::findings::FindingWords;
 use crate::report::wording::findings::laws::{GUNTHER, bounding_law};
-use crate::report::wording::{conditions, ranking};
+use crate::report::wording::{causes, conditions, grounds, ranking};
 
 pub(super) fn table(words: &FindingWords<'_>, curve: &LawVerdict) -> VerdictTable {
     let mut table = VerdictTable { explains_excess: true, ..VerdictTable::default() };
@@ -21,7 +23,11 @@ pub(super) fn table(words: &FindingWords<'_>, curve: &LawVerdict) -> VerdictTabl
         table.lines.push((GUNTHER, text));
     }
 
-    table.lines.extend(words.summary.main_losses(curve).and_then(|shown| losses(words, &shown)));
+    table.lines.extend(match words.summary.bottleneck(curve, !table.states_fall) {
+        Some(CurveBottleneck::GainEnd(end)) => gain_end(&end),
+        Some(CurveBottleneck::Losses(shown)) => losses(words, &shown),
+        None => None,
+    });
     table
 }
 
@@ -30,6 +36,19 @@ pub(super) fn hint_on_waiting(words: &FindingWords<'_>, curve: &LawVerdict) -> O
     let is_beaten_by_free_tasks = curve.above_law.is_some() && curve.has_tasks_beside_serial;
     let has_setting = is_beaten_by_free_tasks && words.summary.job()?.is_amdahl_workload;
     has_setting.then(|| ("", "To make them wait, use --set workload.amdahl.free=after.".to_owned()))
+}
+
+/// Returns the labelled line "More than 14 agents do not help, because of the rate limit."
+pub(super) fn gain_end(end: &GainEnd) -> Option<(&'static str, String)> {
+    let reason = match &end.reason {
+        GainEndReason::Decline(decline) => grounds::reason(decline)?,
+        GainEndReason::Causes(all) => format!("of {}", listed(&all.iter().map(causes::name).collect::<Vec<_>>())),
+    };
+
+    let scope = if end.has_untried_sizes { "at these sizes, " } else { "" };
+    let teams = if end.agents == 1 { "more agents".to_owned() } else { format!("more than {} agents", end.agents) };
+    let gain = if end.has_small_gain { "gain little" } else { "do not help" };
+    Some((BOTTLENECK, conditions::sentence(&format!("{scope}{teams} {gain}, because {reason}"))))
 }
 
 /// Returns the labelled line on the causes of lost time; `None` if no cause is worth quoting.

@@ -4,6 +4,7 @@
 //! assumption if the change moves a figure such as the time or the cost.
 
 mod comparison;
+mod spread;
 mod study;
 mod teams;
 
@@ -13,6 +14,8 @@ use serde_json::{Value, json};
 
 use crate::engine::OrderBy;
 
+#[doc(hidden)]
+pub use spread::{DeadlineWithSpread, SpreadEffect, SpreadQuestion};
 pub use teams::{StudiedTeams, fastest_of_largest, works_alone};
 
 /// A change of at least this much is large. A change counts as small once its confidence interval rules that out.

@@ -18,6 +18,9 @@ use crate::workload::ScriptStep;
 /// The most random jobs over which the shares of a workflow's steps are averaged.
 const MOST_DRAWS: u64 = 32;
 const SECONDS_PER_MINUTE: f64 = 60.0;
+/// A limit sets the time of a team if it allows no less than this share of that time. An advised team may be a tenth
+/// slower than the fastest.
+const BINDING_SHARE: f64 = 0.85;
 
 /// What a team uses, for each second that its baseline needs for the same job.
 #[derive(Clone, Copy, Debug)]
@@ -87,6 +90,14 @@ impl Capacity {
     /// Returns true if the bound depends on the times of the runs, and not only on the number of calls at once.
     pub(crate) fn depends_on_time(&self) -> bool {
         !matches!(self.supply, Supply::Slots { of_busy, .. } if of_busy > 0.0)
+    }
+
+    /// Returns the seconds between two calls, if this is a limit on requests that sets the time of a team. The team makes
+    /// this many `calls` in this many `seconds`.
+    pub(crate) fn binding_pace(&self, calls: f64, seconds: f64) -> Option<f64> {
+        let Supply::Allowance { tokens: None, per_second, burst, last_call_s } = self.supply else { return None };
+        let waiting = (calls - burst) / per_second;
+        (waiting > last_call_s && waiting + last_call_s >= BINDING_SHARE * seconds).then(|| per_second.recip())
     }
 
     /// Returns the highest speedup of `workers` agents on a job that takes one agent `alone_s` seconds. Either number

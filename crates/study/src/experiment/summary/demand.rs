@@ -58,6 +58,19 @@ impl SweepSummary {
         })
     }
 
+    /// Returns the seconds between the calls that a limit on requests allows, if that limit sets the time of a team.
+    pub fn request_pace(&self, index: usize, row: &PointResult) -> Option<f64> {
+        if !self.is_about_whole_jobs || self.is_workflow {
+            return None;
+        }
+
+        let calls = row.served_calls()?;
+        let seconds = row.metric("makespan_s")?.mean;
+        self.store.inspect(index, |team| {
+            team.capacities()?.iter().filter_map(|capacity| capacity.binding_pace(calls, seconds)).reduce(f64::max)
+        })
+    }
+
     /// Returns the arguments that make the calls of a team wait at its rate limits, if most of its failed calls are
     /// refusals. Waiting does not help against the provider's errors.
     pub fn waiting_client(&self, index: usize, row: &PointResult) -> Option<Vec<String>> {

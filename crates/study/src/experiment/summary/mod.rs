@@ -26,6 +26,8 @@ mod failing;
 mod figure_facts;
 #[doc(hidden)]
 pub mod findings;
+#[doc(hidden)]
+pub mod gain_end;
 mod gap;
 #[doc(hidden)]
 pub mod highlights;

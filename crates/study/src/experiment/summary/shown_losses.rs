@@ -68,6 +68,13 @@ impl SweepSummary {
         self.without_serial_share(curve, self.main_ranking(curve)?.clone())
     }
 
+    /// Returns the losses of one row of a curve, if it is the advised or the largest team and has been studied.
+    pub(super) fn losses_of(&self, curve: &LawVerdict, row: usize) -> Option<ShownLosses> {
+        let rankings = [self.main_ranking(curve), self.advised_ranking.get()];
+        let ranking = rankings.into_iter().flatten().find(|ranking| ranking.row == row && curve.has_known_noise)?;
+        self.without_serial_share(curve, ranking.clone())
+    }
+
     /// Returns the losses of a curve's largest team, at which several curves are compared.
     pub fn shown_losses(&self, curve: &LawVerdict) -> Option<ShownLosses> {
         self.without_serial_share(curve, curve.ranking()?.clone())
@@ -107,7 +114,7 @@ fn is_at_capacity(curve: &LawVerdict) -> bool {
 }
 
 /// Returns true if the largest team is slower than a smaller one.
-fn falls(curve: &LawVerdict) -> bool {
+pub(super) fn falls(curve: &LawVerdict) -> bool {
     let has_peak = curve.fit.is_some_and(|fit| fit.peak.is_some());
     let teams = curve.best().zip(curve.largest());
     has_peak || teams.is_some_and(|(best, largest)| best.speedup.estimate > (1.0 + NOTABLE) * largest.speedup.estimate)

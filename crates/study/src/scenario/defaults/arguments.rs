@@ -1,6 +1,7 @@
 //! Spells a suggestion, such as the other value of a default, as arguments that a user can add to the command.
 
 use crate::scenario::defaults::point::UnsetDefault;
+use crate::scenario::defaults::table::SPREAD;
 use crate::scenario::file::ScenarioFile;
 use crate::scenario::syntax::node::{Node, NodeKind};
 use crate::scenario::syntax::path::{canonical, is_none};
@@ -58,8 +59,11 @@ impl ScenarioFile {
         limits.iter().map(|(name, value)| format!("{name}={value}")).collect::<Vec<_>>().join(",")
     }
 
-    /// Returns words such as `--set` and `latency.cv=1`, or `None` if the command would refuse the value.
+    /// Returns words such as `--set` and `detection=0`, or `None` if the command would refuse the value.
     pub(crate) fn arguments_for(&self, default: &UnsetDefault) -> Option<Vec<String>> {
+        if default.paths == [SPREAD] && self.option_for(SPREAD, &default.other) == Some("--set") {
+            return Some(vec!["--spread".to_owned(), format!("{}%", 100.0 * default.other.number()?)]);
+        }
         self.arguments_to_set(&default.paths, &default.other)
     }
 

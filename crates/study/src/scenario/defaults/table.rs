@@ -14,6 +14,7 @@ use crate::team::{Claims, Consistency, Fallibility, Latency, Profile, Variation,
 use crate::workload::Script;
 
 pub(super) const CLAIMS: &str = "architecture.self_claim.claims";
+pub(super) const SPREAD: &str = "team.profile.latency.cv";
 
 /// A default, and the value that is tried in its place.
 pub(super) struct AssumedDefault {
@@ -113,7 +114,8 @@ pub(super) const DEFAULTS: &[AssumedDefault] = &[
         |team| team.has_timed_tasks() && !team.has_lead() && team.has_idle_calls()),
     row("team.profile.latency.per", "attempt", "a slow task is just as slow in every attempt",
         |team| team.has_timed_tasks() && (team.has_rival_attempts() || team.repeats_random_times())),
-    row("team.profile.latency.cv", "1", "task times never vary", |team| team.has_queue() && team.has_equal_times()),
+    // Of the spreads that were tried, this one predicts batches on hosted models best; see docs/model/accuracy.md.
+    row(SPREAD, "0.5", "task times never vary", |team| team.has_queue() && team.has_equal_times()),
     row("workload.size", "1000 tokens", "a task writes 100 tokens",
         |team| team.has_one_call_per_task() && !team.states_task_sizes())
         .needing_prices(),

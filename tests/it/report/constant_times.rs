@@ -1,0 +1,94 @@
+//! The second line of an answer that rests on constant task times.
+
+use brooks::EqualTasks;
+
+use crate::support::binary::{brooks, done};
+use crate::support::text::flat;
+
+const ONE_ROUND: &str = "--tasks 8 --latency 10s";
+
+/// Returns the line on constant times, if it is the second line of a command's answer.
+fn second_line(command: &str) -> Option<String> {
+    let text = done(&format!("{command} --format markdown"));
+    let line = text.lines().filter(|line| !line.is_empty() && !line.starts_with('#')).nth(1)?;
+    line.starts_with("That assumes exactly").then(|| line.to_owned())
+}
+
+/// Returns the time in the first line of a sweep, such as `17.5 s`.
+fn headline_time(flags: &str) -> String {
+    let text = done(&format!("sweep {flags}"));
+    let (_, figures) = text.split_once(": ").expect("a team and its time");
+    figures.split_whitespace().take(2).collect::<Vec<_>>().join(" ").trim_end_matches([',', '.']).to_owned()
+}
+
+#[test]
+fn second_line_gives_the_time_that_the_flag_gives() {
+    let with_spread = headline_time(&format!("{ONE_ROUND} --spread 50% -n 8"));
+
+    for command in ["sweep", "optimal"] {
+        let line = second_line(&format!("{command} {ONE_ROUND}")).expect("the slowest of 8 tasks decides");
+        assert!(line.contains("10 s a task") && line.contains(&format!("about {with_spread} (")), "{line}");
+    }
+}
+
+#[test]
+fn assumption_leaves_the_table_of_the_screen_but_stays_in_json() {
+    let screen = flat(&done(&format!("sweep {ONE_ROUND}")));
+    assert_eq!(screen.matches("--spread 50%").count(), 1, "{screen}");
+    assert!(!screen.contains("never vary"), "{screen}");
+
+    let answer = brooks(&format!("sweep {ONE_ROUND} --format json")).run().json();
+    assert_eq!(answer["assumed"][0]["key"], "team.profile.latency.cv");
+    assert!(screen.contains(answer["answer"]["headline"][1].as_str().expect("a second line")), "{screen}");
+}
+
+#[test]
+fn library_and_page_have_the_second_line_until_a_spread_is_stated() {
+    let tasks = EqualTasks::new(8).latency("10s");
+    let job = tasks.job().expect("a valid job");
+    let answer = job.sweep().expect("a valid sweep");
+    assert!(answer.headline()[1].contains("--spread 50%"));
+    assert!(answer.to_html().contains("That assumes exactly 10 s a task."));
+
+    for share in [0.0, 0.5] {
+        let job = tasks.clone().spread(share).job().expect("a valid job");
+        assert!(!job.sweep().expect("a valid sweep").to_text().contains("--spread"));
+    }
+}
+
+#[test]
+fn stated_sizes_keep_the_assumption_in_the_table() {
+    let command = format!("sweep {ONE_ROUND} -n 1,8");
+
+    assert_eq!(second_line(&command), None);
+    assert!(flat(&done(&command)).contains("task times never vary --spread 50%"));
+}
+
+#[test]
+fn job_whose_time_hardly_depends_on_the_spread_gets_no_second_line() {
+    assert_eq!(second_line("sweep --tasks 40 --serial 90% --latency 10s"), None);
+}
+
+#[test]
+fn missed_deadline_names_the_team_that_optimal_advises_with_the_spread() {
+    // With constant times, one agent meets the first deadline exactly, and four meet the second.
+    for job in ["--tasks 6 --latency 10s --deadline 60s", "--tasks 120 --latency 10s --deadline 5m"] {
+        let safe = done(&format!("optimal {job} --spread 50%"));
+        let (team, _) = safe.trim_start_matches("Use ").split_once(':').expect("an advised team");
+
+        let line = second_line(&format!("optimal {job}")).expect("the advised team has no margin");
+        assert!(line.contains(&format!("it needs {team} (")), "{line} against {safe}");
+    }
+}
+
+#[test]
+fn deadline_that_no_team_meets_with_the_spread_names_no_team() {
+    let line = second_line(&format!("optimal {ONE_ROUND} --deadline 12s")).expect("one slow task misses the deadline");
+
+    assert!(line.contains("neither it nor a larger team"), "{line}");
+}
+
+#[test]
+fn deadline_with_a_margin_gets_no_second_line() {
+    assert_eq!(second_line("optimal --tasks 120 --latency 10s --deadline 6m20s"), None);
+}
