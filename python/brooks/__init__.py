@@ -314,7 +314,8 @@ def prepare(
     - the agents' `profile`, and on top of it a task's `latency` (`"30s"`), `error_rate` and `conflict_probability`;
     - the `spread` of that time, which is its standard deviation as a share of its mean: `0.5` suits real calls;
     - the `model` whose prices apply, and the `input_tokens` and `output_tokens` of a task;
-    - the team's `rate_limit` per minute: `50` for requests, or `{"requests": 50, "tokens": "450k"}`.
+    - the team's `rate_limit`: `50` for requests a minute, `{"requests": 50, "tokens": "450k"}`, `"5/s"`, `"1000/day"`
+      or `"concurrent=8"`.
 
     A list makes an axis, except for `model`. Beside a scenario, the tokens, `spread` and `rate_limit` mean the same, and
     other keywords are paths like any of the `overrides`. So are tokens with a share from 0 to 1, for `check.tolerance`,

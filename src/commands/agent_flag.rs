@@ -33,6 +33,12 @@ impl FlagSetting {
     pub(crate) fn is_axis(&self) -> bool {
         has_several_values(&self.value)
     }
+
+    /// Returns true if nothing is left of an `earlier` setting of a flag after this one.
+    #[cfg(feature = "cli")]
+    pub(crate) fn replaces(&self, earlier: &FlagSetting) -> bool {
+        MinuteLimits::replaces(self.path, earlier.path)
+    }
 }
 
 impl AgentFlag {
@@ -121,15 +127,28 @@ impl AgentFlag {
     }
 }
 
-/// Adds a flag such as `rate-limit` to the changes of a scenario. A list or a range makes an axis.
+/// Returns true if a setting of `path` that is given after `--rate-limit` applies on top of that flag, as a pasted
+/// remedy must. Any other setting applies before the flags.
+pub(crate) fn edits_rate_limit(path: &str) -> bool {
+    path.starts_with("rate_limits[") || path.starts_with(MinuteLimits::CONCURRENT)
+}
+
+/// Adds a flag such as `rate-limit` to the changes of a scenario. A list or a range makes an axis. The changes count as
+/// given after the flag.
 ///
 /// # Errors
 ///
 /// An unknown name, or a value that the flag does not take.
 #[doc(hidden)]
 pub fn with_agent_flag(changes: Changes, name: &str, value: &str) -> Result<Changes, Problems> {
+    let flag = AgentFlag::named(name)?;
     let allows_axis = true;
-    AgentFlag::named(name)?.add_to(changes, value, allows_axis)
+    if flag != AgentFlag::RateLimit {
+        return flag.add_to(changes, value, allows_axis);
+    }
+
+    let (limit_edits, others) = changes.partition_settings(edits_rate_limit);
+    Ok(flag.add_to(others, value, allows_axis)?.followed_by(&limit_edits))
 }
 
 /// Returns an error in the value of a flag.
@@ -144,8 +163,7 @@ pub(super) fn only_one_value(flag: &str, value: &str) -> Problems {
 
 fn named_limits(limits: &MinuteLimits) -> Vec<FlagSetting> {
     let mut settings = Vec::new();
-    for (path, value) in limits.settings() {
-        let typed = format!("{}={value}", path.trim_end_matches("_per_minute"));
+    for (path, value, typed) in limits.settings() {
         settings.push(FlagSetting { flag: AgentFlag::RateLimit, path, value, typed });
     }
     settings

@@ -9,7 +9,7 @@ use crate::architecture::organisation;
 use crate::commands::paper_names::decentralized_note;
 use crate::experiment::{Variant, named_architecture};
 use crate::problem::{Note, Problems};
-use crate::scenario::{Axis, Node, ScenarioFile, TEAM_SIZE, given_by};
+use crate::scenario::{Axis, MinuteLimits, Node, ScenarioFile, TEAM_SIZE, given_by};
 
 /// The key for the number of votes per task.
 const VOTES: &str = "agreement.of";
@@ -136,6 +136,12 @@ impl Changes {
         }
     }
 
+    /// Returns the settings whose path passes a test, and all other changes.
+    pub(super) fn partition_settings(mut self, is_taken: fn(&str) -> bool) -> (Changes, Changes) {
+        let settings = self.settings.extract_if(.., |setting| is_taken(&setting.path)).collect();
+        (Changes { settings, ..Changes::default() }, self)
+    }
+
     /// Returns the notes on values that may not mean what the user expects, and on settings that replace more of `file`
     /// than they seem to.
     pub(super) fn notes(&self, file: &ScenarioFile) -> Vec<Note> {
@@ -200,7 +206,7 @@ impl Changes {
         let changed = file.with_typed(&settings, &[]).or_else(|_| other_teams(&file).apply(&file, &settings));
         let changed = changed.map_err(|problems| self.blame_options(problems))?;
 
-        let last_limit = self.settings.iter().rfind(|setting| setting.path.ends_with("_per_minute"));
+        let last_limit = self.settings.iter().rfind(|setting| MinuteLimits::is_amount(&setting.path));
         Ok(match last_limit {
             Some(limit) => changed.with_limit_flag(limit.option.as_deref() == Some(LIMIT_FLAG)),
             None => changed,

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Display;
 
 use crate::architecture::Registry;
-use crate::commands::agent_flag::{AgentFlag, invalid, only_one_value};
+use crate::commands::agent_flag::{AgentFlag, edits_rate_limit, invalid, only_one_value};
 use crate::commands::changes::Changes;
 use crate::commands::job::Job;
 use crate::commands::typed_counts;
@@ -47,6 +47,8 @@ pub struct EqualTasks {
     profile: Option<String>,
     agent_flags: BTreeMap<AgentFlag, String>,
     changes: Changes,
+    /// The settings that were given after the rate limit, and change it.
+    limit_edits: Changes,
 }
 
 /// The team sizes that a job of equal tasks has unless the user states some.
@@ -70,6 +72,7 @@ impl EqualTasks {
             profile: None,
             agent_flags: BTreeMap::new(),
             changes: Changes::default(),
+            limit_edits: Changes::default(),
         }
     }
 
@@ -120,14 +123,27 @@ impl EqualTasks {
         self.with_agent_flag(AgentFlag::OutputTokens, tokens)
     }
 
-    /// Sets what the provider allows the whole team in a minute: `50` for requests, or `requests=50,tokens=450k`.
+    /// Sets what the provider allows the whole team: `50` for requests a minute, or limits such as
+    /// `requests=50,tokens=450k`, `5/s`, `1000/day` and `concurrent=8`.
     pub fn rate_limit(self, limits: &str) -> EqualTasks {
         self.with_agent_flag(AgentFlag::RateLimit, limits)
     }
 
     /// Adds any other settings and axes. Unlike those of [`Job::with`], they count when the team sizes are chosen.
+    ///
+    /// The values of the other methods take precedence, except that a path such as `rate_limits[0].burst` changes a
+    /// rate limit that was set before.
     pub fn with(self, changes: &Changes) -> EqualTasks {
-        EqualTasks { changes: self.changes.followed_by(changes), ..self }
+        if !self.agent_flags.contains_key(&AgentFlag::RateLimit) {
+            return EqualTasks { changes: self.changes.followed_by(changes), ..self };
+        }
+
+        let (limit_edits, others) = changes.clone().partition_settings(edits_rate_limit);
+        EqualTasks {
+            changes: self.changes.followed_by(&others),
+            limit_edits: self.limit_edits.followed_by(&limit_edits),
+            ..self
+        }
     }
 
     /// Returns the job. Unless you have stated team sizes, it sweeps the powers of two up to the number of tasks that
@@ -242,7 +258,7 @@ impl EqualTasks {
         for (flag, value) in &self.agent_flags {
             changes = flag.add_to(changes, value, teams == DefaultTeams::Curve)?;
         }
-        Ok(changes.with_architectures_first())
+        Ok(changes.followed_by(&self.limit_edits).with_architectures_first())
     }
 
     fn with_agent_flag(mut self, flag: AgentFlag, value: impl Display) -> EqualTasks {

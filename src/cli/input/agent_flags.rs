@@ -14,7 +14,7 @@ use serde_json::Value;
 use crate::cli::input::flag_tips::{has_option, with_tip};
 use crate::cli::input::{later_settings, profile_flag, typed_values};
 use crate::cli::terminal::console::{Failure, shell_word};
-use crate::commands::agent_flag::{AgentFlag, FlagSetting};
+use crate::commands::agent_flag::{AgentFlag, FlagSetting, edits_rate_limit};
 use crate::commands::{scenario_key, typed_counts};
 use crate::experiment::scenario_notes::NO_EFFECT;
 use crate::problem::{Note, Problem, Problems, one_line, quantity};
@@ -80,8 +80,8 @@ fn argument(flag: AgentFlag, command: &Command) -> Arg {
         AgentFlag::OutputTokens => ("N", "Tokens that an agent writes for one task: 800", Some("200,800")),
         AgentFlag::RateLimit => (
             "LIMITS",
-            "Limits per minute for the whole team: 50 for requests, or requests=50,tokens=450k; input=N and output=N \
-             count tokens apart",
+            "Limits for the whole team: 50 for requests a minute, or requests=50,tokens=450k; input=N and output=N \
+             count tokens apart; also 5/s, 20/h, tokens=2M/day and concurrent=8",
             Some("none,50,500"),
         ),
     };
@@ -138,8 +138,8 @@ pub(super) fn takes_one_value(flag: &str, value: &str) -> String {
 fn remove_replaced(settings: &mut Vec<FlagSetting>) -> Vec<Note> {
     let mut notes = Vec::new();
     for later in std::mem::take(settings) {
-        for earlier in settings.extract_if(.., |earlier| earlier.path == later.path) {
-            if earlier.value != later.value {
+        for earlier in settings.extract_if(.., |earlier| later.replaces(earlier)) {
+            if earlier.path == later.path && earlier.value != later.value {
                 let flag = format!("--{}", later.flag.name());
                 let text = format!("{flag} {} overrides {flag} {}", later.typed, earlier.typed);
                 notes.push(Note::new(NO_EFFECT, one_line(&text)).with_key(flag));
@@ -218,7 +218,7 @@ fn later_limits(given: &ArgMatches) -> Vec<OsString> {
     let last_flag = given.indices_of(flag).and_then(Iterator::max);
     let mut options = Vec::new();
     for (setting, index) in settings.zip(given.indices_of(SET).into_iter().flatten()) {
-        if setting.starts_with("rate_limits[") && Some(index) > last_flag {
+        if edits_rate_limit(setting) && Some(index) > last_flag {
             options.push(format!("--{SET}={setting}").into());
         }
     }

@@ -55,7 +55,8 @@ pub(in crate::cli) struct ForecastArgs {
     /// Price table in place of the built-in one: YAML, LiteLLM or models.dev
     #[arg(long, value_name = "FILE")]
     prices: Option<PathBuf>,
-    /// Limits per minute for the whole team: requests=50,input=450k,output=90k; or tokens=2M,cached if cache reads count
+    /// Limits for the whole team: requests=50,input=450k,output=90k a minute; tokens=2M,cached if cache reads count; also
+    /// 5/s, tokens=50M/day and concurrent=8
     #[arg(long, value_name = "LIMITS")]
     rate_limit: Option<MinuteLimits>,
     /// Subscription window and its size at API prices, repeatable: 5h=40usd, or 5h=40usd,used=25%,resets=2h

@@ -37,7 +37,7 @@ const COMMENTS: [(&str, &str); 19] = [
     ("team.profile.prices", "these take precedence over the prices of the scenario"),
     ("architecture", "how the agents divide the tasks"),
     ("prices.model", "sets only the prices"),
-    ("rate_limits", "what the provider allows the whole team"),
+    ("rate_limits", "what the provider allows"),
     ("replications", "runs of each team"),
     ("seed", "the same seed gives the same results"),
     ("sweep", "`brooks sweep` tries every combination, in place of the values above"),

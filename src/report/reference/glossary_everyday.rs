@@ -5,7 +5,8 @@ pub(in crate::report) static EVERYDAY: &[(&str, &str, &[&str])] = &[
     (
         "429",
         "The HTTP status with which a provider refuses a call over its rate limit. To simulate such refusals, give \
-         `rate_limits` a limit, as in --rate-limit 50. A refused call is sent again as `retry` says. For \
+         `rate_limits` a limit, as in --rate-limit 50. A refused call is sent again after the pause in the \
+         header Retry-After, or as `retry` says. For \
          errors that do not depend on the load, use `api_errors.rate`.",
         &["rate limit", "TPM", "retry storm"],
     ),

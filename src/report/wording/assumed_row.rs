@@ -127,6 +127,10 @@ fn describe(effect: &AssumptionEffect) -> String {
         MovedFigure::Tokens => describe_amount(effect, ["fewer tokens", "more tokens", "the tokens"]),
         MovedFigure::Finished if effect.is_workflow => describe_share(effect, "of the requests fail"),
         MovedFigure::Finished => describe_share(effect, "of the runs fail"),
+        MovedFigure::AbandonedCalls if effect.after <= 0.0 => "no lost calls".to_owned(),
+        MovedFigure::AbandonedCalls => {
+            describe_amount(effect, ["fewer lost calls", "more lost calls", "the lost calls"])
+        }
         _ => describe_share(effect, "of the tasks end up wrong"),
     }
 }
@@ -139,6 +143,7 @@ fn verb_and_amount(effect: &AssumptionEffect) -> (&'static str, String) {
         MovedFigure::Tokens => ("use", describe(effect)),
         MovedFigure::Finished if effect.is_workflow => ("fail", describe_share(effect, "of the requests")),
         MovedFigure::Finished => ("fail", describe_share(effect, "of the runs")),
+        MovedFigure::AbandonedCalls => ("have", describe(effect)),
         _ => ("get", describe_share(effect, "of the tasks wrong")),
     }
 }

@@ -132,7 +132,7 @@ pub(in crate::report) fn phrase(settings: &[String]) -> String {
 pub(in crate::report) fn chart_label(settings: &[String]) -> String {
     let labels = settings.iter().map(|setting| match setting.split_once(' ') {
         Some((axis, "none")) if rate_limit_unit(axis).is_some() => "no limit".to_owned(),
-        Some((axis, text)) if let Some(unit) = rate_limit_unit(axis) => format!("{} {unit} a minute", one_line(text)),
+        Some((axis, text)) if let Some(unit) = rate_limit_unit(axis) => format!("{} {unit}", one_line(text)),
         // "2m tasks" could be two million.
         Some(("latency.task" | "latency", time)) if let Some(minutes) = time.strip_suffix('m') => {
             format!("{}min tasks", one_line(minutes))
@@ -154,11 +154,15 @@ pub(in crate::report) fn chart_names<'a>(axes: impl Iterator<Item = &'a str>) ->
     listed(&names.collect::<Vec<_>>())
 }
 
-/// Returns what a rate limit counts; `None` for any other axis.
+/// Returns what a rate limit counts, with its period; `None` for any other axis.
 fn rate_limit_unit(axis: &str) -> Option<&'static str> {
     match axis {
-        "requests_per_minute" => Some("requests"),
-        "tokens_per_minute" => Some("tokens"),
+        "requests_per_minute" => Some("requests a minute"),
+        "tokens_per_minute" => Some("tokens a minute"),
+        "requests_per_hour" => Some("requests an hour"),
+        "tokens_per_hour" => Some("tokens an hour"),
+        "requests_per_day" => Some("requests a day"),
+        "tokens_per_day" => Some("tokens a day"),
         _ => None,
     }
 }

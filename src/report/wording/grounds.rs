@@ -18,7 +18,7 @@ use crate::report::wording::{causes, conditions};
 use crate::scenario::Node;
 
 /// Names of assumptions by the end of their paths. An assumption that is not listed is named by its path.
-const ASSUMPTIONS: [(&str, &str); 21] = [
+const ASSUMPTIONS: [(&str, &str); 25] = [
     ("edge_probability", "the edge probability"),
     ("conflict_probability", "the conflict probability"),
     ("error_rate", "the error rate"),
@@ -35,6 +35,10 @@ const ASSUMPTIONS: [(&str, &str); 21] = [
     ("contention", "the server's contention"),
     ("requests_per_minute", "the rate limit in requests a minute"),
     ("tokens_per_minute", "the rate limit in tokens a minute"),
+    ("requests_per_hour", "the quota in requests an hour"),
+    ("tokens_per_hour", "the quota in tokens an hour"),
+    ("requests_per_day", "the quota in requests a day"),
+    ("tokens_per_day", "the quota in tokens a day"),
     ("escalation.after", "the number of failures before escalation"),
     ("escalation.person", "the time that a person needs for a task"),
     ("escalation.people", "the number of people on call"),

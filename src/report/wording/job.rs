@@ -4,15 +4,17 @@ use crate::engine::ROUNDING_ERROR;
 use crate::experiment::causes::{AgentOutline, Cause};
 use crate::experiment::result::is_agents;
 use crate::experiment::summary::SweepSummary;
+use crate::experiment::summary::job::JobFacts;
 use crate::problem::{one_line, plural};
 use crate::report::listed;
 use crate::report::render::number;
 use crate::report::wording::outcome::between;
-use crate::report::wording::{causes, conditions, logged_load, team_names};
+use crate::report::wording::{causes, conditions, limits, logged_load, team_names};
+use crate::team::LimitScope;
 
 /// A smaller serial share is not mentioned.
 const NOTABLE_SERIAL: f64 = 0.005;
-/// The line names at most this many shared capacities.
+/// The line names at most this many shared capacities, unless all of them are limits of the provider.
 const MOST_SHARED: usize = 2;
 /// A longer task is given in minutes.
 const MOST_PLAIN_SECONDS: f64 = 120.0;
@@ -54,36 +56,61 @@ fn describe_job(summary: &SweepSummary, names_team: bool) -> Option<String> {
         parts.push(plural(summary.agents(0), "agent"));
     }
 
-    let shared: Vec<String> =
-        job.shared.iter().take(MOST_SHARED).map(|cause| shared_name(cause, &job.minute_limits)).collect();
-    let shared = if shared.is_empty() { String::new() } else { format!("; agents share {}", listed(&shared)) };
-    Some(one_line(&format!("Job: {}{shared}.", parts.join(", "))).into_owned())
-}
-
-/// States the rate limit under which a recording is simulated, if all points have the same one.
-pub(crate) fn rate_limit_line(summary: &SweepSummary) -> Option<String> {
-    let mut amounts = Vec::new();
-    for &(amount, unit) in &summary.job()?.minute_limits {
-        // In a recording, a request is a whole job of many calls.
-        amounts.push(plural(number::count(amount), if unit == "request" { "call" } else { unit }));
+    let mut clauses = vec![parts.join(", ")];
+    let shared = shared_capacities(job);
+    if !shared.is_empty() {
+        clauses.push(format!("agents share {}", listed(&shared)));
     }
-    (!amounts.is_empty()).then(|| format!("The prediction is for a rate limit of {} a minute.", listed(&amounts)))
+    let own = limits_of_each_agent(job);
+    if !own.is_empty() {
+        clauses.push(format!("each agent has {}", listed(&own)));
+    }
+    Some(one_line(&format!("Job: {}.", clauses.join("; "))).into_owned())
 }
 
-fn shared_name(cause: &Cause, minute_limits: &[(u64, &str)]) -> String {
+/// Names the provider's limits on the whole team, followed by other shared capacities as far as there is room.
+fn shared_capacities(job: &JobFacts) -> Vec<String> {
+    let mut names = Vec::new();
+    for limit in job.limits.iter().filter(|limit| limit.scope == LimitScope::Team) {
+        names.push(
+            limits::with_amounts(limit, "request").unwrap_or_else(|| format!("one {}", limits::bare_name(limit))),
+        );
+    }
+
+    let room = MOST_SHARED.saturating_sub(names.len());
+    names.extend(job.shared.iter().filter_map(other_capacity).take(room));
+    names
+}
+
+fn limits_of_each_agent(job: &JobFacts) -> Vec<String> {
+    let mut names = Vec::new();
+    for limit in job.limits.iter().filter(|limit| limit.scope == LimitScope::Agent) {
+        let name = limits::with_amounts(limit, "request");
+        names.push(name.unwrap_or_else(|| format!("its own {}", limits::bare_name(limit))));
+    }
+    names
+}
+
+/// Names a shared capacity, unless it is one of the provider's limits.
+fn other_capacity(cause: &Cause) -> Option<String> {
     match cause.kind.key {
-        "rate_limit" if minute_limits.is_empty() => "one rate limit".to_owned(),
-        "rate_limit" => {
-            let amounts: Vec<String> =
-                minute_limits.iter().map(|&(amount, unit)| plural(number::count(amount), unit)).collect();
-            format!("a rate limit of {} a minute", listed(&amounts))
-        }
-        "quota" => "one quota".to_owned(),
-        "model_server" => "a model server".to_owned(),
-        "tests" => "the test runner".to_owned(),
-        "review" => "the reviewers".to_owned(),
-        _ => causes::name(cause),
+        "rate_limit" | "quota" | "concurrency_cap" => None,
+        "model_server" => Some("a model server".to_owned()),
+        "tests" => Some("the test runner".to_owned()),
+        "review" => Some("the reviewers".to_owned()),
+        _ => Some(causes::name(cause)),
     }
+}
+
+/// States the limits under which a recording is simulated, as far as all points have the same ones.
+pub(crate) fn rate_limit_line(summary: &SweepSummary) -> Option<String> {
+    let mut names = Vec::new();
+    for limit in &summary.job()?.limits {
+        // In a recording, a request is a whole job of many calls.
+        let Some(name) = limits::with_amounts(limit, "call") else { continue };
+        names.push(if limit.scope == LimitScope::Agent { format!("{name} for each agent") } else { name });
+    }
+    (!names.is_empty()).then(|| format!("The prediction is for {}.", listed(&names)))
 }
 
 /// Returns `Agents: 30s a task, 10 % errors. They bid for tasks (contract_net).` It has only what is the

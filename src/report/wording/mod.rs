@@ -12,6 +12,7 @@ pub(crate) mod grounds;
 pub mod incidents;
 pub(crate) mod job;
 pub(crate) mod ledger;
+mod limits;
 pub(crate) mod logged_load;
 pub(super) mod outcome;
 pub(crate) mod ranking;

@@ -30,6 +30,7 @@ mod provider;
 pub(crate) mod quality;
 pub(crate) mod quotas;
 mod random_world_regressions;
+mod retry_after;
 mod servers;
 mod swarm;
 mod waking;

@@ -74,8 +74,10 @@ pub use recorded_rates::{
 };
 pub(crate) use same_json::is_same_json;
 pub use schema::schema;
+pub(crate) use sections::provider::{RETRY_AFTER_KEY, keeping_retry_after};
 #[doc(hidden)]
 pub use sections::servers::servers_text;
+pub(crate) use sections::stated_limits::WINDOW_KEYS;
 #[doc(hidden)]
 pub use syntax::digit_groups::DigitGroups;
 pub(crate) use syntax::distribution::observations_file;

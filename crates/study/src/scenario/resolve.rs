@@ -9,6 +9,7 @@ use crate::architecture::{Architecture, Registry};
 use crate::engine::Time;
 use crate::problem::quantity::{self, Unit};
 use crate::problem::{Problem, Problems};
+use crate::scenario::built_ins::NAMED_MAKER_MODEL;
 use crate::scenario::checks::mechanism_checks;
 use crate::scenario::checks::team_checks;
 use crate::scenario::keys::MAX_RESOURCES;
@@ -151,7 +152,8 @@ impl Resolver<'_> {
         let workflow = workload.as_ref().and_then(|workload| workload.workflow.as_ref());
         let prices = self.scenario_prices(&unpriced_team, workflow);
         let task_size = workload.as_ref().map_or(workload::DEFAULT_TASK_SIZE, |work| work.graph.reference_size());
-        let mut rules = self.rules(&prices, task_size);
+        let recording = workflow.and_then(ResolvedWorkflow::recording).map(Arc::as_ref);
+        let mut rules = self.rules(&prices, task_size, recording);
         let is_from_pool = match workflow {
             Some(workflow) => workflow.pool().is_some(),
             None => unpriced_team.logs(u32::MAX).iter().any(|(log, _)| log.rate_limit.is_some()),
@@ -207,7 +209,7 @@ impl Resolver<'_> {
         let stated = self.root.key("prices").map(|node| self.prices(node, "prices")).unwrap_or_default();
         let common_cache_seconds = team.common_cache_seconds();
         // The steps of a workflow are billed one by one.
-        let applies_tiers = workflow.is_none() && !self.built_ins.has_former_terms();
+        let applies_tiers = workflow.is_none() && self.built_ins.has_terms_of(NAMED_MAKER_MODEL);
         ScenarioPrices {
             common: stated.of_agent(team.common_profile().billed_prompt(applies_tiers), common_cache_seconds),
             common_cache_seconds,
@@ -218,7 +220,7 @@ impl Resolver<'_> {
         }
     }
 
-    fn rules(&mut self, prices: &ScenarioPrices, task_size: f64) -> Rules {
+    fn rules(&mut self, prices: &ScenarioPrices, task_size: f64, recording: Option<&RecordedRuns>) -> Rules {
         Rules {
             has_warm_up: false,
             // A placeholder: the agent model depends on the team of each point.
@@ -226,7 +228,7 @@ impl Resolver<'_> {
             network: self.network(),
             knowledge: self.knowledge(),
             failure: self.failure(),
-            provider: self.provider(),
+            provider: self.provider(recording),
             quality: self.quality_control(),
             agreement: self.agreement(),
             hard_tasks: self.hard_tasks(prices, task_size),
@@ -379,6 +381,8 @@ impl Parts {
         if !self.has_stated_limits {
             rules.provider.limits = self.fitted_limits(size);
         }
+        // A setting that cannot act must not change the identity of a baseline.
+        rules.provider.obeys_retry_after &= rules.provider.refuses_calls();
         Ok(scenario.with_rules(rules))
     }
 

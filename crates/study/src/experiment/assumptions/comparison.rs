@@ -26,6 +26,7 @@ fn read(run: &TrialRun, figure: MovedFigure) -> f64 {
         MovedFigure::Tokens => run.tokens(),
         MovedFigure::Finished => run.finished,
         MovedFigure::Quality => run.quality,
+        MovedFigure::AbandonedCalls => run.abandoned_calls.into(),
     }
 }
 

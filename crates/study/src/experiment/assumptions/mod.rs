@@ -81,6 +81,8 @@ pub enum MovedFigure {
     Finished,
     /// The share of tasks that are right.
     Quality,
+    /// The calls of a run that use up their retries.
+    AbandonedCalls,
 }
 
 impl MovedFigure {
@@ -92,6 +94,7 @@ impl MovedFigure {
             MovedFigure::Tokens => "tokens",
             MovedFigure::Finished => "finished",
             MovedFigure::Quality => "quality",
+            MovedFigure::AbandonedCalls => "retries_exhausted",
         }
     }
 

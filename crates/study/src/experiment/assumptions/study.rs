@@ -10,7 +10,7 @@ use crate::experiment::assumptions::teams::{Contest, StudiedTeams};
 use crate::experiment::assumptions::{Assumption, AssumptionEffect, MovedFigure, ranked};
 use crate::experiment::causes::{Trial, TrialRun};
 use crate::experiment::summary::job::states_tokens;
-use crate::scenario::{Node, ScenarioFile, UnsetDefault};
+use crate::scenario::{Node, RETRY_AFTER_KEY, ScenarioFile, UnsetDefault};
 use crate::spec::Spec;
 
 /// The numbers of runs after which a comparison may end.
@@ -214,7 +214,7 @@ impl<'a> TeamStudy<'a> {
     /// Returns the assumption if another value of the default moves a figure of this team. Effects that a report
     /// quotes (`is_quoted`) may take more runs.
     fn try_other_value(&mut self, default: &UnsetDefault, is_quoted: bool) -> Option<Assumption> {
-        let settings: Vec<_> = default.paths.iter().map(|path| (path.as_str(), &default.other)).collect();
+        let settings = default.settings();
         // The other value may conflict with the remaining settings, such as a burst without a limit on requests.
         let changed = Sampled::new(Trial::at(self.file, self.point, &settings)?);
 
@@ -231,7 +231,7 @@ impl<'a> TeamStudy<'a> {
             key: default.key().to_owned(),
             text: default.assumes.clone(),
             other_value: default.other.to_string(),
-            set: default.paths.iter().map(|path| format!("{path}={}", default.other)).collect(),
+            set: settings.iter().map(|(path, value)| format!("{path}={value}")).collect(),
             effects,
             arguments: Vec::new(),
             decides_order: default.decides_order,
@@ -268,6 +268,10 @@ impl<'a> TeamStudy<'a> {
             figures.push(MovedFigure::Cost);
         } else if default.counts_without_prices {
             figures.push(MovedFigure::Tokens);
+        }
+        // A simulated task is sent again, so its lost calls hardly show in the time. A workflow's show as failures.
+        if default.key() == RETRY_AFTER_KEY && self.file.workflow().is_none() {
+            figures.push(MovedFigure::AbandonedCalls);
         }
         figures
     }

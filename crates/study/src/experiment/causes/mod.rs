@@ -12,7 +12,7 @@ mod diagnosis;
 mod edits;
 mod failures;
 mod ideal;
-mod minute_limits;
+mod limit_outline;
 mod remedies;
 mod removal;
 mod robustness;
@@ -39,6 +39,9 @@ pub use decline::DeclineCauses;
 pub use diagnosis::{CauseFinding, Diagnosis, NO_CHANGE, NOTABLE, NOTABLE_SAVING, Remedy};
 #[doc(hidden)]
 pub use failures::{RunFailure, StoppingLimit};
+pub(crate) use limit_outline::common_limits;
+#[doc(hidden)]
+pub use limit_outline::{LimitAmount, LimitOutline};
 pub(crate) use removal::{KnownTeam, parameter_causes};
 pub(crate) use robustness::robustness;
 #[doc(hidden)]

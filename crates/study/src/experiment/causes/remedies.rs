@@ -6,9 +6,10 @@
 use std::sync::Arc;
 
 use crate::architecture::TEACHING_PROTOCOLS;
+use crate::experiment::causes::limit_outline::per_second;
 use crate::experiment::causes::switches::Cause;
 use crate::experiment::causes::trial::{RemedyGoal, Trial};
-use crate::scenario::{Node, TEAM_SIZE, is_within};
+use crate::scenario::{Node, TEAM_SIZE, WINDOW_KEYS, is_within, keeping_retry_after};
 use crate::team::{Allowed, Consistency, CountedUse, Latency, MERGE_QUEUE, Renewal};
 use crate::workload::Task;
 
@@ -61,7 +62,16 @@ pub(super) fn against(cause: &Cause, team: &Trial, goal: RemedyGoal) -> Vec<Stri
     if TEACHING_PROTOCOLS.iter().any(|protocol| protocol.name == team.scenario.architecture_name) {
         candidates.retain(|candidate| !matches!(candidate.split_once('='), Some(("architecture", _))));
     }
-    candidates
+    candidates.into_iter().map(|candidate| with_same_client(candidate, team)).collect()
+}
+
+/// Completes a candidate that changes the back-off, so that it does not also make the client ignore `Retry-After`.
+fn with_same_client(candidate: String, team: &Trial) -> String {
+    let mut keys = candidate.split('+').filter_map(|setting| Some(setting.split_once('=')?.0));
+    match keys.find_map(|key| keeping_retry_after(key, &team.rules.provider)) {
+        Some((key, value)) => format!("{candidate}+{key}={value}"),
+        None => candidate,
+    }
 }
 
 /// Returns true if no two agents ever use the same file, and the present policy costs nothing. When in doubt, it
@@ -141,7 +151,7 @@ fn usual_candidates(cause: &Cause, team: &Trial, goal: RemedyGoal) -> Vec<String
             shorter_timeout(team).into_iter().chain(retries).collect()
         }
         ("rate_limit", _) => [to_strings(&["retry.jitter=full"]), for_rate_limits(team)].concat(),
-        ("quota", _) => doubled_quotas(team),
+        ("quota", _) => [doubled_quotas(team), doubled_windows(team)].concat(),
         ("model_server", _) => doubled_server_slots(team),
         ("tool_slots", _) => doubled_tool_slots(team),
         ("request_slots", _) => doubled_request_slots(team).into_iter().collect(),
@@ -176,6 +186,20 @@ fn usual_candidates(cause: &Cause, team: &Trial, goal: RemedyGoal) -> Vec<String
 fn doubled_quotas(team: &Trial) -> Vec<String> {
     let quotas = team.rules.provider.quotas.iter().enumerate();
     quotas.map(|(index, quota)| format!("quotas[{index}].cost={}", 2.0 * quota.cost)).collect()
+}
+
+/// Doubles each limit per hour or day in the first item of `rate_limits`, where `--rate-limit` puts it. A window that
+/// another item states gives a candidate that is invalid or does not help.
+fn doubled_windows(team: &Trial) -> Vec<String> {
+    let mut candidates = Vec::new();
+    for allowed in team.rules.provider.limits.iter().flat_map(|limit| &limit.allows) {
+        for (key, counts, every) in WINDOW_KEYS {
+            if allowed.counts == counts && allowed.renewal == (Renewal::Window { every }) {
+                candidates.push(format!("rate_limits[0].{key}={}", allowed.amount.saturating_mul(2)));
+            }
+        }
+    }
+    candidates
 }
 
 fn doubled_server_slots(team: &Trial) -> Vec<String> {
@@ -328,7 +352,11 @@ fn for_rate_limits(team: &Trial) -> Vec<String> {
                 CountedUse::Tokens if counted.input => "input_tokens",
                 CountedUse::Tokens => "output_tokens",
             };
-            candidates.push(format!("rate_limits[{index}].{key}_per_minute={}", amount.saturating_mul(2)));
+            let doubled = format!("rate_limits[{index}].{key}_per_minute={}", amount.saturating_mul(2));
+            candidates.push(match per_second(*allowed) {
+                Some(burst) => format!("{doubled}+rate_limits[{index}].burst={}", 2 * burst),
+                None => doubled,
+            });
         }
     }
     candidates

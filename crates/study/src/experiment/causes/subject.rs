@@ -4,7 +4,7 @@
 //! simulated events. The budget is a fixed number of events or a share of the runs that the command has already
 //! simulated, whichever allows more runs.
 
-use crate::experiment::causes::minute_limits;
+use crate::experiment::causes::limit_outline::{self, LimitOutline};
 use crate::experiment::causes::switches::Cause;
 use crate::experiment::causes::trial::{Trial, TrialRun};
 use crate::experiment::sweep::baseline_settings;
@@ -57,8 +57,8 @@ pub struct JobOutline {
     pub serial: f64,
     /// The capacities that the agents compete for.
     pub shared: Vec<Cause>,
-    /// What the team's only rate limit allows in a minute, each amount with its unit.
-    pub minute_limits: Vec<(u64, &'static str)>,
+    /// The provider's limits.
+    pub limits: Vec<LimitOutline>,
 }
 
 impl<'a> Subject<'a> {
@@ -101,7 +101,7 @@ impl<'a> Subject<'a> {
                 && self.file.arrivals_at(self.point).is_some_and(|stated| !stated.has_count),
             serial: SerialShare::over(scenario, draws).value(),
             shared,
-            minute_limits: minute_limits::of_team(&team),
+            limits: limit_outline::of_team(&team),
         })
     }
 

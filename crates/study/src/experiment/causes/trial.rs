@@ -60,6 +60,8 @@ pub(crate) struct TrialRun {
     pub(crate) events: u64,
     /// Calls that a rate limit refused. They are not among the `events`, but also take time to simulate.
     pub(crate) refusals: u64,
+    /// Calls that used up their retries.
+    pub(crate) abandoned_calls: u32,
 }
 
 impl TrialRun {
@@ -338,6 +340,7 @@ impl Trial {
             cost: if has_prices { run.cost } else { tokens },
             quality: run.quality,
             refusals: run.incidents.of(IncidentKind::CallRefused).into(),
+            abandoned_calls: run.incidents.of(IncidentKind::RetriesExhausted),
             events: u64::from(steps) + u64::from(run.agents) + run.deliveries,
         }
     }

@@ -41,6 +41,7 @@ fn has_only_refusing_limits(rules: &Rules) -> bool {
     let mut limits_alone = Rules::default();
     limits_alone.provider.limits.clone_from(&rules.provider.limits);
     limits_alone.provider.counting.clone_from(&rules.provider.counting);
+    limits_alone.provider.obeys_retry_after = rules.provider.obeys_retry_after;
 
     let mut limits = rules.provider.limits.iter();
     *rules == limits_alone

@@ -1,7 +1,7 @@
 //! Describes what a sweep has simulated: how the number of tasks and the serial share range over the points, and what
 //! the agents of all points have in common.
 
-use crate::experiment::causes::{AgentOutline, Cause, JobOutline};
+use crate::experiment::causes::{AgentOutline, Cause, JobOutline, LimitOutline, common_limits};
 use crate::experiment::result::evenly;
 use crate::experiment::summary::points::{AxisRole, PointStore};
 use crate::scenario::{Node, ScenarioFile};
@@ -25,8 +25,8 @@ pub struct JobFacts {
     pub serial: (f64, f64),
     /// The capacities that the agents compete for at every point.
     pub shared: Vec<Cause>,
-    /// What the only rate limit allows in a minute at every point, each amount with its unit.
-    pub minute_limits: Vec<(u64, &'static str)>,
+    /// The provider's limits that apply at every point.
+    pub limits: Vec<LimitOutline>,
     /// True if the job is `workload.amdahl`, whose key `free` decides whether tasks run beside the serial ones.
     pub is_amdahl_workload: bool,
 }
@@ -56,7 +56,7 @@ impl JobFacts {
 
         let mut shared = jobs.first()?.shared.clone();
         shared.retain(|cause| jobs.iter().all(|job| job.shared.contains(cause)));
-        let has_same_limits = jobs.iter().all(|job| job.minute_limits == jobs[0].minute_limits);
+        let limits: Vec<&[LimitOutline]> = jobs.iter().map(|job| job.limits.as_slice()).collect();
         Some(JobFacts {
             tasks: range(&jobs, |job| job.tasks),
             is_drawn: jobs.iter().any(|job| job.is_drawn),
@@ -64,7 +64,7 @@ impl JobFacts {
             is_scaled,
             serial: range(&jobs, |job| job.serial),
             shared,
-            minute_limits: if has_same_limits { jobs[0].minute_limits.clone() } else { Vec::new() },
+            limits: common_limits(&limits),
             is_amdahl_workload: store.source.scenario()?.root().get("workload.amdahl").is_some(),
         })
     }

@@ -19,7 +19,9 @@ use crate::prediction::forecast::stalls::Stalls;
 use crate::prediction::forecast::teams::{self, TeamForecast};
 use crate::problem::{Problem, Problems, plural};
 use crate::scenario::library::no_files;
-use crate::scenario::{CI, Node, PlanScenario, PlanSettings, REVIEW, ScenarioFile, SharedFiles, TEAM_SIZE, rewrite};
+use crate::scenario::{
+    CI, Node, PlanScenario, PlanSettings, REVIEW, ScenarioFile, SharedFiles, TEAM_SIZE, WINDOW_KEYS, rewrite,
+};
 use crate::simulation::Scenario;
 use crate::spec::Spec;
 
@@ -492,9 +494,10 @@ fn has_resource(file: &ScenarioFile, name: &str) -> bool {
 /// Returns the assumption that the plan is ready, followed by the limits that the scenario does not have. For example:
 /// "a plan that is ready to hand out; no rate limit, no quota".
 fn absent_limits(file: &ScenarioFile) -> String {
+    let has_window = WINDOW_KEYS.iter().any(|(key, ..)| file.root().get(&format!("rate_limits[0].{key}")).is_some());
     let limits = [
         ("rate limit", file.root().key("rate_limits").is_some()),
-        ("quota", file.root().key("quotas").is_some()),
+        ("quota", has_window || file.root().key("quotas").is_some()),
         ("human review", has_resource(file, REVIEW)),
         ("tests at merges", has_resource(file, CI) || has_resource(file, "merging")),
     ];

@@ -12,6 +12,7 @@ use crate::scenario::checks::concepts::concept_hint;
 use crate::scenario::checks::hints::{self, Parent};
 use crate::scenario::keys::{Expects, Key, Section, unnested};
 use crate::scenario::sections::architecture::registered;
+use crate::scenario::sections::stated_limits::is_amount_key;
 use crate::scenario::syntax::backoff;
 use crate::scenario::syntax::distribution;
 use crate::scenario::syntax::node::{Node, NodeKey, NodeKind, PathStep, quoted, shown};
@@ -305,7 +306,7 @@ fn unknown_keys(node: &Node, section: &'static Section) -> usize {
 /// Returns true if a limit of a provider or a server is set to `none`. Such a limit stays in its list, so that the
 /// other limits keep their positions.
 fn is_lifted_limit(name: &str, value: &Node) -> bool {
-    is_none(value) && (name.ends_with("_per_minute") || name == "slots")
+    is_none(value) && (is_amount_key(name) || name == "slots")
 }
 
 /// Checks a value against an expected kind other than a map or a list.

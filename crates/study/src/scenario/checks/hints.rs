@@ -3,11 +3,12 @@
 use crate::problem::suggest::{nearest, suggestion};
 use crate::scenario::checks::concepts::concept_hint;
 use crate::scenario::keys::{self, Expects, Key};
+use crate::scenario::sections::stated_limits::is_amount_key;
 use crate::scenario::syntax::node::{Node, NodeKind};
 use crate::scenario::syntax::step_paths::role_key;
 
 /// Each row holds names that people guess, and the keys that they may mean, the likeliest first.
-const SYNONYMS: [(&[&str], &[&str]); 25] = [
+const SYNONYMS: [(&[&str], &[&str]); 27] = [
     (&["size", "team_size", "n", "n_agents", "num_agents", "workers", "agents"], &["agents", "count"]),
     (&["runs", "reps", "repeats", "repetitions", "replicates", "trials", "iterations", "samples"], &["replications"]),
     (&["duration", "task_time", "service_time", "response_time", "time", "delay", "speed"], &["time", "latency"]),
@@ -24,6 +25,8 @@ const SYNONYMS: [(&[&str], &[&str]); 25] = [
     (&["distribution", "dist"], &["task"]),
     (&["rpm"], &["requests_per_minute"]),
     (&["tpm"], &["tokens_per_minute"]),
+    (&["rpd"], &["requests_per_day"]),
+    (&["tpd"], &["tokens_per_day"]),
     (&["topology", "protocol", "coordination"], &["architecture"]),
     (&["axes", "grid", "vary", "parameters"], &["sweep"]),
     (&["race", "any_of", "first", "fastest"], &["first_of"]),
@@ -185,8 +188,8 @@ fn did_you_mean(key: &str) -> KeyHint {
 /// Returns the key of an item of `rate_limits` that `name` stands for, such as `requests_per_minute` for `rpm`.
 fn rate_limit_key<'a>(name: &'a str, synonyms: &[&'a str]) -> Option<&'a str> {
     let limit = match synonyms.first() {
-        Some(&likeliest) if likeliest.ends_with("_per_minute") => likeliest,
-        _ if name.ends_with("_per_minute") => name,
+        Some(&likeliest) if is_amount_key(likeliest) => likeliest,
+        _ if is_amount_key(name) => name,
         _ => return None,
     };
     let exists = keys::expected_at(&format!("rate_limits[0].{limit}")).is_some();

@@ -202,6 +202,8 @@ const IDLE_MECHANISMS: &[IdleMechanism] = &[
         trigger: Trigger::Keys(&[
             "rate_limits[].tokens_per_minute",
             "rate_limits[].input_tokens_per_minute",
+            "rate_limits[].tokens_per_hour",
+            "rate_limits[].tokens_per_day",
             "profile.input_tokens_per_second",
             "profile.tokens.cached_share",
             "profile.tokens.cache_lifetime",

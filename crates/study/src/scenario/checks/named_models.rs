@@ -4,6 +4,7 @@ use crate::problem::Note;
 use crate::scenario::checks::unused_keys::reads_cache;
 use crate::scenario::file::ScenarioFile;
 use crate::scenario::mentions::Mentions;
+use crate::scenario::resolver::ScenarioDocument;
 use crate::scenario::sections::counted_cache::maker_counting_cached;
 use crate::spec::Spec;
 
@@ -28,42 +29,20 @@ impl ScenarioFile {
 
     /// Returns a note if the prompt cache does not ease a limit on tokens, because of the model's maker.
     pub(crate) fn counted_cache_note(&self, points: &[Spec<'_>]) -> Option<Note> {
-        if self.built_ins().has_former_terms() || !points.iter().any(reads_cache) {
+        if !points.iter().any(reads_cache) {
             return None;
         }
 
         let limits = self.root().key("rate_limits")?.items();
-        let maker = limits.iter().find_map(|limit| maker_counting_cached(limit, self.root(), self.files()))?;
+        let source =
+            ScenarioDocument { file: self.name(), root: self.root(), files: self.files(), built_ins: self.built_ins() };
+        let recording = self.recording().map(|runs| &**runs);
+        let maker = limits.iter().find_map(|limit| maker_counting_cached(limit, source, recording))?;
         let text = format!(
             "{} counts cached input toward its limits on tokens, and so does this simulation; if your provider does \
              not, set rate_limits.counts_cached=false",
             maker.name
         );
         Some(Note::new("meaning", text).with_key("rate_limits"))
-    }
-
-    /// Describes how stored results were simulated, if this release would treat their models differently.
-    #[doc(hidden)]
-    pub fn former_model_terms(&self) -> Option<&'static str> {
-        if !self.built_ins().has_former_terms() || Mentions::new(self).models.is_empty() {
-            return None;
-        }
-
-        let present = self.clone().resolved_with(&self.built_ins().with_present_terms()).ok()?;
-        // The file's own team stands for all, except on the axes that can change a tier or a limit.
-        let axes =
-            self.axes().iter().filter(|axis| ["tokens", "prices", "profile"].iter().any(|key| axis.path.contains(key)));
-        let swept = axes.flat_map(|axis| axis.values.iter().map(|value| vec![(axis.path.as_str(), value)]));
-        for point in [Vec::new()].into_iter().chain(swept) {
-            let (Ok(then), Ok(now)) = (self.at(&point), present.at(&point)) else { continue };
-            let [then, now] = [&then, &now].map(Spec::of);
-            if then.team_prices() != now.team_prices() {
-                return Some("the base price for a prompt that reaches a higher tier");
-            }
-            if reads_cache(&now) && then.rules.provider.counting != now.rules.provider.counting {
-                return Some("cached input left out of the limit on tokens");
-            }
-        }
-        None
     }
 }

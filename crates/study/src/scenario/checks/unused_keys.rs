@@ -92,9 +92,14 @@ const UNUSED: &[Unused] = &[
         because: "no input is read from a cache; set tokens.cached_share in the profile",
     },
     Unused {
-        paths: &["retry.backoff", "retry.jitter", "retry.budget"],
+        paths: &["retry.backoff", "retry.jitter", "retry.retry_after", "retry.budget"],
         when: |spec| spec.rules.provider.retry.attempts == 1,
         because: "retry.attempts is 1, so nothing is tried again",
+    },
+    Unused {
+        paths: &["retry.retry_after"],
+        when: |spec| spec.rules.provider.retry.attempts > 1 && !spec.rules.provider.refuses_calls(),
+        because: "no rate limit refuses calls",
     },
     Unused {
         paths: &["limits.rounds"],

@@ -3,17 +3,27 @@
 use crate::scenario::defaults::point::UnsetDefault;
 use crate::scenario::defaults::table::SPREAD;
 use crate::scenario::file::ScenarioFile;
+use crate::scenario::from_plan::MinuteLimits;
 use crate::scenario::syntax::node::{Node, NodeKind};
 use crate::scenario::syntax::path::{canonical, is_none};
 use crate::scenario::syntax::short_paths;
 
-/// The keys of a rate limit that `--rate-limit` sets, each with its name in that flag.
-const LIMIT_FLAG_KEYS: [(&str, &str); 5] = [
-    ("rate_limits[0].requests_per_minute", "requests"),
-    ("rate_limits[0].tokens_per_minute", "tokens"),
-    ("rate_limits[0].input_tokens_per_minute", "input"),
-    ("rate_limits[0].output_tokens_per_minute", "output"),
-    ("rate_limits[0].counts_cached", "cached"),
+const REQUESTS: &str = "rate_limits[0].requests_per_minute";
+const BURST: &str = "rate_limits[0].burst";
+const SECONDS_PER_MINUTE: i128 = 60;
+
+/// The keys that `--rate-limit` sets, each with its name and its period in that flag.
+const LIMIT_FLAG_KEYS: [(&str, &str, &str); 10] = [
+    (REQUESTS, "requests", ""),
+    ("rate_limits[0].tokens_per_minute", "tokens", ""),
+    ("rate_limits[0].input_tokens_per_minute", "input", ""),
+    ("rate_limits[0].output_tokens_per_minute", "output", ""),
+    ("rate_limits[0].requests_per_hour", "requests", "/h"),
+    ("rate_limits[0].tokens_per_hour", "tokens", "/h"),
+    ("rate_limits[0].requests_per_day", "requests", "/day"),
+    ("rate_limits[0].tokens_per_day", "tokens", "/day"),
+    (MinuteLimits::CONCURRENT, "concurrent", ""),
+    ("rate_limits[0].counts_cached", "cached", ""),
 ];
 
 impl ScenarioFile {
@@ -30,7 +40,9 @@ impl ScenarioFile {
         let mut words = Vec::new();
         let mut changes_flag = false;
         for (path, value) in settings {
-            if self.has_limit_flag && LIMIT_FLAG_KEYS.iter().any(|(key, _)| key == path) {
+            // A remedy changes the burst only of a limit per second, which the flag can state.
+            let is_in_flag = path == BURST || LIMIT_FLAG_KEYS.iter().any(|(key, ..)| key == path);
+            if self.has_limit_flag && is_in_flag {
                 changes_flag = true;
             } else {
                 words.extend(["--set".to_owned(), format!("{path}={value}")]);
@@ -45,16 +57,24 @@ impl ScenarioFile {
     /// Returns the value of `--rate-limit` under these `settings`. It repeats the unchanged amounts, so that it can
     /// replace the flag that the user typed.
     fn limit_flag_value(&self, settings: &[(String, Node)]) -> String {
-        let mut limits = Vec::new();
-        for (key, name) in LIMIT_FLAG_KEYS {
+        let value_of = |key: &str| {
             let changed = settings.iter().find(|(path, _)| path == key).map(|(_, value)| value);
-            if let Some(value) = changed.or(self.value_at(key)).filter(|value| !is_none(value)) {
-                limits.push((name, value));
+            changed.or(self.value_at(key)).filter(|value| !is_none(value))
+        };
+
+        let mut limits = Vec::new();
+        for (key, name, period) in LIMIT_FLAG_KEYS {
+            let Some(value) = value_of(key) else { continue };
+            match value_of(BURST).and_then(Node::whole) {
+                Some(burst) if key == REQUESTS && value.whole() == Some(burst * SECONDS_PER_MINUTE) => {
+                    limits.push((name, format!("{burst}/s")));
+                }
+                _ => limits.push((name, format!("{value}{period}"))),
             }
         }
 
-        if let [("requests", amount)] = limits[..] {
-            return amount.to_string();
+        if let [("requests", amount)] = &limits[..] {
+            return amount.clone();
         }
         limits.iter().map(|(name, value)| format!("{name}={value}")).collect::<Vec<_>>().join(",")
     }
@@ -64,7 +84,12 @@ impl ScenarioFile {
         if default.paths == [SPREAD] && self.option_for(SPREAD, &default.other) == Some("--set") {
             return Some(vec!["--spread".to_owned(), format!("{}%", 100.0 * default.other.number()?)]);
         }
-        self.arguments_to_set(&default.paths, &default.other)
+
+        let mut words = self.arguments_to_set(&default.paths, &default.other)?;
+        if let Some((path, value)) = &default.companion {
+            words.extend(self.arguments_to_set(&[(*path).to_owned()], value)?);
+        }
+        Some(words)
     }
 
     /// Like `arguments_for`, for any `value` of the keys at `paths`.

@@ -10,6 +10,7 @@ use crate::scenario::defaults::table::{AssumedDefault, CLAIMS, DEFAULTS, OtherVa
 use crate::scenario::file::ScenarioFile;
 use crate::scenario::profile_chain::ProfileChain;
 use crate::scenario::sections::organisation;
+use crate::scenario::sections::provider::keeping_retry_after;
 use crate::scenario::syntax::node::{Node, NodeKind};
 use crate::scenario::syntax::path::{base_of_point, canonical, order_outer_first, put};
 use crate::spec::Spec;
@@ -31,6 +32,8 @@ pub(crate) struct UnsetDefault {
     pub(crate) assumes: String,
     /// The value to compare the default with: the neutral value, or else the most plausible other one.
     pub(crate) other: Node,
+    /// A setting that keeps another default as it is, which the other value would change.
+    pub(crate) companion: Option<(&'static str, Node)>,
     /// True if the default can affect the results even if tokens are free. False if it only scales the token counts.
     pub(crate) counts_without_prices: bool,
     /// True if the other value is of interest only where it lowers the cost.
@@ -43,6 +46,13 @@ impl UnsetDefault {
     /// Returns the path that stands for all: that of the team's profile, if it is among them.
     pub(crate) fn key(&self) -> &str {
         self.paths.iter().find(|path| path.starts_with(TEAM_PROFILE)).unwrap_or(&self.paths[0])
+    }
+
+    /// Returns all settings that try the other value.
+    pub(crate) fn settings(&self) -> Vec<(&str, &Node)> {
+        let mut settings: Vec<_> = self.paths.iter().map(|path| (path.as_str(), &self.other)).collect();
+        settings.extend(self.companion.as_ref().map(|(path, value)| (*path, value)));
+        settings
     }
 }
 
@@ -90,6 +100,7 @@ impl ScenarioFile {
                     paths,
                     assumes: row.assumes.to_owned(),
                     other,
+                    companion: keeping_retry_after(row.key, &spec.rules.provider),
                     counts_without_prices: row.counts_without_prices,
                     must_save: row.must_save,
                     decides_order: row.decides_order,
@@ -126,6 +137,7 @@ fn guessed_task_time(seconds: f64) -> UnsetDefault {
         paths: vec![TASK_TIME.to_owned()],
         assumes: format!("a task without an estimate takes about {:.0} min on average", (seconds / 60.0).max(1.0)),
         other: Node::new(NodeKind::Text(format!("{:.0}s", seconds / 2.0))),
+        companion: None,
         counts_without_prices: true,
         must_save: false,
         decides_order: false,

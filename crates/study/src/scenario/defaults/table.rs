@@ -8,9 +8,10 @@
 
 use crate::engine::{Dist, Time};
 use crate::scenario::checks::unused_keys::{reads_cache, writes_cache};
+use crate::scenario::sections::provider::PAUSE_KEYS;
 use crate::scenario::syntax::node::Node;
 use crate::spec::{Pacing, Spec};
-use crate::team::{Claims, Consistency, Fallibility, Latency, Profile, Variation, WhenLimited};
+use crate::team::{Claims, Consistency, Fallibility, Latency, Profile, Variation};
 use crate::workload::Script;
 
 pub(super) const CLAIMS: &str = "architecture.self_claim.claims";
@@ -205,11 +206,15 @@ pub(super) const DEFAULTS: &[AssumedDefault] = &[
     // The clients of OpenAI and Anthropic wait for ten minutes.
     row("api_errors.timeout", "600s", "an unanswered call is abandoned after 60 s",
         |team| team.is_set("api_errors.timeout_rate")),
+    row("retry.attempts", "10", "a call gets three attempts, and pauses as Retry-After says",
+        |team| team.obeys_retry_after()),
     row("retry.attempts", "10", "a call gets three attempts, with growing pauses",
-        |team| team.calls_can_fail() && !team.is_set("retry.backoff")),
+        |team| team.calls_can_fail() && !team.obeys_retry_after() && !team.is_set("retry.backoff")),
     row("retry.attempts", "10", "a call gets three attempts",
-        |team| team.calls_can_fail() && team.is_set("retry.backoff")),
-    row("retry.backoff", "1s", "pauses before retries double from 1 s to 60 s", |team| team.calls_can_fail()),
+        |team| team.calls_can_fail() && !team.obeys_retry_after() && team.is_set("retry.backoff")),
+    row("retry.backoff", "1s", "pauses before retries double from 1 s to 60 s", |team| team.backs_off()),
+    row("retry.retry_after", "true", "the client ignores Retry-After, and keeps to the stated pauses",
+        |team| team.has_refusing_limit() && PAUSE_KEYS.iter().any(|key| team.is_set(key))),
     row("workload.requests.interarrival", "2s", "all requests arrive at once", |team| team.is_set("workload.requests")),
     row("workload.history", "all", "a call in a loop reads only the last output, not the earlier rounds",
         |team| team.is_set("workload.workflow") && team.workload_has_key("repeats")).needing_prices(),
@@ -452,12 +457,24 @@ impl Point<'_> {
     }
 
     fn has_refusing_limit(&self) -> bool {
-        self.spec.rules.provider.limits.iter().any(|limit| limit.when_limited == WhenLimited::Error)
+        self.spec.rules.provider.refuses_calls()
+    }
+
+    fn obeys_retry_after(&self) -> bool {
+        self.spec.rules.provider.obeys_retry_after
     }
 
     fn calls_can_fail(&self) -> bool {
-        let has_timeouts = self.spec.graph.script().is_some_and(Script::has_timeouts);
-        has_timeouts || self.is_set("api_errors") || self.is_set("rate_limits")
+        self.has_errors_or_timeouts() || self.is_set("rate_limits")
+    }
+
+    fn has_errors_or_timeouts(&self) -> bool {
+        self.is_set("api_errors") || self.spec.graph.script().is_some_and(Script::has_timeouts)
+    }
+
+    /// Returns true if the back-off sets the pause before some retries.
+    fn backs_off(&self) -> bool {
+        self.has_errors_or_timeouts() || (self.has_refusing_limit() && !self.obeys_retry_after())
     }
 }
 

@@ -419,7 +419,8 @@ impl PlanScenario {
     }
 
     fn write_rate_limit(&mut self, settings: &PlanSettings) {
-        let Some(limit) = &settings.rate_limit else { return };
+        // A limit on concurrent calls is a resource, and is among the keys of the settings.
+        let Some(limit) = settings.rate_limit.as_ref().filter(|limit| !limit.limits.is_empty()) else { return };
         let mut keys: Vec<String> = limit.limits.iter().map(|(key, value)| format!("{key}: {value}")).collect();
         let maker_counts_cached = settings.model.as_deref().and_then(Maker::counting_cached).is_some();
         let counts_cached = limit.counts_cached.unwrap_or(maker_counts_cached && limit.counts_input());

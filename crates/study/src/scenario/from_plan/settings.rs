@@ -65,6 +65,9 @@ impl PlanSettings {
         if let Some(seconds) = self.ci_seconds {
             keys.push(background_resource(CI, seconds, 1));
         }
+        if let Some(calls) = self.rate_limit.as_ref().and_then(|limit| limit.concurrent) {
+            keys.push((MinuteLimits::CONCURRENT.to_owned(), calls.to_string()));
+        }
         if let Some(rate) = self.error_rate {
             keys.push(("team.profile.error_rate".to_owned(), rate.to_string()));
         }

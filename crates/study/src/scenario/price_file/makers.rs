@@ -52,7 +52,7 @@ impl Maker {
         MAKERS.iter().find(|maker| maker.providers.contains(&provider))
     }
 
-    pub(super) fn from_model(model: &str) -> Option<&'static Maker> {
+    pub(crate) fn from_model(model: &str) -> Option<&'static Maker> {
         MAKERS.iter().find(|maker| maker.makes(model))
     }
 

@@ -1,43 +1,72 @@
 //! Which tokens a rate limit counts. The default of `counts_cached` follows the maker of the scenario's models.
 
+use crate::scenario::built_ins::{NAMED_MAKER_MODEL, RECORDED_MAKER_MODEL};
 use crate::scenario::default_profile::team_profile;
 use crate::scenario::library::Files;
 use crate::scenario::price_file::Maker;
 use crate::scenario::profile_chain::ProfileChain;
-use crate::scenario::resolver::Resolver;
-use crate::scenario::sections::provider::token_limits;
+use crate::scenario::resolver::{Resolver, ScenarioDocument};
+use crate::scenario::sections::stated_limits::{StatedLimit, allowances, named_model};
 use crate::scenario::syntax::node::Node;
+use crate::scenario::workflow::RecordedRuns;
 use crate::team::provider::TokenCounting;
 
 impl Resolver<'_> {
-    /// Resolves which tokens the allowances count. A limit's allowance of requests, if it has one, has index 0.
-    pub(super) fn token_counting(&self) -> TokenCounting {
+    /// Resolves which tokens the allowances of the `limits` count.
+    pub(super) fn token_counting(&self, limits: &[StatedLimit<'_>], recording: Option<&RecordedRuns>) -> TokenCounting {
+        let source =
+            ScenarioDocument { file: &self.file, root: self.root, files: self.files, built_ins: self.built_ins };
         let mut counting = TokenCounting::default();
-        for (index, limit) in self.root.key("rate_limits").map_or(&[][..], Node::items).iter().enumerate() {
-            let maker_counts_cached =
-                !self.built_ins.has_former_terms() && maker_counting_cached(limit, self.root, self.files).is_some();
-            let limits_requests = limit.key("requests_per_minute").and_then(Node::whole).is_some();
-            let first_token_allowance = usize::from(limits_requests);
-            for (allowance, (_, mut counted)) in (first_token_allowance..).zip(token_limits(limit)) {
+        for (index, limit) in limits.iter().enumerate() {
+            let maker_counts_cached = maker_counting_cached(limit.item, source, recording).is_some();
+            for (place, allowance) in limit.allowances.iter().enumerate() {
+                let Some(mut counted) = allowance.tokens else { continue };
                 counted.cached |= maker_counts_cached && counted.input;
-                counting.set(index, allowance, counted);
+                counting.set(index, place, counted);
             }
         }
         counting
     }
 }
 
-/// Returns the maker whose rule makes cached input count toward an item of `rate_limits`. That is so if the item limits
-/// input per minute, does not state `counts_cached`, and applies only to named models of makers with that rule.
-pub(in crate::scenario) fn maker_counting_cached(limit: &Node, root: &Node, files: &Files) -> Option<&'static Maker> {
-    let limits_input = ["tokens_per_minute", "input_tokens_per_minute"].iter().any(|key| limit.key(key).is_some());
-    if !limits_input || limit.key("counts_cached").is_some() {
+/// Returns the maker whose rule makes cached input count toward an item of `rate_limits`. That is so if the item is a
+/// rate limit on input, does not state `counts_cached`, and applies only to named models of makers with that rule.
+pub(in crate::scenario) fn maker_counting_cached(
+    item: &Node,
+    source: ScenarioDocument<'_>,
+    recording: Option<&RecordedRuns>,
+) -> Option<&'static Maker> {
+    let limits_input = allowances(item).iter().any(|allowance| allowance.tokens.is_some_and(|counted| counted.input));
+    let is_left_to_maker = limits_input && item.key("every").is_none() && item.key("counts_cached").is_none();
+    if !is_left_to_maker || !source.built_ins.has_terms_of(NAMED_MAKER_MODEL) {
         return None;
     }
 
-    let models = priced_models(root, files);
+    let models = limited_models(item, source, recording);
     let makers: Option<Vec<&Maker>> = models.iter().map(|model| Maker::counting_cached(model)).collect();
     makers?.first().copied()
+}
+
+/// Returns the models whose calls an item counts: its own model, or else those that the document names, or else those
+/// of the recording.
+fn limited_models(item: &Node, source: ScenarioDocument<'_>, recording: Option<&RecordedRuns>) -> Vec<String> {
+    let mut models = priced_models(source.root, source.files);
+    if !source.built_ins.has_terms_of(RECORDED_MAKER_MODEL) {
+        return models;
+    }
+
+    // The key may also name a profile, which says nothing about a maker.
+    if let Some(model) = named_model(item).filter(|model| Maker::from_model(model).is_some()) {
+        return vec![model];
+    }
+    if models.is_empty() {
+        for model in recording.into_iter().flat_map(RecordedRuns::all).flat_map(|run| &run.models) {
+            if !models.contains(model) {
+                models.push(model.clone());
+            }
+        }
+    }
+    models
 }
 
 /// Returns the models that a document names for its agents, its roles and its steps.

@@ -16,5 +16,6 @@ pub(super) mod provider;
 pub(super) mod quality;
 pub(super) mod quotas;
 pub(super) mod servers;
+pub(super) mod stated_limits;
 pub(super) mod team;
 pub(super) mod tool_loop;

@@ -1,24 +1,27 @@
 //! The sections `rate_limits`, `api_errors` and `retry`, which describe the provider of the models.
-//!
-//! Each item of `rate_limits` has one or more allowances. An allowance is an amount of requests or tokens that is
-//! renewed continuously (a token bucket) or once in each window (a quota).
 
 use crate::engine::{Dist, SortedSet, Time};
-use crate::problem::quantity::{self, Unit};
+use crate::problem::quantity::Unit;
 use crate::problem::suggest::suggestion;
 use crate::problem::{Problems, one_line};
+use crate::scenario::built_ins::RETRY_AFTER_MODEL;
 use crate::scenario::keys::{Expects, Section, key, needed, section};
 use crate::scenario::resolver::{Resolver, ScenarioDocument, duration};
+use crate::scenario::sections::stated_limits::{
+    ANY, StatedLimit, allowances, is_amount_key, named_model, stated_limits,
+};
 use crate::scenario::syntax::backoff;
-use crate::scenario::syntax::node::{Node, quoted};
+use crate::scenario::syntax::node::{Node, NodeKind, quoted};
 use crate::scenario::workflow::RecordedRuns;
 use crate::spec::ProviderSpec;
 use crate::team::model_name;
 use crate::team::provider::CountedTokens;
-use crate::team::{
-    Agent, Allowed, ApiErrors, CountedUse, Jitter, LimitScope, Outage, RateLimit, Renewal, RetryPolicy, WhenLimited,
-};
+use crate::team::{Agent, ApiErrors, CountedUse, Jitter, Outage, RateLimit, RetryPolicy};
 use crate::workload::TaskGraph;
+
+/// The keys that state a client's own pauses. With one of them, it ignores `Retry-After` by default.
+pub(crate) const PAUSE_KEYS: [&str; 2] = ["retry.backoff", "retry.jitter"];
+pub(crate) const RETRY_AFTER_KEY: &str = "retry.retry_after";
 
 /// Most attempts of a call.
 const MAX_ATTEMPTS: u64 = 1_000;
@@ -27,7 +30,7 @@ pub(in crate::scenario) const RATE_LIMITS: Expects =
     Expects::ListOf(&Expects::Either(&[Expects::Section(&RATE), Expects::Section(&QUOTA)]));
 
 static RATE: Section = section(
-    "Rate limit of the provider: a token bucket.",
+    "Rate limits of the provider: a token bucket for those per minute, and a window for those per hour or day.",
     &[
         key("requests_per_minute", Expects::Count(1, u64::MAX), "(no limit)", "Calls a minute."),
         key(
@@ -43,19 +46,24 @@ static RATE: Section = section(
             "Input tokens per minute, including cache writes.",
         ),
         key("output_tokens_per_minute", Expects::Tokens, "(no limit)", "Output tokens per minute."),
+        key("requests_per_hour", Expects::Count(1, u64::MAX), "(no limit)", "Calls in a window of an hour."),
+        key("tokens_per_hour", Expects::Tokens, "(no limit)", "Input and output tokens in a window of an hour."),
+        key("requests_per_day", Expects::Count(1, u64::MAX), "(no limit)", "Calls in a window of a day."),
+        key("tokens_per_day", Expects::Tokens, "(no limit)", "Input and output tokens in a window of a day."),
         key("counts_cached", Expects::Bool, "false", COUNTS_CACHED_PER_MINUTE),
         key("counts_max_tokens", Expects::Bool, "false", COUNTS_MAX_TOKENS),
         key("burst", Expects::Count(1, u64::MAX), "(those of a minute)", "Calls that may come at once."),
         key("model", Expects::Text, MODEL_DEFAULT, MODEL_ABOUT),
         key("scope", SCOPE, "team", "Calls that share the limit."),
-        key("when_limited", WHEN_LIMITED, "error", "Reaction to a call over the limit."),
+        key("when_limited", WHEN_LIMITED, "error", WHEN_OVER_RATE),
     ],
 );
 
 static QUOTA: Section = section(
     "Quota of a window, such as a five-hour limit. A window begins with the first call after the last one.",
     &[
-        needed("tokens", Expects::Tokens, "Tokens of a window, counted as those a minute."),
+        key("requests", Expects::Count(1, u64::MAX), "(no limit)", "Calls of a window."),
+        key("tokens", Expects::Tokens, "(no limit)", "Tokens of a window, counted as those a minute."),
         needed("every", Expects::Duration, "Length of a window."),
         key("counts_cached", Expects::Bool, "false", COUNTS_CACHED),
         key("model", Expects::Text, MODEL_DEFAULT, MODEL_ABOUT),
@@ -66,7 +74,9 @@ static QUOTA: Section = section(
 
 const COUNTS_CACHED: &str = "With true, input that is read from the prompt cache counts too, as at OpenAI.";
 const COUNTS_CACHED_PER_MINUTE: &str = "With true, input that is read from the prompt cache counts too. That is the \
-    default if the scenario names only OpenAI or Gemini models.";
+    default if the limit, or else the scenario or its recording, names only OpenAI or Gemini models.";
+const WHEN_OVER_RATE: &str = "Reaction to a call over the limit. Calls wait for a limit per hour or day, unless this is \
+    error in an item without a limit per minute.";
 const COUNTS_MAX_TOKENS: &str = "With true, a recorded call counts as at least its max_tokens, as at OpenAI.";
 const MODEL_DEFAULT: &str = "any";
 const MODEL_ABOUT: &str = "Profile whose calls are counted, a model of a recorded workflow, or any.";
@@ -106,9 +116,13 @@ pub(in crate::scenario) static RETRY: Section = section(
         key("attempts", Expects::Count(1, MAX_ATTEMPTS), "3", "Attempts of a call, the first included."),
         key("backoff", Expects::Backoff, "exponential(1s, 60s)", "Pause before each retry."),
         key("jitter", JITTER, "full", "Random part of the pause."),
+        key("retry_after", Expects::Bool, "(true, unless backoff or jitter is given)", RETRY_AFTER),
         key("budget", Expects::Proportion, "1", "Most retries in proportion to the calls; no limit at 1."),
     ],
 );
+
+const RETRY_AFTER: &str = "With true, a refused call pauses until the rate limit would admit it, as the header \
+    Retry-After says. The back-off applies if that is more than two minutes away.";
 
 const JITTER: Expects = Expects::OneOf(&[
     ("full", "a uniform draw between 0 and the back-off"),
@@ -116,8 +130,6 @@ const JITTER: Expects = Expects::OneOf(&[
     ("none", "none: calls that failed together come back together"),
 ]);
 
-/// Word for all models.
-const ANY: &str = "any";
 /// Shortest mean time between two outages, seconds.
 const SHORTEST_GAP: f64 = 1.0;
 /// Default of `api_errors.timeout`.
@@ -125,21 +137,33 @@ const DEFAULT_TIMEOUT: Time = Time::from_us(60_000_000);
 
 impl Resolver<'_> {
     /// Resolves the provider of the models.
-    pub(in crate::scenario) fn provider(&mut self) -> ProviderSpec {
+    pub(in crate::scenario) fn provider(&mut self, recording: Option<&RecordedRuns>) -> ProviderSpec {
         let root = self.root;
-        let limits = root.key("rate_limits");
         let errors = root.key("api_errors");
         let retry = root.key("retry");
 
-        let items = limits.map_or(&[][..], Node::items).iter().enumerate();
+        for (index, item) in root.key("rate_limits").map_or(&[][..], Node::items).iter().enumerate() {
+            self.check_limit_keys(index, item);
+        }
+        let limits = stated_limits(root);
         ProviderSpec {
-            limits: items.map(|(index, node)| self.rate_limit(index, node)).collect(),
-            counting: self.token_counting(),
+            limits: limits.iter().map(StatedLimit::to_rate_limit).collect(),
+            counting: self.token_counting(&limits, recording),
             errors: errors.map_or_else(ApiErrors::default, |node| self.api_errors(node)),
             retry: retry.map_or_else(RetryPolicy::default, Self::retry),
             quotas: self.quotas(),
             failing_model: errors.and_then(named_model),
+            obeys_retry_after: self.obeys_retry_after(),
         }
+    }
+
+    /// Returns true if the client obeys `Retry-After`. By default it does, unless the scenario states its pauses.
+    fn obeys_retry_after(&self) -> bool {
+        if self.root.get(RETRY_AFTER_KEY).is_some() {
+            return self.root.key("retry").is_some_and(|retry| retry.is_on("retry_after"));
+        }
+        let states_pauses = PAUSE_KEYS.iter().any(|key| self.root.get(key).is_some());
+        !states_pauses && self.built_ins.has_terms_of(RETRY_AFTER_MODEL)
     }
 
     /// Reports `retry` in a scenario in which no call can fail, and settings of retries if there is only one attempt.
@@ -161,64 +185,18 @@ impl Resolver<'_> {
         }
     }
 
-    /// Resolves an item of `rate_limits`.
-    fn rate_limit(&mut self, index: usize, node: &Node) -> RateLimit {
-        let text_at = |key: &str| node.key(key).and_then(Node::text);
-        let is_per_agent = text_at("scope") == Some("agent");
-        // By default, calls wait for a quota, and are refused by a rate limit.
-        let is_quota = node.key("every").is_some();
-        let calls_wait = text_at("when_limited").map_or(is_quota, |reaction| reaction == "wait");
-        RateLimit {
-            model: named_model(node),
-            allows: self.allowances(index, node),
-            scope: if is_per_agent { LimitScope::Agent } else { LimitScope::Team },
-            when_limited: if calls_wait { WhenLimited::Wait } else { WhenLimited::Error },
-        }
-    }
-
-    /// Reads the allowances of an item of `rate_limits`. A quota has one. A rate limit has an allowance of requests, if
-    /// it limits them, followed by its allowances of tokens.
-    fn allowances(&mut self, index: usize, node: &Node) -> Vec<Allowed> {
-        if let Some(every) = node.key("every").and_then(duration) {
-            return vec![self.quota_allowance(index, node, every)];
-        }
-
-        let mut allowances = Vec::new();
-        if let Some(amount) = count_under(node, "requests_per_minute") {
-            let burst = count_under(node, "burst").unwrap_or(amount);
-            allowances.push(Allowed { counts: CountedUse::Requests, amount, renewal: Renewal::Bucket { burst } });
-        }
-        for (amount, _) in token_limits(node) {
-            allowances.push(Allowed { counts: CountedUse::Tokens, amount, renewal: Renewal::Bucket { burst: amount } });
-        }
-
+    /// Reports an item of `rate_limits` that limits nothing, and options that apply to none of its allowances.
+    fn check_limit_keys(&mut self, index: usize, node: &Node) {
         // A limit that is lifted with `none` may keep its other keys.
-        let is_lifted =
-            node.entries().iter().any(|(key, value)| key.name.ends_with("_per_minute") && value.text() == Some("none"));
-        if !is_lifted {
-            self.check_rate_limit_keys(index, node);
+        if node.entries().iter().any(|(key, value)| is_amount_key(&key.name) && value.text() == Some("none")) {
+            return;
         }
-        allowances
-    }
 
-    /// Reads the allowance of a quota that is renewed after each window of length `every`.
-    fn quota_allowance(&mut self, index: usize, node: &Node, every: Time) -> Allowed {
-        if every == Time::ZERO {
-            let line = node.key("every").unwrap_or(node).line;
-            let message = "the window has no length".to_owned();
-            self.report("out-of-range", line, &format!("rate_limits[{index}].every"), message, "a duration above 0s");
-        }
-        let amount = node.key("tokens").and_then(token_count).unwrap_or(u64::MAX);
-        Allowed { counts: CountedUse::Tokens, amount, renewal: Renewal::Window { every } }
-    }
-
-    /// Reports a rate limit that limits nothing, and options that apply to none of its allowances.
-    fn check_rate_limit_keys(&mut self, index: usize, node: &Node) {
         let is_recorded_workflow = self.root.get("workload.workflow").and_then(Node::text).is_some();
-        let limits_requests = count_under(node, "requests_per_minute").is_some();
-        let limits_tokens = token_limits(node).next().is_some();
-        let limits_input = token_limits(node).any(|(_, counted)| counted.input);
-        let limits_output = token_limits(node).any(|(_, counted)| counted.output);
+        let allowances = allowances(node);
+        let counted_tokens = || allowances.iter().filter_map(|allowance| allowance.tokens);
+        let limits_input = counted_tokens().any(|counted| counted.input);
+        let limits_output = counted_tokens().any(|counted| counted.output);
         let mut report = |key: &str, code, message: &str, expected: &str| {
             let line = node.key(key).unwrap_or(node).line;
             self.report(code, line, &format!("rate_limits[{index}].{key}"), message.to_owned(), expected);
@@ -234,10 +212,17 @@ impl Resolver<'_> {
             report("counts_max_tokens", "combination", message, expected);
         }
 
-        if !limits_requests && !limits_tokens {
+        let window = node.key("every").and_then(duration);
+        if window == Some(Time::ZERO) {
+            report("every", "out-of-range", "the window has no length", "a duration above 0s");
+        }
+
+        if allowances.is_empty() && window.is_some() {
+            report("tokens", "missing-key", "the window counts nothing", "this, or requests");
+        } else if allowances.is_empty() {
             let expected = "this, tokens_per_minute, input_tokens_per_minute or output_tokens_per_minute";
             report("requests_per_minute", "missing-key", "the limit counts nothing", expected);
-        } else if !limits_requests && node.key("burst").is_some() {
+        } else if node.key("requests_per_minute").is_none() && node.key("burst").is_some() {
             let message = "\"burst\" counts calls, but \"requests_per_minute\" is not given";
             report("burst", "combination", message, "requests_per_minute, or no burst");
         }
@@ -295,30 +280,10 @@ impl Resolver<'_> {
     }
 }
 
-/// Returns the value of the key `model`, unless that stands for all models.
-fn named_model(node: &Node) -> Option<String> {
-    node.key("model")?.text().filter(|&model| model != ANY).map(ToOwned::to_owned)
-}
-
-fn count_under(node: &Node, key: &str) -> Option<u64> {
-    node.key(key)?.integer()
-}
-
-/// Returns the token allowances of an item of `rate_limits`, and what each counts.
-pub(super) fn token_limits(limit: &Node) -> impl Iterator<Item = (u64, CountedTokens)> {
-    let cached = limit.is_on("counts_cached");
-    let max_tokens = limit.is_on("counts_max_tokens");
-    let all = CountedTokens { cached, max_tokens, ..CountedTokens::DEFAULT };
-    let keys = [
-        ("tokens", all),
-        ("tokens_per_minute", all),
-        ("input_tokens_per_minute", CountedTokens { output: false, max_tokens: false, ..all }),
-        ("output_tokens_per_minute", CountedTokens { input: false, cached: false, ..all }),
-    ];
-    keys.into_iter().filter_map(|(key, counted)| {
-        let amount = token_count(limit.key(key)?)?;
-        Some((amount, counted))
-    })
+/// Returns the setting that keeps a client obeying `Retry-After`, if a setting of `key` would otherwise end that.
+pub(crate) fn keeping_retry_after(key: &str, provider: &ProviderSpec) -> Option<(&'static str, Node)> {
+    let would_end = provider.obeys_retry_after && PAUSE_KEYS.contains(&key);
+    would_end.then(|| (RETRY_AFTER_KEY, Node::new(NodeKind::Bool(true))))
 }
 
 /// Returns the fewest tokens that a call of an agent takes from an allowance that counts input. Returns `None` for an
@@ -335,12 +300,6 @@ fn least_tokens(agent: &Agent, graph: &TaskGraph, counted: CountedTokens) -> Opt
     let counted_input = if counted.cached { u64::from(fixed_input) } else { uncached_input };
     let counted_output = if counted.output { output } else { 0 };
     Some(counted_input + counted_output)
-}
-
-/// Reads a number of tokens, which may be written as text such as `200k`.
-fn token_count(node: &Node) -> Option<u64> {
-    let size = node.text().map_or_else(|| node.number(), |text| quantity::size(text).ok())?;
-    Some(size.round() as u64)
 }
 
 /// Checks that the errors and each limit of the provider apply to some agent, and that a limit lets the smallest call
@@ -367,6 +326,7 @@ pub(in crate::scenario) fn check(
         problems.push(source.problem("combination", "api_errors.model", message, &expected));
     }
 
+    let stated_limits = stated_limits(source.root);
     for (index, limit) in provider.limits.iter().enumerate() {
         // A limit may name any model of a workflow. That includes a recorded model that is no longer called, because
         // the scenario gives its calls to another model.
@@ -374,12 +334,15 @@ pub(in crate::scenario) fn check(
             continue;
         }
 
+        let stated = stated_limits.get(index);
+        let item = stated.map_or(index, |stated| stated.index);
         let agents = limited_agents(limit, team);
         if let Some(model) = &limit.model
             && agents.is_empty()
+            && item == index
         {
             let (message, expected) = describe_unknown_model(model, called_models, team, source.root);
-            problems.push(source.problem("combination", &format!("rate_limits[{index}].model"), message, &expected));
+            problems.push(source.problem("combination", &format!("rate_limits[{item}].model"), message, &expected));
         }
 
         for (allowance_index, allowed) in limit.allows.iter().enumerate() {
@@ -390,7 +353,8 @@ pub(in crate::scenario) fn check(
             // Output is metered while it is written, so a reply may be longer than a minute's allowance.
             let limits_input = allowed.counts == CountedUse::Tokens && counted.input;
             if limits_input && allowed.amount < smallest_call {
-                let path = format!("rate_limits[{index}].{}", input_limit_key(allowed, counted));
+                let allowance = stated.and_then(|stated| stated.allowances.get(allowance_index));
+                let path = format!("rate_limits[{item}].{}", allowance.map_or("tokens", |allowance| allowance.key));
                 let message =
                     format!("{} tokens, but the smallest call takes {smallest_call}: none can pass", allowed.amount);
                 problems.push(source.problem("out-of-range", &path, message, &format!("at least {smallest_call}")));
@@ -441,15 +405,4 @@ fn describe_unknown_model(
     names.dedup();
     names.insert(0, ANY);
     (message, one_line(&names.join(", ")).into())
-}
-
-/// Returns the key that sets an allowance which counts input tokens.
-fn input_limit_key(allowed: &Allowed, counted: CountedTokens) -> &'static str {
-    if matches!(allowed.renewal, Renewal::Window { .. }) {
-        "tokens"
-    } else if counted.output {
-        "tokens_per_minute"
-    } else {
-        "input_tokens_per_minute"
-    }
 }

@@ -9,6 +9,7 @@
 use crate::problem::{Problem, Problems};
 use crate::scenario::keys::{self, SCENARIO, distribution_at, expected_at};
 use crate::scenario::resolver::file_at;
+use crate::scenario::sections::stated_limits::is_amount_key;
 use crate::scenario::syntax::node::{Node, NodeKind};
 use crate::scenario::syntax::path::{canonical, reshaped_key};
 use crate::scenario::syntax::step_paths;
@@ -85,7 +86,7 @@ fn complete_unmatched(root: &Node, path: &str, file: &str, line: u32) -> Result<
     }
 
     // Setting a limit creates the first rate limit or server of a scenario that has none.
-    if path.ends_with("_per_minute") || path == "slots" {
+    if is_amount_key(path) || path == "slots" {
         let list = if path == "slots" { "servers" } else { "rate_limits" };
         let limit = format!("{list}[0].{path}");
         return Ok(if expected_at(&limit).is_some() { limit } else { path.to_owned() });
@@ -209,6 +210,7 @@ fn may_be_meant_by_last_part(root: &Node, path: &str) -> bool {
         // Other sections have keys of these names, which are meant much more often.
         Some("contention" | "concurrency") if path.contains("profile.") => is_set && root.key("servers").is_none(),
         Some("rate_limit" | "requests_per_minute" | "burst") if path.contains("profile.rate_limit") => false,
+        Some("requests") if path.starts_with("rate_limits") => is_set && root.get("workload.requests").is_none(),
         Some("output") if path.ends_with("profile.tokens.output") => false,
         // `items` means `workload.items`, unless an entry of the workflow sets its own.
         // The same goes for `timeout` and `hedge`, which other sections have too.

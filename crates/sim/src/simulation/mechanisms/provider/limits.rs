@@ -223,6 +223,12 @@ impl LimitSet {
         None
     }
 
+    /// Returns when all limits would admit a request if no other request came first, unless they admit it now.
+    pub(super) fn blocks_until(&self, cx: &Context<'_>, request: &Request) -> Option<Time> {
+        let limiters = self.of_agent[request.agent].indices.iter().map(|&index| &self.limiters[index]);
+        limiters.filter_map(|limiter| limiter.allowance.blocks_until(cx.now(), limiter.demand(cx, request)?)).max()
+    }
+
     /// Tells the observer which rate limit has stopped a request. `position` comes from [`LimitSet::obstacle`].
     #[cold]
     pub(super) fn report(&self, cx: &mut Context<'_>, agent: AgentId, position: usize) {

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! send -> held back -> send            the client waits for a rate limit, a quota or a slot
-//!      -> refused   -> pause -> send   429: over a rate limit
+//!      -> refused   -> pause -> send   429: over a rate limit, which may say how long to pause (Retry-After)
 //!      -> fails     -> pause -> send   an error, a timeout or an outage
 //!      -> answered
 //! ```
@@ -26,7 +26,7 @@ use crate::engine::rng::{Bernoulli, unit};
 use crate::engine::{IdVec, Purpose, Samplers, Stream, Time, key_of};
 use crate::record::{AddedIncident, Incident, IncidentKind, WaitCause};
 use crate::simulation::api::{Attempt, AttemptBill, AttemptId, Context, Gate, Hold, Model, Outcome};
-
+use crate::spec::ProviderSpec;
 use crate::team::provider::LimitedModels;
 use crate::team::{ApiErrors, BilledTokens, Jitter, WhenLimited};
 use crate::workload::Script;
@@ -41,6 +41,7 @@ const TIMEOUT: u64 = 1;
 const JITTER: u64 = 2;
 /// A tool loop that is under way retries a call regardless of the retry policy, until the call has this many errors.
 const MAX_ERRORS: u32 = 1_000;
+const MICROSECONDS_PER_SECOND: u64 = 1_000_000;
 
 /// What happens to a call when its attempt next moves on.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -351,7 +352,7 @@ impl ProviderState {
 
         match call.phase {
             Phase::New => self.budget.add_call(),
-            Phase::Failing(failure) => return Break(self.fail(cx, id, failure)),
+            Phase::Failing(failure) => return Break(self.fail(cx, request, failure)),
             Phase::Retrying => report(cx, id, IncidentKind::CallRetried, call.tries + 1),
             Phase::Held | Phase::Answered => {}
         }
@@ -579,9 +580,9 @@ impl ProviderState {
 
     /// Handles a failed request: the client retries after a pause, or gives up.
     #[cold]
-    fn fail(&mut self, cx: &mut Context<'_>, id: AttemptId, failure: Failure) -> Hold {
+    fn fail(&mut self, cx: &mut Context<'_>, request: Request, failure: Failure) -> Hold {
+        let id = request.id;
         self.record_failure(cx, id, failure);
-        let pause = self.draw_backoff(cx, id);
 
         let call = &self.calls[id];
         // A tool loop that fails midway keeps its conversation, and goes on once the provider answers.
@@ -589,13 +590,27 @@ impl ProviderState {
         let has_tries_left = call.tries < cx.model.rules().provider.retry.attempts;
         if resumes_loop || (has_tries_left && self.budget.take_retry()) {
             let now = cx.now();
+            let pause = self.retry_after(cx, &request, failure).unwrap_or_else(|| self.draw_backoff(cx, id));
             self.calls[id].phase = Phase::Retrying;
             cx.world.attempts[id].wait(WaitCause::Backoff, now, now + pause);
             return Hold::Until(now + pause);
         }
 
+        // A client that gives up raises an error at once, so `Retry-After` does not set the agent's pause.
+        let pause = self.draw_backoff(cx, id);
         self.give_up(cx, id, failure, pause);
         Hold::Finish(Outcome::Unanswered)
+    }
+
+    /// Returns the pause that a refusal asks for, if the client obeys it. The header counts whole seconds.
+    fn retry_after(&self, cx: &Context<'_>, request: &Request, failure: Failure) -> Option<Time> {
+        if failure != Failure::Refused || !cx.model.rules().provider.obeys_retry_after {
+            return None;
+        }
+
+        let admitted_at = self.enforced.as_ref()?.blocks_until(cx, request)?;
+        let pause = Time::from_us((admitted_at - cx.now()).as_us().next_multiple_of(MICROSECONDS_PER_SECOND));
+        (pause <= ProviderSpec::LONGEST_RETRY_AFTER).then_some(pause)
     }
 
     /// Counts a failed request and the input that it has wasted, and reports the failure.
