@@ -25,6 +25,7 @@ Teach distributed systems:
   lesson     Guess an outcome, then see it simulated
   run        Simulate one run, and show where the time went
 Start from a recording:
+  record     Log the model calls of an unchanged Python or Node program
   replay     Show where the time and money of a real run went
   calibrate  Learn the agents' numbers from a log of calls
 ";
@@ -46,7 +47,7 @@ const GROUPS: [(&str, &[&str]); 7] = [
     ("Sweep teams against the scaling laws", &["new", "sweep", "fit", "infer-p", "report", "merge"]),
     ("Catch regressions in CI", &["baseline", "check"]),
     ("Teach and learn", &["lesson", "run", "explore", "anomalies", "explain", "list"]),
-    ("Replay real runs", &["replay", "analyze", "calibrate", "validate", "import"]),
+    ("Record and replay real runs", &["record", "replay", "analyze", "calibrate", "validate", "import"]),
     ("Choose between teams", &["optimal", "compare", "diff"]),
     ("Plan a coding job", &["forecast", "plan"]),
     ("Set up", &[]),

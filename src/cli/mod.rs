@@ -29,7 +29,7 @@ use crate::cli::choosing::{compare, diff, optimal};
 use crate::cli::command_line::{AnyCommand, CommandLine};
 use crate::cli::input::agent_flags;
 use crate::cli::planning::{forecast, plan};
-use crate::cli::recordings::{analyze, calibrate, import, replay, validate};
+use crate::cli::recordings::{analyze, calibrate, import, record, replay, validate};
 use crate::cli::regressions::{baseline, check};
 use crate::cli::scaling::{fit, infer_p, merge, new, report, sweep};
 use crate::cli::teaching::{anomalies, explain, explore, lesson, list, run};
@@ -83,6 +83,8 @@ fn execute() -> u8 {
             print_choices(&console, &matches);
             Ok(())
         }
+        // It has the exit code of the recorded program, and must start before the threads do.
+        Some(AnyCommand::Record(args)) => return record::record(&console, args),
         Some(command) => {
             threads::on_threads(threads::requested(&matches), || dispatch_with_status(&console, command, &matches))
                 .map_err(|failure| accepted::explain(agent_flags::blame(failure), &matches))
@@ -172,6 +174,7 @@ fn dispatch(console: &Console, command: &AnyCommand, matches: &ArgMatches) -> Co
         AnyCommand::Plan(args) => plan::plan(console, args),
         AnyCommand::Explore(args) => explore::explore(console, args),
         AnyCommand::Import(args) => import::import(console, args),
+        AnyCommand::Record(_) => unreachable!("`execute` runs it, and no lesson does"),
         AnyCommand::Replay(args) => replay::replay(console, args),
         AnyCommand::Analyze(args) => analyze::analyze(console, args),
         AnyCommand::Anomalies(args) => anomalies::anomalies(console, args),

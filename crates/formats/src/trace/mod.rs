@@ -8,6 +8,7 @@
 //! | count the attempts, failures and conflicts of a run | `attempts` |
 //! | read and write the native format | [`native`] |
 //! | read a recording of any format | `read` |
+//! | turn the events of `brooks record` into its file | `recorder` |
 //! | account for every row of a recording | `ledger` |
 //! | import other formats | [`import`]: one importer per file or folder, and the registry [`IMPORTERS`](import::IMPORTERS) |
 //! | write other formats | [`export`] |
@@ -36,6 +37,8 @@ pub mod pool;
 mod quota_reading;
 #[doc(hidden)]
 pub mod read;
+#[doc(hidden)]
+pub mod recorder;
 mod rejection;
 pub mod replay;
 mod rules;

@@ -44,7 +44,7 @@ pub enum ServiceTier {
 }
 
 impl ServiceTier {
-    fn from_name(name: &str) -> ServiceTier {
+    pub(crate) fn from_name(name: &str) -> ServiceTier {
         match name.strip_prefix("on_demand_").unwrap_or(name) {
             "" | "auto" | "default" | "standard" | "on_demand" | "none" | "null" => ServiceTier::Standard,
             "fast" | "priority" => ServiceTier::Fast,

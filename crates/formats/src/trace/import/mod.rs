@@ -36,6 +36,7 @@ mod times;
 
 pub use importer::{ImportUnit, Importer, connected};
 pub(crate) use mapping::parts::Mapping;
+pub(crate) use spans::usage::response_usage;
 pub(crate) use table::{ANY_TABLE, Draft, READ_AS_SPANS, WITHOUT_DURATIONS, lone_duration};
 
 #[doc(hidden)]

@@ -15,6 +15,7 @@ use crate::engine::SortedSet;
 use crate::trace::import::reported_usage::{ReportedUsage, sum};
 use crate::trace::model::Usage;
 use crate::trace::stated::StatedUsage;
+use crate::trace::usage::BillingDetails;
 
 /// Returns the tokens of a span. The input count includes the cached tokens.
 pub(super) fn tokens(facts: &SpanAttributes) -> Usage {
@@ -48,10 +49,22 @@ pub(super) fn tokens(facts: &SpanAttributes) -> Usage {
 
 /// Returns the tokens in the `usage` object of any provider's response.
 pub(in crate::trace::import) fn of_response(usage: &Value) -> Usage {
+    response_usage(usage).0
+}
+
+/// Like [`of_response`], and also returns the parts of the tokens that have their own prices.
+pub(crate) fn response_usage(usage: &Value) -> (Usage, BillingDetails) {
     let mut facts = SpanAttributes::default();
     reply::read(&json!({ "usage": usage }), &mut facts);
     facts.discover(std::iter::once(("usage", usage)));
-    tokens(&facts)
+
+    let details = BillingDetails {
+        cache_write_1h: facts.tokens(SpanField::CacheWriteHour).unwrap_or(0),
+        audio_input: facts.tokens(SpanField::AudioInput).unwrap_or(0),
+        audio_output: facts.tokens(SpanField::AudioOutput).unwrap_or(0),
+        ..BillingDetails::default()
+    };
+    (tokens(&facts), details)
 }
 
 /// Returns the cost and the total that a span states.

@@ -1,0 +1,96 @@
+//! What is kept of a call until the file is written.
+
+use compact_str::CompactString;
+
+use super::event::{CallEvent, Status};
+use super::limits::{self, StatedLimits};
+use crate::trace::import::response_usage;
+use crate::trace::model::Usage;
+use crate::trace::usage::{BillingDetails, ServiceTier};
+
+/// The name of the model is the only text from the program, so its length is limited.
+const MAX_MODEL_CHARACTERS: usize = 100;
+/// Times from different clocks or processes may disagree by this much.
+const CLOCK_TOLERANCE_S: f64 = 0.002;
+
+/// A process, and the number of a thread or a job within it.
+pub(super) type InProcess = (u64, u64);
+
+pub(super) struct Call {
+    pub(super) thread: InProcess,
+    pub(super) job: Option<InProcess>,
+    pub(super) start: f64,
+    pub(super) duration_s: f64,
+    pub(super) status: Status,
+    pub(super) body: i64,
+    pub(super) model: CompactString,
+    pub(super) is_embedding: bool,
+    pub(super) is_ollama: bool,
+    pub(super) usage: Usage,
+    pub(super) billing: BillingDetails,
+    /// `None` for the standard tier.
+    pub(super) tier: Option<&'static str>,
+    pub(super) retry_after_s: Option<f64>,
+    pub(super) limits: StatedLimits,
+}
+
+impl Call {
+    pub(super) fn new(event: &CallEvent) -> Call {
+        let (usage, billing) = response_usage(&event.usage);
+        Call {
+            thread: (event.process, event.thread),
+            job: event.job.map(|job| (event.process, job)),
+            start: event.start,
+            duration_s: event.duration_s.max(0.0),
+            status: event.status,
+            body: event.body,
+            model: event.model.chars().take(MAX_MODEL_CHARACTERS).collect(),
+            is_embedding: event.is_embedding,
+            is_ollama: event.usage.get("prompt_eval_count").is_some() || event.usage.get("eval_count").is_some(),
+            usage,
+            billing,
+            tier: event.tier.as_deref().and_then(tier_name),
+            retry_after_s: limits::retry_after_s(&event.limits),
+            limits: limits::stated(&event.limits, event.server),
+        }
+    }
+
+    pub(super) fn end(&self) -> f64 {
+        self.start + self.duration_s
+    }
+
+    /// Returns true if this call had ended when `later` started, as a cause must have.
+    pub(super) fn precedes(&self, later: &Call) -> bool {
+        self.start < later.start && self.end() <= later.start + CLOCK_TOLERANCE_S
+    }
+}
+
+/// Returns the file's word for the tier that a provider names.
+fn tier_name(stated: &str) -> Option<&'static str> {
+    let stated = stated.to_ascii_lowercase();
+    match ServiceTier::from_name(&stated) {
+        ServiceTier::Standard | ServiceTier::Local => None,
+        // Anthropic has both, at different prices.
+        ServiceTier::Fast if stated == "fast" => Some("fast"),
+        ServiceTier::Fast => Some("priority"),
+        ServiceTier::Flex => Some("flex"),
+        ServiceTier::Batch => Some("batch"),
+        ServiceTier::Other => Some("other"),
+    }
+}
+
+/// Returns the greatest number of calls that ran at once.
+pub(super) fn peak_concurrency(calls: &[Call]) -> usize {
+    let mut ends: Vec<f64> = calls.iter().map(Call::end).collect();
+    ends.sort_by(f64::total_cmp);
+
+    let mut ended = 0;
+    let mut peak = 0;
+    for (index, call) in calls.iter().enumerate() {
+        while ended < index && ends[ended] <= call.start + CLOCK_TOLERANCE_S {
+            ended += 1;
+        }
+        peak = peak.max(index + 1 - ended);
+    }
+    peak
+}

@@ -1,0 +1,111 @@
+//! The events that the hooks write. They only pass from a hook to the command that embeds it, so they may change.
+
+use std::collections::BTreeMap;
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use serde::de::{Error, IgnoredAny};
+use serde::{Deserialize, Deserializer, Serialize};
+use serde_json::Value;
+
+/// One line of a hook's file, such as `{"loaded": "python"}`.
+#[derive(Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Event {
+    /// A process has loaded its hook.
+    Loaded(IgnoredAny),
+    /// The named library could not be hooked.
+    Unhooked(String),
+    /// The hook has swallowed an error of its own.
+    Failed(String),
+    /// A request went to the address of a model, but the model is unknown.
+    Skipped(IgnoredAny),
+    Call(Box<CallEvent>),
+}
+
+impl Event {
+    pub(super) fn parse(line: &[u8]) -> Option<Event> {
+        serde_json::from_slice(line).ok()
+    }
+}
+
+/// One HTTP attempt.
+#[derive(Deserialize)]
+pub(super) struct CallEvent {
+    pub(super) process: u64,
+    pub(super) thread: u64,
+    /// The asyncio task, or the function of a thread pool, numbered within the process.
+    pub(super) job: Option<u64>,
+    /// Seconds since 1970.
+    pub(super) start: f64,
+    pub(super) duration_s: f64,
+    pub(super) status: Status,
+    pub(super) model: String,
+    pub(super) is_embedding: bool,
+    /// The numbers in the reply's usage object, under the provider's keys.
+    pub(super) usage: Value,
+    pub(super) tier: Option<String>,
+    pub(super) server: Server,
+    /// The headers on rate limits, with names in lower case.
+    pub(super) limits: BTreeMap<String, String>,
+    /// A hash of the path and the body.
+    pub(super) body: i64,
+    pub(super) request: Hashes,
+    pub(super) reply: Hashes,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(untagged)]
+pub(super) enum Status {
+    Http(u16),
+    Failure(Failure),
+}
+
+impl Status {
+    pub(super) fn is_success(self) -> bool {
+        matches!(self, Status::Http(200..300))
+    }
+}
+
+/// How a call ended without a complete reply.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+pub(super) enum Failure {
+    /// The connection failed or timed out.
+    #[serde(rename = "error")]
+    Connection,
+    #[serde(rename = "error_cancelled")]
+    Cancelled,
+    /// The status was 200, but the body reports an error.
+    #[serde(rename = "error_in_stream")]
+    InStream,
+}
+
+/// Who answered, as far as the period of a limit depends on it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Server {
+    Openai,
+    Groq,
+    /// A server on the same machine, such as a gateway.
+    Local,
+    Other,
+}
+
+/// The salted hashes of a request or a reply.
+#[derive(Deserialize)]
+pub(super) struct Hashes {
+    /// The fingerprints of the text. A text that quotes another has all of its fingerprints.
+    #[serde(deserialize_with = "unpack")]
+    pub(super) text: Vec<u64>,
+    /// The ids of tool calls and of replies.
+    #[serde(deserialize_with = "unpack")]
+    pub(super) ids: Vec<u64>,
+}
+
+/// Reads hashes of eight bytes each from Base64. The hooks keep small hashes and write the low byte first. Reading that
+/// byte as the highest one makes the order random again.
+fn unpack<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<u64>, D::Error> {
+    let bytes = STANDARD.decode(<&str>::deserialize(deserializer)?).map_err(D::Error::custom)?;
+    let (hashes, _) = bytes.as_chunks();
+    Ok(hashes.iter().copied().map(u64::from_be_bytes).collect())
+}

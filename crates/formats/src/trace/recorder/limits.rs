@@ -1,0 +1,170 @@
+//! Reads the rate limits in the headers of a reply, and decides whether they are per minute.
+//!
+//! Anthropic's headers are always per minute, and some providers put the period in the name. OpenAI's names, such as
+//! `x-ratelimit-limit-requests`, are used for both minutes and days. Their period often follows from the time until the
+//! allowance is full again: if 30 of 14,400 requests take 180 s to come back, the period is a day.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use compact_str::CompactString;
+
+use super::call::Call;
+use super::event::Server;
+
+const MINUTE_S: f64 = 60.0;
+const DAY_S: f64 = 86_400.0;
+/// Providers round the time of a reset and the remaining count, so a computed period may be off by this share.
+const PERIOD_TOLERANCE: f64 = 0.15;
+
+type Headers = BTreeMap<String, String>;
+
+/// What a limit counts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum LimitKind {
+    Requests,
+    Tokens,
+    InputTokens,
+    OutputTokens,
+}
+
+impl LimitKind {
+    const ALL: [LimitKind; 4] =
+        [LimitKind::Requests, LimitKind::Tokens, LimitKind::InputTokens, LimitKind::OutputTokens];
+
+    /// Returns the end of the file's keys `limit_X` and `remaining_X`.
+    pub(super) fn key(self) -> &'static str {
+        match self {
+            LimitKind::Requests => "requests",
+            LimitKind::Tokens => "tokens",
+            LimitKind::InputTokens => "input_tokens",
+            LimitKind::OutputTokens => "output_tokens",
+        }
+    }
+}
+
+/// A limit as one reply states it.
+pub(super) struct StatedLimit {
+    pub(super) kind: LimitKind,
+    pub(super) limit: u64,
+    pub(super) remaining: Option<u64>,
+    seems_per_minute: bool,
+}
+
+pub(super) type StatedLimits = Vec<StatedLimit>;
+
+pub(super) fn retry_after_s(headers: &Headers) -> Option<f64> {
+    let in_milliseconds = number(headers, "retry-after-ms").map(|milliseconds| milliseconds / 1000.0);
+    in_milliseconds.or_else(|| number(headers, "retry-after"))
+}
+
+pub(super) fn stated(headers: &Headers, server: Server) -> StatedLimits {
+    if headers.is_empty() {
+        return Vec::new();
+    }
+    LimitKind::ALL.into_iter().filter_map(|kind| stated_limit(headers, server, kind)).collect()
+}
+
+fn stated_limit(headers: &Headers, server: Server, kind: LimitKind) -> Option<StatedLimit> {
+    let name = kind.key().replace('_', "-");
+    let read = |limit: String, remaining: String, seems_per_minute: bool| {
+        let limit = count(headers, &limit).filter(|&limit| limit > 0)?;
+        Some(StatedLimit { kind, limit, remaining: count(headers, &remaining), seems_per_minute })
+    };
+    let read_with_suffix = |suffix: &str, seems_per_minute: bool| {
+        let name = format!("{name}{suffix}");
+        read(format!("x-ratelimit-limit-{name}"), format!("x-ratelimit-remaining-{name}"), seems_per_minute)
+    };
+
+    let anthropic = format!("anthropic-ratelimit-{name}");
+    let per_minute = read(format!("{anthropic}-limit"), format!("{anthropic}-remaining"), true)
+        .or_else(|| read_with_suffix("-minute", true));
+    if per_minute.is_some() {
+        return per_minute;
+    }
+
+    let Some(mut stated) = read_with_suffix("", false) else { return read_with_suffix("-day", false) };
+    // Azure states the period.
+    stated.seems_per_minute = if let Some(period_s) = number(headers, &format!("x-ratelimit-renewalperiod-{name}")) {
+        is_about(period_s, MINUTE_S)
+    } else {
+        let reset_s = headers.get(&format!("x-ratelimit-reset-{name}")).and_then(|text| seconds(text));
+        infer_per_minute(&stated, reset_s, server)
+    };
+    Some(stated)
+}
+
+/// Decides on a limit under OpenAI's names. `reset_s` is the time until its allowance is full again.
+fn infer_per_minute(stated: &StatedLimit, reset_s: Option<f64>, server: Server) -> bool {
+    let used = stated.remaining.map_or(0, |remaining| stated.limit.saturating_sub(remaining));
+    if let Some(reset_s) = reset_s
+        && used > 0
+    {
+        let period_s = reset_s * stated.limit as f64 / used as f64;
+        if is_about(period_s, DAY_S) {
+            return false;
+        }
+        if is_about(period_s, MINUTE_S) {
+            return true;
+        }
+    }
+
+    // One large prompt can overdraw a limit on tokens, but a minute's requests are back within a minute.
+    let counts_requests = stated.kind == LimitKind::Requests;
+    if counts_requests && reset_s.is_some_and(|reset_s| reset_s > MINUTE_S * (1.0 + PERIOD_TOLERANCE)) {
+        return false;
+    }
+    match server {
+        // Gateways such as LiteLLM follow OpenAI.
+        Server::Openai | Server::Local => true,
+        Server::Groq => !counts_requests,
+        Server::Other => false,
+    }
+}
+
+/// Removes the limits that most replies of their model do not show to be per minute, and returns their kinds.
+pub(super) fn keep_those_per_minute(calls: &mut [Call]) -> BTreeSet<LimitKind> {
+    let mut votes: BTreeMap<(CompactString, LimitKind), i64> = BTreeMap::new();
+    for call in calls.iter() {
+        for stated in &call.limits {
+            *votes.entry((call.model.clone(), stated.kind)).or_default() +=
+                if stated.seems_per_minute { 1 } else { -1 };
+        }
+    }
+
+    for call in calls {
+        call.limits.retain(|stated| votes[&(call.model.clone(), stated.kind)] > 0);
+    }
+    votes.into_iter().filter(|(_, balance)| *balance <= 0).map(|((_, kind), _)| kind).collect()
+}
+
+fn is_about(value: f64, expected: f64) -> bool {
+    (value - expected).abs() <= expected * PERIOD_TOLERANCE
+}
+
+fn number(headers: &Headers, name: &str) -> Option<f64> {
+    headers.get(name)?.parse().ok()
+}
+
+fn count(headers: &Headers, name: &str) -> Option<u64> {
+    number(headers, name).map(|count| count as u64)
+}
+
+/// Reads a duration such as `120ms` or `2m59.56s`. A bare number is in seconds.
+fn seconds(text: &str) -> Option<f64> {
+    let mut total = 0.0;
+    let mut rest = text;
+    while !rest.is_empty() {
+        let (amount, tail) = rest.split_at(rest.find(char::is_alphabetic).unwrap_or(rest.len()));
+        let (unit, tail) = tail.split_at(tail.find(|c: char| !c.is_alphabetic()).unwrap_or(tail.len()));
+        let unit_s = match unit {
+            "h" => 3600.0,
+            "m" => MINUTE_S,
+            "s" | "" => 1.0,
+            "ms" => 0.001,
+            _ => return None,
+        };
+        total += amount.parse::<f64>().ok()? * unit_s;
+        rest = tail;
+    }
+    Some(total)
+}

@@ -1,0 +1,127 @@
+//! Turns the events of the hooks of `brooks record` into its file, which docs/reference/FORMATS.md describes.
+//!
+//! | step | file |
+//! |---|---|
+//! | parse an event | `event` |
+//! | decide which stated limits are per minute | `limits` |
+//! | find the replies that a request quotes | `quotes` |
+//! | find retries, and group the calls into tasks | `tasks` |
+//! | write the rows, and sum them up | `rows`, `totals` |
+
+mod call;
+mod event;
+mod limits;
+mod quotes;
+mod rows;
+mod tasks;
+#[cfg(test)]
+mod tests;
+mod totals;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::{Result as IoResult, Write};
+
+use self::call::Call;
+use self::event::Event;
+use self::quotes::{QuoteSearch, ReplySample};
+use self::tasks::Placement;
+
+pub use self::limits::LimitKind;
+pub use self::rows::starts_recording;
+pub use self::totals::RecordedTotals;
+
+/// Receives the events of the hooks, each a line of JSON.
+pub type EventSink<'a> = &'a mut dyn FnMut(&[u8]);
+
+/// What the hooks report besides calls.
+#[derive(Debug, Default)]
+pub struct HookReport {
+    /// True if any process loaded a hook.
+    pub is_loaded: bool,
+    /// The libraries that were imported, but could not be hooked.
+    pub unhooked: BTreeSet<String>,
+    /// The number of failures inside the hooks, by the type and place of the error.
+    pub failures: BTreeMap<String, usize>,
+    /// The number of requests whose model is unknown.
+    pub skipped: usize,
+    /// The number of events that could not be read, as when a process was killed while writing.
+    pub damaged: usize,
+}
+
+/// The calls of one run of a program, grouped into tasks.
+pub struct RecordedProgram {
+    /// In order of start.
+    calls: Vec<Call>,
+    placements: Vec<Placement>,
+    /// The stated limits that were left out, because they are not known to be per minute.
+    ignored_limits: BTreeSet<LimitKind>,
+    pub hooks: HookReport,
+}
+
+impl RecordedProgram {
+    /// Reads the events of all hooks. The hashes of the requests are too large to keep, so `read_events` is called
+    /// twice. It must pass the same lines in the same order.
+    ///
+    /// # Errors
+    ///
+    /// Those of `read_events`.
+    pub fn from_events(read_events: &mut dyn FnMut(EventSink<'_>) -> IoResult<()>) -> IoResult<RecordedProgram> {
+        let mut hooks = HookReport::default();
+        let mut found: Vec<(usize, Call, ReplySample)> = Vec::new();
+        let mut line_count = 0;
+        read_events(&mut |line| {
+            match Event::parse(line) {
+                Some(Event::Call(event)) => found.push((line_count, Call::new(&event), ReplySample::new(&event))),
+                Some(Event::Loaded(_)) => hooks.is_loaded = true,
+                Some(Event::Unhooked(library)) => drop(hooks.unhooked.insert(library)),
+                Some(Event::Failed(error)) => *hooks.failures.entry(error).or_default() += 1,
+                Some(Event::Skipped(_)) => hooks.skipped += 1,
+                None => hooks.damaged += 1,
+            }
+            line_count += 1;
+        })?;
+
+        found.sort_by(|(_, one, _), (_, other, _)| one.start.total_cmp(&other.start));
+        let mut call_of_line = vec![None; line_count];
+        let mut calls = Vec::with_capacity(found.len());
+        let mut replies = Vec::with_capacity(found.len());
+        for (line, call, reply) in found {
+            call_of_line[line] = Some(calls.len());
+            calls.push(call);
+            replies.push(reply);
+        }
+
+        let mut search = QuoteSearch::new(&calls, replies);
+        let mut call_of_line = call_of_line.into_iter();
+        read_events(&mut |line| {
+            if let Some(index) = call_of_line.next().flatten()
+                && let Some(Event::Call(event)) = Event::parse(line)
+            {
+                search.add_request(index, &event.request);
+            }
+        })?;
+
+        let placements = tasks::place(&calls, &search.finish());
+        let ignored_limits = limits::keep_those_per_minute(&mut calls);
+        Ok(RecordedProgram { calls, placements, ignored_limits, hooks })
+    }
+
+    /// Returns true if no call was recorded.
+    pub fn is_empty(&self) -> bool {
+        self.calls.is_empty()
+    }
+
+    /// Writes the file.
+    ///
+    /// # Errors
+    ///
+    /// Those of `out`.
+    pub fn write(&self, out: &mut dyn Write) -> IoResult<()> {
+        rows::write(&self.calls, &self.placements, out)
+    }
+
+    /// Returns the figures of the summary.
+    pub fn totals(&self) -> RecordedTotals {
+        RecordedTotals::new(&self.calls, &self.placements, self.ignored_limits.clone())
+    }
+}

@@ -1,0 +1,79 @@
+//! Writes the rows of the file.
+
+use std::collections::BTreeMap;
+use std::io::{Result as IoResult, Write};
+
+use serde_json::{Map, Value, json};
+
+use super::call::Call;
+use super::tasks::Placement;
+
+/// The version of the format.
+const VERSION: u32 = 1;
+
+/// Returns true if a file that starts with these bytes was written by `brooks record`.
+pub fn starts_recording(head: &[u8]) -> bool {
+    let first_line = head.split(|&byte| byte == b'\n').next().unwrap_or_default();
+    serde_json::from_slice::<Value>(first_line).is_ok_and(|row| row["recorder"].is_u64())
+}
+
+pub(super) fn write(calls: &[Call], placements: &[Placement], out: &mut dyn Write) -> IoResult<()> {
+    let mut thread_numbers = BTreeMap::new();
+    for (call, placement) in calls.iter().zip(placements) {
+        let next_number = thread_numbers.len() + 1;
+        let thread = *thread_numbers.entry(call.thread).or_insert(next_number);
+        writeln!(out, "{}", Value::Object(row(call, placement, thread)))?;
+    }
+    Ok(())
+}
+
+fn row(call: &Call, placement: &Placement, thread: usize) -> Map<String, Value> {
+    let after: Vec<String> = placement.after.iter().copied().map(task_name).collect();
+    // An embedding has no output, though some servers report zero.
+    let output = if call.is_embedding { None } else { call.usage.output };
+    let values = [
+        ("recorder", json!(VERSION)),
+        ("start", json!(rounded(call.start))),
+        ("duration_s", json!(rounded(call.duration_s))),
+        ("task", json!(task_name(placement.task))),
+        ("status", json!(call.status)),
+        ("model", json!(call.model.as_str())),
+        ("kind", json!(call.is_embedding.then_some("embedding"))),
+        ("input_tokens", json!(call.usage.input)),
+        ("output_tokens", json!(output)),
+        ("cached_tokens", json!(call.usage.cache_read)),
+        ("cache_write_tokens", json!(call.usage.cache_write)),
+        ("cache_write_1h_tokens", unless_zero(call.billing.cache_write_1h)),
+        ("audio_input_tokens", unless_zero(call.billing.audio_input)),
+        ("audio_output_tokens", unless_zero(call.billing.audio_output)),
+        ("service_tier", json!(call.tier)),
+        ("provider", json!(call.is_ollama.then_some("ollama"))),
+        ("attempt", json!(placement.attempt)),
+        ("thread", json!(thread)),
+        ("after", if after.is_empty() { Value::Null } else { json!(after) }),
+        ("retry_after_s", json!(call.retry_after_s)),
+    ];
+
+    let known = values.into_iter().filter(|(_, value)| !value.is_null());
+    let mut row: Map<String, Value> = known.map(|(key, value)| (key.to_owned(), value)).collect();
+    for stated in &call.limits {
+        row.insert(format!("limit_{}", stated.kind.key()), stated.limit.into());
+        if let Some(remaining) = stated.remaining {
+            row.insert(format!("remaining_{}", stated.kind.key()), remaining.into());
+        }
+    }
+    row
+}
+
+fn task_name(task: usize) -> String {
+    format!("item-{task}")
+}
+
+/// Rounds to a tenth of a millisecond.
+fn rounded(seconds: f64) -> f64 {
+    (seconds * 1e4).round() / 1e4
+}
+
+fn unless_zero(count: u32) -> Value {
+    if count == 0 { Value::Null } else { count.into() }
+}

@@ -1,0 +1,215 @@
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use serde_json::{Value, json};
+
+use super::{LimitKind, RecordedProgram, starts_recording};
+
+/// Returns the event of a call of one second, with its own body. The keys of `changes` replace the defaults.
+fn call(start: u32, changes: Value) -> Value {
+    let mut event = json!({
+        "process": 1, "thread": 1, "job": null, "start": start, "duration_s": 1.0, "status": 200, "model": "m",
+        "is_embedding": false, "usage": {}, "tier": null, "server": "other", "limits": {}, "body": start,
+        "request": text(&[]), "reply": text(&[]),
+    });
+    let Value::Object(changes) = changes else { panic!("changes are an object") };
+    event.as_object_mut().unwrap().extend(changes);
+    json!({ "call": event })
+}
+
+/// Returns the hashes of a text that has these ranges of fingerprints.
+fn text(ranges: &[(u64, u64)]) -> Value {
+    json!({ "text": packed(ranges.iter().flat_map(|&(start, end)| start..end)), "ids": "" })
+}
+
+fn packed(hashes: impl Iterator<Item = u64>) -> String {
+    STANDARD.encode(hashes.flat_map(u64::to_be_bytes).collect::<Vec<u8>>())
+}
+
+fn record(events: &[Value]) -> RecordedProgram {
+    RecordedProgram::from_events(&mut |sink| {
+        for event in events {
+            sink(event.to_string().as_bytes());
+        }
+        Ok(())
+    })
+    .unwrap()
+}
+
+fn rows(events: &[Value]) -> Vec<Value> {
+    let mut file = Vec::new();
+    record(events).write(&mut file).unwrap();
+    assert!(starts_recording(&file));
+    serde_json::Deserializer::from_slice(&file).into_iter::<Value>().map(Result::unwrap).collect()
+}
+
+fn tasks(events: &[Value]) -> Vec<u32> {
+    rows(events).iter().map(|row| row["task"].as_str().unwrap()["item-".len()..].parse().unwrap()).collect()
+}
+
+#[test]
+fn sorts_calls_and_leaves_out_unknown_values() {
+    let rows = rows(&[call(5, json!({ "thread": 9 })), call(2, json!({ "status": "error_cancelled" }))]);
+
+    let first = json!({
+        "recorder": 1, "start": 2.0, "duration_s": 1.0, "task": "item-1", "status": "error_cancelled", "model": "m",
+        "attempt": 1, "thread": 1,
+    });
+    assert_eq!(rows[0], first);
+    assert_eq!(rows[1]["thread"], 2);
+}
+
+#[test]
+fn reads_the_usage_of_each_provider() {
+    let cases = [
+        json!({ "prompt_tokens": 100, "completion_tokens": 20, "prompt_tokens_details": { "cached_tokens": 60 } }),
+        json!({
+            "input_tokens": 100, "output_tokens": 20, "total_tokens": 120, "input_tokens_details": { "cached_tokens": 60 },
+            "output_tokens_details": { "reasoning_tokens": 15 },
+        }),
+        json!({ "input_tokens": 30, "output_tokens": 20, "cache_read_input_tokens": 60, "cache_creation_input_tokens": 10 }),
+        json!({
+            "promptTokenCount": 100, "candidatesTokenCount": 15, "thoughtsTokenCount": 5, "totalTokenCount": 120,
+            "cachedContentTokenCount": 60,
+        }),
+    ];
+    for usage in cases {
+        let row = &rows(&[call(0, json!({ "usage": usage }))])[0];
+        assert_eq!([&row["input_tokens"], &row["output_tokens"], &row["cached_tokens"]], [100, 20, 60], "{usage}");
+    }
+
+    let ollama = &rows(&[call(0, json!({ "usage": { "prompt_eval_count": 100, "eval_count": 20 } }))])[0];
+    assert_eq!([&ollama["input_tokens"], &ollama["output_tokens"]], [100, 20]);
+    assert_eq!(ollama["provider"], "ollama");
+}
+
+#[test]
+fn keeps_what_prices_depend_on() {
+    let usage = json!({
+        "input_tokens": 5, "output_tokens": 7, "cache_read_input_tokens": null, "cache_creation_input_tokens": 100,
+        "cache_creation": { "ephemeral_5m_input_tokens": 60, "ephemeral_1h_input_tokens": 40 },
+    });
+    let row = &rows(&[call(0, json!({ "usage": usage }))])[0];
+    assert_eq!([&row["input_tokens"], &row["cache_write_tokens"], &row["cache_write_1h_tokens"]], [105, 100, 40]);
+
+    for (stated, written) in [("default", Value::Null), ("ON_DEMAND_FLEX", json!("flex")), ("secret", json!("other"))] {
+        assert_eq!(rows(&[call(0, json!({ "tier": stated }))])[0]["service_tier"], written);
+    }
+}
+
+#[test]
+fn a_retry_joins_the_failed_attempt() {
+    let events = [
+        call(0, json!({ "status": 429, "body": 77, "limits": { "retry-after-ms": "1500" } })),
+        call(1, json!({})),
+        call(2, json!({ "status": "error", "body": 77, "thread": 2 })),
+        call(3, json!({ "body": 77, "thread": 3 })),
+        call(4, json!({ "body": 77, "thread": 4 })),
+    ];
+    assert_eq!(tasks(&events), [1, 2, 1, 1, 3]);
+    assert_eq!(rows(&events)[0]["retry_after_s"], 1.5);
+}
+
+#[test]
+fn a_retry_in_the_same_thread_is_preferred_among_equal_bodies() {
+    let events = [
+        call(0, json!({ "status": 500, "body": 77 })),
+        call(1, json!({ "body": 77, "thread": 2 })),
+        call(2, json!({ "body": 77 })),
+    ];
+    assert_eq!(tasks(&events), [1, 2, 1]);
+    assert_eq!(rows(&events)[2]["attempt"], 2);
+}
+
+#[test]
+fn many_jobs_are_tasks_but_few_are_workers() {
+    let in_jobs = |jobs: &[u32]| -> Vec<Value> {
+        (0..).zip(jobs).map(|(start, job)| call(start, json!({ "job": job }))).collect()
+    };
+    assert_eq!(tasks(&in_jobs(&[1, 1, 2, 2, 3, 3])), [1, 1, 2, 2, 3, 3]);
+    assert_eq!(tasks(&in_jobs(&[1, 1, 2, 2])), [1, 2, 3, 4]);
+    // The main job makes the first and the last call.
+    assert_eq!(tasks(&in_jobs(&[9, 1, 1, 2, 3, 9])), [1, 2, 2, 3, 4, 5]);
+}
+
+#[test]
+fn a_conversation_is_one_task() {
+    let events = [
+        call(0, json!({ "reply": text(&[(0, 10)]) })),
+        call(1, json!({ "request": text(&[(0, 10)]), "reply": { "text": "", "ids": packed(50..51) } })),
+        call(2, json!({ "request": { "text": packed(0..10), "ids": packed(50..51) } })),
+    ];
+    assert_eq!(tasks(&events), [1, 1, 1]);
+}
+
+#[test]
+fn planners_and_reducers_appear_in_after() {
+    let events = [
+        call(0, json!({ "reply": text(&[(0, 10)]) })),
+        call(1, json!({ "request": text(&[(0, 10)]), "reply": text(&[(10, 20)]) })),
+        call(2, json!({ "request": text(&[(0, 10)]), "reply": text(&[(20, 30)]) })),
+        call(3, json!({ "request": text(&[(0, 30)]) })),
+    ];
+    let after: Vec<Value> = rows(&events).iter().map(|row| row["after"].clone()).collect();
+    assert_eq!(after, [Value::Null, json!(["item-1"]), json!(["item-1"]), json!(["item-2", "item-3"])]);
+}
+
+#[test]
+fn chance_matches_link_nothing() {
+    let reply = call(1, json!({ "reply": text(&[(0, 10)]) }));
+    let quoting = |start, end| call(5, json!({ "request": text(&[(start, end)]) }));
+    assert_eq!(tasks(&[reply.clone(), quoting(0, 5)]), [1, 1]);
+    assert_eq!(tasks(&[reply.clone(), quoting(0, 4)]), [1, 2], "less than half");
+
+    let same_reply = call(2, json!({ "reply": text(&[(0, 10)]) }));
+    assert_eq!(tasks(&[reply.clone(), same_reply, quoting(0, 10)]), [1, 2, 3], "a stock phrase");
+
+    let earlier_request = call(0, json!({ "request": text(&[(0, 10)]) }));
+    assert_eq!(tasks(&[earlier_request, reply, quoting(0, 10)]), [1, 2, 3], "a part of the input");
+
+    let echo = call(1, json!({ "request": text(&[(0, 7)]), "reply": text(&[(0, 10)]) }));
+    assert_eq!(tasks(&[echo, quoting(0, 8)]), [1, 2], "a shared document");
+}
+
+#[test]
+fn keeps_only_limits_that_are_per_minute() {
+    let cases = [
+        ("openai", "500", "499", "120ms", true),
+        ("other", "500", "499", "120ms", true),
+        ("local", "500", "499", "1s", true),
+        ("other", "500", "499", "1s", false),
+        ("openai", "10000", "9999", "8.64s", false),
+        ("local", "14400", "14399", "2m59.56s", false),
+        ("groq", "14400", "14400", "0s", false),
+    ];
+    for (server, limit, remaining, reset, is_kept) in cases {
+        let limits = json!({
+            "x-ratelimit-limit-requests": limit, "x-ratelimit-remaining-requests": remaining,
+            "x-ratelimit-reset-requests": reset, "anthropic-ratelimit-input-tokens-limit": "30000",
+        });
+        let events = [call(0, json!({ "server": server, "limits": limits }))];
+
+        let row = &rows(&events)[0];
+        assert_eq!(row.get("limit_requests").is_some(), is_kept, "{server} {limit} {reset}");
+        assert_eq!(row.get("remaining_requests").is_some(), is_kept);
+        assert_eq!(row["limit_input_tokens"], 30_000);
+        assert_eq!(record(&events).totals().ignored_limits.contains(&LimitKind::Requests), !is_kept);
+    }
+}
+
+#[test]
+fn counts_the_events_that_are_not_calls() {
+    let failed = json!({ "failed": "KeyError in write" });
+    let recorded = record(&[
+        json!({ "loaded": "node" }),
+        failed.clone(),
+        failed,
+        json!({ "skipped": "node" }),
+        json!({ "call": 1 }),
+    ]);
+
+    assert!(recorded.is_empty() && recorded.hooks.is_loaded);
+    assert_eq!(
+        (recorded.hooks.failures["KeyError in write"], recorded.hooks.skipped, recorded.hooks.damaged),
+        (2, 1, 1)
+    );
+}

@@ -1,0 +1,53 @@
+//! The figures in the summary of a recorded program.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::call::{Call, peak_concurrency};
+use super::limits::LimitKind;
+use super::tasks::Placement;
+
+/// The totals of a recorded program.
+#[derive(Debug)]
+pub struct RecordedTotals {
+    /// All attempts, including those that failed.
+    pub calls: usize,
+    pub failed: usize,
+    /// The successful calls whose reply did not state all of their tokens.
+    pub without_tokens: usize,
+    pub tasks: usize,
+    /// The greatest number of calls that ran at once.
+    pub peak: usize,
+    /// From the start of the first call to the end of the last.
+    pub seconds: f64,
+    /// The latest limits per minute that were stated for each model.
+    pub limits: BTreeMap<String, BTreeMap<LimitKind, u64>>,
+    /// The stated limits that were left out, because they are not known to be per minute.
+    pub ignored_limits: BTreeSet<LimitKind>,
+}
+
+impl RecordedTotals {
+    pub(super) fn new(calls: &[Call], placements: &[Placement], ignored_limits: BTreeSet<LimitKind>) -> RecordedTotals {
+        let mut limits: BTreeMap<String, BTreeMap<LimitKind, u64>> = BTreeMap::new();
+        for call in calls.iter().filter(|call| !call.limits.is_empty()) {
+            let stated = call.limits.iter().map(|stated| (stated.kind, stated.limit));
+            limits.entry(call.model.to_string()).or_default().extend(stated);
+        }
+
+        let start = calls.first().map_or(0.0, |call| call.start);
+        let end = calls.iter().map(Call::end).fold(start, f64::max);
+        RecordedTotals {
+            calls: calls.len(),
+            failed: calls.iter().filter(|call| !call.status.is_success()).count(),
+            without_tokens: calls.iter().filter(|call| call.status.is_success() && lacks_tokens(call)).count(),
+            tasks: placements.iter().map(|placement| placement.task).max().unwrap_or(0),
+            peak: peak_concurrency(calls),
+            seconds: end - start,
+            limits,
+            ignored_limits,
+        }
+    }
+}
+
+fn lacks_tokens(call: &Call) -> bool {
+    call.usage.input.is_none() || (call.usage.output.is_none() && !call.is_embedding)
+}

@@ -1,0 +1,152 @@
+//! The private temporary folder that holds the hooks, and to which they append their events.
+
+use std::ffi::OsString;
+use std::fs::{DirBuilder, File};
+use std::hash::{BuildHasher, RandomState};
+use std::io::{BufRead, BufReader, Error, Read, Result as IoResult};
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use crate::cli::terminal::console::{CommandResult, Failure};
+use crate::trace::recorder::{EventSink, RecordedProgram};
+
+const HOOKS: [(&str, &str); 8] = [
+    ("python/sitecustomize.py", include_str!("hooks/python/sitecustomize.py")),
+    ("python/_brooks_record/__init__.py", include_str!("hooks/python/_brooks_record/__init__.py")),
+    ("python/_brooks_record/calls.py", include_str!("hooks/python/_brooks_record/calls.py")),
+    ("python/_brooks_record/clients.py", include_str!("hooks/python/_brooks_record/clients.py")),
+    ("python/_brooks_record/content.py", include_str!("hooks/python/_brooks_record/content.py")),
+    ("node/preload.cjs", include_str!("hooks/node/preload.cjs")),
+    ("node/calls.cjs", include_str!("hooks/node/calls.cjs")),
+    ("node/content.cjs", include_str!("hooks/node/content.cjs")),
+];
+
+/// The folder is deleted when this is dropped.
+pub(super) struct HookFolder {
+    path: PathBuf,
+}
+
+impl HookFolder {
+    pub(super) fn create() -> Result<HookFolder, Failure> {
+        let parent = std::env::temp_dir();
+        let created = create_private_folder(&parent).and_then(|path| {
+            let folder = HookFolder { path };
+            folder.write_hooks()?;
+            Ok(folder)
+        });
+        created.map_err(|error| Failure::Io { path: parent, error })
+    }
+
+    pub(super) fn path(&self) -> &Path {
+        &self.path
+    }
+
+    fn write_hooks(&self) -> IoResult<()> {
+        for (name, source) in HOOKS {
+            let path = self.path.join(name);
+            std::fs::create_dir_all(path.parent().unwrap_or(&self.path))?;
+            std::fs::write(path, source)?;
+        }
+        Ok(())
+    }
+
+    /// Makes every Python and Node process of a command load its hook. The user's own settings follow ours.
+    pub(super) fn add_hooks_to(&self, command: &mut Command) -> CommandResult {
+        let mut python_folders = vec![self.path.join("python")];
+        if let Some(existing) = nonempty_variable("PYTHONPATH") {
+            python_folders.extend(std::env::split_paths(&existing));
+        }
+        let python_path = std::env::join_paths(python_folders).map_err(|error| self.failure(Error::other(error)))?;
+
+        // Within double quotes, Node reads a backslash as an escape.
+        let preload = self.path.join("node").join("preload.cjs");
+        let preload = preload.to_str().ok_or_else(|| self.failure(Error::other("the path is not valid Unicode")))?;
+        let preload = preload.replace('\\', r"\\").replace('"', r#"\""#);
+        let mut node_options = OsString::from(format!(r#"--require "{preload}""#));
+        if let Some(existing) = nonempty_variable("NODE_OPTIONS") {
+            node_options.push(" ");
+            node_options.push(existing);
+        }
+
+        // The salt is never on the disk, so the hashes are useless even if the folder is left behind.
+        command
+            .env("PYTHONPATH", python_path)
+            .env("NODE_OPTIONS", node_options)
+            .env("BROOKS_RECORD_SALT", random_name());
+        Ok(())
+    }
+
+    /// Reads the events that the hooks have written so far.
+    pub(super) fn read(&self) -> Result<RecordedProgram, Failure> {
+        let files = self.event_files().map_err(|error| self.failure(error))?;
+        RecordedProgram::from_events(&mut |sink| read_lines(&files, sink)).map_err(|error| self.failure(error))
+    }
+
+    /// Returns the files of events with their sizes. A process that outlives the command may still append to them.
+    fn event_files(&self) -> IoResult<Vec<(PathBuf, u64)>> {
+        let mut files = Vec::new();
+        for entry in std::fs::read_dir(&self.path)? {
+            let path = entry?.path();
+            if path.extension().is_some_and(|extension| extension == "jsonl") {
+                let size = path.metadata()?.len();
+                files.push((path, size));
+            }
+        }
+        files.sort();
+        Ok(files)
+    }
+
+    fn failure(&self, error: Error) -> Failure {
+        Failure::Io { path: self.path.clone(), error }
+    }
+}
+
+impl Drop for HookFolder {
+    fn drop(&mut self) {
+        // A process that is still running may add a file while the others are deleted.
+        let _ = std::fs::remove_dir_all(&self.path).or_else(|_| std::fs::remove_dir_all(&self.path));
+    }
+}
+
+fn create_private_folder(parent: &Path) -> IoResult<PathBuf> {
+    // The program may change its working directory.
+    let path = std::path::absolute(parent)?.join(format!("brooks-record-{}", random_name()));
+    private_builder().create(&path)?;
+    Ok(path)
+}
+
+#[cfg(unix)]
+fn private_builder() -> DirBuilder {
+    use std::os::unix::fs::DirBuilderExt;
+
+    let mut builder = DirBuilder::new();
+    builder.mode(0o700);
+    builder
+}
+
+/// On Windows, each user has a private temporary folder.
+#[cfg(not(unix))]
+fn private_builder() -> DirBuilder {
+    DirBuilder::new()
+}
+
+/// Returns 16 unpredictable characters. The standard library seeds its hashers from the operating system.
+pub(super) fn random_name() -> String {
+    format!("{:016x}", RandomState::new().hash_one(0))
+}
+
+fn nonempty_variable(name: &str) -> Option<OsString> {
+    std::env::var_os(name).filter(|value| !value.is_empty())
+}
+
+fn read_lines(files: &[(PathBuf, u64)], sink: EventSink<'_>) -> IoResult<()> {
+    let mut line = Vec::new();
+    for (path, size) in files {
+        let mut reader = BufReader::with_capacity(1 << 16, File::open(path)?.take(*size));
+        while reader.read_until(b'\n', &mut line)? > 0 {
+            sink(&line);
+            line.clear();
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,204 @@
+// One HTTP attempt at a model, from its start to its event. crates/formats/src/trace/recorder/event.rs describes the
+// events.
+"use strict";
+
+const { appendFileSync } = require("node:fs");
+const { join } = require("node:path");
+const { performance } = require("node:perf_hooks");
+const { threadId } = require("node:worker_threads");
+const content = require("./content.cjs");
+
+const FILE = join(__dirname, "..", `${process.pid}-${threadId}.jsonl`);
+
+const ENDPOINT = new RegExp(
+  "(/completions|/responses|/messages|/embeddings|/api/(chat|generate|embed)" +
+    "|:(streamG|g)enerateContent|:(streamR|r)awPredict|:embedContent|:batchEmbedContents)/?$",
+);
+const EMBEDDING_ENDPOINT = /(\/embeddings|\/embed|[eE]mbedContents?)\/?$/;
+const MODEL_IN_PATH = /\/(?:models|deployments)\/([^/:]+)/;
+const LIMIT_HEADER = /^(retry-after(-ms)?|(x|anthropic)-ratelimit-[a-z-]+)$/;
+// A count, or a duration such as 2m59.5s.
+const LIMIT_VALUE = /^[0-9][0-9.hms]{0,19}$/;
+const TIER = /^[A-Za-z_]{1,30}$/;
+const LOCAL_HOST = /^(localhost|127\.[0-9.]+|\[?::1\]?)$/;
+
+/** @typedef {"error" | "error_cancelled"} Failure */
+
+/** @type {Set<Call>} */
+const openCalls = new Set();
+
+/** @param {object} event */
+function append(event) {
+  appendFileSync(FILE, `${JSON.stringify(event)}\n`, { mode: 0o600 });
+}
+
+/**
+ * Writes an event that only has a name. It never throws.
+ * @param {"loaded" | "unhooked" | "failed" | "skipped"} kind
+ * @param {string} subject
+ */
+function report(kind, subject) {
+  try {
+    append({ [kind]: subject });
+  } catch {
+    // The folder is gone if this process has outlived the recorded command.
+  }
+}
+
+/**
+ * Runs a part of the recorder. A failure is reported to brooks, and never reaches the program.
+ * @template T
+ * @param {string} name
+ * @param {() => T} action
+ * @returns {T | undefined}
+ */
+function safely(name, action) {
+  try {
+    return action();
+  } catch (error) {
+    report("failed", `${error instanceof Error ? error.name : "Error"} in ${name}`);
+    return undefined;
+  }
+}
+
+/**
+ * Names the servers for which the period of a rate limit is known.
+ * @param {string} host
+ * @param {string[]} headerNames
+ */
+function serverKind(host, headerNames) {
+  if (host.endsWith(".groq.com") || headerNames.some((name) => name.startsWith("x-groq-"))) return "groq";
+  if (host.endsWith(".openai.com")) return "openai";
+  return LOCAL_HOST.test(host) ? "local" : "other";
+}
+
+class Call {
+  /** @type {Buffer[]} */
+  request = [];
+  /** @type {Buffer[]} */
+  chunks = [];
+  /** @type {number | null} */
+  status = null;
+  server = "other";
+  /** @type {Record<string, string>} */
+  limits = {};
+  /**
+   * Undoes the compression of the chunks.
+   * @type {(raw: Buffer) => Buffer}
+   */
+  decode = (raw) => raw;
+  clockAtStart = performance.now();
+  clockAtLastChunk = this.clockAtStart;
+
+  /**
+   * @param {string} host
+   * @param {string} path
+   */
+  constructor(host, path) {
+    this.host = host;
+    this.path = path;
+    openCalls.add(this);
+  }
+
+  restart() {
+    this.clockAtStart = performance.now();
+  }
+
+  /**
+   * @param {number} status
+   * @param {[string, unknown][]} headers with names in lower case
+   */
+  answer(status, headers) {
+    this.status = status;
+    this.clockAtLastChunk = performance.now();
+
+    this.server = serverKind(this.host, headers.map(([name]) => name));
+    for (const [name, value] of headers) {
+      if (LIMIT_HEADER.test(name) && LIMIT_VALUE.test(String(value))) this.limits[name] = String(value);
+    }
+  }
+
+  /** @param {Uint8Array} chunk */
+  receive(chunk) {
+    // The program may change or detach the original.
+    this.chunks.push(Buffer.from(chunk));
+    this.clockAtLastChunk = performance.now();
+  }
+
+  /**
+   * Writes the event of the call. Only the first of several attempts to finish it counts.
+   * @param {Failure} [failure]
+   */
+  finish(failure) {
+    if (!openCalls.delete(this)) return;
+    safely("write", () => this.write(failure));
+    this.request = [];
+    this.chunks = [];
+  }
+
+  /** @param {Failure} [failure] */
+  write(failure) {
+    const now = performance.now();
+    const body = Buffer.concat(this.request).toString();
+    const request = content.parse(body)[0] ?? {};
+    const reply = new content.Reply(safely("decode", () => this.decode(Buffer.concat(this.chunks)).toString()) ?? "");
+
+    const model = request.model || this.path.match(MODEL_IN_PATH)?.[1] || reply.model;
+    if (typeof model !== "string") {
+      report("skipped", "node");
+      return;
+    }
+
+    // A program may drop the connection as soon as it has the last event.
+    if (reply.isComplete) failure = undefined;
+    const end = failure || this.status === null ? now : this.clockAtLastChunk;
+    const tier = reply.tier || request.service_tier;
+    const asked = new content.Strings();
+    asked.addAll(request);
+    const call = {
+      process: process.pid,
+      thread: threadId,
+      job: null,
+      start: (performance.timeOrigin + this.clockAtStart) / 1000,
+      duration_s: (end - this.clockAtStart) / 1000,
+      status: this.outcome(failure, reply.hasError),
+      model: Buffer.from(model).toString(),
+      is_embedding: EMBEDDING_ENDPOINT.test(this.path),
+      usage: reply.usage,
+      tier: typeof tier === "string" && TIER.test(tier) ? tier : null,
+      server: this.server,
+      limits: this.limits,
+      body: content.digest(this.path + body),
+      request: asked.hashes(),
+      reply: reply.strings.hashes(),
+    };
+    append({ call });
+  }
+
+  /**
+   * @param {Failure | undefined} failure
+   * @param {boolean} hasErrorEvent
+   */
+  outcome(failure, hasErrorEvent) {
+    if (this.status === null) return failure ?? "error";
+    if (this.status >= 300) return this.status;
+    return hasErrorEvent ? "error_in_stream" : (failure ?? this.status);
+  }
+}
+
+/**
+ * Returns a new call if the request goes to a model.
+ * @param {string} method
+ * @param {string} host
+ * @param {string} target the path, with or without a query
+ */
+function begin(method, host, target) {
+  const [path] = target.split("?");
+  return method.toUpperCase() === "POST" && ENDPOINT.test(path) ? new Call(host, path) : undefined;
+}
+
+function finishOpenCalls() {
+  for (const call of openCalls) call.finish("error_cancelled");
+}
+
+module.exports = { Call, begin, finishOpenCalls, report, safely };

@@ -1,0 +1,234 @@
+// Reduces the bodies of a request and its reply to numbers and salted hashes. content.py does the same for Python.
+"use strict";
+
+/** @typedef {Record<string, any>} JsonObject */
+
+// The keys of a reply's text and tool arguments, in the APIs of OpenAI, Anthropic, Gemini and Ollama.
+const TEXT_KEYS = new Set(["content", "text", "delta", "arguments", "partial_json", "response"]);
+// The keys of tool arguments that are objects. Every string in them is text.
+const ARGUMENT_KEYS = new Set(["input", "args", "arguments"]);
+const ID_KEYS = new Set(["id", "call_id", "tool_call_id", "tool_use_id", "previous_response_id"]);
+// Definitions, labels and binary data cannot quote a reply.
+const IGNORED_KEYS = new Set([
+  "tools", "role", "type", "data", "url", "image_url", "signature", "encrypted_content", "embedding",
+]);
+const END_OF_STREAM = /\ndata: \[DONE\]|\nevent: (message_stop|response\.completed)/;
+
+// A long text is cut to its start and its end, which bounds the time that a call spends here.
+const HEAD_CHARACTERS = 16_000;
+const TAIL_CHARACTERS = 48_000;
+const WORDS_PER_RUN = 5;
+const RUNS_PER_WINDOW = 3;
+// Chinese and Japanese have no spaces, so their commas and full stops also end a word.
+const WORD = /[a-z0-9\u0080-\u3000\u3003-\uff0b\uff0d-\uffff]+/g;
+
+/** A hash of 53 bits, made of two multiplicative hashes of 32. */
+class Hasher {
+  /** @param {number} seed */
+  constructor(seed) {
+    this.low = seed ^ 0x811c9dc5;
+    this.high = seed ^ 0x9e3779b9;
+  }
+
+  /** @param {number} value */
+  add(value) {
+    this.low = Math.imul(this.low ^ value, 0x01000193);
+    this.high = Math.imul((this.high ^ (this.high >>> 15)) + value, 0x85ebca6b);
+  }
+
+  /** @param {string} text */
+  addText(text) {
+    for (let index = 0; index < text.length; index++) this.add(text.charCodeAt(index));
+    return this;
+  }
+
+  value() {
+    return (this.high >>> 11) * 2 ** 32 + (this.low >>> 0);
+  }
+}
+
+const SALT = new Hasher(0).addText(process.env.BROOKS_RECORD_SALT ?? "").high;
+
+/** @param {string} text */
+function digest(text) {
+  return new Hasher(SALT).addText(text).value();
+}
+
+/**
+ * Hashes each run of five words, and keeps the smallest of every three neighbouring hashes. The choice depends only on
+ * seven consecutive words, so a text that quotes another has all of its fingerprints.
+ * @param {string} text
+ */
+function fingerprints(text) {
+  if (text.length > HEAD_CHARACTERS + TAIL_CHARACTERS) {
+    text = `${text.slice(0, HEAD_CHARACTERS)} ${text.slice(-TAIL_CHARACTERS)}`;
+  }
+  const words = text.replaceAll("\\n", " ").toLowerCase().match(WORD) ?? [];
+  const codes = words.map((word) => new Hasher(SALT).addText(word).high);
+
+  const runs = [];
+  for (let end = WORDS_PER_RUN; end <= codes.length; end++) {
+    const hasher = new Hasher(SALT);
+    for (let index = end - WORDS_PER_RUN; index < end; index++) hasher.add(codes[index]);
+    runs.push(hasher.value());
+  }
+
+  /** @type {Set<number>} */
+  const kept = new Set();
+  for (let end = RUNS_PER_WINDOW; end <= runs.length; end++) {
+    kept.add(Math.min(runs[end - 3], runs[end - 2], runs[end - 1]));
+  }
+  return kept;
+}
+
+/**
+ * Writes each hash as eight bytes.
+ * @param {Iterable<number>} hashes
+ */
+function packed(hashes) {
+  return Buffer.from(BigUint64Array.from(hashes, BigInt).buffer).toString("base64");
+}
+
+/**
+ * @param {unknown} value
+ * @returns {value is JsonObject}
+ */
+function isObject(value) {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/**
+ * @param {string} text
+ * @returns {unknown}
+ */
+function parseOrNull(text) {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * Returns the objects in one JSON document, in server-sent events, or in JSON lines.
+ * @param {string} body
+ * @returns {JsonObject[]}
+ */
+function parse(body) {
+  const whole = parseOrNull(body);
+  if (whole !== null) return [whole].flat().filter(isObject);
+
+  const lines = body.split("\n").map((line) => line.replace(/^data:\s*/, ""));
+  return lines.filter((line) => line.startsWith("{")).map(parseOrNull).filter(isObject);
+}
+
+/** The texts and the ids in a request or a reply. */
+class Strings {
+  text = "";
+  /** @type {Set<string>} */
+  ids = new Set();
+
+  /**
+   * Adds every string in a request, or in the arguments of a tool.
+   * @param {unknown} value
+   */
+  addAll(value, key = "") {
+    if (isObject(value)) {
+      for (const [name, inner] of Object.entries(value)) {
+        if (!IGNORED_KEYS.has(name)) this.addAll(inner, name);
+      }
+    } else if (Array.isArray(value)) {
+      for (const inner of value) this.addAll(inner, key);
+    } else if (typeof value === "string" && ID_KEYS.has(key)) {
+      this.ids.add(value);
+    } else if (typeof value === "string") {
+      this.text += ` ${value} `;
+    }
+  }
+
+  /**
+   * Adds what the model wrote. The texts of a stream are parts of words, so nothing separates them.
+   * @param {JsonObject} part
+   */
+  addReply(part) {
+    for (const [key, value] of Object.entries(part)) {
+      if (typeof value === "string") {
+        if (TEXT_KEYS.has(key)) this.text += value;
+        else if (ID_KEYS.has(key)) this.ids.add(value);
+      } else if (isObject(value)) {
+        if (ARGUMENT_KEYS.has(key)) this.addAll(value);
+        else this.addReply(value);
+      } else if (Array.isArray(value) && !IGNORED_KEYS.has(key)) {
+        for (const inner of value.filter(isObject)) this.addReply(inner);
+      }
+    }
+  }
+
+  hashes() {
+    return { text: packed(fingerprints(this.text)), ids: packed([...this.ids].filter(Boolean).map(digest)) };
+  }
+}
+
+/**
+ * Copies the numbers of a usage object. The counts in a stream are running totals, so the largest is kept.
+ * @param {JsonObject} total
+ * @param {JsonObject} usage
+ */
+function mergeCounts(total, usage) {
+  for (const [key, value] of Object.entries(usage)) {
+    if (isObject(value)) {
+      if (!isObject(total[key])) total[key] = Object.create(null);
+      mergeCounts(total[key], value);
+    } else if (Number.isInteger(value)) {
+      total[key] = typeof total[key] === "number" ? Math.max(value, total[key]) : value;
+    } else if (value === null) {
+      // Even a key without a value tells which provider's convention applies.
+      total[key] ??= null;
+    }
+  }
+}
+
+/** What the events of a reply say about its call. */
+class Reply {
+  strings = new Strings();
+  /** @type {JsonObject} */
+  usage = Object.create(null);
+  /** @type {unknown} */
+  tier = null;
+  /** @type {unknown} */
+  model = null;
+  hasError = false;
+
+  /** @param {string} body */
+  constructor(body) {
+    this.isComplete = END_OF_STREAM.test(body);
+    for (const event of parse(body)) {
+      // The last event of OpenAI's Responses API repeats the whole reply.
+      if (event.type === "response.completed") this.strings = new Strings();
+      this.strings.addReply(event);
+      this.hasError ||= Boolean(event.error) || event.type === "error" || event.type === "response.failed";
+
+      for (const part of [event, event.message, event.response, event.x_groq].filter(isObject)) this.readBilling(part);
+      // Anthropic starts a stream with a provisional count.
+      if (event.type === "message_start") delete this.usage.output_tokens;
+    }
+  }
+
+  /** @param {JsonObject} part */
+  readBilling(part) {
+    this.model = part.model || this.model;
+    this.tier = part.service_tier || this.tier;
+
+    const usage = part.usage ?? part.usageMetadata;
+    if (isObject(usage)) {
+      mergeCounts(this.usage, usage);
+      const speed = usage.speed === "fast" ? "fast" : null;
+      this.tier = speed || usage.service_tier || usage.trafficType || this.tier;
+    } else if ("eval_count" in part || "prompt_eval_count" in part) {
+      // Ollama has no usage object.
+      mergeCounts(this.usage, { prompt_eval_count: part.prompt_eval_count, eval_count: part.eval_count });
+    }
+  }
+}
+
+module.exports = { Reply, Strings, digest, parse };

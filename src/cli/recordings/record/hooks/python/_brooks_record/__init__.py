@@ -1,0 +1,109 @@
+"""Notes each HTTP attempt at a model, for `brooks record`.
+
+This file runs at the start of every Python process, so it only waits for the import of an HTTP library. The rest of
+the package is loaded then. crates/formats/src/trace/recorder/event.rs describes the events that it writes.
+"""
+
+from __future__ import annotations
+
+import _thread
+import os
+import sys
+
+# Importing `typing` would slow down the start of every process.
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from importlib.machinery import ModuleSpec
+    from types import ModuleType
+    from typing import Any
+
+FOLDER = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+
+# The function in `clients` that hooks each library.
+PATCHES = {
+    "aiohttp": "patch_aiohttp",
+    "concurrent.futures.thread": "patch_thread_pool",
+    "http.client": "patch_http_client",
+    "httpcore": "patch_httpcore",
+    "httpcore2": "patch_httpcore",
+    "httpx": "patch_httpx",
+    "httpx2": "patch_httpx",
+}
+
+
+def append(event: str) -> None:
+    """Appends a line of JSON to the file of this thread. No descriptor stays open, since the program may close it."""
+    path = os.path.join(FOLDER, f"{os.getpid()}-{_thread.get_ident()}.jsonl")
+    descriptor = os.open(path, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o600)
+    try:
+        os.write(descriptor, f"{event}\n".encode())
+    finally:
+        os.close(descriptor)
+
+
+def report(kind: str, subject: str) -> None:
+    """Writes an event that only has a name, such as that of a library. It never raises."""
+    try:
+        append(f'{{"{kind}":"{subject}"}}')
+    except Exception:
+        # The folder is gone if this process has outlived the recorded command.
+        pass
+
+
+def patch(name: str, module: ModuleType) -> None:
+    try:
+        from . import clients
+
+        getattr(clients, PATCHES[name])(module)
+    except Exception:
+        report("unhooked", name)
+
+
+class PatchingLoader:
+    """Loads a library with its own loader, and then hooks it."""
+
+    def __init__(self, spec: ModuleSpec) -> None:
+        self._spec = spec
+        self._loader: Any = spec.loader
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self.__dict__.get("_loader"), name)
+
+    def exec_module(self, module: ModuleType) -> None:
+        module.__loader__ = self._spec.loader = self._loader
+        self._loader.exec_module(module)
+        patch(self._spec.name, module)
+
+
+class Finder:
+    """Lets the other finders locate a library, and gives it a `PatchingLoader`."""
+
+    def __init__(self) -> None:
+        # Other tools also ask every finder, which would lead back here without end.
+        self._searches: set[tuple[int, str]] = set()
+
+    def find_spec(self, name: str, path: Any = None, target: Any = None) -> ModuleSpec | None:
+        search = (_thread.get_ident(), name)
+        if name not in PATCHES or search in self._searches:
+            return None
+
+        self._searches.add(search)
+        try:
+            specs = (finder.find_spec(name, path, target) for finder in sys.meta_path if hasattr(finder, "find_spec"))
+            spec = next(filter(None, specs), None)
+        finally:
+            self._searches.discard(search)
+
+        if spec is not None and hasattr(spec.loader, "exec_module"):
+            loader: Any = PatchingLoader(spec)
+            spec.loader = loader
+        return spec
+
+
+def install() -> None:
+    sys.meta_path.insert(0, Finder())
+    for name in PATCHES:
+        # A .pth file may have imported it already.
+        if name in sys.modules:
+            patch(name, sys.modules[name])
+    report("loaded", "python")

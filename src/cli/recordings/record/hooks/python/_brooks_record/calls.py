@@ -1,0 +1,221 @@
+"""One HTTP attempt at a model, from its start to its event."""
+
+from __future__ import annotations
+
+import atexit
+import contextvars
+import itertools
+import json
+import os
+import re
+import sys
+import threading
+import time
+import weakref
+from typing import Any, Callable, TypeVar
+
+from . import append, content, report
+
+T = TypeVar("T")
+
+ENDPOINT = re.compile(
+    r"(/completions|/responses|/messages|/embeddings|/api/(chat|generate|embed)"
+    r"|:(streamG|g)enerateContent|:(streamR|r)awPredict|:embedContent|:batchEmbedContents)/?$"
+)
+EMBEDDING_ENDPOINT = re.compile(r"(/embeddings|/embed|[eE]mbedContents?)/?$")
+URL = re.compile(r"(?:\w+://(?:[^/@]*@)?(?P<host>\[[^]]*\]|[^/:]*)[^/]*)?(?P<path>[^?]*)")
+MODEL_IN_PATH = re.compile(r"/(?:models|deployments)/([^/:]+)")
+LIMIT_HEADER = re.compile(r"retry-after(-ms)?|(x|anthropic)-ratelimit-[a-z-]+")
+# A count, or a duration such as 2m59.5s.
+LIMIT_VALUE = re.compile(r"[0-9][0-9.hms]{0,19}")
+TIER = re.compile(r"[A-Za-z_]{1,30}")
+LOCAL_HOST = re.compile(r"localhost|127\.[0-9.]+|\[?::1\]?")
+
+# The call that is being sent. Lower libraries that send it on must not record it again.
+current: contextvars.ContextVar[Call | None] = contextvars.ContextVar("brooks_record", default=None)
+open_calls: set[Call] = set()
+
+job_numbers = itertools.count(1)
+asyncio_jobs: weakref.WeakKeyDictionary[Any, int] = weakref.WeakKeyDictionary()
+pool_job = threading.local()
+
+
+def safely(function: Callable[..., T], *args: Any) -> T | None:
+    """Calls a function of the recorder. A failure is reported to brooks, and never reaches the program."""
+    try:
+        return function(*args)
+    except Exception as error:
+        name = getattr(function, "func", function).__name__
+        report("failed", f"{type(error).__name__} in {name}")
+        return None
+
+
+def start_pool_job(*_: Any) -> None:
+    pool_job.number = next(job_numbers)
+
+
+def current_job() -> int | None:
+    """Returns the number of the asyncio task, or of the function that a thread pool is running."""
+    asyncio = sys.modules.get("asyncio")
+    try:
+        task = asyncio.current_task() if asyncio else None
+    except RuntimeError:
+        # No event loop runs in this thread.
+        task = None
+
+    if task is None:
+        return getattr(pool_job, "number", None)
+    return asyncio_jobs.setdefault(task, next(job_numbers))
+
+
+def server_kind(host: str, header_names: list[str]) -> str:
+    """Names the servers for which the period of a rate limit is known."""
+    if host.endswith(".groq.com") or any(name.startswith("x-groq-") for name in header_names):
+        return "groq"
+    if host.endswith(".openai.com"):
+        return "openai"
+    return "local" if LOCAL_HOST.fullmatch(host) else "other"
+
+
+class Call:
+    def __init__(self, host: str, path: str) -> None:
+        self.host = host
+        self.path = path
+        self.process = os.getpid()
+        self.thread = threading.get_ident()
+        self.job = current_job()
+
+        self.request = b""
+        self.status: int | None = None
+        self.server = "other"
+        self.limits: dict[str, str] = {}
+        self.chunks: list[bytes] = []
+        # Undoes the compression and the framing of the chunks.
+        self.decode: Callable[[bytes], bytes] = bytes
+
+        self.restart()
+        open_calls.add(self)
+
+    def restart(self) -> None:
+        self.start = time.time()
+        self.clock_at_start = time.perf_counter()
+        self.clock_at_last_chunk = self.clock_at_start
+
+    def answer(self, status: int, headers: Any) -> None:
+        self.status = status
+        self.clock_at_last_chunk = time.perf_counter()
+
+        pairs = [(name.lower(), value) for name, value in headers.items()]
+        self.server = server_kind(self.host, [name for name, _ in pairs])
+        self.limits = {
+            name: value for name, value in pairs if LIMIT_HEADER.fullmatch(name) and LIMIT_VALUE.fullmatch(value)
+        }
+
+    def receive(self, chunk: bytes) -> None:
+        if chunk:
+            self.chunks.append(chunk)
+            self.clock_at_last_chunk = time.perf_counter()
+
+    def finish(self, error: BaseException | None = None) -> None:
+        """Writes the event of the call. Only the first of several attempts to finish it counts."""
+        try:
+            open_calls.remove(self)
+        except KeyError:
+            return
+
+        # A forked process inherits the open calls of its parent.
+        if self.process == os.getpid():
+            safely(self.write, error)
+        self.request = b""
+        self.chunks = []
+
+    def write(self, error: BaseException | None) -> None:
+        now = time.perf_counter()
+        request = next(iter(content.parse(self.request)), {})
+        reply = content.Reply(safely(self.decode, b"".join(self.chunks)) or b"")
+
+        in_path = MODEL_IN_PATH.search(self.path)
+        model = request.get("model") or (in_path and in_path[1]) or reply.model
+        if not isinstance(model, str):
+            report("skipped", "python")
+            return
+
+        if reply.is_complete:
+            # A program may drop the connection as soon as it has the last event.
+            error = None
+        end = now if error is not None or self.status is None else self.clock_at_last_chunk
+
+        tier = reply.tier or request.get("service_tier")
+        asked = content.Strings()
+        asked.add_all(request)
+        event = {
+            "process": self.process,
+            "thread": self.thread,
+            "job": self.job,
+            "start": self.start,
+            "duration_s": end - self.clock_at_start,
+            "status": self.outcome(error, reply),
+            "model": model.encode(errors="replace").decode(),
+            "is_embedding": bool(EMBEDDING_ENDPOINT.search(self.path)),
+            "usage": reply.usage,
+            "tier": tier if isinstance(tier, str) and TIER.fullmatch(tier) else None,
+            "server": self.server,
+            "limits": self.limits,
+            "body": content.digest(self.path.encode(errors="ignore") + self.request),
+            "request": asked.hashes(),
+            "reply": reply.strings.hashes(),
+        }
+        append(json.dumps({"call": event}))
+
+    def outcome(self, error: BaseException | None, reply: content.Reply) -> int | str:
+        # aiohttp can raise the status instead of returning it.
+        status = self.status or getattr(error, "status", None)
+        if isinstance(status, int) and status >= 300:
+            return status
+        if error is not None and not isinstance(error, Exception):
+            # CancelledError, KeyboardInterrupt or SystemExit.
+            return "error_cancelled"
+        if error is not None or self.status is None:
+            return "error"
+        return "error_in_stream" if reply.has_error else self.status
+
+
+def begin(method: str, url: object, host: str = "") -> Call | None:
+    """Returns a new call if the request goes to a model. `host` is needed if the URL is only a path."""
+    parts = URL.match(str(url))
+    if method.upper() != "POST" or parts is None or not ENDPOINT.search(parts["path"]):
+        return None
+
+    outer = current.get()
+    if outer is not None and outer in open_calls and outer.path == parts["path"]:
+        return None
+    return Call(parts["host"] or host, parts["path"])
+
+
+class Sending:
+    """Makes a call the current one while it is sent, and finishes it if that fails."""
+
+    def __init__(self, call: Call) -> None:
+        self.call = call
+
+    def __enter__(self) -> None:
+        self.outer = current.get()
+        current.set(self.call)
+
+    def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
+        current.set(self.outer)
+        if error is not None:
+            self.call.finish(error)
+
+
+def connected(*_: Any) -> None:
+    """Restarts the current call, because a wait for a free connection is the client's own queue."""
+    call = current.get()
+    if call is not None and call.status is None:
+        call.restart()
+
+
+@atexit.register
+def finish_open_calls() -> None:
+    for call in list(open_calls):
+        call.finish(SystemExit())

@@ -1,0 +1,28 @@
+"""Starts the recorder of `brooks record`, and then runs the `sitecustomize` that this file hides.
+
+Every Python that the recorded command starts runs this file, so it keeps to syntax that even Python 2 accepts.
+"""
+
+import os
+import sys
+
+try:
+    import _brooks_record
+
+    _brooks_record.install()
+except Exception:
+    # The recorder needs Python 3.8. An older one runs without it.
+    pass
+
+_folder = os.path.dirname(os.path.abspath(__file__))
+sys.path[:] = [entry for entry in sys.path if os.path.abspath(entry) != _folder]
+
+_this_module = sys.modules.pop("sitecustomize")
+try:
+    __import__("sitecustomize")
+except ImportError as error:
+    if "sitecustomize" not in str(error):
+        raise
+finally:
+    # The import of this file fails unless it leaves a module under its name.
+    sys.modules.setdefault("sitecustomize", _this_module)

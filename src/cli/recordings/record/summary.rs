@@ -1,0 +1,146 @@
+//! What `brooks record` says after the program has ended. All of it goes to stderr.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use super::output::shown;
+use crate::cli::args::{PriceArgs, TraceArgs};
+use crate::cli::input::prices::Billing;
+use crate::cli::input::traces;
+use crate::cli::terminal::console::{Console, Failure, shell_os_word};
+use crate::problem::{Note, listed, one_line, plural};
+use crate::report::render::number;
+use crate::trace::Bill;
+use crate::trace::recorder::{HookReport, LimitKind, RecordedTotals};
+
+const NOT_LOADED: &str = "\
+No Python or Node process loaded the recorder. It cannot record other programs, such as curl, nor
+Python before 3.8, with -I, -E or -S, in a container, or under a replaced PYTHONPATH.";
+const NO_CALLS: &str = "\
+The recorder was loaded, but saw no request to a model. It sees httpx, aiohttp, requests, urllib,
+fetch and node:http, but not Bedrock, gRPC, a model inside the process, or cached replies.";
+
+pub(super) fn nothing_recorded(path: &Path, hooks: &HookReport) -> String {
+    let effect = if path.exists() { "is unchanged" } else { "was not written" };
+    let cause = if !hooks.is_loaded {
+        NOT_LOADED
+    } else if hooks.unhooked.is_empty() && hooks.failures.is_empty() && hooks.damaged == 0 {
+        NO_CALLS
+    } else {
+        "The recorder was loaded, but did not work properly."
+    };
+    format!("no model calls were recorded, so {} {effect}.\n{cause}", shown(path))
+}
+
+pub(super) fn notes_on_hooks(hooks: &HookReport) -> Vec<Note> {
+    let mut notes = Vec::new();
+    for library in &hooks.unhooked {
+        let text = format!("this version of {library} could not be hooked, so calls may be missing or wrongly grouped");
+        notes.push(Note::warning("recorder", text));
+    }
+    for (error, &count) in &hooks.failures {
+        let text =
+            format!("the recorder failed {} ({error}), so calls or tokens may be missing", counted(count, "time"));
+        notes.push(Note::warning("recorder", text));
+    }
+    if hooks.damaged > 0 {
+        let records = counted(hooks.damaged, "record");
+        notes.push(Note::warning("recorder", format!("left out {records} that the recorder could not finish writing")));
+    }
+    if hooks.skipped > 0 {
+        notes
+            .push(Note::new("recorder", format!("left out {} to an unknown model", counted(hooks.skipped, "request"))));
+    }
+    notes
+}
+
+pub(super) fn print(console: &Console, path: &Path, totals: &RecordedTotals) {
+    if console.quiet {
+        return;
+    }
+
+    // Other commands report the cost of the file in the same way. If it cannot be read, they also say why.
+    let bill = read_bill(path).unwrap_or_default();
+    let is_known = totals.without_tokens == 0 && bill.unpriced == 0 && (bill.calls > 0 || bill.has_only_embeddings());
+    let cost = if is_known { number::money(bill.cost()) } else { "cost unknown".to_owned() };
+    console.status(&format!(
+        "Recorded {} in {} to {}: {} at once, {}, {cost}.",
+        counted(totals.calls, "call"),
+        counted(totals.tasks, "task"),
+        shown(path),
+        number::count(totals.peak as u64),
+        number::seconds(totals.seconds),
+    ));
+    if totals.failed > 0 {
+        console.status(&format!("{} failed or did not finish.", counted(totals.failed, "call")));
+    }
+
+    for (model, limits) in &totals.limits {
+        let subject =
+            if totals.limits.len() == 1 { "Your".to_owned() } else { format!("For {}, your", one_line(model)) };
+        console.status(&format!("{subject} provider allows {} a minute.", allowance(limits)));
+    }
+    for note in notes_on_gaps(totals, &bill) {
+        console.tell(note);
+    }
+    if totals.failed < totals.calls {
+        console
+            .status(&format!("To predict other numbers of workers: brooks sweep {}", shell_os_word(path.as_os_str())));
+    }
+}
+
+fn read_bill(path: &Path) -> Result<Bill, Failure> {
+    let mut billing = Billing::new(&PriceArgs { prices: None })?;
+    let mut total = Bill::default();
+    let args = TraceArgs { traces: vec![path.to_owned()], ..TraceArgs::default() };
+    traces::each(&Console::silent(), &args, |trace| {
+        total.add(&billing.bill(&trace).unwrap_or_default());
+        Ok(())
+    })?;
+    Ok(total)
+}
+
+/// Says why the cost is unknown, and which limits the file lacks.
+fn notes_on_gaps(totals: &RecordedTotals, bill: &Bill) -> Vec<Note> {
+    let mut notes = Vec::new();
+    if totals.without_tokens > 0 {
+        let text = format!(
+            "token counts are missing for {}. A stream has them only if it is read to its end, and OpenAI's also needs \
+             stream_options={{\"include_usage\": true}}",
+            counted(totals.without_tokens, "call")
+        );
+        notes.push(Note::new("recorder", text));
+    }
+    if bill.unpriced > 0 {
+        let text = format!("no price for {}; brooks sweep takes your own with --prices FILE", bill.unknown_models());
+        notes.push(Note::new("prices", text));
+    }
+    for &kind in &totals.ignored_limits {
+        let text = format!("left out a stated limit on {}s, because it is not known to be per minute", unit(kind));
+        notes.push(Note::new("recorder", text));
+    }
+    notes
+}
+
+/// Formats limits: `500 requests and 200 k tokens`.
+fn allowance(limits: &BTreeMap<LimitKind, u64>) -> String {
+    let mut parts = Vec::new();
+    for (&kind, &limit) in limits {
+        let amount = if kind == LimitKind::Requests { number::count(limit) } else { number::tokens(limit as f64) };
+        parts.push(plural(amount, unit(kind)));
+    }
+    listed(&parts)
+}
+
+fn unit(kind: LimitKind) -> &'static str {
+    match kind {
+        LimitKind::Requests => "request",
+        LimitKind::Tokens => "token",
+        LimitKind::InputTokens => "input token",
+        LimitKind::OutputTokens => "output token",
+    }
+}
+
+fn counted(count: usize, noun: &str) -> String {
+    plural(number::count(count as u64), noun)
+}
