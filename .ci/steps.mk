@@ -1,6 +1,6 @@
 # The steps of .ci/run and .ci/release, and what each waits for. A step is a script in this folder and also runs alone.
-run := readme install-tools semver test python playground book web lint small-scores outside-data langgraph baselines acceptance
-release := optimised slow-cases full-scores samples small-module fuzz-briefly install instructions library semver-planted frameworks mutants
+run := readme install-tools semver test python playground book web lint small-scores outside-data langgraph record baselines acceptance
+release := optimised slow-cases full-scores samples small-module fuzz-briefly install instructions library semver-planted frameworks record-frameworks mutants
 # .ci/run exports BROOKS_DATA wherever it finds other people's data.
 left-out := $(if $(BROOKS_DATA),,outside-data)
 
@@ -8,14 +8,14 @@ left-out := $(if $(BROOKS_DATA),,outside-data)
 run: $(filter-out $(left-out),$(run))
 release: $(release)
 
-test playground lint python book web outside-data acceptance: install-tools
-python web small-scores outside-data acceptance langgraph baselines: readme
+test playground lint python book web outside-data record acceptance: install-tools
+python web small-scores outside-data acceptance langgraph record baselines: readme
 web: playground book
 # Ray gives up if its nodes start slowly, as they can beside a browser.
 python: web
 # The cases have a time limit, so they run alone.
-acceptance: $(filter-out $(left-out),python small-scores outside-data lint langgraph baselines)
-small-module install instructions frameworks full-scores slow-cases: optimised
+acceptance: $(filter-out $(left-out),python small-scores outside-data lint langgraph record baselines)
+small-module install instructions frameworks record-frameworks full-scores slow-cases: optimised
 # `cargo install` moves target/debug/brooks away, which the tests need.
 install: samples mutants
 
@@ -23,7 +23,7 @@ install: samples mutants
 test: readme
 python: test
 playground book: semver
-langgraph baselines: web
+langgraph record baselines: web
 # The Python tests leave a core free, and often both.
 lint small-scores outside-data: web test
 fuzz-briefly: small-module

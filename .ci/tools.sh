@@ -45,6 +45,14 @@ need_python() {
     hash -r
 }
 
+# need_environment FOLDER REQUIREMENTS installs Python packages apart from the tools.
+need_environment() {
+    cmp -s "$2" "$1/requirements.txt" && return
+    python3 -m venv "$1"
+    "$1/bin/pip" install --quiet --disable-pip-version-check --no-compile -r "$2"
+    cp "$2" "$1/requirements.txt"
+}
+
 need_web() {
     has npm || fail 'Node.js 20.19 or later is required'
     [ -d "$(rustc --print target-libdir --target wasm32-unknown-unknown)" ] || rustup target add wasm32-unknown-unknown

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 import statistics
+import sys
 
 from harness import EXIT_CODES, Page, Trial, csv_rows
 from inputs import MODELS, Json
@@ -506,3 +507,34 @@ def outputs_as_inputs(t: Trial) -> None:
         is_recognised = t.code == 2 and "does not take" in t.errors
         is_recording_read = t.code == 0 and name == "out" and any(file.endswith(".steps.jsonl") for file in files)
         t.check(*READS, is_recognised or is_recording_read, f"{command} {name}", t.errors[:120])
+
+
+# Sends each line of its input to a server in the same process, which returns it as the reply.
+ECHO_CLIENT = """
+import http.server, sys, threading, urllib.request
+
+class Echo(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        body = self.rfile.read(int(self.headers["content-length"]))
+        self.wfile.write(b"HTTP/1.0 200 OK\\r\\n\\r\\n" + body)
+
+server = http.server.HTTPServer(("127.0.0.1", 0), Echo)
+threading.Thread(target=server.serve_forever, daemon=True).start()
+for line in sys.stdin.buffer:
+    urllib.request.urlopen(f"http://127.0.0.1:{server.server_port}/v1/chat/completions", line).read()
+"""
+
+
+@probe({"recording"}, 0.1)
+def recorded_program(t: Trial) -> None:
+    usages = [{"prompt_tokens": t.rng.randint(1, 9000), "completion_tokens": t.rng.randint(1, 900)} for _ in range(12)]
+    calls = "".join(json.dumps({"model": "gpt-4o", "usage": usage}) + "\n" for usage in usages)
+    t.run("record", "-o", "program.jsonl", "--", sys.executable, "-c", ECHO_CLIENT, stdin=calls)
+
+    right = {
+        "calls": len(usages),
+        "input_tokens": sum(usage["prompt_tokens"] for usage in usages),
+        "output_tokens": sum(usage["completion_tokens"] for usage in usages),
+    }
+    seen = totals(t.json("replay", "program.jsonl", under=READS))
+    t.same("round trip", "read again, the figures are the same", seen, right, "replay of a recorded program")
