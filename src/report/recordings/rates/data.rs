@@ -2,15 +2,19 @@
 
 use serde_json::{Value, json};
 
-use crate::experiment::SweepResult;
+use crate::engine::math;
+use crate::experiment::{PointResult, SweepResult};
 use crate::prediction::answer::Findings;
-use crate::report::recordings::rates::{flags, pool_keys, words};
+use crate::report::json_number;
+use crate::report::recordings::rates::{flags, pool_keys, request_cells, words};
 use crate::report::recordings::reproduction::mark_unreliable;
 use crate::report::sweeps::rows::{Series, Values};
 use crate::report::wording::ledger;
+use crate::scaling::tails::normal_upper;
 use crate::scenario::{AgentRates, RateEstimate, RecordedJob, RecordedRates};
 
-const TIME_ENDS: [&str; 2] = ["makespan_s.ci95_low", "makespan_s.ci95_high"];
+/// The width of a 95 % range, in standard deviations.
+const RANGE_WIDTH: f64 = 2.0 * 1.96;
 
 /// Adds the learned rates to the JSON of any prediction.
 pub(crate) fn add_to_answer(document: &mut Value, rates: &RecordedRates) {
@@ -43,18 +47,38 @@ fn estimate_json(estimate: Option<RateEstimate>) -> Value {
     json!({ "estimate": estimate.map(|estimate| estimate.value), "ci95_low": low, "ci95_high": high })
 }
 
-/// Returns the low and the high end of each row's likely range, which replace the interval of its mean.
-fn time_ends(findings: &Findings) -> [Vec<Option<f64>>; 2] {
-    let (lows, highs) = findings.likely_times.iter().map(|range| range.unzip()).unzip();
-    [lows, highs]
+/// Returns the cells of a row that differ from those of a plain sweep. The likely range of the time replaces the interval
+/// of its mean.
+fn replaced_cells(sweep: &SweepResult, findings: &Findings, index: usize) -> Vec<(String, Option<f64>)> {
+    let likely_time = findings.likely_times.get(index).copied().flatten();
+    let (low, high) = likely_time.unzip();
+    let mut cells = vec![("makespan_s.ci95_low".to_owned(), low), ("makespan_s.ci95_high".to_owned(), high)];
+    cells.extend(request_cells::cells(&sweep.rows[index], likely_time));
+    cells
+}
+
+/// Estimates the chance that a row's team is faster than the baseline, whose time is taken to be equally uncertain.
+fn chance_of_being_faster(row: &PointResult, likely_time: Option<(f64, f64)>) -> Option<f64> {
+    let gain = math::ln(row.speedup?.estimate);
+    let (low, high) = likely_time?;
+    let sigma = std::f64::consts::SQRT_2 * math::ln(high / low) / RANGE_WIDTH;
+
+    // The baseline is not faster than itself.
+    if gain == 0.0 || sigma == 0.0 {
+        return Some(f64::from(gain > 0.0));
+    }
+    Some(normal_upper(-gain / sigma))
 }
 
 /// Completes the columns of a sweep, if it is that of a recording of attempts.
 pub(crate) fn extend_csv(series: &mut Vec<Series>, sweep: &SweepResult, findings: &Findings) {
     let Some(rates) = findings.rates() else { return };
-    for (name, values) in TIME_ENDS.into_iter().zip(time_ends(findings)) {
-        if let Some(column) = series.iter_mut().find(|column| column.name == name) {
-            column.values = Values::Real(values);
+    for index in 0..sweep.rows.len() {
+        for (name, value) in replaced_cells(sweep, findings, index) {
+            let column = series.iter_mut().find(|column| column.name == name);
+            if let Some(Series { values: Values::Real(values), .. }) = column {
+                values[index] = value;
+            }
         }
     }
     if rates.job.is_table() {
@@ -65,14 +89,13 @@ pub(crate) fn extend_csv(series: &mut Vec<Series>, sweep: &SweepResult, findings
 /// Completes the JSON of such a sweep with the keys that every recording has.
 pub(crate) fn extend_json(document: &mut Value, sweep: &SweepResult, findings: &Findings) {
     let Some(rates) = findings.rates() else { return };
-    for (name, values) in TIME_ENDS.into_iter().zip(time_ends(findings)) {
-        for (index, value) in values.into_iter().enumerate() {
-            document["rows"][index][name] = value.into();
-        }
-    }
     for (index, row) in sweep.rows.iter().enumerate() {
-        let is_faster = row.speedup.map(|speedup| f64::from(speedup.estimate > 1.0));
-        document["rows"][index]["faster_than_baseline"] = is_faster.into();
+        let json_row = &mut document["rows"][index];
+        for (name, value) in replaced_cells(sweep, findings, index) {
+            json_row[name] = value.map_or(Value::Null, json_number);
+        }
+        let likely_time = findings.likely_times.get(index).copied().flatten();
+        json_row["faster_than_baseline"] = chance_of_being_faster(row, likely_time).into();
     }
 
     let RecordedRates { agents, job, .. } = rates;
@@ -84,7 +107,7 @@ pub(crate) fn extend_json(document: &mut Value, sweep: &SweepResult, findings: &
     document["learned"] = json!({
         "from": "attempts", "why_not_habits": "each call is one attempt at a task", "runs": 1, "agents": job.agents,
         "calls": job.calls, "steps": job.calls, "tasks": job.tasks, "portions": 0, "sessions_drawn_again": 0,
-        "sigma_between_runs": 0.0, "sigma_off": [0.0, 0.0],
+        "sigma_between_runs": null, "sigma_off": [null, null],
     });
     document["assumptions"] = words::assumptions(job, agents).into();
     document["ledger"] = rates.ledger.as_ref().map_or(Value::Null, ledger::to_json);

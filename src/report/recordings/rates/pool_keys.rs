@@ -5,8 +5,10 @@
 
 use serde_json::{Value, json};
 
+use crate::experiment::requests::RequestFigure;
 use crate::experiment::{PointResult, SweepResult};
 use crate::prediction::what_if::RANGED;
+use crate::report::recordings::rates::request_cells;
 use crate::report::sweeps::rows::{Series, Values};
 use crate::scenario::{AttemptFormat, RecordedJob, RecordedRates};
 
@@ -28,8 +30,12 @@ fn cells(row: &PointResult, job: &RecordedJob) -> Vec<(String, Value)> {
 
 /// Returns the bounds of each time over the possible orders of the tasks. There is one order, so both are equal.
 fn bounds(row: &PointResult, ends: [&str; 2]) -> Vec<(String, Value)> {
-    let time = row.metric("makespan_s").map(|time| time.mean);
-    RANGED.iter().flat_map(|metric| ends.map(|end| (format!("{metric}.{end}"), json!(time)))).collect()
+    let mut cells = Vec::new();
+    for metric in RANGED {
+        let time = request_cells::time(row, RequestFigure::named(metric).unwrap_or(RequestFigure::Mean));
+        cells.extend(ends.map(|end| (format!("{metric}.{end}"), json!(time))));
+    }
+    cells
 }
 
 pub(super) fn extend_csv(series: &mut Vec<Series>, sweep: &SweepResult, job: &RecordedJob) {
