@@ -33,6 +33,7 @@ use crate::prediction::what_if::{RecordedSession, Recording, Reproduction, Workf
 use crate::problem::{Note, Problem, Problems};
 use crate::report::answer::{SessionAdvice, TeamsAdvice, VotesAdvice, WorkflowAdvice};
 use crate::report::recordings::reproduction::{REPRODUCTION, reproduction_note};
+use crate::report::recordings::similar_job;
 use crate::report::recordings::workflow::{WorkflowReport, speed_doubt};
 use crate::report::task_graph;
 use crate::report::wording::terms::Terms;
@@ -314,6 +315,12 @@ impl Job {
         self.session.as_ref()?;
         let scenario = self.file.scenario().ok()?;
         Some(task_graph::to_svg(&TaskSchedule::new(&scenario, None)))
+    }
+
+    /// Returns the flags, without their dashes, of a job of equal tasks that is like this recording, if there is one.
+    #[doc(hidden)]
+    pub fn flags_of_similar_job(&self) -> Option<Vec<(&'static str, String)>> {
+        similar_job::flags(&self.file)
     }
 
     /// Returns the scenario that is simulated.

@@ -137,6 +137,8 @@ export interface Screen {
   chart?: string;
   pictures: Pair[];
   points?: string;
+  /** For a recording, the flags of a job of equal tasks that is like it. */
+  similar_job?: Pair[] | null;
   command: string;
 }
 

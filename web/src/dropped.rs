@@ -101,6 +101,7 @@ impl DroppedJob {
 
         let mut screen = screen(&answer, Vec::new(), question.is_narrow);
         screen["command"] = words.join(" ").into();
+        screen["similar_job"] = json!(job.flags_of_similar_job());
         let graph = job.recorded_task_graph().unwrap_or_default();
         Ok(json!({ "plan": null, "inputs": self.roots, "unused": self.unused, "graph": graph, "screen": screen }))
     }

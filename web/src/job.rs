@@ -50,8 +50,7 @@ pub(crate) fn answer(question: &JobQuestion) -> Result<Value, Failure> {
     let answer = progress::sweep(&job, first_runs.or(stated_runs)).map_err(|problems| blame(question, &problems))?;
     let mut screen = screen(&answer, idle_settings(question, &job), question.is_narrow);
     if let Some(curves) = answer.curves() {
-        screen["points"] =
-            SweepReport { sweep: curves.sweep(), origin: Provenance::default() }.points_of(&curves).into();
+        screen["points"] = SweepReport { sweep: curves.sweep(), origin: Provenance::default() }.spreads().into();
     }
     screen["first_runs"] = first_runs.into();
     screen["command"] = command.into();

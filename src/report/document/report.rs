@@ -57,6 +57,10 @@ impl Detail {
     pub(crate) const PAGE: Detail = Detail { medium: Medium::Page, ..Detail::MARKDOWN };
     pub(crate) const FRONT_END: Detail = Detail { medium: Medium::FrontEnd, ..Detail::terminal(TERMINAL_WIDTH) };
 
+    pub(crate) fn is_front_end(self) -> bool {
+        self.medium == Medium::FrontEnd
+    }
+
     pub(crate) const fn terminal(width: usize) -> Detail {
         Detail { medium: Medium::Terminal, width, ..Detail::MARKDOWN }
     }

@@ -12,6 +12,7 @@ pub mod replay;
 pub(crate) mod reproduction;
 pub(crate) mod session;
 pub(crate) mod session_figure;
+pub(crate) mod similar_job;
 pub mod validate;
 pub mod validate_page;
 pub mod what_if;

@@ -9,7 +9,7 @@ use tempfile::TempDir;
 
 use crate::support::binary::brooks;
 use crate::support::files::project;
-use crate::support::json::assert_near;
+use crate::support::json::{assert_near, number};
 
 const HEADER: &str = "start,duration,worker,task,status";
 const QUICK: &str = "-r 10 --set diagnosis.runs=0";
@@ -32,6 +32,20 @@ fn log(header: &str, conflict: &str, pause: u32) -> String {
             _ => format!("t{}", if row % 10 == 5 { row - 2 } else { row }),
         });
         writeln!(text, "{}", cells.collect::<Vec<_>>().join(",")).unwrap();
+    }
+    text
+}
+
+/// Returns the calls of a native trace as a table.
+fn table_of_trace(trace: &str) -> String {
+    let mut text = format!("{HEADER},model,input_tokens,output_tokens\n");
+    let records = trace.lines().map(|line| serde_json::from_str::<Value>(line).unwrap());
+    for step in records.filter(|record| record["record"] == "step") {
+        let [start, end] = ["start_us", "end_us"].map(|key| number(&step[key]) / 1e6);
+        let [worker, task] = ["gen_ai.agent.name", "task"].map(|key| step[key].as_str().unwrap().to_owned());
+        let status = if step["class"] == "work" { "ok" } else { "conflict" };
+        let cells = format!("{},{},{worker},{task},{status}", 1_790_000_000.0 + start, end - start);
+        writeln!(text, "{cells},claude-sonnet-5,2000,500").unwrap();
     }
     text
 }
@@ -115,6 +129,49 @@ fn csv_has_the_columns_of_a_pool() {
         job.sweep().unwrap().to_csv().lines().next().unwrap().to_owned()
     });
     assert_eq!(with_conflicts, pool);
+}
+
+#[test]
+fn pool_log_with_conflicts_and_native_trace_of_one_run_agree_on_shared_keys() {
+    let folder = project(&[]);
+    let job = "--tasks 24 --latency 30s --conflict-probability 0.1 -n 2 --model claude-sonnet-5 --input-tokens 2000";
+    brooks(&format!("run {job} --output-tokens 500 --trace-out run.steps.jsonl")).within(&folder).run().done();
+    let native = json(&folder, "sweep run.steps.jsonl -n 1,2 -r 100 --set diagnosis.runs=0");
+
+    let trace = std::fs::read_to_string(folder.path().join("run.steps.jsonl")).unwrap();
+    std::fs::write(folder.path().join("log.csv"), table_of_trace(&trace)).unwrap();
+    let with_conflicts = json(&folder, "sweep log.csv -n 1,2 -r 100 --set diagnosis.runs=0");
+    let pool = json(&folder, "sweep log.csv -n 1,2 --columns as=pool");
+    assert!(with_conflicts["rates"]["conflicts"].as_u64() > Some(0) && pool["rates"].is_null());
+
+    // The pool repeats the recorded conflicts, and the other two draw new ones.
+    let figures = ["mean_s", "p50_s", "p95_s", "p99_s", "cost", "calls", "tokens", "success"];
+    let mut keys = figures.map(|figure| format!("request_{figure}.mean")).to_vec();
+    keys.extend(["makespan_s.mean", "cost.mean", "request_p95_s.p50", "faster_than_baseline"].map(str::to_owned));
+    for key in keys {
+        let expected = number(&pool["rows"][1][&key]);
+        assert!(expected > 0.0, "{key}");
+        for answer in [&with_conflicts, &native] {
+            let found = number(&answer["rows"][1][&key]);
+            assert!((found / expected - 1.0).abs() < 0.3, "{key}: {found} instead of {expected}");
+        }
+    }
+    for answer in [&with_conflicts, &native] {
+        assert_eq!(answer["rows"][0]["faster_than_baseline"], 0.0);
+        assert!(answer["learned"]["sigma_between_runs"].is_null());
+    }
+}
+
+#[test]
+fn pool_and_log_with_conflicts_give_the_flags_of_a_similar_job() {
+    let header = "start,duration,worker,task,status,model,input_tokens,output_tokens";
+    let [with_conflicts, pool] = ["conflict", "ok"].map(|status| {
+        let job = Job::from_recording("log.csv", log(header, status, 0).into_bytes(), no_files()).unwrap();
+        let flags = job.flags_of_similar_job().unwrap();
+        flags.iter().map(|(name, value)| format!("--{name} {value}")).collect::<Vec<_>>().join(" ")
+    });
+    assert!(with_conflicts.starts_with("--tasks 36 --latency 30s --conflict-probability 0.114"), "{with_conflicts}");
+    assert!(pool.starts_with("--tasks 36 --latency 33.3s --spread ") && pool.contains("claude-sonnet-5"), "{pool}");
 }
 
 #[test]

@@ -72,15 +72,50 @@ function optionsOf(words: string[]): Option[] {
   return words.flatMap((word, index): Option[] => (index % 2 === 0 ? [[word.replace(/^--/, ''), words[index + 1]!]] : []));
 }
 
+/** The place of the button under "Assumed" that has the focus. A new answer replaces the buttons, and passes it on. */
+let focusedButton: number | undefined;
+
+const assumedButtons = () => [...document.querySelectorAll<HTMLElement>('#assumed button')];
+
+function rememberFocus(): void {
+  const index = assumedButtons().indexOf(document.activeElement as HTMLElement);
+  if (index >= 0) focusedButton = index;
+}
+
+/** Focuses the button that has taken the remembered place, or else the answer, unless the reader has moved on. */
+function restoreFocus(): void {
+  if (focusedButton !== undefined && document.activeElement === document.body) {
+    const buttons = assumedButtons();
+    const target = buttons[focusedButton] ?? buttons.at(-1) ?? byId('advice');
+    if (buttons.length === 0) target.tabIndex = -1;
+    target.focus({ preventScroll: true });
+  }
+  focusedButton = undefined;
+}
+
 function drawAssumed(rows: Assumed[], options: Options): HTMLElement {
   const items = rows.map((row) => {
     const changes = optionsOf(row.arguments);
     const label = `Try ${changes.map(([, text]) => text).join(', ')}`;
-    const button = make('button', { type: 'button', onclick: () => options.apply(changes) }, label);
+    const button = make('button', { type: 'button' }, label);
+    button.onclick = () => {
+      rememberFocus();
+      options.apply(changes);
+    };
     const effect = make('span', { className: 'faint' }, `Otherwise roughly ${row.effect} (${row.team})`);
     return make('li', {}, make('div', {}, make('span', {}, capitalised(row.text)), effect), changes.length > 0 ? button : '');
   });
   return make('section', { id: 'assumed' }, make('h2', {}, 'Assumed'), make('ul', {}, ...items));
+}
+
+/** Creates a button that opens the Job view with these flags in its fields. */
+function drawSimilarJob(flags: Pair[]): HTMLElement {
+  const onclick = () => {
+    location.hash = new URLSearchParams([['view', 'job'], ...flags]).toString();
+    scrollTo(0, 0);
+  };
+  const button = make('button', { type: 'button', id: 'similar-job', onclick }, 'Fill the form with this job');
+  return make('section', {}, make('p', {}, button, ' There you can change its tasks, limits and deadline.'));
 }
 
 /** Creates a folded part that stays open from one answer to the next. */
@@ -101,6 +136,7 @@ export function showScreen(question: string, screen: Screen, options: Options): 
 
   const items = (texts: string[]) => texts.map((text) => make('li', {}, ...withFields(text, options)));
   if (screen.assumed.length > 0) parts.push(drawAssumed(screen.assumed, options));
+  if (screen.similar_job) parts.push(drawSimilarJob(screen.similar_job));
   const notes = make('ul', { id: 'screen-notes' }, ...items(screen.notes));
   if (screen.notes.length > MOST_OPEN_NOTES) parts.push(folded('screen-notes-part', `${screen.notes.length} notes`, notes));
   else if (screen.notes.length > 0) parts.push(make('section', {}, make('h2', {}, 'Notes'), notes));
@@ -114,7 +150,9 @@ export function showScreen(question: string, screen: Screen, options: Options): 
   byId('advice').replaceChildren(...withFields(headline, options));
   byId('reason').replaceChildren(...withFields(reasons.join(' '), options));
   byId('warnings').replaceChildren(...items(screen.warnings));
+  rememberFocus();
   byId('screen').replaceChildren(...parts);
+  restoreFocus();
 }
 
 /** Lists the settings that apply besides the fields or the files, each with a button that removes it. */

@@ -59,8 +59,11 @@ fn closing(rates: &RecordedRates, detail: Detail) -> Document {
     if !detail.is_screen() {
         document.paragraphs([RANGE_METHOD]);
     }
-    document.line("For a job like it:");
-    document.verbatim(format!("  brooks sweep {}\n", flags::for_job_and_agents(&rates.job, &rates.agents)));
+    // A front end offers these flags in its own way.
+    if !detail.is_front_end() {
+        document.line("For a job like it:");
+        document.verbatim(format!("  brooks sweep {}\n", flags::for_job_and_agents(&rates.job, &rates.agents)));
+    }
     document
 }
 

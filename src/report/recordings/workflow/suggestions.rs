@@ -126,14 +126,17 @@ fn columns(base: &WorkflowRow) -> Vec<Column> {
     ]
 }
 
-/// Returns a caption such as "What to try (each simulated alone, starting from -n 4; 6 of 9, -v shows all)".
+/// Returns a caption such as "What to try (each simulated alone, starting from 4 workers; 6 of 9, -v shows all)".
 fn caption(answer: &WorkflowSweep, base_row: usize, shown: &[&Suggestion], total_count: usize) -> String {
     let (first_curve, _) = &answer.curves[0];
     let concurrency_matters = first_curve.len() > 1 && answer.widest > 1;
-    let concurrency = if concurrency_matters {
-        format!(", starting from -n {}", answer.result.rows[base_row].agents)
-    } else {
+    let size = answer.result.rows[base_row].agents;
+    let concurrency = if !concurrency_matters {
         String::new()
+    } else if answer.pool().is_some() {
+        format!(", starting from {}", plural(size, "worker"))
+    } else {
+        format!(", starting from {size} at once")
     };
     let quality =
         if shown.iter().any(|entry| entry.change.affects_quality()) { "; quality is not predicted" } else { "" };

@@ -99,6 +99,12 @@ impl SweepReport<'_> {
         points::points(self.sweep, &answer.findings().focus).to_fragment()
     }
 
+    /// Returns a table with the range of each point's runs, as a part of a page.
+    #[doc(hidden)]
+    pub fn spreads(&self) -> String {
+        points::spreads(self.sweep).to_fragment()
+    }
+
     /// Returns a digest of all runs of all points.
     pub fn digest(&self) -> Digest {
         let mut digest = Digest::default();

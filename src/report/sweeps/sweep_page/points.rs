@@ -13,6 +13,8 @@ use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page::facets::{Layout, value};
 use crate::report::sweeps::sweep_page::words;
 use crate::report::sweeps::sweep_table;
+use crate::report::wording::outcome::between;
+use crate::scaling::Summary;
 
 /// The table lists all points if there are at most this many.
 pub(super) const MOST_ROWS: usize = 1_000;
@@ -104,16 +106,7 @@ pub(super) fn points(sweep: &SweepResult, focus: &Focus) -> Document {
     let (rows, has_all_points) = rows_to_show(sweep);
     let figures = sweep_table::narrow_table(&Curve { label: String::new(), rows: rows.clone() }, sweep.scaled, focus);
 
-    // The team size is among the figures, and the architecture has a column of its own.
-    let mut axes = Vec::new();
-    let mut columns = Vec::new();
-    for (index, path) in sweep.axes.iter().enumerate() {
-        if !is_agents(path) && path != "architecture" {
-            axes.push(index);
-            columns.push(Column::text(path, short(path)));
-        }
-    }
-    columns.push(Column::text("architecture", "architecture"));
+    let (axes, mut columns) = name_columns(sweep);
     columns.extend(
         figures.columns().iter().filter(|column| is_figure(column)).map(|column| with_page_title(sweep, column)),
     );
@@ -127,9 +120,7 @@ pub(super) fn points(sweep: &SweepResult, focus: &Focus) -> Document {
 
     let mut table = Table::new(columns);
     for (row, figure_cells) in rows.iter().zip(figures.rows()) {
-        let values = axes.iter().map(|&index| value(row, index));
-        let mut cells: Vec<Cell> = values.map(Cell::text).collect();
-        cells.push(Cell::text(sweep.architecture(row)));
+        let mut cells = name_cells(sweep, &axes, row);
         for (column, cell) in figures.columns().iter().zip(figure_cells) {
             if is_figure(column) {
                 cells.push(cell.clone());
@@ -143,6 +134,73 @@ pub(super) fn points(sweep: &SweepResult, focus: &Focus) -> Document {
     let mut document = Document::default();
     document.captioned_table(&caption(sweep, has_all_points), table, TableFit::Whole);
     document
+}
+
+/// Builds a short table of the same points, with the range of their runs instead of the interval of their mean.
+pub(super) fn spreads(sweep: &SweepResult) -> Document {
+    let (rows, has_all_points) = rows_to_show(sweep);
+    let (axes, mut columns) = name_columns(sweep);
+    columns.extend([
+        Column::number("agents", "agents"),
+        Column::number("makespan_s", "mean time"),
+        Column::number("time_range", "time of 8 in 10 runs"),
+        Column::number("speedup", sweep_table::speedup_title(&sweep.baseline)),
+        Column::number("cost", "mean cost"),
+        Column::number("cost_range", "cost of 8 in 10 runs"),
+        Column::number("runs", "runs"),
+        Column::number("completed", "completed"),
+        Column::text("digest", "digest"),
+    ]);
+
+    let mut table = Table::new(columns);
+    for &row in &rows {
+        let mut cells = name_cells(sweep, &axes, row);
+        cells.extend([
+            Cell::count(u64::from(row.agents)),
+            sweep_table::mean(row, "makespan_s", number::seconds),
+            range_cell(row.metric("makespan_s"), number::seconds),
+            Cell::speedup(row.speedup.map(|speedup| speedup.estimate)),
+            sweep_table::mean(row, "cost", number::money),
+            range_cell(row.metric("cost"), number::money),
+            Cell::count(row.runs as u64),
+            Cell::count(row.completed as u64),
+            Cell::text(row.digest.to_string()),
+        ]);
+        table.push(cells);
+    }
+    table.retain(|column, cells| !column.key.starts_with("cost") || cells.iter().any(|cell| is_nonzero(&cell.raw)));
+
+    let mut caption = "One run in ten is below each range, and one in ten is above it.".to_owned();
+    if !has_all_points {
+        caption = format!("The {} fastest teams. {caption}", number::count(FASTEST as u64));
+    }
+    let mut document = Document::default();
+    document.captioned_table(&caption, table, TableFit::Whole);
+    document
+}
+
+fn range_cell(runs: Option<&Summary>, show: fn(f64) -> String) -> Cell {
+    Cell::optional(runs, |runs| Cell::number(runs.p90, between(runs.p10, runs.p90, show)))
+}
+
+/// Returns the columns that name a point apart from its team size, and the indices of their axes.
+fn name_columns(sweep: &SweepResult) -> (Vec<usize>, Vec<Column>) {
+    let mut axes = Vec::new();
+    let mut columns = Vec::new();
+    for (index, path) in sweep.axes.iter().enumerate() {
+        if !is_agents(path) && path != "architecture" {
+            axes.push(index);
+            columns.push(Column::text(path, short(path)));
+        }
+    }
+    columns.push(Column::text("architecture", "architecture"));
+    (axes, columns)
+}
+
+fn name_cells(sweep: &SweepResult, axes: &[usize], row: &PointResult) -> Vec<Cell> {
+    let mut cells: Vec<Cell> = axes.iter().map(|&index| Cell::text(value(row, index))).collect();
+    cells.push(Cell::text(sweep.architecture(row)));
+    cells
 }
 
 /// Returns false for the column of completed runs, which [`points`] shows next to the other endings.

@@ -1,0 +1,56 @@
+//! Describes a recording as a job of equal tasks, in the flags of `brooks sweep`.
+
+use crate::prediction::rates::three_digits;
+use crate::report::recordings::rates::flags::{self, JobFlag};
+use crate::scaling::stats::Welford;
+use crate::scenario::{PriceFile, ScenarioFile};
+use crate::trace::pool::{PoolLog, PoolTask};
+use crate::trace::{Trace, TraceStep};
+
+/// Returns the flags of a job like the recorded one. Only a pool and a recording of attempts have such a job.
+pub(crate) fn flags(file: &ScenarioFile) -> Option<Vec<JobFlag>> {
+    match file.rates() {
+        Some(rates) => Some(flags::job_and_agents(&rates.job, &rates.agents)),
+        None => pool_flags(&PoolLog::find(&file.recording()?.traces)?),
+    }
+}
+
+fn pool_flags(log: &PoolLog) -> Option<Vec<JobFlag>> {
+    // Equal tasks cannot describe stages or a pipeline.
+    let ([stage], [_]) = (&log.pool.stages[..], &log.pool.stations[..]) else { return None };
+    let times: Welford = stage.tasks.iter().map(busy_seconds).collect();
+    if times.n() < 2 || times.mean() <= 0.0 {
+        return None;
+    }
+
+    let mut flags = vec![("tasks", times.n().to_string()), ("latency", format!("{}s", three_digits(times.mean())))];
+    if times.sd() > 0.0 {
+        flags.push(("spread", format!("{}%", three_digits(100.0 * times.sd() / times.mean()))));
+    }
+
+    let calls: Vec<&TraceStep> = log.trace().steps.iter().filter(|step| step.is_call()).collect();
+    let input: Option<u64> = calls.iter().map(|call| call.usage.input.map(u64::from)).sum();
+    let output: Option<u64> = calls.iter().map(|call| call.usage.output.map(u64::from)).sum();
+    if let Some((input, output)) = input.zip(output) {
+        flags.extend(priced_model(log.trace(), &calls).map(|model| ("model", model.to_owned())));
+        flags.push(("input-tokens", input.div_ceil(times.n() as u64).to_string()));
+        flags.push(("output-tokens", output.div_ceil(times.n() as u64).to_string()));
+    }
+
+    flags.extend(log.pool.limit.map(|limit| ("rate-limit", limit.per_minute.to_string())));
+    Some(flags)
+}
+
+/// Returns the time for which a task keeps its worker busy, without the waits for a rate limit.
+fn busy_seconds(task: &PoolTask) -> f64 {
+    let served = task.calls.iter().filter(|call| !call.is_refusal);
+    served.map(|call| (call.end - call.start + call.pause).as_secs()).sum()
+}
+
+/// Returns the model of the calls, if they all have the same one and its price is built in.
+fn priced_model<'a>(trace: &'a Trace, calls: &[&'a TraceStep]) -> Option<&'a str> {
+    let model = trace.model_of(calls.first()?)?;
+    let is_only_model = calls.iter().all(|call| trace.model_of(call) == Some(model));
+    let has_price = PriceFile::built_in().models().any(|(name, _)| name == model);
+    (is_only_model && has_price).then_some(model)
+}
