@@ -19,7 +19,7 @@ mod tables;
 mod teams;
 
 /// A prompt, a call and a tool in each format that has no fixture file.
-const CHATS: [(&str, &str); 7] = [
+const CHATS: [(&str, &str); 8] = [
     (
         "gemini-cli",
         r#"{"sessionId":"s","projectHash":"h","messages":[{"id":"u","type":"user","timestamp":"2026-05-28T20:00:00Z"},
@@ -53,6 +53,12 @@ const CHATS: [(&str, &str); 7] = [
 {"type":"message","id":"u","timestamp":"2026-05-28T20:00:01Z","message":{"role":"user","content":"a"}}
 {"type":"message","id":"a","timestamp":"2026-05-28T20:00:09Z","message":{"role":"assistant","model":"m","usage":{"input":9,"output":1},"content":[{"type":"toolCall","id":"t","name":"write","arguments":{"path":"a"}}]}}
 {"type":"message","id":"r","timestamp":"2026-05-28T20:00:12Z","message":{"role":"toolResult","toolCallId":"t"}}"#,
+    ),
+    (
+        "recorder",
+        r#"{"recorder":1,"start":1780000000,"duration_s":1,"task":"item-1","status":429,"model":"m","thread":1,"limit_requests":9}
+{"recorder":1,"start":1780000002,"duration_s":1,"task":"item-1","status":200,"model":"m","input_tokens":9,"output_tokens":1,"thread":1}
+{"recorder":1,"start":1780000003,"duration_s":2,"task":"item-2","status":200,"model":"m","thread":2,"after":["item-1"]}"#,
     ),
     (
         "swe-agent",

@@ -7,6 +7,7 @@ use std::path::Path;
 use crate::plan;
 use crate::problem::Problems;
 use crate::scenario::library::find_scenario;
+use crate::table::inner_extension;
 use crate::trace::read::{Evidence, Source};
 
 /// The kind of an input, judged from its name and a look at its file.
@@ -46,7 +47,7 @@ impl InputKind {
     fn is_recording_after(self, problems: &Problems) -> bool {
         match self {
             InputKind::PlanOrRecording => true,
-            InputKind::Unknown => plan::is_log(problems),
+            InputKind::Unknown => plan::is_log(problems) || is_text_log(problems),
             InputKind::Scenario | InputKind::Plan | InputKind::Recording => false,
         }
     }
@@ -60,6 +61,17 @@ impl InputKind {
             Err(problems) if self.is_recording_after(&problems) => Ok(None),
             opened => opened.map(Some),
         }
+    }
+}
+
+/// Returns true if a file that failed as a scenario is named like the output of a logger. A `.txt` file may also be a
+/// scenario with mistakes, so it counts only if it is not a map of keys.
+fn is_text_log(problems: &Problems) -> bool {
+    let Some(first) = problems.list().first() else { return false };
+    match inner_extension(&first.file).as_str() {
+        "log" | "out" => first.code != "missing-file",
+        "txt" => first.code == "syntax" || (first.code == "wrong-type" && first.path.is_empty()),
+        _ => false,
     }
 }
 

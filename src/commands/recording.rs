@@ -77,8 +77,8 @@ impl RecordingAnswer {
     }
 }
 
-/// Sorts recorded runs into *questions*, which are groups of runs that get one answer each. Every session is a question
-/// of its own, and all requests of a workflow together form one.
+/// Sorts recorded runs into *questions*, which are groups of runs that get one answer each. Every session, and every
+/// file of `brooks record`, is a question of its own, and all requests of a workflow together form one.
 #[derive(Default)]
 pub(crate) struct Questions {
     sessions: Vec<Session>,
@@ -106,7 +106,7 @@ impl Questions {
     pub(crate) fn add(&mut self, trace: Trace) {
         self.runs += 1;
         let kind = RunKind::of(&trace);
-        if kind == RunKind::Request {
+        if kind == RunKind::Request && !trace.header.is_from_recorder() {
             return self.workflow.add(trace);
         }
 
@@ -114,7 +114,7 @@ impl Questions {
         let mut runs = RunPicker::default();
         runs.add(trace);
         let question = Question { number: self.runs, name, runs };
-        self.sessions.push(Session { question, has_calls: kind == RunKind::Session });
+        self.sessions.push(Session { question, has_calls: kind != RunKind::WithoutCalls });
     }
 
     /// Returns the runs of the only session, or else those of the workflow.

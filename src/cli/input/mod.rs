@@ -38,7 +38,7 @@ pub(super) use crate::commands::InputKind;
 use crate::commands::{DefaultTeams, EqualTasks, Job};
 use crate::plan::{ONLY_FOR_PLANS, ReadOptions, has_no_plan_format};
 use crate::prediction::what_if::SavedScenario;
-use crate::problem::Problems;
+use crate::problem::{Problem, Problems};
 use crate::scenario::ScenarioFile;
 use crate::trace::read::draft_for_measured_rows;
 
@@ -328,7 +328,9 @@ fn with_suggested_columns(name: &str, kind: InputKind, problems: Problems) -> Pr
         return problems;
     }
     let Some(draft) = draft_for_measured_rows(&traces::Disk::default(), name) else { return problems };
-    problems.with_details(format!("if the rows are model calls, describe them with --columns\n{draft}"))
+    let message = "this is neither a plan nor a log in a known format".to_owned();
+    let problem = Problem { line: 0, message, ..problems.list()[0].clone() };
+    Problems::one(problem).with_details(format!("if the rows are model calls, describe them with --columns\n{draft}"))
 }
 
 /// Returns true for a file that is neither a plan nor a recording in a known format, but may be a table of model calls.

@@ -71,7 +71,7 @@ impl RunWords<'_> {
                 let [before, now] = self.run.failed.map(|failed| number::count(failed as u64));
                 format!("{now} of {} failed instead of {before}", plural(self.run.tasks[1], unit))
             }
-            RunFigure::Calls if self.lacks_ids() => format!("the run makes {now} calls instead of {before}"),
+            RunFigure::Calls if self.run.counts_all_calls => format!("the run makes {now} calls instead of {before}"),
             RunFigure::Calls => {
                 let [before, now] = metric.values.map(number::plain);
                 let noun = if now == "1" { "call" } else { "calls" };
@@ -193,7 +193,7 @@ impl RunWords<'_> {
     pub(super) fn label(&self, figure: RunFigure) -> String {
         match figure {
             RunFigure::Completed => format!("successful {}s", self.unit()),
-            RunFigure::Calls if self.lacks_ids() => "calls".to_owned(),
+            RunFigure::Calls if self.run.counts_all_calls => "calls".to_owned(),
             RunFigure::Concurrency => "mean concurrency".to_owned(),
             RunFigure::Time => format!("run time per {}", self.unit()),
             RunFigure::CallTime => "time of a call".to_owned(),
@@ -204,7 +204,7 @@ impl RunWords<'_> {
     pub(super) fn value(&self, figure: RunFigure, value: f64) -> String {
         match figure {
             RunFigure::Completed => number::percent_of(value),
-            RunFigure::Calls if self.lacks_ids() => number::count(value as u64),
+            RunFigure::Calls if self.run.counts_all_calls => number::count(value as u64),
             RunFigure::Calls => number::significant(value),
             RunFigure::Concurrency => number::fixed(value, 1),
             // Two digits could hide a change beyond the tolerance.

@@ -13,7 +13,7 @@ use crate::report::render::number;
 use crate::report::render::shell::shell_word;
 use crate::report::wording::ledger::{self, counted};
 use crate::trace::ledger::{EstimatedOutput, ReadSummary, TableColumns};
-use crate::trace::read::ESTIMATED_OUTPUT;
+use crate::trace::read::{ESTIMATED_OUTPUT, RECORDER_HINT};
 
 const TIME_ZONE_ASSUMED: &str = "time-zone-assumed";
 const UNIT_ASSUMED: &str = "unit-assumed";
@@ -64,8 +64,21 @@ impl ReadingBlock<'_> {
         if !sentences.is_empty() {
             lines.push(sentences.join(" "));
         }
-        lines.extend(self.possible_misreadings());
+        let misreadings = self.possible_misreadings();
+        let is_doubtful = !misreadings.is_empty() || self.has_doubts();
+        lines.extend(misreadings);
+        if is_doubtful && !tables.is_empty() {
+            lines.push(RECORDER_HINT.to_owned());
+        }
         lines.join("\n  ")
+    }
+
+    /// Returns true if the importer has warned of its own reading, or could not tell the unit or the tasks.
+    fn has_doubts(&self) -> bool {
+        let is_unknown = self.summary.has_doubted_pool || self.summary.ledger.lacks_requests();
+        is_unknown
+            || self.has_note(UNIT_ASSUMED)
+            || self.notes.iter().any(|note| note.is_warning() && note.key() == Some("--columns"))
     }
 
     /// Returns a line for each sign that the table has a column of errors or of requests that was not recognised.

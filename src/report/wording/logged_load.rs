@@ -61,6 +61,11 @@ pub(crate) fn suggested_limit(refusals: usize, limit: FittedLimit) -> String {
     format!("{} refusals suggest {}; {REMOVES_LIMIT}.", number::count(refusals as u64), describe_limit(limit))
 }
 
+/// Says what the limits in a provider's responses come to, and how to do without them.
+pub(crate) fn stated_limit(limit: FittedLimit) -> String {
+    format!("For calls like these, your provider's responses state {}; {REMOVES_LIMIT}.", describe_limit(limit))
+}
+
 /// Says what the time of a team beyond the log assumes.
 pub(crate) fn assumption(team: &LoggedTeam) -> Option<String> {
     let noun = team.log.noun();

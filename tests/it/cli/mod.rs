@@ -42,6 +42,7 @@ mod pasted_settings;
 mod precedence;
 mod recorded;
 mod recorded_workloads;
+mod recorder_files;
 mod releases;
 mod report;
 mod schedules;

@@ -1,5 +1,9 @@
 //! Hints that tell the user which line of code would complete a recording.
 
+/// What to do instead of describing a log that brooks cannot read, or may have misread.
+#[doc(hidden)]
+pub const RECORDER: &str = "A Python or Node program needs no log of its own: brooks record -- python job.py";
+
 /// How to record model calls.
 pub(super) const MODEL_CALLS: &str = "spans of the model's client: for OpenAI's, `pip install openinference-instrumentation-openai` \
     and add `OpenAIInstrumentor().instrument()`, as examples/recorder.py does";

@@ -66,6 +66,7 @@ pub(crate) use leads::{LARGEST_SEARCHED, Leads, is_led};
 #[doc(hidden)]
 pub use logged_load::{LoggedLoad, LoggedTeam};
 pub(crate) use mentions::Mentions;
+pub(crate) use price_file::Maker;
 pub use price_file::{PriceFile, PriceMatch};
 pub(crate) use profile_chain::is_learned_profile;
 #[doc(hidden)]

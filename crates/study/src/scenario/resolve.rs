@@ -379,17 +379,20 @@ impl Parts {
             servers::check_of_profiles(&rules, &scenario, source)?;
         }
         if !self.has_stated_limits {
-            rules.provider.limits = self.fitted_limits(size);
+            rules.provider.limits = match self.pool() {
+                Some(pool) => fitted_limits::of_pool(pool, &mut rules.provider.counting),
+                None => self.limits_of_profiles(size),
+            };
         }
         // A setting that cannot act must not change the identity of a baseline.
         rules.provider.obeys_retry_after &= rules.provider.refuses_calls();
         Ok(scenario.with_rules(rules))
     }
 
-    /// Returns the rate limit of a pool's log, or those that the profiles of a team of this size bring.
-    fn fitted_limits(&self, size: u32) -> Vec<RateLimit> {
-        if let Some(workflow) = self.workflow() {
-            return Vec::from_iter(workflow.pool().and_then(|pool| Some(fitted_limits::rate_limit(pool.limit?, None))));
+    /// Returns the rate limits that the profiles of a team of this size bring. A workflow does not use them.
+    fn limits_of_profiles(&self, size: u32) -> Vec<RateLimit> {
+        if self.workflow().is_some() {
+            return Vec::new();
         }
         let of_team =
             self.team.profiles(size).map(|resolved| (resolved.profile.name.as_str(), resolved.log.rate_limit));

@@ -9,7 +9,7 @@ use crate::report::render::number;
 use crate::report::render::shell::shell_word;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::wording::ledger::counted;
-use crate::report::wording::logged_load::{describe_server, suggested_limit};
+use crate::report::wording::logged_load::{describe_server, stated_limit, suggested_limit};
 use crate::team::Prices;
 
 /// The suggested sweep has as many tasks as the log has answered calls, but few enough to finish in seconds.
@@ -26,7 +26,13 @@ impl CallReport<'_> {
     fn headline(&self) -> Vec<String> {
         let mut lines = self.describe_attempts();
         if let Some(pool) = self.profile.pool {
-            lines.extend(self.profile.log.rate_limit.map(|limit| suggested_limit(pool.refusals, limit)));
+            if let Some(limit) = self.profile.log.rate_limit {
+                lines.push(if pool.has_stated_limit {
+                    stated_limit(limit)
+                } else {
+                    suggested_limit(pool.refusals, limit)
+                });
+            }
             let check =
                 pool.simulated_seconds.map(|seconds| format!("; the profile gives {}", number::seconds(seconds)));
             let time = number::seconds(pool.recorded_seconds);

@@ -61,6 +61,7 @@ pub(super) struct ReplayedRun {
     pub(super) is_simulated: bool,
     /// True for a flat table of calls, in which only the times hint at what depends on what.
     pub(super) is_table: bool,
+    pub(super) is_from_recorder: bool,
     /// True for a simulated workflow, whose `agents` are roles or requests.
     pub(super) has_workflow_lanes: bool,
     /// Why the run ended, in the words of the recording.

@@ -211,7 +211,8 @@ impl ReplayScreen<'_> {
 
     fn add_workflow(&self, document: &mut Document) {
         // The graph of one request in a table is largely a guess, while its lanes show what happened.
-        let is_left_to_lanes = self.detail.is_screen() && self.only_run().is_some_and(|run| run.is_table);
+        let is_left_to_lanes =
+            self.detail.is_screen() && self.only_run().is_some_and(|run| run.is_table || run.is_from_recorder);
         if self.ledger.lacks_requests() {
             document.lines(ledger::WITHOUT_REQUESTS);
         } else if !self.draws_graph() && !is_left_to_lanes {
@@ -345,7 +346,7 @@ impl ReplayScreen<'_> {
 fn describe_run(run: &ReplayedRun, time_and_cost: &str) -> String {
     let subject = if run.has_workflow_lanes {
         "The run".to_owned()
-    } else if run.workflow.is_some() && run.is_table {
+    } else if run.workflow.is_some() && (run.is_table || run.is_from_recorder) {
         "The job".to_owned()
     } else if run.workflow.is_some() {
         "The request".to_owned()

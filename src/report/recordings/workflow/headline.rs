@@ -94,6 +94,7 @@ impl WorkflowWording<'_> {
         if let Some(second_answer) = other_reading::sentence(answer) {
             advice.insert(advice.len().min(1), second_answer);
         }
+        advice.extend(pool::offer_parallel_calls(answer));
         advice.extend(pool::describe_hidden_limit(answer));
         advice.extend(beyond_log);
 
@@ -300,7 +301,9 @@ impl WorkflowWording<'_> {
 
         let size = pool::size(self.answer, concurrency);
         let is_under_load = self.answer.rows[row].rate.is_some();
-        if self.is_chain() && !is_under_load {
+        if let Some(explanation) = pool::explain_sequence(self.answer) {
+            explanation.to_owned()
+        } else if self.is_chain() && !is_under_load {
             let is_order_in_doubt = self.answer.rows.iter().any(|row| row.doubt.is_some());
             if self.answer.other_reading.is_some() || is_order_in_doubt {
                 "Concurrency does not help if each step waits for the one before".to_owned()

@@ -146,7 +146,7 @@ impl WorkflowReport {
         let answer = &self.answer;
         let mut lines = Vec::new();
         lines.extend(notes::describe_recording(answer));
-        lines.extend(pool::describe_refusals(answer));
+        lines.extend(pool::describe_limits(answer));
         lines.extend(answer.ledger.as_ref().and_then(|rows| ledger::line(rows, Detail::MARKDOWN)));
         lines.extend(notes::basis(answer).into_lines());
         lines.extend(notes::list_roles(answer));
@@ -243,7 +243,7 @@ impl WorkflowReport {
         let headline = self.wording().parts();
         let mut job_lines = headline.current_state;
         job_lines.extend(notes::describe_recording(answer).or_else(|| notes::describe_job(answer)));
-        job_lines.extend(pool::describe_refusals(answer));
+        job_lines.extend(pool::describe_limits(answer));
         if answer.states_limits && answer.recorded.is_some() {
             job_lines.extend(rate_limit_line(sweep.summary()));
         }

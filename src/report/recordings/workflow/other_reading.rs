@@ -6,10 +6,13 @@ use crate::prediction::what_if::{OtherReading, WorkflowSweep};
 use crate::problem::plural;
 use crate::report::render::number;
 use crate::report::wording::ledger::counted;
-use crate::trace::pool::{PoolDoubt, PoolForm};
+use crate::trace::pool::{PoolDoubt, PoolForm, TaskOrder};
 
 /// Returns "If the 40 tasks are independent", for a pool whose times are no evidence of that.
 pub(super) fn condition(answer: &WorkflowSweep) -> Option<String> {
+    if answer.pool()?.order() == Some(TaskOrder::MayArrive) {
+        return Some("If all tasks are ready at the start".to_owned());
+    }
     let pool = answer.pool().filter(|pool| pool.is_assumed && (pool.workers == 1 || pool.form == PoolForm::Batches))?;
     if has_other_items(answer) {
         return Some("If the tasks are independent".to_owned());

@@ -4,12 +4,12 @@
 use serde_json::{Value, json};
 
 use crate::prediction::what_if::WorkflowSweep;
-use crate::problem::plural;
+use crate::problem::{one_line, plural};
 use crate::report::listed;
 use crate::report::render::number;
 use crate::report::wording::ledger::counted;
 use crate::report::wording::logged_load::{BEYOND_THE_LOG, describe_limit, suggested_limit};
-use crate::trace::pool::{FittedLimit, PoolForm, WorkerPool};
+use crate::trace::pool::{FittedLimit, PoolForm, TaskOrder, WorkerPool};
 
 /// Names a size: `8 workers`, or `a concurrency of 8`.
 pub(super) fn size(answer: &WorkflowSweep, size: u32) -> String {
@@ -32,6 +32,9 @@ pub(in crate::report) fn describe_job(pool: &WorkerPool) -> String {
 
 /// Says how the workers share the tasks, unless they simply take the next one.
 pub(in crate::report) fn describe_form(pool: &WorkerPool) -> Option<String> {
+    if let Some(TaskOrder::Serialised { threads }) = pool.order() {
+        return Some(format!("{threads} threads took turns, and their calls never overlapped."));
+    }
     Some(match pool.form {
         PoolForm::ItemQueue => return None,
         PoolForm::Batches => {
@@ -63,8 +66,50 @@ pub(super) fn describe_recording(answer: &WorkflowSweep) -> Option<String> {
     Some(sentences.join(" "))
 }
 
+/// Says why more workers cannot help a recorded program whose calls ran one at a time.
+pub(super) fn explain_sequence(answer: &WorkflowSweep) -> Option<&'static str> {
+    match answer.pool()?.order()? {
+        TaskOrder::Serialised { .. } => {
+            Some("More workers do not help, because something in the program, such as a lock, serialises the calls")
+        }
+        TaskOrder::Chain => Some("More workers do not help, because each call needs the reply before it"),
+        TaskOrder::Free | TaskOrder::MayArrive => None,
+    }
+}
+
+/// Says how to predict a program whose threads no longer wait for each other.
+pub(super) fn offer_parallel_calls(answer: &WorkflowSweep) -> Option<String> {
+    matches!(answer.pool()?.order()?, TaskOrder::Serialised { .. })
+        .then(|| "To predict the program with calls that can overlap, add --columns as=pool.".to_owned())
+}
+
+/// Returns the sentences on the limits that the provider stated, and on the refusals in the log.
+pub(super) fn describe_limits(answer: &WorkflowSweep) -> Vec<String> {
+    describe_stated_limits(answer).into_iter().chain(describe_refusals(answer)).collect()
+}
+
+fn describe_stated_limits(answer: &WorkflowSweep) -> Option<String> {
+    let limits = answer.pool()?.stated_limits();
+    if limits.is_empty() {
+        return None;
+    }
+
+    let mut models = Vec::new();
+    for of_model in limits.chunk_by(|one, next| one.model == next.model) {
+        let amounts: Vec<String> =
+            of_model.iter().map(|limit| plural(number::count(limit.per_minute), limit.unit.noun())).collect();
+        models.push(format!("{} a minute for {}", listed(&amounts), one_line(&of_model[0].model)));
+    }
+    let ending = if answer.states_limits {
+        "Your rate_limits replace that."
+    } else {
+        "The times include that; --rate-limit replaces it."
+    };
+    Some(format!("By its responses, your provider allows {}. {ending}", models.join("; ")))
+}
+
 /// Says what became of the refusals in the log.
-pub(super) fn describe_refusals(answer: &WorkflowSweep) -> Option<String> {
+fn describe_refusals(answer: &WorkflowSweep) -> Option<String> {
     let pool = answer.pool().filter(|pool| pool.refusals > 0)?;
     let refusals = counted(pool.refusals, "refusal");
     if let Some(cap) = pool.cap {
@@ -75,8 +120,14 @@ pub(super) fn describe_refusals(answer: &WorkflowSweep) -> Option<String> {
     Some(match pool.limit {
         Some(limit) if !answer.states_limits => suggested_limit(pool.refusals, limit),
         Some(limit) => format!("{refusals} suggest {}; your rate_limits replace it.", describe_limit(limit)),
+        None if pool.has_met_stated_limit() && !answer.states_limits => {
+            format!("The run reached that limit, so waiting for it replaces the {refusals}.")
+        }
         None if answer.workflow.recording()?.omits_refusals => {
             format!("Your rate_limits replace the log's {refusals}.")
+        }
+        None if !pool.stated_limits().is_empty() => {
+            format!("The run stayed below that limit, so every size repeats its {refusals}.")
         }
         None => format!("The log has {refusals}, but no evidence of a rate limit, so every size repeats them."),
     })
@@ -84,7 +135,7 @@ pub(super) fn describe_refusals(answer: &WorkflowSweep) -> Option<String> {
 
 /// Returns true for a pool that is simulated without any rate limit, because its log shows none.
 pub(super) fn assumes_no_limit(answer: &WorkflowSweep) -> bool {
-    answer.pool().is_some_and(|pool| pool.limit.is_none()) && !answer.states_limits
+    answer.pool().is_some_and(|pool| pool.limit.is_none() && pool.stated_limits().is_empty()) && !answer.states_limits
 }
 
 /// Says what the advice assumes, if it is for more workers than the log had.
@@ -115,6 +166,14 @@ pub(super) fn describe_hidden_limit(answer: &WorkflowSweep) -> Option<String> {
 
 pub(super) fn to_json(answer: &WorkflowSweep) -> Value {
     let Some(pool) = answer.pool() else { return Value::Null };
+    let stated_limits = pool.stated_limits().iter();
+    let stated_limits: Vec<Value> = stated_limits
+        .map(|limit| json!({ "model": limit.model, "unit": limit.unit, "per_minute": limit.per_minute }))
+        .collect();
+    let serial_threads = match pool.order() {
+        Some(TaskOrder::Serialised { threads }) => Some(threads),
+        _ => None,
+    };
     json!({
         "workers": pool.workers,
         "failed_tasks": pool.failed_tasks,
@@ -122,5 +181,7 @@ pub(super) fn to_json(answer: &WorkflowSweep) -> Value {
         "rate_limit": pool.limit.map(|limit| json!({ "requests_per_minute": limit.per_minute, "burst": limit.burst })),
         "form": pool.form,
         "concurrency_cap": pool.cap,
+        "stated_limits": stated_limits,
+        "serial_threads": serial_threads,
     })
 }

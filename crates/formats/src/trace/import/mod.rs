@@ -26,6 +26,7 @@ mod order;
 mod otlp;
 mod pi;
 mod prune;
+mod recorder;
 mod repeats;
 mod reported_usage;
 mod session;
@@ -54,6 +55,7 @@ pub(crate) const SPAN_FORMATS: [&str; 2] = ["observations", "otlp"];
 
 /// All importers, by number of users, largest first. Detection takes the first match.
 pub static IMPORTERS: &[&Importer] = &[
+    &recorder::ROW,
     &claude_code::ROW,
     &otlp::ROW,
     &observations::ROW,

@@ -69,6 +69,8 @@ pub struct ReadSummary {
     /// The calls in the tables of applications that have no error, by whether they have tokens.
     pub calls_with_tokens: usize,
     pub calls_without_tokens: usize,
+    /// True if the calls of a table fit a pool, but may also depend on each other.
+    pub has_doubted_pool: bool,
     /// The durations from which `finish` takes the median.
     durations: Vec<Time>,
 }
@@ -77,6 +79,7 @@ impl ReadSummary {
     pub(in crate::trace) fn add(&mut self, trace: &Trace) {
         self.ledger.add(trace, None);
         self.add_estimates(trace);
+        self.has_doubted_pool |= trace.header.has_doubted_pool();
 
         if trace.header.is_application() {
             for call in trace.steps.iter().filter(|step| step.is_call() && step.more().error.is_none()) {
@@ -125,10 +128,6 @@ impl ReadSummary {
         swaps_stamps: bool,
     ) {
         let [table] = &mut self.tables[..] else { return };
-        self.ledger.pool_slots = Some(slots);
-        self.ledger.runs = 1;
-        self.ledger.requests = 0;
-        self.ledger.ungrouped_calls = 0;
         table.lacks_request_ids = false;
         table.unused.retain(|name| ![items, workers].contains(&Some(name.as_str())));
 
@@ -144,6 +143,15 @@ impl ReadSummary {
             });
         }
         table.mapping = parts.join(",");
+        self.ledger.runs = 1;
+        self.count_as_pool(slots);
+    }
+
+    /// Describes the runs as jobs instead of requests, and a single run as a pool.
+    pub(in crate::trace) fn count_as_pool(&mut self, slots: usize) {
+        self.ledger.pool_slots = (self.ledger.runs == 1).then_some(slots);
+        self.ledger.requests = 0;
+        self.ledger.ungrouped_calls = 0;
     }
 
     /// Completes the summary. `unlisted` are the removed rows that no run lists.

@@ -97,13 +97,11 @@ impl CallTable {
     /// Returns the usual slack, and also a second if exact durations come with stamps in whole seconds.
     fn possible_slacks(&self) -> Vec<Time> {
         let spans: Vec<TaskSpan> = self.calls.iter().map(PoolCall::span).collect();
-        let answers: Vec<TaskSpan> = self.calls.iter().filter(|call| !call.has_failed).map(PoolCall::span).collect();
-        let typical_call = median_duration(&answers);
-        let mut slacks = vec![SLOT_SLACK.min(Time::from_us(typical_call.as_us() / SLACK_DIVISOR))];
+        let mut slacks = vec![usual_slack(&self.calls)];
 
         let has_whole_starts = spans.iter().all(|span| span.start.as_us().is_multiple_of(SECOND.as_us()));
         let has_whole_ends = spans.iter().all(|span| span.end.as_us().is_multiple_of(SECOND.as_us()));
-        if has_whole_starts != has_whole_ends && typical_call > SECOND + SECOND {
+        if has_whole_starts != has_whole_ends && typical_call(&self.calls) > SECOND + SECOND {
             slacks.push(SECOND);
         }
         slacks
@@ -145,7 +143,8 @@ impl CallTable {
         let (fit, tasks) = best?;
         let doubt = if self.is_forced { None } else { self.find_doubt(&columns, &fit, &tasks) };
         let is_assumed = !self.is_forced && (fit.slots == 1 || fit.form == PoolForm::Batches || !fit.is_steady);
-        let shape = PoolShape { form: fit.form, slack_us: slack.as_us(), barriers: fit.barriers.clone(), is_assumed };
+        let barriers = fit.barriers.clone();
+        let shape = PoolShape { form: fit.form, slack_us: slack.as_us(), barriers, is_assumed, recorded: None };
         Some(Decision { items: columns.items, workers, corrected_side: None, shape, doubt, fit })
     }
 
@@ -230,6 +229,16 @@ impl CallTable {
             None
         }
     }
+}
+
+fn typical_call(calls: &[PoolCall]) -> Time {
+    let answers: Vec<TaskSpan> = calls.iter().filter(|call| !call.has_failed).map(PoolCall::span).collect();
+    median_duration(&answers)
+}
+
+/// Returns the longest overlap within a slot that is put down to the way in which times are logged.
+pub(super) fn usual_slack(calls: &[PoolCall]) -> Time {
+    SLOT_SLACK.min(Time::from_us(typical_call(calls).as_us() / SLACK_DIVISOR))
 }
 
 fn is_same(one: Option<&LabelColumn>, other: &LabelColumn) -> bool {

@@ -92,10 +92,10 @@ impl PoolLog {
         self.joining.is_none()
     }
 
-    /// Returns the trace with an agent for each slot, for pictures. Named workers keep their names.
+    /// Returns the trace with an agent for each slot, for pictures. The workers of a table keep their names.
     pub fn by_slot(&self) -> Trace {
         let mut trace = self.trace().clone();
-        if trace.header.agents.len() > 1 {
+        if trace.header.agents.len() > 1 && self.pool.recorded.is_none() {
             return trace;
         }
 
@@ -117,7 +117,9 @@ impl PoolLog {
     }
 
     pub fn revise_summary(&self, summary: &mut ReadSummary) {
-        if let Some(joining) = &self.joining {
+        if self.pool.recorded.is_some() {
+            summary.count_as_pool(self.pool.workers);
+        } else if let Some(joining) = &self.joining {
             joining.revise_summary(self.pool.workers, summary);
         }
     }

@@ -15,6 +15,9 @@
 //! | the runs are joined into one trace | `joining`, for `log` |
 //! | that trace is divided into stages and slots | `stages` |
 //! | its calls may show a limit of the provider | `limit` |
+//!
+//! A file of `brooks record` states its items and threads, so `recorded` takes the place of `decision`. Such a file also
+//! has `links` between its calls, and `stated_limits`.
 
 mod barriers;
 mod decision;
@@ -22,10 +25,13 @@ mod forms;
 mod joining;
 mod labels;
 mod limit;
+mod links;
 mod log;
 mod prompts;
+mod recorded;
 mod slots;
 mod stages;
+mod stated_limits;
 mod stored;
 mod tasks;
 
@@ -33,9 +39,14 @@ pub(in crate::trace) use decision::{CallTable, Decision};
 pub(in crate::trace) use labels::{LabelColumn, LabelUse, may_hold_labels};
 pub use limit::FittedLimit;
 pub(in crate::trace) use limit::names_refusal;
+pub(in crate::trace) use links::Links;
 pub use log::PoolLog;
+pub(in crate::trace) use recorded::store_recorded_pool;
 pub use stages::{PoolStage, WorkerPool};
-pub(in crate::trace) use stored::{IdPlace, Joining, LabelSource, StampSide, StatedReading, TableIds, TablePool};
-pub use stored::{PoolDoubt, PoolForm};
+pub use stated_limits::{LimitUnit, StatedLimit};
+pub(in crate::trace) use stored::{
+    IdPlace, Joining, LabelSource, RECORDER_FORMAT, StampSide, StatedReading, TableIds, TablePool,
+};
+pub use stored::{PoolDoubt, PoolForm, RecordedFacts, TaskOrder};
 pub(in crate::trace) use tasks::{FEWEST_TASKS, is_independent_call};
 pub use tasks::{PoolCall, PoolTask, is_refusal};

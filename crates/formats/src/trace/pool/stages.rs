@@ -5,8 +5,10 @@ use std::collections::BTreeMap;
 use super::barriers::unbroken_stretches;
 use super::forms;
 use super::limit::{self, FittedLimit};
+use super::links::{self, Links};
 use super::slots::{SLOT_SLACK, Slots, TaskSpan};
-use super::stored::{PoolForm, PoolShape};
+use super::stated_limits::StatedLimit;
+use super::stored::{PoolForm, PoolShape, RecordedFacts, TaskOrder};
 use super::tasks::{FEWEST_TASKS, LabelledCalls, PoolCall, PoolTask, is_independent_call, spans_of, stations};
 use crate::engine::Time;
 use crate::scaling::stats::mean;
@@ -36,6 +38,9 @@ pub struct WorkerPool {
     pub hidden_limit: Option<FittedLimit>,
     /// The time from the first start to the last end.
     pub duration: Time,
+    /// Set for a file of `brooks record`.
+    pub recorded: Option<RecordedFacts>,
+    pub(in crate::trace) links: Links,
 }
 
 /// The tasks of independent items, in the order of their starts. A stage with one task is serial.
@@ -80,6 +85,8 @@ impl WorkerPool {
             hidden_limit: None,
             duration: stages.iter().flat_map(PoolStage::calls).map(|call| call.end).max()?,
             stages,
+            links: if shape.recorded.is_some() { links::find(trace, slack) } else { Links::new() },
+            recorded: shape.recorded,
         };
         pool.fit_limits(trace, main, has_current_rules);
         Some(pool)
@@ -87,6 +94,9 @@ impl WorkerPool {
 
     /// Looks for a limit of the provider in one stage.
     fn fit_limits(&mut self, trace: &Trace, stage: usize, has_current_rules: bool) {
+        if self.has_met_stated_limit() {
+            return;
+        }
         let stage = &self.stages[stage];
         let admitted = stage.sorted_seconds(|call| (!call.is_refusal).then_some(call.start));
         let refused = stage.sorted_seconds(|call| call.is_refusal.then_some(call.start));
@@ -97,19 +107,36 @@ impl WorkerPool {
 
         let ends = stage.sorted_seconds(|call| (!call.is_refusal).then_some(call.end));
         self.cap = limit::find_cap(&admitted, &ends, &refused).filter(|&cap| cap < self.workers);
+        // The recorder sees the retries of a client too.
+        let may_hide_retries = self.recorded.is_none() && self.refusals == 0;
         if self.cap.is_some() {
             self.limit = None;
         } else if self.limit.is_some() {
             self.limit = FittedLimit::between_refusals(&admitted, &refused).or(self.limit);
-        } else if self.refusals == 0 && self.workers > 1 && stage.slows_down(trace, self.workers) {
+        } else if may_hide_retries && self.workers > 1 && stage.slows_down(trace, self.workers) {
             let seconds = TaskSpan::around(&spans_of(&stage.tasks)).duration().as_secs();
             self.hidden_limit = Some(FittedLimit::at_logged_rate(admitted.len(), seconds, self.workers));
         }
     }
 
-    /// Returns true if a fitted rate or cap takes the place of the logged refusals.
+    /// Returns the limits that the provider stated in its responses.
+    pub fn stated_limits(&self) -> &[StatedLimit] {
+        self.recorded.as_ref().map_or(&[], |recorded| &recorded.limits)
+    }
+
+    /// Returns true if the run was refused because it used up a limit that the provider stated.
+    pub fn has_met_stated_limit(&self) -> bool {
+        self.refusals > 0 && self.stated_limits().iter().any(StatedLimit::is_reached)
+    }
+
+    /// Returns what the tasks wait for, if the recorder has seen that.
+    pub fn order(&self) -> Option<TaskOrder> {
+        self.recorded.as_ref().map(|recorded| recorded.order)
+    }
+
+    /// Returns true if a stated limit, a fitted rate or a cap takes the place of the logged refusals.
     pub fn explains_refusals(&self) -> bool {
-        self.limit.is_some() || self.cap.is_some()
+        self.limit.is_some() || self.cap.is_some() || self.has_met_stated_limit()
     }
 
     /// Returns the stages without the refusals and the pauses after them, which a simulated limit replaces.
@@ -230,7 +257,8 @@ fn former_shape(tasks: &[PoolTask], item_count: usize) -> Option<PoolShape> {
         return None;
     }
     let fit = forms::as_busy_queue(&spans_of(tasks), SLOT_SLACK)?;
-    Some(PoolShape { form: fit.form, slack_us: SLOT_SLACK.as_us(), barriers: fit.barriers, is_assumed: false })
+    let slack_us = SLOT_SLACK.as_us();
+    Some(PoolShape { form: fit.form, slack_us, barriers: fit.barriers, is_assumed: false, recorded: None })
 }
 
 fn split(tasks: Vec<PoolTask>, barriers: &[usize]) -> Vec<PoolStage> {

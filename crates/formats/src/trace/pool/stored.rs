@@ -3,9 +3,13 @@
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use super::stated_limits::StatedLimit;
 use crate::engine::Time;
 use crate::table::timestamp;
 use crate::trace::model::Header;
+
+/// The format of the runs that `brooks record` has written.
+pub(in crate::trace) const RECORDER_FORMAT: &str = "recorder";
 
 /// Header key of the [`TablePool`], in the first run of a table.
 const TABLE_POOL: &str = "x.table_pool";
@@ -98,6 +102,38 @@ pub(in crate::trace) struct PoolShape {
     pub(super) barriers: Vec<usize>,
     /// True if dependent tasks would have left the same times, and the user has not settled that.
     pub(super) is_assumed: bool,
+    /// Set for a file of `brooks record`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) recorded: Option<RecordedFacts>,
+}
+
+/// What a recording shows beyond the times of its calls.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[doc(hidden)]
+pub struct RecordedFacts {
+    pub order: TaskOrder,
+    pub limits: Vec<StatedLimit>,
+}
+
+/// What, besides a free worker, the tasks of a recorded program wait for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[doc(hidden)]
+pub enum TaskOrder {
+    /// Only for the stage before, and for the replies that they quote.
+    Free,
+    /// Each call needs the one before.
+    Chain,
+    /// Several threads took turns, and their calls never overlapped.
+    Serialised { threads: usize },
+    /// The workers started late and paused unevenly, so the tasks may have arrived over time.
+    MayArrive,
+}
+
+impl TaskOrder {
+    pub fn is_sequential(self) -> bool {
+        matches!(self, TaskOrder::Chain | TaskOrder::Serialised { .. })
+    }
 }
 
 /// A table whose times fit a pool.
@@ -223,11 +259,18 @@ impl Header {
         self.extra.get(TABLE_POOL).is_some_and(|pool| !pool["doubt"].is_null())
     }
 
-    /// Returns true for the first run of a table whose prompts or labels suggest that its calls form chains.
+    /// Returns true for the first run of a table whose prompts, labels or threads suggest that its calls form chains.
     #[doc(hidden)]
     pub fn suggests_chains(&self) -> bool {
-        let doubt = self.extra.get(TABLE_POOL).and_then(|pool| PoolDoubt::deserialize(&pool["doubt"]).ok());
-        matches!(doubt, Some(PoolDoubt::Prompts | PoolDoubt::Chains))
+        let Some(pool) = self.extra.get(TABLE_POOL) else { return false };
+        matches!(PoolDoubt::deserialize(&pool["doubt"]), Ok(PoolDoubt::Prompts | PoolDoubt::Chains))
+            || TaskOrder::deserialize(&pool["shape"]["recorded"]["order"]).is_ok_and(TaskOrder::is_sequential)
+    }
+
+    /// Returns true for a run that `brooks record` has written.
+    #[doc(hidden)]
+    pub fn is_from_recorder(&self) -> bool {
+        self.source.format == RECORDER_FORMAT
     }
 
     pub(in crate::trace) fn set_stated_reading(&mut self, reading: StatedReading) {

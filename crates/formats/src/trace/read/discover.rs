@@ -11,9 +11,11 @@ use std::path::{Path, PathBuf};
 use crate::engine::{SortedMap, SortedSet};
 use crate::problem::{Note, Problems, plural};
 use crate::table::{RowSubject, empty_file, inner_extension};
+use crate::trace::hints;
 use crate::trace::import::{
     self, IMPORTERS, ImportUnit, Importer, Mapping, SPAN_FORMATS, TABLE_FORMAT, WITHOUT_DURATIONS,
 };
+use crate::trace::pool::RECORDER_FORMAT;
 use crate::trace::read::error::{MappingAdvice, ReadError, Refusal};
 use crate::trace::read::evidence::is_hidden;
 use crate::trace::read::file_ends::FileEnds;
@@ -330,7 +332,8 @@ impl Search<'_> {
     /// Returns true if the importer of a format does not apply the mapping. Every format accepts a constant model.
     fn ignores_mapping(&self, format: &str) -> bool {
         let applies_mappings = [TABLE_FORMAT, MAPPED_SPAN_FORMAT].contains(&format);
-        !applies_mappings && !self.mapping.sets_only_model()
+        let applies_reading = format == RECORDER_FORMAT && !self.mapping.describes_log() && !self.mapping.is_team();
+        !applies_mappings && !applies_reading && !self.mapping.sets_only_model()
     }
 
     /// Returns true if the mapping may be meant for a log in a folder. A log of an unknown format must contain a key
@@ -344,6 +347,9 @@ impl Search<'_> {
     /// Returns the format that applies the mapping, or `None` to keep the `detected` format.
     fn mapped_format(&self, detected: Option<&str>) -> Option<&'static str> {
         let Some(detected) = detected else { return Some(TABLE_FORMAT) };
+        if detected == RECORDER_FORMAT && self.mapping.is_team() {
+            return Some(TABLE_FORMAT);
+        }
         // A mapping that names no rows or fields, or only sets the model, suits every format.
         if !self.mapping.describes_log() || self.mapping.sets_only_model() {
             return None;
@@ -406,7 +412,8 @@ impl Search<'_> {
             return refusal;
         }
 
-        let Some(draft) = draft(self.source, name) else { return refusal };
+        // A draft ends with the same hint.
+        let Some(draft) = draft(self.source, name) else { return refusal.with_line(hints::RECORDER) };
         // A mapping cannot turn traces without any numbers into calls.
         if matches!(subject, Some(RowSubject::Traces(_))) && draft.numeric_keys == 0 {
             return refusal;

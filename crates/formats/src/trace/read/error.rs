@@ -72,6 +72,11 @@ impl Refusal {
         Refusal { advice, ..self }
     }
 
+    pub(super) fn with_line(mut self, line: &str) -> Refusal {
+        self.reason.extend(["\n  ", line]);
+        self
+    }
+
     pub(super) fn with_draft(self, draft: String) -> Refusal {
         Refusal { draft: Some(draft), ..self }
     }

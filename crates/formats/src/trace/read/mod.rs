@@ -56,6 +56,9 @@ pub use source::CallerFiles;
 #[doc(hidden)]
 pub use source::{Entry, Memory, Source};
 
+#[doc(hidden)]
+pub use crate::trace::hints::RECORDER as RECORDER_HINT;
+
 use crate::problem::{Note, Problems};
 use crate::trace::ledger::ReadSummary;
 use crate::trace::model::Trace;

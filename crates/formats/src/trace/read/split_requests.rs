@@ -21,7 +21,8 @@ pub(super) struct SplitRequests {
 
 impl SplitRequests {
     pub(super) fn add(&mut self, trace: &Trace) {
-        if !trace.header.is_application() {
+        // The recorder writes each run to a single file.
+        if !trace.header.is_application() || trace.header.is_from_recorder() {
             return;
         }
         let Some(origin) = timestamp::parse(&trace.header.origin) else { return };

@@ -84,7 +84,7 @@ use self::tasks::SlotUse;
 use crate::engine::{Keys, SortedMap, SortedSet, Time};
 use crate::table::timestamp;
 use crate::trace::model::{Trace, TraceStep};
-use crate::trace::pool::{PoolForm, PoolStage, WorkerPool};
+use crate::trace::pool::{Links, PoolForm, PoolStage, WorkerPool};
 
 /// Most steps of a workflow with added items or speakers.
 const MAX_STEPS: usize = 1_000_000;
@@ -202,6 +202,8 @@ pub struct Workflow {
     slot_use: SlotUse,
     /// Steps that the arrangement refers to.
     steps: Vec<WorkflowStep>,
+    /// The dependencies of a recorded pool, which apply besides the arrangement.
+    links: Links,
 }
 
 impl Workflow {
@@ -253,6 +255,7 @@ impl Workflow {
             groups,
             slot_use,
             steps,
+            links: Links::new(),
         })
     }
 
@@ -264,8 +267,7 @@ impl Workflow {
         add_retries_span(&arrangement, &mut steps, &mut spans);
 
         let slot_use = if pool.form.is_per_call() { SlotUse::Answer } else { SlotUse::Branch };
-        Workflow {
-            tasks: tasks::tasks(&arrangement, &steps, slot_use),
+        let mut workflow = Workflow {
             slot_use,
             roles,
             models,
@@ -274,8 +276,18 @@ impl Workflow {
             recorded: pool.duration,
             arrangement,
             steps,
+            // The station of a task follows from its one predecessor.
+            links: if pool.form == PoolForm::Pipeline { Links::new() } else { pool.links.clone() },
             ..Workflow::default()
-        }
+        };
+        workflow.cut_into_tasks();
+        workflow
+    }
+
+    /// Derives the tasks from the arrangement.
+    fn cut_into_tasks(&mut self) {
+        self.tasks = tasks::tasks(&self.arrangement, &self.steps, self.slot_use);
+        worker_pool::add_links(&mut self.tasks, &self.links);
     }
 
     /// Adds the dependencies that the batches or stations of `pool` have with this number of workers.
@@ -283,7 +295,7 @@ impl Workflow {
         match pool.form {
             PoolForm::Batches => {
                 self.arrangement = worker_pool::in_batches(&self.arrangement, workers.max(1), &mut self.steps);
-                self.tasks = tasks::tasks(&self.arrangement, &self.steps, self.slot_use);
+                self.cut_into_tasks();
             }
             PoolForm::Pipeline => worker_pool::queue_at_stations(&mut self.tasks, &pool.stations, workers),
             PoolForm::ItemQueue | PoolForm::CallQueue => {}
@@ -455,7 +467,7 @@ impl Workflow {
             answer.span = replaced.span;
         }
 
-        changed.tasks = tasks::tasks(&changed.arrangement, &changed.steps, self.slot_use);
+        changed.cut_into_tasks();
         Some(changed)
     }
 
@@ -531,7 +543,7 @@ impl Workflow {
         }
         let mut changed = self.clone();
         change(&mut changed.arrangement, &mut changed.steps);
-        changed.tasks = tasks::tasks(&changed.arrangement, &changed.steps, self.slot_use);
+        changed.cut_into_tasks();
         Ok(changed)
     }
 }

@@ -119,10 +119,11 @@ fn detail_fields(details: &BaselineDetails) -> Vec<String> {
 }
 
 fn run_field(run: &RunRecord) -> String {
-    let RunRecord { workers, reading, priced, refusals, tasks } = run;
+    let RunRecord { workers, reading, numbered, priced, refusals, tasks } = run;
+    let numbered = if *numbered { "\"numbered\": true, " } else { "" };
     let tasks = list_field("tasks", tasks.iter().map(|task| json!(task)));
     format!(
-        "\"run\": {{\"workers\": {}, \"reading\": {}, \"priced\": {priced}, \"refusals\": {refusals}, {tasks}}}",
+        "\"run\": {{\"workers\": {}, \"reading\": {}, {numbered}\"priced\": {priced}, \"refusals\": {refusals}, {tasks}}}",
         json!(workers),
         json!(reading)
     )

@@ -231,6 +231,10 @@ pub struct RunPicker {
     session: Option<PickedSession>,
     /// The real runs in rounds.
     real_runs: Vec<PickedSession>,
+    /// The number of the last run in `workflows`, from 1.
+    job_number: usize,
+    /// True if other files of `brooks record` were dropped in favour of that run.
+    has_other_jobs: bool,
     purpose: Purpose,
     keeps_rates: bool,
     /// The rows of the runs that can no longer be picked.
@@ -260,8 +264,7 @@ impl RunPicker {
 
     pub fn add(&mut self, trace: Trace) {
         if self.counts.add(&trace) == RunKind::Request {
-            self.workflows.push(trace);
-            return;
+            return self.add_request(trace);
         }
 
         let work: Time = work_of(&trace).tasks.iter().filter_map(|task| task.recorded).map(|cost| cost.time).sum();
@@ -275,6 +278,25 @@ impl RunPicker {
         let unused = if work > most_work { self.session.replace(session) } else { Some(session) };
         if let Some(unused) = unused {
             self.other_rows.leave_out(&unused.trace);
+        }
+    }
+
+    /// Keeps a request. Each file of `brooks record` is a whole job, so a prediction keeps only the one with most calls.
+    fn add_request(&mut self, mut trace: Trace) {
+        let is_job = self.purpose == Purpose::Prediction && is_recorded_job(&trace);
+        match &mut self.workflows[..] {
+            [kept] if is_job && is_recorded_job(kept) => {
+                if trace.steps.len() > kept.steps.len() {
+                    std::mem::swap(kept, &mut trace);
+                    self.job_number = self.counts.all;
+                }
+                self.other_rows.leave_out(&trace);
+                self.has_other_jobs = true;
+            }
+            _ => {
+                self.job_number = self.counts.all;
+                self.workflows.push(trace);
+            }
         }
     }
 
@@ -379,6 +401,7 @@ impl RunPicker {
             Some(session) if !self.counts.is_application() => {
                 vec![describe_largest(session.number, count, &session.trace)]
             }
+            _ if self.has_other_jobs => vec![describe_largest(self.job_number, count, &self.workflows[0])],
             _ => vec![describe_left_out(self.picked().len(), count)],
         };
         (rows, notes)
@@ -486,6 +509,10 @@ impl RunPicker {
         };
         Problems::one(Problem::new("trace", name, 0, "", message, expected))
     }
+}
+
+fn is_recorded_job(trace: &Trace) -> bool {
+    trace.header.is_from_recorder() && trace.header.begins_decided_pool()
 }
 
 fn describe_left_out(used: usize, count: usize) -> String {

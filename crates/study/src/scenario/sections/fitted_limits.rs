@@ -1,10 +1,13 @@
-//! The rate limits that were fitted to the log of a worker pool. They apply unless the scenario states `rate_limits`.
+//! The rate limits that come with the log of a worker pool: those fitted to its refusals, and those that the provider
+//! stated in its responses. They apply unless the scenario states `rate_limits`.
 //!
 //! The workers of such a log retried until they got through. So its limits hold calls back instead of failing them.
 
+use crate::scenario::price_file::Maker;
 use crate::scenario::syntax::node::Node;
+use crate::team::provider::{CountedTokens, TokenCounting};
 use crate::team::{Allowed, CountedUse, LimitScope, RateLimit, Renewal, WhenLimited};
-use crate::trace::pool::FittedLimit;
+use crate::trace::pool::{FittedLimit, LimitUnit, StatedLimit, WorkerPool};
 
 const KEY: &str = "rate_limits";
 
@@ -33,6 +36,35 @@ pub(in crate::scenario) fn rate_limit(fitted: FittedLimit, profile: Option<Strin
         scope: LimitScope::Team,
         when_limited: WhenLimited::Wait,
     }
+}
+
+/// Returns the limits of a pool: one for each model whose provider stated any, and then the fitted one. Records which
+/// tokens they count in `counting`.
+pub(in crate::scenario) fn of_pool(pool: &WorkerPool, counting: &mut TokenCounting) -> Vec<RateLimit> {
+    let mut limits = Vec::new();
+    for of_model in pool.stated_limits().chunk_by(|one, next| one.model == next.model) {
+        let mut allows = Vec::new();
+        for stated in of_model {
+            let counts = if stated.unit == LimitUnit::Requests {
+                CountedUse::Requests
+            } else {
+                counting.set(limits.len(), allows.len(), counted_tokens(stated));
+                CountedUse::Tokens
+            };
+            let amount = stated.per_minute;
+            allows.push(Allowed { counts, amount, renewal: Renewal::Bucket { burst: amount } });
+        }
+        let model = Some(of_model[0].model.clone());
+        limits.push(RateLimit { model, allows, scope: LimitScope::Team, when_limited: WhenLimited::Wait });
+    }
+    limits.extend(pool.limit.map(|fitted| rate_limit(fitted, None)));
+    limits
+}
+
+fn counted_tokens(limit: &StatedLimit) -> CountedTokens {
+    let input = limit.unit.counts_input();
+    let cached = input && Maker::counting_cached(&limit.model).is_some();
+    CountedTokens { input, cached, output: limit.unit.counts_output(), ..CountedTokens::DEFAULT }
 }
 
 /// Returns the limits that profiles bring. `profiles` are the names of all profiles in use, each with its limit.

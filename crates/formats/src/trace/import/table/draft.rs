@@ -14,6 +14,7 @@ use super::reshape::Selection;
 use crate::engine::Time;
 use crate::problem::{one_line, plural};
 use crate::table::{self, ColumnMap, ImportContext, SourceFile, timestamp};
+use crate::trace::hints;
 use crate::trace::import::mapping::parts::{Condition, FieldPart, Mapping};
 use crate::trace::import::mapping::rows::Row;
 use crate::trace::import::mapping::survey::{self, KeySummary, KeySurvey, Sample};
@@ -171,6 +172,7 @@ impl Draft {
         if self.is_text {
             text.push_str(", keep:line=*WORD* (lines of text, whose numbers are numbers.0 and so on)");
         }
+        text.extend(["\n", hints::RECORDER]);
         text
     }
 

@@ -111,8 +111,11 @@ pub struct RunComparison {
     pub failed: [usize; 2],
     pub refusals: [u64; 2],
     pub workers: [Option<usize>; 2],
-    /// Without ids, each call is a task, and [`RunFigure::Calls`] counts the calls of the whole run.
+    /// Without ids, each call is a task.
     pub has_ids: [bool; 2],
+    /// True if [`RunFigure::Calls`] counts the calls of the whole run, because nothing identifies the inputs: the logs
+    /// have no ids, or the recorder has found another number of tasks.
+    pub counts_all_calls: bool,
     /// True if the replies and their times repeat. A mock has no slow days, so the time is judged too.
     pub is_mock: bool,
     pub cost_basis: CostBasis,
@@ -127,18 +130,22 @@ impl RunComparison {
         }
 
         let pairs = PairedTasks::new(runs);
+        let tasks = runs.map(RunRecord::task_count);
+        let has_ids = runs.map(RunRecord::has_ids);
+        let is_regrouped = before.numbered && now.numbered && are_other_sizes(tasks);
         let mut comparison = RunComparison {
             metrics: Vec::new(),
-            tasks: runs.map(RunRecord::task_count),
+            tasks,
             partners: pairs.partners(),
             failed: runs.map(RunRecord::failed_tasks),
             refusals: runs.map(|run| run.refusals),
             workers: runs.map(|run| run.workers),
-            has_ids: runs.map(RunRecord::has_ids),
+            has_ids,
+            counts_all_calls: has_ids == [false; 2] || is_regrouped,
             is_mock: pairs.is_mock,
             cost_basis: cost_basis(before, now),
         };
-        let judge = Judge { comparison: &comparison, pairs, before, tolerances };
+        let judge = Judge { comparison: &comparison, pairs, runs, tolerances };
         comparison.metrics = RunFigure::ALL.into_iter().filter_map(|figure| judge.compare(figure)).collect();
         Some(comparison)
     }
@@ -182,6 +189,10 @@ impl RunComparison {
     }
 }
 
+fn are_other_sizes([before, now]: [usize; 2]) -> bool {
+    before.max(now) as f64 > (1.0 + MOST_TASK_GROWTH) * before.min(now) as f64
+}
+
 fn cost_basis(before: &RunRecord, now: &RunRecord) -> CostBasis {
     if [before, now].iter().any(|run| !run.priced) || before.sum(|task| task.nanodollars) == 0.0 {
         CostBasis::Tokens
@@ -201,14 +212,14 @@ struct Judge<'a> {
     /// The facts about the runs, still without metrics.
     comparison: &'a RunComparison,
     pairs: PairedTasks<'a>,
-    before: &'a RunRecord,
+    runs: [&'a RunRecord; 2],
     tolerances: &'a Tolerances,
 }
 
 impl Judge<'_> {
     /// Returns `None` for a figure that the baseline lacks, and for tokens without a tolerance.
     fn compare(&self, figure: RunFigure) -> Option<RunMetric> {
-        if figure == RunFigure::Calls && self.comparison.has_ids == [false; 2] {
+        if figure == RunFigure::Calls && self.comparison.counts_all_calls {
             return Some(self.compare_call_counts());
         }
         let tolerance = self.tolerance(figure);
@@ -231,10 +242,10 @@ impl Judge<'_> {
         Some(RunMetric { figure, values, change, interval, tolerance, verdict, doubt: outcome.and_then(Result::err) })
     }
 
-    /// Compares the numbers of calls in logs without ids. Nothing shows their noise, so only a large rise fails.
+    /// Compares the calls of the whole runs. Nothing shows their noise, so only a large rise fails.
     fn compare_call_counts(&self) -> RunMetric {
         let figure = RunFigure::Calls;
-        let values @ [before, now] = self.comparison.tasks.map(|calls| calls as f64);
+        let values @ [before, now] = self.runs.map(|run| run.sum(|task| task.calls));
         let change = now / before - 1.0;
         let tolerance = self.tolerances.user_tolerance(figure.key()).unwrap_or(MOST_TASK_GROWTH);
         let verdict = Some(if change > tolerance { CheckVerdict::Worse } else { CheckVerdict::Equivalent });
@@ -265,7 +276,7 @@ impl Judge<'_> {
             RunFigure::Cost => match cost_basis {
                 CostBasis::Billed => (|task| task.nanodollars, 1.0 / NANODOLLARS_PER_DOLLAR),
                 CostBasis::BaselineCache => {
-                    (|task| task.uncached_nanodollars, paid_share(self.before) / NANODOLLARS_PER_DOLLAR)
+                    (|task| task.uncached_nanodollars, paid_share(self.runs[0]) / NANODOLLARS_PER_DOLLAR)
                 }
                 CostBasis::Tokens => (|task| task.input_tokens.saturating_add(task.output_tokens), 1.0),
             },
@@ -291,8 +302,10 @@ impl Judge<'_> {
         if had_ids != has_ids {
             return Err(RunDoubt::OtherIds);
         }
-        let is_other_size = before.max(now) as f64 > (1.0 + MOST_TASK_GROWTH) * fewer as f64;
-        if is_other_size && matches!(figure, RunFigure::Concurrency | RunFigure::Time) {
+        // If the recorder has grouped the calls differently, no figure per task can be compared.
+        let is_regrouped = has_ids && self.comparison.counts_all_calls;
+        let depends_on_size = is_regrouped || matches!(figure, RunFigure::Concurrency | RunFigure::Time);
+        if depends_on_size && are_other_sizes([before, now]) {
             return Err(RunDoubt::OtherSize);
         }
         let shift = shift.ok_or(RunDoubt::LostTokens)?;

@@ -12,6 +12,10 @@ pub struct RunRecord {
     pub workers: Option<usize>,
     /// Set if the log is a table, whose columns and kind may have been guessed.
     pub reading: Option<TableReading>,
+    /// True if the recorder numbered the tasks. Numbers follow the order of the starts, so they identify no task in
+    /// another run, and are not stored.
+    #[serde(default)]
+    pub(in crate::experiment::baseline) numbered: bool,
     /// False if a call with tokens has no price.
     pub(in crate::experiment::baseline) priced: bool,
     /// All refusals, including those without a task id.
@@ -93,7 +97,7 @@ impl RunRecord {
 
     /// Returns true if the log names the task of any call.
     pub fn has_ids(&self) -> bool {
-        self.tasks.iter().any(|task| task.id.is_some())
+        self.numbered || self.tasks.iter().any(|task| task.id.is_some())
     }
 
     /// Returns the time from the start of the first call to the end of the last.

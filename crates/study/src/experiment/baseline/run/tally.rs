@@ -35,8 +35,14 @@ impl RunRecord {
         tally.share_clock();
 
         let Tally { mut tasks, refusals, has_unpriced_calls, .. } = tally;
+        let numbered = traces.iter().all(|trace| trace.header.is_from_recorder());
+        if numbered {
+            for task in &mut tasks {
+                task.id = None;
+            }
+        }
         tasks.order_by_key(|task| (task.id, task.output_tokens, task.input_tokens));
-        let run = RunRecord { workers: None, reading: None, priced: !has_unpriced_calls, refusals, tasks };
+        let run = RunRecord { workers: None, reading: None, numbered, priced: !has_unpriced_calls, refusals, tasks };
         run.is_valid().then_some(run)
     }
 }

@@ -7,8 +7,8 @@ use crate::experiment::Replications;
 use crate::prediction::calibration::calls::attempts::{Attempt, tokens_of};
 use crate::problem::Note;
 use crate::scaling::stats::mean;
-use crate::scenario::ScenarioFile;
 use crate::scenario::library::Files;
+use crate::scenario::{Maker, ScenarioFile};
 use crate::trace::Trace;
 use crate::trace::pool::{FittedLimit, PoolStage, WorkerPool};
 use crate::workload::MAX_TASKS;
@@ -27,6 +27,8 @@ pub struct ProfiledPool {
     pub workers: usize,
     /// The refusals that the profile's rate limit replaces.
     pub refusals: usize,
+    /// True if that limit stands for those that the provider stated, and is not fitted to the refusals.
+    pub has_stated_limit: bool,
     /// The share of the work that ran alone, rounded to a tenth of a per cent.
     pub serial_share: f64,
     pub recorded_seconds: f64,
@@ -55,11 +57,13 @@ impl PoolAttempts {
     pub(super) fn new(trace: &Trace, pool: &WorkerPool, stages: &[PoolStage]) -> PoolAttempts {
         let mut calls = Vec::new();
         let mut tasks = Vec::new();
+        // If no tasks ran side by side, the serial ones are all there is to learn from.
+        let has_parallel_stage = stages.iter().any(|stage| stage.tasks.len() > 1);
         for stage in stages {
             for task in &stage.tasks {
                 tasks.push(TaskShape {
                     calls: calls.len()..calls.len() + task.calls.len(),
-                    is_serial: stage.tasks.len() == 1,
+                    is_serial: has_parallel_stage && stage.tasks.len() == 1,
                 });
                 calls.extend(task.calls.iter().map(|call| Attempt {
                     start: Some(call.start),
@@ -70,7 +74,9 @@ impl PoolAttempts {
             }
         }
 
+        let limit = pool.limit.or_else(|| stated_limit_on_calls(pool, calls.len()));
         let summary = ProfiledPool {
+            has_stated_limit: pool.limit.is_none() && limit.is_some(),
             workers: pool.workers,
             refusals: trace.steps.len() - calls.len(),
             serial_share: 0.0,
@@ -78,7 +84,7 @@ impl PoolAttempts {
             simulated_seconds: None,
         };
         let idle_seconds = stages.iter().map(|stage| stage.idle).sum::<Time>().as_secs();
-        PoolAttempts { calls, limit: pool.limit, cap: pool.cap, summary, tasks, idle_seconds }
+        PoolAttempts { calls, limit, cap: pool.cap, summary, tasks, idle_seconds }
     }
 
     /// Returns true if a task in a parallel stage has several answered calls.
@@ -115,6 +121,15 @@ impl PoolAttempts {
         let share = serial_seconds / work_seconds;
         (attempts, if share > LEAST_SERIAL_SHARE { (1000.0 * share).round() / 1000.0 } else { 0.0 })
     }
+}
+
+/// Expresses the tightest of the provider's limits as calls like the recorded ones, which is all that a profile holds.
+fn stated_limit_on_calls(pool: &WorkerPool, calls: usize) -> Option<FittedLimit> {
+    let minutes =
+        pool.stated_limits().iter().map(|limit| limit.minutes_used(Maker::counting_cached(&limit.model).is_some()));
+    let most_minutes = minutes.reduce(f64::max).filter(|minutes| *minutes > 0.0)?;
+    let per_minute = (calls as f64 / most_minutes).round().max(1.0) as u64;
+    Some(FittedLimit { per_minute, burst: per_minute })
 }
 
 fn total_seconds(attempts: &[Attempt]) -> f64 {

@@ -40,6 +40,7 @@ impl CallProfile {
 
         let job = jobs.swap_remove(0);
         profile.pool = Some(ProfiledPool {
+            has_stated_limit: false,
             workers: job.agents as usize,
             refusals: logs.iter().map(|log| log.refusals).sum(),
             serial_share: 1.0 - job.parallel_fraction(),

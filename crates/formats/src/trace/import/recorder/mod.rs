@@ -1,0 +1,210 @@
+//! Files of `brooks record`: JSON lines with one HTTP attempt each. The format fixes every key and unit, so nothing is
+//! guessed or repaired. A file is one run of a worker pool.
+
+mod row;
+
+use serde_json::Value;
+
+use self::row::{Attempt, InvalidKey, VERSION};
+use crate::engine::{OrderBy, SortedMap, SortedSet};
+use crate::problem::{first_few, plural};
+use crate::table::json::{at, lines};
+use crate::table::{Head, ImportContext, SourceFile};
+use crate::trace::Builder;
+use crate::trace::import::importer::{Importer, each_alone, no_companions, no_marks};
+use crate::trace::import::mapping::parts::Mapping;
+use crate::trace::import::{naming, session};
+use crate::trace::model::{Quality, Trace, TraceStep};
+use crate::trace::pool::{LimitUnit, RECORDER_FORMAT, StatedLimit, StatedReading, store_recorded_pool};
+
+/// A note names at most this many unknown keys.
+const MAX_NAMED_KEYS: usize = 5;
+/// The agent of all calls. Threads say which worker made a call, and not in which role.
+const AGENT: &str = "llm";
+
+/// Registry entry.
+pub(super) static ROW: Importer = Importer {
+    name: RECORDER_FORMAT,
+    about: "files of `brooks record`",
+    obtain: "Run a Python or Node program as in `brooks record -o run.jsonl -- python job.py`.",
+    exact: "The start, duration, status, model, tokens, task and thread of every attempt, and the provider's rate limits.",
+    inferred: "Workers, batches, stages and shared servers follow from the times. Threads that take turns and never \
+              overlap are taken to wait for each other.",
+    keys: &["recorder", "start", "duration_s", "task"],
+    sniff,
+    companions: no_companions,
+    units: each_alone,
+    marks: no_marks,
+    read: |files, context| files.iter().filter_map(|file| read_file(file, context)).collect(),
+};
+
+/// Recognises any version of the format, so that a newer one is not mistaken for a home-made table.
+fn sniff(head: &Head<'_>) -> Option<&'static str> {
+    let first_line = head.start.trim_ascii_start().split(|&byte| byte == b'\n').next()?;
+    memchr::memmem::find(first_line, b"\"recorder\"")?;
+    let row: Value = serde_json::from_slice(first_line).ok()?;
+    row.get("recorder")?.is_u64().then_some("the key recorder")
+}
+
+fn read_file(file: &SourceFile, context: &mut ImportContext) -> Option<Trace> {
+    let mut attempts = read_attempts(file, context)?;
+    attempts.order_by_key(|attempt| (attempt.start, attempt.end));
+    warn_of_missing_tokens(&file.path, &attempts, context);
+
+    let mut builder = Builder::new(&naming::stem(&file.path), RECORDER_FORMAT, "brooks record");
+    builder.header().set_application();
+    builder.qualities(&[("start_us", Quality::Recorded), ("end_us", Quality::Recorded)]);
+    for field in ["gen_ai.agent.name", "task.events", "files.write", "tests", "after"] {
+        builder.quality(field, Quality::Absent);
+    }
+    let has_tokens = attempts.iter().all(|attempt| attempt.error.is_some() || !attempt.lacks_tokens());
+    for field in ["gen_ai.usage.input_tokens", "gen_ai.usage.output_tokens"] {
+        builder.quality(field, Quality::recorded_if(has_tokens));
+    }
+
+    for attempt in &attempts {
+        let step = to_step(attempt, &mut builder);
+        builder.push(step);
+    }
+    let has_class = builder.steps().iter().any(|step| step.class.is_some());
+    builder.quality("class", if has_class { Quality::Inferred } else { Quality::Absent });
+
+    let is_dated = true;
+    let mut trace = builder.finish(is_dated);
+    let reading = Mapping::parse(&context.columns).unwrap_or_default().reading;
+    if let Some(reading) = reading {
+        trace.header.set_stated_reading(reading);
+    }
+    if matches!(reading, None | Some(StatedReading::Pool)) {
+        let limits = stated_limits(&file.path, &attempts, context);
+        let threads: Vec<u32> = attempts.iter().map(|attempt| attempt.thread).collect();
+        store_recorded_pool(&mut trace, &threads, limits, reading.is_some());
+    }
+    Some(trace)
+}
+
+/// Returns the valid attempts of a file, or `None` if there are none, or the file is of a newer format.
+fn read_attempts(file: &SourceFile, context: &mut ImportContext) -> Option<Vec<Attempt>> {
+    let path = &file.path;
+    let mut attempts = Vec::new();
+    let mut unknown_keys = SortedSet::new();
+    let mut newer_version = None;
+    lines(file, context, |line, row, context| {
+        if let Some(version) = at(&row, "recorder").and_then(Value::as_u64).filter(|version| *version > VERSION) {
+            newer_version.get_or_insert((line, version));
+            return;
+        }
+        row::add_unknown_keys(&row, &mut unknown_keys);
+        match Attempt::read(&row) {
+            Ok(attempt) => attempts.push(attempt),
+            Err(InvalidKey { key, expected }) => {
+                let message = if at(&row, key).is_some() { "invalid value" } else { "missing" };
+                context.bad(path, line, key, message, expected);
+            }
+        }
+    });
+
+    if let Some((line, version)) = newer_version {
+        let message = format!("a newer brooks wrote this recording, in version {version} of the format");
+        let expected = format!("version {VERSION}; upgrade brooks, or record the program again with this one");
+        context.bad(path, line, "recorder", message, &expected);
+        return None;
+    }
+    if attempts.is_empty() {
+        context.nothing_in(path);
+        return None;
+    }
+    if !unknown_keys.is_empty() {
+        let keys = first_few(unknown_keys.into_iter(), MAX_NAMED_KEYS).join(", ");
+        context.remark("unknown-keys", format!("{path}: ignored keys that this version does not know: {keys}"));
+    }
+    Some(attempts)
+}
+
+/// Converts an attempt. Its id sorts by position, so that attempts with equal times keep their order in the trace.
+fn to_step(attempt: &Attempt, builder: &mut Builder) -> TraceStep {
+    let mut step = TraceStep {
+        id: format!("call-{:07}", builder.steps().len() + 1).into(),
+        agent: builder.agent(AGENT),
+        task: Some(builder.task(&attempt.task)),
+        model: attempt.model.as_deref().map(|model| builder.name(model)),
+        start: attempt.start,
+        end: attempt.end,
+        usage: attempt.usage,
+        ..TraceStep::default()
+    };
+    step.set_quoted_tasks(&attempt.after);
+
+    step.set_cache_write_1h(attempt.cache_write_1h_tokens);
+    step.set_audio_tokens(attempt.audio_input_tokens, attempt.audio_output_tokens);
+    if let Some(tier) = &attempt.service_tier {
+        step.set_service_tier(tier, attempt.model.as_deref().unwrap_or_default());
+    }
+    if let Some(provider) = &attempt.provider {
+        step.set_provider(provider);
+    }
+
+    if let Some(error) = &attempt.error {
+        step.more_mut().error = Some(builder.name(error));
+        session::lose_unanswered(builder, &mut step);
+    }
+    step
+}
+
+fn warn_of_missing_tokens(path: &str, attempts: &[Attempt], context: &mut ImportContext) {
+    let answers = attempts.iter().filter(|attempt| attempt.error.is_none());
+    let uncounted = answers.clone().filter(|attempt| attempt.lacks_tokens()).count();
+    if uncounted > 0 {
+        let total = answers.count();
+        let (calls, cost) = if uncounted == total {
+            ("any call".to_owned(), "the cost is")
+        } else {
+            (format!("{uncounted} of {}", plural(total, "call")), "their cost is")
+        };
+        let text = format!(
+            "{path}: the provider did not report the tokens of {calls}, so {cost} unknown; OpenAI's streams report \
+             them only with stream_options={{\"include_usage\": true}}"
+        );
+        context.warn("unknown-tokens", text);
+    }
+
+    let cut_short = attempts.iter().filter(|attempt| attempt.was_cut_short() && attempt.lacks_tokens()).count();
+    if cut_short > 0 {
+        let calls = plural(cut_short, "cancelled or interrupted call");
+        let text = format!("{path}: the cost leaves out the unknown tokens of {calls}, which the provider may bill");
+        context.warn("unknown-tokens", text);
+    }
+}
+
+/// Returns the lowest limits that the responses of each model stated, except those that the run itself exceeded.
+fn stated_limits(path: &str, attempts: &[Attempt], context: &mut ImportContext) -> Vec<StatedLimit> {
+    let mut attempts_by_model: SortedMap<&str, Vec<&Attempt>> = SortedMap::new();
+    for attempt in attempts {
+        if let Some(model) = &attempt.model {
+            attempts_by_model.entry(model).or_default().push(attempt);
+        }
+    }
+
+    let mut limits = Vec::new();
+    for (model, attempts) in attempts_by_model {
+        let stated = attempts.iter().flat_map(|attempt| &attempt.limits);
+        let answers = attempts.iter().filter(|attempt| attempt.error.is_none());
+        let duration = attempts[attempts.len() - 1].start - attempts[0].start;
+        for unit in LimitUnit::ALL {
+            let amounts = stated.clone().filter(|(other, _)| *other == unit).map(|(_, amount)| *amount);
+            let Some(per_minute) = amounts.min() else { continue };
+            let limit = StatedLimit::new(model, unit, per_minute, answers.clone().map(|answer| answer.usage), duration);
+            if limit.is_exceeded() {
+                let text = format!(
+                    "{path}: the run used more than the stated limit of {} a minute for {model}, so that limit is not \
+                     simulated",
+                    plural(per_minute, unit.noun())
+                );
+                context.remark("limit-exceeded", text);
+            } else {
+                limits.push(limit);
+            }
+        }
+    }
+    limits
+}

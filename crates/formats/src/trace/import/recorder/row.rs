@@ -1,0 +1,182 @@
+//! Reads one line of a file of `brooks record`, which is one HTTP attempt.
+
+use serde_json::Value;
+
+use crate::engine::{SortedSet, Time};
+use crate::table::json::{as_tokens, at};
+use crate::table::timestamp;
+use crate::trace::import::naming;
+use crate::trace::model::Usage;
+use crate::trace::pool::LimitUnit;
+
+/// The newest version of the format that this release reads.
+pub(super) const VERSION: u64 = 1;
+/// The keys of that version, apart from those of the limits.
+const KEYS: [&str; 20] = [
+    "recorder",
+    "start",
+    "duration_s",
+    "task",
+    "status",
+    "model",
+    "kind",
+    "input_tokens",
+    "output_tokens",
+    "cached_tokens",
+    "cache_write_tokens",
+    "cache_write_1h_tokens",
+    "audio_input_tokens",
+    "audio_output_tokens",
+    "service_tier",
+    "provider",
+    "attempt",
+    "thread",
+    "after",
+    "retry_after_s",
+];
+
+pub(super) struct Attempt {
+    pub(super) start: Time,
+    pub(super) end: Time,
+    pub(super) task: String,
+    pub(super) thread: u32,
+    pub(super) after: Vec<String>,
+    /// The HTTP status or the recorder's word for a failure.
+    pub(super) error: Option<String>,
+    pub(super) model: Option<String>,
+    pub(super) usage: Usage,
+    pub(super) cache_write_1h_tokens: u32,
+    pub(super) audio_input_tokens: u32,
+    pub(super) audio_output_tokens: u32,
+    pub(super) service_tier: Option<String>,
+    pub(super) provider: Option<String>,
+    /// The limits per minute that the response stated.
+    pub(super) limits: Vec<(LimitUnit, u64)>,
+}
+
+/// A key whose value is missing or invalid.
+pub(super) struct InvalidKey {
+    pub(super) key: &'static str,
+    pub(super) expected: &'static str,
+}
+
+impl Attempt {
+    pub(super) fn read(row: &Value) -> Result<Attempt, InvalidKey> {
+        required(row, "recorder", "the version of the format, in every row", |version| {
+            version.as_u64().filter(|version| *version > 0)
+        })?;
+        let start = required(row, "start", "seconds since 1970", as_time)?;
+        let duration = required(row, "duration_s", "seconds, zero or more", as_time)?;
+        let status = required(row, "status", "an HTTP status, or a word that starts with error", as_status)?;
+
+        let mut usage = Usage {
+            input: count(row, "input_tokens")?,
+            output: count(row, "output_tokens")?,
+            cache_read: count(row, "cached_tokens")?,
+            cache_write: count(row, "cache_write_tokens")?,
+        };
+        if usage.input.is_some() && text(row, "kind")? == Some("embedding") {
+            usage.output.get_or_insert(0);
+        }
+
+        let mut limits = Vec::new();
+        for unit in LimitUnit::ALL {
+            let amount = optional(row, unit.key(), "a number, zero or more", as_amount)?;
+            // Some gateways send a zero for a limit that they do not have.
+            limits.extend(amount.filter(|amount| *amount > 0).map(|amount| (unit, amount)));
+        }
+
+        Ok(Attempt {
+            start,
+            end: (start + duration).min(timestamp::LATEST),
+            task: naming::id(required(row, "task", "the name of a task", Value::as_str)?),
+            thread: count(row, "thread")?.unwrap_or(1),
+            after: optional(row, "after", "a list of the names of tasks", as_names)?.unwrap_or_default(),
+            error: match status {
+                Status::Answered => None,
+                Status::Failed(error) => Some(error),
+            },
+            model: text(row, "model")?.map(naming::model),
+            usage,
+            cache_write_1h_tokens: count(row, "cache_write_1h_tokens")?.unwrap_or(0),
+            audio_input_tokens: count(row, "audio_input_tokens")?.unwrap_or(0),
+            audio_output_tokens: count(row, "audio_output_tokens")?.unwrap_or(0),
+            service_tier: text(row, "service_tier")?.map(str::to_owned),
+            provider: text(row, "provider")?.map(str::to_owned),
+            limits,
+        })
+    }
+
+    pub(super) fn lacks_tokens(&self) -> bool {
+        self.usage.input.is_none() || self.usage.output.is_none()
+    }
+
+    /// Returns true if the provider may have begun its reply before the attempt ended.
+    pub(super) fn was_cut_short(&self) -> bool {
+        matches!(self.error.as_deref(), Some("error_cancelled" | "error_in_stream"))
+    }
+}
+
+/// Adds the keys of a row that this release does not know.
+pub(super) fn add_unknown_keys(row: &Value, unknown: &mut SortedSet<String>) {
+    for key in row.as_object().into_iter().flat_map(serde_json::Map::keys) {
+        let is_limit = LimitUnit::ALL.iter().any(|unit| unit.key() == key) || key.starts_with("remaining_");
+        if !is_limit && !KEYS.contains(&key.as_str()) {
+            unknown.insert(naming::id(key));
+        }
+    }
+}
+
+fn optional<'a, T>(
+    row: &'a Value,
+    key: &'static str,
+    expected: &'static str,
+    read: fn(&'a Value) -> Option<T>,
+) -> Result<Option<T>, InvalidKey> {
+    at(row, key).map(|value| read(value).ok_or(InvalidKey { key, expected })).transpose()
+}
+
+fn required<'a, T>(
+    row: &'a Value,
+    key: &'static str,
+    expected: &'static str,
+    read: fn(&'a Value) -> Option<T>,
+) -> Result<T, InvalidKey> {
+    optional(row, key, expected, read)?.ok_or(InvalidKey { key, expected })
+}
+
+fn count(row: &Value, key: &'static str) -> Result<Option<u32>, InvalidKey> {
+    optional(row, key, "a count", |value| as_tokens(value.as_f64()?))
+}
+
+fn text<'a>(row: &'a Value, key: &'static str) -> Result<Option<&'a str>, InvalidKey> {
+    optional(row, key, "a text", Value::as_str)
+}
+
+fn as_time(value: &Value) -> Option<Time> {
+    value.as_f64().filter(|seconds| (0.0..timestamp::LATEST.as_secs()).contains(seconds)).map(Time::from_secs)
+}
+
+fn as_amount(value: &Value) -> Option<u64> {
+    value.as_f64().filter(|amount| *amount >= 0.0).map(|amount| amount as u64)
+}
+
+fn as_names(value: &Value) -> Option<Vec<String>> {
+    value.as_array()?.iter().map(|name| name.as_str().map(naming::id)).collect()
+}
+
+enum Status {
+    Answered,
+    Failed(String),
+}
+
+fn as_status(value: &Value) -> Option<Status> {
+    if let Some(word) = value.as_str() {
+        return word.starts_with("error").then(|| Status::Failed(naming::error_type(word)));
+    }
+    match value.as_u64()? {
+        200..300 => Some(Status::Answered),
+        code @ 100..1000 => Some(Status::Failed(code.to_string())),
+        _ => None,
+    }
+}

@@ -1,0 +1,222 @@
+//! Finds the shape of a program that `brooks record` has recorded. Its tasks and threads are known, so it is a pool of
+//! some form, however few its calls are.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::barriers::{self, TaskKind, largest_stage, unbroken_stretches};
+use super::decision::usual_slack;
+use super::forms::{self, FormFit};
+use super::links::{self, Links};
+use super::slots::{Slots, TaskSpan, median_duration};
+use super::stated_limits::StatedLimit;
+use super::stored::{Joining, LabelSource, PoolForm, PoolShape, RecordedFacts, TablePool, TaskOrder};
+use super::tasks::{LabelledCalls, PoolCall, PoolTask, spans_of};
+use crate::engine::Time;
+use crate::trace::model::{Trace, TraceTask};
+use crate::workload::TaskId;
+
+/// Threads take turns if an earlier thread comes back this often. A main thread that plans and reports comes back once,
+/// and the processes of a shell's loop never do.
+const FEWEST_RETURNS: usize = 3;
+/// A thread that makes this share of the calls is the only worker, and the others merely prepare its work.
+const LONE_WORKER_SHARE: f64 = 0.9;
+/// A task is a plan or a report if it is linked to this share of the others. Short replies leave no link.
+const HUB_SHARE: f64 = 1.0 / 3.0;
+/// Two links only make a task part of a chain.
+const FEWEST_HUB_LINKS: usize = 3;
+
+/// The way in which the calls share their slots.
+struct Layout {
+    fit: FormFit,
+    tasks: Vec<PoolTask>,
+    /// True if each thread is a slot.
+    has_named_workers: bool,
+}
+
+/// Stores the pool of a recording in its header. `threads` has the thread of each step. With `is_forced`, the user has
+/// said that the tasks could run side by side from the start.
+pub(in crate::trace) fn store_recorded_pool(
+    trace: &mut Trace,
+    threads: &[u32],
+    limits: Vec<StatedLimit>,
+    is_forced: bool,
+) {
+    let calls: Vec<PoolCall> =
+        trace.steps.iter().enumerate().map(|(index, step)| PoolCall::new(trace, step, index, Time::ZERO)).collect();
+    let slack = usual_slack(&calls);
+    separate_overlapping_calls(trace, slack);
+
+    let items: Vec<usize> = trace.steps.iter().map(|step| step.task.map_or(0, TaskId::index)).collect();
+    let threads: Vec<usize> = threads.iter().map(|&thread| thread as usize).collect();
+    let links = links::find(trace, slack);
+    let unnamed = LabelledCalls { calls: &calls, items: &items, workers: None, slack };
+
+    let spans: Vec<TaskSpan> = calls.iter().map(PoolCall::span).collect();
+    let is_sequential = Slots::fewest(&spans, slack).count() == 1;
+    let mut order = if is_sequential && is_chain(&calls, &links) {
+        TaskOrder::Chain
+    } else if is_sequential && !is_forced && take_turns(&threads) {
+        TaskOrder::Serialised { threads: count_distinct(&threads) }
+    } else {
+        TaskOrder::Free
+    };
+
+    let layout = if matches!(order, TaskOrder::Serialised { .. }) {
+        one_by_one(unnamed)
+    } else {
+        find_layout(unnamed, (!is_sequential).then_some(&threads[..]), &kinds(&items, &links))
+    };
+    let Some(Layout { fit, tasks, has_named_workers }) = layout else { return };
+
+    let main_stage = spans_of(&tasks[largest_stage(&fit.barriers, tasks.len())]);
+    let is_open = !is_forced && order == TaskOrder::Free && main_stage.len() > 1;
+    if is_open && !is_sequential && !fit.is_full && opens_late(&main_stage, slack) {
+        order = TaskOrder::MayArrive;
+    }
+    let is_assumed = is_open && (is_sequential || fit.form == PoolForm::Batches || order == TaskOrder::MayArrive);
+
+    let labels = threads.iter().map(|thread| Some(format!("worker {thread}")));
+    let joining = Joining {
+        runs: 1,
+        item_column: Some("task".to_owned()),
+        worker_column: None,
+        items: LabelSource::Tasks,
+        workers: if has_named_workers { LabelSource::Listed(labels.collect()) } else { LabelSource::Absent },
+        corrected_side: None,
+    };
+    let recorded = Some(RecordedFacts { order, limits });
+    let shape = PoolShape { form: fit.form, slack_us: slack.as_us(), barriers: fit.barriers, is_assumed, recorded };
+    trace.header.set_table_pool(&TablePool { joining, shape, doubt: None });
+}
+
+/// Gives a call a task of its own if it starts while another call of its task runs, because each needs a slot.
+fn separate_overlapping_calls(trace: &mut Trace, slack: Time) {
+    let tasks = &mut trace.header.tasks;
+    let mut busy_until = vec![Time::ZERO; tasks.len()];
+    for step in &mut trace.steps {
+        let Some(task) = step.task.map(TaskId::index) else { continue };
+        if step.start + slack < busy_until[task] {
+            step.task = Some(TaskId::at(tasks.len()));
+            tasks.push(TraceTask { id: format!("{}/{}", tasks[task].id, step.id), ..TraceTask::default() });
+        } else {
+            busy_until[task] = step.end;
+        }
+    }
+}
+
+fn count_distinct(numbers: &[usize]) -> usize {
+    numbers.iter().collect::<BTreeSet<_>>().len()
+}
+
+/// Returns true if there are several answers, and each needs the one before.
+fn is_chain(calls: &[PoolCall], links: &Links) -> bool {
+    let answers: Vec<usize> = calls.iter().filter(|call| !call.has_failed).map(|call| call.step).collect();
+    answers.len() > 1
+        && answers.windows(2).all(|pair| links.get(&pair[1]).is_some_and(|needed| needed.contains(&pair[0])))
+}
+
+/// Returns true if several threads were at work during the same period. `threads` has the thread of each call.
+fn take_turns(threads: &[usize]) -> bool {
+    let mut calls_by_thread: BTreeMap<usize, usize> = BTreeMap::new();
+    let mut returns = 0;
+    for turn in threads.chunk_by(|one, next| one == next) {
+        let calls = calls_by_thread.entry(turn[0]).or_default();
+        returns += usize::from(*calls > 0);
+        *calls += turn.len();
+    }
+
+    let most_calls = calls_by_thread.into_values().max().unwrap_or(0);
+    returns >= FEWEST_RETURNS && (most_calls as f64) < LONE_WORKER_SHARE * threads.len() as f64
+}
+
+/// Tells plans and reports from the other tasks, by their links. The list is indexed by step.
+fn kinds(items: &[usize], links: &Links) -> Vec<TaskKind<'static>> {
+    let mut partners: BTreeMap<usize, BTreeSet<usize>> = BTreeMap::new();
+    for (&step, needed) in links {
+        for other in needed.iter().map(|&other| items[other]).filter(|&other| other != items[step]) {
+            partners.entry(items[step]).or_default().insert(other);
+            partners.entry(other).or_default().insert(items[step]);
+        }
+    }
+
+    let fewest_links = FEWEST_HUB_LINKS.max((HUB_SHARE * count_distinct(items) as f64) as usize);
+    let kinds = items.iter().map(|item| {
+        let is_hub = partners.get(item).is_some_and(|others| others.len() >= fewest_links);
+        TaskKind { role: if is_hub { "hub" } else { "" }, has_numbered_id: true }
+    });
+    kinds.collect()
+}
+
+/// Returns the layout in which each call is a stage of its own.
+fn one_by_one(calls: LabelledCalls<'_>) -> Option<Layout> {
+    let tasks = calls.tasks(PoolForm::CallQueue)?;
+    let fit = plain_queue(PoolForm::CallQueue, (1..tasks.len()).collect(), &tasks, calls.slack);
+    Some(Layout { fit, tasks, has_named_workers: false })
+}
+
+/// Returns the form that fits best, or else a plain queue. `threads` is given if calls overlapped.
+fn find_layout(unnamed: LabelledCalls<'_>, threads: Option<&[usize]>, kinds: &[TaskKind<'_>]) -> Option<Layout> {
+    let slack = unnamed.slack;
+    let named = LabelledCalls { workers: threads, ..unnamed };
+    // Threads are workers if each makes one call at a time, and takes several tasks.
+    let thread_count = threads.map_or(0, count_distinct);
+    let named_tasks = if thread_count > 1 { named.tasks(PoolForm::ItemQueue) } else { None };
+    let named_tasks = named_tasks.filter(|tasks| tasks.len() >= 2 * thread_count);
+
+    // Many threads may share a few slots, so a full fit without them beats a loose fit with them.
+    let mut fits = Vec::new();
+    if named_tasks.is_some() {
+        fits.extend(forms::best_fit(named, kinds).map(|(fit, tasks)| Layout { fit, tasks, has_named_workers: true }));
+    }
+    let without_threads = forms::best_fit(unnamed, kinds).filter(|(fit, _)| fit.is_full || named_tasks.is_none());
+    fits.extend(without_threads.map(|(fit, tasks)| Layout { fit, tasks, has_named_workers: false }));
+
+    let mut layout = if let Some(best) = fits.into_iter().min_by_key(|layout| !layout.fit.is_full) {
+        best
+    } else if let Some(tasks) = named_tasks {
+        Layout { fit: plain_queue(PoolForm::ItemQueue, Vec::new(), &tasks, slack), tasks, has_named_workers: true }
+    } else {
+        let tasks = unnamed.tasks(PoolForm::ItemQueue)?;
+        let barriers =
+            if threads.is_some() { barriers::of_pausing_slots(&spans_of(&tasks), slack) } else { Vec::new() };
+        Layout { fit: plain_queue(PoolForm::ItemQueue, barriers, &tasks, slack), tasks, has_named_workers: false }
+    };
+
+    if threads.is_some() && matches!(layout.fit.form, PoolForm::ItemQueue | PoolForm::CallQueue) {
+        let barriers = &mut layout.fit.barriers;
+        barriers.extend(around_outer_tasks(&spans_of(&layout.tasks), slack));
+        barriers.sort_unstable();
+        barriers.dedup();
+    }
+    Some(layout)
+}
+
+fn plain_queue(form: PoolForm, barriers: Vec<usize>, tasks: &[PoolTask], slack: Time) -> FormFit {
+    let main = largest_stage(&barriers, tasks.len());
+    let spans = spans_of(&tasks[main.clone()]);
+    FormFit { form, ..FormFit::queue(barriers, &Slots::new(&spans, slack), main.start) }
+}
+
+/// Returns the barriers around each task that ran alone before or after all parallel work. The task of a thread that
+/// also took part in that work may have run alone by chance.
+fn around_outer_tasks(spans: &[TaskSpan], slack: Time) -> Vec<usize> {
+    let mut parallel = unbroken_stretches(spans, slack);
+    parallel.retain(|stretch| stretch.len() > 1);
+    let Some((first, last)) = parallel.first().zip(parallel.last()) else { return Vec::new() };
+    let workers: BTreeSet<usize> = spans[first.start..last.end].iter().filter_map(|span| span.worker).collect();
+
+    let mut barriers = Vec::new();
+    for task in (0..first.start).chain(last.end..spans.len()) {
+        if spans[task].worker.is_none_or(|worker| !workers.contains(&worker)) {
+            barriers.extend([task, task + 1]);
+        }
+    }
+    barriers.retain(|&barrier| 0 < barrier && barrier < spans.len());
+    barriers
+}
+
+/// Returns true unless the slots of a stage opened together, or their starts followed their ends.
+fn opens_late(spans: &[TaskSpan], slack: Time) -> bool {
+    let slots = Slots::new(spans, slack);
+    !slots.open_within(median_duration(spans)) && !slots.is_steady()
+}
