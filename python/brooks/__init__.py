@@ -35,7 +35,7 @@ from brooks._errors import InputError, Problem, ScenarioError, TableError
 from brooks._forecast import forecast
 from brooks._frames import Frame, csv_text, is_frame, json_lines
 from brooks._host import protocols_in, with_names
-from brooks._job import CURVE, ONE_TEAM, Numbers, Profile, RateLimit, job_keywords, split_keywords
+from brooks._job import CURVE, ONE_TEAM, Numbers, Profile, RateLimit, job_keywords, limit_keywords, split_keywords
 from brooks._notes import BrooksWarning, raise_warnings
 from brooks._protocol import Context, Protocol, ProtocolError
 from brooks._replay import FRAME_FILE, Columns, columns_text, frame_file, replay
@@ -176,6 +176,8 @@ def advise(
     input_tokens: Numbers | None = None,
     output_tokens: Numbers | None = None,
     rate_limit: RateLimit | Iterable[int | str] | None = None,
+    deadline: float | str | None = None,
+    budget: float | str | None = None,
     reps: int | None = None,
     adaptive: bool | None = None,
     agents: int | str | Iterable[int] | None = None,
@@ -196,8 +198,9 @@ def advise(
     runs: dict[str, Any] = {} if adaptive is None else {"adaptive": adaptive}
     if reps is not None:
         runs.update(replications=_whole("reps", reps, 1, _MAX_REPS), adaptive=bool(adaptive))
-    settings = {**(set or {}), **keys, **overrides, **runs}
-    loaded = _with_axes(scenario, flags, settings, agents, architecture, axes, columns)
+    limits, retry_budget = limit_keywords(deadline, budget)
+    settings = {**(set or {}), **keys, **retry_budget, **overrides, **runs}
+    loaded = _with_axes(scenario, {**flags, **limits}, settings, agents, architecture, axes, columns)
     loaded = _with_measurements(loaded, measured)
     workers = 0 if threads is None else _whole("threads", threads, 1, 1024)
     document: dict[str, Any] = json.loads(loaded.advise(workers, _command("sweep", loaded)))
@@ -220,6 +223,8 @@ def sweep(
     input_tokens: Numbers | None = None,
     output_tokens: Numbers | None = None,
     rate_limit: RateLimit | Iterable[int | str] | None = None,
+    deadline: float | str | None = None,
+    budget: float | str | None = None,
     reps: int | None = None,
     shard: tuple[int, int] | None = None,
     threads: int | None = None,
@@ -253,6 +258,8 @@ def sweep(
     """
     prepared = prepare(
         scenario,
+        deadline=deadline,
+        budget=budget,
         reps=reps,
         agents=agents,
         architecture=architecture,
@@ -291,6 +298,8 @@ def prepare(
     input_tokens: Numbers | None = None,
     output_tokens: Numbers | None = None,
     rate_limit: RateLimit | Iterable[int | str] | None = None,
+    deadline: float | str | None = None,
+    budget: float | str | None = None,
     reps: int | None = None,
     agents: int | str | Iterable[int] | None = None,
     architecture: ArchitectureLike | Iterable[ArchitectureLike] | None = None,
@@ -321,6 +330,10 @@ def prepare(
     other keywords are paths like any of the `overrides`. So are tokens with a share from 0 to 1, for `check.tolerance`,
     and `spread` beside coding agents, for `teamwork.spread`.
 
+    `deadline` (`"10m"`, or seconds) and `budget` (`"2usd"`, or `"200k tokens"` without prices) leave the rows as they
+    are, and make `Table.chosen()` the team of `brooks optimal`; it is empty if no team qualifies. A `budget` without a
+    unit is the key `retry.budget`.
+
     `agents` (`range(1, 9)`, `[1, 2, 4]`, `"1..8"`), `architecture` (one or several) and `axes` (values by path) replace
     the axes of the scenario or add to them; `set` and `overrides` set single values, as in `load`. `precision` (`0.02`,
     `"2%"`) instead of `reps` replicates until the 95 % interval of every mean time is within this fraction of it, or
@@ -331,7 +344,9 @@ def prepare(
     of `Table.summary()` and of `advise`.
     """
     flags, keys = split_keywords(job_keywords(locals()), scenario is not None)
-    settings = {**(set or {}), **keys, **overrides}
+    limits, retry_budget = limit_keywords(deadline, budget)
+    flags.update(limits)
+    settings = {**(set or {}), **keys, **retry_budget, **overrides}
     if seed is not None:
         settings["seed"] = seed
     share = None if precision is None else _text("precision", precision)

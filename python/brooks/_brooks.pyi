@@ -133,7 +133,8 @@ class Table:
     def chosen(self) -> list[dict[str, Any]]:
         """The team to use under each condition: `answer.chosen` of `brooks sweep --format json`.
 
-        Unless the sizes were stated, this searches those between the rows, which takes further runs.
+        Unless the sizes were stated, this searches those between the rows, which takes further runs. `open` is true if
+        more agents keep helping. There is no team if none meets the `deadline` and the `budget`.
         """
     def to_csv(self, path: str | os.PathLike[str]) -> None:
         """Writes the same bytes as `sweep.csv` of `brooks sweep`."""

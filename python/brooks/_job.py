@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 from collections.abc import Iterable, Mapping
 from typing import Any
 
@@ -38,6 +39,18 @@ KEYWORDS = (
 def job_keywords(arguments: Mapping[str, Any]) -> dict[str, Any]:
     """Picks the keywords of a job that have a value from the `locals()` of a function."""
     return {name: arguments[name] for name in KEYWORDS if arguments[name] is not None}
+
+
+def limit_keywords(deadline: float | str | None, budget: Any) -> tuple[dict[str, Any], dict[str, Any]]:
+    """Divides a deadline and a budget into flags and settings. A budget without a unit is the key `retry.budget`."""
+    flags, settings = {}, {}
+    if deadline is not None:
+        flags["deadline"] = deadline if isinstance(deadline, str) else f"{deadline}s"
+    if isinstance(budget, str) and re.search(r"\$|usd|tok", budget, re.IGNORECASE):
+        flags["budget"] = budget
+    elif budget is not None:
+        settings["budget"] = budget
+    return flags, settings
 
 
 def split_keywords(keywords: Mapping[str, Any], has_scenario: bool) -> tuple[dict[str, Any], dict[str, Any]]:

@@ -124,10 +124,18 @@ fn equal_tasks(teams: DefaultTeams, steps: &[Step], shelf: &Arc<Shelf>, registry
 /// Applies the steps to a job.
 fn changed(job: &Job, steps: &[Step]) -> Result<Job, Problems> {
     let mut changes = key_changes(steps);
-    for (name, value) in flags(steps) {
+    let (limits, agent_flags): (Vec<_>, Vec<_>) =
+        flags(steps).into_iter().partition(|(name, _)| matches!(*name, "deadline" | "budget"));
+    for (name, value) in agent_flags {
         changes = with_agent_flag(changes, name, value)?;
     }
-    with_measurements(job.with(&changes)?, steps)
+
+    // The unit of a budget depends on the prices, so the limits come last.
+    let mut job = job.with(&changes)?;
+    for (name, value) in limits {
+        job = if name == "deadline" { job.with_deadline(value)? } else { job.with_budget(value)? };
+    }
+    with_measurements(job, steps)
 }
 
 fn flags(steps: &[Step]) -> Vec<(&str, &str)> {

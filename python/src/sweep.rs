@@ -120,6 +120,7 @@ impl Sweep {
         let table = work::run(py, scenario.threads(threads), progress.as_ref(), |control| -> Result<Table, Problems> {
             let sweep = this.sweep();
             sweep.check()?;
+            this.job().check_limits(&sweep)?;
             let mut shard_points: Box<dyn Iterator<Item = usize>> = match shard {
                 None | Some((_, 1)) => Box::new(0..sweep.points()),
                 Some((index, count)) => Box::new(sweep.shard(index, count)),
@@ -134,7 +135,7 @@ impl Sweep {
                 }
             })?;
             let result = SweepResult { rows, ..sweep.head() };
-            Ok(Table::new(&result, numbers, Plan::new(&sweep, scenario.files()), source))
+            Ok(Table::new(&result, numbers, Plan::new(&sweep, this.job(), scenario.files()), source))
         });
 
         scenario.protocols().raise_failure(py)?;

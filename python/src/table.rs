@@ -55,14 +55,16 @@ pub(crate) struct Plan {
 
 impl Plan {
     /// Creates the plan of a checked sweep and the files that it names.
-    pub(crate) fn new(sweep: &Sweep<'_>, files: Vec<(String, String)>) -> Plan {
+    pub(crate) fn new(sweep: &Sweep<'_>, job: &brooks::Job, files: Vec<(String, String)>) -> Plan {
         let head = sweep.head();
         let hash = fingerprint(sweep, &files);
         let about = parquet::about(&head, Some(&hash));
         let SweepResult { scenario, axes, seed, scaled, .. } = head;
         let points = sweep.points();
         let reps = sweep.replications();
-        let focus = sweep.focus().to_text();
+        let mut focus = sweep.focus();
+        focus.limits = job.limits();
+        let focus = focus.to_text();
         Plan { hash, version: VERSION.to_owned(), scenario, axes, points, reps, seed, about, scaled, focus }
     }
 
@@ -133,7 +135,11 @@ impl Table {
 
     fn focus(&self) -> Focus {
         match self.source.as_ref().map(Py::get) {
-            Some(source) => source.sweep().focus(),
+            Some(source) => {
+                let mut focus = source.sweep().focus();
+                focus.limits = source.job().limits();
+                focus
+            }
             None => Focus::from_text(&self.plan.focus).unwrap_or_default(),
         }
     }
@@ -192,7 +198,7 @@ impl Table {
             return Ok(None);
         }
         let focus = self.focus();
-        if focus.has_open_sizes {
+        if focus.has_open_sizes || !focus.limits.is_empty() {
             return Ok(self.answer()?.curves().and_then(|curves| curves.chart()));
         }
         Ok(SweepAnswer::new(&self.result()?, &focus).chart())
@@ -385,7 +391,8 @@ impl Table {
 
     /// The team to use under each condition: `answer.chosen` of `brooks sweep --format json`.
     ///
-    /// Unless the sizes were stated, this searches those between the rows, which takes further runs.
+    /// Unless the sizes were stated, this searches those between the rows, which takes further runs. `open` is true if
+    /// more agents keep helping. There is no team if none meets the `deadline` and the `budget`.
     fn chosen<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
         let text = work::run(py, 0, None, |_| self.answer().map(|answer| answer.chosen_json().to_string()))?;
         py.import("json")?.getattr("loads")?.call1((text.map_err(PyValueError::new_err)?,))

@@ -19,3 +19,31 @@ def test_only_merged_shards_have_a_chosen_team():
     assert brooks.merge(parts).chosen() == brooks.advise(**JOB)["answer"]["chosen"]
     with pytest.raises(ValueError, match="merge all shards"):
         parts[0].chosen()
+
+
+BATCH = {"tasks": 1300, "latency": "5s"}
+
+
+def test_batch_without_a_limit_is_open():
+    answer = brooks.advise(**BATCH)
+    assert answer["text"].startswith("More agents keep helping")
+    assert [(team["agents"], team["open"]) for team in answer["answer"]["chosen"]] == [(64, True)]
+
+
+@pytest.mark.parametrize("deadline", ["10m", 600])
+def test_deadline_chooses_a_team_and_keeps_the_rows(deadline):
+    table = brooks.sweep(**BATCH, deadline=deadline)
+    assert table["agents"] == [1, 2, 4, 8, 16, 32, 64]
+    assert [(team["agents"], team["open"]) for team in table.chosen()] == [(11, False)]
+    assert brooks.advise(**BATCH, deadline=deadline)["text"].startswith("Use 11 agents")
+
+
+def test_limits_apply_to_a_scenario_too():
+    scenario = {"workload": {"tasks": 12}, "team": {"profile": {"latency": "10s"}}, "sweep": {"agents": [1, 2, 4]}}
+    assert brooks.sweep(scenario, deadline="70s").chosen()[0]["agents"] == 2
+    assert brooks.sweep(scenario, budget="1 tokens").chosen() == []
+
+
+def test_budget_without_a_unit_still_limits_retries():
+    job = {"tasks": 12, "latency": "10s", "agents": [1, 4], "set": {"api_errors.rate": 0.3}}
+    assert brooks.sweep(**job, budget=0.1).digest == brooks.sweep(**job, **{"retry.budget": 0.1}).digest

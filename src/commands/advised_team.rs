@@ -4,6 +4,7 @@ use crate::experiment::advice::{self, Focus, TimeMetric};
 use crate::experiment::causes::{Diagnosis, Subject};
 use crate::experiment::compare::compare_by;
 use crate::experiment::optimal::{CandidateTeam, OptimalResult};
+use crate::experiment::size_search::TradeOff;
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::sweep::law_fits::has_lead;
 use crate::experiment::{PointResult, SweepResult, Variant};
@@ -49,8 +50,13 @@ impl AdvisedTeam {
     }
 }
 
-/// Describes what all teams of a search have in common.
-pub(super) fn describe_search(result: &OptimalResult, advised: Option<&CandidateTeam>, focus: &Focus) -> RunSetting {
+/// Describes what all teams of a search have in common, and adds the demand of one agent to any `trade_off`.
+pub(super) fn describe_search(
+    result: &OptimalResult,
+    advised: Option<&CandidateTeam>,
+    trade_off: Option<&mut TradeOff>,
+    focus: &Focus,
+) -> RunSetting {
     let mut rows: Vec<PointResult> = Vec::new();
     for team in &result.teams {
         let axes = vec![team.agents.to_string(), team.architecture.clone()];
@@ -66,6 +72,10 @@ pub(super) fn describe_search(result: &OptimalResult, advised: Option<&Candidate
         rows.iter().position(|row| row.agents == team.agents && row.architecture == team.architecture)
     });
     let summary = SweepSummary::new(&SweepResult { rows, ..as_sweep("", 0, "", &[]) }, focus, None);
+
+    if let Some((trade_off, index)) = trade_off.zip(advised_index) {
+        trade_off.add_demand(&summary, index);
+    }
 
     let mut setting = RunSetting::new(&summary, advised_row.is_some_and(has_lead));
     setting.waiting_client = advised_index.zip(advised_row).and_then(|(index, row)| summary.waiting_client(index, row));

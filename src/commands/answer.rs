@@ -13,6 +13,7 @@ use crate::commands::grounds::Grounds;
 use crate::commands::rendering::Rendering;
 use crate::commands::reruns::{CauseVisibility, Reruns, ShownTeams, Studies};
 use crate::commands::searched::SearchedAnswer;
+use crate::commands::selection_end::SelectionEnd;
 use crate::experiment::advice::{Focus, Subject};
 use crate::experiment::assumptions::Assumption;
 use crate::experiment::doubts;
@@ -47,6 +48,8 @@ pub struct Answer<'a> {
     is_searched: bool,
     /// The scenario, if it was learned from a recording of attempts.
     learned: Option<ScenarioFile>,
+    /// How the choice of a workflow's concurrency ended, if there is a deadline or a budget.
+    pub(super) end_of_workflow: Option<SelectionEnd>,
 }
 
 impl<'a> Answer<'a> {
@@ -59,6 +62,7 @@ impl<'a> Answer<'a> {
             searched: OnceLock::new(),
             is_searched: false,
             learned: None,
+            end_of_workflow: None,
         }
     }
 
@@ -82,7 +86,7 @@ impl<'a> Answer<'a> {
             }
             None => Answer::new(advice, command).with_findings(findings, CauseVisibility::Everywhere),
         };
-        Answer { is_searched: focus.has_open_sizes, ..answer.with_grounds_from_rows() }
+        Answer { is_searched: focus.has_open_sizes || !focus.limits.is_empty(), ..answer.with_grounds_from_rows() }
     }
 
     /// Sets the source of the answer's notes and assumptions.
@@ -183,7 +187,10 @@ impl<'a> Answer<'a> {
     /// Takes the teams that an earlier search has `added`, instead of searching again.
     #[cfg(feature = "cli")]
     pub(crate) fn restore_search(&self, added: Vec<PointResult>) {
-        self.searched_by(|sweep, focus| Some(SearchedSweep::new(sweep, focus, added)));
+        // The runs behind a choice within limits are not stored, so that selection is repeated.
+        if self.reruns.findings.as_ref().is_some_and(|findings| findings.focus.limits.is_empty()) {
+            self.searched_by(|sweep, focus| Some(SearchedSweep::new(sweep, focus, added)));
+        }
     }
 
     /// Returns the teams that the search has added, or `None` if the sizes are not searched.
@@ -249,6 +256,19 @@ impl<'a> Answer<'a> {
             Some(searched) => ChosenTeam::all(&searched.advice.answer(), &|row| searched.sweep_rows[row]),
             None => self.advice.sweep().map(|rows| ChosenTeam::all(&rows, &Some)).unwrap_or_default(),
         }
+    }
+
+    /// Returns how the choice within a deadline or a budget ended. Of several conditions, the worst counts.
+    #[cfg(feature = "cli")]
+    pub(crate) fn end_within_limits(&self) -> SelectionEnd {
+        if let Some(end) = &self.end_of_workflow {
+            return end.clone();
+        }
+        let has_limits = self.reruns.findings.as_ref().is_some_and(|findings| !findings.focus.limits.is_empty());
+        let Some(curves) = has_limits.then(|| self.curves()).flatten() else { return SelectionEnd::Chosen };
+
+        let ends = curves.missed_limits().into_iter().map(|(result, why)| SelectionEnd::without_team(result, why));
+        ends.min_by_key(|end| !matches!(end, SelectionEnd::NoTeamQualifies(_))).unwrap_or(SelectionEnd::Chosen)
     }
 
     /// Returns the key `answer.chosen` of the JSON document.

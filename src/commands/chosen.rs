@@ -19,6 +19,9 @@ pub struct ChosenTeam {
     pub tied_rows: Vec<usize>,
     /// False if more runs could change the choice.
     pub is_settled: bool,
+    /// True if nothing in the job sets a size, so that more agents keep helping. The team is then only the best of the
+    /// default sizes, and the headline gives a trade-off instead.
+    pub is_open: bool,
     /// Its time, its cost and all other simulated figures.
     pub result: PointResult,
 }
@@ -33,6 +36,7 @@ impl ChosenTeam {
                 row: sweep_row(advised.row),
                 tied_rows: ties.filter_map(|&tie| sweep_row(tie)).collect(),
                 is_settled: advised.is_settled,
+                is_open: table.summary().is_open(advised.row),
                 ..ChosenTeam::new(table, &table.sweep().rows[advised.row])
             });
         }
@@ -51,6 +55,7 @@ impl ChosenTeam {
             axes: sweep.axes.iter().cloned().zip(team.axes.iter().cloned()).collect(),
             tied_rows: Vec::new(),
             is_settled: true,
+            is_open: false,
             result: team.clone(),
         }
     }

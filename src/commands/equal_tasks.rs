@@ -7,6 +7,7 @@ use crate::architecture::Registry;
 use crate::commands::agent_flag::{AgentFlag, edits_rate_limit, invalid, only_one_value};
 use crate::commands::changes::Changes;
 use crate::commands::job::Job;
+use crate::commands::limits::TypedLimits;
 use crate::commands::typed_counts;
 use crate::plan::ReadOptions;
 use crate::problem::{Problems, quantity, yaml};
@@ -49,6 +50,7 @@ pub struct EqualTasks {
     changes: Changes,
     /// The settings that were given after the rate limit, and change it.
     limit_edits: Changes,
+    limits: TypedLimits,
 }
 
 /// The team sizes that a job of equal tasks has unless the user states some.
@@ -73,6 +75,7 @@ impl EqualTasks {
             agent_flags: BTreeMap::new(),
             changes: Changes::default(),
             limit_edits: Changes::default(),
+            limits: TypedLimits::default(),
         }
     }
 
@@ -129,6 +132,18 @@ impl EqualTasks {
         self.with_agent_flag(AgentFlag::RateLimit, limits)
     }
 
+    /// Sets the time within which the job must finish, such as `10m`. See [`Job::with_deadline`].
+    pub fn deadline(mut self, time: &str) -> EqualTasks {
+        self.limits.deadline = Some(time.to_owned());
+        self
+    }
+
+    /// Limits the mean cost of a run: `2usd`, or `200k tokens` without prices. See [`Job::with_budget`].
+    pub fn budget(mut self, cost: &str) -> EqualTasks {
+        self.limits.budget = Some(cost.to_owned());
+        self
+    }
+
     /// Adds any other settings and axes. Unlike those of [`Job::with`], they count when the team sizes are chosen.
     ///
     /// The values of the other methods take precedence, except that a path such as `rate_limits[0].burst` changes a
@@ -147,7 +162,8 @@ impl EqualTasks {
     }
 
     /// Returns the job. Unless you have stated team sizes, it sweeps the powers of two up to the number of tasks that
-    /// can run at once, and that number itself, but at most 64 agents. Its answer then searches for the best size; see
+    /// can run at once, and that number itself, but at most 64 agents. Its answer then searches for the best size,
+    /// also beyond 64; see
     /// [`Answer::chosen`](crate::Answer::chosen).
     ///
     /// # Errors
@@ -178,6 +194,8 @@ impl EqualTasks {
             match name {
                 "tasks" => value.clone_into(&mut job.tasks),
                 "serial" => value.clone_into(&mut job.serial),
+                "deadline" => job = job.deadline(value),
+                "budget" => job = job.budget(value),
                 "profile" => job.profile = Some(value.to_owned()),
                 _ => job = job.with_agent_flag(AgentFlag::named(name)?, value),
             }
@@ -195,7 +213,7 @@ impl EqualTasks {
         let changes = self.all_changes(teams)?;
         let mut job = Job::from(self.bare_scenario(teams, files, registry, ReadOptions::default())?).with(&changes)?;
         job.file = job.file.with_pinned_grid();
-        Ok(job)
+        job.with_limits(self.limits.clone())
     }
 
     /// Returns the scenario with only the tasks and the team sizes. Its profile sets nothing, so that only the user's own

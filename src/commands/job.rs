@@ -16,10 +16,11 @@ use crate::commands::accepted::{Kind, kinds_of};
 use crate::commands::answer::Answer;
 use crate::commands::changes::Changes;
 use crate::commands::input_kind::InputKind;
+use crate::commands::limits::{self, TypedLimits};
 use crate::commands::opener::{open_traces, reopen};
 use crate::commands::reruns::CauseVisibility;
 use crate::engine::OrderBy;
-use crate::experiment::advice::{Focus, RealRun, Subject};
+use crate::experiment::advice::{Focus, RealRun, Subject, TeamLimits};
 use crate::experiment::doubts;
 use crate::experiment::measured::MeasuredPoints;
 use crate::experiment::pilot::PilotSweep;
@@ -85,6 +86,9 @@ pub struct Job {
     pub(super) command: String,
     /// Set if the input is a recording that a change may give another reading.
     opened: Option<OpenedRecording>,
+    typed_limits: TypedLimits,
+    /// The values of the `typed_limits`.
+    limits: TeamLimits,
 }
 
 /// A recording as it was opened, and all changes since then.
@@ -155,6 +159,8 @@ impl Job {
             setting_notes: Vec::new(),
             command: String::new(),
             opened: None,
+            typed_limits: TypedLimits::default(),
+            limits: TeamLimits::default(),
         }
     }
 
@@ -240,7 +246,7 @@ impl Job {
         {
             let notes = [&self.recording_notes[..], &imported.notes].concat();
             let job = Job::new(imported.with_sizes()?, imported.session).with_notes(notes);
-            return job.repeated_by(&self.command).with(&opened.changes);
+            return job.repeated_by(&self.command).with(&opened.changes)?.with_limits(self.typed_limits.clone());
         }
 
         let mut job = Job { opened, ..self.apply_changes(changes, Changes::apply)? };
@@ -270,7 +276,47 @@ impl Job {
             *outdated = reproduction_note(session, reproduction);
         }
         let setting_notes = self.setting_notes.clone();
-        Ok(Job { voting_scenario, setting_notes, command: self.command.clone(), ..job }.with_notes(notes))
+        let job = Job { voting_scenario, setting_notes, command: self.command.clone(), ..job };
+        job.with_notes(notes).with_limits(self.typed_limits.clone())
+    }
+
+    /// Returns the job with a deadline such as `10m`, as `--deadline` does. Its sweep keeps its rows, and chooses the
+    /// cheapest team that finishes in time in 95 % of the runs. If there is none, [`Answer::chosen`] is empty.
+    ///
+    /// # Errors
+    ///
+    /// If `time` is not a time above 0.
+    pub fn with_deadline(&self, time: &str) -> Result<Job, Problems> {
+        self.clone().with_limits(TypedLimits { deadline: Some(time.to_owned()), ..self.typed_limits.clone() })
+    }
+
+    /// Returns the job with a limit on the mean cost of a run, as `--budget` does: `2usd`, or `200k tokens` if the job has
+    /// no prices. Its sweep keeps its rows, and chooses among the teams within the budget.
+    ///
+    /// # Errors
+    ///
+    /// If `cost` is not an amount above 0 in the job's unit.
+    pub fn with_budget(&self, cost: &str) -> Result<Job, Problems> {
+        self.clone().with_limits(TypedLimits { budget: Some(cost.to_owned()), ..self.typed_limits.clone() })
+    }
+
+    pub(super) fn with_limits(self, typed_limits: TypedLimits) -> Result<Job, Problems> {
+        Ok(Job { limits: typed_limits.parse(&self.file)?, typed_limits, ..self })
+    }
+
+    #[doc(hidden)]
+    pub fn limits(&self) -> TeamLimits {
+        self.limits
+    }
+
+    /// Checks before a sweep runs that it can choose a team within the job's deadline and budget.
+    ///
+    /// # Errors
+    ///
+    /// If the job has either, and the sweep cannot.
+    #[doc(hidden)]
+    pub fn check_limits(&self, sweep: &Sweep<'_>) -> Result<(), Problems> {
+        if self.limits.is_empty() { Ok(()) } else { limits::check(&self.file, sweep, &self.focus(sweep)) }
     }
 
     /// Returns the job with measurements to compare its sweep with, as `--measured` does. `table` is the content of a
@@ -416,6 +462,7 @@ impl Job {
 
         self.check_measurements()?;
         let sweep = self.plan(runs.map(ReplicationCount::Fixed), MAX_REPLICATIONS);
+        self.check_limits(&sweep)?;
         let planned = sweep.replications().saturating_mul(sweep.points() as u64);
         self.answer(&sweep, sweep.run(&|finished| on_progress(finished, planned))?)
     }
@@ -462,14 +509,18 @@ impl Job {
     ///
     /// If a point is invalid.
     pub fn answer(&self, sweep: &Sweep<'_>, result: SweepResult) -> Result<Answer<'_>, Problems> {
+        self.check_limits(sweep)?;
         let answer = self.answer_with_focus(sweep, result, &self.focus(sweep))?;
         Ok(answer.with_input_notes(self.input_and_measurement_notes()))
     }
 
     /// Builds the answer in the terms of the input: a workflow, a recorded session, or plain teams of agents.
     fn answer_with_focus(&self, sweep: &Sweep<'_>, result: SweepResult, focus: &Focus) -> Result<Answer<'_>, Problems> {
-        if let Some(workflow) = WorkflowSweep::new(&self.file, sweep, &result)? {
-            return Ok(self.answer_for_workflow(workflow, focus));
+        if let Some(mut workflow) = WorkflowSweep::new(&self.file, sweep, &result)? {
+            let end = limits::choose_concurrency(&self.file, &mut workflow, focus.limits)?;
+            let mut answer = self.answer_for_workflow(workflow, focus);
+            answer.end_of_workflow = end;
+            return Ok(answer);
         }
         match &self.session {
             Some(session) => self.answer_for_session(session, sweep, result, focus),
@@ -519,6 +570,7 @@ impl Job {
         // them.
         let mut current_focus = self.focus(&sweep);
         current_focus.measured.clone_from(&focus.measured);
+        current_focus.limits = focus.limits;
         self.answer_with_focus(&sweep, result, &current_focus)
     }
 
@@ -583,6 +635,7 @@ impl Job {
         let mut focus = sweep.focus();
         focus.subject = self.subject_of(sweep);
         focus.has_open_sizes &= focus.subject == Subject::Teams;
+        focus.limits = self.limits;
         focus
     }
 
@@ -689,6 +742,7 @@ impl Job {
     pub(crate) fn computed(&self, flag: Option<&str>) -> Result<ClosedFormAttempt<'_>, Problems> {
         let Some(file) = &self.voting_scenario else { return Ok(ClosedFormAttempt::default()) };
         let Some(pilot) = file.pilot() else { return Ok(ClosedFormAttempt::default()) };
+        self.check_limits(&self.plan(None, MAX_REPLICATIONS))?;
         if let Some(flag) = flag {
             return Ok(ClosedFormAttempt::needs_simulation(flag));
         }

@@ -19,6 +19,7 @@ mod input_kind;
 #[cfg(feature = "recordings")]
 mod inspect_pilot;
 mod job;
+pub(crate) mod limits;
 pub(crate) mod opener;
 pub(crate) mod paper_names;
 mod race;
@@ -30,6 +31,7 @@ mod run;
 mod run_setting;
 mod searched;
 mod selection;
+mod selection_end;
 pub(crate) mod typed_counts;
 mod typed_spread;
 
@@ -72,6 +74,7 @@ pub(crate) use rendering::Rendering;
 #[cfg(feature = "cli")]
 pub(crate) use reruns::Studies;
 pub use run::RunAnswer;
-pub(crate) use selection::{Selected, SelectionEnd, TriedSizes, default_variants};
+pub(crate) use selection::{Selected, TriedSizes, default_variants};
+pub(crate) use selection_end::SelectionEnd;
 
 pub use crate::compat::answers::{sweep_pilot, workflow_answer};

@@ -265,6 +265,7 @@ impl Report for Rendering<'_> {
         if let Some(searched) = self.searched {
             document["answer"]["headline"] = self.headline().into();
             document["answer"]["chosen"] = searched.chosen_json();
+            searched.mark_open_rows(&mut document["answer"]["advised"]);
             document["searched"] = searched.added_json();
         }
         if let Some(learned) = self.learned.and_then(ScenarioFile::rates) {

@@ -2,7 +2,7 @@
 
 use crate::commands::answer::Answer;
 use crate::commands::job::Job;
-use crate::commands::selection::SelectionEnd;
+use crate::commands::selection_end::SelectionEnd;
 use crate::experiment::requests::{ResponseGoal, ResponseSearch, SearchedSizes, SizeOutcome};
 use crate::experiment::{Sweep, Variant};
 use crate::problem::Problems;

@@ -25,17 +25,19 @@ pub(super) struct SearchedAnswer {
 }
 
 impl SearchedAnswer {
-    /// Returns `None` if the search has added no team, so that the `findings` on the rows are the whole answer.
+    /// Returns `None` if the search has changed nothing, so that the `findings` on the rows are the whole answer.
     pub(super) fn new(searched: SearchedSweep, findings: &Findings, command: &str) -> Option<SearchedAnswer> {
-        let covers_gaps = searched.covers_gaps();
-        let SearchedSweep { table, focus, sweep_rows } = searched;
-        if sweep_rows.iter().all(Option::is_some) {
-            findings.covers_gaps.get_or_init(|| covers_gaps);
+        let SearchedSweep { table, focus, sweep_rows, mut outcome } = searched;
+        if sweep_rows.iter().all(Option::is_some) && outcome.limited.is_empty() {
+            findings.search.get_or_init(|| outcome);
             return None;
         }
 
         let findings = Findings::of_teams(&table, &focus);
-        findings.covers_gaps.get_or_init(|| covers_gaps);
+        for open in &mut outcome.open {
+            open.trade_off.add_demand(&findings.summary, open.row);
+        }
+        findings.search.get_or_init(|| outcome);
         let reruns = Reruns {
             grounds: Grounds::of_sweep(&table, &findings),
             findings: Some(findings.clone()),
@@ -61,6 +63,16 @@ impl SearchedAnswer {
     /// Returns the key `answer.chosen`.
     pub(super) fn chosen_json(&self) -> Value {
         data::advised_teams(&self.advice.answer(), &|row| self.sweep_rows[row])
+    }
+
+    /// Sets `open` in the entries of `answer.advised`, which were decided before the search.
+    pub(super) fn mark_open_rows(&self, advised: &mut Value) {
+        for team in advised.as_array_mut().into_iter().flatten() {
+            let sweep_row = team["row"].as_u64().map(|row| row as usize);
+            if let Some(row) = self.sweep_rows.iter().position(|own| own.is_some() && *own == sweep_row) {
+                team["open"] = self.advice.findings.summary.is_open(row).into();
+            }
+        }
     }
 
     /// Returns the key `searched`.

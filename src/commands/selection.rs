@@ -19,6 +19,7 @@ use crate::commands::equal_tasks::DEFAULT_TEAM;
 use crate::commands::grounds::Grounds;
 use crate::commands::job::Job;
 use crate::commands::reruns::CauseVisibility;
+use crate::commands::selection_end::SelectionEnd;
 use crate::experiment::advice::{Focus, Mismatch, Policy, Subject};
 use crate::experiment::assumptions::{SpreadQuestion, StudiedTeams, fastest_of_largest};
 use crate::experiment::compare::{self, Comparison};
@@ -39,7 +40,6 @@ use crate::report::selection::compare::as_sweep;
 use crate::report::selection::compare_report::CompareReport;
 use crate::report::selection::compared_conditions::ComparedConditions;
 use crate::report::selection::concurrency;
-use crate::report::selection::optimal::runs_to_be_sure;
 use crate::report::selection::optimal_report::{OptimalReport, SizeSearch};
 use crate::report::wording::terms::Terms;
 use crate::scaling::kim_nelson::End;
@@ -73,18 +73,6 @@ pub(crate) enum TriedSizes {
     Listed,
     /// It searches from this `grid`. The sizes of the question run only if an output lists every team.
     Searched { grid: Vec<u32>, lists_every_team: bool },
-}
-
-/// How the selection of the best team ended.
-pub(crate) enum SelectionEnd {
-    /// A team was selected.
-    Chosen,
-    /// The limit on runs came before the choice was certain.
-    RanOut,
-    /// No team is both reliable and within the limits. Holds the headline that reports this.
-    NoTeamQualifies(String),
-    /// No team has qualified yet, but more runs may show that one does. Holds the headline that reports this.
-    NoTeamQualifiesYet(String),
 }
 
 /// A team that a selection has compared.
@@ -295,7 +283,7 @@ impl Job {
         progress: OptimalProgress<'_>,
     ) -> Result<Selected<'_>, Problems> {
         let is_workflow = self.subject.is_workflow();
-        let (result, rows, larger_teams, size_search) = match sizes {
+        let (result, rows, larger_teams, mut size_search) = match sizes {
             TriedSizes::Listed => {
                 let (result, rows) = optimal_with_rows(&self.file, question, deadline_of, progress, sweep_runs)?;
                 let larger_teams = if is_workflow { None } else { result.larger_teams(Some(&self.file)) };
@@ -303,11 +291,13 @@ impl Job {
             }
             TriedSizes::Searched { grid, lists_every_team } => {
                 let on_grid = OptimalQuestion { sizes: grid, ..question.clone() };
-                let SearchedSelection { result, larger_teams, sweep } =
+                let SearchedSelection { result, larger_teams, team_of_sweep, open } =
                     search(&self.file, on_grid, progress, sweep_runs)?;
-                let every_team =
-                    lists_every_team.then(|| result.with_every_size(&self.file, question, progress, sweep_runs));
-                (result, Vec::new(), larger_teams, Some(SizeSearch { sweep, every_team: every_team.transpose()? }))
+                let lacks_teams = lists_every_team && !question.needs_every_size();
+                let every_team = lacks_teams
+                    .then(|| result.with_every_size(&self.file, question, progress, sweep_runs))
+                    .transpose()?;
+                (result, Vec::new(), larger_teams, Some(SizeSearch { team_of_sweep, open, every_team }))
             }
         };
         let replications = rows.first().map_or(sweep_runs.count(), |row| row.runs as u64);
@@ -336,10 +326,13 @@ impl Job {
             None => (fixed_axes, None),
         };
 
+        let trade_off = size_search.as_mut().and_then(|search| search.open.as_mut()).map(|open| &mut open.trade_off);
+        let setting =
+            if is_workflow { RunSetting::default() } else { describe_search(&result, advised_team, trade_off, &focus) };
         let report = OptimalReport {
             doubts,
             advised: advised_index,
-            setting: if is_workflow { RunSetting::default() } else { describe_search(&result, advised_team, &focus) },
+            setting,
             larger_teams,
             search: size_search,
             policy,
@@ -622,13 +615,7 @@ fn selection_end(report: &OptimalReport, has_selected_team: bool) -> SelectionEn
     }
 
     // The first line of the headline holds the refusal.
-    let headline = report.headline().swap_remove(0);
-    let more_runs_may_help = runs_to_be_sure(result).is_some();
-    if more_runs_may_help {
-        SelectionEnd::NoTeamQualifiesYet(headline)
-    } else {
-        SelectionEnd::NoTeamQualifies(headline)
-    }
+    SelectionEnd::without_team(result, report.headline().swap_remove(0))
 }
 
 /// Returns the variant and the size of a row's team, or `None` if the row belongs to none of the `variants`.

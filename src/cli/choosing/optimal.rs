@@ -7,6 +7,7 @@ use crate::cli::input::idle_settings;
 use crate::cli::input::{self, Input, InputFlags};
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::progress::Progress;
+use crate::commands::limits::{self, Parser};
 use crate::commands::{Job, Selected, SelectionEnd, Studies, TriedSizes};
 use crate::engine::SECONDS_PER_HOUR;
 use crate::experiment::mixed_teams;
@@ -17,7 +18,7 @@ use crate::experiment::optimal::{
 use crate::experiment::requests::{ResponseGoal, ResponseSearch, SearchedSizes};
 use crate::experiment::scenario_notes::AskedPoints;
 use crate::experiment::variant::Variant;
-use crate::problem::quantity::{duration, money, money_per_hour, size};
+use crate::problem::quantity::{duration, money_per_hour};
 use crate::problem::{Note, plural};
 use crate::scenario::{AUTO, ArrivalKind, Node, ScenarioFile, TEAM_SIZE};
 
@@ -203,7 +204,8 @@ fn search_capacity(console: &Console, input: &Input, args: &OptimalArgs) -> Comm
 }
 
 fn parse_deadline(args: &OptimalArgs) -> Result<Option<f64>, Failure> {
-    args.deadline.as_deref().map(|text| parse_limit("--deadline", text, &duration, "45s or 19m")).transpose()
+    let deadline = args.deadline.as_deref().map(limits::parse_deadline).transpose();
+    deadline.map_err(|why| Failure::Usage(format!("--deadline {why}")))
 }
 
 fn parse_response_limit(file: &ScenarioFile, text: &str) -> Result<f64, Failure> {
@@ -254,7 +256,8 @@ fn build_question(file: &ScenarioFile, args: &OptimalArgs) -> Result<OptimalQues
 
     let has_prices = file.scenario()?.has_prices();
     let deadline = parse_deadline(args)?;
-    let budget = args.budget.as_deref().map(|text| parse_budget(text, has_prices)).transpose()?;
+    let budget = args.budget.as_deref().map(|text| limits::parse_budget(text, has_prices)).transpose();
+    let budget = budget.map_err(|why| Failure::Usage(format!("--budget {why}")))?;
     let pays = payoff_rule(args, has_prices)?;
     let initial_runs = initial_run_count(file, args)?;
     let has_price_of_time = matches!(pays, Pays::Worth(_));
@@ -383,40 +386,6 @@ fn sizes_on_axis(file: &ScenarioFile) -> Option<Vec<u32>> {
     axis.values.iter().map(|value| u32::try_from(value.whole()?).ok()).collect()
 }
 
-/// Parses a quantity with a unit, such as a time or an amount of money, or says why the text is invalid.
-type Parser<'a> = &'a dyn Fn(&str) -> Result<f64, String>;
-
-/// Parses a limit above 0.
 fn parse_limit(flag: &str, text: &str, parse: Parser<'_>, example: &str) -> Result<f64, Failure> {
-    let why = match parse(text) {
-        Ok(value) if value > 0.0 => return Ok(value),
-        Ok(_) => "not above 0".to_owned(),
-        Err(why) => why,
-    };
-    Err(Failure::Usage(format!("{flag} {text}: {why}; expected a value such as {example}")))
-}
-
-/// Parses `--budget`, which is in dollars if the scenario has prices, and otherwise in tokens.
-fn parse_budget(text: &str, has_prices: bool) -> Result<f64, Failure> {
-    if has_prices {
-        let is_tokens = text.contains("tok");
-        if is_tokens {
-            return Err(Failure::Usage(format!(
-                "--budget {text}: this scenario has prices; expected dollars, such as 0.50usd"
-            )));
-        }
-        return parse_limit("--budget", text, &money, "0.50usd");
-    }
-
-    if is_dollars(text) {
-        return Err(Failure::Usage(format!(
-            "--budget {text}: this scenario has no prices; expected tokens, such as '200k tokens', or prices: --set prices.output=15"
-        )));
-    }
-    parse_limit("--budget", text, &size, "'200k tokens'")
-}
-
-/// True for an amount with the sign or the name of the dollar.
-fn is_dollars(text: &str) -> bool {
-    text.contains('$') || text.to_ascii_lowercase().contains("usd")
+    limits::parse_limit(text, parse, example).map_err(|why| Failure::Usage(format!("{flag} {why}")))
 }

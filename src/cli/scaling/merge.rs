@@ -72,7 +72,8 @@ pub(in crate::cli) fn merge(console: &Console, args: &MergeArgs) -> CommandResul
         _ => sweep::show(console, &answer)?,
     }
     console.write_html(&page, answer.study(Studies::PAGE).page(&sweep::stored_origin(&plan), console.verbose))?;
-    total.check_complete(args.require_complete)
+    total.check_complete(args.require_complete)?;
+    sweep::check_limits_met(Some(answer.end_within_limits()))
 }
 
 /// Fails if the output folder is the folder of one of the shards.

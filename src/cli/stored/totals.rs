@@ -5,6 +5,7 @@
 
 use crate::cli::args::SweepArgs;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
+use crate::commands::SelectionEnd;
 use crate::engine::Digest;
 use crate::experiment::advice::{Focus, is_reliable};
 use crate::experiment::summary::{SummaryBuilder, SweepSummary};
@@ -110,6 +111,8 @@ pub(in crate::cli) struct SweepTotals {
     imprecise_points: usize,
     /// Digests by point, for `--verify`.
     pub(in crate::cli) digests: Vec<Digest>,
+    /// How the choice within `--deadline` and `--budget` ended.
+    pub(in crate::cli) end: Option<SelectionEnd>,
 }
 
 impl SweepTotals {

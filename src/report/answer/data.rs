@@ -163,6 +163,7 @@ fn advised_team(answer: &SweepAnswer<'_>, advised: &AdvisedRow, sweep_row: &dyn 
     json!({
         "row": sweep_row(index), "agents": row.agents, "architecture": sweep.architecture(row), "axes": axes,
         "time_s": time, "tied_rows": tied_rows, "settled": advised.is_settled, "demand": demand,
+        "open": answer.summary().is_open(index),
     })
 }
 
@@ -171,7 +172,7 @@ fn added_team(sweep: &SweepResult, team: &PointResult) -> Value {
     let axes: Value = sweep.axes.iter().cloned().zip(team.axes.iter().cloned()).collect();
     json!({
         "row": null, "agents": team.agents, "architecture": sweep.architecture(team), "axes": axes, "time_s": null,
-        "tied_rows": [], "settled": true, "demand": null,
+        "tied_rows": [], "settled": true, "demand": null, "open": false,
     })
 }
 

@@ -11,17 +11,38 @@ pub(super) fn lines(recorded: &[StoredChoice], present: &[StoredChoice]) -> Vec<
         let Some(now) = present.iter().find(|now| now.condition == before.condition) else { continue };
         let scope = if now.condition.is_empty() { String::new() } else { format!(" ({})", one_line(&now.condition)) };
         let figures = changed_figures(before, now);
-        let caveat = now.cut_off_at.map(|size| format!("; more than {size} may be faster")).unwrap_or_default();
 
-        if !before.is_same_team(now) {
+        if now.cut_off_at.is_some() {
+            lines.push(without_best_team(before, now, &scope));
+        } else if before.cut_off_at.is_some() {
+            let team = plural(now.agents, "agent");
+            let time = number::seconds(now.time_s);
+            lines.push(format!(
+                "the best team{scope} now has {team} and takes {time}; before, more agents kept helping"
+            ));
+        } else if !before.is_same_team(now) {
             let effect = figures.map(|(name, values)| format!(", and the {name} {values}")).unwrap_or_default();
-            lines.push(format!("the best team{scope} went {}{effect}{caveat}", old_and_new(before, now)));
+            lines.push(format!("the best team{scope} went {}{effect}", old_and_new(before, now)));
         } else if figures.is_some() || recorded.len() == 1 {
             let effect = figures.map(|(name, values)| format!(", and the {name} went {values}")).unwrap_or_default();
-            lines.push(format!("the best team{scope} still has {}{effect}{caveat}", plural(now.agents, "agent")));
+            lines.push(format!("the best team{scope} still has {}{effect}", plural(now.agents, "agent")));
         }
     }
     lines
+}
+
+/// Describes a condition under which more agents now keep helping.
+fn without_best_team(before: &StoredChoice, now: &StoredChoice, scope: &str) -> String {
+    if before.cut_off_at.is_none() {
+        return format!("more agents now keep helping{scope}, whereas {} used to be enough", before.agents);
+    }
+    let figures = if before.is_same_team(now) { changed_figures(before, now) } else { None };
+    match figures {
+        Some((name, values)) => {
+            format!("more agents still keep helping{scope}; with {}, the {name} went {values}", now.agents)
+        }
+        None => format!("more agents still keep helping{scope}; {} take {}", now.agents, number::seconds(now.time_s)),
+    }
 }
 
 fn old_and_new(before: &StoredChoice, now: &StoredChoice) -> String {

@@ -17,7 +17,7 @@ fn variant(answer: &OptimalResult, team: &CandidateTeam) -> String {
 }
 
 /// Returns the advice and its reason, or else why there is none. The advice may hold only on a `condition`.
-pub(super) fn verdict(
+pub(crate) fn verdict(
     answer: &OptimalResult,
     advised: Option<&CandidateTeam>,
     condition: Option<String>,
@@ -71,7 +71,7 @@ fn closest_to_deadline(answer: &OptimalResult, terms: Terms) -> Option<String> {
 
 /// Suggests a higher concurrency if every concurrency tried is late and the workflow could use more. `widest` is the
 /// largest number of steps that can run at once.
-pub(super) fn higher_concurrency_hint(answer: &OptimalResult, widest: usize, terms: Terms) -> Option<String> {
+pub(crate) fn higher_concurrency_hint(answer: &OptimalResult, widest: usize, terms: Terms) -> Option<String> {
     let highest = answer.teams.iter().map(|team| team.agents).max()?;
     let time = closest_to_being_on_time(answer)?.runs.quantile(Objective::Time, answer.question.on_time);
     let deadline = answer.question.deadline?;

@@ -8,7 +8,7 @@ pub(crate) mod designs;
 mod front_panel;
 pub mod front_picture;
 pub mod optimal;
-mod optimal_answer;
+pub(in crate::report) mod optimal_answer;
 pub(crate) mod optimal_report;
 pub mod optimal_table;
 pub mod refused;

@@ -10,7 +10,7 @@ use crate::experiment::optimal::{CandidateTeam, Objective, OptimalResult, Pays, 
 use crate::problem::plural;
 use crate::report::render::number;
 pub use crate::report::selection::optimal_answer::runs_to_be_sure;
-use crate::report::selection::optimal_answer::{OptimalWords, response_goal};
+use crate::report::selection::optimal_answer::{AskedBy, OptimalWords, response_goal};
 use crate::report::selection::optimal_table::{cost, score};
 use crate::report::wording::conditions::sentence;
 use crate::report::{listed, selection::refused};
@@ -23,7 +23,7 @@ pub fn verdict(answer: &OptimalResult) -> Vec<String> {
     let words = OptimalWords {
         result: answer,
         larger_teams,
-        sweep: None,
+        asked_by: AskedBy::Optimal { team_of_sweep: None },
         is_searched: false,
         quotes_spending: true,
         omits_architecture: false,

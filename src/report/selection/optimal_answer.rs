@@ -3,7 +3,7 @@
 use crate::engine::SECONDS_PER_HOUR;
 use crate::experiment::advice::{AdviceGoal, TeamOutcome};
 use crate::experiment::optimal::{
-    CandidateTeam, FIRST, LargerTeams, MOST_TEAMS, Objective, OptimalResult, SweepDifference, TeamStanding,
+    CandidateTeam, FIRST, LargerTeams, MOST_TEAMS, Objective, OptimalResult, TeamStanding,
 };
 use crate::problem::plural;
 use crate::report::listed;
@@ -20,33 +20,69 @@ const MOST_LISTED_SIZES: usize = 8;
 /// An offer of larger teams that cannot try every size tries this many.
 const OFFERED_SIZES: u64 = 4;
 
+/// The command that has asked for a selection. A hint may offer only its options.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::report) enum AskedBy {
+    /// `team_of_sweep` is the index of the team that the fewer runs of a sweep advise, if that is another one.
+    Optimal {
+        team_of_sweep: Option<usize>,
+    },
+    Sweep,
+}
+
 /// The result of a search, with what its scenario adds to the answer.
 #[derive(Clone, Copy)]
-pub(super) struct OptimalWords<'a> {
-    pub(super) result: &'a OptimalResult,
-    pub(super) larger_teams: Option<LargerTeams>,
-    pub(super) sweep: Option<SweepDifference>,
+pub(in crate::report) struct OptimalWords<'a> {
+    pub(in crate::report) result: &'a OptimalResult,
+    pub(in crate::report) larger_teams: Option<LargerTeams>,
+    pub(in crate::report) asked_by: AskedBy,
     /// True if a search has chosen the sizes.
-    pub(super) is_searched: bool,
+    pub(in crate::report) is_searched: bool,
     /// False if the tokens or dollars rest only on defaults.
-    pub(super) quotes_spending: bool,
+    pub(in crate::report) quotes_spending: bool,
     /// True if another line names the only architecture.
-    pub(super) omits_architecture: bool,
+    pub(in crate::report) omits_architecture: bool,
 }
 
 impl OptimalWords<'_> {
-    pub(super) fn answer(self) -> Vec<String> {
+    pub(in crate::report) fn answer(self) -> Vec<String> {
         let mut lines =
             self.advice().unwrap_or_else(|| [self.why_no_team()].into_iter().chain(self.closest_team()).collect());
-        if self.result.best.is_none() && self.result.closest_team().is_none() {
+        if self.result.best.is_none() && self.result.closest_team().is_none() && self.asked_by != AskedBy::Sweep {
             lines.push("To see why the runs fail, use brooks sweep with the same job.".to_owned());
         }
+        lines.extend(self.other_sizes());
+        lines
+    }
+
+    /// Returns what there is to say about sizes that were not tried, or that a sweep advises.
+    pub(in crate::report) fn other_sizes(self) -> Vec<String> {
+        let mut lines = Vec::new();
         if !self.is_searched {
             lines.extend(describe_skipped_sizes(self.result));
         }
-        lines.extend(self.sweep.map(|difference| self.describe_sweep(difference)));
-        lines.extend(self.larger_teams.map(|larger| describe_larger_teams(self.result, larger)));
+        if let AskedBy::Optimal { team_of_sweep: Some(index) } = self.asked_by {
+            let team = &self.result.teams[index];
+            let name = team_names::in_short(team.agents, &self.organisation(team));
+            lines.push(format!("This is a close call; a sweep's fewer runs give {name}."));
+        }
+        lines.extend(self.larger_teams.map(|larger| describe_larger_teams(self.result, larger, self.asked_by)));
         lines
+    }
+
+    /// States the rule by which a team is chosen under each of several conditions.
+    pub(in crate::report) fn rule_for_each(self) -> String {
+        let limits = limits(self.result).unwrap_or_default();
+        if self.result.question.deadline.is_some() {
+            return format!("Each is the cheapest team that was shown to meet {limits}.");
+        }
+        let tolerance = number::percent_of(AdviceGoal::default().time_tolerance);
+        format!("Of the teams that meet {limits}, each is the cheapest within {tolerance} of the fastest.")
+    }
+
+    /// Says that no team qualifies under some `conditions`, such as "with 3 slots".
+    pub(in crate::report) fn none_shown(self, conditions: &str) -> String {
+        format!("No team was shown to meet {} {conditions}.", limits(self.result).unwrap_or_default())
     }
 
     /// Returns true if a search has ruled out some sizes without trying them.
@@ -54,24 +90,12 @@ impl OptimalWords<'_> {
         self.is_searched && !is_consecutive(&sizes(self.result))
     }
 
-    fn why_no_team(self) -> String {
+    pub(in crate::report) fn why_no_team(self) -> String {
         match sizes(self.result).last() {
             Some(&largest) if self.skips_searched_sizes() => {
                 format!("{} Sizes up to {} were searched.", missed_goal(self.result, "team"), number::count(largest))
             }
             _ => why_no_advice(self.result, "team"),
-        }
-    }
-
-    fn describe_sweep(self, difference: SweepDifference) -> String {
-        let (SweepDifference::FewerRuns(index) | SweepDifference::GridOnly(index)) = difference;
-        let team = &self.result.teams[index];
-        let name = team_names::in_short(team.agents, &self.organisation(team));
-        match difference {
-            SweepDifference::FewerRuns(_) => format!("This is a close call; a sweep's fewer runs give {name}."),
-            SweepDifference::GridOnly(_) => {
-                format!("A sweep gives {name}, because it skips the sizes in between while larger teams still gain.")
-            }
         }
     }
 
@@ -130,7 +154,7 @@ impl OptimalWords<'_> {
     }
 
     /// Explains why the advised team was chosen.
-    pub(super) fn reason(self) -> String {
+    pub(in crate::report) fn reason(self) -> String {
         let result = self.result;
         let question = &result.question;
         let choice = result.rule_choice();
@@ -332,21 +356,21 @@ pub(super) fn sizes_tried(result: &OptimalResult) -> String {
     }
 }
 
-fn describe_larger_teams(result: &OptimalResult, larger: LargerTeams) -> String {
+fn describe_larger_teams(result: &OptimalResult, larger: LargerTeams, asked_by: AskedBy) -> String {
     match larger {
         LargerTeams::MayBeBetter { offer, is_largest_advised } => {
             let opening =
                 if is_largest_advised && result.teams.len() > 1 { "It is the largest size tried. " } else { "" };
             let gain = if result.question.objective == Objective::Time { "faster" } else { "better" };
-            format!("{opening}Larger teams may be {gain}; try {}.", size_option(result, None, offer))
+            format!("{opening}Larger teams may be {gain}; try {}.", size_option(result, None, offer, asked_by))
         }
         LargerTeams::MayBeOnTime { offer, needed: Some(needed) } => {
             let agents = plural(number::count(needed), "agent");
             let margin = if offer > needed { "to leave a margin, " } else { "" };
-            format!("At least {agents} are needed; {margin}try {}.", size_option(result, Some(needed), offer))
+            format!("At least {agents} are needed; {margin}try {}.", size_option(result, Some(needed), offer, asked_by))
         }
         LargerTeams::MayBeOnTime { offer, needed: None } => {
-            format!("Larger teams may be fast enough; try {}.", size_option(result, None, offer))
+            format!("Larger teams may be fast enough; try {}.", size_option(result, None, offer, asked_by))
         }
         LargerTeams::TooSerial(seconds) => {
             format!("The serial work alone takes {}, so no size is fast enough.", number::seconds(seconds))
@@ -373,7 +397,7 @@ fn describe_larger_teams(result: &OptimalResult, larger: LargerTeams) -> String 
 }
 
 /// Returns the option that extends the search to `offer` agents. It lists a few sizes if all would be too many teams.
-fn size_option(result: &OptimalResult, needed: Option<u64>, offer: u64) -> String {
+fn size_option(result: &OptimalResult, needed: Option<u64>, offer: u64, asked_by: AskedBy) -> String {
     let largest = sizes(result).pop().unwrap_or(1);
     let variants = &result.question.variants;
     // The number of mixes grows with the square of the size.
@@ -381,7 +405,7 @@ fn size_option(result: &OptimalResult, needed: Option<u64>, offer: u64) -> Strin
     if has_mixes {
         return format!("-n {largest},{offer}");
     }
-    if offer.saturating_mul(variants.len() as u64) <= MOST_TEAMS as u64 {
+    if asked_by != AskedBy::Sweep && offer.saturating_mul(variants.len() as u64) <= MOST_TEAMS as u64 {
         return format!("--max-agents {offer}");
     }
 

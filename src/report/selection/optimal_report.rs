@@ -9,7 +9,7 @@ use crate::experiment::advice::{Policy, TimeMetric};
 use crate::experiment::assumptions::Assumption;
 use crate::experiment::causes::Diagnosis;
 use crate::experiment::doubts::sentences;
-use crate::experiment::optimal::{CandidateTeam, LargerTeams, Objective, OptimalResult, SweepDifference};
+use crate::experiment::optimal::{CandidateTeam, LargerTeams, Objective, OpenSelection, OptimalResult};
 use crate::problem::{Note, plural};
 use crate::report::answer::{Advice, Audience, WorkflowView};
 use crate::report::document::{Detail, Document, Report, TableFit, TableReport};
@@ -18,12 +18,13 @@ use crate::report::render::number;
 use crate::report::runs::setting::RunSetting;
 use crate::report::selection::front_panel::FrontPanel;
 use crate::report::selection::front_picture::FrontPicture;
-use crate::report::selection::optimal_answer::{OptimalWords, offer_of_every_size, sizes_tried};
+use crate::report::selection::optimal_answer::{AskedBy, OptimalWords, offer_of_every_size, sizes_tried};
 use crate::report::selection::team_lines::TeamLines;
 use crate::report::selection::{concurrency, optimal, optimal_table, refused};
 use crate::report::sweeps::figure::caption;
 use crate::report::sweeps::request_sentences;
 use crate::report::wording::terms::Terms;
+use crate::report::wording::trade_off::TradeOffWords;
 use crate::report::wording::{advice, findings, job, retries};
 use crate::report::{footer, with_header};
 
@@ -32,7 +33,9 @@ type LazyStudy<T> = LazyLock<Option<T>, Box<dyn FnOnce() -> Option<T> + Send>>;
 
 /// What a report needs besides the result, if the sizes were searched instead of listed.
 pub(crate) struct SizeSearch {
-    pub(crate) sweep: Option<SweepDifference>,
+    /// The index of the team that the fewer runs of a sweep advise, if that is another one.
+    pub(crate) team_of_sweep: Option<usize>,
+    pub(crate) open: Option<OpenSelection>,
     /// The comparison of all sizes, if an output lists them.
     pub(crate) every_team: Option<OptimalResult>,
 }
@@ -66,6 +69,19 @@ impl OptimalReport {
         self.result.team(self.advised?)
     }
 
+    fn open(&self) -> Option<&OpenSelection> {
+        self.search.as_ref()?.open.as_ref()
+    }
+
+    /// Returns the words that replace the advice if more agents keep helping.
+    fn trade_off(&self) -> Option<TradeOffWords<'_>> {
+        let OpenSelection { trade_off, doubled } = self.open()?;
+        let variants = &doubled.question.variants;
+        let team = doubled.teams.iter().find(|team| team.architecture == variants[trade_off.curve].label)?;
+        let kind = if variants.len() > 1 { optimal_table::short_organisation(doubled, team) } else { String::new() };
+        Some(TradeOffWords::of_agents(trade_off, kind, self.words().quotes_spending))
+    }
+
     /// Returns the result that data, charts and details show, with the advised team in it.
     fn every_team(&self) -> (&OptimalResult, Option<&CandidateTeam>) {
         match self.search.as_ref().and_then(|search| search.every_team.as_ref()) {
@@ -90,6 +106,8 @@ impl OptimalReport {
             vec![line]
         } else if self.terms.is_workflow {
             self.concurrency_advice()
+        } else if let Some(trade_off) = self.trade_off() {
+            [trade_off.lines(), if is_long { self.details() } else { Vec::new() }].concat()
         } else if is_long {
             [self.words().answer(), self.details()].concat()
         } else {
@@ -117,16 +135,22 @@ impl OptimalReport {
 
     fn figure(&self) -> Figure {
         let (all, advised) = self.every_team();
-        let panel = FrontPanel::new(all, advised, self.terms, self.shows_tokens());
+        let trade_off = self.trade_off();
+        let ringed = if trade_off.is_some() { None } else { advised };
+        let panel = FrontPanel::new(all, ringed, self.terms, self.shows_tokens());
         let picture =
             FrontPicture { panel, reason: self.reason_for_figure(), has_fixed_times: self.setting.has_fixed_times };
-        picture.draw(&self.scenario, &self.setting.description, Some(self.seed))
+        let figure = picture.draw(&self.scenario, &self.setting.description, Some(self.seed));
+        match trade_off {
+            Some(trade_off) => Figure { title: trade_off.sizes(), ..figure },
+            None => figure,
+        }
     }
 
     /// Returns why the team is advised, unless a workflow or a policy has a rule of its own.
     fn reason_for_figure(&self) -> Option<String> {
         let has_own_rule = self.terms.is_workflow || advice::of_policy(&self.policy, self.terms).is_some();
-        (self.advised.is_some() && !has_own_rule).then(|| self.words().reason())
+        (self.advised.is_some() && !has_own_rule && self.open().is_none()).then(|| self.words().reason())
     }
 
     fn words(&self) -> OptimalWords<'_> {
@@ -136,7 +160,7 @@ impl OptimalReport {
         OptimalWords {
             result: &self.result,
             larger_teams: self.larger_teams,
-            sweep: self.search.as_ref().and_then(|search| search.sweep),
+            asked_by: AskedBy::Optimal { team_of_sweep: self.search.as_ref().and_then(|search| search.team_of_sweep) },
             is_searched: self.search.is_some(),
             quotes_spending: self.shows_tokens() && !has_guessed_cost,
             omits_architecture: question.variants.len() == 1 && is_about_teams,
@@ -144,6 +168,22 @@ impl OptimalReport {
     }
 
     fn add_teams(&self, document: &mut Document, is_detailed: bool) {
+        if let Some(OpenSelection { trade_off, doubled }) = self.open() {
+            // Each other variant is shown at the end of the trade-off.
+            let label = &doubled.question.variants[trade_off.curve].label;
+            let (mut shown, mut others): (Vec<usize>, Vec<usize>) =
+                (0..doubled.teams.len()).partition(|&index| doubled.teams[index].architecture == *label);
+            shown.retain(|&index| {
+                let agents = doubled.teams[index].agents;
+                agents.is_power_of_two() || agents == trade_off.doubled_size
+            });
+            others.retain(|&index| doubled.teams[index].agents == trade_off.largest().row.agents);
+            let table =
+                optimal_table::summary_with(doubled, &[shown, others].concat(), None, self.terms, self.shows_tokens());
+            document.table(table, TableFit::Wrap).gap();
+            return;
+        }
+
         // The details on a workflow have no table of their own.
         let shows_all = self.terms.is_workflow && is_detailed;
         let shown: Vec<usize> =
@@ -192,7 +232,8 @@ impl OptimalReport {
         }
 
         let (all, advised) = self.every_team();
-        let (mut table, hidden_teams) = optimal_table::short_with(all, advised);
+        let starred = if self.open().is_some() { None } else { advised };
+        let (mut table, hidden_teams) = optimal_table::short_with(all, starred);
         table.retain(|column, _| column.key != "tokens.mean" || self.shows_tokens());
         // The advice and the response time rank right after the two columns that name the team.
         let mut important = optimal_table::IMPORTANT.to_vec();
@@ -253,7 +294,10 @@ impl Report for OptimalReport {
         self.add_teams(&mut document, is_detailed);
 
         let diagnosis = self.diagnosis.as_ref();
-        if let Some(team) = self.team() {
+        // The team that programs get for an open curve is not on the screen.
+        if let Some(team) = self.team()
+            && self.open().is_none()
+        {
             let lines =
                 TeamLines { setting: &self.setting, agents: team.agents, point: self.point.as_ref(), diagnosis };
             lines.add_to(&mut document, "", detail);
@@ -274,6 +318,8 @@ impl Report for OptimalReport {
         let subject = self.scenario.clone();
         let (all, advised) = self.every_team();
         let mut json = optimal_table::json_with(all, advised);
+        let is_open_pool = self.workflow.shown().is_some_and(|workflow| workflow.report.answer.trade_off().is_some());
+        json["open"] = (self.open().is_some() || is_open_pool).into();
         json["findings"] = findings::of_team_json(self.diagnosis.as_ref());
         let report = TableReport { subject, verdict: self.verdict(true), json, ..TableReport::default() };
         with_header(Some(self.seed), &self.command, report.json())

@@ -24,3 +24,4 @@ pub(crate) mod team_gap;
 pub(super) mod team_names;
 pub(crate) mod terms;
 pub mod time_uses;
+pub(in crate::report) mod trade_off;

@@ -6,6 +6,8 @@ from typing import Any, NamedTuple
 
 KINDS = ("plain", "limit", "steps", "conflicts", "server", "architectures", "waiting", "lead")
 
+BATCH_KINDS = ("serial", "stragglers", "free", "conflicts", "waiting", "server")
+
 
 class Team(NamedTuple):
     agents: int
@@ -60,3 +62,28 @@ def generate(kind: str, rng: random.Random) -> list[str]:
     if rng.random() < 0.5:
         flags += ["--model", "claude-sonnet-5", "--input-tokens", "4000", "--output-tokens", "500"]
     return flags
+
+
+def generate_batch(kind: str, rng: random.Random) -> list[str]:
+    """Returns the flags of a job of 100 to 2,000 tasks."""
+    tasks = round(math.exp(rng.uniform(math.log(100), math.log(600 if kind == "conflicts" else 2000))))
+    seconds = rng.choice([5, 20, 45, 120])
+    spread = rng.choice([1, 1.5] if kind == "stragglers" else [0, 0.3, 0.5])
+    flags = ["--tasks", str(tasks), "--latency", f"lognormal(mean={seconds}s,cv={spread})" if spread else f"{seconds}s"]
+    flags += ["--serial", rng.choice(["3%", "5%", "10%", "25%"] if kind == "serial" else ["0", "0", "1%"])]
+    flags += ["--error-rate", rng.choice(["0", "0.05", "0.2"])]
+    if kind == "conflicts":
+        flags += ["--conflict-probability", rng.choice(["0.005", "0.02", "0.05"])]
+    if kind == "waiting":
+        limit = min(tasks // 3, round(rng.uniform(20, 200) * 60 / seconds))
+        flags += ["--set", f"rate_limits=[{{requests_per_minute: {limit}, when_limited: wait}}]"]
+    if kind == "server":
+        flags += ["--set", f"servers=[{{slots: {rng.randint(30, min(300, tasks - 1))}}}]"]
+    return flags
+
+
+def many_sizes(width: int) -> list[int]:
+    """Returns sizes up to the `width` of a job that are about 10 % apart, with the powers of two."""
+    steps = math.ceil(math.log(width, 1.1))
+    sizes = {round(1.1**step) for step in range(steps)} | {2**power for power in range(width.bit_length())}
+    return sorted(size for size in sizes | {width} if size <= width)

@@ -37,6 +37,7 @@ mod job_flags;
 mod manual;
 mod one_job;
 mod one_judgement;
+mod open_jobs;
 mod output_files;
 mod pasted_settings;
 mod precedence;
@@ -50,6 +51,7 @@ mod short_help;
 mod size_search;
 mod starters;
 mod step;
+mod sweep_limits;
 #[cfg(target_os = "linux")]
 mod terminal_width;
 mod typed_values;

@@ -110,12 +110,22 @@ fn small_hierarchy_is_not_said_to_have_levelled_off() {
 }
 
 #[test]
-fn independent_points_and_growing_jobs_keep_the_grid() {
-    for flags in ["--independent", "--axis scaling=fixed,scaled"] {
+fn skipped_search_keeps_the_grid_and_says_so() {
+    for flags in ["--independent", "--axis seed=1..17"] {
         let answer = json(&format!("sweep {STAIRCASE} -r 2 {flags}"));
         assert_eq!(sizes(&answer["searched"]), [0; 0], "{flags}");
         assert_eq!(answer["answer"]["chosen"], answer["answer"]["advised"]);
+        assert!(answer["answer"]["headline"].to_string().contains("of the sizes in the table"), "{flags}");
     }
+}
+
+#[test]
+fn fixed_job_is_searched_beside_a_growing_one() {
+    let answer = json(&format!("sweep {STAIRCASE} -r 2 --axis scaling=fixed,scaled"));
+    let chosen = answer["answer"]["chosen"].as_array().unwrap();
+    let fixed = chosen.iter().find(|team| team["axes"]["scaling"] == "fixed").unwrap();
+    assert_eq!(fixed["agents"], 20);
+    assert_eq!(sizes(&answer["searched"]), [20]);
 }
 
 #[test]

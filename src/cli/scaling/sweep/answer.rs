@@ -10,7 +10,7 @@ use crate::cli::stored::plan::PlanFile;
 use crate::cli::stored::shard::Shard;
 use crate::cli::stored::totals::{SHOWN as MAX_SHOWN_POINTS, SUMMARISED as MAX_PAGE_POINTS, Total};
 use crate::cli::terminal::console::{CommandResult, Failure, repeat_without};
-use crate::commands::Studies;
+use crate::commands::{SelectionEnd, Studies};
 use crate::experiment::{Sweep, SweepResult};
 use crate::problem::Note;
 use crate::report::corrected_speedups;
@@ -43,13 +43,13 @@ pub(super) fn check_page(path: Option<&Path>, sweep: &Sweep<'_>) -> CommandResul
 }
 
 /// Prints the answer of a sweep and writes its pages. `output` is the sweep's folder, if it has one; the findings and a
-/// page are written there too.
+/// page are written there too. Returns how the choice within a deadline or a budget ended, if there is either.
 pub(super) fn answer(
     planned: PlannedSweep<'_>,
     result: SweepResult,
     total: &Total,
     output: Option<&Path>,
-) -> CommandResult {
+) -> Result<Option<SelectionEnd>, Failure> {
     let PlannedSweep { console, args, job, sweep, .. } = planned;
     let page = args.page.html.as_deref();
     let folder_page = output.map(|folder| folder.join(PAGE));
@@ -60,7 +60,8 @@ pub(super) fn answer(
     // A sweep with too many points to show one by one gets only its totals.
     if total.points > MAX_SHOWN_POINTS {
         let command = repeat_without(result.seed, &["--resume"]);
-        return show_totals(console, &result, total, output, &command, page.or(folder_page.as_deref()));
+        show_totals(console, &result, total, output, &command, page.or(folder_page.as_deref()))?;
+        return Ok(None);
     }
 
     let correction = sweep.learned().and_then(|learned| corrected_speedups::of_points(&learned, &result.rows));
@@ -74,8 +75,12 @@ pub(super) fn answer(
     if let Some(folder) = output {
         write_findings(console, &report, folder)?;
     }
+    let end = (!job.limits().is_empty()).then(|| report.end_within_limits());
     if planned.streams_csv() {
-        // The rows have already been printed.
+        // The rows have already been printed, but the team within the limits need not be among them.
+        if matches!(end, Some(SelectionEnd::Chosen)) {
+            console.note(&report.headline()[0]);
+        }
         console.print_notes_beside_csv(&report);
     } else {
         show(console, &report)?;
@@ -83,7 +88,7 @@ pub(super) fn answer(
 
     let pages: Vec<&Path> = [folder_page.as_deref(), page].into_iter().flatten().collect();
     if pages.is_empty() {
-        return Ok(());
+        return Ok(end);
     }
     let plan = PlanFile::new(sweep, job.focus(sweep), &planned.input.files_read(), None, Shard::WHOLE);
     let origin = Provenance { in_folder: output.is_some(), ..stored_origin(&plan) };
@@ -91,5 +96,14 @@ pub(super) fn answer(
     for path in pages {
         console.write_html(path, document.clone())?;
     }
-    Ok(())
+    Ok(end)
+}
+
+/// Fails as `brooks optimal` does if no team was shown to meet the deadline and the budget.
+pub(in crate::cli) fn check_limits_met(end: Option<SelectionEnd>) -> CommandResult {
+    match end {
+        Some(SelectionEnd::NoTeamQualifies(why)) => Err(Failure::Finding(why)),
+        Some(SelectionEnd::NoTeamQualifiesYet(why)) => Err(Failure::Inconclusive(why)),
+        _ => Ok(()),
+    }
 }

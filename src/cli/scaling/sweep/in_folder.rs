@@ -32,6 +32,10 @@ pub(super) fn run(planned: PlannedSweep<'_>, output: &Path) -> Result<Option<Swe
     let per_run = args.per_run.map(|format| format.name().to_owned());
     let plan = PlanFile::new(sweep, job.stored_focus(sweep), &planned.input.files_read(), per_run, shard);
     let path = if args.shard.is_some() { shard.folder_in(output) } else { output.to_owned() };
+    if args.resume && PlanFile::read(&path)?.is_some_and(|stored| stored.focus.limits != job.limits()) {
+        let message = "--resume: the sweep was started with another --deadline or --budget; expected the same ones";
+        return Err(Failure::Usage(message.to_owned()));
+    }
     if args.resume && folder::is_finished(&plan, &path)? {
         let page_hint = if args.page.html.is_some() { "; brooks report writes its page" } else { "" };
         console.status(&format!("{} is already complete{page_hint}", path.display()));
@@ -83,7 +87,7 @@ fn assemble_and_answer(planned: PlannedSweep<'_>, folder: &mut Folder, output: &
     let assembled = assemble(console, plan, &folders, output, &mut |row, focus| totals.add(row, focus, args))?;
 
     mark_complete(folder)?;
-    answer(planned, assembled.result, &assembled.total, Some(output))?;
+    totals.end = answer(planned, assembled.result, &assembled.total, Some(output))?;
     Ok(totals)
 }
 

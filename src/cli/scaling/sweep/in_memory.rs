@@ -40,7 +40,8 @@ impl RowUse {
             check_fits_summary(points)?;
             return Ok(if can_keep_rows { RowUse::Answer } else { RowUse::Summary });
         }
-        Ok(if can_keep_rows && planned.console.has_notes_beside_csv() {
+        let has_limits = !planned.job.limits().is_empty();
+        Ok(if can_keep_rows && (has_limits || planned.console.has_notes_beside_csv()) {
             RowUse::NotesBesideCsv
         } else {
             RowUse::CsvOnly
@@ -73,11 +74,10 @@ pub(super) fn run(planned: PlannedSweep<'_>) -> Result<SweepTotals, Failure> {
         }
     }
 
-    let summary = &mut totals.total;
-    summary.finish();
+    totals.total.finish();
     if row_use != RowUse::CsvOnly {
         let no_folder = None;
-        answer(planned, result, summary, no_folder)?;
+        totals.end = answer(planned, result, &totals.total, no_folder)?;
     }
     Ok(totals)
 }

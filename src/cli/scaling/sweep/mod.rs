@@ -37,7 +37,7 @@ use crate::experiment::scenario_notes::{AskedPoints, NO_EFFECT};
 use crate::problem::Note;
 use crate::scenario::ScenarioFile;
 
-pub(in crate::cli) use answer::{PAGE, stored_origin};
+pub(in crate::cli) use answer::{PAGE, check_limits_met, stored_origin};
 pub(in crate::cli) use show::{show, show_totals, write_findings};
 
 #[derive(Debug, clap::Args)]
@@ -52,6 +52,12 @@ pub(in crate::cli) struct SweepCommand {
     /// Compare with a table of measurements, with a row for each run or each mean, or with recorded runs
     #[arg(long, value_name = "FILE", conflicts_with = "question")]
     measured: Option<String>,
+    /// Choose the cheapest team that finishes within this time in 95% of the runs: 45s, 19m. Exits with 1 if none does
+    #[arg(long, value_name = "TIME", conflicts_with = "question")]
+    deadline: Option<String>,
+    /// Choose among the teams whose mean cost of a run is at most this: 0.50usd, or without prices 200ktokens
+    #[arg(long, value_name = "COST", conflicts_with = "question")]
+    budget: Option<String>,
     #[command(flatten)]
     input_flags: InputFlags,
     #[command(flatten)]
@@ -80,6 +86,16 @@ impl SweepCommand {
             }
         }
         Ok(args)
+    }
+
+    fn with_limits(&self, mut job: Job) -> Result<Job, Failure> {
+        if let Some(time) = &self.deadline {
+            job = job.with_deadline(time)?;
+        }
+        if let Some(cost) = &self.budget {
+            job = job.with_budget(cost)?;
+        }
+        Ok(job)
     }
 
     fn notes_on_overridden_options(&self, file: &ScenarioFile) -> Vec<Note> {
@@ -113,6 +129,7 @@ pub(in crate::cli) fn sweep(console: &Console, command: &SweepCommand) -> Comman
 
     let job = prepare::with_axes(&base_job, args)?;
     let job = measured::with_table(console, job, command.measured.as_deref(), &command.prices)?;
+    let job = command.with_limits(job)?;
     for note in job.scenario().axis_notes().into_iter().chain(command.notes_on_overridden_options(job.scenario())) {
         console.tell(note);
     }
@@ -134,6 +151,7 @@ pub(in crate::cli) fn sweep(console: &Console, command: &SweepCommand) -> Comman
 
     let sweep = prepare::with_design(sweep, file, args)?;
     measured::check(console, args, &job, sweep.points())?;
+    job.check_limits(&sweep)?;
     if let Some(engine) = args.job_script {
         return job_script::print(console, args, &sweep, engine, file.name());
     }
@@ -177,7 +195,7 @@ fn open_input(command: &SweepCommand, args: &SweepArgs) -> Result<Input, Failure
     Ok(input)
 }
 
-/// Simulates the points and prints the answer. Then applies `--verify` and `--require-complete`.
+/// Simulates the points and prints the answer. Then applies `--verify`, `--require-complete` and the limits.
 fn run_and_report(planned: PlannedSweep<'_>) -> CommandResult {
     let PlannedSweep { console, args, job, sweep, .. } = planned;
     let totals = match &args.output {
@@ -196,7 +214,8 @@ fn run_and_report(planned: PlannedSweep<'_>) -> CommandResult {
     if args.verify {
         verify::verify(planned, &totals)?;
     }
-    totals.total.check_complete(args.require_complete)
+    totals.total.check_complete(args.require_complete)?;
+    check_limits_met(totals.end)
 }
 
 /// Prints the reasons to distrust the figures as notes. This is for the modes that print no regular answer, which would

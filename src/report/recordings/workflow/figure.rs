@@ -46,7 +46,8 @@ struct RequestTimes<'a> {
 
 /// Builds the figure. The `doubts` follow the description of the job in its caption.
 pub(super) fn build(answer: &WorkflowSweep, sweep: &SweepAnswer<'_>, doubts: Vec<String>) -> Option<Figure> {
-    let advised: Vec<usize> = sweep.findings().decision.advised.iter().map(|advice| advice.row).collect();
+    let mut advised: Vec<usize> = sweep.findings().decision.advised.iter().map(|advice| advice.row).collect();
+    advised.retain(|&row| !sweep.summary().is_open(row));
     let mut figure = sweep.law_figure().or_else(|| RequestTimes::new(answer)?.figure(&advised))?;
     mark_recorded_concurrency(answer, &mut figure);
 

@@ -113,7 +113,7 @@ impl WorkflowWording<'_> {
     fn leads_with_advice(&self) -> bool {
         let answer = self.answer;
         let is_certain_change = |row: usize| Some(row) != answer.current_row() && answer.rows[row].doubt.is_none();
-        answer.advised().any(is_certain_change) && !answer.is_changed
+        (answer.advised().any(is_certain_change) && !answer.is_changed) || answer.misses_goal
     }
 
     /// Returns the advice on the concurrency and the reason for it. Several curves get one overview instead.
@@ -121,8 +121,14 @@ impl WorkflowWording<'_> {
         let [only_curve] = &self.answer.curves[..] else { return vec![self.overview()] };
         let (curve, advised) = only_curve;
 
+        if let Some(trade_off) = self.answer.trade_off() {
+            return pool::trade_off_words(self.answer, &trade_off).lines();
+        }
+
         let mut lines = Vec::new();
-        lines.extend(self.advice_beside_summary(curve, *advised));
+        if !self.answer.misses_goal {
+            lines.extend(self.advice_beside_summary(curve, *advised));
+        }
         if let Some(reason) = &self.answer.reason {
             lines.push(reason.clone());
         } else if let Some(row) = *advised

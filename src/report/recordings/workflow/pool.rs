@@ -3,12 +3,15 @@
 
 use serde_json::{Value, json};
 
+use crate::experiment::size_search::TradeOff;
 use crate::prediction::what_if::WorkflowSweep;
 use crate::problem::{one_line, plural};
 use crate::report::listed;
 use crate::report::render::number;
+use crate::report::wording::bill_check::bounded_cost;
 use crate::report::wording::ledger::counted;
 use crate::report::wording::logged_load::{BEYOND_THE_LOG, describe_limit, suggested_limit};
+use crate::report::wording::trade_off::TradeOffWords;
 use crate::trace::pool::{FittedLimit, PoolForm, TaskOrder, WorkerPool};
 
 /// Names a size: `8 workers`, or `a concurrency of 8`.
@@ -136,6 +139,12 @@ fn describe_refusals(answer: &WorkflowSweep) -> Option<String> {
 /// Returns true for a pool that is simulated without any rate limit, because its log shows none.
 pub(super) fn assumes_no_limit(answer: &WorkflowSweep) -> bool {
     answer.pool().is_some_and(|pool| pool.limit.is_none() && pool.stated_limits().is_empty()) && !answer.states_limits
+}
+
+pub(super) fn trade_off_words<'a>(answer: &WorkflowSweep, trade_off: &'a TradeOff) -> TradeOffWords<'a> {
+    // A cost that leaves out some calls needs the qualifications that the table gives it.
+    let is_whole_bill = bounded_cost(1.0, &answer.bill) == number::money(1.0) && !answer.is_unpriced.contains(&true);
+    TradeOffWords { trade_off, member: "worker", group: "pool", kind: String::new(), quotes_cost: is_whole_bill }
 }
 
 /// Says what the advice assumes, if it is for more workers than the log had.

@@ -66,6 +66,9 @@ fn higher_concurrency(answer: &WorkflowSweep) -> Option<String> {
     let is_highest_advised = answer.advised().any(|row| rows[row].agents == highest);
     let has_several_concurrencies = answer.curves.first().is_some_and(|(curve, _)| curve.len() > 1);
     let has_more_parallel_steps = widest > highest as usize && answer.hidden_limit.is_none();
+    if answer.trade_off().is_some() {
+        return None;
+    }
     (is_highest_advised && has_several_concurrencies && has_more_parallel_steps).then(|| {
         if answer.pool().is_some() {
             let larger = widest.min(2 * highest as usize);

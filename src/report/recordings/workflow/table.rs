@@ -95,6 +95,7 @@ fn marks(answer: &WorkflowSweep, findings: &Findings) -> Vec<PointMark> {
         for (curve, advised) in &answer.curves {
             if let Some(row) = *advised
                 && curve.len() > 1
+                && !findings.summary.is_open(row)
             {
                 marks[row] = PointMark::Advised;
             }

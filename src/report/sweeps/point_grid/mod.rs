@@ -65,6 +65,8 @@ const SPARE_CUTOFFS: [SpareCutoff; 5] = [
 pub(crate) enum PointMark {
     None,
     Advised,
+    /// The last point of a curve on which more agents keep helping.
+    Open,
     Overloaded,
 }
 
@@ -182,7 +184,8 @@ impl PointFigures<'_> {
     fn thin_arrangement(&self, arrangement: &mut Arrangement, max_lines: usize) -> Option<PointCounts> {
         let all = arrangement.points();
         if arrangement.lines.len() > max_lines {
-            arrangement.thin(self.sweep, max_lines, &|row| self.marks[row] == PointMark::Advised);
+            arrangement
+                .thin(self.sweep, max_lines, &|row| matches!(self.marks[row], PointMark::Advised | PointMark::Open));
         }
         let shown = arrangement.points();
         if shown < all { Some(PointCounts { shown, all }) } else { None }
@@ -277,6 +280,7 @@ impl PointFigures<'_> {
                 let (sign, tint) = match mark {
                     PointMark::None => ("  ", cell.tint),
                     PointMark::Advised => (" *", Tint::Good),
+                    PointMark::Open => (" +", cell.tint),
                     PointMark::Overloaded => (" !", Tint::Bad),
                 };
                 cell.shown.push_str(sign);
@@ -349,6 +353,9 @@ impl PointFigures<'_> {
         let mut parts = Vec::new();
         if self.marks.contains(&PointMark::Advised) {
             parts.push(format!("* {advised}."));
+        }
+        if self.marks.contains(&PointMark::Open) {
+            parts.push("+ more agents keep helping.".to_owned());
         }
         if self.marks.contains(&PointMark::Overloaded) {
             parts.push("! overloaded.".to_owned());

@@ -194,7 +194,7 @@ pub(super) fn curves(view: &SweepView<'_>) -> Option<FigurePanel> {
         return None;
     }
 
-    let advised: SortedSet<usize> = view.advised_rows().into_iter().collect();
+    let advised: SortedSet<usize> = view.starred_rows().into_iter().collect();
     let lines = styled_curves(view).into_iter().map(|StyledCurve { label, style, rows }| {
         let marks = rows.iter().filter_map(|&row| mark(view, row, axis, advised.contains(&row))).collect();
         FigureLine::series(label, style, Stroke::Solid, marks)
@@ -276,7 +276,7 @@ fn swept_axis(view: &SweepView<'_>, axis: usize) -> ChartAxis {
 
 fn bars(view: &SweepView<'_>) -> BarChart {
     let sweep = view.sweep;
-    let advised = view.advised_rows();
+    let advised = view.starred_rows();
     let axes: Vec<usize> = view.along.iter().chain(&view.across).copied().collect();
     let bars = (0..sweep.rows.len()).filter_map(|row| {
         let style = style::for_architecture(sweep.architecture(&sweep.rows[row]));

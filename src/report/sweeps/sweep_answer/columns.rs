@@ -224,8 +224,17 @@ fn marks(view: &SweepView<'_>) -> Vec<PointMark> {
             *mark = PointMark::Overloaded;
         }
     }
-    for row in view.advised_rows() {
+    for row in view.starred_rows() {
         marks[row] = PointMark::Advised;
+    }
+    // The headline says enough about a single condition.
+    if let Some(search) = view.findings.search.get()
+        && view.advice.groups.len() > 1
+    {
+        let curves = search.open.iter().filter_map(|open| view.curves.iter().find(|curve| curve.contains(&open.row)));
+        for &largest in curves.filter_map(|curve| curve.last()) {
+            marks[largest] = PointMark::Open;
+        }
     }
     marks
 }

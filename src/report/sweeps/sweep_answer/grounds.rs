@@ -17,8 +17,10 @@ pub(super) fn is_plain_advice(view: &SweepView<'_>) -> bool {
 /// Returns what the size of a chosen team rests on, if it was chosen by its time and cost among all teams.
 pub(super) fn of_choice(view: &SweepView<'_>, choice: TeamChoice) -> Option<SizeGrounds> {
     let is_by_time = choice.among == FastestAmong::All && !view.advice.minimises_metric();
-    if is_by_time && is_plain_advice(view) {
-        view.findings.summary.size_grounds(choice.team, choice.fastest)
+    let summary = &view.findings.summary;
+    let follows_usual_rule = !summary.has_limits && !summary.is_open(choice.team);
+    if is_by_time && follows_usual_rule && is_plain_advice(view) {
+        summary.size_grounds(choice.team, choice.fastest)
     } else {
         None
     }

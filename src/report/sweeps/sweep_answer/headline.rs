@@ -11,7 +11,7 @@ use crate::problem::plural;
 use crate::report::measured::advice::overruling_among;
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::view::SweepView;
-use crate::report::sweeps::sweep_answer::{beyond_log, effect, grounds, provider, spending, stream};
+use crate::report::sweeps::sweep_answer::{beyond_log, effect, grounds, provider, searched, spending, stream};
 use crate::report::wording::advice::{baseline_name, nothing_completed};
 use crate::report::{listed, wording::conditions, wording::job, wording::outcome, wording::streams};
 use crate::scenario::ScenarioFile;
@@ -28,6 +28,11 @@ const SUGGESTED_MANY_RUNS: usize = 1_000;
 pub(super) fn lines(view: &SweepView<'_>) -> Vec<String> {
     let mut lines = Vec::from_iter(stream::overload_alarm(view));
     lines.extend(advice_lines(view));
+    if let Some(caveat) = searched::skipped_search(view)
+        && let Some(reason) = lines.last_mut()
+    {
+        *reason = format!("{reason} {caveat}");
+    }
     // The lines on a team beyond its log take the place of the demand.
     if view.findings.decision.only.is_none_or(|row| beyond_log::lines(view, row).is_empty()) {
         lines.extend(provider::demand_line(view));
@@ -38,11 +43,65 @@ pub(super) fn lines(view: &SweepView<'_>) -> Vec<String> {
     lines
 }
 
+/// Amends the `lines` of a summary, which knows only the usual rule and the rows of its table.
+pub(super) fn of_overview(view: &SweepView<'_>, mut lines: Vec<String>) -> Vec<String> {
+    let Some(advice) = lines.first_mut() else { return lines };
+    if let Some(searched) = searched_conditions(view) {
+        *advice = searched.join(" ");
+    } else if let Some(caveat) = searched::skipped_search(view) {
+        *advice = format!("{advice} {caveat}");
+    }
+    lines
+}
+
+/// Returns the advice on several conditions if some are open, or if a deadline or a budget decides.
+fn searched_conditions(view: &SweepView<'_>) -> Option<Vec<String>> {
+    let open = searched::open_contests(view);
+    let limited = searched::limited_contests(view);
+    if open.is_empty() && limited.is_empty() {
+        return None;
+    }
+    let mut fixed_groups = view.advice.groups.iter().filter(|(rows, _)| !view.findings.summary.is_scaled(rows[0]));
+    let group_count = fixed_groups.clone().count();
+    if group_count == 1 {
+        let (rows, choice) = fixed_groups.next()?;
+        return Some(for_group(view, rows, *choice));
+    }
+
+    let mut lines = Vec::new();
+    let mut advised = view.starred_rows();
+    advised.retain(|&row| !view.findings.summary.is_scaled(row));
+    if advised.len() == group_count {
+        lines.push(advice_across_conditions(view, &advised, false));
+    } else if !advised.is_empty() {
+        lines.push(format!("Use {} {}.", range_of_teams(view, &advised), searched::conditions_of(view, &advised)));
+    }
+    if let Some(contest) = limited.first() {
+        let words = searched::selection_words(view, contest);
+        let missed: Vec<usize> = fixed_groups.filter(|(_, choice)| choice.is_none()).map(|(rows, _)| rows[0]).collect();
+        lines.extend((!advised.is_empty()).then(|| words.rule_for_each()));
+        lines.extend((!missed.is_empty()).then(|| words.none_shown(&searched::conditions_of(view, &missed))));
+    }
+
+    if open.len() == group_count {
+        lines.extend(searched::all_open(view));
+    } else if !open.is_empty() {
+        let rows: Vec<usize> = open.iter().map(|contest| contest.row).collect();
+        lines.push(format!("More agents keep helping {}.", searched::conditions_of(view, &rows)));
+    }
+    lines.extend(open.first().map(|contest| searched::trade_off_words(view, contest).how_to_settle()));
+    Some(lines)
+}
+
 /// Returns the advice in the form that suits the sweep, or the reason why there is none.
 fn advice_lines(view: &SweepView<'_>) -> Vec<String> {
     let groups = &view.advice.groups;
     if groups.is_empty() {
         return vec!["The sweep has no finished point.".to_owned()];
+    }
+
+    if let Some(lines) = searched_conditions(view) {
+        return lines;
     }
 
     let advised_rows = view.advised_rows();
@@ -70,8 +129,11 @@ fn advice_lines(view: &SweepView<'_>) -> Vec<String> {
 /// Warns that more runs could change the advice, and names the option that adds runs.
 fn unsettled_warning(view: &SweepView<'_>) -> Option<String> {
     let advised = &view.findings.decision.advised;
+    let unsettled = advised.iter().filter(|advice| !advice.is_settled).map(|advice| advice.row);
+    // A selection has settled its choice with runs of its own.
+    let has_limits = !searched::limited_contests(view).is_empty();
     let unsettled_rows: Vec<usize> =
-        advised.iter().filter(|advice| !advice.is_settled).map(|advice| advice.row).collect();
+        unsettled.filter(|&row| !has_limits && !view.findings.summary.is_open(row)).collect();
     if unsettled_rows.is_empty() {
         return None;
     }
@@ -150,6 +212,9 @@ pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<Tea
     if let Some(lines) = overruling_among(view.sweep, &view.findings, rows) {
         return lines;
     }
+    if let Some(lines) = for_searched_group(view, rows, choice) {
+        return lines;
+    }
     let Some(choice) = choice else { return explain_no_advice(view, rows) };
     let Some(team) = view.advice.outcomes[choice.team] else { return explain_no_advice(view, rows) };
     let summary = format!("{}: {}", view.team_in_words(choice.team), figures(view, choice.team));
@@ -195,6 +260,23 @@ pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<Tea
         lines.push("One agent alone is as fast.".to_owned());
     }
     lines
+}
+
+/// Returns the trade-off of an open curve, or the outcome of a selection within limits.
+fn for_searched_group(view: &SweepView<'_>, rows: &[usize], choice: Option<TeamChoice>) -> Option<Vec<String>> {
+    let search = view.findings.search.get()?;
+    let first_row = *rows.first()?;
+    let beyond_log = choice.map(|choice| beyond_log::lines(view, choice.team)).unwrap_or_default();
+    if let Some(open) = search.open_at(first_row) {
+        return Some([searched::trade_off_words(view, open).lines(), beyond_log].concat());
+    }
+
+    let words = searched::selection_words(view, search.limited_at(first_row)?);
+    let Some(TeamChoice { team, .. }) = choice else { return Some(words.answer()) };
+    let speedup = speedup_clause(view, team, view.advice.outcomes[team]?.correction).unwrap_or_default();
+    let advice = format!("Use {}: {}{speedup}.", view.team_in_words(team), figures(view, team));
+    let reason: Vec<String> = [words.reason()].into_iter().chain(words.other_sizes()).collect();
+    Some([vec![advice, reason.join(" ")], beyond_log].concat())
 }
 
 /// Returns ", 6.6 times as fast as one" for the `advised` team of a single curve, if it is faster than one agent.
@@ -332,7 +414,7 @@ fn figures(view: &SweepView<'_>, row: usize) -> String {
     let Some(team) = &view.advice.outcomes[row] else { return "no run completed".to_owned() };
     let mut text = match stream::figures(view, row) {
         Some(text) => text,
-        None if team.cost.is_some() && has_guessed_cost(view) => outcome::time_and_quality(team, ""),
+        None if team.cost.is_some() && view.has_guessed_cost() => outcome::time_and_quality(team, ""),
         None => view.figures(team),
     };
     // A forecast of the same job quotes medians.
@@ -346,12 +428,6 @@ fn figures(view: &SweepView<'_>, row: usize) -> String {
         return format!("{text}, {} {}", view.title, (view.show)(value.estimate));
     }
     text
-}
-
-/// Returns true if the cost rests on the default size of a task, and is not what the user asked about.
-fn has_guessed_cost(view: &SweepView<'_>) -> bool {
-    let is_asked_for = matches!(view.advice.metric.as_str(), "cost" | "tokens");
-    !is_asked_for && view.findings.focus.subject == Subject::Teams && view.findings.summary.assumes_task_size()
 }
 
 /// Returns true if coding agents work on listed tasks, as in the scenario of a plan.
@@ -431,7 +507,7 @@ fn advice_by_condition(view: &SweepView<'_>, advised: &[usize]) -> Vec<String> {
         }
     };
     if let Some(price) = spending::price_across_conditions(view)
-        && !has_guessed_cost(view)
+        && !view.has_guessed_cost()
     {
         rule = format!("{rule} {price}");
     }

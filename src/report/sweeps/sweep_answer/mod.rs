@@ -21,6 +21,7 @@ pub(crate) mod explorer;
 mod grounds;
 mod headline;
 mod provider;
+mod searched;
 mod spending;
 mod stream;
 mod team_table;
@@ -33,6 +34,7 @@ use serde_json::Value;
 
 use crate::experiment::advice::{Focus, Subject};
 use crate::experiment::doubts::sentences;
+use crate::experiment::optimal::OptimalResult;
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::demand::Demand;
 use crate::experiment::summary::findings::{Claim, Finding};
@@ -142,7 +144,7 @@ impl<'a> SweepAnswer<'a> {
         if let Some(summary) = self.overview()
             && self.is_summarised()
         {
-            let mut lines = sweep_summary::headline(summary);
+            let mut lines = headline::of_overview(&self.view, sweep_summary::headline(summary));
             lines.extend(outcome::correction_note(self.view.advice.outcomes.iter().flatten()));
             return lines;
         }
@@ -512,7 +514,8 @@ impl<'a> SweepAnswer<'a> {
 
     fn note_on_search(&self) -> Option<String> {
         let findings = self.findings();
-        let is_searched = findings.covers_gaps.get() == Some(&true) && !findings.decision.advised.is_empty();
+        let is_searched =
+            findings.search.get().is_some_and(|search| search.covers_gaps) && !findings.decision.advised.is_empty();
         is_searched.then(|| advice::SIZES_WERE_SEARCHED.to_owned())
     }
 
@@ -598,6 +601,15 @@ impl<'a> SweepAnswer<'a> {
             return Some(headline::advice_by_work_rate(&self.view, advised));
         }
         headline::for_group(&self.view, rows, self.view.advice.choose(rows)).into_iter().next()
+    }
+
+    /// Returns each selection under a deadline or a budget that has found no team, with the sentence that says so.
+    pub(crate) fn missed_limits(&self) -> Vec<(&OptimalResult, String)> {
+        let contests = searched::limited_contests(&self.view).iter();
+        let missed = contests.filter(|contest| contest.selection.result.advised().is_none());
+        missed
+            .map(|contest| (&contest.selection.result, searched::selection_words(&self.view, contest).why_no_team()))
+            .collect()
     }
 
     /// Returns true if the teams of two rows have the same name, as one agent has under every architecture.

@@ -30,7 +30,7 @@ pub(super) fn demand_line(view: &SweepView<'_>) -> Option<String> {
         return Some(job::pace_line(seconds));
     }
 
-    let advised = view.advised_rows();
+    let advised = view.starred_rows();
     let demands: Vec<Demand> = advised.iter().filter_map(|&row| demand(view, row)).collect();
     let requests = demands.iter().filter(|demand| demand.is_notable).map(|demand| demand.requests_per_minute).max()?;
     // An axis of rate limits would replace the suggested one.

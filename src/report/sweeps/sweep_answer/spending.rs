@@ -59,7 +59,8 @@ pub(super) fn choices_by_cost(view: &SweepView<'_>) -> Vec<TeamChoice> {
     }
     let choices = view.advice.groups.iter().filter_map(|(_, choice)| *choice);
     let of_fixed_jobs = choices.filter(|choice| !view.findings.summary.is_scaled(choice.team));
-    of_fixed_jobs.filter(|&choice| view.advice.is_decided_by_cost(choice)).collect()
+    let with_best_size = of_fixed_jobs.filter(|choice| !view.findings.summary.is_open(choice.team));
+    with_best_size.filter(|&choice| view.advice.is_decided_by_cost(choice)).collect()
 }
 
 /// Names a much cheaper team than the `advised` one: "8 agents take 2m 27s longer and cost 26 % less."

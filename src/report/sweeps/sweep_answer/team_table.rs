@@ -40,6 +40,7 @@ impl TeamTable<'_> {
         }
         let (mark, tint) = match self.points.marks[row] {
             PointMark::Advised => (" *", Tint::Good),
+            PointMark::Open => (" +", cell.tint),
             PointMark::Overloaded => (" !", Tint::Bad),
             PointMark::None => ("  ", cell.tint),
         };

@@ -119,6 +119,20 @@ impl<'a> SweepView<'a> {
         self.findings.decision.advised.iter().map(|advised| advised.row).collect()
     }
 
+    /// Like `advised_rows`, without the rows of open curves, which only programs get as advice.
+    pub(super) fn starred_rows(&self) -> Vec<usize> {
+        let mut rows = self.advised_rows();
+        rows.retain(|&row| !self.findings.summary.is_open(row));
+        rows
+    }
+
+    /// Returns true if the cost rests on the default size of a task, and is not what the user asked about.
+    pub(super) fn has_guessed_cost(&self) -> bool {
+        let is_asked_for =
+            matches!(self.advice.metric.as_str(), "cost" | "tokens") || self.findings.focus.limits.budget.is_some();
+        !is_asked_for && self.findings.focus.subject == Subject::Teams && self.findings.summary.assumes_task_size()
+    }
+
     /// Returns the axes that vary, other than the size.
     pub(super) fn axes_without_size(&self) -> Vec<usize> {
         self.along.iter().chain(&self.across).copied().filter(|&axis| !is_agents(&self.sweep.axes[axis])).collect()

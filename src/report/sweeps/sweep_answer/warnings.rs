@@ -6,6 +6,7 @@ use crate::problem::{Note, plural};
 use crate::report::render::chart::caption::CaptionPriority;
 use crate::report::render::chart::figure::Figure;
 use crate::report::render::number;
+use crate::report::sweeps::sweep_answer::searched;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::wording::conditions::chart_label;
 use crate::report::wording::grounds;
@@ -49,6 +50,16 @@ pub(super) fn add_to_caption(view: &SweepView<'_>, figure: &mut Figure) {
     let mut ringed: Vec<_> = view.findings.decision.advised.iter().collect();
     ringed.retain(|advice| verdicts.of_row(advice.row).is_some_and(|verdict| curves.contains(&verdict.id)));
 
+    let open = view.findings.search.get().map_or(&[][..], |search| &search.open);
+    if let [contest] = open
+        && view.advice.groups.len() == 1
+    {
+        let sizes = searched::trade_off_words(view, contest).sizes();
+        figure.caption.add_before_source(CaptionPriority::Main, format!("{sizes}."));
+    } else if !open.is_empty() {
+        let sentence = "Where more agents keep helping, no size is marked.".to_owned();
+        figure.caption.add_before_source(CaptionPriority::Main, sentence);
+    }
     if let Some(rates) = view.findings.focus.source.scenario().and_then(ScenarioFile::rates) {
         let team = plural(rates.job.agents, "agent");
         let basis =

@@ -143,7 +143,7 @@ impl SweepReport<'_> {
         assumed.extend(answer.tested_assumptions());
         assumed.push(words::SIMULATED_AGENTS.to_owned());
         sections.push(Section::open(assumptions::HEADING, list_of(&assumed)));
-        let method = list_of(&words::describe_method(self.sweep, &self.origin));
+        let method = list_of(&words::describe_method(self.sweep, &self.origin, answer.summary().has_limits));
         sections.push(Section { heading: "Method", body: method, is_folded: true });
         sections.push(Section::open("How to repeat it", self.how_to_repeat()));
         page.sections(sections);

@@ -177,7 +177,7 @@ fn randomness_clause(origin: &Provenance) -> &'static str {
 }
 
 /// Describes the runs, the figures, the rule behind the advice, and the axes.
-pub(super) fn describe_method(sweep: &SweepResult, origin: &Provenance) -> Vec<String> {
+pub(super) fn describe_method(sweep: &SweepResult, origin: &Provenance, has_limits: bool) -> Vec<String> {
     let runs = runs_per_point(sweep);
     let randomness = randomness_clause(origin);
 
@@ -202,11 +202,13 @@ pub(super) fn describe_method(sweep: &SweepResult, origin: &Provenance) -> Vec<S
     if let Some(why) = why_above_amdahl(sweep) {
         lines.push(format!("At some points {why}."));
     }
-    lines.push(
+    let rule = if has_limits {
+        "The advice is that of brooks optimal, which adds runs until it is 95 % confident that a team meets the limits."
+    } else {
         "The advice is the cheapest team within 10 % of the fastest, among those that complete 99 % of their runs and have \
-         the best quality. Laws are fitted to the mean speedups, and do not count a lead."
-            .to_owned(),
-    );
+         the best quality."
+    };
+    lines.push(format!("{rule} Laws are fitted to the mean speedups, and do not count a lead."));
 
     lines.extend(sweep.axes.iter().enumerate().map(|(index, path)| describe_axis(sweep, index, path)));
     lines

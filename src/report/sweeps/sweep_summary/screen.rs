@@ -45,6 +45,9 @@ pub(crate) fn screen(summary: &SweepSummary, headline: &[String], detail: Detail
     let shows_sizes = summary.verdicts.judged().next().is_some() && !is_always_largest(summary);
     let has_failed_runs = summary.completed < summary.runs;
     let mut legend = Vec::from_iter((has_failed_runs || !must_fit_screen).then(|| format!("From {}", scope(summary))));
+    if (0..summary.points).any(|row| summary.is_open(row)) {
+        legend.push("+: more agents keep helping.".to_owned());
+    }
     legend.extend(largest_team(summary).filter(|_| !(has_short_answer && shows_sizes)));
 
     Screen {

@@ -122,6 +122,9 @@ fn is_usual(cell: &GridCell, usual_kinds: &[TeamKind]) -> bool {
 fn team_name(part: &WorkSummary, cell: &GridCell, usual: &[TeamKind]) -> String {
     let PricedTeam { agents, kind, .. } = &cell.team;
     let has_one_kind = part.best.winners.len() == 1 && part.best.advised.iter().all(|advice| advice.ties.is_empty());
+    if cell.is_open {
+        return format!("{agents}+");
+    }
     let name = if is_usual(cell, usual) {
         agents.to_string()
     } else if let Some(tie) = tie_name(part, cell) {

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::architecture::ArchitectureLabel;
 use crate::engine::{Time, math};
+use crate::experiment::advice::limits::TeamLimits;
 use crate::experiment::advice::policy::{Subject, TimeMetric};
 use crate::experiment::causes::SweepSource;
 use crate::experiment::measured::MeasuredPoints;
@@ -49,6 +50,17 @@ pub struct Focus {
     /// The sizes that such a search has added to the rows.
     #[serde(skip)]
     pub(crate) searched_sizes: Vec<u32>,
+    /// The deadline and the budget under which a team is chosen after the rows have run.
+    #[serde(skip_serializing_if = "TeamLimits::is_empty")]
+    #[doc(hidden)]
+    pub limits: TeamLimits,
+    /// The rows of the conditions under which more agents keep helping, each given by its values on the axes.
+    #[serde(skip)]
+    pub(crate) open_rows: Vec<Vec<String>>,
+    /// Likewise the rows that must not be advised. They were added to an open curve, or another team was
+    /// selected under the `limits`.
+    #[serde(skip)]
+    pub(crate) ruled_out_rows: Vec<Vec<String>>,
     /// The regression that corrects the simulated times of each architecture.
     corrections: Vec<Regression>,
     /// The scenario of the sweep, from which further runs can be made.
@@ -99,6 +111,9 @@ impl Focus {
             is_adaptive: false,
             has_open_sizes: false,
             searched_sizes: Vec::new(),
+            limits: TeamLimits::default(),
+            open_rows: Vec::new(),
+            ruled_out_rows: Vec::new(),
             can_scale: accepts_scaled_work(file),
             corrections,
             source: SweepSource::new(file),

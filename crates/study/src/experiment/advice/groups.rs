@@ -66,6 +66,11 @@ impl SweepAdvice {
 
         let mut contenders: Vec<Option<Contender>> =
             figures.iter().map(|point| criterion.contender(point.as_ref()?)).collect();
+        for (contender, row) in contenders.iter_mut().zip(&sweep.rows) {
+            if focus.ruled_out_rows.contains(&row.axes) {
+                *contender = None;
+            }
+        }
         if is_scaled {
             // Where the work grows with the team, adaptive runs rank the teams by their rate of work, not by this rule.
             // The batch means from that ranking, and its marks on the teams that stopped early, do not apply here.

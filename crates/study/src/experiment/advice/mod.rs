@@ -9,6 +9,7 @@
 mod figures;
 mod focus;
 mod groups;
+mod limits;
 mod outcome;
 mod policy;
 mod race;
@@ -22,6 +23,8 @@ pub(crate) use focus::Correction;
 pub use focus::Focus;
 #[doc(hidden)]
 pub use groups::{SweepAdvice, group_rows, is_choice};
+#[doc(hidden)]
+pub use limits::TeamLimits;
 #[doc(hidden)]
 pub use outcome::TeamOutcome;
 #[doc(hidden)]

@@ -20,7 +20,7 @@ pub struct StoredChoice {
     pub choices: String,
     pub time_s: f64,
     pub cost: Option<f64>,
-    /// The largest size that was tried, if larger teams may be faster.
+    /// The largest size that was tried, if more agents keep helping. The team is then not a best one.
     pub cut_off_at: Option<u32>,
 }
 
@@ -29,14 +29,17 @@ impl StoredChoice {
     /// searched.
     pub fn find_all(file: &ScenarioFile, runs: u64) -> Vec<StoredChoice> {
         let Some(searched) = search(file, runs) else { return Vec::new() };
-        let still_gaining = searched.still_gaining().unwrap_or_default();
-        let SearchedSweep { table, focus, .. } = searched;
+        let SearchedSweep { table, focus, outcome: search, .. } = searched;
         let largest = table.rows.iter().map(|row| row.agents).max();
         let advice = SweepAdvice::new(&table, &focus);
 
         let mut chosen = Vec::new();
-        for ((_, choice), is_gaining) in advice.groups.iter().zip(still_gaining) {
+        for (_, choice) in &advice.groups {
             let Some(row) = choice.map(|choice| choice.team) else { continue };
+            if table.is_scaled(&table.rows[row]) {
+                continue;
+            }
+            let is_gaining = search.open_at(row).is_some() || search.cut_off.contains(&row);
             chosen.extend(advice.outcomes[row].map(|outcome| StoredChoice {
                 condition: name(&table, row, &advice.conditions),
                 agents: table.rows[row].agents,

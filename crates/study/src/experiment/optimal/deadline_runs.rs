@@ -2,19 +2,25 @@
 //!
 //! A share of runs on time takes more runs to estimate than a mean, but most teams are clearly late or clearly on time
 //! after the pilot. Each look at a team is another chance to pass it by luck, so the advised team must also pass on the
-//! full number of runs.
+//! full number of runs. If even those leave a better team undecided, a small job gets many more.
 
-use crate::experiment::advice::{ADVANTAGE_SLACK, COMPLETING, is_reliable};
+use crate::experiment::advice::{ADVANTAGE_SLACK, COMPLETING, Candidate, choose, is_reliable};
 use crate::experiment::optimal::{
-    CandidateTeam, ELIGIBLE, Objective, OptimalQuestion, OptimalResult, TeamRunner, TeamStanding, indices_where,
-    judge_limits, may_be_late, set_standings,
+    CandidateTeam, ELIGIBLE, Objective, OptimalQuestion, OptimalResult, Shortfall, TeamRunner, TeamStanding,
+    indices_where, judge_limits, may_be_late, set_standings,
 };
 use crate::scaling::Proportion;
 
-/// The most runs that a team gets to show that it is on time.
+/// The runs that a team normally gets to show that it is on time.
 const FULL_RUNS: u64 = 1000;
 /// The numbers of runs after which an undecided team is judged again.
 const STAGES: [u64; 2] = [300, FULL_RUNS];
+/// A close deadline gets up to this many runs. They tell a share of 95.5 % from one of 95 %.
+const CLOSE_RUNS: u64 = 10_000;
+/// The runs of one team under a close deadline may take this many events, which is about a second.
+const CLOSE_EVENTS: u64 = 2_000_000;
+/// Many sizes can be equally close, so only this many teams get those runs at a time.
+const MOST_CLOSE_TEAMS: usize = 8;
 
 impl TeamRunner<'_> {
     /// Brings the undecided teams up to the full number of runs, either in stages or at once.
@@ -27,8 +33,45 @@ impl TeamRunner<'_> {
         }
     }
 
+    /// Confirms the advised team, and then decides the teams that would replace it if they were shown to be on time.
+    pub(super) fn settle_deadline(&mut self, result: &mut OptimalResult, has_long_runs: bool) {
+        self.confirm_advice(result, has_long_runs);
+        for _ in 0..MOST_CLOSE_TEAMS {
+            let Some(index) = self.most_promising_close_team(result) else { return };
+            self.run_up_to(&[index], self.close_runs(index, &result.question), &mut result.teams);
+            let standing = judge_limits(&result.question, &mut result.teams[index]);
+            result.teams[index].standing = standing;
+            copy_limits_to_twins(&mut result.teams, index);
+            if standing == ELIGIBLE {
+                self.select_best(result);
+                self.confirm_advice(result, has_long_runs);
+            }
+        }
+    }
+
+    /// Returns the runs that the team at `index` gets if it is close to the deadline.
+    fn close_runs(&self, index: usize, question: &OptimalQuestion) -> u64 {
+        let sample = &self.advice_samples[index];
+        let affordable =
+            CLOSE_EVENTS * sample.endings.len() as u64 / (sample.all("llm_calls").iter().sum::<f64>() as u64).max(1);
+        affordable.min(CLOSE_RUNS).min(question.most)
+    }
+
+    /// Of the undecided teams that can get more runs and would then be advised, returns the one most often on time.
+    fn most_promising_close_team(&self, result: &OptimalResult) -> Option<usize> {
+        let close_teams = result.teams.iter().enumerate().filter(|&(index, team)| {
+            team.standing == TeamStanding::Late
+                && result.shortfall(team) == Some(Shortfall::CloseToDeadline)
+                && (team.runs.len() as u64) < self.close_runs(index, &result.question)
+                && would_be_advised(result, team)
+        });
+        let shares = close_teams.filter_map(|(index, team)| Some((index, team.on_time?.estimate())));
+        // Unlike `max_by`, a reversed `min_by` picks the smallest of equally good teams.
+        shares.min_by(|(_, one), (_, other)| other.total_cmp(one)).map(|(index, _)| index)
+    }
+
     /// Adds runs until the advised team meets the limits on the full number of runs, or no team is left.
-    pub(super) fn confirm_advice(&mut self, result: &mut OptimalResult, has_long_runs: bool) {
+    fn confirm_advice(&mut self, result: &mut OptimalResult, has_long_runs: bool) {
         let full_runs = FULL_RUNS.min(result.question.most);
         // The figures of long runs do not come from the pilot.
         let mut can_refine_figures = !has_long_runs;
@@ -80,6 +123,15 @@ fn is_undecided(question: &OptimalQuestion, team: &CandidateTeam) -> bool {
     let is_near_budget =
         question.budget.zip(cost).is_some_and(|(budget, cost)| cost.low() <= budget && budget < cost.high());
     may_be_late(question, team) || is_near_budget || completing.estimate() < COMPLETING
+}
+
+/// Returns true if the usual rule would prefer a team to the advised one, provided that it is on time.
+fn would_be_advised(result: &OptimalResult, team: &CandidateTeam) -> bool {
+    let Some((_, advised)) = result.advised() else { return true };
+    let (Some(advised), Some(rival)) = (result.outcome(advised), result.outcome(team)) else { return false };
+    let rival = Candidate { is_eligible: true, ..rival.candidate(result.has_prices) };
+    let choice = choose(&[advised.candidate(result.has_prices), rival], &result.goal());
+    choice.is_some_and(|choice| choice.team == 1)
 }
 
 /// Returns true if the pilot's figures are too noisy to choose among the teams that meet the limits.

@@ -50,7 +50,7 @@ pub use larger_teams::LargerTeams;
 pub use notable_teams::Shortfall;
 pub use runs::{OBJECTIVES, Objective, Runs};
 #[doc(hidden)]
-pub use search::{SearchedSelection, SweepDifference, search};
+pub use search::{OpenSelection, SearchedSelection, search};
 pub use steps::{Pays, SizeStep, stops};
 
 #[doc(hidden)]
@@ -281,7 +281,7 @@ pub fn optimal_with_rows(
     // Stage 3: settle the advice if it is a close call. The advice on a workflow's concurrency comes from `rows`.
     let varies_only_concurrency = is_workflow && result.question.variants.len() == 1;
     if runs_in_stages {
-        team_runner.confirm_advice(&mut result, has_long_runs);
+        team_runner.settle_deadline(&mut result, has_long_runs);
     } else if is_pilot_short {
         team_runner.finish_short_pilot(&mut result);
     } else if !varies_only_concurrency && !has_long_runs {

@@ -150,18 +150,20 @@ impl OptimalResult {
     /// Returns the [choice](Self::rule_choice) together with the teams that tie with the chosen team.
     #[doc(hidden)]
     pub fn decision(&self) -> Option<TeamDecision> {
-        let value_of_hour = match self.question.objective {
-            Objective::Time => None,
-            Objective::CostWithTime => Some(SECONDS_PER_HOUR * self.question.pays.second()),
-            Objective::Cost | Objective::Quality => return None,
-        };
-
-        // The standings already reflect the limits, at the confidence that was asked for.
-        let mut goal = AdviceGoal::among_punctual_teams(self.question.deadline.is_some());
-        goal.value_of_hour = value_of_hour;
-
+        if matches!(self.question.objective, Objective::Cost | Objective::Quality) {
+            return None;
+        }
         let (indices, teams) = self.contenders();
-        Some(TeamDecision::new(&teams, &goal)?.reindexed(&indices))
+        Some(TeamDecision::new(&teams, &self.goal())?.reindexed(&indices))
+    }
+
+    /// Returns the goal of the advice rule. The standings already reflect the limits, at the confidence that was asked for.
+    pub(super) fn goal(&self) -> AdviceGoal {
+        let mut goal = AdviceGoal::among_punctual_teams(self.question.deadline.is_some());
+        if self.question.objective == Objective::CostWithTime {
+            goal.value_of_hour = Some(SECONDS_PER_HOUR * self.question.pays.second());
+        }
+        goal
     }
 
     /// Returns the indices of the eligible teams, and the same teams in the form that the advice rule takes.

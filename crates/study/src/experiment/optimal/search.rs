@@ -3,15 +3,13 @@
 //! A selection adds runs to close calls. If those overturn the advice, the search goes on with the new figures, so that
 //! the advice never jumps over untried sizes.
 
-use crate::engine::SortedSet;
-use crate::experiment::advice::{AdviceGoal, Focus, Subject, TimeMetric};
+use crate::experiment::advice::{Focus, Subject, TimeMetric};
 use crate::experiment::optimal::{
     DeadlineOf, LargerTeams, Objective, OptimalProgress, OptimalQuestion, OptimalResult, SweepRuns, TeamRunner,
     admit_teams, attach_corrections, indices_where, new_candidate, optimal_with_rows, set_standings,
 };
 use crate::experiment::refused::{AdmittedTeam, RefusedTeam};
-use crate::experiment::size_search::{Growth, SizeContest, TriedSize};
-use crate::experiment::summary::verdict::LawVerdict;
+use crate::experiment::size_search::{CurveRoom, Growth, SizeContest, SizeSearch, TradeOff, Trials, TriedSize};
 use crate::experiment::{PointResult, Replications, WorkBounds};
 use crate::problem::Problems;
 use crate::scenario::{LARGEST_SEARCHED, Leads, ScenarioFile, TEAM_SIZE, least_width};
@@ -19,34 +17,59 @@ use crate::scenario::{LARGEST_SEARCHED, Leads, ScenarioFile, TEAM_SIZE, least_wi
 /// The outcome of a search.
 #[doc(hidden)]
 pub struct SearchedSelection {
+    /// For an open curve, it has only the teams up to the end of the grid, so that programs still find an advised one.
     pub result: OptimalResult,
     pub larger_teams: Option<LargerTeams>,
-    /// Set if a sweep of the same teams advises another one.
-    pub sweep: Option<SweepDifference>,
+    /// The index of the team that the fewer runs of a sweep advise, if that is another one.
+    pub team_of_sweep: Option<usize>,
+    pub open: Option<OpenSelection>,
 }
 
-/// The index of the team that a sweep advises, by the reason for which a selection advises another.
-#[derive(Clone, Copy)]
+/// What people get instead of the advised team if the curve is open.
 #[doc(hidden)]
-pub enum SweepDifference {
-    FewerRuns(usize),
-    /// The largest team is still gaining, so a sweep tries no sizes in between.
-    GridOnly(usize),
+pub struct OpenSelection {
+    pub trade_off: TradeOff,
+    /// The teams of the grid and of the doubling beyond it.
+    pub doubled: OptimalResult,
+}
+
+impl SearchedSelection {
+    /// Returns the variant and the size of the advised team.
+    pub(crate) fn advised_team(&self) -> Option<(usize, u32)> {
+        let (_, team) = self.result.advised()?;
+        let variant = self.result.question.variants.iter().position(|variant| variant.label == team.architecture)?;
+        Some((variant, team.agents))
+    }
+
+    /// Returns the sizes that the answer may name: the advised one or else the closest, and the end of an open curve.
+    pub(crate) fn quoted_sizes(&self) -> Vec<u32> {
+        let result = &self.result;
+        let main_team = result.advised().map(|(advice, _)| advice.team).or_else(|| result.closest_team());
+        let main_size = main_team.map(|index| result.teams[index].agents);
+        main_size.into_iter().chain(self.open.as_ref().map(|open| open.trade_off.doubled_size)).collect()
+    }
 }
 
 impl OptimalQuestion {
-    /// Returns true if a search can answer this question as well as trying every size. Under a budget or a value of
-    /// time, it can miss the best team by a tenth.
+    /// Returns true if a search can choose the sizes for this question.
     #[doc(hidden)]
     pub fn suits_search(&self, file: &ScenarioFile) -> bool {
         let focus = Focus::new(file, None);
         let is_job = focus.subject == Subject::Teams && focus.time() == TimeMetric::Makespan;
         let has_free_sizes = self.variants.iter().all(|variant| variant.agents().is_none() && variant.mix.is_none());
-        is_job && has_free_sizes && self.objective == Objective::Time && self.budget.is_none()
+        let weighs_time = matches!(self.objective, Objective::Time | Objective::CostWithTime);
+        is_job && has_free_sizes && weighs_time && !(focus.has_arrivals && self.needs_every_size())
+    }
+
+    /// Returns true if a search tries every size up to the end of the grid. Under a budget or a value of time, halving
+    /// the gaps can miss the best of these teams by a tenth.
+    #[doc(hidden)]
+    pub fn needs_every_size(&self) -> bool {
+        self.budget.is_some() || self.objective == Objective::CostWithTime
     }
 }
 
-/// Searches for the best team, starting from the sizes of the `question`.
+/// Searches for the best team. The sizes of the `question` are the grid.
 ///
 /// # Errors
 ///
@@ -54,43 +77,53 @@ impl OptimalQuestion {
 #[doc(hidden)]
 pub fn search(
     file: &ScenarioFile,
-    question: OptimalQuestion,
+    mut question: OptimalQuestion,
     progress: OptimalProgress<'_>,
     sweep_runs: SweepRuns,
 ) -> Result<SearchedSelection, Problems> {
+    let has_every_size = question.needs_every_size();
+    if has_every_size {
+        question.sizes = (1..=question.sizes.last().copied().unwrap_or(1)).collect();
+    }
     let has_deadline = question.deadline.is_some();
-    let is_like_sweep = !has_deadline && sweep_runs.count() == question.pilot;
+    let is_like_sweep = !has_deadline && !has_every_size && sweep_runs.count() == question.pilot;
+    let mut search = SizeSearch::new(question.sizes.iter().copied());
+
     let grid = admit_teams(file, &question, TimeMetric::Makespan)?;
     let runner = TeamRunner::new(&grid.admitted, &question, progress);
     let teams = grid.admitted.iter().map(|team| new_candidate(team, &question, TimeMetric::Makespan, false)).collect();
-    let mut search = Search {
+    let mut trials = SelectionTrials {
         file,
-        doubled: question.sizes.iter().copied().collect(),
         variants: grid.admitted.iter().map(|team| team.variant).collect(),
         result: runner.start_result(question, teams, grid.refused),
         runner,
         runs_in_stages: has_deadline && matches!(sweep_runs, SweepRuns::Default(_)),
     };
+    trials.run_new_teams(trials.result.question.pilot);
 
-    search.run_new_teams(search.result.question.pilot);
-    search.double_while_needed();
-    let is_cut_off = !has_deadline && search.growth() != Growth::Ended;
-    let on_grid = search.advised();
-    search.refine();
-    let by_sweep = if is_cut_off { on_grid } else { search.advised() };
-
-    if matches!(sweep_runs, SweepRuns::Default(_)) {
-        search.runner.shorten_first_round(&search.result.teams);
+    let growth = search.double(&mut trials).pop();
+    let is_cut_off = matches!(growth, Some(Growth::CutOff));
+    let trade_off = growth.and_then(Growth::into_trade_off);
+    let open = trade_off.map(|trade_off| OpenSelection { trade_off, doubled: trials.result.clone() });
+    if open.is_some() {
+        trials.drop_teams_above(search.grid_end);
+        search.return_to_grid();
     }
-    search.settle();
 
-    let differs = is_like_sweep && search.advised() != by_sweep;
-    let difference = if is_cut_off { SweepDifference::GridOnly } else { SweepDifference::FewerRuns };
-    let sweep = if differs { by_sweep.and_then(|team| search.index_of(team)).map(difference) } else { None };
-    let mut result = search.result;
+    search.refine(&mut trials, &[]);
+    let by_sweep = trials.advised();
+    if matches!(sweep_runs, SweepRuns::Default(_)) && !has_every_size {
+        trials.runner.shorten_first_round(&trials.result.teams);
+    }
+    trials.settle(&mut search);
+
+    let differs = is_like_sweep && open.is_none() && trials.advised() != by_sweep;
+    let team_of_sweep = if differs { by_sweep.and_then(|team| trials.index_of(team)) } else { None };
+    let mut result = trials.result;
     result.set_front();
     result.set_steps();
-    Ok(SearchedSelection { larger_teams: result.larger_than_searched(file, is_cut_off), result, sweep })
+    let larger_teams = if open.is_some() { None } else { result.larger_than_searched(file, is_cut_off) };
+    Ok(SearchedSelection { result, larger_teams, team_of_sweep, open })
 }
 
 impl OptimalResult {
@@ -127,75 +160,22 @@ impl OptimalResult {
     }
 }
 
-struct Search<'a> {
+/// Runs the teams of a search as the candidates of a selection. Each variant is a curve, and all compete.
+struct SelectionTrials<'a> {
     file: &'a ScenarioFile,
     runner: TeamRunner<'a>,
     result: OptimalResult,
     /// The index of each team's variant.
     variants: Vec<usize>,
-    /// The grid and its further doublings.
-    doubled: SortedSet<u32>,
     runs_in_stages: bool,
 }
 
-impl Search<'_> {
-    /// Adds runs to close calls, and searches on until they lead to no further team.
-    fn settle(&mut self) {
-        loop {
-            self.runner.select_best(&mut self.result);
-            if self.runs_in_stages {
-                let has_long_runs = false;
-                self.runner.confirm_advice(&mut self.result, has_long_runs);
-            } else {
-                self.runner.race_close_teams(&mut self.result);
-            }
-
-            let team_count = self.result.teams.len();
-            if self.result.best.is_none() {
-                self.double_while_needed();
-            }
-            self.refine();
-            if self.result.teams.len() == team_count {
-                return;
-            }
-        }
+impl Trials for SelectionTrials<'_> {
+    fn contests(&self) -> Vec<SizeContest> {
+        vec![self.contest()]
     }
 
-    fn double_while_needed(&mut self) {
-        while self.needs_larger_teams()
-            && let Some(size) = self.next_doubling()
-            && self.run_all_variants(size)
-        {
-            self.doubled.insert(size);
-        }
-    }
-
-    fn needs_larger_teams(&self) -> bool {
-        if self.result.question.deadline.is_none() {
-            return self.growth() == Growth::TowardsCapacity;
-        }
-        if self.advised().is_some() {
-            return false;
-        }
-        match self.result.larger_teams(Some(self.file)) {
-            Some(LargerTeams::MayBeOnTime { needed, .. }) => needed.is_none_or(|size| size <= LARGEST_SEARCHED.into()),
-            _ => false,
-        }
-    }
-
-    fn next_doubling(&self) -> Option<u32> {
-        let largest = self.result.teams.last()?.agents;
-        let scenarios = self.runner.scenarios.iter().filter(|team| team.team.len() == largest as usize);
-        let sizes = scenarios.filter_map(|team| Some(Leads::of_team(team).doubled(largest, least_width(team)?)));
-        sizes.max().filter(|&size| size > largest)
-    }
-
-    fn growth(&self) -> Growth {
-        let contest = self.contest();
-        contest.leading_largest().and_then(|leader| self.growth_of(leader.curve)).unwrap_or(Growth::Ended)
-    }
-
-    fn growth_of(&self, variant: usize) -> Option<Growth> {
+    fn room(&self, variant: usize) -> Option<CurveRoom> {
         let curve: Vec<usize> = (0..self.variants.len()).filter(|&team| self.variants[team] == variant).collect();
         let TeamRunner { scenarios, advice_samples, .. } = &self.runner;
         let smallest = *curve.first()?;
@@ -210,25 +190,66 @@ impl Search<'_> {
             let row = PointResult::from_sample(Vec::new(), name, &advice_samples[team], baseline, &work);
             rows.push(row.with_serial_share(&scenarios[team], is_scaled));
         }
-        Some(Growth::of_curve(&LawVerdict::of_rows(rows, is_scaled, largest), least_width(largest)?))
+        CurveRoom::new(rows, largest)
     }
 
-    /// Halves gaps until none could change the advice.
-    fn refine(&mut self) {
+    fn run(&mut self, variant: usize, size: u32) {
+        self.add_teams(&[(variant, size)]);
+    }
+
+    fn run_all_curves(&mut self, size: u32) -> bool {
+        let mut missing: Vec<_> = (0..self.result.question.variants.len()).map(|variant| (variant, size)).collect();
+        missing.retain(|&(variant, size)| {
+            self.index_of((variant, size)).is_none() && self.refused_sizes(variant).all(|refused| refused != size)
+        });
+        self.add_teams(&missing);
+        !missing.is_empty()
+    }
+
+    fn size_for_deadline(&self) -> Option<u32> {
+        let LargerTeams::MayBeOnTime { needed, .. } = self.result.larger_teams(Some(self.file))? else { return None };
+        if needed.is_some_and(|size| size > LARGEST_SEARCHED.into()) {
+            return None;
+        }
+
+        let largest = self.result.teams.last()?.agents;
+        let scenarios = self.runner.scenarios.iter().filter(|team| team.team.len() == largest as usize);
+        let sizes = scenarios.filter_map(|team| Some(Leads::of_team(team).doubled(largest, least_width(team)?)));
+        sizes.max().filter(|&size| size > largest)
+    }
+}
+
+impl SelectionTrials<'_> {
+    /// Adds runs to close calls, and searches on until they lead to no further team.
+    fn settle(&mut self, search: &mut SizeSearch) {
         loop {
-            let contest = self.contest();
-            if let Some(team) = contest.next_team() {
-                self.run(&[team]);
-                continue;
+            self.runner.select_best(&mut self.result);
+            if self.runs_in_stages {
+                let has_long_runs = false;
+                self.runner.settle_deadline(&mut self.result, has_long_runs);
+            } else {
+                self.runner.race_close_teams(&mut self.result);
             }
 
-            // A sweep tries every variant at the sizes of its table.
-            let mut sizes = self.doubled.clone();
-            contest.add_deciding_sizes(&mut sizes);
-            if !sizes.iter().any(|&size| self.run_all_variants(size)) {
+            let team_count = self.result.teams.len();
+            if self.result.best.is_none() {
+                search.double(self);
+            }
+            search.refine(self, &[]);
+            if self.result.teams.len() == team_count {
                 return;
             }
         }
+    }
+
+    fn drop_teams_above(&mut self, size: u32) {
+        let kept = self.result.teams.partition_point(|team| team.agents <= size);
+        self.result.teams.truncate(kept);
+        self.variants.truncate(kept);
+        self.runner.scenarios.truncate(kept);
+        self.runner.advice_samples.truncate(kept);
+        self.result.question.sizes.retain(|&other| other <= size);
+        self.result.refused.retain(|team| team.agents <= size);
     }
 
     fn contest(&self) -> SizeContest {
@@ -245,7 +266,7 @@ impl Search<'_> {
         for curve in 0..result.question.variants.len() {
             teams.extend(self.refused_sizes(curve).map(|size| TriedSize::failed(curve, size)));
         }
-        SizeContest::new(teams, AdviceGoal::among_punctual_teams(result.question.deadline.is_some()))
+        SizeContest::new(teams, result.goal())
     }
 
     fn refused_sizes(&self, variant: usize) -> impl Iterator<Item = u32> {
@@ -262,18 +283,8 @@ impl Search<'_> {
         self.result.teams.iter().zip(&self.variants).position(|(team, &own)| own == variant && team.agents == size)
     }
 
-    /// Gives every variant a team of this size. Returns true if any lacked one.
-    fn run_all_variants(&mut self, size: u32) -> bool {
-        let mut missing: Vec<_> = (0..self.result.question.variants.len()).map(|variant| (variant, size)).collect();
-        missing.retain(|&(variant, size)| {
-            self.index_of((variant, size)).is_none() && self.refused_sizes(variant).all(|refused| refused != size)
-        });
-        self.run(&missing);
-        !missing.is_empty()
-    }
-
     /// Adds teams, each given by its variant and its size. They get the runs of the team that they must beat.
-    fn run(&mut self, teams: &[(usize, u32)]) {
+    fn add_teams(&mut self, teams: &[(usize, u32)]) {
         let advised = self.advised().and_then(|team| self.index_of(team));
         let runs = advised.map_or(0, |index| self.result.teams[index].runs.advice_run_count() as u64);
 

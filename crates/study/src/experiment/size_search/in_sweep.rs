@@ -6,11 +6,15 @@
 use crate::engine::{OrderBy, SortedSet};
 use crate::experiment::advice::{AdviceGoal, Focus, SweepAdvice, group_rows};
 use crate::experiment::causes::SweepSource;
-use crate::experiment::result::{PointResult, SweepResult, is_agents};
-use crate::experiment::size_search::steps::{Growth, SizeContest, TriedSize};
-use crate::experiment::summary::verdict::Verdicts;
+use crate::experiment::optimal::SearchedSelection;
+use crate::experiment::result::{PointResult, SweepResult, curve_of, is_agents};
+use crate::experiment::size_search::driver::{CurveRoom, Growth, SizeSearch, Trials};
+use crate::experiment::size_search::steps::{SizeContest, TriedSize};
+use crate::experiment::size_search::trade_off::TradeOff;
+use crate::experiment::size_search::within_limits::{LimitedContest, question_within, select};
 use crate::experiment::sweep::{FurtherPoints, Sweep, settings_of};
-use crate::scenario::{Leads, Node, ScenarioFile, least_width};
+use crate::experiment::variant::Variant;
+use crate::scenario::{Node, ScenarioFile};
 
 /// The rows of a sweep together with the teams that its search has added.
 pub struct SearchedSweep {
@@ -18,29 +22,63 @@ pub struct SearchedSweep {
     pub focus: Focus,
     /// For each row of the table, its index in the sweep; `None` for an added team.
     pub sweep_rows: Vec<Option<usize>>,
+    pub outcome: SearchOutcome,
+}
+
+/// What a search has found besides further teams. Indices refer to the rows of its table.
+#[derive(Default)]
+pub struct SearchOutcome {
+    /// True if the table skips sizes, and the search has covered them under every condition that has a best size.
+    pub covers_gaps: bool,
+    pub open: Vec<OpenContest>,
+    /// The selection under each condition, if the sweep has a deadline or a budget.
+    pub limited: Vec<LimitedContest>,
+    /// The rows of the conditions under which the largest size that a search may try is still gaining.
+    pub(crate) cut_off: Vec<usize>,
+}
+
+/// A condition under which no size is best.
+pub struct OpenContest {
+    /// The competing rows.
+    pub rows: Vec<usize>,
+    /// A row on the curve of the trade-off.
+    pub row: usize,
+    pub trade_off: TradeOff,
 }
 
 impl SearchedSweep {
     /// Runs the search. Returns `None` if the scenario is not available, or refuses a size of the grid.
     pub fn search(sweep: &SweepResult, focus: &Focus) -> Option<SearchedSweep> {
-        let file = focus.source.scenario()?.with_auto_sizes().ok()?;
-        let grid = if sweep.axes.is_empty() {
+        let scenario = focus.source.scenario()?;
+        // Stated sizes are not searched, but a deadline or a budget still chooses among them.
+        let file = if focus.has_open_sizes { scenario.with_auto_sizes().ok()? } else { scenario.clone() };
+        let grid = if sweep.axes.is_empty() && focus.has_open_sizes {
             let runs = (sweep.rows.first()?.runs as u64).max(1);
             Sweep::new(&file, runs).with_ties().run(&|_| ()).ok()?
         } else {
             sweep.clone()
         };
 
-        let mut search = Search::new(&file, grid, focus)?;
-        search.double_while_gaining();
-        let sizes = search.refine();
+        let mut trials = SweepTrials::new(&file, grid, focus)?;
+        let (sizes, selections) =
+            if focus.limits.is_empty() { (trials.search(), Vec::new()) } else { trials.select_within_limits()? };
 
         let is_added = |row: &PointResult| sizes.contains(&row.agents) && index_in(sweep, row).is_none();
-        Some(SearchedSweep::new(sweep, focus, search.tried.rows.into_iter().filter(is_added).collect()))
+        let added = trials.tried.rows.into_iter().filter(is_added).collect();
+        Some(SearchedSweep::with_selections(sweep, focus, added, selections))
     }
 
-    /// Joins a sweep with the teams that a search has `added`.
+    /// Joins a sweep with the teams that a search has `added`. The sweep must have no deadline and no budget.
     pub fn new(sweep: &SweepResult, focus: &Focus, added: Vec<PointResult>) -> SearchedSweep {
+        SearchedSweep::with_selections(sweep, focus, added, Vec::new())
+    }
+
+    fn with_selections(
+        sweep: &SweepResult,
+        focus: &Focus,
+        added: Vec<PointResult>,
+        selections: Vec<SearchedSelection>,
+    ) -> SearchedSweep {
         let mut focus = focus.clone();
         let mut table = sweep.clone();
         let mut grid: Vec<u32> = sweep.rows.iter().map(|row| row.agents).collect();
@@ -56,26 +94,80 @@ impl SearchedSweep {
         table.rows.extend(added);
         sort_like_grid(&mut table);
         let sweep_rows = table.rows.iter().map(|row| index_in(sweep, row)).collect();
-        SearchedSweep { table, focus, sweep_rows }
+
+        let mut searched = SearchedSweep { table, focus, sweep_rows, outcome: SearchOutcome::default() };
+        searched.conclude(&SizeSearch::new(grid.into_iter()), selections);
+        searched
+    }
+
+    /// Fills in the outcome, and tells the focus which rows are open and which must not be advised. Without
+    /// `selections`, all this follows from the table, so a stored table gives the same answer.
+    fn conclude(&mut self, search: &SizeSearch, selections: Vec<SearchedSelection>) {
+        let Some(file) = self.focus.source.scenario() else { return };
+        let Some(trials) = SweepTrials::new(file, self.table.clone(), &self.focus) else { return };
+        let rows = &self.table.rows;
+        let mut outcome = SearchOutcome::default();
+        let mut ruled_out = Vec::new();
+
+        if selections.is_empty() {
+            for (contest, growth) in search.growth(&trials).into_iter().enumerate() {
+                let contest_rows = trials.rows_of(contest);
+                match growth {
+                    Growth::Ended => {}
+                    Growth::Next(_) | Growth::CutOff => outcome.cut_off.extend(contest_rows),
+                    Growth::Open(trade_off) => {
+                        // Programs still get a team for an open curve, which is the best on the grid.
+                        let added_sizes = &self.focus.searched_sizes;
+                        ruled_out.extend(contest_rows.iter().filter(|&&row| added_sizes.contains(&rows[row].agents)));
+                        let row = trials.curves[trade_off.curve].row;
+                        outcome.open.push(OpenContest { rows: contest_rows, row, trade_off: *trade_off });
+                    }
+                }
+            }
+        }
+        for (contest, selection) in selections.into_iter().enumerate() {
+            let contest_rows = trials.rows_of(contest);
+            let curves: Vec<&SearchedCurve> = trials.curves_of(contest).collect();
+            let advised = selection.advised_team().and_then(|(variant, size)| curves[variant].row_at(size));
+            ruled_out.extend(contest_rows.iter().filter(|&&row| Some(row) != advised));
+
+            if let Some(open) = &selection.open {
+                let row = curves[open.trade_off.curve].row;
+                outcome.open.push(OpenContest { rows: contest_rows.clone(), row, trade_off: open.trade_off.clone() });
+            }
+            let is_searched = self.focus.has_open_sizes;
+            outcome.limited.push(LimitedContest { rows: contest_rows, selection, is_searched });
+        }
+
+        let has_best_size = outcome.open.len() < trials.contest_count;
+        outcome.covers_gaps =
+            self.focus.has_open_sizes && has_best_size && outcome.cut_off.is_empty() && skips_sizes(&self.table);
+        let open_rows = outcome.open.iter().flat_map(|contest| &contest.rows);
+        self.focus.open_rows = open_rows.map(|&row| rows[row].axes.clone()).collect();
+        self.focus.ruled_out_rows = ruled_out.into_iter().map(|row: usize| rows[row].axes.clone()).collect();
+        self.outcome = outcome;
     }
 
     /// Returns the axes of the teams that a search adds to `sweep`.
     pub fn axes(sweep: &SweepResult) -> Vec<String> {
         if sweep.axes.is_empty() { vec!["agents".to_owned()] } else { sweep.axes.clone() }
     }
+}
 
-    /// Returns true if the table skips sizes, and the search has covered them under every condition.
-    pub fn covers_gaps(&self) -> bool {
-        let sizes: SortedSet<u32> = self.table.rows.iter().map(|row| row.agents).collect();
-        let has_gaps = sizes.iter().max().is_some_and(|&largest| largest as usize > sizes.len());
-        has_gaps && self.still_gaining().is_some_and(|conditions| !conditions.contains(&true))
+impl SearchOutcome {
+    /// Returns the trade-off that replaces the advice under the condition of a row.
+    pub fn open_at(&self, row: usize) -> Option<&OpenContest> {
+        self.open.iter().find(|contest| contest.rows.contains(&row))
     }
 
-    /// Returns for each condition whether its largest team is still gaining; `None` if the scenario is not available.
-    pub(crate) fn still_gaining(&self) -> Option<Vec<bool>> {
-        let search = Search::new(self.focus.source.scenario()?, self.table.clone(), &self.focus)?;
-        Some(search.growth().iter().map(|(growth, _)| *growth != Growth::Ended).collect())
+    pub fn limited_at(&self, row: usize) -> Option<&LimitedContest> {
+        self.limited.iter().find(|contest| contest.rows.contains(&row))
     }
+}
+
+fn skips_sizes(table: &SweepResult) -> bool {
+    let sizes: SortedSet<u32> = table.rows.iter().map(|row| row.agents).collect();
+    sizes.iter().max().is_some_and(|&largest| largest as usize > sizes.len())
 }
 
 fn index_in(sweep: &SweepResult, team: &PointResult) -> Option<usize> {
@@ -110,7 +202,8 @@ struct SearchedCurve {
     sizes: Vec<(u32, Option<usize>)>,
 }
 
-struct Search<'a> {
+/// Runs the teams of a search as further points of a sweep. It leaves out the jobs that grow with the team.
+struct SweepTrials<'a> {
     file: &'a ScenarioFile,
     focus: Focus,
     /// The rows of the grid, and then the new teams in the order of their trial.
@@ -120,18 +213,19 @@ struct Search<'a> {
     points: FurtherPoints<'a>,
 }
 
-impl<'a> Search<'a> {
-    fn new(file: &'a ScenarioFile, grid: SweepResult, focus: &Focus) -> Option<Search<'a>> {
+impl<'a> SweepTrials<'a> {
+    fn new(file: &'a ScenarioFile, grid: SweepResult, focus: &Focus) -> Option<SweepTrials<'a>> {
         let mut focus = focus.clone();
         focus.source = SweepSource::new(file);
-        let advice = SweepAdvice::new(&grid, &focus);
+        let mut contests = SweepAdvice::new(&grid, &focus).groups;
+        contests.retain(|(rows, _)| !grid.is_scaled(&grid.rows[rows[0]]));
         let other_axes: Vec<usize> = (0..grid.axes.len()).filter(|&axis| !is_agents(&grid.axes[axis])).collect();
 
         let mut curves = Vec::new();
         for rows in group_rows(&grid, &other_axes) {
             let row = rows[0];
-            let contest = advice.groups.iter().position(|(rivals, _)| rivals.contains(&row))?;
-            let (_, choice) = advice.groups[contest];
+            let Some(contest) = contests.iter().position(|(rivals, _)| rivals.contains(&row)) else { continue };
+            let (_, choice) = contests[contest];
             curves.push(SearchedCurve {
                 row,
                 settings: settings_of(file, &grid.axes, &grid.rows[row].axes)?,
@@ -140,58 +234,72 @@ impl<'a> Search<'a> {
                 sizes: rows.iter().map(|&row| (grid.rows[row].agents, Some(row))).collect(),
             });
         }
-        let contest_count = advice.groups.len();
-        Some(Search { file, focus, tried: grid, curves, contest_count, points: FurtherPoints::new(file) })
+        let points = FurtherPoints::new(file);
+        Some(SweepTrials { file, focus, tried: grid, curves, contest_count: contests.len(), points })
     }
 
-    fn double_while_gaining(&mut self) {
-        loop {
-            let growing = self.growth().into_iter().filter(|(growth, _)| *growth == Growth::TowardsCapacity);
-            let Some(size) = growing.map(|(_, next_size)| next_size).max() else { return };
-            if !self.run_all_curves(size) {
-                return;
+    /// Searches for the best size under each condition. Returns the sizes of the table.
+    fn search(&mut self) -> SortedSet<u32> {
+        let mut search = SizeSearch::new(self.tried.rows.iter().map(|row| row.agents));
+        let growth = search.double(self);
+        // On an open curve, a size between those of the grid would only measure where the grid ends.
+        let open: Vec<usize> = (0..growth.len()).filter(|&index| matches!(growth[index], Growth::Open(_))).collect();
+        search.refine(self, &open)
+    }
+
+    /// Selects a team under each condition as `optimal` does. Returns the sizes of the table, and the selections.
+    fn select_within_limits(&mut self) -> Option<(SortedSet<u32>, Vec<SearchedSelection>)> {
+        let mut sizes: SortedSet<u32> = self.tried.rows.iter().map(|row| row.agents).collect();
+        let grid: Vec<u32> = sizes.iter().copied().collect();
+        let runs = self.tried.rows.iter().map(|row| row.runs as u64).min()?;
+
+        let mut selections = Vec::new();
+        for contest in 0..self.contest_count {
+            let question = question_within(self.focus.limits, self.variants(contest), grid.clone(), runs);
+            let selection = select(self.file, question, self.focus.has_open_sizes)?;
+            for size in selection.quoted_sizes() {
+                self.run_all_curves(size);
+                sizes.insert(size);
             }
+            selections.push(selection);
         }
+        Some((sizes, selections))
     }
 
-    /// Halves gaps until none could change the advice. Returns the sizes of the table.
-    fn refine(&mut self) -> SortedSet<u32> {
-        let doubled = self.sizes();
-        // Below a curve that still rises, the advice would only measure where the grid ends.
-        let is_refined: Vec<bool> = self.growth().iter().map(|(growth, _)| *growth == Growth::Ended).collect();
+    /// Describes the curves of a contest as the variants of a selection.
+    fn variants(&self, contest: usize) -> Vec<Variant> {
+        let rows: Vec<&PointResult> = self.curves_of(contest).map(|curve| &self.tried.rows[curve.row]).collect();
+        let mut other_choices: Vec<usize> = (0..self.tried.axes.len()).collect();
+        other_choices.retain(|&axis| {
+            let path = &self.tried.axes[axis];
+            !is_agents(path) && path != "architecture" && rows.iter().any(|row| row.axes[axis] != rows[0].axes[axis])
+        });
+        let paths: Vec<String> = other_choices.iter().map(|&axis| self.tried.axes[axis].clone()).collect();
 
-        loop {
-            let contests = self.contests();
-            let mut refined = contests.iter().zip(&is_refined).filter(|(_, is_refined)| **is_refined);
-            if let Some((curve, size)) = refined.find_map(|(contest, _)| contest.next_team()) {
-                self.run(curve, size);
-                continue;
-            }
-
-            let mut sizes = doubled.clone();
-            for contest in &contests {
-                contest.add_deciding_sizes(&mut sizes);
-                sizes.extend(contest.advised().and_then(|advised| self.size_within_retries(advised)));
-            }
-            // A team that only completes the table may still turn out to be better.
-            if !sizes.iter().any(|&size| self.run_all_curves(size)) {
-                return sizes;
-            }
+        let mut variants = Vec::new();
+        for (curve, row) in self.curves_of(contest).zip(rows) {
+            let values: Vec<String> = other_choices.iter().map(|&axis| row.axes[axis].clone()).collect();
+            let label = if paths.is_empty() {
+                row.architecture.clone()
+            } else {
+                format!("{} ({})", row.architecture, curve_of(&paths, &values))
+            };
+            let settings = curve.settings.iter().filter(|(path, _)| !is_agents(path)).cloned().collect();
+            variants.push(Variant { label, settings, mix: None });
         }
+        variants
     }
 
-    /// If the calls of the `advised` team use up their retries, returns the next smaller tried size that avoids this.
-    /// The answer offers that size, so the table needs it.
-    fn size_within_retries(&self, advised: &TriedSize) -> Option<u32> {
-        let rows = self.curves[advised.curve].sizes.iter().filter_map(|&(_, row)| Some(&self.tried.rows[row?]));
-        let safe_rows = rows.filter(|row| row.completed > 0 && row.abandoned_calls().is_none());
-        safe_rows.map(|row| row.agents).filter(|&size| size <= advised.team.agents).max()
+    fn curves_of(&self, contest: usize) -> impl Iterator<Item = &SearchedCurve> {
+        self.curves.iter().filter(move |curve| curve.contest == contest)
     }
 
-    fn sizes(&self) -> SortedSet<u32> {
-        self.tried.rows.iter().map(|row| row.agents).collect()
+    fn rows_of(&self, contest: usize) -> Vec<usize> {
+        self.curves_of(contest).flat_map(SearchedCurve::rows).collect()
     }
+}
 
+impl Trials for SweepTrials<'_> {
     fn contests(&self) -> Vec<SizeContest> {
         let advice = SweepAdvice::new(&self.tried, &self.focus);
         let mut teams = vec![Vec::new(); self.contest_count];
@@ -206,25 +314,21 @@ impl<'a> Search<'a> {
         teams.into_iter().map(|teams| SizeContest::new(teams, AdviceGoal::default())).collect()
     }
 
-    /// Returns what larger teams promise under each condition, with the size that would come next.
-    fn growth(&self) -> Vec<(Growth, u32)> {
-        let verdicts = Verdicts::of_sweep(&self.tried, &self.focus);
-        self.contests().iter().map(|contest| self.growth_of(contest, &verdicts).unwrap_or((Growth::Ended, 0))).collect()
-    }
-
-    fn growth_of(&self, contest: &SizeContest, verdicts: &Verdicts) -> Option<(Growth, u32)> {
-        let leader = contest.leading_largest()?;
-        let curve = &self.curves[leader.curve];
-        let values = curve.values_at(leader.team.agents);
+    fn room(&self, curve: usize) -> Option<CurveRoom> {
+        let curve = &self.curves[curve];
+        let rows: Vec<PointResult> = curve.rows().map(|row| self.tried.rows[row].clone()).collect();
+        let values = curve.values_at(rows.iter().map(|row| row.agents).max()?);
         let point: Vec<_> = curve.settings.iter().map(|(path, _)| path.as_str()).zip(&values).collect();
-        let scenario = self.file.at(&point).ok()?;
-
-        let width = least_width(&scenario)?;
-        let next_size = Leads::of_team(&scenario).doubled(leader.team.agents, width);
-        Some((Growth::of_curve(verdicts.of_row(curve.row)?, width), next_size))
+        CurveRoom::new(rows, &self.file.at(&point).ok()?)
     }
 
-    /// Gives every curve a team of this size. Returns true if any lacked one.
+    fn run(&mut self, curve: usize, size: u32) {
+        let curve = &mut self.curves[curve];
+        let row = self.points.run(curve.values_at(size), curve.runs);
+        curve.sizes.push((size, row.is_some().then_some(self.tried.rows.len())));
+        self.tried.rows.extend(row);
+    }
+
     fn run_all_curves(&mut self, size: u32) -> bool {
         let mut has_run = false;
         for curve in 0..self.curves.len() {
@@ -236,15 +340,23 @@ impl<'a> Search<'a> {
         has_run
     }
 
-    fn run(&mut self, curve: usize, size: u32) {
-        let curve = &mut self.curves[curve];
-        let row = self.points.run(curve.values_at(size), curve.runs);
-        curve.sizes.push((size, row.is_some().then_some(self.tried.rows.len())));
-        self.tried.rows.extend(row);
+    /// If the calls of the `advised` team use up their retries, returns the next smaller tried size that avoids this.
+    fn offered_size(&self, advised: &TriedSize) -> Option<u32> {
+        let rows = self.curves[advised.curve].rows().map(|row| &self.tried.rows[row]);
+        let safe_rows = rows.filter(|row| row.completed > 0 && row.abandoned_calls().is_none());
+        safe_rows.map(|row| row.agents).filter(|&size| size <= advised.team.agents).max()
     }
 }
 
 impl SearchedCurve {
+    fn rows(&self) -> impl Iterator<Item = usize> {
+        self.sizes.iter().filter_map(|&(_, row)| row)
+    }
+
+    fn row_at(&self, size: u32) -> Option<usize> {
+        self.sizes.iter().find(|&&(tried, _)| tried == size)?.1
+    }
+
     /// Returns the value on each axis for a team of this size.
     fn values_at(&self, size: u32) -> Vec<Node> {
         self.settings.iter().map(|(path, value)| if is_agents(path) { size.into() } else { value.clone() }).collect()

@@ -1,13 +1,21 @@
 //! The search for the best team size, which `sweep` and `optimal` share. docs/model/advice.md describes it for users.
 //!
 //! The search starts from the *grid*, the sizes that `agents: auto` stands for. It doubles the largest team while that
-//! is worthwhile, and then halves each *gap* between two tried sizes that could hide a better team.
+//! is worthwhile, and then halves each *gap* between two tried sizes that could hide a better team. A curve is *open* if
+//! nothing in the job sets its size. It then gets a trade-off instead.
 //!
-//! `steps.rs` decides which teams to try next, and simulates nothing. `in_sweep.rs` follows those steps for a sweep, and
-//! `optimal/search.rs` does so for a selection.
+//! `driver.rs` is the search, and `steps.rs` compares the teams that it has tried. Neither simulates. `in_sweep.rs` runs
+//! the teams as points of a sweep, and `optimal/search.rs` as candidates of a selection.
 
+mod driver;
 mod in_sweep;
 mod steps;
+mod trade_off;
+mod within_limits;
 
-pub use in_sweep::SearchedSweep;
-pub(crate) use steps::{Growth, SizeContest, TriedSize};
+pub(crate) use driver::{CurveRoom, Growth, SizeSearch, Trials};
+pub use in_sweep::{OpenContest, SearchOutcome, SearchedSweep};
+pub(crate) use steps::{SizeContest, TriedSize};
+pub use trade_off::{AgentDemand, ShownSize, StatedCapacity, TradeOff};
+pub(crate) use trade_off::{OPEN_SAVING, SMALLER_SHOWN};
+pub use within_limits::{LimitedContest, question_within};

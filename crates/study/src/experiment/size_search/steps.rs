@@ -1,10 +1,11 @@
-//! Decides which teams a search for the best size tries next.
+//! Compares the teams that a search has tried, and finds the gaps that could hide a better one.
 
-use crate::engine::{OrderBy, SortedSet};
+use crate::engine::{OrderBy, SECONDS_PER_HOUR, SortedSet};
 use crate::experiment::advice::{AdviceGoal, Candidate, INDIFFERENCE, choose};
 use crate::experiment::causes::NOTABLE;
-use crate::experiment::summary::verdict::{BoundKind, LawVerdict};
-use crate::scenario::LARGEST_SEARCHED;
+
+/// Under a value of time, nearly every gap might hide a slightly better team, so a gap must promise to save this share.
+const LEAST_PROMISE: f64 = 0.01;
 
 /// A team that the search has tried.
 #[derive(Clone, Copy)]
@@ -28,37 +29,11 @@ impl TriedSize {
     }
 }
 
-/// What teams beyond the largest tried size promise.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Growth {
-    /// The curve has levelled off, or no more tasks can run at once.
-    Ended,
-    /// The curve still rises, and a rate limit or a server will stop it within reach of the search.
-    TowardsCapacity,
-    /// The curve still rises, so the fastest team is unknown.
-    Open,
-}
-
-impl Growth {
-    /// Judges a curve whose job can run `width` tasks at once.
-    pub(crate) fn of_curve(curve: &LawVerdict, width: u64) -> Growth {
-        if !curve.last_gain(width).is_some_and(|(_, ratio)| ratio > 1.0 + NOTABLE) {
-            return Growth::Ended;
-        }
-
-        let can_grow = curve.largest().is_some_and(|team| team.agents < LARGEST_SEARCHED);
-        let has_capacity_in_reach = curve.limit.as_ref().is_some_and(|limit| {
-            matches!(limit.kind, BoundKind::Capacity(_)) && limit.speedup.estimate <= f64::from(LARGEST_SEARCHED)
-        });
-        if can_grow && has_capacity_in_reach { Growth::TowardsCapacity } else { Growth::Open }
-    }
-}
-
 /// The tried teams that compete under one condition.
 pub(crate) struct SizeContest {
     /// The teams by size, and then by curve.
     teams: Vec<TriedSize>,
-    goal: AdviceGoal,
+    pub(super) goal: AdviceGoal,
 }
 
 impl SizeContest {
@@ -69,6 +44,40 @@ impl SizeContest {
 
     pub(crate) fn advised(&self) -> Option<&TriedSize> {
         Some(&self.teams[choose(&self.candidates(), &self.goal)?.team])
+    }
+
+    /// Returns the contest among the teams of at most this size.
+    pub(super) fn up_to(&self, size: u32) -> SizeContest {
+        let teams = self.teams.iter().filter(|tried| tried.team.agents <= size);
+        SizeContest { teams: teams.copied().collect(), goal: self.goal }
+    }
+
+    pub(super) fn largest_size(&self) -> Option<u32> {
+        Some(self.teams.last()?.team.agents)
+    }
+
+    pub(super) fn team(&self, curve: usize, size: u32) -> Option<&Candidate> {
+        self.teams_of(curve).find(|team| team.agents == size)
+    }
+
+    /// Returns the share that a team saves over the one of about half its size.
+    pub(super) fn saving_of_last_doubling(&self, largest: &TriedSize) -> Option<f64> {
+        let half = self.teams_of(largest.curve).rfind(|team| 2 * team.agents <= largest.team.agents)?;
+        Some(if half.time.is_finite() { 1.0 - self.price(&largest.team) / self.price(half) } else { 1.0 })
+    }
+
+    /// Returns a team's time, or under a value of time its cost with the time priced in.
+    fn price(&self, team: &Candidate) -> f64 {
+        self.goal.value_of_hour.map_or(team.time, |value| team.cost + value * team.time / SECONDS_PER_HOUR)
+    }
+
+    /// Returns false if the imagined team of a gap saves too little under a value of time. The gap below the `advised`
+    /// team always counts, because a smaller team may be just as good.
+    fn is_promising(&self, best_case: &Candidate, gap_end: &Candidate, advised: Option<&Candidate>) -> bool {
+        let Some(advised) = advised else { return true };
+        self.goal.value_of_hour.is_none()
+            || gap_end.agents == advised.agents
+            || self.price(best_case) < (1.0 - LEAST_PROMISE) * self.price(advised)
     }
 
     /// Returns the fastest of the largest teams, if it is about as fast as any team.
@@ -97,8 +106,10 @@ impl SizeContest {
                     continue;
                 }
 
-                let with_best_case = [&candidates[..], &[best_case_between(low, high)]].concat();
-                let changes_advice = choose(&with_best_case, &self.goal).map(|choice| choice.team) != advised;
+                let best_case = best_case_between(low, high);
+                let with_best_case = [&candidates[..], &[best_case]].concat();
+                let changes_advice = choose(&with_best_case, &self.goal).map(|choice| choice.team) != advised
+                    && self.is_promising(&best_case, high, advised.map(|index| &candidates[index]));
                 let is_beside_peak = peak == Some((curve, low.agents)) || peak == Some((curve, high.agents));
                 if changes_advice || is_beside_peak {
                     return Some((curve, low.agents.midpoint(high.agents)));
@@ -144,7 +155,7 @@ impl SizeContest {
         self.teams.iter().filter(move |tried| tried.curve == curve).map(|tried| &tried.team)
     }
 
-    fn fastest(&self) -> Option<&TriedSize> {
+    pub(super) fn fastest(&self) -> Option<&TriedSize> {
         Some(&self.teams[choose(&self.candidates(), &self.goal)?.fastest])
     }
 

@@ -169,6 +169,8 @@ pub struct GridCell {
     pub is_settled: bool,
     /// True if measurements chose the team, so its simulated value does not explain the choice.
     pub is_measured_choice: bool,
+    /// True if more agents keep helping, so that the team is only the best on the grid.
+    pub is_open: bool,
 }
 
 /// A point and its value of the yardstick.
@@ -361,6 +363,7 @@ impl Ranking<'_> {
             value: advice.value,
             ties,
             is_settled: advice.is_settled,
+            is_open: self.store.points[advice.point].is_open,
             is_measured_choice: self.replaced.iter().any(|(_, replacement)| *replacement == Some(advice.point)),
         })
     }

@@ -126,6 +126,8 @@ pub struct SweepSummary {
     pub is_workflow: bool,
     /// True if that workflow is the log of a worker pool.
     pub is_pool: bool,
+    /// True if a deadline or a budget chooses the team.
+    pub has_limits: bool,
     /// True if the teams are judged by the time of the whole job, which is what the laws predict.
     is_about_whole_jobs: bool,
     /// True if a ruling overrides the usual choice of the best teams.
@@ -357,6 +359,12 @@ impl SweepSummary {
         self.store.points[row].agents
     }
 
+    /// Returns true if more agents keep helping under the conditions of a row. Programs still get an advised team
+    /// there, but people get a trade-off.
+    pub fn is_open(&self, row: usize) -> bool {
+        self.store.points[row].is_open
+    }
+
     /// Returns true if the work of a row grows with the team.
     pub fn is_scaled(&self, row: usize) -> bool {
         self.store.points[row].is_scaled
@@ -525,6 +533,7 @@ impl SummaryBuilder {
             is_workflow: focus.subject.is_workflow(),
             is_pool: focus.subject.is_pool(),
             is_about_whole_jobs: focus.time() == TimeMetric::Makespan,
+            has_limits: !focus.limits.is_empty(),
             has_ruling: ruling.is_some(),
             failing: FailingPoint::new(&store),
             job: OnceLock::new(),

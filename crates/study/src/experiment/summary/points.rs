@@ -134,10 +134,15 @@ struct AxisValue {
     old_level: u32,
 }
 
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about the point")]
 pub(super) struct StoredPoint {
     pub(super) agents: u32,
     pub(super) is_scaled: bool,
     pub(super) has_lead: bool,
+    /// True if more agents keep helping under the point's conditions, so that people are advised no team.
+    pub(super) is_open: bool,
+    /// True if a search has decided that the point must not be advised.
+    pub(super) is_ruled_out: bool,
     pub(super) leads: Leads,
     pub(super) speedup: Option<Interval>,
     /// Speedup by Amdahl's or Gustafson's law; `None` unless the baseline is one agent.
@@ -242,6 +247,8 @@ impl PointStore {
             agents: row.agents,
             is_scaled,
             has_lead: has_lead(row),
+            is_open: focus.open_rows.contains(&row.axes),
+            is_ruled_out: focus.ruled_out_rows.contains(&row.axes),
             leads: Leads::of_architecture(&row.architecture),
             speedup: measured_speedup(row),
             predicted: law_applies.then_some(law_speedup),

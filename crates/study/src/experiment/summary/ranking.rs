@@ -151,8 +151,9 @@ impl Ranking<'_> {
             return self.best_of_samples(group, tolerance);
         }
 
+        let rivals = group.iter().filter(|&&point| !self.store.points[point].is_ruled_out);
         let (points, teams): (Vec<usize>, Vec<Contender>) =
-            group.iter().filter_map(|&point| Some((point, self.ranked_contender(point, is_scaled)?))).unzip();
+            rivals.filter_map(|&point| Some((point, self.ranked_contender(point, is_scaled)?))).unzip();
         let Winner { point, fastest, mut ties, is_settled } = self.choose_winner(&points, &teams)?;
         // One agent is the same team under every architecture.
         ties.retain(|&tie| self.store.kind(tie) != self.store.kind(point));

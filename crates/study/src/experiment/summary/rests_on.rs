@@ -66,6 +66,8 @@ impl RestsOn {
                 points.push(point);
             }
         }
+        // The test applies the usual rule, which decides neither an open curve nor a choice within limits.
+        points.retain(|&point| !store.points[point].is_open && focus.limits.is_empty());
         points.iter().filter_map(|&point| RestsOn::new(store, point, point == middle, criterion, focus)).collect()
     }
 

@@ -62,7 +62,7 @@ impl ShownTeam {
             work_span: stored.work_span,
             cost: figures.map(|figures| criterion.spend(figures)),
             quality: figures.and_then(|figures| Some(criterion.candidate(figures)?.quality)),
-            is_advised,
+            is_advised: is_advised && !stored.is_open,
         })
     }
 }

@@ -249,8 +249,14 @@ impl<'a> Sweep<'a> {
         let mut focus = Focus::new(self.file, self.learned().as_deref());
         focus.is_adaptive = self.is_adaptive();
         focus.measured = MeasuredPoints::read_or_note(self.file);
-        focus.has_open_sizes = self.chosen.is_none() && !self.is_independent && has_open_sizes(self.file, &focus);
+        focus.has_open_sizes = self.has_paired_curves() && has_open_sizes(self.file, &focus);
         focus
+    }
+
+    /// Returns true if the sweep runs every combination of values, all on the same random numbers.
+    #[doc(hidden)]
+    pub fn has_paired_curves(&self) -> bool {
+        self.chosen.is_none() && !self.is_independent
     }
 
     /// Returns a sample of the sweep's scenarios in which the [`checked_values`] of every axis occur. They are built

@@ -31,6 +31,8 @@ pub mod table_reader;
 pub use definition::{ReplicationCount, Sweep};
 pub use job::{Control, Finished};
 #[doc(hidden)]
+pub use open_sizes::{MOST_SEARCHED_CURVES, fixed_curves};
+#[doc(hidden)]
 pub use points::settings_of;
 pub(crate) use points::{baseline_settings, with};
 pub use points::{describe, label, name_of};

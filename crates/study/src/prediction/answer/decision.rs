@@ -179,7 +179,7 @@ fn advised_teams(sweep: &SweepResult, team_advice: &SweepAdvice, summary: &Sweep
     }
     for ((rows, _), decision) in team_advice.groups.iter().zip(&team_advice.decisions) {
         let Some(advice) = decision else { continue };
-        let has_rivals = rows.len() > 1;
+        let has_rivals = rows.len() > 1 || summary.has_limits;
         if has_rivals && !is_advised_by_summary(rows[0]) {
             advised.push(AdvisedRow {
                 row: advice.choice.team,

@@ -12,6 +12,7 @@ use crate::experiment::advice::{Contest, Focus, Policy, RunEvidence, SweepAdvice
 use crate::experiment::causes::Diagnosis;
 use crate::experiment::doubts;
 use crate::experiment::measured::{Agreement, MeasuredAdvice, MeasuredComparison};
+use crate::experiment::size_search::SearchOutcome;
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::findings::{self, Claim, Finding};
 use crate::experiment::variant::settings_of_row;
@@ -39,8 +40,8 @@ pub struct Findings {
     /// What the model leaves out of these teams, where it matters.
     pub doubts: Vec<Note>,
     pub measured: Option<MeasuredComparison>,
-    /// True once a search has covered the sizes between those of the rows.
-    pub covers_gaps: OnceLock<bool>,
+    /// What a search for the best size has found, once it has run.
+    pub search: OnceLock<SearchOutcome>,
     /// For the sweep of a recording of attempts, the likely range of each row's time. Otherwise it is empty.
     pub likely_times: Vec<Option<(f64, f64)>>,
     row_to_diagnose: Option<StudiedRow>,
@@ -125,7 +126,11 @@ impl Findings {
     /// Adopts the decision on a workflow that `answer` already holds.
     pub fn of_workflow(answer: &WorkflowSweep, focus: &Focus) -> Arc<Findings> {
         let policy = workflow_policy(answer, answer.curves.clone());
-        let mut findings = Findings::decide(&answer.result, focus, policy);
+        let mut focus = focus.clone();
+        if answer.trade_off().is_some() {
+            focus.open_rows = answer.result.rows.iter().map(|row| row.axes.clone()).collect();
+        }
+        let mut findings = Findings::decide(&answer.result, &focus, policy);
         let has_uncertain_times = answer.rows.iter().any(|row| row.range().is_some());
         let has_guesses = !answer.reading.guesses.is_empty() || answer.reading.may_have_pools || has_uncertain_times;
         // `widest` is the largest number of steps that can run at once.
@@ -175,7 +180,7 @@ impl Findings {
             refuted_rows: measured.as_ref().map(|measured| measured.refuted_rows(sweep)).unwrap_or_default(),
             single_agent_rows: (0..sweep.rows.len()).filter(|&row| sweep.rows[row].agents == 1).collect(),
             measured,
-            covers_gaps: OnceLock::new(),
+            search: OnceLock::new(),
             likely_times: Vec::new(),
             focus: focus.clone(),
             decision,

@@ -151,10 +151,17 @@ impl Builder<'_> {
     /// Returns the row that the tile of a condition shows.
     fn tile_row(&self, condition: &ConditionRows) -> Option<usize> {
         if self.shows_advice() {
-            self.advised(condition).first().copied()
+            self.advised(condition)
+                .first()
+                .copied()
+                .or_else(|| self.decided_row(&condition.rows).filter(|&row| self.is_open(row)))
         } else {
             *self.first_curve(condition).last()?
         }
+    }
+
+    fn is_open(&self, row: usize) -> bool {
+        self.view().findings.summary.is_open(row)
     }
 
     fn layers(&self) -> Vec<(Layer, Vec<Tile>)> {
@@ -199,13 +206,17 @@ impl Builder<'_> {
         let (mut tiles, shades) = shaded(&values);
 
         let mut doubt = "";
+        let mut plus = "";
         for ((text, _), row) in tiles.iter_mut().zip(rows) {
-            if row.is_some_and(|row| !self.is_settled(row)) {
+            if row.is_some_and(|row| self.is_open(row)) {
+                text.push('+');
+                plus = " A plus means that more agents keep helping.";
+            } else if row.is_some_and(|row| !self.is_settled(row)) {
                 text.push('?');
                 doubt = " A question mark means that more runs could change it.";
             }
         }
-        let note = format!("Each tile gives the advised {}.{doubt}", self.size_name());
+        let note = format!("Each tile gives the advised {}.{plus}{doubt}", self.size_name());
         (Layer { id: "size", label: capitalised(self.size_name()), shades, note }, tiles)
     }
 
@@ -232,7 +243,7 @@ impl Builder<'_> {
                 Some(format!("{x:.0},{:.0}", 100.0 - 100.0 * range.share(measure.means[row]?)))
             };
             let line: Vec<String> = self.first_curve(condition).iter().filter_map(|&row| place(row?)).collect();
-            let dot = if self.shows_advice() { self.tile_row(condition).and_then(place) } else { None };
+            let dot = if self.shows_advice() { self.advised(condition).first().copied().and_then(place) } else { None };
             sparks.push(Spark { line: line.join(" "), dot });
         }
         sparks

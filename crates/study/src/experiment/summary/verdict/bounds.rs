@@ -133,6 +133,15 @@ impl<'a> CurveBounds<'a> {
         Some(Limit { speedup, kind: source.kind() })
     }
 
+    pub(super) fn tightest_capacity(&self, teams: &[JudgedTeam]) -> Option<Bound> {
+        let bounds = self.sources.iter().filter_map(|source| {
+            let Source::Capacity(capacity) = source else { return None };
+            let speedup = self.capacity_limit(capacity, self.usage?, teams);
+            (!speedup.is_nan()).then(|| Bound { speedup, kind: source.kind() })
+        });
+        bounds.min_by(|a, b| a.speedup.total_cmp(&b.speedup))
+    }
+
     /// Returns the source with the lowest finite `bound`, and that bound.
     fn lowest(&self, bound: impl Fn(&Source) -> Option<f64>) -> Option<(&Source, f64)> {
         let bounds = self.sources.iter().filter_map(|source| Some((source, bound(source)?)));

@@ -112,6 +112,8 @@ pub struct LawVerdict {
     /// The lowest bound on the largest team.
     pub ceiling: Option<Bound>,
     pub limit: Option<Limit>,
+    /// The lowest bound that a shared capacity sets on teams of any size. It may be infinite.
+    pub(crate) tightest_capacity: Option<Bound>,
     pub prediction: Option<GuntherPrediction>,
     pub fit: Option<GuntherFit>,
     pub follows: Follows,
@@ -175,6 +177,7 @@ impl LawVerdict {
             above_law: if may_be_beaten { furthest_above_law(store, &teams) } else { None },
             ceiling: teams.last().and_then(|team| bounds.lowest_at(team)),
             limit: bounds.limit(&teams),
+            tightest_capacity: bounds.tightest_capacity(&teams),
             prediction: GuntherPrediction::new(store, &on_grid, leads),
             fit: GuntherFit::new(store, &on_grid, leads),
             follows: Follows::None,

@@ -9,6 +9,7 @@
 //! requests fail or the recording is too uncertain for any advice.
 
 mod capacity;
+mod open_pool;
 mod other_reading;
 mod overload;
 mod question;
@@ -72,6 +73,7 @@ const SAME_TOLERANCE: f64 = 0.005;
 
 /// The rows of a sweep of a workflow with the conclusions from them.
 #[doc(hidden)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about the sweep")]
 pub struct WorkflowSweep {
     pub result: SweepResult,
     /// In the order of the result's rows.
@@ -92,6 +94,8 @@ pub struct WorkflowSweep {
     pub gustafson: Option<GustafsonCheck>,
     /// The reason for the advice, if `choose` replaced the advised row to meet the user's own goal.
     pub reason: Option<String>,
+    /// True if no size meets that goal, which the `reason` then says.
+    pub misses_goal: bool,
     /// True if the scenario changes roles, tools or prices, so that no row is the recording.
     pub is_changed: bool,
     /// True if the scenario changes a model or cuts a loop short, which can change the answers.
@@ -172,6 +176,7 @@ impl WorkflowSweep {
             widest_measured: None,
             gustafson: GustafsonCheck::new(question, recorded_items),
             reason: None,
+            misses_goal: false,
             is_unpriced: unpriced_rows(workflow, result),
             is_changed: ["roles", "tools", "prices"].into_iter().any(|key| is_set_or_swept(question, key)),
             affects_quality: question.changes_roles(&["model", "max_rounds"]),
@@ -299,6 +304,15 @@ impl WorkflowSweep {
         self.best[0] = Some(row);
         self.reason = Some(reason);
         true
+    }
+
+    /// Withdraws all advice, because no size meets the user's own goal. The `reason` says so.
+    pub fn refuse(&mut self, reason: String) {
+        for (_, advised) in &mut self.curves {
+            *advised = None;
+        }
+        self.misses_goal = true;
+        self.reason = Some(reason);
     }
 
     /// Returns the advised row of each curve that has one.

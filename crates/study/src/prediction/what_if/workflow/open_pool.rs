@@ -1,0 +1,47 @@
+//! Decides whether the advised size of a worker pool is only the end of its default sizes.
+
+use crate::experiment::size_search::{AgentDemand, OPEN_SAVING, SMALLER_SHOWN, ShownSize, TradeOff};
+use crate::prediction::what_if::recording::pool_sizes;
+use crate::prediction::what_if::workflow::WorkflowSweep;
+
+const SECONDS_PER_MINUTE: f64 = 60.0;
+
+impl WorkflowSweep {
+    /// Returns a trade-off if the largest default size of a pool is advised, has fewer workers than tasks, and is still
+    /// much faster than half its size.
+    pub fn trade_off(&self) -> Option<TradeOff> {
+        let pool = self.pool()?;
+        let [(curve, Some(advised))] = &self.curves[..] else { return None };
+        let points = &self.result.rows;
+        let largest = points[*advised].agents;
+
+        let default_sizes = pool_sizes(pool.workers as u32, self.widest);
+        let has_default_sizes = curve.iter().map(|&row| points[row].agents).eq(default_sizes);
+        let is_cut_off = curve.last() == Some(advised) && (largest as usize) < self.widest;
+        if !has_default_sizes || !is_cut_off || self.reason.is_some() || self.hidden_limit.is_some() {
+            return None;
+        }
+        let half = *curve.iter().rfind(|&&row| 2 * points[row].agents <= largest)?;
+        if self.rows[*advised].seconds? > (1.0 - OPEN_SAVING) * self.rows[half].seconds? {
+            return None;
+        }
+
+        let shown = curve.iter().filter(|&row| row == advised || SMALLER_SHOWN.contains(&points[*row].agents));
+        let teams: Vec<ShownSize> =
+            shown.filter_map(|&row| Some(ShownSize::new(&points[row], self.rows[row].seconds?))).collect();
+        let has_limit = pool.limit.is_some() || !pool.stated_limits().is_empty() || self.states_limits;
+        let demand = if has_limit { None } else { demand_of_worker(&teams[0]) };
+        Some(TradeOff { teams, doubled_size: largest, serial_seconds: None, capacity: None, demand, curve: 0 })
+    }
+}
+
+/// Returns the mean demand of one worker in a pool that is small enough to keep all its workers busy.
+fn demand_of_worker(pool: &ShownSize) -> Option<AgentDemand> {
+    let worker_minutes = f64::from(pool.row.agents) * pool.seconds / SECONDS_PER_MINUTE;
+    let calls = Some(pool.row.metric("llm_calls")?.mean).filter(|calls| *calls > 0.0)?;
+    let tokens = pool.row.metric("input_tokens")?.mean + pool.row.metric("output_tokens")?.mean;
+    Some(AgentDemand {
+        requests: (calls / worker_minutes).ceil() as u64,
+        tokens: (tokens > 0.0).then(|| (tokens / worker_minutes).ceil() as u64),
+    })
+}

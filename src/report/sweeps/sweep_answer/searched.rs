@@ -1,0 +1,90 @@
+//! The headline where a search departs from the usual rule: more agents keep helping, or a deadline or a budget decides.
+
+use crate::experiment::advice::{Subject, TimeMetric};
+use crate::experiment::size_search::{LimitedContest, OpenContest};
+use crate::problem::plural;
+use crate::report::listed;
+use crate::report::render::number;
+use crate::report::selection::optimal_answer::{AskedBy, OptimalWords};
+use crate::report::sweeps::sweep_answer::grounds::is_plain_advice;
+use crate::report::sweeps::sweep_answer::view::SweepView;
+use crate::report::wording::conditions;
+use crate::report::wording::outcome::between;
+use crate::report::wording::trade_off::TradeOffWords;
+use crate::scenario::ScenarioFile;
+
+/// A sentence names at most this many conditions.
+const MOST_NAMED: usize = 2;
+
+pub(super) fn open_contests<'a>(view: &'a SweepView<'_>) -> &'a [OpenContest] {
+    view.findings.search.get().map_or(&[], |search| &search.open)
+}
+
+pub(super) fn limited_contests<'a>(view: &'a SweepView<'_>) -> &'a [LimitedContest] {
+    view.findings.search.get().map_or(&[], |search| &search.limited)
+}
+
+pub(super) fn trade_off_words<'a>(view: &SweepView<'_>, open: &'a OpenContest) -> TradeOffWords<'a> {
+    let mut axes = view.axes_without_size();
+    axes.retain(|axis| view.advice.choices.contains(axis));
+    let kind = if axes.is_empty() { String::new() } else { view.label(open.row, &axes) };
+    TradeOffWords::of_agents(&open.trade_off, kind, !view.has_guessed_cost())
+}
+
+pub(super) fn selection_words<'a>(view: &SweepView<'_>, contest: &'a LimitedContest) -> OptimalWords<'a> {
+    let result = &contest.selection.result;
+    OptimalWords {
+        result,
+        larger_teams: contest.selection.larger_teams,
+        asked_by: AskedBy::Sweep,
+        is_searched: contest.is_searched,
+        quotes_spending: result.question.budget.is_some() || !(view.hides_tokens || view.has_guessed_cost()),
+        omits_architecture: result.question.variants.len() == 1,
+    }
+}
+
+/// Says that more agents keep helping under every condition, with the range of the times at each size.
+pub(super) fn all_open(view: &SweepView<'_>) -> Option<String> {
+    let contests = open_contests(view);
+    let mut sizes = Vec::new();
+    for size in contests.first()?.trade_off.teams.iter().map(|team| team.row.agents) {
+        let teams = contests.iter().filter_map(|open| open.trade_off.teams.iter().find(|team| team.row.agents == size));
+        let times: Vec<f64> = teams.map(|team| team.seconds).collect();
+        if times.len() == contests.len() {
+            let shortest = times.iter().copied().fold(f64::INFINITY, f64::min);
+            let longest = times.iter().copied().fold(0.0, f64::max);
+            sizes.push(format!("{size} take {}", between(shortest, longest, number::seconds)));
+        }
+    }
+    let figures = if sizes.is_empty() { String::new() } else { format!(": {}", listed(&sizes)) };
+    Some(format!("More agents keep helping under every condition{figures}."))
+}
+
+/// Returns "with 10 % serial work", or "under 5 of 9 conditions", for the conditions of these rows.
+pub(super) fn conditions_of(view: &SweepView<'_>, rows: &[usize]) -> String {
+    if rows.len() > MOST_NAMED {
+        let conditions = view.advice.groups.iter().filter(|(rows, _)| !view.findings.summary.is_scaled(rows[0]));
+        return format!("under {} of {}", rows.len(), plural(conditions.count(), "condition"));
+    }
+    let summary = &view.findings.summary;
+    let phrases: Vec<String> = rows.iter().map(|&row| conditions::phrase(&summary.conditions(row))).collect();
+    format!("with {}", phrases.join(", or with "))
+}
+
+/// Warns that a better team may lie between the sizes, if the user left them to a search that did not take place.
+pub(super) fn skipped_search(view: &SweepView<'_>) -> Option<&'static str> {
+    let focus = &view.findings.focus;
+    let is_job = focus.subject == Subject::Teams && focus.time() == TimeMetric::Makespan;
+    let is_skipped = !focus.has_open_sizes && focus.source.scenario().is_some_and(ScenarioFile::has_auto_sizes);
+    let summary = &view.findings.summary;
+    // The grid first skips a size at 4 agents.
+    let has_gaps = summary.largest_team.is_some_and(|largest| largest > 3);
+    if !is_job || !is_skipped || !has_gaps || summary.is_sampled || !is_plain_advice(view) {
+        return None;
+    }
+    match view.advised_rows().into_iter().filter(|&row| !summary.is_scaled(row)).count() {
+        0 => None,
+        1 => Some("It is the best of the sizes in the table; others were not searched."),
+        _ => Some("These are the best of the sizes in the table; others were not searched."),
+    }
+}
