@@ -10,10 +10,13 @@ import ast
 import json
 import re
 import shutil
+import signal
 import subprocess
 import sys
+import time
 from collections.abc import Iterator
 from pathlib import Path
+from urllib.parse import urlencode
 
 SCENARIO = """\
 name: job
@@ -233,6 +236,12 @@ LINKED = (
     "sweep hello --set workload.amdahl.tasks=12 --set workload.amdahl.parallel_fraction=0.5 "
     "--set team.profile.error_rate=0.2 --set team.profile.conflict_probability=0.05 -n 1..4 --seed 7 -r 10"
 )
+# A link of the playground's form, whose keys are the flags of `brooks sweep`.
+FORM = {"tasks": "24", "serial": "25%", "latency": "45s", "error-rate": "0.1", "model": "gpt-5.2", "reps": "10"}
+# One agent alone exceeds the limit, so calls are refused at every size.
+REFUSED = "--tasks 20 --latency 3s --rate-limit 10 -n 1,2,4"
+# A run has over 2,500 events.
+LARGE = "--tasks 4000 --latency 5s --error-rate 0.1 -n 1,8"
 # Each release takes these recordings from the fixtures of the first release that had them.
 RECORDINGS = [
     Path(__file__).with_name("0.11.0") / name
@@ -338,6 +347,14 @@ WRITERS = [
     "calibrate native.steps.jsonl --agents 3 -o native.yaml",
     "baseline record uses-native.yaml --reps 10 -o jobs/uses-native.json",
     "sweep --tasks 60 --latency 40s --rate-limit 15 -r 3 -o rate-limit-sweep",
+    f"new limited-job.yaml {REFUSED}",
+    f"new large.yaml {LARGE}",
+    "baseline record limited-job.yaml --reps 10 -o batches/refused.json",
+    "baseline record large.yaml -o batches/large.json",
+    "calibrate conflicts.csv -o rates.yaml",
+    "baseline record uses-rates.yaml --reps 10 -o jobs/uses-rates.json",
+    "sweep large.yaml -o large-sweep",
+    "sweep limited-job.yaml -r 10 -o refused-sweep",
 ]
 READERS = [
     "run mine.yaml",
@@ -432,6 +449,8 @@ READERS = [
     "sweep native.steps.jsonl -r 5",
     "calibrate native.steps.jsonl --agents 3 -o native-again.yaml",
     "report rate-limit-sweep",
+    *(f"report {name}-sweep" for name in ["large", "refused"]),
+    "check --baselines batches",
     f"optimal {FLAGS} --max-agents 4 --deadline 10m",
     *(f"{command} mapped.jsonl --columns mapped.columns" for command in ["replay", "sweep"]),
     *(f"list {table}" for table in ["architectures", "scenarios", "profiles", "metrics", "importers", "laws"]),
@@ -512,6 +531,23 @@ def record_link(folder: Path) -> None:
     link = {"link": LINK, "digests": [row["digest"] for row in rows]}
     (folder / "playground.json").write_text(json.dumps(link, indent=2) + "\n")
 
+    words = " ".join(f"--{flag} {value}" for flag, value in FORM.items())
+    rows = json.loads(run(f"sweep {words} --format json", folder).stdout)["rows"]
+    link = {"link": "#" + urlencode({"view": "job", **FORM}), "digests": [row["digest"] for row in rows]}
+    (folder / "form.json").write_text(json.dumps(link, indent=2) + "\n")
+
+
+def record_interrupted_sweep(folder: Path) -> None:
+    """Interrupts a sweep of the large job once its folder holds some points."""
+    line = "sweep large.yaml -n 1..400 -t 1 -o large-interrupted"
+    command = [str(Path(sys.argv[1]).resolve()), *line.split()]
+    with subprocess.Popen(command, cwd=folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as sweep:
+        while sweep.poll() is None and not any((folder / "large-interrupted").glob("parts/*")):
+            time.sleep(0.01)
+        sweep.send_signal(signal.SIGINT)
+    if json.loads((folder / "large-interrupted/plan.json").read_text())["complete"]:
+        raise RuntimeError("the sweep finished before it could be interrupted")
+
 
 def main() -> None:
     package, folder = Path(sys.argv[2]) / "python/brooks", Path(sys.argv[3])
@@ -552,7 +588,7 @@ def main() -> None:
     (folder / "sizeless.yaml").write_text(SIZELESS)
     (folder / "sequence.csv").write_text(SEQUENCE)
     (folder / "conflicts.csv").write_text(CONFLICTS)
-    for name in ["queued", "refused", "native"]:
+    for name in ["queued", "refused", "native", "rates"]:
         job = PROFILED.replace("PROFILE", f"{name}.yaml").replace("[1, 3]", "[1, 3, 6]")
         (folder / f"uses-{name}.yaml").write_text(f"name: uses-{name}\n{job}")
     for recording in RECORDINGS:
@@ -561,6 +597,7 @@ def main() -> None:
         run(line, folder).check_returncode()
     record_profiles(Path(sys.argv[2]), folder)
     record_link(folder)
+    record_interrupted_sweep(folder)
     (folder / "pilot.json").write_text(run("sweep answers.csv --format json", folder).stdout)
     kept = {path for path in folder.rglob("*") if not path.name.endswith((".lock", ".parquet", ".svg"))}
     interface = [*flags("", folder), *outputs(folder)]

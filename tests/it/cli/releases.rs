@@ -11,7 +11,7 @@ use tempfile::TempDir;
 use crate::support::binary::{Ran, brooks};
 
 /// The folders of the releases, and their model versions.
-const RELEASES: [(&str, u32); 13] = [
+const RELEASES: [(&str, u32); 14] = [
     ("0.1.0-first", 1),
     ("0.1.0", 2),
     ("0.2.0", 3),
@@ -25,6 +25,7 @@ const RELEASES: [(&str, u32); 13] = [
     ("0.10.0", 11),
     ("0.11.0", 12),
     ("0.12.0", 13),
+    ("0.13.0", 14),
 ];
 
 fn copy(from: &Path, to: &Path) {
@@ -228,6 +229,52 @@ fn slow_the_cli_keeps_the_flags_and_outputs_of_release_0_11_0() {
 #[ignore = "left to CI: runs many commands"]
 fn slow_the_cli_keeps_the_flags_and_outputs_of_release_0_12_0() {
     assert_interface_remains("0.12.0", true);
+}
+
+#[test]
+#[ignore = "left to CI: runs many commands"]
+fn slow_the_cli_keeps_the_flags_and_outputs_of_release_0_13_0() {
+    assert_interface_remains("0.13.0", true);
+}
+
+#[test]
+#[ignore = "left to CI: an older release"]
+fn slow_a_baseline_from_model_version_14_passes_on_unchanged_inputs() {
+    let folder = fixtures("0.13.0");
+    let names = "baselines streams applications tables workflows logs teams paper learned coding priced handwritten \
+                 profiles requests mappings curves settled timed workers growing jobs programs batches";
+
+    for name in names.split(' ') {
+        let check = brooks(&format!("check --baselines {name}")).within(&folder).run().done();
+        assert!(!check.contains("its defaults differ") && !check.contains("not compared"), "{name}: {check}");
+    }
+}
+
+#[test]
+#[ignore = "left to CI: a large sample"]
+fn slow_jobs_are_identical_to_their_baselines_from_model_version_14() {
+    let folder = fixtures("0.13.0");
+
+    for name in ["jobs/written", "jobs/sizeless", "jobs/uses-rates", "batches/refused", "batches/large"] {
+        let check = brooks(&format!("check {name}.json --format json")).within(&folder).run().json();
+        let points = check["points"].as_array().unwrap();
+        assert_eq!(check["verdict"], "pass", "{name}");
+        assert!(!points.is_empty(), "{name}");
+        assert!(points.iter().all(|point| point["verdict"] == "identical"), "{name}: {points:?}");
+    }
+}
+
+#[test]
+fn folders_of_a_large_job_from_model_version_14_keep_all_their_runs() {
+    let folder = fixtures("0.13.0");
+
+    for (name, code, count) in [("large-sweep", 0, 2), ("large-interrupted", 3, 50)] {
+        let report = brooks(&format!("report {name} --format json")).within(&folder).run().exits(code);
+        let report: Value = serde_json::from_str(&report.stdout).unwrap();
+        let rows = report["rows"].as_array().unwrap();
+        assert_eq!(rows.len(), count, "{name}");
+        assert!(rows.iter().all(|row| row["runs"] == 100), "{name}");
+    }
 }
 
 #[test]
