@@ -248,11 +248,12 @@ def sweep(
     The job is a `scenario`, or `tasks` and the keywords after it.
     As in `prepare`, `agents`, `architecture` and `axes` choose the points; `adaptive`, `precision`, `design` and
     `independent` choose the replications; `seed`, `set` and `options` set single values by path. `reps` and `seed`
-    default to those of the scenario. A pilot is simulated here; `advise` computes its answer.
+    default to those of the scenario; if neither states `reps`, a point of a large batch stops as soon as its time and
+    cost are known within 1 %. A pilot is simulated here; `advise` computes its answer.
 
     `shard=(i, n)` runs only shard `i` of `n`, counted from 0; `merge` combines shards. Rows are the same for any number
-    of `threads` (default: all cores) and any split. `progress(done, runs)` is called about 20 times per second; its
-    exceptions stop the sweep, like Ctrl-C.
+    of `threads` (default: all cores) and any split. `progress(done, runs)` is called about 20 times per second, and
+    `runs` is a maximum if points stop early. Its exceptions stop the sweep, like Ctrl-C.
 
     Any reader of Arrow accepts the table: `pyarrow.table(t)`, `polars.DataFrame(t)`, DuckDB; or `t.to_pandas()`.
     """

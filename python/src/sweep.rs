@@ -85,13 +85,13 @@ impl Sweep {
         self.sweep().points()
     }
 
-    /// Replications per point; the maximum if precision decides.
+    /// Replications per point; the maximum if precision decides or a large batch stops early.
     #[getter]
     fn reps(&self) -> u64 {
         self.sweep().replications()
     }
 
-    /// Number of runs including baselines; the maximum if precision decides. Raises `ScenarioError`.
+    /// Number of runs including baselines; the maximum if precision decides or a large batch stops early. Raises `ScenarioError`.
     fn runs(&self, py: Python<'_>) -> PyResult<u64> {
         let scenario = self.scenario.get();
         let runs = work::run(py, scenario.threads(0), None, |_| self.sweep().runs())?;

@@ -444,8 +444,8 @@ impl Job {
         self.sweep_with_progress(None, &|_, _| ())
     }
 
-    /// Like [`Job::sweep`], with this number of `runs` for each team. `on_progress` receives the number of runs that have
-    /// just finished, and the number that is planned in all.
+    /// Like [`Job::sweep`], with this number of `runs` for each team. `on_progress` receives the number of events that
+    /// have just been simulated, and the number that is now expected in all.
     ///
     /// # Errors
     ///
@@ -463,8 +463,7 @@ impl Job {
         self.check_measurements()?;
         let sweep = self.plan(runs.map(ReplicationCount::Fixed), MAX_REPLICATIONS);
         self.check_limits(&sweep)?;
-        let planned = sweep.replications().saturating_mul(sweep.points() as u64);
-        self.answer(&sweep, sweep.run(&|finished| on_progress(finished, planned))?)
+        self.answer(&sweep, sweep.run_watched(on_progress)?)
     }
 
     /// Returns the answer if it needs no simulation, as for most pilots. If it returns `None`, run the sweep and call
@@ -482,7 +481,8 @@ impl Job {
     /// Plans the sweep of the job, for a caller that runs it in parts and hands the rows to [`Job::answer`].
     ///
     /// Without `replications`, the scenario determines how many runs each point gets, and whether they are adaptive. An
-    /// adaptive sweep stops at `max_replications` runs per point. The rows of a real run in rounds are scaled to the
+    /// adaptive sweep stops at `max_replications` runs per point. If the scenario states no number, a point of a large
+    /// batch stops as soon as its time and cost are known within 1 %. The rows of a real run in rounds are scaled to the
     /// recording.
     pub fn plan(&self, replications: Option<ReplicationCount>, max_replications: u64) -> Sweep<'_> {
         let sweep = self.plan_runs(replications, max_replications);
@@ -499,7 +499,7 @@ impl Job {
         if self.file.is_adaptive() {
             Sweep::new(&self.file, self.file.first_replications()).adaptive(max_replications)
         } else {
-            Sweep::new(&self.file, self.file.replications()).with_ties()
+            Sweep::new(&self.file, self.file.replications()).with_ties().stopping_early()
         }
     }
 

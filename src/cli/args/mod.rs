@@ -89,7 +89,7 @@ pub struct SweepArgs {
     pub output: Option<PathBuf>,
     #[command(flatten)]
     pub page: PageArgs,
-    /// Runs per point [default: the number in the scenario]
+    /// Runs per point [default: the number in the scenario, or 100; fewer for a large batch]
     #[arg(short, long, value_parser = runs(0))]
     pub reps: Option<u64>,
     /// Add runs until every mean time is this precise (95% confidence), such as 2%

@@ -4,7 +4,7 @@ use crate::experiment::replication::RunCounter;
 
 /// An offer appears if the command is expected to take more than this many seconds.
 const LONG_WAIT_SECONDS: f64 = 20.0;
-/// The rate of runs is measured over this many seconds. Earlier runs are ignored, because a sweep starts with its
+/// The rate of work is measured over this many seconds. Earlier work is ignored, because a command starts with its
 /// smallest teams, which are the quickest to simulate.
 const RATE_SECONDS: f64 = 1.0;
 
@@ -31,12 +31,17 @@ impl Shortcuts {
 #[derive(Default)]
 pub(super) struct WaitEstimate {
     pub(super) is_long: bool,
-    /// The time and the number of finished runs at which the present measurement of the rate began.
+    /// The time and the finished work at which the present measurement of the rate began.
     start: Option<(f64, u64)>,
 }
 
 impl WaitEstimate {
-    /// Takes into account that `done` runs have finished after `seconds`, and that at least `left` will follow.
+    /// Starts a new measurement of the rate, because the work is counted anew.
+    pub(super) fn restart(&mut self) {
+        self.start = None;
+    }
+
+    /// Takes into account that `done` units of work have finished after `seconds`, and that at least `left` will follow.
     pub(super) fn update(&mut self, seconds: f64, done: u64, left: u64) {
         self.is_long |= seconds > LONG_WAIT_SECONDS;
 

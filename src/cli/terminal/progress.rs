@@ -3,6 +3,7 @@
 
 use std::io::{IsTerminal, Write};
 use std::sync::Mutex;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
@@ -14,6 +15,8 @@ use crate::engine::Time;
 pub(in crate::cli) struct Progress {
     bar: ProgressBar,
     unit: &'static str,
+    /// Set if the bar measures simulated events, and the units are only counted. It holds that count.
+    units_beside_events: Option<AtomicU64>,
     /// Text for the end of each progress line, such as ", 3 of 8 points done".
     suffix: Mutex<String>,
     started: Instant,
@@ -32,6 +35,12 @@ impl Progress {
         Progress::with_unit(console, None, "runs")
     }
 
+    /// Counts runs, but estimates the time left from their events, which [`Progress::add_with_events`] reports.
+    pub(in crate::cli) fn by_events(console: &Console) -> Progress {
+        let progress = Progress::with_template(console, None, "runs", "{spinner} {bar:20} {msg}{prefix}");
+        Progress { units_beside_events: Some(AtomicU64::new(0)), ..progress }
+    }
+
     /// Progress of a search towards its limit of states. Most searches end well before the limit.
     pub(in crate::cli) fn by_states(console: &Console, states: u64) -> Progress {
         Progress::with_unit(console, Some(states), "states")
@@ -48,18 +57,24 @@ impl Progress {
     }
 
     fn with_unit(console: &Console, total: Option<u64>, unit: &'static str) -> Progress {
-        let on_terminal = std::io::stderr().is_terminal();
-        // Setting the length draws the bar, so it stays hidden until it has its style.
-        let bar = ProgressBar::hidden();
-        let template = if let Some(total) = total {
-            bar.set_length(total);
+        let template = if total.is_some() {
             format!(
                 "{{spinner}} {{bar:20}} {{human_pos}} of {{human_len}} {unit}, {{per_sec:0}}, {{eta}} left{{msg}}{{prefix}}"
             )
         } else {
             format!("{{spinner}} {{human_pos}} {unit}, {{per_sec:0}}{{msg}}{{prefix}}")
         };
-        if let Ok(style) = ProgressStyle::with_template(&template) {
+        Progress::with_template(console, total, unit, &template)
+    }
+
+    fn with_template(console: &Console, total: Option<u64>, unit: &'static str, template: &str) -> Progress {
+        let on_terminal = std::io::stderr().is_terminal();
+        // Setting the length draws the bar, so it stays hidden until it has its style.
+        let bar = ProgressBar::hidden();
+        if let Some(total) = total {
+            bar.set_length(total);
+        }
+        if let Ok(style) = ProgressStyle::with_template(template) {
             bar.set_style(style);
         }
         if console.progress && on_terminal {
@@ -71,6 +86,7 @@ impl Progress {
         Progress {
             bar,
             unit,
+            units_beside_events: None,
             suffix: Mutex::default(),
             started: now,
             last_line: (console.progress && !on_terminal).then(|| Mutex::new(now)),
@@ -86,35 +102,58 @@ impl Progress {
     /// Adds finished units of work: runs, states or files.
     pub(in crate::cli) fn add(&self, finished: u64) {
         self.bar.inc(finished);
+        self.print_line_if_due();
+    }
+
+    /// Adds finished runs. `spent` is the number of events so far, and `expected` their total if that is known.
+    pub(in crate::cli) fn add_with_events(&self, runs: u64, spent: u64, expected: Option<u64>) {
+        if let Some(count) = &self.units_beside_events {
+            count.fetch_add(runs, Ordering::Relaxed);
+        }
+        if let Some(expected) = expected {
+            self.bar.set_length(expected);
+        }
+        self.bar.set_position(spent);
+
+        if !self.bar.is_hidden() {
+            self.bar.set_message(self.line());
+        }
+        self.print_line_if_due();
+    }
+
+    fn print_line_if_due(&self) {
         let Some(last_line) = &self.last_line else { return };
         // If the lock is taken, another thread is already writing a line.
         let Ok(mut last_line) = last_line.try_lock() else { return };
         let is_first_offer = *last_line == self.started && !self.bar.prefix().is_empty();
         if is_first_offer || last_line.elapsed() >= LINE_INTERVAL {
             *last_line = Instant::now();
-            self.print_line();
+            let _ = writeln!(std::io::stderr(), "{}{}", self.line(), self.bar.prefix());
         }
     }
 
-    /// Prints a line such as "300 of 800 runs, 30 per second" to stderr, followed by the time left if that is known.
-    fn print_line(&self) {
-        let done = self.bar.position();
+    /// Returns a text such as "300 of 800 runs, 30 per second", followed by the time left if that is known.
+    fn line(&self) -> String {
+        let seconds = self.started.elapsed().as_secs_f64();
+        let position = self.bar.position();
         // Undecided results get more runs than were planned, so that the total is no longer known.
-        let total = self.bar.length().filter(|&total| total >= done);
-        let rate = done as f64 / self.started.elapsed().as_secs_f64();
-        let time_left = match total {
-            Some(total) if done > 0 => {
-                let left = Time::from_secs(total.saturating_sub(done) as f64 / rate);
-                format!(", {left} left")
+        let length = self.bar.length().filter(|&length| length >= position);
+        let time_left = match length {
+            Some(length) if position > 0 => {
+                let seconds_left = seconds * (length - position) as f64 / position as f64;
+                format!(", about {} left", Time::from_secs(seconds_left.ceil()))
             }
             _ => String::new(),
         };
 
-        let unit = self.unit;
+        let (done, total) = match &self.units_beside_events {
+            Some(count) => (count.load(Ordering::Relaxed), None),
+            None => (position, length),
+        };
+        let rate = done as f64 / seconds;
         let of_total = total.map_or(String::new(), |total| format!(" of {total}"));
         let suffix = self.suffix.lock().map_or(String::new(), |suffix| suffix.clone());
-        let hint = self.bar.prefix();
-        let _ = writeln!(std::io::stderr(), "{done}{of_total} {unit}, {rate:.0} per second{time_left}{suffix}{hint}");
+        format!("{done}{of_total} {}, {rate:.0} per second{time_left}{suffix}", self.unit)
     }
 
     /// Reports `done` out of `total` points as finished.
@@ -123,7 +162,10 @@ impl Progress {
     }
 
     fn set_suffix(&self, text: String) {
-        self.bar.set_message(text.clone());
+        // A bar of events has the whole line as its message.
+        if self.units_beside_events.is_none() {
+            self.bar.set_message(text.clone());
+        }
         if let Ok(mut suffix) = self.suffix.lock() {
             *suffix = text;
         }

@@ -91,6 +91,7 @@ impl StatusLine {
         let mut state = self.lock();
         state.remove_spinner();
         state.bar = Some(bar.downgrade());
+        state.wait.restart();
     }
 
     /// Clears the line, and keeps it clear while `write` prints.
@@ -142,8 +143,10 @@ impl StatusLine {
 
     /// Updates the estimate of the wait, and returns a way to save time if the wait is long.
     fn update_offer(&self, state: &mut LineState) -> Option<String> {
-        let runs_left = state.running_bar().and_then(|bar| bar.length()?.checked_sub(bar.position()));
-        state.wait.update(self.started.elapsed().as_secs_f64(), self.counter.runs(), runs_left.unwrap_or(0));
+        let bar = state.running_bar();
+        let done = bar.as_ref().map_or(0, ProgressBar::position);
+        let total = bar.and_then(|bar| bar.length()).unwrap_or(0);
+        state.wait.update(self.started.elapsed().as_secs_f64(), done, total.saturating_sub(done));
         if state.wait.is_long { state.shortcuts.offer(&self.counter) } else { None }
     }
 

@@ -6,6 +6,7 @@ mod causes;
 mod check_power;
 mod coherency;
 mod decisions;
+mod early_stop;
 mod grounds;
 mod identical_runs;
 mod measured;

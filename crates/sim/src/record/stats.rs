@@ -65,6 +65,8 @@ pub struct Stats {
     /// In a run without rounds, every write except the last write to each artifact. The writes to one artifact form a
     /// linked list, from the newest to the oldest.
     landings: Vec<PastWrite>,
+    /// The number of events that the simulator took from its queue in the last run that it measured.
+    pub(crate) events: u64,
 }
 
 /// Sums over the rounds with at least two replies, which measure how far the slowest reply lags behind.
@@ -137,6 +139,12 @@ impl Stats {
     #[inline]
     pub(crate) fn leave_out_first(&mut self, tasks: usize) {
         self.responses.warm_up = tasks;
+    }
+
+    /// Returns the number of events that the simulator took from its queue in the last run that it measured.
+    #[doc(hidden)]
+    pub fn events(&self) -> u64 {
+        self.events
     }
 
     /// Returns the figures of the run that has ended.

@@ -20,7 +20,7 @@ use crate::team::{AssignmentRule, common_files};
 use crate::workload::TaskGraph;
 
 /// A run checks whether its caller wants it to stop once in this many events.
-const EVENTS_PER_STOP_CHECK: u32 = 256;
+const EVENTS_PER_STOP_CHECK: u64 = 256;
 /// Runs replications of one scenario. After the first few it allocates nothing.
 #[derive(Clone)]
 pub struct Simulator<'s> {
@@ -98,7 +98,8 @@ impl<'s> Simulator<'s> {
     ) -> Ending {
         let architecture = super::compat::Borrowed(architecture);
         let never_stop = || false;
-        self.run_to_end(&architecture, replication, Sink::Other(observer), &never_stop)
+        let (ending, _events) = self.run_to_end(&architecture, replication, Sink::Other(observer), &never_stop);
+        ending
     }
 
     /// Runs one replication under the scenario's architecture and returns its metrics. Once `stop` returns
@@ -106,24 +107,26 @@ impl<'s> Simulator<'s> {
     #[doc(hidden)]
     pub fn measure(&mut self, replication: u64, stats: &mut Stats, stop: &dyn Fn() -> bool) -> Metrics {
         stats.leave_out_first(self.model.rules().warm_up_of(self.model.graph().len()));
-        self.run_to_end(self.model.scenario().architecture, replication, Sink::Stats(stats), stop);
+        let (_, events) = self.run_to_end(self.model.scenario().architecture, replication, Sink::Stats(stats), stop);
+        stats.events = events;
         stats.metrics()
     }
 
+    /// Returns the ending of the run, and the number of events that it took from the queue.
     fn run_to_end<'a>(
         &'a mut self,
         architecture: &'a dyn Architecture,
         replication: u64,
         mut sink: Sink<'a>,
         stop: &dyn Fn() -> bool,
-    ) -> Ending {
+    ) -> (Ending, u64) {
         self.begin(replication, sink.as_dyn());
         let (mut context, mechanisms, pacing) = self.parts(sink);
         let cx = &mut context;
         cx.architecture = architecture;
         let mut event = Event::Begin;
 
-        let mut event_count = 0_u32;
+        let mut event_count = 0_u64;
         let ending = loop {
             if let Some(ending) = step(cx, mechanisms, pacing, event) {
                 break ending;
@@ -133,14 +136,14 @@ impl<'s> Simulator<'s> {
                 Err(ending) => break ending,
             };
 
-            event_count = event_count.wrapping_add(1);
+            event_count += 1;
             if event_count.is_multiple_of(EVENTS_PER_STOP_CHECK) && stop() {
                 break Ending::OutOfTime;
             }
         };
 
         lifecycle::cut_off(cx, mechanisms, ending);
-        ending
+        (ending, event_count)
     }
 
     /// Resets all state. The first event is [`Event::Begin`].

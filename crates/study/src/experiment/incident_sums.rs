@@ -10,6 +10,8 @@ pub struct IncidentSums {
     counts: Vec<u64>,
     /// The requests of the same runs. They are kept here, because `Replications` cannot gain a field.
     pub(crate) requests: RequestSample,
+    /// The events that all runs took from the queue, including the runs that did not complete.
+    pub(crate) events: u64,
 }
 
 impl IncidentSums {
@@ -30,6 +32,7 @@ impl IncidentSums {
             *sum += more;
         }
         self.requests.append(&other.requests);
+        self.events += other.events;
     }
 
     /// Returns the mean number of incidents per run, for each kind.

@@ -36,7 +36,14 @@ pub(super) fn dry_run(console: &Console, job: &Job, sweep: &Sweep<'_>) -> Comman
         let each = plural(replications, "run");
         let runs = plural(number::count(runs), "run");
         let more = if sweep.is_adaptive() { ", and more where the advice is close" } else { "" };
-        let line = format!("{points}, {each} each: {runs} including the baselines{more}");
+        let line = if sweep.may_stop_early() {
+            format!(
+                "{points}, up to {each} each: at most {runs} including the baselines. A large job stops as soon as its \
+                 time and cost are known."
+            )
+        } else {
+            format!("{points}, {each} each: {runs} including the baselines{more}")
+        };
         console.show(Document::default().line(line));
     }
     console.print_table("axes", &table, json!({ "points": points, "replications": replications, "runs": runs }));

@@ -14,6 +14,7 @@ use crate::cli::stored::shard::{self, Shard};
 use crate::cli::stored::stored_scenario;
 use crate::cli::stored::totals::{SHOWN, SweepTotals};
 use crate::cli::terminal::console::Failure;
+use crate::cli::terminal::interrupt;
 use crate::problem::quantity::duration;
 use crate::report::render::number;
 use crate::scenario::{Node, NodeKind};
@@ -119,7 +120,13 @@ fn run_missing(planned: PlannedSweep<'_>, shard: Shard, folder: &mut Folder) -> 
     // The folder is borrowed mutably while the sweep runs, so the ranges of its finished points are copied.
     let finished_ranges = folder.covered().to_vec();
     let mut numbers = point_numbers().filter(|&number| !folder::has(&finished_ranges, number));
-    let is_complete = planned.stream(&mut numbers, missing, &mut |finished| folder.add(finished))?;
+    let is_complete = planned.stream(&mut numbers, missing, &mut |finished| {
+        // After an interruption, an unfinished point may precede these. A part must not span that gap.
+        if interrupt::is_requested() {
+            folder.save()?;
+        }
+        folder.add(finished)
+    })?;
     folder.save()?;
     if !is_complete {
         let finished = folder.count(point_numbers())?;

@@ -51,7 +51,9 @@ fn replication_count(job: &Job, args: &SweepArgs) -> Result<Option<ReplicationCo
     }
 
     let mut count = args.reps;
-    if count.is_none() && args.questions.sensitivity.is_some() {
+    // A stated number keeps a large job from stopping early.
+    let needs_every_run = (args.require_complete || args.per_run.is_some()) && !job.scenario().is_adaptive();
+    if count.is_none() && (needs_every_run || args.questions.sensitivity.is_some()) {
         count = Some(job.scenario().replications());
     }
     if count == Some(0) {

@@ -14,7 +14,7 @@ use crate::commands::Job;
 use crate::experiment::Sweep;
 use crate::experiment::causes::Subject;
 use crate::experiment::requests::open_ended_kind;
-use crate::experiment::sweep::{Control, Finished};
+use crate::experiment::sweep::{Control, Finished, SweepEffort, Watch};
 use crate::problem::quantity::duration;
 use crate::report::render::shell::shell_words;
 
@@ -32,6 +32,13 @@ const FEW_RUNS: u64 = 10;
 const FALLBACK_INTERVAL_SECONDS: f64 = 1.0;
 /// A lower bound on the elapsed seconds, which prevents a division by zero.
 const MIN_ELAPSED_SECONDS: f64 = 1e-9;
+
+/// The work of the analysis after the rows, relative to the work of the rows: the studies of causes and defaults, and the
+/// search between the sizes. These are typical shares in sweeps of large batches.
+const STUDIES_SHARE: f64 = 0.3;
+const SEARCH_SHARE: f64 = 0.6;
+/// The most points of a sweep whose sizes are searched: 16 curves of seven sizes.
+const MOST_POINTS_WITH_LONG_ANALYSIS: usize = 112;
 
 /// A sweep that is ready to run, with its input and options.
 #[derive(Clone, Copy)]
@@ -58,16 +65,26 @@ impl PlannedSweep<'_> {
         sink: &mut (dyn FnMut(Vec<Finished>) -> CommandResult + Send),
     ) -> Result<bool, Failure> {
         interrupt::listen();
-        let progress = self.progress(points)?;
+        // Report invalid points before the bar appears.
+        self.sweep.check()?;
+        let has_total = self.has_predictable_runs();
+        let progress = if has_total { Progress::by_events(self.console) } else { Progress::open_ended(self.console) };
         self.console
             .status_line
             .offer(Shortcuts { fewer_runs: self.fewer_runs(), waiting_client: self.waiting_client() });
 
         let interval = duration(&self.args.save_every).unwrap_or(FALLBACK_INTERVAL_SECONDS);
         let runs_done = AtomicU64::new(0);
+        let effort = SweepEffort::default();
+        let analysis_share = self.analysis_share();
         let on_progress = |runs: u64| {
             runs_done.fetch_add(runs, Ordering::Relaxed);
-            progress.add(runs);
+            if has_total {
+                let expected = effort.expected().map(|events| (events as f64 * (1.0 + analysis_share)) as u64);
+                progress.add_with_events(runs, effort.spent(), expected);
+            } else {
+                progress.add(runs);
+            }
         };
         let budget = || block_budget(runs_done.load(Ordering::Relaxed), progress.elapsed().as_secs_f64(), interval);
 
@@ -77,7 +94,8 @@ impl PlannedSweep<'_> {
         let stop = || interrupt::is_requested() || sink_has_failed.load(Ordering::Relaxed);
         let control =
             Control { done: &on_progress, stop: &stop, budget: &budget, keep_runs: self.args.per_run.is_some() };
-        let is_complete = self.sweep.stream(numbers, &control, &mut |block| {
+        let watch = Watch { points, effort: &effort, keeps_finished_points: self.args.output.is_some() };
+        let is_complete = self.sweep.stream_watched(numbers, &control, Some(watch), &mut |block| {
             points_done += block.len();
             progress.points(points_done, points);
             if let Err(failure) = sink(block) {
@@ -104,28 +122,29 @@ impl PlannedSweep<'_> {
         self.console.format == Format::Csv && is_streamed
     }
 
-    /// Creates the progress bar for `points` points. The bar has no total if the number of runs depends on the results.
-    fn progress(&self, points: usize) -> Result<Progress, Failure> {
-        if !self.has_fixed_runs() {
-            // Report invalid points before the bar appears.
-            self.sweep.check()?;
-            return Ok(Progress::open_ended(self.console));
+    /// Estimates the simulations that follow the rows, relative to the work of the rows.
+    fn analysis_share(&self) -> f64 {
+        // Only a few teams are studied, which is little beside a sweep with many curves.
+        let has_answer = self.args.shard.is_none() && (!self.streams_csv() || self.args.output.is_some());
+        if !has_answer || self.sweep.points() > MOST_POINTS_WITH_LONG_ANALYSIS {
+            return 0.0;
         }
-        // Scale the runs of the whole sweep to the points that this process runs. This is an estimate, because points
-        // share their baseline runs with finished points and with other shards.
-        let runs = (self.sweep.runs()? as f64 * points as f64 / self.sweep.points().max(1) as f64) as u64;
-        Ok(Progress::new(self.console, runs))
+
+        let file = self.job.scenario();
+        let is_searched = file.has_auto_sizes() || file.omits_sizes();
+        if is_searched { STUDIES_SHARE + SEARCH_SHARE } else { STUDIES_SHARE }
     }
 
-    /// Returns true if the number of runs is known in advance.
-    fn has_fixed_runs(&self) -> bool {
+    /// Returns true if the number of runs is known in advance, or follows from the first few.
+    fn has_predictable_runs(&self) -> bool {
         let has_long_runs = open_ended_kind(self.job.scenario()).is_some();
         self.args.precision.is_none() && !self.sweep.is_adaptive() && !has_long_runs
     }
 
-    /// Returns the option that lowers the number of runs, unless the sweep already has few.
+    /// Returns the option that lowers the number of runs, unless the sweep already has few, or may stop after few.
     fn fewer_runs(&self) -> Option<&'static str> {
-        (self.has_fixed_runs() && self.sweep.replications() > FEW_RUNS).then_some("-r 10")
+        let has_many_runs = self.has_predictable_runs() && self.sweep.replications() > FEW_RUNS;
+        (has_many_runs && !self.sweep.may_stop_early()).then_some("-r 10")
     }
 
     /// Returns the options that make calls wait at the rate limits of the last point.

@@ -8,6 +8,7 @@
 
 use crate::engine::ROUNDING_ERROR;
 use crate::experiment::advice::{TeamOutcome, TimeMetric};
+use crate::experiment::replication::early_stop;
 use crate::experiment::{PointResult, SweepResult};
 use crate::report::render::number;
 use crate::report::render::table::Cell;
@@ -260,7 +261,23 @@ pub(super) fn describe_precision(view: &SweepView<'_>, is_verbose: bool) -> Opti
     }
 
     let margins = notable_margins(view, is_verbose);
-    (!margins.is_empty()).then(|| format!("Means of {count} runs, {} (95 % confidence).", margins.join("; ")))
+    let focus = &view.findings.focus;
+    let early_stop = if rows.iter().any(|row| focus.has_stopped_early(row)) { focus.most_runs } else { None };
+    let mut text = match (margins.is_empty(), early_stop) {
+        (true, None) => return None,
+        (true, Some(_)) => format!("Means of {count} runs."),
+        (false, _) => format!("Means of {count} runs, {} (95 % confidence).", margins.join("; ")),
+    };
+    if let Some(most_runs) = early_stop {
+        text = format!("{text} {}", describe_early_stop(most_runs));
+    }
+    Some(text)
+}
+
+/// Says why some rows have fewer than `most_runs` runs, and how to get them all.
+fn describe_early_stop(most_runs: u64) -> String {
+    let percent = 100.0 * early_stop::PRECISION;
+    format!("They stopped once time and cost were known within {percent:.0} %; -r {most_runs} runs all.")
 }
 
 /// Describes the largest margins of error, if they are worth mentioning: "within 25 %", "quality within 6 points".

@@ -43,6 +43,10 @@ pub struct Focus {
     /// True if the runs were adaptive: teams that had clearly lost were stopped early.
     #[doc(hidden)]
     pub is_adaptive: bool,
+    /// The runs of a point that does not stop early. It is `None` if no point can stop as soon as its result is known.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[doc(hidden)]
+    pub most_runs: Option<u64>,
     /// True if the best size is to be searched for, between and beyond those of the rows.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[doc(hidden)]
@@ -109,6 +113,7 @@ impl Focus {
             has_arrivals,
             has_partial_cost: file.workflow().is_some_and(|workflow| workflow.has_partial_cost),
             is_adaptive: false,
+            most_runs: None,
             has_open_sizes: false,
             searched_sizes: Vec::new(),
             limits: TeamLimits::default(),
@@ -121,6 +126,12 @@ impl Focus {
             measured: None,
             loads: BTreeMap::new(),
         }
+    }
+
+    /// Returns true if a row has fewer runs than usual because its time and cost were already known.
+    #[doc(hidden)]
+    pub fn has_stopped_early(&self, row: &PointResult) -> bool {
+        self.most_runs.is_some_and(|most_runs| (row.runs as u64) < most_runs)
     }
 
     /// Returns true if the cost of a row is unknown. `axes` are those of the row's sweep.

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use crate::engine::Samplers;
-use crate::experiment::replication::identical_runs::has_identical_runs_unless_refused;
+use crate::experiment::replication::identical_runs::RepeatedRuns;
 use crate::experiment::replication::run_counter::RunTally;
-use crate::record::{Ending, IncidentKind, Metrics, Stats};
+use crate::record::{Metrics, Stats};
 use crate::simulation::Simulator;
 use crate::spec::Spec;
 use crate::workload::TaskGraph;
@@ -27,7 +27,7 @@ pub(crate) fn measure_each_run(
     on_run: &mut dyn FnMut(u64, &Metrics, &Stats),
 ) {
     let mut stats = Stats::new(spec.team_prices());
-    let are_runs_identical = has_identical_runs_unless_refused(spec);
+    let repeated_runs = RepeatedRuns::new(spec);
     let mut repeated: Option<Metrics> = None;
     let mut tally = RunTally::default();
 
@@ -42,11 +42,7 @@ pub(crate) fn measure_each_run(
             tally.publish();
         }
         on_run(replication, &metrics, &stats);
-        // The order of replies can decide what a run has done when a limit ends it.
-        if are_runs_identical
-            && metrics.ending == Ending::Completed
-            && metrics.incidents.of(IncidentKind::CallRefused) == 0
-        {
+        if repeated_runs.includes(&metrics) {
             repeated = Some(metrics);
         }
     });

@@ -5,6 +5,7 @@
 //! equal agents on equal tasks, where any order gives the same run with other names. When in doubt, it says no.
 
 use crate::engine::Time;
+use crate::record::{Ending, IncidentKind, Metrics};
 use crate::simulation::{DependencyCheck, Pacing};
 use crate::spec::{Rules, Spec};
 use crate::team::{
@@ -12,27 +13,46 @@ use crate::team::{
 };
 use crate::workload::{Task, TaskGraph};
 
+/// Recognises a run that all other runs of its scenario would repeat.
+#[derive(Clone, Copy)]
+pub(crate) struct RepeatedRuns {
+    are_identical_unless_refused: bool,
+}
+
+impl RepeatedRuns {
+    pub(crate) fn new(spec: &Spec<'_>) -> RepeatedRuns {
+        RepeatedRuns { are_identical_unless_refused: has_identical_runs_unless_refused(spec) }
+    }
+
+    pub(crate) fn includes(self, run: &Metrics) -> bool {
+        // The order of replies can decide what a run has done when a limit ends it.
+        self.are_identical_unless_refused
+            && run.ending == Ending::Completed
+            && run.incidents.of(IncidentKind::CallRefused) == 0
+    }
+}
+
 /// Returns true if the figures of a completed run cannot depend on its random numbers.
 pub(super) fn has_identical_runs(spec: &Spec<'_>) -> bool {
     spec.rules.provider.limits.is_empty() && has_identical_runs_unless_refused(spec)
 }
 
 /// Returns true if all runs are the same, provided that one of them completes without a refused call.
-pub(super) fn has_identical_runs_unless_refused(spec: &Spec<'_>) -> bool {
+fn has_identical_runs_unless_refused(spec: &Spec<'_>) -> bool {
+    let has_constant_agents = spec.team.first().is_some_and(|agent| is_constant(&agent.profile));
+    has_constant_agents && spec.resources.is_empty() && has_only_refusing_limits(&spec.rules) && is_plain_batch(spec)
+}
+
+/// Returns true for equal agents that work on equal tasks without any coordination. Rules and resources are not examined.
+pub(super) fn is_plain_batch(spec: &Spec<'_>) -> bool {
     spec.architecture.is_indifferent_to_order()
-        && has_no_mechanisms(spec)
-        && has_equal_constant_agents(spec.team)
+        && spec.pacing == Pacing::Async
+        && spec.consistency == Consistency::LastWriterWins
+        && spec.dependency_check == DependencyCheck::Claim
+        && has_equal_workers(spec.team)
         && spec.graphs.is_none()
         && has_equal_tasks(spec.graph)
         && is_chain_then_parallel(spec.graph)
-}
-
-fn has_no_mechanisms(spec: &Spec<'_>) -> bool {
-    spec.pacing == Pacing::Async
-        && spec.consistency == Consistency::LastWriterWins
-        && spec.dependency_check == DependencyCheck::Claim
-        && spec.resources.is_empty()
-        && has_only_refusing_limits(&spec.rules)
 }
 
 /// Returns true if the only rules, if any, are rate limits that the whole team shares and that refuse calls. Such a
@@ -48,9 +68,9 @@ fn has_only_refusing_limits(rules: &Rules) -> bool {
         && limits.all(|limit| limit.scope == LimitScope::Team && limit.when_limited == WhenLimited::Error)
 }
 
-fn has_equal_constant_agents(team: &[Agent]) -> bool {
+fn has_equal_workers(team: &[Agent]) -> bool {
     let Some(first) = team.first() else { return false };
-    is_constant(&first.profile) && team.iter().all(|agent| agent.role == Role::Worker && agent.profile == first.profile)
+    team.iter().all(|agent| agent.role == Role::Worker && agent.profile == first.profile)
 }
 
 /// Returns true if every call of an agent takes the same time and tokens, whatever the agent has done before.

@@ -1,7 +1,9 @@
 //! Replications of one scenario: their figures ([`Replications`]), in parallel ([`runner`]), up to a precision
-//! ([`precise`]).
+//! ([`precise`]), or until the result of a large job is known (`early_stop`).
 
 mod each_run;
+#[doc(hidden)]
+pub mod early_stop;
 mod identical_runs;
 pub mod precise;
 mod replications;
@@ -9,6 +11,7 @@ mod run_counter;
 pub mod runner;
 
 pub(crate) use each_run::measure_each_run;
+pub(crate) use identical_runs::RepeatedRuns;
 pub use replications::Replications;
 #[doc(hidden)]
 pub use run_counter::RunCounter;

@@ -57,7 +57,8 @@ impl Replications {
         digest: Digest,
         mut on_run: impl FnMut(&Metrics),
     ) -> Replications {
-        Replications::run_piece(scenario, replications, samplers, digest, &mut on_run, &|| false).into_dense()
+        Replications::run_piece(scenario, replications, samplers, digest, &mut |run, _| on_run(run), &|| false)
+            .into_dense()
     }
 
     /// Fills in the columns that [`Replications::run_piece`] left empty.
@@ -77,7 +78,7 @@ impl Replications {
         replications: Range<u64>,
         samplers: &Samplers,
         digest: Digest,
-        on_run: &mut dyn FnMut(&Metrics),
+        on_run: &mut dyn FnMut(&Metrics, &Stats),
         stop: &dyn Fn() -> bool,
     ) -> Replications {
         let spec = Spec::of(scenario);
@@ -88,8 +89,9 @@ impl Replications {
         let mut measure_work = |graph: &TaskGraph| works.push(WorkBounds::measure(&spec, graph));
         let mut replications = replications.take_while(|_| !stop());
         let mut add_run = |replication: u64, metrics: &Metrics, stats: &Stats| {
-            on_run(metrics);
+            on_run(metrics, stats);
             sample.add(metrics);
+            sample.incidents.events += stats.events();
             if sample.requests().has_requests() {
                 sample.incidents.requests.add(replication, metrics, stats.durations());
             }
@@ -102,9 +104,17 @@ impl Replications {
         sample
     }
 
-    /// Returns what [`Replications::run_piece`] would, from finished `runs` of a scenario without requests.
-    pub(crate) fn from_runs(spec: &Spec<'_>, runs: &[Metrics], works: Vec<WorkBounds>, digest: Digest) -> Replications {
+    /// Returns what [`Replications::run_piece`] would, from finished `runs` of a scenario without requests. Together they
+    /// took this many `events`.
+    pub(crate) fn from_runs(
+        spec: &Spec<'_>,
+        runs: &[Metrics],
+        events: u64,
+        works: Vec<WorkBounds>,
+        digest: Digest,
+    ) -> Replications {
         let mut sample = Replications { works, ..Replications::empty(spec, runs.len(), digest) };
+        sample.incidents.events = events;
         for run in runs {
             sample.add(run);
         }
@@ -158,6 +168,12 @@ impl Replications {
     /// replications.
     pub fn work_of(&self, scenario: &Scenario) -> WorkBounds {
         WorkBounds::mean(&self.works).unwrap_or_else(|| WorkBounds::new(scenario))
+    }
+
+    /// Returns the number of events that all these runs took from the simulator's queue.
+    #[doc(hidden)]
+    pub fn events(&self) -> u64 {
+        self.incidents.events
     }
 
     /// Returns the requests of all these runs.

@@ -10,7 +10,7 @@ use crate::engine::{Digest, Samplers};
 use crate::experiment::Replications;
 use crate::experiment::replication::identical_runs::has_identical_runs;
 pub(crate) use crate::experiment::replication::replications::PIECE;
-use crate::record::Metrics;
+use crate::record::{Metrics, Stats};
 use crate::simulation::{Scenario, simulate};
 use crate::spec::Spec;
 
@@ -28,7 +28,7 @@ pub fn run(scenarios: &[&Scenario], replications: u64, done: &(dyn Fn(u64) + Syn
 pub(crate) fn run_within(scenario: &Scenario, replications: u64, most_calls: u64) -> Option<Replications> {
     let samplers = Samplers::default();
     let calls = Cell::new(0);
-    let mut count = |run: &Metrics| calls.set(calls.get() + u64::from(run.llm_calls));
+    let mut count = |run: &Metrics, _: &Stats| calls.set(calls.get() + u64::from(run.llm_calls));
     let is_spent = || calls.get() > most_calls;
 
     let mut whole = Replications::default();

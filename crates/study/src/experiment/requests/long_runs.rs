@@ -47,7 +47,7 @@ impl LongRunBudget<'_> {
         let samplers = Samplers::default();
         let pieces = runner::map(&starts, |&first| {
             let piece = first..(first + piece_size).min(end);
-            let report = &mut |_: &_| (self.done)(1);
+            let report = &mut |_: &_, _: &_| (self.done)(1);
             Replications::run_piece(scenario, piece, &samplers, Digest::default(), report, self.stop).into_dense()
         });
 

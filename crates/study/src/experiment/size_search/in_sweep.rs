@@ -54,7 +54,7 @@ impl SearchedSweep {
         let file = if focus.has_open_sizes { scenario.with_auto_sizes().ok()? } else { scenario.clone() };
         let grid = if sweep.axes.is_empty() && focus.has_open_sizes {
             let runs = (sweep.rows.first()?.runs as u64).max(1);
-            Sweep::new(&file, runs).with_ties().run(&|_| ()).ok()?
+            Sweep::continuing(&file, focus, runs).run(&|_| ()).ok()?
         } else {
             sweep.clone()
         };
@@ -234,7 +234,7 @@ impl<'a> SweepTrials<'a> {
                 sizes: rows.iter().map(|&row| (grid.rows[row].agents, Some(row))).collect(),
             });
         }
-        let points = FurtherPoints::new(file);
+        let points = FurtherPoints::new(file, &focus);
         Some(SweepTrials { file, focus, tried: grid, curves, contest_count: contests.len(), points })
     }
 

@@ -129,6 +129,7 @@ fn comparable_time(ranking: &Ranking<'_>, point: usize) -> Option<f64> {
 /// Returns the point with the least time. A point whose adaptive runs stopped early may have been lucky, so it is
 /// chosen only if all points stopped early.
 fn fastest_trusted(ranking: &Ranking<'_>, timed: impl Iterator<Item = TimedPoint>) -> Option<TimedPoint> {
-    let stopped_early = |team: &TimedPoint| ranking.store.points[team.point].scatter.runs < SURE_RUNS;
-    timed.min_by(|a, b| stopped_early(a).cmp(&stopped_early(b)).then(a.time.total_cmp(&b.time)))
+    let store = ranking.store;
+    let was_dropped = |team: &TimedPoint| !store.stops_early && store.points[team.point].scatter.runs < SURE_RUNS;
+    timed.min_by(|a, b| was_dropped(a).cmp(&was_dropped(b)).then(a.time.total_cmp(&b.time)))
 }

@@ -9,7 +9,7 @@ use std::ops::Range;
 
 use crate::engine::Samplers;
 use crate::experiment::advice::{AdviceGoal, Contender, TeamRace};
-use crate::experiment::sweep::job::{Control, Finished, PointJob, advance};
+use crate::experiment::sweep::job::{Finished, JobControl, PointJob, advance};
 use crate::experiment::sweep::rivals::RivalIndex;
 
 /// The maximum number of rows that wait. For further points only the outcome of the race is kept, and the point is run
@@ -53,7 +53,7 @@ impl BlockPlan {
         scales: &[RaceScale],
         max_runs: u64,
         samplers: &Samplers,
-        control: &Control<'_>,
+        control: &JobControl<'_>,
     ) -> bool {
         for &(index, RaceOutcome { runs, is_dropped }) in &self.repeats {
             jobs[index].want = runs;

@@ -10,6 +10,7 @@ use crate::engine::OrderBy;
 use crate::experiment::advice::Focus;
 use crate::experiment::anchor::Anchor;
 use crate::experiment::measured::MeasuredPoints;
+use crate::experiment::replication::early_stop::{self, EarlyStop};
 use crate::experiment::replication::runner;
 use crate::experiment::result::{SweepResult, is_agents};
 use crate::experiment::sweep::open_sizes::has_open_sizes;
@@ -48,6 +49,7 @@ pub enum ReplicationCount {
 
 /// Definition of a sweep.
 #[derive(Clone)]
+#[expect(clippy::struct_excessive_bools, reason = "independent options")]
 pub struct Sweep<'a> {
     pub(in crate::experiment) file: &'a ScenarioFile,
     pub(in crate::experiment) replications: ReplicationCount,
@@ -60,6 +62,8 @@ pub struct Sweep<'a> {
     pub(super) adaptive: Option<u64>,
     /// True if the rows carry the data that reports need to tell a tie between two teams from a win.
     pub(super) has_ties: bool,
+    /// True if a point of a large job stops before its fixed number of runs once its result is known.
+    pub(super) stops_early: bool,
     /// The real run that the rows are scaled to, if any.
     anchor: Option<Arc<Anchor>>,
 }
@@ -76,19 +80,41 @@ impl<'a> Sweep<'a> {
             chosen: None,
             adaptive: None,
             has_ties: false,
+            stops_early: false,
             anchor: None,
         }
     }
 
     /// Sets the rule for the number of replications.
     pub fn with_replications(self, replications: ReplicationCount) -> Sweep<'a> {
-        Sweep { replications, ..self }
+        Sweep { replications, stops_early: false, ..self }
+    }
+
+    /// Creates a sweep of further points for a finished sweep, which had this `focus`. If that sweep could stop early,
+    /// each new point finds its own number of runs. Otherwise it gets the given `replications`.
+    pub(crate) fn continuing(file: &'a ScenarioFile, focus: &Focus, replications: u64) -> Sweep<'a> {
+        let sweep = Sweep::new(file, focus.most_runs.unwrap_or(replications)).with_ties();
+        Sweep { stops_early: focus.most_runs.is_some(), ..sweep }
+    }
+
+    /// Lets the points of a large job stop as soon as their results are known, if the scenario allows that.
+    #[doc(hidden)]
+    pub fn stopping_early(self) -> Sweep<'a> {
+        let has_fixed_runs = matches!(self.replications, ReplicationCount::Fixed(_)) && !self.is_adaptive();
+        Sweep { stops_early: has_fixed_runs && early_stop::is_allowed_in(self.file), ..self }
+    }
+
+    /// Returns true if some points may get fewer runs than [`Sweep::replications`]. The values of the axes are tried one
+    /// by one, not in combination.
+    #[doc(hidden)]
+    pub fn may_stop_early(&self) -> bool {
+        self.stops_early && self.sample_scenarios().any(|scenario| EarlyStop::new(&scenario).is_some())
     }
 
     /// Makes the runs adaptive. After the replications of every point, the teams that may still be advised under their
     /// conditions get more, up to `most`, until the advice is settled.
     pub fn adaptive(self, most: u64) -> Sweep<'a> {
-        Sweep { adaptive: Some(most), ..self.with_ties() }
+        Sweep { adaptive: Some(most), stops_early: false, ..self.with_ties() }
     }
 
     /// Lets reports distinguish ties from wins, as the reports of `brooks sweep` do. Adaptive runs imply this.
@@ -139,8 +165,8 @@ impl<'a> Sweep<'a> {
         }
     }
 
-    /// Returns the replications of each point. This is an upper limit if a precision decides, and a lower limit with
-    /// adaptive runs.
+    /// Returns the replications of each point. This is an upper limit if a precision decides or a large job stops early,
+    /// and a lower limit with adaptive runs.
     pub fn replications(&self) -> u64 {
         match self.replications {
             ReplicationCount::Fixed(replications) => replications,
@@ -153,8 +179,8 @@ impl<'a> Sweep<'a> {
         self.file.axes()
     }
 
-    /// Returns the number of runs, baselines included. This is an upper limit if a precision decides, and a lower limit
-    /// with adaptive runs. Above 4,096 points the number of baselines is an estimate.
+    /// Returns the number of runs, baselines included. It is a limit in the same cases as [`Sweep::replications`]. Above
+    /// 4,096 points the number of baselines is an estimate.
     ///
     /// # Errors
     ///
@@ -248,6 +274,7 @@ impl<'a> Sweep<'a> {
     pub fn focus(&self) -> Focus {
         let mut focus = Focus::new(self.file, self.learned().as_deref());
         focus.is_adaptive = self.is_adaptive();
+        focus.most_runs = self.stops_early.then(|| self.replications());
         focus.measured = MeasuredPoints::read_or_note(self.file);
         focus.has_open_sizes = self.has_paired_curves() && has_open_sizes(self.file, &focus);
         focus
@@ -364,6 +391,9 @@ impl<'a> Sweep<'a> {
         let _ = writeln!(text, "independent: {}", self.is_independent);
         if let Some(most) = self.adaptive {
             let _ = writeln!(text, "adaptive: up to {most}");
+        }
+        if self.may_stop_early() {
+            text.push_str("stops early\n");
         }
         if let Some(metric) = self.file.root().key("metric") {
             // The metric decides which figures the batch means cover.

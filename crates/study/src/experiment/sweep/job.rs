@@ -9,13 +9,15 @@ use crate::engine::{Digest, Samplers};
 use crate::experiment::Replications;
 use crate::experiment::advice::RuleMetrics;
 use crate::experiment::batches::BatchSums;
+use crate::experiment::replication::early_stop::EarlyStop;
 use crate::experiment::replication::runner::{self, PIECE};
-use crate::experiment::replication::{RunTally, measure_each_run};
+use crate::experiment::replication::{RepeatedRuns, RunTally, measure_each_run};
 use crate::experiment::requests::RequestSample;
 use crate::experiment::result::PointResult;
 use crate::experiment::sweep::accumulator::PointAccumulator;
+use crate::experiment::sweep::watch::SweepEffort;
 use crate::experiment::work_bounds::WorkBounds;
-use crate::record::Metrics;
+use crate::record::{Metrics, Stats};
 use crate::simulation::Scenario;
 use crate::spec::Spec;
 
@@ -26,6 +28,8 @@ const ROUND: u64 = 1 << 18;
 const PIECES_PER_THREAD: u64 = 16;
 /// With fewer pieces for each thread, the slowest piece would leave the other threads idle, so they share each piece.
 const ENOUGH_PIECES_PER_THREAD: usize = 8;
+/// Identical runs are simulated only once, so the effort of each is its events divided by the usual number of runs.
+const REPEATED_RUN_DIVISOR: u64 = 100;
 
 /// Control of a running sweep.
 pub struct Control<'a> {
@@ -42,6 +46,21 @@ pub struct Control<'a> {
 impl Default for Control<'_> {
     fn default() -> Self {
         Control { done: &|_| (), stop: &|| false, budget: &|| u64::MAX, keep_runs: false }
+    }
+}
+
+/// The part of a [`Control`] that running jobs need, and the count of their effort if a caller watches it.
+#[derive(Clone, Copy)]
+pub(super) struct JobControl<'a> {
+    pub(super) done: &'a (dyn Fn(u64) + Sync),
+    pub(super) stop: &'a (dyn Fn() -> bool + Sync),
+    pub(super) keep_runs: bool,
+    pub(super) effort: Option<&'a SweepEffort>,
+}
+
+impl<'a> JobControl<'a> {
+    pub(super) fn new(control: &Control<'a>, effort: Option<&'a SweepEffort>) -> JobControl<'a> {
+        JobControl { done: control.done, stop: control.stop, keep_runs: control.keep_runs, effort }
     }
 }
 
@@ -67,11 +86,34 @@ pub(super) struct PointJob {
     pub(super) batches: Option<(RuleMetrics, BatchSums)>,
     /// True if an adaptive sweep has stopped this point early, because its team has clearly lost.
     pub(super) is_dropped: bool,
+    /// Set if the point stops as soon as its result is known.
+    pub(super) early_stop: Option<EarlyStop>,
+    /// The events that its runs so far took to simulate.
+    effort: u64,
 }
 
 impl PointJob {
     pub(super) fn new(scenario: Scenario, sums: PointAccumulator, want: u64) -> PointJob {
-        PointJob { scenario, sums, want, runs: Vec::new(), batches: None, is_dropped: false }
+        PointJob {
+            scenario,
+            sums,
+            want,
+            runs: Vec::new(),
+            batches: None,
+            is_dropped: false,
+            early_stop: None,
+            effort: 0,
+        }
+    }
+
+    /// Returns true if the job has all the runs that were requested so far.
+    pub(super) fn has_wanted_runs(&self) -> bool {
+        self.want == self.sums.len()
+    }
+
+    /// Returns the events that this many further runs would take to simulate, if the job has run at all.
+    pub(super) fn effort_of(&self, runs: u64) -> Option<u64> {
+        self.effort.saturating_mul(runs).checked_div(self.sums.len())
     }
 }
 
@@ -80,8 +122,9 @@ pub(super) fn round() -> u64 {
     ROUND * (runner::threads() as u64).div_ceil(4)
 }
 
-/// Runs all jobs up to their number of replications. Returns false if stopped.
-pub(super) fn advance(jobs: &mut [PointJob], samplers: &Samplers, control: &Control<'_>) -> bool {
+/// Runs all jobs up to their number of replications. Returns false if stopped; the pieces that had finished by then
+/// still count.
+pub(super) fn advance(jobs: &mut [PointJob], samplers: &Samplers, control: &JobControl<'_>) -> bool {
     loop {
         let pieces = next_pieces(jobs);
         if pieces.is_empty() {
@@ -91,8 +134,11 @@ pub(super) fn advance(jobs: &mut [PointJob], samplers: &Samplers, control: &Cont
         let are_few = pieces.len() < ENOUGH_PIECES_PER_THREAD * runner::threads();
         let run_one = if are_few { run_piece_on_all_threads } else { run_piece };
         let samples = runner::map(&pieces, |piece| run_one(&jobs.get(piece.job)?.scenario, piece, samplers, control));
-        let Some(samples) = samples.into_iter().collect::<Option<Vec<_>>>() else { return false };
+        let is_stopped = samples.iter().any(Option::is_none);
         add_to_jobs(jobs, &pieces, samples);
+        if is_stopped {
+            return false;
+        }
     }
 }
 
@@ -101,16 +147,16 @@ fn run_piece(
     scenario: &Scenario,
     piece: &JobPiece,
     samplers: &Samplers,
-    control: &Control<'_>,
+    control: &JobControl<'_>,
 ) -> Option<FinishedPiece> {
     if (control.stop)() {
         return None;
     }
 
     let mut runs = Vec::new();
-    let mut unreported = UnreportedRuns::default();
-    let keep = &mut |metrics: &Metrics| {
-        unreported.add(metrics, control);
+    let mut progress = PieceProgress::new(&Spec::of(scenario), control);
+    let keep = &mut |metrics: &Metrics, stats: &Stats| {
+        progress.add(metrics, stats);
         if control.keep_runs {
             runs.push(*metrics);
         }
@@ -121,8 +167,7 @@ fn run_piece(
         return None;
     }
 
-    unreported.report(control);
-    Some(FinishedPiece { sample, runs })
+    Some(FinishedPiece { sample, runs, effort: progress.finish() })
 }
 
 /// Gives the same result as `run_piece`, because the runs are summed in order once all have finished.
@@ -130,7 +175,7 @@ fn run_piece_on_all_threads(
     scenario: &Scenario,
     piece: &JobPiece,
     samplers: &Samplers,
-    control: &Control<'_>,
+    control: &JobControl<'_>,
 ) -> Option<FinishedPiece> {
     let spec = Spec::of(scenario);
     let shares = runner::share_among_threads(&spec, piece.replications.clone());
@@ -139,76 +184,111 @@ fn run_piece_on_all_threads(
         return run_piece(scenario, piece, samplers, control);
     }
 
-    let mut runs = Vec::new();
-    let mut works = Vec::new();
-    for (more_runs, more_works) in
-        runner::map_in_pool(&shares, |share| run_share(&spec, share.clone(), samplers, control))
-    {
-        runs.extend(more_runs);
-        works.extend(more_works);
+    let mut all = FinishedShare::default();
+    for share in runner::map_in_pool(&shares, |share| run_share(&spec, share.clone(), samplers, control)) {
+        all.runs.extend(share.runs);
+        all.works.extend(share.works);
+        all.events += share.events;
+        all.effort += share.effort;
     }
     if (control.stop)() {
         return None;
     }
 
-    let sample = Replications::from_runs(&spec, &runs, works, piece.digest);
-    Some(FinishedPiece { sample, runs: if control.keep_runs { runs } else { Vec::new() } })
+    let sample = Replications::from_runs(&spec, &all.runs, all.events, all.works, piece.digest);
+    Some(FinishedPiece { sample, runs: if control.keep_runs { all.runs } else { Vec::new() }, effort: all.effort })
 }
 
-/// Simulates one thread's share of a piece. Returns each run, and the bounds on its work if that is random.
+/// One thread's share of a piece.
+#[derive(Default)]
+struct FinishedShare {
+    runs: Vec<Metrics>,
+    /// The bounds on the work of each run, if that is random.
+    works: Vec<WorkBounds>,
+    events: u64,
+    effort: u64,
+}
+
 fn run_share(
     spec: &Spec<'_>,
     replications: Range<u64>,
     samplers: &Samplers,
-    control: &Control<'_>,
-) -> (Vec<Metrics>, Vec<WorkBounds>) {
-    let mut runs = Vec::new();
-    let mut works = Vec::new();
-    let mut unreported = UnreportedRuns::default();
+    control: &JobControl<'_>,
+) -> FinishedShare {
+    let mut share = FinishedShare::default();
+    let mut progress = PieceProgress::new(spec, control);
     measure_each_run(
         spec,
         &mut replications.take_while(|_| !(control.stop)()),
         samplers,
         control.stop,
-        &mut |graph| works.push(WorkBounds::measure(spec, graph)),
-        &mut |_, metrics, _| {
-            unreported.add(metrics, control);
-            runs.push(*metrics);
+        &mut |graph| share.works.push(WorkBounds::measure(spec, graph)),
+        &mut |_, metrics, stats| {
+            progress.add(metrics, stats);
+            share.runs.push(*metrics);
+            share.events += stats.events();
         },
     );
-    unreported.report(control);
-    (runs, works)
+    FinishedShare { effort: progress.finish(), ..share }
 }
 
-/// Finished runs that `Control::done` has not received yet.
-#[derive(Default)]
-struct UnreportedRuns(RunTally);
+/// Counts the finished runs of a piece and their effort, and reports them from time to time.
+struct PieceProgress<'a> {
+    control: &'a JobControl<'a>,
+    repeated_runs: RepeatedRuns,
+    unreported: RunTally,
+    effort: u64,
+    reported_effort: u64,
+}
 
-impl UnreportedRuns {
-    fn add(&mut self, run: &Metrics, control: &Control<'_>) {
-        self.0.add(run);
-        if self.0.is_due() {
-            self.report(control);
+impl<'a> PieceProgress<'a> {
+    fn new(spec: &Spec<'_>, control: &'a JobControl<'a>) -> PieceProgress<'a> {
+        let repeated_runs = RepeatedRuns::new(spec);
+        PieceProgress { control, repeated_runs, unreported: RunTally::default(), effort: 0, reported_effort: 0 }
+    }
+
+    fn add(&mut self, run: &Metrics, stats: &Stats) {
+        let divisor = if self.repeated_runs.includes(run) { REPEATED_RUN_DIVISOR } else { 1 };
+        self.effort += stats.events().div_ceil(divisor);
+        self.unreported.add(run);
+        if self.unreported.is_due() {
+            self.report();
         }
     }
 
-    fn report(&mut self, control: &Control<'_>) {
-        let runs = std::mem::take(&mut self.0).runs;
+    fn report(&mut self) {
+        if let Some(effort) = self.control.effort {
+            effort.add(self.effort - self.reported_effort);
+        }
+        self.reported_effort = self.effort;
+
+        let runs = std::mem::take(&mut self.unreported).runs;
         if runs > 0 {
-            (control.done)(runs);
+            (self.control.done)(runs);
         }
+    }
+
+    /// Reports the remaining runs, and returns the effort of all.
+    fn finish(mut self) -> u64 {
+        self.report();
+        self.effort
     }
 }
 
-/// Adds the result of each piece to its job. The jobs are updated in parallel, each in order of replication.
-fn add_to_jobs(jobs: &mut [PointJob], pieces: &[JobPiece], results: Vec<FinishedPiece>) {
+/// Adds the result of each piece to its job. The jobs are updated in parallel, each in order of replication. A piece
+/// that was stopped has no result, so the later pieces of its job are dropped.
+fn add_to_jobs(jobs: &mut [PointJob], pieces: &[JobPiece], results: Vec<Option<FinishedPiece>>) {
     // The pieces are ordered by job, so the results of each job are consecutive.
     let mut results = pieces.iter().zip(results).peekable();
     let mut by_job: Vec<(&mut PointJob, Vec<FinishedPiece>)> = Vec::new();
     for (index, job) in jobs.iter_mut().enumerate() {
         let mut finished = Vec::new();
+        let mut has_gap = false;
         while let Some((_, result)) = results.next_if(|(piece, _)| piece.job == index) {
-            finished.push(result);
+            has_gap |= result.is_none();
+            if !has_gap {
+                finished.extend(result);
+            }
         }
         if !finished.is_empty() {
             by_job.push((job, finished));
@@ -216,8 +296,12 @@ fn add_to_jobs(jobs: &mut [PointJob], pieces: &[JobPiece], results: Vec<Finished
     }
 
     runner::map_mut(&mut by_job, |(job, finished)| {
-        for FinishedPiece { sample, runs } in finished.drain(..) {
+        for FinishedPiece { sample, runs, effort } in finished.drain(..) {
             job.sums.add(&sample);
+            job.effort += effort;
+            if let Some(early_stop) = &mut job.early_stop {
+                early_stop.add(&sample);
+            }
             if let Some((metrics, batches)) = &mut job.batches {
                 metrics.add(&sample, batches);
             }
@@ -230,6 +314,8 @@ struct FinishedPiece {
     sample: Replications,
     /// The figures of each single run; empty unless `Control::keep_runs` is set.
     runs: Vec<Metrics>,
+    /// The events that the runs took to simulate.
+    effort: u64,
 }
 
 /// Consecutive replications of one job. The range never crosses a multiple of [`PIECE`].

@@ -8,6 +8,7 @@
 
 pub mod accumulator;
 mod adaptive;
+mod baselines;
 mod definition;
 pub mod design;
 pub mod fingerprint;
@@ -25,8 +26,10 @@ mod points;
 mod queue_names;
 mod quoted;
 mod rivals;
+mod run_counts;
 mod stream;
 pub mod table_reader;
+mod watch;
 
 pub use definition::{ReplicationCount, Sweep};
 pub use job::{Control, Finished};
@@ -39,6 +42,8 @@ pub use points::{describe, label, name_of};
 #[doc(hidden)]
 pub use queue_names::QueueNames;
 pub(crate) use stream::FurtherPoints;
+#[doc(hidden)]
+pub use watch::{SweepEffort, Watch};
 
 #[doc(hidden)]
 pub use crate::compat::paths::experiment_sweep::*;

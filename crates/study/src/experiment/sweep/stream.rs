@@ -1,34 +1,33 @@
 //! Runs the points of a sweep block by block, in bounded memory.
 //!
 //! A block is a batch of points, whose size is limited by a budget of runs. The rows of a block are returned when its
-//! runs have finished. A baseline is the scenario against which a point's speedup is measured, and many points can
-//! share one. Between blocks, only baselines and the rivals of later points are kept. A baseline that was evicted to
-//! save memory is run again.
+//! runs have finished. Between blocks, only baselines and the rivals of later points are kept.
 //!
 //! Rivals are teams under the same conditions. In an adaptive sweep they race: the teams that may still be advised get
 //! more runs, and the others are dropped.
 
-use std::collections::VecDeque;
-use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
-use crate::engine::{Samplers, SortedMap};
+use crate::engine::Samplers;
 use crate::experiment::advice::{Focus, RuleMetrics};
 use crate::experiment::batches::BatchSums;
+use crate::experiment::replication::early_stop::EarlyStop;
 use crate::experiment::replication::runner;
 use crate::experiment::requests::{LongRunBudget, RequestPoint, RequestSample};
 use crate::experiment::result::{Appended, PointResult, SweepResult};
-use crate::experiment::sweep::accumulator::{PointAccumulator, Reference};
+use crate::experiment::sweep::accumulator::PointAccumulator;
 use crate::experiment::sweep::adaptive::{AdaptiveRuns, BlockPlan, RaceScale};
+use crate::experiment::sweep::baselines::{Baselines, SharedBaseline};
 use crate::experiment::sweep::definition::{ReplicationCount, Sweep};
-use crate::experiment::sweep::job::{Control, Finished, PointJob, advance, round};
-use crate::experiment::sweep::points::{PointValues, baseline_settings, key_of, label, with};
+use crate::experiment::sweep::job::{Control, Finished, JobControl, PointJob, advance, round};
+use crate::experiment::sweep::points::{PointValues, label};
 use crate::experiment::sweep::quoted;
 use crate::experiment::sweep::rivals::{RivalIndex, has_choice};
+use crate::experiment::sweep::watch::{SweepEffort, Watch};
 use crate::experiment::work_bounds::WorkBounds;
 use crate::problem::Problems;
-use crate::scaling::Precision;
-use crate::scaling::stats::{paired_ratio, t95};
-use crate::scenario::{Baseline as BaselineChoice, Node, ScenarioFile};
+use crate::scaling::stats::paired_ratio;
+use crate::scenario::{Node, ScenarioFile};
 use crate::spec::Spec;
 
 /// Greatest number of points of a block.
@@ -37,79 +36,38 @@ const MAX_POINTS: usize = 2048;
 const MAX_POINTS_WITH_REQUESTS: usize = 64;
 /// The graphs of such a block have at most this many tasks per four threads, unless one point has more.
 const MAX_TASKS_WITH_REQUESTS: usize = 100_000;
-/// Memory limit of kept baselines, bytes.
-const BASELINE_BYTES: usize = 64 << 20;
 /// An adaptive point is expected to take this multiple of its first replications.
 const ADAPTIVE_RUNS_FACTOR: u64 = 2;
 /// A point that runs until a precision is reached is expected to take this multiple of its fewest replications.
 const PRECISE_RUNS_FACTOR: u64 = 20;
-
-/// The results of a baseline.
-struct BaselineRuns {
-    reference: Reference,
-    work: WorkBounds,
-}
-
-/// A baseline shared by points; `None` if its scenario is invalid.
-type SharedBaseline = Option<Arc<BaselineRuns>>;
-
-/// What the points of a block need of one baseline.
-struct BaselineNeed {
-    /// The most replications of any point that uses the baseline.
-    replications: u64,
-    /// The index of the first point that uses the baseline.
-    first_user: usize,
-}
-
-/// A cache of baselines for later points.
-#[derive(Default)]
-struct BaselineCache {
-    known: SortedMap<String, SharedBaseline>,
-    /// Keys, the oldest first.
-    order: VecDeque<String>,
-    bytes: usize,
-}
-
-/// Estimates the memory that a kept baseline takes.
-fn size_in_bytes(shared: &SharedBaseline) -> usize {
-    const PER_ENTRY: usize = 100;
-    // A makespan, a number of tokens and a flag.
-    const PER_RUN: usize = 17;
-    // The `WorkBounds` of one replication.
-    const PER_WORK: usize = 32;
-
-    let Some(BaselineRuns { reference, .. }) = shared.as_deref() else { return PER_ENTRY };
-    PER_ENTRY + PER_RUN * reference.completed.len() + PER_WORK * reference.works.len()
-}
-
-impl BaselineCache {
-    /// Keeps a baseline, and drops the oldest ones if the memory limit is exceeded.
-    fn keep(&mut self, key: &str, shared: SharedBaseline) {
-        self.bytes += size_in_bytes(&shared);
-        match self.known.insert(key.to_owned(), shared) {
-            Some(before) => self.bytes -= size_in_bytes(&before),
-            None => self.order.push_back(key.to_owned()),
-        }
-
-        while self.bytes > BASELINE_BYTES && self.order.len() > 1 {
-            let Some(oldest) = self.order.pop_front() else { break };
-            self.bytes -= self.known.remove(&oldest).map_or(0, |shared| size_in_bytes(&shared));
-        }
-    }
-}
+/// If a watched sweep has at most this many points, each starts with one run, from which the remaining work is
+/// estimated. In a larger sweep only the first block does so, because the finished blocks then predict the others.
+const FEW_POINTS: usize = 256;
 
 /// The state that lasts from one block to the next.
 struct StreamState<'c> {
-    /// The settings that turn a point into its baseline.
-    settings: Vec<(&'static str, Node)>,
-    baselines: BaselineCache,
+    baselines: &'c mut Baselines,
     samplers: Samplers,
     /// The metric and the corrections by which rivals are compared; `None` if no points compete.
     focus: Option<Focus>,
-    control: &'c Control<'c>,
+    control: JobControl<'c>,
+    watch: Option<Watch<'c>>,
+    /// The number of points in the blocks so far, including the current one.
+    started_points: usize,
+}
+
+/// The result of a block.
+enum BlockEnd {
+    Finished(Vec<Finished>),
+    /// The sweep was stopped. These points had finished by then, if the caller keeps them.
+    Stopped(Vec<Finished>),
 }
 
 impl StreamState<'_> {
+    fn keeps_finished_points(&self) -> bool {
+        self.watch.is_some_and(|watch| watch.keeps_finished_points)
+    }
+
     /// Returns the factor by which a learned profile corrects the time of a team. The factor depends on the team's
     /// speedup over one agent.
     fn correction(&self, job: &PointJob, baseline: &SharedBaseline) -> Option<f64> {
@@ -123,30 +81,35 @@ impl StreamState<'_> {
     }
 }
 
-/// Runs points that are chosen one at a time, and keeps their baselines from one to the next.
+/// Runs points that are chosen one at a time after a sweep, and keeps their baselines from one to the next.
 pub(crate) struct FurtherPoints<'a> {
     file: &'a ScenarioFile,
-    baselines: BaselineCache,
+    /// The focus of that sweep.
+    focus: Focus,
+    baselines: Baselines,
 }
 
 impl<'a> FurtherPoints<'a> {
-    pub(crate) fn new(file: &'a ScenarioFile) -> FurtherPoints<'a> {
-        FurtherPoints { file, baselines: BaselineCache::default() }
+    pub(crate) fn new(file: &'a ScenarioFile, focus: &Focus) -> FurtherPoints<'a> {
+        FurtherPoints { file, focus: focus.clone(), baselines: Baselines::new(file) }
     }
 
-    /// Returns the row of the point with these `values` on the axes, or `None` if the scenario refuses that point.
+    /// Returns the row of the point with these `values` on the axes, or `None` if the scenario refuses that point. See
+    /// [`Sweep::continuing`] for its `replications`.
     pub(crate) fn run(&mut self, values: Vec<Node>, replications: u64) -> Option<PointResult> {
-        let sweep = Sweep::new(self.file, replications).with_ties().of_points(vec![values]);
+        let sweep = Sweep::continuing(self.file, &self.focus, replications).of_points(vec![values]);
         let mut state = StreamState {
-            settings: baseline_settings(&self.file.baseline()),
-            baselines: std::mem::take(&mut self.baselines),
+            baselines: &mut self.baselines,
             samplers: Samplers::default(),
-            focus: Some(sweep.focus_for_rivals()),
-            control: &Control::default(),
+            focus: Some(self.focus.clone()),
+            control: JobControl::new(&Control::default(), None),
+            watch: None,
+            started_points: 0,
         };
-        let finished = sweep.run_block(&BlockPlan { numbers: vec![0], ..BlockPlan::default() }, &mut state);
-        self.baselines = state.baselines;
-        Some(finished.ok()??.pop()?.row)
+        match sweep.run_block(&BlockPlan { numbers: vec![0], ..BlockPlan::default() }, &mut state).ok()? {
+            BlockEnd::Finished(mut points) => Some(points.pop()?.row),
+            BlockEnd::Stopped(_) => None,
+        }
     }
 }
 
@@ -159,11 +122,38 @@ impl Sweep<'_> {
     /// Reports the errors in the scenarios of the points. A sweep of up to 4,096 points is checked completely before
     /// anything is run; in a larger sweep, some errors appear only when their block is reached.
     pub fn run(&self, done: &(dyn Fn(u64) + Sync)) -> Result<SweepResult, Problems> {
+        self.run_all(done, None)
+    }
+
+    /// Like [`Sweep::run`], but `on_progress` receives the number of events that have just been simulated, and the number
+    /// that is now expected in all.
+    ///
+    /// # Errors
+    ///
+    /// Reports the errors in the scenarios of the points.
+    #[doc(hidden)]
+    pub fn run_watched(&self, on_progress: &(dyn Fn(u64, u64) + Sync)) -> Result<SweepResult, Problems> {
+        let effort = SweepEffort::default();
+        let reported = AtomicU64::new(0);
+        let report = |_runs: u64| {
+            let Some(expected) = effort.expected() else { return };
+            let spent = effort.spent();
+            on_progress(spent.saturating_sub(reported.fetch_max(spent, Ordering::Relaxed)), expected);
+        };
+        self.run_all(&report, Some(Watch { points: self.points(), effort: &effort, keeps_finished_points: false }))
+    }
+
+    fn run_all(&self, done: &(dyn Fn(u64) + Sync), watch: Option<Watch<'_>>) -> Result<SweepResult, Problems> {
         self.check()?;
         let mut rows = Vec::new();
-        self.stream(&mut (0..self.points()), &Control { done, ..Control::default() }, &mut |finished| {
-            rows.extend(finished.into_iter().map(|point| point.row));
-        })?;
+        self.stream_watched(
+            &mut (0..self.points()),
+            &Control { done, ..Control::default() },
+            watch,
+            &mut |finished| {
+                rows.extend(finished.into_iter().map(|point| point.row));
+            },
+        )?;
         Ok(SweepResult { rows, ..self.head() })
     }
 
@@ -179,14 +169,31 @@ impl Sweep<'_> {
         control: &Control<'_>,
         sink: &mut dyn FnMut(Vec<Finished>),
     ) -> Result<bool, Problems> {
+        self.stream_watched(numbers, control, None, sink)
+    }
+
+    /// Like [`Sweep::stream`], for a front end that shows progress or saves points. The rows are the same.
+    ///
+    /// # Errors
+    ///
+    /// Reports all errors of the points of a block, before it is run.
+    #[doc(hidden)]
+    pub fn stream_watched(
+        &self,
+        numbers: &mut dyn Iterator<Item = usize>,
+        control: &Control<'_>,
+        watch: Option<Watch<'_>>,
+        sink: &mut dyn FnMut(Vec<Finished>),
+    ) -> Result<bool, Problems> {
         // Rivals are compared only if the caller has asked for that with `with_ties`.
         let has_rivals = self.has_ties && has_choice(self.axes());
         let mut state = StreamState {
-            settings: baseline_settings(&self.file.baseline()),
-            baselines: BaselineCache::default(),
+            baselines: &mut Baselines::new(self.file),
             samplers: Samplers::default(),
             focus: has_rivals.then(|| self.focus_for_rivals()),
-            control,
+            control: JobControl::new(control, watch.map(|watch| watch.effort)),
+            watch,
+            started_points: 0,
         };
         let has_races = self.is_adaptive() && has_rivals;
         let listed_points = self.chosen.as_deref();
@@ -198,7 +205,13 @@ impl Sweep<'_> {
                 Some(adaptive) => adaptive.plan(numbers, points),
                 None => BlockPlan { numbers: numbers.take(points).collect(), ..BlockPlan::default() },
             };
-            let Some(finished) = self.run_block(&plan, &mut state)? else { return Ok(false) };
+            let finished = match self.run_block(&plan, &mut state)? {
+                BlockEnd::Finished(finished) => finished,
+                BlockEnd::Stopped(kept) => {
+                    split_at_gaps(&plan, kept).into_iter().for_each(sink);
+                    return Ok(false);
+                }
+            };
             // A race also runs rivals that were not asked for yet. `exchange` holds their rows back for a later block.
             let finished = match &mut adaptive {
                 Some(adaptive) => adaptive.exchange(finished),
@@ -238,58 +251,146 @@ impl Sweep<'_> {
         (points as usize).clamp(1, MAX_POINTS)
     }
 
-    /// Runs the points of a block and their baselines. Returns `None` if stopped.
-    fn run_block(&self, plan: &BlockPlan, state: &mut StreamState<'_>) -> Result<Option<Vec<Finished>>, Problems> {
+    /// Runs the points of a block and their baselines.
+    fn run_block(&self, plan: &BlockPlan, state: &mut StreamState<'_>) -> Result<BlockEnd, Problems> {
         let points: Vec<PointValues<'_>> = plan.numbers.iter().map(|&number| self.point(number)).collect();
-        let mut jobs = self.make_jobs(&points, state.focus.as_ref())?;
-
+        let mut jobs = self.make_jobs(&points, state)?;
+        state.started_points += points.len();
         if state.samplers.is_full() {
             state.samplers = Samplers::default();
         }
-        if !self.run_points(&mut jobs, &state.samplers, state.control) {
-            return Ok(None);
-        }
-        let works: Vec<WorkBounds> = runner::map(&jobs, |job| WorkBounds::new(&job.scenario));
-        if !self.run_races(plan, &points, &mut jobs, &works, state) {
-            return Ok(None);
-        }
-        let Some(baselines) = self.run_baselines(&points, &jobs, &works, state) else { return Ok(None) };
 
+        let has_all_runs =
+            self.run_points(&points, &mut jobs, state) && self.run_races(plan, &points, &mut jobs, state);
+        let all_baselines = if has_all_runs {
+            state.baselines.run(self, &points, &jobs, &state.samplers, &state.control)
+        } else {
+            None
+        };
+        let baselines = match all_baselines {
+            Some(baselines) => baselines.into_iter().map(Some).collect(),
+            // The runs of an adaptive point depend on the end of its race.
+            None if state.keeps_finished_points() && !self.is_adaptive() => {
+                self.baselines_of_finished_points(&points, &mut jobs, state)
+            }
+            None => return Ok(BlockEnd::Stopped(Vec::new())),
+        };
+        if let Some(watch) = state.watch {
+            watch.expect(state.started_points, 0);
+        }
+
+        let finished = self.take_rows(plan, &points, &mut jobs, &baselines, &state.control);
+        Ok(if finished.len() == points.len() {
+            BlockEnd::Finished(finished)
+        } else {
+            BlockEnd::Stopped(if state.keeps_finished_points() && !self.is_adaptive() { finished } else { Vec::new() })
+        })
+    }
+
+    /// Returns the baseline of each point of a stopped block, or `None` if the point or its baseline lacks runs.
+    fn baselines_of_finished_points(
+        &self,
+        points: &[PointValues<'_>],
+        jobs: &mut [PointJob],
+        state: &StreamState<'_>,
+    ) -> Vec<Option<SharedBaseline>> {
+        // A job that has its runs so far may need more.
+        let starts_with_one_run = false;
+        self.replications.request_runs(jobs, starts_with_one_run);
+
+        let baselines = state.baselines.at_hand(self, points, jobs).into_iter().zip(jobs);
+        baselines.map(|(baseline, job)| if job.has_wanted_runs() { baseline } else { None }).collect()
+    }
+
+    /// Returns the rows of the points that have an item in `baselines`, except those whose long runs are stopped.
+    fn take_rows(
+        &self,
+        plan: &BlockPlan,
+        points: &[PointValues<'_>],
+        jobs: &mut [PointJob],
+        baselines: &[Option<SharedBaseline>],
+        control: &JobControl<'_>,
+    ) -> Vec<Finished> {
         let mut indexed_jobs: Vec<_> = jobs.iter_mut().enumerate().collect();
-        let mut finished = runner::map_mut(&mut indexed_jobs, |(index, job)| {
-            let row = self.take_row(&points[*index], job, &works[*index], &baselines[*index]);
-            Finished { number: plan.numbers[*index], row, runs: std::mem::take(&mut job.runs) }
+        let rows = runner::map_mut(&mut indexed_jobs, |(index, job)| {
+            let row = self.take_row(&points[*index], job, baselines[*index].as_ref()?);
+            Some(Finished { number: plan.numbers[*index], row, runs: std::mem::take(&mut job.runs) })
         });
 
         // Long runs take much memory, so the points get them one after another, each on all threads.
-        let Control { done, stop, .. } = *state.control;
+        let JobControl { done, stop, .. } = *control;
         let budget = LongRunBudget { done, stop, ..LongRunBudget::for_one_of(self.points()) };
-        for ((settings, job), Finished { row, .. }) in points.iter().zip(&jobs).zip(&mut finished) {
-            if row.completed == 0 || row.has_requests() {
-                RequestPoint { file: self.file, settings, scenario: &job.scenario }.settle(row, budget, None);
-                if row.steadiness().is_some() && stop() {
-                    return Ok(None);
+        let mut finished = Vec::with_capacity(rows.len());
+        for ((settings, job), point) in points.iter().zip(&*jobs).zip(rows) {
+            let Some(mut point) = point else { continue };
+            if point.row.completed == 0 || point.row.has_requests() {
+                RequestPoint { file: self.file, settings, scenario: &job.scenario }.settle(
+                    &mut point.row,
+                    budget,
+                    None,
+                );
+                if point.row.steadiness().is_some() && stop() {
+                    break;
                 }
             }
+            finished.push(point);
         }
-        Ok(Some(finished))
+        finished
+    }
+
+    /// Runs the required replications of every point. Returns false if stopped.
+    fn run_points(&self, points: &[PointValues<'_>], jobs: &mut [PointJob], state: &mut StreamState<'_>) -> bool {
+        let is_first_block = state.started_points == points.len();
+        let starts_with_one_run = state.watch.is_some_and(|watch| is_first_block || watch.points <= FEW_POINTS);
+
+        while self.replications.request_runs(jobs, starts_with_one_run) {
+            let have_all_run = jobs.iter().all(|job| !job.sums.is_empty());
+            if have_all_run && let Some(watch) = state.watch {
+                watch.expect(state.started_points, self.effort_left(points, jobs, state.baselines));
+                if watch.keeps_finished_points
+                    && !state.baselines.run_ahead(self, points, jobs, &state.samplers, &state.control)
+                {
+                    return false;
+                }
+            }
+            if !advance(jobs, &state.samplers, &state.control) {
+                return false;
+            }
+        }
+        true
+    }
+
+    /// Estimates the events that a block still needs, from the runs that its points already have.
+    fn effort_left(&self, points: &[PointValues<'_>], jobs: &[PointJob], baselines: &Baselines) -> u64 {
+        let mut effort = baselines.effort_left(self, points, jobs, |job| self.replications.runs_expected(job));
+        for job in jobs {
+            let runs_left = self.replications.runs_expected(job).saturating_sub(job.sums.len());
+            effort = effort.saturating_add(job.effort_of(runs_left).unwrap_or(0));
+        }
+        effort
     }
 
     /// Builds a job without any runs for each point, or reports the errors of all points.
-    fn make_jobs(&self, points: &[PointValues<'_>], focus: Option<&Focus>) -> Result<Vec<PointJob>, Problems> {
+    fn make_jobs(&self, points: &[PointValues<'_>], state: &StreamState<'_>) -> Result<Vec<PointJob>, Problems> {
         let mut jobs = Vec::with_capacity(points.len());
         let mut problems = Problems::default();
-        for made in runner::map(points, |point| self.make(point)) {
+        for made in runner::map(points, |point| self.make_job(point, state.focus.as_ref(), state.control.keep_runs)) {
             match made {
-                Ok(scenario) => {
-                    let metrics = focus.map(|focus| RuleMetrics::new(focus, scenario.has_prices()));
-                    let batches = metrics.map(|metrics| (metrics, BatchSums::default()));
-                    jobs.push(PointJob { batches, ..PointJob::new(scenario, PointAccumulator::for_point(), 0) });
-                }
+                Ok(job) => jobs.push(job),
                 Err(errors) => problems.append(errors),
             }
         }
         problems.or(jobs)
+    }
+
+    fn make_job(&self, point: &PointValues<'_>, focus: Option<&Focus>, keeps_runs: bool) -> Result<PointJob, Problems> {
+        let mut job = PointJob::new(self.make(point)?, PointAccumulator::for_point(), 0);
+        job.batches = focus.map(|focus| (RuleMetrics::new(focus, job.scenario.has_prices()), BatchSums::default()));
+        // A caller that keeps single runs is interested in more than their mean.
+        if self.stops_early && !keeps_runs && !self.is_scaled_at(point) {
+            job.early_stop = EarlyStop::new(&job.scenario);
+        }
+        Ok(job)
     }
 
     /// Runs the races of a block, if the sweep is adaptive and has rivals. Returns false if stopped.
@@ -298,7 +399,6 @@ impl Sweep<'_> {
         plan: &BlockPlan,
         points: &[PointValues<'_>],
         jobs: &mut [PointJob],
-        works: &[WorkBounds],
         state: &mut StreamState<'_>,
     ) -> bool {
         let Some(max_runs) = self.adaptive else { return true };
@@ -315,26 +415,21 @@ impl Sweep<'_> {
                 job.want = job.want.max(min_runs);
             }
         }
-        if !advance(jobs, &state.samplers, state.control) {
+        if !advance(jobs, &state.samplers, &state.control) {
             return false;
         }
 
-        let Some(scales) = self.race_scales(points, jobs, works, state) else { return false };
-        plan.race(jobs, &scales, max_runs, &state.samplers, state.control)
+        let Some(scales) = self.race_scales(points, jobs, state) else { return false };
+        plan.race(jobs, &scales, max_runs, &state.samplers, &state.control)
     }
 
     /// Turns the sums of a finished job into its row, and leaves the sums empty.
-    fn take_row(
-        &self,
-        point: &[(&str, &Node)],
-        job: &mut PointJob,
-        work: &WorkBounds,
-        baseline: &SharedBaseline,
-    ) -> PointResult {
+    fn take_row(&self, point: &[(&str, &Node)], job: &mut PointJob, baseline: &SharedBaseline) -> PointResult {
         let labels = point.iter().map(|(_, value)| label(value)).collect();
         let baseline = baseline.as_deref().map(|runs| (&runs.reference, runs.work));
         let mut sums = std::mem::take(&mut job.sums);
-        let row = PointResult::from_accumulator(labels, &job.scenario.architecture_name, &mut sums, baseline, work);
+        let work = WorkBounds::new(&job.scenario);
+        let row = PointResult::from_accumulator(labels, &job.scenario.architecture_name, &mut sums, baseline, &work);
         // As in the paper, the serial part of a real run is its longest chain, even if other tasks run beside it.
         let mut row = match self.anchor() {
             Some(anchor) => anchor.scale(row, job.scenario.prices),
@@ -361,16 +456,19 @@ impl Sweep<'_> {
         &self,
         points: &[PointValues<'_>],
         jobs: &[PointJob],
-        works: &[WorkBounds],
         state: &mut StreamState<'_>,
     ) -> Option<Vec<RaceScale>> {
         let has_corrections = state.focus.as_ref().is_some_and(Focus::has_corrections);
-        let baselines = if has_corrections { self.run_baselines(points, jobs, works, state)? } else { Vec::new() };
+        let baselines = if has_corrections {
+            state.baselines.run(self, points, jobs, &state.samplers, &state.control)?
+        } else {
+            Vec::new()
+        };
 
         let mut scales = Vec::new();
         for (index, job) in jobs.iter().enumerate() {
             if self.is_scaled_at(&points[index]) {
-                scales.push(RaceScale::Rate(works[index].amount));
+                scales.push(RaceScale::Rate(WorkBounds::new(&job.scenario).amount));
             } else {
                 let correction = baselines.get(index).and_then(|baseline| state.correction(job, baseline));
                 scales.push(RaceScale::Time(correction.unwrap_or(1.0)));
@@ -378,137 +476,20 @@ impl Sweep<'_> {
         }
         Some(scales)
     }
-
-    /// Runs the required replications of every point. Returns false if stopped.
-    fn run_points(&self, jobs: &mut [PointJob], samplers: &Samplers, control: &Control<'_>) -> bool {
-        match self.replications {
-            ReplicationCount::Fixed(replications) => {
-                for job in jobs.iter_mut() {
-                    job.want = replications;
-                }
-                advance(jobs, samplers, control)
-            }
-            ReplicationCount::Precise(precision) => {
-                while request_runs_for_precision(jobs, precision) {
-                    if !advance(jobs, samplers, control) {
-                        return false;
-                    }
-                }
-                true
-            }
-        }
-    }
-
-    /// Runs the baseline of every point, with the replications of the point. Returns `None` if stopped.
-    fn run_baselines(
-        &self,
-        points: &[PointValues<'_>],
-        jobs: &[PointJob],
-        works: &[WorkBounds],
-        state: &mut StreamState<'_>,
-    ) -> Option<Vec<SharedBaseline>> {
-        if !self.has_baselines {
-            return Some(vec![None; jobs.len()]);
-        }
-
-        let StreamState { settings, baselines: cache, samplers, control, .. } = state;
-
-        // A workflow that runs one step at a time is its own baseline, even if no axis says so.
-        let may_be_own_baseline =
-            self.file.workflow().is_some() && self.file.baseline() == BaselineChoice::Own && !self.is_independent;
-        let mut baseline_points: Vec<PointValues<'_>> = Vec::new();
-        for (point, job) in points.iter().zip(jobs) {
-            let is_own_baseline = may_be_own_baseline && job.sums.reference.agents == 1;
-            baseline_points.push(if is_own_baseline { point.clone() } else { with(point, settings) });
-        }
-        let keys: Vec<String> = baseline_points.iter().map(|base| key_of(base)).collect();
-        let index_in_block: SortedMap<String, usize> = points.iter().map(|point| key_of(point)).zip(0..).collect();
-
-        // A baseline may be a point of this block, or be cached. If it is missing or too short, it becomes a job.
-        let mut available: SortedMap<&str, SharedBaseline> = SortedMap::new();
-        let mut missing_keys = Vec::new();
-        let mut missing_jobs = Vec::new();
-        for (key, need) in baseline_needs(&keys, jobs) {
-            let known = find_known_baseline(key, &index_in_block, jobs, works, cache);
-            if let Some(baseline) = &known
-                && need.is_met_by(baseline)
-            {
-                available.insert(key, baseline.clone());
-                continue;
-            }
-
-            let Ok(scenario) = self.make(&baseline_points[need.first_user]) else {
-                // If the baseline is invalid (one agent where two are needed), the point is kept without one.
-                available.insert(key, None);
-                continue;
-            };
-            let earlier_runs = known.flatten().map(|runs| runs.reference.clone()).unwrap_or_default();
-            missing_keys.push(key);
-            missing_jobs.push(PointJob::new(scenario, PointAccumulator::for_baseline(earlier_runs), need.replications));
-        }
-
-        if !advance(&mut missing_jobs, samplers, &Control { keep_runs: false, ..**control }) {
-            return None;
-        }
-        for (key, job) in missing_keys.into_iter().zip(missing_jobs) {
-            let work = WorkBounds::new(&job.scenario);
-            available.insert(key, Some(Arc::new(BaselineRuns { reference: job.sums.reference, work })));
-        }
-
-        let baseline_of_points = keys.iter().map(|key| available.get(key.as_str()).cloned().flatten()).collect();
-        for (key, baseline) in available {
-            cache.keep(key, baseline);
-        }
-        Some(baseline_of_points)
-    }
 }
 
-impl BaselineNeed {
-    /// Returns true if a baseline needs no further runs: it has enough of them, or it is invalid.
-    fn is_met_by(&self, baseline: &SharedBaseline) -> bool {
-        baseline.as_deref().is_none_or(|runs| runs.reference.len() >= self.replications)
-    }
-}
-
-/// Looks for a baseline among the points of the current block, and then in the cache. Returns `None` if the baseline
-/// has not been run, and `Some(None)` if it is known to be invalid.
-fn find_known_baseline(
-    key: &str,
-    index_in_block: &SortedMap<String, usize>,
-    jobs: &[PointJob],
-    works: &[WorkBounds],
-    cache: &BaselineCache,
-) -> Option<SharedBaseline> {
-    let Some(&index) = index_in_block.get(key) else { return cache.known.get(key).cloned() };
-    let runs = BaselineRuns { reference: jobs[index].sums.reference.clone(), work: works[index] };
-    let baseline: SharedBaseline = Some(Arc::new(runs));
-    Some(baseline)
-}
-
-/// Returns what is needed of each baseline. `keys` holds the key of each job's baseline.
-fn baseline_needs<'k>(keys: &'k [String], jobs: &[PointJob]) -> SortedMap<&'k str, BaselineNeed> {
-    let mut needs: SortedMap<&str, BaselineNeed> = SortedMap::new();
-    for (index, (key, job)) in keys.iter().zip(jobs).enumerate() {
-        let need = needs.entry(key.as_str()).or_insert(BaselineNeed { replications: 0, first_user: index });
-        need.replications = need.replications.max(job.sums.len());
-    }
-    needs
-}
-
-/// Requests more runs for each job whose mean makespan is not precise enough yet. Returns true if there is such a job.
-fn request_runs_for_precision(jobs: &mut [PointJob], precision: Precision) -> bool {
-    let mut has_requests = false;
-    for job in jobs.iter_mut().filter(|job| job.want == job.sums.len()) {
-        let makespan = job.sums.reference.makespan();
-        // A team that never completes has no mean makespan.
-        if job.want > 0 && makespan.n() == 0 {
-            continue;
-        }
-        let half_width = makespan.half_width(t95(makespan.n()));
-        if let Some(next) = precision.next(job.want, makespan.n() as u64, makespan.mean(), half_width) {
-            job.want = next;
-            has_requests = true;
+/// Divides some points of a block into groups that have no other point of the block between them.
+fn split_at_gaps(plan: &BlockPlan, points: Vec<Finished>) -> Vec<Vec<Finished>> {
+    let mut points = points.into_iter().peekable();
+    let mut groups = Vec::new();
+    let mut group = Vec::new();
+    for &number in &plan.numbers {
+        match points.next_if(|point| point.number == number) {
+            Some(point) => group.push(point),
+            None => groups.push(std::mem::take(&mut group)),
         }
     }
-    has_requests
+    groups.push(group);
+    groups.retain(|group| !group.is_empty());
+    groups
 }

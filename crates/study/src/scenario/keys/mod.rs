@@ -127,7 +127,12 @@ pub static SCENARIO: Section = section(
         key("prices", Expects::Section(&PRICES), "(all 0)", "Prices per million tokens."),
         key("baseline", BASELINE, "solo", "Reference of the speedup."),
         key("sweep", Expects::MapOf("the path of an axis", &Expects::Axis), "(one point)", SWEEP_ABOUT),
-        key("replications", Expects::Count(1, MAX_REPLICATIONS), "100", "Runs of each point."),
+        key(
+            "replications",
+            Expects::Count(1, MAX_REPLICATIONS),
+            "100",
+            "Runs of each point. If it is not stated, a large batch may stop earlier.",
+        ),
         key(
             "adaptive",
             Expects::Bool,

@@ -1,0 +1,155 @@
+//! A point of a large batch stops as soon as its result is known, and a watched sweep knows how much work is left.
+
+use std::sync::Mutex;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use brooks::experiment::sweep::{Control, ReplicationCount, SweepEffort, Watch};
+use brooks::experiment::{PointResult, Sweep};
+use brooks::scenario::ScenarioFile;
+use brooks::scenario::library::no_files;
+use brooks::{Changes, EqualTasks, Job};
+use tempfile::TempDir;
+
+use crate::support::binary::{done, path, screen, sweep_json};
+
+/// A run takes about 5,500 events, so 20 runs are large enough.
+const BATCH: &str = "\
+workload: { amdahl: { tasks: 5000, parallel_fraction: 1 } }
+team: { profile: { latency: 5s, error_rate: 0.1 } }
+diagnosis: { runs: 0 }
+";
+
+/// One agent stops after 20 runs. The slowest of the last tasks decides the time of 512 agents, so they get all runs.
+const MIXED: &str = "sweep --tasks 5000 --latency lognormal(mean=5s,cv=0.5) -n 1,8,512 --set diagnosis.runs=0 -q";
+
+fn job(text: &str) -> Job {
+    ScenarioFile::parse("batch.yaml", text.as_bytes(), &no_files()).expect("valid").into()
+}
+
+fn rows(sweep: &Sweep<'_>) -> Vec<PointResult> {
+    sweep.run(&|_| ()).expect("valid").rows
+}
+
+#[test]
+fn row_that_stops_early_equals_the_row_of_as_many_stated_runs() {
+    let job = job(&format!("{BATCH}sweep: {{ agents: [8] }}"));
+
+    let early = rows(&job.plan(None, 100));
+
+    assert_eq!(early[0].runs, 20);
+    assert_eq!(early, rows(&job.plan(Some(ReplicationCount::Fixed(20)), 100)));
+}
+
+#[test]
+fn only_jobs_without_rare_events_may_stop_early() {
+    let may_stop = |key: &str, value: &str| {
+        job(BATCH).with(&Changes::default().set(key, value)).expect("valid").plan(None, 100).may_stop_early()
+    };
+
+    for (key, value) in [
+        ("team.profile.conflict_probability", "0.02"),
+        ("team.profile.latency", "lognormal(mean=5s, cv=1)"),
+        ("prices.model", "claude-sonnet-5"),
+        ("rate_limits", "[{requests_per_minute: 60}]"),
+        ("rate_limits", "[{requests_per_minute: 60, when_limited: wait}]"),
+        ("resources", "{calls: {capacity: 4}}"),
+    ] {
+        assert!(may_stop(key, value), "{key}: {value}");
+    }
+    for (key, value) in [
+        ("replications", "100"),
+        ("adaptive", "true"),
+        ("assert", "[{speedup: {agents: 1, at_least: 1}}]"),
+        ("workload.amdahl.tasks", "200"),
+        ("team.profile.crash_rate", "0.00001"),
+        ("team.profile.stall_rate", "0.00001"),
+        ("api_errors", "{outage: {every: exponential(mean=10h), lasts: 5m}}"),
+        ("limits.time", "8h"),
+        ("rate_limits", "[{tokens: 1000000, every: 24h}]"),
+    ] {
+        assert!(!may_stop(key, value), "{key}: {value}");
+    }
+}
+
+#[test]
+fn footer_and_dry_run_mention_the_early_stop_only_if_it_applies() {
+    assert!(
+        screen(BATCH, "-n 1,8").contains("Means of 20 runs. They stopped once time and cost were known within 1 %")
+    );
+    assert!(!screen(BATCH, "-n 1,8 -r 20").contains("stopped"));
+
+    assert!(screen(BATCH, "-n 1,8 --dry-run").contains("up to 100 runs each: at most 300 runs"));
+    for option in ["-r 100", "--require-complete"] {
+        assert!(screen(BATCH, &format!("-n 1,8 --dry-run {option}")).contains("points, 100 runs each: 300 runs"));
+    }
+}
+
+#[test]
+fn slow_searched_teams_find_their_own_number_of_runs() {
+    let document = sweep_json(&BATCH.replace("parallel_fraction: 1", "parallel_fraction: 0.6, free: after"), "-n auto");
+
+    let searched = document["searched"].as_array().expect("a list");
+    assert!(!searched.is_empty());
+    assert!(searched.iter().all(|row| row["runs"] == 20), "{searched:?}");
+}
+
+#[test]
+fn slow_early_stop_gives_the_same_bytes_for_any_threads_and_shards() {
+    let folder = TempDir::new().expect("a folder");
+    let [one, two, merged] = ["one", "two", "merged"].map(|name| path(&folder, name));
+
+    done(&format!("{MIXED} -o {one} --threads 1"));
+    done(&format!("{MIXED} -o {two} --threads 2"));
+    for shard in [2, 1] {
+        done(&format!("{MIXED} -o {merged} --shard {shard}/2 --threads {shard}"));
+    }
+    done(&format!("merge {merged} -o {merged}"));
+
+    let read = |folder: &str, file: &str| std::fs::read(format!("{folder}/{file}")).expect("a result");
+    for file in ["sweep.csv", "sweep.parquet", "curve.svg", "laws.csv"] {
+        assert!(read(&one, file) == read(&two, file), "{file} differs on two threads");
+        assert!(read(&one, file) == read(&merged, file), "{file} differs in shards");
+    }
+    assert!(done(&format!("report {merged}")).contains("Means of 20 to 100 runs"));
+}
+
+/// Under its limit, a run of 32 agents takes many times the events of a run of one agent.
+fn limited_job() -> Job {
+    let tasks = EqualTasks::new(60).latency("lognormal(mean=3s, cv=0.5)").rate_limit("20");
+    tasks.with(&Changes::default().axis("agents", "1,2,4,32")).job().expect("valid")
+}
+
+#[test]
+fn progress_predicts_the_events_of_the_slow_last_points() {
+    let reports = Mutex::new(Vec::new());
+
+    let job = limited_job();
+    job.sweep_with_progress(Some(40), &|more, expected| reports.lock().expect("a lock").push((more, expected)))
+        .expect("valid");
+
+    let reports = reports.into_inner().expect("a lock");
+    let events: u64 = reports.iter().map(|(more, _)| more).sum();
+    let (_, first_estimate) = reports[0];
+    assert!((0.8..1.25).contains(&(first_estimate as f64 / events as f64)), "{first_estimate} of {events}");
+}
+
+#[test]
+fn stopped_sweep_keeps_its_finished_points_with_their_speedups() {
+    let job = limited_job();
+    let sweep = job.plan(Some(ReplicationCount::Fixed(40)), 40);
+    let pool = rayon::ThreadPoolBuilder::new().num_threads(1).build().expect("a thread");
+
+    // The baseline and two points take 120 runs, and the other points have one run each by then.
+    let runs = AtomicU64::new(0);
+    let mut kept = Vec::new();
+    let is_complete = pool.install(|| {
+        let count = |more| _ = runs.fetch_add(more, Ordering::Relaxed);
+        let control = Control { done: &count, stop: &|| runs.load(Ordering::Relaxed) > 120, ..Control::default() };
+        let watch = Watch { points: 4, effort: &SweepEffort::default(), keeps_finished_points: true };
+        sweep.stream_watched(&mut (0..4), &control, Some(watch), &mut |points| kept.extend(points))
+    });
+
+    assert!(!is_complete.expect("valid"));
+    let kept: Vec<PointResult> = kept.into_iter().map(|point| point.row).collect();
+    assert_eq!(kept, rows(&sweep)[..2]);
+}
