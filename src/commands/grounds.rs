@@ -97,14 +97,28 @@ impl Grounds {
     }
 }
 
-/// Selects the only advised team of a sweep whose sizes are searched.
+/// Selects the team that the headline names, if the sweep has one condition and its sizes are searched.
 fn spread_question(file: &ScenarioFile, result: &SweepResult, findings: &Findings) -> Option<SpreadQuestion> {
     if !findings.focus.has_open_sizes || findings.decision.policy != Policy::Teams {
         return None;
     }
 
-    let team = &result.rows[findings.decision.only?];
+    let advised = findings.decision.only?;
+    let search = findings.search.get();
+    let open = search.and_then(|search| search.open_at(advised));
+    let team = &result.rows[open.map_or(advised, |open| open.row)];
     let settings = settings_of(file, &result.axes, &team.axes)?;
     let point: Vec<_> = settings.iter().map(|(path, value)| (path.as_str(), value)).collect();
-    Some(SpreadQuestion::new(file, &point, team.agents, team.metric("makespan_s")?.mean))
+    if let Some(open) = open {
+        return Some(SpreadQuestion::of_trade_off(file, &point, &open.trade_off));
+    }
+
+    let question = SpreadQuestion::new(file, &point, team.agents, team.metric("makespan_s")?.mean);
+    Some(match search.and_then(|search| search.limited_at(advised)) {
+        Some(contest) => {
+            let limits = &contest.selection.result.question;
+            question.with_deadline(limits.deadline, limits.on_time)
+        }
+        None => question,
+    })
 }

@@ -309,9 +309,10 @@ impl Job {
         let advised_team = advised_index.and_then(|index| result.team(index));
         let advised_choice = advised_team.and_then(|team| team_choice(&result.question.variants, team));
         let doubts = self.selection_doubts(&result.question, advised_team, deadline_of, subject);
-        let is_size_chosen = size_search.is_some() && policy == Policy::Teams;
-        let spread =
-            if is_size_chosen { advised_team.and_then(|team| self.spread_question(&result, team)) } else { None };
+        let spread = match (&size_search, advised_team) {
+            (Some(search), Some(team)) if policy == Policy::Teams => self.spread_question(&result, search, team),
+            _ => None,
+        };
         let grounds = self.selection_grounds(&result, advised_index).with_spread_question(spread);
 
         // The report on a workflow has its own diagnosis.
@@ -405,9 +406,19 @@ impl Job {
         Grounds::of_teams(StudiedTeams::of_listed(&self.file, variants, main, &shown, result.runs() as u64))
     }
 
-    /// Prepares the test of the advised `team` with task times that vary.
-    fn spread_question(&self, result: &OptimalResult, team: &CandidateTeam) -> Option<SpreadQuestion> {
+    /// Prepares the test of the advised `team`, or of a trade-off's largest team, with task times that vary.
+    fn spread_question(
+        &self,
+        result: &OptimalResult,
+        search: &SizeSearch,
+        team: &CandidateTeam,
+    ) -> Option<SpreadQuestion> {
         let question = &result.question;
+        if let Some(open) = &search.open {
+            let variant = question.variants.get(open.trade_off.curve)?;
+            return Some(SpreadQuestion::of_trade_off(&self.file, &variant.at(&[]), &open.trade_off));
+        }
+
         let variant = &question.variants[variant_of_team(&question.variants, team)?];
         let spread = SpreadQuestion::new(&self.file, &variant.at(&[]), team.agents, mean_time(team));
         Some(spread.with_deadline(question.deadline, question.on_time))

@@ -13,7 +13,8 @@ pub(crate) fn sentence(effect: &SpreadEffect) -> String {
         None => "that task times never vary".to_owned(),
     };
 
-    let takes = format!("it takes about {}", number::seconds(effect.seconds));
+    let team_takes = if effect.is_one_of_several { format!("{} take", effect.agents) } else { "it takes".to_owned() };
+    let takes = format!("{team_takes} about {}", number::seconds(effect.seconds));
     let outcome = match effect.deadline {
         None => takes,
         Some(DeadlineWithSpread::StillMet) => format!("{takes} and is still on time"),

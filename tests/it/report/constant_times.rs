@@ -32,6 +32,17 @@ fn second_line_gives_the_time_that_the_flag_gives() {
 }
 
 #[test]
+fn open_job_gives_the_time_of_the_largest_team_in_its_trade_off() {
+    let job = "--tasks 70 --latency 6s";
+    let with_spread = headline_time(&format!("{job} --spread 50% -n 70"));
+
+    for command in ["sweep", "optimal"] {
+        let line = second_line(&format!("{command} {job}")).expect("the slowest of 70 tasks decides");
+        assert!(line.contains(&format!("70 take about {with_spread} (")), "{line}");
+    }
+}
+
+#[test]
 fn assumption_leaves_the_table_of_the_screen_but_stays_in_json() {
     let screen = flat(&done(&format!("sweep {ONE_ROUND}")));
     assert_eq!(screen.matches("--spread 50%").count(), 1, "{screen}");
@@ -76,8 +87,10 @@ fn missed_deadline_names_the_team_that_optimal_advises_with_the_spread() {
         let safe = done(&format!("optimal {job} --spread 50%"));
         let (team, _) = safe.trim_start_matches("Use ").split_once(':').expect("an advised team");
 
-        let line = second_line(&format!("optimal {job}")).expect("the advised team has no margin");
-        assert!(line.contains(&format!("it needs {team} (")), "{line} against {safe}");
+        for command in ["sweep", "optimal"] {
+            let line = second_line(&format!("{command} {job}")).expect("the advised team has no margin");
+            assert!(line.contains(&format!("it needs {team} (")), "{line} against {safe}");
+        }
     }
 }
 

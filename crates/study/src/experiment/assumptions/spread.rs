@@ -8,6 +8,7 @@ use crate::experiment::assumptions::LARGE_CHANGE;
 use crate::experiment::causes::{Subject, Trial, TrialRun};
 use crate::experiment::doubts::PointSettings;
 use crate::experiment::result::is_agents;
+use crate::experiment::size_search::TradeOff;
 use crate::scaling::Proportion;
 use crate::scaling::stats::Welford;
 use crate::scenario::{LARGEST_SEARCHED, Leads, Node, ScenarioFile, TEAM_SIZE, UnsetDefault, least_width};
@@ -44,6 +45,7 @@ pub struct SpreadQuestion {
     /// The team's mean time in the answer.
     seconds: f64,
     deadline: Option<Deadline>,
+    is_one_of_several: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -64,6 +66,8 @@ pub struct SpreadEffect {
     /// The constant time of a task; `None` if it differs between the agents.
     pub task_seconds: Option<f64>,
     pub agents: u32,
+    /// True if the answer names several teams instead of advising this one.
+    pub is_one_of_several: bool,
     /// The mean time of the team with the spread.
     pub seconds: f64,
     /// `None` without a deadline, or if the team is probably but not clearly still on time.
@@ -97,7 +101,13 @@ impl SpreadQuestion {
     pub fn new(file: &ScenarioFile, point: &[(&str, &Node)], agents: u32, seconds: f64) -> SpreadQuestion {
         let others = point.iter().filter(|(path, _)| !is_agents(path));
         let settings = others.map(|&(path, value)| (path.to_owned(), value.clone())).collect();
-        SpreadQuestion { file: file.clone(), settings, agents, seconds, deadline: None }
+        SpreadQuestion { file: file.clone(), settings, agents, seconds, deadline: None, is_one_of_several: false }
+    }
+
+    /// Asks about the largest team of a trade-off, whose curve is that of a `point` of the file.
+    pub fn of_trade_off(file: &ScenarioFile, point: &[(&str, &Node)], trade_off: &TradeOff) -> SpreadQuestion {
+        let team = trade_off.largest();
+        SpreadQuestion { is_one_of_several: true, ..SpreadQuestion::new(file, point, team.row.agents, team.seconds) }
     }
 
     /// Adds a deadline in seconds, if there is one, which the share `on_time` of the runs must meet.
@@ -133,6 +143,7 @@ impl SpreadQuestion {
             arguments: self.file.arguments_for(&spread)?,
             task_seconds: agents.task_seconds,
             agents: self.agents,
+            is_one_of_several: self.is_one_of_several,
             seconds,
             deadline,
         })
