@@ -16,6 +16,7 @@ const TASKS: &str = "tasks";
 const AGENTS: &str = "agents";
 const ARCHITECTURE: &str = "architecture";
 const REPS: &str = "reps";
+const BUDGET: &str = "budget";
 const SET: &str = "set";
 const AXIS: &str = "axis";
 /// The settings that the prices of a model replace.
@@ -84,12 +85,7 @@ fn build(question: &JobQuestion) -> Result<Job, Problems> {
             job_flags.push((name.as_str(), value.as_str()));
         }
     }
-    let job = EqualTasks::from_flags(&job_flags)?.with(&changes).job()?;
-
-    // As on a command line, a key of a limit that follows `--rate-limit` changes that limit.
-    let mut limits = question.settings.clone();
-    limits.retain(|(path, _)| path.starts_with("rate_limits["));
-    if limits.is_empty() { Ok(job) } else { job.with(&with_options(Changes::default(), &limits, &[])) }
+    EqualTasks::from_flags(&job_flags)?.with(&changes).job()
 }
 
 fn command(question: &JobQuestion) -> String {
@@ -114,7 +110,8 @@ fn check_each_flag(question: &JobQuestion) -> Result<(), Failure> {
         failures.push(Failure::at(TASKS, "enter the number of tasks, such as 60"));
     }
 
-    for (name, value) in &question.flags {
+    // The unit of a budget depends on the prices, so it is checked with the whole job.
+    for (name, value) in question.flags.iter().filter(|(name, _)| name != BUDGET) {
         let flags = vec![(TASKS.to_owned(), "10".to_owned()), (name.clone(), value.clone())];
         if let Err(problems) = build(&JobQuestion { flags, ..JobQuestion::default() }) {
             failures.extend(problems.list().first().map(|problem| Failure::at(name, &without_place(problem))));

@@ -132,6 +132,23 @@ test('a dropped pool leads with its times and its table', async () => {
   assert.deepEqual(faults, []);
 });
 
+test('a dropped log fills the form with a job like it', async () => {
+  cpSync(new URL('../../tests/releases/0.12.0/workers.csv', import.meta.url), join(cwd, 'workers.csv'));
+  cpSync(new URL('../../traces/merges.csv', import.meta.url), join(cwd, 'merges.csv'));
+  for (const [name, tasks, learned] of [['workers.csv', '60', 'spread'], ['merges.csv', '80', 'conflict-probability']]) {
+    const { page, faults } = await open(browser, `${server.address}#view=forecast`);
+    await drop(page, name);
+    assert.doesNotMatch(await page.locator('#screen').textContent(), /--tasks|-n \d/);
+    await page.click('#similar-job');
+    await page.locator('#job-tasks').waitFor();
+    await finished(page);
+    assert.equal(await page.inputValue('#job-tasks'), tasks);
+    assert.notEqual(await page.inputValue(`#job-${learned}`), '');
+    assert.equal(await text(page, 'errors'), '');
+    assert.deepEqual(faults, []);
+  }
+});
+
 test('the file of `brooks new` can be dropped on the first page, and its assumptions can be tried', async () => {
   execFileSync(binary, ['new', 'job.yaml', '--tasks', '12', '--latency', '30s', '--error-rate', '0.1'], { cwd, stdio: 'ignore' });
   const { page, faults } = await open(browser, server.address);

@@ -8,13 +8,17 @@ import { assertScreen, binary, finished, launch, open, repeat, screenshot, serve
 
 const README_JOB =
   '--tasks 60 --serial 10% --latency 30s --error-rate 0.1 --conflict-probability 0.05 --model claude-sonnet-5 --input-tokens 6000 --output-tokens 800';
-const FLAGS = 'tasks serial latency error-rate conflict-probability model input-tokens output-tokens rate-limit agents architecture profile reps'.split(' ');
+const FLAGS = 'tasks serial latency spread error-rate conflict-probability model input-tokens output-tokens rate-limit deadline budget agents architecture profile reps'.split(' ');
 
 const JOBS = {
   'only tasks and their time': { tasks: '25', latency: '2m' },
   'a limit on tokens': { tasks: '40', latency: '30s', model: 'gpt-5.2', 'input-tokens': '6k', 'output-tokens': '800', 'rate-limit': 'tokens=60000', reps: '20' },
   'all architectures': { tasks: '24', serial: '25%', latency: 'lognormal(median=30s, p95=90s)', architecture: 'all', reps: '20' },
   'two error rates': { tasks: '30', latency: '45s', 'error-rate': '0.1,0.2', 'conflict-probability': '0.02', reps: '20' },
+  'an open job': { tasks: '300', latency: '5s' },
+  'a spread and a deadline': { tasks: '40', latency: '30s', spread: '50%', deadline: '5m', reps: '20' },
+  'a budget': { tasks: '20', latency: '1m', 'conflict-probability': '0.2', model: 'gpt-5.2', 'input-tokens': '10k', 'output-tokens': '1000', budget: '$1', reps: '20' },
+  'a cap on calls': { tasks: '40', latency: '10s', 'rate-limit': 'concurrent=4' },
   'a profile and stated sizes': { tasks: '20', profile: 'quick', agents: '1,3,5', architecture: 'lead_dynamic', 'rate-limit': '50' },
 };
 
@@ -170,4 +174,21 @@ test('on a phone, the headline stays in view beside the fields, and nothing scro
   await visit(page, '#view=job&tasks=12&latency=30s&architecture=all&reps=5');
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 390);
   assert.deepEqual(faults, []);
+});
+
+test('the table of all teams has the range of 8 in 10 runs', async () => {
+  const { page, faults } = await open(browser, `${server.address}#view=job&tasks=8&latency=20s&spread=50%25&agents=8`);
+  const [row] = JSON.parse(sweep(...'--tasks 8 --latency 20s --spread 50% -n 8 --format json'.split(' '))).rows;
+  const range = ['p10', 'p90'].map((part) => `${row[`makespan_s.${part}`].toFixed(1)} s`).join(' to ');
+  assert((await page.locator('#screen-points td').allTextContents()).includes(range), range);
+  assert.deepEqual(faults, []);
+});
+
+test('a button under Assumed passes the focus on to the next answer', async () => {
+  const { page } = await open(browser, server.address);
+  await page.locator('#assumed button').first().focus();
+  await page.keyboard.press('Enter');
+  await finished(page);
+  assert.match(page.url(), /set=|spread=/);
+  assert(await page.evaluate(() => document.activeElement.closest('#assumed') !== null));
 });

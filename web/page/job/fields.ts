@@ -58,6 +58,13 @@ export const GROUPS: Group[] = [
       { name: 'tasks', label: 'Tasks', hint: 'All of equal size', stops: stops('1 2 5 10 20 30 40 60 80 100 150 200 300 500 1000 2000 5000 10000') },
       { name: 'latency', label: 'Time of a task', hint: 'Such as 45s or 5m', stops: stops('1s 2s 5s 10s 15s 20s 30s 45s 1m 90s 2m 3m 5m 10m 20m 30m 1h') },
       {
+        name: 'spread',
+        label: 'Spread of times',
+        hint: 'How much times vary. Real calls vary by about 50%.',
+        placeholder: '0',
+        stops: stops('0% 10% 20% 30% 50% 75% 100% 150%'),
+      },
+      {
         name: 'serial',
         label: 'Serial share',
         hint: 'Tasks that must run first, one after another',
@@ -70,6 +77,7 @@ export const GROUPS: Group[] = [
         hint: 'Chance that an attempt is wrong and is redone',
         placeholder: '0',
         stops: stops('0 0.01 0.02 0.05 0.1 0.15 0.2 0.25 0.3 0.4 0.5'),
+        isWide: true,
       },
       {
         name: 'conflict-probability',
@@ -90,10 +98,12 @@ export const GROUPS: Group[] = [
       {
         name: 'rate-limit',
         label: 'Rate limit',
-        hint: 'Per minute, for the whole team: 50 for requests, tokens=450k, or requests=50,tokens=450k',
+        hint: 'For the whole team: 50 for requests a minute, or requests=50,tokens=450k, 5/s, 1000/day or concurrent=8',
         placeholder: 'none',
         isWide: true,
       },
+      { name: 'deadline', label: 'Deadline', hint: 'Such as 10m or 2h', placeholder: 'none' },
+      { name: 'budget', label: 'Budget', hint: 'Such as $5, or 200k tokens', placeholder: 'none' },
     ],
   },
   {
