@@ -68,7 +68,8 @@ impl<'a> AssumedRow<'a> {
         let mut predicates = Vec::new();
         for effect in &self.effects {
             let (verb, amount) = verb_and_amount(effect);
-            let about = if predicates.is_empty() && !omits_conditions { "about " } else { "" };
+            let is_rough = predicates.is_empty() && !omits_conditions && !loses_no_calls(effect);
+            let about = if is_rough { "about " } else { "" };
             predicates.push(format!("{verb}{ending} {about}{amount}"));
         }
 
@@ -127,7 +128,7 @@ fn describe(effect: &AssumptionEffect) -> String {
         MovedFigure::Tokens => describe_amount(effect, ["fewer tokens", "more tokens", "the tokens"]),
         MovedFigure::Finished if effect.is_workflow => describe_share(effect, "of the requests fail"),
         MovedFigure::Finished => describe_share(effect, "of the runs fail"),
-        MovedFigure::AbandonedCalls if effect.after <= 0.0 => "no lost calls".to_owned(),
+        MovedFigure::AbandonedCalls if loses_no_calls(effect) => "no lost calls".to_owned(),
         MovedFigure::AbandonedCalls => {
             describe_amount(effect, ["fewer lost calls", "more lost calls", "the lost calls"])
         }
@@ -143,9 +144,16 @@ fn verb_and_amount(effect: &AssumptionEffect) -> (&'static str, String) {
         MovedFigure::Tokens => ("use", describe(effect)),
         MovedFigure::Finished if effect.is_workflow => ("fail", describe_share(effect, "of the requests")),
         MovedFigure::Finished => ("fail", describe_share(effect, "of the runs")),
-        MovedFigure::AbandonedCalls => ("have", describe(effect)),
+        MovedFigure::AbandonedCalls if loses_no_calls(effect) => ("lose", "no calls".to_owned()),
+        MovedFigure::AbandonedCalls => {
+            ("lose", describe_amount(effect, ["fewer calls", "more calls", "as many calls"]))
+        }
         _ => ("get", describe_share(effect, "of the tasks wrong")),
     }
+}
+
+fn loses_no_calls(effect: &AssumptionEffect) -> bool {
+    effect.figure == MovedFigure::AbandonedCalls && effect.after <= 0.0
 }
 
 /// Words a relative change, given the words that follow a decrease, an increase and a factor.

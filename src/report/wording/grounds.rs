@@ -18,7 +18,7 @@ use crate::report::wording::{causes, conditions};
 use crate::scenario::Node;
 
 /// Names of assumptions by the end of their paths. An assumption that is not listed is named by its path.
-const ASSUMPTIONS: [(&str, &str); 25] = [
+const ASSUMPTIONS: [(&str, &str); 26] = [
     ("edge_probability", "the edge probability"),
     ("conflict_probability", "the conflict probability"),
     ("error_rate", "the error rate"),
@@ -39,6 +39,7 @@ const ASSUMPTIONS: [(&str, &str); 25] = [
     ("tokens_per_hour", "the quota in tokens an hour"),
     ("requests_per_day", "the quota in requests a day"),
     ("tokens_per_day", "the quota in tokens a day"),
+    ("concurrent_calls.capacity", "the limit on concurrent calls"),
     ("escalation.after", "the number of failures before escalation"),
     ("escalation.person", "the time that a person needs for a task"),
     ("escalation.people", "the number of people on call"),
@@ -73,7 +74,11 @@ pub(crate) fn overload_line(summary: &SweepSummary) -> Option<String> {
 
 /// Names an assumption, as the words after "twice". A rate limit is named without its unit.
 pub(in crate::report) fn assumption_name(path: &str) -> &str {
-    if path.starts_with("rate_limits") && path.ends_with("_per_minute") { "the rate limit" } else { name(path) }
+    match path.strip_prefix("rate_limits").and_then(|key| key.rsplit_once("_per_")) {
+        Some((_, "minute")) => "the rate limit",
+        Some(_) => "the quota",
+        None => name(path),
+    }
 }
 
 /// Returns the study whose advice loses the most time. Among equal losses, an unsettled study is preferred, and then

@@ -242,9 +242,12 @@ fn read_limit(part: &str, is_first: bool) -> Result<Vec<(&'static str, u64)>, St
     if let Some(DigitGroups::List(number)) = DigitGroups::read(amount)
         && amount.matches(',').count() == 1
     {
-        return Err(format!(
-            "{part}: write {number} without the comma, or compare two limits with --axis {key}={amount}"
-        ));
+        let other_reading = if unit.period.is_some_and(|period| period != Period::Minute) {
+            format!("give each limit its period, as in {}", part.replacen(',', "/min,", 1))
+        } else {
+            format!("compare two limits with --axis {key}={amount}")
+        };
+        return Err(format!("{part}: write {number} without the comma, or {other_reading}"));
     }
     if unit.period == Some(Period::Second) {
         return per_second(amount)
@@ -381,6 +384,7 @@ mod tests {
             ("concurrent=8/min", "concurrent"),
             ("rpm=50/day", "the name and the unit differ"),
             ("5/s,100/min", "requests is given twice"),
+            ("15,500/day", "as in 15/min,500/day"),
             ("0/s", "at least one request a minute"),
             ("concurrent=0", "above 0"),
         ] {
