@@ -2,13 +2,14 @@
 
 use std::path::Path;
 
-const EXAMPLES: [(&str, &[u8]); 7] = [
+const EXAMPLES: [(&str, &[u8]); 8] = [
     ("traces/centralized.steps.jsonl", include_bytes!("../../../traces/centralized.steps.jsonl")),
     ("traces/decentralized.steps.jsonl", include_bytes!("../../../traces/decentralized.steps.jsonl")),
     ("traces/loop.csv", include_bytes!("../../../traces/loop.csv")),
     ("traces/merges.csv", include_bytes!("../../../traces/merges.csv")),
     ("traces/pool.csv", include_bytes!("../../../traces/pool.csv")),
     ("traces/research.steps.jsonl", include_bytes!("../../../traces/research.steps.jsonl")),
+    ("traces/run.jsonl", include_bytes!("../../../traces/run.jsonl")),
     ("scenarios/plans/web-shop.md", brooks_scenarios::WEB_SHOP_PLAN.as_bytes()),
 ];
 

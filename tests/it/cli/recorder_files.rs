@@ -173,6 +173,32 @@ fn limit_on_tokens_applies_only_to_its_model_and_reaches_a_profile() {
 }
 
 #[test]
+fn default_sizes_reach_a_stated_limit() {
+    // The limit stretches 400 calls over at least 4 s, which takes 100 workers.
+    let folder = recorded(&with(pool(400, 4), "limit_requests", 375));
+
+    let sizes = column(&run(&folder, "sweep run.jsonl --format json --set diagnosis.runs=0").json(), "agents");
+
+    assert!(sizes.contains(&128.0) && sizes.iter().any(|size| (99.0..103.0).contains(size)), "{sizes:?}");
+}
+
+#[test]
+fn tasks_that_arrive_over_time_get_both_answers() {
+    let arrivals = (0..40_u8).map(|index| f64::from(index) * 0.7 + f64::from(index * 3 % 5) * 0.16);
+    let calls: Vec<Value> = arrivals.enumerate().map(|(index, start)| call(start, index + 1, 1)).collect();
+
+    let screen = run(&recorded(&calls), "sweep run.jsonl -n 2,8").done();
+
+    assert!(screen.starts_with("If all tasks are ready at the start"), "{screen}");
+}
+
+#[test]
+#[ignore = "left to CI: needs a very large input"]
+fn slow_recording_of_100_000_calls_is_swept_whole() {
+    assert_times(&times(&recorded(&pool(100_000, 32)), "-n 64 --set diagnosis.runs=0"), &[100_000.0 / 64.0]);
+}
+
+#[test]
 fn limit_that_the_run_exceeded_is_reported_and_not_simulated() {
     let folder = recorded(&with(pool(56, 4), "limit_requests", 10));
 

@@ -2,7 +2,7 @@
 
 /// What to do instead of describing a log that brooks cannot read, or may have misread.
 #[doc(hidden)]
-pub const RECORDER: &str = "A Python or Node program needs no log of its own: brooks record -- python job.py";
+pub const RECORDER: &str = "To avoid guessing, let brooks log a Python or Node program: brooks record -- python job.py";
 
 /// How to record model calls.
 pub(super) const MODEL_CALLS: &str = "spans of the model's client: for OpenAI's, `pip install openinference-instrumentation-openai` \

@@ -66,7 +66,6 @@ pub(crate) use leads::{LARGEST_SEARCHED, Leads, is_led};
 #[doc(hidden)]
 pub use logged_load::{LoggedLoad, LoggedTeam};
 pub(crate) use mentions::Mentions;
-pub(crate) use price_file::Maker;
 pub use price_file::{PriceFile, PriceMatch};
 pub(crate) use profile_chain::is_learned_profile;
 #[doc(hidden)]
@@ -75,6 +74,7 @@ pub use recorded_rates::{
 };
 pub(crate) use same_json::is_same_json;
 pub use schema::schema;
+pub(crate) use sections::fitted_limits::minutes_at_stated_limits;
 pub(crate) use sections::provider::{RETRY_AFTER_KEY, keeping_retry_after};
 #[doc(hidden)]
 pub use sections::servers::servers_text;

@@ -48,7 +48,9 @@ impl CallReport<'_> {
     fn describe_attempts(&self) -> Vec<String> {
         let profile = self.profile;
         let failures = match profile.failed_attempts {
-            0 if profile.log.rate_limit.is_some() => "none fails once it is admitted".to_owned(),
+            0 if profile.log.rate_limit.is_some() && profile.pool.is_none_or(|pool| pool.refusals > 0) => {
+                "none fails once it is admitted".to_owned()
+            }
             0 => "none is marked as failed".to_owned(),
             _ => format!("{} fail", number::percent_of(profile.error_rate())),
         };

@@ -104,11 +104,11 @@ fn describe_stated_limits(answer: &WorkflowSweep) -> Option<String> {
         models.push(format!("{} a minute for {}", listed(&amounts), one_line(&of_model[0].model)));
     }
     let ending = if answer.states_limits {
-        "Your rate_limits replace that."
+        "Your rate_limits replace it."
     } else {
-        "The times include that; --rate-limit replaces it."
+        "It is simulated, unless you add --rate-limit."
     };
-    Some(format!("By its responses, your provider allows {}. {ending}", models.join("; ")))
+    Some(format!("Your provider's responses state a limit of {}. {ending}", models.join("; ")))
 }
 
 /// Says what became of the refusals in the log.

@@ -24,6 +24,8 @@ const LONE_WORKER_SHARE: f64 = 0.9;
 const HUB_SHARE: f64 = 1.0 / 3.0;
 /// Two links only make a task part of a chain.
 const FEWEST_HUB_LINKS: usize = 3;
+/// Slots open together if they do so within this share of a typical task. A client needs some time for each request.
+const OPENING_SHARE: f64 = 0.5;
 
 /// The way in which the calls share their slots.
 struct Layout {
@@ -64,13 +66,15 @@ pub(in crate::trace) fn store_recorded_pool(
     let layout = if matches!(order, TaskOrder::Serialised { .. }) {
         one_by_one(unnamed)
     } else {
-        find_layout(unnamed, (!is_sequential).then_some(&threads[..]), &kinds(&items, &links))
+        let kinds = kinds(&items, &links);
+        as_loop(unnamed, &kinds).or_else(|| find_layout(unnamed, (!is_sequential).then_some(&threads[..]), &kinds))
     };
     let Some(Layout { fit, tasks, has_named_workers }) = layout else { return };
 
-    let main_stage = spans_of(&tasks[largest_stage(&fit.barriers, tasks.len())]);
-    let is_open = !is_forced && order == TaskOrder::Free && main_stage.len() > 1;
-    if is_open && !is_sequential && !fit.is_full && opens_late(&main_stage, slack) {
+    let is_open = !is_forced && order == TaskOrder::Free && largest_stage(&fit.barriers, tasks.len()).len() > 1;
+    // Threads that are kept busy need no other evidence of a queue.
+    let has_busy_threads = has_named_workers && fit.is_full;
+    if is_open && !is_sequential && !has_busy_threads && may_have_arrived(&tasks, &fit, slack) {
         order = TaskOrder::MayArrive;
     }
     let is_assumed = is_open && (is_sequential || fit.form == PoolForm::Batches || order == TaskOrder::MayArrive);
@@ -154,6 +158,17 @@ fn one_by_one(calls: LabelledCalls<'_>) -> Option<Layout> {
     Some(Layout { fit, tasks, has_named_workers: false })
 }
 
+/// Returns the layout of a loop, if each task ended before the next one began.
+fn as_loop(calls: LabelledCalls<'_>, kinds: &[TaskKind<'_>]) -> Option<Layout> {
+    let tasks = calls.tasks(PoolForm::ItemQueue)?;
+    if Slots::fewest(&spans_of(&tasks), calls.slack).count() > 1 {
+        return None;
+    }
+    let kinds: Vec<TaskKind<'_>> = tasks.iter().map(|task| kinds[task.calls[0].step]).collect();
+    let fit = plain_queue(PoolForm::ItemQueue, barriers::of_loop(&kinds), &tasks, calls.slack);
+    Some(Layout { fit, tasks, has_named_workers: false })
+}
+
 /// Returns the form that fits best, or else a plain queue. `threads` is given if calls overlapped.
 fn find_layout(unnamed: LabelledCalls<'_>, threads: Option<&[usize]>, kinds: &[TaskKind<'_>]) -> Option<Layout> {
     let slack = unnamed.slack;
@@ -215,8 +230,25 @@ fn around_outer_tasks(spans: &[TaskSpan], slack: Time) -> Vec<usize> {
     barriers
 }
 
-/// Returns true unless the slots of a stage opened together, or their starts followed their ends.
-fn opens_late(spans: &[TaskSpan], slack: Time) -> bool {
-    let slots = Slots::new(spans, slack);
-    !slots.open_within(median_duration(spans)) && !slots.is_steady()
+/// Returns true if most tasks are in stages whose slots neither opened together, nor were refilled as they came free.
+fn may_have_arrived(tasks: &[PoolTask], fit: &FormFit, slack: Time) -> bool {
+    if fit.form.depends_on_size() {
+        return false;
+    }
+    let spans = spans_of(tasks);
+    let opening = Time::from_secs(OPENING_SHARE * median_duration(&spans).as_secs());
+    let bounds = [&[0], &fit.barriers[..], &[spans.len()]].concat();
+
+    let mut ready = 0;
+    let mut late = 0;
+    for stage in bounds.windows(2).map(|pair| &spans[pair[0]..pair[1]]).filter(|stage| stage.len() > 1) {
+        let slots = Slots::new(stage, slack);
+        let is_ready = slots.open_within(opening) || (stage.len() > 2 * slots.count() && slots.is_steady());
+        if is_ready {
+            ready += stage.len();
+        } else {
+            late += stage.len();
+        }
+    }
+    late > ready
 }

@@ -16,10 +16,10 @@ use crate::prediction::what_if::recorded_scenario::{FILE, scenario_name};
 use crate::prediction::what_if::{Reproduction, WhatIf, real_run};
 use crate::problem::{Note, Problem, Problems, one_line, plural, yaml};
 use crate::scenario::library::Files;
-use crate::scenario::{BuiltIns, Node, PriceFile, RecordedRuns, ScenarioFile, TEAM_SIZE};
+use crate::scenario::{BuiltIns, Node, PriceFile, RecordedRuns, ScenarioFile, TEAM_SIZE, minutes_at_stated_limits};
 use crate::trace::attempts::AttemptLog;
 use crate::trace::ledger::{Ledger, RemovedRows};
-use crate::trace::pool::PoolLog;
+use crate::trace::pool::{PoolLog, WorkerPool};
 use crate::trace::read::{RunCounts, RunKind, require_durations};
 use crate::trace::{ReadingRules, Trace, TraceStep, native, work_of};
 
@@ -31,6 +31,8 @@ const LARGEST_TEAM: u32 = 8;
 const HIGHEST_CONCURRENCY: u32 = 128;
 /// A sweep of a pool doubles its size up to here, or up to twice the recorded size.
 const LARGEST_POOL: u32 = 64;
+/// It goes on to the size that reaches a stated rate limit, unless that needs more workers than this.
+const LARGEST_LIMITED_POOL: f64 = 1024.0;
 
 const DIVIDED_TOKENS: &str =
     "only the run's total tokens are recorded, so they are divided among its calls: input equally, output by duration";
@@ -556,6 +558,27 @@ pub(super) fn pool_sizes(recorded: u32, widest: usize) -> Vec<u32> {
     (1..=LARGEST_TEAM).chain(powers_of_two).chain([recorded, largest]).collect::<SortedSet<_>>().into_iter().collect()
 }
 
+/// Like [`pool_sizes`], but goes on to the size at which a limit that the provider stated holds the pool back.
+pub(super) fn sizes_of_pool(pool: &WorkerPool, widest: usize) -> Vec<u32> {
+    let sizes = pool_sizes(pool.workers as u32, widest);
+    let Some(at_limit) = size_at_stated_limit(pool).filter(|size| sizes.last().is_some_and(|last| last < size)) else {
+        return sizes;
+    };
+
+    // One size beyond the limit shows that the curve has levelled off.
+    let powers_of_two = (0..=at_limit.ilog2() + 1).map(|power| 1 << power);
+    let further = powers_of_two.chain([at_limit]).map(|size: u32| size.min(widest.max(1) as u32));
+    sizes.into_iter().chain(further).collect::<SortedSet<_>>().into_iter().collect()
+}
+
+/// Returns the workers that finish the recorded work just as fast as the tightest stated limit allows.
+fn size_at_stated_limit(pool: &WorkerPool) -> Option<u32> {
+    // The allowance of the first minute is there from the start.
+    let shortest_seconds = 60.0 * (minutes_at_stated_limits(pool)? - 1.0);
+    let size = (pool.workers as f64 * pool.duration.as_secs() / shortest_seconds).ceil();
+    (1.0..=LARGEST_LIMITED_POOL).contains(&size).then_some(size as u32)
+}
+
 impl Recording {
     fn of_session(session: RecordedSession, notes: &[String]) -> Recording {
         let notes = Note::from_texts(NOTE_CODE, notes);
@@ -579,7 +602,7 @@ impl Recording {
                 pool_sizes(rates.job.agents, rates.job.tasks - rates.job.serial_tasks)
             }
             None => (1..=LARGEST_TEAM).collect(),
-            Some(workflow) if let Some(pool) = workflow.pool() => pool_sizes(pool.workers as u32, workflow.widest),
+            Some(workflow) if let Some(pool) = workflow.pool() => sizes_of_pool(pool, workflow.widest),
             Some(workflow) => {
                 // Try a concurrency of 2 if any interpretation of the recorded order lets two steps run at once.
                 // If chains may be a pool, try its full width, because only there the two differ.

@@ -61,6 +61,12 @@ pub(in crate::scenario) fn of_pool(pool: &WorkerPool, counting: &mut TokenCounti
     limits
 }
 
+/// Returns the minutes that the tightest of the stated limits needs to supply what a recorded run used.
+pub(crate) fn minutes_at_stated_limits(pool: &WorkerPool) -> Option<f64> {
+    let minutes = pool.stated_limits().iter().map(|limit| limit.minutes_used(counted_tokens(limit).cached));
+    minutes.reduce(f64::max).filter(|minutes| *minutes > 0.0)
+}
+
 fn counted_tokens(limit: &StatedLimit) -> CountedTokens {
     let input = limit.unit.counts_input();
     let cached = input && Maker::counting_cached(&limit.model).is_some();

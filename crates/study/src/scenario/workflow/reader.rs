@@ -25,6 +25,7 @@ use crate::scenario::workflow::resolved::{DEFAULTS, MAX_LOAD_STEPS, ResolvedWork
 use crate::scenario::workflow::runs::RecordedRuns;
 use crate::scenario::workflow::source::{Load, Runs, WorkflowSource};
 use crate::trace::ReadingRules;
+use crate::trace::pool::TaskOrder;
 use crate::trace::workflow::{OrderReading, Workflow};
 use crate::workload::{MAX_TASKS, ScriptSlots};
 
@@ -301,7 +302,9 @@ impl Resolver<'_> {
         };
         let total_steps = mean * source.load.as_ref().map_or(1, |load| load.count) as f64;
 
-        self.check_step_limit(most_steps, MAX_TASKS)?;
+        // The one request of a pool is its whole job.
+        let is_pool = source.recording().is_some_and(|runs| runs.pool.is_some());
+        self.check_step_limit(most_steps, if is_pool { MAX_LOAD_STEPS } else { MAX_TASKS })?;
         self.check_step_limit(total_steps, MAX_LOAD_STEPS)
     }
 
@@ -355,8 +358,11 @@ fn most_concurrent_steps(source: &WorkflowSource) -> usize {
         Some(design) => design.size(Counts::new(source.items, source.speakers)).widest as usize,
         None => source.all_runs().map(|run| run.widest()).max().unwrap_or(1),
     };
-    // A pipeline gains from more workers until its smallest station has one for each item.
     let pool = source.recording().and_then(|runs| runs.pool.as_ref());
+    if pool.and_then(|pool| pool.order()).is_some_and(TaskOrder::is_sequential) {
+        return 1;
+    }
+    // A pipeline gains from more workers until its smallest station has one for each item.
     let workers_per_item = pool.and_then(|pool| Some(pool.workers.div_ceil(*pool.stations.iter().min()?)));
     (widest * workers_per_item.unwrap_or(1)).max(1)
 }

@@ -8,7 +8,7 @@ use crate::prediction::calibration::calls::attempts::{Attempt, tokens_of};
 use crate::problem::Note;
 use crate::scaling::stats::mean;
 use crate::scenario::library::Files;
-use crate::scenario::{Maker, ScenarioFile};
+use crate::scenario::{ScenarioFile, minutes_at_stated_limits};
 use crate::trace::Trace;
 use crate::trace::pool::{FittedLimit, PoolStage, WorkerPool};
 use crate::workload::MAX_TASKS;
@@ -125,10 +125,7 @@ impl PoolAttempts {
 
 /// Expresses the tightest of the provider's limits as calls like the recorded ones, which is all that a profile holds.
 fn stated_limit_on_calls(pool: &WorkerPool, calls: usize) -> Option<FittedLimit> {
-    let minutes =
-        pool.stated_limits().iter().map(|limit| limit.minutes_used(Maker::counting_cached(&limit.model).is_some()));
-    let most_minutes = minutes.reduce(f64::max).filter(|minutes| *minutes > 0.0)?;
-    let per_minute = (calls as f64 / most_minutes).round().max(1.0) as u64;
+    let per_minute = (calls as f64 / minutes_at_stated_limits(pool)?).round().max(1.0) as u64;
     Some(FittedLimit { per_minute, burst: per_minute })
 }
 

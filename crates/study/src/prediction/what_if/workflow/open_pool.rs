@@ -1,7 +1,7 @@
 //! Decides whether the advised size of a worker pool is only the end of its default sizes.
 
 use crate::experiment::size_search::{AgentDemand, OPEN_SAVING, SMALLER_SHOWN, ShownSize, TradeOff};
-use crate::prediction::what_if::recording::pool_sizes;
+use crate::prediction::what_if::recording::sizes_of_pool;
 use crate::prediction::what_if::workflow::WorkflowSweep;
 
 const SECONDS_PER_MINUTE: f64 = 60.0;
@@ -15,7 +15,7 @@ impl WorkflowSweep {
         let points = &self.result.rows;
         let largest = points[*advised].agents;
 
-        let default_sizes = pool_sizes(pool.workers as u32, self.widest);
+        let default_sizes = sizes_of_pool(pool, self.widest);
         let has_default_sizes = curve.iter().map(|&row| points[row].agents).eq(default_sizes);
         let is_cut_off = curve.last() == Some(advised) && (largest as usize) < self.widest;
         if !has_default_sizes || !is_cut_off || self.reason.is_some() || self.hidden_limit.is_some() {
