@@ -79,7 +79,7 @@ impl OptimalReport {
         let variants = &doubled.question.variants;
         let team = doubled.teams.iter().find(|team| team.architecture == variants[trade_off.curve].label)?;
         let kind = if variants.len() > 1 { optimal_table::short_organisation(doubled, team) } else { String::new() };
-        Some(TradeOffWords::of_agents(trade_off, kind, self.words().quotes_spending))
+        Some(TradeOffWords::of_agents(trade_off, &kind, self.words().quotes_spending))
     }
 
     /// Returns the result that data, charts and details show, with the advised team in it.

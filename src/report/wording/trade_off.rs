@@ -1,6 +1,6 @@
 //! The sentences that replace the advice if more agents keep helping: a few sizes, and what would settle the choice.
 
-use crate::experiment::size_search::{AgentDemand, ShownSize, StatedCapacity, TradeOff};
+use crate::experiment::size_search::{AgentDemand, LongCalls, ShownSize, StatedCapacity, TradeOff};
 use crate::problem::plural;
 use crate::report::render::number;
 use crate::report::wording::causes;
@@ -13,15 +13,17 @@ pub(in crate::report) struct TradeOffWords<'a> {
     pub(in crate::report) member: &'static str,
     /// What the sizes are of: `team` or `pool`.
     pub(in crate::report) group: &'static str,
-    /// The kind of team, such as its architecture; empty if no other kind was tried.
-    pub(in crate::report) kind: String,
+    /// The clause under which the trade-off holds, such as `with lead_dynamic`.
+    pub(in crate::report) scope: Option<String>,
     /// False if the costs rest only on defaults.
     pub(in crate::report) quotes_cost: bool,
 }
 
 impl<'a> TradeOffWords<'a> {
-    pub(in crate::report) fn of_agents(trade_off: &'a TradeOff, kind: String, quotes_cost: bool) -> TradeOffWords<'a> {
-        TradeOffWords { trade_off, member: "agent", group: "team", kind, quotes_cost }
+    /// `kind` names the kind of team, such as its architecture. It is empty if no other kind was tried.
+    pub(in crate::report) fn of_agents(trade_off: &'a TradeOff, kind: &str, quotes_cost: bool) -> TradeOffWords<'a> {
+        let scope = (!kind.is_empty()).then(|| format!("with {kind}"));
+        TradeOffWords { trade_off, member: "agent", group: "team", scope, quotes_cost }
     }
 
     /// Returns the sizes with their figures, what a provider's limit has to do with them, and how to get one size.
@@ -38,7 +40,7 @@ impl<'a> TradeOffWords<'a> {
         if let [_, .., last] = &mut teams[..] {
             last.insert_str(0, "and ");
         }
-        let scope = if self.kind.is_empty() { String::new() } else { format!("with {}, ", self.kind) };
+        let scope = self.scope.as_ref().map(|clause| format!("{clause}, ")).unwrap_or_default();
         capitalised(&format!("{scope}more {}s keep helping: {}", self.member, teams.join(", ")))
     }
 
@@ -87,10 +89,19 @@ impl<'a> TradeOffWords<'a> {
             });
         }
 
-        let AgentDemand { requests, tokens } = self.trade_off.demand?;
-        let requests = plural(number::count(requests), "request");
-        let tokens = tokens.map(|tokens| format!(" and {} tokens", number::tokens(tokens as f64))).unwrap_or_default();
-        Some(format!("A provider's limit may set the size, as each {} needs {requests}{tokens} a minute.", self.member))
+        let AgentDemand { requests, tokens, long_calls } = self.trade_off.demand?;
+        let opening = format!("A provider's limit may set the size, as each {}", self.member);
+        let Some(LongCalls { seconds, of_largest }) = long_calls else {
+            return Some(format!("{opening} needs {} a minute.", amounts(requests, tokens)));
+        };
+
+        let size = tokens.map(|tokens| format!(" of {} tokens", number::tokens(tokens as f64))).unwrap_or_default();
+        Some(format!(
+            "{opening} sends a request{size} every {}. For {}, that is {} a minute.",
+            number::seconds(seconds),
+            plural(self.trade_off.largest().row.agents, self.member),
+            amounts(of_largest.sustained_requests, of_largest.sustained_tokens)
+        ))
     }
 
     pub(in crate::report) fn how_to_settle(&self) -> String {
@@ -104,5 +115,14 @@ impl<'a> TradeOffWords<'a> {
         }
         let others = if options.is_empty() { String::new() } else { format!("{} or ", options.join(", ")) };
         format!("To get one {}, add {others}--deadline TIME.", self.group)
+    }
+}
+
+/// Returns "64 requests and 450 k tokens".
+pub(in crate::report) fn amounts(requests: u64, tokens: Option<u64>) -> String {
+    let requests = plural(number::count(requests), "request");
+    match tokens {
+        Some(tokens) => format!("{requests} and {} tokens", number::tokens(tokens as f64)),
+        None => requests,
     }
 }

@@ -122,7 +122,7 @@ impl WorkflowWording<'_> {
         let (curve, advised) = only_curve;
 
         if let Some(trade_off) = self.answer.trade_off() {
-            return pool::trade_off_words(self.answer, &trade_off).lines();
+            return pool::trade_off_words(self.answer, &trade_off, other_reading::condition(self.answer)).lines();
         }
 
         let mut lines = Vec::new();

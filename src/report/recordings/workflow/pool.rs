@@ -141,10 +141,15 @@ pub(super) fn assumes_no_limit(answer: &WorkflowSweep) -> bool {
     answer.pool().is_some_and(|pool| pool.limit.is_none() && pool.stated_limits().is_empty()) && !answer.states_limits
 }
 
-pub(super) fn trade_off_words<'a>(answer: &WorkflowSweep, trade_off: &'a TradeOff) -> TradeOffWords<'a> {
+/// `scope` is the condition under which the pool may grow, if the log leaves that in doubt.
+pub(super) fn trade_off_words<'a>(
+    answer: &WorkflowSweep,
+    trade_off: &'a TradeOff,
+    scope: Option<String>,
+) -> TradeOffWords<'a> {
     // A cost that leaves out some calls needs the qualifications that the table gives it.
     let is_whole_bill = bounded_cost(1.0, &answer.bill) == number::money(1.0) && !answer.is_unpriced.contains(&true);
-    TradeOffWords { trade_off, member: "worker", group: "pool", kind: String::new(), quotes_cost: is_whole_bill }
+    TradeOffWords { trade_off, member: "worker", group: "pool", scope, quotes_cost: is_whole_bill }
 }
 
 /// Says what the advice assumes, if it is for more workers than the log had.

@@ -6,6 +6,7 @@ use crate::problem::plural;
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::grounds::is_plain_advice;
 use crate::report::sweeps::sweep_answer::view::SweepView;
+use crate::report::wording::trade_off::amounts;
 use crate::report::wording::{conditions, job, retries};
 
 /// Returns the demand of the team in a row.
@@ -56,15 +57,6 @@ pub(super) fn demand_line(view: &SweepView<'_>) -> Option<String> {
     };
     let limit = if tokens.is_some() { "requests=N,tokens=N" } else { "N" };
     Some(format!("{needs} {rate} a minute. If your provider allows fewer, add --rate-limit {limit}."))
-}
-
-/// Returns "64 requests and 450 k tokens".
-fn amounts(requests: u64, tokens: Option<u64>) -> String {
-    let requests = plural(number::count(requests), "request");
-    match tokens {
-        Some(tokens) => format!("{requests} and {} tokens", number::tokens(tokens as f64)),
-        None => requests,
-    }
 }
 
 /// Returns true if `retries_line` warns, or if it need not because the user chooses only a size and the advised teams

@@ -28,7 +28,7 @@ pub(super) fn trade_off_words<'a>(view: &SweepView<'_>, open: &'a OpenContest) -
     let mut axes = view.axes_without_size();
     axes.retain(|axis| view.advice.choices.contains(axis));
     let kind = if axes.is_empty() { String::new() } else { view.label(open.row, &axes) };
-    TradeOffWords::of_agents(&open.trade_off, kind, !view.has_guessed_cost())
+    TradeOffWords::of_agents(&open.trade_off, &kind, !view.has_guessed_cost())
 }
 
 pub(super) fn selection_words<'a>(view: &SweepView<'_>, contest: &'a LimitedContest) -> OptimalWords<'a> {
@@ -68,7 +68,7 @@ pub(super) fn conditions_of(view: &SweepView<'_>, rows: &[usize]) -> String {
     }
     let summary = &view.findings.summary;
     let phrases: Vec<String> = rows.iter().map(|&row| conditions::phrase(&summary.conditions(row))).collect();
-    format!("with {}", phrases.join(", or with "))
+    format!("with {}", phrases.join(" or with "))
 }
 
 /// Warns that a better team may lie between the sizes, if the user left them to a search that did not take place.

@@ -16,6 +16,6 @@ mod within_limits;
 pub(crate) use driver::{CurveRoom, Growth, SizeSearch, Trials};
 pub use in_sweep::{OpenContest, SearchOutcome, SearchedSweep};
 pub(crate) use steps::{SizeContest, TriedSize};
-pub use trade_off::{AgentDemand, ShownSize, StatedCapacity, TradeOff};
+pub use trade_off::{AgentDemand, LongCalls, ShownSize, StatedCapacity, TradeOff};
 pub(crate) use trade_off::{OPEN_SAVING, SMALLER_SHOWN};
 pub use within_limits::{LimitedContest, question_within};

@@ -3,6 +3,7 @@
 use crate::experiment::PointResult;
 use crate::experiment::causes::{Cause, NOTABLE};
 use crate::experiment::summary::SweepSummary;
+use crate::experiment::summary::demand::Demand;
 
 /// A curve is open if the first doubling beyond the grid saves at least this share of the time. In a sample of ordinary
 /// jobs, that found all those whose advised size was only the end of the grid.
@@ -45,6 +46,15 @@ pub struct StatedCapacity {
 pub struct AgentDemand {
     pub requests: u64,
     pub tokens: Option<u64>,
+    /// Set if a call takes over a minute. The figures above are then those of one call.
+    pub long_calls: Option<LongCalls>,
+}
+
+#[derive(Clone, Copy)]
+pub struct LongCalls {
+    pub seconds: f64,
+    /// The demand of the largest team of the trade-off.
+    pub of_largest: Demand,
 }
 
 impl ShownSize {
@@ -81,9 +91,15 @@ impl TradeOff {
         // The smallest team has the most work for each agent, so the end of the job distorts its demand least.
         let team = &self.teams[0].row;
         let agents = u64::from(team.agents);
+        let of_largest = summary.demand(row, &self.largest().row);
+        let has_long_calls = of_largest.is_some_and(|demand| demand.sustained_requests < demand.requests_per_minute);
+        let call_seconds = team.metric("llm_calls").map(|calls| team.working_seconds() / calls.mean);
+        let long_calls = if has_long_calls { call_seconds.zip(of_largest) } else { None };
+
         self.demand = summary.demand(row, team).map(|demand| AgentDemand {
             requests: demand.requests_per_minute.div_ceil(agents),
             tokens: demand.tokens_per_minute.map(|tokens| tokens.div_ceil(agents)),
+            long_calls: long_calls.map(|(seconds, of_largest)| LongCalls { seconds, of_largest }),
         });
     }
 }

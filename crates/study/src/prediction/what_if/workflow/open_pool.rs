@@ -43,5 +43,6 @@ fn demand_of_worker(pool: &ShownSize) -> Option<AgentDemand> {
     Some(AgentDemand {
         requests: (calls / worker_minutes).ceil() as u64,
         tokens: (tokens > 0.0).then(|| (tokens / worker_minutes).ceil() as u64),
+        long_calls: None,
     })
 }
