@@ -280,7 +280,7 @@ pub struct OptimalArgs {
     #[arg(long, value_name = "FRACTION", default_value = "2%", value_parser = share)]
     pub indifference: f64,
     /// Initial runs per team [default: the number in the scenario, at least 100; fewer for
-    /// clear losers in a large search, and up to 1,000 near a deadline]
+    /// a large batch and for clear losers in a large search, and up to 1,000 near a deadline]
     #[arg(short, long, value_parser = runs(0))]
     pub reps: Option<u64>,
     /// Maximum runs of a team

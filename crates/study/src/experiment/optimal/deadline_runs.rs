@@ -5,16 +5,18 @@
 //! full number of runs. If even those leave a better team undecided, a small job gets many more.
 
 use crate::experiment::advice::{ADVANTAGE_SLACK, COMPLETING, Candidate, choose, is_reliable};
+use crate::experiment::optimal::early_pilot::share_on_time_by_lead;
 use crate::experiment::optimal::{
-    CandidateTeam, ELIGIBLE, Objective, OptimalQuestion, OptimalResult, Shortfall, TeamRunner, TeamStanding,
-    indices_where, judge_limits, may_be_late, set_standings,
+    CandidateTeam, ELIGIBLE, LEAST_PILOT, Objective, OptimalQuestion, OptimalResult, Shortfall, TeamRunner,
+    TeamStanding, indices_where, judge_limits, may_be_late, set_standings,
 };
 use crate::scaling::Proportion;
 
 /// The runs that a team normally gets to show that it is on time.
 const FULL_RUNS: u64 = 1000;
-/// The numbers of runs after which an undecided team is judged again.
-const STAGES: [u64; 2] = [300, FULL_RUNS];
+/// The numbers of runs after which an undecided team is judged again. The first two matter only after a pilot that
+/// has ended early.
+const STAGES: [u64; 4] = [20, LEAST_PILOT, 300, FULL_RUNS];
 /// A close deadline gets up to this many runs. They tell a share of 95.5 % from one of 95 %.
 const CLOSE_RUNS: u64 = 10_000;
 /// The runs of one team under a close deadline may take this many events, which is about a second.
@@ -52,8 +54,7 @@ impl TeamRunner<'_> {
     /// Returns the runs that the team at `index` gets if it is close to the deadline.
     fn close_runs(&self, index: usize, question: &OptimalQuestion) -> u64 {
         let sample = &self.advice_samples[index];
-        let affordable =
-            CLOSE_EVENTS * sample.endings.len() as u64 / (sample.all("llm_calls").iter().sum::<f64>() as u64).max(1);
+        let affordable = CLOSE_EVENTS * sample.endings.len() as u64 / sample.events().max(1);
         affordable.min(CLOSE_RUNS).min(question.most)
     }
 
@@ -82,7 +83,8 @@ impl TeamRunner<'_> {
                 let eligible = indices_where(&result.teams, |team| result.shortfall(team).is_none());
                 for index in eligible {
                     let runs_so_far = result.teams[index].runs.advice_run_count() as u64;
-                    self.run_for_advice(&[index], runs_so_far..full_runs, &mut result.teams);
+                    let wanted = if result.teams[index].runs.has_stopped_early() { LEAST_PILOT } else { full_runs };
+                    self.run_for_advice(&[index], runs_so_far..wanted.min(full_runs), &mut result.teams);
                 }
             }
 
@@ -91,7 +93,10 @@ impl TeamRunner<'_> {
                 TeamStanding::Twin(original) => original,
                 _ => advice.team,
             };
-            if result.teams[index].on_time.is_none_or(|share| share.of >= full_runs) {
+            let team = &result.teams[index];
+            let OptimalQuestion { deadline, on_time, .. } = result.question;
+            let has_clear_lead = deadline.is_some_and(|seconds| share_on_time_by_lead(&team.runs, seconds) >= on_time);
+            if has_clear_lead || team.on_time.is_none_or(|share| share.of >= full_runs) {
                 return;
             }
 

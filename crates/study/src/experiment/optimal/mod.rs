@@ -5,6 +5,7 @@
 //! 1. All teams run the same pilot replications. A team is eligible if it completes often enough and meets the deadline
 //!    and the budget. The pilot also gives the Pareto front, and the indifference zone for stage 2, which is the
 //!    largest difference between two teams that does not matter. Under a deadline, undecided teams may get more runs.
+//!    The pilot of a large batch ends as soon as the team's time and cost are known.
 //! 2. [Kim and Nelson's procedure](crate::scaling::kim_nelson) selects the best of the eligible teams. It uses later
 //!    replications, so that the decisions of the pilot do not weaken its guarantee.
 //! 3. If the advice is a close call, the teams that may still be advised race: they get more and more runs, and a team
@@ -15,6 +16,7 @@
 //! keeps arriving, that row gets the long runs of a sweep, and they take the place of stage 3.
 
 mod deadline_runs;
+mod early_pilot;
 mod front;
 mod further_runs;
 mod larger_teams;
@@ -32,7 +34,7 @@ use crate::architecture::ArchitectureLabel;
 use crate::engine::Time;
 use crate::experiment::advice::{AdviceGoal, Focus, TeamRace, TimeMetric};
 use crate::experiment::refused::{self, AdmittedTeam, RefusedTeam, SearchedTeams};
-use crate::experiment::replication::runner;
+use crate::experiment::replication::{early_stop, runner};
 use crate::experiment::requests::{FIRST_LONG_RUNS, LongRunBudget, RequestPoint};
 use crate::experiment::sweep::{Sweep, baseline_settings, with};
 use crate::experiment::variant::Variant;
@@ -62,6 +64,8 @@ pub use crate::experiment::advice::COMPLETING;
 pub const FIRST: u64 = 50;
 /// Least number of pilot replications of a team that can be advised.
 pub const LEAST_PILOT: u64 = 100;
+/// A race accepts settled advice from this many runs on. A shorter pilot that ended early counts as this many.
+const FEWEST_RACE_RUNS: u64 = 10;
 
 /// The number of runs that a sweep would give each team, and where that number comes from.
 #[derive(Clone, Copy)]
@@ -77,6 +81,10 @@ impl SweepRuns {
     pub fn count(self) -> u64 {
         let (SweepRuns::Stated(runs) | SweepRuns::Default(runs)) = self;
         runs
+    }
+
+    fn may_stop_early(self, file: &ScenarioFile) -> bool {
+        matches!(self, SweepRuns::Default(_)) && early_stop::is_allowed_in(file)
     }
 }
 
@@ -247,7 +255,7 @@ pub fn optimal_with_rows(
     let SearchedTeams { admitted, refused } = admit_teams(file, &question, time)?;
     let mut teams: Vec<CandidateTeam> =
         admitted.iter().map(|team| new_candidate(team, &question, time, is_workflow)).collect();
-    let mut team_runner = TeamRunner::new(&admitted, &question, progress);
+    let mut team_runner = TeamRunner::new(&admitted, &question, progress, sweep_runs.may_stop_early(file));
 
     // Stage 1: the pilot shows which teams are eligible.
     let all_teams: Vec<usize> = (0..teams.len()).collect();
@@ -257,7 +265,7 @@ pub fn optimal_with_rows(
     let is_pilot_short = if adapts_runs && team_runner.suits_short_pilot(&question) && !is_stream(file) {
         team_runner.try_short_pilot(&mut question, &mut teams)
     } else {
-        team_runner.run_for_advice(&all_teams, 0..advice_runs, &mut teams);
+        team_runner.run_pilot(&question, &all_teams, advice_runs, &mut teams);
         team_runner.run(&all_teams, advice_runs..question.pilot, &mut teams);
         false
     };
@@ -427,9 +435,10 @@ fn judge_limits(question: &OptimalQuestion, team: &mut CandidateTeam) -> TeamSta
 
     // A limit on the response time is about tasks, which have already been counted.
     if runs.time != TimeMetric::Response {
-        team.on_time = question
-            .deadline
-            .map(|deadline| Proportion::new(runs.within(Objective::Time, deadline) as u64, runs.len() as u64));
+        team.on_time = question.deadline.map(|deadline| {
+            let counted = Proportion::new(runs.within(Objective::Time, deadline) as u64, runs.len() as u64);
+            Proportion { low: counted.low.max(early_pilot::share_on_time_by_lead(runs, deadline)), ..counted }
+        });
     }
     let cost = runs.summary(Objective::Cost).map(|cost| cost.interval());
     team.in_budget = question.budget.map(|budget| cost.is_some_and(|cost| cost.high() <= budget));
@@ -481,17 +490,25 @@ struct TeamRunner<'a> {
     advice_samples: Vec<Replications>,
     /// The replications in the first round of Kim and Nelson's procedure.
     first_round: u64,
+    /// True if the pilot of a large batch may end as soon as its result is known.
+    stops_early: bool,
     has_prices: bool,
     price_of_second: f64,
     progress: OptimalProgress<'a>,
 }
 
 impl<'a> TeamRunner<'a> {
-    fn new(teams: &[AdmittedTeam], question: &OptimalQuestion, progress: OptimalProgress<'a>) -> TeamRunner<'a> {
+    fn new(
+        teams: &[AdmittedTeam],
+        question: &OptimalQuestion,
+        progress: OptimalProgress<'a>,
+        stops_early: bool,
+    ) -> TeamRunner<'a> {
         TeamRunner {
             scenarios: teams.iter().map(|team| team.scenario.clone()).collect(),
             advice_samples: vec![Replications::default(); teams.len()],
             first_round: FIRST,
+            stops_early,
             has_prices: teams.iter().any(|team| team.scenario.has_prices()),
             price_of_second: question.pays.second(),
             progress,
@@ -608,7 +625,9 @@ impl<'a> TeamRunner<'a> {
         };
 
         let (team_indices, mut contenders) = result.contenders();
-        let mut race = TeamRace::new(team_indices.len(), AdviceGoal::default(), pilot, most);
+        let first_runs = early_pilot::shortest_early_pilot(&team_indices, &result.teams)
+            .map_or(pilot, |runs| runs.max(FEWEST_RACE_RUNS));
+        let mut race = TeamRace::new(team_indices.len(), AdviceGoal::default(), first_runs, most);
         while let Some(wanted_runs) = race.next(&contenders) {
             for (contender, &index) in team_indices.iter().enumerate() {
                 let is_dropped = race.is_dropped(contender);
@@ -635,8 +654,9 @@ impl<'a> TeamRunner<'a> {
         loop {
             let eligible = indices_where(teams, |team| team.standing == ELIGIBLE);
             let indifference_zone = indifference_zone_of(question, teams, &eligible);
-            let config =
-                SelectionConfig { confidence: question.confidence, indifference_zone, first: self.first_round };
+            let has_early_pilot = early_pilot::shortest_early_pilot(&eligible, teams).is_some();
+            let first = if has_early_pilot { early_stop::FEWEST_RUNS } else { self.first_round };
+            let config = SelectionConfig { confidence: question.confidence, indifference_zone, first };
             let selection = self.run_kim_nelson(&eligible, &config, question, teams);
             let best = selection.as_ref().and_then(|selection| eligible.get(selection.best)).copied();
 
@@ -657,8 +677,8 @@ impl<'a> TeamRunner<'a> {
         result.compare_with_best();
     }
 
-    /// Runs Kim and Nelson's selection on the replications after the pilot. A replication is skipped if any remaining
-    /// team did not complete it.
+    /// Runs Kim and Nelson's selection on the replications after the shortest pilot. A replication is skipped if any
+    /// remaining team did not complete it.
     fn run_kim_nelson(
         &mut self,
         eligible: &[usize],
@@ -667,7 +687,8 @@ impl<'a> TeamRunner<'a> {
         teams: &mut [CandidateTeam],
     ) -> Option<Selection> {
         let objective = question.objective;
-        let mut next_run = question.pilot;
+        let mut next_run =
+            early_pilot::shortest_early_pilot(eligible, teams).map_or(question.pilot, |runs| runs.min(question.pilot));
         // The procedure calls this with the teams that remain, as positions in `eligible`, and the runs that it wants.
         let observe = |remaining: &[usize], wanted_runs: u64| {
             let indices: Vec<usize> = remaining.iter().map(|&position| eligible[position]).collect();

@@ -62,6 +62,8 @@ pub struct Runs {
     pub(super) correction: Option<Correction>,
     /// True if the team was clearly beaten while close teams got more runs, and so got no further runs.
     pub(super) is_dropped: bool,
+    /// The runs of the team's pilot, if that ended early because its time and cost were known.
+    pub(super) early_pilot: Option<u64>,
 }
 
 impl Runs {
@@ -104,6 +106,12 @@ impl Runs {
     #[doc(hidden)]
     pub fn row(&self) -> Option<&PointResult> {
         self.row.as_deref()
+    }
+
+    /// Returns true if the pilot ended early, because the team's time and cost were known.
+    #[doc(hidden)]
+    pub fn has_stopped_early(&self) -> bool {
+        self.early_pilot.is_some()
     }
 
     /// Returns the number of replications behind the advice.

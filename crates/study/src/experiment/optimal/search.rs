@@ -90,7 +90,7 @@ pub fn search(
     let mut search = SizeSearch::new(question.sizes.iter().copied());
 
     let grid = admit_teams(file, &question, TimeMetric::Makespan)?;
-    let runner = TeamRunner::new(&grid.admitted, &question, progress);
+    let runner = TeamRunner::new(&grid.admitted, &question, progress, sweep_runs.may_stop_early(file));
     let teams = grid.admitted.iter().map(|team| new_candidate(team, &question, TimeMetric::Makespan, false)).collect();
     let mut trials = SelectionTrials {
         file,
@@ -328,7 +328,7 @@ impl SelectionTrials<'_> {
         let OptimalResult { question, teams, best, .. } = &mut self.result;
         *best = None;
         let new_teams = indices_where(teams, |team| team.runs.is_empty());
-        self.runner.run_for_advice(&new_teams, 0..runs, teams);
+        self.runner.run_pilot(question, &new_teams, runs, teams);
         attach_corrections(self.file, question, teams);
         set_standings(question, teams);
         if self.runs_in_stages {

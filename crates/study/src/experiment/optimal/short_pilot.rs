@@ -30,7 +30,7 @@ impl TeamRunner<'_> {
         let all_teams: Vec<usize> = (0..teams.len()).collect();
         self.run_for_advice(&all_teams, 0..SHORT_PILOT, teams);
         if !teams.iter().all(is_steady) {
-            self.run_for_advice(&all_teams, SHORT_PILOT..LEAST_PILOT, teams);
+            self.run_pilot(question, &all_teams, LEAST_PILOT, teams);
             return false;
         }
 
@@ -53,12 +53,12 @@ impl TeamRunner<'_> {
                 self.race_close_teams(result);
             }
             let Some(index) = next_team_in_question(result) else { return };
-            self.complete_pilot(index, &mut result.teams);
+            self.run_pilot(&result.question, &[index], LEAST_PILOT, &mut result.teams);
         }
 
         // The first runs missed a rare event, which may affect any team.
         for index in 0..result.teams.len() {
-            self.complete_pilot(index, &mut result.teams);
+            self.run_pilot(&result.question, &[index], LEAST_PILOT, &mut result.teams);
             result.teams[index].runs.is_dropped = false;
         }
         result.question.pilot = LEAST_PILOT;
@@ -66,11 +66,6 @@ impl TeamRunner<'_> {
         set_standings(&result.question, &mut result.teams);
         self.select_best(result);
         self.race_close_teams(result);
-    }
-
-    fn complete_pilot(&mut self, index: usize, teams: &mut [CandidateTeam]) {
-        let runs_so_far = teams[index].runs.advice_run_count() as u64;
-        self.run_for_advice(&[index], runs_so_far..LEAST_PILOT, teams);
     }
 }
 
@@ -88,5 +83,8 @@ fn next_team_in_question(result: &OptimalResult) -> Option<usize> {
     let next_smaller = shown.iter().copied().filter(|&index| index < choice.team).max();
 
     let mut in_order = [choice.fastest, choice.team].into_iter().chain(next_smaller).chain(shown).chain(result.best);
-    in_order.find(|&index| (result.teams[index].runs.advice_run_count() as u64) < LEAST_PILOT)
+    in_order.find(|&index| {
+        let runs = &result.teams[index].runs;
+        !runs.has_stopped_early() && (runs.advice_run_count() as u64) < LEAST_PILOT
+    })
 }

@@ -8,7 +8,6 @@
 
 use crate::experiment::Replications;
 use crate::experiment::replication::identical_runs::is_plain_batch;
-use crate::experiment::replication::runner;
 use crate::record::Ending;
 use crate::scaling::Welford;
 use crate::scaling::stats::t95;
@@ -19,8 +18,10 @@ use crate::team::{ApiErrors, Batching, Fallibility, Profile, Renewal};
 
 /// The 95 % intervals of the mean time and cost must be within this share of the means.
 pub const PRECISION: f64 = 0.01;
+/// The fewest runs after which a job may stop.
+pub(crate) const FEWEST_RUNS: u64 = 5;
 /// The numbers of runs after which a job may stop.
-const CHECKPOINTS: [u64; 4] = [5, 10, 20, 40];
+const CHECKPOINTS: [u64; 4] = [FEWEST_RUNS, 10, 20, 40];
 /// The runs must have taken at least this many events. A smaller job gets all its runs within a fraction of a second.
 const MIN_EVENTS: u64 = 100_000;
 /// Runs do not pause at a checkpoint unless their events, multiplied by this factor, are expected to reach `MIN_EVENTS`.
@@ -31,31 +32,11 @@ const MIN_TASKS_WITHOUT_LIMIT: usize = 250;
 
 /// Returns true if a file describes a batch of tasks, and leaves the number of its runs open. Assertions keep all runs,
 /// because they may be about rare events.
-pub fn is_allowed_in(file: &ScenarioFile) -> bool {
+pub(crate) fn is_allowed_in(file: &ScenarioFile) -> bool {
     let root = file.root();
     let needs_all_runs = root.key("replications").is_some() || root.key("assert").is_some() || file.is_adaptive();
     let is_batch = root.get("workload.amdahl").is_some() && file.rates().is_none() && !file.is_scaled();
     is_batch && !needs_all_runs
-}
-
-/// Runs each scenario until its result is known, but at most `most_runs` times. `done` receives the number of runs of
-/// each finished piece of work.
-pub fn run_until_known(scenarios: &[&Scenario], most_runs: u64, done: &(dyn Fn(u64) + Sync)) -> Vec<Replications> {
-    runner::map(scenarios, |&scenario| {
-        let mut rule = EarlyStop::new(scenario);
-        let mut sample = Replications::default();
-        loop {
-            let runs = sample.endings.len() as u64;
-            let wanted = rule.as_ref().map_or(most_runs, |rule| rule.runs_wanted(most_runs));
-            let more = if wanted > runs { runner::more(&[scenario], runs..wanted, done).pop() } else { None };
-            let Some(more) = more else { return sample };
-
-            if let Some(rule) = &mut rule {
-                rule.add(&more);
-            }
-            sample.append(more);
-        }
-    })
 }
 
 /// What the rule knows about the runs of one scenario so far.
@@ -116,7 +97,8 @@ impl EarlyStop {
         self.first_checkpoint(most_runs, |runs| self.would_suffice(runs))
     }
 
-    fn is_known(&self) -> bool {
+    /// Returns true if the job needs no further runs.
+    pub(crate) fn is_known(&self) -> bool {
         CHECKPOINTS.contains(&self.runs) && !self.has_unfinished_run && self.would_suffice(self.runs)
     }
 
