@@ -33,7 +33,7 @@ Start from a recording:
 /// Returns the help that fits a terminal of 80 columns and 25 lines.
 pub(super) fn short() -> String {
     format!(
-        "brooks simulates teams of LLM agents: how many, organised how, at what cost.\n\n\
+        "brooks simulates teams of LLM agents: how many, organised how, at what cost.\n\
          Usage: brooks COMMAND [OPTIONS]\n\n\
          {COMMON}\n\
          Try these; they need no files:\n{EXAMPLES}\n\
