@@ -92,7 +92,7 @@ fn run_and_save(console: &Console, args: &RecordCommand, program_code: &mut i32)
 
 fn cannot_start(program: &Path, error: &Error) -> Failure {
     let reason = if program.is_file() {
-        format!("{error}; a script needs its interpreter, as in `brooks record -- python job.py`")
+        "cannot run this file; a script needs its interpreter, as in `brooks record -- python job.py`".to_owned()
     } else if error.kind() == ErrorKind::NotFound {
         "command not found".to_owned()
     } else {

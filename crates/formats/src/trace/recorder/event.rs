@@ -102,10 +102,9 @@ pub(super) struct Hashes {
     pub(super) ids: Vec<u64>,
 }
 
-/// Reads hashes of eight bytes each from Base64. The hooks keep small hashes and write the low byte first. Reading that
-/// byte as the highest one makes the order random again.
+/// Reads hashes of eight bytes each from Base64.
 fn unpack<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<u64>, D::Error> {
     let bytes = STANDARD.decode(<&str>::deserialize(deserializer)?).map_err(D::Error::custom)?;
     let (hashes, _) = bytes.as_chunks();
-    Ok(hashes.iter().copied().map(u64::from_be_bytes).collect())
+    Ok(hashes.iter().copied().map(u64::from_le_bytes).collect())
 }

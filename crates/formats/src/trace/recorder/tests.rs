@@ -22,7 +22,7 @@ fn text(ranges: &[(u64, u64)]) -> Value {
 }
 
 fn packed(hashes: impl Iterator<Item = u64>) -> String {
-    STANDARD.encode(hashes.flat_map(u64::to_be_bytes).collect::<Vec<u8>>())
+    STANDARD.encode(hashes.flat_map(u64::to_le_bytes).collect::<Vec<u8>>())
 }
 
 fn record(events: &[Value]) -> RecordedProgram {

@@ -201,4 +201,4 @@ function finishOpenCalls() {
   for (const call of openCalls) call.finish("error_cancelled");
 }
 
-module.exports = { Call, begin, finishOpenCalls, report, safely };
+module.exports = { begin, finishOpenCalls, report, safely };

@@ -18,7 +18,8 @@ const END_OF_STREAM = /\ndata: \[DONE\]|\nevent: (message_stop|response\.complet
 const HEAD_CHARACTERS = 16_000;
 const TAIL_CHARACTERS = 48_000;
 const WORDS_PER_RUN = 5;
-const RUNS_PER_WINDOW = 3;
+// A shorter reply would too often match a request by chance.
+const MIN_WORDS = 7;
 // Chinese and Japanese have no spaces, so their commas and full stops also end a word.
 const WORD = /[a-z0-9\u0080-\u3000\u3003-\uff0b\uff0d-\uffff]+/g;
 
@@ -55,8 +56,8 @@ function digest(text) {
 }
 
 /**
- * Hashes each run of five words, and keeps the smallest of every three neighbouring hashes. The choice depends only on
- * seven consecutive words, so a text that quotes another has all of its fingerprints.
+ * Hashes about half of the runs of five words: those whose first word has no greater hash than their second. The choice
+ * depends only on the run itself, so a text that quotes another has all of its fingerprints.
  * @param {string} text
  */
 function fingerprints(text) {
@@ -64,26 +65,22 @@ function fingerprints(text) {
     text = `${text.slice(0, HEAD_CHARACTERS)} ${text.slice(-TAIL_CHARACTERS)}`;
   }
   const words = text.replaceAll("\\n", " ").toLowerCase().match(WORD) ?? [];
+  if (words.length < MIN_WORDS) return [];
+
   const codes = words.map((word) => new Hasher(SALT).addText(word).high);
-
-  const runs = [];
-  for (let end = WORDS_PER_RUN; end <= codes.length; end++) {
+  const chosen = [];
+  for (let start = 0; start + WORDS_PER_RUN <= codes.length; start++) {
+    if (codes[start] > codes[start + 1]) continue;
     const hasher = new Hasher(SALT);
-    for (let index = end - WORDS_PER_RUN; index < end; index++) hasher.add(codes[index]);
-    runs.push(hasher.value());
+    for (let index = start; index < start + WORDS_PER_RUN; index++) hasher.add(codes[index]);
+    chosen.push(hasher.value());
   }
-
-  /** @type {Set<number>} */
-  const kept = new Set();
-  for (let end = RUNS_PER_WINDOW; end <= runs.length; end++) {
-    kept.add(Math.min(runs[end - 3], runs[end - 2], runs[end - 1]));
-  }
-  return kept;
+  return chosen;
 }
 
 /**
  * Writes each hash as eight bytes.
- * @param {Iterable<number>} hashes
+ * @param {number[]} hashes
  */
 function packed(hashes) {
   return Buffer.from(BigUint64Array.from(hashes, BigInt).buffer).toString("base64");

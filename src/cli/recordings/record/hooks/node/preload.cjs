@@ -3,7 +3,7 @@
 
 const { begin, finishOpenCalls, report, safely } = require("./calls.cjs");
 
-/** @typedef {import("./calls.cjs").Call} Call */
+/** @typedef {NonNullable<ReturnType<typeof begin>>} Call */
 /** @typedef {import("node:http").ClientRequest} ClientRequest */
 /** @typedef {import("node:http").IncomingMessage} IncomingMessage */
 
@@ -185,7 +185,9 @@ function decompress(encoding, raw) {
  */
 function watchResponse(call, response) {
   call.answer(response.statusCode ?? 0, Object.entries(response.headers));
-  call.decode = (raw) => decompress(response.headers["content-encoding"], raw);
+  // axios deletes this header when it decompresses the body.
+  const encoding = response.headers["content-encoding"];
+  call.decode = (raw) => decompress(encoding, raw);
   // A listener for `data` would start the flow before the program is ready.
   before(response, "push", (_, chunk) => (chunk === null ? call.finish() : call.receive(chunk)));
 }

@@ -9,9 +9,10 @@ import sys
 try:
     import _brooks_record
 
-    _brooks_record.install()
+    if sys.version_info >= _brooks_record.OLDEST_PYTHON:
+        _brooks_record.install()
 except Exception:
-    # The recorder needs Python 3.8. An older one runs without it.
+    # A much older Python cannot even parse the recorder, and also runs without it.
     pass
 
 _folder = os.path.dirname(os.path.abspath(__file__))

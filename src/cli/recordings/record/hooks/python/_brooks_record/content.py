@@ -5,11 +5,11 @@ from __future__ import annotations
 import binascii
 import itertools
 import json
+import operator
 import os
 import re
 import struct
 import zlib
-from collections.abc import Iterable
 from typing import Any
 
 SALT = zlib.crc32(os.environ.get("BROOKS_RECORD_SALT", "").encode())
@@ -26,6 +26,8 @@ END_OF_STREAM = re.compile(rb"\ndata: \[DONE\]|\nevent: (message_stop|response\.
 # A long text is cut to its start and its end, which bounds the time that a call spends here.
 HEAD_CHARACTERS = 16_000
 TAIL_CHARACTERS = 48_000
+# A shorter reply would too often match a request by chance.
+MIN_WORDS = 7
 
 # Turns ASCII letters to lower case, and ASCII punctuation to spaces.
 WORD_BYTES = bytes(ord(chr(byte).lower()) if chr(byte).isalnum() else 32 for byte in range(128)) + bytes(
@@ -62,10 +64,10 @@ def parse_lines(body: bytes) -> list[Any]:
     return values
 
 
-def fingerprints(text: str) -> set[int]:
-    """Hashes each run of five words, and keeps the smallest of every three neighbouring hashes.
+def fingerprints(text: str) -> list[int]:
+    """Hashes about half of the runs of five words: those whose first word has no greater hash than their second.
 
-    The choice depends only on seven consecutive words, so a text that quotes another has all of its fingerprints.
+    The choice depends only on the run itself, so a text that quotes another has all of its fingerprints.
     """
     if len(text) > HEAD_CHARACTERS + TAIL_CHARACTERS:
         text = f"{text[:HEAD_CHARACTERS]} {text[-TAIL_CHARACTERS:]}"
@@ -74,19 +76,23 @@ def fingerprints(text: str) -> set[int]:
         text = text.replace(separator, " ")
 
     words = text.encode(errors="ignore").translate(WORD_BYTES).split()
+    if len(words) < MIN_WORDS:
+        return []
+
+    # These iterators run in C, which is several times faster than a loop.
     codes = list(map(zlib.crc32, words, itertools.repeat(SALT)))
+    runs = zip(codes, codes[1:], codes[2:], codes[3:], codes[4:])
+    chosen = itertools.compress(runs, map(operator.le, codes, codes[1:]))
     # Unlike the hash of a string, the hash of a tuple of numbers is the same in every process.
-    runs = list(map(hash, zip(codes, codes[1:], codes[2:], codes[3:], codes[4:])))
-    return set(map(min, runs, runs[1:], runs[2:]))
+    return list(map(hash, chosen))
 
 
 def digest(data: bytes) -> int:
     return hash((zlib.crc32(data, SALT), zlib.adler32(data), len(data)))
 
 
-def packed(hashes: Iterable[int]) -> str:
-    values = list(hashes)
-    return binascii.b2a_base64(struct.pack(f"<{len(values)}q", *values), newline=False).decode()
+def packed(hashes: list[int]) -> str:
+    return binascii.b2a_base64(struct.pack(f"<{len(hashes)}q", *hashes), newline=False).decode()
 
 
 class Strings:
@@ -129,7 +135,7 @@ class Strings:
                         self.add_reply(inner)
 
     def hashes(self) -> dict[str, str]:
-        ids = (digest(name.encode(errors="ignore")) for name in self.ids if name)
+        ids = [digest(name.encode(errors="ignore")) for name in self.ids if name]
         return {"text": packed(fingerprints("".join(self.texts))), "ids": packed(ids)}
 
 
