@@ -159,7 +159,10 @@ def main() -> None:
 
     cases = [(job, package, workers) for job in JOBS for workers in WORKERS for package in PACKAGES] * runs
     with ThreadPoolExecutor(len(cases)) as pool:
-        results = [pool.submit(run, *case, STAGGER * index) for index, case in enumerate(cases)]
+        results = [
+            pool.submit(run, job, package, workers, STAGGER * index)
+            for index, (job, package, workers) in enumerate(cases)
+        ]
         rows = [result.result() for result in results]
 
     with Path(__file__).with_name("recorded.csv").open("w", newline="") as file:

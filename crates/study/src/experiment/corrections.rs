@@ -257,6 +257,12 @@ static CORRECTIONS: &[Correction] = &[
             runs.sharing.models.iter().any(|model| model.overlap > 1) || mentions.has_any(&["servers"])
         },
     },
+    Correction {
+        model: 15,
+        text: "a limit on concurrent calls counts among the bottlenecks of a load",
+        reach: Reach::SteadyTimes,
+        concerns: |file, mentions| has_load_without_count(file, mentions) && mentions.has_any(&["resources"]),
+    },
 ];
 
 fn has_load_without_count(file: &ScenarioFile, mentions: &Mentions) -> bool {

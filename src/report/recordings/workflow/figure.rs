@@ -256,5 +256,6 @@ fn slots_noun(owner: &Bottleneck) -> String {
         Bottleneck::Pool => "workers".to_owned(),
         Bottleneck::Tool(name) => format!("slots for {}", one_line(name)),
         Bottleneck::Server(_) | Bottleneck::Limit(_) => "server slots".to_owned(),
+        Bottleneck::ConcurrentCalls(_) => "concurrent calls".to_owned(),
     }
 }

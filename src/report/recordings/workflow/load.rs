@@ -90,6 +90,7 @@ pub(crate) fn name_slots(bottleneck: &Bottleneck, count: u32) -> String {
         Bottleneck::Pool => plural(count, "worker"),
         Bottleneck::Tool(name) => format!("{} for {}", plural(count, "slot"), one_line(name)),
         Bottleneck::Server(_) | Bottleneck::Limit(_) => plural(count, "server slot"),
+        Bottleneck::ConcurrentCalls(_) => plural(count, "concurrent call"),
     }
 }
 
@@ -100,6 +101,7 @@ pub(crate) fn bottleneck_name(bottleneck: &Bottleneck) -> String {
         Bottleneck::Tool(name) => format!("tool {}", one_line(name)),
         Bottleneck::Server(_) => "model server".to_owned(),
         Bottleneck::Limit(limit) => limit_name(limit),
+        Bottleneck::ConcurrentCalls(_) => "limit on concurrent calls".to_owned(),
     }
 }
 

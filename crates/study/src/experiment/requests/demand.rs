@@ -47,6 +47,8 @@ pub enum Bottleneck {
     /// An index into `servers`.
     Server(usize),
     Limit(LimitUse),
+    /// The name of a resource that limits concurrent calls.
+    ConcurrentCalls(String),
 }
 
 impl Bottleneck {
@@ -65,6 +67,7 @@ impl Bottleneck {
             Bottleneck::Tool(name) => format!("tools.{name}.slots"),
             Bottleneck::Server(index) => format!("servers[{index}].slots"),
             Bottleneck::Limit(LimitUse { index: (limit, _), .. }) => format!("rate_limits[{limit}]"),
+            Bottleneck::ConcurrentCalls(name) => format!("resources.{name}.capacity"),
         }
     }
 
@@ -142,6 +145,7 @@ impl Demand {
         let mut demands = meter.tools();
         demands.extend(meter.servers());
         demands.extend(meter.limits());
+        demands.extend(meter.concurrent_calls());
         // The wait for an overloaded resource fills the pool too, by an amount that grows with the length of the run.
         let has_inner_overload = demands.iter().any(|demand| demand.is_overloaded && demand.sustained > 0.0);
         demands.extend(meter.pool(if has_inner_overload { PoolTime::Alone } else { pool_time }));
@@ -252,6 +256,17 @@ impl Meter<'_> {
                 60.0 * server.greatest_speedup(),
                 seconds,
             ));
+        }
+        demands
+    }
+
+    /// Returns the demand on each limit on concurrent calls that applies to all calls.
+    fn concurrent_calls(&self) -> Vec<Demand> {
+        let mut demands = Vec::new();
+        for cap in self.spec.resources.iter().filter(|resource| resource.service.is_none() && resource.share >= 1.0) {
+            let seconds = self.amount(&|used| if used.step.is_call { used.seconds } else { 0.0 });
+            let bottleneck = Bottleneck::ConcurrentCalls(cap.name.clone());
+            demands.push(self.demand(bottleneck, Some(cap.capacity), 60.0 * f64::from(cap.capacity), seconds));
         }
         demands
     }

@@ -348,7 +348,9 @@ impl LoadBounds {
         let demands = Demand::all(scenario, PoolTime::Alone);
         let limits = Demand::limits(&demands);
         let rate_of_limits = LimitUse::tightest(&limits).map(LimitUse::sustained);
-        let has_slots = |demand: &Demand| matches!(demand.bottleneck, Bottleneck::Pool | Bottleneck::Tool(_));
+        let has_slots = |demand: &Demand| {
+            matches!(demand.bottleneck, Bottleneck::Pool | Bottleneck::Tool(_) | Bottleneck::ConcurrentCalls(_))
+        };
         let has_queues = states_queues(file) || demands.iter().any(has_slots);
         // A queue only slows requests down, so it bounds the load only together with a deadline.
         let is_bounded = rate_of_limits.is_some() || (has_queues && deadline.is_some());

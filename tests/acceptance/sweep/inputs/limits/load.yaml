@@ -1,0 +1,3 @@
+workload:
+  workflow: [{ role: writer, time: 4s }]
+  requests: { interarrival: 1s }
