@@ -7,6 +7,7 @@ pub(crate) mod assumptions;
 pub(crate) mod bill_check;
 pub(crate) mod causes;
 pub(in crate::report) mod conditions;
+pub(in crate::report) mod early_stop;
 pub(crate) mod findings;
 pub(crate) mod grounds;
 pub mod incidents;

@@ -11,12 +11,14 @@ use crate::cli::terminal::interrupt;
 use crate::cli::terminal::long_wait::Shortcuts;
 use crate::cli::terminal::progress::Progress;
 use crate::commands::Job;
+use crate::commands::equal_tasks::PARALLEL_KEY;
 use crate::experiment::Sweep;
 use crate::experiment::causes::Subject;
 use crate::experiment::requests::open_ended_kind;
 use crate::experiment::sweep::{Control, Finished, SweepEffort, Watch};
 use crate::problem::quantity::duration;
 use crate::report::render::shell::shell_words;
+use crate::scenario::Node;
 
 /// The time that a block should take, as a fraction of the time between two saves.
 const BLOCK_SHARE_OF_INTERVAL: f64 = 0.5;
@@ -35,8 +37,10 @@ const MIN_ELAPSED_SECONDS: f64 = 1e-9;
 
 /// The work of the analysis after the rows, relative to the work of the rows: the studies of causes and defaults, and the
 /// search between the sizes. These are typical shares in sweeps of large batches.
-const STUDIES_SHARE: f64 = 0.3;
-const SEARCH_SHARE: f64 = 0.6;
+const STUDIES_SHARE: f64 = 0.4;
+const SEARCH_SHARE: f64 = 0.5;
+/// With serial tasks and no rate limit, a curve levels off slowly, so its search tries about ten further teams.
+const LONG_SEARCH_SHARE: f64 = 2.5;
 /// The most points of a sweep whose sizes are searched: 16 curves of seven sizes.
 const MOST_POINTS_WITH_LONG_ANALYSIS: usize = 112;
 
@@ -131,8 +135,16 @@ impl PlannedSweep<'_> {
         }
 
         let file = self.job.scenario();
-        let is_searched = file.has_auto_sizes() || file.omits_sizes();
-        if is_searched { STUDIES_SHARE + SEARCH_SHARE } else { STUDIES_SHARE }
+        if !(file.has_auto_sizes() || file.omits_sizes()) {
+            return STUDIES_SHARE;
+        }
+        let has_serial_tasks = file.root().get(PARALLEL_KEY).and_then(Node::number).is_some_and(|share| share < 1.0);
+        STUDIES_SHARE + if has_serial_tasks && !self.has_rate_limits() { LONG_SEARCH_SHARE } else { SEARCH_SHARE }
+    }
+
+    fn has_rate_limits(&self) -> bool {
+        let file = self.job.scenario();
+        file.root().key("rate_limits").is_some() || file.axes().iter().any(|axis| axis.path.starts_with("rate_limits"))
     }
 
     /// Returns true if the number of runs is known in advance, or follows from the first few.
@@ -151,9 +163,7 @@ impl PlannedSweep<'_> {
     fn waiting_client(&self) -> Option<String> {
         let file = self.job.scenario();
         // Building a point takes time if the job is large.
-        let has_limits = file.root().key("rate_limits").is_some()
-            || file.axes().iter().any(|axis| axis.path.starts_with("rate_limits"));
-        if !has_limits {
+        if !self.has_rate_limits() {
             return None;
         }
 

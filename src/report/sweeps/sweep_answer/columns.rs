@@ -8,7 +8,6 @@
 
 use crate::engine::ROUNDING_ERROR;
 use crate::experiment::advice::{TeamOutcome, TimeMetric};
-use crate::experiment::replication::early_stop;
 use crate::experiment::{PointResult, SweepResult};
 use crate::report::render::number;
 use crate::report::render::table::Cell;
@@ -22,6 +21,7 @@ use crate::report::sweeps::sweep_answer::spending::{Spending, choices_by_cost};
 use crate::report::sweeps::sweep_answer::stream;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::sweeps::sweep_table::speedup_title;
+use crate::report::wording::early_stop::describe_early_stop;
 use crate::report::wording::findings::laws::bounding_law;
 use crate::report::wording::outcome::{RUNS_FOR_RANGE, between};
 use crate::report::wording::terms::time_name;
@@ -261,23 +261,18 @@ pub(super) fn describe_precision(view: &SweepView<'_>, is_verbose: bool) -> Opti
     }
 
     let margins = notable_margins(view, is_verbose);
-    let focus = &view.findings.focus;
-    let early_stop = if rows.iter().any(|row| focus.has_stopped_early(row)) { focus.most_runs } else { None };
-    let mut text = match (margins.is_empty(), early_stop) {
-        (true, None) => return None,
-        (true, Some(_)) => format!("Means of {count} runs."),
-        (false, _) => format!("Means of {count} runs, {} (95 % confidence).", margins.join("; ")),
+    let early_stop = describe_early_stop(&view.findings.summary);
+    let means = if !margins.is_empty() {
+        format!("Means of {count} runs, {} (95 % confidence).", margins.join("; "))
+    } else if early_stop.is_some() {
+        format!("Means of {count} runs.")
+    } else {
+        return None;
     };
-    if let Some(most_runs) = early_stop {
-        text = format!("{text} {}", describe_early_stop(most_runs));
-    }
-    Some(text)
-}
-
-/// Says why some rows have fewer than `most_runs` runs, and how to get them all.
-fn describe_early_stop(most_runs: u64) -> String {
-    let percent = 100.0 * early_stop::PRECISION;
-    format!("They stopped once time and cost were known within {percent:.0} %; -r {most_runs} runs all.")
+    Some(match early_stop {
+        Some(early_stop) => format!("{means} {early_stop}"),
+        None => means,
+    })
 }
 
 /// Describes the largest margins of error, if they are worth mentioning: "within 25 %", "quality within 6 points".

@@ -11,6 +11,7 @@ use crate::report::sweeps::sweep_summary::conclusion::why_laws_are_untested;
 use crate::report::sweeps::sweep_summary::sentences::scope;
 use crate::report::sweeps::sweep_summary::tables::{grid_table, sized_grid};
 use crate::report::sweeps::verdict_table::VerdictTable;
+use crate::report::wording::early_stop::describe_early_stop;
 use crate::report::wording::findings::{FindingWords, ON_SCREEN, Telling, ToldFinding};
 use crate::report::wording::grounds;
 use crate::report::wording::job::{agents_line, job_line, swept_line};
@@ -44,7 +45,10 @@ pub(crate) fn screen(summary: &SweepSummary, headline: &[String], detail: Detail
     // The table of verdicts shows the largest size, so only a warning about it is repeated.
     let shows_sizes = summary.verdicts.judged().next().is_some() && !is_always_largest(summary);
     let has_failed_runs = summary.completed < summary.runs;
-    let mut legend = Vec::from_iter((has_failed_runs || !must_fit_screen).then(|| format!("From {}", scope(summary))));
+    let early_stop = describe_early_stop(summary);
+    let shows_runs = has_failed_runs || early_stop.is_some() || !must_fit_screen;
+    let mut legend = Vec::from_iter(shows_runs.then(|| format!("From {}", scope(summary))));
+    legend.extend(early_stop);
     if (0..summary.points).any(|row| summary.is_open(row)) {
         legend.push("+: more agents keep helping.".to_owned());
     }

@@ -45,8 +45,7 @@ pub struct Focus {
     pub is_adaptive: bool,
     /// The runs of a point that does not stop early. It is `None` if no point can stop as soon as its result is known.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[doc(hidden)]
-    pub most_runs: Option<u64>,
+    pub(crate) most_runs: Option<u64>,
     /// True if the best size is to be searched for, between and beyond those of the rows.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[doc(hidden)]
@@ -129,9 +128,18 @@ impl Focus {
     }
 
     /// Returns true if a row has fewer runs than usual because its time and cost were already known.
-    #[doc(hidden)]
-    pub fn has_stopped_early(&self, row: &PointResult) -> bool {
+    pub(crate) fn has_stopped_early(&self, row: &PointResult) -> bool {
         self.most_runs.is_some_and(|most_runs| (row.runs as u64) < most_runs)
+    }
+
+    /// Returns the number of runs that a row adds to the budget of the studies that follow a sweep.
+    pub(crate) fn runs_for_studies(&self, row: &PointResult) -> u64 {
+        /// A row that has stopped early counts as at least this many runs. A curve can then afford the smallest form of
+        /// each study, however large its job is.
+        const FEWEST_RUNS: u64 = 30;
+
+        let runs = row.runs as u64;
+        if self.has_stopped_early(row) { runs.max(FEWEST_RUNS) } else { runs }
     }
 
     /// Returns true if the cost of a row is unknown. `axes` are those of the row's sweep.

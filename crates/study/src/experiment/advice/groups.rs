@@ -163,6 +163,11 @@ fn split_axes(sweep: &SweepResult, is_scaled: bool) -> (Vec<usize>, Vec<usize>) 
 /// Returns true if the row at `index` has too few runs to show that its team finishes reliably.
 fn may_be_unreliable(sweep: &SweepResult, index: usize, focus: &Focus) -> bool {
     let row = &sweep.rows[index];
+    // Only jobs without rare failures stop early.
+    if focus.has_stopped_early(row) {
+        return false;
+    }
+
     let has_too_few_runs = |team: Subject<'_>| Some(team.may_fail_unseen(row.completed, row.runs));
     let runs_of_sweep = 0;
     // If the scenario is not available, there is no result, and the team is not doubted.

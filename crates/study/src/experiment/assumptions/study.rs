@@ -15,6 +15,8 @@ use crate::spec::Spec;
 
 /// The numbers of runs after which a comparison may end.
 const CHECKPOINTS: [u64; 5] = [3, 6, 16, 40, 100];
+/// The checkpoints of a team whose row has stopped early. Its runs vary so little that two of them usually decide.
+const STEADY_CHECKPOINTS: [u64; 3] = [MIN_RUNS, 3, 6];
 /// The number of runs of the unchanged team from which its noise is judged.
 const NOISE_PROBE_RUNS: u64 = 16;
 /// A comparison needs at least this many runs to have a confidence interval.
@@ -54,8 +56,13 @@ impl StudiedTeams {
                 continue;
             }
 
-            let budget = self.budget(defaults.len(), is_rival);
-            let mut study = match TeamStudy::new(&self.file, &point, trial, &samplers, budget, self.finished_runs) {
+            let study = if self.stopped_early.get(index) == Some(&true) {
+                Some(TeamStudy::of_steady_team(&self.file, &point, trial, &samplers))
+            } else {
+                let budget = self.budget(defaults.len(), is_rival);
+                TeamStudy::new(&self.file, &point, trial, &samplers, budget, self.finished_runs)
+            };
+            let mut study = match study {
                 Some(study) => study,
                 None if index == 0 => return None,
                 None => continue,
@@ -209,6 +216,18 @@ impl<'a> TeamStudy<'a> {
         }
         let checkpoints = choose_checkpoints(&unchanged.outcomes, max_runs);
         Some(TeamStudy { file, point, unchanged, checkpoints, samplers })
+    }
+
+    /// Starts the study of a team whose row has stopped early. It needs so few runs that no job is too large for it.
+    fn of_steady_team(
+        file: &'a ScenarioFile,
+        point: &'a [(&'a str, &'a Node)],
+        trial: Trial,
+        samplers: &'a Samplers,
+    ) -> TeamStudy<'a> {
+        let mut unchanged = Sampled::new(trial);
+        unchanged.extend_to(MIN_RUNS, samplers);
+        TeamStudy { file, point, unchanged, checkpoints: STEADY_CHECKPOINTS.to_vec(), samplers }
     }
 
     /// Returns the assumption if another value of the default moves a figure of this team. Effects that a report

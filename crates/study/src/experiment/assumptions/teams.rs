@@ -31,6 +31,9 @@ pub struct StudiedTeams {
     pub(super) runs: u64,
     /// The first replications of every team are known to finish, up to this number.
     pub(super) finished_runs: u64,
+    /// For each of the `points` and then each of the `rivals`, true if its row in a sweep has stopped early. It is empty
+    /// for other answers.
+    pub(super) stopped_early: Vec<bool>,
 }
 
 /// What a sweep compares.
@@ -69,6 +72,7 @@ impl StudiedTeams {
             curve_settings: Vec::new(),
             runs,
             finished_runs: 0,
+            stopped_early: Vec::new(),
         }
     }
 
@@ -143,11 +147,20 @@ impl StudiedTeams {
         if summary.completed == summary.runs {
             teams.finished_runs = result.rows.iter().map(|row| row.runs as u64).min().unwrap_or(0);
         }
-        for &row in chosen.iter().chain(&rivals) {
+
+        // Every run of a large batch is expensive, so other sizes are studied only if the advised agent works alone.
+        let needs_team = chosen.first().is_some_and(|&row| is_alone(&result.rows[row]));
+        for (place, &row) in chosen.iter().chain(&rivals).enumerate() {
+            let is_needed = place == 0 || advised.contains(&row) || (needs_team && chosen.contains(&row));
+            if summary.has_stopped_early(row) && !is_needed && teams.contest == Contest::Other {
+                continue;
+            }
+
             let Some(point) = settings_of(file, &result.axes, &result.rows[row].axes) else { continue };
             let list = if chosen.contains(&row) { &mut teams.points } else { &mut teams.rivals };
             list.push(point);
             teams.curve_settings.push(summary.curve_settings(row));
+            teams.stopped_early.push(summary.has_stopped_early(row));
         }
         teams
     }

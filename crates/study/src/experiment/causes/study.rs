@@ -128,7 +128,8 @@ impl Subject<'_> {
     /// Measures only the shared limits of a team that is too costly for a whole study. Under a tight rate limit, even a
     /// small job makes many calls, but it is quick to simulate without the limit.
     fn measure_limits(self, team: &Trial, row_runs: u64) -> Option<Diagnosis> {
-        let count = row_runs.clamp(FEWEST_BRIEF_RUNS, MOST_BRIEF_RUNS);
+        // A row that needed few runs varies little, and its study should cost less than it did.
+        let count = (row_runs / 2).clamp(FEWEST_BRIEF_RUNS, MOST_BRIEF_RUNS);
         if !self.can_afford(team, 2 * count) {
             return None;
         }

@@ -92,6 +92,8 @@ pub struct SweepSummary {
     pub seed: u64,
     pub points: usize,
     pub runs: u64,
+    /// The number of runs that limits the effort of further simulations.
+    runs_for_studies: u64,
     pub completed: u64,
     /// Consumption of the runs that did not complete.
     pub unfinished: Spend,
@@ -181,17 +183,17 @@ impl SweepSummary {
         let quoted =
             if self.verdicts.are_few() { self.shown_verdicts() } else { Vec::from_iter(self.typical_verdict()) };
         for verdict in quoted {
-            verdict.rank_causes(&self.store, self.runs, diagnosed);
+            verdict.rank_causes(&self.store, self.runs_for_studies, diagnosed);
         }
 
         // Only a speedup stack can tell why a team beats its law, unless the task graph already does.
         if self.verdicts.judged().any(|verdict| verdict.above_law.is_some() && !verdict.has_tasks_beside_serial) {
-            self.highlights.study(self.runs);
+            self.highlights.study(self.runs_for_studies);
         }
 
-        self.declines.study(self.runs);
+        self.declines.study(self.runs_for_studies);
         for assumption_test in &self.rests_on {
-            assumption_test.study(self.runs);
+            assumption_test.study(self.runs_for_studies);
         }
         if let Some(overload) = &self.overload {
             overload.study();
@@ -206,7 +208,7 @@ impl SweepSummary {
     pub fn study_gaps(&self, every_size: bool) {
         self.study_text();
         self.study_verdicts();
-        self.highlights.study(self.runs);
+        self.highlights.study(self.runs_for_studies);
         for law_row in self.law_rows() {
             self.study_law_row(law_row, every_size);
         }
@@ -230,7 +232,7 @@ impl SweepSummary {
     /// Finds out by further simulations why many runs of a point fail. Only the first call does any work.
     pub fn study_failures(&self) {
         if let Some(failing) = &self.failing {
-            failing.study(&self.store, self.runs);
+            failing.study(&self.store, self.runs_for_studies);
         }
     }
 
@@ -246,14 +248,14 @@ impl SweepSummary {
             return;
         }
         for curve in &self.verdicts.curves {
-            curve.rank_causes(&self.store, self.runs, diagnosed);
+            curve.rank_causes(&self.store, self.runs_for_studies, diagnosed);
         }
     }
 
     /// Ranks the causes of the first curve, and studies nothing else.
     pub(crate) fn rank_first_curve(&self) -> Option<&verdict::CauseRanking> {
         let curve = self.verdicts.curves.first()?;
-        curve.rank_causes(&self.store, self.runs, None);
+        curve.rank_causes(&self.store, self.runs_for_studies, None);
         curve.ranking()
     }
 
@@ -261,8 +263,8 @@ impl SweepSummary {
     pub(crate) fn study_verdicts_after(&self, diagnosed: Option<(usize, &Diagnosis)>) {
         let shown = self.shown_verdicts();
         for verdict in &shown {
-            verdict.rank_causes(&self.store, self.runs, diagnosed);
-            verdict.study(&self.store, self.runs / shown.len() as u64);
+            verdict.rank_causes(&self.store, self.runs_for_studies, diagnosed);
+            verdict.study(&self.store, self.runs_for_studies / shown.len() as u64);
         }
     }
 
@@ -359,6 +361,17 @@ impl SweepSummary {
         self.store.points[row].agents
     }
 
+    /// Returns true if a row has fewer runs than usual because its time and cost were already known.
+    pub(crate) fn has_stopped_early(&self, row: usize) -> bool {
+        self.store.most_runs.is_some_and(|most_runs| u64::from(self.store.points[row].runs) < most_runs)
+    }
+
+    /// Returns the usual number of runs, if some rows have stopped before it because their results were known.
+    pub fn runs_without_early_stop(&self) -> Option<u64> {
+        let has_happened = (0..self.points).any(|row| self.has_stopped_early(row));
+        if has_happened { self.store.most_runs } else { None }
+    }
+
     /// Returns true if more agents keep helping under the conditions of a row. Programs still get an advised team
     /// there, but people get a trade-off.
     pub fn is_open(&self, row: usize) -> bool {
@@ -431,6 +444,7 @@ pub struct SummaryBuilder {
     focus: Focus,
     has_overloads: bool,
     runs: u64,
+    runs_for_studies: u64,
     completed: u64,
     unfinished: Spend,
 }
@@ -441,7 +455,16 @@ impl SummaryBuilder {
         let store = PointStore::new(head, focus, points);
         let focus = focus.clone();
         let unfinished = Spend::default();
-        SummaryBuilder { seed: head.seed, store, focus, has_overloads: false, runs: 0, completed: 0, unfinished }
+        SummaryBuilder {
+            seed: head.seed,
+            store,
+            focus,
+            has_overloads: false,
+            runs: 0,
+            runs_for_studies: 0,
+            completed: 0,
+            unfinished,
+        }
     }
 
     fn of_sweep(sweep: &SweepResult, focus: &Focus) -> SummaryBuilder {
@@ -457,6 +480,7 @@ impl SummaryBuilder {
     pub fn add(&mut self, row: &PointResult, group_focus: &Focus) {
         self.has_overloads |= group_focus.has_overloads();
         self.runs += row.runs as u64;
+        self.runs_for_studies += self.focus.runs_for_studies(row);
         self.completed += row.completed as u64;
         self.unfinished += row.unfinished;
         self.store.add(row, group_focus);
@@ -473,7 +497,8 @@ impl SummaryBuilder {
     }
 
     fn finish_with(self, ruling: Option<&Ruling>) -> SweepSummary {
-        let SummaryBuilder { seed, mut store, focus, has_overloads, runs, completed, unfinished } = self;
+        let SummaryBuilder { seed, mut store, focus, has_overloads, runs, runs_for_studies, completed, unfinished } =
+            self;
         store.arrange();
         let figures = store.points.iter().filter_map(|point| point.figures.as_ref());
         let is_all_scaled = store.points.iter().all(|point| point.is_scaled);
@@ -514,6 +539,7 @@ impl SummaryBuilder {
             seed,
             points: store.points.len(),
             runs,
+            runs_for_studies,
             completed,
             unfinished,
             is_sampled: store.is_sampled,

@@ -130,6 +130,7 @@ fn comparable_time(ranking: &Ranking<'_>, point: usize) -> Option<f64> {
 /// chosen only if all points stopped early.
 fn fastest_trusted(ranking: &Ranking<'_>, timed: impl Iterator<Item = TimedPoint>) -> Option<TimedPoint> {
     let store = ranking.store;
-    let was_dropped = |team: &TimedPoint| !store.stops_early && store.points[team.point].scatter.runs < SURE_RUNS;
+    let was_dropped =
+        |team: &TimedPoint| store.most_runs.is_none() && store.points[team.point].scatter.runs < SURE_RUNS;
     timed.min_by(|a, b| was_dropped(a).cmp(&was_dropped(b)).then(a.time.total_cmp(&b.time)))
 }

@@ -198,8 +198,8 @@ pub(super) struct PointStore {
     pub(super) is_sampled: bool,
     /// True if the points ran only once, but further runs would be the same.
     pub(super) is_deterministic: bool,
-    /// True if a point with few runs has them because its time is known precisely.
-    pub(super) stops_early: bool,
+    /// Set if a point with fewer runs than this has stopped because its time is known precisely.
+    pub(super) most_runs: Option<u64>,
     pub(super) source: SweepSource,
     /// The sizes that a search has added to the grid.
     pub(super) searched_sizes: Vec<u32>,
@@ -220,7 +220,7 @@ impl PointStore {
             points: Vec::with_capacity(points),
             is_sampled: false,
             is_deterministic: false,
-            stops_early: focus.most_runs.is_some(),
+            most_runs: focus.most_runs,
             source: focus.source.clone(),
             searched_sizes: focus.searched_sizes.clone(),
             levels: Vec::with_capacity(points * head.axes.len()),

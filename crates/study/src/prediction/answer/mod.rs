@@ -188,7 +188,7 @@ impl Findings {
             summary,
             row_to_diagnose: row_to_diagnose.map(|row| StudiedRow::new(sweep, row)),
             axes: sweep.axes.clone(),
-            runs: sweep.rows.iter().map(|row| row.runs as u64).sum(),
+            runs: sweep.rows.iter().map(|row| focus.runs_for_studies(row)).sum(),
             diagnosis: OnceLock::new(),
             support,
         }

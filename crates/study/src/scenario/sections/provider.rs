@@ -294,12 +294,14 @@ fn least_tokens(agent: &Agent, graph: &TaskGraph, counted: CountedTokens) -> Opt
     // With a cache lifetime, a call may find all of its fixed input in the cache.
     let uncached_share = if tokens.cache_lifetime.is_some() { 0.0 } else { 1.0 - tokens.cached_share };
     let uncached_input = (f64::from(fixed_input) * uncached_share) as u64;
-    let uncached_input_and_output = agent.profile.least_tokens(graph)?;
-    let output = uncached_input_and_output.saturating_sub(uncached_input);
-
     let counted_input = if counted.cached { u64::from(fixed_input) } else { uncached_input };
-    let counted_output = if counted.output { output } else { 0 };
-    Some(counted_input + counted_output)
+    // Finding the shortest reply takes a look at every task.
+    if !counted.output {
+        return agent.profile.learned_policy.is_none().then_some(counted_input);
+    }
+
+    let uncached_input_and_output = agent.profile.least_tokens(graph)?;
+    Some(counted_input + uncached_input_and_output.saturating_sub(uncached_input))
 }
 
 /// Checks that the errors and each limit of the provider apply to some agent, and that a limit lets the smallest call
@@ -347,12 +349,14 @@ pub(in crate::scenario) fn check(
 
         for (allowance_index, allowed) in limit.allows.iter().enumerate() {
             let counted = provider.counting.get(index, allowance_index);
+            // Output is metered while it is written, so a reply may be longer than a minute's allowance.
+            if allowed.counts != CountedUse::Tokens || !counted.input {
+                continue;
+            }
+
             let smallest_calls = agents.iter().filter_map(|agent| least_tokens(agent, graph, counted));
             let Some(smallest_call) = smallest_calls.min() else { continue };
-
-            // Output is metered while it is written, so a reply may be longer than a minute's allowance.
-            let limits_input = allowed.counts == CountedUse::Tokens && counted.input;
-            if limits_input && allowed.amount < smallest_call {
+            if allowed.amount < smallest_call {
                 let allowance = stated.and_then(|stated| stated.allowances.get(allowance_index));
                 let path = format!("rate_limits[{item}].{}", allowance.map_or("tokens", |allowance| allowance.key));
                 let message =
