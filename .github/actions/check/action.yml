@@ -7,6 +7,9 @@ inputs:
   arguments:
     description: More arguments for brooks check, separated by spaces or line breaks
     default: ""
+  record:
+    description: A command to run under brooks record before the check, such as "python job.py"
+    default: ""
   changed-scenarios:
     description: >-
       What to do when a scenario or profile differs from the recorded one: "compare" measures the effect of the change,
@@ -61,6 +64,14 @@ runs:
       with:
         path: ${{ runner.temp }}/brooks
         key: ${{ steps.sources.outputs.key }}
+    - name: Record the program
+      if: inputs.record != ''
+      shell: bash
+      working-directory: ${{ inputs.working-directory }}
+      env:
+        COMMAND: ${{ inputs.record }}
+      run: |
+        "$RUNNER_TEMP/brooks/bin/brooks" record -- bash -ec "$COMMAND"
     - name: Check the baselines
       shell: bash
       working-directory: ${{ inputs.working-directory }}

@@ -190,7 +190,8 @@ fn tutorials_show_the_files_that_they_run() {
 
 #[test]
 fn guide_shows_the_scenario_of_the_job_in_the_readme() {
-    let sweep = transcripts(&read("README.md")).swap_remove(0).0;
+    let mut commands = transcripts(&read("README.md")).into_iter().map(|(command, _)| command);
+    let sweep = commands.find(|command| command.contains("--tasks")).expect("a sweep from flags");
     assert_eq!(transcripts(&read("docs/guide/first-sweep.md"))[0].0, sweep);
     let folder = tempfile::TempDir::new().expect("a folder");
 

@@ -106,7 +106,7 @@ fn describe_stated_limits(answer: &WorkflowSweep) -> Option<String> {
     let ending = if answer.states_limits {
         "Your rate_limits replace it."
     } else {
-        "It is simulated, unless you add --rate-limit."
+        "The times include it, and --rate-limit replaces it."
     };
     Some(format!("Your provider's responses state a limit of {}. {ending}", models.join("; ")))
 }
@@ -154,6 +154,9 @@ pub(super) fn trade_off_words<'a>(
 
 /// Says what the advice assumes, if it is for more workers than the log had.
 pub(super) fn advice_beyond_log(answer: &WorkflowSweep) -> Option<String> {
+    if explain_sequence(answer).is_some() {
+        return None;
+    }
     let workers = workers(answer.pool()?.workers);
     let advised = answer.advised().map(|row| &answer.result.rows[row]);
     let largest = advised.filter(|row| row.is_extrapolated() == Some(true)).map(|row| row.agents).max()?;
