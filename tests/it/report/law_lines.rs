@@ -102,7 +102,7 @@ fn screen_figure_page_and_json_quote_one_ranking() {
 fn remedy_names_the_advised_team_beside_what_stops_the_gain() {
     let text = screen(FOUR_SLOTS, "-n 1,2,4,8,16,32 --set servers[0].slots=6");
 
-    assert_says(&text, &["Use 8 agents", "Bottleneck More than 8 agents", ": with the same 8 agents, "]);
+    assert_says(&text, &["Use 8 agents", "more than 8 agents do not help", ": with the same 8 agents, "]);
 }
 
 #[test]
