@@ -1,4 +1,4 @@
-"""A mock of the APIs of OpenAI, Anthropic and Gemini on 127.0.0.1.
+"""A mock of the APIs of OpenAI, Anthropic, Gemini and Ollama on 127.0.0.1.
 
 Every reply has 100 input tokens, 60 of them cached, and 20 output tokens. Words in the model's name change it:
 
@@ -73,6 +73,23 @@ def gemini_reply(_: Json, words: list[str]) -> tuple[Json, list[Json | str]]:
     return event("".join(words)), [event(word) for word in words]
 
 
+def responses_reply(request: Json, words: list[str]) -> tuple[Json, list[Json | str]]:
+    usage = {"input_tokens": 100, "input_tokens_details": {"cached_tokens": 60}, "output_tokens": 20}
+    head = {"id": f"resp_{words[1]}", "object": "response", "model": request["model"], "error": None}
+    message = {"type": "message", "role": "assistant", "content": [{"type": "output_text", "text": "".join(words)}]}
+    whole = head | {"output": [message], "usage": usage}
+    return whole, [
+        {"type": "response.created", "response": head | {"output": [], "usage": None}},
+        *({"type": "response.output_text.delta", "delta": word} for word in words),
+        {"type": "response.completed", "response": whole},
+    ]
+
+
+def ollama_reply(request: Json, words: list[str]) -> tuple[Json, list[Json | str]]:
+    message = {"role": "assistant", "content": "".join(words)}
+    return {"model": request["model"], "message": message, "prompt_eval_count": 100, "eval_count": 20}, []
+
+
 def embedding_reply(request: Json, _: list[str]) -> tuple[Json, list[Json | str]]:
     data = [{"object": "embedding", "index": 0, "embedding": [0.5]}]
     return {"model": request["model"], "data": data, "usage": {"prompt_tokens": 100, "total_tokens": 100}}, []
@@ -82,6 +99,8 @@ REPLIES = {
     "/completions": openai_reply,
     "/messages": anthropic_reply,
     "Content": gemini_reply,
+    "/responses": responses_reply,
+    "/api/chat": ollama_reply,
     "/embeddings": embedding_reply,
 }
 

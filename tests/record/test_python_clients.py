@@ -45,6 +45,22 @@ def test_openai_and_anthropic(recorder):
             assert (row["cache_write_tokens"], row["cache_write_1h_tokens"]) == (30, 25)
 
 
+def test_responses_api_and_ollama(recorder):
+    source = """
+        import openai
+        responses = openai.OpenAI().responses
+        first = responses.create(model="first", input="SECRET")
+        events = list(responses.create(model="second", input="Go on", previous_response_id=first.id, stream=True))
+        prompt = "Shorten: " + events[-1].response.output_text
+        urllib.request.urlopen(URL + "/api/chat", json.dumps(body("local", prompt)).encode()).read()
+    """
+    result = recorder.run_cleanly(recorder.python(source))
+
+    assert_complete(result.rows[:2])
+    assert (tokens(result.rows[2]), result.rows[2]["provider"]) == ((100, None, 20), "ollama")
+    assert task_sizes(result.rows) == [3]
+
+
 def test_calls_that_end_early(recorder):
     source = """
         import asyncio, contextlib, anthropic, openai
