@@ -61,8 +61,8 @@ if (unknown) throw new Error(`no picture is called ${unknown}; expected ${Object
 const browser = await launch();
 try {
   for (const name of names) {
-    const part = name === 'playground' ? 'lessons' : 'guide';
-    const path = fileURLToPath(new URL(`../docs/${part}/pictures/${name}.png`, import.meta.url));
+    const folder = name === 'playground' ? 'lessons/playground' : 'guide/pictures';
+    const path = fileURLToPath(new URL(`../docs/${folder}/${name}.png`, import.meta.url));
     await PICTURES[name](browser, path);
     console.log(`wrote ${path}`);
   }

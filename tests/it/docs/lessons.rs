@@ -212,7 +212,9 @@ fn slow_every_lesson_is_well_formed_for_the_terminal() {
         let file = ScenarioFile::open(lesson.scenario(), &no_files()).expect("a built-in scenario");
         file.with(&lesson.settings()).expect("valid settings");
     }
-    assert_eq!(fs::read_dir(folder()).expect("the lessons").count(), Lesson::all().len() + 1);
+    let others = ["exercise-answers.md", "pictures", "playground"];
+    assert!(others.iter().all(|name| folder().join(name).exists()));
+    assert_eq!(fs::read_dir(folder()).expect("the lessons").count(), Lesson::all().len() + others.len());
 }
 
 #[test]

@@ -2,19 +2,15 @@
 
 use serde_json::{Value, json};
 
-use crate::engine::math;
-use crate::experiment::{PointResult, SweepResult};
+use crate::experiment::SweepResult;
 use crate::prediction::answer::Findings;
+use crate::prediction::rates::chance_of_being_faster;
 use crate::report::json_number;
 use crate::report::recordings::rates::{flags, pool_keys, request_cells, words};
 use crate::report::recordings::reproduction::mark_unreliable;
 use crate::report::sweeps::rows::{Series, Values};
 use crate::report::wording::ledger;
-use crate::scaling::tails::normal_upper;
 use crate::scenario::{AgentRates, RateEstimate, RecordedJob, RecordedRates};
-
-/// The width of a 95 % range, in standard deviations.
-const RANGE_WIDTH: f64 = 2.0 * 1.96;
 
 /// Adds the learned rates to the JSON of any prediction.
 pub(crate) fn add_to_answer(document: &mut Value, rates: &RecordedRates) {
@@ -55,19 +51,6 @@ fn replaced_cells(sweep: &SweepResult, findings: &Findings, index: usize) -> Vec
     let mut cells = vec![("makespan_s.ci95_low".to_owned(), low), ("makespan_s.ci95_high".to_owned(), high)];
     cells.extend(request_cells::cells(&sweep.rows[index], likely_time));
     cells
-}
-
-/// Estimates the chance that a row's team is faster than the baseline, whose time is taken to be equally uncertain.
-fn chance_of_being_faster(row: &PointResult, likely_time: Option<(f64, f64)>) -> Option<f64> {
-    let gain = math::ln(row.speedup?.estimate);
-    let (low, high) = likely_time?;
-    let sigma = std::f64::consts::SQRT_2 * math::ln(high / low) / RANGE_WIDTH;
-
-    // The baseline is not faster than itself.
-    if gain == 0.0 || sigma == 0.0 {
-        return Some(f64::from(gain > 0.0));
-    }
-    Some(normal_upper(-gain / sigma))
 }
 
 /// Completes the columns of a sweep, if it is that of a recording of attempts.

@@ -19,4 +19,5 @@ pub(crate) use estimate::learn;
 pub use estimate::three_digits;
 pub(crate) use job::{check_profile, notes, scenario};
 pub(crate) use prices::fit_stated_costs;
+pub use ranges::chance_of_being_faster;
 pub(crate) use ranges::likely_times;

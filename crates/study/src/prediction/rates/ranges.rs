@@ -8,6 +8,7 @@ use crate::experiment::variant::settings_of_row;
 use crate::experiment::{PointResult, SweepResult};
 use crate::prediction::rates::estimate::Z_95;
 use crate::scaling::stats::mean;
+use crate::scaling::tails::normal_upper;
 use crate::scenario::{Node, NodeKind, Rate, RateEstimate, ScenarioFile};
 
 /// More runs than this at the ends of the intervals would not change a range noticeably.
@@ -25,6 +26,20 @@ pub(crate) fn likely_times(file: &ScenarioFile, sweep: &SweepResult) -> Vec<Opti
         rates: learned.filter_map(|rate| Some((rate, rates.agents.estimate(rate)?))).collect(),
     };
     sweep.rows.iter().map(|row| uncertainty.range(row)).collect()
+}
+
+/// Estimates the chance that a row's team is faster than the baseline, whose time is taken to be equally uncertain.
+#[doc(hidden)]
+pub fn chance_of_being_faster(row: &PointResult, likely_time: Option<(f64, f64)>) -> Option<f64> {
+    let gain = math::ln(row.speedup?.estimate);
+    let (low, high) = likely_time?;
+    let sigma = std::f64::consts::SQRT_2 * math::ln(high / low) / (2.0 * Z_95);
+
+    // The baseline is not faster than itself.
+    if gain == 0.0 || sigma == 0.0 {
+        return Some(f64::from(gain > 0.0));
+    }
+    Some(normal_upper(-gain / sigma))
 }
 
 struct Uncertainty<'a> {
