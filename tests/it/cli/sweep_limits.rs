@@ -14,9 +14,9 @@ fn json(line: &str) -> Value {
 
 #[test]
 fn chosen_team_is_that_of_optimal_and_the_rows_stay() {
-    let job = format!("{JOB} --error-rate 0.1 --conflict-probability 0.1");
+    let job = "--tasks 12 --latency 10s --error-rate 0.1 --conflict-probability 0.1 --set diagnosis.runs=0";
     let plain = json(&format!("sweep {job} -r 5"));
-    for limit in ["--deadline 5m", "--budget 40ktokens", "--deadline 5m -n 1,2,4,8"] {
+    for limit in ["--deadline 75s", "--budget 1.6ktokens", "--deadline 75s -n 1,2,4,8"] {
         let answer = json(&format!("sweep {job} -r 5 {limit}"));
         let selection = json(&format!("optimal {job} {limit}"));
         assert_eq!(answer["answer"]["chosen"][0]["agents"], selection["advised"]["agents"], "{limit}");
