@@ -6,9 +6,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use compact_str::CompactString;
-
-use super::call::Call;
 use super::event::Server;
 
 const MINUTE_S: f64 = 60.0;
@@ -121,18 +118,18 @@ fn infer_per_minute(stated: &StatedLimit, reset_s: Option<f64>, server: Server) 
     }
 }
 
-/// Removes the limits that most replies of their model do not show to be per minute, and returns their kinds.
-pub(super) fn keep_those_per_minute(calls: &mut [Call]) -> BTreeSet<LimitKind> {
-    let mut votes: BTreeMap<(CompactString, LimitKind), i64> = BTreeMap::new();
-    for call in calls.iter() {
-        for stated in &call.limits {
-            *votes.entry((call.model.clone(), stated.kind)).or_default() +=
-                if stated.seems_per_minute { 1 } else { -1 };
+/// Removes the limits that most replies of their model do not show to be per minute, and returns their kinds. Each
+/// reply is a model with its limits.
+pub(super) fn keep_those_per_minute(replies: Vec<(&str, &mut StatedLimits)>) -> BTreeSet<LimitKind> {
+    let mut votes: BTreeMap<(&str, LimitKind), i64> = BTreeMap::new();
+    for (model, limits) in &replies {
+        for stated in limits.iter() {
+            *votes.entry((*model, stated.kind)).or_default() += if stated.seems_per_minute { 1 } else { -1 };
         }
     }
 
-    for call in calls {
-        call.limits.retain(|stated| votes[&(call.model.clone(), stated.kind)] > 0);
+    for (model, limits) in replies {
+        limits.retain(|stated| votes[&(model, stated.kind)] > 0);
     }
     votes.into_iter().filter(|(_, balance)| *balance <= 0).map(|((_, kind), _)| kind).collect()
 }

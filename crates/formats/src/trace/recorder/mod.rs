@@ -102,7 +102,8 @@ impl RecordedProgram {
         })?;
 
         let placements = tasks::place(&calls, &search.finish());
-        let ignored_limits = limits::keep_those_per_minute(&mut calls);
+        let stated = calls.iter_mut().map(|call| (call.model.as_str(), &mut call.limits)).collect();
+        let ignored_limits = limits::keep_those_per_minute(stated);
         Ok(RecordedProgram { calls, placements, ignored_limits, hooks })
     }
 
