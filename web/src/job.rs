@@ -29,6 +29,8 @@ const MAX_POINTS: usize = 2_000;
 const QUICK_TASKS: u64 = 500_000;
 /// Refused calls are tried again and again, so a task under a rate limit takes about as long to simulate as this many.
 const TASKS_PER_LIMITED_TASK: u64 = 20;
+/// A batch of this size usually stops after five runs, so a first look would only double the wait.
+const SELF_AVERAGING_TASKS: u64 = 10_000;
 /// The runs of each team in a first look.
 const FIRST_RUNS: u64 = 4;
 
@@ -39,14 +41,16 @@ pub(crate) fn answer(question: &JobQuestion) -> Result<Value, Failure> {
     let job = build(question).map_err(|problems| blame(question, &problems))?.repeated_by(&command);
 
     let wanted = stated_runs.unwrap_or(job.scenario().replications());
-    let points = job.plan(None, wanted).points();
+    let plan = job.plan(None, wanted);
+    let points = plan.points();
     if points > MAX_POINTS {
         return Err(format!("{points} combinations are too many for a browser; in a terminal: {command}").into());
     }
     let tasks = job.scenario().scenario()?.graph.len() as u64;
     let weight = if flag(question, "rate-limit").is_some() { TASKS_PER_LIMITED_TASK } else { 1 };
     let is_slow = wanted.saturating_mul(weight * tasks * points as u64) > QUICK_TASKS;
-    let first_runs = (question.is_first && is_slow && wanted > FIRST_RUNS).then_some(FIRST_RUNS);
+    let stops_soon = stated_runs.is_none() && plan.may_stop_early() && tasks >= SELF_AVERAGING_TASKS;
+    let first_runs = (question.is_first && is_slow && !stops_soon && wanted > FIRST_RUNS).then_some(FIRST_RUNS);
 
     let answer = progress::sweep(&job, first_runs.or(stated_runs)).map_err(|problems| blame(question, &problems))?;
     let mut screen = screen(&answer, idle_settings(question, &job), question.is_narrow);
