@@ -109,7 +109,7 @@ fn slow_a_sweep_explains_why_more_agents_are_slower() {
         let screen = text(&[], settings);
         if causes == json!(["messages"]) {
             assert!(screen.contains("8 agents were fastest, and 16 take 28 % longer."), "{screen}");
-            assert!(screen.contains("less time if messages took no time"), "{screen}");
+            assert!(screen.contains("more than 4 agents gain little, because of messages."), "{screen}");
         } else {
             assert_shows(&screen, slower);
         }

@@ -37,7 +37,7 @@ pub enum GainEndReason {
 #[doc(hidden)]
 pub enum CurveBottleneck {
     GainEnd(GainEnd),
-    Losses(ShownLosses),
+    Losses(Box<ShownLosses>),
 }
 
 impl SweepSummary {
@@ -57,7 +57,7 @@ impl SweepSummary {
             Some(team) if self.advised().len() == 1 => self.losses_of(curve, team.point),
             _ => self.main_losses(curve),
         };
-        losses.map(CurveBottleneck::Losses)
+        losses.map(|losses| CurveBottleneck::Losses(Box::new(losses)))
     }
 
     /// Returns what stops the gain at the advised team of a curve, if that is a shared capacity, if the curve falls, or
