@@ -10,7 +10,7 @@ use brooks::scenario::library::no_files;
 use brooks::{Changes, EqualTasks, Job};
 use tempfile::TempDir;
 
-use crate::support::binary::{done, path, screen, sweep_json};
+use crate::support::binary::{brooks, done, path, screen, sweep_json};
 
 /// A run takes about 5,500 events, so 20 runs are large enough.
 const BATCH: &str = "\
@@ -111,6 +111,25 @@ fn slow_early_stop_gives_the_same_bytes_for_any_threads_and_shards() {
         assert!(read(&one, file) == read(&merged, file), "{file} differs in shards");
     }
     assert!(done(&format!("report {merged}")).contains("Means of 20 to 100 runs"));
+}
+
+#[test]
+fn optimal_adds_runs_only_to_teams_near_the_deadline() {
+    // Eight agents take about 58 minutes, with a standard deviation of 0.5 %.
+    let runs_of_teams = |deadline: &str| {
+        let line = format!("optimal - -a self_claim -n 4,8,16 --deadline {deadline} --max-reps 200 --format json");
+        let document = brooks(&line).stdin(BATCH.as_bytes()).run().json();
+        let teams = document["teams"].as_array().expect("a list").clone();
+        let runs_of = |agents: u32| {
+            let team = teams.iter().find(|team| team["agents"] == agents).expect("a team");
+            team["simulated_runs"].as_u64().expect("a count")
+        };
+        [4, 8, 16].map(runs_of)
+    };
+
+    assert_eq!(runs_of_teams("90m"), [20, 25, 25]);
+    let [late, near, early] = runs_of_teams("3560s");
+    assert!(late == 20 && near >= 100 && early == 25, "{late}, {near}, {early}");
 }
 
 /// Under its limit, a run of 32 agents takes many times the events of a run of one agent.

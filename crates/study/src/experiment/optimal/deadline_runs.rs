@@ -5,7 +5,6 @@
 //! full number of runs. If even those leave a better team undecided, a small job gets many more.
 
 use crate::experiment::advice::{ADVANTAGE_SLACK, COMPLETING, Candidate, choose, is_reliable};
-use crate::experiment::optimal::early_pilot::share_on_time_by_lead;
 use crate::experiment::optimal::{
     CandidateTeam, ELIGIBLE, LEAST_PILOT, Objective, OptimalQuestion, OptimalResult, Shortfall, TeamRunner,
     TeamStanding, indices_where, judge_limits, may_be_late, set_standings,
@@ -95,7 +94,7 @@ impl TeamRunner<'_> {
             };
             let team = &result.teams[index];
             let OptimalQuestion { deadline, on_time, .. } = result.question;
-            let has_clear_lead = deadline.is_some_and(|seconds| share_on_time_by_lead(&team.runs, seconds) >= on_time);
+            let has_clear_lead = deadline.is_some_and(|seconds| team.runs.share_on_time_by_lead(seconds) >= on_time);
             if has_clear_lead || team.on_time.is_none_or(|share| share.of >= full_runs) {
                 return;
             }

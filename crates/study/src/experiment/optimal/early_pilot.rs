@@ -62,25 +62,22 @@ impl TeamRunner<'_> {
     }
 }
 
-/// Returns the runs of the shortest pilot that has ended early among the teams at `indices`.
-pub(super) fn shortest_early_pilot(indices: &[usize], teams: &[CandidateTeam]) -> Option<u64> {
-    indices.iter().filter_map(|&index| teams[index].runs.early_pilot).min()
-}
+impl Runs {
+    /// Returns a lower bound on the share of runs within the `deadline`, from the lead of the mean time. It is 0 unless
+    /// the pilot has ended early and all runs were on time.
+    pub(super) fn share_on_time_by_lead(&self, deadline: f64) -> f64 {
+        if !self.has_stopped_early() || self.within(Objective::Time, deadline) < self.len() {
+            return 0.0;
+        }
+        let Some(time) = self.summary(Objective::Time) else { return 0.0 };
 
-/// Returns a lower bound on the share of runs within the `deadline`, from the lead of the mean time. It is 0 unless the
-/// pilot has ended early and all runs were on time.
-pub(super) fn share_on_time_by_lead(runs: &Runs, deadline: f64) -> f64 {
-    if runs.early_pilot.is_none() || runs.within(Objective::Time, deadline) < runs.len() {
-        return 0.0;
+        // Constant task times make the time of a run move in steps, so a few equal runs do not prove that all are equal.
+        let count = self.len() as f64;
+        let least_deviation = PRECISION * time.mean * FEWEST_RUNS as f64 / count;
+        let deviation = (time.sd * (1.0 + DEVIATION_MARGIN / (count - 1.0).sqrt())).max(least_deviation);
+
+        // Cantelli's inequality holds for any distribution.
+        let lead = (deadline - time.mean - time.half_width).max(0.0) / deviation;
+        1.0 - 1.0 / (1.0 + lead * lead)
     }
-    let Some(time) = runs.summary(Objective::Time) else { return 0.0 };
-
-    // Constant task times make the time of a run move in steps, so a few equal runs do not prove that all are equal.
-    let count = runs.len() as f64;
-    let least_deviation = PRECISION * time.mean * FEWEST_RUNS as f64 / count;
-    let deviation = (time.sd * (1.0 + DEVIATION_MARGIN / (count - 1.0).sqrt())).max(least_deviation);
-
-    // Cantelli's inequality holds for any distribution.
-    let lead = (deadline - time.mean - time.half_width).max(0.0) / deviation;
-    1.0 - 1.0 / (1.0 + lead * lead)
 }

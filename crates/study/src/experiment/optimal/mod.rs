@@ -437,7 +437,7 @@ fn judge_limits(question: &OptimalQuestion, team: &mut CandidateTeam) -> TeamSta
     if runs.time != TimeMetric::Response {
         team.on_time = question.deadline.map(|deadline| {
             let counted = Proportion::new(runs.within(Objective::Time, deadline) as u64, runs.len() as u64);
-            Proportion { low: counted.low.max(early_pilot::share_on_time_by_lead(runs, deadline)), ..counted }
+            Proportion { low: counted.low.max(runs.share_on_time_by_lead(deadline)), ..counted }
         });
     }
     let cost = runs.summary(Objective::Cost).map(|cost| cost.interval());
@@ -457,6 +457,11 @@ fn judge_limits(question: &OptimalQuestion, team: &mut CandidateTeam) -> TeamSta
 /// Returns true if there is a deadline, and the team's runs do not prove that it is met often enough.
 fn may_be_late(question: &OptimalQuestion, team: &CandidateTeam) -> bool {
     team.on_time.is_some_and(|share| share.low < question.on_time)
+}
+
+/// Returns the runs of the shortest pilot that has ended early among the teams at `indices`.
+fn shortest_early_pilot(indices: &[usize], teams: &[CandidateTeam]) -> Option<u64> {
+    indices.iter().filter_map(|&index| teams[index].runs.early_pilot).min()
 }
 
 /// Returns the indices of the teams that meet a condition.
@@ -625,8 +630,8 @@ impl<'a> TeamRunner<'a> {
         };
 
         let (team_indices, mut contenders) = result.contenders();
-        let first_runs = early_pilot::shortest_early_pilot(&team_indices, &result.teams)
-            .map_or(pilot, |runs| runs.max(FEWEST_RACE_RUNS));
+        let first_runs =
+            shortest_early_pilot(&team_indices, &result.teams).map_or(pilot, |runs| runs.max(FEWEST_RACE_RUNS));
         let mut race = TeamRace::new(team_indices.len(), AdviceGoal::default(), first_runs, most);
         while let Some(wanted_runs) = race.next(&contenders) {
             for (contender, &index) in team_indices.iter().enumerate() {
@@ -654,7 +659,7 @@ impl<'a> TeamRunner<'a> {
         loop {
             let eligible = indices_where(teams, |team| team.standing == ELIGIBLE);
             let indifference_zone = indifference_zone_of(question, teams, &eligible);
-            let has_early_pilot = early_pilot::shortest_early_pilot(&eligible, teams).is_some();
+            let has_early_pilot = shortest_early_pilot(&eligible, teams).is_some();
             let first = if has_early_pilot { early_stop::FEWEST_RUNS } else { self.first_round };
             let config = SelectionConfig { confidence: question.confidence, indifference_zone, first };
             let selection = self.run_kim_nelson(&eligible, &config, question, teams);
@@ -688,7 +693,7 @@ impl<'a> TeamRunner<'a> {
     ) -> Option<Selection> {
         let objective = question.objective;
         let mut next_run =
-            early_pilot::shortest_early_pilot(eligible, teams).map_or(question.pilot, |runs| runs.min(question.pilot));
+            shortest_early_pilot(eligible, teams).map_or(question.pilot, |runs| runs.min(question.pilot));
         // The procedure calls this with the teams that remain, as positions in `eligible`, and the runs that it wants.
         let observe = |remaining: &[usize], wanted_runs: u64| {
             let indices: Vec<usize> = remaining.iter().map(|&position| eligible[position]).collect();
