@@ -1,3 +1,3 @@
 workload:
-  workflow: [{ role: writer, time: 4s }]
+  workflow: [{ role: writer, time: 4s, input: 1000, output: 100 }]
   requests: { interarrival: 1s }
