@@ -6,10 +6,6 @@ use crate::problem::plural;
 use crate::report::listed;
 use crate::report::render::number;
 
-/// The periods that have a name, in seconds.
-const NAMED_PERIODS: [(f64, &str); 4] =
-    [(1.0, "a second"), (60.0, "a minute"), (3_600.0, "an hour"), (86_400.0, "a day")];
-
 /// Returns `a rate limit of 50 requests and 30,000 tokens a minute`, or `None` if the amounts are unknown. `request` is
 /// the noun for a request to the provider.
 pub(super) fn with_amounts(limit: &LimitOutline, request: &str) -> Option<String> {
@@ -42,8 +38,11 @@ fn counted(amount: &LimitAmount, request: &str) -> String {
 
 fn period_name(period: Option<Time>) -> String {
     let Some(period) = period else { return "at once".to_owned() };
-    match NAMED_PERIODS.iter().find(|(seconds, _)| Time::from_secs(*seconds) == period) {
-        Some((_, name)) => (*name).to_owned(),
-        None => format!("every {}", number::seconds(period.as_secs())),
+    match period.as_us() {
+        1_000_000 => "a second".to_owned(),
+        60_000_000 => "a minute".to_owned(),
+        3_600_000_000 => "an hour".to_owned(),
+        86_400_000_000 => "a day".to_owned(),
+        _ => format!("every {}", number::seconds(period.as_secs())),
     }
 }

@@ -186,16 +186,19 @@ impl OptimalResult {
         };
         let tolerated = (1.0 + AdviceGoal::default().time_tolerance) * self.shortest_time_up_to(largest)?;
         let has_levelled_off = self.shortest_time_up_to(limits.half_size).is_some_and(|time| time <= tolerated);
-        if !is_among_best || !wants_speed || has_levelled_off {
+        if !wants_speed || has_levelled_off {
             return None;
         }
 
-        let is_flat = time_to_match <= (1.0 + self.question.indifference_zone) * self.shortest_time_up_to(largest)?;
-        Some(if is_flat && self.hits_rate_limit(largest) {
-            LargerTeams::RateLimited
-        } else {
-            LargerTeams::MayBeBetter { offer, is_largest_advised: false }
-        })
+        // At a rate limit the sizes tie, and chance decides which of them is the fastest.
+        let tied = (1.0 + self.question.indifference_zone) * self.shortest_time_up_to(largest)?;
+        let is_largest_tied = self.completing_teams().any(|team| {
+            team.agents == largest && team.runs.figure(Objective::Time).is_some_and(|time| time.mean <= tied)
+        });
+        if time_to_match <= tied && is_largest_tied && self.hits_rate_limit(largest) {
+            return Some(LargerTeams::RateLimited);
+        }
+        is_among_best.then_some(LargerTeams::MayBeBetter { offer, is_largest_advised: false })
     }
 
     /// Returns true if every team of this size has, on average, at least one refused call per agent in a run.
