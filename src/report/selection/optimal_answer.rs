@@ -66,6 +66,13 @@ impl OptimalWords<'_> {
             let name = team_names::in_short(team.agents, &self.organisation(team));
             lines.push(format!("This is a close call; a sweep's fewer runs give {name}."));
         }
+        // Once a team is on time, a sweep has no reason to offer faster ones.
+        let is_beside_the_point = self.asked_by == AskedBy::Sweep
+            && self.result.question.deadline.is_some()
+            && matches!(self.larger_teams, Some(LargerTeams::MayBeBetter { .. }));
+        if is_beside_the_point {
+            return lines;
+        }
         lines.extend(self.larger_teams.map(|larger| describe_larger_teams(self.result, larger, self.asked_by)));
         lines
     }

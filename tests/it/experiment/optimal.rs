@@ -394,7 +394,9 @@ fn advice_excludes_teams_with_poor_quality() {
 #[ignore = "left to CI: takes more than a second"]
 fn slow_the_optimal_command_is_inconclusive_about_a_deadline_after_too_few_runs() {
     let line = "optimal hello -a self_claim --agents 15,16 --deadline 6m50s";
-    let Ran { code, stdout, .. } = brooks(line).run();
+    // Unless the runs are stated, so close a deadline gets enough of them.
+    assert!(ends(line, 0).starts_with("Use 15 agents"));
+    let Ran { code, stdout, .. } = brooks(&format!("{line} --reps 1000")).run();
     assert_eq!(code, 4, "{stdout}");
     assert!(
         stdout.starts_with("There are too few runs to be sure that a team meets the deadline of 6m 50s; try --reps "),

@@ -28,7 +28,7 @@ fn only_the_advised_team_gets_all_runs_if_the_others_are_clear() {
 fn stated_runs_are_not_extended() {
     // The task is on time in 95 % of the runs.
     let job = "--tasks 1 --latency uniform(10s..30s) --deadline 29s";
-    assert_eq!(team(&search(job), 1)["simulated_runs"], 1000);
+    assert_eq!(team(&search(job), 1)["simulated_runs"], 10_000);
     assert_eq!(team(&search(&format!("{job} -r 120")), 1)["simulated_runs"], 120);
 }
 
