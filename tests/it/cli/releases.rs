@@ -271,9 +271,8 @@ fn folders_of_a_large_job_from_model_version_14_keep_all_their_runs() {
     for (name, code, count) in [("large-sweep", 0, 2), ("large-interrupted", 3, 50)] {
         let report = brooks(&format!("report {name} --format json")).within(&folder).run().exits(code);
         let report: Value = serde_json::from_str(&report.stdout).unwrap();
-        let rows = report["rows"].as_array().unwrap();
-        assert_eq!(rows.len(), count, "{name}");
-        assert!(rows.iter().all(|row| row["runs"] == 100), "{name}");
+        assert_eq!(report["points"], count, "{name}");
+        assert_eq!(report["runs"], 100 * count, "{name}");
     }
 }
 
