@@ -115,7 +115,7 @@ fn read_attempts(file: &SourceFile, context: &mut ImportContext) -> Option<Vec<A
         return None;
     }
     if !unknown_keys.is_empty() {
-        let keys = first_few(unknown_keys.into_iter(), MAX_NAMED_KEYS).join(", ");
+        let keys = first_few(unknown_keys, MAX_NAMED_KEYS).join(", ");
         context.remark("unknown-keys", format!("{path}: ignored keys that this version does not know: {keys}"));
     }
     Some(attempts)
