@@ -154,15 +154,19 @@ pub(super) fn with_hint_on_columns(path: &str, failure: Failure) -> Failure {
     }
 }
 
+fn free_text_error(path: &str) -> Failure {
+    let message = "this is not a table, a scenario, a plan or a recording";
+    let expected = "the results of a benchmark as a CSV file with the two columns agents,seconds and a row for each run, \
+                    or a file of brooks record";
+    Problems::one(Problem::new("table", path, 0, "", message, expected)).into()
+}
+
 /// Replaces the error for results of a benchmark that are not in one table.
 pub(super) fn with_advice_on_table(path: &str, failure: Failure) -> Failure {
     match failure {
-        Failure::Problems(problems) if is_free_text(path, &problems) => {
-            let message = "this is not a table, a scenario, a plan or a recording";
-            let expected =
-                "the results of a benchmark as a CSV file with the two columns agents,seconds and a row for each run";
-            Problems::one(Problem::new("table", path, 0, "", message, expected)).into()
-        }
+        Failure::Problems(problems) if is_free_text(path, &problems) => free_text_error(path),
+        // Such a file was tried as the log of a program, but is more likely the output of a benchmark here.
+        Failure::Refused(_) if matches!(inner_extension(path).as_str(), "txt" | "out") => free_text_error(path),
         Failure::Problems(_) | Failure::Refused(_) | Failure::Usage(_) if has_results(Path::new(path), MAX_DEPTH) => {
             folder_error(path)
         }

@@ -38,7 +38,7 @@ fn commands_that_read_recordings_report_errors_with_exit_codes() {
     let folder = TempDir::new().expect("a folder");
     let out = path(&folder, "x.svg");
     fails(&["import", "auto", "/nonexistent"], 5, "/nonexistent");
-    fails(&["import", "nosuch", "traces"], 2, "unknown importer; expected auto or one of claude-code");
+    fails(&["import", "nosuch", "traces"], 2, "unknown importer; expected auto or one of recorder, claude-code");
     fails(&["import", "auto", "Cargo.toml"], 2, "unknown format");
     fails(&["import", "auto", "src/cli"], 2, "no recorded runs in this folder");
     fails(&["import", "auto", "-"], 2, "not read from stdin");

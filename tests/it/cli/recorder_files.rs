@@ -122,6 +122,36 @@ fn chain_of_quoted_replies_gets_no_speedup() {
 }
 
 #[test]
+fn chain_through_the_second_calls_of_tasks_limits_the_speedup() {
+    // Each of three threads makes a free call, and then waits for its turn to extend the shared notes.
+    let mut calls = Vec::new();
+    for index in 0..24_usize {
+        let free_at = if index < 3 { 0.0 } else { index as f64 - 1.0 };
+        let mut merge = call(index as f64 + 1.0, index + 1, 1 + index % 3);
+        if index > 0 {
+            merge["after"] = json!([format!("item-{index}")]);
+        }
+        calls.extend([call(free_at, index + 1, 1 + index % 3), merge]);
+    }
+
+    assert_times(&times(&recorded(&calls), "-n 1,3,24"), &[48.0, 25.0, 25.0]);
+}
+
+#[test]
+fn evenly_paced_starts_get_both_answers_even_if_the_threads_are_busy() {
+    let mut calls = pool(30, 1);
+    for (index, call) in calls.iter_mut().enumerate() {
+        call["start"] = (EPOCH + 0.34 * index as f64).into();
+        call["thread"] = (1 + index % 4).into();
+    }
+
+    let screen = run(&recorded(&calls), "sweep run.jsonl -n 4,16").done();
+
+    assert!(screen.starts_with("If all tasks are ready at the start"), "{screen}");
+    assert!(screen.replace('\n', " ").contains("of their time between calls"), "{screen}");
+}
+
+#[test]
 fn judges_wait_for_their_own_candidates_only() {
     // A loop over four items, each with two candidates and a judge.
     let mut calls = in_turn(12, |_| 1);

@@ -33,6 +33,10 @@ pub(super) fn sentence(answer: &WorkflowSweep) -> Option<String> {
         format!("{}, {} {verb} {time}", describe_doubt(doubt), plural(other.workers, "worker"))
     } else if answer.pool()?.form == PoolForm::Batches {
         format!("If each batch needs the one before, it stays at {time}")
+    } else if answer.pool()?.order() == Some(TaskOrder::MayArrive) {
+        format!(
+            "The starts suggest that a timer paces the tasks, or that they arrive over time. If so, it stays at {time}"
+        )
     } else if other.workers == 1 {
         format!("If each task needs the one before, it stays at {time}")
     } else {

@@ -62,6 +62,13 @@ pub(super) fn describe_recording(answer: &WorkflowSweep) -> Option<String> {
         number::seconds(simulated)
     )];
     sentences.extend(describe_form(pool));
+    if let Some(share) = pool.notable_pause_share() {
+        sentences.push(format!(
+            "The workers spent {} of their time between calls, which is taken to be their own work. If they waited for \
+             a lock or a timer, more workers help less.",
+            number::percent(share)
+        ));
+    }
     if pool.failed_tasks > 0 {
         let tasks = counted(pool.failed_tasks, "task");
         sentences.push(format!("{tasks} ended in an error, and no time is added for finishing that work."));

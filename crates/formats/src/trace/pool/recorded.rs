@@ -26,6 +26,11 @@ const HUB_SHARE: f64 = 1.0 / 3.0;
 const FEWEST_HUB_LINKS: usize = 3;
 /// Slots open together if they do so within this share of a typical task. A client needs some time for each request.
 const OPENING_SHARE: f64 = 0.5;
+/// A timer paces the starts if the lowest decile of the gaps between them is this share of the median. In a busy pool,
+/// the gaps are about exponential, and the share is 0.15.
+const PACED_GAP_SHARE: f64 = 0.7;
+/// Fewer starts can be evenly spaced by chance.
+const FEWEST_PACED_TASKS: usize = 10;
 
 /// The way in which the calls share their slots.
 struct Layout {
@@ -74,7 +79,8 @@ pub(in crate::trace) fn store_recorded_pool(
     let is_open = !is_forced && order == TaskOrder::Free && largest_stage(&fit.barriers, tasks.len()).len() > 1;
     // Threads that are kept busy need no other evidence of a queue.
     let has_busy_threads = has_named_workers && fit.is_full;
-    if is_open && !is_sequential && !has_busy_threads && may_have_arrived(&tasks, &fit, slack) {
+    let may_arrive = is_paced(&tasks, &fit, slack) || (!has_busy_threads && may_have_arrived(&tasks, &fit, slack));
+    if is_open && !is_sequential && may_arrive {
         order = TaskOrder::MayArrive;
     }
     let is_assumed = is_open && (is_sequential || fit.form == PoolForm::Batches || order == TaskOrder::MayArrive);
@@ -228,6 +234,20 @@ fn around_outer_tasks(spans: &[TaskSpan], slack: Time) -> Vec<usize> {
     }
     barriers.retain(|&barrier| 0 < barrier && barrier < spans.len());
     barriers
+}
+
+/// Returns true if the tasks of the largest stage kept a distance between their starts, while their workers waited.
+fn is_paced(tasks: &[PoolTask], fit: &FormFit, slack: Time) -> bool {
+    let spans = spans_of(&tasks[largest_stage(&fit.barriers, tasks.len())]);
+    if spans.len() < FEWEST_PACED_TASKS || fit.form.depends_on_size() {
+        return false;
+    }
+    let mut gaps: Vec<Time> = spans.windows(2).map(|pair| pair[1].start - pair[0].start).collect();
+    gaps.sort_unstable();
+
+    let median = gaps[gaps.len() / 2];
+    let is_even = median > slack && gaps[gaps.len() / 10].as_secs() >= PACED_GAP_SHARE * median.as_secs();
+    is_even && Slots::new(&spans, slack).median_pause() > slack
 }
 
 /// Returns true if most tasks are in stages whose slots neither opened together, nor were refilled as they came free.

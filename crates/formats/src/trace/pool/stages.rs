@@ -14,6 +14,9 @@ use crate::engine::Time;
 use crate::scaling::stats::mean;
 use crate::trace::model::{Trace, TraceStep};
 
+/// Shorter pauses cannot move a prediction by more than the tolerance of the advice, whatever caused them.
+const NOTABLE_PAUSE_SHARE: f64 = 0.1;
+
 /// The structure of a pool's run.
 #[derive(Clone, Debug)]
 #[doc(hidden)]
@@ -89,7 +92,43 @@ impl WorkerPool {
             recorded: shape.recorded,
         };
         pool.fit_limits(trace, main, has_current_rules);
+        pool.remove_waits_for_replies(trace);
         Some(pool)
+    }
+
+    /// Shortens each pause in which a worker waited for the reply to another task, because that wait is simulated.
+    fn remove_waits_for_replies(&mut self, trace: &Trace) {
+        if self.links.is_empty() || self.form.depends_on_size() {
+            return;
+        }
+        // By the start of a call, the time since the last reply that it needs.
+        let mut own_time_by_start: BTreeMap<Time, Time> = BTreeMap::new();
+        for (&step, needed) in &self.links {
+            let start = trace.steps[step].start;
+            let ready = needed.iter().map(|&other| trace.steps[other].end).fold(Time::ZERO, Time::max);
+            own_time_by_start.insert(start, start - ready);
+        }
+
+        for call in self.stages.iter_mut().flat_map(|stage| &mut stage.tasks).flat_map(|task| &mut task.calls) {
+            if let Some(&own_time) = own_time_by_start.get(&(call.end + call.pause)) {
+                call.pause = call.pause.min(own_time);
+            }
+        }
+    }
+
+    /// Returns the share of its workers' time that a recorded program spent between calls, if that is notable. Backoffs
+    /// after failures do not count.
+    pub fn notable_pause_share(&self) -> Option<f64> {
+        self.recorded.as_ref()?;
+        let mut paused = 0.0;
+        let mut total = 0.0;
+        for call in self.stages.iter().flat_map(PoolStage::calls) {
+            total += (call.end - call.start + call.pause).as_secs();
+            if !call.has_failed {
+                paused += call.pause.as_secs();
+            }
+        }
+        (paused > NOTABLE_PAUSE_SHARE * total).then_some(paused / total)
     }
 
     /// Looks for a limit of the provider in one stage.

@@ -126,7 +126,7 @@ pub enum TaskOrder {
     Chain,
     /// Several threads took turns, and their calls never overlapped.
     Serialised { threads: usize },
-    /// The workers started late and paused unevenly, so the tasks may have arrived over time.
+    /// The starts were evenly spaced, or the workers started late and paused unevenly, so the tasks may have arrived over time.
     MayArrive,
 }
 

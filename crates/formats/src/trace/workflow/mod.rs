@@ -31,6 +31,7 @@ mod conversation;
 mod delegation;
 mod evidence;
 mod items;
+mod linked_tasks;
 mod merged;
 mod node;
 mod order;
@@ -286,8 +287,8 @@ impl Workflow {
 
     /// Derives the tasks from the arrangement.
     fn cut_into_tasks(&mut self) {
-        self.tasks = tasks::tasks(&self.arrangement, &self.steps, self.slot_use);
-        worker_pool::add_links(&mut self.tasks, &self.links);
+        let tasks = tasks::tasks(&self.arrangement, &self.steps, self.slot_use);
+        self.tasks = linked_tasks::with_links(tasks, &self.links);
     }
 
     /// Adds the dependencies that the batches or stations of `pool` have with this number of workers.

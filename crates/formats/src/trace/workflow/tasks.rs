@@ -219,15 +219,18 @@ fn cut_into_tasks(
 ) -> Vec<WorkflowTask<usize>> {
     let mut cutter = Cutter { steps, can_skip, slot_use, tasks: Vec::new(), ended_by: BTreeMap::new() };
     cutter.add(part, &mut Frontier::default());
-    sort_by_start(cutter.tasks, steps)
+    sort_by_start(cutter.tasks, |task| steps[task.steps[0]].start)
 }
 
 /// Sorts tasks by start, and renumbers their predecessors to match.
-fn sort_by_start(mut tasks: Vec<WorkflowTask<usize>>, steps: &[WorkflowStep]) -> Vec<WorkflowTask<usize>> {
+pub(super) fn sort_by_start<S: Default>(
+    mut tasks: Vec<WorkflowTask<S>>,
+    start_of: impl Fn(&WorkflowTask<S>) -> Time,
+) -> Vec<WorkflowTask<S>> {
     // A task counts as starting no earlier than its predecessors, so that it stays behind them.
     let mut starts: Vec<Time> = Vec::with_capacity(tasks.len());
     for task in &tasks {
-        let own_start = steps[task.steps[0]].start;
+        let own_start = start_of(task);
         starts.push(task.after.iter().map(|&before| starts[before]).fold(own_start, Time::max));
     }
 

@@ -9,7 +9,7 @@ use super::tasks::WorkflowTask;
 use super::tree::{FlatSteps, agent};
 use crate::engine::Time;
 use crate::trace::model::Trace;
-use crate::trace::pool::{Links, PoolForm, PoolStage, PoolTask};
+use crate::trace::pool::{PoolForm, PoolStage, PoolTask};
 
 /// The role of workers that have no name in common, such as thread ids, or only a letter.
 const WORKER: &str = "worker";
@@ -64,29 +64,6 @@ fn fan_out(form: PoolForm, tasks: &[PoolTask], steps: &mut [WorkflowStep]) -> Gr
         }
     }
     GraphPart::FanOut(branches.into_iter().map(GraphPart::Sequence).collect())
-}
-
-/// Makes each task wait for the tasks whose replies it needs. A task that was still running is not awaited, because
-/// the reply then came from its middle.
-pub(super) fn add_links(tasks: &mut [WorkflowTask], links: &Links) {
-    if links.is_empty() {
-        return;
-    }
-
-    // For each call so far, its task and the start of that task's last call.
-    let mut task_of_call: BTreeMap<usize, (usize, Time)> = BTreeMap::new();
-    for (index, task) in tasks.iter_mut().enumerate() {
-        let calls = task.steps.iter().filter(|step| step.is_call);
-        let Some((first, last)) = calls.clone().next().zip(calls.clone().next_back()) else { continue };
-
-        let needed = calls.clone().filter_map(|call| links.get(&call.source)).flatten();
-        let earlier = needed.filter_map(|call| task_of_call.get(call));
-        task.after.extend(earlier.filter(|(_, last_start)| *last_start < first.start).map(|(earlier, _)| *earlier));
-        task.after.sort_unstable();
-        task.after.dedup();
-
-        task_of_call.extend(calls.map(|call| (call.source, (index, last.start))));
-    }
 }
 
 /// Cuts each fan-out into batches of `size`, which run one after another.
