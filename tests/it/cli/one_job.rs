@@ -140,7 +140,7 @@ fn the_builder_refuses_invalid_values() {
         (valid().error_rate(2.0), "error_rate"),
         (valid().latency("soon"), "latency"),
         (valid().profile("nobody"), "profile"),
-        (valid().rate_limit("calls=3"), "rate-limit"),
+        (valid().rate_limit("files=3"), "rate-limit"),
     ] {
         let error = tasks.job().err().expect(name).to_string();
         assert!(error.contains(name), "{error}");
