@@ -1,6 +1,7 @@
 //! What the screen of a run knows about its scenario.
 
 use crate::experiment::summary::SweepSummary;
+use crate::experiment::summary::demand::RequestPace;
 use crate::report::wording::job::{agents_line, job_line_without_team, unusual_baseline};
 
 /// The default suits a report whose scenario is not at hand.
@@ -11,8 +12,8 @@ pub(crate) struct RunSetting {
     pub(crate) description: Vec<String>,
     /// The arguments that make calls wait at a rate limit that refuses them.
     pub(crate) waiting_client: Option<Vec<String>>,
-    /// The seconds between the calls that a limit on requests allows, if that sets the time of the advised team.
-    pub(crate) request_pace: Option<f64>,
+    /// The pace of a limit on requests, if that sets the time of the advised team.
+    pub(crate) request_pace: Option<RequestPace>,
     /// True if nobody stated tokens or prices.
     pub(in crate::report) assumes_tokens: bool,
     /// True if there are prices, but nobody stated how much a task writes.

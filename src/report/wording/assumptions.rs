@@ -188,10 +188,8 @@ fn text_with_key(assumption: &Assumption) -> String {
 
 /// Returns the key of an assumption as its setting spells it.
 fn short_key(assumption: &Assumption) -> String {
-    let words = assumption.arguments();
-    let key = words.iter().find_map(|word| Some(word.split_once('=')?.0));
-    // A setting without a key is a flag, such as `--spread`.
-    one_line(key.or(words.first().map(String::as_str)).unwrap_or(assumption.key())).into_owned()
+    let setting = assumption.arguments().iter().find_map(|word| word.split_once('='));
+    one_line(setting.map_or(assumption.key(), |(key, _)| key)).into_owned()
 }
 
 fn sentences(rows: &[AssumedRow<'_>]) -> Vec<String> {

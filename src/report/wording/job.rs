@@ -4,6 +4,7 @@ use crate::engine::ROUNDING_ERROR;
 use crate::experiment::causes::{AgentOutline, Cause};
 use crate::experiment::result::is_agents;
 use crate::experiment::summary::SweepSummary;
+use crate::experiment::summary::demand::RequestPace;
 use crate::experiment::summary::job::JobFacts;
 use crate::problem::{one_line, plural};
 use crate::report::listed;
@@ -194,9 +195,13 @@ pub(crate) fn plain_time(seconds: f64) -> String {
     if seconds <= MOST_PLAIN_SECONDS { format!("{} s", number::plain(seconds)) } else { number::seconds(seconds) }
 }
 
-/// Gives the pace of a limit on requests, which allows a call every so many `seconds`.
-pub(crate) fn pace_line(seconds: f64) -> String {
-    format!("Your limit allows a call every {}.", plain_time(seconds))
+/// Gives the pace of a limit on requests, and the burst that makes the job faster than that pace alone would.
+pub(crate) fn pace_line(pace: RequestPace) -> String {
+    let line = format!("Your limit allows a call every {}.", plain_time(pace.seconds_per_call));
+    match pace.burst {
+        Some(calls) => format!("{line} The time assumes that the first {} need not wait.", number::count(calls)),
+        None => line,
+    }
 }
 
 /// Names the baseline of a team whose agents have different profiles.

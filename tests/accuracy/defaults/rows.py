@@ -8,7 +8,7 @@ from typing import NamedTuple
 POINTS = 0.10
 SHARE_OF_EFFECT = 0.25
 
-SETTING = r"((?: ?--(?:set|axis|spread) (?:'[^']*'|[^\s:]+))+)"
+SETTING = r"((?: ?--(?:set|axis) (?:'[^']*'|[^\s:]+))+)"
 TEAM = r"(?:concurrency )?(\d+)"
 FIGURES = {"time": "time", "long": "time", "cost": "cost", "tokens": "tokens", "fail": "finished", "wrong": "quality"}
 SHARES = ("finished", "quality")

@@ -317,7 +317,7 @@ fn one_line_names_the_further_defaults_in_words_or_by_their_keys() {
     let job = "--tasks 12 --error-rate 0.3 --conflict-probability 0.2 -n 1,12 -r 4";
     let prices = "--set tokens.system=2000 --set prices.model=claude-sonnet-5";
     for (size, hint) in [
-        ("", "-v lists 2 more: tokens.cache_lifetime, --spread."),
+        ("", "-v lists 2 more: tokens.cache_lifetime, latency.cv."),
         (
             "--set workload.size=1000tokens",
             "-v lists 1 more: tasks do not all share a cached prompt (team.profile.tokens.cache_lifetime).",

@@ -36,7 +36,7 @@ fn limit_on_requests_that_sets_the_time_gives_its_pace() {
     let job = "--tasks 60 --latency 3s";
     for command in ["sweep", "optimal"] {
         let text = screen(&format!("{command} {job} --rate-limit 10 {WAITING}"));
-        assert!(text.contains("Your limit allows a call every 6 s."), "{text}");
+        assert!(text.contains("allows a call every 6 s. The time assumes that the first 10 need not wait."), "{text}");
     }
 
     // The first limit is never reached, and under the second the tokens run out first.

@@ -72,7 +72,7 @@ fn stated_sizes_keep_the_assumption_in_the_table() {
     let command = format!("sweep {ONE_ROUND} -n 1,8");
 
     assert_eq!(second_line(&command), None);
-    assert!(flat(&done(&command)).contains("task times never vary --spread 50%"));
+    assert!(flat(&done(&command)).contains("task times never vary --set latency.cv=0.5"));
 }
 
 #[test]

@@ -125,12 +125,12 @@ fn cause_that_was_not_measured_is_marked() {
 fn effect_of_an_assumption_is_what_pasting_its_setting_gives() {
     let job = "--tasks 4 --latency 30s -n 1,4";
     let answer = brooks(&format!("sweep {job} --format json")).run().json();
-    let pasted = brooks(&format!("sweep {job} --spread 50% -r 1000 --format json")).run().json();
+    let pasted = brooks(&format!("sweep {job} --set latency.cv=0.5 -r 1000 --format json")).run().json();
     let quoted = answer["assumed"][0]["effects"][0]["after"].as_f64().unwrap() - 30.0;
     let truth = pasted["rows"][1]["makespan_s.mean"].as_f64().unwrap() - 30.0;
 
     assert!((quoted - truth).abs() < 0.25 * quoted, "{quoted} against {truth}");
-    assert!(sweep(job).contains("try instead rough effect on 4 agents task times never vary --spread 50%"));
+    assert!(sweep(job).contains("try instead rough effect on 4 agents task times never vary --set latency.cv=0.5"));
 }
 
 #[test]

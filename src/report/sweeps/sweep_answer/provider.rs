@@ -26,9 +26,9 @@ pub(super) fn demand_line(view: &SweepView<'_>) -> Option<String> {
     }
 
     if let Some(row) = view.findings.decision.only
-        && let Some(seconds) = view.findings.summary.request_pace(row, &view.sweep.rows[row])
+        && let Some(pace) = view.findings.summary.request_pace(row, &view.sweep.rows[row])
     {
-        return Some(job::pace_line(seconds));
+        return Some(job::pace_line(pace));
     }
 
     let advised = view.starred_rows();

@@ -140,7 +140,7 @@ impl SpreadQuestion {
         let agents = Subject::of(&self.file, &self.point(&size)).agent_outline()?;
         Some(SpreadEffect {
             key: spread.key().to_owned(),
-            arguments: self.file.arguments_for(&spread)?,
+            arguments: self.file.arguments_for_spread(&spread)?,
             task_seconds: agents.task_seconds,
             agents: self.agents,
             is_one_of_several: self.is_one_of_several,

@@ -92,12 +92,12 @@ impl Capacity {
         !matches!(self.supply, Supply::Slots { of_busy, .. } if of_busy > 0.0)
     }
 
-    /// Returns the seconds between two calls, if this is a limit on requests that sets the time of a team. The team makes
-    /// this many `calls` in this many `seconds`.
-    pub(crate) fn binding_pace(&self, calls: f64, seconds: f64) -> Option<f64> {
+    /// Returns the seconds between two calls and the calls that may come at once, if this is a limit on requests that
+    /// sets the time of a team. The team makes this many `calls` in this many `seconds`.
+    pub(crate) fn binding_pace(&self, calls: f64, seconds: f64) -> Option<(f64, f64)> {
         let Supply::Allowance { tokens: None, per_second, burst, last_call_s } = self.supply else { return None };
         let waiting = (calls - burst) / per_second;
-        (waiting > last_call_s && waiting + last_call_s >= BINDING_SHARE * seconds).then(|| per_second.recip())
+        (waiting > last_call_s && waiting + last_call_s >= BINDING_SHARE * seconds).then(|| (per_second.recip(), burst))
     }
 
     /// Returns the highest speedup of `workers` agents on a job that takes one agent `alone_s` seconds. Either number

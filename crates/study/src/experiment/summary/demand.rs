@@ -10,6 +10,8 @@ use crate::record::IncidentKind;
 const SECONDS_PER_MINUTE: f64 = 60.0;
 /// A lower demand is within the lowest tiers of the large providers.
 const NOTABLE_REQUESTS: u64 = 40;
+/// If a smaller share of the calls may come at once, the pace of a limit explains the time well enough.
+const NOTABLE_BURST: f64 = 0.1;
 /// Keeps an error in the last digits of a mean from adding a whole request.
 const ROUNDING_SLACK: f64 = 1e-6;
 
@@ -26,6 +28,15 @@ pub struct Demand {
     pub sustained_tokens: Option<u64>,
     /// True if a provider may well allow less. A server of one's own has no such limit.
     pub is_notable: bool,
+}
+
+/// The pace of a limit on requests that sets the time of a team.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct RequestPace {
+    pub seconds_per_call: f64,
+    /// The calls that need not wait at the start, if they are a notable part of the job.
+    pub burst: Option<u64>,
 }
 
 impl SweepSummary {
@@ -58,17 +69,22 @@ impl SweepSummary {
         })
     }
 
-    /// Returns the seconds between the calls that a limit on requests allows, if that limit sets the time of a team.
-    pub fn request_pace(&self, index: usize, row: &PointResult) -> Option<f64> {
+    /// Returns the pace of the slowest limit on requests, if that limit sets the time of a team.
+    pub fn request_pace(&self, index: usize, row: &PointResult) -> Option<RequestPace> {
         if !self.is_about_whole_jobs || self.is_workflow {
             return None;
         }
 
         let calls = row.served_calls()?;
         let seconds = row.metric("makespan_s")?.mean;
-        self.store.inspect(index, |team| {
-            team.capacities()?.iter().filter_map(|capacity| capacity.binding_pace(calls, seconds)).reduce(f64::max)
-        })
+        let (seconds_per_call, burst) = self.store.inspect(index, |team| {
+            let capacities = team.capacities()?;
+            let paces = capacities.iter().filter_map(|capacity| capacity.binding_pace(calls, seconds));
+            paces.max_by(|(one, _), (other, _)| one.total_cmp(other))
+        })?;
+
+        let is_notable = burst > 1.0 && burst >= NOTABLE_BURST * calls;
+        Some(RequestPace { seconds_per_call, burst: is_notable.then_some(burst as u64) })
     }
 
     /// Returns the arguments that make the calls of a team wait at its rate limits, if most of its failed calls are

@@ -81,15 +81,19 @@ impl ScenarioFile {
 
     /// Returns words such as `--set` and `detection=0`, or `None` if the command would refuse the value.
     pub(crate) fn arguments_for(&self, default: &UnsetDefault) -> Option<Vec<String>> {
-        if default.paths == [SPREAD] && self.option_for(SPREAD, &default.other) == Some("--set") {
-            return Some(vec!["--spread".to_owned(), format!("{}%", 100.0 * default.other.number()?)]);
-        }
-
         let mut words = self.arguments_to_set(&default.paths, &default.other)?;
         if let Some((path, value)) = &default.companion {
             words.extend(self.arguments_to_set(&[(*path).to_owned()], value)?);
         }
         Some(words)
+    }
+
+    /// Like `arguments_for`, for the default of the `spread`. It returns the flag `--spread` if that sets the same key.
+    pub(crate) fn arguments_for_spread(&self, spread: &UnsetDefault) -> Option<Vec<String>> {
+        if spread.paths == [SPREAD] && self.option_for(SPREAD, &spread.other) == Some("--set") {
+            return Some(vec!["--spread".to_owned(), format!("{}%", 100.0 * spread.other.number()?)]);
+        }
+        self.arguments_for(spread)
     }
 
     /// Like `arguments_for`, for any `value` of the keys at `paths`.
