@@ -55,7 +55,7 @@ fn tip(flag: &str, command: &Command) -> Option<String> {
                 "{place}--axis scaling=fixed,scaled adds a job that grows with the team (Gustafson's law)"
             ));
         }
-        "deadline" | "budget" if command.get_name() == "sweep" => {
+        "value-of-time" | "on-time" | "objective" if command.get_name() == "sweep" => {
             return Some(format!("brooks optimal takes --{flag}, with the same scenario or --tasks"));
         }
         _ if has_option(command, "set") => {

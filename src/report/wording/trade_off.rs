@@ -30,6 +30,9 @@ impl<'a> TradeOffWords<'a> {
     pub(in crate::report) fn lines(&self) -> Vec<String> {
         let mut sizes = vec![format!("{}.", self.sizes())];
         sizes.extend(self.common_cost());
+        if self.trade_off.is_within_budget {
+            sizes.push(format!("Even {} stay within the budget.", plural(self.trade_off.doubled_size, self.member)));
+        }
         sizes.extend(self.caps());
         [Some(sizes.join(" ")), self.limit(), Some(self.how_to_settle())].into_iter().flatten().collect()
     }
@@ -92,15 +95,17 @@ impl<'a> TradeOffWords<'a> {
         let AgentDemand { requests, tokens, long_calls } = self.trade_off.demand?;
         let opening = format!("A provider's limit may set the size, as each {}", self.member);
         let Some(LongCalls { seconds, of_largest }) = long_calls else {
-            return Some(format!("{opening} needs {} a minute.", amounts(requests, tokens)));
+            let tokens = tokens.map(|tokens| format!(" and {} tokens", number::tokens(tokens))).unwrap_or_default();
+            return Some(format!("{opening} needs {}{tokens} a minute.", fractional_requests(requests)));
         };
 
-        let size = tokens.map(|tokens| format!(" of {} tokens", number::tokens(tokens as f64))).unwrap_or_default();
+        let size = tokens.map(|tokens| format!(" of {} tokens", number::tokens(tokens))).unwrap_or_default();
         Some(format!(
-            "{opening} sends a request{size} every {}. For {}, that is {} a minute.",
+            "{opening} sends a request{size} every {}. For {}, that is {} a minute, after {} at the start.",
             number::seconds(seconds),
             plural(self.trade_off.largest().row.agents, self.member),
-            amounts(of_largest.sustained_requests, of_largest.sustained_tokens)
+            amounts(of_largest.sustained_requests, of_largest.sustained_tokens),
+            plural(number::count(of_largest.requests_per_minute), "request")
         ))
     }
 
@@ -124,5 +129,16 @@ pub(in crate::report) fn amounts(requests: u64, tokens: Option<u64>) -> String {
     match tokens {
         Some(tokens) => format!("{requests} and {} tokens", number::tokens(tokens as f64)),
         None => requests,
+    }
+}
+
+/// Returns "1.3 requests" or "20 requests". A reader multiplies this by a team's size, so small rates keep a decimal.
+fn fractional_requests(requests: f64) -> String {
+    let tenths = (requests * 10.0).round() as u64;
+    let is_single_digit = tenths / 100 == 0;
+    if is_single_digit && !tenths.is_multiple_of(10) {
+        format!("{requests:.1} requests")
+    } else {
+        plural(number::count(requests.round() as u64), "request")
     }
 }

@@ -85,7 +85,7 @@ fn messages_name_the_flag_and_not_the_option_that_it_stands_for() {
 fn an_unknown_flag_points_to_set_only_if_it_is_a_key_of_the_profile() {
     fails("sweep hello --crash-rate 0.1", 2, "--set team.profile.crash_rate=VALUE");
     fails("sweep hello --conflict-prob 0.1", 2, "--conflict-probability");
-    fails("sweep hello --deadline 5m", 2, "brooks optimal takes --deadline");
+    fails("sweep hello --value-of-time 60usd/h", 2, "brooks optimal takes --value-of-time");
 
     for line in
         ["sweep hello --conflicts 2%", "plan hello --model gpt-5.2", "run hello --tokens 9", "run hello --tasks 9"]

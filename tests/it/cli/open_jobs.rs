@@ -108,3 +108,16 @@ fn pool_that_still_gains_gets_a_trade_off_or_meets_a_deadline() {
     assert!(run_outside_ci(&folder, "sweep calls.csv --deadline 3m").done().contains("use 16 workers"));
     assert!(run_outside_ci(&folder, "sweep calls.csv --deadline 5s").exits(1).stdout.starts_with("No "));
 }
+
+#[test]
+fn budget_that_all_teams_meet_leaves_the_job_open() {
+    let answer = json("sweep --tasks 70 --latency 45s --budget 1Mtokens -r 2 --set diagnosis.runs=0");
+    let chosen = &answer["answer"]["chosen"][0];
+    assert_eq!((&chosen["agents"], &chosen["open"]), (&64.into(), &true.into()));
+
+    let headline = answer["answer"]["headline"].to_string();
+    assert!(
+        headline.contains("Even 70 agents stay within the budget") && headline.contains("1.3 requests"),
+        "{headline}"
+    );
+}

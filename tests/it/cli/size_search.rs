@@ -135,7 +135,9 @@ fn only_the_size_can_be_auto() {
 
 #[test]
 fn optimal_warns_of_used_up_retries() {
-    let screen = done("optimal --tasks 25 --latency 2s --rate-limit 4 -n 1 --set diagnosis.runs=0");
+    let screen = done(
+        "optimal --tasks 25 --latency 2s --rate-limit 4 -n 1 --set retry.retry_after=false --set diagnosis.runs=0",
+    );
     assert!(screen.contains("use up their retries") && screen.contains("when_limited=wait"), "{screen}");
 }
 

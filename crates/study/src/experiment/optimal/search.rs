@@ -41,12 +41,14 @@ impl SearchedSelection {
         Some((variant, team.agents))
     }
 
-    /// Returns the sizes that the answer may name: the advised one or else the closest, and the end of an open curve.
-    pub(crate) fn quoted_sizes(&self) -> Vec<u32> {
+    /// Returns the size that the answer rests on: the end of an open curve, the advised size, or else the closest one.
+    pub(crate) fn quoted_size(&self) -> Option<u32> {
+        if let Some(open) = &self.open {
+            return Some(open.trade_off.doubled_size);
+        }
         let result = &self.result;
-        let main_team = result.advised().map(|(advice, _)| advice.team).or_else(|| result.closest_team());
-        let main_size = main_team.map(|index| result.teams[index].agents);
-        main_size.into_iter().chain(self.open.as_ref().map(|open| open.trade_off.doubled_size)).collect()
+        let main_team = result.advised().map(|(advice, _)| advice.team).or_else(|| result.closest_team())?;
+        Some(result.teams[main_team].agents)
     }
 }
 
@@ -103,7 +105,8 @@ pub fn search(
 
     let growth = search.double(&mut trials).pop();
     let is_cut_off = matches!(growth, Some(Growth::CutOff));
-    let trade_off = growth.and_then(Growth::into_trade_off);
+    let is_within_budget = trials.result.question.budget.is_some();
+    let trade_off = growth.and_then(Growth::into_trade_off).map(|trade_off| TradeOff { is_within_budget, ..trade_off });
     let open = trade_off.map(|trade_off| OpenSelection { trade_off, doubled: trials.result.clone() });
     if open.is_some() {
         trials.drop_teams_above(search.grid_end);

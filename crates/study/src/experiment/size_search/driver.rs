@@ -235,6 +235,7 @@ impl SizeSearch {
             serial_seconds: room.serial_seconds(),
             capacity: room.capacity(),
             demand: None,
+            is_within_budget: false,
             curve,
         })
         .filter(|trade_off| !trade_off.teams.is_empty())

@@ -128,7 +128,11 @@ impl SearchedSweep {
         for (contest, selection) in selections.into_iter().enumerate() {
             let contest_rows = trials.rows_of(contest);
             let curves: Vec<&SearchedCurve> = trials.curves_of(contest).collect();
-            let advised = selection.advised_team().and_then(|(variant, size)| curves[variant].row_at(size));
+            let advised = match &selection.open {
+                // A budget that leaves the curve open does not change the team that programs get.
+                Some(open) => curves[open.trade_off.curve].row_at(search.grid_end),
+                None => selection.advised_team().and_then(|(variant, size)| curves[variant].row_at(size)),
+            };
             ruled_out.extend(contest_rows.iter().filter(|&&row| Some(row) != advised));
 
             if let Some(open) = &selection.open {
@@ -257,7 +261,7 @@ impl<'a> SweepTrials<'a> {
         for contest in 0..self.contest_count {
             let question = question_within(self.focus.limits, self.variants(contest), grid.clone(), runs);
             let selection = select(self.file, question, self.focus.has_open_sizes)?;
-            for size in selection.quoted_sizes() {
+            if let Some(size) = selection.quoted_size() {
                 self.run_all_curves(size);
                 sizes.insert(size);
             }

@@ -8,6 +8,7 @@ use crate::experiment::summary::demand::Demand;
 /// A curve is open if the first doubling beyond the grid saves at least this share of the time. In a sample of ordinary
 /// jobs, that found all those whose advised size was only the end of the grid.
 pub(crate) const OPEN_SAVING: f64 = 0.15;
+const SECONDS_PER_MINUTE: f64 = 60.0;
 /// The sizes that a trade-off shows before its largest.
 pub(crate) const SMALLER_SHOWN: [u32; 2] = [4, 16];
 
@@ -22,6 +23,8 @@ pub struct TradeOff {
     pub serial_seconds: Option<f64>,
     pub capacity: Option<StatedCapacity>,
     pub demand: Option<AgentDemand>,
+    /// True if there is a budget. Even the doubled size then meets it.
+    pub is_within_budget: bool,
     /// The index of the curve in its search.
     pub curve: usize,
 }
@@ -44,8 +47,8 @@ pub struct StatedCapacity {
 /// What one agent asks of its provider in a minute.
 #[derive(Clone, Copy)]
 pub struct AgentDemand {
-    pub requests: u64,
-    pub tokens: Option<u64>,
+    pub requests: f64,
+    pub tokens: Option<f64>,
     /// Set if a call takes over a minute. The figures above are then those of one call.
     pub long_calls: Option<LongCalls>,
 }
@@ -88,18 +91,20 @@ impl TradeOff {
 
     /// Finds the demand of one agent. `row` is the index of any team of the curve in the `summary`.
     pub fn add_demand(&mut self, summary: &SweepSummary, row: usize) {
+        self.demand = self.demand_of_agent(summary, row);
+    }
+
+    fn demand_of_agent(&self, summary: &SweepSummary, row: usize) -> Option<AgentDemand> {
         // The smallest team has the most work for each agent, so the end of the job distorts its demand least.
         let team = &self.teams[0].row;
-        let agents = u64::from(team.agents);
-        let of_largest = summary.demand(row, &self.largest().row);
-        let has_long_calls = of_largest.is_some_and(|demand| demand.sustained_requests < demand.requests_per_minute);
-        let call_seconds = team.metric("llm_calls").map(|calls| team.working_seconds() / calls.mean);
-        let long_calls = if has_long_calls { call_seconds.zip(of_largest) } else { None };
+        let of_team = summary.demand(row, team)?;
+        let seconds = team.working_seconds() / team.metric("llm_calls")?.mean;
+        let requests = (SECONDS_PER_MINUTE / seconds).max(1.0);
+        let tokens =
+            of_team.tokens_per_minute.map(|tokens| requests * tokens as f64 / of_team.requests_per_minute as f64);
 
-        self.demand = summary.demand(row, team).map(|demand| AgentDemand {
-            requests: demand.requests_per_minute.div_ceil(agents),
-            tokens: demand.tokens_per_minute.map(|tokens| tokens.div_ceil(agents)),
-            long_calls: long_calls.map(|(seconds, of_largest)| LongCalls { seconds, of_largest }),
-        });
+        let of_largest = summary.demand(row, &self.largest().row)?;
+        let has_long_calls = of_largest.sustained_requests < of_largest.requests_per_minute;
+        Some(AgentDemand { requests, tokens, long_calls: has_long_calls.then_some(LongCalls { seconds, of_largest }) })
     }
 }

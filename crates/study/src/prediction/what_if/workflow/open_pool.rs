@@ -31,7 +31,15 @@ impl WorkflowSweep {
             shown.filter_map(|&row| Some(ShownSize::new(&points[row], self.rows[row].seconds?))).collect();
         let has_limit = pool.limit.is_some() || !pool.stated_limits().is_empty() || self.states_limits;
         let demand = if has_limit { None } else { demand_of_worker(&teams[0]) };
-        Some(TradeOff { teams, doubled_size: largest, serial_seconds: None, capacity: None, demand, curve: 0 })
+        Some(TradeOff {
+            teams,
+            doubled_size: largest,
+            serial_seconds: None,
+            capacity: None,
+            demand,
+            is_within_budget: false,
+            curve: 0,
+        })
     }
 }
 
@@ -41,8 +49,8 @@ fn demand_of_worker(pool: &ShownSize) -> Option<AgentDemand> {
     let calls = Some(pool.row.metric("llm_calls")?.mean).filter(|calls| *calls > 0.0)?;
     let tokens = pool.row.metric("input_tokens")?.mean + pool.row.metric("output_tokens")?.mean;
     Some(AgentDemand {
-        requests: (calls / worker_minutes).ceil() as u64,
-        tokens: (tokens > 0.0).then(|| (tokens / worker_minutes).ceil() as u64),
+        requests: calls / worker_minutes,
+        tokens: (tokens > 0.0).then_some(tokens / worker_minutes),
         long_calls: None,
     })
 }
