@@ -250,6 +250,7 @@ fn check(page: &Path) -> usize {
     for (command, output) in shown {
         let words = words(&command);
         let real = brooks(&words.iter().map(String::as_str).collect::<Vec<_>>()[..]).env("CI", "true").run().stdout;
+        let real = if output.ends_with("...\n") { excerpt(&real, &output) } else { real };
         if crate::support::golden::is_blessing() {
             page = page.replacen(&format!("$ brooks {command}\n{output}"), &format!("$ brooks {command}\n{real}"), 1);
         } else {

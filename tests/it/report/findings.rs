@@ -32,14 +32,15 @@ fn table_shows_time_of_every_point() {
 
 #[test]
 fn sweep_predicts_the_speedup_that_removing_the_bottleneck_would_give() {
-    let (text, document) = sweep("lessons/stack");
+    // Without 8 agents, the largest team is the advised one, so the screen has its losses.
+    let (text, document) = sweep("lessons/stack -n 1,2,4,16");
     let conflicts = &document["laws"][0]["causes"][1];
     let saved = conflicts["time_saved"].as_f64().unwrap();
     assert_eq!(conflicts["cause"], "conflicts");
     assert!(text.contains(&format!("{:.0} % less time without conflicts", 100.0 * saved)), "{text}");
 
     let without = brooks("sweep lessons/stack -n 1,16 --set conflict_probability=0 --format json").run().json();
-    let freed = document["rows"][4]["speedup.mean"].as_f64().unwrap() / (1.0 - saved);
+    let freed = document["rows"][3]["speedup.mean"].as_f64().unwrap() / (1.0 - saved);
     let ratio = freed / without["rows"][1]["speedup.mean"].as_f64().unwrap();
     assert!((0.9..1.1).contains(&ratio), "{ratio}");
 }
