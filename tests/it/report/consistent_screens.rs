@@ -76,7 +76,7 @@ fn compare_still_advises_one_of_two_choices() {
 
 #[test]
 fn diff_counts_calls_as_run_does() {
-    let job = "--tasks 60 --latency 5s -n 8 --rate-limit 10 --set diagnosis.runs=0";
+    let job = "--tasks 60 --latency 5s -n 8 --rate-limit 10 --set retry.retry_after=false --set diagnosis.runs=0";
     let diff = format!("diff {job} -r 3 --between self_claim,preassigned");
 
     assert!(flat(&done(&format!("run {job}"))).contains("Calls 60."));

@@ -88,7 +88,7 @@ fn offered_waiting_client_ends_the_warning_on_retries() {
     let job = "--tasks 25 --latency 2s -n 1 -r 3 --set diagnosis.runs=0";
     let setting = "--set rate_limits.when_limited=wait";
 
-    let refused = sweep(&format!("{job} --rate-limit 4"));
+    let refused = sweep(&format!("{job} --rate-limit 4 --set retry.retry_after=false"));
     assert!(refused.contains(&format!("waits its turn, add {setting}.")), "{refused}");
     let waiting = sweep(&format!("{job} --rate-limit 4 {setting}"));
     assert!(!waiting.contains("retries"), "{waiting}");
@@ -117,7 +117,9 @@ fn table_counts_only_the_calls_that_were_served() {
 #[test]
 #[ignore = "left to CI: takes more than a second"]
 fn cause_that_was_not_measured_is_marked() {
-    let text = sweep("--tasks 240 --latency 12s --error-rate 0.2 --axis requests_per_minute=15,500 -n 1,8,64 -r 3");
+    // A client that ignores Retry-After is refused so often that the search for causes runs out of events.
+    let job = "--tasks 240 --latency 12s --error-rate 0.2 --set requests_per_minute=15 --set retry.retry_after=false";
+    let text = sweep(&format!("{job} --axis requests_per_minute=15,500 -n 1,8,64 -r 3"));
     assert!(text.contains("without the rate limit 9") && text.contains("without errors not measured"), "{text}");
 }
 

@@ -74,6 +74,9 @@ impl Maker {
             let value = match expects {
                 // A claim without a bound claims nothing, and says so; a rate limit likewise.
                 _ if ["at_least", "requests_per_minute"].contains(&key.name) => Some(example(&key.expects)),
+                _ if key.name == "tokens" && section.about.starts_with("Quota of a window") => {
+                    Some(example(&key.expects))
+                }
                 // Only a panel has a number of members, and only one vote a quorum; see tests/it/simulation/quality.rs and agreement.rs.
                 Expects::Count(..) if key.name == "members" || key.name == "quorum" => None,
                 // A partition ends after its start, a time-out is longer than a heartbeat, and agent 0 is in every team.
