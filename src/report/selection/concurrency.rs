@@ -95,7 +95,13 @@ pub(crate) fn reason(answer: &OptimalResult, terms: Terms) -> String {
         && question.variants.len() == 1
         && answer.advises_smallest()
     {
-        let mut sentences = vec![deadline_reason(answer, deadline, &format!("lowest {}", terms.candidate()))];
+        let which = format!("lowest {}", terms.candidate());
+        // The runs of a pool repeat one recording, so they show no share of real runs.
+        let mut sentences = vec![if terms.is_pool {
+            format!("It is the {which} that finishes the recorded calls within {}.", number::seconds(deadline))
+        } else {
+            deadline_reason(answer, deadline, &which)
+        }];
         sentences.extend(describe_skipped_sizes(answer));
         return sentences.join(" ");
     }
