@@ -15,7 +15,7 @@ Numbers = float | str | Iterable[float | str]
 """A number, its text as on the command line, or several for an axis."""
 
 RateLimit = int | str | Mapping[str, int | str]
-"""Requests a minute, text such as `"requests=50,tokens=450k"`, `"1000/day"` or `"concurrent=8"`, or the same as a dict."""
+"""Requests a minute, text such as `"requests=50,tokens=450k"` or `"1000/day"`, or the same as a dict."""
 
 # The sources of a job from keywords: with the team sizes of a sweep, and with one team. See `src/scenario.rs`.
 CURVE = "<tasks>"

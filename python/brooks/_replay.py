@@ -32,7 +32,8 @@ def replay(
     """Returns the document of `brooks replay --format json` as a dict, with the printed answer under `text`.
 
     `recording` is a file, a folder, or a data frame with a row for each call. `columns` says where its fields are, as
-    docs/how-to/calls.md explains. `format`, `skip_bad` and `prices` are the options `--from`, `--skip-bad` and `--prices`.
+    docs/how-to/calls.md explains. `format`, `skip_bad` and `prices` are the options `--from`, `--skip-bad` and
+    `--prices`.
 
     If the calls lack their times, tokens or model, a warning drafts the mapping. So does the `ScenarioError` for a
     recording that cannot be read.

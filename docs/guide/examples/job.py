@@ -10,9 +10,9 @@ workers = int(sys.argv[1]) if len(sys.argv) > 1 else 4
 reviews = [f"Review {number}: " + "The kettle boils fast, but its lid sticks. " * (25 + number) for number in range(60)]
 
 
-def summarize(review: str) -> str | None:
+def summarize(review: str) -> str:
     reply = client.chat.completions.create(model="gpt-4o", messages=[{"role": "user", "content": review}])
-    return reply.choices[0].message.content
+    return str(reply.choices[0].message.content)
 
 
 with ThreadPoolExecutor(workers) as pool:
