@@ -156,9 +156,9 @@ test('the file of `brooks new` can be dropped on the first page, and its assumpt
   assert.equal(await text(page, 'command'), 'brooks sweep job.yaml');
   await assertSameAsSweep(page);
 
-  await page.locator('#assumed li', { hasText: 'never vary' }).getByRole('button').click();
+  await page.locator('#reason').getByRole('button', { name: 'Spread of times: 50%' }).click();
   await finished(page);
-  assert.equal(await text(page, 'command'), 'brooks sweep job.yaml --set latency.cv=1');
+  assert.match(await text(page, 'command'), /^brooks sweep job.yaml --set '?latency.cv=50%'?$/);
   await assertSameAsSweep(page);
   assert.deepEqual(faults, []);
 });

@@ -127,12 +127,12 @@ test('each bad value gets its error beside its field, and the last answer stays'
 });
 
 test('a button tries an assumption, and its chip takes it back', async () => {
-  await visit(page, '#view=job&tasks=20&latency=30s&reps=20');
+  await visit(page, '#view=job&tasks=20&latency=30s&error-rate=0.1&reps=20');
   const advice = await text(page, 'advice');
-  await page.locator('#assumed li', { hasText: 'never vary' }).getByRole('button').click();
+  await page.locator('#assumed li', { hasText: 'notice every error' }).getByRole('button').click();
   await finished(page);
   assert.notEqual(await text(page, 'advice'), advice);
-  await assertScreen(page, sweep('--tasks', '20', '--latency', '30s', '-r', '20', '--set', 'latency.cv=1'));
+  await assertScreen(page, sweep('--tasks', '20', '--latency', '30s', '--error-rate', '0.1', '-r', '20', '--set', 'detection=0'));
 
   await page.click('#tried button');
   await finished(page);

@@ -13,6 +13,9 @@ import { type InputFile, fromText, fromTransfer, nameOf, read } from './files';
 
 const EXAMPLE = fromText('web-shop.md', exampleText);
 
+/** The flags that the page can try on a file. */
+const OPTION_LABELS = new Map([['set', '--set'], ['axis', '--axis'], ['spread', 'Spread of times']]);
+
 const editor = byId<HTMLTextAreaElement>('plan');
 const rootOf = ({ path }: InputFile) => path.split('/')[0]!;
 
@@ -25,7 +28,7 @@ export class ForecastView implements View {
   private tried: Tried = { settings: [], axes: [] };
   /** Such files have no fields, so the page can only try settings on them. */
   private readonly options: Options = {
-    labelOf: (flag) => (flag === 'set' || flag === 'axis' ? `--${flag}` : undefined),
+    labelOf: (flag) => OPTION_LABELS.get(flag),
     has: ([, text]) => [...this.tried.settings, ...this.tried.axes].some((both) => both.join('=') === text),
     apply: (options) => this.apply(options),
   };
@@ -92,8 +95,8 @@ export class ForecastView implements View {
 
   private apply(options: Option[]): void {
     for (const [flag, text] of options) {
-      const part = flag === 'set' ? 'settings' : 'axes';
-      this.tried[part] = withPair(this.tried[part], text);
+      const part = flag === 'axis' ? 'axes' : 'settings';
+      this.tried[part] = withPair(this.tried[part], flag === 'spread' ? `latency.cv=${text}` : text);
     }
     this.refresh();
     scrollTo(0, 0);
