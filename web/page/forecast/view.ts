@@ -14,7 +14,9 @@ import { type InputFile, fromText, fromTransfer, nameOf, read } from './files';
 const EXAMPLE = fromText('web-shop.md', exampleText);
 
 /** The flags that the page can try on a file. */
-const OPTION_LABELS = new Map([['set', '--set'], ['axis', '--axis'], ['spread', 'Spread of times']]);
+const OPTION_LABELS = new Map([['set', '--set'], ['axis', '--axis'], ['agents', 'Sizes'], ['spread', 'Spread of times']]);
+/** The keys that take the values of those flags. */
+const FLAG_KEYS = new Map([['agents', 'agents'], ['spread', 'latency.cv']]);
 
 const editor = byId<HTMLTextAreaElement>('plan');
 const rootOf = ({ path }: InputFile) => path.split('/')[0]!;
@@ -95,8 +97,9 @@ export class ForecastView implements View {
 
   private apply(options: Option[]): void {
     for (const [flag, text] of options) {
-      const part = flag === 'axis' ? 'axes' : 'settings';
-      this.tried[part] = withPair(this.tried[part], flag === 'spread' ? `latency.cv=${text}` : text);
+      const part = flag === 'axis' || flag === 'agents' ? 'axes' : 'settings';
+      const key = FLAG_KEYS.get(flag);
+      this.tried[part] = withPair(this.tried[part], key ? `${key}=${text}` : text);
     }
     this.refresh();
     scrollTo(0, 0);
