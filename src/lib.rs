@@ -13,11 +13,11 @@
 //! }
 //! let laws = &answer.laws()[0];
 //! println!("follows {:?}\nσ: {:.3?}\nκ: {:.5?}", laws.follows, laws.sigma, laws.kappa);
-//! # assert_eq!(answer.chosen()[0].agents, 32);
+//! # assert_eq!(answer.chosen()[0].agents, 44);
 //! # Ok::<(), brooks::Problems>(())
 //! ```
 //!
-//! brooks simulates the job many times for each team size, advises 32 agents, and compares the curve with the scaling
+//! brooks simulates the job many times for each team size, advises 44 agents, and compares the curve with the scaling
 //! laws of Amdahl, Gustafson and Gunther. No model is called, and the same job and seed give the same numbers on every
 //! platform. For any other kind of work, describe the tasks and the agents in a *scenario*.
 //!

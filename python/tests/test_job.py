@@ -68,7 +68,8 @@ def test_spread_is_the_flag_and_a_list_of_spreads_is_an_axis(command):
 
 
 def test_spread_beside_coding_agents_still_sets_their_teamwork():
-    scenario = {"workload": {"amdahl": {"tasks": 4}}, "team": {"agents": 2, "profile": "coding-agent"}}
+    scenario = {"workload": {"amdahl": {"tasks": 4, "parallel_fraction": 1}}}
+    scenario["team"] = {"agents": 2, "profile": "coding-agent"}
     scenario["teamwork"] = {"spread": 0.3}
     expected = brooks.simulate(scenario, set={"teamwork.spread": 1})["metrics"]
     assert brooks.simulate(scenario, spread=1)["metrics"] == expected

@@ -50,7 +50,7 @@ test('a slider moves the curve, and the link holds the state', async () => {
 
 test('three sliders reshape a speedup stack', async () => {
   const { page, faults } = await open(browser, server.address + RELEASED_SWEEP);
-  assert.match(await text(page, 'laws'), /(limits 64 agents to|64 agents reach).* without conflicts/s);
+  assert.match(await text(page, 'laws'), /limits 180 agents to.* without conflicts/s);
   const bands = () => page.locator('#chart path.loss').evaluateAll((all) => all.map((band) => band.getAttribute('d')).join());
   for (const control of ['conflicts', 'errors', 'limit']) {
     const before = await bands();

@@ -384,7 +384,7 @@ mod tests {
             ("concurrent=8/min", "concurrent"),
             ("rpm=50/day", "the name and the unit differ"),
             ("5/s,100/min", "requests is given twice"),
-            ("15,500/day", "as in 15/min,500/day"),
+            ("500,200/day", "as in 500/min,200/day"),
             ("0/s", "at least one request a minute"),
             ("concurrent=0", "above 0"),
         ] {
