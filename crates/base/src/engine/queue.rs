@@ -8,7 +8,7 @@
 //!
 //! An event is packed into one integer, so comparing two events is a single comparison of numbers.
 
-use std::collections::VecDeque;
+use std::cmp::Reverse;
 use std::hint::{cold_path, select_unpredictable};
 
 use crate::engine::Time;
@@ -62,19 +62,21 @@ const ARITY: usize = 4;
 /// Priority queue of pending events, earliest first, first in first out among equals.
 ///
 /// Up to 24 events are kept in an array sorted latest first: a push shifts a few neighbours, and a pop takes the last
-/// element. With more events, the queue uses a 4-ary heap until it is empty again. Events that are scheduled in time
-/// order, such as the arrivals of a stream, then bypass the heap and wait in a first-in, first-out queue (`fifo`).
+/// element. With more events, the queue works in batches until it is empty again. Events beyond the current batch are
+/// only collected, and are sorted when they become the next batch. That is much cheaper than a heap for the arrivals of a
+/// stream, and for calls that end together. Only an event that falls within the current batch goes into a 4-ary heap.
 #[derive(Clone, Debug)]
 pub struct EventQueue {
-    /// The events of a small queue, latest first. Used only while `fifo` is empty.
+    /// The events of a small queue, latest first. Used only while `batch` is empty.
     sorted: [Event; SORTED_CAPACITY],
-    /// The number of events in `sorted`. The method `len` counts the events in `heap` and `fifo` as well.
+    /// The number of events in `sorted`. The method `len` counts those of a large queue as well.
     len: usize,
-    /// The events of a large queue that were not scheduled in order, as a min-heap.
+    /// The current batch of a large queue, latest first. If it is empty, so are `heap` and `later`.
+    batch: Vec<Event>,
+    /// The events that come before the end of `batch` but were scheduled after it was sorted, as a min-heap.
     heap: Vec<Event>,
-    /// The other events of a large queue, earliest first. The latest event of the whole queue is always here, so the
-    /// heap runs empty before `fifo` does.
-    fifo: VecDeque<Event>,
+    /// The events after the end of `batch`, in no order.
+    later: Vec<Event>,
     /// The sequence number of the next event.
     sequence: u64,
 }
@@ -88,7 +90,14 @@ impl Default for EventQueue {
 impl EventQueue {
     /// Returns an empty queue.
     pub fn new() -> EventQueue {
-        EventQueue { sorted: [Event(0); SORTED_CAPACITY], len: 0, heap: Vec::new(), fifo: VecDeque::new(), sequence: 0 }
+        EventQueue {
+            sorted: [Event(0); SORTED_CAPACITY],
+            len: 0,
+            batch: Vec::new(),
+            heap: Vec::new(),
+            later: Vec::new(),
+            sequence: 0,
+        }
     }
 
     /// Removes all events and resets the sequence number; keeps the memory.
@@ -96,14 +105,15 @@ impl EventQueue {
     pub fn clear(&mut self) {
         self.len = 0;
         self.heap.clear();
-        self.fifo.clear();
+        self.batch.clear();
+        self.later.clear();
         self.sequence = 0;
     }
 
     /// Returns the number of pending events.
     #[inline]
     pub fn len(&self) -> usize {
-        self.len + self.heap.len() + self.fifo.len()
+        self.len + self.batch.len() + self.heap.len() + self.later.len()
     }
 
     /// Returns true if no event is pending.
@@ -115,7 +125,13 @@ impl EventQueue {
     /// Returns the pending events. They are earliest first only if the queue has held at most 24 events since it was
     /// last empty.
     pub fn events(&self) -> impl Iterator<Item = Event> {
-        self.sorted[..self.len].iter().rev().chain(&self.heap).chain(&self.fifo).copied()
+        self.sorted[..self.len]
+            .iter()
+            .rev()
+            .chain(&self.heap)
+            .chain(self.batch.iter().rev())
+            .chain(&self.later)
+            .copied()
     }
 
     /// Schedules an event. `class` is below 16, `slot` below 2^24.
@@ -130,7 +146,7 @@ impl EventQueue {
         let event = Event::new(time, class, tie >> (u64::BITS - TIE_BITS), self.sequence, slot);
         self.sequence += 1;
 
-        if self.fifo.is_empty() && self.len < SORTED_CAPACITY {
+        if self.batch.is_empty() && self.len < SORTED_CAPACITY {
             // One step of insertion sort: earlier events move towards the end.
             let mut at = self.len;
             self.len += 1;
@@ -158,8 +174,8 @@ impl EventQueue {
         if self.len > 0 {
             return self.sorted.get(self.len - 1).copied();
         }
-        let fifo_front = *self.fifo.front()?;
-        Some(self.heap.first().map_or(fifo_front, |&first| first.min(fifo_front)))
+        let next_in_batch = *self.batch.last()?;
+        Some(self.heap.first().map_or(next_in_batch, |&first| first.min(next_in_batch)))
     }
 
     /// Removes and returns the next event.
@@ -185,30 +201,38 @@ impl EventQueue {
         }
         self.len = kept;
 
-        // Removing events would break the heap, so all events of a large queue are sorted into `fifo`.
-        self.fifo.extend(self.heap.drain(..));
-        self.fifo.retain(|event| event.slot() != slot);
-        self.fifo.make_contiguous().sort_unstable();
+        // Removing events would break the heap, so all events of a large queue form a new batch.
+        self.later.append(&mut self.heap);
+        self.later.append(&mut self.batch);
+        self.later.retain(|event| event.slot() != slot);
+        self.start_next_batch();
     }
 
-    /// Adds an event to `fifo` or to the heap. Any events of the sorted array move to `fifo` first.
+    /// Sorts the `later` events into `batch`, which must be empty.
+    #[inline(never)]
+    fn start_next_batch(&mut self) {
+        std::mem::swap(&mut self.batch, &mut self.later);
+        self.batch.sort_unstable_by_key(|event| Reverse(event.0));
+    }
+
+    /// Adds an event to a large queue. Any events of the sorted array become its first batch.
     #[inline(never)]
     fn push_large(&mut self, event: Event) {
         if self.len() >= self.heap.capacity() {
-            // Later runs reuse the queue and must not allocate. Their events may all end up in the heap or all in
-            // `fifo`, so both grow together.
+            // Later runs reuse the queue and must not allocate. Their events may all end up in any of the three lists,
+            // so these grow together.
             self.heap.reserve(2 * self.len() - self.heap.len());
-            self.fifo.reserve(self.heap.capacity() - self.fifo.len());
+            self.batch.reserve(self.heap.capacity() - self.batch.len());
+            self.later.reserve(self.heap.capacity() - self.later.len());
         }
 
         if self.len > 0 {
-            self.fifo.extend(self.sorted[..self.len].iter().rev());
+            self.batch.extend_from_slice(&self.sorted[..self.len]);
             self.len = 0;
         }
 
-        let is_latest = self.fifo.back().is_none_or(|&latest| latest <= event);
-        if is_latest {
-            self.fifo.push_back(event);
+        if self.batch[0] <= event {
+            self.later.push(event);
         } else {
             self.insert_into_heap(event);
         }
@@ -230,13 +254,16 @@ impl EventQueue {
         self.heap[at] = event;
     }
 
-    /// Removes and returns the front of `fifo` or the root of the heap, whichever is earlier.
+    /// Removes and returns the next event of the batch or the root of the heap, whichever is earlier.
     #[inline(never)]
     fn pop_large(&mut self) -> Option<Event> {
-        let fifo_front = *self.fifo.front()?;
-        let root = match self.heap.first() {
-            Some(&root) if root <= fifo_front => root,
-            _ => return self.fifo.pop_front(),
+        let next_in_batch = *self.batch.last()?;
+        let Some(&root) = self.heap.first().filter(|&&root| root <= next_in_batch) else {
+            self.batch.pop();
+            if self.batch.is_empty() {
+                self.start_next_batch();
+            }
+            return Some(next_in_batch);
         };
 
         let last = self.heap.pop()?;
@@ -328,6 +355,23 @@ mod tests {
                     prop_assert_eq!(queue.pop().map(|e| (e.time().as_us(), e.slot())), expected);
                 }
             }
+        }
+    }
+
+    #[test]
+    fn waves_of_simultaneous_events_pop_in_the_order_of_their_ties() {
+        let mut queue = EventQueue::new();
+        let mut stream = crate::engine::Keys::new(1, 1).stream(crate::engine::Purpose::Choice, 0);
+        let mut tie = || u64::from(stream.below(u32::MAX)) << 32;
+        for slot in 0..100 {
+            queue.push_tied(Time::ZERO, 0, tie(), slot);
+        }
+
+        for _ in 0..2_000 {
+            let earliest = queue.events().min().unwrap();
+            assert_eq!((queue.len(), queue.peek()), (100, Some(earliest)));
+            assert_eq!(queue.pop(), Some(earliest));
+            queue.push_tied(earliest.time() + Time::from_us(30), 0, tie(), earliest.slot());
         }
     }
 
