@@ -177,6 +177,7 @@ fn ask_further_groups(cx: &mut Context<'_>, mechanisms: &mut Mechanisms, signals
         ask_group(cx, mechanisms, group, signals);
         previous = group;
     }
+    cx.world.wait_sets.skip_busy_groups();
 }
 
 /// Returns false if an agent that waits for a ready task is certain to find none.

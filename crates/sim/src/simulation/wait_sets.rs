@@ -8,6 +8,8 @@
 //! The sets are bit masks. Agents are split into groups of 64: agent 70 is bit 6 of group 1. An id's method `word`
 //! returns the group, and its method `bit` returns the bit.
 
+use std::ops::Range;
+
 use crate::engine::Id;
 use crate::record::WaitCause;
 use crate::team::{AgentId, WaitFor};
@@ -22,6 +24,8 @@ pub(crate) struct WaitSets {
     first: Group,
     /// The groups after the first.
     others: Vec<Group>,
+    /// No agent outside this part of `others` can be due. In a large team that is busy, it is a single group.
+    candidates: Range<usize>,
     /// The size of the team.
     agents: usize,
     /// The agents whose index is below this number take part. The rest sleep: they are in no set, and cost no time.
@@ -67,6 +71,12 @@ impl Group {
         }
     }
 
+    /// Returns true if an agent is due to be asked, or would be after a signal.
+    #[inline]
+    fn may_be_due(&self) -> bool {
+        (self.fresh | self.ready | self.change) != 0
+    }
+
     /// Returns the mask of the agents that wait for anything.
     #[inline]
     fn waiting(&self) -> u64 {
@@ -96,6 +106,7 @@ impl WaitSets {
             *group = Group { fresh: first_agents(members), ..Group::default() };
             unplaced -= members;
         }
+        self.candidates = 0..self.others.len();
         self.last = None;
         self.ready_signalled = false;
         self.change_signalled = false;
@@ -166,6 +177,9 @@ impl WaitSets {
             &mut self.first
         } else {
             std::hint::cold_path();
+            // The caller may add an agent to any set.
+            let Range { start, end } = self.candidates;
+            self.candidates = if start < end { start.min(number - 1)..end.max(number) } else { number - 1..number };
             &mut self.others[number - 1]
         }
     }
@@ -196,10 +210,20 @@ impl WaitSets {
     pub(crate) fn next_due_group(&self, previous: usize, signals: Signals, may_find_task: bool) -> Option<usize> {
         let ready = if may_find_task { signals.ready } else { 0 };
         // `others` starts with group 1.
-        let mut later_groups = self.others[previous..self.groups() - 1].iter();
+        let start = previous.max(self.candidates.start);
+        let end = self.candidates.end.min(self.groups() - 1);
+        let mut later_groups = self.others.get(start..end)?.iter();
         let skipped =
             later_groups.position(|sets| (sets.fresh | (sets.ready & ready) | (sets.change & signals.change)) != 0)?;
-        Some(previous + 1 + skipped)
+        Some(start + 1 + skipped)
+    }
+
+    /// Lets `next_due_group` skip the first groups as long as all their agents are busy or wait for a message.
+    #[inline(always)]
+    pub(crate) fn skip_busy_groups(&mut self) {
+        while !self.candidates.is_empty() && !self.others[self.candidates.start].may_be_due() {
+            self.candidates.start += 1;
+        }
     }
 
     /// Takes an agent out of its set if it is due to be asked. Returns false if it is not due.
@@ -293,6 +317,7 @@ impl WaitSets {
             let fresh = group.fresh | group.waiting();
             *group = Group { fresh, ..Group::default() };
         }
+        self.candidates = 0..self.others.len();
     }
 
     /// Returns true if an agent waits for a message.
