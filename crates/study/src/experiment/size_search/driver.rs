@@ -1,4 +1,4 @@
-//! Doubles the largest team, and halves the gaps between sizes, until no further team could change the advice.
+//! Doubles the largest team, and narrows the gaps between sizes, until no further team could change the advice.
 
 use crate::engine::SortedSet;
 use crate::experiment::PointResult;
@@ -142,7 +142,7 @@ impl SizeSearch {
         self.doubled = self.doubled.iter().copied().filter(|&size| size <= self.grid_end).collect();
     }
 
-    /// Halves gaps until none could change the advice, except in the `skipped` contests. Returns the sizes that a table
+    /// Narrows gaps until none could change the advice, except in the `skipped` contests. Returns the sizes that a table
     /// needs to support the advice.
     pub(crate) fn refine(&self, trials: &mut dyn Trials, skipped: &[usize]) -> SortedSet<u32> {
         loop {

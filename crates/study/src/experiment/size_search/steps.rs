@@ -6,6 +6,12 @@ use crate::experiment::causes::NOTABLE;
 
 /// Under a value of time, nearly every gap might hide a slightly better team, so a gap must promise to save this share.
 const LEAST_PROMISE: f64 = 0.01;
+/// From this size on, neighbouring teams differ so little that a curve is smooth, and halving a gap takes six tries or
+/// more.
+const SMOOTH_FROM_AGENTS: u32 = 64;
+/// Interpolation closes a gap in a smooth curve within about three tries. If more teams than this have been tried near
+/// a gap, the curve has steps, and halving is faster.
+const MOST_TEAMS_FOR_INTERPOLATION: usize = 5;
 
 /// A team that the search has tried.
 #[derive(Clone, Copy)]
@@ -92,7 +98,7 @@ impl SizeContest {
         is_as_fast.then_some(leader)
     }
 
-    /// Returns the curve and the size in the middle of the first gap that could change the advice.
+    /// Returns the curve and the size to try in the first gap that could change the advice.
     pub(crate) fn next_team(&self) -> Option<(usize, u32)> {
         let candidates = self.candidates();
         let advised = choose(&candidates, &self.goal).map(|choice| choice.team);
@@ -112,11 +118,36 @@ impl SizeContest {
                     && self.is_promising(&best_case, high, advised.map(|index| &candidates[index]));
                 let is_beside_peak = peak == Some((curve, low.agents)) || peak == Some((curve, high.agents));
                 if changes_advice || is_beside_peak {
-                    return Some((curve, low.agents.midpoint(high.agents)));
+                    let estimate = self.estimate_smallest_fast_size(curve, low, high);
+                    return Some((curve, estimate.unwrap_or(low.agents.midpoint(high.agents))));
                 }
             }
         }
         None
+    }
+
+    /// Estimates the size within a gap at which a team becomes fast enough to be advised. Returns `None` if the gap
+    /// should be halved instead.
+    fn estimate_smallest_fast_size(&self, curve: usize, low: &Candidate, high: &Candidate) -> Option<u32> {
+        if low.agents < SMOOTH_FROM_AGENTS || self.goal.has_deadline() || self.goal.value_of_hour.is_some() {
+            return None;
+        }
+        let nearby = self.teams_of(curve).filter(|team| high.agents < 2 * team.agents && team.agents < 2 * low.agents);
+        if nearby.count() > MOST_TEAMS_FOR_INTERPOLATION {
+            return None;
+        }
+
+        let time_limit = (1.0 + self.goal.time_tolerance) * self.fastest()?.team.time;
+        let crosses_limit = low.time.is_finite() && low.time > time_limit && high.time <= time_limit;
+        if !crosses_limit || !high.is_eligible {
+            return None;
+        }
+
+        // By Amdahl's law, the time is linear in the reciprocal of the size.
+        let share = (low.time - time_limit) / (low.time - high.time);
+        let reciprocal = (1.0 - share) / f64::from(low.agents) + share / f64::from(high.agents);
+        let size = reciprocal.recip().ceil() as u32;
+        Some(size.clamp(low.agents + 1, high.agents - 1))
     }
 
     /// Adds the advised size to the `sizes` of a table. If those rows alone would lead to other advice, it also adds the
@@ -187,5 +218,43 @@ fn best_case_between(low: &Candidate, high: &Candidate) -> Candidate {
         quality: better_quality.quality,
         quality_margin: better_quality.quality_margin,
         is_eligible: low.is_eligible || high.is_eligible,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Refines the doublings up to 1,024 agents. Returns the advised size and the number of further tries.
+    fn refine(time: impl Fn(u32) -> f64) -> (u32, usize) {
+        let mut sizes: Vec<u32> = (0..=10).map(|power| 1 << power).collect();
+        let doublings = sizes.len();
+        loop {
+            let teams = sizes.iter().map(|&size| Candidate::new(size, time(size), time(size), 1.0));
+            let tried = teams.map(|team| TriedSize { curve: 0, team, is_dropped: false });
+            let contest = SizeContest::new(tried.collect(), AdviceGoal::default());
+            match contest.next_team() {
+                Some((_, size)) => sizes.push(size),
+                None => return (contest.advised().unwrap().team.agents, sizes.len() - doublings),
+            }
+        }
+    }
+
+    #[test]
+    fn gap_in_a_smooth_curve_closes_in_two_tries() {
+        // 2 + 98 / n is at most 1.1 * (2 + 98 / 1024) from n = 321.03 on.
+        assert_eq!(refine(|size| 2.0 + 98.0 / f64::from(size)), (322, 2));
+    }
+
+    #[test]
+    fn curve_with_steps_gets_the_smallest_fast_team() {
+        for tasks in (700..3000_u32).step_by(97) {
+            let time = |size: u32| f64::from(30 + tasks.div_ceil(size));
+            let smallest = (1..=1024).find(|&size| time(size) <= 1.1 * time(1024)).unwrap();
+
+            let (advised, tries) = refine(time);
+            assert_eq!(advised, smallest, "{tasks} tasks");
+            assert!(tries <= 9 + MOST_TEAMS_FOR_INTERPOLATION, "{tries} tries for {tasks} tasks");
+        }
     }
 }
