@@ -21,6 +21,8 @@ const SECONDS_PER_MINUTE: f64 = 60.0;
 /// A limit sets the time of a team if it allows no less than this share of that time. An advised team may be a tenth
 /// slower than the fastest.
 const BINDING_SHARE: f64 = 0.85;
+/// Keeps a rounding error from adding a window to a job that exactly fills its windows.
+const WINDOW_ROUNDING: f64 = 1e-9;
 
 /// What a team uses, for each second that its baseline needs for the same job.
 #[derive(Clone, Copy, Debug)]
@@ -32,18 +34,24 @@ pub(crate) struct Usage {
     calls: f64,
     input_tokens: f64,
     output_tokens: f64,
+    /// Every run uses at least this share of the mean calls and tokens.
+    least_share: f64,
 }
 
 impl Usage {
     /// Reads the usage of a row whose baseline needs `alone_s` seconds.
     pub(crate) fn new(row: &PointResult, alone_s: f64) -> Usage {
         let rate = |metric: &str| row.metric(metric).map_or(0.0, |summary| summary.mean) / alone_s;
+        let counts = ["llm_calls", "input_tokens", "output_tokens"].into_iter().filter_map(|name| row.metric(name));
+        let least_shares = counts.filter(|count| count.mean > 0.0).map(|count| count.min / count.mean);
         Usage {
             busy: rate("work_s") + rate("rework_s"),
             service: rate("service_s"),
-            calls: rate("llm_calls"),
+            // A call that was refused until it gave up has used none of the provider's allowance.
+            calls: row.served_calls().unwrap_or(0.0) / alone_s,
             input_tokens: rate("input_tokens"),
             output_tokens: rate("output_tokens"),
+            least_share: least_shares.fold(1.0, f64::min),
         }
     }
 
@@ -55,6 +63,7 @@ impl Usage {
             calls: self.calls.min(other.calls),
             input_tokens: self.input_tokens.min(other.input_tokens),
             output_tokens: self.output_tokens.min(other.output_tokens),
+            least_share: self.least_share.min(other.least_share),
         }
     }
 
@@ -83,6 +92,8 @@ enum Supply {
         burst: f64,
         /// The least time from the last call's start to the end of the job.
         last_call_s: f64,
+        /// The length of a window, if the whole allowance is renewed at once.
+        window_s: Option<f64>,
     },
 }
 
@@ -95,7 +106,7 @@ impl Capacity {
     /// Returns the seconds between two calls and the calls that may come at once, if this is a limit on requests that
     /// sets the time of a team. The team makes this many `calls` in this many `seconds`.
     pub(crate) fn binding_pace(&self, calls: f64, seconds: f64) -> Option<(f64, f64)> {
-        let Supply::Allowance { tokens: None, per_second, burst, last_call_s } = self.supply else { return None };
+        let Supply::Allowance { tokens: None, per_second, burst, last_call_s, .. } = self.supply else { return None };
         let waiting = (calls - burst) / per_second;
         (waiting > last_call_s && waiting + last_call_s >= BINDING_SHARE * seconds).then(|| (per_second.recip(), burst))
     }
@@ -110,13 +121,21 @@ impl Capacity {
                 let at_once = if depends_on_size { server.speedup(workers) } else { server.greatest_speedup() };
                 at_once.max(1.0) / (of_busy * usage.busy + of_service * usage.service)
             }
-            Supply::Allowance { tokens, per_second, burst, last_call_s } => {
+            Supply::Allowance { tokens, per_second, burst, last_call_s, window_s } => {
                 let demand = tokens.map_or(usage.calls, |counted| {
                     f64::from(counted.input) * usage.input_tokens + f64::from(counted.output) * usage.output_tokens
                 });
                 // A call that exceeds the burst is still made.
                 let free = burst.max(demand / usage.calls);
-                let waiting = (demand - free / alone_s) / per_second;
+                let mut waiting = (demand - free / alone_s) / per_second;
+                if let Some(window_s) = window_s
+                    && alone_s.is_finite()
+                {
+                    // One call too many waits for a whole window. The mean demand would overstate the windows of
+                    // the runs below it, so the least demand counts.
+                    let windows = (usage.least_share * demand * alone_s / free - WINDOW_ROUNDING).ceil();
+                    waiting = waiting.max((windows - 1.0) * window_s / alone_s);
+                }
                 if waiting > 0.0 { 1.0 / (waiting + last_call_s / alone_s) } else { f64::INFINITY }
             }
         }
@@ -213,12 +232,12 @@ fn allowances(team: &Trial, index: usize, limit: &RateLimit) -> Vec<Capacity> {
         // A row does not say how much of its input was cached.
         let input = counted.input && (counted.cached || !may_cache(team));
         let tokens = (counts == CountedUse::Tokens).then_some(CountedTokens { input, ..counted });
-        let (period_s, burst) = match renewal {
-            Renewal::Bucket { burst } => (SECONDS_PER_MINUTE, burst),
-            Renewal::Window { every } => (every.as_secs(), amount),
+        let (window_s, burst) = match renewal {
+            Renewal::Bucket { burst } => (None, burst),
+            Renewal::Window { every } => (Some(every.as_secs()), amount),
         };
-        let per_second = amount as f64 / period_s;
-        let supply = Supply::Allowance { tokens, per_second, burst: burst as f64, last_call_s };
+        let per_second = amount as f64 / window_s.unwrap_or(SECONDS_PER_MINUTE);
+        let supply = Supply::Allowance { tokens, per_second, burst: burst as f64, last_call_s, window_s };
         capacities.push(Capacity { cause: cause.clone(), supply });
     }
     capacities
@@ -281,4 +300,45 @@ fn share_of_steps(team: &Trial, is_counted: impl Fn(&ScriptStep) -> bool) -> Opt
         }
     }
     (total > 0.0).then(|| counted / total)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const DAY: f64 = 86_400.0;
+
+    /// Returns the fewest days that a quota of 1,000 requests a day allows for this mean number of calls.
+    fn fewest_days(calls: f64, least_share: f64) -> f64 {
+        let alone_s = 7.3 * DAY;
+        let usage = Usage {
+            busy: 0.0,
+            service: 0.0,
+            calls: calls / alone_s,
+            input_tokens: 0.0,
+            output_tokens: 0.0,
+            least_share,
+        };
+        let supply = Supply::Allowance {
+            tokens: None,
+            per_second: 1000.0 / DAY,
+            burst: 1000.0,
+            last_call_s: 0.0,
+            window_s: Some(DAY),
+        };
+        let quota = Capacity { cause: Cause::named("quota").unwrap(), supply };
+        alone_s / quota.allows(usage, 64.0, alone_s) / DAY
+    }
+
+    #[test]
+    fn quota_makes_a_job_wait_for_whole_windows() {
+        for (calls, days) in [(900.0, 0.0), (1100.0, 1.0), (3000.0, 2.0), (3001.0, 3.0)] {
+            assert!((fewest_days(calls, 1.0) - days).abs() < 1e-9, "{calls} calls");
+        }
+    }
+
+    #[test]
+    fn window_that_only_some_runs_need_does_not_count_in_full() {
+        assert!((fewest_days(1010.0, 0.95) - 0.01).abs() < 1e-9);
+    }
 }
