@@ -271,7 +271,9 @@ fn is_stream(file: &ScenarioFile) -> bool {
     2 * late_tasks > tasks.len()
 }
 
-/// Returns true if the workload can grow with the team. This is tested by building a scaled team of two.
+/// Returns true if the workload can grow with the team. One agent is tried first, because it needs no larger graph.
+/// Some settings are valid only for a team.
 fn accepts_scaled_work(file: &ScenarioFile) -> bool {
-    file.at(&[("scaling", &Node::from("scaled")), ("agents", &Node::from(2u32))]).is_ok()
+    let scaled = Node::from("scaled");
+    [1_u32, 2].into_iter().any(|agents| file.at(&[("scaling", &scaled), ("agents", &Node::from(agents))]).is_ok())
 }
