@@ -35,6 +35,11 @@ pub(crate) trait Trials {
     fn offered_size(&self, _advised: &TriedSize) -> Option<u32> {
         None
     }
+
+    /// Returns an untried size that may be a better offer than `offered_size`.
+    fn size_for_offer(&self, _advised: &TriedSize) -> Option<u32> {
+        None
+    }
 }
 
 /// What the job and its shared capacities leave for larger teams on one curve.
@@ -149,7 +154,11 @@ impl SizeSearch {
             let all = trials.contests().into_iter().enumerate();
             let contests: Vec<SizeContest> =
                 all.filter(|(index, _)| !skipped.contains(index)).map(|(_, contest)| contest).collect();
-            if let Some((curve, size)) = contests.iter().find_map(SizeContest::next_team) {
+            let next_team = contests.iter().find_map(SizeContest::next_team).or_else(|| {
+                let mut advised = contests.iter().filter_map(SizeContest::advised);
+                advised.find_map(|team| Some((team.curve, trials.size_for_offer(team)?)))
+            });
+            if let Some((curve, size)) = next_team {
                 trials.run(curve, size);
                 continue;
             }

@@ -350,6 +350,16 @@ impl Trials for SweepTrials<'_> {
         let safe_rows = rows.filter(|row| row.completed > 0 && row.abandoned_calls().is_none());
         safe_rows.map(|row| row.agents).filter(|&size| size <= advised.team.agents).max()
     }
+
+    fn size_for_offer(&self, advised: &TriedSize) -> Option<u32> {
+        let safe_size = self.offered_size(advised).filter(|&size| size < advised.team.agents)?;
+        let tried_sizes = self.curves[advised.curve].sizes.iter().map(|&(size, _)| size);
+        let next_size = tried_sizes.filter(|&size| size > safe_size).min()?;
+
+        // The gap is worth a try if a team in it could be faster by more than the advice tolerates.
+        let greatest_gain = f64::from(next_size - 1) / f64::from(safe_size) - 1.0;
+        (greatest_gain > AdviceGoal::default().time_tolerance).then(|| safe_size.midpoint(next_size))
+    }
 }
 
 impl SearchedCurve {
