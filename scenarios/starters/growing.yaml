@@ -2,7 +2,7 @@
 # agent does 10, so the scaled speedup is 6.6. This is Gustafson's law: 8 - 0.2 x (8 - 1).
 name: growing
 workload:                     # the job of one agent: 2 tasks in a chain, then 8 independent ones
-  amdahl: { tasks: 10, parallel_fraction: 0.8, free: after }
+  amdahl: { tasks: 10, serial: 20% }
   size: 500 tokens            # output of a task
 scaling: scaled               # each further agent brings 8 more independent tasks; fixed keeps the job
 team:

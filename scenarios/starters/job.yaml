@@ -2,7 +2,7 @@
 name: job
 workload:
   # 20 tasks run in a chain, and then the other 180 can run in parallel.
-  amdahl: { tasks: 200, parallel_fraction: 0.9, free: after }
+  amdahl: { tasks: 200, serial: 10% }
   size: 800 tokens               # what an agent writes for one task
 team:
   profile:

@@ -1,7 +1,7 @@
 # A study: which team is best under which conditions? Run `brooks sweep` on this file.
 name: study
 workload:                     # 4 tasks in a chain, then 16 that can run in parallel
-  amdahl: { tasks: 20, parallel_fraction: 0.8, free: after, size: 800 tokens }
+  amdahl: { tasks: 20, serial: 20%, size: 800 tokens }
 
 team:
   profile:

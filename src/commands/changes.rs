@@ -14,6 +14,9 @@ use crate::scenario::{Axis, MinuteLimits, Node, ScenarioFile, TEAM_SIZE, given_b
 /// The key for the number of votes per task.
 const VOTES: &str = "agreement.of";
 const ARCHITECTURE: &str = "architecture";
+pub(crate) const PARALLEL_KEY: &str = "workload.amdahl.parallel_fraction";
+/// A scenario stores this key as [`PARALLEL_KEY`].
+pub(crate) const SERIAL_KEY: &str = "workload.amdahl.serial";
 pub(crate) const LIMIT_FLAG: &str = "--rate-limit";
 /// The path of the setting that `--model` stands for, and that a baseline stores. It is not a key of a scenario: it sets
 /// `prices.model`, and replaces all prices that would conflict with that key or win over it.
@@ -251,6 +254,7 @@ impl Changes {
         for setting in &self.settings {
             let key = scenario_key(&setting.path);
             let path = file.full_path(key);
+            let path = if path == SERIAL_KEY { PARALLEL_KEY } else { &path };
             // The axis may spell the same key with the prefix `team.`.
             let prefixed_path = format!("team.{path}");
             let is_swept = file.axes().iter().any(|axis| axis.path == path || axis.path == prefixed_path);

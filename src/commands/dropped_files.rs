@@ -66,7 +66,7 @@ fn is_recording(source: &dyn read::Source, file: &SourceFile) -> bool {
     let is_in_folder = file.path.contains('/');
     if is_ambiguous && !is_in_folder {
         // Try the file as a scenario or a plan first. `open` returns `None` if it turns out to be a recording.
-        let opened = kind.open(|| ScenarioFile::parse(&file.path, &file.bytes, &no_files()));
+        let opened = kind.open(&file.path, || ScenarioFile::parse(&file.path, &file.bytes, &no_files()));
         return matches!(opened, Ok(None));
     }
     matches!(kind, InputKind::Recording | InputKind::PlanOrRecording)

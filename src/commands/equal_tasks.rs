@@ -6,6 +6,8 @@ use std::fmt::Display;
 use crate::architecture::Registry;
 use crate::commands::agent_flag::{AgentFlag, edits_rate_limit, invalid, only_one_value};
 use crate::commands::changes::Changes;
+pub(crate) use crate::commands::changes::PARALLEL_KEY;
+
 use crate::commands::job::Job;
 use crate::commands::limits::TypedLimits;
 use crate::commands::typed_counts;
@@ -16,7 +18,6 @@ use crate::scenario::{ScenarioFile, argument_values, has_several_values};
 use crate::workload::MAX_TASKS;
 
 pub(crate) const TASKS_KEY: &str = "workload.amdahl.tasks";
-pub(crate) const PARALLEL_KEY: &str = "workload.amdahl.parallel_fraction";
 pub(crate) const PROFILE_KEY: &str = "team.profile";
 /// The size of the team in a command that simulates only one size.
 pub(crate) const DEFAULT_TEAM: u32 = 4;
@@ -305,7 +306,7 @@ fn parse_task_count(text: &str) -> Result<u64, String> {
 }
 
 /// Returns 1 minus each serial share, rounded to 12 decimals, so that 1 - 0.9 equals a written 0.1.
-pub(crate) fn parallel_fractions(serial_shares: &str) -> Result<Vec<f64>, Problems> {
+fn parallel_fractions(serial_shares: &str) -> Result<Vec<f64>, Problems> {
     let shares = parse_values("serial", serial_shares, quantity::fraction)?;
     Ok(shares.iter().map(|share| ((1.0 - share) * 1e12).round() / 1e12).collect())
 }

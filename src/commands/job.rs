@@ -173,7 +173,7 @@ impl Job {
     /// All problems of the input.
     pub fn open(name: &str, files: &Files) -> Result<Job, Problems> {
         let source = CallerFiles::new(&**files);
-        match InputKind::in_source(&source, Path::new(name)).open(|| ScenarioFile::open(name, files))? {
+        match InputKind::in_source(&source, Path::new(name)).open(name, || ScenarioFile::open(name, files))? {
             Some(file) => Ok(file.into()),
             None => Job::from_runs(name, read::runs(&source, name)?, files.clone()),
         }

@@ -8,7 +8,7 @@ mod advised_team;
 pub(crate) mod agent_flag;
 mod answer;
 mod causes;
-mod changes;
+pub(crate) mod changes;
 mod chosen;
 mod curve_laws;
 mod designs;
@@ -32,6 +32,7 @@ mod run_setting;
 mod searched;
 mod selection;
 mod selection_end;
+pub(crate) mod timings_table;
 pub(crate) mod typed_counts;
 mod typed_spread;
 

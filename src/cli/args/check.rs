@@ -18,7 +18,8 @@ pub struct CheckArgs {
     /// timings and logged runs also speedup=10%
     #[arg(long, value_name = "[METRIC=]PERCENT")]
     pub tolerance: Vec<String>,
-    /// Maximum runs per point before the check ends as inconclusive [default: 10 times the runs in the baseline]
+    /// Maximum runs per point before the check ends as inconclusive [default: 10 times the runs in the baseline,
+    /// or more for an edit that is quick to simulate]
     #[arg(long, value_name = "RUNS", value_parser = TypedCount(clap::value_parser!(u64)))]
     pub max_reps: Option<u64>,
     /// Accept only identical results

@@ -7,9 +7,8 @@ use clap::Command;
 use crate::cli::args::{PriceArgs, SweepArgs};
 use crate::cli::input::{Input, InputOptions, agent_flags};
 use crate::cli::terminal::console::{Failure, shell_word};
-use crate::commands::equal_tasks::{
-    DEFAULT_TEAM, PARALLEL_KEY, PROFILE_KEY, TASKS_KEY, comma_separated, parallel_fractions,
-};
+use crate::commands::changes::{PARALLEL_KEY, SERIAL_KEY};
+use crate::commands::equal_tasks::{DEFAULT_TEAM, PROFILE_KEY, TASKS_KEY, comma_separated};
 use crate::commands::{DefaultTeams, EqualTasks, typed_counts};
 use crate::problem::one_line;
 use crate::scenario::{ScenarioFile, argument_values, has_several_values};
@@ -184,10 +183,9 @@ fn advise_on_tasks(file: &ScenarioFile, tasks: &str) -> String {
 
 fn advise_on_serial(file: &ScenarioFile, serial: &str) -> String {
     if file.value_at(PARALLEL_KEY).is_none() {
-        return format!("edit the dependencies in its workload, or generate its tasks with the key {PARALLEL_KEY}");
+        return format!("edit the dependencies in its workload, or generate its tasks with the key {SERIAL_KEY}");
     }
-    let fractions = parallel_fractions(serial).unwrap_or_default();
-    format!("{}, which is 1 minus the serial share", use_key(PARALLEL_KEY, &fractions))
+    use_key(SERIAL_KEY, &argument_values(serial).unwrap_or_default())
 }
 
 /// Returns the advice to give `key` these values.

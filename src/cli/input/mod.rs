@@ -292,7 +292,7 @@ pub(super) fn is_recording(name: &str) -> bool {
         return false;
     }
     // `InputKind::open` yields no scenario for a recording.
-    let opened = kind.open(|| read_scenario(name, ReadOptions::default(), &FileHashes::default()));
+    let opened = kind.open(name, || read_scenario(name, ReadOptions::default(), &FileHashes::default()));
     matches!(opened, Ok(None))
 }
 
@@ -308,11 +308,11 @@ fn read_unless_recording(
     let file = if name == "-" {
         let files = hashes.reader(PathBuf::new(), "");
         Some(ScenarioFile::parse_as("stdin", &stdin()?, &files, Registry::default(), options.plan)?)
-    } else if has_import_options && matches!(kind, InputKind::PlanOrRecording | InputKind::Unknown) {
+    } else if has_import_options && !matches!(kind, InputKind::Scenario | InputKind::Plan) {
         // The options settle that an ambiguous input is a recording.
         None
     } else {
-        kind.open(|| read_scenario(name, options.plan, hashes))
+        kind.open(name, || read_scenario(name, options.plan, hashes))
             .map_err(|problems| with_suggested_columns(name, kind, problems))?
     };
 

@@ -301,7 +301,7 @@ fn open_source(args: &ForecastArgs, read: plan::ReadFile<'_>) -> Result<Source, 
     };
 
     match InputKind::of(path) {
-        InputKind::Scenario => Ok(Source::Scenario(Box::new(Input::open(path, options)?.file))),
+        InputKind::Scenario | InputKind::Timings => Ok(Source::Scenario(Box::new(Input::open(path, options)?.file))),
         InputKind::Recording => {
             Err(Failure::Usage(format!("{path} is a recording, not a plan; brooks sweep advises on it")))
         }

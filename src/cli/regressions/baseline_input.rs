@@ -21,7 +21,9 @@ use crate::commands::opener::{Asked, reopen};
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::{RequestComparison, Tolerances, compare_resent};
 use crate::experiment::baseline::run::{RunComparison, RunRecord};
-use crate::experiment::baseline::{BaselineDetails, BaselineKind, Overall, RunTimes, ScenarioSource};
+use crate::experiment::baseline::{
+    BackToBack, BaselineDetails, BaselineKind, Overall, RunTimes, ScenarioSource, needs_default_sizes,
+};
 use crate::prediction::what_if::RunPicker;
 use crate::problem::{Note, yaml};
 use crate::scenario::{BuiltIns, PriceFile, ScenarioFile, UsedBuiltIns};
@@ -86,6 +88,8 @@ pub(in crate::cli) struct Prepared {
     /// The seed that a new baseline gets without `--seed`.
     pub(in crate::cli) default_seed: u64,
     pub(in crate::cli) is_pool_log: bool,
+    /// Set if the recorded requests started as others ended.
+    pub(in crate::cli) back_to_back: Option<BackToBack>,
     recording: Option<Recording>,
     /// The prices of `--prices`, if there are recorded calls to apply them to.
     price_table: Option<PriceFile>,
@@ -277,7 +281,13 @@ impl BaselineInput {
     }
 
     /// Applies the overrides in `source` (`-a`, `-n` and `--set`). If `seed` is given, it replaces the scenario's seed.
-    pub(in crate::cli) fn prepare(mut self, source: &ScenarioSource, seed: Option<u64>) -> Result<Prepared, Failure> {
+    /// `stored` is the baseline that the scenario will be compared with.
+    pub(in crate::cli) fn prepare(
+        mut self,
+        source: &ScenarioSource,
+        seed: Option<u64>,
+        stored: Option<&StoredBaseline>,
+    ) -> Result<Prepared, Failure> {
         let ScenarioSource { agents, architecture, set, .. } = source;
         let default_seed = self.file.seed();
         // The seed needs setting only if it differs from the scenario's, or if a `--set` may change the scenario's.
@@ -300,9 +310,13 @@ impl BaselineInput {
             recording.scenario = imported;
         }
         let mut file = changes.apply_axes(input::with_seed(changes.clone(), seed).apply_settings(base)?)?;
+        if self.recording.is_none() && needs_default_sizes(&file, stored) {
+            file = file.with_auto_sizes()?;
+        }
 
         let (prices_path, price_table) = self.prices.unzip();
         let mut details = BaselineDetails::new(&file, self.requests);
+        let back_to_back = self.times.back_to_back();
         (details.recorded_s, details.several_runs) = self.times.finish();
         if let Some(run) = self.run {
             // The importer may have split a pool into requests, or read its stamps on the wrong side.
@@ -347,7 +361,16 @@ impl BaselineInput {
                 add_session_models(&mut details.built_in, recording, &file);
             }
         }
-        Ok(Prepared { file, written, details, default_seed, is_pool_log, recording: self.recording, price_table })
+        Ok(Prepared {
+            file,
+            written,
+            details,
+            default_seed,
+            is_pool_log,
+            back_to_back,
+            recording: self.recording,
+            price_table,
+        })
     }
 }
 
@@ -566,9 +589,10 @@ pub(in crate::cli) fn compare(
     let prices_of = price_lookup(scenario.map(|scenario| &scenario.file), given_table, PriceFile::built_in());
     let steps = compare_resent([&before.requests, &now.requests], &prices_of, tolerances);
 
-    // A whole run that was read as one request shows no noise, so only the replies of a mock make its steps count.
+    // A whole run that was read as one request shows no noise, so its steps count only if a mock repeats them.
     let is_whole_run = run.is_some() && before.requests.len() == 1;
-    let is_exact = steps.has_same_replies && steps.overall() != Overall::Inconclusive;
+    let has_jitter = run.as_ref().is_some_and(|run| run.has_jitter);
+    let is_exact = steps.has_same_replies && !has_jitter && steps.overall() != Overall::Inconclusive;
     ((!is_whole_run || is_exact).then_some(steps), run)
 }
 

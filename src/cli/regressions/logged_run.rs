@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use crate::cli::input::recording::Recording;
 use crate::experiment::baseline::requests::PriceOf;
-use crate::experiment::baseline::run::{RunRecord, TableReading, looks_like_one_job};
+use crate::experiment::baseline::run::{RunRecord, TableReading, holds_batch, looks_like_one_job};
 use crate::prediction::what_if::{Purpose, Reading};
 use crate::scenario::{Node, ScenarioFile};
 use crate::trace::ledger::ReadSummary;
@@ -82,10 +82,9 @@ fn of_workflow(
 
     let is_team = matches!(reading, Reading::Team | Reading::Attempts(_));
     let lacks_request_ids = summary.is_some_and(|summary| summary.tables.iter().any(|table| table.lacks_request_ids));
+    let is_one_job = if lacks_request_ids { looks_like_one_job } else { holds_batch };
     match &file.recording()?.traces[..] {
-        [trace] if is_expected || is_team || (lacks_request_ids && looks_like_one_job(trace)) => {
-            of_team(trace, prices_of)
-        }
+        [trace] if is_expected || is_team || is_one_job(trace) => of_team(trace, prices_of),
         requests if is_expected => RunRecord::new(requests, prices_of),
         _ => None,
     }

@@ -7,6 +7,7 @@ use crate::cli::input::{InputKind, RecordingFlags, table_file};
 use crate::cli::regressions::baseline::files::list_folder;
 use crate::cli::regressions::timings_input::{DECIMAL, columns_of};
 use crate::cli::terminal::console::{Failure, shell_word};
+use crate::commands::timings_table::{has_timings, is_markdown};
 use crate::plan::has_no_plan_format;
 use crate::problem::{Note, Problem, Problems};
 use crate::table::load_test::is_load_test;
@@ -31,37 +32,9 @@ pub(super) fn may_be_table(path: &str) -> bool {
         && (is_markdown(path) || !matches!(InputKind::of(path), InputKind::Scenario | InputKind::Plan))
 }
 
-fn is_markdown(path: &str) -> bool {
-    matches!(inner_extension(path).as_str(), "md" | "markdown")
-}
-
-/// Returns true for hyperfine's Markdown, whose rows can pass for the tasks of a plan.
-pub(super) fn is_markdown_export(path: &str) -> bool {
-    is_markdown(path)
-        && may_be_table(path)
-        && table_file::read(Path::new(path)).is_ok_and(|file| is_benchmark_export(&file))
-}
-
-/// Returns true for Markdown that only tabulates measurements by team size. Its rows can pass for the tasks of a plan.
-pub(super) fn is_markdown_of_timings(path: &str, flags: &RecordingFlags) -> bool {
-    is_markdown(path)
-        && read_possible_table(path, flags).is_some_and(|file| {
-            tabulates_numbers(&file)
-                && has_only_tables(&String::from_utf8_lossy(&file.bytes))
-                && MeasuredTable::read(&file, &Columns::default()).is_ok()
-        })
-}
-
-/// Returns true for Markdown with a table in which no cell could be the title of a task.
-fn tabulates_numbers(markdown: &SourceFile) -> bool {
-    let text = String::from_utf8_lossy(&markdown.bytes);
-    let mut rows = text.lines().filter(|line| line.trim_start().starts_with('|'));
-    let has_titles = rows.next().is_some();
-    has_titles && !rows.flat_map(|row| row.split('|')).any(starts_with_word)
-}
-
-fn starts_with_word(cell: &str) -> bool {
-    cell.chars().find(|c| c.is_alphanumeric()).is_some_and(char::is_alphabetic)
+/// Returns true for a table of timings that could pass for a plan, unless the options declare it a recording.
+pub(super) fn is_timings(path: &str, flags: &RecordingFlags) -> bool {
+    flags.to_stored().keys().all(|option| option == DECIMAL) && InputKind::of(path) == InputKind::Timings
 }
 
 /// Returns true for Markdown without anything but tables and headings.
@@ -126,14 +99,12 @@ pub(super) fn is_stamped_table(path: &str, flags: &RecordingFlags) -> bool {
     })
 }
 
-/// Returns a note if a file that was read as a plan or a recording would also make a table of timings. A column of ids
-/// is enough for that.
+/// Returns a note if a file that was read as a plan or a recording would also make a table of timings.
 pub(super) fn note_on_other_reading(path: &str, flags: &RecordingFlags) -> Option<Note> {
     if !(is_delimited(path) || is_markdown(path)) || !flags.to_stored().is_empty() {
         return None;
     }
-    let may_be_timings = if is_markdown(path) { tabulates_numbers } else { has_team_sizes };
-    let file = table_file::read(Path::new(path)).ok().filter(may_be_timings)?;
+    let file = table_file::read(Path::new(path)).ok().filter(has_timings)?;
     let x = MeasuredTable::read(&file, &Columns::default()).ok()?.measurements.x;
     let text = format!(
         "{path} is not read as a table of timings; if each row is a timed run, record it again with --x {}",

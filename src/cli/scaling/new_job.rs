@@ -8,6 +8,7 @@ use crate::cli::input::job_flags::JobFlags;
 use crate::cli::input::{self, agent_flags, profile_flag};
 use crate::cli::stored::editable_scenario;
 use crate::cli::terminal::console::{Console, Failure};
+use crate::commands::changes::{PARALLEL_KEY, SERIAL_KEY};
 use crate::commands::equal_tasks::{DEFAULT_TEAM, PROFILE_KEY};
 use crate::commands::{Job, NoteScope};
 use crate::scenario::{Node, NodeKey, NodeKind, TEAM_SIZE, to_yaml};
@@ -23,9 +24,10 @@ const LISTED_SECTIONS: [&str; 3] = [PROFILE_KEY, "rate_limits", "architecture"];
 /// The column at which comments start.
 const COMMENT_COLUMN: usize = 36;
 /// The comments on keys. A section that contains one of these keys gets a line for each of its keys.
-const COMMENTS: [(&str, &str); 19] = [
+const COMMENTS: [(&str, &str); 20] = [
     ("workload.amdahl.tasks", "number of equal tasks"),
-    ("workload.amdahl.parallel_fraction", "1 minus the share of tasks that run one after another"),
+    (SERIAL_KEY, "share that runs one after another, before the other tasks"),
+    (PARALLEL_KEY, "1 minus the share of tasks that run one after another"),
     ("workload.amdahl.free", "when the parallel tasks can start, relative to the serial ones"),
     ("team.agents", "the team size for `brooks run`, `compare` and `diff`"),
     ("team.profile.base", "the profile that the keys below change"),
@@ -159,7 +161,34 @@ fn document(job: &Job) -> Node {
     if let NodeKind::Map(entries) = &mut root.kind {
         entries.sort_by_key(|(key, _)| key.name == "sweep");
     }
+    if root.get("workload.amdahl.free").and_then(Node::text) == Some("after") {
+        root.remove("workload.amdahl", &|key| key == "free");
+        write_serial_share(&mut root, "workload.amdahl", "parallel_fraction");
+        write_serial_share(&mut root, "sweep", PARALLEL_KEY);
+    }
     root
+}
+
+/// Replaces the parallel fraction with this `name` in the section at `path` by the key `serial`.
+fn write_serial_share(root: &mut Node, path: &str, name: &str) {
+    let mut entries = root.get(path).map_or(&[][..], Node::entries).to_vec();
+    let Some((key, value)) = entries.iter_mut().find(|(key, _)| key.name == name) else { return };
+    let Some(shares) = serial_percentages(value) else { return };
+    "serial".clone_into(&mut key.name);
+    *value = shares;
+
+    let set = root.set(path, Node::new(NodeKind::Map(entries)));
+    debug_assert!(set.is_ok(), "the document has this section");
+}
+
+/// Converts a parallel fraction, or a list of them. Returns `None` for a range.
+fn serial_percentages(fractions: &Node) -> Option<Node> {
+    if let NodeKind::List(items) = &fractions.kind {
+        return Some(Node::new(NodeKind::List(items.iter().map(serial_percentages).collect::<Option<_>>()?)));
+    }
+    // A fraction has at most 12 decimals.
+    let percent = ((1.0 - fractions.number()?) * 1e12).round() / 1e10;
+    Some(Node::from(format!("{percent}%").as_str()))
 }
 
 /// Adds the lines for the keys of `section`, whose paths start with `prefix`.
@@ -185,5 +214,7 @@ fn add_section(lines: &mut Vec<String>, section: &Node, prefix: &str, indent: &s
 }
 
 fn entry_text(key: &NodeKey, value: &Node) -> String {
-    to_yaml(&Node::new(NodeKind::Map(vec![(key.clone(), value.clone())])))
+    let text = to_yaml(&Node::new(NodeKind::Map(vec![(key.clone(), value.clone())])));
+    // A percentage needs no quotes.
+    if key.name == "serial" { text.replace('"', "") } else { text }
 }

@@ -13,7 +13,7 @@ use crate::problem::plural;
 use crate::report::checks::check_curves::MOST_CURVES;
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::summary::{COMMENT_BYTES, summary};
-use crate::report::checks::tables::{MOST_ROWS, claims, rules};
+use crate::report::checks::tables::{MOST_ROWS, claims, differences, rules};
 use crate::report::checks::{run_tables, steps, timing_tables, timings};
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::table::{TERMINAL_WIDTH, Table};
@@ -66,7 +66,8 @@ impl Report for Review<'_> {
     fn document(&self, detail: Detail) -> Document {
         let Review(entries) = *self;
         let summaries = entries.iter().map(|entry| format!("{}: {}", entry.scenario, entry.summary())).collect();
-        document(entries, summaries, if detail.is_terminal() { Length::Screen } else { Length::Full })
+        let on_screen = if detail.is_verbose { Length::Verbose } else { Length::Screen };
+        document(entries, summaries, if detail.is_terminal() { on_screen } else { Length::Full })
     }
 
     fn json(&self) -> Value {
@@ -89,7 +90,7 @@ impl Report for Review<'_> {
 #[derive(Clone, Copy)]
 pub(crate) enum Length {
     Screen,
-    /// Like `Screen`, but measured curves and runs are shown even if they pass.
+    /// Like `Screen`, but measured curves and runs are shown even if they pass, and points have their runs and method.
     Verbose,
     Full,
 }
@@ -191,7 +192,10 @@ fn add_point_table(document: &mut Document, entries: &[CheckResult], length: Len
         Length::Screen | Length::Verbose => MOST_ROWS,
         Length::Full => usize::MAX,
     };
-    let mut table = points(entries, false);
+    let mut table = differences(entries, max_rows);
+    if matches!(length, Length::Screen) {
+        table.retain(|column, _| !matches!(column.key.as_str(), "runs" | "method"));
+    }
     let omitted_rows = table.rows().len().saturating_sub(max_rows);
     table.truncate(max_rows);
     if table.rows().is_empty() {

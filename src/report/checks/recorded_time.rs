@@ -1,6 +1,6 @@
 //! Words the time of a recording beside that of its baseline.
 
-use crate::experiment::baseline::{CheckVerdict, PointOutcome, TimeChange, TimedPart};
+use crate::experiment::baseline::{CheckVerdict, LostConcurrency, PointOutcome, TimeChange, TimedPart};
 use crate::problem::plural;
 use crate::report::render::number;
 
@@ -14,6 +14,13 @@ pub(crate) fn describe(time: TimeChange) -> String {
     };
     let origin = if time.is_simulated { "the simulated " } else { "" };
     format!("{subject} takes {now} instead of {origin}{before}")
+}
+
+pub(super) fn describe_loss(loss: LostConcurrency) -> String {
+    let [before, now] = loss.concurrency.map(|requests| number::fixed(requests, 1));
+    format!(
+        "{now} requests ran at a time instead of {before}; they started as others ended, as if waiting for their turn"
+    )
 }
 
 /// Sums up the points of a much longer recording. The simulation may omit what made it longer, so no point is called

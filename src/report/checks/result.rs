@@ -25,7 +25,8 @@ use crate::experiment::baseline::requests::{Certainty, RequestComparison, StepFi
 use crate::experiment::baseline::run::RunComparison;
 use crate::experiment::baseline::timings::TimingComparison;
 use crate::experiment::baseline::{
-    CheckVerdict, Checked, MetricOutcome, Overall, PointOutcome, RuleOutcome, TimeChange,
+    CheckVerdict, Checked, EditDoubt, LostConcurrency, MetricOutcome, Overall, PointOutcome, RuleOutcome, TimeChange,
+    TimedPart,
 };
 use crate::problem::Note;
 use crate::report::checks::curve_change::{self, CurveChange};
@@ -82,6 +83,10 @@ pub(crate) struct CheckResult {
     run_replaces_points: bool,
     /// The time of the recording, before and now.
     pub(crate) time: Option<TimeChange>,
+    /// Set if the recording fails because fewer of its requests ran at a time.
+    lost_concurrency: Option<LostConcurrency>,
+    /// What the runs may have missed about an edit, or why they cannot decide it.
+    pub(crate) doubts: Vec<EditDoubt>,
     /// The comparison of two tables of measured timings.
     pub(crate) timings: Option<TimingComparison>,
     /// True if inconclusive points that may be noise are excused, which lets them pass.
@@ -171,6 +176,8 @@ impl CheckResult {
             run: None,
             run_replaces_points: false,
             time: None,
+            lost_concurrency: None,
+            doubts: Vec::new(),
             timings: None,
             excuses_noise: false,
             has_unjudged_settings: false,
@@ -194,7 +201,7 @@ impl CheckResult {
         let verdict = run.verdict(allows_better);
         // The times of a mock are exact, so its simulation can show a loss that only other team sizes would suffer.
         let has_worse_point = self.points().iter().any(|point| point.verdict == CheckVerdict::Worse);
-        let keeps_points = self.steps.is_some() || (run.is_mock && has_worse_point);
+        let keeps_points = self.steps.is_some() || (run.has_exact_times() && has_worse_point);
         self.run_replaces_points = verdict == CheckVerdict::Worse || !keeps_points;
 
         if self.run_replaces_points
@@ -203,6 +210,20 @@ impl CheckResult {
             defer_to(curve, verdict.is_change().then_some(verdict));
         }
         self.run = Some(run);
+    }
+
+    /// Fails the check of a recording of requests by its whole time.
+    pub(crate) fn set_lost_concurrency(&mut self, loss: LostConcurrency) {
+        let time = TimeChange { seconds: loss.seconds, part: TimedPart::WholeRun, is_simulated: false };
+        self.omissions.push((Overall::Fail, recorded_time::describe(time)));
+        self.time = Some(time);
+        self.lost_concurrency = Some(loss);
+    }
+
+    /// Returns true if the first line is about the lost concurrency, because no step is clearly worse.
+    fn lost_concurrency_leads(&self) -> bool {
+        self.lost_concurrency.is_some()
+            && self.steps.as_ref().is_none_or(|steps| steps.overall_if_better_passes() != Overall::Fail)
     }
 
     pub(crate) fn run_words(&self) -> Option<RunWords<'_>> {
@@ -333,7 +354,7 @@ impl CheckResult {
     pub(super) fn shows_steps(&self) -> bool {
         let has_steps = self.steps.as_ref().is_some_and(|steps| !steps.rows.is_empty());
         let is_only_run = self.run_leads() && self.overall_of_steps(NOT_STRICT) == Overall::Pass;
-        has_steps && self.of_baseline(NOT_STRICT) != Overall::Pass && !is_only_run
+        has_steps && self.of_baseline(NOT_STRICT) != Overall::Pass && !is_only_run && !self.lost_concurrency_leads()
     }
 
     /// Returns true if the point is excused: it is inconclusive, but passes because its differences may be noise.
@@ -430,6 +451,11 @@ impl CheckResult {
         {
             return self.with_claims(words.summary());
         }
+        if let Some(time) = self.time
+            && self.lost_concurrency_leads()
+        {
+            return self.with_claims(format!("it scales worse: {}", recorded_time::describe(time)));
+        }
         let Some(steps) = &self.steps else { return self.summary_of_points() };
         if steps.is_repeat && steps.overall() == Overall::Pass {
             // The steps have nothing to report, so the points and claims describe the outcome.
@@ -519,7 +545,7 @@ impl CheckResult {
             return timings::explanation(comparison, self.allowed.better);
         }
 
-        let mut lines = Vec::new();
+        let mut lines = Vec::from_iter(self.lost_concurrency.map(recorded_time::describe_loss));
         if let Some(words) = self.run_words() {
             if self.run_leads() {
                 lines.extend(words.explanation());

@@ -139,7 +139,7 @@ fn at(name: &str) -> String {
 
 /// Returns the point with the gravest verdict, and among those the one that moved most. Ignores points that have not
 /// moved.
-fn gravest_point(checked: &Checked) -> Option<&PointOutcome> {
+pub(super) fn gravest_point(checked: &Checked) -> Option<&PointOutcome> {
     let moved = checked.points.iter().filter(|point| point.verdict.is_change() || movement(point) > ROUNDING_ERROR);
     moved.max_by(|a, b| a.verdict.cmp(&b.verdict).then(movement(a).total_cmp(&movement(b))))
 }

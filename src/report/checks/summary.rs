@@ -134,8 +134,7 @@ fn details(entries: &[CheckResult], gravest_first: &[&CheckResult], max_rows: us
     // The differences and the fits repeat the curves, so they are collapsed if there are curves.
     let repeated_tables = if has_curves { Visibility::Collapsed } else { Visibility::Open };
     sections.extend(table_section("Claims", tables::claims(entries), max_rows, Visibility::Open));
-    let is_full_table = false;
-    sections.extend(table_section("Differences", tables::points(entries, is_full_table), max_rows, repeated_tables));
+    sections.extend(table_section("Differences", tables::differences(entries, max_rows), max_rows, repeated_tables));
     sections.extend(table_section("Fits", tables::rules(entries), max_rows, repeated_tables));
 
     let skipped = tables::skipped(entries);

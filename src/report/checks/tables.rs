@@ -3,7 +3,7 @@
 //! A check compares fresh runs with a recorded baseline. A *point* is one combination of settings, and a *figure* is
 //! one metric measured at a point, such as the cost.
 
-use std::borrow::Cow;
+use std::cmp::Reverse;
 
 use crate::engine::OrderBy;
 use crate::experiment::baseline::{CheckVerdict, ClaimStatus, MetricOutcome, PointOutcome};
@@ -12,7 +12,7 @@ use crate::report::checks::check_curves::compare_points;
 use crate::report::checks::curve_change::shown_reason;
 use crate::report::checks::figures::{figure_name, shown};
 use crate::report::checks::result::CheckResult;
-use crate::report::checks::scenario::{claim_found_with, short_difference, tolerance};
+use crate::report::checks::scenario::{claim_found_with, gravest_point, short_difference, tolerance};
 use crate::report::checks::{findings, run_tables, timing_tables};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
@@ -23,7 +23,11 @@ pub(super) const MOST_ROWS: usize = 40;
 /// Builds a table with a row for each figure of each point. The short table keeps only the figures that are
 /// [notable](is_notable). The full table has every figure, and lists the findings of a recording after its points.
 pub(crate) fn points(entries: &[CheckResult], is_full_table: bool) -> Table {
-    let mut table = Table::new(vec![
+    if is_full_table { all_figures(entries) } else { differences(entries, usize::MAX) }
+}
+
+fn empty_point_table() -> Table {
+    Table::new(vec![
         Column::text("scenario", "scenario"),
         Column::text("point", "point"),
         Column::text("figure", "figure"),
@@ -36,52 +40,110 @@ pub(crate) fn points(entries: &[CheckResult], is_full_table: bool) -> Table {
         Column::number("runs", "runs"),
         Column::text("method", "method"),
         Column::text("verdict", "verdict"),
-    ]);
+    ])
+}
 
-    let gravest = entries.iter().flat_map(CheckResult::shown_points).map(|point| point.verdict).max();
+/// Builds the table for programs, which keeps the totals of a run.
+fn all_figures(entries: &[CheckResult]) -> Table {
+    let mut table = empty_point_table();
     for entry in entries {
-        let listed_points = if is_full_table { entry.points() } else { entry.shown_points() };
-        let mut points: Vec<&PointOutcome> = listed_points.iter().collect();
-        if !is_full_table {
-            points.order_by(|a, b| compare_points(a, b));
-            // A table that will be cut short starts with the gravest points.
-            if points.len() > MOST_ROWS {
-                points.order_by_key(|point| std::cmp::Reverse(point.verdict));
-            }
-        }
-
-        for point in points {
-            // The full table is for programs, and keeps the totals of a run.
-            let point = if is_full_table { Cow::Borrowed(point) } else { entry.change.per_request(point) };
-            let point = point.as_ref();
-            for metric in point.metrics.iter().filter(|metric| is_full_table || is_notable(point, metric, gravest)) {
+        for point in entry.points() {
+            for metric in &point.metrics {
                 table.push(row(entry, point, metric));
             }
         }
-        if is_full_table && let Some(steps) = &entry.steps {
+        if let Some(steps) = &entry.steps {
             for row in findings::csv_rows(&entry.scenario, steps) {
                 table.push(row);
             }
         }
-        if is_full_table && let Some(run) = &entry.run {
+        if let Some(run) = &entry.run {
             for row in run_tables::csv_rows(&entry.scenario, run) {
                 table.push(row);
             }
         }
-        if is_full_table && let Some(timings) = &entry.timings {
+        if let Some(timings) = &entry.timings {
             for row in timing_tables::csv_rows(&entry.scenario, timings) {
                 table.push(row);
             }
         }
     }
-
-    if !is_full_table {
-        // The difference column already shows the interval.
-        table.retain(|column, _| !matches!(column.key.as_str(), "ci90_low" | "ci90_high"));
-        table.retain(|column, cells| column.key != "point" || cells.iter().any(|cell| !cell.shown.is_empty()));
-        drop_scenario_column_if_single(&mut table, entries);
-    }
     table
+}
+
+/// The order in which points get a place in a table that is cut short.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Priority {
+    /// The advised team, or the largest change.
+    InHeadline,
+    AdvisedArchitecture,
+    Other,
+}
+
+/// Builds the short table. If the caller cuts it after `max_rows`, the most important rows remain.
+pub(super) fn differences(entries: &[CheckResult], max_rows: usize) -> Table {
+    let gravest = entries.iter().flat_map(CheckResult::shown_points).map(|point| point.verdict).max();
+    let mut rows: Vec<_> = entries.iter().flat_map(|entry| notable_rows(entry, gravest)).enumerate().collect();
+    rows.order_by_key(|(_, (priority, verdict, _))| (*priority, Reverse(*verdict)));
+    let kept = max_rows.min(rows.len());
+    rows[..kept].order_by_key(|(position, _)| *position);
+
+    let mut table = empty_point_table();
+    for (_, (_, _, cells)) in rows {
+        table.push(cells);
+    }
+    // The difference column already shows the interval.
+    table.retain(|column, _| !matches!(column.key.as_str(), "ci90_low" | "ci90_high"));
+    table.retain(|column, cells| column.key != "point" || cells.iter().any(|cell| !cell.shown.is_empty()));
+    drop_scenario_column_if_single(&mut table, entries);
+    table
+}
+
+/// Returns the rows of one scenario in the order of its points.
+fn notable_rows(entry: &CheckResult, gravest: Option<CheckVerdict>) -> Vec<(Priority, CheckVerdict, Vec<Cell>)> {
+    let mut points: Vec<&PointOutcome> = entry.shown_points().iter().collect();
+    points.order_by(|a, b| compare_points(a, b));
+    let Some(advised) = advised_point(entry) else { return Vec::new() };
+    let largest_change = entry.checked.as_ref().and_then(gravest_point);
+
+    // If only other architectures have changed, one row shows that the advised one has not.
+    let mut notable = points.iter().filter(|point| point.verdict >= CheckVerdict::Inconclusive).peekable();
+    let lacks_advised = notable.peek().is_some() && notable.all(|point| point.architecture != advised.architecture);
+
+    let mut rows = Vec::new();
+    for point in points {
+        let is_advised = point.axes == advised.axes;
+        let priority = if is_advised || largest_change.is_some_and(|largest| largest.axes == point.axes) {
+            Priority::InHeadline
+        } else if point.architecture == advised.architecture {
+            Priority::AdvisedArchitecture
+        } else {
+            Priority::Other
+        };
+
+        let point = entry.change.per_request(point);
+        let notable = point.metrics.iter().filter(|metric| is_notable(&point, metric, gravest));
+        let unchanged_time = if is_advised && lacks_advised { point.time() } else { None };
+        rows.extend(notable.chain(unchanged_time).map(|metric| (priority, metric.verdict, row(entry, &point, metric))));
+    }
+    rows
+}
+
+/// Returns the point that stands for the advice. A check without a clear change gives no advice, so the fastest point
+/// takes its place.
+fn advised_point(entry: &CheckResult) -> Option<&PointOutcome> {
+    let points = entry.shown_points().iter();
+    // A searched team may lie between the points.
+    let nearest_to_searched = entry.change.chosen_now.first().and_then(|team| {
+        let same_architecture = points.clone().filter(|point| point.architecture == team.choices);
+        same_architecture.min_by_key(|point| point.agents.abs_diff(team.agents))
+    });
+    let on_grid = entry.change.study.advice.first().map(|team| &team.now);
+    nearest_to_searched.or(on_grid).or_else(|| points.min_by(|a, b| seconds(a).total_cmp(&seconds(b))))
+}
+
+fn seconds(point: &PointOutcome) -> f64 {
+    point.time().and_then(|time| time.now).unwrap_or(f64::INFINITY)
 }
 
 /// Removes the column of scenario names unless several scenarios were checked.

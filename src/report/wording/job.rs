@@ -51,7 +51,8 @@ fn describe_job(summary: &SweepSummary, names_team: bool) -> Option<String> {
         parts.push("growing with the team".to_owned());
     } else if most_serial >= NOTABLE_SERIAL && most_tasks > 1.0 && summary.follows_laws() {
         let share = between(least_serial, most_serial, serial_percent);
-        parts.push(format!("{share} % of the work serial"));
+        let position = if job.is_chain_beside && least_serial < 1.0 { " (beside the rest)" } else { "" };
+        parts.push(format!("{share} % of the work serial{position}"));
     }
     if names_team {
         parts.push(plural(summary.agents(0), "agent"));

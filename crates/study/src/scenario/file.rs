@@ -42,7 +42,7 @@ use crate::scenario::resolver::ScenarioDocument;
 use crate::scenario::sections::{architecture, hard_tasks, organisation, prices};
 use crate::scenario::syntax::node::{Node, NodeKind};
 use crate::scenario::syntax::path::{ARCHITECTURE, TEAM_SIZE, base_of_point, canonical};
-use crate::scenario::syntax::{read, short_paths, step_paths, typed_numbers};
+use crate::scenario::syntax::{read, serial_share, short_paths, step_paths, typed_numbers};
 use crate::scenario::typed_setting::TypedSetting;
 use crate::scenario::work::{stated_times, task_times};
 use crate::scenario::workflow::{self, RecordedRuns, ResolvedWorkflow, SampleSize};
@@ -546,7 +546,9 @@ impl ScenarioFile {
 /// their names in the registry.
 fn normalise(file: &str, root: Node, registry: &Registry) -> Result<Node, Problems> {
     let mut root = typed_numbers::converted(root, &SCENARIO);
+    serial_share::expand_key(&mut root);
     short_paths::complete_axes(file, &mut root)?;
+    serial_share::expand_axis(&mut root);
     let is_architecture = false;
     architecture::translate(&mut root, is_architecture, registry);
     Ok(root)

@@ -33,7 +33,7 @@ impl Pending {
         let StoredBaseline { recorded, details, .. } = &self.new;
         let prices = details.prices.as_deref().map(Path::new);
         let input = BaselineInput::read(self.scenario_name(), prices, &RecordingFlags::default(), Some(&self.new))?;
-        input.prepare(&recorded.source, Some(recorded.seed))
+        input.prepare(&recorded.source, Some(recorded.seed), Some(&self.new))
     }
 
     /// Returns an error message if the scenario or its tolerances or assertions were edited after the check.

@@ -12,8 +12,7 @@ use crate::cli::atomic_file;
 use crate::cli::input::{RecordingFlags, regular_file};
 use crate::cli::regressions::baseline_input::{BaselineInput, Prepared};
 use crate::cli::regressions::timings_detection::{
-    is_markdown_export, is_markdown_of_timings, is_stamped_table, is_table, is_table_of_numbers, note_on_other_reading,
-    with_hint_on_columns,
+    is_stamped_table, is_table, is_table_of_numbers, is_timings, note_on_other_reading, with_hint_on_columns,
 };
 use crate::cli::regressions::timings_input::{TableFlags, TableOptions};
 use crate::cli::regressions::unrecorded::Unrecorded;
@@ -53,7 +52,7 @@ pub(super) fn record(
     let mut table_options = table.to_stored();
     let has_table_options = !table_options.is_empty();
     table_options.extend(flags.to_stored());
-    if has_table_options || is_markdown_export(&source.scenario) || is_markdown_of_timings(&source.scenario, flags) {
+    if has_table_options || is_timings(&source.scenario, flags) {
         return record_timings(console, args, prices, table_options);
     }
     let input = match BaselineInput::read(&source.scenario, prices, flags, None) {
@@ -63,7 +62,7 @@ pub(super) fn record(
         input => input.map_err(|failure| with_hint_on_columns(&source.scenario, failure))?,
     };
 
-    let prepared = input.prepare(&source, console.seed)?;
+    let prepared = input.prepare(&source, console.seed, None)?;
     let asks_for_simulation = source.has_overrides() || args.reps.is_some() || prices.is_some();
     if prepared.is_recording() && !asks_for_simulation && is_stamped_table(&source.scenario, flags) {
         return record_timings(console, args, prices, table_options);

@@ -106,10 +106,12 @@ fn compare_with_baseline(result: &Pending) -> Result<Option<CheckResult>, Failur
     }
     let relabelled = scenario.as_ref().and_then(|scenario| relabel_points(scenario, &stored, new));
     let recorded = comparable.as_ref().unwrap_or(old);
+    let by_stored_runs = baseline::review(recorded, relabelled.as_ref().unwrap_or(new));
+    let is_undecided = run.is_none() && by_stored_runs.count(baseline::CheckVerdict::Inconclusive) > 0;
     let checked = scenario
         .as_ref()
-        .and_then(|scenario| review_edited_workflow(scenario, &stored, recorded, new))
-        .unwrap_or_else(|| baseline::review(recorded, relabelled.as_ref().unwrap_or(new)));
+        .and_then(|scenario| review_both_versions(scenario, &stored, recorded, new, is_undecided))
+        .unwrap_or(by_stored_runs);
 
     let grid = scenario.as_ref().and_then(|scenario| Grid::new(&scenario.file).ok());
     let requests = grid.map(|grid| grid.requests_per_run()).unwrap_or_default();
@@ -137,18 +139,21 @@ fn compare_with_baseline(result: &Pending) -> Result<Option<CheckResult>, Failur
     Ok(Some(review))
 }
 
-/// Judges the edit of a handwritten workflow as the check did, because the recorded runs may never reach it. `recorded`
+/// Judges an edit as the check did, if the stored runs may never reach it or if it `is_undecided` by them. `recorded`
 /// is the comparable part of `old`. Returns `None` for any other change, or if `new` is out of date.
-fn review_edited_workflow(
+fn review_both_versions(
     scenario: &Prepared,
     old: &StoredBaseline,
     recorded: &RecordedBaseline,
     new: &RecordedBaseline,
+    is_undecided: bool,
 ) -> Option<baseline::Checked> {
     let file = &scenario.file;
     let grid = Grid::new(file).ok().filter(|grid| grid.identity() == new.identity)?;
     let edits = baseline::Edits::find(old, file, &grid);
-    if edits.workflow.is_none() && edits.arrivals.is_none() {
+    // Only the check pairs renamed tasks with the recorded ones.
+    let needs_runs = is_undecided && edits.tasks.is_some() && file.with_former_names(&old.details.tasks).is_none();
+    if edits.workflow.is_none() && edits.arrivals.is_none() && !needs_runs {
         return None;
     }
 

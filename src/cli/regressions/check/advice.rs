@@ -134,7 +134,7 @@ fn render_pending_baseline(
         let prices = job.now.details.prices.as_deref().map(Path::new);
         let flags = RecordingFlags::from_stored(&job.now.details.import);
         let input = BaselineInput::read(&job.source.scenario, prices, &flags, None)?;
-        Some(input.prepare(&job.source, Some(recorded.seed))?)
+        Some(input.prepare(&job.source, Some(recorded.seed), None)?)
     } else {
         None
     };
@@ -232,7 +232,14 @@ fn advise_if_undecided(job: &CheckJob, stored: &StoredBaseline, result: &mut Che
         ));
     } else if is_inconclusive {
         let needed_runs = needed_runs.max(MIN_RUNS_GROWTH * stored.recorded.replications);
-        let record = job.record_command(Some(needed_runs));
-        result.advice.push(format!("the baseline has too few runs to decide; record about {needed_runs}: {record}"));
+        // A command to paste would record the edited scenario, and so hide the change.
+        let remedy = if job.grid.identity() == stored.recorded.identity {
+            format!("record about {needed_runs}: {}", job.record_command(Some(needed_runs)))
+        } else {
+            format!(
+                "go back to the version before the edit, record it with --reps {needed_runs}, and check the edit again"
+            )
+        };
+        result.advice.push(format!("the baseline has too few runs to decide; {remedy}"));
     }
 }

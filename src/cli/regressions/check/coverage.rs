@@ -7,7 +7,7 @@
 
 use super::job::CheckJob;
 use crate::experiment::baseline::file::StoredBaseline;
-use crate::experiment::baseline::{BaselineKind, CheckVerdict, Overall, SweepEdits};
+use crate::experiment::baseline::{BaselineKind, CheckVerdict, Overall, SweepEdits, needs_default_sizes};
 use crate::experiment::value_names;
 use crate::problem::plural;
 use crate::report::check::first_few;
@@ -24,7 +24,30 @@ pub(super) fn add_omissions(job: &CheckJob, stored: &StoredBaseline, result: &mu
     for note in describe_matching(&job.edits) {
         result.notes.push(format!("{name}: {note}"));
     }
-    add_removed_sizes(job, result);
+    if !job.has_sizes_of_job() {
+        add_removed_sizes(job, result);
+    }
+    add_missing_curve(job, result);
+}
+
+/// Warns if a new baseline would have a whole curve, whereas this one has a single agent.
+fn add_missing_curve(job: &CheckJob, result: &mut CheckResult) {
+    let has_one_agent = matches!(result.points(), [only] if only.agents == 1);
+    if !has_one_agent || job.now.is_recording() || !needs_default_sizes(&job.now.file, None) {
+        return;
+    }
+
+    let remedy = if job.changed_settings.is_empty() {
+        format!("record it again: {}", job.record_command(None))
+    } else {
+        "record it again from the version before the edit".to_owned()
+    };
+    result.skip("teams of several agents", "not in the baseline");
+    result.warn(format!(
+        "warning: {}: this baseline guards only one agent, so an edit that slows a team can pass. To guard the whole \
+         curve, {remedy}",
+        result.scenario
+    ));
 }
 
 /// Reports the sizes and other values of the sweep that the baseline's command line leaves out.

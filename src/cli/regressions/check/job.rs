@@ -145,6 +145,12 @@ impl CheckJob {
         self.steps.as_ref().map_or(self.run.is_none(), |steps| steps.is_repeat)
     }
 
+    /// Returns true if brooks has derived the sizes from the job, both for the baseline and now. Other sizes are then
+    /// not an edit of the sweep.
+    pub(super) fn has_sizes_of_job(&self) -> bool {
+        self.now.file.has_auto_sizes() && self.baseline.as_ref().is_some_and(|(_, stored)| stored.has_auto_sizes())
+    }
+
     /// Returns true if the requests or the tasks of the recording differ from those in the baseline.
     pub(super) fn has_new_recording(&self) -> bool {
         self.steps.is_some() || self.run.is_some()

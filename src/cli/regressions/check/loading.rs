@@ -14,9 +14,7 @@ use crate::cli::regressions::baseline::files::{list_folder, parse, read};
 use crate::cli::regressions::baseline::paths::file_name;
 use crate::cli::regressions::baseline::record::ONLY_FOR_RECORDINGS;
 use crate::cli::regressions::baseline_input::{BaselineInput, Prepared, built_ins_of};
-use crate::cli::regressions::timings_detection::{
-    is_markdown_export, is_table, may_be_table, name_of, with_advice_on_table,
-};
+use crate::cli::regressions::timings_detection::{is_table, is_timings, may_be_table, name_of, with_advice_on_table};
 use crate::cli::regressions::unrecorded::Unrecorded;
 use crate::cli::terminal::console::Failure;
 use crate::experiment::baseline::file::StoredBaseline;
@@ -165,9 +163,24 @@ fn without_timings_baseline(command: &CheckCommand, table: &str) -> Failure {
     let record = record_command(&source, None, None, None) + &import_options(&command.flags.to_stored());
     match read(&path).and_then(|bytes| bytes.map(|bytes| parse(&path, &bytes)).transpose()) {
         Ok(None) => Failure::Incomplete(format!("{}: no such baseline; record it: {record}", path.display())),
+        Ok(Some(stored)) if was_recorded_as_plan(command, &stored, table) => without_times(&path, table),
         Ok(Some(stored)) => of_other_kind(&path, &stored, table),
         Err(failure) => failure,
     }
+}
+
+/// Returns true if `input` is a table of timings, but its baseline holds the simulation of a plan.
+fn was_recorded_as_plan(command: &CheckCommand, stored: &StoredBaseline, input: &str) -> bool {
+    let has_same_format = Path::new(&stored.recorded.source.scenario).extension() == Path::new(input).extension();
+    let is_recording = stored.details.recorded_s.is_some() || !stored.details.import.is_empty();
+    has_same_format && !is_recording && may_be_table(input) && is_timings(input, &command.flags)
+}
+
+fn without_times(path: &Path, table: &str) -> Failure {
+    let source = ScenarioSource { scenario: table.to_owned(), ..ScenarioSource::default() };
+    let message = format!("holds no times, because the table in {table} was recorded as a plan");
+    let expected = format!("a new baseline: {} --replace", record_command(&source, Some(path), None, None));
+    baseline_error("baseline-version", path, message, expected)
 }
 
 /// Returns the error for a table and a scenario that have the same name, if the baseline belongs to the other one.
@@ -247,13 +260,10 @@ fn prepare_job(
     baseline: Option<(PathBuf, StoredBaseline)>,
     mut input: Option<BaselineInput>,
 ) -> Result<CheckJob, Failure> {
-    if let Some((path, _)) = &baseline
-        && is_markdown_export(&source.scenario)
+    if let Some((path, stored)) = &baseline
+        && was_recorded_as_plan(command, stored, &source.scenario)
     {
-        let table = ScenarioSource { scenario: source.scenario, ..ScenarioSource::default() };
-        let message = format!("holds no times, because the table in {} was recorded as a plan", table.scenario);
-        let expected = format!("a new baseline: {} --replace", record_command(&table, Some(path), None, None));
-        return Err(baseline_error("baseline-version", path, message, expected));
+        return Err(without_times(path, &source.scenario));
     }
 
     let mut notes = Vec::new();
@@ -274,7 +284,7 @@ fn prepare_job(
     let is_reduced = input.is_reduced;
     let reading = input.reading;
     // A random workload is generated from the baseline's seed, even if `--seed` gives the runs another one.
-    let now = input.prepare(&source, stored.map(|stored| stored.recorded.seed))?;
+    let now = input.prepare(&source, stored.map(|stored| stored.recorded.seed), stored)?;
     let grid = Grid::new(&now.file)?;
 
     let overridden = stored.map(|stored| find_overridden_edits(stored, &source, &now, &grid)).unwrap_or_default();

@@ -7,7 +7,7 @@ mod advice;
 mod as_recorded;
 mod claims;
 mod coverage;
-mod edited_workflow;
+mod edit_doubts;
 mod errors;
 mod explanation;
 mod job;
@@ -257,6 +257,7 @@ fn check_simulated(
         if let Err(failure) = update_pending(console, &command.args, job, &mut result) {
             failures.push(failure);
         }
+        edit_doubts::explain_undecided(&mut result);
         advise_recording(job, &mut result);
         scenario_notes::add(console, job.noted_scenario(), &mut result);
         scenario_notes::add_ledger(job.now.ledger(), &mut result);
@@ -361,7 +362,8 @@ fn run_job(job: &CheckJob, settings: &Settings, on_progress: &(dyn Fn(u64) + Syn
     }
     if let Some(stored) = stored {
         result.change.requests = job.counterparts.as_ref().unwrap_or(&job.grid).requests_per_run();
-        edited_workflow::add_doubts(job, &curve.doubts, &mut result);
+        edit_doubts::add_doubts(job, &curve.doubts, &mut result);
+        result.doubts = curve.doubts;
         add_changes_since_baseline(job, stored, settings, &judge, &mut result);
     }
     result
@@ -374,7 +376,7 @@ struct CurveComparison {
     outcome: Option<baseline::Checked>,
     /// A note for the user if the arrivals of requests have changed. The makespan is then not compared.
     arrivals_note: Option<String>,
-    /// What the runs may have missed about the edit of a handwritten workflow.
+    /// What the runs may have missed about an edit.
     doubts: Vec<EditDoubt>,
 }
 
@@ -386,7 +388,7 @@ fn compare_curve(
     on_progress: &(dyn Fn(u64) + Sync),
 ) -> CurveComparison {
     let mut settings = settings.clone();
-    if !job.does_curve_decide() && job.run.as_ref().is_none_or(|run| !run.is_mock) {
+    if !job.does_curve_decide() && job.run.as_ref().is_none_or(|run| !run.has_exact_times()) {
         // The curve is only shown, so an uncertain point needs no further runs.
         settings.max_replications = Some(0);
     }

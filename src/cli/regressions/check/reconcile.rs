@@ -344,6 +344,8 @@ impl ScenarioChange {
         let points_now = job.grid.points.len();
         let changed_part = if has_new_recording {
             "the recording and the scenario".to_owned()
+        } else if points_then != points_now && job.has_sizes_of_job() {
+            "the scenario".to_owned()
         } else if points_then != points_now {
             format!("the sweep ({points_then} points then, {points_now} now)")
         } else {

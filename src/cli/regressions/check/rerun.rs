@@ -22,6 +22,12 @@ pub(super) fn add_to_verdict(job: &CheckJob, stored: &StoredBaseline, settings: 
         result.omissions.push((Overall::Inconclusive, text));
     }
 
+    let tolerances = TimingTolerances::new(&tolerances_of(Some(&job.now), &settings.tolerances).0);
+    if let Some(loss) = job.now.back_to_back.and_then(|requests| requests.loss_since(&stored.details, &tolerances)) {
+        result.set_lost_concurrency(loss);
+        return;
+    }
+
     let Some(time) = TimeChange::find(stored, &job.now.details) else { return };
     // The fingerprint of a workflow covers all its times, so an equal one rules out a longer recording. That of a team
     // omits retries and pauses.
@@ -39,8 +45,7 @@ pub(super) fn add_to_verdict(job: &CheckJob, stored: &StoredBaseline, settings: 
 
     result.time = Some(time);
     let [before, now] = time.seconds;
-    let tolerance = TimingTolerances::new(&tolerances_of(Some(&job.now), &settings.tolerances).0).time;
-    let is_tolerated = tolerance.is_some_and(|tolerance| now <= (1.0 + tolerance) * before);
+    let is_tolerated = tolerances.time.is_some_and(|tolerance| now <= (1.0 + tolerance) * before);
     if time.is_much_longer() && !is_tolerated && is_older_pool(job, stored) {
         result.omissions.push((Overall::Fail, recorded_time::describe(time)));
     }

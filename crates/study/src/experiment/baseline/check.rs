@@ -5,7 +5,7 @@
 
 use std::mem::discriminant;
 
-use crate::engine::{Digest, SortedMap};
+use crate::engine::{Digest, OrderBy, SortedMap};
 use crate::experiment::Replications;
 use crate::experiment::baseline::arrival_edit::{ArrivalEdit, ArrivalOutcome};
 use crate::experiment::baseline::curve::{self, RuleOutcome};
@@ -14,6 +14,7 @@ use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::grid::{self, Grid, GridPoint};
 use crate::experiment::baseline::outcome::{CAN_BE_HELD, CheckVerdict, DEFAULT_TOLERANCE, figure_of};
 use crate::experiment::baseline::recorded::{RecordedBaseline, RecordedPoint};
+use crate::experiment::baseline::task_edit::{FurtherRuns, TaskEdit};
 use crate::experiment::baseline::versions::{Judged, Versions};
 use crate::experiment::baseline::workflow_edit::WorkflowEdit;
 use crate::experiment::requests::{LongRunBudget, undersampled_step};
@@ -78,7 +79,7 @@ pub fn check(
     checked
 }
 
-/// A reason why the runs of a check may have missed the edit of a workflow.
+/// A reason why the runs of a check may have missed an edit, or cannot decide it.
 #[derive(Clone, Debug)]
 #[doc(hidden)]
 pub enum EditDoubt {
@@ -90,6 +91,10 @@ pub enum EditDoubt {
     NeverDrawn,
     /// Only the recorded runs could be compared. They have no percentile of all requests.
     OnlyRecordedRuns,
+    /// The edit of a job is undecided after this many runs of both versions.
+    TooClose(u64),
+    /// The edit of a job is undecided, and its recorded version cannot be simulated again.
+    NotRebuilt,
 }
 
 /// The ways in which the recorded version of an edited scenario can be simulated again.
@@ -98,17 +103,22 @@ pub enum EditDoubt {
 pub struct Edits<'a> {
     pub workflow: Option<WorkflowEdit<'a>>,
     pub arrivals: Option<ArrivalEdit<'a>>,
+    pub tasks: Option<TaskEdit<'a>>,
 }
 
 impl<'a> Edits<'a> {
     /// `grid` has the points of `file`.
     pub fn find(stored: &'a StoredBaseline, file: &'a ScenarioFile, grid: &'a Grid) -> Edits<'a> {
-        Edits { workflow: WorkflowEdit::find(stored, file, grid), arrivals: ArrivalEdit::find(stored, file, grid) }
+        Edits {
+            workflow: WorkflowEdit::find(stored, file, grid),
+            arrivals: ArrivalEdit::find(stored, file, grid),
+            tasks: TaskEdit::find(stored, file, grid),
+        }
     }
 }
 
 /// Like [`check`], for a scenario that may have been edited. Also returns the first doubt of each kind that remains
-/// about the edit of a handwritten workflow.
+/// about the edit.
 #[doc(hidden)]
 pub fn check_edit(
     file: &ScenarioFile,
@@ -148,7 +158,7 @@ pub fn check_edit(
             }
         }
     }
-    let doubts = match &edits.workflow {
+    let mut doubts = match &edits.workflow {
         Some(edit) => {
             let judge_versions = |both, arrivals: Option<&ArrivalOutcome>| {
                 let is_compared = |metric: &str| arrivals.is_none_or(|outcome| !outcome.replaces(metric));
@@ -163,7 +173,14 @@ pub fn check_edit(
     points.iter_mut().for_each(TestedPoint::apply_arrivals);
     judge(&mut points);
 
-    // Double the replications of the inconclusive points until all are decided or the limit is reached.
+    // A limit of 0 means that the points are only shown.
+    let task_edit = if requested_limit == Some(0) { None } else { edits.tasks.as_ref() };
+    if let Some(edit) = task_edit {
+        run_both_versions(&mut points, edit, recorded, seed, requested_limit, done);
+        judge(&mut points);
+    }
+
+    // Double the replications of the other inconclusive points until all are decided or the limit is reached.
     let limit = requested_limit.unwrap_or(MAX_REPLICATION_FACTOR * recorded.replications).max(recorded.replications);
     let mut replications = recorded.replications;
     while replications < limit && points.iter().any(TestedPoint::needs_more_runs) {
@@ -185,6 +202,9 @@ pub fn check_edit(
         judge(&mut points);
     }
 
+    if task_edit.is_some() {
+        doubts.extend(doubt_about_tasks(&points));
+    }
     let mut checked = Checked::new(seed, shares_seed, &points);
     checked.rules = curve::compare_with_grid(file, recorded, grid, &pairs, &samples, &checked.points, seed);
     // More recorded runs do not help a point that was judged by simulating both versions.
@@ -193,6 +213,58 @@ pub fn check_edit(
         required_replications(by_recorded_runs.flat_map(TestedPoint::sampled_metrics), recorded.replications);
     checked.samples = samples;
     (checked, doubts)
+}
+
+/// Adds runs of both versions at the edited points whose verdicts are not yet clear.
+fn run_both_versions(
+    points: &mut [TestedPoint<'_>],
+    edit: &TaskEdit<'_>,
+    recorded: &RecordedBaseline,
+    seed: u64,
+    max_runs: Option<u64>,
+    done: &(dyn Fn(u64) + Sync),
+) {
+    let figures: usize = points.iter().map(|point| point.metrics.len()).sum();
+    let granted_runs = MAX_REPLICATION_FACTOR * recorded.replications;
+    let mut further =
+        FurtherRuns::new(recorded.replications, granted_runs, max_runs, FALSE_DISCOVERY_RATE / figures as f64);
+    for point in &*points {
+        further.observe(&point.metrics);
+    }
+
+    let mut open: Vec<&mut TestedPoint<'_>> =
+        points.iter_mut().filter(|point| point.is_edited() && further.is_needed(point.sampled_metrics())).collect();
+    if open.is_empty() {
+        return;
+    }
+    let Some(rebuilt) = edit.rebuild() else { return };
+
+    // Small teams vary least, so they go first and leave most of the budget to the others.
+    open.order_by_key(|point| point.recorded.agents);
+    let open_count = open.len();
+    for (index, point) in open.into_iter().enumerate() {
+        let Side::Runs(present_runs, present) = &point.now else { continue };
+        let Some((earlier, earlier_runs)) = edit.reproduce(&rebuilt, point.recorded, done) else { continue };
+        let scenarios = [earlier, present.scenario.clone()].map(|scenario| Scenario { seed, ..scenario });
+        let versions = if seed == recorded.seed {
+            Versions::with_runs(scenarios, [earlier_runs, Replications::clone(present_runs)])
+        } else {
+            Versions::new(scenarios)
+        };
+
+        let held: Vec<Held> = point.sampled_metrics().iter().map(|metric| metric.held).collect();
+        point.adopt(further.settle(versions, &held, open_count - index, done));
+        point.apply_arrivals();
+    }
+}
+
+/// Returns the reason why the edit of a job remains undecided, if it does.
+fn doubt_about_tasks(points: &[TestedPoint<'_>]) -> Option<EditDoubt> {
+    let undecided = points.iter().filter(|point| point.is_edited() && point.is_undecided());
+    match undecided.map(|point| point.paired_runs).collect::<Option<Vec<u64>>>() {
+        Some(runs) => runs.into_iter().max().map(EditDoubt::TooClose),
+        None => Some(EditDoubt::NotRebuilt),
+    }
 }
 
 /// The recorded and the present scenario of some points, by their index in the baseline.
@@ -371,7 +443,7 @@ struct TestedPoint<'a> {
     recorded: &'a RecordedPoint,
     now: Side<'a>,
     metrics: Vec<MetricOutcome>,
-    /// The number of runs of each version, if `metrics` come from simulating both versions of a workflow.
+    /// The number of runs of each version, if `metrics` come from simulating both versions.
     paired_runs: Option<u64>,
     /// The comparison of an overload or of the steady state. It does not depend on the runs in `now`.
     arrivals: Option<ArrivalOutcome>,
@@ -429,8 +501,15 @@ impl<'a> TestedPoint<'a> {
     }
 
     fn needs_more_runs(&self) -> bool {
-        self.paired_runs.is_none()
-            && self.sampled_metrics().iter().any(|metric| metric.verdict == CheckVerdict::Inconclusive)
+        self.paired_runs.is_none() && self.is_undecided()
+    }
+
+    fn is_edited(&self) -> bool {
+        matches!(&self.now, Side::Runs(_, present) if present.identity.whole() != self.recorded.identity)
+    }
+
+    fn is_undecided(&self) -> bool {
+        self.sampled_metrics().iter().any(|metric| metric.verdict == CheckVerdict::Inconclusive)
     }
 
     fn outcome(&self) -> PointOutcome {

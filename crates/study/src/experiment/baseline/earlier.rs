@@ -1,18 +1,20 @@
-//! Restores the version of a handwritten workflow that a baseline was recorded with.
+//! Restores the version of a scenario that a baseline was recorded with.
 //!
-//! A baseline holds that version as YAML. Before brooks 0.9.0 it held only the values by their paths, in which a step is
-//! named by its role and has no position. The steps are then put in their present order. That is a guess, so the caller
-//! must verify that the result reproduces the recorded runs.
+//! Since brooks 0.9.0, a baseline holds a handwritten workflow as YAML. Otherwise it holds only the values by their paths,
+//! in which a named item of a list has no position. Tasks are then put in their recorded order, and other items in their
+//! present order. That is a guess, so the caller must verify that the result reproduces the recorded runs.
 
 use std::collections::BTreeMap;
 
 use crate::engine::OrderBy;
-use crate::experiment::baseline::details::{Values, document_of, leaves_of, parse_yaml, roles_in, stored_text};
+use crate::experiment::baseline::details::{
+    Values, changed_paths, document_of, leaves_of, parse_yaml, roles_in, stored_text, values_of,
+};
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::grid::Grid;
 use crate::experiment::baseline::profile_files::with_recorded_profiles;
 use crate::problem::quantity::duration;
-use crate::scenario::{Node, NodeKey, NodeKind, ScenarioFile};
+use crate::scenario::{Node, NodeKey, NodeKind, ScenarioFile, is_within};
 
 /// The most places that are tried for the steps that have been removed or renamed.
 const MOST_PLACES: usize = 50;
@@ -30,9 +32,38 @@ pub(crate) fn restore(stored: &StoredBaseline, file: &ScenarioFile) -> Option<(S
     }
 
     let tree = PathTree::of(&stored.details.values, file)?;
+    if file.workflow().is_none() {
+        return open(document_of_tasks(&tree, stored, file)?);
+    }
     let roles = file.root().get("workload.workflow").map(roles_in).unwrap_or_default();
     let places = if tree.has_label_outside(&roles) { roles.len().min(MOST_PLACES) } else { 0 };
     (0..=places).find_map(|place| open(tree.to_node(&roles, place)))
+}
+
+/// Returns the recorded document of a job of tasks.
+fn document_of_tasks(tree: &PathTree, stored: &StoredBaseline, file: &ScenarioFile) -> Option<Node> {
+    let present = document_of(file);
+    let mut names = stored.details.tasks.clone();
+    names.extend(names_in(&present));
+    let mut root = tree.to_node(&names, names.len());
+
+    // Paths lose the order of a map and cannot express every key, so a section without edits is copied instead.
+    let values = values_of(file);
+    let edited = changed_paths(&stored.details.values, &values);
+    for (key, section) in present.entries() {
+        let has_other_tasks = key.name == "workload" && stored.details.tasks != file.task_names();
+        if !has_other_tasks && !edited.iter().any(|path| is_within(path, &key.name)) {
+            root.set(&key.name, section.clone()).ok()?;
+        }
+    }
+    Some(root)
+}
+
+/// Lists the names of the members, servers and other items under a node, in the order of the file.
+fn names_in(node: &Node) -> Vec<String> {
+    let own = ["name", "role"].iter().find_map(|key| node.key(key)).map(Node::to_string);
+    let inner = node.items().iter().chain(node.entries().iter().map(|(_, value)| value));
+    own.into_iter().chain(inner.flat_map(names_in)).collect()
 }
 
 /// Like [`restore`], and also undoes the edits of the profile files that the scenario names, as far as it can.
@@ -129,10 +160,14 @@ impl PathTree {
         let mut numbered = BTreeMap::new();
         for (label, item) in &self.items {
             let node = item.to_node(roles, place);
-            if let Ok(index) = label.parse::<usize>() {
+            // A task may have a number as its id.
+            if let Ok(index) = label.parse::<usize>()
+                && node.key("id").is_none()
+            {
                 numbered.insert(index, node);
             } else {
-                let position = roles.iter().position(|role| role == label);
+                let name = node.key("id").and_then(Node::text).unwrap_or(label);
+                let position = roles.iter().position(|role| role == name);
                 named.push(((position.unwrap_or(place), position.is_some()), node));
             }
         }

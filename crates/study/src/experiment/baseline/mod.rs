@@ -10,17 +10,19 @@
 //! The remaining points get more replications up to a limit, and are then *inconclusive*. This module does no file I/O.
 //!
 //! An edited handwritten workflow is never identical. Its recorded version is restored (`earlier`), and both versions are
-//! simulated (`versions`).
+//! simulated (`versions`). An edited job of tasks is restored only if the recorded runs leave a doubt (`task_edit`).
 
 mod alignment;
 mod arrival_claims;
 mod arrival_edit;
 mod assertion;
+mod back_to_back;
 pub mod check;
 mod chosen;
 mod claim_status;
 pub mod contract;
 pub mod curve;
+mod default_sizes;
 mod details;
 pub mod difference;
 mod earlier;
@@ -44,6 +46,7 @@ pub mod run;
 mod setting_edits;
 mod settings_text;
 mod successors;
+mod task_edit;
 mod terms;
 mod time_change;
 #[doc(hidden)]
@@ -56,6 +59,8 @@ mod workflow_edit;
 
 #[doc(hidden)]
 pub use alignment::{Alignment, SweepEdits};
+#[doc(hidden)]
+pub use back_to_back::BackToBack;
 pub use check::{Checked, Settings, check, review};
 #[doc(hidden)]
 pub use check::{EditDoubt, Edits, check_edit};
@@ -63,6 +68,8 @@ pub use check::{EditDoubt, Edits, check_edit};
 pub use chosen::StoredChoice;
 pub use contract::{AssertOutcome, Claim, ClaimStatus};
 pub use curve::RuleOutcome;
+#[doc(hidden)]
+pub use default_sizes::needs_default_sizes;
 #[doc(hidden)]
 pub use details::{BaselineDetails, BaselineKind};
 pub use difference::{Difference, DifferenceMethod};
@@ -88,9 +95,9 @@ pub(crate) use rows::ComparedRows;
 #[doc(hidden)]
 pub use terms::{ContractTerms, TermChange, stated_assertions};
 #[doc(hidden)]
-pub use time_change::{TimeChange, TimedPart};
+pub use time_change::{LostConcurrency, TimeChange, TimedPart};
 #[doc(hidden)]
-pub use {arrival_edit::ArrivalEdit, workflow_edit::WorkflowEdit};
+pub use {arrival_edit::ArrivalEdit, task_edit::TaskEdit, workflow_edit::WorkflowEdit};
 
 #[doc(hidden)]
 pub use crate::compat::paths::experiment_baseline::*;

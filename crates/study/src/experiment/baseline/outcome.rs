@@ -49,6 +49,8 @@ pub struct Held {
     pub tolerance: f64,
 }
 
+/// A logged run with the same calls fails if its time has grown by more than this factor.
+pub(super) const FAILING_SLOWDOWN: f64 = 1.5;
 /// Tolerance of a compared figure if the scenario gives none.
 pub(super) const DEFAULT_TOLERANCE: f64 = 0.02;
 

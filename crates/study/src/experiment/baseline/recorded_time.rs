@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::engine::Time;
+use crate::experiment::baseline::back_to_back::BackToBack;
 use crate::trace::read::RunKind;
 use crate::trace::{Trace, time_for_persons};
 
@@ -40,10 +41,15 @@ impl RunTimes {
         self.total_seconds += (end - start - time_for_persons(trace)).as_secs();
 
         if kind == RunKind::Request
-            && let Some(origin) = trace.header.table_start()
+            && let Some(origin) = trace.header.table_start().or_else(|| Some(trace.header.shared_start()?.at))
         {
             self.intervals.push([origin + start, origin + end]);
         }
+    }
+
+    /// Returns the times of the requests, if they have a common clock and started as others ended.
+    pub fn back_to_back(&self) -> Option<BackToBack> {
+        if self.intervals.len() == self.runs { BackToBack::find(&self.intervals) } else { None }
     }
 
     /// Returns the time of the recording in seconds, and more details if it has several runs. The time is the span of

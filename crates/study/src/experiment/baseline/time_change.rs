@@ -1,7 +1,10 @@
 //! Compares the time of a recording with its baseline. A much longer time is reported whatever the verdict is.
 
+use crate::experiment::baseline::back_to_back::BackToBack;
 use crate::experiment::baseline::details::BaselineDetails;
 use crate::experiment::baseline::file::StoredBaseline;
+use crate::experiment::baseline::outcome::FAILING_SLOWDOWN;
+use crate::experiment::baseline::timings::TimingTolerances;
 use crate::scaling::stats::mean;
 use crate::scenario::TEAM_SIZE;
 use crate::trace::workflow::RequestRecord;
@@ -85,5 +88,30 @@ impl TimeChange {
 
         let part = if now.several_runs.is_some() { TimedPart::MeanRun } else { TimedPart::WholeRun };
         Some(TimeChange { seconds: [before, seconds_now], part, is_simulated: true })
+    }
+}
+
+/// A recording that took much longer because fewer requests ran at a time. Each pair is `[before, now]`.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct LostConcurrency {
+    pub seconds: [f64; 2],
+    pub concurrency: [f64; 2],
+}
+
+impl BackToBack {
+    /// Returns the loss since the baseline, unless more requests or slower ones explain the longer time.
+    pub fn loss_since(&self, baseline: &BaselineDetails, tolerances: &TimingTolerances) -> Option<LostConcurrency> {
+        let recorded = baseline.several_runs?;
+        let span = recorded.span_s?;
+        let work = recorded.mean_s * baseline.requests.len() as f64;
+
+        let allowed_slowdown = FAILING_SLOWDOWN.max(1.0 + tolerances.time.unwrap_or(0.0));
+        let least_concurrency = (1.0 - tolerances.of_speedup()) * work / span;
+        let is_lost = self.span > allowed_slowdown * span && self.work / self.span_without_tail < least_concurrency;
+        is_lost.then_some(LostConcurrency {
+            seconds: [span, self.span],
+            concurrency: [work / span, self.work / self.span],
+        })
     }
 }

@@ -1,6 +1,6 @@
-//! Judges an edit of a handwritten workflow at one point, by simulating both versions on the same random numbers.
+//! Judges an edit at one point, by simulating both versions on the same random numbers.
 //!
-//! The few runs in a baseline would miss a rare step, and give no percentile of single requests. Here, all runs are
+//! A baseline would miss the rare step of a workflow, and give no percentile of single requests. Here, all runs are
 //! paired, a figure that follows from the probabilities is not sampled, and the rarest step that matters in either
 //! version sets the number of runs.
 
@@ -45,6 +45,22 @@ impl Versions {
     /// Takes the recorded and the present scenario, whose random numbers must be aligned.
     pub(super) fn new(scenarios: [Scenario; 2]) -> Versions {
         Versions { scenarios, samples: Default::default() }
+    }
+
+    /// Like [`Versions::new`], with the first runs of each version.
+    pub(super) fn with_runs(scenarios: [Scenario; 2], samples: [Replications; 2]) -> Versions {
+        Versions { scenarios, samples }
+    }
+
+    /// Estimates the events in one run of each version, from the runs so far.
+    pub(super) fn events_per_pair(&self) -> u64 {
+        let mut events = 0;
+        for sample in &self.samples {
+            let counted: f64 =
+                ["llm_calls", "failed_calls", "deliveries"].iter().flat_map(|name| sample.all(name)).sum();
+            events += counted as u64 / sample.endings.len().max(1) as u64 + u64::from(sample.agents);
+        }
+        events.max(1)
     }
 
     /// Compares the `held` figures and those of a request, as far as `is_compared` holds for them. `fewest_runs` suffice
@@ -133,7 +149,7 @@ impl Versions {
         }
     }
 
-    fn run_to(&mut self, runs: u64, done: &(dyn Fn(u64) + Sync)) {
+    pub(super) fn run_to(&mut self, runs: u64, done: &(dyn Fn(u64) + Sync)) {
         let made = self.samples[0].endings.len() as u64;
         if runs > made {
             let more = runner::more(&self.scenarios.each_ref(), made..runs, done);
@@ -181,7 +197,7 @@ impl Versions {
         all
     }
 
-    fn compare_figure(&self, held: Held) -> MetricOutcome {
+    pub(super) fn compare_figure(&self, held: Held) -> MetricOutcome {
         let scale = if held.is_fraction() { Scale::Absolute } else { Scale::Relative };
         let ([recorded, now], difference) = if let Some([recorded, now]) = self.exact_values(held.metric) {
             ([Some(recorded), Some(now)], Some(Difference::exact(recorded, now, scale)))

@@ -21,6 +21,7 @@ mod front;
 mod further_runs;
 mod larger_teams;
 mod notable_teams;
+mod own_architecture;
 mod result;
 mod runs;
 mod search;
@@ -272,6 +273,7 @@ pub fn optimal_with_rows(
     let mut rows = if is_workflow && advice_runs > 0 { team_runner.rows_with_speedups(&teams) } else { Vec::new() };
     let has_long_runs = settle_teams(file, &question, &admitted, &mut teams, &mut rows, progress);
     attach_corrections(file, &question, &mut teams);
+    own_architecture::mark(file, &mut teams);
     if deadline_of == DeadlineOf::Task {
         team_runner.count_tasks_on_time(&question, &mut teams);
     }

@@ -105,13 +105,14 @@ impl OptimalResult {
         let mean = best.runs.summary(self.question.objective).map_or(0.0, |value| value.mean.abs());
         let zone = self.question.indifference_zone * mean;
 
-        let chosen = match self.rule_choice() {
-            Some(choice) => Some(choice.team),
-            None => self.fastest_of_cheapest(&teams, zone),
-        };
-        let advice = match chosen {
-            Some(chosen) => advise_chosen(&teams, chosen),
-            None => advise(&teams, zone)?,
+        let advice = if let Some(choice) = self.rule_choice() {
+            advise_chosen(&teams, choice.team)
+        } else {
+            let advice = match self.fastest_of_cheapest(&teams, zone) {
+                Some(chosen) => advise_chosen(&teams, chosen),
+                None => advise(&teams, zone)?,
+            };
+            TeamAdvice { team: self.own_team_like(advice.team).unwrap_or(advice.team), ..advice }
         };
         Some((advice, self.team(advice.team)?))
     }
@@ -154,7 +155,8 @@ impl OptimalResult {
             return None;
         }
         let (indices, teams) = self.contenders();
-        Some(TeamDecision::new(&teams, &self.goal())?.reindexed(&indices))
+        let decision = TeamDecision::new(&teams, &self.goal())?.reindexed(&indices);
+        Some(self.decide_tie(&decision).unwrap_or(decision))
     }
 
     /// Returns the goal of the advice rule. The standings already reflect the limits, at the confidence that was asked for.

@@ -62,6 +62,8 @@ pub struct Runs {
     pub(super) correction: Option<Correction>,
     /// True if the team was clearly beaten while close teams got more runs, and so got no further runs.
     pub(super) is_dropped: bool,
+    /// True if the team has the scenario's own architecture.
+    pub(super) has_own_architecture: bool,
     /// The runs of the team's pilot, if that ended early because its time and cost were known.
     pub(super) early_pilot: Option<u64>,
 }

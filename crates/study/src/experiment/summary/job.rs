@@ -23,6 +23,8 @@ pub struct JobFacts {
     pub is_scaled: bool,
     /// The least and the greatest share of the work that is serial.
     pub serial: (f64, f64),
+    /// True if the other tasks of `workload.amdahl` run beside the serial ones at every point, instead of waiting.
+    pub is_chain_beside: bool,
     /// The capacities that the agents compete for at every point.
     pub shared: Vec<Cause>,
     /// The provider's limits that apply at every point.
@@ -63,11 +65,20 @@ impl JobFacts {
             is_open_ended: jobs.iter().all(|job| job.is_open_ended),
             is_scaled,
             serial: range(&jobs, |job| job.serial),
+            is_chain_beside: picked
+                .iter()
+                .all(|&point| store.inspect(point, |team| is_chain_beside(team.file, team.point)) == Some(true)),
             shared,
             limits: common_limits(&limits),
             is_amdahl_workload: store.source.scenario()?.root().get("workload.amdahl").is_some(),
         })
     }
+}
+
+/// Returns `None` unless the job at this point is `workload.amdahl`.
+fn is_chain_beside(file: &ScenarioFile, point: &[(&str, &Node)]) -> Option<bool> {
+    let amdahl = file.amdahl_at(point)?;
+    Some(amdahl.key("free").and_then(Node::text) != Some("after"))
 }
 
 /// Returns the least and the greatest value of a figure.

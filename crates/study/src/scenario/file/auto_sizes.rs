@@ -35,12 +35,14 @@ impl ScenarioFile {
     /// Returns true if several tasks can run at once, and nothing in the scenario is about a particular team.
     #[doc(hidden)]
     pub fn omits_sizes(&self) -> bool {
-        let has_team =
-            [TEAM_SIZE, "team.members", "assert", "workload.trace"].iter().any(|key| self.root.get(key).is_some());
-        if has_team || !self.axes.is_empty() {
-            return false;
-        }
-        self.scenario().is_ok_and(|team| !team.architecture.spec().alone && width_for_grid(&team) > 1)
+        self.omits_team()
+            && self.scenario().is_ok_and(|team| !team.architecture.spec().alone && width_for_grid(&team) > 1)
+    }
+
+    /// Returns true if the scenario has no axes, and nothing in it is about a particular team.
+    pub(crate) fn omits_team(&self) -> bool {
+        let keys = [TEAM_SIZE, "team.members", "assert", "workload.trace"];
+        self.axes.is_empty() && keys.iter().all(|key| self.root.get(key).is_none())
     }
 
     /// Returns the scenario with `agents: auto`.

@@ -1,5 +1,6 @@
 //! Builds the scenario at a point of the sweep, and reuses the parts that the point does not change.
 
+use std::borrow::Cow;
 use std::fmt::Write as _;
 use std::sync::Arc;
 
@@ -84,15 +85,25 @@ impl ScenarioFile {
 
     /// Returns what the scenario says about arriving work at a point, if it has a load or a generated stream there.
     pub(crate) fn arrivals_at(&self, point: &[(&str, &Node)]) -> Option<StatedArrivals> {
+        StatedArrivals::in_document(&*self.with_workload_at(point)?)
+    }
+
+    /// Returns the section `workload.amdahl` at a point.
+    pub(crate) fn amdahl_at(&self, point: &[(&str, &Node)]) -> Option<Node> {
+        self.with_workload_at(point)?.get("workload.amdahl").cloned()
+    }
+
+    /// Returns the document with those settings of a point that are inside its workload.
+    fn with_workload_at(&self, point: &[(&str, &Node)]) -> Option<Cow<'_, Node>> {
         let mut settings: Vec<(String, &Node)> = point.iter().map(|&(path, value)| (canonical(path), value)).collect();
         settings.retain(|(path, _)| path.starts_with("workload"));
         if settings.is_empty() {
-            return StatedArrivals::in_document(&self.root);
+            return Some(Cow::Borrowed(&self.root));
         }
 
         order_settings(&mut settings);
         let with_workload = true;
-        StatedArrivals::in_document(&self.apply_settings(&settings, with_workload).ok()?)
+        self.apply_settings(&settings, with_workload).ok().map(Cow::Owned)
     }
 
     /// Like [`ScenarioFile::at`], but a handwritten workflow shares its random numbers with the others in `shared`.

@@ -188,7 +188,7 @@ pub(super) static CHECK: Section = section(
         key(
             "max_replications",
             Expects::Count(2, MAX_REPLICATIONS),
-            "(ten times those of the baseline)",
+            "(ten times those of the baseline, or more for an edit that is quick to simulate)",
             "Most runs of a point before the check is inconclusive.",
         ),
     ],

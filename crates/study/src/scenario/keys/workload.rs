@@ -83,15 +83,25 @@ const DRAW: Expects = Expects::OneOf(&[
     ("once", "all replications have one workload"),
 ]);
 
-static AMDAHL: Section = section(
-    "A chain, and free tasks.",
-    &[
-        needed("tasks", TASKS, "Number of tasks in total."),
-        needed("parallel_fraction", Expects::Probability, "Proportion of free tasks: p."),
-        key("free", FREE, "beside", "Position of the free tasks."),
-        SIZE,
-    ],
-);
+static AMDAHL: Section = Section {
+    exactly_one: &["parallel_fraction", "serial"],
+    ..section(
+        "A chain, and free tasks.",
+        &[
+            needed("tasks", TASKS, "Number of tasks in total."),
+            key(
+                "serial",
+                Expects::Probability,
+                "",
+                "Share of the tasks that run one after another before the others can start, as with --serial. It is \
+                 short for parallel_fraction with free: after.",
+            ),
+            key("parallel_fraction", Expects::Probability, "", "Proportion of free tasks: p."),
+            key("free", FREE, "beside", "Position of the free tasks."),
+            SIZE,
+        ],
+    )
+};
 
 const FREE: Expects = Expects::OneOf(&[
     ("beside", "they depend on no task"),

@@ -7,6 +7,7 @@ pub(super) mod distribution;
 pub(super) mod node;
 pub(super) mod path;
 pub(super) mod read;
+pub(super) mod serial_share;
 pub(super) mod short_paths;
 pub(super) mod shorthands;
 pub(super) mod step_paths;

@@ -6,7 +6,7 @@ use crate::problem::quantity::Unit;
 use crate::scenario::default_profile::team_profile;
 use crate::scenario::keys::{Expects, Key, SCENARIO, distribution_at};
 use crate::scenario::syntax::node::{Node, NodeKind, is_within};
-use crate::scenario::{syntax::distribution, syntax::step_paths, syntax::typed_numbers};
+use crate::scenario::{syntax::distribution, syntax::serial_share, syntax::step_paths, syntax::typed_numbers};
 
 /// Path of the team size.
 pub const TEAM_SIZE: &str = "team.agents";
@@ -64,7 +64,14 @@ pub(in crate::scenario) fn put(root: &mut Node, path: &str, mut value: Node) -> 
 
     add_missing_profile(root, path)?;
     split_single_latency(root, path)?;
-    root.set(path, value)
+    if path == serial_share::SERIAL {
+        serial_share::remove_long_form(root);
+    }
+    root.set(path, value)?;
+    if is_within(serial_share::SERIAL, path) {
+        serial_share::expand_key(root);
+    }
+    Ok(())
 }
 
 /// Orders settings so that one that replaces a section comes before those inside that section, which it would erase.

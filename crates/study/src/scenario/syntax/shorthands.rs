@@ -3,11 +3,8 @@
 //!
 //! If the full form is there too, nothing is rewritten, and the checker reports the shorthand.
 
-use crate::scenario::keys::SCENARIO;
 use crate::scenario::syntax::node::{Node, NodeKind};
-use crate::scenario::syntax::typed_numbers;
-
-const PARALLEL: &str = "workload.amdahl.parallel_fraction";
+use crate::scenario::syntax::serial_share::{PARALLEL, SERIAL, complement};
 
 /// Alternative paths of a single value, each with the path that it sets.
 const ALIASES: [(&str, &str); 11] = [
@@ -69,7 +66,8 @@ fn expand_task_count(root: &mut Node) {
     relocate(root, "workload.tasks", "workload.amdahl.tasks");
     let has_fraction = relocate(root, "workload.parallel_fraction", PARALLEL).is_some()
         || relocate(root, "workload.serial_fraction", PARALLEL).is_some();
-    if !has_fraction {
+    let has_serial_share = relocate(root, "workload.serial", SERIAL).is_some();
+    if !has_fraction && !has_serial_share {
         let set = root.set(PARALLEL, Node { kind: NodeKind::Int(1), ..count });
         debug_assert!(set.is_ok(), "the workload is a map");
     }
@@ -90,13 +88,7 @@ fn relocate(root: &mut Node, from: &str, to: &str) -> Option<()> {
         return None;
     }
 
-    let mut value = value.clone();
-    if name == "serial_fraction" {
-        typed_numbers::convert_at(&mut value, &SCENARIO, to);
-        let serial = value.number().filter(|share| (0.0..=1.0).contains(share))?;
-        // Rounding to 12 decimals makes 1 - 0.9 equal to a written 0.1.
-        value.kind = NodeKind::Float(((1.0 - serial) * 1e12).round() / 1e12);
-    }
+    let value = if name == "serial_fraction" { complement(value)? } else { value.clone() };
 
     if let Some((parent, _)) = to.rsplit_once('.')
         && root.get(parent).is_none()

@@ -43,7 +43,7 @@ pub use doubts::advice_on_doubt;
 pub(super) use failures::{p_of_more_failures, shift_of_share};
 #[doc(hidden)]
 pub use finding::{Certainty, StepFigure, StepFinding};
-pub(super) use pairing::have_scatter;
+pub(super) use pairing::{have_scatter, scatter_exceeds};
 #[doc(hidden)]
 pub use sample::PriceOf;
 pub(super) use shift::Shift;

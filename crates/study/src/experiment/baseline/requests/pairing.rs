@@ -133,9 +133,14 @@ fn is_live<'a>(pairs: impl Iterator<Item = [&'a Observed<'a>; 2]>) -> bool {
 
 /// Returns true if neither one factor nor one delay explains how pairs of times in seconds differ.
 pub(in crate::experiment::baseline) fn have_scatter(times: &[[f64; 2]]) -> bool {
+    scatter_exceeds(times, LIVE_SCATTER)
+}
+
+/// Returns true if pairs of times scatter by more than `share`, both around a common factor and around a common delay.
+pub(in crate::experiment::baseline) fn scatter_exceeds(times: &[[f64; 2]], share: f64) -> bool {
     let log_ratios: Vec<f64> = times.iter().map(|&[old, new]| log_seconds(new) - log_seconds(old)).collect();
     let delays: Vec<f64> = times.iter().map(|&[old, new]| new - old).collect();
-    scatter(&log_ratios) > LIVE_SCATTER && scatter(&delays) > LIVE_SCATTER * typical_seconds(times)
+    scatter(&log_ratios) > share && scatter(&delays) > share * typical_seconds(times)
 }
 
 /// Returns the median of the shorter time of each pair.

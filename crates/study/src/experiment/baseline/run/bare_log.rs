@@ -1,4 +1,4 @@
-//! Decides whether a log without any ids is checked as one run.
+//! Decides whether a log without task ids is checked as one run.
 
 use super::record::RunRecord;
 use crate::engine::Time;
@@ -31,4 +31,13 @@ pub fn looks_like_one_job(trace: &Trace) -> bool {
         were_all_busy = were_all_busy || busy_until.iter().all(|end| *end > step.start + ROUNDING);
     }
     were_all_busy
+}
+
+/// Returns true if a single request holds a whole batch: it has many calls, and it is not the loop of
+/// one agent, in which calls and tools take turns.
+pub fn holds_batch(trace: &Trace) -> bool {
+    let calls: Vec<_> = trace.steps.iter().filter(|step| step.is_call()).collect();
+    let has_tools = trace.steps.iter().any(|step| step.operation == Operation::ExecuteTool);
+    let have_overlap = calls.windows(2).any(|pair| pair[1].start + ROUNDING < pair[0].end);
+    calls.len() >= RunRecord::FEWEST_TASKS && (have_overlap || !has_tools)
 }

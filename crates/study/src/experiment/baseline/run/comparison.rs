@@ -4,7 +4,7 @@ use super::estimate::{Amount, PairedTasks};
 use super::record::RunRecord;
 use super::tally::NANODOLLARS_PER_DOLLAR;
 use crate::engine::math;
-use crate::experiment::baseline::outcome::{COMPLETED, CheckVerdict, DEFAULT_TOLERANCE, Overall};
+use crate::experiment::baseline::outcome::{COMPLETED, CheckVerdict, DEFAULT_TOLERANCE, FAILING_SLOWDOWN, Overall};
 use crate::experiment::baseline::requests::{Shift, Tolerances, shift_of_share};
 use crate::experiment::baseline::timings::TimingTolerances;
 
@@ -15,6 +15,8 @@ const BETTER_P: f64 = 0.0001;
 const SUSPECTED_P: f64 = 0.01;
 /// Runs whose numbers of tasks differ by more than this share are different jobs.
 const MOST_TASK_GROWTH: f64 = 0.25;
+/// Two runs have the same calls if their number and their total time have grown by at most this factor.
+const SAME_CALLS: f64 = 1.1;
 /// A smaller loss comes from rounding the stored times and costs.
 const ROUNDING: f64 = 1e-6;
 const SECONDS_PER_MICROSECOND: f64 = 1e-6;
@@ -118,6 +120,8 @@ pub struct RunComparison {
     pub counts_all_calls: bool,
     /// True if the replies and their times repeat. A mock has no slow days, so the time is judged too.
     pub is_mock: bool,
+    /// True if the replies repeat, but their times vary too much to be compared one by one.
+    pub has_jitter: bool,
     pub cost_basis: CostBasis,
 }
 
@@ -143,11 +147,17 @@ impl RunComparison {
             has_ids,
             counts_all_calls: has_ids == [false; 2] || is_regrouped,
             is_mock: pairs.is_mock,
+            has_jitter: pairs.has_jitter,
             cost_basis: cost_basis(before, now),
         };
         let judge = Judge { comparison: &comparison, pairs, runs, tolerances };
         comparison.metrics = RunFigure::ALL.into_iter().filter_map(|figure| judge.compare(figure)).collect();
         Some(comparison)
+    }
+
+    /// Returns true if the times repeat so closely that the simulations of both runs can be compared.
+    pub fn has_exact_times(&self) -> bool {
+        self.is_mock && !self.has_jitter
     }
 
     pub fn metric(&self, figure: RunFigure) -> Option<&RunMetric> {
@@ -320,7 +330,8 @@ impl Judge<'_> {
         let to_rule_out = if is_stated { limit } else { std::f64::consts::LN_2 };
         let p = shift.p() / 2.0;
 
-        if loss > limit && p < WORSE_P {
+        let is_evident = figure == RunFigure::Concurrency && self.is_much_longer_with_same_calls();
+        if loss > limit && (p < WORSE_P || is_evident) {
             Ok(CheckVerdict::Worse)
         } else if loss < -limit && p < BETTER_P {
             Ok(CheckVerdict::Better)
@@ -333,6 +344,22 @@ impl Judge<'_> {
         } else {
             Ok(CheckVerdict::Equivalent)
         }
+    }
+
+    /// Returns true if neither the calls nor the provider explain a much longer run. This needs no test, which would
+    /// take a few long pauses for noise.
+    fn is_much_longer_with_same_calls(&self) -> bool {
+        let [before, now] = self.runs;
+        let amounts: [Amount; 2] = [|task| task.calls, |task| task.work_us];
+        let has_same_calls = amounts.into_iter().all(|amount| now.sum(amount) <= SAME_CALLS * before.sum(amount));
+
+        // The longest task can hold up the end of a run by chance, unless a mock repeats its time.
+        let [longest_before, longest_now] =
+            self.runs.map(|run| run.tasks.iter().map(|task| task.work_us).max().unwrap_or(0));
+        let tail = if self.comparison.is_mock { longest_now.saturating_sub(longest_before) } else { longest_now };
+        let is_much_longer =
+            now.seconds() - tail as f64 * SECONDS_PER_MICROSECOND > FAILING_SLOWDOWN * before.seconds();
+        is_much_longer && has_same_calls && !self.comparison.has_more_refusals()
     }
 
     /// Returns how much worse a figure has become, and the tolerance on the same scale.

@@ -4,7 +4,10 @@ use std::cmp::Ordering;
 
 use super::record::{RunRecord, TaskRecord};
 use crate::engine::math;
-use crate::experiment::baseline::requests::{Shift, have_scatter};
+use crate::experiment::baseline::requests::{Shift, have_scatter, scatter_exceeds};
+
+/// Above this median deviation, single calls move by more than the default tolerance of 2 %.
+const JITTER: f64 = 0.004;
 
 pub(super) type Amount = fn(&TaskRecord) -> u64;
 
@@ -14,11 +17,14 @@ pub(super) struct PairedTasks<'a> {
     pairs: Vec<[Option<&'a TaskRecord>; 2]>,
     /// True if every task got the same replies, in times that differ by one factor or one delay.
     pub(super) is_mock: bool,
+    pub(super) has_jitter: bool,
 }
 
 impl<'a> PairedTasks<'a> {
     pub(super) fn new(runs: [&'a RunRecord; 2]) -> PairedTasks<'a> {
-        let is_mock = is_mock(runs);
+        let times = times_of_same_replies(runs);
+        let is_mock = times.as_ref().is_some_and(|times| !have_scatter(times));
+        let has_jitter = times.is_some_and(|times| scatter_exceeds(&times, JITTER));
         let [mut before, mut now] = runs.map(|run| run.tasks.iter().peekable());
         let mut pairs = Vec::new();
         while let (Some(old), Some(new)) = (before.peek(), now.peek()) {
@@ -31,7 +37,7 @@ impl<'a> PairedTasks<'a> {
         }
         pairs.extend(before.map(|old| [Some(old), None]));
         pairs.extend(now.map(|new| [None, Some(new)]));
-        PairedTasks { runs, pairs, is_mock }
+        PairedTasks { runs, pairs, is_mock, has_jitter }
     }
 
     /// Returns the number of tasks that are in both runs.
@@ -66,13 +72,13 @@ impl<'a> PairedTasks<'a> {
     }
 }
 
-fn is_mock([before, now]: [&RunRecord; 2]) -> bool {
+/// Returns the seconds of each task in both runs, if all got the same replies.
+fn times_of_same_replies([before, now]: [&RunRecord; 2]) -> Option<Vec<[f64; 2]>> {
     if !before.tasks.iter().map(replies).eq(now.tasks.iter().map(replies)) {
-        return false;
+        return None;
     }
     let pairs = before.tasks.iter().zip(&now.tasks);
-    let seconds: Vec<[f64; 2]> = pairs.map(|(old, new)| [old, new].map(|task| task.work_us as f64 / 1e6)).collect();
-    !have_scatter(&seconds)
+    Some(pairs.map(|(old, new)| [old, new].map(|task| task.work_us as f64 / 1e6)).collect())
 }
 
 /// Returns what a mock repeats exactly.

@@ -18,7 +18,7 @@ mod reading;
 mod record;
 mod tally;
 
-pub use bare_log::looks_like_one_job;
+pub use bare_log::{holds_batch, looks_like_one_job};
 pub use comparison::{CostBasis, RunComparison, RunDoubt, RunFigure, RunMetric};
 pub use reading::TableReading;
 pub use record::RunRecord;

@@ -1,4 +1,4 @@
-//! Reports what the runs of a check may have missed about the edit of a handwritten workflow.
+//! Reports what the runs of a check may have missed about an edit, and why they cannot decide it.
 
 use super::job::CheckJob;
 use crate::cli::regressions::baseline::record::overload_warning;
@@ -9,7 +9,10 @@ use crate::report::checks::result::CheckResult;
 use crate::report::render::number;
 use crate::scenario::RareStep;
 
-/// Adds each doubt to the result, with advice on how to remove it. Also warns of an overload.
+/// Four times the runs halve the width of an interval.
+const ADVISED_GROWTH: u64 = 4;
+
+/// Adds each doubt about a workflow to the result, with advice on how to remove it. Also warns of an overload.
 pub(super) fn add_doubts(job: &CheckJob, doubts: &[EditDoubt], result: &mut CheckResult) {
     let name = result.scenario.clone();
     if let Some(warning) = overload_warning(&job.now.file, &job.grid) {
@@ -43,6 +46,7 @@ pub(super) fn add_doubts(job: &CheckJob, doubts: &[EditDoubt], result: &mut Chec
             EditDoubt::RareInBaseline(step) => Some(format!("the recorded runs {}", draws_of(step))),
             EditDoubt::NeverDrawn => Some("the recorded runs never reach the edit".to_owned()),
             EditDoubt::OnlyRecordedRuns => None,
+            EditDoubt::TooClose(_) | EditDoubt::NotRebuilt => continue,
         };
         result.omissions.extend(reservation.map(|text| (Overall::Inconclusive, text)));
         lacks_recorded_version |= !matches!(doubt, EditDoubt::RareInBothVersions(_));
@@ -55,6 +59,28 @@ pub(super) fn add_doubts(job: &CheckJob, doubts: &[EditDoubt], result: &mut Chec
              runs. Record again before the edit: {}",
             job.record_command(None)
         ));
+    }
+}
+
+/// Says why the edit of a job is undecided, if that is the final verdict.
+pub(super) fn explain_undecided(result: &mut CheckResult) {
+    let strict = false;
+    if result.of_baseline(strict) != Overall::Inconclusive || result.judged_points().is_empty() {
+        return;
+    }
+
+    let name = result.scenario.clone();
+    match result.doubts[..] {
+        [EditDoubt::TooClose(runs)] => result.advice.push(format!(
+            "{name}: after {} runs of both versions, the change may lie on either side of the tolerance. Allow more runs \
+             with --max-reps {}, or choose another --tolerance",
+            number::count(runs),
+            ADVISED_GROWTH * runs
+        )),
+        [EditDoubt::NotRebuilt] => result.notes.push(format!(
+            "{name}: the recorded version cannot be rebuilt from the baseline, so it got no further runs"
+        )),
+        _ => {}
     }
 }
 
