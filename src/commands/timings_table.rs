@@ -3,7 +3,7 @@
 use crate::scenario::ScenarioFile;
 use crate::scenario::library::no_files;
 use crate::table::measurements::runs::is_benchmark_export;
-use crate::table::measurements::{Columns, MeasuredTable, has_team_sizes};
+use crate::table::measurements::{Columns, MeasuredTable, has_sizes_and_numbers, has_team_sizes};
 use crate::table::{SourceFile, inner_extension};
 
 /// Words in the titles of columns that only a list of tasks has.
@@ -46,17 +46,26 @@ pub(super) fn is_timings(file: &SourceFile) -> bool {
         && ScenarioFile::parse(&file.path, &file.bytes, &no_files()).is_ok_and(|scenario| scenario.plan().is_some())
 }
 
-/// Returns true if `brooks fit` finds measurements by team size in a file, whatever else the file holds.
+/// Returns true if a file has measurements by team size, whatever else it holds. Their reader may still need options.
 pub(crate) fn has_timings(file: &SourceFile) -> bool {
-    let has_sizes = if is_markdown(&file.path) {
-        let text = String::from_utf8_lossy(&file.bytes);
-        let tables = tables_in(&text);
-        tables.iter().any(|rows| has_size_column(rows))
-            || (!tables.is_empty() && tables.iter().all(|rows| has_only_numbers(rows)))
-    } else {
-        has_team_sizes(file)
-    };
-    has_sizes && MeasuredTable::read(file, &Columns::default()).is_ok()
+    if !is_markdown(&file.path) {
+        return has_team_sizes(file) && has_sizes_and_numbers(file);
+    }
+
+    let text = String::from_utf8_lossy(&file.bytes);
+    let tables = tables_in(&text);
+    if tables.iter().any(|rows| has_size_column(rows)) {
+        return has_sizes_and_numbers(file) || is_readable(file);
+    }
+    // Numbers under unknown titles count only if nothing else on the page could be a task.
+    let has_list = text.lines().any(|line| list_item(line.trim()).is_some());
+    !tables.is_empty()
+        && tables.iter().all(|rows| has_only_numbers(rows))
+        && (is_readable(file) || (!has_list && has_sizes_and_numbers(file)))
+}
+
+fn is_readable(file: &SourceFile) -> bool {
+    MeasuredTable::read(file, &Columns::default()).is_ok()
 }
 
 /// Returns true for Markdown with a checklist, a table of tasks, a heading for each task, or a list that is headed as a plan.
@@ -144,6 +153,7 @@ mod tests {
             "a.md",
             "Hi.\n\nworkers | seconds | note\n-|-|-\n1 | 40 | cold\n2 | 22 | fine\n4 | 13 | noisy\n"
         ));
+        assert!(judge("a.md", &format!("Flat.\n\n{}", TABLE.replace("220", "400").replace("130", "400"))));
         assert!(judge("a.csv", "id,workers,seconds\na,1,40\nb,2,22\nc,4,13\n"));
     }
 

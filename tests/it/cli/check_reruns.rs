@@ -54,7 +54,7 @@ fn running_calls_share_the_clock_and_a_pause_goes_to_the_next_call() {
     assert_eq!(baseline["recorded_s"], 10.0);
 }
 
-/// The expected values come from a separate implementation of the formula in docs/model/statistics.md.
+/// The expected values come from a separate implementation of the formula in tests/accuracy/details.md.
 #[test]
 fn interval_of_the_concurrency_follows_the_documented_formula() {
     let concurrency = &metrics(&rerun("lock"), "", 1)["speedup"];

@@ -10,6 +10,7 @@ mod check_contract;
 mod check_edited_sweeps;
 mod check_edited_workflows;
 mod check_files;
+mod check_gates;
 mod check_on_servers;
 mod check_recordings;
 mod check_repository;

@@ -17,6 +17,7 @@ mod published_quality;
 mod published_reading;
 mod published_teams;
 mod quoting;
+mod serial_share;
 mod spellings;
 mod studies;
 mod workload;

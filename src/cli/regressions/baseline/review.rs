@@ -11,6 +11,7 @@ use crate::cli::regressions::baseline_input::{Prepared, compare, tolerances_of};
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, shell_word};
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::infer_cut_offs;
+use crate::experiment::baseline::timings::TimingTolerances;
 use crate::experiment::baseline::traffic::for_other_arrivals;
 use crate::experiment::baseline::{self, Alignment, BaselineKind, Grid, RecordedBaseline, TimeChange};
 use crate::report::check::{self, CheckedScenario, first_few};
@@ -117,6 +118,7 @@ fn compare_with_baseline(result: &Pending) -> Result<Option<CheckResult>, Failur
     let requests = grid.map(|grid| grid.requests_per_run()).unwrap_or_default();
     let sizes = old.points.iter().map(|point| point.agents);
     let names = scenario.as_ref().map(|scenario| PointNames::new(&scenario.file, sizes)).unwrap_or_default();
+    let back_to_back = scenario.as_ref().and_then(|scenario| scenario.back_to_back);
     let scenario = CheckedScenario {
         scenario: new.scenario.clone(),
         source: new.source.scenario.clone(),
@@ -134,6 +136,11 @@ fn compare_with_baseline(result: &Pending) -> Result<Option<CheckResult>, Failur
         review.set_run(run);
     }
     review.time = TimeChange::find(&stored, &pending.details);
+    if let Some(loss) =
+        back_to_back.and_then(|now| now.loss_since(&stored.details, &TimingTolerances::new(&tolerances.0)))
+    {
+        review.set_lost_concurrency(loss);
+    }
     review.names = names;
     review.change.requests = requests;
     Ok(Some(review))

@@ -197,7 +197,9 @@ fn from_scenario(command: &CheckCommand, settings: &Settings, scenario: &str) ->
 
     let source = ScenarioSource { scenario: scenario.to_owned(), ..ScenarioSource::default() };
     let input = match read_input(command, scenario) {
-        Err(_) if is_table(scenario, &command.flags) => return Err(without_timings_baseline(command, scenario)),
+        Err(_) if is_timings(scenario, &command.flags) || is_table(scenario, &command.flags) => {
+            return Err(without_timings_baseline(command, scenario));
+        }
         input => input.map_err(|failure| with_advice_on_table(scenario, failure))?,
     };
     let path = command.args.baselines.join(file_name(input.name()));

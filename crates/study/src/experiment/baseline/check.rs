@@ -239,8 +239,9 @@ fn run_both_versions(
     }
     let Some(rebuilt) = edit.rebuild() else { return };
 
-    // Small teams vary least, so they go first and leave most of the budget to the others.
-    open.order_by_key(|point| point.recorded.agents);
+    // A likely failure goes first, because it spares the other points most of their runs. Small teams come next, because
+    // they vary least and leave most of the budget to the others.
+    open.order_by_key(|point| (!point.metrics.iter().any(is_probably_worse), point.recorded.agents));
     let open_count = open.len();
     for (index, point) in open.into_iter().enumerate() {
         let Side::Runs(present_runs, present) = &point.now else { continue };
@@ -256,6 +257,12 @@ fn run_both_versions(
         point.adopt(further.settle(versions, &held, open_count - index, done));
         point.apply_arrivals();
     }
+}
+
+/// Returns true if the whole interval of a figure lies beyond its tolerance, on the worse side.
+fn is_probably_worse(metric: &MetricOutcome) -> bool {
+    let is_beyond = metric.difference.is_some_and(|found| found.low.max(-found.high) > metric.held.tolerance);
+    is_beyond && !metric.is_no_worse()
 }
 
 /// Returns the reason why the edit of a job remains undecided, if it does.

@@ -154,7 +154,8 @@ impl Expects {
                 let names = if section.exactly_one.is_empty() {
                     section.keys.iter().map(|key| key.name).collect()
                 } else {
-                    section.exactly_one.to_vec()
+                    let required = section.keys.iter().filter(|key| key.default.is_none()).map(|key| key.name);
+                    required.chain(section.exactly_one.iter().copied()).collect::<Vec<_>>()
                 };
                 let shown = names.iter().take(MAX_KEYS_SHOWN).copied().collect::<Vec<_>>().join(", ");
                 format!("a map with {shown}{}", if names.len() > MAX_KEYS_SHOWN { ", .." } else { "" })

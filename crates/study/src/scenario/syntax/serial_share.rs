@@ -3,6 +3,7 @@
 //! The key is rewritten wherever it enters a document, so that columns, baselines and all other code see only the long
 //! form. An invalid value stays as it is, for the checker to report.
 
+use crate::problem::quantity::range_ends;
 use crate::scenario::axis_values;
 use crate::scenario::keys::SCENARIO;
 use crate::scenario::syntax::node::{Node, NodeKey, NodeKind};
@@ -49,12 +50,11 @@ pub(in crate::scenario) fn expand_key(root: &mut Node) {
 pub(in crate::scenario) fn expand_axis(root: &mut Node) {
     let Some(sweep) = root.key("sweep") else { return };
     let Some((key, shares)) = sweep.entries().iter().find(|(key, _)| key.name == SERIAL) else { return };
-    let fractions = axis_values::values(shares).ok().and_then(|shares| shares.iter().map(complement).collect());
-    let (Some(fractions), Some(_)) = (fractions, root.get(PARALLEL)) else { return };
+    let (Some(fractions), Some(_)) = (complements(shares), root.get(PARALLEL)) else { return };
 
     // An axis from the command line has no line. It replaces the long form, as a setting does.
     let is_typed = key.line == 0;
-    let expanded = (NodeKey { name: PARALLEL.to_owned(), ..*key }, Node { kind: NodeKind::List(fractions), ..*shares });
+    let expanded = (NodeKey { name: PARALLEL.to_owned(), ..*key }, Node { kind: fractions, ..*shares });
     let mut axes = Vec::new();
     for axis @ (other, _) in sweep.entries() {
         if other.name == SERIAL {
@@ -70,6 +70,19 @@ pub(in crate::scenario) fn expand_axis(root: &mut Node) {
     if is_typed || root.get(FREE).is_none() {
         set(root, FREE, after);
     }
+}
+
+/// Returns 1 minus the values of an axis. A range without a step stays one, because a design samples between its ends.
+fn complements(shares: &Node) -> Option<NodeKind> {
+    if let Some((low, high)) = shares.text().filter(|range| !range.contains(" by ")).and_then(range_ends) {
+        // In `5..20%`, the unit holds for both ends and for the step of 1.
+        let is_percent = high.trim().ends_with('%');
+        let low = if is_percent { &format!("{}%", low.trim().trim_end_matches('%')) } else { low };
+        let step = if is_percent { " by 0.01" } else { "" };
+        let [high, low] = [low, high].map(|end| complement(&Node::from(end.trim())));
+        return Some(NodeKind::Text(format!("{}..{}{step}", low?, high?)));
+    }
+    axis_values::values(shares).ok()?.iter().map(complement).collect::<Option<_>>().map(NodeKind::List)
 }
 
 fn set(root: &mut Node, path: &str, value: Node) {

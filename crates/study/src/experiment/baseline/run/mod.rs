@@ -1,4 +1,4 @@
-//! Compares two logged runs of one pool or team by their tasks. The rules are in docs/model/statistics.md.
+//! Compares two logged runs of one pool or team by their tasks. The rules are in tests/accuracy/details.md.
 //!
 //! The time of a run is tasks × calls per task × time of a call / mean concurrency. The time of a call belongs to the
 //! provider, and the other factors to the program, so they are judged separately.

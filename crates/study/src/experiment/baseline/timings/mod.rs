@@ -1,5 +1,5 @@
 //! Checks a table of measured times or throughputs against the table in a baseline. The rules are in
-//! docs/model/statistics.md.
+//! tests/accuracy/details.md.
 //!
 //! All estimates use the logarithm of the time, or of 1 / throughput. The *trend* is how much more the largest size has
 //! slowed down than the smallest, according to a line through all sizes. It estimates the loss of speedup. The *level*

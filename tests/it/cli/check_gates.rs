@@ -1,0 +1,113 @@
+//! `check` on ordinary inputs: files without sizes, small edits, logs of requests, and long tables.
+
+use std::fmt::Write as _;
+use std::fs;
+
+use tempfile::TempDir;
+
+use crate::support::binary::run_outside_ci as run;
+
+fn write(folder: &TempDir, name: &str, text: &str) {
+    fs::write(folder.path().join(name), text).unwrap();
+}
+
+fn recorded(name: &str, text: &str) -> TempDir {
+    let folder = TempDir::new().unwrap();
+    write(&folder, name, text);
+    run(&folder, &format!("baseline record {name}")).done();
+    folder
+}
+
+const PAIR: &str = "workload: { tasks: [{ id: a, time: 1m }, { id: b, time: 1m }] }\nteam: { profile: {} }\n";
+
+#[test]
+fn default_sizes_stay_if_an_edit_leaves_one_chain() {
+    let folder = recorded("job.yaml", PAIR);
+    write(&folder, "job.yaml", &PAIR.replace("id: b,", "id: b, depends_on: [a],"));
+    let json = run(&folder, "check --format json").exits(1).stdout;
+    let json: serde_json::Value = serde_json::from_str(&json).unwrap();
+    assert_eq!(json["points"][1]["difference_percent"], 100.0);
+    assert_eq!(json["scenarios"][0]["edits"].as_array().unwrap().len(), 1);
+    run(&folder, "baseline accept").done();
+    run(&folder, "check --strict").done();
+}
+
+#[test]
+fn baseline_of_one_agent_warns_if_the_job_has_a_curve() {
+    let folder = recorded("job.yaml", &PAIR.replace("id: b,", "id: b, depends_on: [a],"));
+    assert!(!run(&folder, "check").done().contains("only one agent"));
+    write(&folder, "job.yaml", PAIR);
+    assert!(run(&folder, "check").done().contains("guards only one agent"));
+}
+
+/// Returns a job whose tasks have descending numbers as ids, so that their order is not that of their paths.
+fn listed_job(tasks: u32, first_size: u32, error_rate: f64) -> String {
+    let mut text = "workload:\n  tasks:\n".to_owned();
+    for id in (1..=tasks).rev() {
+        writeln!(text, "    - {{ id: {id}, size: {} }}", if id == tasks { first_size } else { 100 }).unwrap();
+    }
+    writeln!(text, "team: {{ agents: 8, profile: {{ latency: 'exponential(mean=9s)', error_rate: {error_rate} }} }}")
+        .unwrap();
+    text + "replications: 20\n"
+}
+
+#[test]
+fn edit_of_a_short_list_is_decided_by_paired_runs() {
+    let folder = recorded("job.yaml", &listed_job(45, 100, 0.1));
+    write(&folder, "job.yaml", &listed_job(45, 101, 0.11));
+    let point = &run(&folder, "check --format json").json()["points"][0];
+    assert!(point["runs"].as_u64().unwrap() > 20 && point["metrics"][0]["method"] == "paired", "{point}");
+
+    let limited = run(&folder, "check --max-reps 25 --tolerance 1.2%").exits(4).stdout;
+    assert!(limited.contains("--max-reps 100") && !limited.contains("baseline record"), "{limited}");
+}
+
+#[test]
+fn edit_of_a_long_list_is_never_recorded_as_a_remedy() {
+    let folder = recorded("job.yaml", &listed_job(60, 100, 0.1));
+    write(&folder, "job.yaml", &listed_job(60, 101, 0.117));
+    let text = run(&folder, "check").exits(4).stdout;
+    assert!(text.contains("cannot be rebuilt") && text.contains("before the edit"), "{text}");
+    assert!(!text.contains("baseline record"), "{text}");
+}
+
+/// Returns the events of 60 requests that arrive `gap` seconds apart and wait for a worker. The clock starts at 100.
+fn request_log(workers: usize, gap: f64, slowdown: f64) -> String {
+    let mut free_at = vec![0.0; workers];
+    let mut text = String::new();
+    for id in 0..60 {
+        free_at.sort_by(f64::total_cmp);
+        let start = free_at[0].max(100.0 + gap * f64::from(id)) + 0.002;
+        let end = start + slowdown * (0.6 + f64::from(id * id * 37 % 101) / 100.0);
+        free_at[0] = end;
+        writeln!(text, r#"{{"time": {start:.3}, "event": "llm_start", "run_id": "r{id}"}}"#).unwrap();
+        let usage = r#""model": "gpt-5-mini", "prompt_tokens": 300, "completion_tokens": 40"#;
+        writeln!(text, r#"{{"time": {end:.3}, "event": "llm_end", "run_id": "r{id}", {usage}}}"#).unwrap();
+    }
+    text
+}
+
+#[test]
+fn fewer_workers_fail_but_slower_arrivals_and_slower_calls_are_not_blamed() {
+    let folder = recorded("log.jsonl", &request_log(4, 0.0, 1.0));
+    write(&folder, "log.jsonl", &request_log(2, 0.0, 1.0));
+    assert!(run(&folder, "check").exits(1).stdout.starts_with("fail: log: it scales worse"));
+    assert!(run(&folder, "baseline review").done().starts_with("log: it scales worse"));
+
+    write(&folder, "log.jsonl", &request_log(4, 0.9, 1.0));
+    run(&folder, "check").done();
+    write(&folder, "log.jsonl", &request_log(4, 0.0, 2.0));
+    let text = run(&folder, "check").stdout;
+    assert!(text.contains("the run takes") && !text.contains("scales worse"), "{text}");
+}
+
+#[test]
+fn table_that_is_cut_short_keeps_the_advised_architecture() {
+    let job = "workload: { tasks: 16, size: 100 }\nteam: { profile: { latency: 10s } }\nreplications: 10\n\
+               diagnosis: { runs: 0 }\nsweep: { agents: 1..16, architecture: [hybrid, lead_dynamic, self_claim] }\n";
+    let folder = recorded("job.yaml", job);
+    write(&folder, "job.yaml", &job.replace("10s", "12s").replace("100", "120"));
+    let text = run(&folder, "check").exits(1).stdout;
+    assert!(text.contains("more: --format csv") && text.contains("\n  16 agents, self_claim "), "{text}");
+    assert!(!text.contains(" method") && run(&folder, "check -v").stdout.contains(" method"), "{text}");
+}
