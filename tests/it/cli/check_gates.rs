@@ -44,7 +44,7 @@ fn baseline_of_one_agent_warns_if_the_job_has_a_curve() {
 fn listed_job(tasks: u32, first_size: u32, error_rate: f64) -> String {
     let mut text = "workload:\n  tasks:\n".to_owned();
     for id in (1..=tasks).rev() {
-        writeln!(text, "    - {{ id: {id}, size: {} }}", if id == tasks { first_size } else { 100 }).unwrap();
+        writeln!(text, "    - {{ id: '{id}', size: {} }}", if id == tasks { first_size } else { 100 }).unwrap();
     }
     writeln!(text, "team: {{ agents: 8, profile: {{ latency: 'exponential(mean=9s)', error_rate: {error_rate} }} }}")
         .unwrap();
@@ -56,10 +56,10 @@ fn edit_of_a_short_list_is_decided_by_paired_runs() {
     let folder = recorded("job.yaml", &listed_job(45, 100, 0.1));
     write(&folder, "job.yaml", &listed_job(45, 101, 0.11));
     let point = &run(&folder, "check --format json").json()["points"][0];
-    assert!(point["runs"].as_u64().unwrap() > 20 && point["metrics"][0]["method"] == "paired", "{point}");
+    assert!(point["runs"].as_u64().unwrap() >= 100 && point["metrics"][0]["method"] == "paired", "{point}");
 
-    let limited = run(&folder, "check --max-reps 25 --tolerance 1.2%").exits(4).stdout;
-    assert!(limited.contains("--max-reps 100") && !limited.contains("baseline record"), "{limited}");
+    let limited = run(&folder, "check --max-reps 200 --tolerance 1.2%").exits(4).stdout;
+    assert!(limited.contains("--max-reps 800") && !limited.contains("baseline record"), "{limited}");
 }
 
 #[test]
@@ -110,4 +110,30 @@ fn table_that_is_cut_short_keeps_the_advised_architecture() {
     let text = run(&folder, "check").exits(1).stdout;
     assert!(text.contains("more: --format csv") && text.contains("\n  16 agents, self_claim "), "{text}");
     assert!(!text.contains(" method") && run(&folder, "check -v").stdout.contains(" method"), "{text}");
+}
+
+/// Returns 40 tasks on 4 workers, which all `pause` in the middle. Each `day` has other times and replies.
+fn pool_log(day: u32, pause: f64) -> String {
+    let mut text = "task,worker,start,end,output_tokens\n".to_owned();
+    for worker in 0..4 {
+        let mut start = 0.0;
+        for turn in 0..10 {
+            let task = 4 * turn + worker;
+            let tokens = 80 + (task * 17 + day * 13) % 40;
+            let end = start + f64::from(tokens) / 100.0;
+            writeln!(text, "t{task},w{worker},{start:.2},{end:.2},{tokens}").unwrap();
+            start = if turn == 4 { end + pause } else { end };
+        }
+    }
+    text
+}
+
+#[test]
+fn one_long_pause_is_not_taken_for_noise() {
+    let folder = recorded("calls.csv", &pool_log(1, 0.0));
+    write(&folder, "calls.csv", &pool_log(2, 0.0));
+    run(&folder, "check").done();
+    write(&folder, "calls.csv", &pool_log(2, 8.0));
+    let text = run(&folder, "check").exits(1).stdout;
+    assert!(text.contains(": it scales worse"), "{text}");
 }

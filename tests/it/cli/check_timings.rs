@@ -199,7 +199,7 @@ fn options_that_do_not_apply_to_an_input_are_refused() {
     run(&folder, "check timings.csv").fails(3, "baseline record timings.csv");
     run(&folder, "baseline record job.yaml -r 2").done();
     run(&folder, "check --tolerance speedup=5%").fails(2, "measured timings");
-    assert!(run(&folder, "baseline record ids.csv -r 2 -n 1").exits(0).stderr.contains("--x agents"));
+    assert!(run(&folder, "baseline record ids.csv").done().contains("size (--x): agents"));
 }
 
 #[test]

@@ -11,7 +11,8 @@ fn write(folder: &TempDir, first: &str, more: &str, seconds: u32) {
     let text = format!(
         "name: job\nworkload:\n  size: lognormal(mean=100 tokens, cv=0.5)\n  tasks: [{{ id: {first} }}, \
          {{ id: b, depends_on: [{first}], reads: [{first}] }}{more}]\n\
-         team: {{ agents: 1, profile: {{ latency: \"lognormal(mean={seconds}s, cv=0.6)\" }} }}\nreplications: 20\n"
+         team: {{ agents: 1, profile: {{ latency: \"lognormal(mean={seconds}s, cv=0.6)\" }} }}\nreplications: 20\n\
+         check: {{ max_replications: 200 }}\n"
     );
     fs::write(folder.path().join("job.yaml"), text).unwrap();
 }
@@ -54,7 +55,7 @@ fn inconclusive_check_exits_with_4_unless_baseline_is_old() {
     let folder = recorded();
     write(&folder, "renamed", ", { id: c, size: 1 }", 20);
     let text = run(&folder, "check --despite-changes --github").exits(4).stdout;
-    assert!(text.contains("::warning") && text.contains("record about"), "{text}");
+    assert!(text.contains("::warning") && text.contains("--max-reps 800"), "{text}");
     backdate(&folder, "job.json");
     write(&folder, "renamed", "", 30);
     let text = run(&folder, "check --github --junit junit.xml").done();

@@ -89,7 +89,7 @@ fn a_sweep_of_nothing_shows_both_ways_to_start() {
 #[test]
 fn beside_a_scenario_the_flags_name_its_key() {
     fails("sweep hello --tasks 48", 2, "--set workload.amdahl.tasks=48");
-    fails("sweep hello --serial 10%,50%", 2, "--axis workload.amdahl.parallel_fraction=0.9,0.5");
+    fails("sweep hello --serial 10%,50%", 2, "--axis workload.amdahl.serial=10%,50%");
     fails("sweep map-reduce --tasks 5", 2, "--set workload.items=5");
 }
 

@@ -62,9 +62,15 @@ impl Maker {
         let mut map = Map::new();
         // A section that only every second variant has still meets all of its alternatives.
         let alternative = self.variant + self.variant / 4 + self.variant / 20;
+        // `amdahl` is itself an alternative, so its own choice must not follow the same number.
+        let alternative = if section.find("serial").is_some() { 2 * self.variant / VARIANTS } else { alternative };
         let chosen = section.exactly_one.get(alternative % section.exactly_one.len().max(1));
         for key in section.keys {
             if section.exactly_one.contains(&key.name) && chosen != Some(&key.name) {
+                continue;
+            }
+            // `serial` changes the default of `free`; see serial_share.rs.
+            if key.name == "free" && chosen == Some(&"serial") {
                 continue;
             }
             let expects = match &key.expects {

@@ -63,6 +63,11 @@ pub(super) fn is_range(text: &str) -> bool {
     !text.contains([',', '(']) && quantity::range_ends(text).is_some()
 }
 
+/// Returns the ends of a range, unless it states a step.
+pub(super) fn ends_without_step(text: &str) -> Option<(&str, &str)> {
+    if text.contains(" by ") || !is_range(text) { None } else { quantity::range_ends(text) }
+}
+
 /// Returns true if an argument is a range, or a list with commas between its values.
 #[doc(hidden)]
 pub fn has_several_values(text: &str) -> bool {
@@ -87,10 +92,7 @@ pub fn argument_values(text: &str) -> Result<Vec<String>, String> {
 /// Returns a step for a range that has no step, if steps of 1 would miss its upper end: `0.1` for `0..0.3`.
 #[doc(hidden)]
 pub fn missing_step(text: &str) -> Option<String> {
-    if text.contains(" by ") || !is_range(text) {
-        return None;
-    }
-    let (low, high) = quantity::range_ends(text)?;
+    let (low, high) = ends_without_step(text)?;
     let (low, _unit) = split_unit(low);
     let (high, _unit) = split_unit(high);
     let low = Decimal::read(low)?;

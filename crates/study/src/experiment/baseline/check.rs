@@ -232,8 +232,10 @@ fn run_both_versions(
         further.observe(&point.metrics);
     }
 
-    let mut open: Vec<&mut TestedPoint<'_>> =
-        points.iter_mut().filter(|point| point.is_edited() && further.is_needed(point.sampled_metrics())).collect();
+    let mut open: Vec<&mut TestedPoint<'_>> = points.iter_mut().collect();
+    open.retain(|point| {
+        point.edited().is_some_and(|present| further.is_needed(point.sampled_metrics(), edit.fewest_runs(present)))
+    });
     if open.is_empty() {
         return;
     }
@@ -254,8 +256,13 @@ fn run_both_versions(
         };
 
         let held: Vec<Held> = point.sampled_metrics().iter().map(|metric| metric.held).collect();
-        point.adopt(further.settle(versions, &held, open_count - index, done));
-        point.apply_arrivals();
+        let judged = further.settle(versions, &held, edit.fewest_runs(&present.scenario), open_count - index, done);
+        let is_still_identical = present_runs.digest == point.recorded.digest
+            && judged.metrics.iter().all(|metric| metric.recorded == metric.now);
+        if !is_still_identical {
+            point.adopt(judged);
+            point.apply_arrivals();
+        }
     }
 }
 
@@ -267,7 +274,7 @@ fn is_probably_worse(metric: &MetricOutcome) -> bool {
 
 /// Returns the reason why the edit of a job remains undecided, if it does.
 fn doubt_about_tasks(points: &[TestedPoint<'_>]) -> Option<EditDoubt> {
-    let undecided = points.iter().filter(|point| point.is_edited() && point.is_undecided());
+    let undecided = points.iter().filter(|point| point.edited().is_some() && point.is_undecided());
     match undecided.map(|point| point.paired_runs).collect::<Option<Vec<u64>>>() {
         Some(runs) => runs.into_iter().max().map(EditDoubt::TooClose),
         None => Some(EditDoubt::NotRebuilt),
@@ -511,8 +518,10 @@ impl<'a> TestedPoint<'a> {
         self.paired_runs.is_none() && self.is_undecided()
     }
 
-    fn is_edited(&self) -> bool {
-        matches!(&self.now, Side::Runs(_, present) if present.identity.whole() != self.recorded.identity)
+    /// Returns the present scenario, if it differs from the recorded one.
+    fn edited(&self) -> Option<&Scenario> {
+        let Side::Runs(_, present) = &self.now else { return None };
+        (present.identity.whole() != self.recorded.identity).then_some(&present.scenario)
     }
 
     fn is_undecided(&self) -> bool {

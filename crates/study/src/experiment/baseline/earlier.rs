@@ -95,6 +95,14 @@ fn is_same(one: &Node, other: &Node) -> bool {
     }
 }
 
+/// Makes the names of tasks text again. A stored value has lost its quotes, so the name "1" reads as a number.
+fn restore_quotes(names: &mut Node) {
+    match &mut names.kind {
+        NodeKind::List(items) => items.iter_mut().for_each(restore_quotes),
+        name => *name = NodeKind::Text(name.to_string()),
+    }
+}
+
 /// The stored values, arranged by the parts of their paths. Only one of the fields of a node is filled.
 #[derive(Default)]
 struct PathTree {
@@ -107,12 +115,18 @@ struct PathTree {
 impl PathTree {
     fn of(values: &Values, file: &ScenarioFile) -> Option<PathTree> {
         // A long value was stored as its fingerprint, and is known only if the present scenario still has it.
-        let present: BTreeMap<String, &Node> =
-            leaves_of(file).into_iter().map(|(_, node)| (stored_text(node), node)).collect();
+        let by_path: BTreeMap<String, &Node> = leaves_of(file).into_iter().collect();
+        let by_text: BTreeMap<String, &Node> = by_path.values().map(|&node| (stored_text(node), node)).collect();
 
         let mut root = PathTree::default();
         for (path, text) in values {
-            let value = present.get(text).map_or_else(|| parse_yaml(text), |&node| Some(node.clone()))?;
+            let mut value = match by_path.get(path) {
+                Some(&unchanged) if stored_text(unchanged) == *text => unchanged.clone(),
+                _ => by_text.get(text).map_or_else(|| parse_yaml(text), |&node| Some(node.clone()))?,
+            };
+            if matches!(path.rsplit_once("]."), Some((_, "id" | "depends_on"))) {
+                restore_quotes(&mut value);
+            }
             root.at(path)?.value = Some(value);
         }
         Some(root)
@@ -166,8 +180,7 @@ impl PathTree {
             {
                 numbered.insert(index, node);
             } else {
-                let name = node.key("id").and_then(Node::text).unwrap_or(label);
-                let position = roles.iter().position(|role| role == name);
+                let position = roles.iter().position(|role| role == label);
                 named.push(((position.unwrap_or(place), position.is_some()), node));
             }
         }

@@ -5,6 +5,7 @@
 //! strong evidence ends them early, and the usual level applies only at the limit (the rule of Haybittle and Peto).
 
 use crate::experiment::Replications;
+use crate::experiment::baseline::details::values_of;
 use crate::experiment::baseline::earlier::restore_with_profiles;
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::grid::{self, Grid};
@@ -23,17 +24,33 @@ const BUDGET_DIVISOR: u64 = 4;
 /// The default limit for a small job. It bounds the memory of a point.
 const MOST_RUNS: u64 = 50_000;
 
+/// An edit such as a higher error rate changes only some runs, and a small sample that lacks them looks precise. A pass
+/// therefore needs this many runs, and this many simulated tasks, as far as the budget allows.
+const FEWEST_RUNS: u64 = 100;
+const FEWEST_TASKS: u64 = 1_000;
+
 /// A job of tasks that differs from its baseline.
 #[doc(hidden)]
 pub struct TaskEdit<'a> {
     stored: &'a StoredBaseline,
     file: &'a ScenarioFile,
+    /// True if the file is as recorded, so that a newer brooks may be the only difference.
+    may_be_upgrade: bool,
 }
 
 impl<'a> TaskEdit<'a> {
     /// `grid` has the points of `file`.
     pub(super) fn find(stored: &'a StoredBaseline, file: &'a ScenarioFile, grid: &Grid) -> Option<TaskEdit<'a>> {
-        (file.workflow().is_none() && grid.identity() != stored.recorded.identity).then_some(TaskEdit { stored, file })
+        if file.workflow().is_some() || grid.identity() == stored.recorded.identity {
+            return None;
+        }
+        let may_be_upgrade = stored.older_model.is_some() && stored.details.values == values_of(file);
+        Some(TaskEdit { stored, file, may_be_upgrade })
+    }
+
+    /// Returns the runs that the `present` version of a point needs for a pass.
+    pub(super) fn fewest_runs(&self, present: &Scenario) -> u64 {
+        if self.may_be_upgrade { 0 } else { FEWEST_RUNS.max(FEWEST_TASKS / present.graph.len().max(1) as u64) }
     }
 
     /// Returns the points of the recorded version, if the baseline holds all its settings.
@@ -97,11 +114,11 @@ impl FurtherRuns {
     }
 
     /// Returns true if a point with these judged figures needs further runs.
-    pub(super) fn is_needed(&self, metrics: &[MetricOutcome]) -> bool {
+    pub(super) fn is_needed(&self, metrics: &[MetricOutcome], fewest_runs: u64) -> bool {
         if self.has_failed {
             return metrics.iter().any(|metric| metric.verdict == CheckVerdict::Inconclusive);
         }
-        !metrics.iter().all(|metric| self.is_clear(metric))
+        self.recorded_runs < fewest_runs || !metrics.iter().all(|metric| self.is_clear(metric))
     }
 
     fn is_clear(&self, metric: &MetricOutcome) -> bool {
@@ -116,6 +133,7 @@ impl FurtherRuns {
         &mut self,
         mut versions: Versions,
         held: &[Held],
+        fewest_runs: u64,
         points_left: usize,
         done: &(dyn Fn(u64) + Sync),
     ) -> Judged {
@@ -129,7 +147,8 @@ impl FurtherRuns {
             let metrics: Vec<MetricOutcome> = held.iter().map(|&held| versions.compare_figure(held)).collect();
             self.observe(&metrics);
             let limit = if self.has_failed { limit.min(self.granted_runs) } else { limit };
-            if runs >= limit || metrics.iter().all(|metric| self.is_clear(metric)) {
+            let has_enough = self.has_failed || runs >= fewest_runs.min(affordable);
+            if runs >= limit || (has_enough && metrics.iter().all(|metric| self.is_clear(metric))) {
                 self.events_left = self.events_left.saturating_sub(runs.saturating_mul(events_per_pair));
                 return Judged { metrics, runs, rare_step: None };
             }

@@ -273,7 +273,7 @@ pub fn optimal_with_rows(
     let mut rows = if is_workflow && advice_runs > 0 { team_runner.rows_with_speedups(&teams) } else { Vec::new() };
     let has_long_runs = settle_teams(file, &question, &admitted, &mut teams, &mut rows, progress);
     attach_corrections(file, &question, &mut teams);
-    own_architecture::mark(file, &mut teams);
+    mark_own_architecture(file, &mut teams);
     if deadline_of == DeadlineOf::Task {
         team_runner.count_tasks_on_time(&question, &mut teams);
     }
@@ -378,6 +378,21 @@ fn attach_corrections(file: &ScenarioFile, question: &OptimalQuestion, teams: &m
             let speedup = paired_ratio(alone.pairs(&team.runs, Objective::Time).collect::<Vec<_>>());
             team.runs.correction = speedup.and_then(|speedup| focus.correction(&team.architecture, speedup.estimate));
         }
+    }
+}
+
+/// Marks the teams that have the scenario's own architecture.
+fn mark_own_architecture(file: &ScenarioFile, teams: &mut [CandidateTeam]) {
+    // An axis replaces the scenario's architecture, and a job from flags has none. Their ties are decided as in a sweep.
+    let is_swept = file.axes().iter().any(|axis| axis.path == "architecture");
+    let is_open = file.has_auto_sizes() && file.root().key("architecture").is_none();
+    if is_swept || is_open {
+        return;
+    }
+
+    let Ok(own) = file.scenario() else { return };
+    for team in teams {
+        team.runs.has_own_architecture = ArchitectureLabel::parse(&team.architecture).name == own.architecture_name;
     }
 }
 

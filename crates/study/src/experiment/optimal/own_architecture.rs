@@ -1,24 +1,7 @@
 //! Prefers the scenario's own architecture in a tie, because a change that gains nothing is not worth advising.
 
-use crate::architecture::ArchitectureLabel;
 use crate::experiment::advice::{Candidate, INDIFFERENCE, TeamDecision};
-use crate::experiment::optimal::{CandidateTeam, OptimalResult};
-use crate::scenario::ScenarioFile;
-
-/// Marks the teams that have the scenario's own architecture.
-pub(super) fn mark(file: &ScenarioFile, teams: &mut [CandidateTeam]) {
-    // An axis replaces the scenario's architecture, and a job from flags has none. Their ties are decided as in a sweep.
-    let is_swept = file.axes().iter().any(|axis| axis.path == "architecture");
-    let is_open = file.has_auto_sizes() && file.root().key("architecture").is_none();
-    if is_swept || is_open {
-        return;
-    }
-
-    let Ok(own) = file.scenario() else { return };
-    for team in teams {
-        team.runs.has_own_architecture = ArchitectureLabel::parse(&team.architecture).name == own.architecture_name;
-    }
-}
+use crate::experiment::optimal::OptimalResult;
 
 impl OptimalResult {
     /// Returns the team that differs from `chosen` only by having the scenario's architecture, if it is about as good.

@@ -6,7 +6,8 @@
 use crate::experiment::advice::{Focus, Subject, TimeMetric};
 use crate::experiment::optimal::{
     DeadlineOf, LargerTeams, Objective, OptimalProgress, OptimalQuestion, OptimalResult, SweepRuns, TeamRunner,
-    admit_teams, attach_corrections, indices_where, new_candidate, optimal_with_rows, own_architecture, set_standings,
+    admit_teams, attach_corrections, indices_where, mark_own_architecture, new_candidate, optimal_with_rows,
+    set_standings,
 };
 use crate::experiment::refused::{AdmittedTeam, RefusedTeam};
 use crate::experiment::size_search::{CurveRoom, Growth, SizeContest, SizeSearch, TradeOff, Trials, TriedSize};
@@ -333,7 +334,7 @@ impl SelectionTrials<'_> {
         let new_teams = indices_where(teams, |team| team.runs.is_empty());
         self.runner.run_pilot(question, &new_teams, runs, teams);
         attach_corrections(self.file, question, teams);
-        own_architecture::mark(self.file, teams);
+        mark_own_architecture(self.file, teams);
         set_standings(question, teams);
         if self.runs_in_stages {
             self.runner.run_undecided_teams(question, teams, self.runs_in_stages);

@@ -97,7 +97,7 @@ static AMDAHL: Section = Section {
                  short for parallel_fraction with free: after.",
             ),
             key("parallel_fraction", Expects::Probability, "", "Proportion of free tasks: p."),
-            key("free", FREE, "beside", "Position of the free tasks."),
+            key("free", FREE, "beside", "Position of the free tasks. With serial, the default is after."),
             SIZE,
         ],
     )

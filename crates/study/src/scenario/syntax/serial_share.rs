@@ -3,7 +3,6 @@
 //! The key is rewritten wherever it enters a document, so that columns, baselines and all other code see only the long
 //! form. An invalid value stays as it is, for the checker to report.
 
-use crate::problem::quantity::range_ends;
 use crate::scenario::axis_values;
 use crate::scenario::keys::SCENARIO;
 use crate::scenario::syntax::node::{Node, NodeKey, NodeKind};
@@ -74,7 +73,7 @@ pub(in crate::scenario) fn expand_axis(root: &mut Node) {
 
 /// Returns 1 minus the values of an axis. A range without a step stays one, because a design samples between its ends.
 fn complements(shares: &Node) -> Option<NodeKind> {
-    if let Some((low, high)) = shares.text().filter(|range| !range.contains(" by ")).and_then(range_ends) {
+    if let Some((low, high)) = shares.text().and_then(axis_values::ends_without_step) {
         // In `5..20%`, the unit holds for both ends and for the step of 1.
         let is_percent = high.trim().ends_with('%');
         let low = if is_percent { &format!("{}%", low.trim().trim_end_matches('%')) } else { low };

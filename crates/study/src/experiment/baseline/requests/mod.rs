@@ -1,5 +1,5 @@
-//! Compares two recordings of an application's requests. The commands `check` and `diff` both report the result. The
-//! rules are in docs/model/statistics.md.
+//! Compares two recordings of an application's requests. The commands `check` and `diff` both report the result. An
+//! overview is in docs/model/statistics.md.
 //!
 //! A step is a role or a tool that a request calls. The standard time of a call is the time that it would take if the
 //! model had been equally fast in both recordings. The comparison has these stages:
