@@ -1,5 +1,5 @@
-//! Compares two recordings of an application's requests. The commands `check` and `diff` both report the result. The
-//! rules are in docs/model/statistics.md.
+//! Compares two recordings of an application's requests. The commands `check` and `diff` both report the result. An
+//! overview is in docs/model/statistics.md.
 //!
 //! A step is a role or a tool that a request calls. The standard time of a call is the time that it would take if the
 //! model had been equally fast in both recordings. The comparison has these stages:
@@ -43,7 +43,7 @@ pub use doubts::advice_on_doubt;
 pub(super) use failures::{p_of_more_failures, shift_of_share};
 #[doc(hidden)]
 pub use finding::{Certainty, StepFigure, StepFinding};
-pub(super) use pairing::have_scatter;
+pub(super) use pairing::{have_scatter, scatter_exceeds};
 #[doc(hidden)]
 pub use sample::PriceOf;
 pub(super) use shift::Shift;

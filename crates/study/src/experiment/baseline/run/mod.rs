@@ -1,4 +1,4 @@
-//! Compares two logged runs of one pool or team by their tasks. The rules are in docs/model/statistics.md.
+//! Compares two logged runs of one pool or team by their tasks. The rules are in tests/accuracy/details.md.
 //!
 //! The time of a run is tasks × calls per task × time of a call / mean concurrency. The time of a call belongs to the
 //! provider, and the other factors to the program, so they are judged separately.
@@ -18,7 +18,7 @@ mod reading;
 mod record;
 mod tally;
 
-pub use bare_log::looks_like_one_job;
+pub use bare_log::{holds_batch, looks_like_one_job};
 pub use comparison::{CostBasis, RunComparison, RunDoubt, RunFigure, RunMetric};
 pub use reading::TableReading;
 pub use record::RunRecord;
