@@ -19,6 +19,7 @@ use crate::experiment::summary::verdict::Verdicts;
 use crate::experiment::sweep::{Finished, QueueNames};
 use crate::experiment::{PointResult, SweepResult};
 use crate::report::parquet::GROUP as ROWS_PER_GROUP;
+use crate::report::recordings::rates::data::fill_request_columns;
 use crate::report::{PointTable, rows};
 
 /// Assembled sweep.
@@ -174,6 +175,9 @@ impl<'a> Assembly<'a> {
         let first_row = self.total.points;
         let chunk = SweepResult { rows: std::mem::take(&mut self.group), ..self.head.clone() };
         let mut series = stored_model::series(&chunk, &self.survey.queues, self.model_version);
+        if self.focus.is_one_request {
+            fill_request_columns(&mut series, &chunk);
+        }
         rows::clear_unknown_costs(&mut series, &chunk, &self.focus);
         rows::add_curve_columns(&mut series, &self.survey.verdicts, first_row..first_row + chunk.rows.len());
         if self.console.format == Format::Csv {

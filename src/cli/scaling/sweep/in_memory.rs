@@ -13,6 +13,7 @@ use crate::experiment::result::is_agents;
 use crate::experiment::summary::verdict::Verdicts;
 use crate::experiment::sweep::QueueNames;
 use crate::experiment::{PointResult, SweepResult};
+use crate::report::recordings::rates::data::fill_request_columns;
 use crate::report::render::number;
 use crate::report::rows;
 
@@ -66,6 +67,9 @@ pub(super) fn run(planned: PlannedSweep<'_>) -> Result<SweepTotals, Failure> {
         let focus = planned.job.focus(planned.sweep);
         let verdicts = Verdicts::of_sweep(&result, &focus);
         let mut series = rows::series(&result);
+        if focus.is_one_request {
+            fill_request_columns(&mut series, &result);
+        }
         rows::clear_unknown_costs(&mut series, &result, &focus);
         rows::add_curve_columns(&mut series, &verdicts, 0..result.rows.len());
         planned.console.print(&(rows::csv_head(&series) + &rows::csv_rows(&series)));
@@ -157,6 +161,9 @@ fn add_to_totals(totals: &mut SweepTotals, chunk: &SweepResult, focus: Option<&F
 /// Prints the rows of `chunk` as CSV. The first chunk of a sweep is preceded by the header.
 fn print_csv(console: &Console, chunk: &SweepResult, queues: &QueueNames, focus: &Focus, is_first: bool) {
     let mut series = rows::series_with_queues(chunk, queues);
+    if focus.is_one_request {
+        fill_request_columns(&mut series, chunk);
+    }
     rows::clear_unknown_costs(&mut series, chunk, focus);
     let header = if is_first { rows::csv_head(&series) } else { String::new() };
     console.print(&(header + &rows::csv_rows(&series)));

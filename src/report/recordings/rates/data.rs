@@ -53,16 +53,28 @@ fn replaced_cells(sweep: &SweepResult, findings: &Findings, index: usize) -> Vec
     cells
 }
 
+fn set_cells(series: &mut [Series], row: usize, cells: Vec<(String, Option<f64>)>) {
+    for (name, value) in cells {
+        let column = series.iter_mut().find(|column| column.name == name);
+        if let Some(Series { values: Values::Real(values), .. }) = column {
+            values[row] = value;
+        }
+    }
+}
+
+/// Fills the columns of requests in plain rows, such as those of a folder. Their intervals are those of the mean.
+pub(crate) fn fill_request_columns(series: &mut [Series], sweep: &SweepResult) {
+    for (index, row) in sweep.rows.iter().enumerate() {
+        let interval = row.metric("makespan_s").map(|time| (time.mean - time.half_width, time.mean + time.half_width));
+        set_cells(series, index, request_cells::cells(row, interval));
+    }
+}
+
 /// Completes the columns of a sweep, if it is that of a recording of attempts.
 pub(crate) fn extend_csv(series: &mut Vec<Series>, sweep: &SweepResult, findings: &Findings) {
     let Some(rates) = findings.rates() else { return };
     for index in 0..sweep.rows.len() {
-        for (name, value) in replaced_cells(sweep, findings, index) {
-            let column = series.iter_mut().find(|column| column.name == name);
-            if let Some(Series { values: Values::Real(values), .. }) = column {
-                values[index] = value;
-            }
-        }
+        set_cells(series, index, replaced_cells(sweep, findings, index));
     }
     if rates.job.is_table() {
         pool_keys::extend_csv(series, sweep, &rates.job);

@@ -40,6 +40,10 @@ pub struct Focus {
     /// True if a workflow calls a model that has no price.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     has_partial_cost: bool,
+    /// True for a recording of attempts, whose whole job counts as one request.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[doc(hidden)]
+    pub is_one_request: bool,
     /// True if the runs were adaptive: teams that had clearly lost were stopped early.
     #[doc(hidden)]
     pub is_adaptive: bool,
@@ -111,6 +115,7 @@ impl Focus {
             metric: file.root().key("metric").and_then(Node::text).map(str::to_owned),
             has_arrivals,
             has_partial_cost: file.workflow().is_some_and(|workflow| workflow.has_partial_cost),
+            is_one_request: file.rates().is_some(),
             is_adaptive: false,
             most_runs: None,
             has_open_sizes: false,
