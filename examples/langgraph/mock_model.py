@@ -36,8 +36,8 @@ class Handler(BaseHTTPRequestHandler):
         luck, spread = random.Random(f"{self.server.seed} {texts}"), 0 if self.server.seed is None else 0.25
         words = round(40 * random.Random(texts[0]).lognormvariate(0, 0.4) * luck.lognormvariate(0, spread))
         read, written = (TOKENS_PER_WORD * count for count in (len(" ".join(texts).split()), words))
-        # Models with "mini" in their name answer twice as fast.
-        seconds = (0.3 + written / 150) * luck.lognormvariate(0, spread) / (2 if "mini" in request["model"] else 1)
+        # Models with "luna" in their name answer twice as fast.
+        seconds = (0.3 + written / 150) * luck.lognormvariate(0, spread) / (2 if "luna" in request["model"] else 1)
         time.sleep(seconds / self.server.speed)
         usage = {"prompt_tokens": read, "completion_tokens": written, "total_tokens": read + written}
         self.server.served.append(usage)

@@ -135,7 +135,7 @@ def main() -> None:
     LangChainInstrumentor().instrument(tracer_provider=provider)
 
     url = MockModel(MODEL_SPEED).url
-    model = ChatOpenAI(model="gpt-4.1", base_url=url, api_key=lambda: "none", use_responses_api=False)
+    model = ChatOpenAI(model="gpt-6-sol", base_url=url, api_key=lambda: "none", use_responses_api=False)
     asyncio.run(serve(PATTERNS[options.pattern](model), options.requests))
     provider.shutdown()
 

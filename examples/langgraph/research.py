@@ -34,7 +34,7 @@ Update = dict[str, list[str]]
 def build(options: argparse.Namespace, url: str) -> Any:
     usual, research = (
         ChatOpenAI(model=name, base_url=url, api_key=lambda: "none", use_responses_api=False)
-        for name in ("gpt-4.1", options.research_model)
+        for name in ("gpt-6-sol", options.research_model)
     )
 
     async def ask(model: Any, instruction: str, texts: list[str]) -> str:
@@ -72,7 +72,7 @@ def main() -> None:
     parser.add_argument("spans", type=argparse.FileType("w"), help="file for the spans")
     parser.add_argument("--concurrency", type=int, default=2)
     parser.add_argument("--topics", type=int, default=8)
-    parser.add_argument("--research-model", default="gpt-4.1")
+    parser.add_argument("--research-model", default="gpt-6-sol")
     parser.add_argument("--speed", type=float, default=1, help="makes the model and the search faster by this factor")
     options = parser.parse_args()
     os.environ.update(LANGSMITH_TRACING="false", LANGCHAIN_TRACING_V2="false", no_proxy="127.0.0.1")

@@ -34,7 +34,7 @@ class State(TypedDict, total=False):
 def build(options: argparse.Namespace, url: str) -> Any:
     large, small = (
         ChatOpenAI(model=name, base_url=url, api_key=lambda: "none", use_responses_api=False)
-        for name in ("gpt-4.1", "gpt-4.1-mini")
+        for name in ("gpt-6-sol", "gpt-6-luna")
     )
 
     def luck(*key: object) -> random.Random:

@@ -11,7 +11,7 @@ reviews = [f"Review {number}: " + "The kettle boils fast, but its lid sticks. " 
 
 
 def summarize(review: str) -> str:
-    reply = client.chat.completions.create(model="gpt-4o", messages=[{"role": "user", "content": review}])
+    reply = client.chat.completions.create(model="gpt-6-sol", messages=[{"role": "user", "content": review}])
     return str(reply.choices[0].message.content)
 
 

@@ -6,5 +6,5 @@ workload:
       steps:
         - { role: writer, time: 6.83s, input: 1200, output: 160 }
         - { role: critic, time: 5.77s, input: 600, output: 128 }
-prices: { model: gpt-4.1 }
+prices: { model: gpt-6-sol }
 replications: 4000

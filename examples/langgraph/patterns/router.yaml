@@ -8,5 +8,5 @@ workload:
         - steps:
             - { role: search, time: 3s, returns: 800 }
             - { role: expert, time: 8.70s, input: 1600, output: 216 }
-prices: { model: gpt-4.1 }
+prices: { model: gpt-6-sol }
 replications: 4000

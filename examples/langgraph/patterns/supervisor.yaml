@@ -13,5 +13,5 @@ workload:
                 - { role: analyst, time: 6.97s, input: 1000, output: 164 }
     - { role: answer, time: 5.37s, input: 400, output: 116 }
 team: { agents: 2 }
-prices: { model: gpt-4.1 }
+prices: { model: gpt-6-sol }
 replications: 4000
