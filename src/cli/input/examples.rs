@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-const EXAMPLES: [(&str, &[u8]); 8] = [
+const EXAMPLES: [(&str, &[u8]); 9] = [
     ("traces/centralized.steps.jsonl", include_bytes!("../../../traces/centralized.steps.jsonl")),
     ("traces/decentralized.steps.jsonl", include_bytes!("../../../traces/decentralized.steps.jsonl")),
     ("traces/loop.csv", include_bytes!("../../../traces/loop.csv")),
@@ -11,6 +11,7 @@ const EXAMPLES: [(&str, &[u8]); 8] = [
     ("traces/research.steps.jsonl", include_bytes!("../../../traces/research.steps.jsonl")),
     ("traces/run.jsonl", include_bytes!("../../../traces/run.jsonl")),
     ("scenarios/plans/web-shop.md", brooks_scenarios::WEB_SHOP_PLAN.as_bytes()),
+    ("traces/support.steps.jsonl.zst", include_bytes!("../../../traces/support.steps.jsonl.zst")),
 ];
 
 /// Returns the built-in copy for this path, unless a real file exists there.

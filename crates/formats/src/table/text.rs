@@ -18,7 +18,7 @@ use crate::table::totals::{self, TotalRow};
 const ROWS_FOR_NAMES: usize = 1000;
 /// A table that is read as text may have at most this many cells.
 const MAX_TEXT_CELLS: usize = 2_000_000;
-/// Nesting depth to which fields of inner objects are columns: `usage.input_tokens`.
+/// Nesting depth to which fields of inner objects are columns: `usage.input_tokens`. Usage is read at any depth.
 const MAX_NESTING: usize = 4;
 /// Longest name of a column, bytes; longer ones are skipped.
 const MAX_NAME: usize = 200;
@@ -397,7 +397,7 @@ pub(super) fn flatten(value: &Value, path: &mut String, depth: usize, each: &mut
             continue;
         }
         path.push_str(key);
-        if value.is_object() && depth + 1 < MAX_NESTING {
+        if value.is_object() && (depth + 1 < MAX_NESTING || path.contains("usage") || holds_usage(value)) {
             path.push('.');
             flatten(value, path, depth + 1, each);
         } else {
@@ -405,6 +405,11 @@ pub(super) fn flatten(value: &Value, path: &mut String, depth: usize, each: &mut
         }
         path.truncate(length);
     }
+}
+
+fn holds_usage(value: &Value) -> bool {
+    let mut objects = value.as_object().into_iter().flatten().filter(|(_, inner)| inner.is_object());
+    objects.any(|(key, inner)| key.contains("usage") || holds_usage(inner))
 }
 
 /// Calls `each` for the rows of a JSON file with their positions, until it returns false. Rows are lines, elements of a

@@ -22,6 +22,7 @@ pub mod builder;
 pub mod check;
 mod embeddings;
 pub mod export;
+mod formats;
 mod from_run;
 mod hints;
 pub mod import;
@@ -62,6 +63,8 @@ pub use bill::Bill;
 #[doc(hidden)]
 pub use billed_calls::{BillCheck, BilledCalls, ModelUse};
 pub use builder::Builder;
+#[doc(hidden)]
+pub use formats::records_coding_agent;
 pub use from_run::RunFacts;
 pub use leads::Leadership;
 pub use model::{

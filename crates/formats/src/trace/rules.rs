@@ -15,6 +15,9 @@ const FORMER_RULES: &str = "x.former_rules";
 pub enum ReadingRules {
     #[default]
     Current,
+    /// As in brooks 0.13.0. The details of a usage object are not billed, a span with the status `failure` succeeds, and
+    /// spans are never a pool.
+    Model14,
     /// As in brooks 0.12.0. A pool needs task ids and several busy slots, and its refusals can only show a rate.
     /// Claude Code's stream-json is a plain table, and a model called `unknown` keeps that name.
     Model13,
@@ -43,6 +46,7 @@ impl ReadingRules {
             11 => ReadingRules::Model11,
             12 => ReadingRules::Model12,
             13 => ReadingRules::Model13,
+            14 => ReadingRules::Model14,
             _ => ReadingRules::Current,
         }
     }
@@ -68,7 +72,12 @@ impl ReadingRules {
 
     /// Returns true for the rules of brooks 0.12.0 and later.
     pub fn is_since_model_13(self) -> bool {
-        matches!(self, ReadingRules::Current | ReadingRules::Model13)
+        self.is_since_model_14() || self == ReadingRules::Model13
+    }
+
+    /// Returns true for the rules of brooks 0.13.0 and later.
+    pub fn is_since_model_14(self) -> bool {
+        matches!(self, ReadingRules::Current | ReadingRules::Model14)
     }
 }
 
@@ -94,6 +103,8 @@ impl ReadingMark {
             let is_billed_failure = bills_failures && input > 0 && has_failed;
             self.0.add_text(trace.model_of(step).unwrap_or_default());
             self.0.add(has_failed.into());
+            let tokens = step.tokens().unwrap_or_default();
+            self.0.add_all([tokens.cache_read, tokens.cache_write, tokens.cache_write_1h, tokens.tier as u64]);
             self.0.add(step.rejection().is_some().into());
             self.0.add_all([step.start.as_us(), step.end.as_us(), input, output, is_billed_failure.into()]);
         }

@@ -41,13 +41,18 @@ pub enum ServiceTier {
     Other,
     /// A server that the user runs, such as Ollama.
     Local,
+    /// The fastest tier of Codex, for which price tables have no factor.
+    Ultrafast,
 }
 
 impl ServiceTier {
     pub(crate) fn from_name(name: &str) -> ServiceTier {
         match name.strip_prefix("on_demand_").unwrap_or(name) {
-            "" | "auto" | "default" | "standard" | "on_demand" | "none" | "null" => ServiceTier::Standard,
+            "" | "auto" | "default" | "standard" | "standard_only" | "on_demand" | "none" | "null" => {
+                ServiceTier::Standard
+            }
             "fast" | "priority" => ServiceTier::Fast,
+            "ultrafast" => ServiceTier::Ultrafast,
             "flex" => ServiceTier::Flex,
             "batch" => ServiceTier::Batch,
             _ => ServiceTier::Other,
@@ -61,7 +66,7 @@ impl ServiceTier {
             ServiceTier::Fast => model.terms.fast,
             ServiceTier::Flex => model.terms.flex,
             ServiceTier::Batch => model.terms.batch,
-            ServiceTier::Other => None,
+            ServiceTier::Other | ServiceTier::Ultrafast => None,
         }
     }
 }

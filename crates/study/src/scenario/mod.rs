@@ -96,6 +96,7 @@ pub(crate) use typed_setting::precedes_its_section;
 pub use used_built_ins::UsedBuiltIns;
 #[doc(hidden)]
 pub use work::workload::DEFAULT_TASK_SIZE;
+pub(crate) use workflow::MAX_LOAD_STEPS;
 #[doc(hidden)]
 pub use workflow::{
     ModelSharing, NamedStep, PromptJump, RareStep, RecordedRuns, ResolvedWorkflow, StepTotal, StepTotals,

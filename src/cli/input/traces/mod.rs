@@ -17,7 +17,7 @@ use crate::problem::Note;
 use crate::report::recordings::read_summary::ReadingBlock;
 use crate::trace::import::{self, IMPORTERS, Importer};
 use crate::trace::ledger::ReadSummary;
-use crate::trace::read::{self, Collector, DAMAGED_ROWS, ImportOptions, Intake, TraceInput};
+use crate::trace::read::{self, Collector, DAMAGED_ROWS, ImportOptions, Intake, ReadError, TraceInput};
 use crate::trace::{ReadingRules, Trace};
 
 pub(in crate::cli) use disk::Disk;
@@ -199,11 +199,18 @@ fn read_files(
     }
     progress.finish();
 
-    let intake = collector.finish()?;
+    let can_skip = collector.has_skippable_rows();
+    let intake = collector.finish().map_err(|error| if can_skip { offer_skipping(error) } else { error })?;
     if needs.prints_notes {
         print_intake(console, &intake, None);
     }
     Ok(intake)
+}
+
+fn offer_skipping(error: ReadError) -> ReadError {
+    let ReadError::Invalid(problems) = error else { return error };
+    let details = format!("To read the rest of the log, add --skip-bad.\n{}", problems.details());
+    ReadError::Invalid(problems.with_details(details.trim_end().to_owned()))
 }
 
 fn import_options(console: &Console, args: &TraceArgs, disk: &Disk, needs: Needs) -> Result<ImportOptions, Failure> {

@@ -69,8 +69,9 @@ fn describe_requests(answer: &WorkflowSweep) -> Option<String> {
         text.push_str(" on average");
     }
 
-    let failed = if recorded.failed == 0 { "None".to_owned() } else { number::count(recorded.failed as u64) };
-    let requests = number::count(recorded.requests() as u64);
+    let failed = recorded.failed + recorded.unanswered;
+    let failed = if failed == 0 { "None".to_owned() } else { number::count(failed as u64) };
+    let requests = number::count((recorded.requests() + recorded.unanswered) as u64);
     let source = if has_same_times { "" } else { " in the recording" };
     Some(format!("{text}. {failed} of {requests} failed{source}."))
 }

@@ -152,13 +152,19 @@ fn extend_rows(document: &mut Value, answer: &WorkflowSweep) {
 fn recorded_json(answer: &WorkflowSweep, recorded: &RecordedWorkflow) -> Value {
     let (recorded_s, simulated_s) = recorded.reproduction.seconds;
     let figures = &recorded.figures;
+    let failed = recorded.failed + recorded.unanswered;
+    let failed_share = if recorded.unanswered == 0 {
+        json!(figures.failed_share)
+    } else {
+        json!(failed as f64 / (recorded.requests() + recorded.unanswered) as f64)
+    };
     json!({
         "agents": recorded.reproduction.agents, "duration_s": recorded_s, "active_s": recorded_s,
         "simulated_s": simulated_s, "calls": recorded.calls,
-        "runs": recorded.runs, "failed_runs": recorded.failed, "runs_without_calls": recorded.without_calls,
+        "runs": recorded.runs, "failed_runs": failed, "runs_without_calls": recorded.without_calls,
         "trace": answer.result.scenario, "work_s": recorded.work.work, "tasks": recorded.tasks,
         "parallel_fraction": recorded.work.parallel_fraction, "request_p50_s": figures.p50(),
-        "request_p95_s": figures.p95(), "request_cost": figures.cost, "failed_share": figures.failed_share,
+        "request_p95_s": figures.p95(), "request_cost": figures.cost, "failed_share": failed_share,
         "other_reading": other_reading::to_json(answer),
     })
 }

@@ -91,9 +91,9 @@ impl WorkflowWording<'_> {
         let replacement = remarks::replacement_advice(answer);
         let beyond_log = if replacement.is_none() { pool::advice_beyond_log(answer) } else { None };
         let mut advice = replacement.map_or_else(|| self.concurrency_advice(), |text| vec![text]);
-        if let Some(second_answer) = other_reading::sentence(answer) {
-            advice.insert(advice.len().min(1), second_answer);
-        }
+        let on_other_reading = [other_reading::describe_single_calls(answer), other_reading::sentence(answer)];
+        let place = advice.len().min(1);
+        advice.splice(place..place, on_other_reading.into_iter().flatten());
         advice.extend(pool::offer_parallel_calls(answer));
         advice.extend(pool::describe_hidden_limit(answer));
         advice.extend(beyond_log);
@@ -311,7 +311,10 @@ impl WorkflowWording<'_> {
             explanation.to_owned()
         } else if self.is_chain() && !is_under_load {
             let is_order_in_doubt = self.answer.rows.iter().any(|row| row.doubt.is_some());
-            if self.answer.other_reading.is_some() || is_order_in_doubt {
+            let have_overlapped = self.answer.recorded.as_ref().is_some_and(|recorded| recorded.overlap.is_some());
+            if have_overlapped && !is_order_in_doubt {
+                "The requests overlapped, but a single request has no steps to run in parallel".to_owned()
+            } else if self.answer.other_reading.is_some() || is_order_in_doubt {
                 "Concurrency does not help if each step waits for the one before".to_owned()
             } else {
                 "Concurrency does not help, because each step waits for the one before".to_owned()

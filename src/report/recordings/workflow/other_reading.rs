@@ -45,6 +45,20 @@ pub(super) fn sentence(answer: &WorkflowSweep) -> Option<String> {
     Some(format!("{statement}; add {}.", option(other)))
 }
 
+/// Says that overlapping requests are single calls, and offers the pool unless a second answer does.
+pub(super) fn describe_single_calls(answer: &WorkflowSweep) -> Option<String> {
+    let overlap = answer.recorded.as_ref()?.overlap?;
+    if !overlap.are_single_calls || answer.rows.iter().any(|row| row.rate.is_some()) {
+        return None;
+    }
+    let offer = if overlap.may_be_pool && answer.other_reading.is_none() {
+        " If they are independent tasks of one job, add --columns as=pool to find the best number of workers."
+    } else {
+        ""
+    };
+    Some(format!("Each request is one call, and several ran at once.{offer}"))
+}
+
 /// Gustafson's law is checked exactly if the sweep has another number of items than the log.
 fn has_other_items(answer: &WorkflowSweep) -> bool {
     answer.gustafson.is_some()

@@ -170,6 +170,11 @@ pub fn is_answer_table(head: &Head<'_>) -> bool {
         return true;
     }
 
+    // A log of calls may keep their replies. With reference answers, the user has more likely forgotten the grades.
+    if grade.is_none() && !header.has(&[REFERENCES]) && header.has_timed_calls() {
+        return false;
+    }
+
     // Otherwise the result depends on how many of the task, the grade, the model and the answer have a column.
     match known_count {
         0 | 1 => false,
@@ -221,7 +226,10 @@ impl TableHead<'_, '_> {
     /// Returns true if the rows have a time stamp beside their duration, as in a log of calls.
     fn has_timed_calls(&self) -> bool {
         let [_, _, durations, _] = amounts(&self.names);
-        let stamp = self.find_column(&["time|datetime|logged at|created at|ended at|finished at"]);
+        let stamp = self.find_column(&[
+            "time|datetime|logged at|created at|ended at|finished at",
+            "start|started|start time|started at|timestamp|ts|end|end time",
+        ]);
         stamp.is_some_and(|stamp| durations.iter().any(|&duration| duration != stamp))
     }
 

@@ -34,17 +34,19 @@ mod spans;
 mod swe_agent;
 mod table;
 mod times;
+mod usage_details;
 
 pub use importer::{ImportUnit, Importer, connected};
 pub(crate) use mapping::parts::Mapping;
 pub(crate) use spans::usage::response_usage;
-pub(crate) use table::{ANY_TABLE, Draft, READ_AS_SPANS, WITHOUT_DURATIONS, lone_duration};
+pub(crate) use table::{ANY_TABLE, Draft, READ_AS_SPANS, WITHOUT_DURATIONS, lone_duration, read_spans_as_pool};
 
 #[doc(hidden)]
 pub use crate::compat::paths::trace_import::*;
 #[doc(hidden)]
 pub use crate::table::Head;
 
+use crate::trace::formats::with_formats;
 use crate::trace::model::Trace;
 use crate::trace::rules::ReadingRules;
 
@@ -53,26 +55,20 @@ pub(crate) const TABLE_FORMAT: &str = "table";
 /// The names of the importers of spans. The first follows a mapping that only names the keys of fields.
 pub(crate) const SPAN_FORMATS: [&str; 2] = ["observations", "otlp"];
 
+macro_rules! importers {
+    ($($(#[$condition:meta])? ($name:literal, $importer:path, $program:ident, $tokens:ident),)*) => {
+        &[$($(#[$condition])? &$importer),*]
+    };
+}
 /// All importers, by number of users, largest first. Detection takes the first match.
-pub static IMPORTERS: &[&Importer] = &[
-    &recorder::ROW,
-    &claude_code::ROW,
-    &otlp::ROW,
-    &observations::ROW,
-    &codex::ROW,
-    &gemini_cli::ROW,
-    &opencode::ROW,
-    &cline::ROW,
-    &copilot_cli::ROW,
-    &pi::ROW,
-    &swe_agent::ROW,
-    &adk::ROW,
-    &llm_teams::ROW,
-    &table::ROW,
-    #[cfg(feature = "recordings")]
-    &inspect::ROW,
-    &atif::ROW,
-];
+pub static IMPORTERS: &[&Importer] = with_formats!(importers);
+
+/// The logs of other formats have lists of calls too, so this importer needs to know all the others.
+static TABLE: Importer = table::importer(|head| table::sniff(head, has_specific_format));
+
+fn has_specific_format(head: &Head<'_>) -> bool {
+    IMPORTERS.iter().any(|importer| importer.name != TABLE_FORMAT && (importer.sniff)(head).is_some())
+}
 
 /// Returns the importer with a name.
 pub fn find(name: &str) -> Option<&'static Importer> {
@@ -96,10 +92,27 @@ pub(crate) fn read_by_rules(
     context: &mut crate::table::ImportContext,
 ) -> Vec<Trace> {
     match importer.name {
-        name if name == table::ROW.name => table::read(files, rules, context),
+        TABLE_FORMAT => table::read(files, rules, context),
         name if name == otlp::ROW.name => otlp::read(files, rules, context),
         name if name == observations::ROW.name => observations::read(files, rules, context),
         name if name == claude_code::ROW.name => claude_code::read(files, rules, context),
+        #[cfg(feature = "recordings")]
+        name if name == inspect::ROW.name => inspect::read(files, rules, context),
         _ => (importer.read)(files, context),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_row_has_the_name_of_its_importer() {
+        macro_rules! compare_names {
+            ($($(#[$condition:meta])? ($name:literal, $importer:path, $program:ident, $tokens:ident),)*) => {
+                $($(#[$condition])? assert_eq!($name, $importer.name);)*
+            };
+        }
+        with_formats!(compare_names);
     }
 }

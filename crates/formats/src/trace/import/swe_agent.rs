@@ -129,10 +129,10 @@ fn add_answers(run: &mut ChatRun, messages: &[Value]) -> bool {
             continue;
         }
 
-        let usage = at(message, "extra.response.usage").map(usage::of_response).unwrap_or_default();
+        let (usage, billing) = at(message, "extra.response.usage").map(usage::response_usage).unwrap_or_default();
         let model = text(message, "extra.response.model");
         let end = now.or(run.until(agent)).unwrap_or(Time::ZERO);
-        run.call(agent, end, &ChatCall { model, usage, ..ChatCall::default() });
+        run.call(agent, end, &ChatCall { model, usage, cache_write_1h: billing.cache_write_1h, ..ChatCall::default() });
         mark_order(run);
     }
     has_times

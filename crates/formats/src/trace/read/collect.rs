@@ -70,6 +70,8 @@ pub struct Collector {
     rules: ReadingRules,
     /// The number of rows that were skipped as invalid.
     damaged_rows: usize,
+    /// True if a refused file has valid runs beside its invalid rows.
+    has_skippable_rows: bool,
 }
 
 impl Collector {
@@ -84,6 +86,7 @@ impl Collector {
             split_requests: SplitRequests::default(),
             rules: inputs.rules,
             damaged_rows: 0,
+            has_skippable_rows: false,
         }
     }
 
@@ -94,6 +97,8 @@ impl Collector {
         let has_problems = !context.problems.is_empty();
         self.intake.bad += context.problem_count();
         if has_problems && !self.skips_bad {
+            let are_in_rows = context.problems.list().iter().all(|problem| problem.line > 0);
+            self.has_skippable_rows |= are_in_rows && !traces.is_empty();
             self.intake.skipped.append(context.problems.with_details(draft.unwrap_or_default()));
             return Vec::new();
         }
@@ -174,6 +179,11 @@ impl Collector {
             self.intake.notes.push(Note::new("duplicate-run", note));
         }
         trace
+    }
+
+    /// Returns true if `--skip-bad` would let the reading go on without some rows.
+    pub fn has_skippable_rows(&self) -> bool {
+        self.has_skippable_rows
     }
 
     /// Returns the report, with each note once. It is an error if there is no run, or a problem that may not be

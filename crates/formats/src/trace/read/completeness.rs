@@ -4,15 +4,12 @@
 use crate::engine::Time;
 use crate::problem::{Note, plural};
 use crate::table::{ImportContext, SourceFile};
+use crate::trace::formats::{self, InputTokens};
 use crate::trace::import::{self, Importer, SPAN_FORMATS, TABLE_FORMAT};
 use crate::trace::model::{Trace, TraceStep};
 use crate::trace::rules::ReadingRules;
 use crate::trace::stated::stated_cost;
 
-/// The formats of agents that record the input tokens of every call.
-const FORMATS_WITH_INPUT_TOKENS: [&str; 6] = ["claude-code", "codex", "gemini-cli", "opencode", "cline", "pi"];
-/// The formats of agents that may or may not record input tokens.
-const FORMATS_WITH_OPTIONAL_INPUT_TOKENS: [&str; 2] = ["adk", "atif"];
 /// A model needs a noticeable time for this many output tokens.
 const LONG_REPLY: u32 = 50;
 
@@ -32,9 +29,7 @@ pub(super) fn read_lookalike(
     traces: &[Trace],
     rules: ReadingRules,
 ) -> Option<(Vec<Trace>, ImportContext)> {
-    let is_agent_log = FORMATS_WITH_INPUT_TOKENS.contains(&importer.name)
-        || FORMATS_WITH_OPTIONAL_INPUT_TOKENS.contains(&importer.name);
-    if !is_agent_log || calls_with_input(traces) > 0 {
+    if formats::input_tokens(importer.name) == InputTokens::Unchecked || calls_with_input(traces) > 0 {
         return None;
     }
 
@@ -89,7 +84,7 @@ pub(super) fn needs_mapping(format: &str, traces: &[Trace]) -> bool {
 /// Returns true if a format always records input tokens, but no call has any, although some call succeeded.
 fn lacks_expected_input(format: &str, traces: &[Trace]) -> bool {
     let is_uncounted_reply = |call: &TraceStep| call.more().error.is_none() && call.usage.input.is_none();
-    FORMATS_WITH_INPUT_TOKENS.contains(&format)
+    formats::input_tokens(format) == InputTokens::Always
         && calls_with_input(traces) == 0
         && calls(traces).any(is_uncounted_reply)
 }

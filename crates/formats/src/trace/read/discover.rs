@@ -333,7 +333,8 @@ impl Search<'_> {
     fn ignores_mapping(&self, format: &str) -> bool {
         let applies_mappings = [TABLE_FORMAT, MAPPED_SPAN_FORMAT].contains(&format);
         let applies_reading = format == RECORDER_FORMAT && !self.mapping.describes_log() && !self.mapping.is_team();
-        !applies_mappings && !applies_reading && !self.mapping.sets_only_model()
+        let applies_pool = SPAN_FORMATS.contains(&format) && self.mapping.is_pool() && !self.mapping.describes_log();
+        !applies_mappings && !applies_pool && !applies_reading && !self.mapping.sets_only_model()
     }
 
     /// Returns true if the mapping may be meant for a log in a folder. A log of an unknown format must contain a key

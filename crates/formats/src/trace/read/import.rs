@@ -12,6 +12,7 @@ use crate::table::encoding::{ByteOrder, UTF8_MARK, Utf16Source, unmarked_file};
 use crate::table::{ColumnMap, ImportContext, SourceFile, TableFormat, json};
 use crate::trace::import::{
     Draft, ImportUnit, Importer, Mapping, READ_AS_SPANS, SPAN_FORMATS, TABLE_FORMAT, decompress, read_by_rules,
+    read_spans_as_pool,
 };
 use crate::trace::ledger::{Removal, RemovedRows, TableColumns};
 use crate::trace::model::Trace;
@@ -223,7 +224,11 @@ fn read_files(
         traces = as_table;
         *context = table_context;
     }
-    if let Some(model) = Mapping::parse(&options.columns).unwrap_or_default().constant_model() {
+    let mapping = Mapping::parse(&options.columns).unwrap_or_default();
+    if mapping.is_pool() && SPAN_FORMATS.contains(&format) && options.rules.is_current() && !traces.is_empty() {
+        read_spans_as_pool(&main.path, &mut traces, context);
+    }
+    if let Some(model) = mapping.constant_model() {
         for trace in &mut traces {
             set_model(trace, model);
         }

@@ -75,6 +75,7 @@ fn tier_name(stated: &str) -> Option<&'static str> {
         ServiceTier::Fast => Some("priority"),
         ServiceTier::Flex => Some("flex"),
         ServiceTier::Batch => Some("batch"),
+        ServiceTier::Ultrafast => Some("ultrafast"),
         ServiceTier::Other => Some("other"),
     }
 }

@@ -1,10 +1,9 @@
 //! Decides whether a recording is a workflow, or a coding agent's log, a task board or a simulation.
 
 use crate::engine::SortedSet;
+use crate::trace::formats::records_framework;
 use crate::trace::model::{Operation, Trace};
 
-/// Formats in which frameworks are recorded.
-const FORMATS: [&str; 3] = ["otlp", "observations", "adk"];
 /// Beginnings of the names under which coding agents export spans.
 const CODING_SERVICES: [&str; 8] =
     ["claude-code", "claude_code", "codex", "github-copilot", "copilot-chat", "gemini-cli", "opencode", "qwen-code"];
@@ -30,8 +29,7 @@ pub fn is_workflow(trace: &Trace) -> bool {
 /// Returns true for the spans of another program, and for a table of an application's calls.
 pub(crate) fn is_of_application(trace: &Trace) -> bool {
     let source = &trace.header.source;
-    let is_traced =
-        FORMATS.contains(&source.format.as_str()) && source.producer != "brooks" && trace.header.tasks.is_empty();
+    let is_traced = records_framework(&source.format) && source.producer != "brooks" && trace.header.tasks.is_empty();
     is_traced || trace.header.is_application()
 }
 

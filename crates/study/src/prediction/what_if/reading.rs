@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use crate::experiment::named_architecture::GENERAL_ARCHITECTURES;
 use crate::problem::{Note, one_line};
+use crate::scenario::MAX_LOAD_STEPS;
 use crate::trace::attempts::{AttemptLog, NotAttempts};
 use crate::trace::ledger::ReadSummary;
 use crate::trace::pool::PoolLog;
@@ -44,7 +45,7 @@ impl Reading {
     /// Returns the reading of runs that belong together: one session, or all runs of a table or an application.
     pub fn of(runs: &[Trace], purpose: Purpose) -> Reading {
         let repeated = Reading::without_rates(runs, purpose);
-        let has_former_rules = matches!(purpose, Purpose::Baseline(rules) if !rules.is_current());
+        let has_former_rules = matches!(purpose, Purpose::Baseline(rules) if !rules.is_since_model_14());
         match runs {
             _ if has_former_rules => repeated,
             [trace] if Reading::may_list_attempts(trace) => {
@@ -133,7 +134,7 @@ impl Reading {
         match (purpose, imported) {
             // Baselines of brooks 0.12 also kept a pool that was imported as a single request.
             (Purpose::Baseline(rules), Reading::Requests)
-                if !log.was_joined() && (runs.len() > 1 || !rules.is_current()) =>
+                if !log.was_joined() && (runs.len() > 1 || !rules.is_since_model_14()) =>
             {
                 Reading::TasksAsRequests(Arc::new(log))
             }
@@ -164,6 +165,18 @@ impl Reading {
             _ => return None,
         };
         Some(Note::new("not-as-pool", text))
+    }
+
+    /// Returns the most model calls that one simulated run would repeat, and the number at which it surely cannot.
+    pub(super) fn size_and_limit(&self, runs: &[Trace]) -> (usize, u64) {
+        let count_calls = |run: &Trace| run.steps.iter().filter(|step| step.is_call()).count();
+        let largest_run = runs.iter().map(count_calls).max().unwrap_or(0);
+        match self {
+            Reading::Pool(log) => (count_calls(log.trace()), MAX_LOAD_STEPS),
+            Reading::Requests | Reading::TasksAsRequests(_) => (largest_run, MAX_TASKS),
+            // Here, one simulated task can stand for many calls.
+            Reading::Attempts(_) | Reading::Team => (largest_run, u64::MAX),
+        }
     }
 
     /// Returns the pool that made the calls. The attempts of a table have one too.

@@ -358,7 +358,17 @@ impl RunPicker {
             reading = reading.keeping_rates(self.picked());
         }
         let note = reading.warning_on_conflicts(self.picked()).or_else(|| reading.note_on_unused_pool(self.picked()));
-        let mut recording = self.build(reading, name, prices)?;
+
+        // Inferring the order of so many steps takes long, so the limit is tested first. The pauses between the calls
+        // count as steps too, so a somewhat smaller log can still fail afterwards.
+        let (calls, limit) = reading.size_and_limit(self.picked());
+        if calls as u64 >= limit {
+            return Err(too_large(name, calls));
+        }
+        let mut recording = self.build(reading, name, prices).map_err(|problems| {
+            let is_too_large = problems.list().iter().any(|problem| problem.code == "workload-limit");
+            if is_too_large { too_large(name, calls) } else { problems }
+        })?;
         recording.notes.extend(note);
         Ok(recording)
     }
@@ -511,6 +521,16 @@ impl RunPicker {
         };
         Problems::one(Problem::new("trace", name, 0, "", message, expected))
     }
+}
+
+fn too_large(name: &str, calls: usize) -> Problems {
+    let message = format!("this log has {calls} calls in one run, which are too many to simulate one by one");
+    let remedy = format!(
+        "Sweep a part of the log, or learn a profile from all of it:\n  brooks calibrate {} -o agent.yaml\n  brooks \
+         sweep --tasks 1000 --profile agent.yaml",
+        one_line(name)
+    );
+    Problems::one(Problem::new("workload-limit", name, 0, "", message, "")).with_details(remedy)
 }
 
 fn is_recorded_job(trace: &Trace) -> bool {

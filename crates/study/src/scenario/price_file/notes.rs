@@ -116,6 +116,7 @@ impl PriceFile {
                 ServiceTier::Fast => "fast mode or the priority tier",
                 ServiceTier::Flex => "the flex tier",
                 ServiceTier::Batch => "the batch tier",
+                ServiceTier::Ultrafast => "the ultrafast tier",
                 _ => "a special service tier",
             };
             let calls = plural(calls, "call");

@@ -20,6 +20,7 @@ pub(crate) use changes::role_key;
 #[doc(hidden)]
 pub use names::NamedStep;
 pub(super) use reader::{add_defaults, known_runs};
+pub(crate) use resolved::MAX_LOAD_STEPS;
 #[doc(hidden)]
 pub use resolved::ResolvedWorkflow;
 pub(crate) use resolved::SharedSteps;

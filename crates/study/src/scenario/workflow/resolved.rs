@@ -33,7 +33,7 @@ pub(super) const DEFAULTS: [(&str, &str); 3] = [
     ("baseline", "self"),
 ];
 /// The limit on the expected number of steps in all requests of a run together.
-pub(super) const MAX_LOAD_STEPS: u64 = 500_000;
+pub(crate) const MAX_LOAD_STEPS: u64 = 500_000;
 /// Top-level keys that add no randomness, besides the descriptive ones.
 const DETERMINISTIC_KEYS: [&str; 12] = [
     "workload",

@@ -37,8 +37,8 @@ pub(super) struct StepBuilder<'a> {
     previous_call: Option<CompactString>,
     /// The model that calls currently use.
     model: Option<String>,
-    /// True while calls use the priority tier, which Codex calls fast mode.
-    pub(super) is_fast: bool,
+    /// The service tier of the next calls. Codex calls the priority tier fast mode.
+    pub(super) tier: String,
     pub(super) models: SortedSet<String>,
     /// Token counts of the latest call.
     last_counts: Option<CallTokens>,
@@ -116,7 +116,7 @@ impl<'a> StepBuilder<'a> {
             early_tools: Vec::new(),
             previous_call: None,
             model: None,
-            is_fast: false,
+            tier: String::new(),
             models: SortedSet::new(),
             last_counts: None,
             last_input_at: None,
@@ -139,7 +139,7 @@ impl<'a> StepBuilder<'a> {
 
     /// Adds the next record of the thread.
     pub(super) fn add_record(&mut self, at: Time, kind: RecordKind) {
-        let is_settings_change = matches!(kind, RecordKind::Priority(_));
+        let is_settings_change = matches!(kind, RecordKind::Tier(_));
         self.is_done = self.is_done_after(&kind);
 
         match kind {
@@ -153,7 +153,7 @@ impl<'a> StepBuilder<'a> {
                 self.model = Some(model);
                 self.record_input(at);
             }
-            RecordKind::Priority(is_fast) => self.is_fast = is_fast,
+            RecordKind::Tier(tier) => self.tier = tier,
             RecordKind::Call(tokens, quotas) => self.add_call(at, tokens, quotas),
             RecordKind::ToolCall { id, name, arguments } => self.add_tool_call(at, id, &name, *arguments),
             RecordKind::ToolOutput { id, output } => self.add_tool_output(at, &id, *output),
@@ -175,7 +175,7 @@ impl<'a> StepBuilder<'a> {
             RecordKind::Part | RecordKind::Call(..) => true,
             RecordKind::TurnEnds { is_aborted, .. } => self.is_done && !*is_aborted,
             // These records neither answer nor give the agent new work.
-            RecordKind::ToolEnd(_) | RecordKind::Subagent { .. } | RecordKind::Priority(_) => self.is_done,
+            RecordKind::ToolEnd(_) | RecordKind::Subagent { .. } | RecordKind::Tier(_) => self.is_done,
             _ => false,
         }
     }
@@ -343,7 +343,10 @@ impl<'a> StepBuilder<'a> {
             quota.at = at.as_secs().round();
         }
         step.set_quota_readings(&quotas);
-        step.set_fast(self.is_fast);
+        match self.tier.as_str() {
+            "priority" | "fast" => step.set_fast(true),
+            tier => step.set_service_tier(tier, ""),
+        }
         if let Some(model) = &self.model {
             step.model = Some(self.builder.name(model));
             self.models.insert(model.clone());

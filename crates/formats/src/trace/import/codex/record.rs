@@ -10,7 +10,7 @@ use crate::trace::import::session::{fingerprint, identifier, path, runs_tests};
 use crate::trace::quota_reading::QuotaReading;
 
 /// Response items, events and completed items that repeat other records or say nothing about calls, tools or waits.
-const IRRELEVANT: &str = "ghost_snapshot compaction compaction_summary context_compaction context_compacted \
+const IRRELEVANT: &str = "additional_tools ghost_snapshot compaction compaction_summary context_compaction context_compacted \
     agent_reasoning_raw_content collab_agent_interaction_end collab_close_end collab_resume_end collab_waiting_end \
     dynamic_tool_call_request dynamic_tool_call_response entered_review_mode exited_review_mode guardian_assessment \
     image_generation_end item_started exec_command_begin patch_apply_begin thread_goal_updated thread_name_updated \
@@ -27,8 +27,8 @@ pub(super) enum RecordKind {
     Part,
     /// The model of the following calls.
     Model(String),
-    /// A change of settings. The value is true if the following calls use the priority tier, also called fast mode.
-    Priority(bool),
+    /// A change of settings. The value is the service tier of the following calls.
+    Tier(String),
     /// The token counts of a finished model call, and the state of the subscription's rate limits after the call. The
     /// times of the readings are filled in when the call becomes a step.
     Call(CallTokens, Vec<QuotaReading>),
@@ -139,8 +139,7 @@ pub(super) fn parse_event(payload: &Value, drift: &mut Drift) -> Option<RecordKi
         "task_started" | "turn_started" => Some(RecordKind::TurnBegins),
         "thread_settings_applied" => {
             // The event lists all settings, so a missing tier means the default tier.
-            let is_fast = matches!(text(payload, "thread_settings.service_tier"), Some("priority" | "fast"));
-            Some(RecordKind::Priority(is_fast))
+            Some(RecordKind::Tier(text(payload, "thread_settings.service_tier").unwrap_or_default().to_owned()))
         }
         "turn_aborted" => Some(RecordKind::TurnEnds { is_aborted: true, first_token: None }),
         "task_complete" | "turn_complete" => {

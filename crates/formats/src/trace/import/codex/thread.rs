@@ -45,7 +45,7 @@ pub(super) struct Thread {
     pub(super) has_history: bool,
     records: Vec<ThreadRecord>,
     /// True if the records that were dropped left the priority tier switched on.
-    starts_fast: bool,
+    first_tier: String,
     /// Calls from `token_usage_record` lines. Most of these calls are also in `records`, from `token_count` events.
     usage_records: Vec<ThreadRecord>,
     drift: Drift,
@@ -169,11 +169,11 @@ impl Thread {
         previous.at <= self.records[0].at + MAX_HISTORY_WRITE_TIME
     }
 
-    /// Removes the first `count` records, but remembers whether they left fast mode switched on.
+    /// Removes the first `count` records, but remembers the service tier that they left in force.
     fn drop_first(&mut self, count: usize) {
         for record in self.records.drain(..count) {
-            if let RecordKind::Priority(is_fast) = record.kind {
-                self.starts_fast = is_fast;
+            if let RecordKind::Tier(tier) = record.kind {
+                self.first_tier = tier;
             }
         }
     }
@@ -218,7 +218,7 @@ impl Thread {
         name: &str,
     ) -> ThreadResult {
         let mut step_builder = StepBuilder::new(builder, ids, number, self.parent.is_none());
-        step_builder.is_fast = self.starts_fast;
+        step_builder.tier.clone_from(&self.first_tier);
         for record in std::mem::take(&mut self.records) {
             step_builder.add_record(record.at, record.kind);
         }

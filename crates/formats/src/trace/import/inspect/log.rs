@@ -44,6 +44,18 @@ pub(super) fn is_trace_key(parent: &str, key: &str) -> bool {
     }
 }
 
+/// Like [`is_trace_key`], and also keeps the service tier and the provider's own usage object.
+pub(super) fn is_trace_or_billing_key(parent: &str, key: &str) -> bool {
+    match parent {
+        "call" => matches!(key, "request" | "response"),
+        "config" => key == "extra_body",
+        "request" | "model_args" | "extra_body" => key == "service_tier",
+        "response" => matches!(key, "service_tier" | "usage"),
+        "usage" | "cache_creation" => true,
+        _ => matches!(key, "call" | "config" | "model_args") || is_trace_key(parent, key),
+    }
+}
+
 /// Reads a log, and calls `on_sample` with the entry name and the content of every sample.
 pub(super) fn read(
     file: &SourceFile,

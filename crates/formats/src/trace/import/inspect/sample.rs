@@ -14,6 +14,7 @@ use crate::table::timestamp;
 use crate::team::AgentId;
 use crate::trace::Builder;
 use crate::trace::import::reported_usage::ReportedUsage;
+use crate::trace::import::usage_details::UsageDetails;
 use crate::trace::import::{naming, session};
 use crate::trace::model::{Class, Operation, Quality, TaskNote, TaskNoteKind, TraceStep, Usage};
 use crate::workload::TaskId;
@@ -31,6 +32,8 @@ pub(super) struct EvalSamples {
     ids: SortedSet<CompactString>,
     /// Counter from which ids are made for events that have none.
     id_counter: usize,
+    /// The ids of the calls whose events state a service tier.
+    calls_with_tier: SortedSet<CompactString>,
 }
 
 /// A span of a sample, such as an agent or a scorer.
@@ -75,7 +78,26 @@ struct SampleState<'a> {
 impl EvalSamples {
     pub(super) fn new(name: &str, file: &str) -> EvalSamples {
         let builder = Builder::new(name, "inspect", "inspect_ai");
-        EvalSamples { builder, file: file.to_owned(), ids: SortedSet::new(), id_counter: 0 }
+        EvalSamples {
+            builder,
+            file: file.to_owned(),
+            ids: SortedSet::new(),
+            id_counter: 0,
+            calls_with_tier: SortedSet::new(),
+        }
+    }
+
+    /// Gives the tier in the header to the other calls of the evaluated model. Inspect logs only some raw requests.
+    pub(super) fn apply_default_tier(&mut self, header: &Value) {
+        let Some((model, tier)) = text(header, "eval.model").zip(text(header, "eval.model_args.service_tier")) else {
+            return;
+        };
+        let name = self.builder.name(&naming::name(model));
+        for step in self.builder.steps().iter_mut() {
+            if step.model == Some(name) && !self.calls_with_tier.contains(&step.id) {
+                step.set_service_tier(tier, model);
+            }
+        }
     }
 
     /// Adds the sample `value`. `entry` locates the sample in the log, for error messages.
@@ -239,6 +261,15 @@ impl EvalSamples {
 
     fn fill_in_call(&mut self, event: &Value, step: &mut TraceStep) {
         let model = text(event, "model").or_else(|| text(event, "output.model")).map(naming::name);
+        let mut details = UsageDetails::default();
+        details.read("response", &event["call"]["response"]);
+        let requested_tier = text(event, "call.request.service_tier").or(text(event, "config.extra_body.service_tier"));
+        let tier = details.tier().or(requested_tier);
+        details.store_in(step, tier, model.as_deref().unwrap_or_default());
+        if tier.is_some() {
+            self.calls_with_tier.insert(step.id.clone());
+        }
+
         step.model = model.map(|model| self.builder.name(&model));
         step.usage = at(event, "output.usage").and_then(usage).unwrap_or_default();
 

@@ -32,8 +32,29 @@ pub(crate) struct Mapping {
     /// Path of the value that tells several running totals apart.
     pub(in crate::trace::import) counter: Option<String>,
     pub(in crate::trace::import) fields: Vec<FieldPart>,
+    /// The parts that say what the values of the status mean.
+    pub(in crate::trace::import) statuses: Vec<StatusPart>,
     /// The value of `as=`, which settles what a table records, whatever its columns suggest.
     pub(in crate::trace) reading: Option<StatedReading>,
+}
+
+/// A part such as `status:failed=rejected|gave_up`.
+#[derive(Clone)]
+pub(in crate::trace::import) struct StatusPart {
+    /// `ok`, `failed` or `conflict`.
+    pub(in crate::trace::import) meaning: String,
+    patterns: String,
+}
+
+impl StatusPart {
+    pub(in crate::trace::import) fn covers(&self, status: &str) -> bool {
+        let status = Value::from(status.trim());
+        self.patterns.split('|').any(|pattern| fits(pattern.trim(), Some(&status)))
+    }
+
+    pub(in crate::trace::import) fn written(&self) -> String {
+        format!("status:{}={}", self.meaning, self.patterns)
+    }
 }
 
 /// The source of one field.
@@ -131,6 +152,12 @@ impl Mapping {
             "as" => {
                 set_once(&mut self.reading, StatedReading::from_name(right).ok_or("as=pool, as=requests or as=team")?)?;
             }
+            "status" if !detail.is_empty() => {
+                if !["ok", "failed", "conflict"].contains(&detail) || right.is_empty() {
+                    return Err("status:failed=VALUE, status:conflict=VALUE or status:ok=VALUE");
+                }
+                self.statuses.push(StatusPart { meaning: detail.to_owned(), patterns: right.to_owned() });
+            }
             "keep" => self.keep.push(Condition::new("keep", detail, right)?),
             "drop" => self.drop.push(Condition::new("drop", detail, right)?),
             "first" => set_once(&mut self.first, Condition::new("first", detail, right)?)?,
@@ -152,7 +179,11 @@ impl Mapping {
 
     /// Returns true if the mapping says anything about rows or fields.
     pub(crate) fn describes_log(&self) -> bool {
-        !self.fields.is_empty() || self.changes_rows()
+        !self.fields.is_empty() || !self.statuses.is_empty() || self.changes_rows()
+    }
+
+    pub(in crate::trace) fn is_pool(&self) -> bool {
+        self.reading == Some(StatedReading::Pool)
     }
 
     pub(in crate::trace) fn is_team(&self) -> bool {
@@ -189,12 +220,15 @@ impl Mapping {
 
     /// Returns true if the mapping sets the model and nothing else, which suits a log of any format.
     pub(crate) fn sets_only_model(&self) -> bool {
-        self.constant_model().is_some() && self.fields.len() == 1 && !self.changes_rows()
+        self.constant_model().is_some() && self.fields.len() == 1 && self.statuses.is_empty() && !self.changes_rows()
     }
 
     /// Returns true if the importer of spans can follow every part.
     pub(crate) fn fits_spans(&self) -> bool {
-        !self.changes_rows() && self.reading.is_none() && self.fields.iter().all(FieldPart::fits_spans)
+        !self.changes_rows()
+            && self.reading.is_none()
+            && self.statuses.is_empty()
+            && self.fields.iter().all(FieldPart::fits_spans)
     }
 
     /// Returns the paths of all parts except `rows`.
@@ -215,6 +249,7 @@ impl Mapping {
             parts.extend(key.as_ref().map(|key| format!("{keyword}={key}")));
         }
         parts.extend(self.conditions().map(Condition::written));
+        parts.extend(self.statuses.iter().map(StatusPart::written));
         parts.extend(self.reading.map(|reading| format!("as={}", reading.name())));
         parts
     }

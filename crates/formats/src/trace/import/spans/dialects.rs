@@ -61,6 +61,8 @@ pub(in crate::trace) enum SpanField {
     Reply,
     ReplyParts,
     ResponseId,
+    /// The id that the provider gave the response, as found in the recorded reply.
+    IdInReply,
     /// Number of input tokens. The fields from here to `AudioOutput` are all counts of tokens.
     Input,
     Output,
@@ -105,6 +107,8 @@ pub(in crate::trace) enum SpanField {
     Status,
     /// Any value means that the span failed.
     Failed,
+    /// The message or the class of an error in a log of `LiteLLM`.
+    ErrorText,
     Service,
     /// The service name that a trace store keeps under `resourceAttributes`.
     Process,
@@ -397,6 +401,8 @@ const COLUMNS: KeyList = &[
     ("level", SpanField::Status),
     ("error", SpanField::Failed),
     ("exception", SpanField::Failed),
+    ("error_information.error_class", SpanField::ErrorText),
+    ("error_str", SpanField::ErrorText),
     ("trace_name", SpanField::Service),
     ("service_name", SpanField::Service),
     ("local_endpoint.service_name", SpanField::Service),

@@ -50,10 +50,15 @@ impl SpanAttributes {
             return;
         }
 
+        let entries: Vec<(&str, &Value)> = entries.collect();
+        for &(key, value) in &entries {
+            self.read_usage_details(key, value);
+        }
+
         let has_input = self.tokens(SpanField::Input).is_some_and(|tokens| tokens > 0);
         let is_complete_call = has_input && self.tokens(SpanField::Output).is_some() && self.model().is_some();
         if is_complete_call {
-            self.discover_details(entries);
+            self.discover_details(entries.into_iter());
             return;
         }
 
@@ -67,6 +72,13 @@ impl SpanAttributes {
         let mut path = String::new();
         for (key, value) in entries {
             self.search(&mut path, key, value, 0);
+        }
+    }
+
+    fn read_usage_details(&mut self, key: &str, value: &Value) {
+        let Value::Array(list) = value else { return self.details.read(key, value) };
+        for (key, value) in key_value_pairs(list) {
+            self.details.read(key, &unwrap_otlp_value(value));
         }
     }
 

@@ -13,15 +13,31 @@ use super::kind::SpanKind;
 use crate::engine::SortedMap;
 use crate::table::json;
 use crate::trace::import::literal::literal;
+use crate::trace::import::usage_details::UsageDetails;
 
 /// Number of elements that are kept from a list of words.
 const MAX_WORDS: usize = 16;
 /// Longest name, in characters.
 const MAX_NAME_CHARS: usize = 100;
+const USAGE_FIELDS: [SpanField; 10] = [
+    SpanField::Input,
+    SpanField::Output,
+    SpanField::Total,
+    SpanField::CacheRead,
+    SpanField::CacheWrite,
+    SpanField::CacheWriteHour,
+    SpanField::Reasoning,
+    SpanField::OtherInput,
+    SpanField::AudioInput,
+    SpanField::AudioOutput,
+];
 
 /// Attributes of a span: the value of each field, from the key with the best (lowest) rank.
 #[derive(Clone, Debug, Default)]
-pub(in crate::trace) struct SpanAttributes(SortedMap<SpanField, (Rank, Value)>);
+pub(in crate::trace) struct SpanAttributes {
+    fields: SortedMap<SpanField, (Rank, Value)>,
+    pub(super) details: UsageDetails,
+}
 
 /// The priority of a key. The lowest rank wins.
 type Rank = u32;
@@ -113,7 +129,7 @@ impl SpanAttributes {
     pub(in crate::trace) fn put(&mut self, field: SpanField, rank: u32, value: &Value) {
         // The parts of a prompt or a reply accumulate instead of competing.
         if matches!(field, SpanField::PromptParts | SpanField::ReplyParts) {
-            if let (_, Value::Array(parts)) = self.0.entry(field).or_insert((rank, Value::Array(Vec::new()))) {
+            if let (_, Value::Array(parts)) = self.fields.entry(field).or_insert((rank, Value::Array(Vec::new()))) {
                 parts.push(value.clone());
             }
             return;
@@ -128,29 +144,30 @@ impl SpanAttributes {
             && let Some(value) = stored_form(field, value)
             && !is_unknown_word(field, &value)
         {
-            self.0.insert(field, (rank, value));
+            self.fields.insert(field, (rank, value));
         }
     }
 
     /// Returns the value of a field.
     pub(in crate::trace) fn get(&self, field: SpanField) -> Option<&Value> {
-        self.0.get(&field).map(|(_, value)| value)
+        self.fields.get(&field).map(|(_, value)| value)
     }
 
     /// Removes a field and returns its value.
     pub(super) fn take(&mut self, field: SpanField) -> Option<Value> {
-        self.0.remove(&field).map(|(_, value)| value)
+        self.fields.remove(&field).map(|(_, value)| value)
     }
 
     /// Returns the rank of the key that set a field, which tells dialects apart.
     pub(super) fn rank(&self, field: SpanField) -> Option<u32> {
-        self.0.get(&field).map(|(rank, _)| *rank)
+        self.fields.get(&field).map(|(rank, _)| *rank)
     }
 
     /// Adds the fields that are missing here from an earlier record of the same span.
     pub(in crate::trace) fn complete(&mut self, earlier: SpanAttributes) {
-        for (field, value) in earlier.0 {
-            self.0.entry(field).or_insert(value);
+        self.details.merge(&earlier.details);
+        for (field, value) in earlier.fields {
+            self.fields.entry(field).or_insert(value);
         }
     }
 
@@ -168,10 +185,10 @@ impl SpanAttributes {
     /// Replaces a model that is missing, or is a placeholder, with the name that another key gives.
     pub(super) fn prefer_named_model(&mut self) {
         if self.text(SpanField::Model).is_none_or(is_placeholder)
-            && let Some((rank, name)) = self.0.get(&SpanField::NamedModel).cloned()
+            && let Some((rank, name)) = self.fields.get(&SpanField::NamedModel).cloned()
         {
             // The rank of the placeholder stays, because it tells the dialect of the span.
-            self.0.insert(SpanField::Model, (self.rank(SpanField::Model).unwrap_or(rank), name));
+            self.fields.insert(SpanField::Model, (self.rank(SpanField::Model).unwrap_or(rank), name));
         }
     }
 
@@ -203,7 +220,7 @@ impl SpanAttributes {
 
     /// Returns true for a span that brooks exported. Its names come from a trace, so they need no check.
     pub(in crate::trace) fn is_own(&self) -> bool {
-        self.0.contains_key(&SpanField::BrooksId)
+        self.fields.contains_key(&SpanField::BrooksId)
     }
 
     /// Returns a field as a word: a name without spaces, such as the type of an error.
@@ -240,24 +257,13 @@ impl SpanAttributes {
 
     /// Copies missing fields from another span of the same call.
     pub(in crate::trace) fn fill_missing_from(&mut self, other: &SpanAttributes) {
-        let usage_fields = [
-            SpanField::Input,
-            SpanField::Output,
-            SpanField::Total,
-            SpanField::CacheRead,
-            SpanField::CacheWrite,
-            SpanField::CacheWriteHour,
-            SpanField::Reasoning,
-            SpanField::OtherInput,
-            SpanField::AudioInput,
-            SpanField::AudioOutput,
-        ];
         let is_same_input = self.tokens(SpanField::Input).is_some()
             && self.tokens(SpanField::Input) == other.tokens(SpanField::Input)
             && other.get(SpanField::Disjoint).is_none();
 
         // Token counts are copied as a group, so that counts from different spans are not mixed.
-        self.copy_if_all_missing(other, &usage_fields);
+        self.copy_if_all_missing(other, &USAGE_FIELDS);
+        self.details.merge(&other.details);
         // Of two spans that count the same input, only one may know its cached part.
         if is_same_input {
             self.copy_if_all_missing(other, &[SpanField::CacheRead, SpanField::CacheWrite]);
@@ -280,14 +286,22 @@ impl SpanAttributes {
         }
     }
 
+    /// Takes all counts of tokens from another span of the same call.
+    pub(super) fn replace_tokens_from(&mut self, other: &SpanAttributes) {
+        for field in USAGE_FIELDS.into_iter().chain([SpanField::Disjoint]) {
+            self.take(field);
+            self.copy_if_all_missing(other, &[field]);
+        }
+    }
+
     /// Copies a group of fields from another span, unless this span has any of them.
     fn copy_if_all_missing(&mut self, other: &SpanAttributes, fields: &[SpanField]) {
-        if fields.iter().any(|field| self.0.contains_key(field)) {
+        if fields.iter().any(|field| self.fields.contains_key(field)) {
             return;
         }
         for field in fields {
-            if let Some(ranked_value) = other.0.get(field) {
-                self.0.insert(*field, ranked_value.clone());
+            if let Some(ranked_value) = other.fields.get(field) {
+                self.fields.insert(*field, ranked_value.clone());
             }
         }
     }

@@ -76,9 +76,11 @@ use crate::problem::plural;
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::trace::hints;
 use crate::trace::import::importer::{mark, values};
+use crate::trace::import::mapping::parts::Mapping;
 use crate::trace::import::repeats;
 use crate::trace::import::session::folder;
 use crate::trace::import::times;
+use crate::trace::import::usage_details::UsageDetails;
 use crate::trace::ledger::RemovedRows;
 use crate::trace::model::{Trace, TraceStep};
 use crate::trace::rules::ReadingRules;
@@ -140,8 +142,13 @@ fn traces_of_recording(
     assume_calls(file, &mut spans, context);
     assume_calls_in_leaves(file, &mut spans, context);
     for span in &mut spans {
+        if source.rules.is_current() {
+            span.read_stated_failure();
+        } else {
+            span.facts.details = UsageDetails::default();
+        }
         agents::unnamed_as_call(span);
-        if source.rules.is_current() && span.infer_kind().is_call() {
+        if source.rules.is_since_model_14() && span.infer_kind().is_call() {
             span.facts.prefer_named_model();
         }
         span.take_model_from_name();
@@ -210,11 +217,17 @@ fn group_into_runs(
         groups.push(classify::classify(source, trace_spans, counts, context));
     }
     twins::merge(&mut groups);
+    if source.rules.is_current() {
+        twins::merge_by_response_id(&mut groups);
+    }
     if source.rules.repairs_recordings() {
         frames::merge(&mut groups);
     }
 
-    let mut runs = joining::join_into_runs(groups);
+    // Under `as=pool`, each trace is a task, and not a lost part of a request.
+    let is_pool = source.rules.is_current() && Mapping::parse(&context.columns).is_ok_and(|mapping| mapping.is_pool());
+    let has_only_calls = || groups.iter().flat_map(|group| &group.spans).all(|span| span.infer_kind().is_call());
+    let mut runs = if is_pool && has_only_calls() { groups } else { joining::join_into_runs(groups) };
     requests::warn(&mut runs);
     runs
 }

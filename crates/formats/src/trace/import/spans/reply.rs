@@ -4,6 +4,7 @@ use serde_json::{Map, Value};
 
 use super::dialects::{REPLY_USAGE_TABLE, SpanField, folded};
 use super::facts::SpanAttributes;
+use crate::trace::import::usage_details::may_have_details;
 
 /// Rank of a value from a reply, which loses to every attribute.
 const RANK: u32 = 3000;
@@ -13,15 +14,49 @@ pub(super) fn read(reply: &Value, facts: &mut SpanAttributes) {
     let has_tokens = facts.tokens(SpanField::Input).is_some_and(|tokens| tokens > 0);
     let lacks_cache = facts.get(SpanField::CacheRead).is_none();
 
+    let adds_facts = reply.as_str().is_none_or(|text| may_add_facts(text, facts, has_tokens, lacks_cache));
     let parsed: Value;
     let reply = match reply.as_str() {
-        Some(text) if may_add_facts(text, facts, has_tokens, lacks_cache) => {
+        Some(text) if adds_facts || may_have_details(text) || text.contains("\"msg_") => {
             parsed = serde_json::from_str(text).unwrap_or_default();
             &parsed
         }
         _ => reply,
     };
 
+    if adds_facts {
+        read_counts(reply, facts, has_tokens, lacks_cache);
+    }
+    visit_usage(reply, &mut |response, usage| read_details(response, usage, facts));
+}
+
+/// Reads the details of a usage object and the id of its response, unless the object belongs to an earlier call.
+fn read_details(response: &JsonObject, usage: &JsonObject, facts: &mut SpanAttributes) {
+    let output = usage.iter().find(|(key, _)| REPLY_USAGE_TABLE.field(key) == Some(SpanField::Output));
+    let counts = output.and_then(|(_, count)| count.as_u64()).zip(facts.tokens(SpanField::Output));
+    if counts.is_some_and(|(in_reply, in_span)| in_reply != u64::from(in_span)) {
+        return;
+    }
+
+    for (key, value) in response.iter().filter(|(key, _)| is_usage_key(key) || *key == "service_tier") {
+        facts.details.read(key, value);
+    }
+    // LangChain gives a message an id of its own, and keeps the provider's in the metadata.
+    let ids = [response.get("id"), response.get("response_metadata").and_then(|metadata| metadata.get("id"))];
+    if let Some(id) = ids.into_iter().flatten().find(|id| id.as_str().is_some_and(is_provider_id)) {
+        facts.put(SpanField::IdInReply, RANK, id);
+    }
+}
+
+fn is_provider_id(id: &str) -> bool {
+    ["msg_", "chatcmpl-", "resp_"].iter().any(|prefix| id.starts_with(prefix))
+}
+
+fn is_usage_key(key: &str) -> bool {
+    matches!(&*folded(key), "usage" | "tokenusage" | "usagemetadata")
+}
+
+fn read_counts(reply: &Value, facts: &mut SpanAttributes, has_tokens: bool, lacks_cache: bool) {
     let mut has_counted_input = has_tokens;
     visit_usage(reply, &mut |response, usage| {
         // LangChain marks a reply from its cache with a cost of zero.
@@ -103,7 +138,7 @@ fn visit_usage(value: &Value, each: &mut dyn FnMut(&JsonObject, &JsonObject)) {
         Value::Object(map) => {
             for (key, inner) in map {
                 match inner.as_object() {
-                    Some(usage) if matches!(&*folded(key), "usage" | "tokenusage" | "usagemetadata") => {
+                    Some(usage) if is_usage_key(key) => {
                         each(map, usage);
                     }
                     _ => visit_usage(inner, each),

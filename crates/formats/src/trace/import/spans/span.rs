@@ -12,7 +12,9 @@ use super::moment::Moment;
 use super::reply;
 use super::texts::TextPrints;
 use crate::engine::Time;
+use crate::trace::import::naming;
 use crate::trace::ledger::{Removal, RemovedRows};
+use crate::trace::pool::names_refusal;
 
 /// Beginnings of the names of tool spans.
 const TOOL_PREFIXES: [&str; 4] = ["execute_tool ", "running tool: ", "tool.", "tool:"];
@@ -88,6 +90,23 @@ impl Span {
             self.texts.add_input(input.or(prompt_parts.as_ref()));
         }
         self
+    }
+
+    /// Reads the status `failure`, as `LiteLLM` writes it. Such a call has no tokens, so only its model shows its kind.
+    pub(super) fn read_stated_failure(&mut self) {
+        let status = self.facts.text(SpanField::Status).unwrap_or_default();
+        if !["failure", "failed"].iter().any(|word| status.eq_ignore_ascii_case(word)) {
+            return;
+        }
+
+        self.facts.put(SpanField::Failed, ASSUMED_RANK, &Value::Bool(true));
+        if let Some(text) = self.facts.text(SpanField::ErrorText) {
+            let error = if names_refusal(text) { "rate_limit".to_owned() } else { naming::error_type(text) };
+            self.facts.put(SpanField::ErrorType, ASSUMED_RANK, &error.into());
+        }
+        if self.facts.model().is_some() && self.has_no_kind() {
+            self.facts.put(SpanField::Kind, ASSUMED_RANK, &"chat".into());
+        }
     }
 
     /// Reads the model of a call that states none from a name such as `chat gpt-5` or `LLM: gpt-5`.

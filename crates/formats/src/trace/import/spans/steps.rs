@@ -520,9 +520,8 @@ fn describe_call(span: &Span, step: &mut TraceStep, builder: &mut Builder) {
     step.set_cache_write_1h(facts.tokens(SpanField::CacheWriteHour).unwrap_or(0));
     step.model = facts.model().map(|model| builder.name(model));
 
-    if let Some(tier) = facts.text(SpanField::Tier).or_else(|| facts.text(SpanField::RequestedTier)) {
-        step.set_service_tier(tier, facts.model().unwrap_or_default());
-    }
+    let tier = facts.text(SpanField::Tier).or(facts.details.tier()).or_else(|| facts.text(SpanField::RequestedTier));
+    facts.details.store_in(step, tier, facts.model().unwrap_or_default());
     let audio_input = facts.tokens(SpanField::AudioInput).unwrap_or(0);
     let audio_output = facts.tokens(SpanField::AudioOutput).unwrap_or(0);
     step.set_audio_tokens(audio_input, audio_output);

@@ -9,7 +9,7 @@ use super::group::SpanGroup;
 use super::roles::names_call;
 use super::span::Span;
 use super::usage;
-use crate::engine::{OrderBy, Time};
+use crate::engine::{OrderBy, SortedMap, Time};
 use crate::trace::ledger::Removal;
 
 /// Allowance for rounded times.
@@ -95,6 +95,45 @@ pub(super) fn merge(groups: &mut [SpanGroup]) {
                 merge_into(kept, twin, groups);
             }
         }
+    }
+}
+
+/// Merges the spans in which two libraries recorded one response, however much their times and inputs differ.
+pub(super) fn merge_by_response_id(groups: &mut [SpanGroup]) {
+    let mut calls_by_id: SortedMap<String, Vec<PossibleTwin>> = SortedMap::new();
+    for (index, group) in groups.iter().enumerate() {
+        for candidate in candidates_in(index, group) {
+            let span = candidate.span(groups);
+            let id = span.facts.text(SpanField::IdInReply).or_else(|| span.facts.text(SpanField::ResponseId));
+            if let Some(id) = id
+                && span.kind.is_call()
+            {
+                calls_by_id.entry(id.to_owned()).or_default().push(candidate);
+            }
+        }
+    }
+
+    for mut calls in calls_by_id.into_values() {
+        calls.order_by_key(|call| call.end - call.start);
+        // Mocks and caches repeat an id many times, or in the spans of one library, or after the first call has ended.
+        let [inner, outer] = &calls[..] else { continue };
+        let is_other_library = inner.dialect != outer.dialect || inner.span(groups).name != outer.span(groups).name;
+        let overlap = inner.start < outer.end && outer.start < inner.end;
+        let outputs_agree = inner.tokens.zip(outer.tokens).is_none_or(|((_, one), (_, other))| one == other);
+        if !is_other_library || !overlap || !outputs_agree {
+            continue;
+        }
+
+        if inner.depth >= outer.depth {
+            merge_into(inner, outer, groups);
+            continue;
+        }
+        // The framework's span has its place in the request, but the client's span has the provider's own counts.
+        if inner.tokens.is_some() {
+            let facts = inner.span(groups).facts.clone();
+            groups[outer.group].spans[outer.span_index].facts.replace_tokens_from(&facts);
+        }
+        merge_into(outer, inner, groups);
     }
 }
 

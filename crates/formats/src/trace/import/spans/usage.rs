@@ -44,22 +44,19 @@ pub(super) fn tokens(facts: &SpanAttributes) -> Usage {
     if total != sum(usage.input, usage.output) {
         usage.input = sum(usage.input, facts.tokens(SpanField::OtherInput));
     }
-    ReportedUsage { usage, reasoning, total, excludes_cache: is_disjoint, excludes_reasoning: is_disjoint }.normalize()
+    let reported =
+        ReportedUsage { usage, reasoning, total, excludes_cache: is_disjoint, excludes_reasoning: is_disjoint };
+    facts.details.complete(reported)
 }
 
-/// Returns the tokens in the `usage` object of any provider's response.
-pub(in crate::trace::import) fn of_response(usage: &Value) -> Usage {
-    response_usage(usage).0
-}
-
-/// Like [`of_response`], and also returns the parts of the tokens that have their own prices.
+/// Returns the tokens in the `usage` object of any provider's response, and the parts that have their own prices.
 pub(crate) fn response_usage(usage: &Value) -> (Usage, BillingDetails) {
     let mut facts = SpanAttributes::default();
     reply::read(&json!({ "usage": usage }), &mut facts);
     facts.discover(std::iter::once(("usage", usage)));
 
     let details = BillingDetails {
-        cache_write_1h: facts.tokens(SpanField::CacheWriteHour).unwrap_or(0),
+        cache_write_1h: facts.details.write_for_hour,
         audio_input: facts.tokens(SpanField::AudioInput).unwrap_or(0),
         audio_output: facts.tokens(SpanField::AudioOutput).unwrap_or(0),
         ..BillingDetails::default()

@@ -9,6 +9,7 @@ use super::durations::{self, CallGaps, MAX_COMPARED};
 use super::event_name::EventName;
 use super::map::{self, Map, StepField, TablePreset, TimeNotation};
 use super::statuses;
+use super::usage_columns::UsageColumns;
 use crate::engine::{OrderBy, SortedMap, Time};
 use crate::problem::{Note, TimeUnit, quantity};
 use crate::table::json::as_tokens;
@@ -35,6 +36,7 @@ pub(super) struct MappedTable<'a> {
     pub(super) map: &'a Map,
     /// Index of the column of each field.
     pub(super) columns: SortedMap<StepField, usize>,
+    pub(super) usage_columns: &'a UsageColumns,
     pub(super) preset: Option<&'a TablePreset>,
     /// True for the log of an application, and false for that of a team.
     pub(super) is_application: bool,
@@ -487,7 +489,7 @@ impl MappedTable<'_> {
             cache_read: self.tokens(row, StepField::CachedTokens, context),
             cache_write: self.tokens(row, StepField::CacheWriteTokens, context),
         };
-        if !self.is_application {
+        if !self.is_application && !self.rules.is_current() {
             return usage;
         }
 
@@ -503,7 +505,8 @@ impl MappedTable<'_> {
             && !is_input_summed;
         let excludes_reasoning =
             reasoning.is_some() && self.has_provider_name(StepField::ReasoningTokens, "thoughtstokencount");
-        ReportedUsage { usage, reasoning, total, excludes_cache, excludes_reasoning }.normalize()
+        let reported = ReportedUsage { usage, reasoning, total, excludes_cache, excludes_reasoning };
+        self.usage_columns.read(self.table, row).complete(reported)
     }
 
     /// Returns the cost, the total tokens and the reasoning tokens that a row states.

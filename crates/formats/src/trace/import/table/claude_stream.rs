@@ -14,6 +14,7 @@ use crate::table::{ImportContext, SourceFile, json};
 use crate::trace::Builder;
 use crate::trace::import::naming;
 use crate::trace::import::spans::position::values;
+use crate::trace::import::usage_details::UsageDetails;
 use crate::trace::ledger::{Removal, RemovedRows};
 use crate::trace::model::{Outcome, Quality, Trace, TraceStep, Usage};
 use crate::trace::stated::StatedUsage;
@@ -149,7 +150,7 @@ struct Call {
     id: String,
     model: String,
     tokens: Tokens,
-    cache_write_1h: u32,
+    details: UsageDetails,
     /// An equal share of the cost that the result states for the model.
     cost: f64,
     is_by_subagent: bool,
@@ -235,7 +236,7 @@ impl Turn {
             }
             step.end = now;
             step.model = (!call.model.is_empty()).then(|| builder.name(&call.model));
-            step.set_cache_write_1h(call.cache_write_1h);
+            call.details.store_in(&mut step, None, &call.model);
             StatedUsage { cost: Some(call.cost), total: None, reasoning: None }.store_in_call(&mut step);
             builder.push(step);
         }
@@ -302,11 +303,13 @@ impl Stream<'_> {
             return Some(Removal::StreamFrame);
         }
 
+        let mut details = UsageDetails::default();
+        details.read("usage", usage);
         let call = Call {
             id: id.to_owned(),
             model: model_name(model),
             tokens,
-            cache_write_1h: json::tokens(usage, "cache_creation.ephemeral_1h_input_tokens").unwrap_or(0),
+            details,
             is_by_subagent: record["parent_tool_use_id"].is_string(),
             ..Call::default()
         };

@@ -6,14 +6,10 @@ use super::map::{self, StepField, TablePreset};
 use super::nested::{self, ColumnHints};
 use super::{claude_stream, kv_cache, log_lines, span_rows};
 use crate::table::{self, CellValue, Head, ImportContext, SourceFile, TableFormat};
-use crate::trace::import::{
-    adk, atif, claude_code, cline, codex, copilot_cli, gemini_cli, llm_teams, observations, opencode, otlp, pi,
-    swe_agent,
-};
 use crate::trace::ledger::RemovedRows;
 
 /// Returns the evidence that a file is a table of calls, or `None` if there is none.
-pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
+pub(in crate::trace::import) fn sniff(head: &Head<'_>, is_other_format: fn(&Head<'_>) -> bool) -> Option<&'static str> {
     if kv_cache::is_session(head.start) {
         return Some("the keys of a session of kv-cache-tester");
     }
@@ -42,7 +38,7 @@ pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
         return Some(TIME_COLUMNS_EVIDENCE);
     }
     let has_stamp_pair = map::stamp_pair(&names).is_some() && (has(StepField::Agent) || has(StepField::Model));
-    sniff_log(head, names)
+    sniff_log(head, names, is_other_format)
         .or_else(|| has_stamp_pair.then_some(TIME_COLUMNS_EVIDENCE))
         .or_else(|| claude_stream::may_be_stream(head.start).then_some(STREAM_EVIDENCE))
 }
@@ -58,30 +54,6 @@ pub(crate) fn lone_duration(head: &Head<'_>) -> Option<String> {
         return None;
     }
     guesses.of(StepField::Duration).first().map(|column| column.name.clone())
-}
-
-/// Returns true if another importer recognizes the file. Logs of those formats have lists of calls too.
-fn is_other_format(head: &Head<'_>) -> bool {
-    #[cfg(feature = "recordings")]
-    if (crate::trace::import::inspect::ROW.sniff)(head).is_some() {
-        return true;
-    }
-    let others = [
-        &claude_code::ROW,
-        &otlp::ROW,
-        &observations::ROW,
-        &codex::ROW,
-        &gemini_cli::ROW,
-        &opencode::ROW,
-        &cline::ROW,
-        &copilot_cli::ROW,
-        &pi::ROW,
-        &swe_agent::ROW,
-        &adk::ROW,
-        &llm_teams::ROW,
-        &atif::ROW,
-    ];
-    others.iter().any(|other| (other.sniff)(head).is_some())
 }
 
 /// Returns true if the bytes mention a model or tokens. The fragment `odel` matches both `model` and `Model`.
@@ -124,7 +96,7 @@ fn has_priced_calls(head: &Head<'_>, file: &SourceFile, guesses: &Guesses, conte
 }
 
 /// Recognises a home-made log, whose calls have unusual column names, are mixed with other events, or are nested.
-fn sniff_log(head: &Head<'_>, head_names: Vec<String>) -> Option<&'static str> {
+fn sniff_log(head: &Head<'_>, head_names: Vec<String>, is_other_format: fn(&Head<'_>) -> bool) -> Option<&'static str> {
     const LOG_EVIDENCE: &str = "records with the times and the model or tokens of calls";
     let is_json = TableFormat::infer(head.start) == TableFormat::Json;
     if (is_json && !mentions_calls(head.start)) || is_other_format(head) {

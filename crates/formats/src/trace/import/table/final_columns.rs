@@ -67,6 +67,7 @@ fn written_part(
 fn unused_columns(source: &MappedTable<'_>, mapping: &Mapping, merged: &[String]) -> Vec<String> {
     let mut used: SortedSet<&str> = source.map.values().map(|column| column.name.as_str()).collect();
     used.extend(merged.iter().map(String::as_str));
+    used.extend(source.usage_columns.names());
     used.extend([PAIR, FIRST, COUNTER, PAIR_END]);
     for path in mapping.paths() {
         used.insert(path);

@@ -8,6 +8,7 @@ use super::cells::{is_blank, whole_count};
 use super::guesses::{Guesses, is_session, unit_of_duration};
 use super::map::{self, Map, MappedColumn, StepField, TablePreset, TimeNotation};
 use super::reshape::{COUNTER, FIRST, PAIR};
+use super::usage_columns::{self, UsageColumns};
 use super::{merging, outcomes, sendings, subject};
 use crate::engine::{SortedMap, SortedSet};
 use crate::problem::plural;
@@ -19,6 +20,8 @@ use crate::trace::rules::ReadingRules;
 
 /// Column for the time of the last row of a call that has several.
 pub(super) const PAIR_END: &str = "(end of pair)";
+/// Up to brooks 0.13, a usage object was read only to this depth.
+const FORMER_NESTING: usize = 4;
 
 /// A file whose rows are flat, with the names of its columns.
 pub(super) struct FlatRows<'a> {
@@ -44,6 +47,7 @@ pub(super) struct Layout {
     pub(super) removed: RemovedRows,
     /// The columns whose values were copied into a mapped column.
     pub(super) merged: Vec<String>,
+    pub(super) usage_columns: UsageColumns,
     guesses: Guesses,
 }
 
@@ -52,7 +56,7 @@ impl Layout {
     pub(super) fn new(rows: &FlatRows<'_>, mapping: &Mapping, context: &mut ImportContext) -> Layout {
         let preset = TablePreset::find(rows.names);
         let (mut map, mut guesses) = map_columns(rows, preset, mapping);
-        if preset.is_none() && rows.rules.is_current() {
+        if preset.is_none() && rows.rules.is_since_model_14() {
             outcomes::map_columns(rows.file, rows.names, mapping, &mut map, &mut guesses);
         }
 
@@ -72,6 +76,9 @@ impl Layout {
         }
         let stamp_pair = if may_guess_stamps(rows, mapping) { map::stamp_pair(rows.names) } else { None };
         wanted.extend(stamp_pair.iter().flatten().map(|column| column.name.clone()));
+        if rows.rules.is_current() {
+            wanted.extend(rows.names.iter().filter(|name| usage_columns::is_wanted(name, mapping)).cloned());
+        }
         wanted.sort_unstable();
         wanted.dedup();
 
@@ -84,6 +91,7 @@ impl Layout {
             is_team: false,
             removed: RemovedRows::default(),
             merged: Vec::new(),
+            usage_columns: UsageColumns::default(),
             guesses,
         };
         if rows.rules.repairs_recordings() {
@@ -108,7 +116,18 @@ impl Layout {
         {
             layout.map.insert(StepField::Cost, column);
         }
+        if rows.rules.is_current() {
+            layout.choose_usage_columns(mapping);
+        }
         layout
+    }
+
+    fn choose_usage_columns(&mut self, mapping: &Mapping) {
+        let Some(input) = self.map.get(&StepField::InputTokens) else { return };
+        let candidates = self.guesses.of(StepField::InputTokens).iter();
+        let merged = candidates.filter(|column| self.merged.contains(&column.name));
+        let inputs: Vec<&str> = merged.chain([input]).flat_map(|column| column.name.split(['|', '+'])).collect();
+        self.usage_columns = UsageColumns::new(&self.wanted, &inputs, mapping);
     }
 
     /// Maps two columns to the start and the end if they hold times, and no other column may have time stamps.
@@ -349,7 +368,7 @@ impl Layout {
 
 fn may_guess_stamps(rows: &FlatRows<'_>, mapping: &Mapping) -> bool {
     let mut mapped = mapping.fields.iter().filter_map(map::field_of);
-    rows.rules.is_current()
+    rows.rules.is_since_model_14()
         && !mapped.any(|(field, _)| matches!(field, StepField::Start | StepField::End | StepField::Duration))
 }
 
@@ -376,6 +395,14 @@ fn map_columns(rows: &FlatRows<'_>, preset: Option<&TablePreset>, mapping: &Mapp
     }
     if rows.rules.is_since_model_12() {
         guesses.exclude_times_between_tokens();
+    }
+    if !rows.rules.is_current() {
+        for name in names.iter().filter(|name| name.split('.').count() > FORMER_NESTING && name.contains("usage")) {
+            // The dots of an attribute are part of one key.
+            if !name.contains("gen_ai.") {
+                guesses.exclude(name);
+            }
+        }
     }
 
     for part in &mapping.fields {

@@ -13,7 +13,7 @@
 //! - `nested`, `log_lines` and `span_rows` turn lists of calls, text logs and tables of spans into flat rows.
 //! - `claude_stream` and `kv_cache` read two formats whose records are not rows of calls.
 //! - `subject` tells the log of an application from the log of a team.
-//! - `cells`, `dates`, `durations` and `statuses` read the values of cells.
+//! - `cells`, `dates`, `durations`, `statuses` and `usage_columns` read the values of cells.
 //! - `sendings`, `repeated` and `wrappers` find rows that repeat the tokens of a call, and `suspects` warns of more.
 //! - `event_name` interprets names such as `llm_start`.
 //! - `events` picks the rows that are calls, `clock_changes`, `lone_stamps`, `requests` and `untimed` settle their
@@ -54,6 +54,7 @@ mod subject;
 mod suspects;
 mod torn_line;
 mod untimed;
+mod usage_columns;
 mod wrappers;
 
 use std::borrow::Cow;
@@ -69,42 +70,47 @@ use reshape::Selection;
 use crate::engine::{SortedMap, SortedSet};
 use crate::problem::Note;
 use crate::table::commas::{Commas, SETTLED_BY};
-use crate::table::{self, CellValue, DataTable, ImportContext, SourceFile};
+use crate::table::{self, CellValue, DataTable, Head, ImportContext, SourceFile};
 use crate::trace::import::importer::{Importer, each_alone, no_companions, no_marks};
 use crate::trace::import::mapping::parts::{FieldPart, Mapping};
 use crate::trace::import::mapping::{headerless, records};
 use crate::trace::import::observations;
+use crate::trace::import::usage_details::UsageKey;
 use crate::trace::ledger::{Removal, RemovedRows};
 use crate::trace::model::Trace;
 use crate::trace::pool::StatedReading;
 use crate::trace::rules::ReadingRules;
 
 pub(crate) use draft::Draft;
+pub(super) use evidence::sniff;
 pub(crate) use evidence::{ANY_TABLE, WITHOUT_DURATIONS, lone_duration};
+pub(crate) use pools::read_spans_as_pool;
 
-/// The row of this importer in the table of all importers.
-pub(super) static ROW: Importer = Importer {
-    name: "table",
-    about: "any table of calls in CSV, .xlsx, JSON lines or Parquet; kv-cache-tester, Azure LLM inference, Mooncake and \
-            BurstGPT are recognized by their columns, and so is the stream-json output of Claude Code",
-    obtain: "Write one row per call with its request id, agent, model, tokens, start, and end or duration. Describe any other log with \
-             --columns, as docs/how-to/calls.md explains. The public traces are at \
-             github.com/callanjfox/kv-cache-tester, Azure/AzurePublicDataset, kvcache-ai/Mooncake and HPMLL/BurstGPT.",
-    exact: "The values of columns: times, agents, models, tokens, tools, tasks, rounds, runs and parents. In \
-            kv-cache-tester also subagents and the time to the first token.",
-    inferred: "Columns are matched by name, and units of times by size, unless --columns or a known format defines them; \
-              every match is reported. In kv-cache-tester, dependencies follow from the order of time, and the start of \
-              a subagent from its duration. A log without durations can be priced, but not simulated. A lone time stamp is the start or the \
-              end of its call, whichever fits the order of the calls. Without request ids, a pause of ten minutes ends a \
-              request. Time in failed calls without output tokens is lost. Copies of a row and frames of a stream are \
-              one call, missing durations are estimated, and starts are repaired if stamps are coarse or late.",
-    keys: &["start", "end", "duration", "agent"],
-    sniff: evidence::sniff,
-    companions: no_companions,
-    units: each_alone,
-    marks: no_marks,
-    read: |files, context| read(files, ReadingRules::Current, context),
-};
+/// Returns this importer, which detects its files with `sniff`.
+pub(super) const fn importer(sniff: fn(&Head<'_>) -> Option<&'static str>) -> Importer {
+    Importer {
+        name: "table",
+        about: "any table of calls in CSV, .xlsx, JSON lines or Parquet; kv-cache-tester, Azure LLM inference, Mooncake and \
+                BurstGPT are recognized by their columns, and so is the stream-json output of Claude Code",
+        obtain: "Write one row per call with its request id, agent, model, tokens, start, and end or duration. Describe any other log with \
+                 --columns, as docs/how-to/calls.md explains. The public traces are at \
+                 github.com/callanjfox/kv-cache-tester, Azure/AzurePublicDataset, kvcache-ai/Mooncake and HPMLL/BurstGPT.",
+        exact: "The values of columns: times, agents, models, tokens, tools, tasks, rounds, runs and parents. In \
+                kv-cache-tester also subagents and the time to the first token.",
+        inferred: "Columns are matched by name, and units of times by size, unless --columns or a known format defines them; \
+                  every match is reported. In kv-cache-tester, dependencies follow from the order of time, and the start of \
+                  a subagent from its duration. A log without durations can be priced, but not simulated. A lone time stamp is the start or the \
+                  end of its call, whichever fits the order of the calls. Without request ids, a pause of ten minutes ends a \
+                  request. Time in failed calls without output tokens is lost. Copies of a row and frames of a stream are \
+                  one call, missing durations are estimated, and starts are repaired if stamps are coarse or late.",
+        keys: &["start", "end", "duration", "agent"],
+        sniff,
+        companions: no_companions,
+        units: each_alone,
+        marks: no_marks,
+        read: |files, context| read(files, ReadingRules::Current, context),
+    }
+}
 
 /// The code of the note on a table whose rows are spans. Any mapping turns that reading off.
 pub(crate) const READ_AS_SPANS: &str = "rows-read-as-spans";
@@ -117,12 +123,13 @@ pub(super) fn read(files: &[SourceFile], rules: ReadingRules, context: &mut Impo
     let Some(mapping) = checked_mapping(context) else { return Vec::new() };
 
     let maps_task = mapping.fields.iter().any(|part| part.name == StepField::Task.name() && part.column().is_some());
-    let may_name_items = maps_task && rules.is_current() && matches!(mapping.reading, None | Some(StatedReading::Pool));
+    let may_name_items =
+        maps_task && rules.is_since_model_14() && matches!(mapping.reading, None | Some(StatedReading::Pool));
 
     let mut traces = Vec::new();
     for file in files {
         if may_name_items {
-            traces.extend(read_with_stated_tasks(file, &mapping, context));
+            traces.extend(read_with_stated_tasks(file, &mapping, rules, context));
         } else {
             traces.extend(read_file(file, &mapping, rules, true, context));
         }
@@ -132,11 +139,16 @@ pub(super) fn read(files: &[SourceFile], rules: ReadingRules, context: &mut Impo
 
 /// Reads a table under `task=`, which makes it the log of a team. Such a log gets no guessed columns, merged rows or
 /// repaired times. If a pool needs any of those, `task=` only names its items.
-fn read_with_stated_tasks(file: &SourceFile, mapping: &Mapping, context: &mut ImportContext) -> Vec<Trace> {
+fn read_with_stated_tasks(
+    file: &SourceFile,
+    mapping: &Mapping,
+    rules: ReadingRules,
+    context: &mut ImportContext,
+) -> Vec<Trace> {
     let [as_team, as_items] = [true, false].map(|task_implies_team| {
         let mut pending =
             ImportContext { columns: context.columns.clone(), decimal: context.decimal, ..ImportContext::default() };
-        (read_file(file, mapping, ReadingRules::Current, task_implies_team, &mut pending), pending)
+        (read_file(file, mapping, rules, task_implies_team, &mut pending), pending)
     });
 
     let (traces, mut pending) = if pools::is_better_pool(&as_items.0, &as_team.0) { as_items } else { as_team };
@@ -161,7 +173,7 @@ fn read_file(
 
     let mut traces = if kv_cache::is_session(&file.bytes) && !mapping.describes_log() {
         kv_cache::read(file, context).into_iter().collect()
-    } else if rules.is_current()
+    } else if rules.is_since_model_14()
         && !mapping.describes_log()
         && claude_stream::may_be_stream(&file.bytes)
         && let Some(turns) = claude_stream::read(file, &mut reading.removed, context)
@@ -193,7 +205,7 @@ fn checked_mapping(context: &mut ImportContext) -> Option<Mapping> {
 
     let fields: Vec<&str> = FIELDS.iter().map(|(_, name, _)| *name).collect();
     let expected = format!(
-        "one of {}; times with a unit as in start:ms; or rows, keep:KEY, drop:KEY, unique, pair, first:KEY, counter or as",
+        "one of {}; times with a unit as in start:ms; or rows, keep:KEY, drop:KEY, unique, pair, first:KEY, status:failed, counter or as",
         fields.join(", ")
     );
     context.bad("--columns", 0, &unknown.written(), "unknown field", &expected);
@@ -347,7 +359,11 @@ fn with_token_details(
     let flat_names = table::names(&flat, &mut pending)?;
     let flat_guesses = ColumnHints::new(&flat_names).guesses;
     let details = [StepField::CachedTokens, StepField::CacheWriteTokens, StepField::ReasoningTokens];
-    if !details.into_iter().any(|field| guesses.of(field).is_empty() && !flat_guesses.of(field).is_empty()) {
+    let adds_field =
+        details.into_iter().any(|field| guesses.of(field).is_empty() && !flat_guesses.of(field).is_empty());
+    let mut added_keys =
+        flat_names.iter().filter(|name| !names.contains(name)).filter_map(|name| UsageKey::from_path(name));
+    if !adds_field && !added_keys.any(|key| matches!(key, UsageKey::WriteForHour | UsageKey::Speed)) {
         return None;
     }
     context.take_notes(&mut pending);
@@ -374,10 +390,17 @@ fn read_table(
         return Vec::new();
     }
 
+    let status_column = layout.index(StepField::Status);
+    if !statuses::classify(file, &mut layout.table, status_column, mapping, context) {
+        return Vec::new();
+    }
+
     let columns = layout.indices();
     drop_totals(file, &columns, &mut layout, context);
     let mut dates = dates::DateColumns { file, table: &mut layout.table, map: &mut layout.map, columns: &columns };
-    if !dates.convert_texts(context) || !settle_numbers(file, &columns, &layout.wanted, dates.table, context) {
+    let details: Vec<usize> = layout.usage_columns.counts().collect();
+    if !dates.convert_texts(context) || !settle_numbers(file, &columns, &details, &layout.wanted, dates.table, context)
+    {
         return Vec::new();
     }
     dates.convert_serials(context);
@@ -411,6 +434,7 @@ fn mapped_table<'a>(flat: &FlatRows<'a>, layout: &'a Layout, columns: SortedMap<
         table: &layout.table,
         map: &layout.map,
         columns,
+        usage_columns: &layout.usage_columns,
         preset: layout.preset,
         is_application: !layout.is_team && describes_calls(&layout.map),
         rules: flat.rules,
@@ -553,12 +577,14 @@ fn drop_totals(file: &str, columns: &SortedMap<StepField, usize>, layout: &mut L
 fn settle_numbers(
     file: &str,
     columns: &SortedMap<StepField, usize>,
+    usage_details: &[usize],
     names: &[String],
     table: &mut DataTable,
     context: &mut ImportContext,
 ) -> bool {
-    let numeric: SortedSet<usize> =
+    let mut numeric: SortedSet<usize> =
         columns.iter().filter(|(field, _)| field.is_number()).map(|(_, column)| *column).collect();
+    numeric.extend(usage_details.iter().copied());
     let cells: Vec<&[CellValue]> = numeric.iter().map(|&column| table.column(column)).collect();
     let notations = Commas::infer_all(&cells, table.separator, context.decimal);
 

@@ -46,8 +46,64 @@ pub(super) fn has_team_tasks(source: &MappedTable<'_>) -> bool {
 }
 
 fn has_columns_of_pool(source: &MappedTable<'_>) -> bool {
-    let has_dependencies = source.names.iter().any(|name| DEPENDENCY_COLUMNS.contains(&map::plain(name).as_str()));
-    source.preset.is_none() && source.has_ends() && !source.lacks_stamps() && !has_dependencies
+    source.has_ends() && obstacle_in_columns(source).is_none()
+}
+
+/// Says why the columns of a table rule out a pool.
+fn obstacle_in_columns(source: &MappedTable<'_>) -> Option<&'static str> {
+    if source.preset.is_some() {
+        Some("it is a public trace of arrivals")
+    } else if source.lacks_stamps() {
+        Some("its calls have no time stamps")
+    } else if source.names.iter().any(|name| DEPENDENCY_COLUMNS.contains(&map::plain(name).as_str())) {
+        Some("it has a column of dependencies")
+    } else {
+        None
+    }
+}
+
+/// Says why the steps of a log rule out a pool.
+fn obstacle_in_steps(traces: &[Trace]) -> Option<&'static str> {
+    if !steps(traces).all(|step| step.is_call() || step.is_failed_attempt()) {
+        Some("it has other steps than model calls, such as tools or agents")
+    } else if steps(traces).all(|step| step.start == step.end) {
+        Some("its calls have no durations")
+    } else {
+        None
+    }
+}
+
+/// Applies `as=pool` to the runs of a file of spans, with each trace as an item, or warns that it cannot.
+pub(crate) fn read_spans_as_pool(file: &str, traces: &mut [Trace], context: &mut ImportContext) {
+    let starts: Option<Vec<Time>> = traces.iter().map(|trace| trace.header.table_start()).collect();
+    let obstacle = obstacle_in_steps(traces).or(starts.is_none().then_some("its traces have no common clock"));
+    let starts = starts.unwrap_or_default();
+
+    let names = traces.iter().flat_map(|trace| trace.steps.iter().map(|_| Some(trace.header.trace.clone())));
+    let mut items = LabelColumn::new("trace", words("trace"), names);
+    items.used_as = LabelUse::Run;
+    let table = CallTable {
+        calls: pool_calls(traces, starts.iter().copied()),
+        tokens: steps(traces).map(|step| step.usage).collect(),
+        columns: if traces.len() > 1 { vec![items] } else { Vec::new() },
+        guessed_side: None,
+        is_forced: true,
+    };
+    let decision = if obstacle.is_none() { table.decide() } else { None };
+    let Some(decision) = decision else {
+        let reason = obstacle.unwrap_or("its calls fit no form of pool");
+        return context.warn("not-as-pool", format!("{file}: as=pool does not apply, because {reason}"));
+    };
+
+    warn_of_unused_ids(file, &table, &decision, context);
+    for trace in traces.iter_mut() {
+        // The order that was inferred from the spans gives way to the user's statement.
+        for step in &mut trace.steps {
+            step.after.clear();
+        }
+    }
+    traces[0].header.set_stated_reading(StatedReading::Pool);
+    store_decision(false, decision, &[], traces);
 }
 
 /// Returns true if one reading of a table is a pool, and the other is not, or has different calls.
@@ -80,14 +136,21 @@ pub(super) fn store_reading(
         }
     }
 
-    if !source.rules.is_current() && !is_forced {
+    if !source.rules.is_since_model_14() && !is_forced {
         return store_former_ids(source, guessed_side(source, has_only_ends), first);
     }
 
-    if !has_columns_of_pool(source) || !steps(traces).all(is_independent_call) {
+    // The calls in a log of start and end events have durations too, but form a pool only if the user says so.
+    if !is_forced && !source.has_ends() {
+        return;
+    }
+    let has_order = !steps(traces).all(is_independent_call);
+    let obstacle = obstacle_in_columns(source).or_else(|| obstacle_in_steps(traces));
+    if let Some(reason) = obstacle.or(has_order.then_some("its calls have parents or rounds")) {
         if is_forced {
+            let message = format!("this table cannot be read as a pool, because {reason}");
             let expected = "calls with time stamps and durations, and without tools, parents, rounds or dependencies";
-            context.bad(source.file, 0, "as=pool", "this table cannot be read as a pool", expected);
+            context.bad(source.file, 0, "as=pool", message, expected);
         }
         return;
     }
@@ -104,7 +167,7 @@ pub(super) fn store_reading(
         // Tasks that are repeated after conflicts form one job, however their times fit together.
         table.is_forced = true;
         if let Some(decision) = table.decide().filter(|decision| decision.repeats_only_failures(&table.calls)) {
-            return store_decision(source, decision, runs, traces);
+            return store_decision(source.has(StepField::Task), decision, runs, traces);
         }
         table.is_forced = false;
     }
@@ -116,7 +179,7 @@ pub(super) fn store_reading(
     if decision.has_misread_ends() && !has_team_tasks(source) {
         context.tell(lone_stamps::ends_warning(source));
     }
-    store_decision(source, decision, runs, traces);
+    store_decision(source.has(StepField::Task), decision, runs, traces);
 }
 
 /// Returns true if the runs are a pool whose tasks follow each other evenly.
@@ -136,15 +199,20 @@ fn guessed_side(source: &MappedTable<'_>, has_only_ends: bool) -> Option<StampSi
     lone_stamps::is_side_open(source).then_some(side)
 }
 
-fn call_table(source: &MappedTable<'_>, runs: &[RunRows], has_only_ends: bool, traces: &[Trace]) -> CallTable {
+/// Returns the calls of all runs on one clock, on which the runs begin at `starts`.
+fn pool_calls(traces: &[Trace], starts: impl Iterator<Item = Time>) -> Vec<PoolCall> {
     let mut calls = Vec::new();
-    for (trace, run) in traces.iter().zip(runs) {
+    for (trace, start) in traces.iter().zip(starts) {
         for step in &trace.steps {
-            calls.push(PoolCall::new(trace, step, calls.len(), run.start));
+            calls.push(PoolCall::new(trace, step, calls.len(), start));
         }
     }
+    calls
+}
+
+fn call_table(source: &MappedTable<'_>, runs: &[RunRows], has_only_ends: bool, traces: &[Trace]) -> CallTable {
     CallTable {
-        calls,
+        calls: pool_calls(traces, runs.iter().map(|run| run.start)),
         tokens: steps(traces).map(|step| step.usage).collect(),
         columns: label_columns(source, runs),
         guessed_side: guessed_side(source, has_only_ends),
@@ -249,7 +317,7 @@ fn unmapped_columns(source: &MappedTable<'_>, rows: &[usize], is_wanted: fn(&[St
     columns.filter(LabelColumn::has_labels).collect()
 }
 
-fn store_decision(source: &MappedTable<'_>, decision: Decision<'_>, runs: &[RunRows], traces: &mut [Trace]) {
+fn store_decision(has_tasks: bool, decision: Decision<'_>, runs: &[RunRows], traces: &mut [Trace]) {
     let leads = decision.doubt.is_none();
     let call_count = steps(traces).count();
     let items = match decision.items {
@@ -257,7 +325,7 @@ fn store_decision(source: &MappedTable<'_>, decision: Decision<'_>, runs: &[RunR
         Some(column) => match column.used_as {
             LabelUse::Task => LabelSource::Tasks,
             LabelUse::Run if column.blanks == 0 && column.value_count() == traces.len() => LabelSource::Runs,
-            LabelUse::Other if leads && traces.len() == 1 && !source.has(StepField::Task) => {
+            LabelUse::Other if leads && traces.len() == 1 && !has_tasks => {
                 set_tasks(&mut traces[0], listed_labels(column, call_count, leads));
                 LabelSource::Tasks
             }

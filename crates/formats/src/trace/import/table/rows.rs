@@ -86,6 +86,7 @@ pub(super) fn read(source: &MappedTable<'_>, context: &mut ImportContext) -> (Ve
         let events = (0..source.table.rows()).map(|row| Event::from_row(source, row)).collect();
         let mut steps = source.group_by_run(events, &clock, context);
         untimed::estimate(source, &mut steps.groups, context);
+        source.warn_of_unknown_statuses(&steps.groups, context);
         if pools::has_team_tasks(source) {
             lone_stamps::warn_of_ends(source, &steps.groups, context);
         }
@@ -143,7 +144,7 @@ impl MappedTable<'_> {
             }
         }
         self.note_embeddings(&steps.groups, context);
-        self.note_successes(&steps.groups, context);
+        self.warn_of_unknown_statuses(&steps.groups, context);
         self.report_omissions(&steps.groups, unfinished_calls, context);
         steps
     }
@@ -203,7 +204,7 @@ impl MappedTable<'_> {
         let results = times::repair(&mut written, has_both_stamps, self.rules);
         if let Some(warning) = times::delay_warning(self.file, &results) {
             // Workers that pause between their tasks look like fewer workers with late stamps.
-            if self.rules.is_current() && self.is_steady_pool(requests, has_only_ends, clock) {
+            if self.rules.is_since_model_14() && self.is_steady_pool(requests, has_only_ends, clock) {
                 return;
             }
             context.tell(warning);
@@ -257,7 +258,7 @@ impl MappedTable<'_> {
     fn is_conflict(&self, row: usize) -> bool {
         let cells = [StepField::Status, StepField::Error].map(|field| self.cell(row, field));
         let is_flagged = outcomes::flags_conflict(self.column(StepField::Status), cells[0]);
-        self.rules.is_current() && (is_flagged || cells.into_iter().any(statuses::is_conflict))
+        self.rules.is_since_model_14() && (is_flagged || cells.into_iter().any(statuses::is_conflict))
     }
 
     /// Marks a step of a table with conflicts. Its row decides which of two attempts that end together came first.
@@ -419,7 +420,7 @@ impl MappedTable<'_> {
         context: &mut ImportContext,
     ) -> Option<(Time, Time)> {
         // In a log of events, the only column of stamps times the opening rows too, even if it is mapped to the end.
-        let is_stamped_at_end = self.rules.is_current() && !self.has(StepField::Start);
+        let is_stamped_at_end = self.rules.is_since_model_14() && !self.has(StepField::Start);
         let stamp = if is_stamped_at_end { StepField::End } else { StepField::Start };
         let timing: &[StepField] =
             if is_stamped_at_end { &[StepField::Duration] } else { &[StepField::End, StepField::Duration] };
@@ -445,7 +446,7 @@ impl MappedTable<'_> {
         let (start, end) = self.times(closing, clock, context)?;
         let is_closed_later = opened_at < closed_at;
         // A logger may write both rows after the call.
-        let is_written_at_once = self.rules.is_current() && opened_at == closed_at && end - start <= closed_at;
+        let is_written_at_once = self.rules.is_since_model_14() && opened_at == closed_at && end - start <= closed_at;
         if (is_closed_later || is_written_at_once) && !self.has(StepField::End) {
             // The closing row has a duration, and its stamp is the end of the step.
             return Some((closed_at - (end - start), closed_at));
@@ -529,15 +530,14 @@ impl MappedTable<'_> {
         }
     }
 
-    /// Notes the different statuses that count as successes.
-    fn note_successes(&self, groups: &[Vec<TimedRow>], context: &mut ImportContext) {
+    fn warn_of_unknown_statuses(&self, groups: &[Vec<TimedRow>], context: &mut ImportContext) {
         if !self.has(StepField::Status) {
             return;
         }
         let calls = groups.iter().flatten().filter(|row| row.event.kind == RowKind::Call).map(|row| row.event.row);
         let successes = calls.filter(|&row| self.error(row).is_none() && !self.is_conflict(row));
         let successes = successes.map(|row| self.cell(row, StepField::Status));
-        if let Some(note) = statuses::note_on_successes(self.file, self.column(StepField::Status), successes) {
+        if let Some(note) = statuses::warning_on_unknown(self.file, self.column(StepField::Status), successes) {
             context.tell(note);
         }
     }
@@ -787,9 +787,8 @@ impl MappedTable<'_> {
             self.tokens_or_zero(event.row, StepField::AudioInputTokens),
             self.tokens_or_zero(event.row, StepField::AudioOutputTokens),
         );
-        if let Some(tier) = self.event_text(event, StepField::Tier) {
-            step.set_service_tier(&tier, model);
-        }
+        let tier = self.event_text(event, StepField::Tier);
+        self.usage_columns.read(self.table, event.row).store_in(step, tier.as_deref(), model);
         if let Some(provider) = self.event_text(event, StepField::Provider) {
             step.set_provider(&provider);
         }

@@ -1,11 +1,10 @@
 //! Tells failures and conflicts from successes in a column of statuses.
 
-use std::cmp::Reverse;
-
 use crate::engine::{OrderBy, SortedMap};
-use crate::problem::{Note, first_few};
-use crate::table::CellValue;
+use crate::problem::{Note, first_few, plural};
 use crate::table::name_words::words;
+use crate::table::{CellValue, DataTable, ImportContext};
+use crate::trace::import::mapping::parts::Mapping;
 use crate::trace::import::naming;
 use crate::trace::rules::ReadingRules;
 
@@ -15,6 +14,11 @@ const FAILURES: [&str; 8] = ["error", "fail", "timeout", "timed", "exception", "
 const SUCCESSES: [&str; 4] = ["no", "noerror", "ok", "success"];
 /// For older baselines, a status is a failure only if it starts with one of these.
 const FORMER_FAILURES: [&str; 4] = ["error", "fail", "timeout", "timed"];
+/// Further statuses that need no warning, without separators. The last ones are the reasons why a model stops.
+const OTHER_SUCCESSES: &str = "done complete completed finished pass passed merged accepted committed clean true unset \
+    cached cachehit stop endturn stopsequence toolcalls tooluse length maxtokens";
+/// Stands for a status that is a whole message.
+const OTHER_TEXT: &str = "other text";
 const CONFLICT: &[u8] = b"conflict";
 /// The most statuses that a note lists.
 const MAX_LISTED: usize = 5;
@@ -68,33 +72,74 @@ fn names_failure(status: &str) -> bool {
     })
 }
 
-/// Returns a note if the statuses of the successful calls have several words, since one of them may mean a failure.
-pub(super) fn note_on_successes<'a>(
+/// Replaces the statuses that the mapping classifies with their meaning. Returns false after a reported error.
+pub(super) fn classify(
+    file: &str,
+    table: &mut DataTable,
+    column: Option<usize>,
+    mapping: &Mapping,
+    context: &mut ImportContext,
+) -> bool {
+    let Some(first) = mapping.statuses.first() else { return true };
+    let Some(column) = column else {
+        context.bad(file, 0, &first.written(), "no column is read as the status", "status=NAME beside it");
+        return false;
+    };
+
+    // This is not an error, because the next run of a program may have no failures.
+    for part in &mapping.statuses {
+        if !table.column(column).iter().filter_map(CellValue::text).any(|status| part.covers(&status)) {
+            context.remark("mapping-unused", format!("{file}: {} matches no row", part.written()));
+        }
+    }
+    table.replace(column, |cell| {
+        let part = cell.text().and_then(|status| mapping.statuses.iter().find(|part| part.covers(&status)));
+        part.map_or_else(|| cell.clone(), |part| CellValue::from_text(&part.meaning))
+    });
+    true
+}
+
+/// Warns of unknown words among the `statuses` of the calls that count as successes. If all have the same word, that
+/// is the program's word for a success.
+pub(super) fn warning_on_unknown<'a>(
     file: &str,
     column: &str,
     statuses: impl Iterator<Item = &'a CellValue>,
 ) -> Option<Note> {
     let mut counts: SortedMap<String, usize> = SortedMap::new();
-    for status in statuses.filter_map(as_words) {
-        *counts.entry(label(status)).or_default() += 1;
+    for status in statuses.filter_map(CellValue::text) {
+        *counts.entry(label(&status)).or_default() += 1;
     }
     if counts.len() < 2 {
         return None;
     }
 
-    let mut counts: Vec<(String, usize)> = counts.into_iter().collect();
-    counts.order_by_key(|(_, count)| Reverse(*count));
-    let listed = first_few(counts.iter().map(|(status, count)| format!("{status} ({count})")), MAX_LISTED);
+    let mut unknown: Vec<(String, usize)> = counts.into_iter().filter(|(status, _)| !names_success(status)).collect();
+    unknown.order_by_key(|(_, count)| *count);
+    let (rarest, _) = unknown.first()?;
+    let example = if rarest == OTHER_TEXT { "VALUE".to_owned() } else { rarest.clone() };
+    let quote = if example.contains(' ') { "'" } else { "" };
+    let listed =
+        first_few(unknown.iter().map(|(status, count)| format!("{status} ({})", plural(*count, "row"))), MAX_LISTED);
     let text = format!(
-        "{file}: these values of {column} all count as successes: {}; if one is a failure, mark its rows in a column \
-         and use --columns error=NAME",
+        "{file}: unknown values of {column} count as successes: {}; say what they mean with --columns \
+         {quote}status:failed={example}{quote}, or with status:conflict or status:ok",
         listed.join(", ")
     );
-    Some(Note::new("several-successes", text).with_key("--columns"))
+    Some(Note::warning("several-successes", text).with_key("--columns"))
+}
+
+/// Returns true for an HTTP status below 400, or a usual word for a success.
+fn names_success(status: &str) -> bool {
+    let code = status.split(' ').next().and_then(|first| first.parse::<f64>().ok());
+    let joined = words(status).concat();
+    code.is_some_and(|code| (100.0..400.0).contains(&code))
+        || ["ok", "succe", "noerror", "noconflict"].iter().any(|start| joined.starts_with(start))
+        || OTHER_SUCCESSES.split(' ').any(|word| word == joined)
 }
 
 /// Returns a status in lower case. A whole message may hold private text, and is not shown.
 fn label(status: &str) -> String {
     let joined = status.trim().to_lowercase().replacen(' ', "_", 2);
-    if naming::error_type(&joined) == joined { status.trim().to_lowercase() } else { "other text".to_owned() }
+    if naming::error_type(&joined) == joined { status.trim().to_lowercase() } else { OTHER_TEXT.to_owned() }
 }

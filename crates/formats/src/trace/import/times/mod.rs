@@ -46,7 +46,7 @@ pub(super) fn repair(
     rules: ReadingRules,
 ) -> Vec<Option<Stamps>> {
     let mut stamps = evidence::precision(requests);
-    if rules.is_current() && has_both_stamps && stamps.is_coarse() && evidence::has_exact_handovers(requests) {
+    if rules.is_since_model_14() && has_both_stamps && stamps.is_coarse() && evidence::has_exact_handovers(requests) {
         stamps.resolution_us = stamps.resolution_us.min(stamps.duration_resolution_us);
     }
     // Round times may be exact, and two stamps that are rounded alike keep their order.

@@ -4,11 +4,10 @@ use crate::engine::{SortedMap, Time};
 use crate::prediction::calibration::tool_loop::active_time::{ActiveTime, Breaks};
 use crate::prediction::calibration::tool_loop::shared_workers::{self, WorkerUse};
 use crate::table::timestamp;
-use crate::trace::{AgentActivity, Operation, Quality, QuotaReading, TokenUsage, Trace, TraceStep};
+use crate::trace::{
+    AgentActivity, Operation, Quality, QuotaReading, TokenUsage, Trace, TraceStep, records_coding_agent,
+};
 
-/// Prefixes of the log formats that coding agents write.
-const CODING_AGENTS: [&str; 9] =
-    ["claude-code", "codex", "gemini-cli", "copilot-cli", "opencode", "cline", "pi", "swe-agent", "atif"];
 /// If a context of at least this many tokens halves, it counts as compacted, even if the log does not say so.
 const LARGE_CONTEXT: u64 = 80_000;
 
@@ -163,7 +162,7 @@ impl LoggedSession {
 }
 
 fn is_coding_agent(trace: &Trace) -> bool {
-    CODING_AGENTS.iter().any(|name| trace.header.source.format.starts_with(name))
+    records_coding_agent(&trace.header.source.format)
 }
 
 /// Returns the sessions without their waits for each other's workers, and the total wait; `None` if none waited.

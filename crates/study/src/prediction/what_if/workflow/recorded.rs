@@ -7,12 +7,14 @@ use std::sync::Arc;
 
 use crate::experiment::WorkBounds;
 use crate::prediction::what_if::Reproduction;
+use crate::prediction::what_if::reading::fits_one_run;
 use crate::prediction::what_if::workflow::question::RequestFigures;
 use crate::problem::Problems;
 use crate::scaling::stats::quantile;
 use crate::scenario::library::no_files;
 use crate::scenario::{RecordedRuns, ScenarioFile};
 use crate::trace::workflow::Workflow;
+use crate::trace::{Trace, TraceStep};
 
 /// The runs that were recorded, beside their simulation.
 #[doc(hidden)]
@@ -24,6 +26,10 @@ pub struct RecordedWorkflow {
     pub has_only_failed: bool,
     /// The number of recorded runs that are left out because they have no model call.
     pub without_calls: usize,
+    /// The number of those runs in which calls were made, but all failed.
+    pub unanswered: usize,
+    /// Set if some requests ran at the same time.
+    pub overlap: Option<RequestOverlap>,
     /// The measured times and the cost of the simulated runs, and the share of all recorded runs that failed.
     pub figures: RequestFigures,
     /// The measured figures to compare with a row of the sweep. If a row has fewer replications than there are recorded
@@ -39,6 +45,47 @@ pub struct RecordedWorkflow {
     /// True if no two calls overlapped in any run.
     pub is_sequential: bool,
     pub reproduction: Reproduction,
+}
+
+/// Describes recorded requests that ran at the same time.
+#[derive(Clone, Copy)]
+#[doc(hidden)]
+pub struct RequestOverlap {
+    /// True if no request has more than one answered call, or any other step.
+    pub are_single_calls: bool,
+    /// True if `as=pool` would make them the tasks of one job.
+    pub may_be_pool: bool,
+}
+
+impl RequestOverlap {
+    fn find(runs: &RecordedRuns) -> Option<RequestOverlap> {
+        let mut periods = Vec::new();
+        for trace in runs.traces.iter() {
+            let origin = trace.header.table_start()?;
+            let start = trace.steps.iter().map(|step| step.start).min()?;
+            let end = trace.steps.iter().map(|step| step.end).max()?;
+            periods.push((origin + start, origin + end));
+        }
+        periods.sort_unstable();
+        if periods.windows(2).all(|pair| pair[0].1 <= pair[1].0) {
+            return None;
+        }
+
+        let mut steps = runs.traces.iter().flat_map(|trace| &trace.steps);
+        let has_only_calls = steps.all(|step| step.is_call() || step.is_failed_attempt());
+        let most_calls = runs.traces.iter().map(|trace| trace.steps.iter().filter(|step| step.is_call()).count()).max();
+        // A scenario that names a recording has settled its reading, and so has `as=`.
+        let is_settled = runs.summary.is_some() || runs.traces[0].header.has_stated_reading();
+        let are_single_calls = has_only_calls && most_calls == Some(1);
+        Some(RequestOverlap {
+            are_single_calls,
+            may_be_pool: are_single_calls && !is_settled && fits_one_run(&runs.traces),
+        })
+    }
+}
+
+fn is_unanswered(trace: &Trace) -> bool {
+    trace.steps.iter().any(TraceStep::is_failed_attempt) && !trace.steps.iter().any(TraceStep::is_call)
 }
 
 impl RecordedWorkflow {
@@ -80,6 +127,8 @@ impl RecordedWorkflow {
             failed: runs.failed,
             has_only_failed: runs.likely().all(|run| run.failed),
             without_calls: runs.without_calls,
+            unanswered: runs.traces.iter().filter(|trace| is_unanswered(trace)).count(),
+            overlap: RequestOverlap::find(runs),
             figures: recorded_figures(runs, count, reproduced.cost),
             compared: recorded_figures(runs, compared_count, unchanged.cost),
             unchanged,
