@@ -189,7 +189,9 @@ impl Recording {
 /// Adds a suggested value for `--columns`, if there is one, to an error about the contents of a recording.
 fn with_suggested_columns(failure: Failure, suggestion: Option<&String>) -> Failure {
     match (failure, suggestion) {
-        (Failure::Problems(problems), Some(suggestion)) => problems.with_details(suggestion.clone()).into(),
+        (Failure::Problems(problems), Some(suggestion)) if problems.details().is_empty() => {
+            problems.with_details(suggestion.clone()).into()
+        }
         (failure, _) => failure,
     }
 }

@@ -246,7 +246,7 @@ fn a_status_is_a_failure_if_it_contains_a_word_for_one() {
 
     let (_, report) = learned(&log);
     assert_eq!(report["failed_calls"], failures.len());
-    Notes::from_json(&report).assert_has("several-successes", &["ok (2)", "cached (1)"]);
+    Notes::from_json(&report).assert_has("several-successes", &["successes: runtime_done (1 row);"]);
 }
 
 #[test]

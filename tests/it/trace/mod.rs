@@ -1,6 +1,7 @@
 //! Tests of `crates/formats/src/trace`.
 
 mod anomalies;
+mod bills;
 mod errors;
 mod faults;
 mod home_made;

@@ -148,7 +148,9 @@ impl WorkflowWording<'_> {
         if curve.len() == 1 {
             // There is no concurrency to choose, so only a guess is left to mention.
             self.independence_caveat(row)
-        } else if self.is_chain() && self.answer.other_reading.is_some() {
+        } else if self.is_chain()
+            && (self.answer.other_reading.is_some() || other_reading::describe_single_calls(self.answer).is_some())
+        {
             // The second answer is about the concurrency that can help: that among the requests.
             None
         } else if row == summarised_row {
@@ -313,7 +315,7 @@ impl WorkflowWording<'_> {
             let is_order_in_doubt = self.answer.rows.iter().any(|row| row.doubt.is_some());
             let have_overlapped = self.answer.recorded.as_ref().is_some_and(|recorded| recorded.overlap.is_some());
             if have_overlapped && !is_order_in_doubt {
-                "The requests overlapped, but a single request has no steps to run in parallel".to_owned()
+                "Only separate requests can run in parallel".to_owned()
             } else if self.answer.other_reading.is_some() || is_order_in_doubt {
                 "Concurrency does not help if each step waits for the one before".to_owned()
             } else {

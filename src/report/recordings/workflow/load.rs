@@ -230,7 +230,7 @@ fn name_point(answer: &WorkflowSweep, row: usize) -> String {
     parts.concat()
 }
 
-/// Names a limit without an article: `token limit of gpt-4.1`.
+/// Names a limit without an article: `token limit of gpt-6-sol`.
 pub(super) fn limit_name(limit: &LimitUse) -> String {
     let model = limit.model.as_ref().map_or(String::new(), |model| format!(" of {}", one_line(model)));
     format!("{} limit{model}", limit.unit)

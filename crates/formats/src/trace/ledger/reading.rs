@@ -127,6 +127,11 @@ impl ReadSummary {
         workers: Option<&str>,
         swaps_stamps: bool,
     ) {
+        // Spans have no columns to revise.
+        if self.tables.is_empty() && items.is_some() {
+            self.ledger.runs = 1;
+            self.count_as_pool(slots);
+        }
         let [table] = &mut self.tables[..] else { return };
         table.lacks_request_ids = false;
         table.unused.retain(|name| ![items, workers].contains(&Some(name.as_str())));

@@ -14,6 +14,7 @@ use crate::engine::{SortedMap, SortedSet};
 use crate::problem::plural;
 use crate::table::{self, CellValue, DataTable, ImportContext, SourceFile};
 use crate::trace::import::mapping::parts::Mapping;
+use crate::trace::import::usage_details::parent_path;
 use crate::trace::ledger::{Removal, RemovedRows};
 use crate::trace::pool::StatedReading;
 use crate::trace::rules::ReadingRules;
@@ -123,11 +124,37 @@ impl Layout {
     }
 
     fn choose_usage_columns(&mut self, mapping: &Mapping) {
+        if self.is_team && !self.map.contains_key(&StepField::InputTokens) {
+            self.map_usage_object();
+        }
         let Some(input) = self.map.get(&StepField::InputTokens) else { return };
         let candidates = self.guesses.of(StepField::InputTokens).iter();
         let merged = candidates.filter(|column| self.merged.contains(&column.name));
         let inputs: Vec<&str> = merged.chain([input]).flat_map(|column| column.name.split(['|', '+'])).collect();
         self.usage_columns = UsageColumns::new(&self.wanted, &inputs, mapping);
+    }
+
+    /// Maps the counts in a provider's usage object, and the model. A team's log gets no other guessed columns.
+    fn map_usage_object(&mut self) {
+        let counts = [
+            StepField::InputTokens,
+            StepField::OutputTokens,
+            StepField::TotalTokens,
+            StepField::CachedTokens,
+            StepField::ReasoningTokens,
+        ];
+        for field in counts {
+            if let Some(column) =
+                self.guesses.of(field).iter().find(|column| parent_path(&column.name).contains("usage"))
+            {
+                self.map.entry(field).or_insert_with(|| column.clone());
+            }
+        }
+        if self.map.contains_key(&StepField::InputTokens)
+            && let Some(column) = self.guesses.of(StepField::Model).first()
+        {
+            self.map.entry(StepField::Model).or_insert_with(|| column.clone());
+        }
     }
 
     /// Maps two columns to the start and the end if they hold times, and no other column may have time stamps.
