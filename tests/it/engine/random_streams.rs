@@ -1,5 +1,5 @@
 //! Whether streams of neighbouring identities look independent: the first draws of each, interleaved, held against
-//! what chance allows. Batteries of tests (docs/model/accuracy.md) look harder; this runs every time.
+//! what chance allows. Batteries of tests (tests/accuracy/details.md) look harder; this runs every time.
 
 use brooks::engine::rng::KeySource;
 use brooks::engine::{Keys, Purpose, Stream};

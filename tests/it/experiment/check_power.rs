@@ -1,6 +1,6 @@
 //! How often a check raises a false alarm, and how often it sees a slowdown: measured, not hoped.
 //!
-//! 1,000 seeds under `BROOKS_COVERAGE=1`; docs/model/accuracy.md has the figures. `BROOKS_SHOW=1` prints them.
+//! 1,000 seeds under `BROOKS_COVERAGE=1`; tests/accuracy/details.md has the figures. `BROOKS_SHOW=1` prints them.
 
 use brooks::experiment::baseline::{self, Grid, Overall, ScenarioSource, Settings, check};
 use brooks::scenario::ScenarioFile;

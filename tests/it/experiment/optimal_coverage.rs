@@ -1,7 +1,7 @@
 //! Whether the best team is the best: on normal values whose means are known, and on scenarios whose truth is known from
 //! theory or from very many runs.
 //!
-//! 1,000 instances of each kind under `BROOKS_COVERAGE=1`; docs/model/accuracy.md has the figures, `BROOKS_SHOW=1` prints
+//! 1,000 instances of each kind under `BROOKS_COVERAGE=1`; tests/accuracy/details.md has the figures, `BROOKS_SHOW=1` prints
 //! them. A release build has them in some minutes.
 
 use brooks::engine::{Keys, Purpose, Stream};

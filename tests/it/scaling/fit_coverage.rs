@@ -1,6 +1,6 @@
 //! Whether intervals hold what they promise, and laws are recognised: on data made from known laws.
 //!
-//! 1,000 seeds under `BROOKS_COVERAGE=1`; docs/model/accuracy.md has the figures. `BROOKS_SHOW=1` prints them.
+//! 1,000 seeds under `BROOKS_COVERAGE=1`; tests/accuracy/details.md has the figures. `BROOKS_SHOW=1` prints them.
 
 use brooks::engine::{Keys, Purpose, Stream};
 use brooks::scaling::stats::Summary;
@@ -124,7 +124,7 @@ fn slow_the_intervals_of_fitted_parameters_cover_the_true_values() {
                 Noise::Times(_, cv) if cv > 0.3 => (0.92, 0.98),
                 _ => (0.93, 0.97),
             };
-            // Three standard errors of the share itself; the table of docs/model/accuracy.md has the figures.
+            // Three standard errors of the share itself; the table of tests/accuracy/details.md has the figures.
             let slack = 3.0 * (0.05 * 0.95 / seeds() as f64).sqrt() * if is_thorough() { 0.5 } else { 1.0 };
             if !(low - slack..=high + slack).contains(&covered) {
                 wrong.push(format!("{name} {shape:?} {noise:?}: {parameter} {covered}"));
@@ -212,7 +212,7 @@ fn slow_the_fit_identifies_the_true_law_despite_noise() {
                 eprintln!("{name} {shape:?} of {} laws, noise {cv}: {:.1} %", judged.len(), 100.0 * share);
             }
 
-            // At 40 % noise, neighbouring laws look alike. That share is only measured, for docs/model/accuracy.md.
+            // At 40 % noise, neighbouring laws look alike. That share is only measured, for tests/accuracy/details.md.
             if cv > 0.2 {
                 continue;
             }

@@ -69,7 +69,7 @@ impl PlanFormat {
         }
     }
 
-    /// Returns the seconds per task that one agent needs in the median job. docs/annex/forecast.md has the evidence.
+    /// Returns the seconds per task that one agent needs in the median job. tests/accuracy/details.md has the evidence.
     pub fn task_seconds(self) -> f64 {
         match self {
             PlanFormat::SpecKit => 75.0,

@@ -17,7 +17,7 @@ use crate::spec::Spec;
 use crate::workload::Measure;
 
 /// The least and greatest ratio of recorded to simulated cost, for teams that were given a finished plan. See
-/// docs/model/accuracy.md.
+/// docs/annex/accuracy.md.
 #[doc(hidden)]
 pub const COST_RATIOS: (f64, f64) = (0.6, 1.6);
 /// The architecture that is shown for comparison, but advised only if a scenario asks for it. Recorded teams of peers

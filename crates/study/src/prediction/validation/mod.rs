@@ -5,7 +5,7 @@
 //! - the **noise floor**: the error that a perfect model would still show, because a cell has few runs;
 //! - the predictions of the laws, made from the recordings themselves.
 //!
-//! See docs/annex/learned-policies.md. A [`Model`] is any function from a cell to a scenario.
+//! See tests/accuracy/details.md. A [`Model`] is any function from a cell to a scenario.
 
 mod case;
 mod cells;

@@ -28,10 +28,11 @@ pub const BETWEEN_RUNS: f64 = 0.42;
 
 /// Log standard deviation of the error of a predicted speedup, over recorded conditions and without the noise of the
 /// recordings. The first value is for teams that claim tasks, the second for teams with preassigned tasks. Measured by
-/// `brooks validate` (docs/model/replay.md).
+/// `brooks validate` on the teams of arXiv 2603.12229.
 pub const PREDICTION_LOG_SD: [f64; 2] = [0.38, 0.50];
 
-/// Log standard deviation of the prediction error for a team of agents that work in tool loops. See docs/model/accuracy.md.
+/// Log standard deviation of the prediction error for a team of agents that work in tool loops. It comes from the
+/// recorded pairs of `CooperBench`.
 #[doc(hidden)]
 pub const TEAMWORK_LOG_SD: f64 = 0.3;
 

@@ -195,7 +195,7 @@ static SCRIPT: Section = section(
         needed(
             "calls",
             Expects::ListOf(&Expects::ListOf(&ANY_NUMBER)),
-            "One row of numbers for each call; docs/reference/FORMATS.md defines the columns.",
+            "One row of numbers for each call; a comment in the profile names the columns.",
         ),
     ],
 );
