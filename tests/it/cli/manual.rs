@@ -134,6 +134,14 @@ fn slow_the_guide_can_be_followed_in_an_empty_folder() {
 }
 
 #[test]
+fn compressed_example_recording_works_outside_repository() {
+    let folder = tempfile::TempDir::new().expect("a folder");
+    let command = "replay traces/support.steps.jsonl.zst";
+
+    assert_eq!(run_in(folder.path(), command).done(), brooks(command).run().done());
+}
+
+#[test]
 fn guide_explains_the_lines_of_its_first_screen() {
     let screen = transcripts(&read("docs/guide/first-sweep.md")).swap_remove(0).1;
     let explanation = read("docs/guide/reading.md");
@@ -153,10 +161,12 @@ fn slow_the_sweep_in_the_readme_and_its_picture_are_current() {
     let folder = tempfile::TempDir::new().expect("a folder");
     let answer = brooks("sweep teams -o out").within(&folder).run().done();
     let table = answer.split("\n\n").find(|part| part.starts_with("Agents to use")).expect("the first table");
-    let readme = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/README.md")).expect("the README");
-    let (before, rest) = readme.split_once("```text\n").expect("a quotation of the answer");
-    let (_, after) = rest.split_once("```").expect("its end");
-    crate::support::golden::check("../../README.md", &format!("{before}```text\n{table}\n```{after}"));
+    crate::support::golden::check("teams_table.txt", &format!("{table}\n"));
+
+    let rows = std::fs::read_to_string(folder.path().join("out/sweep.csv")).expect("the rows");
+    assert_eq!(rows.lines().skip(1).count(), 2016);
+    assert!(read("README.md").contains("2,016 teams"));
+
     let drawn = std::fs::read_to_string(folder.path().join("out/curve.svg")).expect("the picture");
     crate::support::golden::check("../../docs/how-to/pictures/teams.svg", &drawn);
 }
