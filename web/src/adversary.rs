@@ -8,8 +8,8 @@ use brooks::simulation::explorer::{ExplorationBounds, GuidedRun, NextEvent, expl
 use brooks::team::AgentId;
 use serde_json::{Value, json};
 
-use crate::answer::Failure;
 use crate::command::command;
+use crate::failure::Failure;
 use crate::question::RunQuestion;
 use crate::scene::scene;
 use crate::setup::Changes;

@@ -1,8 +1,6 @@
 //! Answers: JSON text, or bytes between workers.
 
-use brooks::problem::Problems;
-use serde_json::{Value, json};
-
+use crate::failure::Failure;
 use crate::question::Question;
 use crate::{catalogue, curve, forecast, job, points, race, run, stated};
 
@@ -29,39 +27,5 @@ pub(crate) fn answer(message: &[u8]) -> Vec<u8> {
         Ok(Question::Remedies { race, side }) => race::remedies(&race, side, attached),
         Ok(Question::Stated { setup, paths }) => stated::answer(&setup, &paths),
     };
-    answer.unwrap_or_else(|Failure(errors)| json!({ "errors": errors })).to_string().into_bytes()
-}
-
-/// The errors that keep a question from being answered.
-pub(crate) struct Failure(Vec<Value>);
-
-impl Failure {
-    /// An error in the input field with this name.
-    pub(crate) fn at(field: &str, text: &str) -> Failure {
-        Failure(vec![json!({ "line": null, "field": field, "text": text })])
-    }
-
-    /// Joins the errors of several failures.
-    pub(crate) fn all(failures: Vec<Failure>) -> Failure {
-        Failure(failures.into_iter().flat_map(|Failure(errors)| errors).collect())
-    }
-}
-
-impl From<String> for Failure {
-    fn from(text: String) -> Failure {
-        Failure(vec![json!({ "line": null, "text": text })])
-    }
-}
-
-impl From<Problems> for Failure {
-    fn from(problems: Problems) -> Failure {
-        let list = problems.list().iter();
-        let mut errors: Vec<Value> = list
-            .map(|problem| json!({ "line": (problem.line > 0).then_some(problem.line), "text": problem.to_string() }))
-            .collect();
-        if problems.more() > 0 {
-            errors.push(json!({ "line": null, "text": format!("and {} more", problems.more()) }));
-        }
-        Failure(errors)
-    }
+    answer.unwrap_or_else(Failure::into_json).to_string().into_bytes()
 }

@@ -9,9 +9,9 @@ use brooks::scenario::{Node, ScenarioFile};
 use brooks::{Job, Note, Sweep};
 use serde_json::{Value, json};
 
-use crate::answer::Failure;
 use crate::command::command;
 use crate::controls;
+use crate::failure::Failure;
 use crate::points;
 use crate::question::CurveQuestion;
 use crate::setup::Changed;

@@ -8,8 +8,8 @@ use brooks::table::SourceFile;
 use brooks::{Changes, Files, Job, ScenarioFile, no_files};
 use serde_json::{Value, json};
 
-use crate::answer::Failure;
 use crate::command::path_argument;
+use crate::failure::Failure;
 use crate::logs::Logs;
 use crate::progress;
 use crate::question::ForecastQuestion;

@@ -13,9 +13,9 @@ use brooks::scenario::{PlanSettings, PriceFile};
 use brooks::table::SourceFile;
 use serde_json::{Value, json};
 
-use crate::answer::Failure;
 use crate::command::path_argument;
 use crate::dropped::DroppedJob;
+use crate::failure::Failure;
 use crate::logs::{Logs, attached_files};
 use crate::question::ForecastQuestion;
 

@@ -7,7 +7,7 @@ use brooks::report::sweep_page::{Provenance, SweepReport};
 use brooks::{Changes, EqualTasks, Job, Note};
 use serde_json::Value;
 
-use crate::answer::Failure;
+use crate::failure::Failure;
 use crate::progress;
 use crate::question::JobQuestion;
 use crate::screen::{option_words, screen, with_options};

@@ -12,6 +12,7 @@ mod command;
 mod controls;
 mod curve;
 mod dropped;
+mod failure;
 mod forecast;
 mod job;
 mod latency;

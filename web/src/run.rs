@@ -10,9 +10,9 @@ use brooks::simulation::{Scenario, simulate};
 use serde_json::{Value, json};
 
 use crate::adversary;
-use crate::answer::Failure;
 use crate::command::command;
 use crate::curve::architectures;
+use crate::failure::Failure;
 use crate::question::RunQuestion;
 use crate::scene::scene;
 use crate::setup::{Changed, Changes};

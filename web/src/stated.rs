@@ -3,8 +3,8 @@
 use brooks::scenario::Node;
 use serde_json::{Value, json};
 
-use crate::answer::Failure;
 use crate::controls;
+use crate::failure::Failure;
 use crate::setup::Setup;
 
 /// Returns the value of each control, and the text at each of the `paths`.

@@ -4,7 +4,7 @@ use brooks::commands::{Entrant, RaceRuns, gap_json};
 use brooks::experiment::causes::Subject;
 use serde_json::{Value, json};
 
-use crate::answer::Failure;
+use crate::failure::Failure;
 use crate::question::RaceQuestion;
 use crate::race::sides::{Side, Sides};
 use crate::run::check_size;

@@ -11,10 +11,10 @@ use brooks::record::{Ending, Metrics};
 use brooks::scenario::{Node, ScenarioFile};
 use serde_json::{Value, json};
 
-use crate::answer::Failure;
 use crate::command::{command, command_on_all};
 use crate::controls;
 use crate::curve::architectures;
+use crate::failure::Failure;
 use crate::question::RaceQuestion;
 use crate::race::sides::{Side, Sides};
 use crate::run::{check_size, scenario_notes};

@@ -4,7 +4,7 @@ use brooks::experiment::causes::{CauseFinding, Remedy, Subject};
 use brooks::scaling::Interval;
 use serde_json::{Value, json};
 
-use crate::answer::Failure;
+use crate::failure::Failure;
 use crate::question::RaceQuestion;
 use crate::race::sides::{Side, Sides};
 

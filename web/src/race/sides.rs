@@ -4,7 +4,7 @@ use brooks::commands::open_traces;
 use brooks::scenario::ScenarioFile;
 use brooks::trace::Trace;
 
-use crate::answer::Failure;
+use crate::failure::Failure;
 use crate::logs::{Logs, attached_files};
 use crate::question::RaceQuestion;
 use crate::setup::{Changed, Changes};

@@ -9,8 +9,8 @@ use brooks::trace::{Trace, replay};
 use brooks::workload::TaskId;
 use serde_json::{Value, json};
 
-use crate::answer::Failure;
 use crate::curve::name_of;
+use crate::failure::Failure;
 use crate::scene::{classified_lanes, variant_name};
 
 /// Maximum log entries of a run that is animated.
