@@ -8,11 +8,11 @@ use brooks::simulation::explorer::{ExplorationBounds, GuidedRun, NextEvent, expl
 use brooks::team::AgentId;
 use serde_json::{Value, json};
 
+use crate::changes::Changes;
 use crate::command::command;
 use crate::failure::Failure;
 use crate::question::RunQuestion;
 use crate::scene::scene;
-use crate::setup::Changes;
 
 /// Maximum states of a search. This many take a few seconds.
 const MAX_STATES: usize = 100_000;

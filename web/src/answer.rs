@@ -2,7 +2,7 @@
 
 use crate::failure::Failure;
 use crate::question::Question;
-use crate::{catalogue, curve, forecast, job, points, race, run, stated};
+use crate::{catalogue, curve, forecast, job, race, run, stated};
 
 /// Answers a question, which is one line of JSON. The line may be followed by the files of a forecast or a race, or by
 /// the parts of a curve that other workers have run.
@@ -18,7 +18,7 @@ pub(crate) fn answer(message: &[u8]) -> Vec<u8> {
         Ok(Question::Job(question)) => job::answer(&question),
         Ok(Question::Forecast(question)) => forecast::answer(&question, attached),
         Ok(Question::Curve(question)) => match question.part {
-            Some(part) => return points::answer(&question, part),
+            Some(part) => return curve::answer_part(&question, part),
             None => curve::answer(&question, attached),
         },
         Ok(Question::Run(question)) => run::answer(&question),

@@ -1,15 +1,9 @@
-//! The calls between JavaScript and this module, and all of the unsafe code: bytes cross as an address and a length.
+//! The functions that JavaScript calls. Bytes cross the boundary as an address and a length.
 //!
 //! JavaScript takes memory with `allocate`, writes a question into it, and passes it to `ask`, which frees it.
 //! JavaScript owns the answer until it calls `release`.
 
 use crate::answer;
-
-#[link(wasm_import_module = "page")]
-unsafe extern "C" {
-    /// Tells the page which share of the planned runs has finished.
-    pub(crate) safe fn progress(share: f64);
-}
 
 /// Allocates `length` bytes and returns their address.
 #[unsafe(no_mangle)]

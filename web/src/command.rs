@@ -2,7 +2,8 @@
 
 use brooks::report::render::shell::shell_word;
 
-use crate::setup::{Changes, Setup};
+use crate::changes::Changes;
+use crate::setup::Setup;
 
 /// Returns `brooks COMMAND SCENARIO` with all changes, followed by `more`: arguments with their values.
 pub(crate) fn command(name: &str, setup: &Setup, changes: &Changes, more: &[(&str, String)]) -> String {

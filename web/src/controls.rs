@@ -7,9 +7,9 @@ use brooks::simulation::Scenario;
 use brooks::team::Fallibility;
 use serde_json::{Map, Value};
 
+use crate::changes::Changes;
 use crate::latency;
 use crate::rate_limit;
-use crate::setup::Changes;
 
 /// Control of one value.
 struct Control {

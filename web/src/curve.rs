@@ -25,7 +25,7 @@ const ADAPTIVE_NOTE: &str = "In a terminal, brooks sweep adds runs to this scena
                              playground does not, so its answer can differ.";
 
 /// The scenario of a curve, with as many replications as a browser can run.
-pub(crate) struct CurveJob {
+struct CurveJob {
     /// Scenario before the changes.
     original: ScenarioFile,
     command: String,
@@ -39,7 +39,7 @@ pub(crate) struct CurveJob {
 
 impl CurveJob {
     /// Opens the scenario. Fails if it is invalid or too large for a browser.
-    pub(crate) fn new(question: &CurveQuestion) -> Result<CurveJob, Failure> {
+    fn new(question: &CurveQuestion) -> Result<CurveJob, Failure> {
         let setup = &question.setup;
         let Changed { original, changes, file } = setup.scenario()?;
         let work = work_of_one_replication(&file, file.scenario()?.graph.len());
@@ -55,9 +55,17 @@ impl CurveJob {
         Ok(CurveJob { original, job: Job::from(file).repeated_by(&command), command, replications, wanted })
     }
 
-    pub(crate) fn sweep(&self) -> Sweep<'_> {
+    fn sweep(&self) -> Sweep<'_> {
         self.job.plan(Some(ReplicationCount::Fixed(self.replications)), self.replications)
     }
+}
+
+/// Runs one worker's part of the points, and returns the results as bytes for [`answer`].
+///
+/// Returns no bytes on an error. The question about the whole curve then reports that error.
+pub(crate) fn answer_part(question: &CurveQuestion, part: (usize, usize)) -> Vec<u8> {
+    let Ok(curve) = CurveJob::new(question) else { return Vec::new() };
+    points::run_part(&curve.sweep(), part).unwrap_or_default()
 }
 
 /// Runs the points that no other worker has run, and returns the answer. An error is an answer, too.

@@ -4,23 +4,13 @@ use brooks::experiment::sweep::Control;
 use brooks::experiment::{PointResult, Sweep, SweepResult};
 use brooks::problem::Problems;
 
-use crate::curve::CurveJob;
-use crate::question::CurveQuestion;
-
 /// Number and result of each point.
 type Rows = Vec<(usize, PointResult)>;
 
-/// Runs a part of the points, and returns the results as bytes for [`complete`].
-///
-/// Returns no bytes on an error. The question about the whole curve then reports that error.
-pub(crate) fn answer(question: &CurveQuestion, (part, parts): (usize, usize)) -> Vec<u8> {
-    let bytes = || {
-        let curve = CurveJob::new(question).ok()?;
-        let sweep = curve.sweep();
-        let rows = run(&sweep, &mut (part..sweep.points()).step_by(parts.max(1))).ok()?;
-        postcard::to_allocvec(&rows).ok()
-    };
-    bytes().unwrap_or_default()
+/// Runs a part of the points, and returns the results as bytes for [`complete`]. Returns `None` on an error.
+pub(crate) fn run_part(sweep: &Sweep<'_>, (part, parts): (usize, usize)) -> Option<Vec<u8>> {
+    let rows = run(sweep, &mut (part..sweep.points()).step_by(parts.max(1))).ok()?;
+    postcard::to_allocvec(&rows).ok()
 }
 
 /// Runs the points that other workers have not run, and returns the whole result. `parts` holds the concatenated

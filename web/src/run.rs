@@ -10,12 +10,13 @@ use brooks::simulation::{Scenario, simulate};
 use serde_json::{Value, json};
 
 use crate::adversary;
+use crate::changes::Changes;
 use crate::command::command;
 use crate::curve::architectures;
 use crate::failure::Failure;
 use crate::question::RunQuestion;
 use crate::scene::scene;
-use crate::setup::{Changed, Changes};
+use crate::setup::Changed;
 
 /// Limit on agents times tasks, for a run that is drawn or for all runs of a search together.
 const MAX_WORK: usize = 1_000_000;

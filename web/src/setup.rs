@@ -7,6 +7,7 @@ use brooks::scenario::{ScenarioFile, library};
 use brooks_scenarios::{STARTERS, Starter};
 use serde::Deserialize;
 
+use crate::changes::Changes;
 use crate::controls;
 
 /// Name of an edited scenario in messages and commands.
@@ -30,15 +31,6 @@ pub(crate) struct Setup {
     pub(crate) architectures: Vec<String>,
     /// Seed; a number in JSON would lose digits.
     pub(crate) seed: Option<String>,
-}
-
-/// Changes to a scenario, as arguments of the command line: paths with their values.
-#[derive(Debug, Default, PartialEq)]
-pub(crate) struct Changes {
-    /// Values, as in `--set`.
-    pub(crate) settings: Vec<(String, String)>,
-    /// Axes, as in `--axis`.
-    pub(crate) axes: Vec<(String, String)>,
 }
 
 /// Scenario before and after the changes.

@@ -11,6 +11,7 @@ use brooks::record::{Ending, Metrics};
 use brooks::scenario::{Node, ScenarioFile};
 use serde_json::{Value, json};
 
+use crate::changes::Changes;
 use crate::command::{command, command_on_all};
 use crate::controls;
 use crate::curve::architectures;
@@ -18,7 +19,7 @@ use crate::failure::Failure;
 use crate::question::RaceQuestion;
 use crate::race::sides::{Side, Sides};
 use crate::run::{check_size, scenario_notes};
-use crate::setup::{Changes, Setup};
+use crate::setup::Setup;
 
 pub(crate) use gap::answer as gap;
 pub(crate) use remedy::answer as remedies;

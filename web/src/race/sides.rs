@@ -4,10 +4,11 @@ use brooks::commands::open_traces;
 use brooks::scenario::ScenarioFile;
 use brooks::trace::Trace;
 
+use crate::changes::Changes;
 use crate::failure::Failure;
 use crate::logs::{Logs, attached_files};
 use crate::question::RaceQuestion;
-use crate::setup::{Changed, Changes};
+use crate::setup::Changed;
 
 pub(super) enum Side {
     Simulated(Box<ScenarioFile>),
