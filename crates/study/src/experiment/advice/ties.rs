@@ -14,6 +14,7 @@ use crate::experiment::batches::{BatchMeans, BatchSums, WeighedFigure};
 
 /// The uncertainty that settled advice allows around the goal's time tolerance. With a tolerance of 10 %, a team that
 /// is 7 % to 13 % slower than the fastest one may count as either fast enough or too slow.
+/// Without this margin, a team near the border would need endless runs.
 const TIME_SLACK: f64 = 0.03;
 /// Advice counts as settled even if another team may be this much faster, cheaper or better in quality.
 pub(crate) const ADVANTAGE_SLACK: f64 = 0.05;
