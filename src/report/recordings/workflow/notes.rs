@@ -153,6 +153,10 @@ pub(super) fn describe_recording(answer: &WorkflowSweep) -> Option<String> {
     if recorded.without_calls > 0 {
         let _ = write!(text, " Left out: {} without an answered call.", plural(recorded.without_calls, "run"));
     }
+    let omits_failures = recorded.unanswered > 0 || (failed > 0 && !recorded.has_only_failed && !has_load);
+    if omits_failures {
+        text.push_str(" The simulated times, costs and failure rates cover only the other requests.");
+    }
     Some(text)
 }
 

@@ -16,6 +16,7 @@ const VERY_BUSY_SHARE: f64 = 0.9;
 const MOST_TASKS_PER_ITEM: f64 = 1.5;
 /// Slots that drain after fewer tasks than this, on average, are waiting for arrivals.
 const FEWEST_TASKS_PER_STAGE: usize = 5;
+/// Two groups of tasks can have the same size by chance.
 const FEWEST_BATCHES: usize = 3;
 
 /// A form that explains the times.

@@ -5,6 +5,7 @@
 
 use std::cell::RefCell;
 
+use super::batch_results::BatchFailures;
 use super::durations::{self, CallGaps, MAX_COMPARED};
 use super::event_name::EventName;
 use super::map::{self, Map, StepField, TablePreset, TimeNotation};
@@ -37,6 +38,7 @@ pub(super) struct MappedTable<'a> {
     /// Index of the column of each field.
     pub(super) columns: SortedMap<StepField, usize>,
     pub(super) usage_columns: &'a UsageColumns,
+    pub(super) batch_failures: &'a BatchFailures,
     pub(super) preset: Option<&'a TablePreset>,
     /// True for the log of an application, and false for that of a team.
     pub(super) is_application: bool,
@@ -121,6 +123,7 @@ impl MappedTable<'_> {
             self.text(row, StepField::Success).is_some_and(|text| text == "0" || text.eq_ignore_ascii_case("false"));
         error_in_cell(self.cell(row, StepField::Error))
             .or_else(|| statuses::error_in(self.cell(row, StepField::Status), self.rules))
+            .or_else(|| self.batch_failures.error(row).map(str::to_owned))
             .or_else(|| (is_unsuccessful || self.is_named_as_failure(row)).then(|| "error".to_owned()))
     }
 
@@ -338,6 +341,13 @@ impl MappedTable<'_> {
             end: self.time_or_report(row, StepField::End, clock, context).ok()?,
             duration: self.time_or_report(row, StepField::Duration, clock, context).ok()?,
         };
+        if times.start.or(times.end).or(times.duration).is_none()
+            && let Some(other) = self.batch_failures.row_with_stamp(row)
+        {
+            // A bad stamp is reported when its own row is read.
+            let (start, _) = self.times(other, clock, &mut ImportContext::default())?;
+            return Some((start, start));
+        }
         let Some((start, end)) = self.derive_start_and_end(times).or_else(|| self.untimed_call(row, times)) else {
             let CellFault { field, message, expected } = self.missing_time(times);
             self.report_cell(row, field, message, expected, context);

@@ -129,6 +129,9 @@ impl<'a> EventLog<'a> {
         if !self.source.is_bare_failure(row) || name.marks_start || self.has_nonzero_duration(row) {
             return false;
         }
+        if self.source.batch_failures.error(row).is_some() {
+            return true;
+        }
         let stamps = [StepField::Start, StepField::End];
         if stamps.iter().any(|field| self.source.has(*field)) && !self.states_any(row, &stamps) {
             return false;

@@ -9,7 +9,7 @@ use super::guesses::{Guesses, is_session, unit_of_duration};
 use super::map::{self, Map, MappedColumn, StepField, TablePreset, TimeNotation};
 use super::reshape::{COUNTER, FIRST, PAIR};
 use super::usage_columns::{self, UsageColumns};
-use super::{merging, outcomes, sendings, subject};
+use super::{batch_results, merging, outcomes, sendings, subject};
 use crate::engine::{SortedMap, SortedSet};
 use crate::problem::plural;
 use crate::table::{self, CellValue, DataTable, ImportContext, SourceFile};
@@ -80,6 +80,7 @@ impl Layout {
         if rows.rules.is_current() {
             wanted.extend(rows.names.iter().filter(|name| usage_columns::is_wanted(name, mapping)).cloned());
         }
+        wanted.extend(batch_results::outcome_columns(rows.names, rows.rules).into_iter().map(str::to_owned));
         wanted.sort_unstable();
         wanted.dedup();
 

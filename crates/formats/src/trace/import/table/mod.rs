@@ -15,11 +15,13 @@
 //! - `subject` tells the log of an application from the log of a team.
 //! - `cells`, `dates`, `durations`, `statuses` and `usage_columns` read the values of cells.
 //! - `sendings`, `repeated` and `wrappers` find rows that repeat the tokens of a call, and `suspects` warns of more.
+//! - `batch_results` finds the failed requests of a provider's batch.
 //! - `event_name` interprets names such as `llm_start`.
 //! - `events` picks the rows that are calls, `clock_changes`, `lone_stamps`, `requests` and `untimed` settle their
 //!   times, and `rows` makes the steps.
 //! - `final_columns` writes down the reading that was used, and `pools` whether the table is a worker pool.
 
+mod batch_results;
 mod call_ids;
 mod cells;
 mod claude_stream;
@@ -60,6 +62,7 @@ mod wrappers;
 use std::borrow::Cow;
 use std::cell::RefCell;
 
+use batch_results::BatchFailures;
 use cells::MappedTable;
 use guesses::Guesses;
 use layout::{FlatRows, Layout};
@@ -408,7 +411,9 @@ fn read_table(
         running_totals::subtract(file, &mut layout, mapping, context);
     }
 
-    let source = mapped_table(flat, &layout, columns);
+    let batch_outcomes = batch_results::outcome_columns(names, flat.rules);
+    let batch_failures = BatchFailures::find(&layout.table, &layout.wanted, &batch_outcomes);
+    let source = mapped_table(flat, &layout, columns, &batch_failures);
     let (mut traces, times) = rows::read(&source, context);
     if layout.preset.is_none()
         && let Some(first) = traces.first_mut()
@@ -426,7 +431,12 @@ fn read_table(
     traces
 }
 
-fn mapped_table<'a>(flat: &FlatRows<'a>, layout: &'a Layout, columns: SortedMap<StepField, usize>) -> MappedTable<'a> {
+fn mapped_table<'a>(
+    flat: &FlatRows<'a>,
+    layout: &'a Layout,
+    columns: SortedMap<StepField, usize>,
+    batch_failures: &'a BatchFailures,
+) -> MappedTable<'a> {
     MappedTable {
         file: &flat.file.path,
         source_file: flat.file,
@@ -435,6 +445,7 @@ fn mapped_table<'a>(flat: &FlatRows<'a>, layout: &'a Layout, columns: SortedMap<
         map: &layout.map,
         columns,
         usage_columns: &layout.usage_columns,
+        batch_failures,
         preset: layout.preset,
         is_application: !layout.is_team && describes_calls(&layout.map),
         rules: flat.rules,
