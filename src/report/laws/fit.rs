@@ -341,6 +341,10 @@ impl PrintedFit<'_> {
             notes.push("Size 1 was not measured, so the speedups rest on an estimate of it.".to_owned());
         }
 
+        if let Some(work) = curve.context.and_then(|context| context.equal_work.as_ref()) {
+            let title = format!("{} per {} {}", self.fit.y, number::count(work.amount as u64), work.column);
+            points.set_title("measured", &title);
+        }
         if curve.study.sample.kind == MeasurementKind::Speedup {
             points.set_title("measured", "measured");
         }

@@ -111,6 +111,10 @@ pub(super) fn describe(curves: &[&CurveView<'_>], x: &str, y: &str, time_unit: O
 
     let mut caption = Caption::default();
     caption.add(CaptionPriority::Main, [format!("{measurements} (column \"{y}\"){means}.")]);
+    if let Some(work) = curves.iter().find_map(|curve| curve.context?.equal_work.as_ref()) {
+        let note = format!("Times are converted to the work of the smallest size (column \"{}\").", work.column);
+        caption.add(CaptionPriority::Required, [note]);
+    }
     if curves.iter().any(|curve| curve.omits_lead()) {
         caption.add(CaptionPriority::Required, ["The sizes do not count a lead.".to_owned()]);
     }

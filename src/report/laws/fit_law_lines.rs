@@ -247,10 +247,19 @@ fn closest_law(study: &Study, words: &VerdictWords<'_>) -> Option<LawLine> {
         return Some(line);
     }
 
-    let fit = &study.best()?.fit;
-    let miss =
-        Miss::largest(fit, &study.sample.points).filter(|miss| miss.factor > FAR_MISS && miss.factor.is_finite())?;
+    // `Study::best` favours laws with few parameters, so it may have the largest error.
+    let points = &study.sample.points;
+    let fits = study.laws.iter().map(|fitted| &fitted.fit);
+    let misses = fits.clone().filter_map(|fit| Some((fit, Miss::largest(fit, points)?)));
+    let (fit, miss) = misses.min_by(|(_, a), (_, b)| a.factor.total_cmp(&b.factor))?;
+    if miss.factor <= FAR_MISS || !miss.factor.is_finite() {
+        return None;
+    }
+
     let factor = number::significant(miss.factor);
+    if fits.clone().any(|other| other.rss < fit.rss) {
+        return Some(("Laws", vec![format!("Every law is off by a factor of {factor} or more at some size.")]));
+    }
     let size = words.size_in_words(miss.n as u64);
     Some((label(fit.law.name), vec![format!("It fits best, but is off by a factor of {factor} at {size}.")]))
 }

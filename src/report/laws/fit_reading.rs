@@ -21,7 +21,10 @@ pub(super) fn line(curves: &[CurveView<'_>], layout: &TableLayout, x: &str, y: &
     // For a wide table, `y` is only a summary of the columns, or their caption.
     let columns = if layout.stacked_columns.is_empty() { y.to_owned() } else { layout.stacked_columns.join(",") };
     let mut options = vec![format!("--x {}", shell_word(x)), format!("--y {}", shell_word(&columns))];
-    if let [kind] = kinds[..] {
+    // `--kind` would turn off the division by the work.
+    if let [kind] = kinds[..]
+        && layout.contexts.iter().all(|context| context.equal_work.is_none())
+    {
         options.push(format!("--kind {}", kind.name()));
     }
     if !layout.by.is_empty() {
@@ -31,6 +34,12 @@ pub(super) fn line(curves: &[CurveView<'_>], layout: &TableLayout, x: &str, y: &
 }
 
 fn meaning(kinds: &[MeasurementKind], layout: &TableLayout) -> String {
+    if let Some(work) = layout.contexts.iter().find_map(|context| context.equal_work.as_ref()) {
+        let is_everywhere = layout.contexts.iter().all(|context| context.equal_work.is_some());
+        let scope = if is_everywhere { "" } else { " in some curves" };
+        return format!("as times for equal work, because {} differs between sizes{scope}", work.column);
+    }
+
     let words = match kinds {
         [MeasurementKind::Time] => "assuming that each did the same job",
         [MeasurementKind::Response] => match layout.contexts.first().and_then(|context| context.scaled.as_ref()) {

@@ -452,6 +452,24 @@ impl ColumnName {
         self.has(WORK) && self.has_only(&[WORK, COUNT_WORDS, accompanying_words])
     }
 
+    /// Ranks a count of tasks (0), requests (1) or calls (2). A task may take several calls, so the lowest rank says
+    /// best how much work a run did.
+    pub(super) fn work_count_rank(&self) -> Option<usize> {
+        let accompanying_words = "n nb nr num number of no count total done finished complete processed served sent \
+                                  made handled llm api model http";
+        let nouns = ["task", "request req prompt query queries", "call"];
+        nouns.iter().position(|noun| self.has(noun) && self.has_only(&[noun, SUCCESSES, accompanying_words]))
+    }
+
+    /// Returns true for the time of a whole run, and false for a statistic of its requests, such as `avg_time`.
+    pub(super) fn is_time_of_run(&self) -> bool {
+        let is_statistic =
+            self.has_any(&[MEANS, MEDIANS, EXTREMES]) || self.words.iter().any(|word| is_percentile(word));
+        let is_of_one_request = is_statistic || self.has("request req call task query");
+        let is_whole = self.has("total wall makespan elapsed") || !is_of_one_request;
+        self.measure() == Some(Measure::Time) && is_whole && !self.has("per")
+    }
+
     /// Returns true for the work of each member, such as `ops_per_thread`.
     pub(super) fn is_work_of_each(&self) -> bool {
         self.has_pair("per", "thread core gpu node rank process proc worker device agent client user")

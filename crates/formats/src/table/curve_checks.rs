@@ -189,11 +189,8 @@ impl Curves<'_> {
         let falls_below = |ratio: f64| times.iter().any(|&(_, time)| time < ratio * first_time);
         let time_falls = falls_below(FALLEN_RATIO);
         let is_weak = self.is_weak_scaling(rows, y, titles) || self.states_scaling(rows, "scaled");
-        let is_strong = self.is_strong_scaling(rows, titles)
-            || self.states_scaling(rows, "fixed")
-            || self.states_scaling(rows, "strong");
         // In a table of strong scaling, a count that grows with the size only counts the parts of the job.
-        if !is_weak && is_strong {
+        if !is_weak && self.is_said_to_be_fixed(rows, titles) {
             return Work::Fixed;
         }
 
@@ -234,6 +231,29 @@ impl Curves<'_> {
         } else {
             Work::Unknown
         }
+    }
+
+    /// Returns the count of work by which the times `y` of a curve must be divided before its sizes can be compared.
+    pub(super) fn work_divisor(&self, rows: &[usize], y: usize, titles: CurveTitles<'_>) -> Option<usize> {
+        if !self.survey.columns[y].name.is_time_of_run() || self.is_said_to_be_fixed(rows, titles) {
+            return None;
+        }
+        let count = self.varying_work_count(rows)?;
+
+        // A count may also be that of the parts of one job, such as chunks or MPI tasks. Dividing by it would make each
+        // member of a large team seem much faster than one alone, or the count falls as the size rises.
+        let size_growth = self.last_to_first_ratio(rows, self.x);
+        let work_growth = self.last_to_first_ratio(rows, count);
+        let rate_growth = work_growth / self.last_to_first_ratio(rows, y);
+        let splits_one_job = self.falls(rows, y) && rate_growth > CLEAR_FACTOR * size_growth;
+        let products: Vec<f64> = self.means(rows, count).iter().map(|(size, work)| size * work).collect();
+        (!splits_one_job && !is_constant_multiple(&products)).then_some(count)
+    }
+
+    fn is_said_to_be_fixed(&self, rows: &[usize], titles: CurveTitles<'_>) -> bool {
+        self.is_strong_scaling(rows, titles)
+            || self.states_scaling(rows, "fixed")
+            || self.states_scaling(rows, "strong")
     }
 
     /// Looks for columns that give the amount of work. The search ends at the first that shows proportional growth.

@@ -490,7 +490,26 @@ impl Curves<'_> {
             measures.extend(work_done.map(|&index| (index, Measure::Score)));
         }
 
+        let is_set_length = |&index: &usize| columns[index].name.is_time_of_run() && !varies(index);
+        if measures.is_empty() && filled_columns.iter().any(is_set_length) {
+            let count = self.rows.iter().find_map(|rows| self.varying_work_count(rows));
+            measures.extend(count.filter(|&index| is_available(index)).map(|index| (index, Measure::Score)));
+        }
+
         self.best_first(&measures)
+    }
+
+    /// Returns the column that counts the tasks, requests or calls of a curve, if that count differs between sizes.
+    /// If the tasks are the same, further calls are overhead and not work. Successful work is preferred to all work.
+    pub(super) fn varying_work_count(&self, rows: &[usize]) -> Option<usize> {
+        let columns = &self.survey.columns;
+        let mut counts: Vec<usize> = (0..columns.len()).collect();
+        counts.retain(|&index| !columns[index].is_label() && columns[index].numbers != columns[self.x].numbers);
+        let best_rank = counts.iter().filter_map(|&index| columns[index].name.work_count_rank()).min()?;
+        counts.retain(|&index| columns[index].name.work_count_rank() == Some(best_rank));
+
+        let all_vary = counts.iter().all(|&index| self.span_of_curve(rows, index).is_some_and(|span| span > 1.0));
+        if all_vary { counts.into_iter().min_by_key(|&index| !columns[index].name.is_successes()) } else { None }
     }
 
     /// Returns true for the column of sizes, and for names that repeat the size, as `test_perf[8]` does.

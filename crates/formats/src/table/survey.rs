@@ -302,8 +302,7 @@ impl NumberInText<'_> {
 /// number, or if the prefix does not start with a letter.
 fn split_at_number(text: &str) -> Option<NumberInText<'_>> {
     let start = text.find(|c: char| c.is_ascii_digit())?;
-    let remark_offset = ["±", "+/-", "+-", " (", " ["].iter().filter_map(|mark| text[start..].find(mark)).min();
-    let end = remark_offset.map_or(text.len(), |offset| start + offset);
+    let end = start + length_before_remark(&text[start..]);
     let (prefix, rest) = text[..end].trim_end().split_at(start);
 
     let prefix = prefix.trim_start_matches(['~', '≈', '$']);
@@ -312,6 +311,17 @@ fn split_at_number(text: &str) -> Option<NumberInText<'_>> {
     }
     let (number, suffix) = rest.split_at(number_length(rest));
     Some(NumberInText { prefix, number: number.trim_end(), suffix: suffix.trim() })
+}
+
+/// Returns the length in bytes of a text without its remark, as in `1 (serial)`, `4 - default` or `8*`.
+fn length_before_remark(text: &str) -> usize {
+    let certain = ["±", "+/-", "+-", " (", " ["].into_iter().filter_map(|mark| text.find(mark));
+    // Before a digit, these marks belong to the value, as in the range `4 - 8`.
+    let before_words = ["(", "—", "–", " - ", " -- ", "←", "<-"].into_iter().filter_map(|mark| {
+        let (value, remark) = text.split_once(mark)?;
+        remark.trim_start().starts_with(char::is_alphabetic).then_some(value.len())
+    });
+    certain.chain(before_words).min().unwrap_or_else(|| text.trim_end_matches(['*', '†']).len())
 }
 
 /// Returns the length in bytes of the number or duration at the start of a text.

@@ -172,6 +172,11 @@ impl<'a> ArrangedTable<'a> {
         planner.plan()
     }
 
+    /// Returns true for the table of a sweep or a benchmark tool, whose columns have a known meaning.
+    pub(super) fn has_known_format(&self) -> bool {
+        self.is_sweep || self.fixed_by.is_some()
+    }
+
     fn replace(&mut self, survey: Survey) {
         self.titles = survey.titles();
         self.survey = survey;

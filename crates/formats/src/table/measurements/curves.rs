@@ -18,7 +18,7 @@ impl CurveReader<'_> {
     /// Reads all curves. `user_named_both` is true if the user has given both `--x` and `--y`.
     pub(super) fn read_table(
         &self,
-        valid_rows: &[Option<ValidRow>],
+        valid_rows: &mut [Option<ValidRow>],
         user_named_both: bool,
         is_sweep: bool,
         sources: Vec<String>,
@@ -61,6 +61,8 @@ impl CurveReader<'_> {
             if !is_sweep {
                 // The share of failures must include the failed runs that are not fitted.
                 context.failures = plan.curves.failures(all_rows, plan.y);
+                context.equal_work =
+                    self.convert_to_equal_work(&fitted_rows, &context.name, user_named_both, valid_rows, import);
                 kind = self.examine_curve(&fitted_rows, valid_rows, user_named_both, &mut context, import);
             }
             let (sample, measured_rows) = self.sample(kind, &fitted_rows, valid_rows);

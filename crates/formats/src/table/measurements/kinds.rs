@@ -77,7 +77,7 @@ impl CurveReader<'_> {
         if let Some(doubt) = self.member_rate_doubt(rows) {
             context.doubts.push(doubt);
         }
-        if self.wanted.kind.is_some() {
+        if self.wanted.kind.is_some() || context.equal_work.is_some() {
             return self.plan.kind;
         }
 
@@ -179,15 +179,29 @@ impl CurveReader<'_> {
             if !user_named_both && may_be_work {
                 return scaled_work(y, why, context, import);
             }
-            context
-                .doubts
-                .push(format!("{why}; if it is the amount of work, this is weak scaling: use --kind response"));
+            context.doubts.push(format!(
+                "{why}; if it is the amount of work, this is weak scaling: use {}--kind response",
+                self.y_option()
+            ));
         }
 
         context.is_fixed_by_default = true;
         let place = if curves.rows.len() > 1 { " in some curves" } else { "" };
-        import.note(format!("{y} does not fall{place} and is taken as the time of fixed work; use {RESPONSE_HINT}"));
+        import.note(format!(
+            "{y} does not fall{place} and is taken as the time of fixed work; use {}{RESPONSE_HINT}",
+            self.y_option()
+        ));
         MeasurementKind::Time
+    }
+
+    /// Returns `--y`, the measured column and a space, if `--kind response` alone could select another column.
+    fn y_option(&self) -> String {
+        if self.plan.curves.measures(&[self.plan.y]).is_empty() {
+            return String::new();
+        }
+        let y = self.y;
+        let is_plain_word = y.chars().all(|c| c.is_alphanumeric() || "_.-".contains(c));
+        if is_plain_word { format!("--y {y} ") } else { format!("--y {y:?} ") }
     }
 
     /// Returns the kind that the mode of a JMH benchmark implies, unless the user has given `--kind`.

@@ -10,6 +10,7 @@
 
 pub(super) mod arrangement;
 mod curves;
+mod equal_work;
 mod kinds;
 mod model;
 mod reader;
@@ -31,7 +32,7 @@ use crate::table::{format, team_runs};
 pub use arrangement::MIN_FINISHED_SHARE;
 use arrangement::{ArrangedTable, ColumnScope};
 #[doc(hidden)]
-pub use model::{CurveContext, MeasuredTable, MeasuredWork, Unread};
+pub use model::{CurveContext, EqualWork, MeasuredTable, MeasuredWork, Unread};
 pub use model::{MeasuredRow, Measurements};
 use reader::CurveReader;
 pub(super) use rows::ValidRow;
@@ -107,17 +108,23 @@ impl MeasuredTable {
         let mut table = ArrangedTable::read(original, &mut wanted, ColumnScope::Fitted, import)?;
         table.stack_if_wide(&mut wanted, import);
 
+        let divides_by_work = wanted.kind.is_none() && !table.has_known_format();
+        if divides_by_work && let Some(time) = equal_work::preferred_time(&table, &wanted) {
+            wanted.y = Some(time);
+        }
+
         let plan = table.plan(&wanted, import, suggestion)?;
         if import.problems.list().len() != table.invalid_rows {
             return None;
         }
 
-        let (curves, _) = read_curves(&table, &plan, &wanted, user_named_both, import)?;
+        let reader = CurveReader::new(&table.file, &plan, &wanted, table.preamble.scaling(), import)?;
+        let (curves, _) = parse_curves(&table, &CurveReader { divides_by_work, ..reader }, user_named_both, import);
         Some(curves)
     }
 }
 
-/// Parses the chosen columns into curves, for `brooks fit` and `--measured` alike. It also returns each row of the
+/// Parses the chosen columns into curves, for `--measured`. It also returns each row of the
 /// table as it was parsed. Returns `None` after reporting separators whose meaning only the user can decide.
 pub(super) fn read_curves(
     table: &ArrangedTable<'_>,
@@ -127,17 +134,26 @@ pub(super) fn read_curves(
     import: &mut ImportContext,
 ) -> Option<(MeasuredTable, Vec<Option<ValidRow>>)> {
     let reader = CurveReader::new(&table.file, plan, wanted, table.preamble.scaling(), import)?;
-    let rows = reader.parse_rows(None, import);
-    let mut curves = reader.read_table(&rows, user_named_both, table.is_sweep, table.sources.clone(), import);
+    Some(parse_curves(table, &reader, user_named_both, import))
+}
+
+fn parse_curves(
+    table: &ArrangedTable<'_>,
+    reader: &CurveReader<'_>,
+    user_named_both: bool,
+    import: &mut ImportContext,
+) -> (MeasuredTable, Vec<Option<ValidRow>>) {
+    let mut rows = reader.parse_rows(None, import);
+    let mut curves = reader.read_table(&mut rows, user_named_both, table.is_sweep, table.sources.clone(), import);
     curves.is_split |= table.counts_as_split;
     curves.stacked_columns.clone_from(&table.stacked_columns);
-    if plan.kind == MeasurementKind::Time {
+    if reader.plan.kind == MeasurementKind::Time {
         let bounds = table.amdahl_bounds();
         for context in &mut curves.contexts {
             context.serial_share = serial_share(&context.rows, &rows, &bounds);
         }
     }
-    Some((curves, rows))
+    (curves, rows)
 }
 
 /// Returns the serial share behind the Amdahl `bounds` of a curve's rows, unless the rows disagree on it.

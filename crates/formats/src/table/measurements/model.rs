@@ -61,6 +61,8 @@ pub struct CurveContext {
     pub name: String,
     /// If the work is assumed to grow with the team size, the reason for that assumption.
     pub scaled: Option<String>,
+    /// Set if the runs did different amounts of work, and their times were converted to one amount.
+    pub equal_work: Option<EqualWork>,
     /// Sizes at which many requests failed, with the share that did.
     pub failures: Vec<(f64, f64)>,
     /// The reason why a fit of this curve would mean nothing, for example because the sizes measure different jobs.
@@ -79,6 +81,15 @@ pub struct CurveContext {
     pub serial_share: Option<f64>,
     /// The indices of the curve's rows in the arranged table, including those that are not fitted.
     pub rows: Vec<usize>,
+}
+
+/// The amount of work that the converted times of a curve stand for.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct EqualWork {
+    /// The title of the column that counts the work.
+    pub column: String,
+    pub amount: f64,
 }
 
 impl CurveContext {

@@ -37,6 +37,8 @@ pub(super) struct CurveReader<'a> {
     pub(super) caption: &'a str,
     /// True if the measure falls clearly in most curves. This decides for fixed work where nothing else does.
     pub(super) most_curves_fall: bool,
+    /// True to convert the times of unequal work. Only a fit does so, because it needs nothing but their ratios.
+    pub(super) divides_by_work: bool,
 }
 
 impl<'a> CurveReader<'a> {
@@ -68,7 +70,7 @@ impl<'a> CurveReader<'a> {
 
         let falling_count = plan.curves.rows.iter().filter(|rows| plan.curves.falls(rows, plan.y)).count();
         let most_curves_fall = 2 * falling_count > plan.curves.rows.len();
-        Some(CurveReader { file, plan, wanted, x, y, cells, spread, caption, most_curves_fall })
+        Some(CurveReader { file, plan, wanted, x, y, cells, spread, caption, most_curves_fall, divides_by_work: false })
     }
 
     pub(super) fn is_time(&self) -> bool {
