@@ -1,9 +1,9 @@
-//! The caption of a figure. It shows the most important sentences that fit into three lines. The description of the SVG
+//! The caption of a figure. It shows the most important sentences that fit into four lines. The description of the SVG
 //! has all of them.
 
 use super::text::Font;
 
-const MAX_LINES: usize = 3;
+const MAX_LINES: usize = 4;
 
 /// Decides which sentences are shown if not all of them fit.
 #[derive(Clone, Copy, PartialEq, Eq)]

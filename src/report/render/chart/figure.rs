@@ -18,9 +18,7 @@ const MARGIN: f64 = 14.0;
 const COLUMN_GAP: f64 = 12.0;
 const TITLE_LINE_HEIGHT: f64 = 21.0;
 const CAPTION_LINE_HEIGHT: f64 = 15.0;
-const MAX_TITLE_LINES: usize = 5;
-/// A caption leaves the rest of its line free, in case the viewer's font is a little wider.
-const CAPTION_FILL: f64 = 0.97;
+const MAX_TITLE_LINES: usize = 6;
 
 #[derive(Default)]
 pub(crate) struct Figure {
@@ -52,8 +50,8 @@ impl Figure {
         let inner_width = width - 2.0 * MARGIN;
         let title = Font::TITLE.wrap(&self.title, inner_width, MAX_TITLE_LINES);
         // A phone shows the same sentences, in more lines.
-        let sentences = self.caption.shown_text(CAPTION_FILL * (WIDTH - 2.0 * MARGIN));
-        let caption = Font::PLAIN.wrap(&sentences, CAPTION_FILL * inner_width, usize::MAX);
+        let sentences = self.caption.shown_text(WIDTH - 2.0 * MARGIN);
+        let caption = Font::PLAIN.wrap(&sentences, inner_width, usize::MAX);
         let frames = self.frames(MARGIN + TITLE_LINE_HEIGHT * title.len() as f64, inner_width, is_narrow);
         let bottom = frames.last()?.bottom();
         let height = bottom + CAPTION_LINE_HEIGHT * caption.len() as f64 + MARGIN;

@@ -16,12 +16,12 @@ const SAMPLE_WIDTH: f64 = 13.0;
 const LABEL_GAP: f64 = 2.0;
 const MAX_LINES: usize = 5;
 /// The room for labels beside a panel of half the figure's width, and the most that long labels get there.
-const USUAL_WIDTH: f64 = 108.0;
-const LONG_LABEL_WIDTH: f64 = 150.0;
+const USUAL_WIDTH: f64 = 126.0;
+const LONG_LABEL_WIDTH: f64 = 165.0;
 /// A label is long if it needs more lines than this at the usual width.
 const USUAL_LINES: usize = 3;
 /// The room for labels beside a panel of the figure's whole width.
-const WIDE_PANEL_WIDTH: f64 = 190.0;
+const WIDE_PANEL_WIDTH: f64 = 215.0;
 /// Even without labels, the last value of the x axis needs some room.
 const MIN_WIDTH: f64 = 12.0;
 /// A point is at the right edge of the plot if it is within this share of the plot's width from it.

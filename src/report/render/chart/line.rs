@@ -27,6 +27,8 @@ pub(crate) struct FigureLine {
     pub(crate) curves: Vec<usize>,
     /// True if the line ends at the top of the plot, where its label then stands.
     pub(crate) leaves_plot: bool,
+    /// True for a law that is too far above its curve to be shown whole, even on a logarithmic axis.
+    pub(crate) is_distant: bool,
     /// The interval of the line as a shaded area, from left to right as (x, upper y, lower y). It may be empty.
     pub(crate) ribbon: Vec<(f64, f64, f64)>,
     /// Moves the line this many pixels to the right, so that its whiskers do not hide others.

@@ -16,7 +16,7 @@ const TOP_MARGIN: f64 = 16.0;
 /// The room above the titles of a panel.
 const TITLE_GAP: f64 = 6.0;
 const TITLE_LINE_HEIGHT: f64 = 16.0;
-const MAX_TITLE_LINES: usize = 2;
+const MAX_TITLE_LINES: usize = 3;
 /// The room below a plot, for the x axis.
 const BOTTOM_MARGIN: f64 = 44.0;
 /// The room left of the values of the y axis, for its title.
@@ -144,7 +144,7 @@ fn y_axis_width(ticks: &[(f64, String)]) -> f64 {
 
 fn y_title(panel: &FigurePanel) -> String {
     let range = panel.y_range();
-    let title = Font::PLAIN.cut(&panel.y.title, PLOT_HEIGHT - TOP_MARGIN * 3.0);
+    let title = Font::PLAIN.cut(&panel.y.title, PLOT_HEIGHT - TOP_MARGIN);
     match title.strip_suffix(')') {
         // A unit and the scale share one pair of brackets.
         Some(unclosed) if range.is_log => format!("{unclosed}, log scale)"),
@@ -196,7 +196,7 @@ fn draw_x_axis(svg: &mut Svg, PlotArea { x, y }: &PlotArea, panel: &FigurePanel)
         }
     }
 
-    let title = Font::PLAIN.cut(&panel.x.title, x.to - x.from) + scale_note(x.range);
+    let title = Font::PLAIN.cut(&panel.x.title, x.to - x.from + 2.0 * labels::LEADER) + scale_note(x.range);
     svg.text("mid faint", f64::midpoint(x.from, x.to), y.from + 34.0, &title);
 }
 

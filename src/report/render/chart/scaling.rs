@@ -8,6 +8,8 @@ use crate::report::render::number;
 
 /// A law may stretch a linear axis to this multiple of the highest point of a curve.
 const MAX_LAW_STRETCH: f64 = 2.0;
+/// The axis of a curve at its limit is extended by this factor, so that the law is seen to rise above the limit.
+const ROOM_ABOVE_LIMIT: f64 = 1.25;
 /// Curves share a line if they are nowhere further apart than this share of the axis.
 const SAME_LINE_SHARE: f64 = 0.01;
 /// Curves whose values differ by more than this share keep their own lines, however tall the axis is.
@@ -42,13 +44,14 @@ pub(crate) fn fit_to_curves(panels: &mut [FigurePanel]) {
 pub(crate) fn can_share_y_axis(panels: &[FigurePanel]) -> bool {
     /// Each panel must fill at least this share of the axis.
     const MIN_FILLED_SHARE: f64 = 0.125;
-    /// Several bands need more height than a curve.
+    /// Several bands need more height than a curve, and so does a curve whose law has been cut off to enlarge it.
     const MIN_SHARE_FOR_BANDS: f64 = 0.5;
 
     let ranges: Vec<AxisRange> = panels.iter().map(FigurePanel::range_for_curves).collect();
     let highest = ranges.iter().map(|range| range.high).fold(0.0, f64::max);
     panels.iter().zip(&ranges).all(|(panel, range)| {
-        let share = if panel.bands.len() > 1 { MIN_SHARE_FOR_BANDS } else { MIN_FILLED_SHARE };
+        let share =
+            if panel.bands.len() > 1 || panel.has_only_distant_laws() { MIN_SHARE_FOR_BANDS } else { MIN_FILLED_SHARE };
         range.is_log || range.high >= share * highest
     })
 }
@@ -85,7 +88,13 @@ impl FigurePanel {
         let (guides, curves): (Vec<&FigureLine>, Vec<&FigureLine>) =
             self.lines.iter().partition(|line| line.stroke.is_bound());
         let values: Vec<f64> = curves.into_iter().flat_map(FigureLine::drawn_marks).map(|mark| mark.y).collect();
-        let near = range_with_guides(&self.y, &values, &guides, whole.is_log);
+        let near = if self.has_only_distant_laws() {
+            let limits: Vec<&FigureLine> = guides.iter().copied().filter(|guide| !guide.is_distant).collect();
+            let range = range_with_guides(&self.y, &values, &limits, whole.is_log);
+            AxisRange { high: ROOM_ABOVE_LIMIT * range.high, ..range }
+        } else {
+            range_with_guides(&self.y, &values, &guides, whole.is_log)
+        };
 
         // Bands reach up to the law, so they need all of it.
         let has_distant_law = self.bands.is_empty() && guides.iter().any(|guide| guide.highest() > near.high);
@@ -93,6 +102,11 @@ impl FigurePanel {
         let highest = values.iter().copied().fold(0.0, f64::max);
         let range = self.y.with_tick_below(if has_distant_law { near } else { whole }, lowest);
         self.y.with_tick_above(range, highest)
+    }
+
+    fn has_only_distant_laws(&self) -> bool {
+        let mut laws = self.lines.iter().filter(|line| line.stroke == Stroke::Dashed).peekable();
+        laws.peek().is_some() && laws.all(|law| law.is_distant)
     }
 
     fn end_distant_laws(&mut self, top: f64) {

@@ -1,40 +1,53 @@
-//! Measures and wraps the text of a figure. An SVG cannot wrap text itself, so the widths are those of its font.
+//! Measures and wraps the text of a figure. An SVG cannot wrap text itself, and the viewer chooses the font. The
+//! widths therefore allow for `DejaVu Sans`, a wide font to which Linux commonly falls back.
 
 use unicode_width::UnicodeWidthChar;
 
 use crate::report::render::table::with_units;
 
-/// The widths of Helvetica and Arial, as shares of the type size.
-const WIDTHS: [(&str, f64); 11] = [
-    ("'ijl", 0.22),
-    (" \u{a0}!,./:;I[]ft", 0.28),
-    ("()-r", 0.33),
-    ("Jcksvxyz", 0.5),
-    ("FTZσ", 0.61),
-    ("&ABEKPSVXY", 0.67),
-    ("CDHNRUw", 0.72),
-    ("GOQ", 0.78),
-    ("Mm", 0.83),
-    ("%", 0.89),
-    ("W@…", 1.0),
+/// The widths of characters in plain and in bold type, as shares of the type size. Each is the largest of its group in
+/// Helvetica, Arial and `DejaVu Sans`.
+const WIDTHS: [(&str, f64, f64); 14] = [
+    ("'ijl", 0.28, 0.35),
+    (" \u{a0}", 0.32, 0.35),
+    (",.I", 0.32, 0.38),
+    ("-/:;f|", 0.36, 0.44),
+    ("!()[]rt", 0.41, 0.49),
+    ("\"*Jsz", 0.53, 0.6),
+    ("?_c", 0.56, 0.61),
+    ("Lkvxy", 0.59, 0.67),
+    ("FTaeo", 0.62, 0.69),
+    ("ABEKPSVXYZσ", 0.69, 0.78),
+    ("&CDGHNOQRU", 0.79, 0.88),
+    ("#+<=>^~×w", 0.84, 0.93),
+    ("%Mm", 0.98, 1.04),
+    ("@W…", 1.02, 1.11),
 ];
-/// The width of a digit, and of every character that `WIDTHS` does not list.
-const USUAL_WIDTH: f64 = 0.56;
-/// Bold type is wider by about this factor.
-const BOLD: f64 = 1.1;
+/// The plain and the bold width of a digit, and of every character that `WIDTHS` does not list.
+const USUAL_WIDTHS: (f64, f64) = (0.64, 0.71);
 
-/// A kind of type of the style sheet, given by the pixels that a width of 1 takes.
+/// A kind of type of the style sheet.
 #[derive(Clone, Copy)]
-pub(super) struct Font(f64);
+pub(super) struct Font {
+    pixels: f64,
+    is_bold: bool,
+}
 
 impl Font {
-    pub(super) const PLAIN: Font = Font(12.0);
-    pub(super) const LABEL: Font = Font(12.0 * BOLD);
-    pub(super) const PANEL_TITLE: Font = Font(13.0 * BOLD);
-    pub(super) const TITLE: Font = Font(16.0 * BOLD);
+    pub(super) const PLAIN: Font = Font { pixels: 12.0, is_bold: false };
+    pub(super) const LABEL: Font = Font { pixels: 12.0, is_bold: true };
+    pub(super) const PANEL_TITLE: Font = Font { pixels: 13.0, is_bold: true };
+    pub(super) const TITLE: Font = Font { pixels: 16.0, is_bold: true };
 
     pub(super) fn width(self, text: &str) -> f64 {
-        self.0 * text.chars().map(character_width).sum::<f64>()
+        text.chars().map(|character| self.character_width(character)).sum()
+    }
+
+    fn character_width(self, character: char) -> f64 {
+        let listed = WIDTHS.iter().find(|(characters, ..)| characters.contains(character));
+        let (plain, bold) = listed.map_or(USUAL_WIDTHS, |&(_, plain, bold)| (plain, bold));
+        let columns = character.width().unwrap_or(1) as f64;
+        self.pixels * columns * if self.is_bold { bold } else { plain }
     }
 
     /// Shortens a text to `room` pixels, with an ellipsis.
@@ -45,7 +58,7 @@ impl Font {
 
         let mut used = self.width("…");
         let fitting = text.chars().take_while(|&character| {
-            used += self.0 * character_width(character);
+            used += self.character_width(character);
             used <= room
         });
         fitting.chain(['…']).collect()
@@ -64,12 +77,5 @@ impl Font {
             }
         }
         lines.iter().map(|line| self.cut(line, room)).collect()
-    }
-}
-
-fn character_width(character: char) -> f64 {
-    match WIDTHS.iter().find(|(characters, _)| characters.contains(character)) {
-        Some((_, width)) => *width,
-        None => USUAL_WIDTH * character.width().unwrap_or(1) as f64,
     }
 }
