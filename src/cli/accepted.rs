@@ -212,7 +212,7 @@ fn own_output(path: &Path, head: &str) -> Option<Found> {
     if header.contains("agreement.of,quality.mean,quality.ci90_low,") {
         return Some(Found { noun: "the result of a pilot's sweep", kind: None });
     }
-    if is_in_sweep && ["laws.csv", "stacks.csv", "plan.json", "notes.json"].contains(&name) {
+    if is_in_sweep && ["verdicts.csv", "laws.csv", "stacks.csv", "plan.json", "notes.json"].contains(&name) {
         return Some(Found { noun: "a side file of a sweep, whose figures are in sweep.csv beside it", kind: None });
     }
     if head.starts_with("<svg") || (head.starts_with("<!DOCTYPE") && head.contains("Content-Security-Policy")) {

@@ -4,6 +4,7 @@
 //! `figure` has the panels of the figure, and `appended_columns` the order of the columns in files.
 
 pub(crate) mod appended_columns;
+mod both_jobs;
 pub mod corrected_speedups;
 pub mod crossover;
 pub(crate) mod figure;

@@ -67,7 +67,7 @@ pub(in crate::cli) fn write_findings(console: &Console, answer: &Answer<'_>, fol
     write_files(console, chart, rendering.sweep().as_ref().map(SweepAnswer::summary), folder)
 }
 
-/// Writes `curve.svg` from the chart, and `laws.csv` and `stacks.csv` from the summary.
+/// Writes `curve.svg` from the chart, and `verdicts.csv`, `laws.csv` and `stacks.csv` from the summary.
 fn write_files(
     console: &Console,
     chart: Option<String>,
@@ -78,6 +78,8 @@ fn write_files(
         console.write(&folder.join("curve.svg"), chart.as_bytes())?;
     }
     let Some(summary) = summary else { return Ok(()) };
+    let verdicts = sweep_summary::verdicts_csv(summary, &summary.study_law_checks());
+    console.write(&folder.join("verdicts.csv"), verdicts.as_bytes())?;
     console.write(&folder.join("laws.csv"), sweep_summary::curve_table(summary).to_csv().as_bytes())?;
     if !summary.highlights.has_stacks {
         return Ok(());

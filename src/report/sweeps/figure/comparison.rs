@@ -237,6 +237,7 @@ impl<'a> Comparison<'a> {
         let examples = one_for_each_law(curves);
         for &curve in &examples {
             let Some(mut law) = guide(curve, Stroke::Dashed) else { continue };
+            law.is_distant = curves.iter().all(|&other| self.work.is_limited_far_below_law(other));
             if examples.len() > 1 {
                 law.colour = self.work.line_through(curve, Vec::new()).colour;
             }

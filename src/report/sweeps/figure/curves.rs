@@ -198,6 +198,15 @@ impl<'a> DrawnCurves<'a> {
         self.verdict(curve).map(|verdict| guides::of_curve(&finding_words(self.summary), verdict)).unwrap_or_default()
     }
 
+    /// Returns the line of Gunther's law that the screen quotes for a curve.
+    pub(super) fn quoted_gunther(&self, curve: &ShownCurve) -> Option<FigureLine> {
+        guides::quoted_gunther(&finding_words(self.summary), self.verdict(curve)?)
+    }
+
+    pub(super) fn is_limited_far_below_law(&self, curve: &ShownCurve) -> bool {
+        self.verdict(curve).is_some_and(LawVerdict::is_limited_far_below_law)
+    }
+
     /// Builds a line without a label through `marks`, in the style of a curve.
     pub(super) fn line_through(&self, curve: &ShownCurve, marks: Vec<ChartMark>) -> FigureLine {
         FigureLine::series("", self.style(curve), Stroke::Solid, marks)

@@ -1,7 +1,7 @@
 //! The lines that are drawn beside a simulated curve: its law, a tighter limit, and Gunther's fit and predictions. The
 //! figure and the explorer both take them from here.
 
-use crate::experiment::summary::verdict::{BoundKind, JudgedTeam, LawVerdict};
+use crate::experiment::summary::verdict::{BoundKind, GuntherLaw, GuntherPrediction, JudgedTeam, LawVerdict};
 use crate::report::render::chart::axis::Point;
 use crate::report::render::chart::figure::{FigureLine, Stroke};
 use crate::report::wording::findings::FindingWords;
@@ -33,11 +33,25 @@ impl TighterLimit<'_> {
 pub(in crate::report) fn of_curve(words: &FindingWords<'_>, curve: &LawVerdict) -> Vec<FigureLine> {
     let mut lines = Vec::from_iter(law(words, curve));
     lines.extend(limit(words, curve));
-    if curve.is_telling() {
-        lines.extend(fit(curve));
-        lines.extend(prediction(curve));
+    if curve.is_telling() && !curve.is_kept_flat() {
+        lines.extend(drawn_fit(curve).and_then(|found| fit(curve, found.law)));
+        lines.extend(curve.quoted_prediction().map(|found| prediction(curve, found)));
     }
     lines
+}
+
+/// Returns the one line that shows what the screen says about Gunther's law: the prediction if its error is quoted, and
+/// otherwise the fit whose parameters are. The medians of many curves include every prediction.
+pub(super) fn quoted_gunther(words: &FindingWords<'_>, curve: &LawVerdict) -> Option<FigureLine> {
+    let found = curve.prediction.as_ref()?;
+    let is_among_few = words.summary.verdicts.are_few();
+    if !curve.is_telling() || curve.is_scaled || (is_among_few && curve.is_kept_flat()) {
+        None
+    } else if curve.quoted_prediction().is_some() || !is_among_few {
+        Some(prediction(curve, found))
+    } else {
+        fit(curve, curve.shown_fit()?.law)
+    }
 }
 
 /// Returns Amdahl's or Gustafson's law, at every size at which some run finishes.
@@ -49,7 +63,8 @@ fn law(words: &FindingWords<'_>, curve: &LawVerdict) -> Option<FigureLine> {
     let &(_, highest) = points.last()?;
     // Without serial work, the law is just the number of workers.
     let value = if curve.serial_share == Some(0.0) { format!("{highest:.0}x") } else { words.speedup(highest) };
-    Some(FigureLine::new(format!("{} {value}", bound_line_name(curve)), Stroke::Dashed, points))
+    let line = FigureLine::new(format!("{} {value}", bound_line_name(curve)), Stroke::Dashed, points);
+    Some(FigureLine { is_distant: curve.is_limited_far_below_law(), ..line })
 }
 
 /// Returns the bound that the screen names below the law. It starts at the last size at which the law is the lower one.
@@ -65,8 +80,7 @@ fn limit(words: &FindingWords<'_>, curve: &LawVerdict) -> Option<FigureLine> {
 }
 
 /// Returns Gunther's fit at the sizes of the curve, and at a few values between them.
-fn fit(curve: &LawVerdict) -> Option<FigureLine> {
-    let law = drawn_fit(curve)?.law;
+fn fit(curve: &LawVerdict, law: GuntherLaw) -> Option<FigureLine> {
     let steps = if curve.teams.len() < MANY_SIZES { FIT_STEPS } else { 1 };
 
     let mut sizes = Vec::new();
@@ -83,9 +97,8 @@ fn fit(curve: &LawVerdict) -> Option<FigureLine> {
     Some(FigureLine::new("Gunther's fit", Stroke::Fitted, points.collect()))
 }
 
-fn prediction(curve: &LawVerdict) -> Option<FigureLine> {
-    let prediction = curve.quoted_prediction()?;
+fn prediction(curve: &LawVerdict, prediction: &GuntherPrediction) -> FigureLine {
     let points = curve.teams.iter().filter_map(|team| Some((team.agents.into(), prediction.speedup(team.agents)?)));
     let label = format!("Gunther's prediction from sizes up to {}", prediction.up_to);
-    Some(FigureLine::new(label, Stroke::Diamonds, points.collect()))
+    FigureLine::new(label, Stroke::Diamonds, points.collect())
 }

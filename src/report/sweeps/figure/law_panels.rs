@@ -4,7 +4,7 @@ use crate::experiment::summary::findings::{Claim, of_sweep};
 use crate::experiment::summary::shown_curve::ShownCurve;
 use crate::problem::plural;
 use crate::report::render::chart::caption::{Caption, CaptionPriority};
-use crate::report::render::chart::figure::{FigureLine, FigurePanel, Stroke};
+use crate::report::render::chart::figure::{FigureBand, FigureLine, FigurePanel, Stroke};
 use crate::report::render::number;
 use crate::report::sweeps::figure::bands::bands;
 use crate::report::sweeps::figure::curves::{DrawnCurves, finding_words, row_of};
@@ -19,10 +19,7 @@ pub(super) fn typical_curve(work: &DrawnCurves<'_>) -> FigurePanel {
         (false, true) => "Amdahl: the same request, more steps at once",
         (false, false) => "Amdahl: the same job, more agents",
     });
-    // The bands would explain a gap that the measurements do not have.
-    if !work.is_contradicted() {
-        panel.bands = bands(curve);
-    }
+    panel.bands = typical_bands(work);
 
     let name = conditions::chart_label(&work.settings(curve));
     let is_beside_its_rivals = !work.all.is_empty() && work.summary.parts.len() == 1;
@@ -50,6 +47,38 @@ pub(super) fn typical_curve(work: &DrawnCurves<'_>) -> FigurePanel {
     panel
 }
 
+/// There are no bands for a gap that the measurements do not have, or that would squeeze the curve against the x axis.
+fn typical_bands(work: &DrawnCurves<'_>) -> Vec<FigureBand> {
+    let curve = &work.law.typical;
+    if work.is_contradicted() || work.is_limited_far_below_law(curve) { Vec::new() } else { bands(curve) }
+}
+
+/// Returns true if a panel draws Gunther's fit or prediction.
+pub(super) fn shows_gunther(panel: &FigurePanel) -> bool {
+    panel.lines.iter().any(|line| matches!(line.stroke, Stroke::Fitted | Stroke::Diamonds))
+}
+
+/// Builds a panel for Gunther's law, on the typical curve or else on the first one for which the screen quotes it.
+pub(super) fn gunther_on_any_curve(work: &DrawnCurves<'_>) -> Option<FigurePanel> {
+    let mut curves = [&*work.law.typical].into_iter().chain(&work.all);
+    let (curve, gunther) = curves.find_map(|curve| Some((curve, work.quoted_gunther(curve)?)))?;
+
+    let mut panel = work.empty_panel("Amdahl's and Gunther's laws");
+    panel.subtitle = conditions::chart_label(&work.settings(curve));
+    panel.lines = work.guides(curve);
+    panel.lines.retain(|line| line.stroke.is_bound());
+    panel.lines.extend([gunther, simulated(work, curve)]);
+    Some(panel)
+}
+
+/// Repeats what the screen says about Gunther's law, for a figure that has no line for it.
+pub(super) fn why_gunther_is_missing(work: &DrawnCurves<'_>) -> Option<String> {
+    let verdict = work.verdict(&work.law.typical).filter(|verdict| verdict.is_telling())?;
+    let claim = finding_words(work.summary).gunther_claim(verdict)?;
+    let reason = if verdict.is_kept_flat() { "A limit keeps the curve flat" } else { &claim };
+    Some(format!("{GUNTHER} is not drawn. {reason}."))
+}
+
 /// Returns true if a panel has a limit, or bands that are wide enough to read. Otherwise it would only repeat one curve
 /// of a comparison.
 pub(super) fn explains_a_gap(panel: &FigurePanel) -> bool {
@@ -69,7 +98,7 @@ pub(super) fn notes_on_typical_curve(work: &DrawnCurves<'_>) -> Caption {
     let summary = work.summary;
     let curve = &work.law.typical;
 
-    let has_bands = !work.is_contradicted() && !bands(curve).is_empty();
+    let has_bands = !typical_bands(work).is_empty();
     let mut notes = Caption::default();
     if work.all.is_empty() && work.law.curves > 1 {
         let curves = plural(number::count(summary.verdicts.curves.len() as u64), "curve");
@@ -122,7 +151,7 @@ pub(super) fn gunther(work: &DrawnCurves<'_>) -> (Option<FigurePanel>, Option<St
             .verdict(&work.law.typical)
             .filter(|verdict| work.law.curves == 1 && verdict.is_telling() && verdict.quoted_prediction().is_some());
         let claim = verdict.and_then(|verdict| words.gunther_claim(verdict));
-        return (None, claim.map(|claim| format!("{GUNTHER} (not drawn): {claim}.")));
+        return (None, claim.map(|claim| format!("{GUNTHER}: {claim}.")));
     };
 
     let mut guides = work.guides(curve);

@@ -6,6 +6,7 @@
 //! | two short axes besides the size | one for each value of one axis; if that axis changes only the cost, those panels show the cost |
 //! | any other | all curves, unless they are too many; the bands of the typical curve; Gunther's fit to a falling one |
 //!
+//! Without a falling curve, Gunther's law is drawn on the typical one, or else gets a panel of its own.
 //! Finished runs and quality follow if they vary. Cost follows if it varies and completes a row.
 
 mod bands;
@@ -23,6 +24,7 @@ use crate::experiment::summary::SweepSummary;
 use crate::report::render::chart::caption::{Caption, CaptionPriority};
 use crate::report::render::chart::figure::{Figure, FigurePanel};
 use crate::report::render::chart::scaling::{can_share_y_axis, fit_to_curves};
+use crate::report::wording::findings::laws::bounding_law;
 use comparison::Comparison;
 use curves::{DrawnCurves, row_of};
 pub(crate) use measurements::Measurements;
@@ -33,6 +35,8 @@ struct Parts {
     panels: Vec<FigurePanel>,
     /// The number of panels, from the first on, that the title refers to.
     main_panels: usize,
+    /// True once some panel draws Gunther's law.
+    has_gunther: bool,
     /// What was simulated, and how often.
     subject: Caption,
     /// Sentences on single panels, each with the index of its panel.
@@ -69,6 +73,7 @@ impl Parts {
             title: title::of_curve(summary, &first.law.typical),
             panels: Vec::new(),
             main_panels: 1,
+            has_gunther: false,
             subject: Caption::default(),
             notes: Vec::new(),
         };
@@ -84,6 +89,7 @@ impl Parts {
         // A peak is the main result of a single curve.
         let is_single = first.law.curves == 1;
         let (mut gunther_panel, gunther_note) = law_panels::gunther(first);
+        parts.has_gunther = gunther_panel.as_ref().is_some_and(law_panels::shows_gunther);
         if is_single {
             parts.add_each(gunther_panel.take());
         }
@@ -104,6 +110,7 @@ impl Parts {
         let gunther_place = if is_single { 0 } else { parts.panels.len() };
         parts.add_notes(gunther_place, CaptionPriority::DescriptionOnly, gunther_note);
         parts.add_each(gunther_panel);
+        parts.add_missing_laws(&works);
 
         parts.add_each(outcome_panels::finished_runs(first));
         parts.add_each(outcome_panels::quality(first));
@@ -112,6 +119,23 @@ impl Parts {
         }
         parts.add_measurements(first);
         Some(parts)
+    }
+
+    /// Makes sure that the figure draws or names every law that the screen quotes.
+    fn add_missing_laws(&mut self, works: &[DrawnCurves<'_>]) {
+        if !self.has_gunther {
+            match law_panels::gunther_on_any_curve(&works[0]) {
+                Some(panel) => self.add_each([panel]),
+                None => self.add_notes(0, CaptionPriority::Required, law_panels::why_gunther_is_missing(&works[0])),
+            }
+        }
+
+        for work in works {
+            if work.verdict(&work.law.typical).is_some_and(|curve| curve.serial_share == Some(0.0)) {
+                let note = format!("Without serial work, {} is linear.", bounding_law(work.law.typical.is_scaled));
+                self.add_notes(0, CaptionPriority::Required, [note]);
+            }
+        }
     }
 
     /// Lets the measurements decide the title, if there are any, and explains their marks.
@@ -172,6 +196,10 @@ impl Parts {
         }
 
         if needs_typical_curve {
+            if !self.has_gunther {
+                typical.lines.extend(work.quoted_gunther(&work.law.typical));
+                self.has_gunther = law_panels::shows_gunther(&typical);
+            }
             let place = self.panels.len();
             if is_first {
                 self.notes.push((place, law_panels::notes_on_typical_curve(work)));

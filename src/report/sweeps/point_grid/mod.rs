@@ -1,7 +1,8 @@
 //! The table of a sweep: every point that was asked for, with the figures that vary.
 //!
 //! The axes of the sweep run down the table, except that one axis may run across it as groups of columns. To fit a
-//! terminal, the layout first drops optional ("spare") columns, and then, as a last resort, leaves out lines.
+//! terminal, the layout first drops optional ("spare") columns, and then, as a last resort, leaves out lines. A law
+//! never appears without the simulated speedup, even if the table then has to be split.
 //!
 //! A *row* is a point of the sweep, given by its index, and a *line* is a line of the printed table. A table is
 //! *thinned* if some lines are left out. A *condition* is an axis that the user cannot decide, unlike the architecture
@@ -225,16 +226,40 @@ impl PointFigures<'_> {
             }
         }
 
+        // If there is room for the speedups and the laws, the caller can omit the times, or else the table is split.
+        if let Some(speedups) = self.without_times()
+            && let Some(arrangement) = arrangements.iter().find(|arrangement| {
+                arrangement.across.is_some()
+                    && speedups.lay_out(axes, arrangement, DROP_ALL_SPARES).width() <= TERMINAL_WIDTH
+            })
+        {
+            return Some(self.lay_out(axes, arrangement, DROP_ALL_SPARES));
+        }
+
         // Long values of an axis can make every table too wide. The cells of a table without groups can be wrapped.
         let plain = arrangements.iter().find(|arrangement| arrangement.across.is_none())?;
         // Of the spare columns, only the cost is kept.
         Some(self.lay_out(axes, plain, Some(SpareColumn::Cost)))
     }
 
+    /// Returns true for the simulated speedup, if the table has the speedup of a law.
+    fn is_beside_law(&self, column: &FigureColumn) -> bool {
+        column.key == "speedup" && self.columns.iter().any(|other| other.role == ColumnRole::Law)
+    }
+
+    /// Returns the figures with the speedup in place of the time, if that speedup is compared with a law.
+    pub(crate) fn without_times(&self) -> Option<Self> {
+        let mut columns = self.columns.clone();
+        columns.retain(|column| column.role != ColumnRole::Main);
+        columns.iter_mut().find(|column| self.is_beside_law(column))?.role = ColumnRole::Main;
+        Some(PointFigures { columns, marks: self.marks.clone(), ..*self })
+    }
+
     /// Builds the table of an arrangement, with the spare columns that `cutoff` keeps.
     fn lay_out(&self, axes: &VaryingAxes, arrangement: &Arrangement, cutoff: SpareCutoff) -> PointGrid {
         let has_groups = arrangement.across.is_some();
-        let shown_columns = self.columns.iter().filter(|column| is_shown(column, axes, cutoff));
+        let shown_columns =
+            self.columns.iter().filter(|column| self.is_beside_law(column) || is_shown(column, axes, cutoff));
         // A law that has the same values in every group is shown only once.
         let (shared, per_group): (Vec<&FigureColumn>, Vec<&FigureColumn>) = shown_columns
             .partition(|column| has_groups && column.role == ColumnRole::Law && is_same_across(column, arrangement));
@@ -404,6 +429,11 @@ impl PointGrid {
         self.widths().iter().map(|width| width + COLUMN_GAP).sum()
     }
 
+    /// Returns true if some groups continue in a further table, even on a terminal of the usual width.
+    pub(crate) fn is_split(&self) -> bool {
+        !self.groups.is_empty() && self.width() > TERMINAL_WIDTH
+    }
+
     pub(crate) fn has_column(&self, key: &str) -> bool {
         self.columns.iter().any(|placed| placed.column.key == key)
     }
@@ -466,8 +496,8 @@ impl PointGrid {
             return;
         }
 
-        // On a narrow terminal, the groups that do not fit continue in further tables.
-        let room = detail.columns.saturating_sub(self.group_width(None, &widths));
+        // The groups that do not fit continue in further tables.
+        let room = detail.columns.min(TERMINAL_WIDTH).saturating_sub(self.group_width(None, &widths));
         let group_widths: Vec<usize> =
             (0..self.groups.len()).map(|group| self.group_width(Some(group), &widths)).collect();
         let mut start = 0;

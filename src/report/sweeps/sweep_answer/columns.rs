@@ -120,6 +120,15 @@ fn speedup_columns(view: &SweepView<'_>, is_detailed: bool) -> Vec<FigureColumn>
     columns
 }
 
+/// Returns the note for a table without times, if the speedups imply them: all are over the same time of one agent.
+pub(super) fn describe_omitted_times(view: &SweepView<'_>) -> Option<String> {
+    let rows = &view.sweep.rows;
+    let mut times = (0..rows.len()).map(|row| number::seconds(view.findings.summary.baseline_seconds(row)));
+    let first = times.next()?;
+    let are_implied = rows.iter().all(|row| row.over_one_agent) && times.all(|time| time == first);
+    (are_implied && view.findings.measured.is_none()).then(|| format!("One agent takes {first}; -v adds all times."))
+}
+
 /// Returns the bars of a sweep that is one curve of a job.
 pub(super) fn bars(view: &SweepView<'_>) -> Option<CurveBars> {
     let [curve] = &view.findings.summary.verdicts.curves[..] else { return None };
@@ -130,7 +139,7 @@ pub(super) fn bars(view: &SweepView<'_>) -> Option<CurveBars> {
     let mut bars = vec![None; view.sweep.rows.len()];
     for team in &curve.teams {
         let speedup = corrected_speedup(&view.sweep.rows[team.point], view.advice.outcomes[team.point].as_ref());
-        let bound = if curve.above_law.is_some() { None } else { team.law };
+        let bound = if curve.above_law.is_some() || curve.is_kept_flat() { None } else { team.law };
         bars[team.point] = speedup.map(|speedup| SpeedupBar { speedup, bound });
     }
     Some(CurveBars { law: bounding_law(curve.is_scaled), bars })

@@ -49,7 +49,7 @@ use crate::report::render::{html, number};
 use crate::report::sweeps::point_grid::{PointFigures, PointGrid};
 use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::verdict_table::VerdictTable;
-use crate::report::sweeps::{figure, sweep_summary};
+use crate::report::sweeps::{both_jobs, figure, sweep_summary};
 use crate::report::wording::findings::{FindingWords, ON_SCREEN, Telling, ToldFinding};
 use crate::report::wording::grounds::{rests_on_line, tested};
 use crate::report::wording::job::{agents_line, job_line, unusual_baseline};
@@ -484,6 +484,9 @@ impl<'a> SweepAnswer<'a> {
             Some(comparison) if detail.is_screen() => self.compare_architectures(&mut screen, &comparison),
             _ => (screen.laws, screen.findings) = self.laws_and_findings(detail.is_verbose),
         }
+        if self.custom_headline.is_none() && self.findings().verdict_basis() == Some(VerdictBasis::Simulated) {
+            screen.answer.splice(..0, both_jobs::comparison(&self.finding_words()));
+        }
         beyond_log::add_to_legend(&self.view, &mut screen);
         screen
     }
@@ -546,6 +549,14 @@ impl<'a> SweepAnswer<'a> {
         let mark_meaning = if has_fixed_and_scaled_work { "advised; if scaled, by speedup" } else { "advised" };
         let mut legend = points.legend(mark_meaning);
         legend.extend(self.note_on_search());
+        if detail.is_screen()
+            && grid.is_split()
+            && let Some(note) = columns::describe_omitted_times(&self.view)
+            && let Some(speedups) = points.without_times()
+        {
+            grid = speedups.fitting().unwrap_or_else(|| speedups.thinned());
+            legend.push(note);
+        }
         if grid.has_column("calls") {
             legend.extend(columns::describe_calls(self.sweep()));
         }

@@ -162,16 +162,19 @@ fn decline_causes(found: &[Cause]) -> Cell {
     Cell { shown: found.iter().map(causes::name).collect::<Vec<_>>().join(", "), ..Cell::text(keys.join(" ")) }
 }
 
-/// Returns the cells for one law: the outcome, the largest error, and the team size with that error.
-fn test_cells(test: Option<LawTest>) -> [Cell; 3] {
-    let outcome = match test.map(|test| test.outcome) {
+pub(super) fn outcome_key(outcome: Option<LawOutcome>) -> &'static str {
+    match outcome {
         Some(LawOutcome::Holds) => "holds",
         Some(LawOutcome::Undecided) => "undecided",
         Some(LawOutcome::Misses) => "misses",
         None => "not tested",
-    };
+    }
+}
+
+/// Returns the cells for one law: the outcome, the largest error, and the team size with that error.
+fn test_cells(test: Option<LawTest>) -> [Cell; 3] {
     [
-        Cell::text(outcome),
+        Cell::text(outcome_key(test.map(|test| test.outcome))),
         Cell::shown(test.map(|test| test.error()), |error| number::signed_percent(error, 0)),
         Cell::optional(test, |test| Cell::count(u64::from(test.agents))),
     ]

@@ -11,6 +11,7 @@ mod sentences;
 pub(in crate::report) mod stacks;
 mod tables;
 mod verdict_columns;
+mod verdicts_file;
 
 pub(crate) use advice::headline;
 pub(in crate::report) use conclusion::{conclusion, why_laws_are_untested};
@@ -21,3 +22,4 @@ pub(crate) use screen::{document, largest_team, screen, whole_screen};
 pub(in crate::report) use sentences::serial_law;
 pub(crate) use stacks::{stacks_csv, stacks_json};
 pub(in crate::report) use tables::{CaptionedTable, grid_table};
+pub(crate) use verdicts_file::verdicts_csv;

@@ -4,6 +4,7 @@ use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::findings::of_sweep;
 use crate::prediction::answer::VerdictBasis;
 use crate::report::document::{Detail, Document};
+use crate::report::sweeps::both_jobs;
 use crate::report::sweeps::figure::law_figure;
 use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::sweep_summary::advice::{cost_range, effects, headline, unsettled};
@@ -68,6 +69,7 @@ pub(crate) fn screen(summary: &SweepSummary, headline: &[String], detail: Detail
 /// Returns the screen of a sweep whose rows were too many to keep, with its findings and with a picture for a page.
 pub(crate) fn whole_screen(title: &str, summary: &SweepSummary, closing_line: String, detail: Detail) -> Screen {
     let mut screen = Screen { title: title.to_owned(), ..screen(summary, &headline(summary), detail) };
+    screen.answer.splice(..0, both_jobs::comparison(&FindingWords { summary, terms: Terms::default(), advised: None }));
     (screen.laws, screen.findings) = laws_and_findings(summary);
     screen.warnings.extend(grounds::overload_line(summary));
     screen.closing.push(closing_line);

@@ -8,8 +8,8 @@ use crate::experiment::summary::verdict::{Follows, LawVerdict};
 use crate::problem::one_line;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
-use crate::report::sweeps::verdict_table::content::{VerdictTable, WIDTH};
-use crate::report::sweeps::verdict_table::one_curve;
+use crate::report::sweeps::verdict_table::content::{LAWS, VerdictTable, WIDTH};
+use crate::report::sweeps::verdict_table::{one_curve, shape};
 use crate::report::wording::findings::FindingWords;
 use crate::report::wording::findings::laws::{self, GUNTHER, bounding_law};
 use crate::report::wording::{causes, conditions};
@@ -36,6 +36,7 @@ pub(super) fn table(words: &FindingWords<'_>, curves: &[&LawVerdict]) -> Verdict
     let has_all_curves = curves.len() == words.summary.verdicts.curves.len();
     let mut comparison =
         Comparison { words, curves, rows: Vec::new(), verdicts: VerdictTable::default(), has_all_curves };
+    comparison.add_shapes();
     comparison.add_bounding_law(false);
     comparison.add_bounding_law(true);
     comparison.add_gunther();
@@ -84,12 +85,28 @@ impl Comparison<'_> {
         }
     }
 
+    fn add_shapes(&mut self) {
+        let words = self.words;
+        match common(self.curves.iter().map(|curve| shape::sentence(words, curve))) {
+            Some(text) if self.has_all_curves => self.verdicts.lines.push((shape::LABEL, text)),
+            _ => self.add_row("shape, by agents", |curve| shape::cell(words, curve)),
+        }
+    }
+
     /// Adds Gustafson's law for the growing jobs, or Amdahl's for the fixed ones.
     fn add_bounding_law(&mut self, is_scaled: bool) {
         let words = self.words;
         let law = bounding_law(is_scaled);
         let curves: Vec<&LawVerdict> =
             self.curves.iter().copied().filter(|curve| curve.is_scaled == is_scaled).collect();
+
+        if self.has_all_curves
+            && let Some(text) = common(curves.iter().map(|curve| words.flat_curve(curve)))
+        {
+            let has_both_jobs = curves.len() < self.curves.len();
+            self.verdicts.lines.push((if has_both_jobs { law } else { LAWS }, text));
+            return;
+        }
 
         if self.has_all_curves
             && let Some(text) = common(curves.iter().map(|curve| words.against_bound(curve)))
@@ -121,6 +138,14 @@ impl Comparison<'_> {
     fn add_gunther(&mut self) {
         let words = self.words;
         let fixed = self.curves.iter().copied().filter(|curve| !curve.is_scaled);
+        if self.has_all_curves && fixed.clone().all(LawVerdict::is_kept_flat) {
+            // A line that the flat curves share covers this law too.
+            if fixed.clone().next().is_some() && common(fixed.map(|curve| words.flat_curve(curve))).is_none() {
+                self.verdicts.lines.push((GUNTHER, "It does not describe curves that a limit keeps flat.".to_owned()));
+            }
+            return;
+        }
+
         if self.has_all_curves
             && let Some(text) = common(fixed.clone().map(|curve| words.gunther(curve)))
         {
@@ -139,7 +164,9 @@ impl Comparison<'_> {
             self.verdicts.table.notes.insert(0, format!("Gunther's law is fitted up to {sizes}."));
         }
 
-        let shown_fit = |curve: &LawVerdict| words.gunther_claim(curve).and(curve.shown_fit().copied());
+        let shown_fit = |curve: &LawVerdict| {
+            if curve.is_kept_flat() { None } else { words.gunther_claim(curve).and(curve.shown_fit().copied()) }
+        };
         self.add_row("contention σ", |curve| Some(laws::parameter(shown_fit(curve)?.sigma)));
         let fits = fixed.clone().filter_map(shown_fit);
         self.add_row("coherency κ", |curve| laws::coherency(&shown_fit(curve)?));

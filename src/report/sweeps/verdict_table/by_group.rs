@@ -4,6 +4,7 @@ use crate::experiment::summary::verdict::{BoundKind, LawGroup};
 use crate::problem::{alternatives, one_line};
 use crate::report::render::number::{self, count};
 use crate::report::render::table::{Cell, Column, Table};
+use crate::report::sweeps::verdict_table::by_architecture;
 use crate::report::sweeps::verdict_table::content::{NotedTable, VerdictTable};
 use crate::report::wording::findings::laws::{bound_label, bound_name};
 use crate::report::wording::findings::{FindingWords, ToldFinding, under};
@@ -19,12 +20,17 @@ pub(super) fn table(words: &FindingWords<'_>) -> VerdictTable {
     if groups.is_empty() {
         return VerdictTable { loss: typical_loss(words), ..VerdictTable::default() };
     }
-    VerdictTable {
-        table: brief_table(words, &groups),
-        detailed_table: Some(detailed_table(words, &groups)),
-        loss: typical_loss(words),
-        ..VerdictTable::default()
-    }
+
+    let mut detailed = detailed_table(words, &groups);
+    let table = if let Some(mut table) = by_architecture::table(words, &size_phrase(words)) {
+        detailed.parts.splice(..0, table.parts.clone());
+        detailed.notes.insert(0, "The medians by bound cover all architectures.".to_owned());
+        table.notes.extend(describe_tighter_bounds(&groups));
+        table
+    } else {
+        brief_table(words, &groups)
+    };
+    VerdictTable { table, detailed_table: Some(detailed), loss: typical_loss(words), ..VerdictTable::default() }
 }
 
 fn is_law(bound: &BoundKind) -> bool {
@@ -87,12 +93,19 @@ fn brief_table(words: &FindingWords<'_>, groups: &[LawGroup]) -> NotedTable {
         table.push(cells);
     }
 
-    let mut notes: Vec<String> =
-        bounds.iter().filter(|bound| !is_law(bound)).map(|bound| describe_extent(groups, bound)).collect();
+    let mut notes = describe_tighter_bounds(groups);
     if groups.iter().any(|group| !bounds.contains(&&group.bound)) {
         notes.push("-v adds the curves with other bounds.".to_owned());
     }
     NotedTable { parts: vec![table], whole: None, notes }
+}
+
+fn describe_tighter_bounds(groups: &[LawGroup]) -> Vec<String> {
+    shown_bounds(groups)
+        .into_iter()
+        .filter(|bound| !is_law(bound))
+        .map(|bound| describe_extent(groups, bound))
+        .collect()
 }
 
 fn find_group<'a>(groups: &'a [LawGroup], is_scaled: bool, bound: &BoundKind) -> Option<&'a LawGroup> {

@@ -5,6 +5,8 @@ use crate::report::wording::findings::ToldFinding;
 
 /// The width for which the tables are laid out.
 pub(crate) const WIDTH: usize = 100;
+/// The label of the one line that stands for all laws.
+pub(super) const LAWS: &str = "Laws";
 pub(super) const BOTTLENECK: &str = "Bottleneck";
 /// The label of the losses if the line of the law has named the largest one.
 pub(super) const OTHER_LOSSES: &str = "Other losses";

@@ -1,10 +1,12 @@
 //! The laws and the bottleneck on a screen. One curve gets a labelled line for each, a few curves get a column each, and
-//! many curves get the medians of their groups.
+//! many curves get the medians of their architectures or bounds.
 
+mod by_architecture;
 mod by_curve;
 mod by_group;
 mod content;
 mod one_curve;
+mod shape;
 
 use crate::experiment::causes::RemedyGoal;
 use crate::experiment::summary::SweepSummary;

@@ -4,7 +4,8 @@ use crate::experiment::summary::gain_end::{CurveBottleneck, GainEnd, GainEndReas
 use crate::experiment::summary::shown_losses::ShownLosses;
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::report::listed;
-use crate::report::sweeps::verdict_table::content::{BOTTLENECK, OTHER_LOSSES, VerdictTable};
+use crate::report::sweeps::verdict_table::content::{BOTTLENECK, LAWS, OTHER_LOSSES, VerdictTable};
+use crate::report::sweeps::verdict_table::shape;
 use crate::report::wording::findings::FindingWords;
 use crate::report::wording::findings::laws::{GUNTHER, bounding_law};
 use crate::report::wording::{causes, conditions, grounds, ranking};
@@ -12,6 +13,23 @@ use crate::report::wording::{causes, conditions, grounds, ranking};
 pub(super) fn table(words: &FindingWords<'_>, curve: &LawVerdict) -> VerdictTable {
     let mut table = VerdictTable { explains_excess: true, ..VerdictTable::default() };
 
+    match words.flat_curve(curve) {
+        Some(text) => table.lines.push((LAWS, text)),
+        None => add_laws(&mut table, words, curve),
+    }
+    if !table.states_fall {
+        table.lines.splice(..0, shape::sentence(words, curve).map(|text| (shape::LABEL, text)));
+    }
+
+    table.lines.extend(match words.summary.bottleneck(curve, !table.states_fall) {
+        Some(CurveBottleneck::GainEnd(end)) => gain_end(&end),
+        Some(CurveBottleneck::Losses(shown)) => losses(words, &shown),
+        None => None,
+    });
+    table
+}
+
+fn add_laws(table: &mut VerdictTable, words: &FindingWords<'_>, curve: &LawVerdict) {
     table.lines.extend(words.against_bound(curve).map(|text| (bounding_law(curve.is_scaled), text)));
     table.lines.extend(hint_on_waiting(words, curve));
 
@@ -22,13 +40,6 @@ pub(super) fn table(words: &FindingWords<'_>, curve: &LawVerdict) -> VerdictTabl
         }
         table.lines.push((GUNTHER, text));
     }
-
-    table.lines.extend(match words.summary.bottleneck(curve, !table.states_fall) {
-        Some(CurveBottleneck::GainEnd(end)) => gain_end(&end),
-        Some(CurveBottleneck::Losses(shown)) => losses(words, &shown),
-        None => None,
-    });
-    table
 }
 
 /// Names the setting under which the law applies, if tasks beside the serial ones beat it.

@@ -214,6 +214,19 @@ impl FindingWords<'_> {
         Some(sentences.join(" "))
     }
 
+    /// Says all that there is to say about the laws, if a limit keeps the curve flat.
+    pub(crate) fn flat_curve(&self, curve: &LawVerdict) -> Option<String> {
+        if !curve.is_kept_flat() {
+            return None;
+        }
+        let laws = if curve.is_scaled {
+            "Gustafson's law does not describe that"
+        } else {
+            "Neither Amdahl's law nor Gunther's describes that"
+        };
+        Some(format!("{} {laws}.", self.tighter_bound(curve)?))
+    }
+
     /// Names the capacity or the critical path that allows less than the law.
     fn tighter_bound(&self, curve: &LawVerdict) -> Option<String> {
         let ceiling = curve.ceiling_below_law()?;

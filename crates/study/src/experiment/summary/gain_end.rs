@@ -10,7 +10,7 @@ use crate::scenario::ScenarioFile;
 
 /// A capacity ends the gain of a curve if the fastest team reaches this share of the speedup that it allows. With less,
 /// other losses are about as much to blame.
-const NEAR_CAPACITY: f64 = 0.8;
+pub(super) const NEAR_CAPACITY: f64 = 0.8;
 
 /// The end of a curve's gain, at or just beyond its advised team.
 #[doc(hidden)]

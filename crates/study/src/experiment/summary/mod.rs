@@ -13,6 +13,8 @@
 #[doc(hidden)]
 pub mod alternatives;
 #[doc(hidden)]
+pub mod architecture_laws;
+#[doc(hidden)]
 pub mod best_teams;
 #[doc(hidden)]
 pub mod costs;
@@ -34,6 +36,8 @@ pub mod highlights;
 #[doc(hidden)]
 pub mod job;
 #[doc(hidden)]
+pub mod law_checks;
+#[doc(hidden)]
 pub mod law_line;
 #[doc(hidden)]
 pub mod law_test;
@@ -50,6 +54,7 @@ pub mod ranking;
 mod repeats;
 #[doc(hidden)]
 pub mod rests_on;
+mod shapes;
 #[doc(hidden)]
 pub mod shown_curve;
 #[doc(hidden)]
@@ -182,7 +187,7 @@ impl SweepSummary {
         self.study_failures();
         let quoted =
             if self.verdicts.are_few() { self.shown_verdicts() } else { Vec::from_iter(self.typical_verdict()) };
-        for verdict in quoted {
+        for verdict in quoted.into_iter().chain(self.typical_curves_of_architectures()) {
             verdict.rank_causes(&self.store, self.runs_for_studies, diagnosed);
         }
 

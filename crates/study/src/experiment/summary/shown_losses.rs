@@ -80,6 +80,11 @@ impl SweepSummary {
         self.without_serial_share(curve, curve.ranking()?.clone())
     }
 
+    /// Returns the first of the [shown losses](Self::shown_losses) of a curve.
+    pub(super) fn largest_loss(&self, curve: &LawVerdict) -> Option<Cause> {
+        Some(self.shown_losses(curve)?.ranking.causes.into_iter().next()?.cause)
+    }
+
     /// Leaves out the dependencies if those are only the serial share that the user stated. They stay if the law is no
     /// bound, or if they hide another cause.
     fn without_serial_share(&self, curve: &LawVerdict, ranking: CauseRanking) -> Option<ShownLosses> {

@@ -1,0 +1,56 @@
+//! The shapes of curves that a report describes in words.
+
+use crate::experiment::summary::gain_end::NEAR_CAPACITY;
+use crate::experiment::summary::law_test::HOLDS_WITHIN;
+use crate::experiment::summary::verdict::{BoundKind, LawVerdict};
+use crate::experiment::summary::{SweepSummary, WorkSummary};
+use crate::scaling::shapes::trend::Trend;
+
+/// Below this share of its law, a curve is too low to be drawn or described on the law's scale.
+const FAR_BELOW_LAW: f64 = 0.2;
+/// A curve that rises at first counts as flat if it is level over this ratio of sizes.
+const FLAT_SPAN: u32 = 4;
+/// Below this speedup, Gunther's law fits any level curve, and its contention only restates the limit.
+const TRIVIAL_SPEEDUP: f64 = 2.0;
+
+impl LawVerdict {
+    /// Returns true if the curve approaches a limit, and stays far below Amdahl's or Gustafson's law.
+    pub fn is_limited_far_below_law(&self) -> bool {
+        let Some((best, law)) = self.best().zip(self.largest().and_then(|team| team.law)) else { return false };
+        let speedup = best.speedup.estimate;
+        speedup < FAR_BELOW_LAW * law && self.ceiling_below_law().is_some_and(|bound| 2.0 * speedup >= bound.speedup)
+    }
+
+    /// Returns true if a shared capacity keeps the curve so flat that the laws say nothing about it.
+    pub fn is_kept_flat(&self) -> bool {
+        let (Some(bound), Some(best), Some(largest)) = (self.ceiling_below_law(), self.best(), self.largest()) else {
+            return false;
+        };
+        let highest = best.speedup.estimate;
+        let is_at_capacity = matches!(bound.kind, BoundKind::Capacity(_)) && highest >= NEAR_CAPACITY * bound.speedup;
+        let is_described_by_gunther =
+            self.close_fit().is_some_and(|fit| fit.peak.is_some() || highest >= TRIVIAL_SPEEDUP);
+        if !is_at_capacity || is_described_by_gunther || self.above_law.is_some() {
+            return false;
+        }
+
+        let level = self.teams.iter().rev().take_while(|team| team.speedup.estimate >= (1.0 - HOLDS_WITHIN) * highest);
+        level.last().is_some_and(|first| {
+            let is_long = FLAT_SPAN * first.agents <= largest.agents;
+            first.point == self.points[0] || (is_long && self.is_limited_far_below_law())
+        })
+    }
+}
+
+impl SweepSummary {
+    /// Returns the trend of a curve of teams, if the user has stated its sizes and all of them finish. Sizes that
+    /// brooks chooses end where the gain does, so the advice already implies their trend.
+    pub fn trend_of_stated_sizes(&self, curve: &LawVerdict) -> Option<Trend> {
+        let is_stated = self.highlights.has_stacks && !self.store.source.scenario()?.has_auto_sizes();
+        if !is_stated || curve.teams.len() < curve.points.len() {
+            return None;
+        }
+        let mut records = self.parts.iter().flat_map(WorkSummary::records).map(|(_, record)| record);
+        records.find(|record| record.last_point == curve.last_point())?.trend
+    }
+}
