@@ -1,23 +1,33 @@
 //! The opening of a sweep that has both a fixed job and one that grows with the team.
 
-use crate::experiment::summary::verdict::{JudgedTeam, LawVerdict};
+use crate::experiment::summary::verdict::{FEW_CURVES, JudgedTeam, LawVerdict};
 use crate::report::wording::findings::FindingWords;
 use crate::report::wording::findings::laws::reaches_law;
 
-/// Compares both jobs with their laws, at the largest size that finishes on every curve. Several curves give ranges.
+/// The most curves of both jobs together whose speedups are given as ranges.
+const MOST_IN_RANGES: usize = 2 * FEW_CURVES;
+
+/// Compares both jobs with their laws, at the largest size that finishes on every curve. A few curves give ranges.
+/// The extremes of many would be lucky means, so those give the typical curves of the figure.
 pub(super) fn comparison(words: &FindingWords<'_>) -> Option<String> {
-    let curves = words.summary.verdicts.judged();
-    let (growing, fixed): (Vec<&LawVerdict>, Vec<&LawVerdict>) = curves.clone().partition(|curve| curve.is_scaled);
+    let verdicts = &words.summary.verdicts;
+    let (scope, curves): (&str, Vec<&LawVerdict>) = if verdicts.judged().count() <= MOST_IN_RANGES {
+        ("", verdicts.judged().collect())
+    } else {
+        let typical = words.summary.highlights.laws.iter().map(|law| law.typical.largest().point);
+        ("On a typical curve, ", typical.filter_map(|row| verdicts.of_row(row)).collect())
+    };
+    let (growing, fixed): (Vec<&LawVerdict>, Vec<&LawVerdict>) = curves.iter().partition(|curve| curve.is_scaled);
     let mut sizes = growing.first()?.teams.iter().map(|team| team.agents);
-    let agents = sizes.rfind(|&size| size > 1 && curves.clone().all(|curve| curve.team(size).is_some()))?;
+    let agents = sizes.rfind(|&size| size > 1 && curves.iter().all(|curve| curve.team(size).is_some()))?;
 
     let (fixed_speedup, amdahl) = simulated_and_law(words, &fixed, agents)?;
     let (growing_speedup, gustafson) = simulated_and_law(words, &growing, agents)?;
     // A team that falls short of the law does all the work too, but takes longer than one agent.
     let period = if growing.iter().all(|curve| reaches_law(curve)) { "" } else { " per hour" };
     Some(format!(
-        "{} finish the fixed job {fixed_speedup} times as fast (Amdahl: {amdahl}). If the job grows with the team, they \
-         do {growing_speedup} times the work{period} (Gustafson: {gustafson}).",
+        "{scope}{} finish the fixed job {fixed_speedup} times as fast (Amdahl: {amdahl}). If the job grows with the \
+         team, they do {growing_speedup} times the work{period} (Gustafson: {gustafson}).",
         words.terms.in_words(agents, "")
     ))
 }

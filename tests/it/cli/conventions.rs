@@ -373,7 +373,8 @@ fn sweep_output_is_identical_across_thread_counts() {
             "report.html",
             "stacks.csv",
             "sweep.csv",
-            "sweep.parquet"
+            "sweep.parquet",
+            "verdicts.csv"
         ],
         "nothing half-written is left"
     );

@@ -391,3 +391,23 @@ fn csv_output_of_fit_has_no_escape_characters_in_names() {
     let (code, out, err) = run("table.csv", &table, "--format csv");
     assert!(code == 0 && out.contains("a[2Jb") && !out.contains(['\x1b', '\u{9b}']), "{out:?}{err}");
 }
+
+#[test]
+fn times_are_divided_only_by_counts_of_work() {
+    for (names, rows, flags, speedup) in [
+        ("workers,requests,seconds", "1:10:10 2:10:6 4:30:10", "", 3.0),
+        ("workers,requests,seconds", "1:10:10 2:10:6 4:30:10", "--x workers --y seconds", 3.0),
+        ("workers,requests,seconds", "1:10:10 2:10:6 4:30:10", "--kind time", 1.0),
+        // The work is nearly in proportion to the size.
+        ("workers,calls,seconds", "1:10:10 2:21:12 4:44:20", "", 2.2),
+        ("workers,tasks_done,seconds", "1:10:60 2:19:60 4:34:60", "", 3.4),
+        ("users,requests,duration_s,latency_ms", "1:100:60:500 2:190:61:600 4:330:66:900", "", 3.0),
+        // Repeated calls and the chunks of one job are not more work.
+        ("agents,tasks,calls,seconds", "1:50:50:100 2:50:60:60 4:50:70:40", "", 2.5),
+        ("workers,tasks,seconds", "1:4:100 2:8:60 4:16:40", "", 2.5),
+    ] {
+        let fit = json("load.csv", &csv(names, rows), flags);
+        let found = fit["points"][2]["speedup"].as_f64().expect("a speedup");
+        assert!((found - speedup).abs() < 1e-9, "{names} {rows} {flags}: {found}");
+    }
+}

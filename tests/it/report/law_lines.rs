@@ -182,3 +182,28 @@ fn few_curves_with_long_names_get_medians_and_their_columns_only_on_request() {
     assert!(plain.contains("median of the curves") && !plain.contains("share of Amdahl's speedup"), "{plain}");
     assert_eq!(verbose.matches("share of Amdahl's speedup").count(), 6, "{verbose}");
 }
+
+#[test]
+fn wide_table_drops_the_times_before_the_speedups_and_shows_them_on_request() {
+    let command = "sweep --tasks 20 --serial 0,5%,20%,50% --latency 100s -n 1..8 -r 2 --set diagnosis.runs=0";
+    let [plain, verbose] = ["", " -v"].map(|more| brooks(&format!("{command}{more}")).run().done());
+
+    // Eight agents need three rounds for 20 tasks.
+    assert_says(&plain, &["One agent takes 33m 20s", " 8 6.7x 8.0x"]);
+    assert_says(&verbose, &[" 8 5m 00s 6.7x 8.0x"]);
+}
+
+#[test]
+fn stated_sizes_get_the_shape_of_their_curve() {
+    assert_says(&screen(SERIAL_TENTH, ""), &["Shape The speedup keeps rising up to 8 agents."]);
+    assert_says(&screen(FOUR_SLOTS, ""), &["Shape The speedup levels off at 4 agents."]);
+    assert!(!brooks("sweep --tasks 8 --latency 10s -r 2").run().done().contains("Shape"));
+}
+
+#[test]
+fn flat_curve_gets_one_line_on_the_laws() {
+    let text = screen(FOUR_SLOTS, "--set servers[0].slots=1");
+
+    assert_says(&text, &["Laws The shared model server allows no team more than 1.00x."]);
+    assert!(!text.contains("ideal") && !text.contains('σ'), "{text}");
+}

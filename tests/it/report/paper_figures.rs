@@ -59,13 +59,13 @@ fn caption_lines(svg: &str) -> Vec<&str> {
 }
 
 #[test]
-fn caption_has_three_lines_and_leaves_the_losses_to_the_bands() {
+fn caption_has_four_lines_and_leaves_the_losses_to_the_bands() {
     let command = "sweep --tasks 20 --serial 10% --latency exponential(mean=10s) --error-rate 0.1 \
                    --conflict-probability 0.2 --set requests_per_minute=500 -n 1,2,4,8";
     let figure = saved("", &[command]).figure;
 
     let lines = caption_lines(&figure);
-    assert_eq!(lines.len(), 3, "{lines:?}");
+    assert_eq!(lines.len(), 4, "{lines:?}");
     let caption = lines.join(" ");
     assert!(caption.contains("20 % conflicts") && caption.ends_with("seed 1."), "{caption}");
     assert!(figure.contains(">conflicts<") && !caption.contains("would take"), "{figure}");
@@ -563,5 +563,25 @@ fn optimal_figure_shades_the_costs_above_a_budget() {
     for (budget, is_shaded) in [("0.10", true), ("1.00", false)] {
         let figure = optimal_figure(&format!("{job} --budget {budget}usd"));
         assert_eq!(figure.contains(&format!(">over the budget of ${budget}<")), is_shaded, "{figure}");
+    }
+}
+
+#[test]
+fn gunthers_prediction_is_drawn_once_in_every_layout() {
+    for axes in ["0.2", "0.1,0.2", "0.1,0.2 --serial 10%,20%"] {
+        let command = format!("sweep --tasks 20 --latency 10s -n 1,2,4,8 --conflict-probability {axes}");
+        let figure = saved("", &[&command]).figure;
+        assert_eq!(panels(&figure).iter().filter(|panel| panel.contains(">Gunther")).count(), 1, "{figure}");
+    }
+}
+
+#[test]
+fn axes_fit_a_curve_that_a_limit_keeps_far_below_its_law() {
+    let input = "workload: {tasks: 32}\nteam: {profile: {latency: 10s}}\nservers: [{slots: 2}]";
+    // The larger size makes the axes logarithmic.
+    for largest in [32, 256] {
+        let figure = saved(input, &[&format!("sweep input.yaml -n 1,2,4,8,{largest}")]).figure;
+        assert!(figure.contains(">2x<") && !figure.contains(">10x<"), "{figure}");
+        assert!(figure.contains(&format!("linear speedup {largest}x at {largest}")), "{figure}");
     }
 }

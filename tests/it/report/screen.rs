@@ -42,7 +42,7 @@ fn one_curve_has_about_a_hundred_words_outside_its_tables() {
     let (prose, _closing_line) = text.trim_end().rsplit_once('\n').expect("a closing line");
     let outside_table =
         prose.split("\n\n").filter(|paragraph| !paragraph.starts_with("  ") && !paragraph.starts_with("Assumed:  "));
-    assert!(outside_table.flat_map(str::split_whitespace).count() <= 120, "{text}");
+    assert!(outside_table.flat_map(str::split_whitespace).count() <= 130, "{text}");
 }
 
 #[test]

@@ -225,7 +225,7 @@ impl Parts {
             self.title = title::of_both_jobs(fixed.summary, &fixed.law.typical, &growing.law.typical);
             self.main_panels = self.panels.len();
         } else {
-            self.title.push_str(" (fixed job)");
+            self.title.push_str(" (fixed\u{a0}job)");
         }
     }
 

@@ -126,7 +126,8 @@ pub(super) fn describe_omitted_times(view: &SweepView<'_>) -> Option<String> {
     let mut times = (0..rows.len()).map(|row| number::seconds(view.findings.summary.baseline_seconds(row)));
     let first = times.next()?;
     let are_implied = rows.iter().all(|row| row.over_one_agent) && times.all(|time| time == first);
-    (are_implied && view.findings.measured.is_none()).then(|| format!("One agent takes {first}; -v adds all times."))
+    (are_implied && view.findings.measured.is_none())
+        .then(|| format!("One agent takes {first}; -v adds the times of the teams."))
 }
 
 /// Returns the bars of a sweep that is one curve of a job.

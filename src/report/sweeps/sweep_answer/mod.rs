@@ -549,13 +549,14 @@ impl<'a> SweepAnswer<'a> {
         let mark_meaning = if has_fixed_and_scaled_work { "advised; if scaled, by speedup" } else { "advised" };
         let mut legend = points.legend(mark_meaning);
         legend.extend(self.note_on_search());
+        let mut simulated = Vec::from_iter(agents_line(self.summary()));
         if detail.is_screen()
             && grid.is_split()
             && let Some(note) = columns::describe_omitted_times(&self.view)
             && let Some(speedups) = points.without_times()
         {
             grid = speedups.fitting().unwrap_or_else(|| speedups.thinned());
-            legend.push(note);
+            simulated.push(note);
         }
         if grid.has_column("calls") {
             legend.extend(columns::describe_calls(self.sweep()));
@@ -566,7 +567,7 @@ impl<'a> SweepAnswer<'a> {
             title: self.view.sweep.scenario.clone(),
             answer: self.headline(),
             job,
-            simulated: Vec::from_iter(agents_line(self.summary())),
+            simulated,
             points: Some(grid),
             legend,
             warnings: self.warnings(),

@@ -36,11 +36,11 @@ pub(super) fn table(words: &FindingWords<'_>, curves: &[&LawVerdict]) -> Verdict
     let has_all_curves = curves.len() == words.summary.verdicts.curves.len();
     let mut comparison =
         Comparison { words, curves, rows: Vec::new(), verdicts: VerdictTable::default(), has_all_curves };
-    comparison.add_shapes();
     comparison.add_bounding_law(false);
     comparison.add_bounding_law(true);
     comparison.add_gunther();
     comparison.add_losses();
+    comparison.add_shapes();
 
     let Comparison { mut rows, mut verdicts, .. } = comparison;
     if !rows.is_empty() {
@@ -88,7 +88,7 @@ impl Comparison<'_> {
     fn add_shapes(&mut self) {
         let words = self.words;
         match common(self.curves.iter().map(|curve| shape::sentence(words, curve))) {
-            Some(text) if self.has_all_curves => self.verdicts.lines.push((shape::LABEL, text)),
+            Some(text) if self.has_all_curves => self.verdicts.lines.insert(0, (shape::LABEL, text)),
             _ => self.add_row("shape, by agents", |curve| shape::cell(words, curve)),
         }
     }
@@ -123,6 +123,10 @@ impl Comparison<'_> {
         } else {
             let subject = if is_scaled { "share of Gustafson's speedup" } else { "share of Amdahl's speedup" };
             self.add_row(subject, |curve| if curve.is_scaled == is_scaled { share_of_law(curve) } else { None });
+            self.add_row(
+                "  lowest at any size",
+                |curve| if curve.is_scaled == is_scaled { lowest_share(curve) } else { None },
+            );
             self.add_row("  tighter bound", |curve| {
                 let bound = curve.ceiling_below_law().filter(|_| curve.is_scaled == is_scaled)?;
                 Some(format!("{} {}", laws::bound_label(&bound.kind), words.speedup(bound.speedup)))
@@ -141,7 +145,7 @@ impl Comparison<'_> {
         if self.has_all_curves && fixed.clone().all(LawVerdict::is_kept_flat) {
             // A line that the flat curves share covers this law too.
             if fixed.clone().next().is_some() && common(fixed.map(|curve| words.flat_curve(curve))).is_none() {
-                self.verdicts.lines.push((GUNTHER, "It does not describe curves that a limit keeps flat.".to_owned()));
+                self.verdicts.lines.push((GUNTHER, "It adds nothing for curves that a limit keeps flat.".to_owned()));
             }
             return;
         }
@@ -175,7 +179,7 @@ impl Comparison<'_> {
                 Some(number::speedup(shown_fit(curve)?.law.lambda, 2))
             });
         }
-        if (1..fixed.count()).contains(&fits.count()) {
+        if (1..fixed.filter(|curve| !curve.is_kept_flat()).count()).contains(&fits.count()) {
             let note = "σ is given only where Gunther's law fits all sizes within 10 %.";
             self.verdicts.table.notes.push(note.to_owned());
         }
@@ -246,6 +250,11 @@ pub(crate) fn share_of_law(curve: &LawVerdict) -> Option<String> {
     } else {
         curve.share_of_law().map(number::percent)
     }
+}
+
+fn lowest_share(curve: &LawVerdict) -> Option<String> {
+    let test = curve.dip_below_law()?;
+    Some(format!("{} at {}", number::whole_percent(1.0 + test.error()), test.agents))
 }
 
 pub(crate) fn prediction_error(curve: &LawVerdict) -> Option<String> {

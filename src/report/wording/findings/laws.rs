@@ -5,7 +5,7 @@
 
 use crate::experiment::causes::{Cause, DeclineCauses};
 use crate::experiment::summary::findings::{Finding, SerialLaw};
-use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawOutcome};
+use crate::experiment::summary::law_test::LawOutcome;
 use crate::experiment::summary::verdict::{
     BoundKind, Follows, GuntherFit, GuntherParameter, GuntherPrediction, LawVerdict,
 };
@@ -220,9 +220,9 @@ impl FindingWords<'_> {
             return None;
         }
         let laws = if curve.is_scaled {
-            "Gustafson's law does not describe that"
+            "That is below Gustafson's law"
         } else {
-            "Neither Amdahl's law nor Gunther's describes that"
+            "That is below Amdahl's law; Gunther's adds nothing"
         };
         Some(format!("{} {laws}.", self.tighter_bound(curve)?))
     }
@@ -252,10 +252,7 @@ impl FindingWords<'_> {
 
     /// Names a smaller team that clearly falls short of the law, although the largest team reaches it.
     fn dip(&self, curve: &LawVerdict) -> Option<String> {
-        let test = curve.serial.filter(|test| test.outcome == LawOutcome::Misses && test.error() < 0.0)?;
-        if curve.share_of_law()? < 1.0 - HOLDS_WITHIN || test.agents == curve.largest()?.agents {
-            return None;
-        }
+        let test = curve.dip_below_law()?;
         let share = whole_percent(1.0 + test.error());
         Some(format!("But {} only {share} of what the law allows at that size.", self.team_reaches(test.agents)))
     }

@@ -20,7 +20,7 @@ impl CurveReader<'_> {
         let has_pooling_doubt = !context.doubts.is_empty();
         let curves = &self.plan.curves;
         if !has_pooling_doubt
-            && let Some(doubt) = self.repetition_doubt(rows).or_else(|| curves.confounder(rows, self.plan.y))
+            && let Some(doubt) = self.repetition_doubt(rows, context).or_else(|| curves.confounder(rows, self.plan.y))
         {
             context.doubts.push(doubt);
         }
@@ -32,13 +32,14 @@ impl CurveReader<'_> {
         }
     }
 
-    /// Warns if rows of the same size differ too much to be repetitions, unless the table numbers them as such.
-    fn repetition_doubt(&self, rows: &[usize]) -> Option<String> {
+    /// Warns if rows of the same size differ too much to be repetitions, unless the table numbers them as such,
+    /// or their work differs.
+    fn repetition_doubt(&self, rows: &[usize], context: &CurveContext) -> Option<String> {
         let columns = &self.plan.curves.survey.columns;
         let has_run_numbers = columns
             .iter()
             .any(|other| other.name.is_repetition() && !other.is_label() && other.values.count < rows.len());
-        if has_run_numbers || columns[self.plan.y].name.is_amount() {
+        if has_run_numbers || context.equal_work.is_some() || columns[self.plan.y].name.is_amount() {
             return None;
         }
 

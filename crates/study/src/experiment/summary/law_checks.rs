@@ -1,13 +1,14 @@
 //! The verdict of each law on each curve, with one team that shows it.
 
 use crate::experiment::causes::Cause;
+use crate::experiment::replication::runner;
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::gap::LawGap;
 use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawOutcome};
 use crate::experiment::summary::verdict::{BoundKind, Follows, JudgedTeam, LawVerdict};
 
 /// A cause takes further runs, so a sweep with more curves has causes only for those that its report describes.
-const MOST_STUDIED_CURVES: usize = 64;
+const MOST_STUDIED_CURVES: usize = 300;
 
 /// One law on one curve.
 #[doc(hidden)]
@@ -28,7 +29,8 @@ impl SweepSummary {
     /// Checks each curve against Amdahl's or Gustafson's law, and then against Gunther's. It runs further simulations
     /// for the causes that are not known yet.
     pub fn study_law_checks(&self) -> Vec<LawCheck<'_>> {
-        self.verdicts.curves.iter().flat_map(|curve| [self.check_bound(curve), check_gunther(curve)]).collect()
+        let curves: Vec<&LawVerdict> = self.verdicts.curves.iter().collect();
+        runner::map(&curves, |&curve| [self.check_bound(curve), check_gunther(curve)]).into_flattened()
     }
 
     /// Returns the path of each axis, with the values that some `rows` have on it.

@@ -1,7 +1,7 @@
 //! The shapes of curves that a report describes in words.
 
 use crate::experiment::summary::gain_end::NEAR_CAPACITY;
-use crate::experiment::summary::law_test::HOLDS_WITHIN;
+use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawOutcome, LawTest};
 use crate::experiment::summary::verdict::{BoundKind, LawVerdict};
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::scaling::shapes::trend::Trend;
@@ -14,6 +14,12 @@ const FLAT_SPAN: u32 = 4;
 const TRIVIAL_SPEEDUP: f64 = 2.0;
 
 impl LawVerdict {
+    /// Returns the test of the law if a smaller team clearly falls short of it, although the largest team reaches it.
+    pub fn dip_below_law(&self) -> Option<LawTest> {
+        let test = self.serial.filter(|test| test.outcome == LawOutcome::Misses && test.error() < 0.0)?;
+        (self.share_of_law()? >= 1.0 - HOLDS_WITHIN && test.agents != self.largest()?.agents).then_some(test)
+    }
+
     /// Returns true if the curve approaches a limit, and stays far below Amdahl's or Gustafson's law.
     pub fn is_limited_far_below_law(&self) -> bool {
         let Some((best, law)) = self.best().zip(self.largest().and_then(|team| team.law)) else { return false };
