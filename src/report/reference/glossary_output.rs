@@ -34,6 +34,16 @@ pub(in crate::report) static OUTPUT: &[(&str, &str, &[&str])] = &[
          profile's recorded teams.",
         &["mean time", "the law"],
     ),
+    (
+        "Gunther's error",
+        "How far the larger teams are from Gunther's law, if it is fitted only to the smaller ones.",
+        &["gunther"],
+    ),
+    (
+        "main loss",
+        "The cause whose removal saves an architecture's largest team most time, under typical conditions.",
+        &["other losses"],
+    ),
     ("the law", "The speedup that Amdahl's law allows a fixed job, or Gustafson's a growing one.", &["amdahl"]),
     ("finished", "Share of the runs that completed the job. Times and costs are those of these runs.", &["mean time"]),
     (

@@ -179,7 +179,7 @@ fn profiles_written_as_maps_are_called_by_name_or_by_the_keys_that_differ() {
 fn few_curves_with_long_names_get_medians_and_their_columns_only_on_request() {
     let [plain, verbose] = ["", "-v"].map(|more| brooks(&format!("sweep discovery -r 3 {more}")).run().done());
 
-    assert!(plain.contains("median of the curves") && !plain.contains("share of Amdahl's speedup"), "{plain}");
+    assert!(plain.contains("median at 16 agents") && !plain.contains("share of Amdahl's speedup"), "{plain}");
     assert_eq!(verbose.matches("share of Amdahl's speedup").count(), 6, "{verbose}");
 }
 

@@ -2,7 +2,7 @@
 
 use crate::report::render::chart::axis::{AxisRange, AxisScale, ChartAxis, MOST_STEPS};
 use crate::report::render::chart::style::{STYLE, colour_class};
-use crate::report::render::chart::svg::{Svg, cut, shortened_apart, width};
+use crate::report::render::chart::svg::{Svg, cut, shortened_apart};
 use crate::report::render::chart::text::Font;
 use crate::report::render::html;
 use crate::scaling::Interval;
@@ -10,6 +10,8 @@ use crate::scaling::Interval;
 const PLOT_WIDTH: f64 = 440.0;
 /// Room for the value beside the longest bar.
 const VALUE_WIDTH: f64 = 150.0;
+/// The least space between two labels of the axis.
+const TICK_GAP: f64 = 3.0;
 /// Room for the title and one line of the subtitle.
 const TOP: f64 = 50.0;
 const LINE_HEIGHT: f64 = 15.0;
@@ -117,7 +119,7 @@ impl BarChart {
             svg.path(class, &format!("M{:.1} {top}V{bottom}", x_scale.at(tick)));
 
             let label = self.signed_label(tick);
-            let half_width = width(&label) / 2.0;
+            let half_width = f64::midpoint(Font::PLAIN.width(&label), TICK_GAP);
             if x_scale.at(tick) - half_width > first_free {
                 svg.text("mid faint", x_scale.at(tick), bottom + 16.0, &label);
                 first_free = x_scale.at(tick) + half_width;
@@ -143,10 +145,11 @@ impl BarChart {
 
     /// Returns the dimensions of the chart, or `None` if there are no bars.
     fn layout(&self) -> Option<Layout> {
-        let name_width = self.bars.iter().map(|bar| width(&cut(&bar.name, MAX_NAME_LENGTH))).reduce(f64::max)?;
+        let name_width =
+            self.bars.iter().map(|bar| Font::PLAIN.width(&cut(&bar.name, MAX_NAME_LENGTH))).reduce(f64::max)?;
+        let value_width = self.bars.iter().map(|bar| Font::LABEL.width(&self.value_text(bar))).fold(0.0, f64::max);
         if self.is_narrow {
             // Long values take their room from the bars.
-            let value_width = self.bars.iter().map(|bar| width(&self.value_text(bar))).fold(0.0, f64::max);
             let right_margin = NARROW.right_margin.max(value_width + 8.0);
             let plot_width = NARROW.plot_width + NARROW.right_margin - right_margin;
             return Some(Layout { plot_width, right_margin, ..NARROW });
@@ -154,7 +157,7 @@ impl BarChart {
         Some(Layout {
             left_margin: 20.0 + name_width,
             plot_width: PLOT_WIDTH,
-            right_margin: VALUE_WIDTH,
+            right_margin: VALUE_WIDTH.max(value_width + 8.0),
             pitch: WIDE_PITCH,
         })
     }

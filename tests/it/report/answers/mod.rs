@@ -215,9 +215,10 @@ fn printed(text: &str) -> Vec<String> {
             has_causes = cells.last() == Some(&"most time besides work");
             // A title with a comma lists the settings of a curve.
             // The tables of architectures have team sizes in their heads.
-            let is_size = |cell: &str| cell.parse::<u32>().is_ok() || cell.starts_with("with ");
+            let is_size =
+                |cell: &str| cell.parse::<u32>().is_ok() || cell.starts_with("with ") || cell.starts_with("median at ");
             let titles = cells.iter().filter(|cell| !cell.contains(", ") && !is_size(cell));
-            words.extend(titles.map(|cell| cell.trim_end_matches(" by agents").to_owned()));
+            words.extend(titles.map(|cell| cell.trim_start_matches("of ").trim_end_matches(" by agents").to_owned()));
         } else if has_causes {
             words.extend(cells.last().and_then(|cause| name(cause)));
         } else if let Some(class) =
