@@ -47,7 +47,7 @@ mod tests {
         let parts = [part("work <&>", -60.0), part("waiting", 30.0)];
         let svg = waterfall(("a", 120.0), ("b", 90.0), &parts).to_svg(false).expect("a chart");
         assert_well_formed(&svg);
-        // The 440 pixels from x = 72.8 are 120 s, so the first part leads from 120 s to 60 s, and the second to 90 s.
-        assert!(svg.contains("M512.8 81.0H292.8v16") && svg.contains("M292.8 107.0H402.8v16"), "{svg}");
+        // The 440 pixels from x = 83 are 120 s, so the first part leads from 120 s to 60 s, and the second to 90 s.
+        assert!(svg.contains("M523.0 81.0H303.0v16") && svg.contains("M303.0 107.0H413.0v16"), "{svg}");
     }
 }

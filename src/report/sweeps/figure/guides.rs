@@ -5,7 +5,7 @@ use crate::experiment::summary::verdict::{BoundKind, GuntherLaw, GuntherPredicti
 use crate::report::render::chart::axis::Point;
 use crate::report::render::chart::figure::{FigureLine, Stroke};
 use crate::report::wording::findings::FindingWords;
-use crate::report::wording::findings::laws::{allows, bound_label, bound_line_name, drawn_fit};
+use crate::report::wording::findings::laws::{allows, bound_label, bound_line_name, drawn_fit, reaches_law};
 
 /// Gunther's fit is evaluated this many times between two team sizes, unless the sizes are many.
 const FIT_STEPS: u32 = 4;
@@ -81,7 +81,8 @@ fn limit(words: &FindingWords<'_>, curve: &LawVerdict) -> Option<FigureLine> {
 
 /// Returns Gunther's fit at the sizes of the curve, and at a few values between them.
 fn fit(curve: &LawVerdict, law: GuntherLaw) -> Option<FigureLine> {
-    let steps = if curve.teams.len() < MANY_SIZES { FIT_STEPS } else { 1 };
+    // Amdahl's law is drawn in straight pieces, so a smooth fit that equals it would seem to lie above it.
+    let steps = if curve.teams.len() < MANY_SIZES && !reaches_law(curve) { FIT_STEPS } else { 1 };
 
     let mut sizes = Vec::new();
     for pair in curve.teams.windows(2) {

@@ -552,6 +552,7 @@ impl<'a> SweepAnswer<'a> {
         let mut simulated = Vec::from_iter(agents_line(self.summary()));
         if detail.is_screen()
             && grid.is_split()
+            && ArchitectureComparison::new(&self.view).is_none()
             && let Some(note) = columns::describe_omitted_times(&self.view)
             && let Some(speedups) = points.without_times()
         {
