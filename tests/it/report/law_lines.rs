@@ -207,3 +207,25 @@ fn flat_curve_gets_one_line_on_the_laws() {
     assert_says(&text, &["Laws The shared model server allows no team more than 1.00x."]);
     assert!(!text.contains("ideal") && !text.contains('σ'), "{text}");
 }
+
+#[test]
+fn both_jobs_get_their_own_laws_on_the_screen_and_in_the_verdicts() {
+    let folder = tempfile::TempDir::new().expect("a folder");
+    let command = "sweep --tasks 32 --serial 25%,50% --latency 10s --axis scaling=fixed,scaled -n 1,2,4,8 -r 2 -o out";
+    let text = brooks(command).within(&folder).run().done();
+
+    assert_says(&text, &["8 agents finish the fixed job 1.8 to 2.9 times as fast", "at 8 agents, fixed job"]);
+    assert!(!text.contains(", growing job"), "a table without rows: {text}");
+
+    let verdicts = std::fs::read_to_string(folder.path().join("out/verdicts.csv")).expect("a file");
+    assert!(verdicts.contains("\n0.5,scaled,self_claim,gustafson,holds,8,4."), "{verdicts}");
+    assert_eq!([",amdahl,", ",gustafson,", ",gunther,"].map(|law| verdicts.matches(law).count()), [2; 3]);
+}
+
+#[test]
+fn limit_that_refuses_calls_also_keeps_a_curve_flat() {
+    let text = brooks("sweep --tasks 100 --latency 3s --rate-limit 10 -n 1,2,4,8,16 -r 3").run().done();
+
+    assert!(text.lines().any(|line| line.starts_with("Laws") && line.contains("rate limit")), "{text}");
+    assert!(!text.contains("ideal") && !text.contains('σ'), "{text}");
+}

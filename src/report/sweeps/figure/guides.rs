@@ -48,7 +48,9 @@ pub(super) fn quoted_gunther(words: &FindingWords<'_>, curve: &LawVerdict) -> Op
     if !curve.is_telling() || curve.is_scaled || (is_among_few && curve.is_kept_flat()) {
         None
     } else if curve.quoted_prediction().is_some() || !is_among_few {
-        Some(prediction(curve, found))
+        let mut line = prediction(curve, found);
+        line.marks.retain(|mark| !curve.searched_sizes.contains(&(mark.x as u32)));
+        Some(line)
     } else {
         fit(curve, curve.shown_fit()?.law)
     }

@@ -9,7 +9,7 @@ use crate::report::render::number;
 use crate::report::sweeps::figure::bands::bands;
 use crate::report::sweeps::figure::curves::{DrawnCurves, finding_words, row_of};
 use crate::report::wording::findings::laws::{GUNTHER, bounding_law, coherency, drawn_fit, parameter};
-use crate::report::wording::{conditions, ranking};
+use crate::report::wording::{causes, conditions, ranking};
 
 /// Builds the panel of the typical curve: its bounds, its speedups, and a band for each cause of the gap between them.
 pub(super) fn typical_curve(work: &DrawnCurves<'_>) -> FigurePanel {
@@ -75,8 +75,12 @@ pub(super) fn gunther_on_any_curve(work: &DrawnCurves<'_>) -> Option<FigurePanel
 pub(super) fn why_gunther_is_missing(work: &DrawnCurves<'_>) -> Option<String> {
     let verdict = work.verdict(&work.law.typical).filter(|verdict| verdict.is_telling())?;
     let claim = finding_words(work.summary).gunther_claim(verdict)?;
-    let reason = if verdict.is_kept_flat() { "A limit keeps the curve flat" } else { &claim };
-    Some(format!("{GUNTHER} is not drawn. {reason}."))
+    Some(match verdict.binding_capacity() {
+        Some(limit) if verdict.is_kept_flat() => {
+            format!("The curve is flat because of {}, so {GUNTHER} is not drawn.", causes::name(limit))
+        }
+        _ => format!("{GUNTHER} is not drawn. {claim}."),
+    })
 }
 
 /// Returns true if a panel has a limit, or bands that are wide enough to read. Otherwise it would only repeat one curve

@@ -8,7 +8,7 @@ use crate::experiment::summary::verdict::{Follows, LawVerdict};
 use crate::problem::one_line;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
-use crate::report::sweeps::verdict_table::content::{LAWS, VerdictTable, WIDTH};
+use crate::report::sweeps::verdict_table::content::{LAWS, VerdictTable, WIDTH, job_name};
 use crate::report::sweeps::verdict_table::{one_curve, shape};
 use crate::report::wording::findings::FindingWords;
 use crate::report::wording::findings::laws::{self, GUNTHER, bounding_law};
@@ -39,16 +39,35 @@ pub(super) fn table(words: &FindingWords<'_>, curves: &[&LawVerdict]) -> Verdict
     comparison.add_bounding_law(false);
     comparison.add_bounding_law(true);
     comparison.add_gunther();
+    comparison.limit_gunther_to_fixed_job();
     comparison.add_losses();
     comparison.add_shapes();
 
     let Comparison { mut rows, mut verdicts, .. } = comparison;
     if !rows.is_empty() {
-        rows.insert(0, titles(words, curves));
-        verdicts.table.parts = split_by_width(&rows);
-        verdicts.table.whole = Some(table_of(&rows, &(0..curves.len()).collect::<Vec<_>>()));
+        let has_both_jobs = words.summary.parts.len() > 1;
+        let all: Vec<usize> = (0..curves.len()).collect();
+        rows.insert(0, titles(words, curves, has_both_jobs));
+        verdicts.table.parts = split_by_width(&rows, &all);
+        verdicts.table.whole = Some(table_of(&rows, &all));
+        if has_both_jobs && verdicts.table.parts.len() > 1 {
+            verdicts.table.parts = split_by_job(words, curves, rows);
+        }
+        verdicts.table.parts.retain(|part| !part.rows().is_empty());
     }
     verdicts
+}
+
+/// Lays out the fixed and the growing jobs apart. The corners name the job, so that the titles need not.
+fn split_by_job(words: &FindingWords<'_>, curves: &[&LawVerdict], mut rows: Vec<Row>) -> Vec<Table> {
+    let mut tables = Vec::new();
+    for is_scaled in [false, true] {
+        let (corner, titles) = titles(words, curves, false);
+        rows[0] = (format!("{corner}, {}", job_name(is_scaled)), titles);
+        let of_job: Vec<usize> = (0..curves.len()).filter(|&index| curves[index].is_scaled == is_scaled).collect();
+        tables.extend(split_by_width(&rows, &of_job));
+    }
+    tables
 }
 
 /// Returns the value if all items have the same.
@@ -58,7 +77,7 @@ fn common<T: PartialEq>(mut items: impl Iterator<Item = Option<T>>) -> Option<T>
 }
 
 /// Returns the head of the table. Its corner names the team that the figures are about.
-fn titles(words: &FindingWords<'_>, curves: &[&LawVerdict]) -> Row {
+fn titles(words: &FindingWords<'_>, curves: &[&LawVerdict], names_jobs: bool) -> Row {
     let corner = match common(curves.iter().map(|curve| Some(curve.largest()?.agents))) {
         Some(agents) => format!("at {}", words.terms.in_short(agents, "")),
         None => "at the largest size that finishes".to_owned(),
@@ -68,8 +87,8 @@ fn titles(words: &FindingWords<'_>, curves: &[&LawVerdict]) -> Row {
     for curve in curves {
         let settings = words.summary.curve_settings(curve.last_point());
         let mut parts: Vec<String> = settings.chunks(1).map(conditions::phrase).collect();
-        if words.summary.parts.len() > 1 {
-            parts.push(if curve.is_scaled { "growing job" } else { "fixed job" }.to_owned());
+        if names_jobs {
+            parts.push(job_name(curve.is_scaled).to_owned());
         }
         titles.push(Some(parts.join(", ")));
     }
@@ -185,6 +204,15 @@ impl Comparison<'_> {
         }
     }
 
+    /// Keeps the line on Gunther's law from being read as a claim about a growing job.
+    fn limit_gunther_to_fixed_job(&mut self) {
+        if self.words.summary.parts.len() > 1
+            && let Some((_, text)) = self.verdicts.lines.iter_mut().find(|(label, _)| *label == GUNTHER)
+        {
+            text.insert_str(0, "Fixed job: ");
+        }
+    }
+
     /// Adds a row for each of the largest causes, or one line if all curves lose the same.
     fn add_losses(&mut self) {
         let words = self.words;
@@ -269,14 +297,13 @@ pub(crate) fn prediction_error(curve: &LawVerdict) -> Option<String> {
 }
 
 /// Lays out the rows, the first of which is the head. Curves that do not fit into `WIDTH` continue in a further table.
-fn split_by_width(rows: &[Row]) -> Vec<Table> {
+fn split_by_width(rows: &[Row], shown: &[usize]) -> Vec<Table> {
     let subject_width = rows.iter().map(|(subject, _)| subject.width()).max().unwrap_or(0) + COLUMN_GAP;
-    let (_, titles) = &rows[0];
 
     let mut tables = Vec::new();
     let mut curves = Vec::new();
     let mut used = subject_width;
-    for curve in 0..titles.len() {
+    for &curve in shown {
         let cells = rows.iter().filter_map(|(_, cells)| cells[curve].as_deref());
         let width = cells.map(UnicodeWidthStr::width).max().unwrap_or(0) + COLUMN_GAP;
         if used + width > WIDTH && !curves.is_empty() {

@@ -5,7 +5,7 @@ use crate::problem::{alternatives, one_line};
 use crate::report::render::number::{self, count};
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::sweeps::verdict_table::by_architecture;
-use crate::report::sweeps::verdict_table::content::{NotedTable, VerdictTable};
+use crate::report::sweeps::verdict_table::content::{NotedTable, VerdictTable, job_name};
 use crate::report::wording::findings::laws::{bound_label, bound_name};
 use crate::report::wording::findings::{FindingWords, ToldFinding, under};
 use crate::report::wording::ranking;
@@ -35,10 +35,6 @@ pub(super) fn table(words: &FindingWords<'_>) -> VerdictTable {
 
 fn is_law(bound: &BoundKind) -> bool {
     matches!(bound, BoundKind::TeamSize | BoundKind::SerialShare)
-}
-
-fn job_name(is_scaled: bool) -> &'static str {
-    if is_scaled { "growing job" } else { "fixed job" }
 }
 
 /// Names the team size that the medians are about: `at 16 agents`.

@@ -38,3 +38,7 @@ pub(crate) struct VerdictTable {
     /// True if a line says that the largest team is slower than a smaller one.
     pub(super) states_fall: bool,
 }
+
+pub(super) fn job_name(is_scaled: bool) -> &'static str {
+    if is_scaled { "growing job" } else { "fixed job" }
+}

@@ -42,6 +42,11 @@ pub(super) fn sentences(words: &FindingWords<'_>, findings: &[&Finding]) -> Stri
 
     let mut sentences = Vec::from_iter(at_best(words, &at_best_sizes));
     sentences.extend(at_other_sizes.into_iter().take(MOST_KINDS));
+    let has_both_jobs = words.summary.parts.len() > 1;
+    let is_of_fixed_job = findings.first().is_some_and(|finding| !words.summary.is_scaled(finding.rows[0]));
+    if has_both_jobs && is_of_fixed_job {
+        sentences.insert(0, "Fixed job:".to_owned());
+    }
     sentences.join(" ")
 }
 

@@ -219,12 +219,20 @@ impl FindingWords<'_> {
         if !curve.is_kept_flat() {
             return None;
         }
-        let laws = if curve.is_scaled {
-            "That is below Gustafson's law"
-        } else {
-            "That is below Amdahl's law; Gunther's adds nothing"
+        let laws = match curve.prediction.map(|prediction| prediction.test.outcome) {
+            _ if curve.is_scaled => "That is below Gustafson's law",
+            Some(LawOutcome::Holds) => "Amdahl's law is too high; Gunther's fits trivially",
+            Some(LawOutcome::Misses) => "Neither Amdahl's law nor Gunther's predicts that",
+            Some(LawOutcome::Undecided) => "Amdahl's law is too high; Gunther's is undecided",
+            None => "That is below Amdahl's law",
         };
-        Some(format!("{} {laws}.", self.tighter_bound(curve)?))
+        let limit = if curve.ceiling_below_law().is_some_and(|bound| matches!(bound.kind, BoundKind::Capacity(_))) {
+            self.tighter_bound(curve)?
+        } else {
+            let speedup = self.speedup(curve.best()?.speedup.estimate);
+            format!("Under {}, the speedup stops at {speedup}.", causes::name(curve.binding_capacity()?))
+        };
+        Some(format!("{limit} {laws}."))
     }
 
     /// Names the capacity or the critical path that allows less than the law.

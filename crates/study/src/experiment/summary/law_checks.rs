@@ -26,11 +26,19 @@ pub struct LawCheck<'a> {
 }
 
 impl SweepSummary {
-    /// Checks each curve against Amdahl's or Gustafson's law, and then against Gunther's. It runs further simulations
-    /// for the causes that are not known yet.
+    /// Checks each fixed job against Amdahl's and Gunther's laws, and each growing job against Gustafson's. It runs
+    /// further simulations for the causes that are not known yet.
     pub fn study_law_checks(&self) -> Vec<LawCheck<'_>> {
         let curves: Vec<&LawVerdict> = self.verdicts.curves.iter().collect();
-        runner::map(&curves, |&curve| [self.check_bound(curve), check_gunther(curve)]).into_flattened()
+        let mut checks = Vec::new();
+        for check in runner::map(&curves, |&curve| self.check_bound(curve)) {
+            let curve = check.curve;
+            checks.push(check);
+            if !curve.is_scaled {
+                checks.push(check_gunther(curve));
+            }
+        }
+        checks
     }
 
     /// Returns the path of each axis, with the values that some `rows` have on it.

@@ -1,5 +1,6 @@
 //! The shapes of curves that a report describes in words.
 
+use crate::experiment::causes::Cause;
 use crate::experiment::summary::gain_end::NEAR_CAPACITY;
 use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawOutcome, LawTest};
 use crate::experiment::summary::verdict::{BoundKind, LawVerdict};
@@ -8,6 +9,8 @@ use crate::scaling::shapes::trend::Trend;
 
 /// Below this share of its law, a curve is too low to be drawn or described on the law's scale.
 const FAR_BELOW_LAW: f64 = 0.2;
+/// A limit sets the pace if removing it saves at least this share of the time.
+const DOMINANT_SAVING: f64 = 0.5;
 /// A curve that rises at first counts as flat if it is level over this ratio of sizes.
 const FLAT_SPAN: u32 = 4;
 /// Below this speedup, Gunther's law fits any level curve, and its contention only restates the limit.
@@ -24,19 +27,29 @@ impl LawVerdict {
     pub fn is_limited_far_below_law(&self) -> bool {
         let Some((best, law)) = self.best().zip(self.largest().and_then(|team| team.law)) else { return false };
         let speedup = best.speedup.estimate;
-        speedup < FAR_BELOW_LAW * law && self.ceiling_below_law().is_some_and(|bound| 2.0 * speedup >= bound.speedup)
+        let approaches_bound = self.ceiling_below_law().is_some_and(|bound| 2.0 * speedup >= bound.speedup);
+        speedup < FAR_BELOW_LAW * law && (approaches_bound || self.binding_capacity().is_some())
+    }
+
+    /// Returns the shared capacity that sets the pace of the curve. A limit that refuses calls may have no bound, and is
+    /// then known only from the ranking of causes.
+    pub fn binding_capacity(&self) -> Option<&Cause> {
+        if let Some(bound) = self.ceiling_below_law()
+            && let BoundKind::Capacity(cause) = &bound.kind
+        {
+            return (self.best()?.speedup.estimate >= NEAR_CAPACITY * bound.speedup).then_some(cause);
+        }
+        let first = self.ranking()?.causes.first()?;
+        (first.cause.is_shared_limit() && first.effect.time.estimate >= DOMINANT_SAVING).then_some(&first.cause)
     }
 
     /// Returns true if a shared capacity keeps the curve so flat that the laws say nothing about it.
     pub fn is_kept_flat(&self) -> bool {
-        let (Some(bound), Some(best), Some(largest)) = (self.ceiling_below_law(), self.best(), self.largest()) else {
-            return false;
-        };
+        let Some((best, largest)) = self.best().zip(self.largest()) else { return false };
         let highest = best.speedup.estimate;
-        let is_at_capacity = matches!(bound.kind, BoundKind::Capacity(_)) && highest >= NEAR_CAPACITY * bound.speedup;
         let is_described_by_gunther =
             self.close_fit().is_some_and(|fit| fit.peak.is_some() || highest >= TRIVIAL_SPEEDUP);
-        if !is_at_capacity || is_described_by_gunther || self.above_law.is_some() {
+        if self.binding_capacity().is_none() || is_described_by_gunther || self.above_law.is_some() {
             return false;
         }
 
