@@ -179,6 +179,53 @@ fn profiles_written_as_maps_are_called_by_name_or_by_the_keys_that_differ() {
 fn few_curves_with_long_names_get_medians_and_their_columns_only_on_request() {
     let [plain, verbose] = ["", "-v"].map(|more| brooks(&format!("sweep discovery -r 3 {more}")).run().done());
 
-    assert!(plain.contains("median of the curves") && !plain.contains("share of Amdahl's speedup"), "{plain}");
+    assert!(plain.contains("median at 16 agents") && !plain.contains("share of Amdahl's speedup"), "{plain}");
     assert_eq!(verbose.matches("share of Amdahl's speedup").count(), 6, "{verbose}");
+}
+
+#[test]
+fn wide_table_drops_the_times_before_the_speedups_and_shows_them_on_request() {
+    let command = "sweep --tasks 20 --serial 0,5%,20%,50% --latency 100s -n 1..8 -r 2 --set diagnosis.runs=0";
+    let [plain, verbose] = ["", " -v"].map(|more| brooks(&format!("{command}{more}")).run().done());
+
+    // Eight agents need three rounds for 20 tasks.
+    assert_says(&plain, &["One agent takes 33m 20s", " 8 6.7x 8.0x"]);
+    assert_says(&verbose, &[" 8 5m 00s 6.7x 8.0x"]);
+}
+
+#[test]
+fn stated_sizes_get_the_shape_of_their_curve() {
+    assert_says(&screen(SERIAL_TENTH, ""), &["Shape The speedup keeps rising up to 8 agents."]);
+    assert_says(&screen(FOUR_SLOTS, ""), &["Shape The speedup levels off at 4 agents."]);
+    assert!(!brooks("sweep --tasks 8 --latency 10s -r 2").run().done().contains("Shape"));
+}
+
+#[test]
+fn flat_curve_gets_one_line_on_the_laws() {
+    let text = screen(FOUR_SLOTS, "--set servers[0].slots=1");
+
+    assert_says(&text, &["Laws The shared model server allows no team more than 1.00x."]);
+    assert!(!text.contains("ideal") && !text.contains('σ'), "{text}");
+}
+
+#[test]
+fn both_jobs_get_their_own_laws_on_the_screen_and_in_the_verdicts() {
+    let folder = tempfile::TempDir::new().expect("a folder");
+    let command = "sweep --tasks 32 --serial 25%,50% --latency 10s --axis scaling=fixed,scaled -n 1,2,4,8 -r 2 -o out";
+    let text = brooks(command).within(&folder).run().done();
+
+    assert_says(&text, &["8 agents finish the fixed job 1.8 to 2.9 times as fast", "at 8 agents, fixed job"]);
+    assert!(!text.contains(", growing job"), "a table without rows: {text}");
+
+    let verdicts = std::fs::read_to_string(folder.path().join("out/verdicts.csv")).expect("a file");
+    assert!(verdicts.contains("\n0.5,scaled,self_claim,gustafson,holds,8,4."), "{verdicts}");
+    assert_eq!([",amdahl,", ",gustafson,", ",gunther,"].map(|law| verdicts.matches(law).count()), [2; 3]);
+}
+
+#[test]
+fn limit_that_refuses_calls_also_keeps_a_curve_flat() {
+    let text = brooks("sweep --tasks 100 --latency 3s --rate-limit 10 -n 1,2,4,8,16 -r 3").run().done();
+
+    assert!(text.lines().any(|line| line.starts_with("Laws") && line.contains("rate limit")), "{text}");
+    assert!(!text.contains("ideal") && !text.contains('σ'), "{text}");
 }

@@ -8,8 +8,8 @@ use crate::experiment::summary::verdict::{Follows, LawVerdict};
 use crate::problem::one_line;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
-use crate::report::sweeps::verdict_table::content::{VerdictTable, WIDTH};
-use crate::report::sweeps::verdict_table::one_curve;
+use crate::report::sweeps::verdict_table::content::{LAWS, VerdictTable, WIDTH, job_name};
+use crate::report::sweeps::verdict_table::{one_curve, shape};
 use crate::report::wording::findings::FindingWords;
 use crate::report::wording::findings::laws::{self, GUNTHER, bounding_law};
 use crate::report::wording::{causes, conditions};
@@ -39,15 +39,35 @@ pub(super) fn table(words: &FindingWords<'_>, curves: &[&LawVerdict]) -> Verdict
     comparison.add_bounding_law(false);
     comparison.add_bounding_law(true);
     comparison.add_gunther();
+    comparison.limit_gunther_to_fixed_job();
     comparison.add_losses();
+    comparison.add_shapes();
 
     let Comparison { mut rows, mut verdicts, .. } = comparison;
     if !rows.is_empty() {
-        rows.insert(0, titles(words, curves));
-        verdicts.table.parts = split_by_width(&rows);
-        verdicts.table.whole = Some(table_of(&rows, &(0..curves.len()).collect::<Vec<_>>()));
+        let has_both_jobs = words.summary.parts.len() > 1;
+        let all: Vec<usize> = (0..curves.len()).collect();
+        rows.insert(0, titles(words, curves, has_both_jobs));
+        verdicts.table.parts = split_by_width(&rows, &all);
+        verdicts.table.whole = Some(table_of(&rows, &all));
+        if has_both_jobs && verdicts.table.parts.len() > 1 {
+            verdicts.table.parts = split_by_job(words, curves, rows);
+        }
+        verdicts.table.parts.retain(|part| !part.rows().is_empty());
     }
     verdicts
+}
+
+/// Lays out the fixed and the growing jobs apart. The corners name the job, so that the titles need not.
+fn split_by_job(words: &FindingWords<'_>, curves: &[&LawVerdict], mut rows: Vec<Row>) -> Vec<Table> {
+    let mut tables = Vec::new();
+    for is_scaled in [false, true] {
+        let (corner, titles) = titles(words, curves, false);
+        rows[0] = (format!("{corner}, {}", job_name(is_scaled)), titles);
+        let of_job: Vec<usize> = (0..curves.len()).filter(|&index| curves[index].is_scaled == is_scaled).collect();
+        tables.extend(split_by_width(&rows, &of_job));
+    }
+    tables
 }
 
 /// Returns the value if all items have the same.
@@ -57,7 +77,7 @@ fn common<T: PartialEq>(mut items: impl Iterator<Item = Option<T>>) -> Option<T>
 }
 
 /// Returns the head of the table. Its corner names the team that the figures are about.
-fn titles(words: &FindingWords<'_>, curves: &[&LawVerdict]) -> Row {
+fn titles(words: &FindingWords<'_>, curves: &[&LawVerdict], names_jobs: bool) -> Row {
     let corner = match common(curves.iter().map(|curve| Some(curve.largest()?.agents))) {
         Some(agents) => format!("at {}", words.terms.in_short(agents, "")),
         None => "at the largest size that finishes".to_owned(),
@@ -67,8 +87,8 @@ fn titles(words: &FindingWords<'_>, curves: &[&LawVerdict]) -> Row {
     for curve in curves {
         let settings = words.summary.curve_settings(curve.last_point());
         let mut parts: Vec<String> = settings.chunks(1).map(conditions::phrase).collect();
-        if words.summary.parts.len() > 1 {
-            parts.push(if curve.is_scaled { "growing job" } else { "fixed job" }.to_owned());
+        if names_jobs {
+            parts.push(job_name(curve.is_scaled).to_owned());
         }
         titles.push(Some(parts.join(", ")));
     }
@@ -84,12 +104,28 @@ impl Comparison<'_> {
         }
     }
 
+    fn add_shapes(&mut self) {
+        let words = self.words;
+        match common(self.curves.iter().map(|curve| shape::sentence(words, curve))) {
+            Some(text) if self.has_all_curves => self.verdicts.lines.insert(0, (shape::LABEL, text)),
+            _ => self.add_row("shape, by agents", |curve| shape::cell(words, curve)),
+        }
+    }
+
     /// Adds Gustafson's law for the growing jobs, or Amdahl's for the fixed ones.
     fn add_bounding_law(&mut self, is_scaled: bool) {
         let words = self.words;
         let law = bounding_law(is_scaled);
         let curves: Vec<&LawVerdict> =
             self.curves.iter().copied().filter(|curve| curve.is_scaled == is_scaled).collect();
+
+        if self.has_all_curves
+            && let Some(text) = common(curves.iter().map(|curve| words.flat_curve(curve)))
+        {
+            let has_both_jobs = curves.len() < self.curves.len();
+            self.verdicts.lines.push((if has_both_jobs { law } else { LAWS }, text));
+            return;
+        }
 
         if self.has_all_curves
             && let Some(text) = common(curves.iter().map(|curve| words.against_bound(curve)))
@@ -106,6 +142,10 @@ impl Comparison<'_> {
         } else {
             let subject = if is_scaled { "share of Gustafson's speedup" } else { "share of Amdahl's speedup" };
             self.add_row(subject, |curve| if curve.is_scaled == is_scaled { share_of_law(curve) } else { None });
+            self.add_row(
+                "  lowest at any size",
+                |curve| if curve.is_scaled == is_scaled { lowest_share(curve) } else { None },
+            );
             self.add_row("  tighter bound", |curve| {
                 let bound = curve.ceiling_below_law().filter(|_| curve.is_scaled == is_scaled)?;
                 Some(format!("{} {}", laws::bound_label(&bound.kind), words.speedup(bound.speedup)))
@@ -121,6 +161,14 @@ impl Comparison<'_> {
     fn add_gunther(&mut self) {
         let words = self.words;
         let fixed = self.curves.iter().copied().filter(|curve| !curve.is_scaled);
+        if self.has_all_curves && fixed.clone().all(LawVerdict::is_kept_flat) {
+            // A line that the flat curves share covers this law too.
+            if fixed.clone().next().is_some() && common(fixed.map(|curve| words.flat_curve(curve))).is_none() {
+                self.verdicts.lines.push((GUNTHER, "It adds nothing for curves that a limit keeps flat.".to_owned()));
+            }
+            return;
+        }
+
         if self.has_all_curves
             && let Some(text) = common(fixed.clone().map(|curve| words.gunther(curve)))
         {
@@ -139,7 +187,9 @@ impl Comparison<'_> {
             self.verdicts.table.notes.insert(0, format!("Gunther's law is fitted up to {sizes}."));
         }
 
-        let shown_fit = |curve: &LawVerdict| words.gunther_claim(curve).and(curve.shown_fit().copied());
+        let shown_fit = |curve: &LawVerdict| {
+            if curve.is_kept_flat() { None } else { words.gunther_claim(curve).and(curve.shown_fit().copied()) }
+        };
         self.add_row("contention σ", |curve| Some(laws::parameter(shown_fit(curve)?.sigma)));
         let fits = fixed.clone().filter_map(shown_fit);
         self.add_row("coherency κ", |curve| laws::coherency(&shown_fit(curve)?));
@@ -148,9 +198,18 @@ impl Comparison<'_> {
                 Some(number::speedup(shown_fit(curve)?.law.lambda, 2))
             });
         }
-        if (1..fixed.count()).contains(&fits.count()) {
+        if (1..fixed.filter(|curve| !curve.is_kept_flat()).count()).contains(&fits.count()) {
             let note = "σ is given only where Gunther's law fits all sizes within 10 %.";
             self.verdicts.table.notes.push(note.to_owned());
+        }
+    }
+
+    /// Keeps the line on Gunther's law from being read as a claim about a growing job.
+    fn limit_gunther_to_fixed_job(&mut self) {
+        if self.words.summary.parts.len() > 1
+            && let Some((_, text)) = self.verdicts.lines.iter_mut().find(|(label, _)| *label == GUNTHER)
+        {
+            text.insert_str(0, "Fixed job: ");
         }
     }
 
@@ -221,6 +280,11 @@ pub(crate) fn share_of_law(curve: &LawVerdict) -> Option<String> {
     }
 }
 
+fn lowest_share(curve: &LawVerdict) -> Option<String> {
+    let test = curve.dip_below_law()?;
+    Some(format!("{} at {}", number::whole_percent(1.0 + test.error()), test.agents))
+}
+
 pub(crate) fn prediction_error(curve: &LawVerdict) -> Option<String> {
     let test = curve.prediction.filter(|_| !curve.is_scaled)?.test;
     let error = number::whole_percent(test.error().abs());
@@ -233,14 +297,13 @@ pub(crate) fn prediction_error(curve: &LawVerdict) -> Option<String> {
 }
 
 /// Lays out the rows, the first of which is the head. Curves that do not fit into `WIDTH` continue in a further table.
-fn split_by_width(rows: &[Row]) -> Vec<Table> {
+fn split_by_width(rows: &[Row], shown: &[usize]) -> Vec<Table> {
     let subject_width = rows.iter().map(|(subject, _)| subject.width()).max().unwrap_or(0) + COLUMN_GAP;
-    let (_, titles) = &rows[0];
 
     let mut tables = Vec::new();
     let mut curves = Vec::new();
     let mut used = subject_width;
-    for curve in 0..titles.len() {
+    for &curve in shown {
         let cells = rows.iter().filter_map(|(_, cells)| cells[curve].as_deref());
         let width = cells.map(UnicodeWidthStr::width).max().unwrap_or(0) + COLUMN_GAP;
         if used + width > WIDTH && !curves.is_empty() {

@@ -5,6 +5,8 @@ use crate::report::wording::findings::ToldFinding;
 
 /// The width for which the tables are laid out.
 pub(crate) const WIDTH: usize = 100;
+/// The label of the one line that stands for all laws.
+pub(super) const LAWS: &str = "Laws";
 pub(super) const BOTTLENECK: &str = "Bottleneck";
 /// The label of the losses if the line of the law has named the largest one.
 pub(super) const OTHER_LOSSES: &str = "Other losses";
@@ -35,4 +37,8 @@ pub(crate) struct VerdictTable {
     pub(super) explains_excess: bool,
     /// True if a line says that the largest team is slower than a smaller one.
     pub(super) states_fall: bool,
+}
+
+pub(super) fn job_name(is_scaled: bool) -> &'static str {
+    if is_scaled { "growing job" } else { "fixed job" }
 }

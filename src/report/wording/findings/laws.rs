@@ -5,7 +5,7 @@
 
 use crate::experiment::causes::{Cause, DeclineCauses};
 use crate::experiment::summary::findings::{Finding, SerialLaw};
-use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawOutcome};
+use crate::experiment::summary::law_test::LawOutcome;
 use crate::experiment::summary::verdict::{
     BoundKind, Follows, GuntherFit, GuntherParameter, GuntherPrediction, LawVerdict,
 };
@@ -214,6 +214,27 @@ impl FindingWords<'_> {
         Some(sentences.join(" "))
     }
 
+    /// Says all that there is to say about the laws, if a limit keeps the curve flat.
+    pub(crate) fn flat_curve(&self, curve: &LawVerdict) -> Option<String> {
+        if !curve.is_kept_flat() {
+            return None;
+        }
+        let laws = match curve.prediction.map(|prediction| prediction.test.outcome) {
+            _ if curve.is_scaled => "That is below Gustafson's law",
+            Some(LawOutcome::Holds) => "Amdahl's law is too high; Gunther's fits trivially",
+            Some(LawOutcome::Misses) => "Neither Amdahl's law nor Gunther's predicts that",
+            Some(LawOutcome::Undecided) => "Amdahl's law is too high; Gunther's is undecided",
+            None => "That is below Amdahl's law",
+        };
+        let limit = if curve.ceiling_below_law().is_some_and(|bound| matches!(bound.kind, BoundKind::Capacity(_))) {
+            self.tighter_bound(curve)?
+        } else {
+            let speedup = self.speedup(curve.best()?.speedup.estimate);
+            format!("Under {}, the speedup stops at {speedup}.", causes::name(curve.binding_capacity()?))
+        };
+        Some(format!("{limit} {laws}."))
+    }
+
     /// Names the capacity or the critical path that allows less than the law.
     fn tighter_bound(&self, curve: &LawVerdict) -> Option<String> {
         let ceiling = curve.ceiling_below_law()?;
@@ -239,10 +260,7 @@ impl FindingWords<'_> {
 
     /// Names a smaller team that clearly falls short of the law, although the largest team reaches it.
     fn dip(&self, curve: &LawVerdict) -> Option<String> {
-        let test = curve.serial.filter(|test| test.outcome == LawOutcome::Misses && test.error() < 0.0)?;
-        if curve.share_of_law()? < 1.0 - HOLDS_WITHIN || test.agents == curve.largest()?.agents {
-            return None;
-        }
+        let test = curve.dip_below_law()?;
         let share = whole_percent(1.0 + test.error());
         Some(format!("But {} only {share} of what the law allows at that size.", self.team_reaches(test.agents)))
     }

@@ -20,7 +20,7 @@ impl CurveReader<'_> {
         let has_pooling_doubt = !context.doubts.is_empty();
         let curves = &self.plan.curves;
         if !has_pooling_doubt
-            && let Some(doubt) = self.repetition_doubt(rows).or_else(|| curves.confounder(rows, self.plan.y))
+            && let Some(doubt) = self.repetition_doubt(rows, context).or_else(|| curves.confounder(rows, self.plan.y))
         {
             context.doubts.push(doubt);
         }
@@ -32,13 +32,14 @@ impl CurveReader<'_> {
         }
     }
 
-    /// Warns if rows of the same size differ too much to be repetitions, unless the table numbers them as such.
-    fn repetition_doubt(&self, rows: &[usize]) -> Option<String> {
+    /// Warns if rows of the same size differ too much to be repetitions, unless the table numbers them as such,
+    /// or their work differs.
+    fn repetition_doubt(&self, rows: &[usize], context: &CurveContext) -> Option<String> {
         let columns = &self.plan.curves.survey.columns;
         let has_run_numbers = columns
             .iter()
             .any(|other| other.name.is_repetition() && !other.is_label() && other.values.count < rows.len());
-        if has_run_numbers || columns[self.plan.y].name.is_amount() {
+        if has_run_numbers || context.equal_work.is_some() || columns[self.plan.y].name.is_amount() {
             return None;
         }
 
@@ -77,7 +78,7 @@ impl CurveReader<'_> {
         if let Some(doubt) = self.member_rate_doubt(rows) {
             context.doubts.push(doubt);
         }
-        if self.wanted.kind.is_some() {
+        if self.wanted.kind.is_some() || context.equal_work.is_some() {
             return self.plan.kind;
         }
 
@@ -179,15 +180,29 @@ impl CurveReader<'_> {
             if !user_named_both && may_be_work {
                 return scaled_work(y, why, context, import);
             }
-            context
-                .doubts
-                .push(format!("{why}; if it is the amount of work, this is weak scaling: use --kind response"));
+            context.doubts.push(format!(
+                "{why}; if it is the amount of work, this is weak scaling: use {}--kind response",
+                self.y_option()
+            ));
         }
 
         context.is_fixed_by_default = true;
         let place = if curves.rows.len() > 1 { " in some curves" } else { "" };
-        import.note(format!("{y} does not fall{place} and is taken as the time of fixed work; use {RESPONSE_HINT}"));
+        import.note(format!(
+            "{y} does not fall{place} and is taken as the time of fixed work; use {}{RESPONSE_HINT}",
+            self.y_option()
+        ));
         MeasurementKind::Time
+    }
+
+    /// Returns `--y`, the measured column and a space, if `--kind response` alone could select another column.
+    fn y_option(&self) -> String {
+        if self.plan.curves.measures(&[self.plan.y]).is_empty() {
+            return String::new();
+        }
+        let y = self.y;
+        let is_plain_word = y.chars().all(|c| c.is_alphanumeric() || "_.-".contains(c));
+        if is_plain_word { format!("--y {y} ") } else { format!("--y {y:?} ") }
     }
 
     /// Returns the kind that the mode of a JMH benchmark implies, unless the user has given `--kind`.
