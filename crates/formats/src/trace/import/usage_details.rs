@@ -150,7 +150,7 @@ impl UsageDetails {
             UsageKey::WriteForHour => self.write_for_hour = self.write_for_hour.max(count),
             // MLflow writes every attribute as JSON text.
             UsageKey::Tier if self.tier.is_none() => {
-                self.tier = value.as_str().map(|name| name.trim_matches('"').into())
+                self.tier = value.as_str().map(|name| name.trim_matches('"').into());
             }
             UsageKey::TokensInTier(name) if count > 0 => self.tier = Some(name.into()),
             UsageKey::Tier | UsageKey::TokensInTier(_) => {}

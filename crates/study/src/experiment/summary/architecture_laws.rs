@@ -51,7 +51,7 @@ impl SweepSummary {
             let name = self.architecture(curve.last_point());
             match chosen.iter_mut().find(|known| self.architecture(known.last_point()) == name) {
                 Some(known) if self.differing_axes(curve, typical) < self.differing_axes(known, typical) => {
-                    *known = curve
+                    *known = curve;
                 }
                 Some(_) => {}
                 None => chosen.push(curve),

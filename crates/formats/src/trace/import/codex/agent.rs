@@ -19,7 +19,6 @@ use crate::trace::model::{Extra, FileUse, Operation, TraceStep, TraceTest, Usage
 use crate::trace::quota_reading::QuotaReading;
 
 /// Builder of the steps of a thread, with its current state.
-#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(super) struct StepBuilder<'a> {
     builder: &'a mut Builder,
     ids: &'a mut Ids,

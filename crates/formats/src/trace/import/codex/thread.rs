@@ -28,7 +28,6 @@ const IRRELEVANT: &str = "world_state inter_agent_communication inter_agent_comm
 
 /// The records of one agent. They come from one file, unless `merge` has added other files of the same thread.
 #[derive(Default)]
-#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(super) struct Thread {
     pub(super) path: String,
     pub(super) id: String,
