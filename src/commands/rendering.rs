@@ -17,7 +17,7 @@ use crate::report::answer::{Advice, Audience, data};
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
 use crate::report::measured::advice::MeasuredHeadline;
-use crate::report::measured::{advice, errors, figure};
+use crate::report::measured::{advice, chart, errors};
 use crate::report::recordings::rates;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page::Provenance;
@@ -160,7 +160,7 @@ impl<'a> Rendering<'a> {
 
     /// Returns an SVG chart of the measured figures on their simulated curves.
     pub(crate) fn measured_chart(&self) -> Option<String> {
-        self.comparison_to_add().and_then(|(sweep, measured)| figure::to_svg(sweep, measured))
+        self.comparison_to_add().and_then(|(sweep, measured)| chart::to_svg(sweep, measured))
     }
 
     /// Returns the headline, the main chart, the main table and the notes, for a front end with its own layout.
@@ -206,7 +206,7 @@ impl<'a> Rendering<'a> {
             page
         });
         if let Some((sweep, measured)) = self.comparison_to_add() {
-            page.open_sections_with(figure::section(sweep, measured));
+            page.open_sections_with(chart::section(sweep, measured));
         }
         if let Some(file) = self.learned {
             rates::words::add_to_page(&mut page, file);

@@ -6,7 +6,7 @@ use crate::experiment::load_test::ServerCurve;
 use crate::problem::{one_line, plural};
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
-use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
+use crate::report::render::chart::panel_chart::{ChartLine, ChartMark, ChartPanel, PanelChart, Stroke};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::sweeps::point_grid::with_bars;
@@ -145,16 +145,16 @@ impl LoadTestReport<'_> {
     }
 
     pub(crate) fn to_svg(&self) -> String {
-        self.figure().to_svg(true).unwrap_or_default()
+        self.panel_chart().to_svg(true).unwrap_or_default()
     }
 
-    fn figure(&self) -> Figure {
-        let mut chart = FigurePanel {
+    fn panel_chart(&self) -> PanelChart {
+        let mut chart = ChartPanel {
             title: "Throughput by concurrency".to_owned(),
             subtitle: "Marks are runs of the load test. Lines are the fitted servers.".to_owned(),
             x: ChartAxis::chosen("concurrency", AxisUnit::Whole),
             y: ChartAxis::new("output tokens per second".to_owned(), number::plain),
-            ..FigurePanel::default()
+            ..ChartPanel::default()
         };
 
         for (style, curve) in self.curves.iter().take(MOST_DRAWN).enumerate() {
@@ -163,7 +163,7 @@ impl LoadTestReport<'_> {
                 let y = run.concurrency / run.seconds_per_token;
                 ChartMark { x, y, title: format!("{}: {}", rounded(x), number::significant(y)), ..ChartMark::default() }
             });
-            chart.lines.push(FigureLine::series(name(curve), style, Stroke::Dots, marks.collect()));
+            chart.lines.push(ChartLine::series(name(curve), style, Stroke::Dots, marks.collect()));
 
             // The steps grow quadratically, so the line is finest at low concurrency.
             let lowest = curve.runs[0].concurrency;
@@ -171,7 +171,7 @@ impl LoadTestReport<'_> {
                 lowest + (curve.highest() - lowest) * f64::from(step * step) / f64::from(SEGMENTS * SEGMENTS)
             });
             let points = steps.map(|x| (x, x / curve.seconds_per_token(x))).collect();
-            chart.lines.push(FigureLine::new("", Stroke::Fitted, points).styled(style));
+            chart.lines.push(ChartLine::new("", Stroke::Fitted, points).styled(style));
         }
         chart.alone()
     }
@@ -186,7 +186,7 @@ impl Report for LoadTestReport<'_> {
             document.paragraphs([format!("Read {} of {}.", plural(curve.runs.len(), "run"), name(curve))]).gap();
         }
         if detail.is_page() {
-            document.figure("Throughput", &self.figure().to_html());
+            document.figure("Throughput", &self.panel_chart().to_html());
         }
 
         let mut points = self.points(self.curves);

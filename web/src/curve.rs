@@ -91,7 +91,7 @@ pub(crate) fn answer(question: &CurveQuestion, parts: &[u8]) -> Result<Value, Fa
     let law_chart = curves.as_ref().and_then(|curves| curves.law_chart(question.is_narrow));
     // The figure of the laws is the main chart, unless the scenario asks about something other than speed.
     let [first_panel, other_panels] =
-        curves.as_ref().map(|curves| curves.figure_in_parts(question.is_narrow)).unwrap_or_default();
+        curves.as_ref().map(|curves| curves.chart_in_parts(question.is_narrow)).unwrap_or_default();
     let is_about_speed = first_panel.is_some() && curves.as_ref().is_some_and(SweepAnswer::is_about_speed);
     let (chart, stack) = if is_about_speed {
         (first_panel, other_panels)

@@ -17,10 +17,10 @@ pub(crate) fn screen(answer: &Answer<'_>, more_notes: Vec<Note>, is_narrow: bool
     // The figure of the laws is the main chart, unless the job asks about something other than speed.
     let curves = answer.curves().filter(SweepAnswer::is_about_speed);
     if let Some(curves) = &curves
-        && let [Some(speedups), _] = curves.figure_in_parts(FITS_BESIDE_TABLE)
+        && let [Some(speedups), _] = curves.chart_in_parts(FITS_BESIDE_TABLE)
     {
         screen["small_chart"] = speedups.into();
-        let [_, other_panels] = curves.figure_in_parts(is_narrow);
+        let [_, other_panels] = curves.chart_in_parts(is_narrow);
         pictures = other_panels.map(|panels| (String::new(), panels)).into_iter().collect();
     } else if !pictures.is_empty() {
         let main = answer.main_picture();

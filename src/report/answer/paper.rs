@@ -12,7 +12,7 @@ use crate::report::answer::{Advice, data};
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::footer;
 use crate::report::measured::paper_words::{self, CAPTION, FITTED, HEADLINE_CAPTION, METHOD, TITLE};
-use crate::report::measured::{errors, paper_figures, paper_gap};
+use crate::report::measured::{errors, paper_charts, paper_gap};
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page::{self, Provenance};
 
@@ -49,7 +49,7 @@ impl Report for PaperAdvice {
             .gap();
 
         if detail.is_page() {
-            document.figure("Speedups", &paper_figures::speedups_for_page(paper)).heading("Findings");
+            document.figure("Speedups", &paper_charts::speedups_for_page(paper)).heading("Findings");
         }
         document.captioned_table(CAPTION, paper_words::table(paper), TableFit::Whole).gap();
         // With few runs, chance makes the list of misses long.
@@ -57,7 +57,7 @@ impl Report for PaperAdvice {
         let misses = if is_list_skipped { MISSES_NOT_LISTED.to_owned() } else { paper_words::misses(paper) };
         document.paragraphs([misses.as_str(), FITTED]);
         if detail.is_page() {
-            for (heading, picture) in paper_figures::other_findings(paper) {
+            for (heading, picture) in paper_charts::other_findings(paper) {
                 document.figure(heading, &picture);
             }
         }
@@ -109,7 +109,7 @@ impl Advice for PaperAdvice {
     }
 
     fn chart(&self) -> Option<String> {
-        Some(paper_figures::speedups(&self.paper))
+        Some(paper_charts::speedups(&self.paper))
     }
 
     fn page(&self, origin: &Provenance, _: bool) -> Document {

@@ -70,6 +70,6 @@ impl Advice for SessionAdvice<'_> {
             return None;
         }
         let is_file = true;
-        self.report().figure().map_or_else(|| self.teams.chart(), |figure| figure.to_svg(is_file))
+        self.report().panel_chart().map_or_else(|| self.teams.chart(), |chart| chart.to_svg(is_file))
     }
 }

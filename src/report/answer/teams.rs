@@ -14,7 +14,7 @@ use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
 use crate::report::measured::advice::MeasuredHeadline;
 use crate::report::recordings::rates;
-use crate::report::sweeps::figure::caption;
+use crate::report::sweeps::charts::caption;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::{rows, sweep};
 
@@ -81,12 +81,12 @@ impl Advice for TeamsAdvice {
         self.chart_with_defaults(&[])
     }
 
-    /// Draws the figure of the scaling laws, if the answer has one. Otherwise it draws the speedup curves, or the
+    /// Draws the chart of the scaling laws, if the answer has one. Otherwise it draws the speedup curves, or the
     /// answer's main chart where speedup curves would say little or be too many.
     fn chart_with_defaults(&self, defaults: &[Assumption]) -> Option<String> {
         let answer = self.answer();
         let result = &self.result;
-        if let Some(mut figure) = answer.law_figure() {
+        if let Some(mut figure) = answer.law_panel_chart() {
             caption::add_defaults(&mut figure.caption, defaults);
             return figure.to_svg(true);
         }

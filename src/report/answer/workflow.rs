@@ -114,7 +114,7 @@ impl Advice for WorkflowAdvice {
 
     fn chart(&self) -> Option<String> {
         let is_file = true;
-        self.report.figure(&self.answer())?.to_svg(is_file)
+        self.report.panel_chart(&self.answer())?.to_svg(is_file)
     }
 }
 

@@ -7,7 +7,7 @@ use crate::prediction::forecast::{Forecast, TeamForecast};
 use crate::report::diagrams::task_graph;
 use crate::report::diagrams::timeline::{Heading, Timeline};
 use crate::report::document::{Detail, Document, Report};
-use crate::report::forecast::figures::{chart_figures, full_table, point_figures};
+use crate::report::forecast::figures::{full_table, panel_charts, point_figures};
 use crate::report::forecast::reason::headline;
 use crate::report::forecast::words::findings;
 use crate::report::render::number;
@@ -83,8 +83,8 @@ fn document(forecast: &Forecast, detail: Detail) -> Document {
 
 fn add_pictures(page: &mut Document, forecast: &Forecast) {
     if !forecast.is_plain_chain() {
-        for figure in chart_figures(forecast) {
-            page.figure(&figure.title, &figure.to_html());
+        for chart in panel_charts(forecast) {
+            page.figure(&chart.title, &chart.to_html());
         }
     }
 

@@ -5,7 +5,7 @@
 use crate::prediction::forecast::{Forecast, Outlook, TeamForecast};
 use crate::report::forecast::words::{label, rough_money, rough_time};
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
-use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
+use crate::report::render::chart::panel_chart::{ChartLine, ChartMark, ChartPanel, PanelChart, Stroke};
 use crate::report::render::chart::style;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
@@ -96,11 +96,11 @@ fn outlook_cells(outlook: Option<Outlook>) -> [Cell; 5] {
 
 /// Returns self-contained SVG charts of the time and, if it is known, the cost over the team size.
 pub fn charts(forecast: &Forecast) -> Vec<String> {
-    chart_figures(forecast).iter().filter_map(|figure| figure.to_svg(true)).collect()
+    panel_charts(forecast).iter().filter_map(|chart| chart.to_svg(true)).collect()
 }
 
 /// Builds the charts of the time and of the cost. A chart without values is empty.
-pub(super) fn chart_figures(forecast: &Forecast) -> [Figure; 2] {
+pub(super) fn panel_charts(forecast: &Forecast) -> [PanelChart; 2] {
     let time = chart(forecast, "Time", ChartAxis::time(time_name(forecast.time)), |team| Some(team.judged()));
     let dollars = ChartAxis::new("cost", |dollars| format!("${}", number::plain(dollars)));
     let cost = chart(forecast, "Cost", dollars, |team| team.cost);
@@ -108,7 +108,7 @@ pub(super) fn chart_figures(forecast: &Forecast) -> [Figure; 2] {
 }
 
 /// Draws the median of `figure` over the team size, with one line per architecture.
-fn chart(forecast: &Forecast, title: &str, y: ChartAxis, figure: fn(&TeamForecast) -> Option<Outlook>) -> Figure {
+fn chart(forecast: &Forecast, title: &str, y: ChartAxis, figure: fn(&TeamForecast) -> Option<Outlook>) -> PanelChart {
     let mut lines = Vec::new();
     for (index, setup) in TeamForecast::architectures(forecast.teams()).into_iter().enumerate() {
         let teams = forecast.teams().iter().filter(|team| team.agents == 1 || team.architecture == setup);
@@ -126,16 +126,16 @@ fn chart(forecast: &Forecast, title: &str, y: ChartAxis, figure: fn(&TeamForecas
                 ..ChartMark::default()
             });
         }
-        lines.push(FigureLine::series(setup, style::for_architecture(setup), Stroke::Solid, marks));
+        lines.push(ChartLine::series(setup, style::for_architecture(setup), Stroke::Solid, marks));
     }
 
-    let panel = FigurePanel {
+    let panel = ChartPanel {
         title: title.to_owned(),
         subtitle: "medians; ring: the advice; bar: 8 in 10 of its jobs".to_owned(),
         x: ChartAxis::chosen("agents, a lead included", AxisUnit::Whole),
         y,
         lines,
-        ..FigurePanel::default()
+        ..ChartPanel::default()
     };
     panel.alone()
 }

@@ -9,11 +9,11 @@ use crate::report::laws::fit_overview::CurveView;
 use crate::report::laws::fit_verdict::labelled;
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis, Point};
 use crate::report::render::chart::caption::CaptionPriority;
-use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
+use crate::report::render::chart::panel_chart::{ChartLine, ChartMark, ChartPanel, PanelChart, Stroke};
 use crate::report::render::chart::scaling::{fit_to_curves, spread_short_times};
 use crate::report::render::chart::style::GREY;
 use crate::report::render::number;
-use crate::report::sweeps::figure::caption;
+use crate::report::sweeps::charts::caption;
 use crate::scaling::{Fit, MeasurementKind, Study, confidence, verdict};
 
 /// Line segments of a curve.
@@ -26,19 +26,19 @@ const SAMPLED_CURVES: usize = 6;
 /// Returns an SVG of the curves, or of a sample of them. Returns `None` if there is no curve or a drawn one is empty.
 pub fn to_svg(report: &FitReport, title: &str) -> Option<String> {
     let curves = report.curves.iter().map(|(label, study)| CurveView { label, study, context: None });
-    Figure { title: title.to_owned(), ..figure(report, curves.collect(), false)? }.to_svg(true)
+    PanelChart { title: title.to_owned(), ..panel_chart(report, curves.collect(), false)? }.to_svg(true)
 }
 
-/// Builds a figure of the curves, under the names that their table gives them. Its title states the verdict.
+/// Builds a chart of the curves, under the names that their table gives them. Its title states the verdict.
 /// `is_in_seconds` says that the times were read as seconds, whichever unit the name of their column has.
-pub(crate) fn of_answer(answer: &PrintedFit<'_>, seed: u64, is_in_seconds: bool) -> Option<Figure> {
-    let mut figure = figure(answer.fit, answer.curves(), is_in_seconds)?;
-    figure.caption.add(CaptionPriority::Required, [caption::source(seed)]);
-    Some(figure)
+pub(crate) fn of_answer(answer: &PrintedFit<'_>, seed: u64, is_in_seconds: bool) -> Option<PanelChart> {
+    let mut chart = panel_chart(answer.fit, answer.curves(), is_in_seconds)?;
+    chart.caption.add(CaptionPriority::Required, [caption::source(seed)]);
+    Some(chart)
 }
 
 /// Draws the measurements and laws of the curves. Of more than `MAX_DRAWN` curves, it draws a sample.
-fn figure(report: &FitReport, mut all_curves: Vec<CurveView<'_>>, is_in_seconds: bool) -> Option<Figure> {
+fn panel_chart(report: &FitReport, mut all_curves: Vec<CurveView<'_>>, is_in_seconds: bool) -> Option<PanelChart> {
     let kind = all_curves.first()?.study.sample.kind;
     if all_curves.iter().any(|curve| curve.study.sample.points.is_empty()) {
         return None;
@@ -61,7 +61,7 @@ fn figure(report: &FitReport, mut all_curves: Vec<CurveView<'_>>, is_in_seconds:
         // The index of a curve selects its colour and its symbol.
         _ => curves.iter().enumerate().flat_map(|(style, curve)| one_of_several(curve, style)).collect(),
     };
-    let mut panels = vec![FigurePanel { x: size_axis(report), y, lines, ..FigurePanel::default() }];
+    let mut panels = vec![ChartPanel { x: size_axis(report), y, lines, ..ChartPanel::default() }];
     fit_to_curves(&mut panels);
     // Each speedup is over its own baseline, so only the times show which curve is faster.
     if curves.len() > 1 && kind == MeasurementKind::Time {
@@ -71,7 +71,7 @@ fn figure(report: &FitReport, mut all_curves: Vec<CurveView<'_>>, is_in_seconds:
     } else if kind == MeasurementKind::Response {
         panels[0].title = format!("Throughput ({} / response time)", report.x.replace('_', " "));
         let times = measured_times(report, &curves, time_unit);
-        panels.push(FigurePanel { title: "Measured response times".to_owned(), ..times });
+        panels.push(ChartPanel { title: "Measured response times".to_owned(), ..times });
     }
 
     let mut caption = fit_caption::describe(&curves, &report.x, &report.y, time_unit);
@@ -83,11 +83,11 @@ fn figure(report: &FitReport, mut all_curves: Vec<CurveView<'_>>, is_in_seconds:
         let sample = format!("Shown are {SAMPLED_CURVES} of {} curves, from most to least gain.", report.curves.len());
         caption.add(CaptionPriority::Required, [sample]);
     }
-    Some(Figure { title, panels, caption })
+    Some(PanelChart { title, panels, caption })
 }
 
 /// Returns true if a panel has a prediction for a size above all measured ones.
-fn has_extrapolation(panel: &FigurePanel) -> bool {
+fn has_extrapolation(panel: &ChartPanel) -> bool {
     let (predicted, others): (Vec<_>, Vec<_>) = panel.lines.iter().partition(|line| line.stroke == Stroke::Diamonds);
     let measured = others.into_iter().filter(|line| line.style.is_some()).flat_map(|line| &line.marks);
     let largest = measured.map(|mark| mark.x).fold(0.0, f64::max);
@@ -106,7 +106,7 @@ fn choose_curves<'a, 'b>(curves: &'a mut [CurveView<'b>]) -> Vec<&'a CurveView<'
 }
 
 /// Returns the measurements of the only curve, the law that they follow, its closest rival, and its predictions.
-fn only_curve(curve: &CurveView<'_>, predicted_sizes: &[f64]) -> Vec<FigureLine> {
+fn only_curve(curve: &CurveView<'_>, predicted_sizes: &[f64]) -> Vec<ChartLine> {
     let study = curve.study;
     let marks = measured_marks(study, scale(study));
     let value = drawn_value(study, marks[marks.len() - 1].y);
@@ -115,7 +115,7 @@ fn only_curve(curve: &CurveView<'_>, predicted_sizes: &[f64]) -> Vec<FigureLine>
     let end = predicted.iter().flat_map(|line| &line.marks).map(|mark| mark.x).fold(0.0, f64::max);
     let largest = marks[marks.len() - 1].x;
     let size = if end > largest { format!(" at {}", number::plain(largest)) } else { String::new() };
-    let mut lines = vec![FigureLine::series(format!("measured {value}{size}"), 0, stroke, marks)];
+    let mut lines = vec![ChartLine::series(format!("measured {value}{size}"), 0, stroke, marks)];
     lines.extend(predicted);
 
     // Amdahl's and Gunther's laws are drawn for comparison, unless they would lie on a law that is simpler.
@@ -141,7 +141,7 @@ fn only_curve(curve: &CurveView<'_>, predicted_sizes: &[f64]) -> Vec<FigureLine>
             "usl" => "Gunther's fit".to_owned(),
             _ => format!("{}, fitted", line_name(law)),
         };
-        let mut line = FigureLine::new(label, stroke_of(law), fitted_points(study, fit));
+        let mut line = ChartLine::new(label, stroke_of(law), fitted_points(study, fit));
         if let Some(last) = study.sample.points.last().filter(|last| last.n < end) {
             let beyond = sizes_between(last.n, end).map(|size| (size, fit.throughput(size) * scale(study)));
             line.marks.extend(beyond.map(ChartMark::at));
@@ -162,7 +162,7 @@ fn only_curve(curve: &CurveView<'_>, predicted_sizes: &[f64]) -> Vec<FigureLine>
 }
 
 /// Returns the predictions of the law that a curve follows.
-fn predictions(curve: &CurveView<'_>, sizes: &[f64]) -> Option<FigureLine> {
+fn predictions(curve: &CurveView<'_>, sizes: &[f64]) -> Option<ChartLine> {
     let study = curve.study;
     let fitted = curve.law().and(study.follows())?;
     let factor = scale(study);
@@ -174,7 +174,7 @@ fn predictions(curve: &CurveView<'_>, sizes: &[f64]) -> Option<FigureLine> {
     let mut marks: Vec<ChartMark> = sizes.iter().map(mark).collect();
     marks.order_by(|a, b| a.x.total_cmp(&b.x));
     let label = format!("predicted {}", drawn_value(study, marks.last()?.y));
-    Some(FigureLine { marks, ..FigureLine::new(label, Stroke::Diamonds, Vec::new()) })
+    Some(ChartLine { marks, ..ChartLine::new(label, Stroke::Diamonds, Vec::new()) })
 }
 
 fn drawn_value(study: &Study, value: f64) -> String {
@@ -182,17 +182,17 @@ fn drawn_value(study: &Study, value: f64) -> String {
 }
 
 /// Returns the law that a curve follows or else a line through its measurements, and then the measurements.
-fn one_of_several(curve: &CurveView<'_>, style: usize) -> [FigureLine; 2] {
+fn one_of_several(curve: &CurveView<'_>, style: usize) -> [ChartLine; 2] {
     let study = curve.study;
     let line = match curve.law().zip(study.follows()) {
         Some((law, fitted)) => {
             let label = labelled(curve.name(), line_name(law));
-            let line = FigureLine::new(label, stroke_of(law), fitted_points(study, &fitted.fit));
-            FigureLine { ribbon: ribbon(study, &fitted.fit), ..line }
+            let line = ChartLine::new(label, stroke_of(law), fitted_points(study, &fitted.fit));
+            ChartLine { ribbon: ribbon(study, &fitted.fit), ..line }
         }
-        None => FigureLine::new(labelled(curve.name(), curve.class().name), Stroke::Line, measured_points(study)),
+        None => ChartLine::new(labelled(curve.name(), curve.class().name), Stroke::Line, measured_points(study)),
     };
-    [line.styled(style), FigureLine::series("", style, Stroke::Dots, measured_marks(study, scale(study)))]
+    [line.styled(style), ChartLine::series("", style, Stroke::Dots, measured_marks(study, scale(study)))]
 }
 
 /// Names the line of a law as the screen names its row.
@@ -200,7 +200,7 @@ fn line_name(law: &str) -> &str {
     if law == "saturation" { "ceiling" } else { law_name(law) }
 }
 
-/// The laws that are bounds have dashes, as in the figure of a sweep.
+/// The laws that are bounds have dashes, as in the chart of a sweep.
 fn stroke_of(law: &str) -> Stroke {
     if matches!(law, "amdahl" | "gustafson" | "linear") { Stroke::Dashed } else { Stroke::Fitted }
 }
@@ -209,7 +209,7 @@ fn size_axis(report: &FitReport) -> ChartAxis {
     ChartAxis::chosen(report.x.replace('_', " "), AxisUnit::Number)
 }
 
-fn measured_times(report: &FitReport, curves: &[&CurveView<'_>], time_unit: Option<&str>) -> FigurePanel {
+fn measured_times(report: &FitReport, curves: &[&CurveView<'_>], time_unit: Option<&str>) -> ChartPanel {
     let lines = curves.iter().enumerate().map(|(style, curve)| {
         let kind = curve.study.sample.kind;
         let times = measured_marks(curve.study, 1.0).into_iter().map(|rate| ChartMark {
@@ -217,18 +217,18 @@ fn measured_times(report: &FitReport, curves: &[&CurveView<'_>], time_unit: Opti
             ..ChartMark::at((rate.x, kind.convert(rate.x, rate.y)))
         });
         let label = if curves.len() == 1 { "measured" } else { curve.name() };
-        FigureLine::series(label, style, Stroke::Solid, times.collect())
+        ChartLine::series(label, style, Stroke::Solid, times.collect())
     });
     let y_title = match fit_caption::split_time_unit(&report.y).zip(time_unit) {
         Some(((quantity, _), unit)) => format!("{quantity} ({unit})"),
         None => report.y.replace('_', " "),
     };
-    FigurePanel {
+    ChartPanel {
         title: "Measured times".to_owned(),
         x: size_axis(report),
         y: ChartAxis::new(y_title, number::plain),
         lines: lines.collect(),
-        ..FigurePanel::default()
+        ..ChartPanel::default()
     }
 }
 

@@ -8,7 +8,7 @@ use crate::experiment::growth::{Growth, GrowthCurve};
 use crate::problem::one_line;
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::chart::axis::{AxisRange, AxisUnit, ChartAxis};
-use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
+use crate::report::render::chart::panel_chart::{ChartLine, ChartMark, ChartPanel, PanelChart, Stroke};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::{VERSION, footer_without_seed, listed, with_header};
@@ -112,11 +112,11 @@ impl GrowthReport<'_> {
 
     /// Draws the curves on logarithmic axes, where a power is a straight line.
     pub(crate) fn to_svg(&self) -> String {
-        self.figure().to_svg(true).unwrap_or_default()
+        self.panel_chart().to_svg(true).unwrap_or_default()
     }
 
     /// States the exponent of a single curve, or the range of several.
-    fn figure_title(&self, measures: &str) -> String {
+    fn chart_title(&self, measures: &str) -> String {
         let topic = format!("Growth of {measures} with {}", self.growth.x);
         match &self.growth.curves[..] {
             [curve] if curve.law.fits() => {
@@ -134,7 +134,7 @@ impl GrowthReport<'_> {
         }
     }
 
-    fn figure(&self) -> Figure {
+    fn panel_chart(&self) -> PanelChart {
         let curves = &self.growth.curves[..self.growth.curves.len().min(MAX_DRAWN_CURVES)];
         let means: Vec<(f64, f64)> = curves.iter().flat_map(|curve| &curve.law.means).copied().collect();
         let x_range = log_range(means.iter().map(|&(x, _)| x), X_MARGIN);
@@ -143,15 +143,15 @@ impl GrowthReport<'_> {
         let mut measures: Vec<&str> = curves.iter().map(|curve| curve.y.as_str()).collect();
         measures.dedup();
         let runs = number::count(curves.iter().map(|curve| curve.law.runs as u64).sum());
-        let mut chart = FigurePanel {
-            title: self.figure_title(&listed(&measures)),
+        let mut chart = ChartPanel {
+            title: self.chart_title(&listed(&measures)),
             subtitle: format!(
                 "{runs} measurements. Symbols are geometric means. Dotted lines are fitted powers, with their 95 % \
                  intervals shaded. brooks\u{a0}{VERSION}."
             ),
             x: ChartAxis::chosen(&self.growth.x, AxisUnit::Whole).within(x_range),
             y: ChartAxis::new(listed(&measures), number::plain).within(y_range),
-            ..FigurePanel::default()
+            ..ChartPanel::default()
         };
 
         for (style, curve) in curves.iter().enumerate() {
@@ -173,7 +173,7 @@ fn prediction_cell(curve: &GrowthCurve, n: f64) -> Cell {
 }
 
 /// Adds the means of a curve to a chart, with the fitted power as a line. If no power fits, the means are joined.
-fn draw_curve(chart: &mut FigurePanel, curve: &GrowthCurve, label: &str, style: usize) {
+fn draw_curve(chart: &mut ChartPanel, curve: &GrowthCurve, label: &str, style: usize) {
     let law = &curve.law;
     let name = if law.fits() {
         format!("{label}: exponent {:.2}", law.exponent.estimate)
@@ -187,12 +187,12 @@ fn draw_curve(chart: &mut FigurePanel, curve: &GrowthCurve, label: &str, style: 
         ..ChartMark::default()
     });
     let stroke = if law.fits() { Stroke::Dots } else { Stroke::Solid };
-    chart.lines.push(FigureLine::series(name, style, stroke, marks.collect()));
+    chart.lines.push(ChartLine::series(name, style, stroke, marks.collect()));
 
     if law.fits() {
         let points = law.means.iter().map(|&(n, _)| (n, law.at(n).estimate)).collect();
         let ribbon = law.means.iter().map(|&(n, _)| (n, law.at(n).high, law.at(n).low)).collect();
-        chart.lines.push(FigureLine { ribbon, ..FigureLine::new("", Stroke::Fitted, points).styled(style) });
+        chart.lines.push(ChartLine { ribbon, ..ChartLine::new("", Stroke::Fitted, points).styled(style) });
     }
 }
 
@@ -208,7 +208,7 @@ impl Report for GrowthReport<'_> {
         let mut document = Document::titled(format!("Growth with {}", self.growth.x));
         document.wrapped_headline(self.headline());
         if detail.is_page() {
-            document.figure("Growth", &self.figure().to_html());
+            document.figure("Growth", &self.panel_chart().to_html());
         }
 
         let mut table = self.table();

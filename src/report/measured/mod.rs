@@ -2,9 +2,9 @@
 //! table.
 
 pub(crate) mod advice;
+pub(crate) mod chart;
 pub(crate) mod columns;
 pub(crate) mod errors;
-pub(crate) mod figure;
-pub(crate) mod paper_figures;
+pub(crate) mod paper_charts;
 pub(crate) mod paper_gap;
 pub(crate) mod paper_words;

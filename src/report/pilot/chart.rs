@@ -7,7 +7,7 @@ use crate::engine::OrderBy;
 use crate::experiment::pilot::{PilotSweep, VoteRow};
 use crate::report::pilot::words::{short_name, votes};
 use crate::report::render::chart::axis::{AxisRange, ChartAxis};
-use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
+use crate::report::render::chart::panel_chart::{ChartLine, ChartMark, ChartPanel, PanelChart, Stroke};
 use crate::report::render::number;
 use crate::team::VoteRule;
 
@@ -22,7 +22,7 @@ const ACCURACY_MARGIN: f64 = 0.02;
 /// Reads one measure of cost from a row.
 type Cost = fn(&VoteRow) -> Option<f64>;
 
-pub(super) fn accuracy_by_cost(sweep: &PilotSweep<'_>) -> Figure {
+pub(super) fn accuracy_by_cost(sweep: &PilotSweep<'_>) -> PanelChart {
     let (curves, curve_count) = shown_curves(sweep);
     let rows: Vec<&VoteRow> = curves.iter().flatten().copied().collect();
     let (cost, x) = cost_axis(&rows);
@@ -34,7 +34,7 @@ pub(super) fn accuracy_by_cost(sweep: &PilotSweep<'_>) -> Figure {
 
     let scope =
         if curve_count > curves.len() { format!("{} of {curve_count} teams. ", curves.len()) } else { String::new() };
-    let panel = FigurePanel {
+    let panel = ChartPanel {
         title: format!("Accuracy against {}", x.title),
         subtitle: format!(
             "{scope}Numbers are answers per task, whiskers are 90 % intervals, and the ring is the advice."
@@ -46,7 +46,7 @@ pub(super) fn accuracy_by_cost(sweep: &PilotSweep<'_>) -> Figure {
             is_log: false,
         }),
         lines: curves.iter().enumerate().map(|(style, curve)| series(sweep, curve, style, cost)).collect(),
-        ..FigurePanel::default()
+        ..ChartPanel::default()
     };
     panel.alone()
 }
@@ -63,7 +63,7 @@ fn cost_axis(rows: &[&VoteRow]) -> (Cost, ChartAxis) {
 }
 
 /// Builds the series of one team. Only the first series, with style 0, has intervals and labels.
-fn series(sweep: &PilotSweep<'_>, curve: &[&VoteRow], style: usize, cost: Cost) -> FigureLine {
+fn series(sweep: &PilotSweep<'_>, curve: &[&VoteRow], style: usize, cost: Cost) -> ChartLine {
     let tested = if curve[0].rule == VoteRule::FirstRight { ", tested" } else { "" };
     let name = format!("{}{tested}", short_name(sweep, &curve[0].team));
     let is_first = style == 0;
@@ -82,7 +82,7 @@ fn series(sweep: &PilotSweep<'_>, curve: &[&VoteRow], style: usize, cost: Cost) 
             is_ringed: advised.team == row.team && advised.votes == row.votes,
         });
     }
-    FigureLine::series(name, style, Stroke::Solid, marks)
+    ChartLine::series(name, style, Stroke::Solid, marks)
 }
 
 /// Returns the smallest and the largest of some non-negative values.

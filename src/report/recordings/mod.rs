@@ -11,7 +11,7 @@ pub(crate) mod real_run;
 pub mod replay;
 pub(crate) mod reproduction;
 pub(crate) mod session;
-pub(crate) mod session_figure;
+pub(crate) mod session_chart;
 pub(crate) mod similar_job;
 pub mod validate;
 pub mod validate_page;

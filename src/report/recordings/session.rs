@@ -20,9 +20,9 @@ use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::footer;
 use crate::report::recordings::real_run::{CURVE_EVIDENCE, UnpredictedReport, describe_repeats, describe_scaling};
 use crate::report::recordings::reproduction::mark_unreliable;
-use crate::report::recordings::session_figure::{self, RecordedTeam};
+use crate::report::recordings::session_chart::{self, RecordedTeam};
 use crate::report::recordings::what_if::{LOST_CLAIMS_ASSUMPTION, WhatIfReport, real_run_ranges};
-use crate::report::render::chart::figure::Figure;
+use crate::report::render::chart::panel_chart::PanelChart;
 use crate::report::render::chart::shares;
 use crate::report::render::number;
 use crate::report::render::table::Cell;
@@ -220,8 +220,8 @@ impl SessionReport<'_> {
         (times.flatten().count() > 0).then_some(column)
     }
 
-    /// Builds the figure of `curve.svg`, which the page shows too; `None` unless whole runs are timed at several sizes.
-    pub(crate) fn figure(&self) -> Option<Figure> {
+    /// Builds the chart of `curve.svg`, which the page shows too; `None` unless whole runs are timed at several sizes.
+    pub(crate) fn panel_chart(&self) -> Option<PanelChart> {
         if !self.is_timed_as_a_whole() {
             return None;
         }
@@ -233,7 +233,7 @@ impl SessionReport<'_> {
         }
         caveats.extend(self.teams.describe_largest_range());
         caveats.extend(sentences(&self.doubts()));
-        session_figure::build(&self.answer(), &self.recorded_team(), subject, caveats)
+        session_chart::build(&self.answer(), &self.recorded_team(), subject, caveats)
     }
 
     /// Adds the pictures, a table for each of a few curves, what was learned, and all assumptions.
@@ -241,8 +241,8 @@ impl SessionReport<'_> {
         let result = &self.teams.answer.result;
         if detail.is_page() {
             let answer = self.answer();
-            let figure = self.figure().map(|figure| figure.to_html()).or_else(|| answer.page_chart());
-            document.figure("Other teams", &figure.unwrap_or_default());
+            let chart = self.panel_chart().map(|chart| chart.to_html()).or_else(|| answer.page_chart());
+            document.figure("Other teams", &chart.unwrap_or_default());
             if answer.overview().is_none() {
                 document.figure("Use of time", &(shares::patterns() + &answer.time_use_pictures().to_fragment()));
             }

@@ -7,7 +7,7 @@ use crate::prediction::validation::Validation;
 use crate::report::document::{Document, TableFit};
 use crate::report::recordings::validate::ValidateReport;
 use crate::report::render::chart::axis::{AxisRange, AxisUnit, ChartAxis};
-use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
+use crate::report::render::chart::panel_chart::{ChartLine, ChartMark, ChartPanel, PanelChart, Stroke};
 use crate::report::render::number;
 use crate::report::render::table::{self, Column, Table};
 
@@ -34,8 +34,9 @@ pub(crate) fn page(report: &ValidateReport<'_>, footer: &str) -> Document {
 
     let panels = speedup_panels(report.validation);
     if !panels.is_empty() {
-        let figure = Figure { panels, caption: "Geometric means over cells.".to_owned().into(), ..Figure::default() };
-        page.figure("Speedup over one agent", &figure.to_html());
+        let chart =
+            PanelChart { panels, caption: "Geometric means over cells.".to_owned().into(), ..PanelChart::default() };
+        page.figure("Speedup over one agent", &chart.to_html());
     }
 
     page.heading("Cells").captioned_table("One row for each scored cell", cells(report.validation), TableFit::Whole);
@@ -106,20 +107,20 @@ fn scatter(validation: &Validation) -> Option<String> {
     let range = AxisRange { low: shortest * 0.8, high: longest * 1.25, is_log: true };
 
     let diagonal = vec![(range.low, range.low), (range.high, range.high)];
-    let mut lines = vec![FigureLine::new("both are the same", Stroke::Dashed, diagonal)];
+    let mut lines = vec![ChartLine::new("both are the same", Stroke::Dashed, diagonal)];
     for (style, (name, mut marks)) in series.into_iter().enumerate() {
         // The label of an architecture points to its last mark.
         marks.order_by(|a, b| a.x.total_cmp(&b.x));
-        lines.push(FigureLine::series(name, style, Stroke::Dots, marks));
+        lines.push(ChartLine::series(name, style, Stroke::Dots, marks));
     }
 
-    let panel = FigurePanel {
+    let panel = ChartPanel {
         title: "Simulated against recorded time".to_owned(),
         subtitle: SCATTER_KEY.to_owned(),
         x: ChartAxis::time("recorded").within(range),
         y: ChartAxis::time("simulated").within(range),
         lines,
-        ..FigurePanel::default()
+        ..ChartPanel::default()
     };
     Some(panel.alone().to_html())
 }
@@ -141,7 +142,7 @@ fn log_speedup(speedup: f64) -> f64 {
 }
 
 /// Builds one panel per architecture and parallel fraction.
-fn speedup_panels(validation: &Validation) -> Vec<FigurePanel> {
+fn speedup_panels(validation: &Validation) -> Vec<ChartPanel> {
     // The outer key is the architecture and the label of the parallel fraction. The inner key is the team size.
     let mut groups: SortedMap<(&str, String), SortedMap<u32, LogSums>> = SortedMap::new();
     for (index, cell) in validation.cells.iter().enumerate() {
@@ -161,7 +162,7 @@ fn speedup_panels(validation: &Validation) -> Vec<FigurePanel> {
 }
 
 /// Draws the geometric mean of each kind of speedup against the team size.
-fn speedup_panel(title: String, sizes: &SortedMap<u32, LogSums>) -> FigurePanel {
+fn speedup_panel(title: String, sizes: &SortedMap<u32, LogSums>) -> ChartPanel {
     let recorded = geometric_means(sizes, |sums| sums.recorded);
     let simulated = geometric_means(sizes, |sums| sums.simulated);
     let amdahl = geometric_means(sizes, |sums| sums.amdahl);
@@ -173,17 +174,17 @@ fn speedup_panel(title: String, sizes: &SortedMap<u32, LogSums>) -> FigurePanel 
         ..ChartMark::default()
     });
 
-    let recorded_line = FigureLine::series("recorded", RECORDED, Stroke::Solid, marks.collect());
-    FigurePanel {
+    let recorded_line = ChartLine::series("recorded", RECORDED, Stroke::Solid, marks.collect());
+    ChartPanel {
         title,
         x: ChartAxis::chosen("agents", AxisUnit::Whole),
         y: ChartAxis::new("speedup", number::plain),
         lines: vec![
-            FigureLine::new("Amdahl's law", Stroke::Dashed, amdahl),
-            FigureLine::new("simulated", Stroke::Solid, simulated).styled(SIMULATED),
+            ChartLine::new("Amdahl's law", Stroke::Dashed, amdahl),
+            ChartLine::new("simulated", Stroke::Solid, simulated).styled(SIMULATED),
             recorded_line,
         ],
-        ..FigurePanel::default()
+        ..ChartPanel::default()
     }
 }
 

@@ -6,7 +6,7 @@ use crate::engine::{OrderBy, ROUNDING_ERROR};
 use crate::experiment::optimal::{CandidateTeam, OptimalResult, TeamStanding};
 use crate::problem::one_line;
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
-use crate::report::render::chart::figure::{ChartMark, FigureLine, FigurePanel, ShadedRange, Stroke};
+use crate::report::render::chart::panel_chart::{ChartLine, ChartMark, ChartPanel, ShadedRange, Stroke};
 use crate::report::render::chart::scaling::spread_times;
 use crate::report::render::chart::style::{colour_of, for_architectures};
 use crate::report::render::number;
@@ -76,15 +76,15 @@ impl<'a> FrontPanel<'a> {
             .filter(|team| !matches!(team.standing, TeamStanding::Twin(_) | TeamStanding::Incomplete))
     }
 
-    pub(super) fn draw(&self) -> FigurePanel {
+    pub(super) fn draw(&self) -> ChartPanel {
         let y = ChartAxis::time(time_name(self.terms.time));
         let mut panel =
-            FigurePanel { x: self.x_axis(), y, lines: self.series_by_architecture(), ..FigurePanel::default() };
+            ChartPanel { x: self.x_axis(), y, lines: self.series_by_architecture(), ..ChartPanel::default() };
         panel.shaded = self.over_budget(&panel);
         panel.lines.extend(self.deadline(&panel));
         panel.lines.extend(self.times_to_meet());
         if self.has_cost_axis {
-            panel.lines.insert(0, FigureLine::new("", Stroke::Thin, self.front_points()));
+            panel.lines.insert(0, ChartLine::new("", Stroke::Thin, self.front_points()));
         }
         spread_times(&mut panel);
         panel
@@ -100,7 +100,7 @@ impl<'a> FrontPanel<'a> {
         }
     }
 
-    fn series_by_architecture(&self) -> Vec<FigureLine> {
+    fn series_by_architecture(&self) -> Vec<ChartLine> {
         // The candidates of a workflow with a single variant differ only in their concurrency.
         let names_architectures = !self.terms.is_workflow || self.answer.question.variants.len() > 1;
 
@@ -124,12 +124,12 @@ impl<'a> FrontPanel<'a> {
             if needs_labels && self.has_cost_axis && !has_mixes {
                 // This line shows the order of the sizes, which the costs need not follow.
                 let points = marks.iter().map(|mark| (mark.x, mark.y)).collect();
-                lines.push(FigureLine::new("", Stroke::Thin, points).coloured(colour_of(style)));
+                lines.push(ChartLine::new("", Stroke::Thin, points).coloured(colour_of(style)));
             }
             // The label of an architecture points to its last mark.
             marks.order_by(|a, b| a.x.total_cmp(&b.x));
             let stroke = if self.has_cost_axis || has_mixes { Stroke::Dots } else { Stroke::Solid };
-            lines.push(FigureLine::series(if needs_labels { name } else { only_label }, style, stroke, marks));
+            lines.push(ChartLine::series(if needs_labels { name } else { only_label }, style, stroke, marks));
         }
         lines
     }
@@ -178,7 +178,7 @@ impl<'a> FrontPanel<'a> {
     }
 
     /// Returns the line of the deadline, across the marks of a panel.
-    fn deadline(&self, panel: &FigurePanel) -> Option<FigureLine> {
+    fn deadline(&self, panel: &ChartPanel) -> Option<ChartLine> {
         let deadline = self.answer.question.deadline?;
         let near_times = deadline / MAX_DEADLINE_FACTOR..=deadline * MAX_DEADLINE_FACTOR;
         if !panel.marks().any(|mark| near_times.contains(&mark.y)) {
@@ -188,11 +188,11 @@ impl<'a> FrontPanel<'a> {
         let left = panel.marks().map(|mark| mark.x).reduce(f64::min)?;
         let right = panel.marks().map(|mark| mark.x).reduce(f64::max)?;
         let label = format!("deadline {}", number::seconds(deadline));
-        Some(FigureLine::new(label, Stroke::Limit, vec![(left, deadline), (right, deadline)]))
+        Some(ChartLine::new(label, Stroke::Limit, vec![(left, deadline), (right, deadline)]))
     }
 
     /// Returns the times that a deadline limits, which lie above the means, for the main architecture.
-    fn times_to_meet(&self) -> Option<FigureLine> {
+    fn times_to_meet(&self) -> Option<ChartLine> {
         let answer = self.answer;
         let main = self.main_team()?;
         if answer.question.deadline.is_none() || answer.response_limit().is_some() || main.mix.is_some() {
@@ -212,11 +212,11 @@ impl<'a> FrontPanel<'a> {
         if self.teams().any(|team| team.architecture != main.architecture) {
             label = format!("{label} with {}", one_line(&main.architecture));
         }
-        differs_from_means.then(|| FigureLine::new(label, Stroke::Fitted, points))
+        differs_from_means.then(|| ChartLine::new(label, Stroke::Fitted, points))
     }
 
     /// Returns the costs above the budget, if some mark of a panel lies there.
-    fn over_budget(&self, panel: &FigurePanel) -> Option<ShadedRange> {
+    fn over_budget(&self, panel: &ChartPanel) -> Option<ShadedRange> {
         let budget = self.answer.question.budget?;
         let label = format!("over the budget of {}", self.spending(budget));
         let range = ShadedRange { label, edge: budget, is_at_left: false, values: Vec::new() };

@@ -1,12 +1,12 @@
-//! The figure of `optimal`, with its title and its caption.
+//! The chart of `optimal`, with its title and its caption.
 
 use crate::experiment::optimal::{OptimalResult, TeamStanding};
 use crate::problem::{one_line, plural};
 use crate::report::render::chart::caption::{Caption, CaptionPriority};
-use crate::report::render::chart::figure::Figure;
+use crate::report::render::chart::panel_chart::PanelChart;
 use crate::report::render::number;
 use crate::report::selection::front_panel::FrontPanel;
-use crate::report::sweeps::figure::caption;
+use crate::report::sweeps::charts::caption;
 use crate::report::wording::outcome::between;
 use crate::report::wording::terms::Terms;
 
@@ -28,7 +28,7 @@ pub(super) struct FrontPicture<'a> {
 
 impl FrontPicture<'_> {
     /// Draws the chart. The `subject` describes the job and the agents.
-    pub(super) fn draw(&self, scenario: &str, subject: &[String], seed: Option<u64>) -> Figure {
+    pub(super) fn draw(&self, scenario: &str, subject: &[String], seed: Option<u64>) -> PanelChart {
         let has_cost_axis = self.panel.has_cost_axis;
         let panels = self.panel.draw().alone().panels;
 
@@ -49,7 +49,7 @@ impl FrontPicture<'_> {
         }
         caption.add(CaptionPriority::Detail, caption::intervals(&panels));
         caption.add(CaptionPriority::Required, seed.map(caption::source));
-        Figure { title: self.title().unwrap_or(topic), panels, caption }
+        PanelChart { title: self.title().unwrap_or(topic), panels, caption }
     }
 
     /// Returns "Use 21 agents: 3m 42s and $1.12 a run", or says that no team meets the limits.

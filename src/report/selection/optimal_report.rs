@@ -13,7 +13,7 @@ use crate::experiment::optimal::{CandidateTeam, LargerTeams, Objective, OpenSele
 use crate::problem::{Note, plural};
 use crate::report::answer::{Advice, Audience, WorkflowView};
 use crate::report::document::{Detail, Document, Report, TableFit, TableReport};
-use crate::report::render::chart::figure::Figure;
+use crate::report::render::chart::panel_chart::PanelChart;
 use crate::report::render::number;
 use crate::report::runs::setting::RunSetting;
 use crate::report::selection::front_panel::FrontPanel;
@@ -21,7 +21,7 @@ use crate::report::selection::front_picture::FrontPicture;
 use crate::report::selection::optimal_answer::{AskedBy, OptimalWords, offer_of_every_size, sizes_tried};
 use crate::report::selection::team_lines::TeamLines;
 use crate::report::selection::{concurrency, optimal, optimal_table, refused};
-use crate::report::sweeps::figure::caption;
+use crate::report::sweeps::charts::caption;
 use crate::report::sweeps::request_sentences;
 use crate::report::wording::terms::Terms;
 use crate::report::wording::trade_off::TradeOffWords;
@@ -133,22 +133,22 @@ impl OptimalReport {
         !self.setting.assumes_tokens || self.result.question.budget.is_some()
     }
 
-    fn figure(&self) -> Figure {
+    fn panel_chart(&self) -> PanelChart {
         let (all, advised) = self.every_team();
         let trade_off = self.trade_off();
         let ringed = if trade_off.is_some() { None } else { advised };
         let panel = FrontPanel::new(all, ringed, self.terms, self.shows_tokens());
         let picture =
-            FrontPicture { panel, reason: self.reason_for_figure(), has_fixed_times: self.setting.has_fixed_times };
-        let figure = picture.draw(&self.scenario, &self.setting.description, Some(self.seed));
+            FrontPicture { panel, reason: self.reason_for_chart(), has_fixed_times: self.setting.has_fixed_times };
+        let chart = picture.draw(&self.scenario, &self.setting.description, Some(self.seed));
         match trade_off {
-            Some(trade_off) => Figure { title: trade_off.sizes(), ..figure },
-            None => figure,
+            Some(trade_off) => PanelChart { title: trade_off.sizes(), ..chart },
+            None => chart,
         }
     }
 
     /// Returns why the team is advised, unless a workflow or a policy has a rule of its own.
-    fn reason_for_figure(&self) -> Option<String> {
+    fn reason_for_chart(&self) -> Option<String> {
         let has_own_rule = self.terms.is_workflow || advice::of_policy(&self.policy, self.terms).is_some();
         (self.advised.is_some() && !has_own_rule && self.open().is_none()).then(|| self.words().reason())
     }
@@ -278,7 +278,7 @@ impl Report for OptimalReport {
         opening.extend(self.retries_warning());
         document.wrapped_headline(opening).gap();
         if detail.is_page() {
-            let front = self.figure();
+            let front = self.panel_chart();
             document
                 .figure(
                     if self.shows_tokens() { "Time and cost of every team" } else { "Time of every team" },
@@ -355,9 +355,9 @@ impl Advice for OptimalReport {
     }
 
     fn chart_with_defaults(&self, defaults: &[Assumption]) -> Option<String> {
-        let mut figure = self.figure();
-        caption::add_defaults(&mut figure.caption, defaults);
-        figure.to_svg(true)
+        let mut chart = self.panel_chart();
+        caption::add_defaults(&mut chart.caption, defaults);
+        chart.to_svg(true)
     }
 
     fn notes(&self, audience: Audience) -> Vec<String> {

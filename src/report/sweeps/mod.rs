@@ -1,13 +1,13 @@
 //! Sweeps: the answer, the summary, the page, and the rows for files.
 //!
 //! `screen` orders the parts of the screen, and `sweep_answer` and `verdict_table` word them. A page adds `sweep_page`.
-//! `figure` has the panels of the figure, and `appended_columns` the order of the columns in files.
+//! `charts` has the panels of the chart, and `appended_columns` the order of the columns in files.
 
 pub(crate) mod appended_columns;
 mod both_jobs;
+pub(crate) mod charts;
 pub mod corrected_speedups;
 pub mod crossover;
-pub(crate) mod figure;
 pub mod fits;
 #[cfg(feature = "parquet")]
 pub mod parquet;

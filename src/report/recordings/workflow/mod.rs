@@ -8,9 +8,9 @@
 
 mod application;
 mod capacity;
+mod chart;
 mod data;
 mod doubt;
-mod figure;
 mod headline;
 mod load;
 mod notes;
@@ -41,7 +41,7 @@ use crate::report::document::{Detail, Document, TableFit};
 use crate::report::footer;
 use crate::report::measured::advice::overruling;
 use crate::report::recordings::application::recorded_figures;
-use crate::report::render::chart::figure::Figure;
+use crate::report::render::chart::panel_chart::PanelChart;
 use crate::report::render::table::Table;
 use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
@@ -153,12 +153,12 @@ impl WorkflowReport {
         lines
     }
 
-    /// Builds the figure of `curve.svg`, which the page shows too.
-    pub(crate) fn figure(&self, sweep: &SweepAnswer<'_>) -> Option<Figure> {
+    /// Builds the chart of `curve.svg`, which the page shows too.
+    pub(crate) fn panel_chart(&self, sweep: &SweepAnswer<'_>) -> Option<PanelChart> {
         // The figure describes an overload itself.
         let mut doubts = self.doubts();
         doubts.retain(|doubt| doubt.code() != OVERLOADED_SLOTS);
-        figure::build(&self.answer, sweep, sentences(&doubts))
+        chart::build(&self.answer, sweep, sentences(&doubts))
     }
 
     /// Returns the tables of the steps and of the changes to try, with their captions. Unless `shows_everything` is
@@ -330,12 +330,12 @@ impl WorkflowReport {
 
     /// Adds the pictures of a page: the recording, the chart of times, and the causes of the time.
     fn add_figures(&self, document: &mut Document, sweep: &SweepAnswer<'_>) {
-        for (heading, figure) in recorded_figures(&self.answer.workflow) {
-            document.figure(&heading, &figure);
+        for (heading, chart) in recorded_figures(&self.answer.workflow) {
+            document.figure(&heading, &chart);
         }
         if !steps::replaces_points_table(&self.answer) {
             let title = if self.answer.pool().is_some() { "Time of the job" } else { CHART_TITLE };
-            document.main_figure(title, &self.figure(sweep).map(|figure| figure.to_html()).unwrap_or_default());
+            document.main_figure(title, &self.panel_chart(sweep).map(|chart| chart.to_html()).unwrap_or_default());
         }
 
         document.figure("What takes the time", &self.causes_picture().unwrap_or_default());

@@ -1,4 +1,4 @@
-//! The caption of a figure. It shows the most important sentences that fit into four lines. The description of the SVG
+//! The caption of a chart. It shows the most important sentences that fit into four lines. The description of the SVG
 //! has all of them.
 
 use super::text::Font;
@@ -8,9 +8,9 @@ const MAX_LINES: usize = 4;
 /// Decides which sentences are shown if not all of them fit.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum CaptionPriority {
-    /// Always shown, because the figure would mislead without it, or could not be reproduced.
+    /// Always shown, because the chart would mislead without it, or could not be reproduced.
     Required,
-    /// The subject of the figure, and the meaning of its marks.
+    /// The subject of the chart, and the meaning of its marks.
     Main,
     Detail,
     /// Never shown, because it is about something that is not drawn.

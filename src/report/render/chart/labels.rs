@@ -2,7 +2,7 @@
 
 use super::axis::{PlotArea, Point};
 use super::line::{ChartMark, Stroke};
-use super::panel::FigurePanel;
+use super::panel::ChartPanel;
 use super::style::{loss_class, symbol};
 use super::svg::{Svg, shortened_apart};
 use super::text::Font;
@@ -15,12 +15,12 @@ pub(super) const LEADER: f64 = 16.0;
 const SAMPLE_WIDTH: f64 = 13.0;
 const LABEL_GAP: f64 = 2.0;
 const MAX_LINES: usize = 5;
-/// The room for labels beside a panel of half the figure's width, and the most that long labels get there.
+/// The room for labels beside a panel of half the chart's width, and the most that long labels get there.
 const USUAL_WIDTH: f64 = 126.0;
 const LONG_LABEL_WIDTH: f64 = 165.0;
 /// A label is long if it needs more lines than this at the usual width.
 const USUAL_LINES: usize = 3;
-/// The room for labels beside a panel of the figure's whole width.
+/// The room for labels beside a panel of the chart's whole width.
 const WIDE_PANEL_WIDTH: f64 = 215.0;
 /// Even without labels, the last value of the x axis needs some room.
 const MIN_WIDTH: f64 = 12.0;
@@ -74,7 +74,7 @@ impl LabelKind {
     }
 }
 
-fn labels_of(panel: &FigurePanel) -> Vec<MarginLabel<'_>> {
+fn labels_of(panel: &ChartPanel) -> Vec<MarginLabel<'_>> {
     let sizes = panel.marks().map(|mark| mark.x).chain(panel.shaded_values().iter().copied());
     let right_end = sizes.fold(f64::NEG_INFINITY, f64::max);
 
@@ -101,10 +101,10 @@ fn labels_of(panel: &FigurePanel) -> Vec<MarginLabel<'_>> {
 }
 
 /// Returns the width of the margin that holds the labels of all `panels`. `is_wide` is true if a panel fills its row.
-pub(super) fn margin_width(panels: &[FigurePanel], is_wide: bool) -> f64 {
+pub(super) fn margin_width(panels: &[ChartPanel], is_wide: bool) -> f64 {
     let mut labels: Vec<MarginLabel<'_>> = panels.iter().flat_map(labels_of).collect();
     // The label of a mark moves to the margin if it finds no room in the plot.
-    let marks = panels.iter().flat_map(FigurePanel::marks).filter(|mark| mark.is_important());
+    let marks = panels.iter().flat_map(ChartPanel::marks).filter(|mark| mark.is_important());
     labels.extend(marks.map(label_of_mark));
 
     let words = labels.iter().flat_map(|label| label.text.split(' ').map(|word| label.kind.width(word).ceil()));
@@ -147,12 +147,12 @@ fn height(lines: &[String]) -> f64 {
 }
 
 /// Returns the height that the labels of a panel need in a margin that is `room` wide.
-pub(super) fn needed_height(panel: &FigurePanel, room: f64) -> f64 {
+pub(super) fn needed_height(panel: &ChartPanel, room: f64) -> f64 {
     wrap_all(&labels_of(panel), room).iter().map(|lines| height(lines)).sum()
 }
 
 /// Draws the labels of the lines, the bands and the `marks`, each as near to its target as the others allow.
-pub(super) fn draw(svg: &mut Svg, plot: &PlotArea, panel: &FigurePanel, marks: &[&ChartMark], room: f64) {
+pub(super) fn draw(svg: &mut Svg, plot: &PlotArea, panel: &ChartPanel, marks: &[&ChartMark], room: f64) {
     let mut labels = labels_of(panel);
     labels.extend(marks.iter().map(|mark| label_of_mark(mark)));
     labels.order_by(|a, b| b.target.1.total_cmp(&a.target.1));

@@ -13,7 +13,7 @@ const SHORTEST_WHISKER: f64 = 0.039;
 const CAP_WIDTH: f64 = 6.0;
 
 #[derive(Clone, Default)]
-pub(crate) struct FigureLine {
+pub(crate) struct ChartLine {
     /// Drawn to the right of the plot, at the height of the last mark. It may be empty.
     pub(crate) label: String,
     /// The number of a colour class of the style sheet, or `None` for grey.
@@ -113,24 +113,24 @@ impl ChartMark {
     }
 }
 
-impl FigureLine {
+impl ChartLine {
     /// Creates a grey line through the points.
-    pub(crate) fn new(label: impl Into<String>, stroke: Stroke, points: Vec<Point>) -> FigureLine {
+    pub(crate) fn new(label: impl Into<String>, stroke: Stroke, points: Vec<Point>) -> ChartLine {
         let marks = points.into_iter().map(ChartMark::at).collect();
-        FigureLine { label: label.into(), stroke, marks, ..FigureLine::default() }
+        ChartLine { label: label.into(), stroke, marks, ..ChartLine::default() }
     }
 
     /// Creates a line that has the colour and the symbols of a style.
-    pub(crate) fn series(label: impl Into<String>, style: usize, stroke: Stroke, marks: Vec<ChartMark>) -> FigureLine {
-        FigureLine { marks, ..FigureLine::new(label, stroke, Vec::new()).styled(style) }
+    pub(crate) fn series(label: impl Into<String>, style: usize, stroke: Stroke, marks: Vec<ChartMark>) -> ChartLine {
+        ChartLine { marks, ..ChartLine::new(label, stroke, Vec::new()).styled(style) }
     }
 
-    pub(crate) fn coloured(self, colour: usize) -> FigureLine {
-        FigureLine { colour: Some(colour), ..self }
+    pub(crate) fn coloured(self, colour: usize) -> ChartLine {
+        ChartLine { colour: Some(colour), ..self }
     }
 
-    pub(crate) fn styled(self, style: usize) -> FigureLine {
-        FigureLine { style: Some(style), ..self.coloured(style::colour_of(style)) }
+    pub(crate) fn styled(self, style: usize) -> ChartLine {
+        ChartLine { style: Some(style), ..self.coloured(style::colour_of(style)) }
     }
 
     /// Returns the marks that have a place in a plot.

@@ -2,8 +2,8 @@
 
 use super::axis::PlotArea;
 use super::labels::LINE_HEIGHT;
-use super::line::{ChartMark, FigureLine, Stroke};
-use super::panel::FigurePanel;
+use super::line::{ChartLine, ChartMark, Stroke};
+use super::panel::ChartPanel;
 use super::svg::Svg;
 use super::text::Font;
 use crate::engine::OrderBy;
@@ -22,7 +22,7 @@ const LABEL_GAP: f64 = 6.0;
 const MAX_LABELLED_MARKS: usize = 200;
 
 /// Draws the rings. Symbols that overlap at one size share one long ring.
-pub(super) fn draw_rings(svg: &mut Svg, plot: &PlotArea, panel: &FigurePanel) {
+pub(super) fn draw_rings(svg: &mut Svg, plot: &PlotArea, panel: &ChartPanel) {
     let ringed = panel.marks().filter(|mark| mark.is_ringed);
     let mut centres: Vec<(f64, f64)> = ringed.map(|mark| plot.at(mark.point())).collect();
     centres.order_by(|a, b| a.0.total_cmp(&b.0).then(a.1.total_cmp(&b.1)));
@@ -44,9 +44,9 @@ pub(super) fn draw_rings(svg: &mut Svg, plot: &PlotArea, panel: &FigurePanel) {
 }
 
 /// Draws the label of each mark that has room for one. Returns the rings and peaks whose labels found no room.
-pub(super) fn draw<'a>(svg: &mut Svg, plot: &PlotArea, panel: &'a FigurePanel) -> Vec<&'a ChartMark> {
+pub(super) fn draw<'a>(svg: &mut Svg, plot: &PlotArea, panel: &'a ChartPanel) -> Vec<&'a ChartMark> {
     let is_cloud = panel.marks().count() > MAX_LABELLED_MARKS;
-    let mut marks: Vec<(&FigureLine, &ChartMark)> =
+    let mut marks: Vec<(&ChartLine, &ChartMark)> =
         panel.lines.iter().flat_map(|line| line.drawn_marks().map(move |mark| (line, mark))).collect();
     marks.retain(|(_, mark)| !mark.label.is_empty() && (mark.is_important() || !is_cloud));
     // The important labels choose their places first.
@@ -75,7 +75,7 @@ pub(super) fn draw<'a>(svg: &mut Svg, plot: &PlotArea, panel: &'a FigurePanel) -
     unplaced
 }
 
-fn has_labels_in_several_colours(panel: &FigurePanel) -> bool {
+fn has_labels_in_several_colours(panel: &ChartPanel) -> bool {
     let mut lines = panel.lines.iter().filter(|line| line.marks.iter().any(|mark| !mark.label.is_empty()));
     lines.next().is_some_and(|first| lines.any(|line| line.colour != first.colour))
 }
@@ -84,7 +84,7 @@ fn has_labels_in_several_colours(panel: &FigurePanel) -> bool {
 fn place_label(
     svg: &mut Svg,
     plot: &PlotArea,
-    panel: &FigurePanel,
+    panel: &ChartPanel,
     mark: &ChartMark,
     taken: &[TextBox],
 ) -> Option<TextBox> {
@@ -109,7 +109,7 @@ fn place_label(
 }
 
 /// Returns the places next to a mark for its label, the best first.
-fn near_places(plot: &PlotArea, panel: &FigurePanel, mark: &ChartMark) -> Vec<TextBox> {
+fn near_places(plot: &PlotArea, panel: &ChartPanel, mark: &ChartMark) -> Vec<TextBox> {
     let (x, y) = plot.at(mark.point());
     let half_width = Font::LABEL.width(&mark.label) / 2.0;
     let sideways = half_width + RING_RADIUS + 4.0;
@@ -161,16 +161,16 @@ struct TextBox {
 
 impl TextBox {
     /// Returns true if the text is inside the plot, and clear of all lines and `taken` places.
-    fn is_free(&self, plot: &PlotArea, panel: &FigurePanel, taken: &[TextBox]) -> bool {
+    fn is_free(&self, plot: &PlotArea, panel: &ChartPanel, taken: &[TextBox]) -> bool {
         let overlaps_text = taken.iter().any(|other| other.overlaps(self));
         self.is_inside(plot) && !overlaps_text && !panel.lines.iter().any(|line| self.hides(plot, line))
     }
 
     /// Returns true if the text clearly belongs to the symbol at `own`: no other seems nearer, and a text that is not
     /// centred on it has no close neighbour either. Symbols that overlap it do not count.
-    fn belongs_to(&self, own: (f64, f64), plot: &PlotArea, panel: &FigurePanel) -> bool {
+    fn belongs_to(&self, own: (f64, f64), plot: &PlotArea, panel: &ChartPanel) -> bool {
         let needed_room = if (self.x - own.0).abs() < SYMBOL_RADIUS { 0.0 } else { LINE_HEIGHT };
-        let mut symbols = panel.lines.iter().filter(|line| line.style.is_some()).flat_map(FigureLine::drawn_marks);
+        let mut symbols = panel.lines.iter().filter(|line| line.style.is_some()).flat_map(ChartLine::drawn_marks);
         symbols.all(|mark| {
             let pixel = plot.at(mark.point());
             let gap = distance(pixel, own);
@@ -185,7 +185,7 @@ impl TextBox {
     }
 
     /// Returns true if the text would hide a part of the line.
-    fn hides(&self, plot: &PlotArea, line: &FigureLine) -> bool {
+    fn hides(&self, plot: &PlotArea, line: &ChartLine) -> bool {
         let pixels: Vec<(f64, f64)> = line.drawn_marks().map(|mark| plot.at(mark.point())).collect();
         let hides_whisker = line.drawn_marks().any(|mark| {
             let whisker = mark.whisker(plot.y.range);

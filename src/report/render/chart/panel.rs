@@ -1,7 +1,7 @@
-//! One panel of a figure: its lines and bands, and the ranges of its axes. Values are in the units of the axes.
+//! One panel of a chart: its lines and bands, and the ranges of its axes. Values are in the units of the axes.
 
 use super::axis::{AxisRange, AxisUnit, ChartAxis, is_logarithmic};
-use super::line::{ChartMark, FigureLine, Stroke};
+use super::line::{ChartLine, ChartMark, Stroke};
 
 /// A logarithmic x axis extends beyond its values by this factor at both ends.
 const LOG_MARGIN_FACTOR: f64 = 1.15;
@@ -16,18 +16,18 @@ const MIN_SHADED_SHARE: f64 = 0.2;
 
 /// One plot. Its y axis includes every line, unless it has a fixed range.
 #[derive(Default)]
-pub(crate) struct FigurePanel {
+pub(crate) struct ChartPanel {
     pub(crate) title: String,
     pub(crate) subtitle: String,
     pub(crate) x: ChartAxis,
     pub(crate) y: ChartAxis,
-    pub(crate) bands: Vec<FigureBand>,
-    pub(crate) lines: Vec<FigureLine>,
+    pub(crate) bands: Vec<ChartBand>,
+    pub(crate) lines: Vec<ChartLine>,
     pub(crate) shaded: Option<ShadedRange>,
 }
 
 /// An area of lost speedup between two lines.
-pub(crate) struct FigureBand {
+pub(crate) struct ChartBand {
     pub(crate) label: String,
     /// The rank of its cause, which selects a shade of amber. `None` is grey.
     pub(crate) rank: Option<usize>,
@@ -50,9 +50,9 @@ impl ShadedRange {
     }
 }
 
-impl FigurePanel {
+impl ChartPanel {
     pub(crate) fn marks(&self) -> impl Iterator<Item = &ChartMark> + Clone {
-        self.lines.iter().flat_map(FigureLine::drawn_marks)
+        self.lines.iter().flat_map(ChartLine::drawn_marks)
     }
 
     /// Returns true if some interval is long enough to be drawn.
@@ -71,8 +71,8 @@ impl FigurePanel {
     }
 
     /// Returns true if the labels of another panel also explain all lines of this one.
-    pub(super) fn can_use_labels_of(&self, other: &FigurePanel) -> bool {
-        let is_explained = |line: &FigureLine| {
+    pub(super) fn can_use_labels_of(&self, other: &ChartPanel) -> bool {
+        let is_explained = |line: &ChartLine| {
             other.lines.iter().any(|known| {
                 // A law has another value in each panel, but the same stroke.
                 let has_same_meaning = known.label == line.label || line.stroke == Stroke::Dashed;
@@ -143,9 +143,9 @@ impl FigurePanel {
             return self.x.steps(range.low, range.high, MAX_STEPS);
         }
 
-        let is_computed = |line: &FigureLine| line.stroke.is_bound() || line.stroke == Stroke::Fitted;
+        let is_computed = |line: &ChartLine| line.stroke.is_bound() || line.stroke == Stroke::Fitted;
         let measured = self.lines.iter().filter(|line| !is_computed(line));
-        let mut values: Vec<f64> = measured.flat_map(FigureLine::drawn_marks).map(|mark| mark.x).collect();
+        let mut values: Vec<f64> = measured.flat_map(ChartLine::drawn_marks).map(|mark| mark.x).collect();
         values.extend(self.shaded_values());
         values.sort_by(f64::total_cmp);
         values.dedup();

@@ -1,8 +1,8 @@
-//! Draws one panel into its place in a figure. Lengths are in pixels.
+//! Draws one panel into its place in a chart. Lengths are in pixels.
 
 use super::axis::{AxisScale, PlotArea, scale_note};
-use super::line::{FigureLine, Stroke};
-use super::panel::{FigureBand, FigurePanel, ShadedRange};
+use super::line::{ChartLine, Stroke};
+use super::panel::{ChartBand, ChartPanel, ShadedRange};
 use super::style::loss_class;
 use super::svg::Svg;
 use super::text::Font;
@@ -43,7 +43,7 @@ pub(super) struct PanelFrame {
 
 impl PanelFrame {
     /// Returns a frame that is high enough for every panel of a `row`, so that their plots line up.
-    pub(super) fn new(row: &[FigurePanel], (left, top): (f64, f64), width: f64, label_width: f64) -> PanelFrame {
+    pub(super) fn new(row: &[ChartPanel], (left, top): (f64, f64), width: f64, label_width: f64) -> PanelFrame {
         let title_height = match row.iter().map(|panel| title_lines(panel, width).len()).max() {
             Some(lines @ 1..) => TITLE_GAP + TITLE_LINE_HEIGHT * lines as f64,
             _ => 0.0,
@@ -56,7 +56,7 @@ impl PanelFrame {
     }
 
     /// Places panels side by side, with plots of one width. The first has the y axis, and the last has the labels.
-    pub(super) fn sharing_labels(row: &[FigurePanel], (left, top): (f64, f64), width: f64) -> Vec<PanelFrame> {
+    pub(super) fn sharing_labels(row: &[ChartPanel], (left, top): (f64, f64), width: f64) -> Vec<PanelFrame> {
         let last = row.len() - 1;
         let label_width = labels::margin_width(&row[last..], false);
         let axis_width = y_axis_width(&row[0].y.labelled_ticks(row[0].y_range()));
@@ -81,14 +81,14 @@ impl PanelFrame {
 }
 
 /// Returns the lines of the title and the subtitle, each with its class.
-fn title_lines(panel: &FigurePanel, width: f64) -> Vec<(&'static str, String)> {
+fn title_lines(panel: &ChartPanel, width: f64) -> Vec<(&'static str, String)> {
     let title = Font::PANEL_TITLE.wrap(&panel.title, width, MAX_TITLE_LINES);
     let subtitle = Font::PLAIN.wrap(&panel.subtitle, width, MAX_TITLE_LINES);
     title.into_iter().map(|line| ("heading", line)).chain(subtitle.into_iter().map(|line| ("faint", line))).collect()
 }
 
 /// Draws a panel. One without points gets only its titles.
-pub(super) fn draw(svg: &mut Svg, panel: &FigurePanel, frame: &PanelFrame) {
+pub(super) fn draw(svg: &mut Svg, panel: &ChartPanel, frame: &PanelFrame) {
     let y_range = panel.y_range();
     let y_ticks = panel.y.labelled_ticks(y_range);
     let plot_left = frame.left + if frame.has_y_labels { y_axis_width(&y_ticks) } else { 0.0 };
@@ -142,7 +142,7 @@ fn y_axis_width(ticks: &[(f64, String)]) -> f64 {
     Y_TITLE_WIDTH + ticks.iter().map(|(_, label)| Font::PLAIN.width(label)).fold(MIN_TICK_WIDTH, f64::max)
 }
 
-fn y_title(panel: &FigurePanel) -> String {
+fn y_title(panel: &ChartPanel) -> String {
     let range = panel.y_range();
     let title = Font::PLAIN.cut(&panel.y.title, PLOT_HEIGHT - TOP_MARGIN);
     match title.strip_suffix(')') {
@@ -155,8 +155,8 @@ fn y_title(panel: &FigurePanel) -> String {
 /// Orders the lines for drawing. Laws lie on top of the curves, so that they stay visible on a curve that reaches them.
 /// Among the curves, the first and the advised one lie on top. Curves coincide mostly at small sizes, so the one with
 /// the leftmost ring is drawn last, and that ring shows its own symbol.
-fn bottom_to_top(lines: &[FigureLine]) -> Vec<&FigureLine> {
-    let mut lines: Vec<&FigureLine> = lines.iter().rev().collect();
+fn bottom_to_top(lines: &[ChartLine]) -> Vec<&ChartLine> {
+    let mut lines: Vec<&ChartLine> = lines.iter().rev().collect();
     lines.order_by_key(|line| {
         let layer = match line.stroke {
             Stroke::Thin => 0,
@@ -179,7 +179,7 @@ fn draw_y_axis(svg: &mut Svg, PlotArea { x, y }: &PlotArea, ticks: &[(f64, Strin
 }
 
 /// Draws every tick. The first one is labelled, and then the others from the right, as far as there is room.
-fn draw_x_axis(svg: &mut Svg, PlotArea { x, y }: &PlotArea, panel: &FigurePanel) {
+fn draw_x_axis(svg: &mut Svg, PlotArea { x, y }: &PlotArea, panel: &ChartPanel) {
     svg.path("axis", &format!("M{:.1} {:.1}H{:.1}", x.from, y.from, x.to));
 
     let ticks = panel.x_ticks(x.range);
@@ -200,7 +200,7 @@ fn draw_x_axis(svg: &mut Svg, PlotArea { x, y }: &PlotArea, panel: &FigurePanel)
     svg.text("mid faint", f64::midpoint(x.from, x.to), y.from + 34.0, &title);
 }
 
-fn draw_band(svg: &mut Svg, plot: &PlotArea, band: &FigureBand) {
+fn draw_band(svg: &mut Svg, plot: &PlotArea, band: &ChartBand) {
     svg.path(&format!("loss {}", loss_class(band.rank)), &plot.area(&band.edges));
 }
 

@@ -1,8 +1,8 @@
 //! Lets the curves of a panel set its scale, and keeps them from hiding each other.
 
 use super::axis::{AxisRange, ChartAxis};
-use super::line::{ChartMark, FigureLine, Stroke};
-use super::panel::{FigurePanel, logarithmic_x_range};
+use super::line::{ChartLine, ChartMark, Stroke};
+use super::panel::{ChartPanel, logarithmic_x_range};
 use crate::problem::listed;
 use crate::report::render::number;
 
@@ -21,7 +21,7 @@ const MAX_NAMED_CURVES: usize = 3;
 
 /// Returns the range of a y axis for curves with these `values`, and for the `guides` that do not flatten them. On a
 /// logarithmic axis, no guide does.
-pub(crate) fn range_with_guides(axis: &ChartAxis, values: &[f64], guides: &[&FigureLine], is_x_log: bool) -> AxisRange {
+pub(crate) fn range_with_guides(axis: &ChartAxis, values: &[f64], guides: &[&ChartLine], is_x_log: bool) -> AxisRange {
     let lowest = values.iter().copied().fold(f64::INFINITY, f64::min);
     let highest = values.iter().copied().fold(0.0, f64::max);
     let peaks = guides.iter().map(|guide| guide.highest());
@@ -31,8 +31,8 @@ pub(crate) fn range_with_guides(axis: &ChartAxis, values: &[f64], guides: &[&Fig
 
 /// Gives the panels one y axis that suits their curves. Laws that would flatten the curves leave the plot, and curves that
 /// would hide each other are joined.
-pub(crate) fn fit_to_curves(panels: &mut [FigurePanel]) {
-    let Some(range) = panels.iter().map(FigurePanel::range_for_curves).reduce(AxisRange::union) else { return };
+pub(crate) fn fit_to_curves(panels: &mut [ChartPanel]) {
+    let Some(range) = panels.iter().map(ChartPanel::range_for_curves).reduce(AxisRange::union) else { return };
     for panel in panels {
         panel.y.range = Some(range);
         panel.end_distant_laws(range.high);
@@ -41,13 +41,13 @@ pub(crate) fn fit_to_curves(panels: &mut [FigurePanel]) {
 }
 
 /// Returns false if some panel would be flattened by one linear y axis for all.
-pub(crate) fn can_share_y_axis(panels: &[FigurePanel]) -> bool {
+pub(crate) fn can_share_y_axis(panels: &[ChartPanel]) -> bool {
     /// Each panel must fill at least this share of the axis.
     const MIN_FILLED_SHARE: f64 = 0.125;
     /// Several bands need more height than a curve, and so does a curve whose law has been cut off to enlarge it.
     const MIN_SHARE_FOR_BANDS: f64 = 0.5;
 
-    let ranges: Vec<AxisRange> = panels.iter().map(FigurePanel::range_for_curves).collect();
+    let ranges: Vec<AxisRange> = panels.iter().map(ChartPanel::range_for_curves).collect();
     let highest = ranges.iter().map(|range| range.high).fold(0.0, f64::max);
     panels.iter().zip(&ranges).all(|(panel, range)| {
         let share =
@@ -57,9 +57,9 @@ pub(crate) fn can_share_y_axis(panels: &[FigurePanel]) -> bool {
 }
 
 /// Makes both axes logarithmic if the times of the panels differ so much that the short ones would lie on the x axis.
-pub(crate) fn spread_short_times(panels: &mut [FigurePanel]) {
+pub(crate) fn spread_short_times(panels: &mut [ChartPanel]) {
     let extremes = |value: fn(&ChartMark) -> f64| {
-        let values = panels.iter().flat_map(FigurePanel::marks).map(value);
+        let values = panels.iter().flat_map(ChartPanel::marks).map(value);
         values.fold((f64::INFINITY, 0.0_f64), |(lowest, highest), value| (lowest.min(value), highest.max(value)))
     };
     let (shortest, longest) = extremes(|mark| mark.y);
@@ -72,7 +72,7 @@ pub(crate) fn spread_short_times(panels: &mut [FigurePanel]) {
 }
 
 /// Like `spread_short_times`, for a single panel whose x axis may show costs. Costs stay linear.
-pub(crate) fn spread_times(panel: &mut FigurePanel) {
+pub(crate) fn spread_times(panel: &mut ChartPanel) {
     let shortest = panel.marks().map(|mark| mark.y).fold(f64::INFINITY, f64::min);
     let longest = panel.marks().map(|mark| mark.y).fold(0.0, f64::max);
     if panel.x.is_chosen {
@@ -82,14 +82,14 @@ pub(crate) fn spread_times(panel: &mut FigurePanel) {
     }
 }
 
-impl FigurePanel {
+impl ChartPanel {
     fn range_for_curves(&self) -> AxisRange {
         let whole = self.y_range();
-        let (guides, curves): (Vec<&FigureLine>, Vec<&FigureLine>) =
+        let (guides, curves): (Vec<&ChartLine>, Vec<&ChartLine>) =
             self.lines.iter().partition(|line| line.stroke.is_bound());
-        let values: Vec<f64> = curves.into_iter().flat_map(FigureLine::drawn_marks).map(|mark| mark.y).collect();
+        let values: Vec<f64> = curves.into_iter().flat_map(ChartLine::drawn_marks).map(|mark| mark.y).collect();
         let near = if self.has_only_distant_laws() {
-            let limits: Vec<&FigureLine> = guides.iter().copied().filter(|guide| !guide.is_distant).collect();
+            let limits: Vec<&ChartLine> = guides.iter().copied().filter(|guide| !guide.is_distant).collect();
             let range = range_with_guides(&self.y, &values, &limits, whole.is_log);
             AxisRange { high: ROOM_ABOVE_LIMIT * range.high, ..range }
         } else {
@@ -121,7 +121,7 @@ impl FigurePanel {
     }
 
     fn join_coinciding_curves(&mut self, range: AxisRange) {
-        let mut joined: Vec<(FigureLine, Vec<String>)> = Vec::new();
+        let mut joined: Vec<(ChartLine, Vec<String>)> = Vec::new();
         for line in std::mem::take(&mut self.lines) {
             let Some((first, names)) = joined.iter_mut().find(|(first, _)| first.coincides_with(&line, range)) else {
                 let name = line.label.clone();
@@ -134,8 +134,7 @@ impl FigurePanel {
             first.curves.extend(line.curves);
             names.push(line.label);
         }
-        self.lines =
-            joined.into_iter().map(|(line, names)| FigureLine { label: joint_label(&names), ..line }).collect();
+        self.lines = joined.into_iter().map(|(line, names)| ChartLine { label: joint_label(&names), ..line }).collect();
     }
 }
 
@@ -146,7 +145,7 @@ fn joint_label(names: &[String]) -> String {
     }
 }
 
-impl FigureLine {
+impl ChartLine {
     fn highest(&self) -> f64 {
         self.drawn_marks().map(|mark| mark.y).fold(0.0, f64::max)
     }
@@ -167,7 +166,7 @@ impl FigureLine {
     }
 
     /// Returns true for two solid lines whose marks are at the same sizes, and about equally high.
-    fn coincides_with(&self, other: &FigureLine, range: AxisRange) -> bool {
+    fn coincides_with(&self, other: &ChartLine, range: AxisRange) -> bool {
         let is_close = |(a, b): (&ChartMark, &ChartMark)| {
             a.x.total_cmp(&b.x).is_eq()
                 && (a.y - b.y).abs() <= SAME_VALUE_SHARE * a.y.abs().max(b.y.abs())

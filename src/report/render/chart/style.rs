@@ -1,4 +1,4 @@
-//! Colours, symbols and their style sheet. The figures and the explorer both take them from here.
+//! Colours, symbols and their style sheet. The charts and the explorer both take them from here.
 //!
 //! A hue is an architecture, shades of blue are the values of any other axis, and amber is lost speedup. Series also
 //! differ by their symbols, so that they can be told apart in grey.

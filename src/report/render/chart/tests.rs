@@ -1,5 +1,5 @@
 use super::axis::{AxisUnit, ChartAxis};
-use super::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
+use super::panel_chart::{ChartLine, ChartMark, ChartPanel, PanelChart, Stroke};
 use super::text::Font;
 use crate::report::render::number;
 use crate::report::tests::assert_well_formed;
@@ -60,7 +60,7 @@ pub(in crate::report) fn assert_in_frame(svg: &str) {
     assert!(!svg.contains("NaN") && !svg.contains("inf"), "{svg}");
 }
 
-fn chart(points: &[(f64, f64)], bounds: &[(f64, f64)], is_chosen: bool) -> Figure {
+fn chart(points: &[(f64, f64)], bounds: &[(f64, f64)], is_chosen: bool) -> PanelChart {
     let x = if is_chosen {
         ChartAxis::chosen("agents", AxisUnit::Whole)
     } else {
@@ -77,13 +77,13 @@ fn chart(points: &[(f64, f64)], bounds: &[(f64, f64)], is_chosen: bool) -> Figur
         ..ChartMark::default()
     };
     let series = |style: usize| {
-        FigureLine::series(format!("style {style}"), style, Stroke::Solid, points.iter().map(mark).collect())
+        ChartLine::series(format!("style {style}"), style, Stroke::Solid, points.iter().map(mark).collect())
     };
-    let mut lines: Vec<FigureLine> = (0..30).map(series).collect();
-    lines.push(FigureLine::new("law", Stroke::Dashed, bounds.to_vec()));
+    let mut lines: Vec<ChartLine> = (0..30).map(series).collect();
+    lines.push(ChartLine::new("law", Stroke::Dashed, bounds.to_vec()));
 
     let title = "a \"b\" of a team that has a very long name, longer than there is room for in any picture".to_owned();
-    FigurePanel { title, subtitle: "c".to_owned(), x, y, lines, ..FigurePanel::default() }.alone()
+    ChartPanel { title, subtitle: "c".to_owned(), x, y, lines, ..ChartPanel::default() }.alone()
 }
 
 #[test]
@@ -111,8 +111,8 @@ fn charts_stay_in_their_frame_without_overlapping_labels() {
 }
 
 fn draw(marks: Vec<ChartMark>) -> String {
-    let lines = vec![FigureLine::series("", 0, Stroke::Dots, marks)];
-    FigurePanel { lines, ..FigurePanel::default() }.alone().to_svg(true).expect("marks")
+    let lines = vec![ChartLine::series("", 0, Stroke::Dots, marks)];
+    ChartPanel { lines, ..ChartPanel::default() }.alone().to_svg(true).expect("marks")
 }
 
 #[test]
@@ -127,12 +127,12 @@ fn labels_of_close_marks_go_to_the_side_that_has_room() {
 
 #[test]
 fn label_of_a_ring_moves_past_other_lines_and_gets_a_pointer() {
-    let level = |y: f64| FigureLine::new("", Stroke::Thin, vec![(0.0, y), (10.0, y)]);
+    let level = |y: f64| ChartLine::new("", Stroke::Thin, vec![(0.0, y), (10.0, y)]);
     let mut mark = ChartMark::at((5.0, 100.0));
     mark.ring("use 5".to_owned());
-    let lines = vec![level(107.0), level(100.0), level(91.0), FigureLine::series("", 0, Stroke::Dots, vec![mark])];
+    let lines = vec![level(107.0), level(100.0), level(91.0), ChartLine::series("", 0, Stroke::Dots, vec![mark])];
 
-    let svg = FigurePanel { lines, ..FigurePanel::default() }.alone().to_svg(true).expect("marks");
+    let svg = ChartPanel { lines, ..ChartPanel::default() }.alone().to_svg(true).expect("marks");
 
     assert_in_frame(&svg);
     assert!(svg.contains("<text class=\"mid small\"") && svg.contains("class=\"pointer\""), "{svg}");

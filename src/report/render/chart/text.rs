@@ -1,4 +1,4 @@
-//! Measures and wraps the text of a figure. An SVG cannot wrap text itself, and the viewer chooses the font. The
+//! Measures and wraps the text of a chart. An SVG cannot wrap text itself, and the viewer chooses the font. The
 //! widths therefore allow for `DejaVu Sans`, a wide font to which Linux commonly falls back.
 
 use unicode_width::UnicodeWidthChar;

@@ -8,11 +8,11 @@ use crate::problem::{plural, quantity};
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::bars::{BarChart, ValueBar};
 use crate::report::render::chart::caption::{Caption, CaptionPriority};
-use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
+use crate::report::render::chart::panel_chart::{ChartLine, ChartMark, ChartPanel, PanelChart, Stroke};
 use crate::report::render::chart::style::{self, STYLES};
 use crate::report::render::number;
-use crate::report::sweeps::figure::caption;
-use crate::report::sweeps::figure::load::{self, LoadCurve, LoadPoint};
+use crate::report::sweeps::charts::caption;
+use crate::report::sweeps::charts::load::{self, LoadCurve, LoadPoint};
 use crate::report::sweeps::sweep_answer::stream;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::sweeps::sweep_summary::serial_law;
@@ -26,7 +26,7 @@ const MOST_BARS: usize = 30;
 /// points that form no curves.
 pub(super) fn to_svg(view: &SweepView<'_>, is_narrow: bool, is_file: bool) -> Option<String> {
     match curves(view) {
-        Some(panel) => stream_figure(view).unwrap_or_else(|| with_caption(view, panel)).draw(is_narrow, is_file),
+        Some(panel) => stream_chart(view).unwrap_or_else(|| with_caption(view, panel)).draw(is_narrow, is_file),
         None if (2..=MOST_BARS).contains(&view.sweep.rows.len()) => {
             BarChart { is_narrow, ..bars(view) }.to_svg(is_file)
         }
@@ -44,26 +44,26 @@ pub(super) fn metric_axis(view: &SweepView<'_>) -> ChartAxis {
     }
 }
 
-/// Makes a figure of a panel, with a caption that says what was simulated.
-pub(super) fn with_caption(view: &SweepView<'_>, mut panel: FigurePanel) -> Figure {
+/// Makes a chart of a panel, with a caption that says what was simulated.
+pub(super) fn with_caption(view: &SweepView<'_>, mut panel: ChartPanel) -> PanelChart {
     if let Some(result) = describe_values(&panel) {
         panel.title = format!("{}: {result}", panel.title);
     }
 
     let summary = &view.findings.summary;
-    let figure = panel.alone();
+    let chart = panel.alone();
     let mut caption = Caption::default();
     caption.add(CaptionPriority::Main, caption::subject(summary));
     caption.add(CaptionPriority::Required, caption::runs(summary, 0..summary.points));
-    caption.add(CaptionPriority::Required, key(view, &figure.panels));
+    caption.add(CaptionPriority::Required, key(view, &chart.panels));
     caption.add(CaptionPriority::Required, [caption::source(summary.seed)]);
-    Figure { caption, ..figure }
+    PanelChart { caption, ..chart }
 }
 
 /// Gives the ends of a single curve, or the lowest and the highest of several at their right end.
-fn describe_values(panel: &FigurePanel) -> Option<String> {
+fn describe_values(panel: &ChartPanel) -> Option<String> {
     let show = panel.y.shown;
-    let curves: Vec<&FigureLine> = panel.lines.iter().filter(|line| line.stroke == Stroke::Solid).collect();
+    let curves: Vec<&ChartLine> = panel.lines.iter().filter(|line| line.stroke == Stroke::Solid).collect();
     if let [curve] = curves[..] {
         let [first, .., last] = &curve.marks[..] else { return None };
         let [from, to] = [first, last].map(|mark| format!("{} at {}", show(mark.y), panel.x.label(mark.x)));
@@ -86,7 +86,7 @@ fn describe_values(panel: &FigurePanel) -> Option<String> {
 }
 
 /// Explains the marks of some panels, and says what they leave out.
-pub(super) fn key(view: &SweepView<'_>, panels: &[FigurePanel]) -> Vec<String> {
+pub(super) fn key(view: &SweepView<'_>, panels: &[ChartPanel]) -> Vec<String> {
     let mut sentences = Vec::from_iter(caption::intervals(panels));
     sentences.extend(caption::rings(&view.findings.summary, panels));
     sentences.extend(unreliable_points(view).iter().map(|remark| conditions::capitalised(remark) + "."));
@@ -99,7 +99,7 @@ pub(super) fn omitted_curves(view: &SweepView<'_>) -> Option<String> {
 }
 
 /// Draws the response times of a stream, if they are the metric in question.
-fn stream_figure(view: &SweepView<'_>) -> Option<Figure> {
+fn stream_chart(view: &SweepView<'_>) -> Option<PanelChart> {
     if view.metric != TimeMetric::Response.name() {
         return None;
     }
@@ -129,7 +129,7 @@ fn stream_figure(view: &SweepView<'_>) -> Option<Figure> {
     caption.add(CaptionPriority::Main, caption::rings(summary, std::slice::from_ref(&panel)));
     caption.add(CaptionPriority::Required, omitted_curves(view));
     caption.add(CaptionPriority::Required, [caption::source(summary.seed)]);
-    Some(Figure { caption, ..panel.alone() })
+    Some(PanelChart { caption, ..panel.alone() })
 }
 
 /// Explains the whiskers and the pale bars of a bar chart.
@@ -188,7 +188,7 @@ pub(super) fn styled_curves<'a>(view: &'a SweepView<'_>) -> Vec<StyledCurve<'a>>
 
 /// Builds the chart of the curves over the swept axis, with at most one curve per style. Returns `None` if no curve
 /// has several points.
-pub(super) fn curves(view: &SweepView<'_>) -> Option<FigurePanel> {
+pub(super) fn curves(view: &SweepView<'_>) -> Option<ChartPanel> {
     let axis = view.along?;
     if view.curves.iter().all(|curve| curve.len() <= 1) {
         return None;
@@ -197,22 +197,22 @@ pub(super) fn curves(view: &SweepView<'_>) -> Option<FigurePanel> {
     let advised: SortedSet<usize> = view.starred_rows().into_iter().collect();
     let lines = styled_curves(view).into_iter().map(|StyledCurve { label, style, rows }| {
         let marks = rows.iter().filter_map(|&row| mark(view, row, axis, advised.contains(&row))).collect();
-        FigureLine::series(label, style, Stroke::Solid, marks)
+        ChartLine::series(label, style, Stroke::Solid, marks)
     });
 
     let name = name_in_words(view, axis);
-    Some(FigurePanel {
+    Some(ChartPanel {
         title: conditions::capitalised(&format!("{} by {name}", view.title)),
         x: swept_axis(view, axis),
         y: metric_axis(view),
         lines: lines.collect(),
-        ..FigurePanel::default()
+        ..ChartPanel::default()
     })
 }
 
 /// Builds the chart of the speedups, with a dashed line for each distinct prediction of Amdahl's or Gustafson's law
 /// for the largest team.
-pub(super) fn speedups(view: &SweepView<'_>) -> Option<FigurePanel> {
+pub(super) fn speedups(view: &SweepView<'_>) -> Option<ChartPanel> {
     let mut chart = curves(&view.with_metric("speedup"))?;
     for line in view.curves.iter().take(STYLES).filter_map(|curve| law_line(view, curve)) {
         if chart.lines.iter().all(|known| known.label != line.label) {
@@ -223,7 +223,7 @@ pub(super) fn speedups(view: &SweepView<'_>) -> Option<FigurePanel> {
 }
 
 /// Returns `None` if the baseline of the curve is a team, because the laws compare with one agent.
-fn law_line(view: &SweepView<'_>, curve: &[usize]) -> Option<FigureLine> {
+fn law_line(view: &SweepView<'_>, curve: &[usize]) -> Option<ChartLine> {
     let last = &view.sweep.rows[*curve.last()?];
     if !last.over_one_agent {
         return None;
@@ -235,7 +235,7 @@ fn law_line(view: &SweepView<'_>, curve: &[usize]) -> Option<FigureLine> {
     let team = if is_mixed { " with a lead" } else { "" };
     let label = format!("{}'s law{team} {}", serial_law(is_scaled), times(law(last), law(last)));
     let points = curve.iter().filter_map(|&row| Some((view.x(row)?, law(&view.sweep.rows[row])))).collect();
-    Some(FigureLine::new(label, Stroke::Dashed, points))
+    Some(ChartLine::new(label, Stroke::Dashed, points))
 }
 
 fn mark(view: &SweepView<'_>, row: usize, axis: usize, is_advised: bool) -> Option<ChartMark> {

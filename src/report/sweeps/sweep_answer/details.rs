@@ -6,7 +6,7 @@ use crate::experiment::PointResult;
 use crate::experiment::advice::group_rows;
 use crate::experiment::result::evenly;
 use crate::report::document::Document;
-use crate::report::render::chart::figure::{Figure, FigurePanel};
+use crate::report::render::chart::panel_chart::{ChartPanel, PanelChart};
 use crate::report::render::chart::shares::{self, Bar};
 use crate::report::render::chart::style::STYLES;
 use crate::report::render::xml::escaped;
@@ -40,7 +40,7 @@ pub(super) fn pictures(view: &SweepView<'_>, has_charts: bool) -> Document {
                 page.subheading(&name);
             }
             if has_charts {
-                page.markup(figure(&facet).to_html());
+                page.markup(panel_chart(&facet).to_html());
             }
             page.markup(key.clone()).markup(html::grid(&time_pictures(&facet)));
         }
@@ -68,14 +68,14 @@ fn facets<'a>(view: &SweepView<'a>) -> Vec<(String, SweepView<'a>)> {
 }
 
 /// Builds a panel for the time, the speedup and each kind of consumption.
-fn figure(facet: &SweepView<'_>) -> Figure {
+fn panel_chart(facet: &SweepView<'_>) -> PanelChart {
     let times = chart::curves(&facet.with_metric(facet.findings.focus.time().name()));
-    let mut panels: Vec<FigurePanel> = times.into_iter().chain(chart::speedups(facet)).collect();
+    let mut panels: Vec<ChartPanel> = times.into_iter().chain(chart::speedups(facet)).collect();
     panels.extend(CONSUMPTION.iter().filter_map(|metric| chart::curves(&facet.with_metric(metric))));
     panels.retain(|panel| panel.lines.iter().flat_map(|line| &line.marks).any(|mark| mark.y > 0.0));
 
     let caption = chart::key(facet, &panels).join(" ");
-    Figure { title: "Time, speedup and consumption".to_owned(), panels, caption: caption.into() }
+    PanelChart { title: "Time, speedup and consumption".to_owned(), panels, caption: caption.into() }
 }
 
 fn time_pictures(facet: &SweepView<'_>) -> String {

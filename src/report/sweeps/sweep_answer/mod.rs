@@ -43,13 +43,13 @@ use crate::prediction::answer::{Findings, VerdictBasis};
 use crate::problem::Note;
 use crate::report::document::{Detail, Document};
 use crate::report::measured::advice::overruling;
-use crate::report::render::chart::figure::Figure;
+use crate::report::render::chart::panel_chart::PanelChart;
 use crate::report::render::table::{TERMINAL_WIDTH, Table};
 use crate::report::render::{html, number};
 use crate::report::sweeps::point_grid::{PointFigures, PointGrid};
 use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::verdict_table::VerdictTable;
-use crate::report::sweeps::{both_jobs, figure, sweep_summary};
+use crate::report::sweeps::{both_jobs, charts, sweep_summary};
 use crate::report::wording::findings::{FindingWords, ON_SCREEN, Telling, ToldFinding};
 use crate::report::wording::grounds::{rests_on_line, tested};
 use crate::report::wording::job::{agents_line, job_line, unusual_baseline};
@@ -283,15 +283,15 @@ impl<'a> SweepAnswer<'a> {
         if !self.is_one_curve() || self.summary().law_rows().next().is_none() {
             return None;
         }
-        let [first, _] = self.figure_in_parts(is_narrow);
+        let [first, _] = self.chart_in_parts(is_narrow);
         first
     }
 
-    /// Draws the figure of the laws for a page with the style sheet of sweeps: its first panel with the title and the
+    /// Draws the chart of the laws for a page with the style sheet of sweeps: its first panel with the title and the
     /// caption, and then its other panels.
     #[doc(hidden)]
-    pub fn figure_in_parts(&self, is_narrow: bool) -> [Option<String>; 2] {
-        let Some([first, others]) = figure::split_law_figure(self.summary(), self.measurements()) else {
+    pub fn chart_in_parts(&self, is_narrow: bool) -> [Option<String>; 2] {
+        let Some([first, others]) = charts::split_law_chart(self.summary(), self.measurements()) else {
             return [None, None];
         };
         let is_file = false;
@@ -319,27 +319,27 @@ impl<'a> SweepAnswer<'a> {
     }
 
     /// Builds a chart with a panel for each law and a panel for cost. The caller renders the chart.
-    pub(crate) fn law_figure(&self) -> Option<Figure> {
-        self.with_proviso(figure::law_figure(self.summary(), self.measurements())?)
+    pub(crate) fn law_panel_chart(&self) -> Option<PanelChart> {
+        self.with_proviso(charts::law_panel_chart(self.summary(), self.measurements())?)
     }
 
-    fn measurements(&self) -> Option<figure::Measurements<'_>> {
-        Some(figure::Measurements {
+    fn measurements(&self) -> Option<charts::Measurements<'_>> {
+        Some(charts::Measurements {
             sweep: self.view.sweep,
             comparison: self.findings().measured.as_ref()?,
             is_contradiction: self.findings().verdict_basis() == Some(VerdictBasis::Contradicted),
         })
     }
 
-    /// Adds the warnings to a figure, and says in its title if it is only a guess.
+    /// Adds the warnings to a chart, and says in its title if it is only a guess.
     /// Returns `None` if the laws must not be shown.
-    fn with_proviso(&self, mut figure: Figure) -> Option<Figure> {
+    fn with_proviso(&self, mut chart: PanelChart) -> Option<PanelChart> {
         self.findings().verdict_basis()?;
         if matches!(self.findings().focus.subject, Subject::Session { .. }) {
-            figure.title.push_str(" (a guess from one recorded run)");
+            chart.title.push_str(" (a guess from one recorded run)");
         }
-        warnings::add_to_caption(&self.view, &mut figure);
-        Some(figure)
+        warnings::add_to_caption(&self.view, &mut chart);
+        Some(chart)
     }
 
     /// Draws the metric that the user asked about over the swept axis, as a self-contained SVG. For a large sweep, it

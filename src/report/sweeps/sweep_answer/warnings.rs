@@ -4,7 +4,7 @@ use crate::experiment::causes::size_that_keeps_up;
 use crate::experiment::doubts::sentences;
 use crate::problem::{Note, plural};
 use crate::report::render::chart::caption::CaptionPriority;
-use crate::report::render::chart::figure::Figure;
+use crate::report::render::chart::panel_chart::PanelChart;
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::searched;
 use crate::report::sweeps::sweep_answer::view::SweepView;
@@ -40,9 +40,9 @@ pub(super) fn of_stream(view: &SweepView<'_>) -> Option<Note> {
     Some(Note::warning("stream", with_conditions(view, row, text)))
 }
 
-/// Adds to the caption of a figure the doubts about the teams that it rings.
-pub(super) fn add_to_caption(view: &SweepView<'_>, figure: &mut Figure) {
-    let lines = figure.panels.iter().flat_map(|panel| &panel.lines);
+/// Adds to the caption of a chart the doubts about the teams that it rings.
+pub(super) fn add_to_caption(view: &SweepView<'_>, chart: &mut PanelChart) {
+    let lines = chart.panels.iter().flat_map(|panel| &panel.lines);
     let ringed_lines = lines.filter(|line| line.marks.iter().any(|mark| mark.is_ringed));
     let curves: Vec<usize> = ringed_lines.flat_map(|line| &line.curves).copied().collect();
 
@@ -55,23 +55,23 @@ pub(super) fn add_to_caption(view: &SweepView<'_>, figure: &mut Figure) {
         && view.advice.groups.len() == 1
     {
         let sizes = searched::trade_off_words(view, contest).sizes();
-        figure.caption.add_before_source(CaptionPriority::Main, format!("{sizes}."));
+        chart.caption.add_before_source(CaptionPriority::Main, format!("{sizes}."));
     } else if !open.is_empty() {
         let sentence = "Where more agents keep helping, no size is marked.".to_owned();
-        figure.caption.add_before_source(CaptionPriority::Main, sentence);
+        chart.caption.add_before_source(CaptionPriority::Main, sentence);
     }
     if let Some(rates) = view.findings.focus.source.scenario().and_then(ScenarioFile::rates) {
         let team = plural(rates.job.agents, "agent");
         let basis =
             format!("Predicted from one recorded run, in which {team} took {}.", number::seconds(rates.job.seconds));
-        figure.caption.add_before_source(CaptionPriority::Main, basis);
-        figure.caption.warn("The uncertainty of the learned rates is not drawn.".to_owned());
+        chart.caption.add_before_source(CaptionPriority::Main, basis);
+        chart.caption.warn("The uncertainty of the learned rates is not drawn.".to_owned());
     }
     for doubt in sentences(&view.findings.doubts) {
-        figure.caption.add_before_source(CaptionPriority::Main, doubt);
+        chart.caption.add_before_source(CaptionPriority::Main, doubt);
     }
     if ringed.iter().any(|advice| !advice.is_settled) {
-        figure.caption.warn("More runs could change the advice.".to_owned());
+        chart.caption.warn("More runs could change the advice.".to_owned());
     }
     let failing: Vec<usize> = ringed
         .iter()
@@ -94,7 +94,7 @@ pub(super) fn add_to_caption(view: &SweepView<'_>, figure: &mut Figure) {
             [first, second] => format!("the rings for {} and {}", condition(first), condition(second)),
             _ => format!("{} of the rings", failing.len()),
         };
-        figure.caption.warn(format!("At {place}, calls run out of retries and are assumed to be sent again."));
+        chart.caption.warn(format!("At {place}, calls run out of retries and are assumed to be sent again."));
     }
 }
 

@@ -162,7 +162,7 @@ impl SweepReport<'_> {
         screen.closing.clear();
 
         // The figure of the laws shows how fast the teams are, so the chart only adds to it for another question.
-        let laws = answer.law_figure().map(|figure| figure.to_html());
+        let laws = answer.law_panel_chart().map(|figure| figure.to_html());
         let needs_chart = laws.is_none() || !(answer.is_about_speed() || answer.overview().is_some());
         let chart = if needs_chart { answer.page_chart() } else { None };
         let mut pictures = chart.into_iter().chain(laws);

@@ -7,24 +7,24 @@
 use crate::experiment::summary::best_teams::{GridCell, GridSide};
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::report::render::chart::heat_map::{HeatCell, HeatMap};
-use crate::report::sweeps::figure::law_figure;
+use crate::report::sweeps::charts::law_panel_chart;
 use crate::report::sweeps::sweep_summary::condition_panels::by_condition;
 use crate::report::sweeps::sweep_summary::sentences::{figure_name, yardstick};
 use crate::report::sweeps::sweep_summary::tables::filled_cells;
 use crate::report::wording::conditions;
 
-/// Draws the first picture that the sweep has data for: the figure of the laws, the speedups by condition, or the heat
+/// Draws the first picture that the sweep has data for: the chart of the laws, the speedups by condition, or the heat
 /// map of the grid. `is_narrow` lays it out for a phone. If `is_file`, the SVG will stand alone, and includes a style
 /// sheet.
 pub(crate) fn main_picture(summary: &SweepSummary, is_narrow: bool, is_file: bool) -> Option<String> {
-    let mut figure = law_figure(summary, None);
+    let mut chart = law_panel_chart(summary, None);
     // The laws do not predict the response times of a stream.
     if !summary.is_stream {
-        figure = figure.or_else(|| by_condition(summary));
+        chart = chart.or_else(|| by_condition(summary));
     }
 
-    match figure {
-        Some(figure) => figure.draw(is_narrow, is_file),
+    match chart {
+        Some(chart) => chart.draw(is_narrow, is_file),
         None => Some(value_map(summary.parts.first()?)?.to_svg(is_file)),
     }
 }

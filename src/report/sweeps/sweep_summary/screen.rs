@@ -5,7 +5,7 @@ use crate::experiment::summary::findings::of_sweep;
 use crate::prediction::answer::VerdictBasis;
 use crate::report::document::{Detail, Document};
 use crate::report::sweeps::both_jobs;
-use crate::report::sweeps::figure::law_figure;
+use crate::report::sweeps::charts::law_panel_chart;
 use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::sweep_summary::advice::{cost_range, effects, headline, unsettled};
 use crate::report::sweeps::sweep_summary::conclusion::why_laws_are_untested;
@@ -74,7 +74,7 @@ pub(crate) fn whole_screen(title: &str, summary: &SweepSummary, closing_line: St
     screen.warnings.extend(grounds::overload_line(summary));
     screen.closing.push(closing_line);
     if detail.is_page() {
-        screen.picture = law_figure(summary, None).map(|figure| figure.to_html()).unwrap_or_default();
+        screen.picture = law_panel_chart(summary, None).map(|chart| chart.to_html()).unwrap_or_default();
     }
     screen
 }

@@ -16,6 +16,7 @@ pub mod alternatives;
 pub mod architecture_laws;
 #[doc(hidden)]
 pub mod best_teams;
+mod chart_facts;
 #[doc(hidden)]
 pub mod costs;
 #[doc(hidden)]
@@ -25,7 +26,6 @@ pub mod declines;
 #[doc(hidden)]
 pub mod demand;
 mod failing;
-mod figure_facts;
 #[doc(hidden)]
 pub mod findings;
 #[doc(hidden)]

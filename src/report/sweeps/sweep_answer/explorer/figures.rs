@@ -1,7 +1,7 @@
 //! The figures of each point: the columns of the screen's table, and those of them that the chart can show.
 
 use crate::report::render::chart::axis::{AxisRange, ChartAxis};
-use crate::report::render::chart::figure::FigureLine;
+use crate::report::render::chart::panel_chart::ChartLine;
 use crate::report::render::chart::scaling::range_with_guides;
 use crate::report::render::number;
 use crate::report::sweeps::point_grid::{ColumnRole, FigureColumn, speedup_format};
@@ -66,7 +66,7 @@ impl Measure {
     }
 
     /// Returns the range of a chart that shows some rows beside the `guides`.
-    pub(super) fn range(&self, rows: &[usize], guides: &[&FigureLine], is_x_log: bool) -> AxisRange {
+    pub(super) fn range(&self, rows: &[usize], guides: &[&ChartLine], is_x_log: bool) -> AxisRange {
         let means: Vec<f64> = rows.iter().filter_map(|&row| self.means[row]).collect();
         range_with_guides(&self.axis, &means, guides, is_x_log)
     }

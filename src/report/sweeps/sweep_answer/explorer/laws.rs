@@ -3,8 +3,8 @@
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::prediction::answer::VerdictBasis;
 use crate::report::render::chart::axis::AxisRange;
-use crate::report::render::chart::figure::{FigureLine, Stroke};
-use crate::report::sweeps::figure::guides;
+use crate::report::render::chart::panel_chart::{ChartLine, Stroke};
+use crate::report::sweeps::charts::guides;
 use crate::report::sweeps::sweep_answer::explorer::data::{Guide, GuideKind, position};
 use crate::report::wording::conditions::capitalised;
 use crate::report::wording::findings::FindingWords;
@@ -13,7 +13,7 @@ use crate::report::wording::findings::laws::{drawn_fit, fit_label};
 /// The laws that a curve was tested against, and its limit.
 #[derive(Default)]
 pub(super) struct CurveLaws {
-    pub(super) lines: Vec<FigureLine>,
+    pub(super) lines: Vec<ChartLine>,
 }
 
 impl CurveLaws {
@@ -60,7 +60,7 @@ impl CurveLaws {
     }
 }
 
-fn kind_of(line: &FigureLine) -> GuideKind {
+fn kind_of(line: &ChartLine) -> GuideKind {
     match line.stroke {
         Stroke::Limit => GuideKind::Limit,
         Stroke::Fitted => GuideKind::Fit,

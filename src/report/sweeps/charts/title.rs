@@ -1,4 +1,4 @@
-//! The title of a sweep's figure. It states what the labels of the first panels show.
+//! The title of a sweep's chart. It states what the labels of the first panels show.
 
 use crate::engine::OrderBy;
 use crate::experiment::summary::SweepSummary;
@@ -6,8 +6,8 @@ use crate::experiment::summary::shown_curve::{ShownCurve, ShownTeam};
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::problem::plural;
 use crate::report::render::number;
-use crate::report::sweeps::figure::curves::{DrawnCurves, finding_words, row_of};
-use crate::report::sweeps::figure::guides;
+use crate::report::sweeps::charts::curves::{DrawnCurves, finding_words, row_of};
+use crate::report::sweeps::charts::guides;
 use crate::report::sweeps::sweep_summary::serial_law;
 use crate::report::wording::conditions;
 use crate::report::wording::findings::gain_reason;

@@ -1,17 +1,17 @@
-//! A figure: a title, its panels in rows, and a caption. Lengths are in pixels.
+//! A chart: a title, its panels in rows, and a caption. Lengths are in pixels.
 
 use super::axis::AxisRange;
 use super::caption::Caption;
 use super::labels;
-pub(crate) use super::line::{ChartMark, FigureLine, Stroke};
-pub(crate) use super::panel::{FigureBand, FigurePanel, ShadedRange};
+pub(crate) use super::line::{ChartLine, ChartMark, Stroke};
+pub(crate) use super::panel::{ChartBand, ChartPanel, ShadedRange};
 use super::plot::{self, PanelFrame};
 use super::style::STYLE;
 use super::svg::Svg;
 use super::text::Font;
 use crate::report::render::html;
 
-/// At this width, type of 12 pixels has 7.6 points if the figure is printed 7 inches wide.
+/// At this width, type of 12 pixels has 7.6 points if the chart is printed 7 inches wide.
 const WIDTH: f64 = 800.0;
 const PHONE_WIDTH: f64 = 420.0;
 const MARGIN: f64 = 14.0;
@@ -21,19 +21,19 @@ const CAPTION_LINE_HEIGHT: f64 = 15.0;
 const MAX_TITLE_LINES: usize = 6;
 
 #[derive(Default)]
-pub(crate) struct Figure {
+pub(crate) struct PanelChart {
     pub(crate) title: String,
-    pub(crate) panels: Vec<FigurePanel>,
+    pub(crate) panels: Vec<ChartPanel>,
     pub(crate) caption: Caption,
 }
 
-impl Figure {
-    /// Draws the figure at its full width, or returns `None` if it has no panel. A file includes the style sheet.
+impl PanelChart {
+    /// Draws the chart at its full width, or returns `None` if it has no panel. A file includes the style sheet.
     pub(crate) fn to_svg(&self, is_file: bool) -> Option<String> {
         self.draw(false, is_file)
     }
 
-    /// Draws the figure twice, for wide and for narrow screens. A page shows the version that fits.
+    /// Draws the chart twice, for wide and for narrow screens. A page shows the version that fits.
     pub(crate) fn to_html(&self) -> String {
         let is_file = false;
         let Some((wide, narrow)) = self.to_svg(is_file).zip(self.draw(true, is_file)) else { return String::new() };
@@ -113,7 +113,7 @@ impl Figure {
         first.y.range.is_some() && self.panels.iter().all(|panel| panel.y.range == first.y.range)
     }
 
-    /// Returns the title for screen readers. A figure without one is named after its panels.
+    /// Returns the title for screen readers. A chart without one is named after its panels.
     fn name(&self) -> String {
         if !self.title.is_empty() {
             return self.title.clone();
@@ -124,7 +124,7 @@ impl Figure {
     /// Returns the caption for screen readers, followed by what each panel shows.
     fn description(&self) -> String {
         let mut parts = vec![self.caption.full_text()];
-        for FigurePanel { x, y, lines, bands, .. } in &self.panels {
+        for ChartPanel { x, y, lines, bands, .. } in &self.panels {
             for line in lines {
                 let marks: Vec<&ChartMark> = line.drawn_marks().collect();
                 parts.push(match marks[..] {
@@ -144,19 +144,19 @@ impl Figure {
     }
 }
 
-impl FigurePanel {
-    /// Makes a figure of this panel alone, whose subtitle becomes the caption. Without any mark, the figure is empty.
-    pub(crate) fn alone(mut self) -> Figure {
+impl ChartPanel {
+    /// Makes a chart of this panel alone, whose subtitle becomes the caption. Without any mark, the chart is empty.
+    pub(crate) fn alone(mut self) -> PanelChart {
         let title = std::mem::take(&mut self.title);
         let caption = Caption::from(std::mem::take(&mut self.subtitle));
         let has_marks = self.marks().next().is_some();
-        Figure { title, panels: if has_marks { vec![self] } else { Vec::new() }, caption }
+        PanelChart { title, panels: if has_marks { vec![self] } else { Vec::new() }, caption }
     }
 }
 
 /// Gives the panels one y axis, which includes all their lines and intervals.
-pub(crate) fn share_y_axis(panels: &mut [FigurePanel]) {
-    let range = panels.iter().map(FigurePanel::y_range).reduce(AxisRange::union);
+pub(crate) fn share_y_axis(panels: &mut [ChartPanel]) {
+    let range = panels.iter().map(ChartPanel::y_range).reduce(AxisRange::union);
     for panel in panels {
         panel.y.range = range;
     }

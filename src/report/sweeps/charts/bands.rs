@@ -6,7 +6,7 @@
 use crate::engine::OrderBy;
 use crate::experiment::causes::{Cause, SpeedupStack};
 use crate::experiment::summary::shown_curve::{ShownCurve, ShownTeam};
-use crate::report::render::chart::figure::FigureBand;
+use crate::report::render::chart::panel_chart::ChartBand;
 use crate::report::render::chart::style::LOSS_SHADES;
 use crate::report::sweeps::sweep_summary::stacks::{causes_of, part_of};
 use crate::report::wording::causes;
@@ -39,7 +39,7 @@ impl Loss<'_> {
 
 /// Returns the bands from the law down to the curve: the causes in the task graph, the smaller causes in grey, and the
 /// other named causes with the largest last. There are none if the curve rises above the law, or if some cause helps it.
-pub(super) fn bands(curve: &ShownCurve) -> Vec<FigureBand> {
+pub(super) fn bands(curve: &ShownCurve) -> Vec<ChartBand> {
     let Some(stack) = curve.stack() else { return Vec::new() };
     let visible = MIN_VISIBLE_SHARE * curve.largest().law;
     let is_above_law = curve.teams.iter().any(|team| team.speedup.estimate - team.law >= visible);
@@ -78,7 +78,7 @@ pub(super) fn bands(curve: &ShownCurve) -> Vec<FigureBand> {
             None if is_beside_named || rest[rest.len() - 1] >= visible => "other causes".to_owned(),
             None => continue,
         };
-        bands.push(FigureBand { label, rank, edges });
+        bands.push(ChartBand { label, rank, edges });
     }
     bands
 }

@@ -1,4 +1,4 @@
-//! The figures of the paper: recorded dots on simulated lines.
+//! The charts of the paper: recorded dots on simulated lines.
 //!
 //! The paper is "Language Model Teams as Distributed Systems", whose recorded runs brooks reproduces. Each model gets
 //! its own panels. A `fraction` is the parallel share of a job, in percent.
@@ -7,12 +7,12 @@ use crate::experiment::measured::{
     CENTRALIZED, COMPLETION, DECENTRALIZED, PAPER_FRACTIONS, PaperReproduction, PaperTeams, SPEEDUP, SideBySide, TIME,
     TOKEN_MULTIPLIER,
 };
-use crate::report::measured::figure::{for_page, line_and_dots, y_axis};
+use crate::report::measured::chart::{for_page, line_and_dots, y_axis};
 use crate::report::measured::paper_words::{FITTED, TITLE, precise, recorded_runs, team_name};
 use crate::report::render::chart::axis::{AxisRange, AxisUnit, ChartAxis};
-use crate::report::render::chart::figure::{Figure, FigureLine, FigurePanel, Stroke};
+use crate::report::render::chart::panel_chart::{ChartLine, ChartPanel, PanelChart, Stroke};
 use crate::report::render::chart::style::for_architecture;
-use crate::report::sweeps::figure::caption;
+use crate::report::sweeps::charts::caption;
 use crate::scaling::amdahl;
 
 const SIZES: [u32; 5] = [1, 2, 3, 4, 5];
@@ -35,38 +35,39 @@ const OTHER_FINDINGS: [(&str, &str, &str); 10] = [
     ("Finished runs", COMPLETION, "finished"),
 ];
 
-/// Draws the main figure as a file: speedup by team size, for each model and architecture.
+/// Draws the main chart as a file: speedup by team size, for each model and architecture.
 pub(crate) fn speedups(paper: &PaperReproduction) -> String {
-    speedup_figure(paper).to_svg(true).unwrap_or_default()
+    speedup_chart(paper).to_svg(true).unwrap_or_default()
 }
 
 pub(crate) fn speedups_for_page(paper: &PaperReproduction) -> String {
-    format!("<figure>{}</figure>", for_page(&speedup_figure(paper)))
+    format!("<figure>{}</figure>", for_page(&speedup_chart(paper)))
 }
 
 /// Returns the heading and the picture of each further finding, for a page.
 pub(crate) fn other_findings(paper: &PaperReproduction) -> Vec<(&'static str, String)> {
     let mut pictures = Vec::new();
-    for (heading, figure, axis) in OTHER_FINDINGS {
+    for (heading, metric, axis) in OTHER_FINDINGS {
         let mut panels = Vec::new();
         for (model, name) in paper.models.iter().enumerate() {
-            let mut panel = empty_panel(name.clone(), y_axis(figure, axis));
+            let mut panel = empty_panel(name.clone(), y_axis(metric, axis));
             for architecture in [CENTRALIZED, DECENTRALIZED] {
                 let style = for_architecture(architecture);
-                let points = by_size(paper, model, figure, architecture, PAPER_FRACTIONS);
+                let points = by_size(paper, model, metric, architecture, PAPER_FRACTIONS);
                 panel.lines.extend(line_and_dots(team_name(architecture).to_owned(), style, points));
             }
             panels.push(panel);
         }
 
         let caption = "Lines are simulated, and symbols recorded: means of a run, over the three parallel fractions.";
-        let figure = Figure { title: String::new(), panels: on_one_scale(panels), caption: caption.to_owned().into() };
-        pictures.push((heading, for_page(&figure)));
+        let chart =
+            PanelChart { title: String::new(), panels: on_one_scale(panels), caption: caption.to_owned().into() };
+        pictures.push((heading, for_page(&chart)));
     }
     pictures
 }
 
-fn speedup_figure(paper: &PaperReproduction) -> Figure {
+fn speedup_chart(paper: &PaperReproduction) -> PanelChart {
     let mut panels = Vec::new();
     for model in 0..paper.models.len() {
         panels.extend([CENTRALIZED, DECENTRALIZED].map(|architecture| speedup_panel(paper, model, architecture)));
@@ -83,7 +84,7 @@ fn speedup_figure(paper: &PaperReproduction) -> Figure {
     ];
     sentences.extend(caption::intervals(&panels));
     sentences.push(FITTED.to_owned());
-    Figure {
+    PanelChart {
         title: format!(
             "On 90 % parallel work, five agents reached a speedup of up to {centralized} with assigned tasks, and \
              {decentralized} if they claimed them"
@@ -103,7 +104,7 @@ fn best_speedup(paper: &PaperReproduction, architecture: &str) -> SideBySide {
     }
 }
 
-fn speedup_panel(paper: &PaperReproduction, model: usize, architecture: &str) -> FigurePanel {
+fn speedup_panel(paper: &PaperReproduction, model: usize, architecture: &str) -> ChartPanel {
     let title = format!("{}, {}", paper.models[model], team_name(architecture));
     let mut panel = empty_panel(title, ChartAxis::speedup("speedup over one agent"));
     panel.subtitle =
@@ -113,7 +114,7 @@ fn speedup_panel(paper: &PaperReproduction, model: usize, architecture: &str) ->
         let amdahl_points = SIZES.map(f64::from).map(|n| (n, amdahl::speedup(f64::from(percent) / 100.0, n)));
         // Only the first dashed line has a label, so that the law is named once.
         let label = if colour == 0 { "Amdahl's law" } else { "" };
-        panel.lines.push(FigureLine::new(label, Stroke::Dashed, amdahl_points.into()).coloured(colour));
+        panel.lines.push(ChartLine::new(label, Stroke::Dashed, amdahl_points.into()).coloured(colour));
 
         let points = by_size(paper, model, SPEEDUP, architecture, &[percent]);
         let [mut line, mut dots] = line_and_dots(format!("{percent} % parallel"), colour, points);
@@ -130,8 +131,8 @@ fn speedup_panel(paper: &PaperReproduction, model: usize, architecture: &str) ->
     panel
 }
 
-fn empty_panel(title: String, y: ChartAxis) -> FigurePanel {
-    FigurePanel { title, x: ChartAxis::chosen("agents", AxisUnit::Whole), y, ..FigurePanel::default() }
+fn empty_panel(title: String, y: ChartAxis) -> ChartPanel {
+    ChartPanel { title, x: ChartAxis::chosen("agents", AxisUnit::Whole), y, ..ChartPanel::default() }
 }
 
 /// Returns the simulated and the recorded mean at each team size.
@@ -153,7 +154,7 @@ fn by_size(
 }
 
 /// Gives all panels the same vertical range, which starts at 0 and includes 1.
-fn on_one_scale(mut panels: Vec<FigurePanel>) -> Vec<FigurePanel> {
+fn on_one_scale(mut panels: Vec<ChartPanel>) -> Vec<ChartPanel> {
     let marks = panels.iter().flat_map(|panel| &panel.lines).flat_map(|line| &line.marks);
     let high = HEADROOM * marks.map(|mark| mark.interval.map_or(mark.y, |(_, high)| high)).fold(1.0, f64::max);
     for panel in &mut panels {

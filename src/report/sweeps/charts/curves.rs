@@ -1,4 +1,4 @@
-//! The curves of one kind of work in a figure: which are drawn, and the name, colour and symbol of each.
+//! The curves of one kind of work in a chart: which are drawn, and the name, colour and symbol of each.
 
 use crate::engine::ROUNDING_ERROR;
 use crate::experiment::summary::SweepSummary;
@@ -6,10 +6,10 @@ use crate::experiment::summary::highlights::LawCurves;
 use crate::experiment::summary::shown_curve::{ShownCurve, ShownTeam};
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
-use crate::report::render::chart::figure::{ChartMark, FigureLine, FigurePanel, Stroke};
+use crate::report::render::chart::panel_chart::{ChartLine, ChartMark, ChartPanel, Stroke};
 use crate::report::render::chart::style::{STYLES, crossed, for_architecture, for_curves, for_value};
-use crate::report::sweeps::figure::guides;
-use crate::report::sweeps::figure::measurements::{MeasuredTeam, Measurements};
+use crate::report::sweeps::charts::guides;
+use crate::report::sweeps::charts::measurements::{MeasuredTeam, Measurements};
 use crate::report::wording::conditions;
 use crate::report::wording::findings::FindingWords;
 use crate::report::wording::job::unusual_baseline;
@@ -194,12 +194,12 @@ impl<'a> DrawnCurves<'a> {
     }
 
     /// Returns the law of a curve, its limit, and Gunther's lines.
-    pub(super) fn guides(&self, curve: &ShownCurve) -> Vec<FigureLine> {
+    pub(super) fn guides(&self, curve: &ShownCurve) -> Vec<ChartLine> {
         self.verdict(curve).map(|verdict| guides::of_curve(&finding_words(self.summary), verdict)).unwrap_or_default()
     }
 
     /// Returns the line of Gunther's law that the screen quotes for a curve.
-    pub(super) fn quoted_gunther(&self, curve: &ShownCurve) -> Option<FigureLine> {
+    pub(super) fn quoted_gunther(&self, curve: &ShownCurve) -> Option<ChartLine> {
         guides::quoted_gunther(&finding_words(self.summary), self.verdict(curve)?)
     }
 
@@ -208,8 +208,8 @@ impl<'a> DrawnCurves<'a> {
     }
 
     /// Builds a line without a label through `marks`, in the style of a curve.
-    pub(super) fn line_through(&self, curve: &ShownCurve, marks: Vec<ChartMark>) -> FigureLine {
-        FigureLine::series("", self.style(curve), Stroke::Solid, marks)
+    pub(super) fn line_through(&self, curve: &ShownCurve, marks: Vec<ChartMark>) -> ChartLine {
+        ChartLine::series("", self.style(curve), Stroke::Solid, marks)
     }
 
     /// Returns the mark of a team at the height `y`, with a ring if the team is advised and the simulation stands.
@@ -220,13 +220,13 @@ impl<'a> DrawnCurves<'a> {
     }
 
     /// Builds the line of a curve's simulated speedups, with their intervals.
-    pub(super) fn speedups(&self, curve: &ShownCurve, label: String) -> FigureLine {
+    pub(super) fn speedups(&self, curve: &ShownCurve, label: String) -> ChartLine {
         let marks = curve.teams.iter().map(|team| ChartMark {
             interval: team.has_interval.then(|| (team.speedup.low(), team.speedup.high())),
             ..self.mark(team, team.speedup.estimate)
         });
         let curves = Vec::from_iter(self.verdict(curve).map(|verdict| verdict.id));
-        FigureLine { label, curves, ..self.line_through(curve, marks.collect()) }
+        ChartLine { label, curves, ..self.line_through(curve, marks.collect()) }
     }
 
     pub(super) fn is_contradicted(&self) -> bool {
@@ -238,7 +238,7 @@ impl<'a> DrawnCurves<'a> {
     }
 
     /// Returns the measured speedups of a curve as crosses, if it has any. Among several curves, they have its colour.
-    pub(super) fn measurements(&self, curve: &ShownCurve) -> Option<FigureLine> {
+    pub(super) fn measurements(&self, curve: &ShownCurve) -> Option<ChartLine> {
         let teams = self.measured_teams(curve);
         let last = teams.last()?;
         let size = if last.agents == curve.largest().agents { String::new() } else { format!(" at {}", last.agents) };
@@ -247,11 +247,11 @@ impl<'a> DrawnCurves<'a> {
         let marks = teams
             .iter()
             .map(|team| ChartMark { interval: team.interval, ..ChartMark::at((team.agents.into(), team.measured)) });
-        Some(FigureLine::series(label, crossed(style), Stroke::Dots, marks.collect()))
+        Some(ChartLine::series(label, crossed(style), Stroke::Dots, marks.collect()))
     }
 
     /// Returns a panel of speedups by size, without lines.
-    pub(super) fn empty_panel(&self, title: &str) -> FigurePanel {
+    pub(super) fn empty_panel(&self, title: &str) -> ChartPanel {
         let y_title = if self.summary.is_workflow {
             "speedup".to_owned()
         } else if self.law.typical.is_scaled {
@@ -259,11 +259,11 @@ impl<'a> DrawnCurves<'a> {
         } else {
             format!("speedup over {}", unusual_baseline(self.summary).unwrap_or("one agent"))
         };
-        FigurePanel {
+        ChartPanel {
             title: title.to_owned(),
             x: ChartAxis::chosen(finding_words(self.summary).terms.sizes(), AxisUnit::Whole),
             y: ChartAxis::speedup(y_title),
-            ..FigurePanel::default()
+            ..ChartPanel::default()
         }
     }
 }

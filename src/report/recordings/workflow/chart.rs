@@ -1,4 +1,4 @@
-//! The figure of a workflow: its speedup beside the laws, or else the times of its requests over what was swept.
+//! The chart of a workflow: its speedup beside the laws, or else the times of its requests over what was swept.
 
 use crate::engine::OrderBy;
 use crate::experiment::advice::{AdviceGoal, group_rows};
@@ -10,18 +10,18 @@ use crate::report::recordings::workflow::load::{name_slots, per_minute, request_
 use crate::report::recordings::workflow::notes;
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::caption::{Caption, CaptionPriority};
-use crate::report::render::chart::figure::{Figure, FigureLine, FigurePanel, Stroke};
+use crate::report::render::chart::panel_chart::{ChartLine, ChartPanel, PanelChart, Stroke};
 use crate::report::render::chart::style::for_value;
 use crate::report::render::number;
-use crate::report::sweeps::figure::caption;
-use crate::report::sweeps::figure::load::{self, LoadCurve, LoadPoint, figure_name};
+use crate::report::sweeps::charts::caption;
+use crate::report::sweeps::charts::load::{self, LoadCurve, LoadPoint, figure_name};
 use crate::report::sweeps::request_sentences::describe_load;
 use crate::report::sweeps::request_table::RequestRow;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::wording::conditions;
 use crate::report::wording::terms::Terms;
 
-/// The maximum number of curves in the figure.
+/// The maximum number of curves in the chart.
 const MAX_CURVES: usize = 8;
 
 /// What the horizontal axis shows.
@@ -44,29 +44,29 @@ struct RequestTimes<'a> {
     others: Vec<usize>,
 }
 
-/// Builds the figure. The `doubts` follow the description of the job in its caption.
-pub(super) fn build(answer: &WorkflowSweep, sweep: &SweepAnswer<'_>, doubts: Vec<String>) -> Option<Figure> {
+/// Builds the chart. The `doubts` follow the description of the job in its caption.
+pub(super) fn build(answer: &WorkflowSweep, sweep: &SweepAnswer<'_>, doubts: Vec<String>) -> Option<PanelChart> {
     let mut advised: Vec<usize> = sweep.findings().decision.advised.iter().map(|advice| advice.row).collect();
     advised.retain(|&row| !sweep.summary().is_open(row));
-    let mut figure = sweep.law_figure().or_else(|| RequestTimes::new(answer)?.figure(&advised))?;
-    mark_recorded_concurrency(answer, &mut figure);
+    let mut chart = sweep.law_panel_chart().or_else(|| RequestTimes::new(answer)?.panel_chart(&advised))?;
+    mark_recorded_concurrency(answer, &mut chart);
 
     let mut caption = Caption::default();
     caption.add(CaptionPriority::Main, notes::describe_recording(answer).or_else(|| notes::describe_job(answer)));
     caption.add(CaptionPriority::Required, doubts);
-    caption.append(figure.caption);
-    figure.caption = caption;
-    Some(figure)
+    caption.append(chart.caption);
+    chart.caption = caption;
+    Some(chart)
 }
 
 /// Labels the point that simulates the recording, if nothing but the concurrency differs from it.
-fn mark_recorded_concurrency(answer: &WorkflowSweep, figure: &mut Figure) {
+fn mark_recorded_concurrency(answer: &WorkflowSweep, chart: &mut PanelChart) {
     let Some(recorded) = &answer.recorded else { return };
     if answer.is_changed || answer.curves.len() > 1 || answer.rows.iter().any(|row| row.rate.is_some()) {
         return;
     }
 
-    let lines = figure.panels.iter_mut().flat_map(|panel| &mut panel.lines);
+    let lines = chart.panels.iter_mut().flat_map(|panel| &mut panel.lines);
     let mut marks = lines.filter(|line| line.stroke == Stroke::Solid).flat_map(|line| &mut line.marks);
     if let Some(mark) = marks.find(|mark| mark.x as u32 == recorded.reproduction.agents) {
         mark.label.push_str(if mark.label.is_empty() { "as recorded" } else { ", as recorded" });
@@ -94,7 +94,7 @@ impl<'a> RequestTimes<'a> {
     }
 
     /// `advised` has the rows with the advised concurrency.
-    fn figure(&self, advised: &[usize]) -> Option<Figure> {
+    fn panel_chart(&self, advised: &[usize]) -> Option<PanelChart> {
         let answer = self.answer;
         let ringed: Vec<usize> = match self.along {
             Along::Slots(_) => answer.slots.advice.iter().filter_map(|advice| advice.advised).collect(),
@@ -125,7 +125,7 @@ impl<'a> RequestTimes<'a> {
             caption.add(CaptionPriority::Required, [format!("Shown are {count} of {} curves.", groups.len())]);
         }
         caption.add(CaptionPriority::Required, [caption::source(answer.result.seed)]);
-        Some(Figure { caption, ..panel.alone() })
+        Some(PanelChart { caption, ..panel.alone() })
     }
 
     fn x_axis(&self) -> ChartAxis {
@@ -171,7 +171,7 @@ impl<'a> RequestTimes<'a> {
 
     /// Adds what is known about a single pool: the title, the size below which it is overloaded, and the time without
     /// a queue. Returns a sentence on how much of the pool the load needs.
-    fn add_pool(&self, panel: &mut FigurePanel, owner: &Bottleneck, advice: &SlotAdvice) -> Option<String> {
+    fn add_pool(&self, panel: &mut ChartPanel, owner: &Bottleneck, advice: &SlotAdvice) -> Option<String> {
         let row = advice.advised?;
         if let Some(title) = self.pool_title(owner, advice, row) {
             panel.title = title;
@@ -198,7 +198,7 @@ impl<'a> RequestTimes<'a> {
             let from = panel.shaded.as_ref().map_or(smallest, |shaded| shaded.edge.min(smallest));
             let label =
                 format!("{} with no queue {}", figure_name(self.requests[row].judged), number::seconds(seconds));
-            panel.lines.push(FigureLine::new(label, Stroke::Limit, vec![(from, seconds), (largest, seconds)]));
+            panel.lines.push(ChartLine::new(label, Stroke::Limit, vec![(from, seconds), (largest, seconds)]));
         }
         Some(format!("On average, the load keeps {} {} busy.", number::plain(busy?), slots_noun(owner)))
     }
@@ -220,7 +220,7 @@ impl<'a> RequestTimes<'a> {
     }
 
     /// Moves the edge of the overloaded range to the highest load that can be served.
-    fn add_capacity(&self, panel: &mut FigurePanel) {
+    fn add_capacity(&self, panel: &mut ChartPanel) {
         let highest_stable = panel.marks().map(|mark| mark.x).fold(0.0, f64::max);
         let capacity = self.requests.iter().find(|row| row.exceeds_capacity()).and_then(|row| row.load);
         if let Some((shaded, load)) = panel.shaded.as_mut().zip(capacity)

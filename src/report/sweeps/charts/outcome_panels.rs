@@ -1,21 +1,21 @@
-//! The panels that follow the speedups: finished runs, quality and cost. Each is left out if its figure does not vary.
+//! The panels that follow the speedups: finished runs, quality and cost. Each is left out if its metric does not vary.
 
 use crate::experiment::advice::QUALITY_TOLERANCE;
 use crate::experiment::summary::shown_curve::{ShownCurve, ShownTeam};
 use crate::report::render::chart::axis::ChartAxis;
-use crate::report::render::chart::figure::{ChartMark, FigureLine, FigurePanel};
+use crate::report::render::chart::panel_chart::{ChartLine, ChartMark, ChartPanel};
 use crate::report::render::number;
-use crate::report::sweeps::figure::comparison::Comparison;
-use crate::report::sweeps::figure::curves::DrawnCurves;
+use crate::report::sweeps::charts::comparison::Comparison;
+use crate::report::sweeps::charts::curves::DrawnCurves;
 use crate::report::wording::conditions;
 
 /// Teams cost about the same if the highest cost is within this factor of the lowest.
 const SAME_COST_FACTOR: f64 = 1.02;
-/// If a mean time is uncertain by more than this share, the other figures of its runs are probably rough too.
+/// If a mean time is uncertain by more than this share, the other metrics of its runs are probably rough too.
 const NOTABLE_NOISE: f64 = 0.1;
 
 /// Draws the share of the runs that finish, for the curve with the lowest share and those of its panel.
-pub(super) fn finished_runs(work: &DrawnCurves<'_>) -> Option<FigurePanel> {
+pub(super) fn finished_runs(work: &DrawnCurves<'_>) -> Option<ChartPanel> {
     let summary = work.summary;
     let marks = |curve: &ShownCurve| {
         let rows = work.verdict(curve).into_iter().flat_map(|verdict| &verdict.points);
@@ -28,7 +28,7 @@ pub(super) fn finished_runs(work: &DrawnCurves<'_>) -> Option<FigurePanel> {
 }
 
 /// Draws the quality, for the curve with the lowest quality and those of its panel.
-pub(super) fn quality(work: &DrawnCurves<'_>) -> Option<FigurePanel> {
+pub(super) fn quality(work: &DrawnCurves<'_>) -> Option<ChartPanel> {
     let marks = |curve: &ShownCurve| marks_of(work, curve, |team| team.quality);
     let axis = ChartAxis::share("share of right results");
     let panel = panel(work, "Quality: how much is right", axis, lowest_curve(work, &marks), &marks);
@@ -37,18 +37,18 @@ pub(super) fn quality(work: &DrawnCurves<'_>) -> Option<FigurePanel> {
 }
 
 /// Draws the cost of the typical curve and those of its panel, if it varies.
-pub(super) fn cost(work: &DrawnCurves<'_>) -> Option<FigurePanel> {
+pub(super) fn cost(work: &DrawnCurves<'_>) -> Option<ChartPanel> {
     cost_beside(work, &work.law.typical).filter(has_varying_cost)
 }
 
 /// Draws the cost for each value on the axis of the panels, if that axis changes the cost but no time.
-pub(super) fn cost_by_panel(work: &DrawnCurves<'_>) -> Vec<FigurePanel> {
+pub(super) fn cost_by_panel(work: &DrawnCurves<'_>) -> Vec<ChartPanel> {
     let Some(comparison) = Comparison::new(work).filter(|_| work.has_equal_panels()) else { return Vec::new() };
     comparison.first_curves().filter_map(|curve| cost_beside(work, curve)).collect()
 }
 
 /// Draws the cost of a curve and those of its panel, unless the only costs are tokens that nobody stated.
-fn cost_beside(work: &DrawnCurves<'_>, curve: &ShownCurve) -> Option<FigurePanel> {
+fn cost_beside(work: &DrawnCurves<'_>, curve: &ShownCurve) -> Option<ChartPanel> {
     let summary = work.summary;
     let (name, axis) = if summary.parts.first()?.best.has_prices {
         ("Cost", ChartAxis::money("cost per run"))
@@ -82,7 +82,7 @@ fn cost_beside(work: &DrawnCurves<'_>, curve: &ShownCurve) -> Option<FigurePanel
 }
 
 /// Returns false if all points of a panel of costs or tokens are about equally high.
-pub(in crate::report) fn has_varying_cost(panel: &FigurePanel) -> bool {
+pub(in crate::report) fn has_varying_cost(panel: &ChartPanel) -> bool {
     let (lowest, highest) = extremes(panel);
     highest > SAME_COST_FACTOR * lowest
 }
@@ -90,13 +90,7 @@ pub(in crate::report) fn has_varying_cost(panel: &FigurePanel) -> bool {
 type MarksOfCurve<'a> = &'a dyn Fn(&ShownCurve) -> Vec<ChartMark>;
 
 /// Draws a curve and the named curves of its panel. A single line is labelled with its last value.
-fn panel(
-    work: &DrawnCurves<'_>,
-    title: &str,
-    y: ChartAxis,
-    curve: &ShownCurve,
-    marks: MarksOfCurve<'_>,
-) -> FigurePanel {
+fn panel(work: &DrawnCurves<'_>, title: &str, y: ChartAxis, curve: &ShownCurve, marks: MarksOfCurve<'_>) -> ChartPanel {
     let curves = work.named_beside(curve);
     let mut lines = Vec::new();
     for curve in &curves {
@@ -105,7 +99,7 @@ fn panel(
             Some(last) if curves.len() == 1 => y.label(last.y),
             _ => work.label(curve),
         };
-        lines.push(FigureLine { label, ..line });
+        lines.push(ChartLine { label, ..line });
     }
 
     let (shared, _) = work.shared_and_own_settings(curves[0]);
@@ -116,7 +110,7 @@ fn panel(
         remarks.push("intervals are not drawn".to_owned());
     }
     remarks.retain(|remark| !remark.is_empty());
-    FigurePanel { subtitle: remarks.join("; "), y, lines, ..work.empty_panel(title) }
+    ChartPanel { subtitle: remarks.join("; "), y, lines, ..work.empty_panel(title) }
 }
 
 fn marks_of(work: &DrawnCurves<'_>, curve: &ShownCurve, value: fn(&ShownTeam) -> Option<f64>) -> Vec<ChartMark> {
@@ -129,6 +123,6 @@ fn lowest_curve<'a>(work: &'a DrawnCurves<'_>, marks: MarksOfCurve<'_>) -> &'a S
 }
 
 /// Returns the lowest and the highest value of a panel.
-fn extremes(panel: &FigurePanel) -> (f64, f64) {
+fn extremes(panel: &ChartPanel) -> (f64, f64) {
     panel.marks().fold((f64::INFINITY, 0.0), |(lowest, highest), mark| (lowest.min(mark.y), highest.max(mark.y)))
 }

@@ -1,4 +1,4 @@
-//! What a figure needs to know about a sweep beyond its highlights: all curves, their runs, and the rule behind a ring.
+//! What a chart needs to know about a sweep beyond its highlights: all curves, their runs, and the rule behind a ring.
 
 use crate::experiment::advice::{AdviceGoal, TimeMetric};
 use crate::experiment::summary::SweepSummary;

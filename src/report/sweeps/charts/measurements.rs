@@ -1,4 +1,4 @@
-//! The measured speedups that a figure draws beside its simulated curves.
+//! The measured speedups that a chart draws beside its simulated curves.
 
 use crate::engine::OrderBy;
 use crate::experiment::SweepResult;

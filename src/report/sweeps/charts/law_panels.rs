@@ -4,15 +4,15 @@ use crate::experiment::summary::findings::{Claim, of_sweep};
 use crate::experiment::summary::shown_curve::ShownCurve;
 use crate::problem::plural;
 use crate::report::render::chart::caption::{Caption, CaptionPriority};
-use crate::report::render::chart::figure::{FigureBand, FigureLine, FigurePanel, Stroke};
+use crate::report::render::chart::panel_chart::{ChartBand, ChartLine, ChartPanel, Stroke};
 use crate::report::render::number;
-use crate::report::sweeps::figure::bands::bands;
-use crate::report::sweeps::figure::curves::{DrawnCurves, finding_words, row_of};
+use crate::report::sweeps::charts::bands::bands;
+use crate::report::sweeps::charts::curves::{DrawnCurves, finding_words, row_of};
 use crate::report::wording::findings::laws::{GUNTHER, bounding_law, coherency, drawn_fit, parameter};
 use crate::report::wording::{causes, conditions, ranking};
 
 /// Builds the panel of the typical curve: its bounds, its speedups, and a band for each cause of the gap between them.
-pub(super) fn typical_curve(work: &DrawnCurves<'_>) -> FigurePanel {
+pub(super) fn typical_curve(work: &DrawnCurves<'_>) -> ChartPanel {
     let curve = &work.law.typical;
     let mut panel = work.empty_panel(match (curve.is_scaled, work.summary.is_workflow) {
         (true, _) => "Gustafson: the job grows with the team",
@@ -48,18 +48,18 @@ pub(super) fn typical_curve(work: &DrawnCurves<'_>) -> FigurePanel {
 }
 
 /// There are no bands for a gap that the measurements do not have, or that would squeeze the curve against the x axis.
-fn typical_bands(work: &DrawnCurves<'_>) -> Vec<FigureBand> {
+fn typical_bands(work: &DrawnCurves<'_>) -> Vec<ChartBand> {
     let curve = &work.law.typical;
     if work.is_contradicted() || work.is_limited_far_below_law(curve) { Vec::new() } else { bands(curve) }
 }
 
 /// Returns true if a panel draws Gunther's fit or prediction.
-pub(super) fn shows_gunther(panel: &FigurePanel) -> bool {
+pub(super) fn shows_gunther(panel: &ChartPanel) -> bool {
     panel.lines.iter().any(|line| matches!(line.stroke, Stroke::Fitted | Stroke::Diamonds))
 }
 
 /// Builds a panel for Gunther's law, on the typical curve or else on the first one for which the screen quotes it.
-pub(super) fn gunther_on_any_curve(work: &DrawnCurves<'_>) -> Option<FigurePanel> {
+pub(super) fn gunther_on_any_curve(work: &DrawnCurves<'_>) -> Option<ChartPanel> {
     let mut curves = [&*work.law.typical].into_iter().chain(&work.all);
     let (curve, gunther) = curves.find_map(|curve| Some((curve, work.quoted_gunther(curve)?)))?;
 
@@ -71,7 +71,7 @@ pub(super) fn gunther_on_any_curve(work: &DrawnCurves<'_>) -> Option<FigurePanel
     Some(panel)
 }
 
-/// Repeats what the screen says about Gunther's law, for a figure that has no line for it.
+/// Repeats what the screen says about Gunther's law, for a chart that has no line for it.
 pub(super) fn why_gunther_is_missing(work: &DrawnCurves<'_>) -> Option<String> {
     let verdict = work.verdict(&work.law.typical).filter(|verdict| verdict.is_telling())?;
     let claim = finding_words(work.summary).gunther_claim(verdict)?;
@@ -85,7 +85,7 @@ pub(super) fn why_gunther_is_missing(work: &DrawnCurves<'_>) -> Option<String> {
 
 /// Returns true if a panel has a limit, or bands that are wide enough to read. Otherwise it would only repeat one curve
 /// of a comparison.
-pub(super) fn explains_a_gap(panel: &FigurePanel) -> bool {
+pub(super) fn explains_a_gap(panel: &ChartPanel) -> bool {
     /// All bands together must somewhere take this share of the panel's highest value.
     const MIN_GAP_SHARE: f64 = 0.05;
 
@@ -113,7 +113,7 @@ pub(super) fn notes_on_typical_curve(work: &DrawnCurves<'_>) -> Caption {
     if curve.stack().is_some_and(|stack| stack.sizes.len() < curve.teams.len()) && has_bands {
         notes.add(CaptionPriority::Required, ["Bands are interpolated at some sizes.".to_owned()]);
     }
-    // Like the screen, the figure compares several curves at their largest teams.
+    // Like the screen, the chart compares several curves at their largest teams.
     let is_only_curve = summary.verdicts.curves.len() == 1;
     if !work.is_contradicted()
         && let Some(verdict) = work.verdict(curve)
@@ -133,22 +133,22 @@ pub(super) fn notes_on_typical_curve(work: &DrawnCurves<'_>) -> Caption {
 }
 
 /// Returns the line of a curve's speedups, for a panel that has no other curve.
-fn simulated(work: &DrawnCurves<'_>, curve: &ShownCurve) -> FigureLine {
+fn simulated(work: &DrawnCurves<'_>, curve: &ShownCurve) -> ChartLine {
     let speedup = finding_words(work.summary).speedup(curve.largest().speedup.estimate);
     work.speedups(curve, format!("simulated {speedup}"))
 }
 
 /// Returns the speedups of the fixed job as a grey line, for the panel of the growing job.
-pub(super) fn fixed_job_for_comparison(fixed: &DrawnCurves<'_>) -> FigureLine {
+pub(super) fn fixed_job_for_comparison(fixed: &DrawnCurves<'_>) -> ChartLine {
     let curve = &fixed.law.typical;
     let speedup = finding_words(fixed.summary).speedup(curve.largest().speedup.estimate);
     let points = curve.teams.iter().map(|team| (f64::from(team.agents), team.speedup.estimate));
-    FigureLine::new(format!("fixed job {speedup}"), Stroke::Thin, points.collect())
+    ChartLine::new(format!("fixed job {speedup}"), Stroke::Thin, points.collect())
 }
 
 /// Returns the panel of a curve that falls, and the description's words on Gunther's law. A single curve that rises
 /// gets only one sentence, and only if the law was tested on it.
-pub(super) fn gunther(work: &DrawnCurves<'_>) -> (Option<FigurePanel>, Option<String>) {
+pub(super) fn gunther(work: &DrawnCurves<'_>) -> (Option<ChartPanel>, Option<String>) {
     let words = finding_words(work.summary);
     let Some((curve, peak)) = falling_curve(work) else {
         let verdict = work

@@ -3,11 +3,11 @@
 use crate::engine::{OrderBy, ROUNDING_ERROR};
 use crate::experiment::summary::shown_curve::ShownCurve;
 use crate::report::render::chart::axis::ChartAxis;
-use crate::report::render::chart::figure::{ChartMark, FigureLine, FigurePanel, Stroke};
+use crate::report::render::chart::panel_chart::{ChartLine, ChartMark, ChartPanel, Stroke};
 use crate::report::render::chart::scaling::spread_short_times;
 use crate::report::render::number;
-use crate::report::sweeps::figure::curves::{DrawnCurves, row_of};
-use crate::report::sweeps::figure::guides::TighterLimit;
+use crate::report::sweeps::charts::curves::{DrawnCurves, row_of};
+use crate::report::sweeps::charts::guides::TighterLimit;
 use crate::report::wording::conditions::{self, PARALLEL_FRACTION};
 use crate::report::wording::findings::laws::{bound_label, bound_line_name, bounding_law};
 
@@ -70,8 +70,8 @@ impl<'a> Comparison<'a> {
         self.groups.iter().map(|group| one_for_each_law(&self.work.named_beside(group[0])).len()).max().unwrap_or(0)
     }
 
-    pub(super) fn panels(&self) -> Vec<FigurePanel> {
-        let mut panels: Vec<FigurePanel> = self.groups.iter().map(|group| self.panel(group)).collect();
+    pub(super) fn panels(&self) -> Vec<ChartPanel> {
+        let mut panels: Vec<ChartPanel> = self.groups.iter().map(|group| self.panel(group)).collect();
         if self.work.has_equal_panels() {
             self.keep_one(&mut panels);
         }
@@ -82,7 +82,7 @@ impl<'a> Comparison<'a> {
     }
 
     /// Replaces equal panels with one that stands for all of them.
-    fn keep_one(&self, panels: &mut Vec<FigurePanel>) {
+    fn keep_one(&self, panels: &mut Vec<ChartPanel>) {
         for other in panels.split_off(1) {
             for (line, twin) in panels[0].lines.iter_mut().zip(other.lines) {
                 line.curves.extend(twin.curves);
@@ -122,7 +122,7 @@ impl<'a> Comparison<'a> {
         notes
     }
 
-    fn panel(&self, group: &[&ShownCurve]) -> FigurePanel {
+    fn panel(&self, group: &[&ShownCurve]) -> ChartPanel {
         let work = self.work;
         let named = work.named_beside(group[0]);
         let mut panel = work.empty_panel(&self.title(group[0]));
@@ -139,11 +139,11 @@ impl<'a> Comparison<'a> {
         for curve in group {
             let line = self.line(curve);
             if work.is_named(curve) {
-                panel.lines.push(FigureLine { label: work.label(curve), ..line });
+                panel.lines.push(ChartLine { label: work.label(curve), ..line });
                 panel.lines.extend(work.measurements(curve));
             } else {
                 let points = line.marks.iter().map(|mark| (mark.x, mark.y)).collect();
-                panel.lines.push(FigureLine { curves: line.curves, ..FigureLine::new("", Stroke::Thin, points) });
+                panel.lines.push(ChartLine { curves: line.curves, ..ChartLine::new("", Stroke::Thin, points) });
             }
         }
 
@@ -177,7 +177,7 @@ impl<'a> Comparison<'a> {
         }
     }
 
-    fn line(&self, curve: &ShownCurve) -> FigureLine {
+    fn line(&self, curve: &ShownCurve) -> ChartLine {
         let mut line = self.work.speedups(curve, String::new());
         if self.shows_times {
             for (mark, team) in line.marks.iter_mut().zip(&curve.teams) {
@@ -191,7 +191,7 @@ impl<'a> Comparison<'a> {
     }
 
     /// Returns the law that allows the shortest time among some curves. Its label names the curve, unless all share it.
-    fn fastest_law(&self, curves: &[&ShownCurve]) -> Option<FigureLine> {
+    fn fastest_law(&self, curves: &[&ShownCurve]) -> Option<ChartLine> {
         let work = self.work;
         let time = |curve: &ShownCurve| work.summary.baseline_seconds(row_of(curve)) / curve.largest().law;
         let curve = curves.iter().copied().min_by(|a, b| time(a).total_cmp(&time(b)))?;
@@ -204,12 +204,12 @@ impl<'a> Comparison<'a> {
         let alone = work.summary.baseline_seconds(row_of(curve));
         let points = curve.teams.iter().map(|team| (f64::from(team.agents), alone / team.law));
         let colour = if has_several_laws { work.line_through(curve, Vec::new()).colour } else { None };
-        Some(FigureLine { colour, ..FigureLine::new(format!("{name}{scope}"), Stroke::Dashed, points.collect()) })
+        Some(ChartLine { colour, ..ChartLine::new(format!("{name}{scope}"), Stroke::Dashed, points.collect()) })
     }
 
     /// Returns the limits of some curves as times, unless they are too many to label.
-    fn shortest_times(&self, curves: &[&ShownCurve]) -> Vec<FigureLine> {
-        let mut lines: Vec<FigureLine> = Vec::new();
+    fn shortest_times(&self, curves: &[&ShownCurve]) -> Vec<ChartLine> {
+        let mut lines: Vec<ChartLine> = Vec::new();
         for curve in curves {
             let limit = self.work.verdict(curve).and_then(TighterLimit::new);
             let line = self.work.guides(curve).into_iter().find(|line| line.stroke == Stroke::Limit);
@@ -222,7 +222,7 @@ impl<'a> Comparison<'a> {
             let label = format!("{}: at least {}", bound_label(limit.kind), number::seconds(alone / limit.speedup));
             if lines.iter().all(|known| known.label != label) {
                 let points = line.marks.iter().map(|mark| (mark.x, alone / mark.y));
-                lines.push(FigureLine::new(label, Stroke::Limit, points.collect()));
+                lines.push(ChartLine::new(label, Stroke::Limit, points.collect()));
             }
         }
         if lines.len() > MOST_LABELLED_LAWS { Vec::new() } else { lines }
@@ -230,7 +230,7 @@ impl<'a> Comparison<'a> {
 
     /// Returns the laws of some curves, and a limit if it holds for all of them. Several laws have the colours of their
     /// curves.
-    fn bounds(&self, curves: &[&ShownCurve]) -> Vec<FigureLine> {
+    fn bounds(&self, curves: &[&ShownCurve]) -> Vec<ChartLine> {
         let guide = |curve, stroke| self.work.guides(curve).into_iter().find(|line| line.stroke == stroke);
 
         let mut lines = Vec::new();
@@ -247,7 +247,7 @@ impl<'a> Comparison<'a> {
             lines.push(law);
         }
 
-        let limits: Option<Vec<FigureLine>> = curves.iter().map(|&curve| guide(curve, Stroke::Limit)).collect();
+        let limits: Option<Vec<ChartLine>> = curves.iter().map(|&curve| guide(curve, Stroke::Limit)).collect();
         if let Some([first, others @ ..]) = limits.as_deref()
             && others.iter().all(|other| other.label == first.label)
         {

@@ -1,4 +1,4 @@
-//! The figure of a sweep. This file chooses the panels of a sweep over team sizes; `load.rs` draws arriving work.
+//! The chart of a sweep. This file chooses the panels of a sweep over team sizes; `load.rs` draws arriving work.
 //!
 //! | sweep | panels |
 //! |---|---|
@@ -22,17 +22,17 @@ mod title;
 
 use crate::experiment::summary::SweepSummary;
 use crate::report::render::chart::caption::{Caption, CaptionPriority};
-use crate::report::render::chart::figure::{Figure, FigurePanel};
+use crate::report::render::chart::panel_chart::{ChartPanel, PanelChart};
 use crate::report::render::chart::scaling::{can_share_y_axis, fit_to_curves};
 use crate::report::wording::findings::laws::bounding_law;
 use comparison::Comparison;
 use curves::{DrawnCurves, row_of};
 pub(crate) use measurements::Measurements;
 
-/// The panels of a figure, with the words that they need.
+/// The panels of a chart, with the words that they need.
 struct Parts {
     title: String,
-    panels: Vec<FigurePanel>,
+    panels: Vec<ChartPanel>,
     /// The number of panels, from the first on, that the title refers to.
     main_panels: usize,
     /// True once some panel draws Gunther's law.
@@ -43,16 +43,16 @@ struct Parts {
     notes: Vec<(usize, Caption)>,
 }
 
-/// Builds the figure with the panels for which the sweep has data; `None` without a curve to compare with a law.
-pub(crate) fn law_figure(summary: &SweepSummary, measured: Option<Measurements<'_>>) -> Option<Figure> {
-    Some(Parts::new(summary, measured)?.into_figure(summary))
+/// Builds the chart with the panels for which the sweep has data; `None` without a curve to compare with a law.
+pub(crate) fn law_panel_chart(summary: &SweepSummary, measured: Option<Measurements<'_>>) -> Option<PanelChart> {
+    Some(Parts::new(summary, measured)?.into_chart(summary))
 }
 
-/// Builds the same figure in two parts: the title with the panels that it refers to, and all other panels.
-pub(in crate::report) fn split_law_figure(
+/// Builds the same chart in two parts: the title with the panels that it refers to, and all other panels.
+pub(in crate::report) fn split_law_chart(
     summary: &SweepSummary,
     measured: Option<Measurements<'_>>,
-) -> Option<[Figure; 2]> {
+) -> Option<[PanelChart; 2]> {
     let mut main = Parts::new(summary, measured)?;
     let count = main.main_panels;
     let panels = main.panels.split_off(count);
@@ -60,7 +60,7 @@ pub(in crate::report) fn split_law_figure(
     for (_, note) in main.notes.extract_if(.., |(panel, _)| *panel >= count) {
         caption.append(note);
     }
-    Some([main.into_figure(summary), Figure { title: String::new(), panels, caption }])
+    Some([main.into_chart(summary), PanelChart { title: String::new(), panels, caption }])
 }
 
 impl Parts {
@@ -121,7 +121,7 @@ impl Parts {
         Some(parts)
     }
 
-    /// Makes sure that the figure draws or names every law that the screen quotes.
+    /// Makes sure that the chart draws or names every law that the screen quotes.
     fn add_missing_laws(&mut self, works: &[DrawnCurves<'_>]) {
         if !self.has_gunther {
             match law_panels::gunther_on_any_curve(&works[0]) {
@@ -155,7 +155,7 @@ impl Parts {
         }
     }
 
-    /// Adds the panels of fixed or of scaled work. The first kind of work gives the figure its title. The typical
+    /// Adds the panels of fixed or of scaled work. The first kind of work gives the chart its title. The typical
     /// curve may complete the row that these and `later_panels` leave open.
     fn add_speedups(&mut self, work: &DrawnCurves<'_>, is_first: bool, later_panels: usize) {
         let start = self.panels.len();
@@ -254,15 +254,15 @@ impl Parts {
     }
 
     /// Adds panels that each have a scale of their own.
-    fn add_each(&mut self, panels: impl IntoIterator<Item = FigurePanel>) {
+    fn add_each(&mut self, panels: impl IntoIterator<Item = ChartPanel>) {
         for mut panel in panels {
             fit_to_curves(std::slice::from_mut(&mut panel));
             self.panels.push(panel);
         }
     }
 
-    fn into_figure(mut self, summary: &SweepSummary) -> Figure {
-        // A figure of one panel needs only one title.
+    fn into_chart(mut self, summary: &SweepSummary) -> PanelChart {
+        // A chart of one panel needs only one title.
         if let [panel] = &mut self.panels[..] {
             panel.title.clear();
         }
@@ -273,6 +273,6 @@ impl Parts {
             caption.append(note);
         }
         caption.add(CaptionPriority::Required, [caption::source(summary.seed)]);
-        Figure { title: self.title, panels: self.panels, caption }
+        PanelChart { title: self.title, panels: self.panels, caption }
     }
 }

@@ -1,9 +1,9 @@
 //! The lines that are drawn beside a simulated curve: its law, a tighter limit, and Gunther's fit and predictions. The
-//! figure and the explorer both take them from here.
+//! chart and the explorer both take them from here.
 
 use crate::experiment::summary::verdict::{BoundKind, GuntherLaw, GuntherPrediction, JudgedTeam, LawVerdict};
 use crate::report::render::chart::axis::Point;
-use crate::report::render::chart::figure::{FigureLine, Stroke};
+use crate::report::render::chart::panel_chart::{ChartLine, Stroke};
 use crate::report::wording::findings::FindingWords;
 use crate::report::wording::findings::laws::{allows, bound_label, bound_line_name, drawn_fit, reaches_law};
 
@@ -30,7 +30,7 @@ impl TighterLimit<'_> {
 }
 
 /// Returns the lines that a curve has. Their strokes tell them apart.
-pub(in crate::report) fn of_curve(words: &FindingWords<'_>, curve: &LawVerdict) -> Vec<FigureLine> {
+pub(in crate::report) fn of_curve(words: &FindingWords<'_>, curve: &LawVerdict) -> Vec<ChartLine> {
     let mut lines = Vec::from_iter(law(words, curve));
     lines.extend(limit(words, curve));
     if curve.is_telling() && !curve.is_kept_flat() {
@@ -42,7 +42,7 @@ pub(in crate::report) fn of_curve(words: &FindingWords<'_>, curve: &LawVerdict) 
 
 /// Returns the one line that shows what the screen says about Gunther's law: the prediction if its error is quoted, and
 /// otherwise the fit whose parameters are. The medians of many curves include every prediction.
-pub(super) fn quoted_gunther(words: &FindingWords<'_>, curve: &LawVerdict) -> Option<FigureLine> {
+pub(super) fn quoted_gunther(words: &FindingWords<'_>, curve: &LawVerdict) -> Option<ChartLine> {
     let found = curve.prediction.as_ref()?;
     let is_among_few = words.summary.verdicts.are_few();
     if !curve.is_telling() || curve.is_scaled || (is_among_few && curve.is_kept_flat()) {
@@ -57,7 +57,7 @@ pub(super) fn quoted_gunther(words: &FindingWords<'_>, curve: &LawVerdict) -> Op
 }
 
 /// Returns Amdahl's or Gustafson's law, at every size at which some run finishes.
-fn law(words: &FindingWords<'_>, curve: &LawVerdict) -> Option<FigureLine> {
+fn law(words: &FindingWords<'_>, curve: &LawVerdict) -> Option<ChartLine> {
     let summary = words.summary;
     let rows = curve.points.iter().filter(|&&row| summary.finished_share(row) > 0.0);
     let points: Vec<Point> =
@@ -65,12 +65,12 @@ fn law(words: &FindingWords<'_>, curve: &LawVerdict) -> Option<FigureLine> {
     let &(_, highest) = points.last()?;
     // Without serial work, the law is just the number of workers.
     let value = if curve.serial_share == Some(0.0) { format!("{highest:.0}x") } else { words.speedup(highest) };
-    let line = FigureLine::new(format!("{} {value}", bound_line_name(curve)), Stroke::Dashed, points);
-    Some(FigureLine { is_distant: curve.is_limited_far_below_law(), ..line })
+    let line = ChartLine::new(format!("{} {value}", bound_line_name(curve)), Stroke::Dashed, points);
+    Some(ChartLine { is_distant: curve.is_limited_far_below_law(), ..line })
 }
 
 /// Returns the bound that the screen names below the law. It starts at the last size at which the law is the lower one.
-fn limit(words: &FindingWords<'_>, curve: &LawVerdict) -> Option<FigureLine> {
+fn limit(words: &FindingWords<'_>, curve: &LawVerdict) -> Option<ChartLine> {
     let limit = TighterLimit::new(curve)?;
     let height = |team: &JudgedTeam| if limit.is_level { Some(limit.speedup) } else { team.ceiling };
     let first = curve.teams.iter().rposition(|team| team.law <= height(team)).unwrap_or(0);
@@ -78,11 +78,11 @@ fn limit(words: &FindingWords<'_>, curve: &LawVerdict) -> Option<FigureLine> {
 
     let scope = words.scope_of_bound(limit.kind);
     let label = format!("{} {} {}{scope}", bound_label(limit.kind), allows(limit.kind), words.speedup(limit.speedup));
-    Some(FigureLine::new(label, Stroke::Limit, points.collect()))
+    Some(ChartLine::new(label, Stroke::Limit, points.collect()))
 }
 
 /// Returns Gunther's fit at the sizes of the curve, and at a few values between them.
-fn fit(curve: &LawVerdict, law: GuntherLaw) -> Option<FigureLine> {
+fn fit(curve: &LawVerdict, law: GuntherLaw) -> Option<ChartLine> {
     // Amdahl's law is drawn in straight pieces, so a smooth fit that equals it would seem to lie above it.
     let steps = if curve.teams.len() < MANY_SIZES && !reaches_law(curve) { FIT_STEPS } else { 1 };
 
@@ -97,11 +97,11 @@ fn fit(curve: &LawVerdict, law: GuntherLaw) -> Option<FigureLine> {
     sizes.retain(|&size| size >= f64::from(law.smallest_team()));
 
     let points = sizes.into_iter().filter_map(|size| Some((size, law.speedup(size)?)));
-    Some(FigureLine::new("Gunther's fit", Stroke::Fitted, points.collect()))
+    Some(ChartLine::new("Gunther's fit", Stroke::Fitted, points.collect()))
 }
 
-fn prediction(curve: &LawVerdict, prediction: &GuntherPrediction) -> FigureLine {
+fn prediction(curve: &LawVerdict, prediction: &GuntherPrediction) -> ChartLine {
     let points = curve.teams.iter().filter_map(|team| Some((team.agents.into(), prediction.speedup(team.agents)?)));
     let label = format!("Gunther's prediction from sizes up to {}", prediction.up_to);
-    FigureLine::new(label, Stroke::Diamonds, points.collect())
+    ChartLine::new(label, Stroke::Diamonds, points.collect())
 }

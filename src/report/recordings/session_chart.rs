@@ -1,19 +1,20 @@
-//! The figure of a recorded session: the recorded run as a filled symbol, and the guesses for other teams as hollow ones.
+//! The chart of a recorded session: the recorded run as a filled symbol, and the guesses for other teams as hollow
+//! ones.
 
 use crate::experiment::PointResult;
 use crate::experiment::summary::SweepSummary;
 use crate::problem::plural;
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::caption::{Caption, CaptionPriority};
-use crate::report::render::chart::figure::{ChartMark, Figure, FigureLine, FigurePanel, Stroke};
+use crate::report::render::chart::panel_chart::{ChartLine, ChartMark, ChartPanel, PanelChart, Stroke};
 use crate::report::render::chart::style::for_architecture;
 use crate::report::render::number;
-use crate::report::sweeps::figure::caption;
-use crate::report::sweeps::figure::outcome_panels::has_varying_cost;
+use crate::report::sweeps::charts::caption;
+use crate::report::sweeps::charts::outcome_panels::has_varying_cost;
 use crate::report::sweeps::sweep_answer::{StyledCurve, SweepAnswer};
 use crate::report::wording::outcome::between;
 
-/// What the recording itself shows. A figure is `None` if it is unknown, or cannot be compared with the simulation.
+/// What the recording itself shows. A metric is `None` if it is unknown, or cannot be compared with the simulation.
 #[derive(Default)]
 pub(crate) struct RecordedTeam<'a> {
     pub(crate) agents: u32,
@@ -30,7 +31,7 @@ pub(crate) fn build(
     recorded: &RecordedTeam<'_>,
     subject: Vec<String>,
     caveats: Vec<String>,
-) -> Option<Figure> {
+) -> Option<PanelChart> {
     let curves = answer.curves_by_size()?;
     let rows = &answer.sweep().rows;
     let guesses = Guesses { rows, summary: answer.summary(), curves: &curves, recorded };
@@ -53,9 +54,9 @@ pub(crate) fn build(
     let title = title(&times, recorded)?;
     let panels = match cost.or(tokens).filter(has_varying_cost) {
         Some(spending) => vec![times, spending],
-        None => vec![FigurePanel { title: String::new(), ..times }],
+        None => vec![ChartPanel { title: String::new(), ..times }],
     };
-    Some(Figure { title, panels, caption })
+    Some(PanelChart { title, panels, caption })
 }
 
 fn mean(row: &PointResult, metric: &str) -> Option<f64> {
@@ -63,7 +64,7 @@ fn mean(row: &PointResult, metric: &str) -> Option<f64> {
 }
 
 /// Returns "3 agents took 20.2 s; from this one run, the best guess for 8 agents is 12.0 s".
-fn title(times: &FigurePanel, recorded: &RecordedTeam<'_>) -> Option<String> {
+fn title(times: &ChartPanel, recorded: &RecordedTeam<'_>) -> Option<String> {
     let guesses = times.lines.iter().filter(|line| line.stroke == Stroke::Guess).flat_map(|line| &line.marks);
     let sizes = guesses.clone().map(|mark| mark.x as u32);
     let largest = sizes.filter(|&agents| agents != recorded.agents).max()?;
@@ -87,14 +88,14 @@ struct Guesses<'a> {
 }
 
 impl Guesses<'_> {
-    /// Draws one figure of every team, and its `recorded` value. Returns `None` if the figure is zero everywhere.
+    /// Draws one metric of every team, and its `recorded` value. Returns `None` if the metric is zero everywhere.
     fn panel(
         &self,
         title: &str,
         y: ChartAxis,
         recorded: Option<f64>,
         value: fn(&PointResult) -> Option<f64>,
-    ) -> Option<FigurePanel> {
+    ) -> Option<ChartPanel> {
         let mut lines = Vec::new();
         for curve in self.curves {
             let rows = curve.rows.iter().map(|&row| &self.rows[row]);
@@ -105,7 +106,7 @@ impl Guesses<'_> {
             };
             let verdict = curve.rows.iter().find_map(|&row| self.summary.verdicts.of_row(row));
             let curves = Vec::from_iter(verdict.map(|verdict| verdict.id));
-            lines.push(FigureLine { curves, ..FigureLine::new(label, Stroke::Guess, points).styled(curve.style) });
+            lines.push(ChartLine { curves, ..ChartLine::new(label, Stroke::Guess, points).styled(curve.style) });
         }
         if lines.iter().flat_map(|line| &line.marks).all(|mark| mark.y <= 0.0) {
             return None;
@@ -116,9 +117,9 @@ impl Guesses<'_> {
                 ChartMark { label: "recorded".to_owned(), ..ChartMark::at((self.recorded.agents.into(), value)) };
             let is_simulated = |name: &&str| self.rows.iter().any(|row| row.architecture == *name);
             let style = self.recorded.architecture.filter(is_simulated).map_or(self.curves[0].style, for_architecture);
-            lines.push(FigureLine::series("", style, Stroke::Dots, vec![mark]));
+            lines.push(ChartLine::series("", style, Stroke::Dots, vec![mark]));
         }
         let x = ChartAxis::chosen("agents", AxisUnit::Whole);
-        Some(FigurePanel { title: title.to_owned(), x, y, lines, ..FigurePanel::default() })
+        Some(ChartPanel { title: title.to_owned(), x, y, lines, ..ChartPanel::default() })
     }
 }

@@ -1,4 +1,4 @@
-//! The figure of requests: their times over a swept value, such as the size of a pool, and where they overload it.
+//! The chart of requests: their times over a swept value, such as the size of a pool, and where they overload it.
 //! Streams and workflows share it.
 
 use crate::experiment::PointResult;
@@ -6,10 +6,10 @@ use crate::experiment::requests::RequestFigure;
 use crate::problem::plural;
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::caption::{Caption, CaptionPriority};
-use crate::report::render::chart::figure::{ChartMark, FigureLine, FigurePanel, ShadedRange, Stroke};
+use crate::report::render::chart::panel_chart::{ChartLine, ChartMark, ChartPanel, ShadedRange, Stroke};
 use crate::report::render::chart::style::for_value;
 use crate::report::render::number;
-use crate::report::sweeps::figure::caption;
+use crate::report::sweeps::charts::caption;
 use crate::report::sweeps::request_table::RequestRow;
 use crate::report::wording::outcome::between;
 
@@ -49,9 +49,9 @@ impl LoadPoint<'_> {
 }
 
 impl LoadCurve<'_> {
-    fn line(&self, label: &str, style: usize, figure: RequestFigure) -> FigureLine {
+    fn line(&self, label: &str, style: usize, figure: RequestFigure) -> ChartLine {
         let marks = self.points.iter().filter_map(|point| point.mark(figure));
-        FigureLine::series(label, style, Stroke::Solid, marks.collect())
+        ChartLine::series(label, style, Stroke::Solid, marks.collect())
     }
 }
 
@@ -65,7 +65,7 @@ fn points<'a>(curves: &'a [LoadCurve<'a>]) -> impl Iterator<Item = &'a LoadPoint
 
 /// Draws the p95 and the mean of a single curve, or the judged time of several. Returns `None` if no point has a time.
 /// The title of the panel gives the range of the times.
-pub(in crate::report) fn panel(curves: &[LoadCurve<'_>], x: ChartAxis) -> Option<FigurePanel> {
+pub(in crate::report) fn panel(curves: &[LoadCurve<'_>], x: ChartAxis) -> Option<ChartPanel> {
     let judged = points(curves).next()?.requests.judged;
     let times = points(curves).filter_map(|point| point.seconds(judged));
     let range = between(times.clone().reduce(f64::min)?, times.reduce(f64::max)?, number::seconds);
@@ -78,7 +78,7 @@ pub(in crate::report) fn panel(curves: &[LoadCurve<'_>], x: ChartAxis) -> Option
         ""
     };
     let title = format!("The {name} is {range}{scope}");
-    let mut panel = FigurePanel { title, x, y: ChartAxis::time(name), shaded, ..FigurePanel::default() };
+    let mut panel = ChartPanel { title, x, y: ChartAxis::time(name), shaded, ..ChartPanel::default() };
     let [curve] = curves else {
         panel.lines = curves.iter().map(|curve| curve.line(&curve.label, curve.style, judged)).collect();
         return Some(panel);
@@ -113,7 +113,7 @@ fn overloaded_range(curves: &[LoadCurve<'_>], unit: AxisUnit) -> Option<ShadedRa
 }
 
 /// Returns the sentences of the caption on the runs, the intervals, and the points that are pale or left out.
-pub(in crate::report) fn key(curves: &[LoadCurve<'_>], panel: &FigurePanel) -> Caption {
+pub(in crate::report) fn key(curves: &[LoadCurve<'_>], panel: &ChartPanel) -> Caption {
     let stable = points(curves).filter(|point| !point.requests.is_overloaded);
     let runs =
         plural(number::count(stable.clone().map(|point| point.row.runs as u64).min().unwrap_or(0)), "simulated run");

@@ -1,7 +1,4 @@
-//! A panel for each measured figure: the simulation as lines, and the measurements as dots.
-//!
-//! A `Figure` is the whole picture, and a panel is one of its charts. A "measured figure" is a quantity such as time or
-//! cost.
+//! A panel for each measured metric: the simulation as lines, and the measurements as dots.
 
 use std::fmt::Write as _;
 
@@ -13,13 +10,13 @@ use crate::experiment::result::{axis_name, axis_number, is_agents};
 use crate::report::document::{Document, TableFit};
 use crate::report::measured::errors::{self, figure_name};
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
-use crate::report::render::chart::figure::{Figure, FigureLine, FigurePanel, Stroke};
+use crate::report::render::chart::panel_chart::{ChartLine, ChartPanel, PanelChart, Stroke};
 use crate::report::render::{html, number};
 
 const MAX_PANELS: usize = 6;
 const MAX_LINES: usize = 6;
 
-/// Draws the figure as a file. Returns `None` if no point was measured.
+/// Draws the chart as a file. Returns `None` if no point was measured.
 pub(crate) fn to_svg(sweep: &SweepResult, measured: &MeasuredComparison) -> Option<String> {
     let is_file = true;
     build_picture(sweep, measured).to_svg(is_file)
@@ -37,26 +34,26 @@ pub(crate) fn section(sweep: &SweepResult, measured: &MeasuredComparison) -> Doc
     section
 }
 
-/// Draws a figure for a page, in one column on a phone.
-pub(super) fn for_page(figure: &Figure) -> String {
+/// Draws a chart for a page, in one column on a phone.
+pub(super) fn for_page(chart: &PanelChart) -> String {
     let is_file = false;
-    let [wide, narrow] = [false, true].map(|is_narrow| figure.draw(is_narrow, is_file).unwrap_or_default());
+    let [wide, narrow] = [false, true].map(|is_narrow| chart.draw(is_narrow, is_file).unwrap_or_default());
     html::by_width(&wide, &narrow)
 }
 
 /// Returns a simulated line and its measured dots. `points` holds the simulated points first, then the measured ones.
-pub(super) fn line_and_dots(label: String, style: usize, mut points: [Vec<(f64, f64)>; 2]) -> [FigureLine; 2] {
+pub(super) fn line_and_dots(label: String, style: usize, mut points: [Vec<(f64, f64)>; 2]) -> [ChartLine; 2] {
     for series in &mut points {
         series.retain(|(_, y)| y.is_finite());
         series.order_by(|(x, _), (other_x, _)| x.total_cmp(other_x));
     }
     let [line, dots] = points;
-    let mut line = FigureLine::new(label, Stroke::Line, line).styled(style);
+    let mut line = ChartLine::new(label, Stroke::Line, line).styled(style);
     // A line of one point would be invisible.
     if let [only] = &mut line.marks[..] {
         only.ring("simulated".to_owned());
     }
-    [line, FigureLine::new("", Stroke::Dots, dots).styled(style)]
+    [line, ChartLine::new("", Stroke::Dots, dots).styled(style)]
 }
 
 /// Returns an axis whose labels are short enough for a panel.
@@ -73,7 +70,7 @@ pub(super) fn y_axis(figure: &str, title: &str) -> ChartAxis {
 }
 
 /// Builds the whole picture, with one panel for each measured quantity.
-fn build_picture(sweep: &SweepResult, measured: &MeasuredComparison) -> Figure {
+fn build_picture(sweep: &SweepResult, measured: &MeasuredComparison) -> PanelChart {
     let mut plot = MeasuredCurves::new(measured.with_added(sweep), measured);
     let mut caption = format!("Lines are simulated. Symbols are means measured in {}.", measured.table.source);
     if plot.curves.len() > MAX_LINES {
@@ -81,12 +78,12 @@ fn build_picture(sweep: &SweepResult, measured: &MeasuredComparison) -> Figure {
         plot.curves.truncate(MAX_LINES);
     }
 
-    let panels: Vec<FigurePanel> =
+    let panels: Vec<ChartPanel> =
         measured.figures.iter().take(MAX_PANELS).map(|quantity| plot.panel(quantity)).collect();
-    if panels.iter().any(FigurePanel::has_whiskers) {
+    if panels.iter().any(ChartPanel::has_whiskers) {
         caption.push_str(" Whiskers are their 95 % intervals.");
     }
-    Figure { title: format!("{}: measured and simulated", sweep.scenario), panels, caption: caption.into() }
+    PanelChart { title: format!("{}: measured and simulated", sweep.scenario), panels, caption: caption.into() }
 }
 
 /// The curves of a sweep that have measurements.
@@ -125,7 +122,7 @@ impl<'a> MeasuredCurves<'a> {
         self.x_axis.and_then(|axis| axis_number(&row.axes[axis])).unwrap_or(f64::from(row.agents))
     }
 
-    fn panel(&self, figure: &FigureError) -> FigurePanel {
+    fn panel(&self, figure: &FigureError) -> ChartPanel {
         let mut lines = Vec::new();
         for (style, MeasuredCurve { label, rows }) in self.curves.iter().enumerate() {
             let mut simulated_points = Vec::new();
@@ -146,7 +143,7 @@ impl<'a> MeasuredCurves<'a> {
             }
             if label.is_empty() {
                 // The symbol belongs to the measurements, so it must not stand beside the word "simulated".
-                line = FigureLine { label: "simulated".to_owned(), style: None, ..line };
+                line = ChartLine { label: "simulated".to_owned(), style: None, ..line };
                 "measured".clone_into(&mut dots.label);
             }
             lines.extend([line, dots]);
@@ -159,7 +156,7 @@ impl<'a> MeasuredCurves<'a> {
         let title = figure_name(figure.name);
         let error = figure.error.filter(|error| error.is_finite());
         let subtitle = error.map_or_else(String::new, |error| format!("median error {}", number::percent(error)));
-        FigurePanel { x, y: y_axis(figure.name, &title), title, subtitle, lines, ..FigurePanel::default() }
+        ChartPanel { x, y: y_axis(figure.name, &title), title, subtitle, lines, ..ChartPanel::default() }
     }
 }
 

@@ -1,4 +1,4 @@
-//! The sentences that the captions of figures share: what was simulated, how often, what the marks mean, and the source.
+//! The sentences that the captions of charts share: what was simulated, how often, what the marks mean, and the source.
 
 use crate::engine::{Dist, OrderBy, ROUNDING_ERROR, math};
 use crate::experiment::assumptions::{Assumption, AssumptionEffect, MovedFigure};
@@ -6,7 +6,7 @@ use crate::experiment::summary::SweepSummary;
 use crate::problem::one_line;
 use crate::report::VERSION;
 use crate::report::render::chart::caption::{Caption, CaptionPriority};
-use crate::report::render::chart::figure::FigurePanel;
+use crate::report::render::chart::panel_chart::ChartPanel;
 use crate::report::render::number;
 use crate::report::wording::job::{agents_sentences, job_line, swept_line};
 use crate::report::wording::logged_load;
@@ -84,10 +84,10 @@ pub(super) fn equal_runs(summary: &SweepSummary, mut rows: impl Iterator<Item = 
 }
 
 /// Explains the whiskers and the ribbons, or why there are none although the values have intervals.
-pub(in crate::report) fn intervals(panels: &[FigurePanel]) -> Option<String> {
+pub(in crate::report) fn intervals(panels: &[ChartPanel]) -> Option<String> {
     let has_ribbons = panels.iter().flat_map(|panel| &panel.lines).any(|line| !line.ribbon.is_empty());
-    let has_shading = panels.iter().any(FigurePanel::has_visible_ribbon);
-    if panels.iter().any(FigurePanel::has_whiskers) {
+    let has_shading = panels.iter().any(ChartPanel::has_visible_ribbon);
+    if panels.iter().any(ChartPanel::has_whiskers) {
         let marks = if has_shading { "Whiskers and shading" } else { "Whiskers" };
         return Some(format!("{marks} are 95 % intervals."));
     }
@@ -98,13 +98,13 @@ pub(in crate::report) fn intervals(panels: &[FigurePanel]) -> Option<String> {
         return Some("The 95 % interval of the curve is about as thin as its line.".to_owned());
     }
 
-    let mut intervals = panels.iter().flat_map(FigurePanel::marks).filter_map(|mark| mark.interval);
+    let mut intervals = panels.iter().flat_map(ChartPanel::marks).filter_map(|mark| mark.interval);
     let has_noise = intervals.any(|(low, high)| high - low > ROUNDING_ERROR);
     has_noise.then(|| "The 95 % intervals are smaller than the symbols.".to_owned())
 }
 
 /// Explains the rings, if there are any.
-pub(in crate::report) fn rings(summary: &SweepSummary, panels: &[FigurePanel]) -> Option<String> {
+pub(in crate::report) fn rings(summary: &SweepSummary, panels: &[ChartPanel]) -> Option<String> {
     let most_rings = panels.iter().map(|panel| panel.marks().filter(|mark| mark.is_ringed).count()).max()?;
     let advice = match summary.plain_rule_tolerance() {
         _ if summary.is_workflow => format!("the advised {}", Terms::of_summary(summary).candidate()),
@@ -119,7 +119,7 @@ pub(in crate::report) fn rings(summary: &SweepSummary, panels: &[FigurePanel]) -
 }
 
 /// Explains the whiskers, the rings, the pale points and the bands that some panels have.
-pub(super) fn key(summary: &SweepSummary, panels: &[FigurePanel]) -> Caption {
+pub(super) fn key(summary: &SweepSummary, panels: &[ChartPanel]) -> Caption {
     let mut key = Caption::default();
     key.add(CaptionPriority::Required, intervals(panels));
     key.add(CaptionPriority::Main, rings(summary, panels));
@@ -145,7 +145,7 @@ pub(in crate::report) fn add_defaults(caption: &mut Caption, defaults: &[Assumpt
     let (named, mut others): (Vec<&Assumption>, Vec<&Assumption>) =
         defaults.iter().partition(|default| known.contains(default.text()));
     others.retain(|default| !default.moves_only_unstated_tokens());
-    // A figure is mainly about time, and may not show the cost at all.
+    // A chart is mainly about time, and may not show the cost at all.
     others.order_by(|a, b| change_beyond_spending(b).total_cmp(&change_beyond_spending(a)));
     let room = MOST_REQUIRED.saturating_sub(named.len());
     let large: Vec<&str> =
