@@ -181,8 +181,8 @@ fn fit_table(
     let fittable_curves = samples.filter(|(_, sample)| sample.points.len() >= MIN_SIZES).count();
     let options = study_options(console, args, laws, fittable_curves);
     let fitted = measured_curves::fit_read(&file.path, measured_table, columns.power, &options, args.robust)?;
-    let has_figure = args.svg.is_some() || args.page.html.is_some();
-    let is_in_seconds = has_figure && is_read_in_seconds(file, columns);
+    let has_metric = args.svg.is_some() || args.page.html.is_some();
+    let is_in_seconds = has_metric && is_read_in_seconds(file, columns);
     print_fit(console, args, fitted, options.seed, None, is_in_seconds)
 }
 

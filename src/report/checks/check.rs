@@ -21,7 +21,7 @@ use crate::report::wording::ledger;
 
 pub(crate) use crate::report::checks::tables::points;
 
-pub use crate::report::checks::figures::shown;
+pub use crate::report::checks::metrics::shown;
 #[cfg(feature = "cli")]
 pub(crate) use crate::report::checks::scenario::first_few;
 pub use crate::report::checks::scenario::{CheckedScenario, claim_found, claim_name, difference, overall_of, reason};

@@ -12,8 +12,8 @@ use crate::experiment::baseline::{CheckVerdict, Checked, MetricOutcome, PointOut
 use crate::experiment::result::{axis_name, axis_number, curve_of};
 use crate::problem::plural;
 use crate::report::checks::curve_change::shown_reason;
-use crate::report::checks::figures::{figure_name, shown, total_behind};
 use crate::report::checks::mermaid::{BeforeAndNow, ChartPoint};
+use crate::report::checks::metrics::{metric_name, shown, total_behind};
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::scenario::crosses_capacity;
 use crate::report::checks::{timing_tables, timings};
@@ -242,7 +242,7 @@ fn chart(points: &[&PointOutcome], along: Along<'_>, metric: &str, has_speedups:
     let mut text = chart.to_markdown()?;
     if missing > 0 {
         let missing = plural(missing, "point");
-        let _ = writeln!(text, "The chart leaves out {missing} without a comparable {}.\n", figure_name(metric));
+        let _ = writeln!(text, "The chart leaves out {missing} without a comparable {}.\n", metric_name(metric));
     }
     Some(text)
 }
@@ -271,13 +271,13 @@ fn chart_title(metric: &str) -> String {
     match metric {
         "request_p95_s" => "Response time (p95)".to_owned(),
         "request_mean_s" => "Mean response time".to_owned(),
-        _ => format!("Mean {}", figure_name(metric)),
+        _ => format!("Mean {}", metric_name(metric)),
     }
 }
 
 /// Returns a table with the old and the new mean of `metric` at each point.
 fn table(points: &[&PointOutcome], along: Along<'_>, metric: &str) -> Table {
-    let [before, now] = ["before", "now"].map(|side| format!("{} {side}", figure_name(metric)));
+    let [before, now] = ["before", "now"].map(|side| format!("{} {side}", metric_name(metric)));
     let mut columns: Vec<Column> =
         [along.title(), &before, &now, "change"].map(|title| Column::number(title, title)).into();
     columns.push(Column::text("verdict", "verdict"));
@@ -336,5 +336,5 @@ fn verdict_text(point: &PointOutcome, table_metric: &str) -> String {
     }
 
     let [before, now, _] = value_cells(cause);
-    format!("{verdict}: {} {} -> {}", figure_name(cause.held.metric), before.shown, now.shown)
+    format!("{verdict}: {} {} -> {}", metric_name(cause.held.metric), before.shown, now.shown)
 }

@@ -13,7 +13,7 @@ use crate::experiment::result::curve_of;
 use crate::prediction::answer::{BestTeam, CapacityChange, CurveStudy};
 use crate::problem::{one_line, plural};
 use crate::report::checks::chosen_team;
-use crate::report::checks::figures::{figure_name, per_request, shown};
+use crate::report::checks::metrics::{metric_name, per_request, shown};
 use crate::report::checks::point_names::{PointNames, ValueNames};
 use crate::report::checks::scenario::{CheckedScenario, LONGEST_CURVE_NAME};
 use crate::report::listed;
@@ -144,7 +144,7 @@ fn describe_figures(point: &PointOutcome) -> Option<String> {
 fn format_values(before: &MetricOutcome, now: &MetricOutcome) -> Option<(&'static str, String)> {
     let metric = now.held.metric;
     let [old, new] = [before.recorded?, now.now?].map(|value| shown(metric, value));
-    (before.held.metric == metric && old != new).then(|| (figure_name(metric), format!("from {old} to {new}")))
+    (before.held.metric == metric && old != new).then(|| (metric_name(metric), format!("from {old} to {new}")))
 }
 
 impl CurveChange {

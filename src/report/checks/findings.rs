@@ -11,11 +11,11 @@
 use serde_json::{Value, json};
 
 use crate::experiment::baseline::requests::{
-    Certainty, RequestComparison, RiseBound, StepFigure, StepFinding, StepRow, advice_on_doubt,
+    Certainty, RequestComparison, RiseBound, StepFinding, StepMetric, StepRow, advice_on_doubt,
 };
 use crate::experiment::baseline::{COMPLETED, Overall};
 use crate::problem::{one_line, plural};
-use crate::report::checks::figures::figure_name;
+use crate::report::checks::metrics::metric_name;
 use crate::report::listed;
 use crate::report::render::number;
 use crate::report::render::table::Cell;
@@ -233,7 +233,7 @@ fn leading_finding(comparison: &RequestComparison) -> Option<&StepFinding> {
     let first_worsening = clear_findings(comparison).find(|finding| finding.is_worse());
     // Replies that are cut off are shorter, which must not be reported as a saving.
     let suspected_fault =
-        comparison.suspicions().find(|finding| matches!(finding.figure, StepFigure::CutOff | StepFigure::Runaway(_)));
+        comparison.suspicions().find(|finding| matches!(finding.metric, StepMetric::CutOff | StepMetric::Runaway(_)));
     first_worsening.or(suspected_fault).or_else(|| clear_findings(comparison).next())
 }
 
@@ -248,7 +248,7 @@ fn describe_leading_finding(comparison: &RequestComparison) -> Option<String> {
 
     // A change in a total is not counted as a change of its own.
     let further_changes =
-        further_findings(comparison).filter(|finding| !matches!(finding.figure, StepFigure::Total(_))).count();
+        further_findings(comparison).filter(|finding| !matches!(finding.metric, StepMetric::Total(_))).count();
     let more =
         if further_changes > 0 { format!(" (and {})", plural(further_changes, "more change")) } else { String::new() };
     Some(describe_finding(comparison, leading) + &more + &main_step_of_finding(comparison, leading).unwrap_or_default())
@@ -257,7 +257,7 @@ fn describe_leading_finding(comparison: &RequestComparison) -> Option<String> {
 /// Returns a clause such as `; the largest part is writer`, which names the step that contributes most to a change of
 /// the total time or cost. Returns `None` if the finding is not about such a total.
 fn main_step_of_finding(comparison: &RequestComparison, finding: &StepFinding) -> Option<String> {
-    let StepFigure::Total(metric) = finding.figure else { return None };
+    let StepMetric::Total(metric) = finding.metric else { return None };
     main_step_clause(comparison, metric, finding.share)
 }
 
@@ -299,22 +299,22 @@ fn format_bound(comparison: &RequestComparison, bound: &RiseBound) -> String {
 
     // Round up, because this is an upper bound.
     let percent = number::count((100.0 * bound.high.max(MIN_BOUND)).ceil() as u64);
-    format!("{percent} % more {}", metric_name(comparison, bound.metric))
+    format!("{percent} % more {}", compared_name(comparison, bound.metric))
 }
 
-fn metric_name(comparison: &RequestComparison, metric: &str) -> String {
+fn compared_name(comparison: &RequestComparison, metric: &str) -> String {
     match metric {
         "cost" if !comparison.has_prices => "tokens".to_owned(),
-        other => figure_name(other).to_owned(),
+        other => metric_name(other).to_owned(),
     }
 }
 
 /// Returns a finding with its effect: `fact_check is new: 5.6 s and $0.0023 more per request`.
 pub(super) fn describe_finding(comparison: &RequestComparison, finding: &StepFinding) -> String {
-    let subject = match (&finding.step, &finding.figure) {
+    let subject = match (&finding.step, &finding.metric) {
         (Some(step), _) => format!("{} ", one_line(&step.name)),
-        (None, StepFigure::Gaps) => "the time between steps ".to_owned(),
-        (None, StepFigure::Total(_)) => "a request ".to_owned(),
+        (None, StepMetric::Gaps) => "the time between steps ".to_owned(),
+        (None, StepMetric::Total(_)) => "a request ".to_owned(),
         (None, _) => String::new(),
     };
     let effect = effect_per_request(comparison, finding);
@@ -338,7 +338,7 @@ fn effect_per_request(comparison: &RequestComparison, finding: &StepFinding) -> 
     let StepRow { seconds: [seconds_before, _], cost: [cost_before, _], .. } = StepRow::sum(&comparison.rows);
     // Without prices, `cost_before` is a number of tokens, so it gives no threshold for money.
     let least_cost = if comparison.has_prices { MIN_EFFECT * cost_before } else { 0.0 };
-    let uncached = if finding.figure == StepFigure::Cache { "uncached " } else { "" };
+    let uncached = if finding.metric == StepMetric::Cache { "uncached " } else { "" };
     let effects = [
         Effect {
             change: finding.seconds,
@@ -372,9 +372,9 @@ pub(super) fn describe_change(comparison: &RequestComparison, finding: &StepFind
         format!("{verb} {}{unit} instead of {}", show(now), show(before))
     };
 
-    match &finding.figure {
-        StepFigure::Failures => change_in_failures(comparison, finding),
-        StepFigure::OfFailed(metric) => {
+    match &finding.metric {
+        StepMetric::Failures => change_in_failures(comparison, finding),
+        StepMetric::OfFailed(metric) => {
             let figures = if *metric == "makespan_s" {
                 instead_of_before("take", number::seconds, " each")
             } else if comparison.has_prices {
@@ -385,46 +385,46 @@ pub(super) fn describe_change(comparison: &RequestComparison, finding: &StepFind
             let subject = if finding.step.is_some() { "makes failed requests" } else { "failed requests" };
             format!("{subject} {figures}")
         }
-        StepFigure::Errors => instead_of_before("has errors in", number::percent, " of completed requests"),
-        StepFigure::CutOff => instead_of_before("is cut off at the token limit in", number::percent, " of requests"),
-        StepFigure::Runaway(requests) => {
+        StepMetric::Errors => instead_of_before("has errors in", number::percent, " of completed requests"),
+        StepMetric::CutOff => instead_of_before("is cut off at the token limit in", number::percent, " of requests"),
+        StepMetric::Runaway(requests) => {
             let [_, compared_now] = &comparison.compared;
             let all = plural(compared_now.len(), "request");
             format!("loops up to {now} times in {requests} of {all}, against at most {before} before")
         }
-        StepFigure::Presence if now > 0.0 => "is new".to_owned(),
-        StepFigure::Presence => "is gone".to_owned(),
-        StepFigure::Calls => instead_of_before("is called", |calls| format!("{calls:.2}"), " times per request"),
+        StepMetric::Presence if now > 0.0 => "is new".to_owned(),
+        StepMetric::Presence => "is gone".to_owned(),
+        StepMetric::Calls => instead_of_before("is called", |calls| format!("{calls:.2}"), " times per request"),
         // The values are the new model's share of the step's calls.
-        StepFigure::Model([old, new]) if before == 0.0 && now > NEARLY_ALL_CALLS_SHARE => {
+        StepMetric::Model([old, new]) if before == 0.0 && now > NEARLY_ALL_CALLS_SHARE => {
             format!("uses {} instead of {}", one_line(new), one_line(old))
         }
-        StepFigure::Model([_, new]) => {
+        StepMetric::Model([_, new]) => {
             instead_of_before(&format!("uses {} for", one_line(new)), number::percent, " of its calls")
         }
-        StepFigure::Cache if now < NO_CACHE_HITS => {
+        StepMetric::Cache if now < NO_CACHE_HITS => {
             format!("no longer hits the prompt cache, which held {} of its input", number::percent(before))
         }
-        StepFigure::Cache => instead_of_before("reads", number::percent, " of its input from the prompt cache"),
-        StepFigure::Price(cause) => {
+        StepMetric::Cache => instead_of_before("reads", number::percent, " of its input from the prompt cache"),
+        StepMetric::Price(cause) => {
             let cause = cause.map(|cause| format!(", because of {cause}")).unwrap_or_default();
             instead_of_before("costs", number::money, " per million tokens") + &cause
         }
-        StepFigure::InputTokens if finding.step.as_ref().is_some_and(|step| step.is_tool) => {
+        StepMetric::InputTokens if finding.step.as_ref().is_some_and(|step| step.is_tool) => {
             instead_of_before("embeds", number::tokens, " tokens per call")
         }
-        StepFigure::InputTokens => instead_of_before("reads", number::tokens, " tokens per call"),
-        StepFigure::OutputTokens => instead_of_before("writes", number::tokens, " tokens per call"),
+        StepMetric::InputTokens => instead_of_before("reads", number::tokens, " tokens per call"),
+        StepMetric::OutputTokens => instead_of_before("writes", number::tokens, " tokens per call"),
         // If both times print alike, "takes 2 s instead of 2 s" would be confusing.
-        StepFigure::CallTime if number::seconds(now) == number::seconds(before) => {
+        StepMetric::CallTime if number::seconds(now) == number::seconds(before) => {
             let way = if finding.seconds < 0.0 { "faster" } else { "slower" };
             format!("is {way} for its tokens, and still takes {} per call", number::seconds(now))
         }
-        StepFigure::CallTime => instead_of_before("takes", number::seconds, " per call"),
-        StepFigure::Gaps => instead_of_before("is", number::seconds, ""),
-        StepFigure::Overlap if now == 0.0 => "no longer runs in parallel".to_owned(),
-        StepFigure::Overlap => format!("runs {} in parallel", if now < before { "less" } else { "more" }),
-        StepFigure::Total(metric) => change_in_total(comparison, finding, metric),
+        StepMetric::CallTime => instead_of_before("takes", number::seconds, " per call"),
+        StepMetric::Gaps => instead_of_before("is", number::seconds, ""),
+        StepMetric::Overlap if now == 0.0 => "no longer runs in parallel".to_owned(),
+        StepMetric::Overlap => format!("runs {} in parallel", if now < before { "less" } else { "more" }),
+        StepMetric::Total(metric) => change_in_total(comparison, finding, metric),
     }
 }
 
@@ -456,36 +456,36 @@ fn change_in_total(comparison: &RequestComparison, finding: &StepFinding, metric
         "cost" if comparison.has_prices => format!("costs {size} {way}"),
         _ => {
             let way = if finding.is_worse() { "more" } else { "fewer" };
-            format!("uses {size} {way} {}", metric_name(comparison, metric))
+            format!("uses {size} {way} {}", compared_name(comparison, metric))
         }
     }
 }
 
 /// Returns the name of a figure in JSON and CSV.
-fn figure_key(figure: &StepFigure) -> &'static str {
+fn metric_key(figure: &StepMetric) -> &'static str {
     match figure {
-        StepFigure::Failures => "failed_requests",
-        StepFigure::OfFailed("makespan_s") => "failed_request_s",
-        StepFigure::OfFailed(_) => "failed_request_cost",
-        StepFigure::Errors => "errors",
-        StepFigure::CutOff => "cut_off_share",
-        StepFigure::Runaway(_) => "most_calls",
-        StepFigure::Calls | StepFigure::Presence => "calls",
-        StepFigure::Model(_) => "model",
-        StepFigure::InputTokens => "input_tokens",
-        StepFigure::OutputTokens => "output_tokens",
-        StepFigure::Cache => "cached_share",
-        StepFigure::Price(_) => "price",
-        StepFigure::CallTime => "call_s",
-        StepFigure::Overlap => "overlap_s",
-        StepFigure::Gaps => "between_steps_s",
-        StepFigure::Total(metric) => metric,
+        StepMetric::Failures => "failed_requests",
+        StepMetric::OfFailed("makespan_s") => "failed_request_s",
+        StepMetric::OfFailed(_) => "failed_request_cost",
+        StepMetric::Errors => "errors",
+        StepMetric::CutOff => "cut_off_share",
+        StepMetric::Runaway(_) => "most_calls",
+        StepMetric::Calls | StepMetric::Presence => "calls",
+        StepMetric::Model(_) => "model",
+        StepMetric::InputTokens => "input_tokens",
+        StepMetric::OutputTokens => "output_tokens",
+        StepMetric::Cache => "cached_share",
+        StepMetric::Price(_) => "price",
+        StepMetric::CallTime => "call_s",
+        StepMetric::Overlap => "overlap_s",
+        StepMetric::Gaps => "between_steps_s",
+        StepMetric::Total(metric) => metric,
     }
 }
 
 /// Names a finding: `writer: output_tokens`.
 pub(super) fn case_name(finding: &StepFinding) -> String {
-    format!("{}: {}", finding.step.as_ref().map_or("request", |step| &step.name), figure_key(&finding.figure))
+    format!("{}: {}", finding.step.as_ref().map_or("request", |step| &step.name), metric_key(&finding.metric))
 }
 
 pub(super) fn verdict(finding: &StepFinding) -> &'static str {
@@ -567,11 +567,11 @@ pub(crate) fn advice(comparison: &RequestComparison) -> String {
     }
     for finding in comparison.suspicions() {
         let step = finding.step.as_ref().map(|step| one_line(&step.name)).unwrap_or_default();
-        match finding.figure {
-            StepFigure::Runaway(_) => {
+        match finding.metric {
+            StepMetric::Runaway(_) => {
                 return format!("check what ends the loop of {step}; to decide, record more requests");
             }
-            StepFigure::CutOff => return format!("check the token limit of {step}; to decide, record more requests"),
+            StepMetric::CutOff => return format!("check the token limit of {step}; to decide, record more requests"),
             _ => {}
         }
     }
@@ -609,7 +609,7 @@ fn advice_on_sample_size(comparison: &RequestComparison) -> String {
 pub(super) fn to_json(comparison: &RequestComparison, finding: &StepFinding) -> Value {
     let [before, now] = finding.values;
     json!({
-        "step": finding.step.as_ref().map(|step| &step.name), "figure": figure_key(&finding.figure),
+        "step": finding.step.as_ref().map(|step| &step.name), "figure": metric_key(&finding.metric),
         "verdict": verdict(finding), "before": before, "now": now, "p": finding.p(),
         "time_s": finding.seconds, "cost": comparison.has_prices.then_some(finding.cost), "share": finding.share,
         "text": describe_finding(comparison, finding),
@@ -633,7 +633,7 @@ fn finding_row(scenario: &str, comparison: &RequestComparison, finding: &StepFin
     let [before, now] = finding.values;
     let (low, high, tolerance) = (Cell::none(), Cell::none(), Cell::none());
 
-    let mut row = [scenario, &place, figure_key(&finding.figure)].map(Cell::text).to_vec();
+    let mut row = [scenario, &place, metric_key(&finding.metric)].map(Cell::text).to_vec();
     row.extend([before, now, finding.share].map(number_cell));
     row.extend([low, high, tolerance, Cell::count(new_request_count(comparison) as u64)]);
     row.extend([pairing_method(comparison), verdict(finding)].map(Cell::text));

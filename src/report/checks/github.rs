@@ -1,7 +1,7 @@
 //! Turns the results of a check into *annotations*: lines of output that GitHub Actions shows beside a file. A scenario
 //! gets at most one.
 
-use crate::experiment::baseline::requests::StepFigure;
+use crate::experiment::baseline::requests::StepMetric;
 use crate::experiment::baseline::{ClaimStatus, Overall};
 use crate::experiment::sweep::fingerprint::sha256;
 use crate::problem::{first_few, one_line};
@@ -65,7 +65,7 @@ fn message(entry: &CheckResult, strict: bool) -> Vec<String> {
     if let Some(steps) = &entry.steps {
         // The totals of a request follow from the findings on its steps.
         let further = findings::further_findings(steps)
-            .filter(|finding| !matches!(finding.figure, StepFigure::Total(_)))
+            .filter(|finding| !matches!(finding.metric, StepMetric::Total(_)))
             .map(|finding| findings::describe_finding(steps, finding));
         lines.extend(first_few(further, MAX_LISTED));
     }

@@ -5,12 +5,12 @@ pub mod check;
 mod check_curves;
 mod chosen_team;
 mod curve_change;
-pub(crate) mod figures;
 pub(crate) mod findings;
 pub mod github;
 #[cfg(feature = "cli")]
 pub mod junit;
 mod mermaid;
+pub(crate) mod metrics;
 pub(crate) mod point_names;
 pub(crate) mod recorded_time;
 pub(crate) mod result;

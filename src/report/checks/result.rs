@@ -21,7 +21,7 @@
 
 use std::ops::{Deref, DerefMut};
 
-use crate::experiment::baseline::requests::{Certainty, RequestComparison, StepFigure};
+use crate::experiment::baseline::requests::{Certainty, RequestComparison, StepMetric};
 use crate::experiment::baseline::run::RunComparison;
 use crate::experiment::baseline::timings::TimingComparison;
 use crate::experiment::baseline::{
@@ -30,7 +30,7 @@ use crate::experiment::baseline::{
 };
 use crate::problem::Note;
 use crate::report::checks::curve_change::{self, CurveChange};
-use crate::report::checks::figures::{figure_name, figure_names, shown};
+use crate::report::checks::metrics::{metric_name, metric_names, shown};
 use crate::report::checks::point_names::{PointNames, ValueNames};
 use crate::report::checks::run::RunWords;
 use crate::report::checks::scenario::{CheckedScenario, overall_of, verdict_of_claims};
@@ -316,7 +316,7 @@ impl CheckResult {
             return steps.is_repeat;
         }
 
-        let has_changed_parallelism = steps.findings.iter().any(|finding| finding.figure == StepFigure::Overlap);
+        let has_changed_parallelism = steps.findings.iter().any(|finding| finding.metric == StepMetric::Overlap);
         self.points_agree_with(steps) && !has_changed_parallelism
     }
 
@@ -513,7 +513,7 @@ impl CheckResult {
 
         let has_changed = self.judged_points().iter().any(|point| point.verdict != CheckVerdict::Identical);
         let missing_metrics = if has_changed && !self.unwatched.is_empty() {
-            format!("; not compared, because the baseline is too old: {}", figure_names(&self.unwatched))
+            format!("; not compared, because the baseline is too old: {}", metric_names(&self.unwatched))
         } else {
             String::new()
         };
@@ -651,5 +651,5 @@ fn describe_overload(scenario: &CheckedScenario, steps: &RequestComparison) -> O
         metrics.find(|metric| metric.verdict == CheckVerdict::Worse && metric.exceeds_load_margin(p95_growth))?;
     let name = worsened.held.metric;
     let [before, now] = [worsened.recorded?, worsened.now?].map(|value| shown(name, value));
-    Some(format!("but under the simulated load, {} rises from {before} to {now}", figure_name(name)))
+    Some(format!("but under the simulated load, {} rises from {before} to {now}", metric_name(name)))
 }

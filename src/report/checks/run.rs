@@ -1,6 +1,6 @@
 //! Words the comparison of two logged runs: the verdict, the lines below it, and the advice.
 
-use crate::experiment::baseline::run::{CostBasis, RunComparison, RunDoubt, RunFigure, RunMetric, RunRecord};
+use crate::experiment::baseline::run::{CostBasis, RunComparison, RunDoubt, RunMetric, RunMetricKind, RunRecord};
 use crate::experiment::baseline::{CheckVerdict, TimeChange};
 use crate::problem::plural;
 use crate::report::checks::{recorded_time, timing_tables};
@@ -29,10 +29,10 @@ impl RunWords<'_> {
         };
 
         match (metric.figure, metric.verdict, self.time) {
-            (RunFigure::Concurrency, Some(verdict), Some(time)) if verdict.is_change() => {
+            (RunMetricKind::Concurrency, Some(verdict), Some(time)) if verdict.is_change() => {
                 format!("it scales {}: {}", verdict.name(), recorded_time::describe(time))
             }
-            (RunFigure::Time, Some(verdict), Some(time)) if verdict.is_change() => recorded_time::describe(time),
+            (RunMetricKind::Time, Some(verdict), Some(time)) if verdict.is_change() => recorded_time::describe(time),
             _ => self.finding(metric) + &longer.map(|longer| format!(", and {longer}")).unwrap_or_default(),
         }
     }
@@ -67,23 +67,25 @@ impl RunWords<'_> {
         let [before, now] = metric.values.map(|value| self.value(metric.figure, value));
         let unit = self.unit();
         match metric.figure {
-            RunFigure::Completed => {
+            RunMetricKind::Completed => {
                 let [before, now] = self.run.failed.map(|failed| number::count(failed as u64));
                 format!("{now} of {} failed instead of {before}", plural(self.run.tasks[1], unit))
             }
-            RunFigure::Calls if self.run.counts_all_calls => format!("the run makes {now} calls instead of {before}"),
-            RunFigure::Calls => {
+            RunMetricKind::Calls if self.run.counts_all_calls => {
+                format!("the run makes {now} calls instead of {before}")
+            }
+            RunMetricKind::Calls => {
                 let [before, now] = metric.values.map(number::plain);
                 let noun = if now == "1" { "call" } else { "calls" };
                 format!("a task needs {now} {noun} instead of {before}")
             }
-            RunFigure::Concurrency => format!("{now} calls ran at a time instead of {before}"),
-            RunFigure::Cost if self.has_prices() => format!("a {unit} costs {now} instead of {before}"),
-            RunFigure::Cost | RunFigure::InputTokens | RunFigure::OutputTokens => {
+            RunMetricKind::Concurrency => format!("{now} calls ran at a time instead of {before}"),
+            RunMetricKind::Cost if self.has_prices() => format!("a {unit} costs {now} instead of {before}"),
+            RunMetricKind::Cost | RunMetricKind::InputTokens | RunMetricKind::OutputTokens => {
                 format!("a {unit} needs {now} {} instead of {before}", self.noun(metric.figure))
             }
-            RunFigure::Time => format!("the run takes {now} per {unit} instead of {before}"),
-            RunFigure::CallTime => format!("a call takes {now} instead of {before}"),
+            RunMetricKind::Time => format!("the run takes {now} per {unit} instead of {before}"),
+            RunMetricKind::CallTime => format!("a call takes {now} instead of {before}"),
         }
     }
 
@@ -93,7 +95,7 @@ impl RunWords<'_> {
         let stated = self.stated_metric();
         let mut lines = Vec::new();
 
-        let concurrency = run.metric(RunFigure::Concurrency);
+        let concurrency = run.metric(RunMetricKind::Concurrency);
         let has_other_workers = matches!(run.workers, [Some(before), Some(now)] if before != now);
         if let Some(metric) = concurrency
             && (metric.verdict.is_some_and(CheckVerdict::is_change) || has_other_workers)
@@ -109,7 +111,7 @@ impl RunWords<'_> {
         }
 
         let is_longer = self.time.is_some_and(|time| time.is_much_longer());
-        let is_about_time = stated.is_some_and(|metric| metric.figure == RunFigure::Time);
+        let is_about_time = stated.is_some_and(|metric| metric.figure == RunMetricKind::Time);
         if is_about_time && run.is_mock {
             lines.push("the replies repeat as if from a mock, so the time is checked too".to_owned());
         } else if let Some(rise) = run.slower_calls()
@@ -142,7 +144,7 @@ impl RunWords<'_> {
         let mut losses = Vec::new();
         let mut unharmed = Vec::new();
         for metric in &self.run.metrics {
-            let has_no_failures = metric.figure == RunFigure::Completed && self.run.failed[1] == 0;
+            let has_no_failures = metric.figure == RunMetricKind::Completed && self.run.failed[1] == 0;
             if metric.verdict.is_none() || metric.interval.is_none() || has_no_failures {
                 continue;
             }
@@ -166,9 +168,9 @@ impl RunWords<'_> {
     fn largest_loss(&self, metric: &RunMetric) -> Option<String> {
         let [low, high] = metric.interval?;
         let (loss, direction) = match metric.figure {
-            RunFigure::Concurrency => (-low, "% less"),
-            RunFigure::Completed => (-low, "percentage points more"),
-            RunFigure::Cost if self.has_prices() => (high, "% higher"),
+            RunMetricKind::Concurrency => (-low, "% less"),
+            RunMetricKind::Completed => (-low, "percentage points more"),
+            RunMetricKind::Cost if self.has_prices() => (high, "% higher"),
             _ => (high, "% more"),
         };
         let percent = (100.0 * loss).round();
@@ -190,40 +192,40 @@ impl RunWords<'_> {
     }
 
     /// Names a figure in a table.
-    pub(super) fn label(&self, figure: RunFigure) -> String {
-        match figure {
-            RunFigure::Completed => format!("successful {}s", self.unit()),
-            RunFigure::Calls if self.run.counts_all_calls => "calls".to_owned(),
-            RunFigure::Concurrency => "mean concurrency".to_owned(),
-            RunFigure::Time => format!("run time per {}", self.unit()),
-            RunFigure::CallTime => "time of a call".to_owned(),
-            _ => format!("{} per {}", self.noun(figure), self.unit()),
+    pub(super) fn label(&self, kind: RunMetricKind) -> String {
+        match kind {
+            RunMetricKind::Completed => format!("successful {}s", self.unit()),
+            RunMetricKind::Calls if self.run.counts_all_calls => "calls".to_owned(),
+            RunMetricKind::Concurrency => "mean concurrency".to_owned(),
+            RunMetricKind::Time => format!("run time per {}", self.unit()),
+            RunMetricKind::CallTime => "time of a call".to_owned(),
+            _ => format!("{} per {}", self.noun(kind), self.unit()),
         }
     }
 
-    pub(super) fn value(&self, figure: RunFigure, value: f64) -> String {
-        match figure {
-            RunFigure::Completed => number::percent_of(value),
-            RunFigure::Calls if self.run.counts_all_calls => number::count(value as u64),
-            RunFigure::Calls => number::significant(value),
-            RunFigure::Concurrency => number::fixed(value, 1),
+    pub(super) fn value(&self, kind: RunMetricKind, value: f64) -> String {
+        match kind {
+            RunMetricKind::Completed => number::percent_of(value),
+            RunMetricKind::Calls if self.run.counts_all_calls => number::count(value as u64),
+            RunMetricKind::Calls => number::significant(value),
+            RunMetricKind::Concurrency => number::fixed(value, 1),
             // Two digits could hide a change beyond the tolerance.
-            RunFigure::Cost if self.has_prices() => format!("${}", number::significant(value)),
-            RunFigure::Cost | RunFigure::InputTokens | RunFigure::OutputTokens => number::mean_count(value),
-            RunFigure::Time | RunFigure::CallTime => timing_tables::duration(value),
+            RunMetricKind::Cost if self.has_prices() => format!("${}", number::significant(value)),
+            RunMetricKind::Cost | RunMetricKind::InputTokens | RunMetricKind::OutputTokens => number::mean_count(value),
+            RunMetricKind::Time | RunMetricKind::CallTime => timing_tables::duration(value),
         }
     }
 
-    fn noun(&self, figure: RunFigure) -> &'static str {
-        match figure {
-            RunFigure::Completed => "failures",
-            RunFigure::Calls => "calls",
-            RunFigure::Concurrency => "concurrency",
-            RunFigure::Cost if self.has_prices() => "cost",
-            RunFigure::Cost => "tokens",
-            RunFigure::InputTokens => "input tokens",
-            RunFigure::OutputTokens => "output tokens",
-            RunFigure::Time | RunFigure::CallTime => "time",
+    fn noun(&self, kind: RunMetricKind) -> &'static str {
+        match kind {
+            RunMetricKind::Completed => "failures",
+            RunMetricKind::Calls => "calls",
+            RunMetricKind::Concurrency => "concurrency",
+            RunMetricKind::Cost if self.has_prices() => "cost",
+            RunMetricKind::Cost => "tokens",
+            RunMetricKind::InputTokens => "input tokens",
+            RunMetricKind::OutputTokens => "output tokens",
+            RunMetricKind::Time | RunMetricKind::CallTime => "time",
         }
     }
 

@@ -2,7 +2,7 @@
 
 use serde_json::{Map, Value, json};
 
-use crate::experiment::baseline::run::{CostBasis, RunComparison, RunFigure, RunMetric};
+use crate::experiment::baseline::run::{CostBasis, RunComparison, RunMetric, RunMetricKind};
 use crate::experiment::baseline::{CheckVerdict, DifferenceMethod};
 use crate::report::checks::run::RunWords;
 use crate::report::checks::timing_tables::CsvRow;
@@ -20,7 +20,7 @@ pub(super) fn table(words: RunWords<'_>) -> Table {
     ]);
 
     for metric in &words.run.metrics {
-        if metric.figure == RunFigure::Completed && words.run.failed == [0, 0] {
+        if metric.figure == RunMetricKind::Completed && words.run.failed == [0, 0] {
             continue;
         }
         let [before, now] = metric.values.map(|value| Cell::number(value, words.value(metric.figure, value)));
@@ -43,7 +43,7 @@ pub(super) fn table(words: RunWords<'_>) -> Table {
 
 /// Formats `-49 % [-52, -46]`.
 pub(super) fn shown_change(metric: &RunMetric) -> String {
-    change(metric).in_unit(if metric.figure == RunFigure::Completed { "points" } else { "%" })
+    change(metric).in_unit(if metric.figure == RunMetricKind::Completed { "points" } else { "%" })
 }
 
 fn change(metric: &RunMetric) -> Change {
@@ -58,9 +58,9 @@ fn verdict_name(metric: &RunMetric) -> &'static str {
 pub(super) fn csv_rows(scenario: &str, run: &RunComparison) -> Vec<Vec<Cell>> {
     let mut rows = Vec::new();
     for metric in &run.metrics {
-        let is_paired = run.partners > 0 && metric.figure != RunFigure::Completed;
+        let is_paired = run.partners > 0 && metric.figure != RunMetricKind::Completed;
         let method = if is_paired { DifferenceMethod::Paired } else { DifferenceMethod::Unpaired };
-        let is_tokens = metric.figure == RunFigure::Cost && run.cost_basis == CostBasis::Tokens;
+        let is_tokens = metric.figure == RunMetricKind::Cost && run.cost_basis == CostBasis::Tokens;
         let row = CsvRow {
             values: Some(metric.values),
             change: Some(change(metric)),

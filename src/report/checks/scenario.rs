@@ -13,7 +13,7 @@ use crate::experiment::baseline::{
 use crate::experiment::result::curve_of;
 use crate::problem::plural;
 use crate::report::checks::assertion_sentence;
-use crate::report::checks::figures::{figure_name, shown};
+use crate::report::checks::metrics::{metric_name, shown};
 use crate::report::checks::point_names::{PointNames, ValueNames};
 use crate::report::render::number;
 use crate::scenario::library::{self, SCENARIOS};
@@ -104,7 +104,7 @@ impl CheckedScenario {
     /// Formats `largest change: time +42.4 % at 32 agents, self_claim`.
     fn largest_change(&self, point: &PointOutcome, names: PointNames) -> Option<String> {
         let metric = point.most_moved()?;
-        let name = figure_name(metric.held.metric);
+        let name = metric_name(metric.held.metric);
         let (size, _) = size_and_interval(metric)?;
         let values = ValueNames::new(self.points());
         let is_long = values.shorten(&curve_of(&self.axes, &point.axes)).len() > LONGEST_CURVE_NAME;

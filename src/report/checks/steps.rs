@@ -6,7 +6,7 @@
 use serde_json::{Value, json};
 
 use crate::experiment::attribution::TimeAttribution;
-use crate::experiment::baseline::requests::{Certainty, RequestComparison, StepFigure, StepFinding, StepRow};
+use crate::experiment::baseline::requests::{Certainty, RequestComparison, StepFinding, StepMetric, StepRow};
 use crate::experiment::baseline::{COMPLETED, Overall};
 use crate::problem::{one_line, plural};
 use crate::report::checks::findings;
@@ -55,7 +55,7 @@ fn has_token_counts(comparison: &RequestComparison, row: &StepRow) -> bool {
 fn findings_of<'a>(comparison: &'a RequestComparison, row: &StepRow) -> Vec<&'a StepFinding> {
     let belongs_to_row = |finding: &StepFinding| match row.step {
         Some(_) => finding.step == row.step,
-        None => finding.step.is_none() && finding.figure == StepFigure::Gaps,
+        None => finding.step.is_none() && finding.metric == StepMetric::Gaps,
     };
     comparison.findings.iter().filter(|finding| belongs_to_row(finding)).collect()
 }
@@ -180,7 +180,7 @@ fn whole_request(comparison: &RequestComparison) -> Part<'_> {
     let has_partial_cost = comparison.has_prices && !comparison.unpriced.is_empty();
     let name = if has_partial_cost { "= request, priced calls only" } else { "= request" };
     let findings =
-        comparison.findings.iter().filter(|finding| finding.step.is_none() && finding.figure != StepFigure::Gaps);
+        comparison.findings.iter().filter(|finding| finding.step.is_none() && finding.metric != StepMetric::Gaps);
     Part {
         name: name.to_owned(),
         row: StepRow::sum(&comparison.rows),

@@ -10,7 +10,7 @@ use crate::experiment::baseline::{CheckVerdict, ClaimStatus, MetricOutcome, Poin
 use crate::report::checks::assertion_sentence;
 use crate::report::checks::check_curves::compare_points;
 use crate::report::checks::curve_change::shown_reason;
-use crate::report::checks::figures::{figure_name, shown};
+use crate::report::checks::metrics::{metric_name, shown};
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::scenario::{claim_found_with, gravest_point, short_difference, tolerance};
 use crate::report::checks::{findings, run_tables, timing_tables};
@@ -178,7 +178,7 @@ fn row(entry: &CheckResult, point: &PointOutcome, metric: &MetricOutcome) -> Vec
     vec![
         Cell::text(entry.scenario.as_str()),
         Cell { shown: entry.names.shown(&entry.change.values.shorten(&label)), ..Cell::text(label.as_str()) },
-        Cell { shown: figure_name(metric.held.metric).to_owned(), ..Cell::text(metric.held.metric) },
+        Cell { shown: metric_name(metric.held.metric).to_owned(), ..Cell::text(metric.held.metric) },
         recorded,
         now,
         Cell::number(metric.difference.map_or(f64::NAN, |difference| difference.estimate), shown_difference),
@@ -263,7 +263,7 @@ pub(super) fn skipped(entries: &[CheckResult]) -> Table {
     let mut table = Table::new(["scenario", "what", "why"].map(|name| Column::text(name, name)).into());
     for entry in entries {
         for skipped in &entry.skipped {
-            let name = entry.names.shown(figure_name(&skipped.name));
+            let name = entry.names.shown(metric_name(&skipped.name));
             table.push([&entry.scenario, &name, &skipped.reason].map(|text| Cell::text(text.as_str())).into());
         }
     }

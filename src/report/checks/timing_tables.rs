@@ -9,7 +9,7 @@ use crate::experiment::baseline::{CheckVerdict, DifferenceMethod};
 use crate::problem::plural;
 use crate::report::checks::findings::number_cell;
 use crate::report::checks::mermaid::{BeforeAndNow, ChartPoint};
-use crate::report::checks::timings::{Change, figure_name, signed_percent, size_name, size_title, speedup};
+use crate::report::checks::timings::{Change, metric_name, signed_percent, size_name, size_title, speedup};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, markdown};
 use crate::scaling::MeasurementKind;
@@ -25,7 +25,7 @@ pub(super) fn table(comparison: &TimingComparison, curve: &CurveTimings, max_row
         let is_time = matches!(curve.kind, MeasurementKind::Time | MeasurementKind::Response);
         is_time && curve.sizes.iter().flat_map(|size| size.means).all(|mean| mean * unit >= MIN_DURATION_S)
     });
-    let figure = if unit.is_some() { figure_name(curve.kind) } else { &columns.y };
+    let figure = if unit.is_some() { metric_name(curve.kind) } else { &columns.y };
     let mut table = Table::new(vec![
         Column::number("size", size_title(columns)),
         Column::number("before", &format!("{figure} before")),

@@ -70,7 +70,7 @@ fn signed_whole(change: f64) -> String {
 }
 
 /// Names the measured figure.
-pub(super) fn figure_name(kind: MeasurementKind) -> &'static str {
+pub(super) fn metric_name(kind: MeasurementKind) -> &'static str {
     match kind {
         MeasurementKind::Time | MeasurementKind::Response => "time",
         MeasurementKind::Throughput | MeasurementKind::Speedup => kind.name(),
@@ -164,7 +164,7 @@ impl<'a> CurveWords<'a> {
                 let ComparedSize { size, means: [before, now], .. } = curve.sizes[index];
                 format!(
                     "the {} at {} changed by {}, but single runs cannot tell a change from an outlier",
-                    figure_name(curve.kind),
+                    metric_name(curve.kind),
                     self.size_name(size),
                     signed_percent(now / before - 1.0)
                 )
@@ -234,7 +234,7 @@ impl<'a> CurveWords<'a> {
     pub(super) fn evidence(&self) -> Vec<String> {
         let curve = self.curve;
         let tolerances = self.comparison.tolerances;
-        let figure = figure_name(curve.kind);
+        let figure = metric_name(curve.kind);
         let is_about_time = self.finding.is_some_and(TimingFinding::is_about_time);
         let has_new_scaling = !is_about_time && self.finding.is_some_and(|finding| finding.verdict().is_change());
         let mut lines = Vec::new();

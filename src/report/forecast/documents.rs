@@ -7,7 +7,7 @@ use crate::prediction::forecast::{Forecast, TeamForecast};
 use crate::report::diagrams::task_graph;
 use crate::report::diagrams::timeline::{Heading, Timeline};
 use crate::report::document::{Detail, Document, Report};
-use crate::report::forecast::figures::{full_table, panel_charts, point_figures};
+use crate::report::forecast::figures::{full_table, grid_data, panel_charts};
 use crate::report::forecast::reason::headline;
 use crate::report::forecast::words::findings;
 use crate::report::render::number;
@@ -51,7 +51,7 @@ pub fn to_text(forecast: &Forecast, all_teams: bool, color: bool) -> String {
 }
 
 fn document(forecast: &Forecast, detail: Detail) -> Document {
-    let points = point_figures(forecast, detail.is_verbose);
+    let points = grid_data(forecast, detail.is_verbose);
     let mut legend = points.legend("advised");
     legend.push(format!(
         "Means of {} runs, by which teams are compared.",

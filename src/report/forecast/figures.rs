@@ -10,15 +10,15 @@ use crate::report::render::chart::style;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::sweeps::point_grid::ColumnRole::{Kept, Main};
-use crate::report::sweeps::point_grid::{FigureColumn, PointFigures, PointMark};
+use crate::report::sweeps::point_grid::{GridColumn, GridData, PointMark};
 use crate::report::wording::terms::{Terms, time_name};
 
 /// Returns the mean time and cost of all teams, for the table of a sweep. A deadline adds the p90 of the time, and
 /// `with_spread` adds that and the medians.
-pub(super) fn point_figures(forecast: &Forecast, with_spread: bool) -> PointFigures<'_> {
+pub(super) fn grid_data(forecast: &Forecast, with_spread: bool) -> GridData<'_> {
     let teams = forecast.rows.teams.iter().map(|&team| &forecast.teams()[team]);
     let column = |names, role, figure: fn(&TeamForecast) -> Option<f64>, show: fn(f64) -> String| {
-        FigureColumn::of(names, role, teams.clone().map(figure), show)
+        GridColumn::of(names, role, teams.clone().map(figure), show)
     };
 
     let mut columns =
@@ -39,18 +39,13 @@ pub(super) fn point_figures(forecast: &Forecast, with_spread: bool) -> PointFigu
     if let Some(row) = forecast.rows.row_of(forecast.choice.team) {
         marks[row] = PointMark::Advised;
     }
-    PointFigures {
-        sweep: &forecast.rows.sweep,
-        terms: Terms { time: forecast.time, ..Terms::default() },
-        columns,
-        marks,
-    }
+    GridData { sweep: &forecast.rows.sweep, terms: Terms { time: forecast.time, ..Terms::default() }, columns, marks }
 }
 
 /// Returns the mean time and cost of all teams, laid out as in a sweep. If `all` is true, the table also has the
 /// medians and the p90 of the time. A `*` marks the advised team.
 pub fn short_table(forecast: &Forecast, all: bool) -> Table {
-    point_figures(forecast, all).whole().to_table()
+    grid_data(forecast, all).whole().to_table()
 }
 
 /// Returns the statistics of time, cost, calls and tokens for every team, for CSV.

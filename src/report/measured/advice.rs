@@ -18,7 +18,7 @@ use serde_json::{Value, json};
 use crate::experiment::SweepResult;
 use crate::experiment::advice::{AdviceGoal, Policy, TimeMetric};
 use crate::experiment::measured::{
-    COMPLETION, Contradiction, MeasuredAdvice, MeasuredComparison, MeasuredRivals, RivalBasis, SPEEDUP, ScaledFigure,
+    COMPLETION, Contradiction, MeasuredAdvice, MeasuredComparison, MeasuredRivals, RivalBasis, SPEEDUP, ScaledValue,
 };
 use crate::experiment::result::{axis_name, axis_number, is_agents};
 use crate::prediction::answer::Findings;
@@ -502,13 +502,13 @@ fn takes_and_costs(time: Option<String>, cost: Option<String>) -> String {
     takes.into_iter().chain(costs).collect::<Vec<_>>().join(" and ")
 }
 
-/// Formats a scaled figure, with the range that results from scaling to each measured point alone.
-fn with_range(figure: ScaledFigure, show: fn(f64) -> String) -> String {
-    let [low, high] = figure.range.map(show);
+/// Formats a scaled metric, with the range that results from scaling to each measured point alone.
+fn with_range(metric: ScaledValue, show: fn(f64) -> String) -> String {
+    let [low, high] = metric.range.map(show);
     if low == high {
-        show(figure.value)
+        show(metric.value)
     } else {
-        format!("{} (single points give {low} to {high})", show(figure.value))
+        format!("{} (single points give {low} to {high})", show(metric.value))
     }
 }
 
@@ -567,6 +567,6 @@ impl Wording<'_> {
     }
 }
 
-fn scaled_json(figure: ScaledFigure) -> Value {
-    json!({ "value": figure.value, "range": figure.range, "factor": figure.factor, "points": figure.points })
+fn scaled_json(metric: ScaledValue) -> Value {
+    json!({ "value": metric.value, "range": metric.range, "factor": metric.factor, "points": metric.points })
 }

@@ -5,10 +5,10 @@ use std::fmt::Write as _;
 use crate::engine::OrderBy;
 use crate::experiment::SweepResult;
 use crate::experiment::advice::group_rows;
-use crate::experiment::measured::{COMPLETION, FigureError, MeasuredComparison, TOKENS, simulated};
+use crate::experiment::measured::{COMPLETION, MeasuredComparison, MetricError, TOKENS, simulated};
 use crate::experiment::result::{axis_name, axis_number, is_agents};
 use crate::report::document::{Document, TableFit};
-use crate::report::measured::errors::{self, figure_name};
+use crate::report::measured::errors::{self, metric_name};
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::panel_chart::{ChartLine, ChartPanel, PanelChart, Stroke};
 use crate::report::render::{html, number};
@@ -26,7 +26,7 @@ pub(crate) fn to_svg(sweep: &SweepResult, measured: &MeasuredComparison) -> Opti
 pub(crate) fn section(sweep: &SweepResult, measured: &MeasuredComparison) -> Document {
     let mut section = Document::default();
     section.heading("Measured and simulated").paragraphs(errors::sentences(sweep, measured));
-    if !measured.figures.is_empty() {
+    if !measured.metrics.is_empty() {
         let picture = format!("<figure>{}</figure>", for_page(&build_picture(sweep, measured)));
         section.figure("Each measured figure beside the simulation", &picture);
         section.captioned_table(errors::CAPTION, errors::table(measured), TableFit::Whole);
@@ -57,14 +57,14 @@ pub(super) fn line_and_dots(label: String, style: usize, mut points: [Vec<(f64, 
 }
 
 /// Returns an axis whose labels are short enough for a panel.
-pub(super) fn y_axis(figure: &str, title: &str) -> ChartAxis {
-    match figure {
+pub(super) fn y_axis(metric: &str, title: &str) -> ChartAxis {
+    match metric {
         COMPLETION => ChartAxis::share(title),
         "cost" => ChartAxis::new(format!("{title}, $"), number::plain),
-        _ if figure.ends_with(TOKENS) => {
+        _ if metric.ends_with(TOKENS) => {
             ChartAxis::new(format!("{title}, thousands"), |tokens| number::plain(tokens / 1e3))
         }
-        _ if figure.ends_with("_s") => ChartAxis::new(format!("{title}, seconds"), number::plain),
+        _ if metric.ends_with("_s") => ChartAxis::new(format!("{title}, seconds"), number::plain),
         _ => ChartAxis::new(title, number::plain),
     }
 }
@@ -79,7 +79,7 @@ fn build_picture(sweep: &SweepResult, measured: &MeasuredComparison) -> PanelCha
     }
 
     let panels: Vec<ChartPanel> =
-        measured.figures.iter().take(MAX_PANELS).map(|quantity| plot.panel(quantity)).collect();
+        measured.metrics.iter().take(MAX_PANELS).map(|quantity| plot.panel(quantity)).collect();
     if panels.iter().any(ChartPanel::has_whiskers) {
         caption.push_str(" Whiskers are their 95 % intervals.");
     }
@@ -122,19 +122,19 @@ impl<'a> MeasuredCurves<'a> {
         self.x_axis.and_then(|axis| axis_number(&row.axes[axis])).unwrap_or(f64::from(row.agents))
     }
 
-    fn panel(&self, figure: &FigureError) -> ChartPanel {
+    fn panel(&self, metric: &MetricError) -> ChartPanel {
         let mut lines = Vec::new();
         for (style, MeasuredCurve { label, rows }) in self.curves.iter().enumerate() {
             let mut simulated_points = Vec::new();
             let mut measured_points = Vec::new();
             let mut intervals = Vec::new();
             for &row in rows {
-                if let Some(y) = simulated(&self.sweep.rows[row], figure.name) {
+                if let Some(y) = simulated(&self.sweep.rows[row], metric.name) {
                     simulated_points.push((self.x(row), y));
                 }
-                if let Some(y) = self.measured.value(row, figure.name) {
+                if let Some(y) = self.measured.value(row, metric.name) {
                     measured_points.push((self.x(row), y));
-                    intervals.push((self.x(row), self.measured.interval(row, figure.name)));
+                    intervals.push((self.x(row), self.measured.interval(row, metric.name)));
                 }
             }
             let [mut line, mut dots] = line_and_dots(label.clone(), style, [simulated_points, measured_points]);
@@ -153,10 +153,10 @@ impl<'a> MeasuredCurves<'a> {
             Some(axis) => ChartAxis::chosen(axis_name(&self.sweep.axes, axis), AxisUnit::Number),
             None => ChartAxis::chosen("agents", AxisUnit::Whole),
         };
-        let title = figure_name(figure.name);
-        let error = figure.error.filter(|error| error.is_finite());
+        let title = metric_name(metric.name);
+        let error = metric.error.filter(|error| error.is_finite());
         let subtitle = error.map_or_else(String::new, |error| format!("median error {}", number::percent(error)));
-        ChartPanel { x, y: y_axis(figure.name, &title), title, subtitle, lines, ..ChartPanel::default() }
+        ChartPanel { x, y: y_axis(metric.name, &title), title, subtitle, lines, ..ChartPanel::default() }
     }
 }
 

@@ -9,7 +9,7 @@ use serde_json::{Map, Value, json};
 use crate::engine::OrderBy;
 use crate::experiment::SweepResult;
 use crate::experiment::measured::{
-    Agreement, COMPLETION, FigureError, MeasuredComparison, SetupError, TIME, simulated,
+    Agreement, COMPLETION, MeasuredComparison, MetricError, SetupError, TIME, simulated,
 };
 use crate::experiment::result::curve_of;
 use crate::problem::{one_line, plural};
@@ -29,14 +29,14 @@ const NAMED_VALUES: usize = 3;
 const MAX_ADDED_TEAMS: usize = 5;
 pub(crate) const CAPTION: &str = "Median errors; \"no change\" predicts every team by the measured single agent:";
 
-/// Returns the name of a figure for people.
-pub(super) fn figure_name(figure: &str) -> String {
-    match figure {
+/// Returns the name of a metric for people.
+pub(super) fn metric_name(metric: &str) -> String {
+    match metric {
         TIME => "time".to_owned(),
         "llm_calls" => "calls".to_owned(),
         "rewrites_any" => "rewrites".to_owned(),
         "token_multiplier" => "tokens over one agent".to_owned(),
-        _ => figure.trim_end_matches("_s").replace('_', " "),
+        _ => metric.trim_end_matches("_s").replace('_', " "),
     }
 }
 
@@ -52,7 +52,7 @@ pub(crate) fn add(document: &mut Document, sweep: &SweepResult, measured: &Measu
     if !remarks.is_empty() {
         document.end_section().paragraphs(remarks).gap();
     }
-    if !detail.is_screen() && !measured.figures.is_empty() {
+    if !detail.is_screen() && !measured.metrics.is_empty() {
         document.gap().captioned_table(CAPTION, table(measured), TableFit::Whole);
     }
 }
@@ -132,9 +132,9 @@ fn added_sizes(sweep: &SweepResult, measured: &MeasuredComparison) -> Option<Str
 /// Describes the errors, and the values of the axes that have no measurement.
 pub(crate) fn finding(agreement: &Agreement) -> String {
     let max_figures = if agreement.source.is_some() { MAX_FIGURES } else { MAX_PAPER_FIGURES };
-    let mut errors: Vec<String> = agreement.figures.iter().take(max_figures).map(error_in_words).collect();
-    if agreement.figures.len() > max_figures {
-        errors.push(format!("-v has {} more", agreement.figures.len() - max_figures));
+    let mut errors: Vec<String> = agreement.metrics.iter().take(max_figures).map(error_in_words).collect();
+    if agreement.metrics.len() > max_figures {
+        errors.push(format!("-v has {} more", agreement.metrics.len() - max_figures));
     }
 
     let points = plural(agreement.points, "point");
@@ -162,19 +162,19 @@ fn other_setups(setups: &[SetupError]) -> Option<String> {
 
 /// Describes the error against one setup, without the comparison with "no change".
 fn setup_in_words(setup: &SetupError) -> String {
-    let error = setup.figure.as_ref().map(|figure| error_in_words(&FigureError { no_change: None, ..figure.clone() }));
+    let error = setup.figure.as_ref().map(|metric| error_in_words(&MetricError { no_change: None, ..metric.clone() }));
     let runs = plural(setup.runs as usize, "run");
     format!("{} ({runs}): {}", setup.label, error.as_deref().unwrap_or("no figure"))
 }
 
-/// Returns a further sentence if the median of the first figure hides points that are far off.
+/// Returns a further sentence if the median of the first metric hides points that are far off.
 fn far_off_sentence(agreement: &Agreement) -> Option<String> {
-    let figure = agreement.figures.first()?;
+    let metric = agreement.metrics.first()?;
     // A median hides outliers as long as they are at most half of all points.
-    let is_hidden = agreement.far_off > 0 && 2 * agreement.far_off <= figure.points;
+    let is_hidden = agreement.far_off > 0 && 2 * agreement.far_off <= metric.points;
     let points = plural(agreement.far_off, "point");
 
-    is_hidden.then(|| format!("Off by more than a factor of 2: {} at {points}.", figure_name(figure.name)))
+    is_hidden.then(|| format!("Off by more than a factor of 2: {} at {points}.", metric_name(metric.name)))
 }
 
 fn unmeasured_sentence(agreement: &Agreement) -> Option<String> {
@@ -192,18 +192,18 @@ fn axis_values(name: &str, values: &[String]) -> String {
     format!("{name} {} and {} more", named.join(", "), counted.len())
 }
 
-/// Describes the error of one figure, such as `time 12 % too high ("no change": 40 %)`.
-fn error_in_words(figure: &FigureError) -> String {
-    let name = figure_name(figure.name);
-    let Some(error) = figure.error else { return format!("{name} has no relative error") };
-    let direction = match figure.clear_bias() {
+/// Describes the error of one metric, such as `time 12 % too high ("no change": 40 %)`.
+fn error_in_words(metric: &MetricError) -> String {
+    let name = metric_name(metric.name);
+    let Some(error) = metric.error else { return format!("{name} has no relative error") };
+    let direction = match metric.clear_bias() {
         Some(bias) if bias > 0.0 => " too high",
         Some(_) => " too low",
         None => "",
     };
-    let no_change = figure.no_change.map_or_else(String::new, |error| format!(" (\"no change\": {})", percent(error)));
+    let no_change = metric.no_change.map_or_else(String::new, |error| format!(" (\"no change\": {})", percent(error)));
     // Without "off by", an error of 0 % would read "completion 0 %", as if no run had finished.
-    let off = if figure.name == COMPLETION && direction.is_empty() { " off by" } else { "" };
+    let off = if metric.name == COMPLETION && direction.is_empty() { " off by" } else { "" };
     format!("{name}{off} {}{direction}{no_change}", percent(error))
 }
 
@@ -214,12 +214,12 @@ pub(crate) fn table(measured: &MeasuredComparison) -> Table {
         Column::number("error", "simulation"),
         Column::number("no_change", "no change"),
     ]);
-    for figure in &measured.figures {
+    for metric in &measured.metrics {
         table.push(vec![
-            Cell::text(figure_name(figure.name)),
-            Cell::count(figure.points as u64),
-            Cell::shown(figure.error, percent),
-            Cell::shown(figure.no_change, percent),
+            Cell::text(metric_name(metric.name)),
+            Cell::count(metric.points as u64),
+            Cell::shown(metric.error, percent),
+            Cell::shown(metric.no_change, percent),
         ]);
     }
     table
@@ -232,25 +232,25 @@ pub(super) fn finite(value: Option<f64>) -> Value {
 
 pub(crate) fn to_json(sweep: &SweepResult, measured: &MeasuredComparison) -> Value {
     let mut figures = Map::new();
-    for figure in &measured.figures {
-        let [error, no_change, bias] = [figure.error, figure.no_change, figure.bias].map(finite);
-        let errors = json!({ "error": error, "no_change": no_change, "bias": bias, "points": figure.points });
-        figures.insert(figure.name.to_owned(), errors);
+    for metric in &measured.metrics {
+        let [error, no_change, bias] = [metric.error, metric.no_change, metric.bias].map(finite);
+        let errors = json!({ "error": error, "no_change": no_change, "bias": bias, "points": metric.points });
+        figures.insert(metric.name.to_owned(), errors);
     }
 
     let mut values = Vec::new();
     let mut added_values = Vec::new();
     for (&row, means) in &measured.rows {
         let point = &measured.with_added(sweep).rows[row];
-        for (figure, &mean) in means {
-            let [mean, prediction] = [Some(mean), simulated(point, figure)].map(finite);
+        for (metric, &mean) in means {
+            let [mean, prediction] = [Some(mean), simulated(point, metric)].map(finite);
             if measured.is_added(row) {
                 let axes: Value = sweep.axes.iter().cloned().zip(point.axes.iter().cloned()).collect();
                 added_values.push(json!({
-                    "agents": point.agents, "axes": axes, "figure": figure, "measured": mean, "simulated": prediction,
+                    "agents": point.agents, "axes": axes, "figure": metric, "measured": mean, "simulated": prediction,
                 }));
             } else {
-                values.push(json!({ "row": row, "figure": figure, "measured": mean, "simulated": prediction }));
+                values.push(json!({ "row": row, "figure": metric, "measured": mean, "simulated": prediction }));
             }
         }
     }
@@ -264,9 +264,9 @@ pub(crate) fn to_json(sweep: &SweepResult, measured: &MeasuredComparison) -> Val
 }
 
 fn setup_json(setup: &SetupError) -> Value {
-    let figure = setup.figure.as_ref();
+    let metric = setup.figure.as_ref();
     json!({
-        "setup": setup.label, "runs": setup.runs, "figure": figure.map(|figure| figure.name),
-        "error": finite(figure.and_then(|figure| figure.error)), "bias": finite(figure.and_then(|figure| figure.bias)),
+        "setup": setup.label, "runs": setup.runs, "figure": metric.map(|metric| metric.name),
+        "error": finite(metric.and_then(|metric| metric.error)), "bias": finite(metric.and_then(|metric| metric.bias)),
     })
 }

@@ -139,14 +139,14 @@ fn empty_panel(title: String, y: ChartAxis) -> ChartPanel {
 fn by_size(
     paper: &PaperReproduction,
     model: usize,
-    figure: &str,
+    metric: &str,
     architecture: &str,
     fractions: &[u32],
 ) -> [Vec<(f64, f64)>; 2] {
     let mut simulated = Vec::new();
     let mut recorded = Vec::new();
     for size in SIZES {
-        let mean = paper.mean(model, figure, PaperTeams { architecture, fractions, sizes: &[size] });
+        let mean = paper.mean(model, metric, PaperTeams { architecture, fractions, sizes: &[size] });
         simulated.push((f64::from(size), mean.simulated));
         recorded.push((f64::from(size), mean.recorded));
     }

@@ -92,10 +92,10 @@ pub(crate) fn headline(paper: &PaperReproduction) -> Vec<String> {
     sentences
 }
 
-/// Describes one model by its recorded means, because the paper's headline figures cover all three models together.
+/// Describes one model by its recorded means, because the paper's headline metrics cover all three models together.
 fn describe_model(paper: &PaperReproduction, model: usize) -> String {
-    let mean = |figure, architecture, fractions| {
-        let value = paper.mean(model, figure, PaperTeams { architecture, fractions, sizes: &[2, 3, 4, 5] });
+    let mean = |metric, architecture, fractions| {
+        let value = paper.mean(model, metric, PaperTeams { architecture, fractions, sizes: &[2, 3, 4, 5] });
         format!("{} (simulated: {})", precise(value.recorded), precise(value.simulated))
     };
     format!(
@@ -202,9 +202,9 @@ fn format_whole(value: f64) -> String {
     if value.is_finite() { format!("{value:.0}") } else { "?".to_owned() }
 }
 
-/// Formats a value of the given figure: completion in percent, and others with one decimal if they are below 10.
-fn format_figure(figure: &str, value: f64) -> String {
-    if figure == COMPLETION && value.is_finite() { number::whole_percent(value) } else { format_rough(value) }
+/// Formats a value of the given metric: completion in percent, and others with one decimal if they are below 10.
+fn format_figure(metric: &str, value: f64) -> String {
+    if metric == COMPLETION && value.is_finite() { number::whole_percent(value) } else { format_rough(value) }
 }
 
 /// Returns the heading of a finding's group. A finding without an architecture compares the two architectures.

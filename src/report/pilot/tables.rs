@@ -134,11 +134,11 @@ pub(super) fn fits(sweep: &PilotSweep<'_>) -> Table {
     table
 }
 
-/// Reads one figure from a row of a sweep.
-type ReadFigure = fn(&PilotSweep<'_>, &VoteRow) -> Option<f64>;
+/// Reads one value from a row of a sweep.
+type ValueReader = fn(&PilotSweep<'_>, &VoteRow) -> Option<f64>;
 
 /// The numeric columns of the table for programs. As in other sweeps, a `.mean` of tokens or cost covers all tasks.
-const FIGURES: [(&str, ReadFigure); 13] = [
+const FIGURES: [(&str, ValueReader); 13] = [
     ("quality.mean", |_, row| Some(row.accuracy.estimate)),
     ("quality.ci90_low", |_, row| Some(row.accuracy.low)),
     ("quality.ci90_high", |_, row| Some(row.accuracy.high)),

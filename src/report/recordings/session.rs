@@ -26,7 +26,7 @@ use crate::report::render::chart::panel_chart::PanelChart;
 use crate::report::render::chart::shares;
 use crate::report::render::number;
 use crate::report::render::table::Cell;
-use crate::report::sweeps::point_grid::{ColumnRole, FigureColumn, SpareColumn};
+use crate::report::sweeps::point_grid::{ColumnRole, GridColumn, SpareColumn};
 use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::wording::{assumptions, job, ledger};
@@ -159,7 +159,7 @@ impl SessionReport<'_> {
         let ranges = teams.answer.result.rows.iter().map(|row| teams.range_cell(row)).collect();
         let droppable = ColumnRole::Spare(SpareColumn::SecondTime);
         let title = if self.is_timed_as_a_whole() { "95 % range" } else { "whole run, 95 % range" };
-        points.columns.insert(1, FigureColumn::new("range", title, droppable, ranges));
+        points.columns.insert(1, GridColumn::new("range", title, droppable, ranges));
         if detail.is_page() {
             points.columns.extend(self.recorded_team_column());
         }
@@ -205,7 +205,7 @@ impl SessionReport<'_> {
 
     /// Returns a column with the recorded time, in the rows that have the recorded size. If the recorded architecture
     /// was simulated, only its rows have that time.
-    fn recorded_team_column(&self) -> Option<FigureColumn> {
+    fn recorded_team_column(&self) -> Option<GridColumn> {
         let team = self.recorded_team();
         let rows = &self.teams.answer.result.rows;
         let architecture = team.architecture.filter(|name| rows.iter().any(|row| row.architecture == *name));
@@ -216,7 +216,7 @@ impl SessionReport<'_> {
 
         let cells =
             times.clone().map(|time| time.map_or_else(Cell::default, |time| Cell::number(time, number::seconds(time))));
-        let column = FigureColumn::new("recorded", "recorded time", ColumnRole::Measured, cells.collect());
+        let column = GridColumn::new("recorded", "recorded time", ColumnRole::Measured, cells.collect());
         (times.flatten().count() > 0).then_some(column)
     }
 

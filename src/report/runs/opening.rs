@@ -2,7 +2,7 @@
 
 use crate::experiment::PointResult;
 use crate::experiment::advice::TimeMetric;
-use crate::experiment::requests::RequestFigure;
+use crate::experiment::requests::RequestMetric;
 use crate::record::{Ending, Metrics};
 use crate::report::render::number;
 use crate::report::runs::run::RunReport;
@@ -160,6 +160,6 @@ impl Opening<'_> {
 fn steady_state(point: &PointResult) -> Option<String> {
     point.steadiness()?;
     let is_overloaded = point.load().is_some_and(|load| load.is_overloaded);
-    let times = RequestRow { tokens: None, is_overloaded, ..RequestRow::new(point, RequestFigure::Mean) };
+    let times = RequestRow { tokens: None, is_overloaded, ..RequestRow::new(point, RequestMetric::Mean) };
     Some(format!("If tasks keep coming: {}.", request_sentences::figures(&times, "task")))
 }

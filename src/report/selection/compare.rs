@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use crate::experiment::advice::{TimeMetric, is_reliable, ties_in_time};
 use crate::experiment::compare::{ArchitectureResult, Comparison};
-use crate::experiment::requests::RequestFigure;
+use crate::experiment::requests::RequestMetric;
 use crate::experiment::summary::ranking::loses_to_one_agent;
 use crate::experiment::{PointResult, SweepResult};
 use crate::report::render::chart::axis::ChartAxis;
@@ -247,7 +247,7 @@ pub(super) fn shows_requests(comparisons: &[Comparison], terms: Terms) -> bool {
 fn time_cell(row: &PointResult, time: TimeMetric) -> Cell {
     // The interval of a percentile is not symmetric, and few requests leave it unbounded.
     if time == TimeMetric::RequestP95
-        && let Some(p95) = row.request_figure(RequestFigure::P95)
+        && let Some(p95) = row.request_metric(RequestMetric::P95)
     {
         let [value, low, high] = [p95.value, p95.low, p95.high].map(number::seconds);
         let is_bounded = p95.low.is_finite() && p95.high.is_finite();
@@ -333,9 +333,9 @@ fn standard_cells(
 
     let [calls, tokens, cost] = if is_per_request {
         [
-            request_cell(row, RequestFigure::Calls, number::mean_count),
-            request_cell(row, RequestFigure::Tokens, number::tokens),
-            request_cell(row, RequestFigure::Cost, number::money),
+            request_cell(row, RequestMetric::Calls, number::mean_count),
+            request_cell(row, RequestMetric::Tokens, number::tokens),
+            request_cell(row, RequestMetric::Cost, number::money),
         ]
     } else {
         [sweep_table::calls(row), sweep_table::tokens(row), sweep_table::mean(row, "cost", number::money)]
@@ -360,8 +360,8 @@ fn standard_cells(
     ]
 }
 
-fn request_cell(row: &PointResult, figure: RequestFigure, show: fn(f64) -> String) -> Cell {
-    Cell::shown(row.request_figure(figure).map(|estimate| estimate.value), show)
+fn request_cell(row: &PointResult, metric: RequestMetric, show: fn(f64) -> String) -> Cell {
+    Cell::shown(row.request_metric(metric).map(|estimate| estimate.value), show)
 }
 
 /// Returns the comparisons as a sweep over team size and architecture, for pictures.

@@ -5,7 +5,7 @@
 
 use serde_json::json;
 
-use crate::experiment::requests::RequestFigure;
+use crate::experiment::requests::RequestMetric;
 use crate::experiment::summary::job::variant_states_tokens;
 use crate::prediction::designs::{Contender, DesignComparison, DesignRow, Lead, Measure, Ranking, Timed};
 use crate::problem::{one_line, plural};
@@ -175,7 +175,7 @@ fn ranking_sentence(rows: &[DesignRow], ranking: Ranking, measure: Measure) -> S
     let is_pair = rows.len() == 2;
 
     match ranking.lead {
-        _ if !rows[ranking.second].has_figure(measure) => format!("Only {first} keeps up: {first_text} on average."),
+        _ if !rows[ranking.second].has_metric(measure) => format!("Only {first} keeps up: {first_text} on average."),
         // Rounding can hide a clear lead.
         Lead::Clear if first_text == second_text => {
             let lead = number::percent_of(1.0 - first_value / second_value);
@@ -228,7 +228,7 @@ fn timed_name(timed: Timed) -> &'static str {
 fn slower_by(comparison: &DesignComparison, index: usize) -> Option<Interval> {
     let fastest = comparison.ranking(Measure::Time)?.first;
     let rows = &comparison.rows;
-    if index == fastest || !rows[index].has_figure(Measure::Time) || !rows[fastest].has_figure(Measure::Time) {
+    if index == fastest || !rows[index].has_metric(Measure::Time) || !rows[fastest].has_metric(Measure::Time) {
         return None;
     }
     rows[index].excess_over(&rows[fastest], Measure::Time)
@@ -262,7 +262,7 @@ fn table(comparison: &DesignComparison, designs: &[Contender<'_>]) -> Table {
 
     let mut table = Table::new(columns);
     for (index, row) in rows.iter().enumerate() {
-        let has_time = row.has_figure(Measure::Time);
+        let has_time = row.has_metric(Measure::Time);
         let time = row.mean(Measure::Time).map(|mean| mean.estimate);
         let states_tokens = row.is_recorded || row.is_workflow || variant_states_tokens(designs[index].file, &[]);
         table.push(vec![
@@ -309,12 +309,12 @@ fn full_table(comparison: &DesignComparison, overloaded_times: OverloadedTimes) 
     }
 
     columns.push(Column::number("overloaded_capacity_per_minute", "capacity if overloaded"));
-    for name in RequestFigure::ALL.map(RequestFigure::name) {
+    for name in RequestMetric::ALL.map(RequestMetric::name) {
         columns.extend(["mean", "ci95_low", "ci95_high"].map(|part| Column::number(&format!("{name}.{part}"), name)));
     }
     columns.push(Column::number("overloaded", "overloaded"));
 
-    let shows = |row: &DesignRow, measure| overloaded_times == OverloadedTimes::Kept || row.has_figure(measure);
+    let shows = |row: &DesignRow, measure| overloaded_times == OverloadedTimes::Kept || row.has_metric(measure);
     let first = &comparison.rows[0];
     let mut table = Table::new(columns);
     for row in &comparison.rows {
@@ -342,9 +342,9 @@ fn full_table(comparison: &DesignComparison, overloaded_times: OverloadedTimes) 
             cells.extend([estimate, half_width].map(|value| Cell::shown(value, number::plain)));
         }
         cells.push(Cell::shown(row.overload.map(|overload| overload.sustained), number::plain));
-        for figure in RequestFigure::ALL {
-            let is_time = figure == RequestFigure::Mean || figure.share().is_some();
-            let estimate = if shows_times || !is_time { row.request_figure(figure) } else { None };
+        for metric in RequestMetric::ALL {
+            let is_time = metric == RequestMetric::Mean || metric.share().is_some();
+            let estimate = if shows_times || !is_time { row.request_metric(metric) } else { None };
             let parts = estimate.map_or([f64::NAN; 3], |estimate| [estimate.value, estimate.low, estimate.high]);
             cells.extend(parts.map(|value| Cell::shown(value.is_finite().then_some(value), number::plain)));
         }

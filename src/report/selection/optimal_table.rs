@@ -12,7 +12,7 @@ use crate::experiment::advice::TimeMetric;
 use crate::experiment::optimal::{
     CandidateTeam, Objective, OptimalResult, Pays, Shortfall, SizeStep, TeamStanding, stops,
 };
-use crate::experiment::requests::RequestFigure;
+use crate::experiment::requests::RequestMetric;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
 use crate::report::wording::terms::{Terms, time_name};
@@ -272,7 +272,7 @@ fn table(answer: &OptimalResult, teams: &[&CandidateTeam], advised: Option<&Cand
             cells.push(mean_cell(answer, team, Objective::Time));
         }
         cells.push(Cell::shown(answer.outcome(team).and_then(|outcome| outcome.response_p95), number::seconds));
-        let request_mean = team.runs.row().and_then(|row| row.request_figure(RequestFigure::Mean));
+        let request_mean = team.runs.row().and_then(|row| row.request_metric(RequestMetric::Mean));
         cells.push(Cell::shown(request_mean.map(|mean| mean.value), number::seconds));
         let remark = remarks.iter().find(|(other, _)| other.is_some_and(|other| std::ptr::eq(other, *team)));
         cells.push(Cell::text(remark.map_or("", |(_, remark)| remark)));
@@ -450,7 +450,7 @@ fn team_json(team: &CandidateTeam, answer: &OptimalResult) -> Value {
         json["response_p95_s"] = metric("response_p95_s").into();
     }
     if row.is_some_and(PointResult::has_requests) {
-        for name in [RequestFigure::Mean, RequestFigure::Cost, RequestFigure::Tokens].map(RequestFigure::name) {
+        for name in [RequestMetric::Mean, RequestMetric::Cost, RequestMetric::Tokens].map(RequestMetric::name) {
             json[name] = metric(name).into();
         }
     }
@@ -459,7 +459,7 @@ fn team_json(team: &CandidateTeam, answer: &OptimalResult) -> Value {
 
 /// Describes a metric of a row with its interval, which need not be symmetric for a figure of requests.
 fn metric_json(row: &PointResult, name: &str) -> Option<Value> {
-    match RequestFigure::named(name).and_then(|figure| row.request_figure(figure)) {
+    match RequestMetric::named(name).and_then(|metric| row.request_metric(metric)) {
         Some(estimate) => Some(json!({ "mean": estimate.value, "ci95": [estimate.low, estimate.high] })),
         None => row.metric(name).map(|summary| json_interval(summary.interval())),
     }

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::experiment::requests::{RequestFigure, ResponseSearch, SizeOutcome, TriedSize};
+use crate::experiment::requests::{RequestMetric, ResponseSearch, SizeOutcome, TriedSize};
 use crate::problem::{Note, one_line, plural};
 use crate::report::answer::Advice;
 use crate::report::document::{Detail, Document, ProseReport, Report, TableReport};
@@ -101,7 +101,7 @@ impl ResponseSearchReport {
     /// Returns the figures of the advised size, and the doubts about a smaller one.
     fn remarks(&self) -> Vec<String> {
         let Some(advised) = self.advised() else { return Vec::new() };
-        let mut requests = RequestRow::new(&advised.row, RequestFigure::P95);
+        let mut requests = RequestRow::new(&advised.row, RequestMetric::P95);
         requests.cost = self.cost(advised);
         let figures = request_sentences::figures(&requests, self.search.kind.noun());
         let mut lines = vec![format!("That gives {figures}.")];
@@ -113,7 +113,7 @@ impl ResponseSearchReport {
     }
 
     fn cost(&self, tried: &TriedSize) -> Option<f64> {
-        if self.search.has_prices { tried.row.request_figure(RequestFigure::Cost).map(|cost| cost.value) } else { None }
+        if self.search.has_prices { tried.row.request_metric(RequestMetric::Cost).map(|cost| cost.value) } else { None }
     }
 
     /// Returns the table of all sizes that were tried, with every column.
@@ -137,7 +137,7 @@ impl ResponseSearchReport {
         for tried in &self.search.tried {
             let is_stable = tried.outcome != SizeOutcome::Overloaded;
             let time = tried.time.filter(|_| is_stable);
-            let mean = tried.row.request_figure(RequestFigure::Mean).filter(|_| is_stable);
+            let mean = tried.row.request_metric(RequestMetric::Mean).filter(|_| is_stable);
             let bound = if tried.is_lower_bound { "over " } else { "" };
             let seconds = |value: f64| format!("{bound}{}", number::seconds(value));
             let interval = time.filter(|time| !tried.is_lower_bound && time.high.is_finite());

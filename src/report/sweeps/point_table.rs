@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use crate::experiment::SweepResult;
 use crate::experiment::advice::{Focus, TimeMetric};
-use crate::experiment::requests::{LOAD_COLUMNS, RequestFigure};
+use crate::experiment::requests::{LOAD_COLUMNS, RequestMetric};
 use crate::experiment::result::{axis_name, is_agents};
 use crate::problem::quantity::Unit;
 use crate::report::sweeps::appended_columns::{APPENDED_COLUMNS, InPoints};
@@ -80,7 +80,7 @@ impl PointTable {
             columns.push(AxisColumn { path: path.clone(), name, unit });
         }
 
-        let mean_times = reals(full, &format!("{}.mean", RequestFigure::Mean.name()));
+        let mean_times = reals(full, &format!("{}.mean", RequestMetric::Mean.name()));
         PointTable { axes: columns, has_requests: mean_times.iter().flatten().any(|seconds| *seconds > 0.0) }
     }
 
@@ -177,15 +177,15 @@ impl AxisColumn {
     }
 }
 
-/// Returns each figure of a request with the ends of its interval.
+/// Returns each metric of a request with the ends of its interval.
 fn request_columns(full: &[Series]) -> Vec<Series> {
     let mut columns = Vec::new();
-    for figure in RequestFigure::ALL {
-        let name = figure.name();
+    for metric in RequestMetric::ALL {
+        let name = metric.name();
         let means = reals(full, &format!("{name}.mean"));
         for (suffix, part) in [("", "mean"), ("_low", "ci95_low"), ("_high", "ci95_high")] {
             let values = reals(full, &format!("{name}.{part}")).iter().zip(means).map(|(value, mean)| {
-                let has_no_prices = figure == RequestFigure::Cost && mean.is_none_or(|cost| cost <= 0.0);
+                let has_no_prices = metric == RequestMetric::Cost && mean.is_none_or(|cost| cost <= 0.0);
                 if has_no_prices { None } else { *value }
             });
             columns.push(Series { name: format!("{name}{suffix}"), values: Values::Real(values.collect()) });

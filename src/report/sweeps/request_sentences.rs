@@ -2,7 +2,7 @@
 //! under load share them. `noun` is what the user calls a request: "request" or "task".
 
 use crate::experiment::PointResult;
-use crate::experiment::requests::RequestFigure;
+use crate::experiment::requests::RequestMetric;
 use crate::problem::{Note, plural};
 use crate::report::render::number;
 use crate::report::sweeps::request_table::{RequestRow, capacity_key, common, per_minute, rate_number};
@@ -138,8 +138,8 @@ pub(crate) fn describe_unsettled(points: &[PointResult], name: &dyn Fn(usize) ->
 pub(crate) fn describe_noise<'a>(points: impl Iterator<Item = &'a PointResult>) -> Option<String> {
     let mut estimates = Vec::new();
     for point in points.filter(|point| point.steadiness().is_none()) {
-        for (figure, name) in [(RequestFigure::Mean, "a mean time"), (RequestFigure::P95, "a p95")] {
-            if let Some(time) = point.request_figure(figure).filter(|time| time.high.is_finite()) {
+        for (metric, name) in [(RequestMetric::Mean, "a mean time"), (RequestMetric::P95, "a p95")] {
+            if let Some(time) = point.request_metric(metric).filter(|time| time.high.is_finite()) {
                 estimates.push((time, name, point.runs));
             }
         }

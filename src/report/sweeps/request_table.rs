@@ -4,20 +4,20 @@
 //! The times of an overloaded point depend on the length of its runs, so they are never shown.
 
 use crate::experiment::PointResult;
-use crate::experiment::requests::{LOAD_COLUMNS, Load, RequestFigure};
+use crate::experiment::requests::{LOAD_COLUMNS, Load, RequestMetric};
 use crate::problem::{Note, plural};
 use crate::report::render::number;
 use crate::report::render::table::Cell;
 use crate::report::sweeps::point_grid::ColumnRole::{Kept, Main, Spare};
-use crate::report::sweeps::point_grid::{FigureColumn, SpareColumn};
+use crate::report::sweeps::point_grid::{GridColumn, SpareColumn};
 use crate::report::sweeps::rows::{Series, Values};
 
 /// The columns of times, each with its figure, its key and its title.
-const TIMES: [(RequestFigure, &str, &str); 4] = [
-    (RequestFigure::Mean, "mean", "mean"),
-    (RequestFigure::P50, "p50", "p50"),
-    (RequestFigure::P95, "p95", "p95"),
-    (RequestFigure::P99, "p99", "p99"),
+const TIMES: [(RequestMetric, &str, &str); 4] = [
+    (RequestMetric::Mean, "mean", "mean"),
+    (RequestMetric::P50, "p50", "p50"),
+    (RequestMetric::P95, "p95", "p95"),
+    (RequestMetric::P99, "p99", "p99"),
 ];
 
 /// The requests of one point.
@@ -25,7 +25,7 @@ pub(crate) struct RequestRow {
     /// The mean, the median, and the 95th and 99th percentile. A time is `None` if it is unknown.
     pub(crate) times: [Option<f64>; TIMES.len()],
     /// The figure among `times` by which the point is judged.
-    pub(crate) judged: RequestFigure,
+    pub(crate) judged: RequestMetric,
     /// `None` if nothing has a price.
     pub(crate) cost: Option<f64>,
     /// True if some calls lack their tokens, so that the true cost may be higher.
@@ -46,15 +46,15 @@ pub(crate) struct RequestRow {
 
 impl RequestRow {
     /// Returns the times, the tokens and the success of a point, without a cost or a load.
-    pub(crate) fn new(point: &PointResult, judged: RequestFigure) -> RequestRow {
-        let value = |figure| point.request_figure(figure).map(|estimate| estimate.value);
+    pub(crate) fn new(point: &PointResult, judged: RequestMetric) -> RequestRow {
+        let value = |metric| point.request_metric(metric).map(|estimate| estimate.value);
         RequestRow {
-            times: TIMES.map(|(figure, ..)| value(figure)),
+            times: TIMES.map(|(metric, ..)| value(metric)),
             judged,
             cost: None,
             is_cost_lower_bound: false,
-            tokens: value(RequestFigure::Tokens),
-            success: value(RequestFigure::Success),
+            tokens: value(RequestMetric::Tokens),
+            success: value(RequestMetric::Success),
             rate: None,
             load: None,
             resource: String::new(),
@@ -74,8 +74,8 @@ impl RequestRow {
         if self.is_overloaded { None } else { figure }
     }
 
-    fn time_cell(&self, figure: RequestFigure) -> Cell {
-        if self.is_overloaded { Cell::default() } else { Cell::shown(self.times[figure as usize], number::seconds) }
+    fn time_cell(&self, metric: RequestMetric) -> Cell {
+        if self.is_overloaded { Cell::default() } else { Cell::shown(self.times[metric as usize], number::seconds) }
     }
 
     fn judged_cell(&self) -> Cell {
@@ -94,45 +94,45 @@ pub(crate) fn per_minute(rate: f64, noun: &str) -> String {
 }
 
 /// Returns the arrival rate, and the columns of times. A time that reads like the judged one in every row is left out.
-pub(crate) fn time_columns(rows: &[RequestRow]) -> Vec<FigureColumn> {
-    let has_p95 = rows.iter().any(|row| row.judged == RequestFigure::P95);
-    let judged = if has_p95 { RequestFigure::P95 } else { RequestFigure::Mean };
-    let differs = |figure: RequestFigure| {
-        let mut known = rows.iter().filter(|row| !row.is_overloaded && row.times[figure as usize].is_some());
-        known.any(|row| row.time_cell(figure).shown != row.judged_cell().shown)
+pub(crate) fn time_columns(rows: &[RequestRow]) -> Vec<GridColumn> {
+    let has_p95 = rows.iter().any(|row| row.judged == RequestMetric::P95);
+    let judged = if has_p95 { RequestMetric::P95 } else { RequestMetric::Mean };
+    let differs = |metric: RequestMetric| {
+        let mut known = rows.iter().filter(|row| !row.is_overloaded && row.times[metric as usize].is_some());
+        known.any(|row| row.time_cell(metric).shown != row.judged_cell().shown)
     };
-    let has_one_time = !has_p95 && !TIMES.into_iter().any(|(figure, ..)| differs(figure));
+    let has_one_time = !has_p95 && !TIMES.into_iter().any(|(metric, ..)| differs(metric));
 
     let mut columns = vec![sparse_column(("rate", "a minute"), rows, |row| row.rate, rate_number)];
-    for (figure, key, title) in TIMES {
-        if figure == judged {
+    for (metric, key, title) in TIMES {
+        if metric == judged {
             let title = if has_one_time { "time" } else { title };
-            columns.push(FigureColumn::new("time", title, Main, rows.iter().map(RequestRow::judged_cell).collect()));
-        } else if differs(figure) {
-            let cells = rows.iter().map(|row| row.time_cell(figure)).collect();
-            columns.push(FigureColumn::new(key, title, Spare(SpareColumn::SecondTime), cells));
+            columns.push(GridColumn::new("time", title, Main, rows.iter().map(RequestRow::judged_cell).collect()));
+        } else if differs(metric) {
+            let cells = rows.iter().map(|row| row.time_cell(metric)).collect();
+            columns.push(GridColumn::new(key, title, Spare(SpareColumn::SecondTime), cells));
         }
     }
     columns
 }
 
 /// Returns the cost of a request, or its tokens if no row has a cost.
-pub(crate) fn spending_column(rows: &[RequestRow]) -> FigureColumn {
+pub(crate) fn spending_column(rows: &[RequestRow]) -> GridColumn {
     if rows.iter().any(|row| row.cost.is_some()) {
         let costs = rows.iter().map(|row| row.if_stable(row.cost));
-        return FigureColumn::of(("cost", "cost"), Spare(SpareColumn::Cost), costs, number::money);
+        return GridColumn::of(("cost", "cost"), Spare(SpareColumn::Cost), costs, number::money);
     }
     let tokens = rows.iter().map(|row| row.if_stable(row.tokens).filter(|&tokens| tokens > 0.0));
-    FigureColumn::of(("tokens", "tokens"), Spare(SpareColumn::Tokens), tokens, number::tokens)
+    GridColumn::of(("tokens", "tokens"), Spare(SpareColumn::Tokens), tokens, number::tokens)
 }
 
 /// Returns the share of successful requests unless all succeed, the utilisation, the capacity, and the
 /// tightest resource if that varies.
-pub(crate) fn load_columns(rows: &[RequestRow]) -> Vec<FigureColumn> {
+pub(crate) fn load_columns(rows: &[RequestRow]) -> Vec<GridColumn> {
     let mut columns = Vec::new();
     if rows.iter().any(|row| row.success.is_some_and(|share| share < 1.0)) {
         let shares = rows.iter().map(|row| row.success);
-        columns.push(FigureColumn::of(("success", "success"), Kept, shares, number::percent));
+        columns.push(GridColumn::of(("success", "success"), Kept, shares, number::percent));
     }
 
     columns.push(sparse_column(
@@ -152,7 +152,7 @@ pub(crate) fn load_columns(rows: &[RequestRow]) -> Vec<FigureColumn> {
     }
     if common(rows, |row| row.resource_kind.clone()).is_none() {
         let kinds = rows.iter().map(|row| row.resource_kind.clone().map_or_else(Cell::default, Cell::text));
-        columns.push(FigureColumn::new("resource", "tightest", Spare(SpareColumn::Cost), kinds.collect()));
+        columns.push(GridColumn::new("resource", "tightest", Spare(SpareColumn::Cost), kinds.collect()));
     }
     columns
 }
@@ -163,9 +163,9 @@ fn sparse_column(
     rows: &[RequestRow],
     value: fn(&RequestRow) -> Option<f64>,
     show: fn(f64) -> String,
-) -> FigureColumn {
+) -> GridColumn {
     let cells = rows.iter().map(|row| value(row).map_or_else(Cell::default, |value| Cell::number(value, show(value))));
-    FigureColumn::new(key, title, Kept, cells.collect())
+    GridColumn::new(key, title, Kept, cells.collect())
 }
 
 /// Returns the value that all rows share, or `None` if a row lacks it or differs.

@@ -6,7 +6,7 @@ use serde_json::{Map, Value};
 
 use crate::engine::MODEL_VERSION;
 use crate::experiment::advice::Focus;
-use crate::experiment::requests::{Estimate, Load, RequestFigure};
+use crate::experiment::requests::{Estimate, Load, RequestMetric};
 use crate::experiment::result::is_agents;
 use crate::experiment::summary::verdict::Verdicts;
 use crate::experiment::sweep::QueueNames;
@@ -156,11 +156,11 @@ fn law_columns(sweep: &SweepResult) -> [Series; 5] {
 
 /// Returns one column for each part of the summary of the metric at `index`.
 fn summary_columns(sweep: &SweepResult, index: usize) -> [Series; 7] {
-    let figure = RequestFigure::named(METRICS[index].name);
+    let metric = RequestMetric::named(METRICS[index].name);
     SUMMARY.map(|(part, read)| {
         let values = sweep.rows.iter().map(|row| {
             // The interval of a figure of requests need not be symmetric.
-            match (part, figure.and_then(|figure| row.request_figure(figure))) {
+            match (part, metric.and_then(|metric| row.request_metric(metric))) {
                 ("ci95_low", Some(Estimate { low, .. })) => Some(low),
                 ("ci95_high", Some(Estimate { high, .. })) => Some(high),
                 _ => row.metrics.get(index)?.as_ref().map(read),

@@ -278,28 +278,28 @@ fn describe_effect(team: DiagnosedTeam, effect: &PairedEffect) -> String {
     list_changes(team, effect).to_text()
 }
 
-/// The words for a figure that is better the lower it is.
-struct FigureWords {
+/// The words for a metric that is better the lower it is.
+struct MetricWords {
     name: &'static str,
     decrease: &'static str,
     increase: &'static str,
 }
 
-fn time_words(team: DiagnosedTeam) -> FigureWords {
+fn time_words(team: DiagnosedTeam) -> MetricWords {
     if !team.has_arrivals {
-        FigureWords { name: "time", decrease: "less time", increase: "more time" }
+        MetricWords { name: "time", decrease: "less time", increase: "more time" }
     } else if team.is_workflow {
-        FigureWords { name: "p95 latency", decrease: "lower p95 latency", increase: "higher p95 latency" }
+        MetricWords { name: "p95 latency", decrease: "lower p95 latency", increase: "higher p95 latency" }
     } else {
-        FigureWords { name: "response time", decrease: "shorter response time", increase: "longer response time" }
+        MetricWords { name: "response time", decrease: "shorter response time", increase: "longer response time" }
     }
 }
 
-fn spending_words(team: DiagnosedTeam) -> FigureWords {
+fn spending_words(team: DiagnosedTeam) -> MetricWords {
     if team.has_prices {
-        FigureWords { name: "cost", decrease: "lower cost", increase: "higher cost" }
+        MetricWords { name: "cost", decrease: "lower cost", increase: "higher cost" }
     } else {
-        FigureWords { name: "number of tokens", decrease: "fewer tokens", increase: "more tokens" }
+        MetricWords { name: "number of tokens", decrease: "fewer tokens", increase: "more tokens" }
     }
 }
 
@@ -314,7 +314,7 @@ struct Changes {
 
 impl Changes {
     /// Adds the phrase for a figure that falls by the share `saving`. A negative saving is an increase.
-    fn add_saving(&mut self, saving: f64, words: &FigureWords) {
+    fn add_saving(&mut self, saving: f64, words: &MetricWords) {
         if saving.abs() < NO_CHANGE {
             self.gains.push(format!("the same {}", words.name));
         } else if saving > 0.0 {

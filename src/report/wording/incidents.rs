@@ -7,7 +7,7 @@ use crate::engine::OrderBy;
 use crate::experiment::PointResult;
 use crate::problem::plural;
 use crate::record::{
-    AddedFigure, AddedIncident, Facts, INCIDENTS, Incident, IncidentCounts, IncidentKind, IncidentRow,
+    AddedIncident, AddedMetric, Facts, INCIDENTS, Incident, IncidentCounts, IncidentKind, IncidentRow,
 };
 use crate::report::json_number;
 use crate::report::render::number;
@@ -69,7 +69,7 @@ pub fn of_run(counts: &IncidentCounts) -> Option<String> {
 
 /// Returns a phrase for everything in `counts` that occurred, except the `omitted` kinds.
 pub(in crate::report) fn phrases(counts: &IncidentCounts, omitted: &[IncidentKind]) -> Vec<String> {
-    [added_figure_phrases(counts), count_phrases(counts, omitted)].concat()
+    [added_metric_phrases(counts), count_phrases(counts, omitted)].concat()
 }
 
 /// Returns a phrase such as `3 messages lost` for each kind of incident that occurred.
@@ -85,10 +85,10 @@ fn count_phrases(counts: &IncidentCounts, omitted: &[IncidentKind]) -> Vec<Strin
 }
 
 /// Returns phrases on the figures that are not in `INCIDENTS`: escalations, and the time spent waiting for quota.
-fn added_figure_phrases(counts: &IncidentCounts) -> Vec<String> {
-    let escalated_tasks = counts.added(AddedFigure::EscalatedTasks);
-    let person_tasks = counts.added(AddedFigure::PersonTasks);
-    let quota_wait_s = counts.added(AddedFigure::QuotaWaitSeconds);
+fn added_metric_phrases(counts: &IncidentCounts) -> Vec<String> {
+    let escalated_tasks = counts.added(AddedMetric::EscalatedTasks);
+    let person_tasks = counts.added(AddedMetric::PersonTasks);
+    let quota_wait_s = counts.added(AddedMetric::QuotaWaitSeconds);
 
     let mut phrases = Vec::new();
     if escalated_tasks > 0 {

@@ -6,7 +6,7 @@
 
 use crate::engine::{OrderBy, ROUNDING_ERROR, Time};
 use crate::experiment::TimeShares;
-use crate::record::{AddedFigure, Ending, IncidentKind, Metrics, WaitCause};
+use crate::record::{AddedMetric, Ending, IncidentKind, Metrics, WaitCause};
 use crate::report::render::number;
 
 /// A smaller share of the team's time is not named.
@@ -218,7 +218,7 @@ pub(in crate::report) fn queue_name(resource: &str) -> String {
 /// Returns the `limits` of a run. The entry for lost steps is renamed after its main cause, such as duplicated work.
 pub(in crate::report) fn limits_of_run(run: &Metrics, queues: &[String]) -> Vec<Limit> {
     let mut limits = limits(&TimeShares::new(&run.budget, queues));
-    name_quota_waits(&mut limits, run.incidents.added(AddedFigure::QuotaWaitSeconds) > 0);
+    name_quota_waits(&mut limits, run.incidents.added(AddedMetric::QuotaWaitSeconds) > 0);
 
     if let Some(name) = lost_steps_name(run) {
         for limit in limits.iter_mut().filter(|limit| limit.short == USES[LOST].short) {

@@ -330,11 +330,11 @@ pub static INCIDENTS: &[IncidentRow] = &[
 /// The largest number of kinds that [`IncidentCounts`] can hold.
 pub const MAX_INCIDENTS: usize = 64;
 
-/// Figures that are newer than `Metrics`. That struct is public and cannot gain a field, so these figures are stored in
+/// Metrics that are newer than `Metrics`. That struct is public and cannot gain a field, so these metrics are stored in
 /// the unused slots at the end of its [`IncidentCounts`].
 #[derive(Clone, Copy, Debug)]
 #[doc(hidden)]
-pub enum AddedFigure {
+pub enum AddedMetric {
     /// The number of tasks that went to a stronger profile or to a person.
     EscalatedTasks,
     /// The number of times that a person did an escalated task.
@@ -365,8 +365,8 @@ pub enum AddedFigure {
     StreamP50Ms,
 }
 
-impl AddedFigure {
-    /// Returns the figure's index in `IncidentCounts`. The first figure has the last slot, and so on backwards.
+impl AddedMetric {
+    /// Returns the metric's index in `IncidentCounts`. The first metric has the last slot, and so on backwards.
     #[inline]
     fn slot(self) -> usize {
         MAX_INCIDENTS - 1 - self as usize
@@ -405,8 +405,8 @@ impl From<Vec<u32>> for IncidentCounts {
 impl From<IncidentCounts> for Vec<u32> {
     fn from(counts: IncidentCounts) -> Vec<u32> {
         // The slots after the incidents are left out if they are all zero.
-        let has_added_figures = counts.rest().iter().any(|&count| count > 0);
-        if has_added_figures { counts.0.to_vec() } else { counts.all().to_vec() }
+        let has_added_metrics = counts.rest().iter().any(|&count| count > 0);
+        if has_added_metrics { counts.0.to_vec() } else { counts.all().to_vec() }
     }
 }
 
@@ -421,32 +421,32 @@ impl IncidentCounts {
         self.0[kind as usize]
     }
 
-    /// Returns the count of each kind, in the order of [`INCIDENTS`]. The added figures are not included.
+    /// Returns the count of each kind, in the order of [`INCIDENTS`]. The added metrics are not included.
     pub fn all(&self) -> &[u32] {
         &self.0[..INCIDENTS.len()]
     }
 
-    /// Returns true if there was an incident of any kind. The added figures do not count.
+    /// Returns true if there was an incident of any kind. The added metrics do not count.
     #[doc(hidden)]
     pub fn has_any(&self) -> bool {
         // Combining the bits checks all counts without a branch.
         self.all().iter().fold(0, |bits, count| bits | count) != 0
     }
 
-    /// Returns the slots after the incident counts. They hold the [`AddedFigure`]s, from the last slot backwards.
+    /// Returns the slots after the incident counts. They hold the [`AddedMetric`]s, from the last slot backwards.
     pub(super) fn rest(&self) -> &[u32] {
         &self.0[INCIDENTS.len()..]
     }
 
-    /// Returns the value of an added figure.
+    /// Returns the value of an added metric.
     #[doc(hidden)]
-    pub fn added(&self, figure: AddedFigure) -> u32 {
-        self.0[figure.slot()]
+    pub fn added(&self, metric: AddedMetric) -> u32 {
+        self.0[metric.slot()]
     }
 
-    /// Increases an added figure, saturating at `u32::MAX`.
-    pub(super) fn increase(&mut self, figure: AddedFigure, by: u32) {
-        self.0[figure.slot()] = self.added(figure).saturating_add(by);
+    /// Increases an added metric, saturating at `u32::MAX`.
+    pub(super) fn increase(&mut self, metric: AddedMetric, by: u32) {
+        self.0[metric.slot()] = self.added(metric).saturating_add(by);
     }
 }
 
@@ -456,7 +456,7 @@ mod tests {
 
     #[test]
     fn table_rows_are_in_the_order_of_the_kinds() {
-        assert!(INCIDENTS.len() + (AddedFigure::StreamP50Ms as usize) < MAX_INCIDENTS);
+        assert!(INCIDENTS.len() + (AddedMetric::StreamP50Ms as usize) < MAX_INCIDENTS);
         for (index, row) in INCIDENTS.iter().enumerate() {
             assert_eq!(row.kind as usize, index, "{}", row.name);
         }

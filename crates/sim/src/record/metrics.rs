@@ -1,14 +1,14 @@
-//! The figures of one run. `Metrics` holds the values, and the table `METRICS` has each figure's name, unit and
+//! The metrics of one run. `Metrics` holds the values, and the table `METRICS` has each metric's name, unit and
 //! definition. Help, docs, output files and tests all iterate over that table.
 
 use crate::engine::{Digest, Time};
 use crate::record::entry::Ending;
-use crate::record::incident::{AddedFigure, INCIDENTS, IncidentCounts, IncidentKind};
+use crate::record::incident::{AddedMetric, INCIDENTS, IncidentCounts, IncidentKind};
 
 #[doc(hidden)]
 pub use crate::record::budget::TimeBudget;
 
-/// Every figure of one run. Definitions: [`METRICS`]. Serialises with serde; times are microseconds.
+/// Every metric of one run. Definitions: [`METRICS`]. Serialises with serde; times are microseconds.
 #[derive(Clone, Copy, PartialEq, Debug, Default, serde::Serialize, serde::Deserialize)]
 #[expect(missing_docs, reason = "METRICS says what each is")]
 pub struct Metrics {
@@ -55,7 +55,7 @@ pub struct Metrics {
     pub incidents: IncidentCounts,
 }
 
-/// One figure of a run: a row of [`METRICS`].
+/// One metric of a run: a row of [`METRICS`].
 pub struct Metric {
     /// Its name in files and tables.
     pub name: &'static str,
@@ -63,17 +63,17 @@ pub struct Metric {
     pub unit: &'static str,
     /// Definition, for help.
     pub about: &'static str,
-    /// Extracts the figure from the metrics of a run.
+    /// Returns the metric's value in a run.
     pub of: fn(&Metrics) -> f64,
 }
 
 /// Defines [`METRICS`], and a function that computes all of them without a call through a pointer for each.
 macro_rules! metrics {
     ($($row:expr,)*) => {
-        /// The figures that tables and files report for a run, in the order in which they are listed.
+        /// The metrics that tables and files report for a run, in the order in which they are listed.
         pub static METRICS: &[Metric] = &[$($row),*];
 
-        /// Returns the figures of a run in the order of [`METRICS`].
+        /// Returns the metrics of a run in the order of [`METRICS`].
         fn all_values(run: &Metrics) -> [f64; METRICS.len()] {
             [$((const { $row.of })(run)),*]
         }
@@ -334,31 +334,31 @@ metrics![
         name: "quota_wait_s",
         unit: "s",
         about: "time from the first call that finds a quota used up until its reset, summed over all such stalls",
-        of: |m| f64::from(m.incidents.added(AddedFigure::QuotaWaitSeconds)),
+        of: |m| f64::from(m.incidents.added(AddedMetric::QuotaWaitSeconds)),
     },
     Metric {
         name: "person_tasks",
         unit: "",
         about: "times that a person did an escalated task",
-        of: |m| f64::from(m.incidents.added(AddedFigure::PersonTasks)),
+        of: |m| f64::from(m.incidents.added(AddedMetric::PersonTasks)),
     },
     Metric {
         name: "escalated_tasks",
         unit: "",
         about: "tasks that went to a stronger profile or to a person after too many failed attempts",
-        of: |m| f64::from(m.incidents.added(AddedFigure::EscalatedTasks)),
+        of: |m| f64::from(m.incidents.added(AddedMetric::EscalatedTasks)),
     },
     Metric {
         name: "request_p50_s",
         unit: "s",
         about: "median time from the arrival of a request, or of a stream's task, to its answer or failure; the mean of a point is the median of all its requests",
-        of: |m| m.added_seconds(if m.is_stream() { AddedFigure::StreamP50Ms } else { AddedFigure::RequestP50Ms }),
+        of: |m| m.added_seconds(if m.is_stream() { AddedMetric::StreamP50Ms } else { AddedMetric::RequestP50Ms }),
     },
     Metric {
         name: "request_p95_s",
         unit: "s",
         about: "95th percentile of the times of requests; the mean of a point is the percentile of all its requests",
-        of: |m| m.added_seconds(if m.is_stream() { AddedFigure::ResponseP95Ms } else { AddedFigure::RequestP95Ms }),
+        of: |m| m.added_seconds(if m.is_stream() { AddedMetric::ResponseP95Ms } else { AddedMetric::RequestP95Ms }),
     },
     Metric {
         name: "request_cost",
@@ -370,7 +370,7 @@ metrics![
         name: "failed_requests",
         unit: "",
         about: "requests of a workflow in which a call ran out of retries",
-        of: |m| f64::from(m.incidents.added(AddedFigure::FailedRequests)),
+        of: |m| f64::from(m.incidents.added(AddedMetric::FailedRequests)),
     },
     Metric {
         name: "response_p95_s",
@@ -382,13 +382,13 @@ metrics![
         name: "request_mean_s",
         unit: "s",
         about: "mean time from the arrival of a request, or of a stream's task, to its answer or failure",
-        of: |m| if m.is_stream() { m.response_s } else { m.added_seconds(AddedFigure::RequestMeanMs) },
+        of: |m| if m.is_stream() { m.response_s } else { m.added_seconds(AddedMetric::RequestMeanMs) },
     },
     Metric {
         name: "request_p99_s",
         unit: "s",
         about: "99th percentile of the times of requests; the mean of a point is the percentile of all its requests",
-        of: |m| m.added_seconds(AddedFigure::RequestP99Ms),
+        of: |m| m.added_seconds(AddedMetric::RequestP99Ms),
     },
     Metric {
         name: "request_calls",
@@ -438,7 +438,7 @@ fn pack_counts(high: u32, low: u32) -> u64 {
 impl Metrics {
     /// Returns the 95th percentile of the response times of the tasks, in seconds; 0 unless the run is completed.
     pub fn response_p95_s(&self) -> f64 {
-        self.added_seconds(AddedFigure::ResponseP95Ms)
+        self.added_seconds(AddedMetric::ResponseP95Ms)
     }
 
     /// Appends this run to one column for each of [`METRICS`], after `earlier_runs` others. A column stays empty until
@@ -459,19 +459,19 @@ impl Metrics {
         }
     }
 
-    /// Returns a figure that is stored in milliseconds.
-    fn added_seconds(&self, figure: AddedFigure) -> f64 {
-        f64::from(self.incidents.added(figure)) / 1e3
+    /// Returns a metric that is stored in milliseconds.
+    fn added_seconds(&self, metric: AddedMetric) -> f64 {
+        f64::from(self.incidents.added(metric)) / 1e3
     }
 
     /// Returns true for a completed run in which most tasks arrived after the start. Each of its tasks is a request.
     fn is_stream(&self) -> bool {
-        self.incidents.added(AddedFigure::StreamTasks) > 0
+        self.incidents.added(AddedMetric::StreamTasks) > 0
     }
 
     /// Divides a total by the number of requests. Returns 0 for a job without requests.
     fn per_request(&self, total: f64) -> f64 {
-        let requests = self.incidents.added(AddedFigure::Requests) + self.incidents.added(AddedFigure::StreamTasks);
+        let requests = self.incidents.added(AddedMetric::Requests) + self.incidents.added(AddedMetric::StreamTasks);
         if requests == 0 { 0.0 } else { total / f64::from(requests) }
     }
 
@@ -481,7 +481,7 @@ impl Metrics {
         if self.is_stream() {
             return self.quality;
         }
-        self.per_request(f64::from(self.incidents.added(AddedFigure::SuccessfulRequests)))
+        self.per_request(f64::from(self.incidents.added(AddedMetric::SuccessfulRequests)))
     }
 
     /// Returns the number of wrong final outputs per output in which an error originated. If no final output is the
@@ -492,8 +492,8 @@ impl Metrics {
         if made > 0.0 { (made + inherited) / made } else { 1.0 + inherited }
     }
 
-    /// Returns a fingerprint of the figures: equal runs have equal digests on every platform. `cut_steps` is left out.
-    /// So are response times and the later figures of requests, because stored baselines contain digests from before
+    /// Returns a fingerprint of the metrics: equal runs have equal digests on every platform. `cut_steps` is left out.
+    /// So are response times and the later metrics of requests, because stored baselines contain digests from before
     /// these were measured.
     pub fn digest(&self) -> Digest {
         let mut digest = Digest::default();
@@ -523,13 +523,13 @@ impl Metrics {
             budget.waiting_by_cause.dependencies.as_us(),
             budget.waiting_by_cause.barrier.as_us(),
         ]);
-        // The remaining figures are added only if they are non-zero, so unused features do not affect the digest.
-        self.add_rare_figures(&mut digest);
+        // The remaining metrics are added only if they are non-zero, so unused features do not affect the digest.
+        self.add_rare_metrics(&mut digest);
 
         if self.incidents.has_any() {
             self.add_incidents(&mut digest);
         }
-        self.add_early_figures(&mut digest);
+        self.add_early_metrics(&mut digest);
 
         if self.staleness_s > 0.0 || self.convergence_s > 0.0 {
             digest.add_all([self.staleness_s.to_bits(), self.convergence_s.to_bits()]);
@@ -548,19 +548,19 @@ impl Metrics {
         }
     }
 
-    /// Adds the added figures that stored digests cover to `digest`, except those that are zero.
-    fn add_early_figures(&self, digest: &mut Digest) {
-        // The added figures are numbered from the end of the array.
-        let covered = 0..AddedFigure::ResponseP95Ms as u32;
-        for (figure_number, &value) in covered.zip(self.incidents.rest().iter().rev()) {
+    /// Adds the added metrics that stored digests cover to `digest`, except those that are zero.
+    fn add_early_metrics(&self, digest: &mut Digest) {
+        // The added metrics are numbered from the end of the array.
+        let covered = 0..AddedMetric::ResponseP95Ms as u32;
+        for (metric_number, &value) in covered.zip(self.incidents.rest().iter().rev()) {
             if value > 0 {
-                digest.add(pack_counts(figure_number, value));
+                digest.add(pack_counts(metric_number, value));
             }
         }
     }
 
-    /// Adds the figures that only optional mechanisms produce to `digest`, unless all of these figures are zero.
-    fn add_rare_figures(&self, digest: &mut Digest) {
+    /// Adds the metrics that only optional mechanisms produce to `digest`, unless all of these metrics are zero.
+    fn add_rare_metrics(&self, digest: &mut Digest) {
         let waiting = &self.budget.waiting_by_cause;
         let rare = [
             u64::from(self.conflicts_noticed),
@@ -578,7 +578,7 @@ impl Metrics {
             waiting.down.as_us(),
             waiting.unknown.as_us(),
         ];
-        // The bitwise OR of the figures is zero only if every figure is zero.
+        // The bitwise OR of the metrics is zero only if every metric is zero.
         let are_all_zero = rare.iter().fold(0, |bits, figure| bits | figure) == 0;
         if are_all_zero {
             return;

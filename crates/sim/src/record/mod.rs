@@ -40,7 +40,7 @@ pub(crate) use flight::described_label;
 #[doc(hidden)]
 pub use flight::message_label;
 #[doc(hidden)]
-pub use incident::AddedFigure;
+pub use incident::AddedMetric;
 pub use incident::{INCIDENTS, Incident, IncidentCounts, IncidentKind, IncidentRow};
 pub use log::Log;
 #[doc(hidden)]

@@ -12,7 +12,7 @@ use crate::record::budget::{TimeBudget, WaitingByCause};
 use crate::record::entry::{
     Ending, InputParts, Message, Round, Step, StepKind, TaskEvent, TaskEventKind, TestRun, TimeSplit, Wait, Write,
 };
-use crate::record::incident::{AddedFigure, Incident, IncidentKind};
+use crate::record::incident::{AddedMetric, Incident, IncidentKind};
 use crate::record::metrics::Metrics;
 use crate::record::observer::Observer;
 use crate::record::response_times::ResponseTimes;
@@ -205,9 +205,9 @@ impl Stats {
     #[cold]
     fn count_stream(&mut self) {
         let counts = &mut self.metrics.incidents;
-        counts.increase(AddedFigure::StreamTasks, self.tasks);
-        counts.increase(AddedFigure::StreamP50Ms, milliseconds(self.responses.percentile(50)));
-        counts.increase(AddedFigure::RequestP99Ms, milliseconds(self.responses.percentile(99)));
+        counts.increase(AddedMetric::StreamTasks, self.tasks);
+        counts.increase(AddedMetric::StreamP50Ms, milliseconds(self.responses.percentile(50)));
+        counts.increase(AddedMetric::RequestP99Ms, milliseconds(self.responses.percentile(99)));
     }
 
     /// Returns the share of tasks whose output is right, reduced by the share of requests that were cut off.
@@ -306,19 +306,19 @@ impl Stats {
     fn count_added_incident(&mut self, incident: AddedIncident, at: Time) {
         let counts = &mut self.metrics.incidents;
         match incident {
-            AddedIncident::Escalation => counts.increase(AddedFigure::EscalatedTasks, 1),
+            AddedIncident::Escalation => counts.increase(AddedMetric::EscalatedTasks, 1),
             AddedIncident::StrongerStep => self.is_stronger = true,
             AddedIncident::PersonStep => {
-                counts.increase(AddedFigure::PersonTasks, 1);
+                counts.increase(AddedMetric::PersonTasks, 1);
                 // `step` will count the step that follows as a call, but a person makes no call.
                 self.metrics.llm_calls = self.metrics.llm_calls.saturating_sub(1);
             }
             AddedIncident::QuotaStall { seconds } => {
-                let is_first_stall = counts.added(AddedFigure::QuotaWaitSeconds) == 0;
+                let is_first_stall = counts.added(AddedMetric::QuotaWaitSeconds) == 0;
                 if is_first_stall {
-                    counts.increase(AddedFigure::FirstStallSeconds, at.as_secs() as u32);
+                    counts.increase(AddedMetric::FirstStallSeconds, at.as_secs() as u32);
                 }
-                counts.increase(AddedFigure::QuotaWaitSeconds, seconds);
+                counts.increase(AddedMetric::QuotaWaitSeconds, seconds);
             }
             AddedIncident::StepTimedOut => counts.add(IncidentKind::CallFailed),
             AddedIncident::FallbackStarted => counts.add(IncidentKind::Failover),
@@ -527,13 +527,13 @@ impl Observer for Stats {
         self.cut_off_share = f64::from(totals.cut_off) / f64::from(totals.requests.max(1));
 
         let counts = &mut self.metrics.incidents;
-        counts.increase(AddedFigure::Requests, totals.requests);
-        counts.increase(AddedFigure::FailedRequests, totals.failed);
-        counts.increase(AddedFigure::RequestP50Ms, milliseconds(totals.p50));
-        counts.increase(AddedFigure::RequestP95Ms, milliseconds(totals.p95));
-        counts.increase(AddedFigure::RequestP99Ms, milliseconds(totals.p99));
-        counts.increase(AddedFigure::RequestMeanMs, milliseconds(totals.mean));
-        counts.increase(AddedFigure::SuccessfulRequests, totals.successful);
+        counts.increase(AddedMetric::Requests, totals.requests);
+        counts.increase(AddedMetric::FailedRequests, totals.failed);
+        counts.increase(AddedMetric::RequestP50Ms, milliseconds(totals.p50));
+        counts.increase(AddedMetric::RequestP95Ms, milliseconds(totals.p95));
+        counts.increase(AddedMetric::RequestP99Ms, milliseconds(totals.p99));
+        counts.increase(AddedMetric::RequestMeanMs, milliseconds(totals.mean));
+        counts.increase(AddedMetric::SuccessfulRequests, totals.successful);
     }
 
     fn request_times(&mut self, times: &[Time]) {
@@ -547,7 +547,7 @@ impl Observer for Stats {
         if ending == Ending::Completed
             && let Some(p95) = self.responses.finish()
         {
-            self.metrics.incidents.increase(AddedFigure::ResponseP95Ms, milliseconds(p95));
+            self.metrics.incidents.increase(AddedMetric::ResponseP95Ms, milliseconds(p95));
             if self.responses.is_stream() && !self.is_workflow() {
                 self.count_stream();
             }

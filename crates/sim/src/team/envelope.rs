@@ -61,7 +61,7 @@ pub struct Accuracy {
 impl Accuracy {
     /// Returns the profile's error by the measure with this name.
     pub fn figure(&self, name: &str) -> Option<f64> {
-        let (_, error, _) = self.figures.iter().find(|(figure_name, ..)| figure_name == name)?;
+        let (_, error, _) = self.figures.iter().find(|(metric_name, ..)| metric_name == name)?;
         Some(*error)
     }
 }

@@ -1,4 +1,4 @@
-//! Paths of commit 3cb26da whose items have moved or been renamed. Each module here is re-exported by the module
+//! Paths of earlier releases whose items have moved or been renamed. Each module here is re-exported by the module
 //! that it is named after: `experiment_baseline`, for example, by `experiment::baseline`.
 
 pub(crate) mod experiment {
@@ -296,4 +296,14 @@ pub(crate) mod experiment_sweep {
         #[deprecated]
         pub type Tally = crate::experiment::sweep::accumulator::PointAccumulator;
     }
+}
+
+pub(crate) mod experiment_baseline_run {
+    #[deprecated]
+    pub use crate::experiment::baseline::run::RunMetricKind as RunFigure;
+}
+
+pub(crate) mod experiment_requests {
+    #[deprecated]
+    pub use crate::experiment::requests::RequestMetric as RequestFigure;
 }

@@ -9,7 +9,7 @@ use std::str::FromStr;
 use crate::scaling::stats::{Welford, t95};
 
 pub(crate) const BATCHES: usize = 10;
-/// The number of variants of `WeighedFigure`.
+/// The number of variants of `AdviceMetric`.
 pub(crate) const FIGURES: usize = 3;
 /// The hexadecimal digits of one deviation in the text form.
 const HEX_DIGITS: usize = 4;
@@ -20,9 +20,9 @@ const RESOLUTION: f64 = 4096.0;
 const T_95: [f64; BATCHES + 1] = [0.0, 0.0, 12.706, 4.303, 3.182, 2.776, 2.571, 2.447, 2.365, 2.306, 2.262];
 const T_99: [f64; BATCHES + 1] = [0.0, 0.0, 63.657, 9.925, 5.841, 4.604, 4.032, 3.707, 3.499, 3.355, 3.250];
 
-/// A figure that the advice weighs.
+/// A metric that the advice weighs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum WeighedFigure {
+pub(crate) enum AdviceMetric {
     Time,
     Cost,
     Quality,
@@ -43,7 +43,7 @@ impl BatchMeans {
     pub(crate) fn with_times(mut self, times: &[Option<f64>]) -> BatchMeans {
         let batches = usize::from(self.batches).max(1);
         let overall: Welford = times.iter().flatten().copied().collect();
-        for (batch, deviation) in self.deviations[WeighedFigure::Time as usize].iter_mut().enumerate().take(batches) {
+        for (batch, deviation) in self.deviations[AdviceMetric::Time as usize].iter_mut().enumerate().take(batches) {
             let own: Welford = times.iter().skip(batch).step_by(batches).flatten().copied().collect();
             *deviation =
                 if own.n() > 0 { ((own.mean() / overall.mean() - 1.0) * RESOLUTION).round() as i16 } else { 0 };
@@ -53,9 +53,9 @@ impl BatchMeans {
 
     /// Returns the half-width of the 95 % interval of the difference to another team, or if `is_strict` of the 99 %
     /// interval.
-    pub(crate) fn margin(&self, other: &BatchMeans, figure: WeighedFigure, is_strict: bool) -> f64 {
+    pub(crate) fn margin(&self, other: &BatchMeans, metric: AdviceMetric, is_strict: bool) -> f64 {
         let count = usize::from(self.batches.min(other.batches));
-        let pairs = self.deviations[figure as usize].iter().zip(&other.deviations[figure as usize]).take(count);
+        let pairs = self.deviations[metric as usize].iter().zip(&other.deviations[metric as usize]).take(count);
         let differences: Welford = pairs.map(|(ours, theirs)| f64::from(*ours) - f64::from(*theirs)).collect();
         let quantiles = if is_strict { T_99 } else { T_95 };
         quantiles[count] * (differences.variance() / count.max(1) as f64).sqrt() / RESOLUTION
@@ -66,12 +66,12 @@ impl BatchMeans {
     }
 }
 
-/// Four hexadecimal digits for each batch, with a slash after each figure. A figure that does not vary is left empty,
+/// Four hexadecimal digits for each batch, with a slash after each metric. A metric that does not vary is left empty,
 /// except for the time. Whether the team was dropped is not included.
 impl fmt::Display for BatchMeans {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (figure, deviations) in self.deviations.iter().enumerate() {
-            let is_time = figure == WeighedFigure::Time as usize;
+        for (metric, deviations) in self.deviations.iter().enumerate() {
+            let is_time = metric == AdviceMetric::Time as usize;
             if is_time || *deviations != [0; BATCHES] {
                 for value in deviations.iter().take(self.batches.into()) {
                     write!(f, "{value:04x}")?;
@@ -127,7 +127,7 @@ impl BatchSums {
         self.runs += 1;
         let Some(figures) = run else { return };
         self.completed[batch] += 1;
-        self.quality.push(figures[WeighedFigure::Quality as usize]);
+        self.quality.push(figures[AdviceMetric::Quality as usize]);
         for (sums, value) in self.sums.iter_mut().zip(figures) {
             sums[batch] += value;
         }
@@ -156,9 +156,9 @@ impl BatchSums {
     }
 
     /// Returns how far the mean of one batch is from the overall `mean`, in the stored form.
-    fn deviation(&self, figure: usize, batch: usize, mean: f64) -> i16 {
-        let unit = if figure == WeighedFigure::Quality as usize { 1.0 } else { mean };
-        let batch_mean = self.sums[figure][batch] / f64::from(self.completed[batch]);
+    fn deviation(&self, metric: usize, batch: usize, mean: f64) -> i16 {
+        let unit = if metric == AdviceMetric::Quality as usize { 1.0 } else { mean };
+        let batch_mean = self.sums[metric][batch] / f64::from(self.completed[batch]);
         // An empty batch, or a mean of zero, gives NaN, which converts to 0.
         ((batch_mean - mean) / unit * RESOLUTION).round() as i16
     }

@@ -11,7 +11,7 @@ use crate::experiment::named_architecture;
 use crate::experiment::refused::{self, RefusedTeam, SearchedTeams};
 use crate::experiment::replication::precise;
 use crate::experiment::replication::runner;
-use crate::experiment::requests::{LongRunBudget, RequestFigure, RequestPoint};
+use crate::experiment::requests::{LongRunBudget, RequestMetric, RequestPoint};
 use crate::experiment::result::{Appended, PointResult};
 use crate::experiment::sweep::{baseline_settings, with};
 use crate::experiment::variant::Variant;
@@ -53,9 +53,9 @@ impl Comparison {
 
         let mut fastest_time = None;
         for ArchitectureResult { row, slower_by, .. } in &mut shown.entries {
-            let Some(time) = row.request_figure(RequestFigure::Mean) else { continue };
-            replace_metric(row, "makespan_s", RequestFigure::Mean);
-            replace_metric(row, "cost", RequestFigure::Cost);
+            let Some(time) = row.request_metric(RequestMetric::Mean) else { continue };
+            replace_metric(row, "makespan_s", RequestMetric::Mean);
+            replace_metric(row, "cost", RequestMetric::Cost);
             let fastest = *fastest_time.get_or_insert(time.value);
             if let Some(difference) = slower_by {
                 difference.estimate = time.value - fastest;
@@ -65,9 +65,9 @@ impl Comparison {
     }
 }
 
-fn replace_metric(row: &mut PointResult, name: &str, figure: RequestFigure) {
+fn replace_metric(row: &mut PointResult, name: &str, kind: RequestMetric) {
     if let Some(index) = METRICS.iter().position(|metric| metric.name == name) {
-        row.metrics[index] = row.metric(figure.name()).copied();
+        row.metrics[index] = row.metric(kind.name()).copied();
     }
 }
 

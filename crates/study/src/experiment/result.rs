@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::engine::{Digest, OrderBy, ROUNDING_ERROR, SortedMap, SortedSet};
 use crate::experiment::Replications;
 use crate::experiment::batches::BatchMeans;
-use crate::experiment::requests::{Estimate, KnownWork, Load, RequestFigure, Steadiness};
+use crate::experiment::requests::{Estimate, KnownWork, Load, RequestMetric, Steadiness};
 use crate::experiment::spend::Spend;
 use crate::experiment::sweep::accumulator::{PointAccumulator, Reference};
 use crate::experiment::time_shares::TimeShares;
@@ -229,14 +229,14 @@ impl PointResult {
     /// was not stored by a model before 10.
     #[doc(hidden)]
     pub fn has_requests(&self) -> bool {
-        self.metric(RequestFigure::Mean.name()).is_some_and(|time| time.mean > 0.0)
+        self.metric(RequestMetric::Mean.name()).is_some_and(|time| time.mean > 0.0)
     }
 
-    /// Returns a figure of all requests of the row's runs, if it [has them](Self::has_requests).
+    /// Returns a metric of all requests of the row's runs, if it [has them](Self::has_requests).
     #[doc(hidden)]
-    pub fn request_figure(&self, figure: RequestFigure) -> Option<Estimate> {
-        let summary = self.metric(figure.name())?;
-        self.has_requests().then(|| Estimate::stored_in(summary, figure))
+    pub fn request_metric(&self, metric: RequestMetric) -> Option<Estimate> {
+        let summary = self.metric(metric.name())?;
+        self.has_requests().then(|| Estimate::stored_in(summary, metric))
     }
 
     /// Returns the mean number of incidents of a kind, by its index in the table; `None` if no run completed.

@@ -23,8 +23,8 @@ const REPLICATIONS: u64 = 100;
 /// Seed of the cross-validation.
 const SEED: u64 = 1;
 
-/// The name of a figure, its error, and its noise floor if it has one.
-type FigureError = (String, f64, Option<f64>);
+/// The name of a metric, its error, and its noise floor if it has one.
+type NamedError = (String, f64, Option<f64>);
 
 /// Returns the errors of a validation, one entry per architecture. `against` describes the recordings.
 pub fn accuracy(validation: &Validation, against: &str) -> Vec<Accuracy> {
@@ -37,7 +37,7 @@ pub fn accuracy(validation: &Validation, against: &str) -> Vec<Accuracy> {
 /// Returns the errors under one architecture, or `None` if it has no scored cell or no figure.
 fn accuracy_of(validation: &Validation, against: &str, architecture: &str) -> Option<Accuracy> {
     let rows = PROFILE_FIGURES.iter().filter_map(|name| validation.row(name, architecture));
-    let figures: Vec<FigureError> = rows.flat_map(figures_of).collect();
+    let figures: Vec<NamedError> = rows.flat_map(errors_of).collect();
     if figures.is_empty() {
         return None;
     }
@@ -60,7 +60,7 @@ fn round_to_tenths(value: f64) -> f64 {
 
 /// Returns the errors of the model, of the corrected speedups, and of the naive prediction `no_change`. Only the
 /// model's error has a noise floor.
-fn figures_of(row: &ValidationRow) -> Vec<FigureError> {
+fn errors_of(row: &ValidationRow) -> Vec<NamedError> {
     let Some(value) = row.model.value else { return Vec::new() };
     let name = row.figure.name;
     let mut figures = vec![(name.to_owned(), round_to_tenths(value), row.noise_floor.map(round_to_tenths))];

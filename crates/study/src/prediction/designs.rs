@@ -5,7 +5,7 @@ use crate::experiment::advice::QUALITY_TOLERANCE;
 use crate::experiment::optimal::is_stream;
 use crate::experiment::replication::runner;
 use crate::experiment::requests::{
-    Estimate, LongRunBudget, RequestFigure, RequestPoint, is_steady_metric, undersampled_step,
+    Estimate, LongRunBudget, RequestMetric, RequestPoint, is_steady_metric, undersampled_step,
 };
 use crate::experiment::{PointResult, Replications};
 use crate::prediction::what_if::{Overload, RecordedSession};
@@ -51,9 +51,9 @@ pub enum Timed {
     TaskOfStream,
 }
 
-/// The figures of a run that completed.
+/// The metrics of a run that completed.
 #[derive(Clone, Copy)]
-struct RunFigures {
+struct CompletedRun {
     seconds: f64,
     cost: f64,
     calls: f64,
@@ -70,14 +70,14 @@ pub enum Measure {
 }
 
 impl Measure {
-    fn request_figure(self) -> RequestFigure {
+    fn request_metric(self) -> RequestMetric {
         match self {
-            Measure::Time => RequestFigure::Mean,
-            Measure::Cost => RequestFigure::Cost,
+            Measure::Time => RequestMetric::Mean,
+            Measure::Cost => RequestMetric::Cost,
         }
     }
 
-    fn value_in(self, run: &RunFigures) -> f64 {
+    fn value_in(self, run: &CompletedRun) -> f64 {
         match self {
             Measure::Time => run.seconds,
             Measure::Cost => run.cost,
@@ -108,11 +108,11 @@ pub struct DesignRow {
     steady_times: Vec<Option<f64>>,
     /// A step that matters, and that the runs drew too rarely.
     pub rare_step: Option<RareStep>,
-    /// The figures of the simulated requests, in the order of [`RequestFigure::ALL`].
-    requests: [Option<Estimate>; RequestFigure::ALL.len()],
+    /// The metrics of the simulated requests, in the order of [`RequestMetric::ALL`].
+    requests: [Option<Estimate>; RequestMetric::ALL.len()],
     has_prices: bool,
     /// By replication; `None` if it did not complete.
-    runs: Vec<Option<RunFigures>>,
+    runs: Vec<Option<CompletedRun>>,
 }
 
 impl DesignRow {
@@ -127,7 +127,7 @@ impl DesignRow {
     fn with_recorded_requests(mut self, scenario: &Scenario, recording: &RecordedRuns) -> DesignRow {
         // These are the requests that did not fail, each with the most likely dependencies between its steps.
         let requests = recording.likely();
-        self.runs = figures_by_run(&simulate(scenario, requests.len() as u64), self.timed);
+        self.runs = completed_by_run(&simulate(scenario, requests.len() as u64), self.timed);
         for (run, request) in self.runs.iter_mut().zip(requests) {
             if let Some(figures) = run {
                 figures.seconds = request.recorded.as_secs();
@@ -145,14 +145,14 @@ impl DesignRow {
     fn with_recorded_session(mut self, trace: &Trace, seconds: f64, cost: Option<f64>) -> DesignRow {
         let metrics = replay(trace, &mut ()).metrics;
         let seconds = if self.timed == Timed::TaskOfStream { metrics.response_s } else { seconds };
-        self.runs = vec![Some(RunFigures { seconds, cost: cost.unwrap_or(0.0), ..figures_of(&metrics) })];
+        self.runs = vec![Some(CompletedRun { seconds, cost: cost.unwrap_or(0.0), ..completed_run(&metrics) })];
         self.success = trace.header.outcome.as_ref().and_then(|outcome| outcome.success).map(f64::from);
         self.has_prices = cost.is_some();
         self.is_recorded = true;
         self
     }
 
-    /// Adds the load of a design whose work arrives over time, and the figures of the steady state if it keeps coming.
+    /// Adds the load of a design whose work arrives over time, and the metrics of the steady state if it keeps coming.
     fn add_arrivals(
         &mut self,
         point: RequestPoint<'_>,
@@ -163,15 +163,15 @@ impl DesignRow {
         let mut row = PointResult::from_sample(Vec::new(), "", sample, None, &sample.work_of(point.scenario));
         point.add_load(&mut row);
         if let Some(long_runs) = point.settle(&mut row, budget, Some(shared)) {
-            self.steady_times = long_runs.by_replication(RequestFigure::Mean.name());
-            self.requests = RequestFigure::ALL.map(|figure| row.request_figure(figure));
+            self.steady_times = long_runs.by_replication(RequestMetric::Mean.name());
+            self.requests = RequestMetric::ALL.map(|metric| row.request_metric(metric));
             self.included_failures = row.steadiness().and_then(|found| found.failed_share).unwrap_or(0.0);
         }
         self.overload = Overload::of(row.load());
         self.is_unsettled = row.is_unsettled();
     }
 
-    fn completed(&self) -> impl Iterator<Item = &RunFigures> {
+    fn completed(&self) -> impl Iterator<Item = &CompletedRun> {
         self.runs.iter().flatten()
     }
 
@@ -185,32 +185,32 @@ impl DesignRow {
         self.success.is_some_and(|success| success < MAJORITY)
     }
 
-    fn mean_of(&self, figure: impl Fn(&RunFigures) -> f64) -> Option<Interval> {
+    fn mean_of(&self, figure: impl Fn(&CompletedRun) -> f64) -> Option<Interval> {
         let moments: Welford = self.completed().map(figure).collect();
         moments.interval()
     }
 
     /// Returns the mean of a workflow's requests, which may be exact, or else the mean over the completed runs.
-    fn mean_of_requests(&self, figure: RequestFigure, of_run: impl Fn(&RunFigures) -> f64) -> Option<Interval> {
-        match self.request_figure(figure) {
-            Some(estimate) if self.is_workflow || self.is_steady(figure) => Some(estimate.interval()),
+    fn mean_of_requests(&self, metric: RequestMetric, of_run: impl Fn(&CompletedRun) -> f64) -> Option<Interval> {
+        match self.request_metric(metric) {
+            Some(estimate) if self.is_workflow || self.is_steady(metric) => Some(estimate.interval()),
             _ => self.mean_of(of_run),
         }
     }
 
-    /// Returns true if a figure comes from long runs.
-    fn is_steady(&self, figure: RequestFigure) -> bool {
-        !self.steady_times.is_empty() && is_steady_metric(figure.name())
+    /// Returns true if a metric comes from long runs.
+    fn is_steady(&self, metric: RequestMetric) -> bool {
+        !self.steady_times.is_empty() && is_steady_metric(metric.name())
     }
 
-    /// Returns a figure of the simulated requests of a workflow or a stream.
-    pub fn request_figure(&self, figure: RequestFigure) -> Option<Estimate> {
-        let is_unknown = figure == RequestFigure::Cost && !self.has_prices;
-        if is_unknown { None } else { self.requests[figure as usize] }
+    /// Returns a metric of the simulated requests of a workflow or a stream.
+    pub fn request_metric(&self, metric: RequestMetric) -> Option<Estimate> {
+        let is_unknown = metric == RequestMetric::Cost && !self.has_prices;
+        if is_unknown { None } else { self.requests[metric as usize] }
     }
 
     /// Returns false for the time of an overloaded design, which depends on the length of the run.
-    pub fn has_figure(&self, measure: Measure) -> bool {
+    pub fn has_metric(&self, measure: Measure) -> bool {
         measure != Measure::Time || self.overload.is_none()
     }
 
@@ -223,12 +223,12 @@ impl DesignRow {
         if measure == Measure::Cost && !self.has_prices {
             return None;
         }
-        self.mean_of_requests(measure.request_figure(), |run| measure.value_in(run))
+        self.mean_of_requests(measure.request_metric(), |run| measure.value_in(run))
     }
 
     /// Returns the 95th percentile of the time. One run alone has none.
     pub fn p95(&self) -> Option<f64> {
-        if let Some(p95) = self.request_figure(RequestFigure::P95) {
+        if let Some(p95) = self.request_metric(RequestMetric::P95) {
             return (self.timed != Timed::Run || self.runs() > 1).then_some(p95.value);
         }
         let mut times: Vec<f64> = self.completed().map(|run| run.seconds).collect();
@@ -237,11 +237,11 @@ impl DesignRow {
     }
 
     pub fn calls(&self) -> Option<f64> {
-        Some(self.mean_of_requests(RequestFigure::Calls, |run| run.calls)?.estimate)
+        Some(self.mean_of_requests(RequestMetric::Calls, |run| run.calls)?.estimate)
     }
 
     pub fn tokens(&self) -> Option<f64> {
-        Some(self.mean_of_requests(RequestFigure::Tokens, |run| run.tokens)?.estimate)
+        Some(self.mean_of_requests(RequestMetric::Tokens, |run| run.tokens)?.estimate)
     }
 
     /// Returns by how much this design exceeds another. If both are simulated and the same runs completed, they are
@@ -249,9 +249,9 @@ impl DesignRow {
     pub fn excess_over(&self, other: &DesignRow, measure: Measure) -> Option<Interval> {
         let mean = self.mean(measure)?;
         let base = other.mean(measure)?;
-        let is_exact = |row: &DesignRow| row.request_figure(measure.request_figure()).is_some_and(Estimate::is_exact);
+        let is_exact = |row: &DesignRow| row.request_metric(measure.request_metric()).is_some_and(Estimate::is_exact);
         let are_exact = self.is_workflow && other.is_workflow && is_exact(self) && is_exact(other);
-        if self.is_steady(measure.request_figure()) || other.is_steady(measure.request_figure()) {
+        if self.is_steady(measure.request_metric()) || other.is_steady(measure.request_metric()) {
             // Two designs may differ in their numbers of long runs, so the pairs only give the noise.
             let pairs = self.steady_times.iter().zip(&other.steady_times).filter_map(|(a, b)| a.zip(*b));
             if !are_exact && let Some(paired) = paired_difference(pairs) {
@@ -350,7 +350,7 @@ impl DesignComparison {
 
     /// Returns the design with the lowest p95, if `row` has a clearly longer tail.
     pub fn shorter_tail_than(&self, row: &DesignRow) -> Option<&DesignRow> {
-        let stable_rows = self.rows.iter().filter(|other| other.has_figure(Measure::Time) && !self.is_unranked(other));
+        let stable_rows = self.rows.iter().filter(|other| other.has_metric(Measure::Time) && !self.is_unranked(other));
         let tails = stable_rows.filter_map(|other| Some((other, other.p95()?)));
         let (best, lowest_p95) = tails.min_by(|(_, a), (_, b)| a.total_cmp(b))?;
         (row.p95()? >= LONGER_TAIL * lowest_p95).then_some(best)
@@ -368,7 +368,7 @@ impl DesignComparison {
         let mut ranked = Vec::new();
         let mut means = vec![f64::INFINITY; self.rows.len()];
         for (index, row) in self.rows.iter().enumerate() {
-            if !row.has_figure(measure) {
+            if !row.has_metric(measure) {
                 ranked.push(index);
             } else if !self.is_unranked(row) {
                 ranked.push(index);
@@ -393,8 +393,8 @@ impl DesignComparison {
     }
 }
 
-fn figures_of(metrics: &Metrics) -> RunFigures {
-    RunFigures {
+fn completed_run(metrics: &Metrics) -> CompletedRun {
+    CompletedRun {
         seconds: metrics.makespan.as_secs(),
         cost: metrics.cost,
         calls: f64::from(metrics.llm_calls),
@@ -404,7 +404,7 @@ fn figures_of(metrics: &Metrics) -> RunFigures {
 }
 
 /// Returns the figures of each replication; `None` if it did not complete.
-fn figures_by_run(sample: &Replications, timed: Timed) -> Vec<Option<RunFigures>> {
+fn completed_by_run(sample: &Replications, timed: Timed) -> Vec<Option<CompletedRun>> {
     let [seconds, cost, calls, success] = match timed {
         Timed::Run => ["makespan_s", "cost", "llm_calls", "all_right"],
         Timed::RequestUnderLoad => ["request_mean_s", "request_cost", "request_calls", "request_success"],
@@ -415,7 +415,7 @@ fn figures_by_run(sample: &Replications, timed: Timed) -> Vec<Option<RunFigures>
         if timed == Timed::RequestUnderLoad { &["request_tokens"] } else { &["input_tokens", "output_tokens"] };
 
     let runs = sample.endings.iter().enumerate().map(|(run, &ending)| {
-        (ending == Ending::Completed).then(|| RunFigures {
+        (ending == Ending::Completed).then(|| CompletedRun {
             seconds: seconds[run],
             cost: cost[run],
             calls: calls[run],
@@ -430,7 +430,7 @@ fn simulate(scenario: &Scenario, replications: u64) -> Replications {
     runner::more(&[scenario], 0..replications, &|_| ()).pop().unwrap_or_default()
 }
 
-/// Returns the figures of one design: recorded if it is an unchanged recording, and simulated otherwise.
+/// Returns the metrics of one design: recorded if it is an unchanged recording, and simulated otherwise.
 /// `budget` and `shared` are for its long runs.
 fn design_row(
     contender: &Contender<'_>,
@@ -461,7 +461,7 @@ fn design_row(
         steady_times: Vec::new(),
         has_prices: scenario.has_prices() && !workflow.is_some_and(|workflow| workflow.has_partial_cost),
         rare_step: None,
-        requests: [None; RequestFigure::ALL.len()],
+        requests: [None; RequestMetric::ALL.len()],
         runs: Vec::new(),
     };
 
@@ -490,8 +490,8 @@ fn design_row(
     }
 
     let sample = simulate(scenario, replications);
-    row.runs = figures_by_run(&sample, timed);
-    row.requests = RequestFigure::ALL.map(|figure| sample.request_figure(figure));
+    row.runs = completed_by_run(&sample, timed);
+    row.requests = RequestMetric::ALL.map(|metric| sample.request_metric(metric));
     row.left_out = 1.0 - row.completed().count() as f64 / replications.max(1) as f64;
     if row.is_workflow {
         let failed_requests: f64 = sample.completed("failed_requests").iter().sum();
@@ -505,7 +505,7 @@ fn design_row(
     }
     // The `sum` of no runs would be -0.0.
     let successes = row.completed().fold(0.0, |sum, run| sum + run.success);
-    let pooled_success = row.request_figure(RequestFigure::Success).map(|success| success.value);
+    let pooled_success = row.request_metric(RequestMetric::Success).map(|success| success.value);
     row.success = Some(pooled_success.unwrap_or(successes / replications.max(1) as f64));
     row
 }

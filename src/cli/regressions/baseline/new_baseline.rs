@@ -14,7 +14,7 @@ use crate::experiment::baseline::curve::FEWEST_SIZES;
 use crate::experiment::baseline::run::RunRecord;
 use crate::experiment::baseline::{BaselineDetails, BaselineKind, Held, RecordedBaseline};
 use crate::problem::plural;
-use crate::report::checks::figures::figure_names;
+use crate::report::checks::metrics::metric_names;
 use crate::report::document::Document;
 use crate::report::render::number;
 
@@ -114,7 +114,7 @@ impl NewBaseline<'_> {
                    of a request.\n";
         }
 
-        let _ = writeln!(text, "A check compares {}.", figure_names(&self.metrics()));
+        let _ = writeln!(text, "A check compares {}.", metric_names(&self.metrics()));
         let tolerances = self.held.iter().map(|held| held.tolerance);
         let widest = tolerances.clone().fold(0.0, f64::max);
         if tolerances.fold(widest, f64::min) < widest {

@@ -18,8 +18,8 @@ use crate::experiment::baseline::{
 };
 use crate::problem::plural;
 use crate::report::VERSION;
-use crate::report::checks::figures::figure_names;
 use crate::report::checks::findings;
+use crate::report::checks::metrics::metric_names;
 use crate::report::checks::result::CheckResult;
 use crate::scenario::library::is_former_version;
 
@@ -174,7 +174,7 @@ pub(super) fn advise_recording(job: &CheckJob, result: &mut CheckResult) {
     if !job.missing_key_metrics.is_empty() {
         result.warn(format!(
             "{name}: the baseline lacks {}, so slower answers can pass. Record it again: {}",
-            figure_names(&job.missing_key_metrics),
+            metric_names(&job.missing_key_metrics),
             job.record_command(None)
         ));
     }

@@ -8,16 +8,16 @@ use crate::cli::terminal::console::{Failure, shell_word};
 use crate::engine::SortedSet;
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::infer_cut_offs;
-use crate::experiment::baseline::run::RunFigure;
+use crate::experiment::baseline::run::RunMetricKind;
 use crate::experiment::baseline::{
     self, Alignment, BaselineKind, COMPLETED, FAILED_REQUESTS, Grid, Held, Identity, Settings, WAITING_TIMES,
 };
 use crate::experiment::corrections;
-use crate::experiment::requests::RequestFigure;
+use crate::experiment::requests::RequestMetric;
 use crate::problem::{Problem, Problems, one_line};
 use crate::report::VERSION;
 use crate::report::check::first_few;
-use crate::report::checks::figures::figure_names;
+use crate::report::checks::metrics::metric_names;
 use crate::report::checks::result::Skipped;
 use crate::report::checks::terms;
 use crate::scenario::{ScenarioFile, library};
@@ -184,10 +184,10 @@ fn require_metrics(settings: &Settings, job: &mut CheckJob) -> Result<(), Failur
     let compared_metrics = Held::for_scenario(&job.now.file, &settings.tolerances);
     // The fraction of completed runs is available in every baseline.
     // The p95 of a handwritten workflow is compared by simulating both versions.
-    let is_simulated = |metric: &str| metric == RequestFigure::P95.name() && job.now.file.is_handwritten_workflow();
+    let is_simulated = |metric: &str| metric == RequestMetric::P95.name() && job.now.file.is_handwritten_workflow();
     let has_tasks = details.run.is_some() && job.now.is_recording();
     let is_in_baseline = |metric: &str| {
-        let is_in_tasks = has_tasks && RunFigure::ALL.iter().any(|figure| figure.key() == metric);
+        let is_in_tasks = has_tasks && RunMetricKind::ALL.iter().any(|kind| kind.key() == metric);
         metric == COMPLETED || recorded.has(metric) || is_simulated(metric) || is_in_tasks
     };
     let missing_metrics = compared_metrics.iter().map(|held| held.metric).filter(|metric| !is_in_baseline(metric));
@@ -214,7 +214,7 @@ fn skip_missing_metrics(job: &mut CheckJob, metrics: Vec<&'static str>, record: 
     job.missing_key_metrics = key_metrics;
     if !other_metrics.is_empty() {
         let name = &stored.recorded.scenario;
-        let metrics = figure_names(&other_metrics);
+        let metrics = metric_names(&other_metrics);
         job.notes
             .push(format!("{name}: not compared, because the baseline lacks them: {metrics}. To add them: {record}"));
     }

@@ -3,7 +3,7 @@
 use super::job::CheckJob;
 use crate::cli::regressions::baseline_input::tolerances_of;
 use crate::experiment::baseline::file::StoredBaseline;
-use crate::experiment::baseline::run::{CostBasis, RunComparison, RunFigure, RunRecord};
+use crate::experiment::baseline::run::{CostBasis, RunComparison, RunMetricKind, RunRecord};
 use crate::experiment::baseline::timings::TimingTolerances;
 use crate::experiment::baseline::{Overall, Settings, TimeChange};
 use crate::problem::plural;
@@ -115,7 +115,7 @@ fn explain_pass(job: &CheckJob, time: TimeChange) -> &'static str {
     if time.is_simulated {
         return "this baseline holds only simulated times, which can omit retries and pauses; record it again";
     }
-    match job.run.as_ref().and_then(|run| run.metric(RunFigure::Time)) {
+    match job.run.as_ref().and_then(|run| run.metric(RunMetricKind::Time)) {
         Some(metric) if metric.tolerance.is_none() => "the longer time is not judged; to check it, add --tolerance 10%",
         Some(_) => "the run is much longer, but its time per task is not clearly beyond the tolerance",
         None => "the recording is much longer, which may come from the provider or from pauses between the calls",
@@ -130,7 +130,7 @@ fn note_gaps(run: &RunComparison, result: &mut CheckResult) {
     }
     let name = result.scenario.clone();
 
-    if run.metric(RunFigure::Cost).is_none() {
+    if run.metric(RunMetricKind::Cost).is_none() {
         result.skip("cost", "the baseline has no token counts");
         result.notes.push(format!("{name}: the cost is not compared, because the baseline has no token counts"));
     } else if run.cost_basis == CostBasis::Tokens {

@@ -9,10 +9,10 @@ use super::job::CheckJob;
 use crate::cli::regressions::baseline_input::compare;
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::{RequestComparison, Tolerances};
-use crate::experiment::baseline::run::{RunComparison, RunFigure};
+use crate::experiment::baseline::run::{RunComparison, RunMetricKind};
 use crate::experiment::baseline::{AssertOutcome, CheckVerdict, Held, MetricOutcome, Overall, Settings, TermChange};
 use crate::report::check::first_few;
-use crate::report::checks::figures::figure_name;
+use crate::report::checks::metrics::metric_name;
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::terms as words;
 use crate::report::listed;
@@ -155,7 +155,7 @@ fn widenings_needed_by_curve(
 fn add_removed_tolerance(metric: &str, result: &mut CheckResult) {
     let has_changed_results = result.judged_points().iter().any(|point| point.verdict != CheckVerdict::Identical);
     if has_changed_results {
-        let text = format!("not compared: {}, whose tolerance was removed", figure_name(metric));
+        let text = format!("not compared: {}, whose tolerance was removed", metric_name(metric));
         result.omissions.push((Overall::Pass, text));
         result.skip(metric, "its tolerance was removed");
     }
@@ -181,7 +181,7 @@ fn widenings_needed_by_steps(
     let given = settings.tolerances.iter().map(|(metric, share)| (metric.as_str(), *share));
     let present: Vec<(&str, f64)> = job.now.file.tolerances().chain(given).collect();
     let mut changed = Vec::new();
-    let concurrency = job.run.is_some().then_some(RunFigure::Concurrency.key());
+    let concurrency = job.run.is_some().then_some(RunMetricKind::Concurrency.key());
     for metric in Held::names().chain(concurrency) {
         let before = tolerance_of(metric, recorded);
         let now = tolerance_of(metric, &present);

@@ -5,7 +5,7 @@
 
 use serde_json::{Map, Value, json};
 
-use crate::prediction::calibration::tool_loop::{Figure, LoopCalibration, TOLERANCE};
+use crate::prediction::calibration::tool_loop::{LoopCalibration, TOLERANCE, TaskMetric};
 use crate::problem::{one_line, plural};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
@@ -48,15 +48,15 @@ impl LoopReport<'_> {
         ]);
 
         for check in &self.calibration.checks {
-            let show: fn(f64) -> String = match check.figure {
-                Figure::Time => number::seconds,
-                Figure::Calls => number::mean_count,
-                Figure::InputTokens | Figure::OutputTokens => number::tokens,
-                Figure::Cost => number::money,
+            let show: fn(f64) -> String = match check.metric {
+                TaskMetric::Time => number::seconds,
+                TaskMetric::Calls => number::mean_count,
+                TaskMetric::InputTokens | TaskMetric::OutputTokens => number::tokens,
+                TaskMetric::Cost => number::money,
             };
             // Adding zero turns -0.0 into 0.0.
             let error = Cell::number(check.error(), number::signed_percent(check.error(), 1));
-            let (_, title) = check.figure.names();
+            let (_, title) = check.metric.names();
             table.push(vec![
                 Cell::text(title),
                 Cell::number(check.recorded, show(check.recorded)),
@@ -100,9 +100,9 @@ impl LoopReport<'_> {
     pub(crate) fn to_json(&self) -> Value {
         let calibration = self.calibration;
         let figures = calibration.checks.iter().map(|check| {
-            let figure = json!({ "recorded": check.recorded, "simulated": check.simulated, "error": check.error() });
-            let (key, _) = check.figure.names();
-            (key.to_owned(), figure)
+            let entry = json!({ "recorded": check.recorded, "simulated": check.simulated, "error": check.error() });
+            let (key, _) = check.metric.names();
+            (key.to_owned(), entry)
         });
         let parameters = calibration.parameters().into_iter().map(|(key, value)| (key.to_owned(), value.into()));
         let prices = calibration.prices().map(|Prices { input, cache_write, cached_input, output }| {

@@ -5,7 +5,7 @@
 
 use serde_json::{Value, json};
 
-use crate::experiment::requests::RequestFigure;
+use crate::experiment::requests::RequestMetric;
 use crate::experiment::{PointResult, SweepResult};
 use crate::prediction::what_if::RANGED;
 use crate::report::recordings::rates::request_cells;
@@ -32,7 +32,7 @@ fn cells(row: &PointResult, job: &RecordedJob) -> Vec<(String, Value)> {
 fn bounds(row: &PointResult, ends: [&str; 2]) -> Vec<(String, Value)> {
     let mut cells = Vec::new();
     for metric in RANGED {
-        let time = request_cells::time(row, RequestFigure::named(metric).unwrap_or(RequestFigure::Mean));
+        let time = request_cells::time(row, RequestMetric::named(metric).unwrap_or(RequestMetric::Mean));
         cells.extend(ends.map(|end| (format!("{metric}.{end}"), json!(time))));
     }
     cells

@@ -5,7 +5,7 @@
 
 use crate::engine::math;
 use crate::experiment::PointResult;
-use crate::experiment::requests::RequestFigure;
+use crate::experiment::requests::RequestMetric;
 use crate::scaling::{Proportion, Summary};
 
 /// The parts of a figure, in the order of their columns.
@@ -14,40 +14,40 @@ const PARTS: [&str; 7] = ["mean", "sd", "ci95_low", "ci95_high", "p10", "p50", "
 /// Returns the name and the value of each column of requests. `likely_time` is the likely range of the row's time.
 pub(super) fn cells(row: &PointResult, likely_time: Option<(f64, f64)>) -> Vec<(String, Option<f64>)> {
     let mut cells = Vec::new();
-    for figure in RequestFigure::ALL {
-        let values = match figure {
-            RequestFigure::Mean | RequestFigure::P50 | RequestFigure::P95 | RequestFigure::P99 => {
-                time_parts(row, figure, likely_time)
+    for metric in RequestMetric::ALL {
+        let values = match metric {
+            RequestMetric::Mean | RequestMetric::P50 | RequestMetric::P95 | RequestMetric::P99 => {
+                time_parts(row, metric, likely_time)
             }
-            RequestFigure::Cost => total_parts(row, &["cost"]),
-            RequestFigure::Calls => total_parts(row, &["llm_calls"]),
-            RequestFigure::Tokens => total_parts(row, &["input_tokens", "output_tokens"]),
-            RequestFigure::Success => success_parts(row),
+            RequestMetric::Cost => total_parts(row, &["cost"]),
+            RequestMetric::Calls => total_parts(row, &["llm_calls"]),
+            RequestMetric::Tokens => total_parts(row, &["input_tokens", "output_tokens"]),
+            RequestMetric::Success => success_parts(row),
         };
         for (index, part) in PARTS.into_iter().enumerate() {
             let value = values.map(|values| values[index]).filter(|value| value.is_finite());
-            cells.push((format!("{}.{part}", figure.name()), value));
+            cells.push((format!("{}.{part}", metric.name()), value));
         }
     }
     cells
 }
 
 /// Returns the mean or a percentile of the times of a row's runs.
-pub(super) fn time(row: &PointResult, figure: RequestFigure) -> Option<f64> {
+pub(super) fn time(row: &PointResult, metric: RequestMetric) -> Option<f64> {
     let runs = row.metric("makespan_s")?;
-    if figure == RequestFigure::P50 {
+    if metric == RequestMetric::P50 {
         return Some(runs.p50);
     }
-    let Some(share) = figure.share() else { return Some(runs.mean) };
+    let Some(share) = metric.share() else { return Some(runs.mean) };
 
     // A row keeps no percentile above the 90th, so the higher ones come from a normal curve within the known bounds.
     let estimate = runs.mean + math::normal_quantile(share) * runs.sd;
     Some(estimate.max(runs.p90).min(runs.max))
 }
 
-fn time_parts(row: &PointResult, figure: RequestFigure, likely_time: Option<(f64, f64)>) -> Option<[f64; 7]> {
+fn time_parts(row: &PointResult, metric: RequestMetric, likely_time: Option<(f64, f64)>) -> Option<[f64; 7]> {
     let runs = row.metric("makespan_s")?;
-    let value = time(row, figure)?;
+    let value = time(row, metric)?;
     let (low, high) = likely_time.unwrap_or((f64::NEG_INFINITY, f64::INFINITY));
     Some([value, runs.sd, low.min(value), high.max(value), runs.p10, runs.p50, runs.p90])
 }

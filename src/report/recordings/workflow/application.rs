@@ -43,7 +43,7 @@ pub(super) fn summary(answer: &WorkflowSweep) -> Vec<String> {
 fn describe_requests(answer: &WorkflowSweep) -> Option<String> {
     let row = summarised_row(answer)?;
     let recorded = answer.recorded.as_ref()?;
-    let now = answer.rows[row].figures;
+    let now = answer.rows[row].stats;
     let before = answer.recorded_beside(row).unwrap_or(now);
     let times = [now.p50()?, now.p95()?];
     let old_times = [before.p50()?, before.p95()?];

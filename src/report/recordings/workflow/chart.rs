@@ -2,7 +2,7 @@
 
 use crate::engine::OrderBy;
 use crate::experiment::advice::{AdviceGoal, group_rows};
-use crate::experiment::requests::{Bottleneck, RequestFigure};
+use crate::experiment::requests::{Bottleneck, RequestMetric};
 use crate::experiment::result::{axis_name, axis_number, is_agents};
 use crate::prediction::what_if::{SlotAdvice, WorkflowSweep};
 use crate::problem::one_line;
@@ -14,7 +14,7 @@ use crate::report::render::chart::panel_chart::{ChartLine, ChartPanel, PanelChar
 use crate::report::render::chart::style::for_value;
 use crate::report::render::number;
 use crate::report::sweeps::charts::caption;
-use crate::report::sweeps::charts::load::{self, LoadCurve, LoadPoint, figure_name};
+use crate::report::sweeps::charts::load::{self, LoadCurve, LoadPoint, metric_name};
 use crate::report::sweeps::request_sentences::describe_load;
 use crate::report::sweeps::request_table::RequestRow;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
@@ -197,7 +197,7 @@ impl<'a> RequestTimes<'a> {
         if let Some(seconds) = advice.unlimited {
             let from = panel.shaded.as_ref().map_or(smallest, |shaded| shaded.edge.min(smallest));
             let label =
-                format!("{} with no queue {}", figure_name(self.requests[row].judged), number::seconds(seconds));
+                format!("{} with no queue {}", metric_name(self.requests[row].judged), number::seconds(seconds));
             panel.lines.push(ChartLine::new(label, Stroke::Limit, vec![(from, seconds), (largest, seconds)]));
         }
         Some(format!("On average, the load keeps {} {} busy.", number::plain(busy?), slots_noun(owner)))
@@ -212,7 +212,7 @@ impl<'a> RequestTimes<'a> {
         let load = requests.rate.map_or(String::new(), |rate| format!("At {}, ", per_minute(rate)));
         let answer = if slots == 1 { "answers" } else { "answer" };
         let result =
-            if requests.judged == RequestFigure::P95 { format!("95 % within {time}") } else { format!("in {time}") };
+            if requests.judged == RequestMetric::P95 { format!("95 % within {time}") } else { format!("in {time}") };
         let is_one_less_tried = advice.rows.iter().any(|&other| self.x(other).is_some_and(|x| x as u32 + 1 == slots));
         let is_proven = advice.is_enough && (slots == 1 || is_one_less_tried);
         let scope = if is_proven { "" } else { ", the best choice of the sizes tried" };
@@ -234,7 +234,7 @@ impl<'a> RequestTimes<'a> {
     fn ring_sentence(&self) -> String {
         let Along::Slots(owner) = self.along else { return "A ring marks the advised concurrency.".to_owned() };
         let tolerance = number::percent(AdviceGoal::default().time_tolerance);
-        let figure = figure_name(self.requests[0].judged);
+        let figure = metric_name(self.requests[0].judged);
         let is_ever_short = self.answer.slots.advice.iter().any(|advice| advice.advised.is_some() && !advice.is_enough);
         let fallback = if is_ever_short { ", or else the fastest size tried" } else { "" };
         let slots = slots_noun(owner);

@@ -13,7 +13,7 @@ use crate::report::wording::{causes, ledger};
 /// Returns the columns that a workflow adds to the rows of a sweep. In the CSV they come before the flags.
 fn workflow_columns(answer: &WorkflowSweep) -> Vec<Series> {
     let mut columns = vec![
-        column(answer, "failed_share".to_owned(), &|row| Some(row.figures.failed_share)),
+        column(answer, "failed_share".to_owned(), &|row| Some(row.stats.failed_share)),
         column(answer, "sustained_requests_per_minute".to_owned(), &WorkflowRow::sustained),
     ];
     // The low end assumes that all unordered steps overlap. The high end allows only the overlaps that were recorded.
@@ -151,10 +151,10 @@ fn extend_rows(document: &mut Value, answer: &WorkflowSweep) {
 
 fn recorded_json(answer: &WorkflowSweep, recorded: &RecordedWorkflow) -> Value {
     let (recorded_s, simulated_s) = recorded.reproduction.seconds;
-    let figures = &recorded.figures;
+    let stats = &recorded.stats;
     let failed = recorded.failed + recorded.unanswered;
     let failed_share = if recorded.unanswered == 0 {
-        json!(figures.failed_share)
+        json!(stats.failed_share)
     } else {
         json!(failed as f64 / (recorded.requests() + recorded.unanswered) as f64)
     };
@@ -163,8 +163,8 @@ fn recorded_json(answer: &WorkflowSweep, recorded: &RecordedWorkflow) -> Value {
         "simulated_s": simulated_s, "calls": recorded.calls,
         "runs": recorded.runs, "failed_runs": failed, "runs_without_calls": recorded.without_calls,
         "trace": answer.result.scenario, "work_s": recorded.work.work, "tasks": recorded.tasks,
-        "parallel_fraction": recorded.work.parallel_fraction, "request_p50_s": figures.p50(),
-        "request_p95_s": figures.p95(), "request_cost": figures.cost, "failed_share": failed_share,
+        "parallel_fraction": recorded.work.parallel_fraction, "request_p50_s": stats.p50(),
+        "request_p95_s": stats.p95(), "request_cost": stats.cost, "failed_share": failed_share,
         "other_reading": other_reading::to_json(answer),
     })
 }

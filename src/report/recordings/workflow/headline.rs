@@ -207,7 +207,7 @@ impl WorkflowWording<'_> {
     }
 
     fn failed_share(&self, row: usize) -> f64 {
-        self.answer.rows[row].figures.failed_share
+        self.answer.rows[row].stats.failed_share
     }
 
     /// Returns the time that a row is judged by, or zero if it has none.
@@ -216,7 +216,7 @@ impl WorkflowWording<'_> {
     }
 
     fn cost(&self, row: usize) -> Option<f64> {
-        self.answer.rows[row].figures.cost
+        self.answer.rows[row].stats.cost
     }
 
     fn shown_time(&self, row: usize) -> String {

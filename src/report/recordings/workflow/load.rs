@@ -4,7 +4,7 @@
 //! serve in the long run.
 
 use crate::experiment::PointResult;
-use crate::experiment::requests::{Bottleneck, Demand, LimitUse, Load, RequestFigure};
+use crate::experiment::requests::{Bottleneck, Demand, LimitUse, Load, RequestMetric};
 use crate::experiment::result::is_agents;
 use crate::prediction::what_if::{MAX_ADVISED_FAILURES, WorkflowRow, WorkflowSweep};
 use crate::problem::{Note, one_line, plural};
@@ -34,13 +34,13 @@ pub(super) fn figures(answer: &WorkflowSweep, row: usize) -> String {
 }
 
 fn request_row(answer: &WorkflowSweep, row: &WorkflowRow, point: &PointResult) -> RequestRow {
-    let judged = if row.has_percentiles { RequestFigure::P95 } else { RequestFigure::Mean };
+    let judged = if row.has_percentiles { RequestMetric::P95 } else { RequestMetric::Mean };
     let mut requests = RequestRow::new(point, judged);
 
     // Rows of earlier models lack the pooled figures.
     if !point.has_requests() {
-        let mean = if row.rate.is_none() { row.figures.mean() } else { None };
-        requests.times = [mean, row.figures.p50(), row.figures.p95(), None];
+        let mean = if row.rate.is_none() { row.stats.mean() } else { None };
+        requests.times = [mean, row.stats.p50(), row.stats.p95(), None];
         requests.success = if row.rate.is_none() { point.metric("all_right").map(|share| share.mean) } else { None };
     }
     if requests.tokens.is_none()
@@ -52,7 +52,7 @@ fn request_row(answer: &WorkflowSweep, row: &WorkflowRow, point: &PointResult) -
     if answer.recorded.is_some() {
         requests.success = None;
         if row.rate.is_none() {
-            requests.times[RequestFigure::P99 as usize] = None;
+            requests.times[RequestMetric::P99 as usize] = None;
         }
     }
 
@@ -61,7 +61,7 @@ fn request_row(answer: &WorkflowSweep, row: &WorkflowRow, point: &PointResult) -
     let tightest =
         row.tightest().filter(|demand| row.rate.is_some() || (serves_requests && demand.bottleneck.limit().is_some()));
     RequestRow {
-        cost: row.figures.cost,
+        cost: row.stats.cost,
         is_cost_lower_bound: answer.bill.is_lower_bound,
         rate: row.rate.filter(|rate| rate.is_finite()),
         load: tightest.and_then(|_| Load::on_tightest(&row.demands)),
@@ -252,7 +252,7 @@ pub(super) fn max_tokens_warning(limits: &[LimitUse]) -> Option<String> {
 
 /// Returns ` (64 % fail)` for a row whose timeouts or fallbacks fail so often that its times alone would mislead.
 pub(super) fn failure_clause(row: &WorkflowRow) -> String {
-    let share = row.figures.failed_share;
+    let share = row.stats.failed_share;
     let is_notable = row.fails_by_design && share > MAX_ADVISED_FAILURES;
     if is_notable { format!(" ({} fail)", number::percent(share)) } else { String::new() }
 }
@@ -260,7 +260,7 @@ pub(super) fn failure_clause(row: &WorkflowRow) -> String {
 /// Reports the highest share of failed requests among the best rows. For example:
 /// "4 % of the requests fail, and the time leaves them out. A call has 3 attempts."
 pub(super) fn describe_failures(answer: &WorkflowSweep) -> Option<String> {
-    let failed_share = |row: usize| answer.rows[row].figures.failed_share;
+    let failed_share = |row: usize| answer.rows[row].stats.failed_share;
     let row = answer
         .best_rows()
         .max_by(|&a, &b| failed_share(a).total_cmp(&failed_share(b)))

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::experiment::requests::RequestFigure;
+use crate::experiment::requests::RequestMetric;
 use crate::prediction::what_if::{RecordedWorkflow, WorkflowSweep};
 use crate::problem::{first_few, one_line, plural};
 use crate::report::recordings::workflow::{pool, servers};
@@ -24,7 +24,7 @@ pub(super) fn describe_job(answer: &WorkflowSweep) -> Option<String> {
     }
 
     // Rows of earlier models have only the mean of their runs.
-    let calls = answer.result.rows.iter().filter_map(|row| match row.request_figure(RequestFigure::Calls) {
+    let calls = answer.result.rows.iter().filter_map(|row| match row.request_metric(RequestMetric::Calls) {
         Some(calls) => Some(calls.value),
         None => Some(row.metric("llm_calls")?.mean),
     });
@@ -130,11 +130,11 @@ pub(super) fn describe_recording(answer: &WorkflowSweep) -> Option<String> {
     // figures are given here instead.
     if answer.is_changed && (has_load || answer.curves.len() > 1) {
         if recorded.runs > 1
-            && let Some(p95) = recorded.figures.p95()
+            && let Some(p95) = recorded.stats.p95()
         {
             let _ = write!(text, ", with a p95 of {}", number::seconds(p95));
         }
-        if let Some(cost) = recorded.figures.cost {
+        if let Some(cost) = recorded.stats.cost {
             let _ = write!(text, ", for {}", number::money(cost));
         }
     }

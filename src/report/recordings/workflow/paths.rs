@@ -32,9 +32,9 @@ pub(super) fn describe_means(answer: &WorkflowSweep) -> Option<String> {
         return None;
     }
 
-    let means: Vec<f64> = answer.rows.iter().map(|row| row.figures.mean()).collect::<Option<_>>()?;
+    let means: Vec<f64> = answer.rows.iter().map(|row| row.stats.mean()).collect::<Option<_>>()?;
     if let [mean] = means[..] {
-        let p95 = number::seconds(answer.rows[0].figures.p95()?);
+        let p95 = number::seconds(answer.rows[0].stats.p95()?);
         return Some(format!("On average, a request takes {}. The p95 is {p95}.", time_and_cost(answer, 0, mean)));
     }
     describe_extreme_rows(answer, &means)
@@ -44,7 +44,7 @@ pub(super) fn describe_means(answer: &WorkflowSweep) -> Option<String> {
 /// `means` holds the mean time of each row.
 fn describe_extreme_rows(answer: &WorkflowSweep, means: &[f64]) -> Option<String> {
     let has_one_time = means.iter().all(|mean| is_same(*mean, means[0]));
-    let rank = |row: usize| if has_one_time { answer.rows[row].figures.cost.unwrap_or(0.0) } else { means[row] };
+    let rank = |row: usize| if has_one_time { answer.rows[row].stats.cost.unwrap_or(0.0) } else { means[row] };
     let lowest = (0..means.len()).min_by(|&a, &b| rank(a).total_cmp(&rank(b)))?;
     let highest = (0..means.len()).max_by(|&a, &b| rank(a).total_cmp(&rank(b)))?;
 
@@ -59,7 +59,7 @@ fn describe_extreme_rows(answer: &WorkflowSweep, means: &[f64]) -> Option<String
 /// have shortened comes with their share.
 fn time_and_cost(answer: &WorkflowSweep, row: usize, mean_seconds: f64) -> String {
     let time = format!("{}{}", number::seconds(mean_seconds), load::failure_clause(&answer.rows[row]));
-    match answer.rows[row].figures.cost {
+    match answer.rows[row].stats.cost {
         Some(cost) => format!("{time} and costs {}", number::money(cost)),
         None => time,
     }

@@ -1,6 +1,6 @@
 //! The answer to a sweep over the timeouts, hedges or fallbacks of a workflow, and the calls that they divert.
 
-use crate::experiment::requests::RequestFigure;
+use crate::experiment::requests::RequestMetric;
 use crate::prediction::what_if::{MAX_ADVISED_FAILURES, RecoveryChoice, WorkflowSweep};
 use crate::report::recordings::workflow::load;
 use crate::report::render::number;
@@ -48,10 +48,10 @@ pub(super) fn describe_choice(answer: &WorkflowSweep) -> Option<String> {
 
 /// Returns a text such as "a p95 of 20.1 s and a mean of 8.2 s, for $0.006 a request".
 fn describe_figures(answer: &WorkflowSweep, row: usize) -> Option<String> {
-    let figures = &answer.rows[row].figures;
-    // Under load, `figures.mean()` is the time of the whole run.
-    let mean = answer.result.rows[row].request_figure(RequestFigure::Mean)?.value;
-    let [p95, mean] = [figures.p95()?, mean].map(number::seconds);
-    let cost = figures.cost.map_or(String::new(), |cost| format!(", for {} a request", number::money(cost)));
+    let stats = &answer.rows[row].stats;
+    // Under load, `stats.mean()` is the time of the whole run.
+    let mean = answer.result.rows[row].request_metric(RequestMetric::Mean)?.value;
+    let [p95, mean] = [stats.p95()?, mean].map(number::seconds);
+    let cost = stats.cost.map_or(String::new(), |cost| format!(", for {} a request", number::money(cost)));
     Some(format!("a p95 of {p95} and a mean of {mean}{cost}"))
 }

@@ -41,7 +41,7 @@ pub(super) fn replaces_points_table(answer: &WorkflowSweep) -> bool {
         (Some(seconds), Some(first_seconds)) => is_same(seconds, first_seconds),
         _ => false,
     });
-    let has_no_failures = answer.rows.iter().all(|row| row.figures.failed_share == 0.0);
+    let has_no_failures = answer.rows.iter().all(|row| row.stats.failed_share == 0.0);
     answer.steps.is_some() && has_one_time && has_no_failures
 }
 
@@ -54,7 +54,7 @@ pub(super) fn are_on_screen(answer: &WorkflowSweep) -> bool {
 ///
 /// The steps are recorded totals and the request is a simulated mean, so the request alone can fall short of their sum.
 fn whole_time(answer: &WorkflowSweep, overall: StepTotal) -> f64 {
-    let request = if replaces_points_table(answer) { answer.rows[0].figures.mean() } else { None };
+    let request = if replaces_points_table(answer) { answer.rows[0].stats.mean() } else { None };
     // The lower limit prevents a division by zero.
     request.unwrap_or(0.0).max(overall.seconds).max(f64::MIN_POSITIVE)
 }
@@ -139,7 +139,7 @@ fn build_table(answer: &WorkflowSweep, totals: &StepTotals, max_rows: usize) -> 
     columns.extend(titles.map(|title| Column::number(title, title)));
     let mut table = Table::new(columns);
 
-    let request_seconds = answer.focus_row().and_then(|row| answer.rows[row].figures.mean());
+    let request_seconds = answer.focus_row().and_then(|row| answer.rows[row].stats.mean());
     let cells = |name: &str, kind: &str, total: StepTotal, saved_share: Option<f64>| {
         let saved_seconds = saved_share.zip(request_seconds).map(|(share, seconds)| share * seconds);
         vec![

@@ -4,7 +4,7 @@
 
 use serde_json::{Value, json};
 
-use crate::prediction::what_if::{RequestFigures, Suggestion, Suggestions, WorkflowChange, WorkflowRow, WorkflowSweep};
+use crate::prediction::what_if::{RequestStats, Suggestion, Suggestions, WorkflowChange, WorkflowRow, WorkflowSweep};
 use crate::problem::{one_line, plural};
 use crate::report::recordings::workflow::steps;
 use crate::report::render::number;
@@ -50,7 +50,7 @@ fn relative_change(new: Option<f64>, old: Option<f64>) -> Option<String> {
 
 /// Returns the cost of a request after a change. An unknown cost ranks last.
 fn cost(suggestion: &Suggestion) -> f64 {
-    suggestion.figures.cost.unwrap_or(f64::INFINITY)
+    suggestion.stats.cost.unwrap_or(f64::INFINITY)
 }
 
 /// Returns the first `max_rows` entries. If a later entry is clearly cheaper than all of them, it replaces the last
@@ -80,11 +80,11 @@ pub(super) fn savings_of_halving(answer: &WorkflowSweep) -> Vec<(String, Interva
         return Vec::new();
     }
 
-    let time = if base.has_percentiles { RequestFigures::p95 } else { RequestFigures::mean };
-    let comparable = list.iter().filter(|entry| !base.would_fail_too_often(&entry.figures));
+    let time = if base.has_percentiles { RequestStats::p95 } else { RequestStats::mean };
+    let comparable = list.iter().filter(|entry| !base.would_fail_too_often(&entry.stats));
     let savings = comparable.filter_map(|entry| {
         let WorkflowChange::Faster { step, .. } = &entry.change else { return None };
-        let estimate = 1.0 - time(&entry.figures)? / time(&base.figures)?;
+        let estimate = 1.0 - time(&entry.stats)? / time(&base.stats)?;
         estimate.is_finite().then(|| (step.to_string(), Interval { estimate, half_width: 0.0 }))
     });
     savings.collect()
@@ -149,19 +149,19 @@ fn caption(answer: &WorkflowSweep, base_row: usize, shown: &[&Suggestion], total
 }
 
 /// Returns the cells of a change, whose effects are relative to the row `base`.
-fn cells(Suggestion { change, figures, has_unknown_speed, .. }: &Suggestion, base: &WorkflowRow) -> Vec<Cell> {
-    let time = if base.has_percentiles { RequestFigures::p95 } else { RequestFigures::mean };
-    let typical = if base.rate.is_some() { RequestFigures::p50 } else { RequestFigures::mean };
-    let before = &base.figures;
+fn cells(Suggestion { change, stats, has_unknown_speed, .. }: &Suggestion, base: &WorkflowRow) -> Vec<Cell> {
+    let time = if base.has_percentiles { RequestStats::p95 } else { RequestStats::mean };
+    let typical = if base.rate.is_some() { RequestStats::p50 } else { RequestStats::mean };
+    let before = &base.stats;
 
     // Failed requests end early, so times and costs mislead if too many fail.
-    let has_few_failures = !base.would_fail_too_often(figures);
+    let has_few_failures = !base.would_fail_too_often(stats);
     let compares_cost = has_few_failures && !base.fails_too_often();
     let compares_time = compares_cost && !has_unknown_speed;
     let time_cell = if *has_unknown_speed {
         Cell::text("unknown")
     } else if has_few_failures {
-        Cell::shown(time(figures), number::seconds)
+        Cell::shown(time(stats), number::seconds)
     } else {
         Cell::none()
     };
@@ -169,11 +169,11 @@ fn cells(Suggestion { change, figures, has_unknown_speed, .. }: &Suggestion, bas
     vec![
         Cell::text(change_name(change)),
         time_cell,
-        effect_cell(compares_time, time(figures), time(before)),
-        effect_cell(compares_time && base.has_percentiles, typical(figures), typical(before)),
-        effect_cell(compares_cost, figures.cost, before.cost),
+        effect_cell(compares_time, time(stats), time(before)),
+        effect_cell(compares_time && base.has_percentiles, typical(stats), typical(before)),
+        effect_cell(compares_cost, stats.cost, before.cost),
         // The share of failures after the change is shown only if some requests failed before it.
-        Cell::shown((before.failed_share > 0.0).then_some(figures.failed_share), number::percent),
+        Cell::shown((before.failed_share > 0.0).then_some(stats.failed_share), number::percent),
         Cell::text(arguments(change)),
     ]
 }
@@ -188,7 +188,10 @@ pub(super) fn to_json(answer: &WorkflowSweep) -> Value {
     json!({ "row": row, "sampled": is_sampled, "changes": changes })
 }
 
-fn suggestion_json(Suggestion { change, figures, has_unknown_speed, .. }: &Suggestion, base: &WorkflowRow) -> Value {
+fn suggestion_json(
+    Suggestion { change, stats: figures, has_unknown_speed, .. }: &Suggestion,
+    base: &WorkflowRow,
+) -> Value {
     let kind = match change {
         WorkflowChange::Faster { step, .. } => step.key(),
         WorkflowChange::Rounds { .. } => "rounds",

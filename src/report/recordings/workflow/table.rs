@@ -10,9 +10,7 @@ use crate::report::recordings::workflow::{doubt, load};
 use crate::report::render::number;
 use crate::report::render::table::Cell;
 use crate::report::sweeps::point_grid::ColumnRole::{Kept, Spare};
-use crate::report::sweeps::point_grid::{
-    FigureColumn, PointFigures, PointMark, SpareColumn, law_columns, speedup_format,
-};
+use crate::report::sweeps::point_grid::{GridColumn, GridData, PointMark, SpareColumn, law_columns, speedup_format};
 use crate::report::sweeps::request_table;
 use crate::report::wording::terms::Terms;
 
@@ -20,11 +18,11 @@ use crate::report::wording::terms::Terms;
 const ALL_REQUESTS: f64 = 1.0 - 1e-9;
 
 /// Builds the columns of the table, which has a row for each simulated point of the sweep.
-pub(super) fn points<'a>(answer: &'a WorkflowSweep, findings: &Findings) -> PointFigures<'a> {
+pub(super) fn points<'a>(answer: &'a WorkflowSweep, findings: &Findings) -> GridData<'a> {
     let mut requests = load::request_rows(answer);
     // Where timeouts decide, small shares of failures matter. The success is left out if it is only their complement.
     let shows_exact_failures = answer.rows.iter().any(|row| row.fails_by_design);
-    let mut shares = requests.iter().zip(&answer.rows).map(|(shown, row)| (shown.success, row.figures.failed_share));
+    let mut shares = requests.iter().zip(&answer.rows).map(|(shown, row)| (shown.success, row.stats.failed_share));
     if shows_exact_failures && shares.all(|(success, failed)| success.is_none_or(|share| share + failed > ALL_REQUESTS))
     {
         for shown in &mut requests {
@@ -42,7 +40,7 @@ pub(super) fn points<'a>(answer: &'a WorkflowSweep, findings: &Findings) -> Poin
             .zip(&answer.result.rows)
             .map(|(row, point)| if has_speedup(row) { Some(point.speedup?.estimate) } else { None });
         let format_speedup = speedup_format(speedups.clone().flatten());
-        columns.push(FigureColumn::of(("speedup", "speedup"), Spare(SpareColumn::Speedup), speedups, format_speedup));
+        columns.push(GridColumn::of(("speedup", "speedup"), Spare(SpareColumn::Speedup), speedups, format_speedup));
         if findings.supports_laws() {
             columns.extend(law_columns(&answer.result, &findings.summary, format_speedup));
         }
@@ -53,7 +51,7 @@ pub(super) fn points<'a>(answer: &'a WorkflowSweep, findings: &Findings) -> Poin
     columns.extend(request_table::load_columns(&requests));
 
     let terms = Terms::of_workflow(answer);
-    PointFigures { sweep: &answer.result, terms, columns, marks: marks(answer, findings) }
+    GridData { sweep: &answer.result, terms, columns, marks: marks(answer, findings) }
 }
 
 /// Returns true if a row can show a speedup: its runs are single requests, and not too many of them fail.
@@ -62,28 +60,23 @@ fn has_speedup(row: &WorkflowRow) -> bool {
 }
 
 /// Returns the range of each time that the recording leaves in doubt.
-fn range_column(answer: &WorkflowSweep) -> FigureColumn {
+fn range_column(answer: &WorkflowSweep) -> GridColumn {
     let ranges = answer.rows.iter().map(|row| if row.is_overloaded() { None } else { doubt::format_range(row) });
-    FigureColumn::new(
-        "range",
-        "range",
-        Kept,
-        ranges.map(|range| range.map_or_else(Cell::default, Cell::text)).collect(),
-    )
+    GridColumn::new("range", "range", Kept, ranges.map(|range| range.map_or_else(Cell::default, Cell::text)).collect())
 }
 
 /// Returns the fallbacks that run in a request, if any do.
-fn fallback_column(answer: &WorkflowSweep) -> Option<FigureColumn> {
+fn fallback_column(answer: &WorkflowSweep) -> Option<GridColumn> {
     let counts = answer.rows.iter().map(|row| Some(row.fallbacks));
     let has_fallbacks = answer.rows.iter().any(|row| row.fallbacks > 0.0);
-    has_fallbacks.then(|| FigureColumn::of(("fallbacks", "fallbacks a request"), Kept, counts, number::plain))
+    has_fallbacks.then(|| GridColumn::of(("fallbacks", "fallbacks a request"), Kept, counts, number::plain))
 }
 
 /// Returns the share of the requests that fail, if any do.
-fn failure_column(answer: &WorkflowSweep, show: fn(f64) -> String) -> Option<FigureColumn> {
-    let shares = answer.rows.iter().map(|row| Some(row.figures.failed_share));
-    let has_failures = answer.rows.iter().any(|row| row.figures.failed_share > 0.0);
-    has_failures.then(|| FigureColumn::of(("failed", "failed"), Kept, shares, show))
+fn failure_column(answer: &WorkflowSweep, show: fn(f64) -> String) -> Option<GridColumn> {
+    let shares = answer.rows.iter().map(|row| Some(row.stats.failed_share));
+    let has_failures = answer.rows.iter().any(|row| row.stats.failed_share > 0.0);
+    has_failures.then(|| GridColumn::of(("failed", "failed"), Kept, shares, show))
 }
 
 /// Marks the advised and the overloaded rows.
@@ -122,7 +115,7 @@ fn marks(answer: &WorkflowSweep, findings: &Findings) -> Vec<PointMark> {
 }
 
 /// Explains the marks of the table.
-pub(super) fn legend(answer: &WorkflowSweep, findings: &Findings, points: &PointFigures<'_>) -> Vec<String> {
+pub(super) fn legend(answer: &WorkflowSweep, findings: &Findings, points: &GridData<'_>) -> Vec<String> {
     let is_certain = answer.reading.guesses.is_empty() || findings.decision.is_overruled();
     points.legend(if is_certain { "advised" } else { "best if independent" })
 }

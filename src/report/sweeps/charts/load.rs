@@ -2,7 +2,7 @@
 //! Streams and workflows share it.
 
 use crate::experiment::PointResult;
-use crate::experiment::requests::RequestFigure;
+use crate::experiment::requests::RequestMetric;
 use crate::problem::plural;
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::caption::{Caption, CaptionPriority};
@@ -29,34 +29,34 @@ pub(in crate::report) struct LoadPoint<'a> {
 
 impl LoadPoint<'_> {
     /// Returns a time of the requests. That of an overloaded point depends on the length of its runs, so it has none.
-    pub(in crate::report) fn seconds(&self, figure: RequestFigure) -> Option<f64> {
-        self.requests.if_stable(self.requests.times[figure as usize])
+    pub(in crate::report) fn seconds(&self, metric: RequestMetric) -> Option<f64> {
+        self.requests.if_stable(self.requests.times[metric as usize])
     }
 
     fn is_unsettled(&self) -> bool {
         !self.requests.is_overloaded && self.row.steadiness().is_some_and(|found| !found.is_steady)
     }
 
-    fn mark(&self, figure: RequestFigure) -> Option<ChartMark> {
-        let interval = self.row.request_figure(figure).map(|estimate| (estimate.low, estimate.high));
+    fn mark(&self, metric: RequestMetric) -> Option<ChartMark> {
+        let interval = self.row.request_metric(metric).map(|estimate| (estimate.low, estimate.high));
         Some(ChartMark {
             interval: interval.filter(|(low, high)| (high - low).is_finite()),
-            is_ringed: self.is_advised && figure == self.requests.judged,
+            is_ringed: self.is_advised && metric == self.requests.judged,
             is_pale: self.is_unsettled(),
-            ..ChartMark::at((self.x, self.seconds(figure)?))
+            ..ChartMark::at((self.x, self.seconds(metric)?))
         })
     }
 }
 
 impl LoadCurve<'_> {
-    fn line(&self, label: &str, style: usize, figure: RequestFigure) -> ChartLine {
-        let marks = self.points.iter().filter_map(|point| point.mark(figure));
+    fn line(&self, label: &str, style: usize, metric: RequestMetric) -> ChartLine {
+        let marks = self.points.iter().filter_map(|point| point.mark(metric));
         ChartLine::series(label, style, Stroke::Solid, marks.collect())
     }
 }
 
-pub(in crate::report) fn figure_name(figure: RequestFigure) -> &'static str {
-    if figure == RequestFigure::P95 { "p95" } else { "mean" }
+pub(in crate::report) fn metric_name(metric: RequestMetric) -> &'static str {
+    if metric == RequestMetric::P95 { "p95" } else { "mean" }
 }
 
 fn points<'a>(curves: &'a [LoadCurve<'a>]) -> impl Iterator<Item = &'a LoadPoint<'a>> + Clone {
@@ -69,7 +69,7 @@ pub(in crate::report) fn panel(curves: &[LoadCurve<'_>], x: ChartAxis) -> Option
     let judged = points(curves).next()?.requests.judged;
     let times = points(curves).filter_map(|point| point.seconds(judged));
     let range = between(times.clone().reduce(f64::min)?, times.reduce(f64::max)?, number::seconds);
-    let name = format!("{} response time", figure_name(judged));
+    let name = format!("{} response time", metric_name(judged));
 
     let shaded = overloaded_range(curves, x.unit);
     let scope = if points(curves).any(|point| point.requests.is_overloaded) {
@@ -85,8 +85,8 @@ pub(in crate::report) fn panel(curves: &[LoadCurve<'_>], x: ChartAxis) -> Option
     };
 
     panel.y = ChartAxis::time("response time");
-    for (rank, figure) in [RequestFigure::P95, RequestFigure::Mean].into_iter().enumerate() {
-        let mut line = curve.line(figure_name(figure), for_value(rank, 2), figure);
+    for (rank, metric) in [RequestMetric::P95, RequestMetric::Mean].into_iter().enumerate() {
+        let mut line = curve.line(metric_name(metric), for_value(rank, 2), metric);
         for mark in line.marks.iter_mut().filter(|mark| mark.is_ringed) {
             mark.label = format!("use {}", panel.x.label(mark.x));
         }

@@ -1,4 +1,4 @@
-//! The figure columns of a table of points, and the columns for the scaling laws that all kinds of sweep share.
+//! The metric columns of a table of points, and the columns for the scaling laws that all kinds of sweep share.
 
 use crate::experiment::SweepResult;
 use crate::experiment::summary::SweepSummary;
@@ -8,9 +8,9 @@ use crate::report::render::table::Cell;
 /// A predicted speedup gets a column only if it is lower than a simpler prediction by more than this share.
 const PREDICTION_TOLERANCE: f64 = 0.02;
 
-/// One figure of every point.
+/// One metric of every point.
 #[derive(Clone)]
-pub(crate) struct FigureColumn {
+pub(crate) struct GridColumn {
     pub(crate) key: &'static str,
     pub(crate) title: String,
     pub(crate) role: ColumnRole,
@@ -26,13 +26,13 @@ pub(crate) struct FigureColumn {
 pub(crate) enum ColumnRole {
     /// The time by which points are judged. The marks of the points follow this column.
     Main,
-    /// An essential figure. The column is never dropped to save room.
+    /// An essential metric. The column is never dropped to save room.
     Kept,
-    /// A figure from real measurements. The column is never dropped to save room, and is shown even if it is constant.
+    /// A metric from real measurements. The column is never dropped to save room, and is shown even if it is constant.
     Measured,
     /// A prediction. The column is shown only once if it is the same in all groups.
     Law,
-    /// An optional figure. The column is dropped if the table is too wide.
+    /// An optional metric. The column is dropped if the table is too wide.
     Spare(SpareColumn),
     /// The column is shown only for a sweep along a single axis.
     SingleAxis,
@@ -42,15 +42,15 @@ pub(crate) enum ColumnRole {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum SpareColumn {
     Tokens,
-    /// A time figure besides the main one, such as the p95.
+    /// A time metric besides the main one, such as the p95.
     SecondTime,
     Speedup,
     Cost,
 }
 
-impl FigureColumn {
-    pub(crate) fn new(key: &'static str, title: &str, role: ColumnRole, cells: Vec<Cell>) -> FigureColumn {
-        FigureColumn { key, title: title.to_owned(), role, cells }
+impl GridColumn {
+    pub(crate) fn new(key: &'static str, title: &str, role: ColumnRole, cells: Vec<Cell>) -> GridColumn {
+        GridColumn { key, title: title.to_owned(), role, cells }
     }
 
     /// Builds a column from one value per point, formatted by `show`. A value is `None` if no run finished.
@@ -59,8 +59,8 @@ impl FigureColumn {
         role: ColumnRole,
         values: impl Iterator<Item = Option<f64>>,
         show: fn(f64) -> String,
-    ) -> FigureColumn {
-        FigureColumn::new(key, title, role, values.map(|value| Cell::shown(value, show)).collect())
+    ) -> GridColumn {
+        GridColumn::new(key, title, role, values.map(|value| Cell::shown(value, show)).collect())
     }
 
     fn filled_cells(&self) -> impl Iterator<Item = &Cell> {
@@ -80,7 +80,7 @@ impl FigureColumn {
         match self.role {
             ColumnRole::Main => true,
             ColumnRole::Law | ColumnRole::Measured => has_values,
-            // A figure that only some points have tells those points apart from the others.
+            // A metric that only some points have tells those points apart from the others.
             ColumnRole::Kept | ColumnRole::Spare(_) if has_blanks => has_values,
             _ => has_values && (is_single_point || self.constant().is_none()),
         }
@@ -106,7 +106,7 @@ fn is_clearly_less(value: f64, other: f64) -> bool {
 /// - the bound of the critical path, if it is below the law.
 ///
 /// Both are left out if some curve beats the law, which is then no bound.
-pub(crate) fn law_columns(sweep: &SweepResult, summary: &SweepSummary, show: fn(f64) -> String) -> Vec<FigureColumn> {
+pub(crate) fn law_columns(sweep: &SweepResult, summary: &SweepSummary, show: fn(f64) -> String) -> Vec<GridColumn> {
     if !summary.follows_laws() || summary.largest_team.is_none() {
         return Vec::new();
     }
@@ -150,7 +150,7 @@ fn amdahl_or_gustafson_column(
     law_speedups: &[Option<f64>],
     law: WorkLaw,
     show: fn(f64) -> String,
-) -> Option<FigureColumn> {
+) -> Option<GridColumn> {
     let (key, title, is_scaled) = match law {
         WorkLaw::Amdahl => ("amdahl", "Amdahl", false),
         WorkLaw::Gustafson => ("gustafson", "Gustafson", true),
@@ -173,7 +173,7 @@ fn critical_path_column(
     sweep: &SweepResult,
     law_speedups: &[Option<f64>],
     show: fn(f64) -> String,
-) -> Option<FigureColumn> {
+) -> Option<GridColumn> {
     let mut bounds = Vec::new();
     let mut is_below_law = false;
     for (row, &law_speedup) in sweep.rows.iter().zip(law_speedups) {
@@ -195,7 +195,7 @@ pub(crate) fn gunther_column(
     sweep: &SweepResult,
     summary: &SweepSummary,
     show: fn(f64) -> String,
-) -> Option<FigureColumn> {
+) -> Option<GridColumn> {
     let [curve] = &summary.verdicts.curves[..] else { return None };
     let speedups = (0..sweep.rows.len()).map(|row| summary.verdicts.row(row)?.gunther_predicted);
     (curve.is_telling() && curve.quoted_prediction().is_some())
@@ -208,7 +208,7 @@ fn law_column(
     title: &str,
     speedups: impl Iterator<Item = Option<f64>>,
     show: fn(f64) -> String,
-) -> FigureColumn {
+) -> GridColumn {
     let cells = speedups.map(|speedup| speedup.map_or_else(Cell::default, |value| Cell::number(value, show(value))));
-    FigureColumn::new(key, title, ColumnRole::Law, cells.collect())
+    GridColumn::new(key, title, ColumnRole::Law, cells.collect())
 }

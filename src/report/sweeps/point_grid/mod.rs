@@ -1,4 +1,4 @@
-//! The table of a sweep: every point that was asked for, with the figures that vary.
+//! The table of a sweep: every point that was asked for, with the metrics that vary.
 //!
 //! The axes of the sweep run down the table, except that one axis may run across it as groups of columns. To fit a
 //! terminal, the layout first drops optional ("spare") columns, and then, as a last resort, leaves out lines. A law
@@ -28,7 +28,7 @@ use crate::report::wording::terms::Terms;
 use crate::report::wording::{conditions, team_names};
 use arrangement::{Arrangement, VaryingAxes, first_row};
 pub(crate) use bars::{CurveBars, SpeedupBar, with_bars};
-pub(crate) use columns::{ColumnRole, FigureColumn, SpareColumn, gunther_column, law_columns, speedup_format};
+pub(crate) use columns::{ColumnRole, GridColumn, SpareColumn, gunther_column, law_columns, speedup_format};
 
 /// The line limit of a table that fits a screen.
 const MOST_LINES: usize = 30;
@@ -61,7 +61,7 @@ const SPARE_CUTOFFS: [SpareCutoff; 5] = [
     DROP_ALL_SPARES,
 ];
 
-/// The sign that follows the main figure of a point.
+/// The sign that follows the main metric of a point.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum PointMark {
     None,
@@ -71,11 +71,11 @@ pub(crate) enum PointMark {
     Overloaded,
 }
 
-/// The points of a sweep with their figures, before they are laid out.
-pub(crate) struct PointFigures<'a> {
+/// The points of a sweep with their metrics, before they are laid out.
+pub(crate) struct GridData<'a> {
     pub(crate) sweep: &'a SweepResult,
     pub(crate) terms: Terms,
-    pub(crate) columns: Vec<FigureColumn>,
+    pub(crate) columns: Vec<GridColumn>,
     /// One for each row of the sweep.
     pub(crate) marks: Vec<PointMark>,
 }
@@ -126,7 +126,7 @@ struct PointCounts {
     all: usize,
 }
 
-impl PointFigures<'_> {
+impl GridData<'_> {
     /// Lays out all points if they fit the lines of a screen, and otherwise returns a thinned table.
     ///
     /// Returns `None` instead of a thinned table if a condition and another axis vary. The caller can then summarise
@@ -243,16 +243,16 @@ impl PointFigures<'_> {
     }
 
     /// Returns true for the simulated speedup, if the table has the speedup of a law.
-    fn is_beside_law(&self, column: &FigureColumn) -> bool {
+    fn is_beside_law(&self, column: &GridColumn) -> bool {
         column.key == "speedup" && self.columns.iter().any(|other| other.role == ColumnRole::Law)
     }
 
-    /// Returns the figures with the speedup in place of the time, if that speedup is compared with a law.
+    /// Returns the metrics with the speedup in place of the time, if that speedup is compared with a law.
     pub(crate) fn without_times(&self) -> Option<Self> {
         let mut columns = self.columns.clone();
         columns.retain(|column| column.role != ColumnRole::Main);
         columns.iter_mut().find(|column| self.is_beside_law(column))?.role = ColumnRole::Main;
-        Some(PointFigures { columns, marks: self.marks.clone(), ..*self })
+        Some(GridData { columns, marks: self.marks.clone(), ..*self })
     }
 
     /// Builds the table of an arrangement, with the spare columns that `cutoff` keeps.
@@ -261,7 +261,7 @@ impl PointFigures<'_> {
         let shown_columns =
             self.columns.iter().filter(|column| self.is_beside_law(column) || is_shown(column, axes, cutoff));
         // A law that has the same values in every group is shown only once.
-        let (shared, per_group): (Vec<&FigureColumn>, Vec<&FigureColumn>) = shown_columns
+        let (shared, per_group): (Vec<&GridColumn>, Vec<&GridColumn>) = shown_columns
             .partition(|column| has_groups && column.role == ColumnRole::Law && is_same_across(column, arrangement));
 
         let mut columns = self.label_columns(arrangement);
@@ -291,15 +291,15 @@ impl PointFigures<'_> {
         PointGrid { columns, groups, label_count, point_counts: None, rows, bars: None }
     }
 
-    /// Returns the cells of a figure for these rows of the sweep, one per line. The main figure also gets the marks.
-    fn place(&self, figure: &FigureColumn, rows: &[Option<usize>], group: Option<usize>) -> PlacedColumn {
+    /// Returns the cells of a metric for these rows of the sweep, one per line. The main metric also gets the marks.
+    fn place(&self, figure: &GridColumn, rows: &[Option<usize>], group: Option<usize>) -> PlacedColumn {
         let mut column = Column::number(figure.key, &figure.title);
         let mut cells: Vec<Cell> =
             rows.iter().map(|row| row.map_or_else(Cell::default, |row| figure.cells[row].clone())).collect();
 
         let marks: Vec<PointMark> = rows.iter().map(|row| row.map_or(PointMark::None, |row| self.marks[row])).collect();
         if figure.role == ColumnRole::Main && marks.iter().any(|mark| *mark != PointMark::None) {
-            // Unmarked cells are padded to the width of a mark, so that the figures line up.
+            // Unmarked cells are padded to the width of a mark, so that the metrics line up.
             column.title.push_str("  ");
             for (cell, mark) in cells.iter_mut().zip(marks) {
                 let (sign, tint) = match mark {
@@ -390,7 +390,7 @@ impl PointFigures<'_> {
 }
 
 /// Returns true if a layout with this `cutoff` includes the column.
-fn is_shown(column: &FigureColumn, axes: &VaryingAxes, cutoff: SpareCutoff) -> bool {
+fn is_shown(column: &GridColumn, axes: &VaryingAxes, cutoff: SpareCutoff) -> bool {
     if !column.is_informative() {
         return false;
     }
@@ -402,7 +402,7 @@ fn is_shown(column: &FigureColumn, axes: &VaryingAxes, cutoff: SpareCutoff) -> b
     }
 }
 
-fn is_same_across(column: &FigureColumn, arrangement: &Arrangement) -> bool {
+fn is_same_across(column: &GridColumn, arrangement: &Arrangement) -> bool {
     arrangement.lines.iter().all(|line| {
         let first = &column.cells[first_row(line)];
         line.iter().flatten().all(|&row| column.cells[row].shown == first.shown)

@@ -8,7 +8,7 @@ use crate::prediction::answer::VerdictBasis;
 use crate::problem::one_line;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
-use crate::report::sweeps::point_grid::{ColumnRole, FigureColumn, PointFigures};
+use crate::report::sweeps::point_grid::{ColumnRole, GridColumn, GridData};
 use crate::report::sweeps::sweep_answer::team_table::TeamTable;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::wording::findings::laws::bounding_law;
@@ -66,7 +66,7 @@ impl<'a> ArchitectureComparison<'a> {
     }
 
     /// Builds the table of the architectures at the compared size, and its legend.
-    pub(super) fn at_one_size(&self, points: &PointFigures<'_>) -> (Table, Vec<String>) {
+    pub(super) fn at_one_size(&self, points: &GridData<'_>) -> (Table, Vec<String>) {
         let teams = TeamTable { view: self.view, points, rows: self.curves.iter().map(|&(_, row)| row).collect() };
         let mut table = teams.figures(&format!("with {}", self.view.terms().in_short(self.agents, "")));
         teams.add_extra_delays(&mut table);
@@ -76,7 +76,7 @@ impl<'a> ArchitectureComparison<'a> {
 
     /// Builds the table of speedups, and a note on the sizes that it leaves out. One agent has a column only if its
     /// time depends on the architecture.
-    pub(super) fn speedups(&self, points: &PointFigures<'_>) -> (Table, Option<String>) {
+    pub(super) fn speedups(&self, points: &GridData<'_>) -> (Table, Option<String>) {
         let main_curve = self.main_curve();
         let all_sizes: Vec<u32> =
             main_curve.teams.iter().map(|team| team.agents).filter(|&size| self.is_shown(size)).collect();
@@ -110,7 +110,7 @@ impl<'a> ArchitectureComparison<'a> {
 }
 
 /// Returns a `name`, followed by the cells that a column of speedups has for some `sizes` of a curve.
-fn speedup_row(name: &str, column: &FigureColumn, curve: &LawVerdict, sizes: &[u32]) -> Vec<Cell> {
+fn speedup_row(name: &str, column: &GridColumn, curve: &LawVerdict, sizes: &[u32]) -> Vec<Cell> {
     let mut cells = vec![Cell::text(name)];
     for &size in sizes {
         let cell = Cell::optional(curve.team(size), |team| column.cells[team.point].clone());

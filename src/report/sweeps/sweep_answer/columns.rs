@@ -13,8 +13,7 @@ use crate::report::render::number;
 use crate::report::render::table::Cell;
 use crate::report::sweeps::point_grid::ColumnRole::{Kept, Main, SingleAxis, Spare};
 use crate::report::sweeps::point_grid::{
-    CurveBars, FigureColumn, PointFigures, PointMark, SpareColumn, SpeedupBar, gunther_column, law_columns,
-    speedup_format,
+    CurveBars, GridColumn, GridData, PointMark, SpareColumn, SpeedupBar, gunther_column, law_columns, speedup_format,
 };
 use crate::report::sweeps::request_table::{self, RequestRow};
 use crate::report::sweeps::sweep_answer::spending::{Spending, choices_by_cost};
@@ -35,12 +34,12 @@ const ROUTINE_QUALITY_MARGIN: f64 = 0.05;
 
 /// Collects every column that the table could show. The layout later drops those that do not fit. `is_detailed`
 /// adds Gunther's prediction, and the range of the runs.
-pub(super) fn point_figures<'a>(view: &SweepView<'a>, is_detailed: bool) -> PointFigures<'a> {
+pub(super) fn grid_data<'a>(view: &SweepView<'a>, is_detailed: bool) -> GridData<'a> {
     let sweep = view.sweep;
     let outcomes = &view.advice.outcomes;
     let time = view.findings.focus.time();
     let column = |names, role, figure: fn(&TeamOutcome) -> Option<f64>, show| {
-        FigureColumn::of(names, role, outcomes.iter().map(|team| figure(team.as_ref()?)), show)
+        GridColumn::of(names, role, outcomes.iter().map(|team| figure(team.as_ref()?)), show)
     };
 
     let requests = stream::table_rows(view);
@@ -73,13 +72,13 @@ pub(super) fn point_figures<'a>(view: &SweepView<'a>, is_detailed: bool) -> Poin
     }
     if view.has_extra_metric() && !matches!(view.advice.metric.as_str(), "speedup" | "completed") {
         let values = (0..sweep.rows.len()).map(|row| Some(view.value(row)?.estimate));
-        columns.push(FigureColumn::of(("metric", view.title), Kept, values, view.show));
+        columns.push(GridColumn::of(("metric", view.title), Kept, values, view.show));
     }
     columns.extend(finished_column(sweep));
 
     // Without a choice of teams, the range of the runs is part of the answer.
     if requests.is_none() && view.findings.likely_times.is_empty() && (is_detailed || view.advice.choices.is_empty()) {
-        columns.push(FigureColumn::new(
+        columns.push(GridColumn::new(
             "range",
             if has_failed_runs(sweep) { "8 in 10 finished" } else { "8 in 10 runs" },
             SingleAxis,
@@ -87,22 +86,22 @@ pub(super) fn point_figures<'a>(view: &SweepView<'a>, is_detailed: bool) -> Poin
         ));
     }
 
-    PointFigures { sweep, terms: view.terms(), columns, marks: marks(view) }
+    GridData { sweep, terms: view.terms(), columns, marks: marks(view) }
 }
 
 /// Returns the ranges of the times that are predicted from a recording of attempts.
-fn likely_range_column(view: &SweepView<'_>) -> Option<FigureColumn> {
+fn likely_range_column(view: &SweepView<'_>) -> Option<GridColumn> {
     let ranges = &view.findings.likely_times;
     if ranges.is_empty() {
         return None;
     }
     let texts = ranges.iter().map(|range| range.map(|(low, high)| between(low, high, number::seconds)));
     let cells = texts.map(|text| text.map(Cell::text).unwrap_or_default()).collect();
-    Some(FigureColumn::new("range", "likely range", SingleAxis, cells))
+    Some(GridColumn::new("range", "likely range", SingleAxis, cells))
 }
 
 /// Returns the column of the speedup, followed by the columns of the scaling laws.
-fn speedup_columns(view: &SweepView<'_>, is_detailed: bool) -> Vec<FigureColumn> {
+fn speedup_columns(view: &SweepView<'_>, is_detailed: bool) -> Vec<GridColumn> {
     let sweep = view.sweep;
     let speedups =
         sweep.rows.iter().zip(&view.advice.outcomes).map(|(row, team)| corrected_speedup(row, team.as_ref()));
@@ -112,7 +111,7 @@ fn speedup_columns(view: &SweepView<'_>, is_detailed: bool) -> Vec<FigureColumn>
     let is_scaled = sweep.rows.iter().any(|row| sweep.is_scaled(row));
     let role = if is_scaled { Kept } else { Spare(SpareColumn::Speedup) };
 
-    let mut columns = vec![FigureColumn::of(("speedup", speedup_title(&sweep.baseline)), role, speedups, show)];
+    let mut columns = vec![GridColumn::of(("speedup", speedup_title(&sweep.baseline)), role, speedups, show)];
     columns.extend(law_columns(sweep, &view.findings.summary, show));
     if is_detailed {
         columns.extend(gunther_column(sweep, &view.findings.summary, show));
@@ -169,7 +168,7 @@ fn simulated_time(team: &TeamOutcome) -> Option<f64> {
 }
 
 /// Returns the cost, the tokens or the calls. The column is never dropped if it decides the advice.
-fn spending_column(view: &SweepView<'_>, requests: Option<&[RequestRow]>) -> FigureColumn {
+fn spending_column(view: &SweepView<'_>, requests: Option<&[RequestRow]>) -> GridColumn {
     let is_requested_metric = matches!(view.advice.metric.as_str(), "cost" | "tokens");
     let is_needed = is_requested_metric || !choices_by_cost(view).is_empty();
     let role = |spare| if is_needed { Kept } else { Spare(spare) };
@@ -178,7 +177,7 @@ fn spending_column(view: &SweepView<'_>, requests: Option<&[RequestRow]>) -> Fig
         && !is_requested_metric
     {
         // The key "cost" is for the cost of a whole run.
-        return FigureColumn { key: "per_task", ..request_table::spending_column(rows) };
+        return GridColumn { key: "per_task", ..request_table::spending_column(rows) };
     }
 
     // The times of a stream are those of one task.
@@ -188,14 +187,14 @@ fn spending_column(view: &SweepView<'_>, requests: Option<&[RequestRow]>) -> Fig
     let spending = Spending::shown_in(view);
     let amounts = (0..view.sweep.rows.len()).map(|row| spending.amount(view, row));
     match spending {
-        Spending::Money => FigureColumn::of(("cost", cost_title), role(SpareColumn::Cost), amounts, number::money),
+        Spending::Money => GridColumn::of(("cost", cost_title), role(SpareColumn::Cost), amounts, number::money),
         Spending::Tokens => {
-            FigureColumn::of(("tokens", tokens_title), role(SpareColumn::Tokens), amounts, number::tokens)
+            GridColumn::of(("tokens", tokens_title), role(SpareColumn::Tokens), amounts, number::tokens)
         }
         Spending::Calls => {
             // A metric that counts the calls has a column of its own.
             let calls = amounts.map(|calls| if view.metric == "llm_calls" { None } else { calls });
-            FigureColumn::of(("calls", "calls"), role(SpareColumn::Tokens), calls, whole_count)
+            GridColumn::of(("calls", "calls"), role(SpareColumn::Tokens), calls, whole_count)
         }
     }
 }
@@ -212,9 +211,9 @@ pub(super) fn describe_calls(sweep: &SweepResult) -> Option<String> {
 }
 
 /// Returns the share of finished runs, if any run does not finish.
-fn finished_column(sweep: &SweepResult) -> Option<FigureColumn> {
+fn finished_column(sweep: &SweepResult) -> Option<GridColumn> {
     let shares = sweep.rows.iter().map(|row| Some(row.completed as f64 / row.runs.max(1) as f64));
-    has_failed_runs(sweep).then(|| FigureColumn::of(("completed", "finished"), Kept, shares, number::percent_of))
+    has_failed_runs(sweep).then(|| GridColumn::of(("completed", "finished"), Kept, shares, number::percent_of))
 }
 
 /// Shows the times from the 10th to the 90th percentile; empty if the runs are too few or do not vary.
@@ -312,7 +311,7 @@ fn largest_finite(margins: impl Iterator<Item = f64>) -> f64 {
 
 /// States the figures that are the same at all points, and therefore have no column: "In every case, a run costs $2.00
 /// and has an average quality of 90 %."
-pub(super) fn describe_constant_figures(points: &PointFigures<'_>) -> Option<String> {
+pub(super) fn describe_constant_figures(points: &GridData<'_>) -> Option<String> {
     let mut clauses = Vec::new();
     let mut completion_sentence = None;
     for column in points.columns.iter().filter(|column| column.cells.len() > 1) {

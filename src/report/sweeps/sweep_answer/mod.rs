@@ -46,7 +46,7 @@ use crate::report::measured::advice::overruling;
 use crate::report::render::chart::panel_chart::PanelChart;
 use crate::report::render::table::{TERMINAL_WIDTH, Table};
 use crate::report::render::{html, number};
-use crate::report::sweeps::point_grid::{PointFigures, PointGrid};
+use crate::report::sweeps::point_grid::{GridData, PointGrid};
 use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::verdict_table::VerdictTable;
 use crate::report::sweeps::{both_jobs, charts, sweep_summary};
@@ -152,13 +152,13 @@ impl<'a> SweepAnswer<'a> {
     }
 
     /// Returns the figures of all points, before they are laid out.
-    pub(crate) fn points(&self) -> PointFigures<'a> {
-        columns::point_figures(&self.view, false)
+    pub(crate) fn points(&self) -> GridData<'a> {
+        columns::grid_data(&self.view, false)
     }
 
     /// Returns the table of the points; `None` if a grid of advice takes its place.
     fn point_table(&self, is_detailed: bool) -> Option<PointGrid> {
-        let points = columns::point_figures(&self.view, is_detailed);
+        let points = columns::grid_data(&self.view, is_detailed);
         if let Some(grid) = points.fitting() {
             return Some(grid);
         }
@@ -223,12 +223,12 @@ impl<'a> SweepAnswer<'a> {
     }
 
     /// Prepares a table of some `rows`, of which the fastest comes first.
-    pub(crate) fn team_table<'t>(&'t self, points: &'t PointFigures<'t>, rows: Vec<usize>) -> TeamTable<'t> {
+    pub(crate) fn team_table<'t>(&'t self, points: &'t GridData<'t>, rows: Vec<usize>) -> TeamTable<'t> {
         TeamTable { view: &self.view, points, rows }
     }
 
     /// States the load of a stream, and the figures that have no column because they are the same at all `points`.
-    pub(crate) fn common_figures(&self, points: &PointFigures<'_>) -> Vec<String> {
+    pub(crate) fn common_figures(&self, points: &GridData<'_>) -> Vec<String> {
         stream::describe_load(&self.view).into_iter().chain(columns::describe_constant_figures(points)).collect()
     }
 

@@ -1,7 +1,7 @@
 //! Presents the tasks of a stream as requests, for the table and the sentences that workflows under load have too.
 
 use crate::experiment::advice::TimeMetric;
-use crate::experiment::requests::{Load, RequestFigure};
+use crate::experiment::requests::{Load, RequestMetric};
 use crate::problem::{Note, plural};
 use crate::report::sweeps::request_sentences;
 use crate::report::sweeps::request_table::RequestRow;
@@ -29,8 +29,8 @@ pub(super) fn table_rows(view: &SweepView<'_>) -> Option<Vec<RequestRow>> {
         return request_rows(view);
     }
     let rows = view.sweep.rows.iter().enumerate().map(|(row, point)| RequestRow {
-        judged: RequestFigure::P95,
-        success: point.request_figure(RequestFigure::Success).map(|share| share.value),
+        judged: RequestMetric::P95,
+        success: point.request_metric(RequestMetric::Success).map(|share| share.value),
         ..request_row(view, row)
     });
     has_task_figures(view).then(|| rows.collect())
@@ -47,14 +47,14 @@ fn request_row(view: &SweepView<'_>, row: usize) -> RequestRow {
         is_overloaded: view.is_overloaded(row),
         // Runs that do not finish have a column of their own.
         success: team.map(|team| team.quality.mean),
-        ..RequestRow::new(point, RequestFigure::Mean)
+        ..RequestRow::new(point, RequestMetric::Mean)
     };
 
     if view.hides_tokens {
         requests.tokens = None;
     }
     if team.is_some_and(|team| team.cost.is_some()) {
-        requests.cost = point.request_figure(RequestFigure::Cost).map(|cost| cost.value);
+        requests.cost = point.request_metric(RequestMetric::Cost).map(|cost| cost.value);
     }
     // Rows of earlier models, and tasks that do not arrive over time, have only these two times.
     if !point.has_requests() {
@@ -74,7 +74,7 @@ pub(super) fn has_task_figures(view: &SweepView<'_>) -> bool {
 pub(super) fn figures(view: &SweepView<'_>, row: usize) -> Option<String> {
     let point = &view.sweep.rows[row];
     if view.findings.focus.time() == TimeMetric::RequestP95 && point.has_requests() {
-        let success = point.request_figure(RequestFigure::Success).map(|share| share.value);
+        let success = point.request_metric(RequestMetric::Success).map(|share| share.value);
         return Some(request_sentences::figures(&RequestRow { success, ..request_row(view, row) }, "request"));
     }
     has_task_figures(view).then(|| request_sentences::figures(&request_row(view, row), NOUN))

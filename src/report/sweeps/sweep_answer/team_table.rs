@@ -2,7 +2,7 @@
 
 use crate::problem::one_line;
 use crate::report::render::table::{Cell, Column, Table, Tint};
-use crate::report::sweeps::point_grid::{ColumnRole, FigureColumn, PointFigures, PointMark};
+use crate::report::sweeps::point_grid::{ColumnRole, GridColumn, GridData, PointMark};
 use crate::report::sweeps::sweep_answer::columns::describe_calls;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::wording::causes;
@@ -10,7 +10,7 @@ use crate::report::wording::causes;
 /// Some rows of a sweep, the fastest first.
 pub(crate) struct TeamTable<'a> {
     pub(super) view: &'a SweepView<'a>,
-    pub(super) points: &'a PointFigures<'a>,
+    pub(super) points: &'a GridData<'a>,
     pub(super) rows: Vec<usize>,
 }
 
@@ -33,7 +33,7 @@ impl TeamTable<'_> {
         table
     }
 
-    fn marked_cell(&self, figure: &FigureColumn, row: usize) -> Cell {
+    fn marked_cell(&self, figure: &GridColumn, row: usize) -> Cell {
         let mut cell = figure.cells[row].clone();
         if figure.role != ColumnRole::Main {
             return cell;

@@ -20,7 +20,7 @@ use crate::problem::alternatives;
 use crate::problem::{one_line, plural};
 use crate::report::listed;
 use crate::report::render::number;
-use crate::report::sweeps::sweep_summary::sentences::{cost_format, count, figure_name, kind_name, yardstick};
+use crate::report::sweeps::sweep_summary::sentences::{cost_format, count, kind_name, metric_name, yardstick};
 use crate::report::wording::outcome::{self, between};
 use crate::report::wording::{conditions, streams, team_names};
 
@@ -374,7 +374,7 @@ pub(super) fn effects(part: &WorkSummary, is_sampled: bool) -> Option<String> {
     let (strongest, others) = part.best.effects.split_first()?;
     // The main figure is the figure by which conditions are compared, such as the time.
     let (short_name, show) = yardstick(part);
-    let name = figure_name(part, short_name);
+    let name = metric_name(part, short_name);
     let is_of_best_team = part.best.has_choice && !is_sampled;
     let figure = if is_of_best_team { format!("the best team's {name}") } else { format!("the {name}") };
     if strongest.size() < INDIFFERENCE {

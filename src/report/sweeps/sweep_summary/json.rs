@@ -8,7 +8,7 @@ use serde_json::{Map, Value, json};
 use crate::experiment::causes::Cause;
 use crate::experiment::summary::best_teams::{ConditionEffect, GridCell, GridSide, TeamRecord, WinningTeam};
 use crate::experiment::summary::costs::{AdviceCost, CheaperTeam};
-use crate::experiment::summary::laws::{LawRow, PredictionTest, SizeFigures, ValueRange};
+use crate::experiment::summary::laws::{LawRow, PredictionTest, SizeSpeedups, ValueRange};
 use crate::experiment::summary::ranking::{PricedTeam, TeamKind};
 use crate::experiment::summary::verdict::LawGroup;
 use crate::experiment::summary::{SweepSummary, WorkSummary};
@@ -88,9 +88,9 @@ fn part_json(part: &WorkSummary) -> Value {
     let grid = &part.best.grid;
     let row_json = |row: &[Option<GridCell>]| row.iter().map(|cell| cell.as_ref().map(cell_json)).collect::<Value>();
     let cells: Value = grid.cells.iter().map(|row| row_json(row)).collect();
-    let (figure_name, _) = yardstick(part);
+    let (metric_name, _) = yardstick(part);
     json!({
-        "figure": snake_case(figure_name),
+        "figure": snake_case(metric_name),
         "conditions": best.conditions,
         "best": best.winners.iter().map(winner_json).collect::<Value>(),
         "standings": best.standings.iter().map(standing_json).collect::<Value>(),
@@ -196,7 +196,7 @@ fn test_json(test: PredictionTest) -> Value {
 /// Splits the gap between the predicted and the measured speedup among the `LOSSES`.
 ///
 /// The losses must add up to the gap, so each loss gets a part in proportion to the effects of its causes.
-fn losses_json(size: &SizeFigures) -> Map<String, Value> {
+fn losses_json(size: &SizeSpeedups) -> Map<String, Value> {
     let gap = size.predicted.map_or(0.0, |predicted| predicted.median - size.measured.median).max(0.0);
     let effects = size.gap.causes().unwrap_or_default();
     // The total is kept above zero, because it is a divisor.
@@ -211,7 +211,7 @@ fn losses_json(size: &SizeFigures) -> Map<String, Value> {
     lost
 }
 
-fn size_json(size: &SizeFigures) -> Value {
+fn size_json(size: &SizeSpeedups) -> Value {
     let causes: Option<Value> = size.gap.causes().map(|causes| {
         causes
             .iter()

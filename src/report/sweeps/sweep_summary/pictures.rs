@@ -9,7 +9,7 @@ use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::report::render::chart::heat_map::{HeatCell, HeatMap};
 use crate::report::sweeps::charts::law_panel_chart;
 use crate::report::sweeps::sweep_summary::condition_panels::by_condition;
-use crate::report::sweeps::sweep_summary::sentences::{figure_name, yardstick};
+use crate::report::sweeps::sweep_summary::sentences::{metric_name, yardstick};
 use crate::report::sweeps::sweep_summary::tables::filled_cells;
 use crate::report::wording::conditions;
 
@@ -53,7 +53,7 @@ fn value_map(part: &WorkSummary) -> Option<HeatMap> {
     };
     let cells = grid.cells.iter().map(|row| row.iter().map(|entry| entry.as_ref().map(heat)).collect()).collect();
 
-    let name = figure_name(part, name);
+    let name = metric_name(part, name);
     let title = if part.best.has_choice { format!("The advised team's {name}") } else { format!("Mean {name}") };
     Some(HeatMap { title, columns, rows, cells })
 }

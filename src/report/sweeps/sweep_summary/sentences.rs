@@ -30,7 +30,7 @@ pub(super) fn yardstick(part: &WorkSummary) -> (&'static str, fn(f64) -> String)
 }
 
 /// Returns the name of a figure of the advised teams. It says "simulated" if measurements chose some of them.
-pub(super) fn figure_name(part: &WorkSummary, name: &str) -> String {
+pub(super) fn metric_name(part: &WorkSummary, name: &str) -> String {
     if part.best.is_overruled { format!("simulated {name}") } else { name.to_owned() }
 }
 

@@ -14,7 +14,7 @@ use crate::problem::{one_line, plural};
 use crate::report::listed;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::sweeps::sweep_summary::advice::{any_of, kind_names, level_kinds, ranked_kinds};
-use crate::report::sweeps::sweep_summary::sentences::{cost_format, count, figure_name, kind_name, yardstick};
+use crate::report::sweeps::sweep_summary::sentences::{cost_format, count, kind_name, metric_name, yardstick};
 use crate::report::wording::conditions;
 
 /// If the width is limited, a grid of two conditions has at most this many rows.
@@ -26,11 +26,11 @@ const UNLIMITED_WIDTH: usize = usize::MAX;
 /// The number of spaces between two columns.
 const COLUMN_GAP: usize = 2;
 
-/// The figures that follow the team in a cell of the grid.
+/// The metrics that follow the team in a cell of the grid.
 #[derive(Clone, Copy)]
-enum CellFigures {
+enum CellDetail {
     None,
-    /// The figure by which teams are ranked, such as the speedup.
+    /// The metric by which teams are ranked, such as the speedup.
     Ranking,
     RankingAndCost,
 }
@@ -150,7 +150,7 @@ fn held(summary: &SweepSummary, part: &WorkSummary) -> String {
 }
 
 /// Formats a cell of the grid, such as `8 self_claim (5.2x)`. If there is no team to choose, it has only the figure.
-fn grid_cell(part: &WorkSummary, cell: Option<&GridCell>, figures: CellFigures, usual: &[TeamKind]) -> Cell {
+fn grid_cell(part: &WorkSummary, cell: Option<&GridCell>, detail: CellDetail, usual: &[TeamKind]) -> Cell {
     let Some(cell) = cell else { return Cell::none() };
     let (_, show) = yardstick(part);
     let value = show(cell.value);
@@ -162,10 +162,10 @@ fn grid_cell(part: &WorkSummary, cell: Option<&GridCell>, figures: CellFigures, 
     if cell.is_measured_choice {
         return text(&format!("{name} (by measurement)"));
     }
-    text(&match figures {
-        CellFigures::None => name,
-        CellFigures::Ranking => format!("{name} ({value})"),
-        CellFigures::RankingAndCost => format!("{name} ({value}, {})", cost_format(part)(cell.team.cost)),
+    text(&match detail {
+        CellDetail::None => name,
+        CellDetail::Ranking => format!("{name} ({value})"),
+        CellDetail::RankingAndCost => format!("{name} ({value}, {})", cost_format(part)(cell.team.cost)),
     })
 }
 
@@ -187,43 +187,43 @@ pub(super) fn sized_grid(summary: &SweepSummary, width: usize, brief_limit: Opti
     let mut builder = GridBuilder {
         part,
         usual: if is_brief { usual_kinds(summary, part) } else { Vec::new() },
-        most_figures: if is_brief { CellFigures::Ranking } else { CellFigures::RankingAndCost },
+        most_detail: if is_brief { CellDetail::Ranking } else { CellDetail::RankingAndCost },
         most_values: brief_limit.unwrap_or(usize::MAX),
         left_out: Vec::new(),
     };
-    let (table, figures, axes_phrase) = if let Some(row_side) = &grid.rows {
-        let (table, figures) = builder.two_way_table(column_side, row_side, width);
+    let (table, detail, axes_phrase) = if let Some(row_side) = &grid.rows {
+        let (table, detail) = builder.two_way_table(column_side, row_side, width);
         // A brief caption omits the rows, because the corner of the table names them.
         let row_name = conditions::name(&row_side.name);
-        (table, figures, if is_brief { column_name } else { format!("{row_name} (rows) and {column_name} (columns)") })
+        (table, detail, if is_brief { column_name } else { format!("{row_name} (rows) and {column_name} (columns)") })
     } else {
-        (builder.one_way_table(column_side), builder.most_figures, column_name)
+        (builder.one_way_table(column_side), builder.most_detail, column_name)
     };
 
-    let caption = builder.caption(summary, figures, &axes_phrase);
+    let caption = builder.caption(summary, detail, &axes_phrase);
     Some(CaptionedTable { caption, table })
 }
 
 /// Names the figure by which teams are ranked, such as "speedup".
 fn ranking_figure_name(part: &WorkSummary) -> String {
     let (name, _) = yardstick(part);
-    figure_name(part, name)
+    metric_name(part, name)
 }
 
 /// Returns the start of the grid's caption, which says what the cells hold: "Team to use (speedup, cost)".
-fn caption_subject(part: &WorkSummary, figures: CellFigures, usual: &[TeamKind]) -> String {
+fn caption_subject(part: &WorkSummary, detail: CellDetail, usual: &[TeamKind]) -> String {
     let figure = ranking_figure_name(part);
     if !part.best.has_choice {
         return format!("Mean {figure}");
     }
 
-    match figures {
-        CellFigures::RankingAndCost => {
+    match detail {
+        CellDetail::RankingAndCost => {
             format!("Team to use ({figure}, {})", if part.best.has_prices { "cost" } else { "tokens" })
         }
-        CellFigures::Ranking if !usual.is_empty() => format!("Agents to use (and {figure})"),
-        CellFigures::Ranking => format!("Team to use (and its {figure})"),
-        CellFigures::None => "Team to use".to_owned(),
+        CellDetail::Ranking if !usual.is_empty() => format!("Agents to use (and {figure})"),
+        CellDetail::Ranking => format!("Team to use (and its {figure})"),
+        CellDetail::None => "Team to use".to_owned(),
     }
 }
 
@@ -251,7 +251,7 @@ struct GridBuilder<'a> {
     /// The kinds of team that cells do not name.
     usual: Vec<TeamKind>,
     /// The figures that a cell shows if there is room for them.
-    most_figures: CellFigures,
+    most_detail: CellDetail,
     /// The limit on rows and on columns.
     most_values: usize,
     /// A phrase for each condition that is not shown in full: `5 of 9 values of latency`.
@@ -260,8 +260,8 @@ struct GridBuilder<'a> {
 
 impl GridBuilder<'_> {
     /// Returns the caption of the finished table, such as "Team to use (speedup, cost) by task time, with no errors".
-    fn caption(&self, summary: &SweepSummary, figures: CellFigures, axes_phrase: &str) -> String {
-        let subject = caption_subject(self.part, figures, &self.usual);
+    fn caption(&self, summary: &SweepSummary, detail: CellDetail, axes_phrase: &str) -> String {
+        let subject = caption_subject(self.part, detail, &self.usual);
         let held_conditions = held(summary, self.part);
         let omissions = if self.left_out.is_empty() {
             String::new()
@@ -272,8 +272,8 @@ impl GridBuilder<'_> {
         one_line(&format!("{subject} by {axes_phrase}{held_conditions}{omissions}{key}")).into_owned()
     }
 
-    fn cell(&self, row: usize, column: usize, figures: CellFigures) -> Cell {
-        grid_cell(self.part, self.part.best.grid.cells[row][column].as_ref(), figures, &self.usual)
+    fn cell(&self, row: usize, column: usize, detail: CellDetail) -> Cell {
+        grid_cell(self.part, self.part.best.grid.cells[row][column].as_ref(), detail, &self.usual)
     }
 
     /// Returns the indices of up to `most` evenly spaced values of a condition.
@@ -293,13 +293,13 @@ impl GridBuilder<'_> {
         let mut table =
             Table::new(vec![Column::text("condition", &conditions::name(&side.name)), Column::text("team", &title)]);
         for column in self.pick(side, usize::MAX) {
-            table.push(vec![text(&label(side, column)), self.cell(0, column, self.most_figures)]);
+            table.push(vec![text(&label(side, column)), self.cell(0, column, self.most_detail)]);
         }
         table
     }
 
     /// Builds the table for two conditions. Also returns the figures that the cells have room for within `width`.
-    fn two_way_table(&mut self, across: &GridSide, down: &GridSide, width: usize) -> (Table, CellFigures) {
+    fn two_way_table(&mut self, across: &GridSide, down: &GridSide, width: usize) -> (Table, CellDetail) {
         let rows = self.pick(down, if width == UNLIMITED_WIDTH { usize::MAX } else { GRID_ROWS });
         let corner = conditions::name(&down.name);
         let label_width =
@@ -307,16 +307,16 @@ impl GridBuilder<'_> {
 
         // Figures are dropped before columns are.
         let fits =
-            |column_count, figures| label_width + self.columns_width(across, &rows, column_count, figures) <= width;
-        let mut figures = self.most_figures;
-        if matches!(figures, CellFigures::RankingAndCost) && !fits(self.most_values, figures) {
-            figures = CellFigures::Ranking;
+            |column_count, detail| label_width + self.columns_width(across, &rows, column_count, detail) <= width;
+        let mut detail = self.most_detail;
+        if matches!(detail, CellDetail::RankingAndCost) && !fits(self.most_values, detail) {
+            detail = CellDetail::Ranking;
         }
-        if matches!(figures, CellFigures::Ranking) && !fits(self.most_values, figures) {
-            figures = CellFigures::None;
+        if matches!(detail, CellDetail::Ranking) && !fits(self.most_values, detail) {
+            detail = CellDetail::None;
         }
         let mut column_counts = (MIN_COLUMNS..=across.values.len()).rev();
-        let most_columns = column_counts.find(|&column_count| fits(column_count, figures)).unwrap_or(MIN_COLUMNS);
+        let most_columns = column_counts.find(|&column_count| fits(column_count, detail)).unwrap_or(MIN_COLUMNS);
         let columns = self.pick(across, most_columns);
 
         let mut header = vec![Column::text(&down.name, &corner)];
@@ -324,17 +324,17 @@ impl GridBuilder<'_> {
         let mut table = Table::new(header);
         for &row in &rows {
             let mut cells = vec![text(&label(down, row))];
-            cells.extend(columns.iter().map(|&column| self.cell(row, column, figures)));
+            cells.extend(columns.iter().map(|&column| self.cell(row, column, detail)));
             table.push(cells);
         }
-        (table, figures)
+        (table, detail)
     }
 
     /// Returns the width of up to `most` evenly spaced columns, with the gaps between them.
-    fn columns_width(&self, across: &GridSide, rows: &[usize], most: usize, figures: CellFigures) -> usize {
+    fn columns_width(&self, across: &GridSide, rows: &[usize], most: usize, detail: CellDetail) -> usize {
         let mut total = 0;
         for column in evenly(across.values.len(), most) {
-            let cells = rows.iter().map(|&row| self.cell(row, column, figures).shown.width());
+            let cells = rows.iter().map(|&row| self.cell(row, column, detail).shown.width());
             total += cells.fold(label(across, column).width(), usize::max) + COLUMN_GAP;
         }
         total

@@ -326,7 +326,7 @@ fn claim_details(finding: &Finding) -> Value {
             "is_joint": loss.together.is_some(),
         }),
         Claim::Remedy { goal, set, .. } => json!({ "goal": goal_key(*goal), "set": set }),
-        Claim::Measured(agreement) => json!({ "figure": agreement.figures.first().map(|figure| figure.name) }),
+        Claim::Measured(agreement) => json!({ "figure": agreement.metrics.first().map(|figure| figure.name) }),
         Claim::Split { task, .. } => json!({ "task": task }),
         Claim::Sensitive(change) => {
             json!({ "set": [format!("{}={}", change.path, change.value)], "time_saved": rounded(change.time_saved) })

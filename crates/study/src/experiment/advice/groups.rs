@@ -4,10 +4,10 @@
 //! Rows with equal conditions form a group, and one team is advised for each group.
 
 use crate::engine::SortedMap;
-use crate::experiment::advice::figures::{COUNTS, Criterion, RuleFigures};
 use crate::experiment::advice::focus::Focus;
 use crate::experiment::advice::outcome::TeamOutcome;
 use crate::experiment::advice::rule::{AdviceGoal, Candidate, INDIFFERENCE, TeamChoice, choose};
+use crate::experiment::advice::rule_inputs::{COUNTS, Criterion, RuleInputs};
 use crate::experiment::advice::ties::{Contender, TeamDecision};
 use crate::experiment::causes::Subject;
 use crate::experiment::result::{SweepResult, is_agents};
@@ -61,11 +61,11 @@ impl SweepAdvice {
         let (choices, conditions) = split_axes(sweep, is_scaled);
 
         let outcomes: Vec<_> = sweep.rows.iter().map(|row| TeamOutcome::from_point(row, focus)).collect();
-        let figures = rule_figures(sweep, &outcomes, focus);
-        let criterion = Criterion::new(&figures.iter().flatten(), focus, is_scaled);
+        let inputs = rule_inputs(sweep, &outcomes, focus);
+        let criterion = Criterion::new(&inputs.iter().flatten(), focus, is_scaled);
 
         let mut contenders: Vec<Option<Contender>> =
-            figures.iter().map(|point| criterion.contender(point.as_ref()?)).collect();
+            inputs.iter().map(|point| criterion.contender(point.as_ref()?)).collect();
         for (contender, row) in contenders.iter_mut().zip(&sweep.rows) {
             if focus.ruled_out_rows.contains(&row.axes) {
                 *contender = None;
@@ -144,12 +144,12 @@ impl SweepAdvice {
 }
 
 /// Returns the figures of each row, or `None` for a row without an outcome.
-fn rule_figures(sweep: &SweepResult, outcomes: &[Option<TeamOutcome>], focus: &Focus) -> Vec<Option<RuleFigures>> {
-    let mut figures = Vec::new();
+fn rule_inputs(sweep: &SweepResult, outcomes: &[Option<TeamOutcome>], focus: &Focus) -> Vec<Option<RuleInputs>> {
+    let mut inputs = Vec::new();
     for (row, outcome) in sweep.rows.iter().zip(outcomes) {
-        figures.push(outcome.as_ref().map(|outcome| RuleFigures::new(row, outcome, focus)));
+        inputs.push(outcome.as_ref().map(|outcome| RuleInputs::new(row, outcome, focus)));
     }
-    figures
+    inputs
 }
 
 /// Splits the axes that have several values into choices and conditions, and returns their indices in that order.

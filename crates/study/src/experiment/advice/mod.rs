@@ -6,7 +6,6 @@
 //! `advise` is a simpler rule that picks a team by one figure alone. It treats all teams within an "indifference zone"
 //! of the best value as equally good, and prefers the smallest of them.
 
-mod figures;
 mod focus;
 mod groups;
 mod limits;
@@ -14,11 +13,11 @@ mod outcome;
 mod policy;
 mod race;
 mod rule;
+mod rule_inputs;
 mod ties;
 
 use crate::experiment::PointResult;
 
-pub(crate) use figures::{Criterion, RuleFigures, RuleMetrics};
 pub(crate) use focus::Correction;
 pub use focus::Focus;
 #[doc(hidden)]
@@ -33,6 +32,7 @@ pub(crate) use race::TeamRace;
 pub use rule::{AdviceGoal, COMPLETING, Candidate, INDIFFERENCE, TeamChoice, choose, is_reliable};
 #[doc(hidden)]
 pub use rule::{FastestAmong, QUALITY_TOLERANCE};
+pub(crate) use rule_inputs::{Criterion, RuleInputs, RuleMetrics};
 #[doc(hidden)]
 pub use ties::ties_in_time;
 pub(crate) use ties::{ADVANTAGE_SLACK, Contender, TeamDecision};

@@ -7,7 +7,7 @@ use crate::experiment::PointResult;
 use crate::experiment::advice::focus::{Correction, Focus};
 use crate::experiment::advice::policy::TimeMetric;
 use crate::experiment::advice::rule::{Candidate, is_reliable};
-use crate::experiment::requests::RequestFigure;
+use crate::experiment::requests::RequestMetric;
 use crate::scaling::Summary;
 
 /// Time, cost and quality of a team over its completed runs.
@@ -61,8 +61,8 @@ impl TeamOutcome {
         };
 
         let cost = row.metric("cost").copied().filter(|cost| cost.mean > 0.0);
-        let spend_figure = if cost.is_some() { RequestFigure::Cost } else { RequestFigure::Tokens };
-        let request_spend = if latency.is_some() { row.request_figure(spend_figure) } else { None };
+        let spend_figure = if cost.is_some() { RequestMetric::Cost } else { RequestMetric::Tokens };
+        let request_spend = if latency.is_some() { row.request_metric(spend_figure) } else { None };
 
         Some(TeamOutcome {
             agents: row.agents,

@@ -6,7 +6,7 @@
 
 use crate::experiment::advice::rule::{AdviceGoal, INDIFFERENCE};
 use crate::experiment::advice::ties::{Contender, TeamDecision};
-use crate::experiment::batches::WeighedFigure::{Cost, Quality, Time};
+use crate::experiment::batches::AdviceMetric::{Cost, Quality, Time};
 
 /// Runs are added in multiples of this, so that all batches have the same size.
 const RUNS_STEP: u64 = 10;

@@ -9,8 +9,8 @@ use crate::experiment::advice::policy::TimeMetric;
 use crate::experiment::advice::rule::{
     AdviceGoal, COMPLETING, Candidate, INDIFFERENCE, TeamChoice, choose, of_good_quality,
 };
-use crate::experiment::batches::WeighedFigure::{Cost, Quality, Time};
-use crate::experiment::batches::{BatchMeans, BatchSums, WeighedFigure};
+use crate::experiment::batches::AdviceMetric::{Cost, Quality, Time};
+use crate::experiment::batches::{AdviceMetric, BatchMeans, BatchSums};
 
 /// The uncertainty that settled advice allows around the goal's time tolerance. With a tolerance of 10 %, a team that
 /// is 7 % to 13 % slower than the fastest one may count as either fast enough or too slow.
@@ -73,9 +73,9 @@ impl Contender {
 
     /// Returns true if this team is worse than `other` by more than `tolerance`, after the margin of error has been
     /// applied in `direction`. `tolerance` is relative for time and cost, and absolute for quality.
-    fn is_worse(&self, other: &Contender, figure: WeighedFigure, tolerance: f64, direction: ErrorMargin) -> bool {
+    fn is_worse(&self, other: &Contender, metric: AdviceMetric, tolerance: f64, direction: ErrorMargin) -> bool {
         let margin = match (self.batches, other.batches) {
-            (Some(ours), Some(theirs)) => ours.margin(&theirs, figure, self.is_strict),
+            (Some(ours), Some(theirs)) => ours.margin(&theirs, metric, self.is_strict),
             _ => 0.0,
         };
 
@@ -83,19 +83,19 @@ impl Contender {
             ErrorMargin::AgainstTeam => (margin, 1.0 + margin),
             ErrorMargin::ForTeam => (-margin, (1.0 + margin).recip()),
         };
-        match figure {
+        match metric {
             Time => self.team.time * noise_factor > other.team.time * (1.0 + tolerance),
             Cost => self.team.cost * noise_factor > other.team.cost * (1.0 + tolerance),
             Quality => other.team.quality - self.team.quality + noise_offset > tolerance,
         }
     }
 
-    pub(super) fn is_surely_worse(&self, other: &Contender, figure: WeighedFigure, tolerance: f64) -> bool {
-        self.is_worse(other, figure, tolerance, ErrorMargin::ForTeam)
+    pub(super) fn is_surely_worse(&self, other: &Contender, metric: AdviceMetric, tolerance: f64) -> bool {
+        self.is_worse(other, metric, tolerance, ErrorMargin::ForTeam)
     }
 
-    pub(super) fn may_be_worse(&self, other: &Contender, figure: WeighedFigure, tolerance: f64) -> bool {
-        self.is_worse(other, figure, tolerance, ErrorMargin::AgainstTeam)
+    pub(super) fn may_be_worse(&self, other: &Contender, metric: AdviceMetric, tolerance: f64) -> bool {
+        self.is_worse(other, metric, tolerance, ErrorMargin::AgainstTeam)
     }
 
     /// Returns true if this team has the size of `advised`, and is not shown to be slower or more expensive.

@@ -5,7 +5,7 @@ use crate::experiment::Replications;
 use crate::experiment::baseline::claim_status::{Bounds, ClaimFinding, ClaimStatus};
 use crate::experiment::baseline::outcome::{FAILED_REQUESTS, is_time};
 use crate::experiment::requests::{
-    Estimate, Load, LongRunBudget, LongRuns, RequestFigure, RequestPoint, RunState, is_steady_metric,
+    Estimate, Load, LongRunBudget, LongRuns, RequestMetric, RequestPoint, RunState, is_steady_metric,
 };
 use crate::scaling::Summary;
 
@@ -69,8 +69,8 @@ fn steady_estimate(runs: &Replications, metric: &str) -> Option<Estimate> {
     if metric != FAILED_REQUESTS && !is_steady_metric(metric) {
         return None;
     }
-    if let Some(figure) = RequestFigure::named(metric) {
-        return runs.request_figure(figure);
+    if let Some(kind) = RequestMetric::named(metric) {
+        return runs.request_metric(kind);
     }
 
     // Failed requests are counted, but bounded as a share.

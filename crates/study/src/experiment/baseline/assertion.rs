@@ -11,7 +11,7 @@ use crate::experiment::baseline::grid::{Grid, GridPoint};
 use crate::experiment::baseline::law_claims::{self, LawClaim};
 use crate::experiment::baseline::outcome::{FAILED_REQUESTS, WAITING_TIMES, has_prices};
 use crate::experiment::optimal::is_stream;
-use crate::experiment::requests::RequestFigure;
+use crate::experiment::requests::RequestMetric;
 use crate::experiment::sweep::label;
 use crate::problem::quantity::duration;
 use crate::problem::{Problem, Problems};
@@ -104,14 +104,14 @@ struct LoadBound {
 
 static LOAD_BOUNDS: [LoadBound; 10] = [
     LoadBound { key: "response", metric: RESPONSE_TIME, stand_in: BoundedFigure::Makespan },
-    LoadBound { key: "request_mean", metric: RequestFigure::Mean.name(), stand_in: BoundedFigure::Makespan },
-    LoadBound { key: "request_p50", metric: RequestFigure::P50.name(), stand_in: BoundedFigure::Makespan },
-    LoadBound { key: "request_p95", metric: RequestFigure::P95.name(), stand_in: BoundedFigure::Makespan },
-    LoadBound { key: "request_p99", metric: RequestFigure::P99.name(), stand_in: BoundedFigure::Makespan },
-    LoadBound { key: "request_cost", metric: RequestFigure::Cost.name(), stand_in: BoundedFigure::Cost },
-    LoadBound { key: "request_calls", metric: RequestFigure::Calls.name(), stand_in: BoundedFigure::Speedup },
-    LoadBound { key: "request_tokens", metric: RequestFigure::Tokens.name(), stand_in: BoundedFigure::Speedup },
-    LoadBound { key: "request_success", metric: RequestFigure::Success.name(), stand_in: BoundedFigure::Quality },
+    LoadBound { key: "request_mean", metric: RequestMetric::Mean.name(), stand_in: BoundedFigure::Makespan },
+    LoadBound { key: "request_p50", metric: RequestMetric::P50.name(), stand_in: BoundedFigure::Makespan },
+    LoadBound { key: "request_p95", metric: RequestMetric::P95.name(), stand_in: BoundedFigure::Makespan },
+    LoadBound { key: "request_p99", metric: RequestMetric::P99.name(), stand_in: BoundedFigure::Makespan },
+    LoadBound { key: "request_cost", metric: RequestMetric::Cost.name(), stand_in: BoundedFigure::Cost },
+    LoadBound { key: "request_calls", metric: RequestMetric::Calls.name(), stand_in: BoundedFigure::Speedup },
+    LoadBound { key: "request_tokens", metric: RequestMetric::Tokens.name(), stand_in: BoundedFigure::Speedup },
+    LoadBound { key: "request_success", metric: RequestMetric::Success.name(), stand_in: BoundedFigure::Quality },
     LoadBound { key: FAILED_REQUESTS, metric: FAILED_REQUESTS, stand_in: BoundedFigure::Quality },
 ];
 
@@ -233,7 +233,7 @@ impl Assertion {
         let load_metric = self.metric?;
         let bounds_requests = load_metric != RESPONSE_TIME;
         let is_workflow = file.workflow().is_some();
-        let bounds_tasks_of_stream = RequestFigure::named(load_metric).is_some() && is_stream(file);
+        let bounds_tasks_of_stream = RequestMetric::named(load_metric).is_some() && is_stream(file);
         if bounds_requests && !is_workflow && !bounds_tasks_of_stream {
             let message = "bounds requests, but the workload is no workflow";
             return Some(Untestable::new(message, "response, for the tasks of a stream"));

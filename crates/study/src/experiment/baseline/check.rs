@@ -130,7 +130,7 @@ pub fn check_edit(
 ) -> (Checked, Vec<EditDoubt>) {
     let seed = settings.seed.unwrap_or(recorded.seed);
     let shares_seed = seed == recorded.seed;
-    let held = held_figures(file, recorded, settings);
+    let held = held_metrics(file, recorded, settings);
 
     let grid_points: Vec<&GridPoint> = grid.points.iter().collect();
     let samples = grid::run(&grid_points, recorded.replications, seed, done);
@@ -148,7 +148,7 @@ pub fn check_edit(
     }
 
     let requested_limit = settings.max_replications.or(file.max_replications());
-    let held_of_versions = held_figures_of_versions(file, recorded, settings);
+    let held_of_versions = held_metrics_of_versions(file, recorded, settings);
     if let Some(edit) = &edits.arrivals {
         // Each point has two versions.
         let budget = LongRunBudget { done, ..LongRunBudget::for_one_of(2 * pairs.len()) };
@@ -320,8 +320,8 @@ fn judge_edited_points(
 }
 
 /// Returns the held figures of a workflow whose recorded version is simulated again, and so needs no stored values.
-fn held_figures_of_versions(file: &ScenarioFile, recorded: &RecordedBaseline, settings: &Settings) -> Vec<Held> {
-    let mut held = held_figures(file, recorded, settings);
+fn held_metrics_of_versions(file: &ScenarioFile, recorded: &RecordedBaseline, settings: &Settings) -> Vec<Held> {
+    let mut held = held_metrics(file, recorded, settings);
     for figure in Held::for_scenario(file, &settings.tolerances) {
         // A baseline lacks the cost if it has no prices, and the makespan if the arrivals have changed.
         if !matches!(figure.metric, "cost" | "makespan_s") && held.iter().all(|held| held.metric != figure.metric) {
@@ -332,7 +332,7 @@ fn held_figures_of_versions(file: &ScenarioFile, recorded: &RecordedBaseline, se
 }
 
 /// Returns the figures that the scenario holds to a tolerance, and that the baseline has recorded.
-fn held_figures(file: &ScenarioFile, recorded: &RecordedBaseline, settings: &Settings) -> Vec<Held> {
+fn held_metrics(file: &ScenarioFile, recorded: &RecordedBaseline, settings: &Settings) -> Vec<Held> {
     let mut held = Held::for_scenario(file, &settings.tolerances);
     if held.iter().any(|held| held.metric == "cost" && !recorded.has(held.metric)) {
         // The scenario has gained prices, and its baseline still holds tokens.

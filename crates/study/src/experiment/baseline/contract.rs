@@ -15,7 +15,7 @@ use crate::experiment::baseline::difference::{Scale, difference};
 use crate::experiment::baseline::grid::{self, Grid, GridPoint};
 use crate::experiment::baseline::outcome::figure_of;
 use crate::experiment::requests::{
-    Estimate, LongRunBudget, RequestFigure, RequestPoint, exact, needed_runs, undersampled_step,
+    Estimate, LongRunBudget, RequestMetric, RequestPoint, exact, needed_runs, undersampled_step,
 };
 use crate::experiment::result::{PointResult, curve_of};
 use crate::experiment::summary::verdict::LawVerdict;
@@ -66,7 +66,7 @@ pub fn judge_assertions(
     }
 
     // The figures of requests get as many runs as in a sweep, so that a rare step is not missed.
-    let bounds_requests = assertions.iter().any(|assertion| assertion.metric.and_then(RequestFigure::named).is_some());
+    let bounds_requests = assertions.iter().any(|assertion| assertion.metric.and_then(RequestMetric::named).is_some());
     let needed = grid.points.iter().filter_map(|point| needed_runs(&point.scenario)).max();
     let mut runs = match needed {
         Some(needed) if bounds_requests => needed.min(max_replications).max(replications),
@@ -272,10 +272,10 @@ fn test_bounds(
     {
         return finding;
     }
-    if let Some(figure) = load_metric.and_then(RequestFigure::named)
-        && let Some(estimate) = row.request_figure(figure)
+    if let Some(figure) = load_metric.and_then(RequestMetric::named)
+        && let Some(estimate) = row.request_metric(figure)
     {
-        return test_request_figure(measured, figure, estimate, witness, bounds);
+        return test_request_metric(measured, figure, estimate, witness, bounds);
     }
 
     let mean = |metric: &str| row.metric(metric).map(Summary::interval);
@@ -302,18 +302,18 @@ fn test_bounds(
 }
 
 /// Tests the bounds on a figure of all requests of a point.
-fn test_request_figure(
+fn test_request_metric(
     measured: &MeasuredPoint<'_>,
-    figure: RequestFigure,
+    kind: RequestMetric,
     estimate: Estimate,
     witness: String,
     bounds: Bounds,
 ) -> ClaimFinding {
     let scenario = &measured.point.scenario;
     // The text starts with the metric, by which `AssertOutcome::load_key` recognises such an outcome.
-    let metric = figure.name();
+    let metric = kind.name();
 
-    let is_sampled = exact(scenario, figure).is_none();
+    let is_sampled = exact(scenario, kind).is_none();
     if is_sampled && let Some(step) = undersampled_step(scenario, measured.row.runs as u64) {
         let text =
             format!("{metric}: too few requests take the step {}; it needs {} runs", step.role, step.wanted_runs);

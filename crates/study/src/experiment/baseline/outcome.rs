@@ -8,7 +8,7 @@ use crate::engine::SortedMap;
 use crate::experiment::Replications;
 use crate::experiment::advice::{Focus, TimeMetric};
 use crate::experiment::baseline::difference::Difference;
-use crate::experiment::requests::RequestFigure;
+use crate::experiment::requests::RequestMetric;
 use crate::scenario::ScenarioFile;
 use crate::simulation::Scenario;
 
@@ -27,7 +27,7 @@ pub const WAITING_TIMES: [&str; 2] = ["response_s", "request_p95_s"];
 /// The two `WAITING_TIMES`, by name.
 const RESPONSE_TIME: &str = WAITING_TIMES[0];
 const REQUEST_P95_TIME: &str = WAITING_TIMES[1];
-const REQUEST_SUCCESS: &str = RequestFigure::Success.name();
+const REQUEST_SUCCESS: &str = RequestMetric::Success.name();
 
 /// A smaller tolerance counts as this one in a division.
 const MIN_TOLERANCE: f64 = 1e-6;
@@ -149,7 +149,7 @@ pub(super) fn figure_of(sample: &Replications, scenario: &Scenario, metric: &str
 /// Returns true for a time that depends on the length of the run if the queue keeps growing.
 pub(super) fn is_time(metric: &str) -> bool {
     let is_request_time =
-        RequestFigure::named(metric).is_some_and(|figure| figure == RequestFigure::Mean || figure.share().is_some());
+        RequestMetric::named(metric).is_some_and(|kind| kind == RequestMetric::Mean || kind.share().is_some());
     is_request_time || metric == "makespan_s" || metric == RESPONSE_TIME
 }
 

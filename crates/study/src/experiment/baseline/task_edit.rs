@@ -144,7 +144,7 @@ impl FurtherRuns {
         let limit = self.max_runs.unwrap_or(affordable.min(MOST_RUNS).max(self.granted_runs));
 
         loop {
-            let metrics: Vec<MetricOutcome> = held.iter().map(|&held| versions.compare_figure(held)).collect();
+            let metrics: Vec<MetricOutcome> = held.iter().map(|&held| versions.compare_metric(held)).collect();
             self.observe(&metrics);
             let limit = if self.has_failed { limit.min(self.granted_runs) } else { limit };
             let has_enough = self.has_failed || runs >= fewest_runs.min(affordable);

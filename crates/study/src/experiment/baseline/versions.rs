@@ -10,7 +10,7 @@ use crate::experiment::baseline::outcome::{
     COMPLETED, CheckVerdict, DEFAULT_TOLERANCE, FAILED_REQUESTS, Held, MetricOutcome, figure_of,
 };
 use crate::experiment::replication::runner;
-use crate::experiment::requests::{BATCHES, FIRST_LONG_RUNS, LongRunBudget, RequestFigure, exact, undersampled_step};
+use crate::experiment::requests::{BATCHES, FIRST_LONG_RUNS, LongRunBudget, RequestMetric, exact, undersampled_step};
 use crate::record::Ending;
 use crate::scaling::Welford;
 use crate::scenario::{RareStep, SampleSize};
@@ -74,9 +74,9 @@ impl Versions {
         points: usize,
         done: &(dyn Fn(u64) + Sync),
     ) -> Judged {
-        let mut held = self.with_request_figures(held);
+        let mut held = self.with_request_metrics(held);
         held.retain(|held| is_compared(held.metric));
-        let compare = |versions: &Versions| held.iter().map(|&held| versions.compare_figure(held)).collect::<Vec<_>>();
+        let compare = |versions: &Versions| held.iter().map(|&held| versions.compare_metric(held)).collect::<Vec<_>>();
 
         self.run_to(fewest_runs, done);
         let mut metrics = compare(&self);
@@ -131,7 +131,7 @@ impl Versions {
     ) -> Vec<MetricOutcome> {
         let is_handwritten =
             self.scenarios.iter().all(|scenario| scenario.graph.script().and_then(Script::expected).is_some());
-        let mut held = if is_handwritten { self.with_request_figures(held) } else { held.to_vec() };
+        let mut held = if is_handwritten { self.with_request_metrics(held) } else { held.to_vec() };
         held.retain(|held| is_compared(held.metric));
 
         let mut made = 0;
@@ -142,7 +142,7 @@ impl Versions {
             }
             made = runs;
 
-            let metrics: Vec<MetricOutcome> = held.iter().map(|&held| self.compare_figure(held)).collect();
+            let metrics: Vec<MetricOutcome> = held.iter().map(|&held| self.compare_metric(held)).collect();
             if made >= most_runs || metrics.iter().all(is_decided) || metrics.iter().any(is_clearly_worse) {
                 return metrics;
             }
@@ -172,13 +172,13 @@ impl Versions {
 
     /// Adds the mean, the p95 and the success of a request to the held figures. Each takes the tolerance of the held
     /// figures that it resembles.
-    fn with_request_figures(&self, held: &[Held]) -> Vec<Held> {
+    fn with_request_metrics(&self, held: &[Held]) -> Vec<Held> {
         let widest_tolerance = |metrics: &[&str]| {
             let tolerances = held.iter().filter(|held| metrics.contains(&held.metric)).map(|held| held.tolerance);
             tolerances.reduce(f64::max).unwrap_or(DEFAULT_TOLERANCE)
         };
         let [mean, p95, success] =
-            [RequestFigure::Mean, RequestFigure::P95, RequestFigure::Success].map(RequestFigure::name);
+            [RequestMetric::Mean, RequestMetric::P95, RequestMetric::Success].map(RequestMetric::name);
 
         let mut all = held.to_vec();
         // The time of a single request is the makespan.
@@ -197,11 +197,11 @@ impl Versions {
         all
     }
 
-    pub(super) fn compare_figure(&self, held: Held) -> MetricOutcome {
+    pub(super) fn compare_metric(&self, held: Held) -> MetricOutcome {
         let scale = if held.is_fraction() { Scale::Absolute } else { Scale::Relative };
         let ([recorded, now], difference) = if let Some([recorded, now]) = self.exact_values(held.metric) {
             ([Some(recorded), Some(now)], Some(Difference::exact(recorded, now, scale)))
-        } else if let Some(share) = RequestFigure::named(held.metric).and_then(RequestFigure::share) {
+        } else if let Some(share) = RequestMetric::named(held.metric).and_then(RequestMetric::share) {
             self.compare_percentile(share)
         } else {
             let [recorded, now] = [0, 1].map(|version| self.values(version, held.metric));
@@ -219,20 +219,20 @@ impl Versions {
     fn exact_values(&self, metric: &str) -> Option<[f64; 2]> {
         // Totals refer to the present number of requests.
         let [_, requests] = self.requests();
-        let (figure, factor) = match metric {
-            "makespan_s" if !self.has_load() => (RequestFigure::Mean, 1.0),
-            "cost" => (RequestFigure::Cost, requests),
-            "llm_calls" => (RequestFigure::Calls, requests),
-            "input_tokens" | "output_tokens" => (RequestFigure::Tokens, requests),
+        let (kind, factor) = match metric {
+            "makespan_s" if !self.has_load() => (RequestMetric::Mean, 1.0),
+            "cost" => (RequestMetric::Cost, requests),
+            "llm_calls" => (RequestMetric::Calls, requests),
+            "input_tokens" | "output_tokens" => (RequestMetric::Tokens, requests),
             // The success is exact only if no step can be wrong, and the quality is then the share of successes.
-            "quality" => (RequestFigure::Success, 1.0),
-            _ => (RequestFigure::named(metric)?, 1.0),
+            "quality" => (RequestMetric::Success, 1.0),
+            _ => (RequestMetric::named(metric)?, 1.0),
         };
         let value_of = |version: usize| {
             // The probabilities do not apply if a limit has cut off some runs.
-            let estimate = self.samples[version].request_figure(figure)?;
+            let estimate = self.samples[version].request_metric(kind)?;
             let scenario = &self.scenarios[version];
-            let value = exact(scenario, figure).filter(|_| estimate.is_exact())?;
+            let value = exact(scenario, kind).filter(|_| estimate.is_exact())?;
             let expected = scenario.graph.script()?.expected()?;
             Some(match metric {
                 "input_tokens" => expected.total(|step| step.input),
@@ -251,7 +251,7 @@ impl Versions {
         }
 
         let values = figure_of(sample, &self.scenarios[version], metric).into_iter();
-        if metric == RequestFigure::Success.name() {
+        if metric == RequestMetric::Success.name() {
             // A single request that fails leaves its run incomplete.
             return values.map(|value| Some(value.unwrap_or(0.0))).collect();
         }
@@ -313,7 +313,7 @@ fn steps_of(script: &Script) -> &[ExpectedStep] {
 
 /// Returns the function for a step's contribution to a metric, per request, if the metric is a sum over steps.
 fn step_part(metric: &str, has_load: bool) -> Option<fn(&ExpectedStep) -> f64> {
-    let mean_time = if has_load { RequestFigure::Mean.name() } else { "makespan_s" };
+    let mean_time = if has_load { RequestMetric::Mean.name() } else { "makespan_s" };
     match metric {
         "cost" => Some(|step| step.cost),
         "input_tokens" => Some(|step| step.input),

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use crate::engine::{Samplers, Time};
 use crate::experiment::WorkBounds;
 use crate::experiment::replication::{measure_each_run, runner};
-use crate::record::{AddedFigure, Ending, IncidentKind, Metrics};
+use crate::record::{AddedMetric, Ending, IncidentKind, Metrics};
 use crate::scaling::Interval;
 use crate::scaling::stats::{mean, paired_difference, paired_ratio};
 use crate::scenario::{Node, ScenarioFile, is_within};
@@ -311,7 +311,7 @@ impl Trial {
     /// a stream, or else the makespan.
     fn compared_seconds(&self, run: &Metrics) -> f64 {
         if self.rules.requests.is_some() {
-            f64::from(run.incidents.added(AddedFigure::RequestP95Ms)) / 1e3
+            f64::from(run.incidents.added(AddedMetric::RequestP95Ms)) / 1e3
         } else if self.has_arrivals {
             run.response_s
         } else {
@@ -328,8 +328,8 @@ impl Trial {
         };
         let tokens = (run.input_tokens + run.output_tokens) as f64;
         let is_complete = run.ending == Ending::Completed;
-        let requests = f64::from(run.incidents.added(AddedFigure::Requests)).max(1.0);
-        let answered_share = 1.0 - f64::from(run.incidents.added(AddedFigure::FailedRequests)) / requests;
+        let requests = f64::from(run.incidents.added(AddedMetric::Requests)).max(1.0);
+        let answered_share = 1.0 - f64::from(run.incidents.added(AddedMetric::FailedRequests)) / requests;
         TrialRun {
             is_complete,
             finished: if is_complete { answered_share } else { 0.0 },

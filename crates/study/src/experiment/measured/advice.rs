@@ -10,8 +10,8 @@ use crate::engine::{SortedMap, SortedSet};
 use crate::experiment::advice::AdviceGoal;
 use crate::experiment::advice::QUALITY_TOLERANCE;
 use crate::experiment::measured::comparison::{MeasuredComparison, work_ratio};
-use crate::experiment::measured::figures::{COMPLETION, SPEEDUP, TIME, simulated};
 use crate::experiment::measured::matching::LeftOutTeam;
+use crate::experiment::measured::metrics::{COMPLETION, SPEEDUP, TIME, simulated};
 use crate::experiment::result::{SweepResult, curve_of, is_agents};
 use crate::scaling::Proportion;
 
@@ -22,14 +22,14 @@ const ALIKE_COMPLETION: f64 = 0.1;
 /// If a measured speedup is off by more than this factor, the simulated curve counts as refuted.
 const REFUTING_FACTOR: f64 = 1.25;
 
-/// A simulated figure, multiplied by the geometric mean of the ratios measured / simulated along its curve.
+/// A simulated value, multiplied by the geometric mean of the ratios measured / simulated along its curve.
 /// Between two measured sizes, the ratio is interpolated from those two instead.
 #[derive(Clone, Copy, Debug)]
 #[doc(hidden)]
-pub struct ScaledFigure {
+pub struct ScaledValue {
     pub value: f64,
     pub factor: f64,
-    /// The figure under the least and under the greatest ratio of a single point.
+    /// The value under the least and under the greatest ratio of a single point.
     pub range: [f64; 2],
     /// The measured points of the curve.
     pub points: usize,
@@ -96,8 +96,8 @@ impl MeasuredRivals {
 #[doc(hidden)]
 pub struct MeasuredAdvice {
     pub row: usize,
-    pub time: Option<ScaledFigure>,
-    pub cost: Option<ScaledFigure>,
+    pub time: Option<ScaledValue>,
+    pub cost: Option<ScaledValue>,
     pub contradiction: Option<Contradiction>,
     /// The row to use. It is `row` unless that is contradicted, and otherwise the best reliable measured row, if any.
     /// A row that is not in the sweep is in `advised_added` instead.
@@ -121,9 +121,9 @@ impl MeasuredComparison {
         let sweep = self.with_added(sweep);
         let contest = self.widened_contest(sweep, contest);
 
-        let has_only_speedups = time == TIME && !self.has_figure(TIME);
-        let time_figure = if has_only_speedups { SPEEDUP } else { time };
-        let judge = Judge { measured: self, sweep, time_figure, simulated_choice: row };
+        let has_only_speedups = time == TIME && !self.has_metric(TIME);
+        let time_metric = if has_only_speedups { SPEEDUP } else { time };
+        let judge = Judge { measured: self, sweep, time_metric, simulated_choice: row };
         let overruling = judge.overruling(&contest);
         let contradiction = overruling.map(|(contradiction, _)| contradiction);
         let is_upheld = contradiction.is_none();
@@ -207,8 +207,8 @@ impl MeasuredComparison {
         times.iter().any(|ratio| *ratio > REFUTING_FACTOR * smallest_ratio)
     }
 
-    fn scale_to_measurements(&self, sweep: &SweepResult, row: usize, figure: &str) -> Option<ScaledFigure> {
-        let predicted = simulated(&sweep.rows[row], figure)?;
+    fn scale_to_measurements(&self, sweep: &SweepResult, row: usize, metric: &str) -> Option<ScaledValue> {
+        let predicted = simulated(&sweep.rows[row], metric)?;
         // A point at which the hard work failed, or was not run, would look fast.
         let did_all_work = |other: &usize| match self.runs.get(other) {
             Some(runs) => !runs.lacks_work && !runs.is_partial,
@@ -217,23 +217,23 @@ impl MeasuredComparison {
         let complete_rows: Vec<usize> = self.on_curve(sweep, row).filter(did_all_work).collect();
         if let Some(neighbours) = Neighbours::among(sweep, row, &complete_rows)
             && let [below, above] =
-                self.ratios_at(sweep, [neighbours.smaller, neighbours.larger].into_iter(), figure)[..]
+                self.ratios_at(sweep, [neighbours.smaller, neighbours.larger].into_iter(), metric)[..]
         {
             let factor = below * exp(neighbours.position * ln(above / below));
             let range = [predicted * below.min(above), predicted * below.max(above)];
-            return Some(ScaledFigure { value: predicted * factor, factor, range, points: 2 });
+            return Some(ScaledValue { value: predicted * factor, factor, range, points: 2 });
         }
 
-        let mut ratios = self.ratios_at(sweep, complete_rows.into_iter(), figure);
+        let mut ratios = self.ratios_at(sweep, complete_rows.into_iter(), metric);
         if ratios.is_empty() {
-            ratios = self.ratios(sweep, row, figure);
+            ratios = self.ratios(sweep, row, metric);
         }
 
         let smallest_ratio = ratios.iter().copied().reduce(f64::min)?;
         let largest_ratio = ratios.iter().copied().reduce(f64::max)?;
         let factor = exp(ratios.iter().map(|ratio| ln(*ratio)).sum::<f64>() / ratios.len() as f64);
 
-        Some(ScaledFigure {
+        Some(ScaledValue {
             value: predicted * factor,
             factor,
             range: [predicted * smallest_ratio, predicted * largest_ratio],
@@ -242,12 +242,12 @@ impl MeasuredComparison {
     }
 
     /// Returns the ratio measured / simulated at each point on the curve of a row.
-    fn ratios(&self, sweep: &SweepResult, row: usize, figure: &str) -> Vec<f64> {
-        self.ratios_at(sweep, self.on_curve(sweep, row), figure)
+    fn ratios(&self, sweep: &SweepResult, row: usize, metric: &str) -> Vec<f64> {
+        self.ratios_at(sweep, self.on_curve(sweep, row), metric)
     }
 
-    fn ratios_at(&self, sweep: &SweepResult, rows: impl Iterator<Item = usize>, figure: &str) -> Vec<f64> {
-        rows.filter_map(|row| Some(self.value(row, figure)? / simulated(&sweep.rows[row], figure)?))
+    fn ratios_at(&self, sweep: &SweepResult, rows: impl Iterator<Item = usize>, metric: &str) -> Vec<f64> {
+        rows.filter_map(|row| Some(self.value(row, metric)? / simulated(&sweep.rows[row], metric)?))
             .filter(|ratio| ratio.is_finite() && *ratio > 0.0)
             .collect()
     }
@@ -291,7 +291,7 @@ struct Judge<'a> {
     measured: &'a MeasuredComparison,
     sweep: &'a SweepResult,
     /// The name of the figure by which teams are judged, such as the makespan.
-    time_figure: &'a str,
+    time_metric: &'a str,
     /// The row that the simulation advises.
     simulated_choice: usize,
 }
@@ -359,7 +359,7 @@ impl Judge<'_> {
     /// Returns the rows on the curve of the simulated choice whose speed was measured.
     fn timed_rows(&self) -> Vec<usize> {
         let rows = self.measured.on_curve(self.sweep, self.simulated_choice);
-        rows.filter(|&row| self.measured.value(row, self.time_figure).is_some()).collect()
+        rows.filter(|&row| self.measured.value(row, self.time_metric).is_some()).collect()
     }
 
     fn neighbours(&self) -> Option<Neighbours> {
@@ -429,7 +429,7 @@ impl Judge<'_> {
     /// of them.
     fn reliable_teams(&self, row: usize, contest: &[usize]) -> Vec<usize> {
         let mut rows = contest.to_vec();
-        rows.retain(|&other| self.measured.value(other, self.time_figure).is_some());
+        rows.retain(|&other| self.measured.value(other, self.time_metric).is_some());
         rows.retain(|&other| self.is_comparable(other, row) && self.excess_failures(other).is_none());
 
         if let Some(best_completion) = rows.iter().map(|&other| self.completion(other)).reduce(f64::max) {
@@ -495,19 +495,19 @@ impl Judge<'_> {
 
     /// Returns the measured times of two rows. Where their single runs are known, only the work that both did counts.
     fn pair(&self, row: usize, rival: usize) -> Option<MeasuredRivals> {
-        let [time, rival_time] = if self.time_figure == TIME
+        let [time, rival_time] = if self.time_metric == TIME
             && let Some(runs) = self.measured.runs.get(&row)
             && let Some(rival_runs) = self.measured.runs.get(&rival)
         {
             runs.times_beside(rival_runs)?
         } else {
-            [self.measured.value(row, self.time_figure)?, self.measured.value(rival, self.time_figure)?]
+            [self.measured.value(row, self.time_metric)?, self.measured.value(rival, self.time_metric)?]
         };
         if time <= 0.0 || rival_time <= 0.0 {
             return None;
         }
 
-        Some(if self.time_figure == SPEEDUP {
+        Some(if self.time_metric == SPEEDUP {
             MeasuredRivals { row, time: 1.0 / time, rival, rival_time: 1.0 / rival_time, basis: RivalBasis::Speedups }
         } else if self.sweep.is_scaled(&self.sweep.rows[row]) {
             let basis = RivalBasis::WorkRatio(self.measured.measured_work_ratio(self.sweep, row, rival));
@@ -520,7 +520,7 @@ impl Judge<'_> {
     /// Returns the half-width of the difference between two times, if runs were repeated. If their scatter is unknown,
     /// it is assumed to be a share of the `expected_time`.
     fn noise(&self, pair: &MeasuredRivals, expected_time: f64) -> Option<f64> {
-        if self.time_figure != TIME {
+        if self.time_metric != TIME {
             return None;
         }
         let runs = self.measured.runs.get(&pair.row)?;
@@ -594,12 +594,12 @@ impl Judge<'_> {
 
     /// Returns the simulated time of a row divided by the simulated time of its rival for the same work.
     fn simulated_ratio(&self, row: usize, rival: usize) -> Option<f64> {
-        let ratio = self.simulated(row, self.time_figure)? / self.simulated(rival, self.time_figure)?;
-        Some(if self.time_figure == SPEEDUP { 1.0 / ratio } else { ratio / work_ratio(self.sweep, row, rival) })
+        let ratio = self.simulated(row, self.time_metric)? / self.simulated(rival, self.time_metric)?;
+        Some(if self.time_metric == SPEEDUP { 1.0 / ratio } else { ratio / work_ratio(self.sweep, row, rival) })
     }
 
-    fn simulated(&self, row: usize, figure: &str) -> Option<f64> {
-        simulated(&self.sweep.rows[row], figure).filter(|value| value.is_finite())
+    fn simulated(&self, row: usize, metric: &str) -> Option<f64> {
+        simulated(&self.sweep.rows[row], metric).filter(|value| value.is_finite())
     }
 }
 

@@ -1,14 +1,14 @@
 //! Summarises how well a sweep agrees with measurements of real runs, and which values of its axes were not measured.
 
 use crate::engine::SortedSet;
-use crate::experiment::measured::comparison::{FigureError, MeasuredComparison, relative_error};
-use crate::experiment::measured::figures::{SPEEDUP, simulated};
+use crate::experiment::measured::comparison::{MeasuredComparison, MetricError, relative_error};
+use crate::experiment::measured::metrics::{SPEEDUP, simulated};
 use crate::experiment::result::{SweepResult, axis_name};
 
-/// A point counts as far off if its main figure is wrong by more than this factor. A median may hide such points.
+/// A point counts as far off if its main metric is wrong by more than this factor. A median may hide such points.
 const FAR_OFF: f64 = 2.0;
 
-/// How well a sweep agrees with its measurements. The main figure is the first of the `figures`.
+/// How well a sweep agrees with its measurements. The main metric is the first of the `metrics`.
 #[derive(Clone, Debug)]
 #[doc(hidden)]
 pub struct Agreement {
@@ -16,11 +16,11 @@ pub struct Agreement {
     pub source: Option<String>,
     pub points: usize,
     pub runs: Option<u64>,
-    /// The errors of the figures, the most informative first.
-    pub figures: Vec<FigureError>,
-    /// The least and the greatest absolute relative error of the main figure at any point.
+    /// The errors of the metrics, the most informative first.
+    pub metrics: Vec<MetricError>,
+    /// The least and the greatest absolute relative error of the main metric at any point.
     pub range: [f64; 2],
-    /// The number of points at which the main figure is wrong by more than the factor `FAR_OFF`.
+    /// The number of points at which the main metric is wrong by more than the factor `FAR_OFF`.
     pub far_off: usize,
     /// The speedup that differs most from its measurement, if the measurements also refute the shape of its curve.
     pub speedup: Option<OtherSpeedup>,
@@ -46,9 +46,9 @@ impl Agreement {
             return None;
         }
 
-        let main_figure = measured.figures.first()?;
-        let rows = measured.comparable_rows(main_figure.name);
-        let errors = relative_errors(sweep, measured, &rows, main_figure.name);
+        let main_metric = measured.metrics.first()?;
+        let rows = measured.comparable_rows(main_metric.name);
+        let errors = relative_errors(sweep, measured, &rows, main_metric.name);
         let magnitudes = errors.iter().map(|error| error.abs());
         // `min` and `max` skip NaN, so it remains only if there are no errors.
         let range = [magnitudes.clone().fold(f64::NAN, f64::min), magnitudes.fold(f64::NAN, f64::max)];
@@ -58,7 +58,7 @@ impl Agreement {
             source: (!table.is_of_paper()).then(|| table.source.clone()),
             points: rows.len(),
             runs: measured.total_runs(),
-            figures: measured.figures.clone(),
+            metrics: measured.metrics.clone(),
             range,
             far_off: errors.iter().filter(|&&error| is_far_off(error)).count(),
             speedup: other_speedup(sweep, measured),
@@ -84,10 +84,10 @@ impl OtherSpeedup {
     }
 }
 
-/// Returns the finite relative errors of a figure at those `rows` that have both a measured and a simulated value.
-fn relative_errors(sweep: &SweepResult, measured: &MeasuredComparison, rows: &[usize], figure: &str) -> Vec<f64> {
+/// Returns the finite relative errors of a metric at those `rows` that have both a measured and a simulated value.
+fn relative_errors(sweep: &SweepResult, measured: &MeasuredComparison, rows: &[usize], metric: &str) -> Vec<f64> {
     let error_at =
-        |row: usize| Some(relative_error(measured.value(row, figure)?, simulated(&sweep.rows[row], figure)?));
+        |row: usize| Some(relative_error(measured.value(row, metric)?, simulated(&sweep.rows[row], metric)?));
     rows.iter().filter_map(|&row| error_at(row)).filter(|error| error.is_finite()).collect()
 }
 

@@ -1,4 +1,4 @@
-//! Works out which column of a table of measurements holds which setting or figure of a sweep.
+//! Works out which column of a table of measurements holds which setting or metric of a sweep.
 //!
 //! All columns start as unknown. Each `take` function recognises some of them, by name or by their values, and moves
 //! them out of that list.
@@ -9,7 +9,7 @@
 use crate::architecture::ArchitectureLabel;
 use crate::engine::SortedSet;
 use crate::experiment::measured::endings::Endings;
-use crate::experiment::measured::figures::{self, RATE, SPEEDUP, TIME};
+use crate::experiment::measured::metrics::{self, RATE, SPEEDUP, TIME};
 use crate::experiment::result::axis_number;
 use crate::experiment::sweep::label;
 use crate::scenario::keys::is_descriptive;
@@ -61,15 +61,15 @@ pub(super) struct Setting<'a> {
 pub(super) struct ColumnRoles<'a> {
     /// The axes in their order, and then the fixed values that have a column.
     pub(super) settings: Vec<Setting<'a>>,
-    /// All figures but the completion, which follows from the endings.
-    pub(super) figures: Vec<(&'static str, &'a ResultColumn)>,
+    /// All metrics but the completion, which follows from the endings.
+    pub(super) metrics: Vec<(&'static str, &'a ResultColumn)>,
     /// The number of runs behind each row.
     pub(super) runs: Option<&'a ResultColumn>,
     pub(super) endings: Endings<'a>,
     pub(super) unknown: Vec<&'a ResultColumn>,
 }
 
-/// Returns the columns of results if `brooks sweep` wrote the table. Those that match no figure are statistics and
+/// Returns the columns of results if `brooks sweep` wrote the table. Those that match no metric are statistics and
 /// bounds, which need no remark. The axes come before them, and columns that the user has added come after them.
 fn sweep_results(table: &ResultTable) -> &[ResultColumn] {
     let position = |title: &str| table.columns.iter().position(|column| column.title == title);
@@ -85,13 +85,13 @@ impl<'a> ColumnRoles<'a> {
     pub(super) fn new(table: &'a ResultTable, file: &ScenarioFile) -> ColumnRoles<'a> {
         let unknown = table.columns.iter().collect();
         let mut roles =
-            ColumnRoles { settings: Vec::new(), figures: Vec::new(), runs: None, endings: Endings::default(), unknown };
+            ColumnRoles { settings: Vec::new(), metrics: Vec::new(), runs: None, endings: Endings::default(), unknown };
 
         roles.take_axes_by_name(file);
         roles.runs = roles.take(|column| ["runs", "n_runs", "num_runs", "replications"].contains(&&*column.name));
-        // The number or date of a run and the unit of a value are neither settings nor figures.
+        // The number or date of a run and the unit of a value are neither settings nor metrics.
         roles.unknown.retain(|column| !matches!(column.hint, ColumnHint::Repetition | ColumnHint::Unit));
-        roles.take_figures(file);
+        roles.take_metrics(file);
         roles.take_fixed_settings(file);
         roles.take_size(file);
         roles.take_axes_by_values(file);
@@ -141,26 +141,26 @@ impl<'a> ColumnRoles<'a> {
     }
 
     /// Takes the columns of results. The measure of `brooks fit` decides which column shows the speed of a team.
-    fn take_figures(&mut self, file: &ScenarioFile) {
+    fn take_metrics(&mut self, file: &ScenarioFile) {
         self.endings = Endings::take(&mut self.unknown, self.runs);
         // The time of a request does not depend on how many are sent, so a workflow prefers it to any rate.
         let has_times = self.unknown.iter().any(|column| matches!(column.hint, ColumnHint::Time(_)));
         if !(has_times && file.workflow().is_some())
             && let Some(column) = self.take(|column| column.hint == ColumnHint::Throughput)
         {
-            self.figures.push((RATE, column));
+            self.metrics.push((RATE, column));
         }
         if let Some(column) = self.take(|column| column.hint == ColumnHint::Speedup) {
-            self.figures.push((SPEEDUP, column));
+            self.metrics.push((SPEEDUP, column));
         }
 
         let has_rates = self.column_of(RATE).is_some();
         for column in std::mem::take(&mut self.unknown) {
-            match figures::named(&column.name) {
+            match metrics::named(&column.name) {
                 Some(TIME | SPEEDUP) if has_rates => self.unknown.push(column),
                 // A benchmark sets these lengths, and measures a curve for each.
                 Some("input_tokens" | "output_tokens") if column.curve_labels.is_some() => self.unknown.push(column),
-                Some(figure) if self.column_of(figure).is_none() => self.figures.push((figure, column)),
+                Some(metric) if self.column_of(metric).is_none() => self.metrics.push((metric, column)),
                 _ => self.unknown.push(column),
             }
         }
@@ -168,7 +168,7 @@ impl<'a> ColumnRoles<'a> {
             && self.column_of(TIME).is_none()
             && let Some(column) = self.take_best(|hint| matches!(hint, ColumnHint::Time(_)))
         {
-            self.figures.push((TIME, column));
+            self.metrics.push((TIME, column));
         }
         if let Some(column) = self.speed_column() {
             self.endings.watch_measure(column);
@@ -177,11 +177,11 @@ impl<'a> ColumnRoles<'a> {
 
     /// Returns the column by which teams are found to be faster or slower.
     pub(super) fn speed_column(&self) -> Option<&'a ResultColumn> {
-        [TIME, RATE, SPEEDUP].into_iter().find_map(|figure| self.column_of(figure))
+        [TIME, RATE, SPEEDUP].into_iter().find_map(|metric| self.column_of(metric))
     }
 
-    pub(super) fn column_of(&self, figure: &str) -> Option<&'a ResultColumn> {
-        self.figures.iter().find(|(name, _)| *name == figure).map(|(_, column)| *column)
+    pub(super) fn column_of(&self, metric: &str) -> Option<&'a ResultColumn> {
+        self.metrics.iter().find(|(name, _)| *name == metric).map(|(_, column)| *column)
     }
 
     /// Takes the columns that name a key which the scenario sets but does not sweep.
@@ -413,7 +413,7 @@ fn is_named_after_key(column: &ResultColumn, path: &str) -> bool {
     let path = path.trim_end_matches(".base");
     let names = [column.name.as_str(), column.name.trim_end_matches("_s"), column.name.trim_end_matches("_tokens")];
     // `time` and `cost` are results, even if an axis ends in the same word.
-    let is_result = names.contains(&"time") || figures::named(&column.name).is_some();
+    let is_result = names.contains(&"time") || metrics::named(&column.name).is_some();
     if is_result {
         return false;
     }

@@ -1,12 +1,12 @@
-//! Puts measurements of real runs beside the rows of a sweep, and computes how far each simulated figure is from them.
+//! Puts measurements of real runs beside the rows of a sweep, and computes how far each simulated metric is from them.
 
 use std::collections::BTreeMap;
 
 use crate::engine::{OrderBy, SortedMap, math};
 use crate::experiment::measured::added_sizes;
-use crate::experiment::measured::figures::{self, COMPLETION, RATE, SPEEDUP, TIME, TOKENS, simulated};
 use crate::experiment::measured::matching::LeftOutTeam;
 use crate::experiment::measured::means::{PointRuns, welch_half_width};
+use crate::experiment::measured::metrics::{self, COMPLETION, RATE, SPEEDUP, TIME, TOKENS, simulated};
 use crate::experiment::measured::points::{MeasuredPoints, PointMeans, SetupMeans};
 use crate::experiment::result::{SweepResult, axis_number, is_agents};
 use crate::problem::Note;
@@ -19,8 +19,8 @@ const ONE_SIDED_SHARE: f64 = 0.9;
 const MIN_BIAS: f64 = 0.01;
 /// Measurements that differ from the simulation by more than this factor may be in another unit.
 const SUSPICIOUS_FACTOR: f64 = 100.0;
-/// The figures that have a unit, each with its name, its unit, and a title that states another unit.
-const FIGURE_UNITS: [[&str; 4]; 3] = [
+/// The metrics that have a unit, each with its name, its unit, and a title that states another unit.
+const METRIC_UNITS: [[&str; 4]; 3] = [
     [TIME, "times", "seconds", "time_ms"],
     ["cost", "costs", "dollars", "cost_cents"],
     [TOKENS, "tokens", "single tokens", "tokens_k"],
@@ -34,10 +34,10 @@ const FIGURE_UNITS: [[&str; 4]; 3] = [
 pub struct MeasuredComparison {
     /// The measurements as they were read from their table.
     pub table: MeasuredPoints,
-    /// The measured means, by row of the sweep and figure. A speedup follows from the times, unless the table has one.
+    /// The measured means, by row of the sweep and metric. A speedup follows from the times, unless the table has one.
     pub rows: BTreeMap<usize, BTreeMap<String, f64>>,
-    /// The figures of the table, the most informative first.
-    pub figures: Vec<FigureError>,
+    /// The metrics of the table, the most informative first.
+    pub metrics: Vec<MetricError>,
     /// The errors for groups of runs that were kept out of the means, such as the runs at another temperature.
     pub apart: Vec<SetupError>,
     /// The runs behind the means, by row of the sweep.
@@ -54,21 +54,21 @@ pub struct MeasuredComparison {
     pub warnings: Vec<Note>,
 }
 
-/// The error against a group of runs that was kept out of the means, in the group's most informative figure.
+/// The error against a group of runs that was kept out of the means, in the group's most informative metric.
 #[derive(Clone)]
 #[doc(hidden)]
 pub struct SetupError {
     /// The column that distinguishes the group, and the group's value in that column, such as `temperature 1`.
     pub label: String,
     pub runs: u64,
-    /// `None` if the group has no figure at any point of the sweep.
-    pub figure: Option<FigureError>,
+    /// `None` if the group has no metric at any point of the sweep.
+    pub figure: Option<MetricError>,
 }
 
-/// The median error of one figure.
+/// The median error of one metric.
 #[derive(Clone, Debug)]
 #[doc(hidden)]
-pub struct FigureError {
+pub struct MetricError {
     pub name: &'static str,
     /// The points that have a relative error, which needs a measurement above 0.
     pub points: usize,
@@ -80,7 +80,7 @@ pub struct FigureError {
     pub no_change: Option<f64>,
 }
 
-impl FigureError {
+impl MetricError {
     /// Returns the bias, if the simulation is too high or too low at nearly all points.
     pub fn clear_bias(&self) -> Option<f64> {
         let min_bias = (ONE_SIDED_SHARE * self.error?).max(MIN_BIAS);
@@ -118,8 +118,8 @@ impl MeasuredComparison {
         let note = comparison.baseline_note(sweep);
         comparison.table.notes.extend(note);
         // The speedups of a growing job may be mere ratios of its times, so they are always derived again.
-        let has_growing_times = table.scaling.as_deref() == Some("scaled") && comparison.has_figure(TIME);
-        if has_growing_times || !comparison.has_figure(SPEEDUP) {
+        let has_growing_times = table.scaling.as_deref() == Some("scaled") && comparison.has_metric(TIME);
+        if has_growing_times || !comparison.has_metric(SPEEDUP) {
             comparison.add_speedups(sweep);
         }
         MeasuredComparison { extended, ..comparison }
@@ -164,10 +164,10 @@ impl MeasuredComparison {
         }
     }
 
-    /// Warns of figures that are so far from the simulation that their unit is in doubt.
+    /// Warns of metrics that are so far from the simulation that their unit is in doubt.
     fn ask_about_units(&mut self) {
-        for [figure, name, unit, title] in FIGURE_UNITS {
-            let Some(bias) = self.figures.iter().find(|error| error.name == figure).and_then(|error| error.bias) else {
+        for [metric, name, unit, title] in METRIC_UNITS {
+            let Some(bias) = self.metrics.iter().find(|error| error.name == metric).and_then(|error| error.bias) else {
                 continue;
             };
             // A scenario without prices has a cost of 0, which says nothing about the unit.
@@ -183,7 +183,7 @@ impl MeasuredComparison {
         }
     }
 
-    /// Matches the measured points to the rows of the sweep, and computes the error of each figure. `runs` has one
+    /// Matches the measured points to the rows of the sweep, and computes the error of each metric. `runs` has one
     /// entry for each of the `points`, or is empty.
     fn of_points(sweep: &SweepResult, points: &[PointMeans], runs: &[PointRuns]) -> MeasuredComparison {
         let point_by_labels: SortedMap<_, _> =
@@ -205,8 +205,8 @@ impl MeasuredComparison {
 
         comparison.turn_rates_into_speedups(sweep);
         let baselines = comparison.single_agent_rows(sweep);
-        let measured = figures::all().filter(|figure| comparison.has_figure(figure));
-        comparison.figures = measured.map(|figure| comparison.error_of(figure, sweep, &baselines)).collect();
+        let measured = metrics::all().filter(|metric| comparison.has_metric(metric));
+        comparison.metrics = measured.map(|metric| comparison.error_of(metric, sweep, &baselines)).collect();
         comparison
     }
 
@@ -270,15 +270,15 @@ impl MeasuredComparison {
         self.rows.keys().map(|&row| self.runs_at(row)).try_fold(0_u64, |sum, runs| Some(sum.saturating_add(runs?)))
     }
 
-    /// Returns the measured mean of a figure at a row of the sweep.
-    pub fn value(&self, row: usize, figure: &str) -> Option<f64> {
-        self.rows.get(&row)?.get(figure).copied()
+    /// Returns the measured mean of a metric at a row of the sweep.
+    pub fn value(&self, row: usize, metric: &str) -> Option<f64> {
+        self.rows.get(&row)?.get(metric).copied()
     }
 
     /// Returns the ends of the 95 % interval of [`MeasuredComparison::value`], if repeated runs give one.
-    pub fn interval(&self, row: usize, figure: &str) -> Option<(f64, f64)> {
-        let mean = self.value(row, figure)?;
-        if figure == SPEEDUP
+    pub fn interval(&self, row: usize, metric: &str) -> Option<(f64, f64)> {
+        let mean = self.value(row, metric)?;
+        if metric == SPEEDUP
             && let Some(&margin) = self.speedup_margins.get(&row)
         {
             // The error of a ratio is symmetric on a logarithmic scale.
@@ -286,7 +286,7 @@ impl MeasuredComparison {
             return factor.is_finite().then(|| (mean / factor, mean * factor));
         }
 
-        let margin = mean * welch_half_width(&[self.runs.get(&row)?.relative_noise(figure, mean)?]);
+        let margin = mean * welch_half_width(&[self.runs.get(&row)?.relative_noise(metric, mean)?]);
         Some(((mean - margin).max(0.0), mean + margin))
     }
 
@@ -295,16 +295,16 @@ impl MeasuredComparison {
         self.runs.get(&row).is_some_and(|point| point.is_partial)
     }
 
-    /// Returns the rows at which a figure is compared with the simulation. A row that covers only part of the work is
-    /// left out, unless the figure is a ratio or no complete row has the figure.
-    pub(super) fn comparable_rows(&self, figure: &str) -> Vec<usize> {
-        let has_complete_row = self.rows.keys().any(|&row| !self.is_partial(row) && self.value(row, figure).is_some());
-        let keeps_partial_rows = !has_complete_row || figures::is_relative(figure) || figure == COMPLETION;
+    /// Returns the rows at which a metric is compared with the simulation. A row that covers only part of the work is
+    /// left out, unless the metric is a ratio or no complete row has the metric.
+    pub(super) fn comparable_rows(&self, metric: &str) -> Vec<usize> {
+        let has_complete_row = self.rows.keys().any(|&row| !self.is_partial(row) && self.value(row, metric).is_some());
+        let keeps_partial_rows = !has_complete_row || metrics::is_relative(metric) || metric == COMPLETION;
         self.rows.keys().copied().filter(|&row| keeps_partial_rows || !self.is_partial(row)).collect()
     }
 
-    pub(super) fn has_figure(&self, figure: &str) -> bool {
-        self.rows.values().any(|means| means.contains_key(figure))
+    pub(super) fn has_metric(&self, metric: &str) -> bool {
+        self.rows.values().any(|means| means.contains_key(metric))
     }
 
     /// Returns a note if the table's speedups seem to be over its smallest team, and the sweep's are over one agent.
@@ -346,17 +346,17 @@ impl MeasuredComparison {
         baselines
     }
 
-    /// Returns the median errors of the figure `name`. `baselines` maps each row to the row of its single agent.
-    fn error_of(&self, name: &'static str, sweep: &SweepResult, baselines: &BTreeMap<usize, usize>) -> FigureError {
+    /// Returns the median errors of the metric `name`. `baselines` maps each row to the row of its single agent.
+    fn error_of(&self, name: &'static str, sweep: &SweepResult, baselines: &BTreeMap<usize, usize>) -> MetricError {
         let mut errors = Vec::new();
         let mut naive_errors = Vec::new();
-        let is_relative = figures::is_relative(name);
+        let is_relative = metrics::is_relative(name);
         for index in self.comparable_rows(name) {
             let row = &sweep.rows[index];
             let is_team = row.agents > 1;
             let Some(measured) = self.value(index, name).filter(|value| *value > 0.0) else { continue };
 
-            // A relative figure of one agent is 1 by definition, so it does not test the simulation.
+            // A relative metric of one agent is 1 by definition, so it does not test the simulation.
             if is_team || !is_relative {
                 errors.push(simulated(row, name).map_or(f64::INFINITY, |value| relative_error(measured, value)));
             }
@@ -373,7 +373,7 @@ impl MeasuredComparison {
 
         let magnitudes: Vec<f64> = errors.iter().map(|error| error.abs()).collect();
         let no_change = median(&naive_errors);
-        FigureError { name, points: errors.len(), error: median(&magnitudes), bias: median(&errors), no_change }
+        MetricError { name, points: errors.len(), error: median(&magnitudes), bias: median(&errors), no_change }
     }
 
     /// Derives speedups from the times. If the work grows with the team, a speedup compares the work per hour.
@@ -430,7 +430,7 @@ fn conditions<'a>(sweep: &'a SweepResult, row: usize, ignored: Option<&str>) -> 
 
 impl SetupError {
     fn new(sweep: &SweepResult, setup: &SetupMeans) -> SetupError {
-        let figure = MeasuredComparison::of_points(sweep, &setup.points, &[]).figures.into_iter().next();
+        let figure = MeasuredComparison::of_points(sweep, &setup.points, &[]).metrics.into_iter().next();
         SetupError { label: setup.label.clone(), runs: setup.runs.round() as u64, figure }
     }
 }

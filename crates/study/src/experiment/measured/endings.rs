@@ -4,7 +4,7 @@
 //! Tables record this in many ways, such as a flag `failed`, a `status` in words, an exit code, or a rate of success.
 //! The table reader gives a column the hint `Outcome` if it seems to say whether a run succeeded, or how many did.
 
-use crate::experiment::measured::figures::{self, COMPLETION};
+use crate::experiment::measured::metrics::{self, COMPLETION};
 use crate::problem::{one_line, plural};
 use crate::table::result_table::{ColumnHint, ResultColumn};
 pub(super) use crate::table::run_endings::truth;
@@ -99,7 +99,7 @@ pub(super) struct Endings<'a> {
 impl<'a> Endings<'a> {
     /// Moves the columns that record endings out of `unknown`.
     pub(super) fn take(unknown: &mut Vec<&'a ResultColumn>, runs: Option<&'a ResultColumn>) -> Endings<'a> {
-        let has_share = unknown.iter().any(|column| figures::named(&column.name) == Some(COMPLETION));
+        let has_share = unknown.iter().any(|column| metrics::named(&column.name) == Some(COMPLETION));
         let mut columns = Vec::new();
         let mut other_columns = Vec::new();
         for &column in unknown.iter() {
@@ -278,7 +278,7 @@ fn holds_successes(column: &ResultColumn) -> bool {
 
     let mentions_failure = column.name.contains("fail") || column.name.contains("err");
     let counts_successes = column.hint == ColumnHint::Outcome && !mentions_failure;
-    let is_completion = figures::named(&column.name) == Some(COMPLETION);
+    let is_completion = metrics::named(&column.name) == Some(COMPLETION);
     let is_passed_flag = name == "passed" && is_flag(column);
     is_status || counts_successes || is_completion || is_passed_flag
 }

@@ -4,8 +4,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::engine::{SortedMap, SortedSet};
 use crate::experiment::measured::columns::{ARCHITECTURE, ColumnRoles, SCALING, Setting};
-use crate::experiment::measured::figures::TIME;
 use crate::experiment::measured::means::{RowsByPoint, mean};
+use crate::experiment::measured::metrics::TIME;
 use crate::experiment::measured::setups::{listed, values_in};
 use crate::experiment::result::{axis_number, short};
 use crate::problem::{one_line, plural};

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::engine::SortedMap;
 use crate::experiment::measured::columns::ColumnRoles;
 use crate::experiment::measured::endings::Endings;
-use crate::experiment::measured::figures::{COMPLETION, TIME};
+use crate::experiment::measured::metrics::{COMPLETION, TIME};
 use crate::scaling::stats::{self, t95};
 use crate::scaling::tails::t_quantile;
 use crate::scaling::{Interval, Welford};
@@ -67,13 +67,13 @@ impl PointRows {
         PointRows { by_work }
     }
 
-    /// Returns the mean of each figure.
+    /// Returns the mean of each metric.
     pub(super) fn means(&self, roles: &ColumnRoles<'_>) -> BTreeMap<String, f64> {
         let mut means = BTreeMap::new();
-        for (figure, column) in &roles.figures {
+        for (metric, column) in &roles.metrics {
             let means_by_work = self.by_work.values().filter_map(|rows| mean(column, rows, &roles.endings));
             if let Some(overall_mean) = stats::mean(means_by_work) {
-                means.insert((*figure).to_owned(), overall_mean);
+                means.insert((*metric).to_owned(), overall_mean);
             }
         }
 
@@ -98,10 +98,10 @@ impl PointRows {
         }
 
         let mut noises = BTreeMap::new();
-        for (figure, column) in roles.figures.iter().filter(|(figure, _)| *figure != TIME) {
+        for (metric, column) in roles.metrics.iter().filter(|(metric, _)| *metric != TIME) {
             let by_work = self.by_work.values().filter_map(|rows| Times::new(column, rows, &roles.endings));
             if let Some(noise) = noise_of_mean(by_work) {
-                noises.insert((*figure).to_owned(), noise);
+                noises.insert((*metric).to_owned(), noise);
             }
         }
 
@@ -144,13 +144,13 @@ impl PointRuns {
         )
     }
 
-    /// Returns the variance of a figure's mean and its degrees of freedom, relative to the square of that `mean`.
+    /// Returns the variance of a metric's mean and its degrees of freedom, relative to the square of that `mean`.
     /// Returns `None` unless every piece of work has repeated runs.
-    pub(super) fn relative_noise(&self, figure: &str, mean: f64) -> Option<(f64, f64)> {
-        let (variance, df) = if figure == TIME {
+    pub(super) fn relative_noise(&self, metric: &str, mean: f64) -> Option<(f64, f64)> {
+        let (variance, df) = if metric == TIME {
             noise_of_mean(self.times.iter().map(|(_, times)| *times))?
         } else {
-            *self.noises.get(figure)?
+            *self.noises.get(metric)?
         };
         (mean > 0.0).then(|| (variance / (mean * mean), df))
     }

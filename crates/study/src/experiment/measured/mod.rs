@@ -13,9 +13,9 @@ mod agreement;
 mod columns;
 mod comparison;
 mod endings;
-mod figures;
 mod matching;
 mod means;
+mod metrics;
 mod paper;
 mod paper_gap;
 mod paper_headline;
@@ -24,16 +24,16 @@ mod recordings;
 mod setups;
 
 #[doc(hidden)]
-pub use advice::{Contradiction, MeasuredAdvice, MeasuredRivals, RivalBasis, ScaledFigure};
+pub use advice::{Contradiction, MeasuredAdvice, MeasuredRivals, RivalBasis, ScaledValue};
 #[doc(hidden)]
 pub use agreement::{Agreement, OtherSpeedup};
 pub(crate) use comparison::relative_error;
 #[doc(hidden)]
-pub use comparison::{FigureError, MeasuredComparison, SetupError};
-#[doc(hidden)]
-pub use figures::{COMPLETION, SPEEDUP, TIME, TOKEN_MULTIPLIER, TOKENS, simulated};
+pub use comparison::{MeasuredComparison, MetricError, SetupError};
 #[doc(hidden)]
 pub use matching::LeftOutTeam;
+#[doc(hidden)]
+pub use metrics::{COMPLETION, SPEEDUP, TIME, TOKEN_MULTIPLIER, TOKENS, simulated};
 #[doc(hidden)]
 pub use paper::{CENTRALIZED, DECENTRALIZED, FindingScore, PAPER_FRACTIONS, PaperReproduction, PaperTeams, SideBySide};
 #[doc(hidden)]

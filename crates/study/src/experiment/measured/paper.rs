@@ -6,7 +6,7 @@
 //! law where the recorded teams do not.
 
 use crate::experiment::measured::comparison::MeasuredComparison;
-use crate::experiment::measured::figures::{COMPLETION, SPEEDUP, TIME, TOKEN_MULTIPLIER, simulated};
+use crate::experiment::measured::metrics::{COMPLETION, SPEEDUP, TIME, TOKEN_MULTIPLIER, simulated};
 use crate::experiment::result::{PointResult, SweepResult, axis_number, short};
 use crate::scaling::amdahl;
 use crate::scaling::stats;
@@ -165,8 +165,8 @@ impl PaperReproduction {
         is_whole.then(|| PaperReproduction { models, points, measured: measured.clone() })
     }
 
-    /// Averages a figure over the points where it was recorded. A side without any value is NaN.
-    pub fn mean(&self, model: usize, figure: &str, teams: PaperTeams<'_>) -> SideBySide {
+    /// Averages a metric over the points where it was recorded. A side without any value is NaN.
+    pub fn mean(&self, model: usize, metric: &str, teams: PaperTeams<'_>) -> SideBySide {
         let mut recorded = Vec::<f64>::new();
         let mut predicted = Vec::<f64>::new();
         // The points are in the order of the sweep's rows, so a point's index is also its row in the measurements.
@@ -175,9 +175,9 @@ impl PaperReproduction {
                 && point.row.architecture.starts_with(teams.architecture)
                 && teams.fractions.contains(&point.fraction)
                 && teams.sizes.contains(&point.row.agents);
-            if is_chosen && let Some(value) = self.measured.value(index, figure) {
+            if is_chosen && let Some(value) = self.measured.value(index, metric) {
                 recorded.push(value);
-                if let Some(simulated_value) = simulated(&point.row, figure) {
+                if let Some(simulated_value) = simulated(&point.row, metric) {
                     predicted.push(simulated_value);
                 }
             }
@@ -253,7 +253,7 @@ impl PaperReproduction {
 
     /// Returns all findings for one model.
     pub fn findings(&self, model: usize) -> Vec<FindingScore> {
-        FINDINGS.iter().map(|&(name, figure, contrast)| self.score(model, name, figure, contrast)).collect()
+        FINDINGS.iter().map(|&(name, metric, contrast)| self.score(model, name, metric, contrast)).collect()
     }
 
     /// Computes the value and the trend of one finding for one model.

@@ -6,7 +6,7 @@ use std::sync::OnceLock;
 
 use crate::engine::math;
 use crate::experiment::causes::{SweepSource, TeamGap};
-use crate::experiment::measured::figures::TIME;
+use crate::experiment::measured::metrics::TIME;
 use crate::experiment::measured::paper::{
     CENTRALIZED, DECENTRALIZED, PAPER_FRACTIONS, PaperReproduction, PaperTeams, SideBySide,
 };

@@ -1,6 +1,6 @@
 //! The main figures that the paper arXiv 2603.12229 reports, and the same figures computed from simulated runs.
 
-use crate::experiment::measured::figures::{SPEEDUP, TIME, TOKEN_MULTIPLIER, simulated};
+use crate::experiment::measured::metrics::{SPEEDUP, TIME, TOKEN_MULTIPLIER, simulated};
 use crate::experiment::measured::paper::{CENTRALIZED, DECENTRALIZED, PaperReproduction, SideBySide};
 use crate::experiment::result::PointResult;
 use crate::scaling::Summary;
@@ -77,12 +77,12 @@ fn median_failed_tests<'a>(rows: impl Iterator<Item = &'a PointResult>) -> f64 {
     pooled_median(&counts).round()
 }
 
-/// Returns the mean of a figure over these rows, each weighted by its number of completed runs.
-fn mean_over_runs<'a>(rows: impl Iterator<Item = &'a PointResult>, figure: &str) -> f64 {
+/// Returns the mean of a metric over these rows, each weighted by its number of completed runs.
+fn mean_over_runs<'a>(rows: impl Iterator<Item = &'a PointResult>, metric: &str) -> f64 {
     let mut weighted_sum = 0.0;
     let mut total_runs = 0.0;
     for row in rows {
-        let Some(mean) = simulated(row, figure) else { continue };
+        let Some(mean) = simulated(row, metric) else { continue };
         let runs = row.completed as f64;
         weighted_sum += mean * runs;
         total_runs += runs;

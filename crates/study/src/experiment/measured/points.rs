@@ -7,9 +7,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::engine::{SortedSet, number};
 use crate::experiment::measured::columns::{ColumnRoles, SCALING, Setting, own_value};
-use crate::experiment::measured::figures::{self, RATE, TIME};
 use crate::experiment::measured::matching::{LeftOutTeam, MatchedRows, scaling_shown};
 use crate::experiment::measured::means::{PointRows, PointRuns, RowsByPoint, mark_partial};
+use crate::experiment::measured::metrics::{self, RATE, TIME};
 use crate::experiment::measured::recordings;
 use crate::experiment::measured::setups::{ApartSetup, MAX_SETUPS, Setups, listed, values_in};
 use crate::experiment::result::{axis_number, short};
@@ -77,7 +77,7 @@ fn read_table(file: &ScenarioFile, name: &str) -> Result<Arc<ResultTable>, Probl
     static PAPER_TABLE: OnceLock<Result<Arc<ResultTable>, Problems>> = OnceLock::new();
     let read = || -> Result<Arc<ResultTable>, Problems> {
         let source = recordings::table_named(file, name)?;
-        ResultTable::read(&source, file.measured_decimal, figures::is_named).map(Arc::new)
+        ResultTable::read(&source, file.measured_decimal, metrics::is_named).map(Arc::new)
     };
     if name == PAPER && file.measured_decimal.is_none() { PAPER_TABLE.get_or_init(read).clone() } else { read() }
 }
@@ -350,7 +350,7 @@ fn check_table(name: &str, table: &ResultTable, roles: &ColumnRoles<'_>) -> Resu
     };
 
     let titles = listed(table.columns.iter().map(|column| column.title.as_str()).collect());
-    if roles.figures.is_empty() && roles.endings.is_empty() {
+    if roles.metrics.is_empty() && roles.endings.is_empty() {
         let expected = "a row for each team or run, with a column such as seconds, speedup, tokens, cost, completed, or one of `brooks list metrics`";
         report(0, "", format!("no column is a figure of the sweep: {titles}"), expected);
     }
@@ -359,7 +359,7 @@ fn check_table(name: &str, table: &ResultTable, roles: &ColumnRoles<'_>) -> Resu
     }
 
     // Every figure must be a plain number.
-    for (_, column) in &roles.figures {
+    for (_, column) in &roles.metrics {
         if column.has_unclear_commas {
             let message = "its commas or points may separate thousands or decimals".to_owned();
             report(0, &column.title, message, SETTLED_BY);

@@ -4,7 +4,7 @@ use std::hash::{DefaultHasher, Hasher};
 use std::path::Path;
 
 use crate::corpus::{RecordedRun, SizeCollector};
-use crate::experiment::measured::figures;
+use crate::experiment::measured::metrics;
 use crate::experiment::measured_curves::unpacked;
 use crate::problem::{Problem, Problems};
 use crate::scenario::library::PAPER;
@@ -38,7 +38,7 @@ pub(super) fn table_named(file: &ScenarioFile, name: &str) -> Result<SourceFile,
 /// A table of runs with tokens looks like a log of calls, but has a column of team sizes.
 fn is_table_of_runs(file: &SourceFile) -> bool {
     has_team_sizes(file)
-        || ResultTable::read(file, None, figures::is_named)
+        || ResultTable::read(file, None, metrics::is_named)
             .is_ok_and(|table| table.columns.iter().any(|column| column.name == SIZE))
 }
 

@@ -13,8 +13,8 @@ use crate::engine::math::{exp, ln};
 use crate::engine::{SortedMap, SortedSet};
 use crate::experiment::measured::columns::ColumnRoles;
 use crate::experiment::measured::endings::{truth, wrong_results};
-use crate::experiment::measured::figures::{RATE, TIME};
 use crate::experiment::measured::means::{RowsByPoint, mean};
+use crate::experiment::measured::metrics::{RATE, TIME};
 use crate::problem::{one_line, plural};
 use crate::scaling::stats;
 use crate::table::result_table::{ColumnHint, ResultColumn};
@@ -290,8 +290,8 @@ fn is_stray(setup: &RowsByPoint, main: &RowsByPoint) -> bool {
 /// Returns true if the times of two setups differ by more than `FAR_APART`. The factor is the geometric mean of their
 /// ratios at the points that both have. A table without times is judged by its first figure.
 fn are_far_apart(setup: &RowsByPoint, main: &RowsByPoint, roles: &ColumnRoles<'_>) -> bool {
-    let first_figure = roles.figures.first().map(|(_, column)| *column);
-    let Some(column) = roles.column_of(TIME).or(first_figure) else { return false };
+    let first_metric = roles.metrics.first().map(|(_, column)| *column);
+    let Some(column) = roles.column_of(TIME).or(first_metric) else { return false };
     let ratios = setup.iter().filter_map(|(labels, rows)| {
         let setup_mean = mean(column, rows, &roles.endings)?;
         let main_mean = mean(column, main.get(labels)?, &roles.endings)?;

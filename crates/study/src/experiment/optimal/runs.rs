@@ -4,7 +4,7 @@
 
 use crate::experiment::advice::{Correction, TimeMetric};
 use crate::experiment::batches::BatchSums;
-use crate::experiment::requests::RequestFigure;
+use crate::experiment::requests::RequestMetric;
 use crate::experiment::{PointResult, Replications};
 use crate::record::Ending;
 use crate::scaling::stats::{Summary, nth_smallest, paired_difference};
@@ -129,7 +129,7 @@ impl Runs {
             // Unlike the column, the row pools the requests of all runs, and uses what is known exactly about their mean.
             let row = self.row()?;
             let is_request_time = self.is_one_request && row.has_requests();
-            return row.metric(if is_request_time { RequestFigure::Mean.name() } else { self.time.name() }).copied();
+            return row.metric(if is_request_time { RequestMetric::Mean.name() } else { self.time.name() }).copied();
         }
         self.summary_of_completed(self.column(objective).get(..self.advice_run_count())?)
     }

@@ -8,7 +8,7 @@ use std::ops::Range;
 use crate::engine::{Digest, Samplers};
 use crate::experiment::incident_sums::IncidentSums;
 use crate::experiment::replication::each_run::measure_each_run;
-use crate::experiment::requests::{Estimate, RequestFigure, RequestSample};
+use crate::experiment::requests::{Estimate, RequestMetric, RequestSample};
 use crate::experiment::work_bounds::WorkBounds;
 use crate::record::{Ending, METRICS, Metrics, NAMED_QUEUES, Stats, TimeBudget};
 use crate::scaling::Summary;
@@ -183,11 +183,11 @@ impl Replications {
         &self.incidents.requests
     }
 
-    /// Returns a figure of all requests. Returns `None` unless the work is a workflow or a stream, and a run completed.
+    /// Returns a metric of all requests. Returns `None` unless the work is a workflow or a stream, and a run completed.
     #[doc(hidden)]
-    pub fn request_figure(&self, figure: RequestFigure) -> Option<Estimate> {
-        let runs = Summary::from_sample(&mut self.completed(figure.name()))?;
-        self.requests().estimate(figure, &runs, self.all("makespan_s"), &self.works)
+    pub fn request_metric(&self, metric: RequestMetric) -> Option<Estimate> {
+        let runs = Summary::from_sample(&mut self.completed(metric.name()))?;
+        self.requests().estimate(metric, &runs, self.all("makespan_s"), &self.works)
     }
 
     /// Number of replications with this ending.

@@ -3,16 +3,16 @@
 //! A figure is exact only if the scenario has none of the mechanisms that can change it. The tests here list the
 //! harmless mechanisms, so that a new one makes the figures sampled.
 
-use crate::experiment::requests::figure::RequestFigure;
+use crate::experiment::requests::metric::RequestMetric;
 use crate::scenario::{RareStep, SampleSize};
 use crate::simulation::Scenario;
 use crate::spec::{Pacing, ProviderSpec, Rules, Spec};
 use crate::team::{Fallibility, Latency, Profile, ReadingSpeed, Tokens, Variation, WhenLimited};
 use crate::workload::{ExpectedRequest, Script};
 
-/// Returns a figure of a scenario's requests, or `None` if it must be sampled.
-pub fn exact(scenario: &Scenario, figure: RequestFigure) -> Option<f64> {
-    exact_in(&Spec::of(scenario), figure)
+/// Returns a metric of a scenario's requests, or `None` if it must be sampled.
+pub fn exact(scenario: &Scenario, metric: RequestMetric) -> Option<f64> {
+    exact_in(&Spec::of(scenario), metric)
 }
 
 /// Returns the default number of runs of one point of a handwritten workflow.
@@ -25,23 +25,23 @@ pub fn undersampled_step(scenario: &Scenario, runs: u64) -> Option<RareStep> {
     RareStep::among(scenario.graph.script()?, runs)
 }
 
-pub(super) fn exact_in(spec: &Spec<'_>, figure: RequestFigure) -> Option<f64> {
+pub(super) fn exact_in(spec: &Spec<'_>, metric: RequestMetric) -> Option<f64> {
     let script = spec.graph.script()?;
     let expected = script.expected()?;
     if !runs_each_step_once(spec) {
         return None;
     }
 
-    match figure {
-        RequestFigure::Mean => {
+    match metric {
+        RequestMetric::Mean => {
             let waits_for_pool = script.slots.requests.is_some_and(|slots| (slots as usize) < script.requests.len());
             (!waits_for_pool && takes_its_work(spec, expected)).then(|| expected.work())
         }
-        RequestFigure::Cost => (expected.has_flat_prices && script.cache_lifetime().is_none()).then(|| expected.cost()),
-        RequestFigure::Calls => Some(expected.calls()),
-        RequestFigure::Tokens => Some(expected.tokens()),
-        RequestFigure::Success => Some(expected.success),
-        RequestFigure::P50 | RequestFigure::P95 | RequestFigure::P99 => None,
+        RequestMetric::Cost => (expected.has_flat_prices && script.cache_lifetime().is_none()).then(|| expected.cost()),
+        RequestMetric::Calls => Some(expected.calls()),
+        RequestMetric::Tokens => Some(expected.tokens()),
+        RequestMetric::Success => Some(expected.success),
+        RequestMetric::P50 | RequestMetric::P95 | RequestMetric::P99 => None,
     }
 }
 

@@ -10,8 +10,8 @@
 
 use crate::experiment::Replications;
 use crate::experiment::requests::demand::{Demand, USUAL_VARIABILITY};
-use crate::experiment::requests::figure::{Estimate, RequestFigure};
 use crate::experiment::requests::long_runs::FIRST_LONG_RUNS;
+use crate::experiment::requests::metric::{Estimate, RequestMetric};
 use crate::experiment::requests::point::{Arrivals, RequestPoint};
 use crate::experiment::result::PointResult;
 use crate::scenario::SHORT_RUN;
@@ -78,7 +78,7 @@ impl RunLength {
         if load.is_some_and(|load| load.is_overloaded) {
             return None;
         }
-        let mean_time = row.metric(RequestFigure::Mean.name())?.mean;
+        let mean_time = row.metric(RequestMetric::Mean.name())?.mean;
         let utilisation = load.and_then(|load| load.utilisation).unwrap_or(0.0);
         let uneven: Vec<Settling> =
             Demand::uneven(point.scenario).iter().filter_map(|demand| Settling::new(demand, utilisation)).collect();
@@ -148,8 +148,8 @@ impl RunLength {
     /// Returns true if the mean and the p95 of these runs are as precise as the queue calls for.
     pub(crate) fn is_precise(self, runs: &Replications) -> bool {
         let wanted = self.precision.half_width;
-        [RequestFigure::Mean, RequestFigure::P95].into_iter().all(|figure| {
-            runs.request_figure(figure).is_some_and(|time| (time.high - time.low) / 2.0 <= wanted * time.value)
+        [RequestMetric::Mean, RequestMetric::P95].into_iter().all(|metric| {
+            runs.request_metric(metric).is_some_and(|time| (time.high - time.low) / 2.0 <= wanted * time.value)
         })
     }
 }
@@ -160,7 +160,7 @@ pub(super) fn scatter_widely(first_runs: &Replications) -> bool {
 }
 
 fn error_of_mean(runs: &Replications) -> Option<f64> {
-    runs.request_figure(RequestFigure::Mean).map(Estimate::relative_error).filter(|error| error.is_finite())
+    runs.request_metric(RequestMetric::Mean).map(Estimate::relative_error).filter(|error| error.is_finite())
 }
 
 /// The number of requests that arrive before a resource has forgotten its empty start.

@@ -5,11 +5,11 @@
 
 use crate::engine::{Time, math};
 use crate::experiment::requests::exact::{exact_in, exact_work, has_equal_runs};
-use crate::experiment::requests::figure::{Estimate, RequestFigure};
 use crate::experiment::requests::histogram::{BATCHES, RankedTimes, TimeHistogram};
 use crate::experiment::requests::known_work::KnownWork;
+use crate::experiment::requests::metric::{Estimate, RequestMetric};
 use crate::experiment::work_bounds::WorkBounds;
-use crate::record::{AddedFigure, Ending, Metrics};
+use crate::record::{AddedMetric, Ending, Metrics};
 use crate::scaling::stats::{Welford, t95};
 use crate::scaling::tails::t_quantile;
 use crate::scaling::{Proportion, Summary};
@@ -33,8 +33,8 @@ struct Prior {
     is_stream: bool,
     /// True for the long runs that measure the steady state.
     is_steady: bool,
-    /// The figures that follow from the workflow, in the order of [`RequestFigure::ALL`].
-    exact: [Option<f64>; RequestFigure::ALL.len()],
+    /// The metrics that follow from the workflow, in the order of [`RequestMetric::ALL`].
+    exact: [Option<f64>; RequestMetric::ALL.len()],
     exact_work: Option<f64>,
     has_equal_runs: bool,
     /// True if a request can take longer than all requests that were drawn.
@@ -65,7 +65,7 @@ impl Prior {
             requests_per_run: script.map_or(tasks.len(), |script| script.requests.len()) as u64,
             is_stream: script.is_none(),
             is_steady: spec.rules.has_warm_up,
-            exact: RequestFigure::ALL.map(|figure| exact_in(spec, figure).filter(|value| value.is_finite())),
+            exact: RequestMetric::ALL.map(|metric| exact_in(spec, metric).filter(|value| value.is_finite())),
             exact_work: exact_work(spec),
             has_equal_runs: script.is_some() && has_equal_runs(spec),
             has_random_times: script
@@ -123,7 +123,7 @@ impl RequestSample {
             self.total_us += u128::from(time.as_us());
         }
         self.count += durations.len() as u64;
-        self.failed += u64::from(run.incidents.added(AddedFigure::FailedRequests));
+        self.failed += u64::from(run.incidents.added(AddedMetric::FailedRequests));
         let success = if self.is_of_stream() { run.quality } else { run.request_success() };
         self.successes += (success * durations.len() as f64).round() as u64;
     }
@@ -176,35 +176,35 @@ impl RequestSample {
         KnownWork::new(exact, works.iter().map(|run| run.work).collect())
     }
 
-    /// Returns a figure of all requests. `runs` summarises the same figure of each completed run. `makespans` and
+    /// Returns a metric of all requests. `runs` summarises the same metric of each completed run. `makespans` and
     /// `works` have the time and the work of each run.
     pub(crate) fn estimate(
         &self,
-        figure: RequestFigure,
+        metric: RequestMetric,
         runs: &Summary,
         makespans: &[f64],
         works: &[WorkBounds],
     ) -> Option<Estimate> {
         let prior = self.prior.as_deref().filter(|_| self.count > 0)?;
         if self.ran_as_written()
-            && let Some(value) = prior.exact[figure as usize]
+            && let Some(value) = prior.exact[metric as usize]
         {
             return Some(Estimate::exact(value));
         }
-        if figure == RequestFigure::Mean
+        if metric == RequestMetric::Mean
             && let Some(work) = self.known_work(works)
         {
             return Some(Summary::from_sample(&mut work.correct(makespans))?.interval().into());
         }
 
-        let estimate = match figure {
-            RequestFigure::P50 | RequestFigure::P95 | RequestFigure::P99 => self.percentile(figure.share()?)?,
-            RequestFigure::Mean => {
+        let estimate = match metric {
+            RequestMetric::P50 | RequestMetric::P95 | RequestMetric::P99 => self.percentile(metric.share()?)?,
+            RequestMetric::Mean => {
                 let mean = self.total_us as f64 / self.count as f64 / 1e6;
                 Estimate::around(mean, runs.half_width * self.widening(runs.n))
             }
-            RequestFigure::Cost | RequestFigure::Calls | RequestFigure::Tokens => runs.interval().into(),
-            RequestFigure::Success => self.success(prior, runs),
+            RequestMetric::Cost | RequestMetric::Calls | RequestMetric::Tokens => runs.interval().into(),
+            RequestMetric::Success => self.success(prior, runs),
         };
         Some(if prior.has_equal_runs { Estimate::exact(estimate.value) } else { estimate })
     }

@@ -5,8 +5,8 @@
 use crate::engine::OrderBy;
 use crate::experiment::Replications;
 use crate::experiment::requests::demand::POOL_KEY;
-use crate::experiment::requests::figure::Estimate;
 use crate::experiment::requests::long_runs::{FIRST_LONG_RUNS, LongRunBudget};
+use crate::experiment::requests::metric::Estimate;
 use crate::experiment::requests::point::RequestPoint;
 use crate::experiment::requests::run_length::RunLength;
 use crate::experiment::requests::steady::RunState;

@@ -6,9 +6,9 @@
 use crate::engine::number;
 use crate::experiment::Replications;
 use crate::experiment::advice::TimeMetric;
-use crate::experiment::requests::figure::RequestFigure;
 use crate::experiment::requests::load::Steadiness;
 use crate::experiment::requests::long_runs::{FIRST_LONG_RUNS, LongRunBudget, with_warm_up};
+use crate::experiment::requests::metric::RequestMetric;
 use crate::experiment::requests::point::RequestPoint;
 use crate::experiment::requests::run_length::{RunLength, longest_cycle, scatter_widely};
 use crate::experiment::result::{Appended, PointResult};
@@ -19,11 +19,11 @@ use crate::spec::Spec;
 
 /// The metrics that long runs supply.
 const STEADY_METRICS: [&str; 7] = [
-    RequestFigure::Mean.name(),
-    RequestFigure::P50.name(),
-    RequestFigure::P95.name(),
-    RequestFigure::P99.name(),
-    RequestFigure::Success.name(),
+    RequestMetric::Mean.name(),
+    RequestMetric::P50.name(),
+    RequestMetric::P95.name(),
+    RequestMetric::P99.name(),
+    RequestMetric::Success.name(),
     "response_s",
     "response_p95_s",
 ];
@@ -181,8 +181,8 @@ impl RequestPoint<'_> {
         let mut stated = budget.run(self.scenario, 0..stated_runs);
         let mut steady = budget.run(&long_scenario, 0..FIRST_LONG_RUNS);
 
-        // The figure that the advice goes by is named if it is among those that rise.
-        let mut figures = [(RequestFigure::P95, "p95"), (RequestFigure::Mean, "mean response time")];
+        // The metric that the advice goes by is named if it is among those that rise.
+        let mut figures = [(RequestMetric::P95, "p95"), (RequestMetric::Mean, "mean response time")];
         if arrivals.stated.kind == ArrivalKind::Stream {
             figures.reverse();
         }
@@ -191,7 +191,7 @@ impl RequestPoint<'_> {
         let most_runs = budget.most_runs(length.steps_per_request * requests as f64).min(MAX_RUNS_FOR_WARNING);
         let mut factor: u64 = 1;
         let (name, seconds) = loop {
-            let rises = figures.map(|(figure, name)| notable_rise(&stated, &steady, figure).map(|rise| (name, rise)));
+            let rises = figures.map(|(metric, name)| notable_rise(&stated, &steady, metric).map(|rise| (name, rise)));
             if let Some((name, rise)) = rises.into_iter().flatten().find(|(_, rise)| rise.is_clear) {
                 break (name, rise.seconds);
             }
@@ -233,9 +233,9 @@ struct Rise {
     is_clear: bool,
 }
 
-fn notable_rise(stated: &Replications, steady: &Replications, figure: RequestFigure) -> Option<Rise> {
-    let short = stated.request_figure(figure)?;
-    let long = steady.request_figure(figure)?;
+fn notable_rise(stated: &Replications, steady: &Replications, metric: RequestMetric) -> Option<Rise> {
+    let short = stated.request_metric(metric)?;
+    let long = steady.request_metric(metric)?;
     // The intervals of long runs are widened because their upper ends are too low. This needs only the lower end.
     let long_error = (long.value - long.low) / steady.requests().widening(steady.count(Ending::Completed));
     let short_error = short.high - short.value;

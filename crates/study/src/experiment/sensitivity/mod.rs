@@ -514,12 +514,12 @@ pub fn sensitivity(
         ReplicationCount::Fixed(replications) => replications,
         ReplicationCount::Precise(precision) => precision.least,
     };
-    let mut figures = PointFigures::new(question.of, replications as usize);
+    let mut collector = MeanCollector::new(question.of, replications as usize);
     let control = Control { keep_runs: true, ..*control };
     let point_numbers = &mut (0..sweep.points());
     let has_finished = sweep.stream(point_numbers, &control, &mut |finished_points| {
         for point in &finished_points {
-            figures.add(point);
+            collector.add(point);
         }
     })?;
     if !has_finished {
@@ -527,10 +527,11 @@ pub fn sensitivity(
     }
 
     let seed = sweep.file.seed();
-    let overall: Welford = evaluations.point_of.iter().filter_map(|&index| figures.means.get(index)).copied().collect();
-    let found = if figures.missing.is_none() { evaluations.estimate(question, &figures.means, seed) } else { None };
+    let overall: Welford =
+        evaluations.point_of.iter().filter_map(|&index| collector.means.get(index)).copied().collect();
+    let found = if collector.missing.is_none() { evaluations.estimate(question, &collector.means, seed) } else { None };
     let noise = if found.is_some() && overall.variance() > 0.0 {
-        figures.noise().map(|noise| noise / overall.variance())
+        collector.noise().map(|noise| noise / overall.variance())
     } else {
         None
     };
@@ -539,9 +540,9 @@ pub fn sensitivity(
         axes: evaluations.axes.clone(),
         evaluations: evaluations.evaluations(),
         points: evaluations.points.len(),
-        runs: figures.runs,
-        completed: figures.completed,
-        barren: figures.missing.map(|missing| (missing.count, evaluations.describe(missing.first_point))),
+        runs: collector.runs,
+        completed: collector.completed,
+        barren: collector.missing.map(|missing| (missing.count, evaluations.describe(missing.first_point))),
         mean: overall.mean(),
         variance: overall.variance(),
         noise,
@@ -549,22 +550,22 @@ pub fn sensitivity(
     }))
 }
 
-/// The points that have no figure, because none of their runs completed.
+/// The points that have no value, because none of their runs completed.
 #[derive(Clone, Copy)]
-struct MissingFigures {
+struct MissingPoints {
     count: usize,
     first_point: usize,
 }
 
-/// Collects the mean of the figure at every point, and the data for estimating the noise in those means.
-struct PointFigures {
+/// Collects the mean of the metric at every point, and the data for estimating the noise in those means.
+struct MeanCollector {
     metric: &'static Metric,
-    /// The mean of the figure at each point.
+    /// The mean of the metric at each point.
     means: Vec<f64>,
     runs: u64,
     completed: u64,
-    missing: Option<MissingFigures>,
-    /// The figure by point and replication, for the points whose runs all completed.
+    missing: Option<MissingPoints>,
+    /// The metric by point and replication, for the points whose runs all completed.
     table: TwoWay,
     /// The number of values that each point has in `table`.
     replications: usize,
@@ -572,11 +573,11 @@ struct PointFigures {
     inverse_runs: Welford,
 }
 
-impl PointFigures {
-    fn new(metric: &'static Metric, replications: usize) -> PointFigures {
+impl MeanCollector {
+    fn new(metric: &'static Metric, replications: usize) -> MeanCollector {
         let table = TwoWay::default();
         let inverse_runs = Welford::default();
-        PointFigures {
+        MeanCollector {
             metric,
             means: Vec::new(),
             runs: 0,
@@ -600,7 +601,7 @@ impl PointFigures {
         self.runs += point.runs.len() as u64;
         self.completed += completed.len() as u64;
         if values.is_empty() {
-            let missing = self.missing.get_or_insert(MissingFigures { count: 0, first_point: point.number });
+            let missing = self.missing.get_or_insert(MissingPoints { count: 0, first_point: point.number });
             missing.count += 1;
         }
 

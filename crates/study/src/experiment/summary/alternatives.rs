@@ -43,12 +43,12 @@ impl SweepSummary {
     }
 
     fn judged_time(&self, row: usize) -> Option<f64> {
-        Some(self.criterion.candidate(self.store.points[row].figures.as_ref()?)?.time)
+        Some(self.criterion.candidate(self.store.points[row].rule_inputs.as_ref()?)?.time)
     }
 
     fn cost_per_work(&self, row: usize) -> Option<f64> {
         let point = &self.store.points[row];
-        let contender = self.criterion.contender(point.figures.as_ref()?)?;
+        let contender = self.criterion.contender(point.rule_inputs.as_ref()?)?;
         Some(contender.by_rate(point.speedup?.estimate).team.cost)
     }
 }

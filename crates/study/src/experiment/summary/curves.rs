@@ -1,7 +1,7 @@
 //! The record of one curve of a sweep: its shape, and the law that describes it best. The tests of the laws are copied
 //! from the curve's verdict, so that they can be counted over many curves.
 
-use crate::experiment::batches::WeighedFigure;
+use crate::experiment::batches::AdviceMetric;
 use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawTest};
 use crate::experiment::summary::points::{PointStore, by_size};
 use crate::experiment::summary::verdict::{GuntherPrediction, Verdicts};
@@ -61,7 +61,7 @@ impl CurveRecord {
         let largest_point = &store.points[last_point];
 
         let speedups: Vec<_> = sizes.iter().map(|size| (size.agents, size.speedup.estimate, size.scatter)).collect();
-        let noise = |one: usize, other: usize| store.noise([groups[one][0], groups[other][0]], WeighedFigure::Time);
+        let noise = |one: usize, other: usize| store.noise([groups[one][0], groups[other][0]], AdviceMetric::Time);
         let (_, Judgement { shape, trend, fit, is_close, .. }) =
             judge(&speedups, CurveKind { may_grow: largest_point.is_scaled, has_lead }, &noise);
 

@@ -93,7 +93,7 @@ pub struct LawRow {
     /// The judgement of each curve.
     pub(crate) records: Vec<CurveRecord>,
     /// The figures of each team size, in ascending order. Never empty.
-    pub sizes: Vec<SizeFigures>,
+    pub sizes: Vec<SizeSpeedups>,
     /// The gap of the team that `gap_at_worst_point` picks. It is `None` if no team falls short, or if the last entry
     /// of `sizes` already holds that gap.
     worst_point_gap: Option<LawGap>,
@@ -110,7 +110,7 @@ pub struct LawRow {
 }
 
 impl LawRow {
-    pub fn largest(&self) -> &SizeFigures {
+    pub fn largest(&self) -> &SizeSpeedups {
         &self.sizes[self.sizes.len() - 1]
     }
 
@@ -129,7 +129,7 @@ impl LawRow {
 
 /// Speedups of one team size over all curves of a row.
 #[doc(hidden)]
-pub struct SizeFigures {
+pub struct SizeSpeedups {
     pub agents: u32,
     /// The speedups that the simulation gives.
     pub measured: ValueRange,
@@ -200,7 +200,7 @@ fn build_row(store: &PointStore, name: String, curves: &[Vec<usize>], verdicts: 
     let records = runner::map(curves, |curve| CurveRecord::new(store, curve, has_lead, verdicts));
     let gunther_fits: Vec<GuntherPrediction> = records.iter().filter_map(|record| record.gunther).collect();
 
-    let sizes = figures_by_size(store, curves, &gunther_fits);
+    let sizes = speedups_by_size(store, curves, &gunther_fits);
     LawRow {
         worst_point_gap: gap_at_worst_point(store, &records, &sizes),
         name,
@@ -218,7 +218,11 @@ fn build_row(store: &PointStore, name: String, curves: &[Vec<usize>], verdicts: 
 }
 
 /// Returns the speedups of each team size over all `curves`, by ascending size.
-fn figures_by_size(store: &PointStore, curves: &[Vec<usize>], gunther_fits: &[GuntherPrediction]) -> Vec<SizeFigures> {
+fn speedups_by_size(
+    store: &PointStore,
+    curves: &[Vec<usize>],
+    gunther_fits: &[GuntherPrediction],
+) -> Vec<SizeSpeedups> {
     let groups = by_size(store, &curves.concat());
     let studied_sizes = evenly(groups.len(), STUDIED_SIZES);
 
@@ -230,7 +234,7 @@ fn figures_by_size(store: &PointStore, curves: &[Vec<usize>], gunther_fits: &[Gu
         let Some(measured) = ValueRange::of(speedups) else { continue };
 
         let gap = if studied_sizes.contains(&index) { LawGap::new(store, points) } else { None };
-        sizes.push(SizeFigures {
+        sizes.push(SizeSpeedups {
             agents,
             measured,
             predicted: ValueRange::of(stored.filter_map(|point| point.predicted)),
@@ -242,7 +246,7 @@ fn figures_by_size(store: &PointStore, curves: &[Vec<usize>], gunther_fits: &[Gu
 }
 
 /// Returns the gap that explains why a row misses its law, unless that is the gap of the largest team.
-fn gap_at_worst_point(store: &PointStore, records: &[CurveRecord], sizes: &[SizeFigures]) -> Option<LawGap> {
+fn gap_at_worst_point(store: &PointStore, records: &[CurveRecord], sizes: &[SizeSpeedups]) -> Option<LawGap> {
     // The points of a sampled sweep form no real curves.
     if store.is_sampled {
         return None;

@@ -505,9 +505,9 @@ impl SummaryBuilder {
         let SummaryBuilder { seed, mut store, focus, has_overloads, runs, runs_for_studies, completed, unfinished } =
             self;
         store.arrange();
-        let figures = store.points.iter().filter_map(|point| point.figures.as_ref());
+        let rule_inputs = store.points.iter().filter_map(|point| point.rule_inputs.as_ref());
         let is_all_scaled = store.points.iter().all(|point| point.is_scaled);
-        let criterion = Criterion::new(&figures, &focus, is_all_scaled);
+        let criterion = Criterion::new(&rule_inputs, &focus, is_all_scaled);
 
         let verdicts = Verdicts::new(&store, &focus);
         let parts = summarize_parts(&store, &criterion, ruling, &verdicts, has_overloads);

@@ -5,8 +5,8 @@
 
 use crate::architecture::ArchitectureLabel;
 use crate::engine::{OrderBy, SortedMap};
-use crate::experiment::advice::{Focus, RuleFigures, TeamOutcome, is_choice};
-use crate::experiment::batches::{BatchMeans, WeighedFigure};
+use crate::experiment::advice::{Focus, RuleInputs, TeamOutcome, is_choice};
+use crate::experiment::batches::{AdviceMetric, BatchMeans};
 use crate::experiment::causes::{Subject, SweepSource, Usage};
 use crate::experiment::result::{PointResult, SweepResult, axis_name, axis_number, is_agents, is_scaled_at};
 use crate::experiment::result::{evenly, middle_index};
@@ -166,7 +166,7 @@ pub(super) struct StoredPoint {
     /// The load of a team that cannot keep up with its stream.
     pub(super) overload: Option<f32>,
     pub(super) scatter: TimeScatter,
-    pub(super) figures: Option<RuleFigures>,
+    pub(super) rule_inputs: Option<RuleInputs>,
 }
 
 impl StoredPoint {
@@ -186,7 +186,7 @@ impl StoredPoint {
     }
 
     fn batches(&self) -> Option<BatchMeans> {
-        self.figures.as_ref().and_then(RuleFigures::batches)
+        self.rule_inputs.as_ref().and_then(RuleInputs::batches)
     }
 }
 
@@ -268,7 +268,7 @@ impl PointStore {
             overheads: Overheads::new(row),
             overload: focus.overload(row).map(|load| load as f32),
             scatter: TimeScatter::new(row),
-            figures: TeamOutcome::from_point(row, focus).map(|outcome| RuleFigures::new(row, &outcome, focus)),
+            rule_inputs: TeamOutcome::from_point(row, focus).map(|outcome| RuleInputs::new(row, &outcome, focus)),
         });
     }
 
@@ -380,9 +380,9 @@ impl PointStore {
     }
 
     /// Returns the half-width of the 95 % interval of the ratio between two points, as a share of that ratio.
-    pub(super) fn noise(&self, pair: [usize; 2], figure: WeighedFigure) -> f64 {
+    pub(super) fn noise(&self, pair: [usize; 2], metric: AdviceMetric) -> f64 {
         let [one, other] = pair.map(|point| &self.points[point]);
-        ratio_noise([(one.scatter, one.batches()), (other.scatter, other.batches())], figure)
+        ratio_noise([(one.scatter, one.batches()), (other.scatter, other.batches())], metric)
     }
 
     /// Returns `name value` for each of some axes.

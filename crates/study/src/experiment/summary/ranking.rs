@@ -108,7 +108,7 @@ impl Ranking<'_> {
     /// Returns the figures with which a point competes. An ineligible point competes only under a ruling, or as the
     /// replacement for an overruled point.
     fn contender(&self, point: usize) -> Option<Contender> {
-        let contender = self.criterion.contender(self.store.points[point].figures.as_ref()?)?;
+        let contender = self.criterion.contender(self.store.points[point].rule_inputs.as_ref()?)?;
         let is_replacement = self.replaced.iter().any(|(_, replacement)| *replacement == Some(point));
         let competes = contender.team.is_eligible || self.ruling.is_some() || is_replacement;
         competes.then_some(contender)
@@ -132,8 +132,8 @@ impl Ranking<'_> {
     /// Returns the mean time and cost of a point, or `None` if the point does not compete.
     pub(super) fn time_and_cost(&self, point: usize) -> Option<(f64, f64)> {
         let time = self.candidate(point)?.time;
-        let figures = self.store.points[point].figures.as_ref()?;
-        Some((time, self.criterion.spend(figures)))
+        let rule_inputs = self.store.points[point].rule_inputs.as_ref()?;
+        Some((time, self.criterion.spend(rule_inputs)))
     }
 
     pub(super) fn priced(&self, point: usize) -> Option<PricedTeam> {

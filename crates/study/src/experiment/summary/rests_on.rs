@@ -161,6 +161,6 @@ fn find_rivals(store: &PointStore, criterion: &Criterion, advised: usize, shared
 }
 
 fn is_eligible(store: &PointStore, criterion: &Criterion, point: usize) -> bool {
-    let figures = store.points[point].figures.as_ref();
-    figures.and_then(|figures| criterion.candidate(figures)).is_some_and(|candidate| candidate.is_eligible)
+    let rule_inputs = store.points[point].rule_inputs.as_ref();
+    rule_inputs.and_then(|rule_inputs| criterion.candidate(rule_inputs)).is_some_and(|candidate| candidate.is_eligible)
 }

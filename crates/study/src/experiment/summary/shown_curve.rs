@@ -52,7 +52,7 @@ pub struct ShownTeam {
 impl ShownTeam {
     fn new(store: &PointStore, point: usize, criterion: &Criterion, is_advised: bool) -> Option<ShownTeam> {
         let stored = &store.points[point];
-        let figures = stored.figures.as_ref();
+        let rule_inputs = stored.rule_inputs.as_ref();
         Some(ShownTeam {
             point,
             agents: stored.agents,
@@ -60,8 +60,8 @@ impl ShownTeam {
             has_interval: stored.scatter.runs > 1,
             law: stored.predicted?,
             work_span: stored.work_span,
-            cost: figures.map(|figures| criterion.spend(figures)),
-            quality: figures.and_then(|figures| Some(criterion.candidate(figures)?.quality)),
+            cost: rule_inputs.map(|rule_inputs| criterion.spend(rule_inputs)),
+            quality: rule_inputs.and_then(|rule_inputs| Some(criterion.candidate(rule_inputs)?.quality)),
             is_advised: is_advised && !stored.is_open,
         })
     }

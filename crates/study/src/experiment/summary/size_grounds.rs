@@ -1,7 +1,7 @@
 //! Decides whether the advised size follows from the job, or from where the tried sizes end.
 
 use crate::experiment::advice::INDIFFERENCE;
-use crate::experiment::batches::WeighedFigure;
+use crate::experiment::batches::AdviceMetric;
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::findings::Gap;
 use crate::scaling::Interval;
@@ -64,7 +64,7 @@ impl SweepSummary {
         }
 
         let Some((half, ratio)) = curve.last_gain(width) else { return false };
-        let noise = if self.is_deterministic { 0.0 } else { self.store.noise([half.point, row], WeighedFigure::Time) };
+        let noise = if self.is_deterministic { 0.0 } else { self.store.noise([half.point, row], AdviceMetric::Time) };
         curve.has_known_noise && Gap::of(Interval { estimate: ratio - 1.0, half_width: ratio * noise }) == Gap::Higher
     }
 

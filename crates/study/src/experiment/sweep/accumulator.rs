@@ -8,7 +8,7 @@ use crate::engine::Digest;
 use crate::experiment::Replications;
 use crate::experiment::incident_sums::IncidentSums;
 use crate::experiment::replication::runner::{self, PIECE};
-use crate::experiment::requests::RequestFigure;
+use crate::experiment::requests::RequestMetric;
 use crate::experiment::spend::Spend;
 use crate::experiment::work_bounds::WorkBounds;
 use crate::record::{Ending, METRICS, TimeBudget, is_of_stream_tail};
@@ -230,13 +230,13 @@ impl PointAccumulator {
         let Reference { makespans, works, .. } = &self.reference;
         for (metric, summary) in METRICS.iter().zip(summaries) {
             let Some(summary) = summary else { continue };
-            if let Some(figure) = RequestFigure::named(metric.name)
-                && let Some(estimate) = requests.estimate(figure, summary, makespans, works)
+            if let Some(kind) = RequestMetric::named(metric.name)
+                && let Some(estimate) = requests.estimate(kind, summary, makespans, works)
             {
-                estimate.store(figure, summary);
+                estimate.store(kind, summary);
             } else if requests.is_of_stream()
                 && is_of_stream_tail(metric.name)
-                && let Some(p95) = requests.estimate(RequestFigure::P95, summary, makespans, works)
+                && let Some(p95) = requests.estimate(RequestMetric::P95, summary, makespans, works)
             {
                 summary.mean = p95.value;
                 summary.half_width = p95.interval().half_width;

@@ -1,7 +1,7 @@
 //! Fits the scaling laws to a curve, which is a team's speedup over its sizes, and judges whether the curve rises,
 //! reaches a plateau or falls. USL is Gunther's universal scalability law.
 
-use crate::experiment::batches::{BatchMeans, WeighedFigure};
+use crate::experiment::batches::{AdviceMetric, BatchMeans};
 use crate::experiment::result::{Curve, PointResult};
 use crate::problem::plural;
 use crate::scaling::sample::SizeGroup;
@@ -73,11 +73,11 @@ impl TimeScatter {
 }
 
 /// Returns the half-width of the 95 % interval of the ratio between two teams, as a share of that ratio. The runs are
-/// paired if both teams have batch means. Otherwise the scatter of their times is used, whatever the figure.
-pub(crate) fn ratio_noise(teams: [(TimeScatter, Option<BatchMeans>); 2], figure: WeighedFigure) -> f64 {
+/// paired if both teams have batch means. Otherwise the scatter of their times is used, whatever the metric.
+pub(crate) fn ratio_noise(teams: [(TimeScatter, Option<BatchMeans>); 2], metric: AdviceMetric) -> f64 {
     if let [(_, Some(one)), (_, Some(other))] = &teams {
         let is_strict = false;
-        return one.margin(other, figure, is_strict);
+        return one.margin(other, metric, is_strict);
     }
 
     let [one, other] = teams.map(|(scatter, _)| scatter.noise());
@@ -190,7 +190,7 @@ impl CurveVerdict {
             rows.iter().filter_map(|row| Some((row.agents, row.speedup?.estimate, TimeScatter::new(row)))).collect();
         let noise = |one: usize, other: usize| {
             let teams = [rows[one], rows[other]].map(|row| (TimeScatter::new(row), row.batch_means()));
-            ratio_noise(teams, WeighedFigure::Time)
+            ratio_noise(teams, AdviceMetric::Time)
         };
         let (sample, judgement) = judge(&sizes, CurveKind { may_grow: scaled, has_lead }, &noise);
 

@@ -13,7 +13,7 @@ use csv::StringRecord;
 use crate::engine::Digest;
 use crate::engine::VERSION;
 use crate::experiment::batches::BatchMeans;
-use crate::experiment::requests::{Estimate, LOAD_COLUMNS, Load, RequestFigure, STEADY_COLUMN, Steadiness};
+use crate::experiment::requests::{Estimate, LOAD_COLUMNS, Load, RequestMetric, STEADY_COLUMN, Steadiness};
 use crate::experiment::result::Appended;
 use crate::experiment::result::is_agents;
 use crate::experiment::sweep::model1;
@@ -235,11 +235,11 @@ impl ColumnIndex {
     /// Reads both ends of the intervals that need not be symmetric.
     fn read_skewed_intervals(&self, cells: &Cells<'_>, row: &mut PointResult) -> Result<(), Problem> {
         for ((metric, summary), &[_, _, low, high, ..]) in METRICS.iter().zip(&mut row.metrics).zip(&self.metrics) {
-            let figure = RequestFigure::named(metric.name).filter(|figure| figure.has_skewed_interval());
-            if let (Some(figure), Some(summary)) = (figure, summary) {
+            let kind = RequestMetric::named(metric.name).filter(|kind| kind.has_skewed_interval());
+            if let (Some(kind), Some(summary)) = (kind, summary) {
                 let low = cells.real(low)?.unwrap_or(f64::NEG_INFINITY);
                 let high = cells.real(high)?.unwrap_or(f64::INFINITY);
-                Estimate { value: summary.mean, low, high }.store(figure, summary);
+                Estimate { value: summary.mean, low, high }.store(kind, summary);
             }
         }
         Ok(())

@@ -14,7 +14,7 @@ use crate::experiment::baseline::{
 };
 use crate::experiment::causes::SweepSource;
 use crate::experiment::replication::runner;
-use crate::experiment::requests::{Bottleneck, Demand, Load, LongRunBudget, PoolTime, RequestFigure, RequestPoint};
+use crate::experiment::requests::{Bottleneck, Demand, Load, LongRunBudget, PoolTime, RequestMetric, RequestPoint};
 use crate::experiment::result::{Appended, curve_of, is_agents, is_scaled_at};
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::verdict::{CauseRanking, FEW_CURVES};
@@ -231,7 +231,7 @@ impl<'a> Comparison<'a> {
             }
 
             if file.workflow().is_some() {
-                adopt_request_figures(before, now, outcome, scenario);
+                adopt_request_metrics(before, now, outcome, scenario);
             }
             let load = if before.digest == now.digest { now.load() } else { recorded_load(outcome) };
             before.set_appended(Appended { load, ..Appended::default() });
@@ -497,14 +497,14 @@ fn repeat(
 
 /// Gives both rows of a workflow the figures of requests that the check has compared. These may rest on further runs of
 /// both versions. Otherwise a request that runs alone is taken to have changed as its run has.
-fn adopt_request_figures(before: &mut PointResult, now: &mut PointResult, outcome: &PointOutcome, scenario: &Scenario) {
+fn adopt_request_metrics(before: &mut PointResult, now: &mut PointResult, outcome: &PointOutcome, scenario: &Scenario) {
     let ratio = before.metric("makespan_s").zip(now.metric("makespan_s")).map(|(before, now)| (*before, *now));
     if let Some((recorded, present)) = ratio {
         let factors =
-            [(RequestFigure::Mean, recorded.mean / present.mean), (RequestFigure::P95, recorded.p90 / present.p90)];
-        for (figure, factor) in factors {
-            if let Some(time) = now.metric(figure.name()) {
-                before.set_mean(figure.name(), factor * time.mean);
+            [(RequestMetric::Mean, recorded.mean / present.mean), (RequestMetric::P95, recorded.p90 / present.p90)];
+        for (kind, factor) in factors {
+            if let Some(time) = now.metric(kind.name()) {
+                before.set_mean(kind.name(), factor * time.mean);
             }
         }
     }

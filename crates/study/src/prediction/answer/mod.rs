@@ -380,7 +380,7 @@ fn compare_advice(
 fn agreement_finding(sweep: &SweepResult, measured: &MeasuredComparison) -> Option<Finding> {
     let agreement = Agreement::new(sweep, measured)?;
     let [low, high] = agreement.range;
-    let figure = Ranged { estimate: agreement.figures.first()?.error.unwrap_or(f64::NAN), low, high };
+    let figure = Ranged { estimate: agreement.metrics.first()?.error.unwrap_or(f64::NAN), low, high };
 
     let rows = measured.rows.keys().copied().filter(|&row| !measured.is_added(row)).collect();
     Some(Finding { claim: Claim::Measured(agreement), rows, figure })

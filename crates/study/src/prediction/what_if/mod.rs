@@ -38,7 +38,7 @@ pub(crate) use workflow::advise_rows;
 #[doc(hidden)]
 pub use workflow::{
     Capacity, Doubt, FEWEST_FOR_INTERVAL, LoadTrial, MAX_ADVISED_FAILURES, NARROW, OtherReading, Overload, RANGED,
-    RecordedWorkflow, RecoveryChoice, RequestFigures, SlotAdvice, SlotFindings, SlowRequests, SlowStep, Suggestion,
+    RecordedWorkflow, RecoveryChoice, RequestStats, SlotAdvice, SlotFindings, SlowRequests, SlowStep, Suggestion,
     Suggestions, TOLERATED_FAILURES, TimeRanges, WorkflowChange, WorkflowRow, WorkflowSweep, is_same,
 };
 

@@ -8,12 +8,12 @@ use crate::prediction::answer::VerdictBasis;
 use crate::problem::one_line;
 use crate::report::render::chart::axis::scale_note;
 use crate::report::render::chart::style::{colour_of, symbol};
-use crate::report::sweeps::point_grid::{PointFigures, PointMark};
+use crate::report::sweeps::point_grid::{GridData, PointMark};
 use crate::report::sweeps::sweep_answer::SweepAnswer;
+use crate::report::sweeps::sweep_answer::explorer::columns::{Measure, PointColumns, SPEEDUP, TIME};
 use crate::report::sweeps::sweep_answer::explorer::data::{
     AxisValue, ChartSteps, ConditionAxis, ExplorerData, Metric, Start, Step, Team, position,
 };
-use crate::report::sweeps::sweep_answer::explorer::figures::{Figures, Measure, SPEEDUP, TIME};
 use crate::report::sweeps::sweep_answer::explorer::grid::{ConditionRows, Grid, Levels};
 use crate::report::sweeps::sweep_answer::explorer::rerun::RerunCommand;
 use crate::report::sweeps::sweep_answer::view::SweepView;
@@ -30,7 +30,7 @@ pub(crate) type CurveAdvice<'a> = &'a dyn Fn(&[usize], Option<usize>) -> String;
 pub(super) struct Builder<'a> {
     pub(super) answer: &'a SweepAnswer<'a>,
     pub(super) grid: Grid,
-    pub(super) figures: Figures,
+    pub(super) values: PointColumns,
     /// `None` if the verdicts on the curves must not be shown.
     pub(super) basis: Option<VerdictBasis>,
     pub(super) workflow_advice: Option<CurveAdvice<'a>>,
@@ -48,7 +48,7 @@ impl<'a> Builder<'a> {
     /// Returns `None` if the sweep has no curves of whole jobs on a grid, or if no run finished.
     pub(super) fn new(
         answer: &'a SweepAnswer<'a>,
-        points: PointFigures<'_>,
+        points: GridData<'_>,
         workflow_advice: Option<CurveAdvice<'a>>,
     ) -> Option<Builder<'a>> {
         let view = &answer.view;
@@ -69,7 +69,7 @@ impl<'a> Builder<'a> {
         Some(Builder {
             answer,
             grid,
-            figures: Figures::new(view, points.columns),
+            values: PointColumns::new(view, points.columns),
             has_advice: points.marks.contains(&PointMark::Advised),
             marks: points.marks,
             workflow_advice,
@@ -95,7 +95,7 @@ impl<'a> Builder<'a> {
             axes,
             x: self.steps(),
             teams: self.teams(),
-            metrics: self.figures.measures.iter().map(|measure| self.metric(measure)).collect(),
+            metrics: self.values.measures.iter().map(|measure| self.metric(measure)).collect(),
             start: Start { at: self.typical_condition(), metric: self.first_measure() },
             overview,
             conditions,
@@ -256,7 +256,7 @@ impl<'a> Builder<'a> {
         let view = self.view();
         let asked = if view.has_extra_metric() { "metric" } else { view.metric.as_str() };
         let usual = if view.is_along_agents() && !self.has_different_baselines() { SPEEDUP } else { TIME };
-        let index_of = |key: &str| self.figures.measures.iter().position(|measure| measure.key == key);
+        let index_of = |key: &str| self.values.measures.iter().position(|measure| measure.key == key);
         index_of(&view.metric).or(index_of(asked)).or(index_of(usual)).or(index_of(TIME)).unwrap_or(0)
     }
 

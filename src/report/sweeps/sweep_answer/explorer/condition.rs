@@ -7,8 +7,8 @@ use crate::report::listed;
 use crate::report::render::chart::axis::{AxisRange, scale_note};
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::explorer::builder::Builder;
+use crate::report::sweeps::sweep_answer::explorer::columns::{Measure, SPEEDUP, SPENDING, TIME};
 use crate::report::sweeps::sweep_answer::explorer::data::{Condition, Curve, Position, Scale, Spark, position};
-use crate::report::sweeps::sweep_answer::explorer::figures::{Measure, SPEEDUP, SPENDING, TIME};
 use crate::report::sweeps::sweep_answer::explorer::grid::ConditionRows;
 use crate::report::sweeps::sweep_answer::explorer::laws::CurveLaws;
 use crate::report::sweeps::sweep_answer::headline;
@@ -23,7 +23,7 @@ impl Builder<'_> {
     pub(super) fn condition(&self, condition: &ConditionRows, options: String) -> Condition {
         let is_scaled = self.is_scaled(condition);
         let laws: Vec<CurveLaws> = condition.curves.iter().map(|curve| self.laws(curve)).collect();
-        let measures = &self.figures.measures;
+        let measures = &self.values.measures;
         let ranges: Vec<AxisRange> = measures.iter().map(|measure| self.range(measure, condition, &laws)).collect();
         let scales = measures.iter().zip(&ranges).map(|(measure, &range)| self.scale(measure, range, is_scaled));
 
@@ -90,7 +90,7 @@ impl Builder<'_> {
 
     /// Names the curves that hide each other because they take the same times.
     fn coinciding_curves(&self, condition: &ConditionRows) -> Vec<String> {
-        let Some(time) = self.figures.measure(TIME) else { return Vec::new() };
+        let Some(time) = self.values.measure(TIME) else { return Vec::new() };
         let mut names_by_times: BTreeMap<Vec<Option<u64>>, Vec<String>> = BTreeMap::new();
         for (team, curve) in condition.curves.iter().enumerate() {
             let times: Vec<Option<u64>> = curve.iter().map(|&row| Some(time.means[row?]?.to_bits())).collect();
@@ -117,7 +117,7 @@ impl Builder<'_> {
         let title = match measure.key {
             SPEEDUP if is_scaled => format!("Work per hour, relative to {baseline}"),
             SPEEDUP => format!("Speedup over {baseline}"),
-            TIME if serves_requests => match self.figures.columns[measure.column].title.as_str() {
+            TIME if serves_requests => match self.values.columns[measure.column].title.as_str() {
                 TIME => "Time of a request".to_owned(),
                 figure => format!("Time of a request ({figure})"),
             },
@@ -146,7 +146,7 @@ impl Builder<'_> {
 
     /// Returns the titles of the cells of [`Builder::cells`].
     fn heads(&self, is_scaled: bool) -> Vec<String> {
-        let mut heads: Vec<String> = self.figures.columns.iter().map(|column| capitalised(&column.title)).collect();
+        let mut heads: Vec<String> = self.values.columns.iter().map(|column| capitalised(&column.title)).collect();
         let further = ["95 % interval", serial_law(is_scaled), "Gunther's fit", "Prediction", "Runs"];
         heads.extend(further.map(str::to_owned));
         heads
@@ -154,13 +154,12 @@ impl Builder<'_> {
 
     fn cells(&self, row: usize, laws: &CurveLaws) -> Vec<String> {
         let point = &self.view().sweep.rows[row];
-        let mut cells: Vec<String> =
-            self.figures.columns.iter().map(|column| column.cells[row].shown.clone()).collect();
+        let mut cells: Vec<String> = self.values.columns.iter().map(|column| column.cells[row].shown.clone()).collect();
 
-        let interval = self.figures.measure(SPEEDUP).and_then(|speedup| speedup.interval(row));
+        let interval = self.values.measure(SPEEDUP).and_then(|speedup| speedup.interval(row));
         cells.push(interval.map(|ends| ends.map(|end| number::fixed(end, 2)).join("–")).unwrap_or_default());
         for kind in CurveLaws::KINDS {
-            cells.push(laws.speedup(kind, point.agents).map(self.figures.show_speedup).unwrap_or_default());
+            cells.push(laws.speedup(kind, point.agents).map(self.values.show_speedup).unwrap_or_default());
         }
         cells.push(number::count(point.runs as u64));
         cells
@@ -170,11 +169,11 @@ impl Builder<'_> {
     fn curve(&self, team: usize, rows: &[Option<usize>], laws: &CurveLaws, ranges: &[AxisRange]) -> Curve {
         let mut plots = Vec::new();
         let mut guides = Vec::new();
-        for (measure, &range) in self.figures.measures.iter().zip(ranges) {
+        for (measure, &range) in self.values.measures.iter().zip(ranges) {
             plots.push(rows.iter().map(|row| row.map(|row| plot(measure, row, range)).unwrap_or_default()).collect());
             if measure.key == SPEEDUP {
                 // The interval of the speedup stands between the figures and the laws.
-                let first_column = self.figures.columns.len() + 1;
+                let first_column = self.values.columns.len() + 1;
                 guides = laws.guides(self.grid.range, range, first_column);
             }
         }
@@ -218,7 +217,7 @@ impl Builder<'_> {
 
     fn verdict_cells(&self, verdict: Option<&LawVerdict>) -> Vec<String> {
         let largest = verdict.and_then(LawVerdict::largest);
-        let speedup = largest.map(|team| (self.figures.show_speedup)(team.speedup.estimate));
+        let speedup = largest.map(|team| (self.values.show_speedup)(team.speedup.estimate));
         let reached = speedup.zip(largest).map(|(speedup, team)| format!("{speedup} at {}", team.agents));
         let cells = [reached, verdict.and_then(share_of_law), verdict.and_then(prediction_error)];
         cells.into_iter().map(Option::unwrap_or_default).collect()

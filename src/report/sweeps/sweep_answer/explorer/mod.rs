@@ -5,9 +5,9 @@
 //! rest of the page is ordinary HTML, which has the answer and the main figure even without JavaScript.
 
 mod builder;
+mod columns;
 mod condition;
 mod data;
-mod figures;
 mod grid;
 mod laws;
 mod page;
@@ -15,7 +15,7 @@ mod rerun;
 mod thinning;
 mod tiles;
 
-use crate::report::sweeps::point_grid::PointFigures;
+use crate::report::sweeps::point_grid::GridData;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use builder::{Builder, CurveAdvice};
 pub(crate) use page::Explorer;
@@ -36,7 +36,7 @@ impl Explorer {
     /// Like `new`, for a workflow, which has its own table of `points` and words its own `advice`. It is never thinned.
     pub(crate) fn for_workflow(
         answer: &SweepAnswer<'_>,
-        points: PointFigures<'_>,
+        points: GridData<'_>,
         advice: CurveAdvice<'_>,
         command: Option<&str>,
     ) -> Option<Explorer> {

@@ -10,8 +10,8 @@ use crate::experiment::summary::verdict::LawVerdict;
 use crate::report::listed;
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::explorer::builder::{Builder, SCALING};
+use crate::report::sweeps::sweep_answer::explorer::columns::{SPEEDUP, SPENDING, TIME};
 use crate::report::sweeps::sweep_answer::explorer::data::{Condition, ConditionAxis, Layer, Overview, Spark};
-use crate::report::sweeps::sweep_answer::explorer::figures::{SPEEDUP, SPENDING, TIME};
 use crate::report::sweeps::sweep_answer::explorer::grid::ConditionRows;
 use crate::report::sweeps::sweep_summary::serial_law;
 use crate::report::wording::conditions::capitalised;
@@ -179,10 +179,10 @@ impl Builder<'_> {
             format!("with {}", view.label(last_step, &self.grid.steps.axes))
         };
         // A time is too long for a small tile, so it only stands in for a speedup over sizes.
-        let pace = if view.is_along_agents() && self.figures.measure(SPEEDUP).is_some() { SPEEDUP } else { TIME };
+        let pace = if view.is_along_agents() && self.values.measure(SPEEDUP).is_some() { SPEEDUP } else { TIME };
         let is_shown = |key: &'static str| key == pace || key == "quality" || SPENDING.contains(&key);
-        for measure in self.figures.measures.iter().filter(|measure| is_shown(measure.key)) {
-            let values = rows.iter().map(|&row| Some((measure.means[row?]?, self.figures.text(measure, row?))));
+        for measure in self.values.measures.iter().filter(|measure| is_shown(measure.key)) {
+            let values = rows.iter().map(|&row| Some((measure.means[row?]?, self.values.text(measure, row?))));
             let (tiles, shades) = shaded(&values.collect::<Vec<_>>());
             let note = format!("Each tile gives the {} {scope}.", measure.label.to_lowercase());
             layers.push((Layer { id: measure.key, label: measure.label.clone(), shades, note }, tiles));
@@ -221,14 +221,14 @@ impl Builder<'_> {
     }
 
     fn spark_note(&self) -> String {
-        let figure = self.figures.measures[self.first_measure()].label.to_lowercase();
+        let figure = self.values.measures[self.first_measure()].label.to_lowercase();
         let dot = if self.shows_advice() { ", with a dot at the advised size" } else { "" };
         format!("The line is the {figure} by {}{dot}.", self.axis_name(self.grid.steps.axes[0]))
     }
 
     /// Returns the small curve of each tile. All tiles with the same kind of work share their scale.
     fn sparks(&self) -> Vec<Spark> {
-        let measure = &self.figures.measures[self.first_measure()];
+        let measure = &self.values.measures[self.first_measure()];
         let ranges = [false, true].map(|is_scaled| {
             let conditions = self.grid.conditions.iter().filter(|condition| self.is_scaled(condition) == is_scaled);
             let rows: Vec<usize> = conditions.flat_map(|condition| condition.rows.iter().copied()).collect();

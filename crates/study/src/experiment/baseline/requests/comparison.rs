@@ -12,7 +12,7 @@
 
 use super::doubts;
 use super::failures::{compare_spending, failures, flag};
-use super::finding::{Certainty, StepFigure, StepFinding, StepName};
+use super::finding::{Certainty, StepFinding, StepMetric, StepName};
 use super::permutation::PermutationTest;
 use super::runaways::runaways;
 use super::sample::{COST, MOST_UNCOUNTED, PriceOf, RequestSample, TIME};
@@ -185,12 +185,12 @@ impl RequestComparison {
         if self.doubt.as_ref().is_some_and(|doubt| doubt.code() == doubts::UNTIMED) {
             // If calls have lost their durations, that time shows up as gaps and as less overlap.
             self.findings.retain(|finding| {
-                finding.is_worse() && !matches!(finding.figure, StepFigure::Gaps | StepFigure::Overlap)
+                finding.is_worse() && !matches!(finding.metric, StepMetric::Gaps | StepMetric::Overlap)
             });
             self.model_slowdowns.clear();
         }
         if self.changed_counts().is_some() {
-            self.findings.retain(|finding| finding.is_worse() || finding.figure != StepFigure::Total(COST));
+            self.findings.retain(|finding| finding.is_worse() || finding.metric != StepMetric::Total(COST));
         }
     }
 
@@ -357,7 +357,7 @@ impl Precedence {
     fn of(finding: &StepFinding, have_errors_risen: bool) -> Precedence {
         if finding.step.is_some() {
             Precedence::StepOrGaps
-        } else if finding.figure != StepFigure::Gaps {
+        } else if finding.metric != StepMetric::Gaps {
             Precedence::Other
         } else if have_errors_risen {
             Precedence::GapsBesideErrors
@@ -370,7 +370,7 @@ impl Precedence {
 /// Puts the findings in the order of [`RequestComparison::findings`].
 fn sort_findings(findings: &mut [StepFinding]) {
     // Retries wait between their attempts, so if errors have risen, they are the likelier cause of longer gaps.
-    let has_errors = findings.iter().any(|finding| finding.figure == StepFigure::Errors && is_clear_worsening(finding));
+    let has_errors = findings.iter().any(|finding| finding.metric == StepMetric::Errors && is_clear_worsening(finding));
     let priority = |finding: &StepFinding| (finding.certainty, Precedence::of(finding, has_errors));
     findings.order_by(|a, b| priority(b).cmp(&priority(a)).then(b.share.abs().total_cmp(&a.share.abs())));
 }
@@ -485,11 +485,11 @@ fn certainty_with_same_replies(
 ) -> Certainty {
     // No total shows errors from which a request recovered, or the cost of a model without a price.
     let is_missing_from_totals =
-        matches!(finding.figure, StepFigure::Errors | StepFigure::CutOff) || has_unknown_cost(finding, sample);
+        matches!(finding.metric, StepMetric::Errors | StepMetric::CutOff) || has_unknown_cost(finding, sample);
     if is_missing_from_totals {
         return certainty_by_p(finding);
     }
-    if matches!(finding.figure, StepFigure::Total(_)) {
+    if matches!(finding.metric, StepMetric::Total(_)) {
         return finding.certainty;
     }
 
@@ -502,7 +502,7 @@ fn certainty_with_same_replies(
 /// finding names a role if it can. A change that only follows from a different number of parallel calls is dropped.
 fn join_overlaps(findings: &mut Vec<StepFinding>) {
     let mut overlaps: Vec<StepFinding> =
-        findings.extract_if(.., |finding| finding.figure == StepFigure::Overlap).collect();
+        findings.extract_if(.., |finding| finding.metric == StepMetric::Overlap).collect();
 
     let call_changes = changes_in_parallel_calls(findings, &overlaps);
     overlaps.retain(|overlap| {
@@ -534,7 +534,7 @@ fn changes_in_parallel_calls(findings: &[StepFinding], overlaps: &[StepFinding])
     let mut changes = Vec::new();
     for finding in findings.iter().filter(|finding| finding.certainty > Certainty::None) {
         let is_parallel = overlaps.iter().any(|overlap| overlap.step == finding.step);
-        if finding.figure == StepFigure::Presence || (finding.figure == StepFigure::Calls && is_parallel) {
+        if finding.metric == StepMetric::Presence || (finding.metric == StepMetric::Calls && is_parallel) {
             changes.push(finding.values[NOW] - finding.values[BEFORE]);
         }
     }
@@ -579,7 +579,7 @@ fn main_effect(finding: &StepFinding, tolerances: &Tolerances, whole: [f64; 3]) 
 /// Sets the `share` of a finding to its main effect. Findings on errors, cut-off replies and totals are left as they
 /// are, because they get their share when they are created.
 fn assign_share(finding: &mut StepFinding, sample: &RequestSample<'_>, tolerances: &Tolerances, whole: [f64; 3]) {
-    if matches!(finding.figure, StepFigure::Errors | StepFigure::CutOff | StepFigure::Total(_)) {
+    if matches!(finding.metric, StepMetric::Errors | StepMetric::CutOff | StepMetric::Total(_)) {
         return;
     }
 
@@ -597,9 +597,9 @@ fn is_beyond_tolerance(
     tolerances: &Tolerances,
     whole: [f64; 3],
 ) -> bool {
-    match finding.figure {
-        StepFigure::Errors | StepFigure::CutOff => finding.share.abs() > tolerances.of(COMPLETED),
-        StepFigure::Total(metric) => finding.share.abs() > tolerances.of(metric),
+    match finding.metric {
+        StepMetric::Errors | StepMetric::CutOff => finding.share.abs() > tolerances.of(COMPLETED),
+        StepMetric::Total(metric) => finding.share.abs() > tolerances.of(metric),
         _ => main_effect(finding, tolerances, whole).exceeds_tolerance || has_unknown_cost(finding, sample),
     }
 }
@@ -608,11 +608,11 @@ fn is_beyond_tolerance(
 fn has_unknown_cost(finding: &StepFinding, sample: &RequestSample<'_>) -> bool {
     let is_uncounted =
         finding.step.as_ref().is_some_and(|step| sample.uncounted.iter().any(|(role, _)| *role == step.name));
-    match &finding.figure {
-        StepFigure::Model(models) => {
+    match &finding.metric {
+        StepMetric::Model(models) => {
             is_uncounted || models.iter().any(|model| sample.unpriced.contains(model.as_str()))
         }
-        StepFigure::Calls | StepFigure::Presence => is_uncounted && finding.values[NOW] > finding.values[BEFORE],
+        StepMetric::Calls | StepMetric::Presence => is_uncounted && finding.values[NOW] > finding.values[BEFORE],
         _ => false,
     }
 }

@@ -8,7 +8,7 @@
 //! limit (`Tolerances::limit`), which is wider by default, must be ruled out before a check can pass.
 
 use super::failures::flag;
-use super::finding::{Certainty, StepFigure, StepFinding};
+use super::finding::{Certainty, StepFinding, StepMetric};
 use super::observed::Observed;
 use super::sample::{COST, RequestSample, TIME};
 use super::shift::{BEFORE, NOW, Pairing, Shift};
@@ -234,11 +234,11 @@ fn has_unknown_input(observed: &Observed<'_>, known: &SortedSet<&str>) -> bool {
 pub(super) fn of_mix(sample: &RequestSample<'_>, findings: &[StepFinding]) -> Option<Note> {
     let clear: Vec<&StepFinding> = findings.iter().filter(|finding| finding.certainty == Certainty::Clear).collect();
     // If a step has appeared or vanished, the routes themselves have changed, and not only their mix.
-    if clear.iter().any(|finding| finding.figure == StepFigure::Presence) {
+    if clear.iter().any(|finding| finding.metric == StepMetric::Presence) {
         return None;
     }
 
-    for finding in clear.iter().filter(|finding| finding.figure == StepFigure::Calls) {
+    for finding in clear.iter().filter(|finding| finding.metric == StepMetric::Calls) {
         let Some(step) = sample.names.iter().position(|name| Some(name) == finding.step.as_ref()) else { continue };
         // Each request counts as 1 if it reaches the step and as 0 if not, so the means are shares of the requests.
         let reaches_step = sample.values(&|observed| Some(flag(observed.has(step))));

@@ -3,7 +3,7 @@
 //! Arrays of two values are `[before, now]`. Two requests form a pair if they are the same request in both recordings.
 //! A `Shift` is the difference between two means, with its standard error.
 
-use super::finding::{Certainty, StepFigure, StepFinding, StepName};
+use super::finding::{Certainty, StepFinding, StepMetric, StepName};
 use super::observed::{Call, Observed};
 use super::permutation::{Evidence, PermutationTest};
 use super::sample::{COST, RequestSample, TIME};
@@ -29,7 +29,7 @@ pub(super) fn failures(sample: &RequestSample<'_>) -> Option<(StepFinding, Shift
         sample.all.each_ref().map(|side| side.iter().filter(|observed| observed.request.failed).count() as f64);
 
     // This figure is not part of a permutation test, so its evidence consists of the p-value alone.
-    let finding = StepFinding::new(step, StepFigure::Failures, counts, Evidence { statistic: 0.0, p });
+    let finding = StepFinding::new(step, StepMetric::Failures, counts, Evidence { statistic: 0.0, p });
     Some((StepFinding { share: shift.difference(), ..finding }, shift))
 }
 
@@ -169,7 +169,7 @@ impl<'s, 'r> Spending<'s, 'r> {
             .map(|side| side.iter().map(|observed| Some(sample.total(observed, metric))).collect());
         let min_change = 0.0;
         let evidence = test.add_logarithm(&totals, min_change);
-        let mut finding = StepFinding::new(step, StepFigure::OfFailed(metric), means, evidence);
+        let mut finding = StepFinding::new(step, StepMetric::OfFailed(metric), means, evidence);
 
         let rise_per_request = rise_per_failure * failed_now.len() as f64 / self.requests[NOW].len() as f64;
         finding.share = rise_per_request / mean_before;

@@ -15,10 +15,10 @@ pub struct StepName {
     pub is_tool: bool,
 }
 
-/// The figure that a finding compares. The comment on each variant says what [`StepFinding::values`] holds for it.
+/// The metric that a finding compares. The comment on each variant says what [`StepFinding::values`] holds for it.
 #[derive(Clone, Debug, PartialEq)]
 #[doc(hidden)]
-pub enum StepFigure {
+pub enum StepMetric {
     /// The number of failed requests.
     Failures,
     /// The mean of the named metric, time or cost, over the failed requests. If no request failed before, the earlier
@@ -54,7 +54,7 @@ pub enum StepFigure {
     Total(&'static str),
 }
 
-/// How certain it is that a figure has changed by more than its tolerance.
+/// How certain it is that a metric has changed by more than its tolerance.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 #[doc(hidden)]
 pub enum Certainty {
@@ -64,13 +64,13 @@ pub enum Certainty {
     Clear,
 }
 
-/// One tested figure.
+/// One tested metric.
 #[derive(Clone, Debug)]
 #[doc(hidden)]
 pub struct StepFinding {
     pub step: Option<StepName>,
-    pub figure: StepFigure,
-    /// The value of the figure before and now.
+    pub metric: StepMetric,
+    /// The value of the metric before and now.
     pub values: [f64; 2],
     pub(super) evidence: Evidence,
     /// The effect of the change on the mean time of a request.
@@ -90,16 +90,16 @@ pub struct StepFinding {
 impl StepFinding {
     pub(super) fn new(
         step: Option<&StepName>,
-        figure: StepFigure,
+        metric: StepMetric,
         values: [f64; 2],
         evidence: Evidence,
     ) -> StepFinding {
         let step = step.cloned();
         let certainty = Certainty::None;
-        StepFinding { step, figure, values, evidence, seconds: 0.0, cost: 0.0, tokens: 0.0, share: 0.0, certainty }
+        StepFinding { step, metric, values, evidence, seconds: 0.0, cost: 0.0, tokens: 0.0, share: 0.0, certainty }
     }
 
-    /// Returns the probability that chance gives so large a difference in any of the figures that were tested with it.
+    /// Returns the probability that chance gives so large a difference in any of the metrics that were tested with it.
     pub fn p(&self) -> f64 {
         self.evidence.p
     }

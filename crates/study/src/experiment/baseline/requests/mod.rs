@@ -42,7 +42,7 @@ pub use cut_offs::infer_cut_offs;
 pub use doubts::advice_on_doubt;
 pub(super) use failures::{p_of_more_failures, shift_of_share};
 #[doc(hidden)]
-pub use finding::{Certainty, StepFigure, StepFinding};
+pub use finding::{Certainty, StepFinding, StepMetric};
 pub(super) use pairing::{have_scatter, scatter_exceeds};
 #[doc(hidden)]
 pub use sample::PriceOf;

@@ -209,14 +209,14 @@ fn common_mean([before, now]: &Values) -> f64 {
 mod tests {
     use super::*;
 
-    /// Returns the least p-value of eight skewed figures, of which the first has risen by `rise`.
+    /// Returns the least p-value of eight skewed metrics, of which the first has risen by `rise`.
     fn least_p(pairing: Pairing, requests: [usize; 2], rise: f64, seed: u64) -> f64 {
         let mut test = PermutationTest::new(pairing, requests);
         let mut draws = Keys::new(seed, 0).stream(Purpose::Fault, 0);
         let mut strongest = Evidence::NONE;
-        for figure in 0..8 {
+        for metric in 0..8 {
             let values = [0, 1].map(|side| {
-                let rise = if (figure, side) == (0, 1) { rise } else { 0.0 };
+                let rise = if (metric, side) == (0, 1) { rise } else { 0.0 };
                 (0..requests[side]).map(|_| (draws.uniform() < 0.8).then(|| math::exp(draws.normal()) + rise)).collect()
             });
             strongest = strongest.or(test.add(&values, 0.0));

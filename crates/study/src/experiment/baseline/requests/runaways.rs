@@ -1,7 +1,7 @@
 //! Finds runaways: requests that call a step far more often than any request of the baseline did, as a loop does that
 //! fails to stop. Such requests are too few for a test of the means, but they can double the total cost.
 
-use super::finding::{Certainty, StepFigure, StepFinding};
+use super::finding::{Certainty, StepFinding, StepMetric};
 use super::observed::Call;
 use super::permutation::Evidence;
 use super::sample::RequestSample;
@@ -20,7 +20,7 @@ const SINGLE_RUNAWAY_FACTOR: usize = 2;
 pub(super) fn runaways(sample: &RequestSample<'_>, known: &[StepFinding]) -> Vec<StepFinding> {
     let is_known = |runaway: &StepFinding| {
         known.iter().any(|finding| {
-            finding.step == runaway.step && finding.figure == StepFigure::Calls && finding.certainty == Certainty::Clear
+            finding.step == runaway.step && finding.metric == StepMetric::Calls && finding.certainty == Certainty::Clear
         })
     };
     (0..sample.names.len()).filter_map(|step| find_runaway(sample, step)).filter(|runaway| !is_known(runaway)).collect()
@@ -48,13 +48,13 @@ fn find_runaway(sample: &RequestSample<'_>, step: usize) -> Option<StepFinding> 
     let per_request = |read: fn(&Call<'_>) -> f64| {
         extra.iter().map(|call| read(call)).sum::<f64>() / sample.compared[NOW].len() as f64
     };
-    let figure = StepFigure::Runaway(requests.len());
+    let metric = StepMetric::Runaway(requests.len());
     let values = [most_before as f64, most_now as f64];
     Some(StepFinding {
         seconds: per_request(|call| call.share_s),
         cost: per_request(|call| call.cost.iter().sum()),
         tokens: per_request(|call| call.unpriced.iter().sum()),
         certainty: Certainty::Suspected,
-        ..StepFinding::new(Some(&sample.names[step]), figure, values, Evidence::NONE)
+        ..StepFinding::new(Some(&sample.names[step]), metric, values, Evidence::NONE)
     })
 }

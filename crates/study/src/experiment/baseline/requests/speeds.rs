@@ -8,7 +8,7 @@
 //! replies of 600 tokens, a late first token then explains a loss of 1 s, and slow decoding a loss of 6 s. A role is
 //! blamed only for the loss that exceeds all these explanations.
 
-use super::finding::{Certainty, MIN_SECONDS, StepFigure, StepFinding};
+use super::finding::{Certainty, MIN_SECONDS, StepFinding, StepMetric};
 use super::observed::{Call, INPUT, OUTPUT, log_seconds};
 use super::permutation::{Evidence, PermutationTest};
 use super::sample::RequestSample;
@@ -363,7 +363,7 @@ fn test_speed_directly(sample: &RequestSample<'_>, test: &mut PermutationTest, s
     let evidence = overall.or(agreeing_tail);
     if evidence.agrees_with(seconds) {
         let name = Some(&sample.names[speed.step]);
-        return StepFinding { seconds, ..StepFinding::new(name, StepFigure::CallTime, speed.seconds, evidence) };
+        return StepFinding { seconds, ..StepFinding::new(name, StepMetric::CallTime, speed.seconds, evidence) };
     }
 
     // The estimate by rank does not have the direction of the evidence, so one factor for all calls is used instead.
@@ -397,5 +397,5 @@ fn slowdown_finding(sample: &RequestSample<'_>, speed: &StepSpeed<'_>, slowdown:
     let factor = math::exp(slowdown);
     let seconds = sample.effect_of(speed.step, &|call| if call.model() == speed.model { factor } else { 1.0 });
     let name = Some(&sample.names[speed.step]);
-    StepFinding { seconds, ..StepFinding::new(name, StepFigure::CallTime, speed.seconds, Evidence::NONE) }
+    StepFinding { seconds, ..StepFinding::new(name, StepMetric::CallTime, speed.seconds, Evidence::NONE) }
 }

@@ -7,7 +7,7 @@
 //! counts towards the request: 1 for a call that ran alone, and 1/3 for a call beside two others.
 
 use super::failures::flag;
-use super::finding::{ANY_CHANGE, Certainty, MIN_SECONDS, StepFigure, StepFinding};
+use super::finding::{ANY_CHANGE, Certainty, MIN_SECONDS, StepFinding, StepMetric};
 use super::observed::{Call, INPUT, OUTPUT};
 use super::permutation::{Evidence, PermutationTest};
 use super::sample::RequestSample;
@@ -33,7 +33,7 @@ const LEAST_SHARE: f64 = 0.02;
 const SEQUENTIAL_EXPOSURE: f64 = 0.99;
 /// The price is not the cause of a change if it accounts for less than this share of the change.
 const LEAST_PRICE_SHARE: f64 = 0.25;
-/// Smaller figures count as this value in a ratio, which keeps its logarithm finite.
+/// Smaller metrics count as this value in a ratio, which keeps its logarithm finite.
 const MIN_FIGURE: f64 = 1e-12;
 /// Prices are stated for this many tokens.
 const MILLION_TOKENS: f64 = 1e6;
@@ -46,7 +46,7 @@ const STRETCHED_GAPS: usize = 1;
 /// Tells whether a detail of billing, such as audio tokens, applies to a call.
 type HasDetail = fn(&Call<'_>) -> bool;
 
-/// Adds the figures of all steps to the test, and returns their findings.
+/// Adds the metrics of all steps to the test, and returns their findings.
 pub(super) fn step_findings(sample: &RequestSample<'_>, test: &mut PermutationTest) -> Vec<StepFinding> {
     let steps = group_calls_by_step(sample);
 
@@ -69,9 +69,9 @@ pub(super) fn step_findings(sample: &RequestSample<'_>, test: &mut PermutationTe
 }
 
 /// Collects the calls of each step from the compared requests.
-fn group_calls_by_step<'s, 'a>(sample: &'s RequestSample<'a>) -> Vec<StepFigures<'s, 'a>> {
-    let mut steps: Vec<StepFigures<'_, '_>> = (0..sample.names.len())
-        .map(|step| StepFigures { sample, step, calls: Default::default(), requests: [0; 2] })
+fn group_calls_by_step<'s, 'a>(sample: &'s RequestSample<'a>) -> Vec<ComparedStep<'s, 'a>> {
+    let mut steps: Vec<ComparedStep<'_, '_>> = (0..sample.names.len())
+        .map(|step| ComparedStep { sample, step, calls: Default::default(), requests: [0; 2] })
         .collect();
     for side in [BEFORE, NOW] {
         let mut last_request = vec![None; steps.len()];
@@ -88,16 +88,16 @@ fn group_calls_by_step<'s, 'a>(sample: &'s RequestSample<'a>) -> Vec<StepFigures
     steps
 }
 
-/// A figure of a single call that has been added to the test.
-struct TestedFigure {
+/// A metric of a single call that has been added to the test.
+struct TestedMetric {
     /// Names the cause of the change. The effects on time and cost are not filled in yet.
     finding: StepFinding,
-    /// The figure's mean before and now.
+    /// The metric's mean before and now.
     means: [f64; 2],
 }
 
-/// The figures of one step. Each pair of values is `[before, now]`.
-struct StepFigures<'s, 'a> {
+/// The metrics of one step. Each pair of values is `[before, now]`.
+struct ComparedStep<'s, 'a> {
     sample: &'s RequestSample<'a>,
     step: usize,
     /// The calls of this step in the compared requests.
@@ -106,9 +106,9 @@ struct StepFigures<'s, 'a> {
     requests: [usize; 2],
 }
 
-impl<'a> StepFigures<'_, 'a> {
-    fn finding(&self, figure: StepFigure, values: [f64; 2], evidence: Evidence) -> StepFinding {
-        StepFinding::new(Some(&self.sample.names[self.step]), figure, values, evidence)
+impl<'a> ComparedStep<'_, 'a> {
+    fn finding(&self, metric: StepMetric, values: [f64; 2], evidence: Evidence) -> StepFinding {
+        StepFinding::new(Some(&self.sample.names[self.step]), metric, values, evidence)
     }
 
     /// Returns, for each request, the mean of `value` over this step's successful calls.
@@ -120,7 +120,7 @@ impl<'a> StepFigures<'_, 'a> {
         self.sample.means(&self.values(value)).unwrap_or_default()
     }
 
-    /// Returns the sum of a figure over the calls of a side, per request.
+    /// Returns the sum of a metric over the calls of a side, per request.
     fn per_request(&self, side: usize, value: &dyn Fn(&Call<'a>) -> f64) -> f64 {
         self.calls[side].iter().map(|call| value(call)).sum::<f64>() / self.sample.compared[side].len() as f64
     }
@@ -134,10 +134,10 @@ impl<'a> StepFigures<'_, 'a> {
         let [before, now] = sample.means(&values)?;
 
         let is_in_both_recordings = sample.all.iter().all(|side| side.iter().any(|request| request.has(step)));
-        let (figure, certainty) = if is_in_both_recordings {
-            (StepFigure::Calls, Certainty::None)
+        let (metric, certainty) = if is_in_both_recordings {
+            (StepMetric::Calls, Certainty::None)
         } else {
-            (StepFigure::Presence, self.certainty_of_presence(now, has_rare_steps))
+            (StepMetric::Presence, self.certainty_of_presence(now, has_rare_steps))
         };
 
         let added_calls = now - before;
@@ -147,7 +147,7 @@ impl<'a> StepFigures<'_, 'a> {
             cost: added_calls * mean_per_call(|call| call.cost.iter().sum()),
             tokens: added_calls * mean_per_call(|call| call.unpriced.iter().sum()),
             certainty,
-            ..self.finding(figure, [before, now], test.add(&values, ANY_CHANGE))
+            ..self.finding(metric, [before, now], test.add(&values, ANY_CHANGE))
         })
     }
 
@@ -209,7 +209,7 @@ impl<'a> StepFigures<'_, 'a> {
         let [before, now] = self.sample.means(&values)?;
         Some(StepFinding {
             share: now - before,
-            ..self.finding(StepFigure::Errors, [before, now], test.add(&values, ANY_CHANGE))
+            ..self.finding(StepMetric::Errors, [before, now], test.add(&values, ANY_CHANGE))
         })
     }
 
@@ -223,7 +223,7 @@ impl<'a> StepFigures<'_, 'a> {
         let values =
             self.sample.values(&|request| Some(flag(request.calls_of(self.step).any(|call| call.recorded.cut_off))));
         let [before, now] = self.sample.means(&values)?;
-        let finding = self.finding(StepFigure::CutOff, [before, now], test.add(&values, ANY_CHANGE));
+        let finding = self.finding(StepMetric::CutOff, [before, now], test.add(&values, ANY_CHANGE));
         let is_new = counts[BEFORE] == 0 && (counts[NOW] >= LEAST_CUT_OFFS || now > SUSPICIOUS_CUT_OFF_SHARE);
         let certainty = if is_new { Certainty::Suspected } else { Certainty::None };
         (now > before).then_some(StepFinding { share: now - before, certainty, ..finding })
@@ -245,7 +245,7 @@ impl<'a> StepFigures<'_, 'a> {
         let [before, now] = self.sample.means(&with_stretched_gaps)?.map(|exposure| call_seconds * (1.0 - exposure));
         let is_sequential = self.calls[NOW].iter().all(|call| call.exposure[STRETCHED_GAPS] > SEQUENTIAL_EXPOSURE);
         let reported_now = if is_sequential { 0.0 } else { now };
-        let finding = self.finding(StepFigure::Overlap, [before, reported_now], evidence);
+        let finding = self.finding(StepMetric::Overlap, [before, reported_now], evidence);
         Some(StepFinding { seconds: before - now, ..finding })
     }
 
@@ -258,7 +258,7 @@ impl<'a> StepFigures<'_, 'a> {
         findings.extend(self.compare_cost(test, model_change.as_ref()));
         findings.extend(self.compare_unpriced_cache(test));
         findings.extend(model_change);
-        merge_by_figure(findings)
+        merge_by_metric(findings)
     }
 
     /// Compares the standard time of a role's calls.
@@ -284,8 +284,8 @@ impl<'a> StepFigures<'_, 'a> {
             }
         }
 
-        let TestedFigure { finding, means: [before, now] } =
-            self.test_figure(test, model_change, OUTPUT, min_change, &|call| call.standard)?;
+        let TestedMetric { finding, means: [before, now] } =
+            self.test_metric(test, model_change, OUTPUT, min_change, &|call| call.standard)?;
         let seconds = self.sample.effect_of(self.step, &|_| now / before.max(MIN_SECONDS));
         Some(StepFinding { seconds, ..finding })
     }
@@ -295,12 +295,12 @@ impl<'a> StepFigures<'_, 'a> {
         let calls_per_request = self.per_request(NOW, &|call| flag(!call.recorded.failed));
         let mut findings = Vec::new();
         for part in [INPUT, OUTPUT] {
-            let priced = self.test_figure(test, model_change, part, ANY_CHANGE, &|call| call.cost[part]);
-            if let Some(TestedFigure { finding, means: [before, now] }) = priced {
+            let priced = self.test_metric(test, model_change, part, ANY_CHANGE, &|call| call.cost[part]);
+            if let Some(TestedMetric { finding, means: [before, now] }) = priced {
                 findings.push(StepFinding { cost: calls_per_request * (now - before), ..finding });
             }
-            let unpriced = self.test_figure(test, model_change, part, ANY_CHANGE, &|call| call.unpriced[part]);
-            if let Some(TestedFigure { finding, means: [before, now] }) = unpriced {
+            let unpriced = self.test_metric(test, model_change, part, ANY_CHANGE, &|call| call.unpriced[part]);
+            if let Some(TestedMetric { finding, means: [before, now] }) = unpriced {
                 findings.push(StepFinding { tokens: calls_per_request * (now - before), ..finding });
             }
         }
@@ -316,20 +316,20 @@ impl<'a> StepFigures<'_, 'a> {
 
         let values = self.values(&cached_share);
         let [before, now] = self.sample.means(&values).unwrap_or_default();
-        let finding = self.finding(StepFigure::Cache, [before, now], test.add(&values, DAY_TO_DAY));
+        let finding = self.finding(StepMetric::Cache, [before, now], test.add(&values, DAY_TO_DAY));
         Some(StepFinding { tokens: unpriced_tokens * (before - now), ..finding })
     }
 
-    /// Adds a figure of a call to the test, unless the figure is always zero. `part` says whether the figure depends on
+    /// Adds a metric of a call to the test, unless the metric is always zero. `part` says whether the metric depends on
     /// the `INPUT` or the `OUTPUT`. `min_change` is the smallest relative change that counts as evidence.
-    fn test_figure(
+    fn test_metric(
         &self,
         test: &mut PermutationTest,
         model_change: Option<&StepFinding>,
         part: usize,
         min_change: f64,
         value: &dyn Fn(&Call<'a>) -> f64,
-    ) -> Option<TestedFigure> {
+    ) -> Option<TestedMetric> {
         if !self.calls.iter().flatten().any(|call| value(call) > 0.0) {
             return None;
         }
@@ -339,14 +339,14 @@ impl<'a> StepFigures<'_, 'a> {
         let evidence = test.add_logarithm(&values, min_change);
         let evidence = evidence.provided(evidence.agrees_with(means[NOW] - means[BEFORE]));
         let finding = StepFinding { evidence, ..self.cause(part, means, model_change) };
-        Some(TestedFigure { finding, means })
+        Some(TestedMetric { finding, means })
     }
 
     /// Attributes a change of `means` to the model, the number of tokens, the prompt cache or the price. `part` says
     /// whether the means depend on the `INPUT` or the `OUTPUT` of a call.
     fn cause(&self, part: usize, means: [f64; 2], model_change: Option<&StepFinding>) -> StepFinding {
         let tokens = self.means(&|call| call.tokens[part]);
-        // The tokens are the cause if they changed at least as much as the figure per token did.
+        // The tokens are the cause if they changed at least as much as the metric per token did.
         let growth_per_token = log_growth(means) - log_growth(tokens);
         let is_by_tokens = log_growth(tokens).abs() >= growth_per_token.abs();
         if let Some(model_change) = model_change
@@ -358,15 +358,15 @@ impl<'a> StepFigures<'_, 'a> {
         let prices = self.means(&|call| MILLION_TOKENS * call.cost[part] / call.tokens[part].max(1.0));
         let price_explains_little = log_growth(prices).abs() < LEAST_PRICE_SHARE * log_growth(means).abs();
         if is_by_tokens || price_explains_little {
-            let figure = if part == INPUT { StepFigure::InputTokens } else { StepFigure::OutputTokens };
-            return self.finding(figure, tokens, Evidence::NONE);
+            let metric = if part == INPUT { StepMetric::InputTokens } else { StepMetric::OutputTokens };
+            return self.finding(metric, tokens, Evidence::NONE);
         }
 
         let [cached_before, cached_now] = self.means(&cached_share);
         if part == INPUT && (cached_now - cached_before).abs() >= LEAST_SHARE {
-            return self.finding(StepFigure::Cache, [cached_before, cached_now], Evidence::NONE);
+            return self.finding(StepMetric::Cache, [cached_before, cached_now], Evidence::NONE);
         }
-        self.finding(StepFigure::Price(self.billing_change()), self.means(&price_per_million), Evidence::NONE)
+        self.finding(StepMetric::Price(self.billing_change()), self.means(&price_per_million), Evidence::NONE)
     }
 
     /// Names the detail of billing whose share of the calls has changed most.
@@ -418,16 +418,16 @@ impl<'a> StepFigures<'_, 'a> {
         let has_equal_prices = old_rates.is_some() && old_rates == new_rates;
         let certainty = if is_replaced && !has_equal_prices { Certainty::Clear } else { Certainty::None };
 
-        let finding = self.finding(StepFigure::Model([old, new].map(str::to_owned)), values, Evidence::NONE);
+        let finding = self.finding(StepMetric::Model([old, new].map(str::to_owned)), values, Evidence::NONE);
         (gain(&values) >= LEAST_SHARE).then_some(StepFinding { certainty, ..finding })
     }
 }
 
-/// Merges findings on the same figure, adding up their effects.
-fn merge_by_figure(findings: Vec<StepFinding>) -> Vec<StepFinding> {
+/// Merges findings on the same metric, adding up their effects.
+fn merge_by_metric(findings: Vec<StepFinding>) -> Vec<StepFinding> {
     let mut merged: Vec<StepFinding> = Vec::new();
     for finding in findings {
-        let Some(known) = merged.iter_mut().find(|known| known.figure == finding.figure) else {
+        let Some(known) = merged.iter_mut().find(|known| known.metric == finding.metric) else {
             merged.push(finding);
             continue;
         };
@@ -439,7 +439,7 @@ fn merge_by_figure(findings: Vec<StepFinding>) -> Vec<StepFinding> {
     merged
 }
 
-/// Returns the logarithm of the factor by which a figure has grown.
+/// Returns the logarithm of the factor by which a metric has grown.
 fn log_growth([before, now]: [f64; 2]) -> f64 {
     math::ln(now.max(MIN_FIGURE) / before.max(MIN_FIGURE))
 }

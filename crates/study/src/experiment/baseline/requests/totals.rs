@@ -3,7 +3,7 @@
 //! Two thresholds apply to a total. A change within the tolerance does not count. A rise beyond the limit must be ruled
 //! out before the check can pass.
 
-use super::finding::{ANY_CHANGE, Certainty, MIN_SECONDS, StepFigure, StepFinding};
+use super::finding::{ANY_CHANGE, Certainty, MIN_SECONDS, StepFinding, StepMetric};
 use super::observed::{Call, INPUT, OUTPUT, Observed};
 use super::permutation::{Evidence, PermutationTest};
 use super::sample::{COST, RequestSample, TIME};
@@ -202,7 +202,7 @@ impl<'s, 'a> Totals<'s, 'a> {
         let evidence = test.add_logarithm(&idle, DAY_TO_DAY).and(test.add_logarithm(&on_path, DAY_TO_DAY));
         let [before, now] = self.sample.means(&idle)?;
         let evidence = evidence.provided(evidence.agrees_with(now - before));
-        Some(StepFinding { seconds: now - before, ..StepFinding::new(None, StepFigure::Gaps, [before, now], evidence) })
+        Some(StepFinding { seconds: now - before, ..StepFinding::new(None, StepMetric::Gaps, [before, now], evidence) })
     }
 
     /// Adds the finding and the bound of a total. `omitted_rise` is a rise that `values` leave out, as a share.
@@ -218,7 +218,7 @@ impl<'s, 'a> Totals<'s, 'a> {
         let evidence = evidence.provided(evidence.agrees_with(share));
         let means = shift.means.map(|relative_mean| relative_mean * mean_before);
         let mut finding =
-            StepFinding { share, certainty, ..StepFinding::new(None, StepFigure::Total(metric), means, evidence) };
+            StepFinding { share, certainty, ..StepFinding::new(None, StepMetric::Total(metric), means, evidence) };
         match metric {
             TIME => finding.seconds = share * self.seconds_before(),
             COST if self.sample.has_prices => finding.cost = share * mean_before,

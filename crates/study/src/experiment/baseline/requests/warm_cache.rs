@@ -2,7 +2,7 @@
 //! could hide one. So a check bills both recordings at the hit rates of the baseline.
 
 use super::comparison::RequestComparison;
-use super::finding::StepFigure;
+use super::finding::StepMetric;
 use super::sample::{PriceOf, TIME};
 use super::totals::Tolerances;
 use crate::engine::SortedMap;
@@ -64,7 +64,7 @@ pub fn compare_resent(
     let roles = warmer_roles(&mut copies);
 
     let test_finds_more_hits =
-        as_recorded.findings.iter().any(|finding| finding.figure == StepFigure::Cache && !finding.is_worse());
+        as_recorded.findings.iter().any(|finding| finding.metric == StepMetric::Cache && !finding.is_worse());
     let has_large_rise = roles.values().any(|[before, now]| now.hit_rate() - before.hit_rate() >= CLEARLY_WARMER);
     let is_warmer = !roles.is_empty() && (test_finds_more_hits || has_large_rise);
     // If no input was sent again, repetition cannot explain the hits.
@@ -111,12 +111,12 @@ fn discount_speed(comparison: &mut RequestComparison) {
     findings.retain(|finding| {
         let is_warmer =
             finding.step.as_ref().is_some_and(|step| warmer_caches.iter().any(|(role, _)| *role == step.name));
-        let is_speedup = !finding.is_worse() && finding.figure == StepFigure::CallTime;
+        let is_speedup = !finding.is_worse() && finding.metric == StepMetric::CallTime;
         !(is_warmer && is_speedup)
     });
 
     // If only a shorter total time is left, the cache is taken to explain that too.
-    if findings.iter().all(|finding| finding.figure == StepFigure::Total(TIME) && !finding.is_worse()) {
+    if findings.iter().all(|finding| finding.metric == StepMetric::Total(TIME) && !finding.is_worse()) {
         findings.clear();
     }
 }

@@ -1,4 +1,4 @@
-//! Gives a verdict on each figure of two runs. Arrays of two values are `[before, now]`.
+//! Gives a verdict on each metric of two runs. Arrays of two values are `[before, now]`.
 
 use super::estimate::{Amount, PairedTasks};
 use super::record::RunRecord;
@@ -21,9 +21,9 @@ const SAME_CALLS: f64 = 1.1;
 const ROUNDING: f64 = 1e-6;
 const SECONDS_PER_MICROSECOND: f64 = 1e-6;
 
-/// A figure of a run. Calls, cost, tokens and time are per task.
+/// A metric of a run. Calls, cost, tokens and time are per task.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum RunFigure {
+pub enum RunMetricKind {
     Completed,
     Calls,
     Concurrency,
@@ -34,35 +34,35 @@ pub enum RunFigure {
     CallTime,
 }
 
-impl RunFigure {
-    /// All figures. A change in one can cause changes in later ones, so a report names the first.
-    pub const ALL: [RunFigure; 8] = [
-        RunFigure::Completed,
-        RunFigure::Calls,
-        RunFigure::Concurrency,
-        RunFigure::Cost,
-        RunFigure::InputTokens,
-        RunFigure::OutputTokens,
-        RunFigure::Time,
-        RunFigure::CallTime,
+impl RunMetricKind {
+    /// All metrics. A change in one can cause changes in later ones, so a report names the first.
+    pub const ALL: [RunMetricKind; 8] = [
+        RunMetricKind::Completed,
+        RunMetricKind::Calls,
+        RunMetricKind::Concurrency,
+        RunMetricKind::Cost,
+        RunMetricKind::InputTokens,
+        RunMetricKind::OutputTokens,
+        RunMetricKind::Time,
+        RunMetricKind::CallTime,
     ];
 
     /// Returns the name in files and in `--tolerance`.
     pub fn key(self) -> &'static str {
         match self {
-            RunFigure::Completed => COMPLETED,
-            RunFigure::Calls => "llm_calls",
-            RunFigure::Concurrency => TimingTolerances::SPEEDUP,
-            RunFigure::Cost => "cost",
-            RunFigure::InputTokens => "input_tokens",
-            RunFigure::OutputTokens => "output_tokens",
-            RunFigure::Time => TimingTolerances::TIME,
-            RunFigure::CallTime => "call_s",
+            RunMetricKind::Completed => COMPLETED,
+            RunMetricKind::Calls => "llm_calls",
+            RunMetricKind::Concurrency => TimingTolerances::SPEEDUP,
+            RunMetricKind::Cost => "cost",
+            RunMetricKind::InputTokens => "input_tokens",
+            RunMetricKind::OutputTokens => "output_tokens",
+            RunMetricKind::Time => TimingTolerances::TIME,
+            RunMetricKind::CallTime => "call_s",
         }
     }
 }
 
-/// What the figure [`RunFigure::Cost`] measures.
+/// What the metric [`RunMetricKind::Cost`] measures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CostBasis {
     Billed,
@@ -72,7 +72,7 @@ pub enum CostBasis {
     Tokens,
 }
 
-/// Why a figure or a run is inconclusive.
+/// Why a metric or a run is inconclusive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum RunDoubt {
     /// Only one of the logs has task ids.
@@ -87,16 +87,16 @@ pub enum RunDoubt {
     Noisy,
 }
 
-/// The comparison of one figure.
+/// The comparison of one metric.
 #[derive(Clone, Copy, Debug)]
 pub struct RunMetric {
-    pub figure: RunFigure,
+    pub figure: RunMetricKind,
     pub values: [f64; 2],
-    /// The relative change, or the difference for [`RunFigure::Completed`].
+    /// The relative change, or the difference for [`RunMetricKind::Completed`].
     pub change: f64,
     /// The 90 % interval of `change`.
     pub interval: Option<[f64; 2]>,
-    /// `None` if the figure is not judged.
+    /// `None` if the metric is not judged.
     pub tolerance: Option<f64>,
     pub verdict: Option<CheckVerdict>,
     pub doubt: Option<RunDoubt>,
@@ -105,7 +105,7 @@ pub struct RunMetric {
 /// The comparison of two runs whose tasks differ.
 #[derive(Clone, Debug)]
 pub struct RunComparison {
-    /// In the order of [`RunFigure::ALL`], without the figures that the baseline lacks.
+    /// In the order of [`RunMetricKind::ALL`], without the metrics that the baseline lacks.
     pub metrics: Vec<RunMetric>,
     pub tasks: [usize; 2],
     /// The number of tasks that are in both runs.
@@ -115,8 +115,8 @@ pub struct RunComparison {
     pub workers: [Option<usize>; 2],
     /// Without ids, each call is a task.
     pub has_ids: [bool; 2],
-    /// True if [`RunFigure::Calls`] counts the calls of the whole run, because nothing identifies the inputs: the logs
-    /// have no ids, or the recorder has found another number of tasks.
+    /// True if [`RunMetricKind::Calls`] counts the calls of the whole run, because nothing identifies the inputs: the
+    /// logs have no ids, or the recorder has found another number of tasks.
     pub counts_all_calls: bool,
     /// True if the replies and their times repeat. A mock has no slow days, so the time is judged too.
     pub is_mock: bool,
@@ -151,7 +151,7 @@ impl RunComparison {
             cost_basis: cost_basis(before, now),
         };
         let judge = Judge { comparison: &comparison, pairs, runs, tolerances };
-        comparison.metrics = RunFigure::ALL.into_iter().filter_map(|figure| judge.compare(figure)).collect();
+        comparison.metrics = RunMetricKind::ALL.into_iter().filter_map(|kind| judge.compare(kind)).collect();
         Some(comparison)
     }
 
@@ -160,11 +160,11 @@ impl RunComparison {
         self.is_mock && !self.has_jitter
     }
 
-    pub fn metric(&self, figure: RunFigure) -> Option<&RunMetric> {
-        self.metrics.iter().find(|metric| metric.figure == figure)
+    pub fn metric(&self, kind: RunMetricKind) -> Option<&RunMetric> {
+        self.metrics.iter().find(|metric| metric.figure == kind)
     }
 
-    /// Returns the figure that decides the verdict, or `None` if the run passes.
+    /// Returns the metric that decides the verdict, or `None` if the run passes.
     pub fn decisive(&self, allows_better: bool) -> Option<&RunMetric> {
         let better = if allows_better { None } else { self.first_with(CheckVerdict::Better) };
         let doubtful = self.metrics.iter().filter(|metric| metric.doubt.is_some()).min_by_key(|metric| metric.doubt);
@@ -192,8 +192,8 @@ impl RunComparison {
 
     /// Returns the rise in the time of a call, if it is clear and accounts for most of a rise in the time per task.
     pub fn slower_calls(&self) -> Option<f64> {
-        let call = self.metric(RunFigure::CallTime)?;
-        let time = self.metric(RunFigure::Time)?;
+        let call = self.metric(RunMetricKind::CallTime)?;
+        let time = self.metric(RunMetricKind::Time)?;
         let [lowest, _] = call.interval?;
         (lowest > 0.0 && 2.0 * math::ln_1p(call.change) > math::ln_1p(time.change)).then_some(call.change)
     }
@@ -227,17 +227,17 @@ struct Judge<'a> {
 }
 
 impl Judge<'_> {
-    /// Returns `None` for a figure that the baseline lacks, and for tokens without a tolerance.
-    fn compare(&self, figure: RunFigure) -> Option<RunMetric> {
-        if figure == RunFigure::Calls && self.comparison.counts_all_calls {
+    /// Returns `None` for a metric that the baseline lacks, and for tokens without a tolerance.
+    fn compare(&self, figure: RunMetricKind) -> Option<RunMetric> {
+        if figure == RunMetricKind::Calls && self.comparison.counts_all_calls {
             return Some(self.compare_call_counts());
         }
         let tolerance = self.tolerance(figure);
-        if tolerance.is_none() && matches!(figure, RunFigure::InputTokens | RunFigure::OutputTokens) {
+        if tolerance.is_none() && matches!(figure, RunMetricKind::InputTokens | RunMetricKind::OutputTokens) {
             return None;
         }
         let (values @ [before, now], shift) = self.measure(figure);
-        let is_share = figure == RunFigure::Completed;
+        let is_share = figure == RunMetricKind::Completed;
         if before == 0.0 && !is_share {
             return None;
         }
@@ -254,7 +254,7 @@ impl Judge<'_> {
 
     /// Compares the calls of the whole runs. Nothing shows their noise, so only a large rise fails.
     fn compare_call_counts(&self) -> RunMetric {
-        let figure = RunFigure::Calls;
+        let figure = RunMetricKind::Calls;
         let values @ [before, now] = self.runs.map(|run| run.sum(|task| task.calls));
         let change = now / before - 1.0;
         let tolerance = self.tolerances.user_tolerance(figure.key()).unwrap_or(MOST_TASK_GROWTH);
@@ -262,42 +262,42 @@ impl Judge<'_> {
         RunMetric { figure, values, change, interval: None, tolerance: Some(tolerance), verdict, doubt: None }
     }
 
-    fn tolerance(&self, figure: RunFigure) -> Option<f64> {
-        let default = match figure {
-            RunFigure::Concurrency => Some(TimingTolerances::new(&[]).of_speedup()),
-            RunFigure::Completed | RunFigure::Calls | RunFigure::Cost => Some(DEFAULT_TOLERANCE),
-            RunFigure::Time => self.comparison.is_mock.then_some(DEFAULT_TOLERANCE),
-            RunFigure::InputTokens | RunFigure::OutputTokens | RunFigure::CallTime => None,
+    fn tolerance(&self, kind: RunMetricKind) -> Option<f64> {
+        let default = match kind {
+            RunMetricKind::Concurrency => Some(TimingTolerances::new(&[]).of_speedup()),
+            RunMetricKind::Completed | RunMetricKind::Calls | RunMetricKind::Cost => Some(DEFAULT_TOLERANCE),
+            RunMetricKind::Time => self.comparison.is_mock.then_some(DEFAULT_TOLERANCE),
+            RunMetricKind::InputTokens | RunMetricKind::OutputTokens | RunMetricKind::CallTime => None,
         };
-        self.tolerances.user_tolerance(figure.key()).or(default)
+        self.tolerances.user_tolerance(kind.key()).or(default)
     }
 
-    /// Returns the values of a figure, and the shift of the share or of the logarithm.
-    fn measure(&self, figure: RunFigure) -> ([f64; 2], Option<Shift>) {
+    /// Returns the values of a metric, and the shift of the share or of the logarithm.
+    fn measure(&self, kind: RunMetricKind) -> ([f64; 2], Option<Shift>) {
         let RunComparison { tasks, failed, cost_basis, .. } = self.comparison;
-        let (numerator, unit): (Amount, f64) = match figure {
-            RunFigure::Completed => {
+        let (numerator, unit): (Amount, f64) = match kind {
+            RunMetricKind::Completed => {
                 let finished = [0, 1].map(|side| tasks[side] - failed[side]);
                 let shares = [0, 1].map(|side| finished[side] as f64 / tasks[side] as f64);
                 return (shares, shift_of_share(finished, *tasks));
             }
-            RunFigure::Calls => (|task| task.calls, 1.0),
-            RunFigure::Concurrency => (|task| task.work_us, 1.0),
-            RunFigure::Cost => match cost_basis {
+            RunMetricKind::Calls => (|task| task.calls, 1.0),
+            RunMetricKind::Concurrency => (|task| task.work_us, 1.0),
+            RunMetricKind::Cost => match cost_basis {
                 CostBasis::Billed => (|task| task.nanodollars, 1.0 / NANODOLLARS_PER_DOLLAR),
                 CostBasis::BaselineCache => {
                     (|task| task.uncached_nanodollars, paid_share(self.runs[0]) / NANODOLLARS_PER_DOLLAR)
                 }
                 CostBasis::Tokens => (|task| task.input_tokens.saturating_add(task.output_tokens), 1.0),
             },
-            RunFigure::InputTokens => (|task| task.input_tokens, 1.0),
-            RunFigure::OutputTokens => (|task| task.output_tokens, 1.0),
-            RunFigure::Time => (|task| task.clock_us, SECONDS_PER_MICROSECOND),
-            RunFigure::CallTime => (|task| task.work_us, SECONDS_PER_MICROSECOND),
+            RunMetricKind::InputTokens => (|task| task.input_tokens, 1.0),
+            RunMetricKind::OutputTokens => (|task| task.output_tokens, 1.0),
+            RunMetricKind::Time => (|task| task.clock_us, SECONDS_PER_MICROSECOND),
+            RunMetricKind::CallTime => (|task| task.work_us, SECONDS_PER_MICROSECOND),
         };
-        let denominator: Amount = match figure {
-            RunFigure::Concurrency => |task| task.clock_us,
-            RunFigure::CallTime => |task| task.calls,
+        let denominator: Amount = match kind {
+            RunMetricKind::Concurrency => |task| task.clock_us,
+            RunMetricKind::CallTime => |task| task.calls,
             _ => |_| 1,
         };
 
@@ -305,16 +305,16 @@ impl Judge<'_> {
         (values.map(|value| value * unit), shift)
     }
 
-    /// Returns the verdict on a figure, or the reason why it is inconclusive.
-    fn decide(&self, figure: RunFigure, shift: Option<Shift>, tolerance: f64) -> Result<CheckVerdict, RunDoubt> {
+    /// Returns the verdict on a metric, or the reason why it is inconclusive.
+    fn decide(&self, kind: RunMetricKind, shift: Option<Shift>, tolerance: f64) -> Result<CheckVerdict, RunDoubt> {
         let RunComparison { tasks: [before, now], has_ids: [had_ids, has_ids], is_mock, .. } = *self.comparison;
         let fewer = before.min(now);
         if had_ids != has_ids {
             return Err(RunDoubt::OtherIds);
         }
-        // If the recorder has grouped the calls differently, no figure per task can be compared.
+        // If the recorder has grouped the calls differently, no metric per task can be compared.
         let is_regrouped = has_ids && self.comparison.counts_all_calls;
-        let depends_on_size = is_regrouped || matches!(figure, RunFigure::Concurrency | RunFigure::Time);
+        let depends_on_size = is_regrouped || matches!(kind, RunMetricKind::Concurrency | RunMetricKind::Time);
         if depends_on_size && are_other_sizes([before, now]) {
             return Err(RunDoubt::OtherSize);
         }
@@ -324,13 +324,13 @@ impl Judge<'_> {
             return Err(RunDoubt::FewTasks);
         }
 
-        let (loss, limit) = self.loss_and_limit(figure, shift, tolerance);
-        let is_stated = figure != RunFigure::Completed && self.tolerances.user_tolerance(figure.key()).is_some();
+        let (loss, limit) = self.loss_and_limit(kind, shift, tolerance);
+        let is_stated = kind != RunMetricKind::Completed && self.tolerances.user_tolerance(kind.key()).is_some();
         let limit = limit + ROUNDING;
         let to_rule_out = if is_stated { limit } else { std::f64::consts::LN_2 };
         let p = shift.p() / 2.0;
 
-        let is_evident = figure == RunFigure::Concurrency && self.is_much_longer_with_same_calls();
+        let is_evident = kind == RunMetricKind::Concurrency && self.is_much_longer_with_same_calls();
         if loss > limit && (p < WORSE_P || is_evident) {
             Ok(CheckVerdict::Worse)
         } else if loss < -limit && p < BETTER_P {
@@ -362,14 +362,14 @@ impl Judge<'_> {
         is_much_longer && has_same_calls && !self.comparison.has_more_refusals()
     }
 
-    /// Returns how much worse a figure has become, and the tolerance on the same scale.
-    fn loss_and_limit(&self, figure: RunFigure, shift: Shift, tolerance: f64) -> (f64, f64) {
-        match figure {
-            RunFigure::Completed => (-shift.difference(), tolerance),
-            RunFigure::Concurrency => {
+    /// Returns how much worse a metric has become, and the tolerance on the same scale.
+    fn loss_and_limit(&self, kind: RunMetricKind, shift: Shift, tolerance: f64) -> (f64, f64) {
+        match kind {
+            RunMetricKind::Completed => (-shift.difference(), tolerance),
+            RunMetricKind::Concurrency => {
                 // Under a rate limit, faster calls lower the concurrency and do no harm. So a change counts only as far
                 // as the time follows it.
-                let ([before, now], _) = self.measure(RunFigure::Time);
+                let ([before, now], _) = self.measure(RunMetricKind::Time);
                 let slowdown = math::ln(now / before);
                 let fall = -shift.difference();
                 (fall.clamp(slowdown.min(0.0), slowdown.max(0.0)), -math::ln_1p(-tolerance))

@@ -8,8 +8,8 @@
 //! | decide whether a log without ids is one run | `bare_log` |
 //! | read a table as that of the baseline was read | `reading` |
 //! | sum up the calls of each task | `tally`, into the types of `record` |
-//! | estimate the change in each figure, and its noise | `estimate` |
-//! | give each figure a verdict | `comparison` |
+//! | estimate the change in each metric, and its noise | `estimate` |
+//! | give each metric a verdict | `comparison` |
 
 mod bare_log;
 mod comparison;
@@ -19,6 +19,9 @@ mod record;
 mod tally;
 
 pub use bare_log::{holds_batch, looks_like_one_job};
-pub use comparison::{CostBasis, RunComparison, RunDoubt, RunFigure, RunMetric};
+pub use comparison::{CostBasis, RunComparison, RunDoubt, RunMetric, RunMetricKind};
 pub use reading::TableReading;
 pub use record::RunRecord;
+
+#[doc(hidden)]
+pub use crate::compat::paths::experiment_baseline_run::*;

@@ -1,7 +1,7 @@
 //! The points of a sweep as findings compare them: in pairs, with the noise of their difference.
 
 use crate::experiment::advice::Contender;
-use crate::experiment::batches::WeighedFigure;
+use crate::experiment::batches::AdviceMetric;
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::points::PointStore;
 use crate::scaling::Interval;
@@ -34,7 +34,7 @@ impl<'a> Points<'a> {
 
     /// Returns a point's time, cost and quality as the advice sees them.
     pub(super) fn contender(&self, point: usize) -> Option<Contender> {
-        self.summary.criterion.contender(self.store.points[point].figures.as_ref()?)
+        self.summary.criterion.contender(self.store.points[point].rule_inputs.as_ref()?)
     }
 
     /// Returns the time that a point takes for the same work as the others of its curve.
@@ -45,7 +45,7 @@ impl<'a> Points<'a> {
 
     /// Returns how much longer a point takes than another, as a share.
     pub(super) fn time_gap(&self, point: usize, other: usize) -> Option<Interval> {
-        self.gap([point, other], self.time(point)? / self.time(other)?, WeighedFigure::Time)
+        self.gap([point, other], self.time(point)? / self.time(other)?, AdviceMetric::Time)
     }
 
     /// Returns how much more a point costs than another, as a share.
@@ -53,20 +53,20 @@ impl<'a> Points<'a> {
         let cost = self.contender(point)?.team.cost;
         let other_cost = self.contender(other)?.team.cost;
         let ratio = if cost.max(other_cost) > 0.0 { cost / other_cost } else { 1.0 };
-        self.gap([point, other], ratio, WeighedFigure::Cost)
+        self.gap([point, other], ratio, AdviceMetric::Cost)
     }
 
     pub(super) fn quality(&self, point: usize) -> Option<f64> {
         Some(self.contender(point)?.team.quality)
     }
 
-    /// Turns the `ratio` of two points' figures into a relative difference with its interval: 1.2 becomes 0.2.
-    fn gap(&self, pair: [usize; 2], ratio: f64, figure: WeighedFigure) -> Option<Interval> {
+    /// Turns the `ratio` of two points' metrics into a relative difference with its interval: 1.2 becomes 0.2.
+    fn gap(&self, pair: [usize; 2], ratio: f64, metric: AdviceMetric) -> Option<Interval> {
         if !ratio.is_finite() || !pair.iter().all(|&point| self.has_known_noise(point)) {
             return None;
         }
 
-        let noise = self.store.noise(pair, figure);
+        let noise = self.store.noise(pair, metric);
         Some(Interval { estimate: ratio - 1.0, half_width: ratio * noise })
     }
 }

@@ -4,7 +4,7 @@
 //! fixed job gets a kappa only if its curve was seen to fall, or if its agents' work grows faster than their number.
 //! Both tests miss an overhead that appears as waiting, until the curve falls.
 
-use crate::experiment::batches::WeighedFigure;
+use crate::experiment::batches::AdviceMetric;
 use crate::experiment::summary::points::PointStore;
 use crate::experiment::summary::verdict::JudgedTeam;
 use crate::experiment::sweep::law_fits::{ends_in_long_plateau, judge};
@@ -56,7 +56,7 @@ pub(super) fn may_hide_kappa(store: &PointStore, teams: &[JudgedTeam]) -> bool {
 
     let sizes: Vec<_> =
         teams.iter().map(|team| (team.agents, team.speedup.estimate, store.points[team.point].scatter)).collect();
-    let noise = |one: usize, other: usize| store.noise([teams[one].point, teams[other].point], WeighedFigure::Time);
+    let noise = |one: usize, other: usize| store.noise([teams[one].point, teams[other].point], AdviceMetric::Time);
     let (_, judgement) = judge(&sizes, CurveKind { may_grow: point.is_scaled, has_lead: point.has_lead }, &noise);
     !ends_in_long_plateau(&judgement, largest.agents)
 }

@@ -11,9 +11,9 @@ mod self_check;
 mod session;
 mod shared_workers;
 
-pub(crate) use self_check::CheckedFigure;
+pub(crate) use self_check::CheckedMean;
 #[doc(hidden)]
-pub use self_check::{Figure, TOLERANCE};
+pub use self_check::{TOLERANCE, TaskMetric};
 pub use session::LoggedSession;
 
 use crate::engine::{Time, number};
@@ -38,7 +38,7 @@ pub struct LoopCalibration {
     #[doc(hidden)]
     pub agent: ToolLoop,
     #[doc(hidden)]
-    pub checks: Vec<CheckedFigure>,
+    pub checks: Vec<CheckedMean>,
     /// Calls in all logs.
     #[doc(hidden)]
     pub calls: u64,
@@ -183,14 +183,14 @@ impl LoopCalibration {
 
     /// Returns true if a simulation reproduces the logs' mean time, calls, tokens and cost within 10 %.
     pub fn passes(&self) -> bool {
-        self.checks.iter().all(CheckedFigure::passes)
+        self.checks.iter().all(CheckedMean::passes)
     }
 
     /// Lists the figures that fail the self-check, such as `cost +23 %`.
     pub fn failures(&self) -> String {
         let failed = self.checks.iter().filter(|check| !check.passes());
         let descriptions = failed.map(|check| {
-            let (_, name) = check.figure.names();
+            let (_, name) = check.metric.names();
             format!("{name} {}", number::signed_percent(check.error(), 0))
         });
         descriptions.collect::<Vec<_>>().join(", ")

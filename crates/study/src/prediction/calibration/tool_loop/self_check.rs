@@ -19,7 +19,7 @@ const DOUBTFUL_FROM: f64 = 0.7;
 /// A mean per task that the self-check compares.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[doc(hidden)]
-pub enum Figure {
+pub enum TaskMetric {
     Time,
     Calls,
     InputTokens,
@@ -27,15 +27,15 @@ pub enum Figure {
     Cost,
 }
 
-impl Figure {
+impl TaskMetric {
     /// Returns the key for programs and the label for people.
     pub fn names(self) -> (&'static str, &'static str) {
         match self {
-            Figure::Time => ("time_s", "active time"),
-            Figure::Calls => ("calls", "calls"),
-            Figure::InputTokens => ("input_tokens", "input tokens"),
-            Figure::OutputTokens => ("output_tokens", "output tokens"),
-            Figure::Cost => ("cost", "cost"),
+            TaskMetric::Time => ("time_s", "active time"),
+            TaskMetric::Calls => ("calls", "calls"),
+            TaskMetric::InputTokens => ("input_tokens", "input tokens"),
+            TaskMetric::OutputTokens => ("output_tokens", "output tokens"),
+            TaskMetric::Cost => ("cost", "cost"),
         }
     }
 }
@@ -43,13 +43,13 @@ impl Figure {
 /// A recorded mean beside the simulated one.
 #[derive(Clone, Copy, Debug)]
 #[doc(hidden)]
-pub struct CheckedFigure {
-    pub figure: Figure,
+pub struct CheckedMean {
+    pub metric: TaskMetric,
     pub recorded: f64,
     pub simulated: f64,
 }
 
-impl CheckedFigure {
+impl CheckedMean {
     pub fn error(&self) -> f64 {
         self.simulated / self.recorded - 1.0
     }
@@ -60,7 +60,7 @@ impl CheckedFigure {
 }
 
 /// Compares every figure that the logs record. The profile passes through its text, as it does for a user.
-pub(super) fn run(agent: &ToolLoop, recorded: &TaskMeans, prices: Prices) -> Result<Vec<CheckedFigure>, String> {
+pub(super) fn run(agent: &ToolLoop, recorded: &TaskMeans, prices: Prices) -> Result<Vec<CheckedMean>, String> {
     let mut scenario = profile_text::one_task(profile_text::to_yaml(agent))?;
     scenario.prices = prices;
     let first = compare(&scenario, recorded, RUNS);
@@ -68,8 +68,8 @@ pub(super) fn run(agent: &ToolLoop, recorded: &TaskMeans, prices: Prices) -> Res
     Ok(if is_clear { first } else { compare(&scenario, recorded, 10 * RUNS) })
 }
 
-/// Simulates the scenario, and pairs each mean with the recorded one. Figures that the logs lack are left out.
-fn compare(scenario: &Scenario, recorded: &TaskMeans, runs: u64) -> Vec<CheckedFigure> {
+/// Simulates the scenario, and pairs each mean with the recorded one. Metrics that the logs lack are left out.
+fn compare(scenario: &Scenario, recorded: &TaskMeans, runs: u64) -> Vec<CheckedMean> {
     let (mut seconds, mut calls, mut input, mut output, mut cost) = (0.0, 0.0, 0.0, 0.0, 0.0);
     Replications::run_on(scenario, 0..runs, &Samplers::default(), Digest::default(), |run| {
         seconds += run.makespan.as_secs();
@@ -80,16 +80,16 @@ fn compare(scenario: &Scenario, recorded: &TaskMeans, runs: u64) -> Vec<CheckedF
     });
 
     let mut checks = Vec::new();
-    let mut check = |figure: Figure, recorded: Option<f64>, simulated_sum: f64| {
+    let mut check = |metric: TaskMetric, recorded: Option<f64>, simulated_sum: f64| {
         if let Some(recorded) = recorded {
-            checks.push(CheckedFigure { figure, recorded, simulated: simulated_sum / runs as f64 });
+            checks.push(CheckedMean { metric, recorded, simulated: simulated_sum / runs as f64 });
         }
     };
-    check(Figure::Time, Some(recorded.seconds), seconds);
-    check(Figure::Calls, Some(recorded.calls), calls);
-    check(Figure::InputTokens, recorded.input.map(|input| input.all), input);
-    check(Figure::OutputTokens, recorded.output, output);
-    check(Figure::Cost, recorded_cost(recorded, &scenario.prices), cost);
+    check(TaskMetric::Time, Some(recorded.seconds), seconds);
+    check(TaskMetric::Calls, Some(recorded.calls), calls);
+    check(TaskMetric::InputTokens, recorded.input.map(|input| input.all), input);
+    check(TaskMetric::OutputTokens, recorded.output, output);
+    check(TaskMetric::Cost, recorded_cost(recorded, &scenario.prices), cost);
     checks
 }
 

@@ -189,9 +189,9 @@ pub(super) fn main_model(sessions: &[LoggedSession]) -> Option<&str> {
     totals.into_iter().max_by_key(|(_, tokens)| *tokens).map(|(model, _)| model)
 }
 
-/// Returns the sum of a figure over the sessions.
-pub(super) fn total(sessions: &[LoggedSession], figure: fn(&LoggedSession) -> f64) -> f64 {
-    sessions.iter().map(figure).sum()
+/// Returns the sum of a metric over the sessions.
+pub(super) fn total(sessions: &[LoggedSession], metric: fn(&LoggedSession) -> f64) -> f64 {
+    sessions.iter().map(metric).sum()
 }
 
 /// Means of one task. Token counts are `None` if no log records them.

@@ -8,7 +8,7 @@
 
 use crate::engine::{Samplers, SortedMap, Time};
 use crate::experiment::Replications;
-use crate::experiment::requests::{Bottleneck, Demand, LimitUse, PoolTime, RequestFigure};
+use crate::experiment::requests::{Bottleneck, Demand, LimitUse, PoolTime, RequestMetric};
 use crate::prediction::what_if::as_workload::MISS;
 use crate::prediction::what_if::workflow::question::requests_in;
 use crate::prediction::what_if::workflow::recorded::RecordedWorkflow;
@@ -212,7 +212,7 @@ impl Capacity {
         let deadline = self.deadline;
         let mut runs = confirming_runs(&scenario_under_load(file, requests, passed.rate)?);
 
-        let p95 = runs.request_figure(RequestFigure::P95);
+        let p95 = runs.request_metric(RequestMetric::P95);
         if p95.is_some_and(|p95| (p95.value - passed.p95).abs() > CONFIRMING_TOLERANCE * passed.p95) {
             self.passed = None;
             self.failed = None;
@@ -224,7 +224,7 @@ impl Capacity {
             runs = confirming_runs(&scenario_under_load(file, requests, passed.rate)?);
         }
 
-        let p95s = runs.completed(RequestFigure::P95.name());
+        let p95s = runs.completed(RequestMetric::P95.name());
         let ends = p95s.iter().copied().reduce(f64::min).zip(p95s.iter().copied().reduce(f64::max));
         self.p95_range = ends.map(|(low, high)| [low, high]);
         Ok(())
@@ -480,8 +480,8 @@ impl LoadTrial {
     fn run_pooled(scenario: &Scenario, rate: f64, deadline: Option<f64>) -> LoadTrial {
         let first = LoadTrial::run(scenario, rate, deadline);
         let runs = confirming_runs(scenario);
-        let p50 = runs.request_figure(RequestFigure::P50).map_or(first.p50, |time| time.value);
-        let p95 = runs.request_figure(RequestFigure::P95).map_or(first.p95, |time| time.value);
+        let p50 = runs.request_metric(RequestMetric::P50).map_or(first.p50, |time| time.value);
+        let p95 = runs.request_metric(RequestMetric::P95).map_or(first.p95, |time| time.value);
         LoadTrial { p50, p95, ..first }
     }
 

@@ -32,7 +32,7 @@ pub use other_reading::OtherReading;
 #[doc(hidden)]
 pub use overload::Overload;
 #[doc(hidden)]
-pub use question::{RANGED, RequestFigures};
+pub use question::{RANGED, RequestStats};
 #[doc(hidden)]
 pub use ranges::{Doubt, TimeRanges};
 #[doc(hidden)]
@@ -347,10 +347,10 @@ impl WorkflowSweep {
 
     /// Returns the recorded figures to show beside a row. Returns `None` if the row equals the unchanged simulation but
     /// not the recording, because that difference is an error of the simulation and not the effect of a change.
-    pub fn recorded_beside(&self, row: usize) -> Option<RequestFigures> {
+    pub fn recorded_beside(&self, row: usize) -> Option<RequestStats> {
         let recorded = self.recorded.as_ref()?;
         let row = &self.rows[row];
-        let is_simulation_error = has_figures(row, &recorded.unchanged) && !has_figures(row, &recorded.compared);
+        let is_simulation_error = has_stats(row, &recorded.unchanged) && !has_stats(row, &recorded.compared);
         if is_simulation_error { None } else { Some(recorded.compared) }
     }
 
@@ -362,7 +362,7 @@ impl WorkflowSweep {
     /// Returns true if each of the best rows is overloaded, or fails most of its requests.
     pub fn mostly_fails(&self) -> bool {
         let mut best = self.best_rows().map(|row| &self.rows[row]);
-        best.all(|row| row.is_overloaded() || row.figures.failed_share > MAJORITY)
+        best.all(|row| row.is_overloaded() || row.stats.failed_share > MAJORITY)
     }
 }
 
@@ -461,9 +461,9 @@ fn unpriced_rows(workflow: &ResolvedWorkflow, result: &SweepResult) -> Vec<bool>
 }
 
 /// Returns true if a row has the same cost as `other`, and the same percentiles or, without percentiles, the same mean.
-fn has_figures(row: &WorkflowRow, other: &RequestFigures) -> bool {
+fn has_stats(row: &WorkflowRow, other: &RequestStats) -> bool {
     let agree = |a: Option<f64>, b: Option<f64>| is_same(a.unwrap_or(0.0), b.unwrap_or(0.0));
-    let own = &row.figures;
+    let own = &row.stats;
     let has_same_times = if row.has_percentiles {
         agree(own.p50(), other.p50()) && agree(own.p95(), other.p95())
     } else {
@@ -507,7 +507,7 @@ fn most_reliable_rows(curve: &[usize], rows: &[WorkflowRow]) -> Option<Vec<usize
         completed.retain(|&row| !rows[row].exceeds_capacity());
     }
 
-    let failed_share = |row: usize| rows[row].figures.failed_share;
+    let failed_share = |row: usize| rows[row].stats.failed_share;
     let lowest_failed_share = completed.iter().copied().map(failed_share).reduce(f64::min)?;
     Some(completed.into_iter().filter(|&row| failed_share(row) <= lowest_failed_share + QUALITY_TOLERANCE).collect())
 }
@@ -529,7 +529,7 @@ fn first_fast_enough(
 
 /// Returns the mean time of a request, or `None` under load.
 fn mean_without_load(row: &WorkflowRow) -> Option<f64> {
-    if row.rate.is_none() { row.figures.mean() } else { None }
+    if row.rate.is_none() { row.stats.mean() } else { None }
 }
 
 impl GustafsonCheck {
@@ -555,8 +555,8 @@ impl GustafsonCheck {
 
         let time = |items: u32| {
             let settings = [("workload.items", Node::from(items)), (TEAM_SIZE, Node::from(items))];
-            let figures = question.simulate(&sweep.point(0), &settings)?;
-            if question.has_load() { figures.p50() } else { figures.mean() }
+            let stats = question.simulate(&sweep.point(0), &settings)?;
+            if question.has_load() { stats.p50() } else { stats.mean() }
         };
         Some(GustafsonCheck { items: [fewest, most], seconds: [time(fewest)?, time(most)?] })
     }

@@ -6,7 +6,7 @@ use crate::experiment::PointResult;
 use crate::experiment::advice::AdviceGoal;
 use crate::prediction::what_if::reading::fits_one_run;
 use crate::prediction::what_if::recording::pool_sizes;
-use crate::prediction::what_if::workflow::question::RequestFigures;
+use crate::prediction::what_if::workflow::question::RequestStats;
 use crate::scenario::library::no_files;
 use crate::scenario::{Node, RecordedRuns, ScenarioFile, TEAM_SIZE};
 use crate::trace::pool::{PoolDoubt, PoolLog};
@@ -63,7 +63,7 @@ fn smallest_fast_pool(log: &PoolLog, asked_size: Option<u32>) -> Option<(u32, f6
 
     let mut times = sizes.into_iter().rev().filter_map(|size| {
         let scenario = file.at(&[(TEAM_SIZE, &Node::from(size))]).ok()?;
-        Some((size, RequestFigures::simulate(&scenario, 1).mean()?))
+        Some((size, RequestStats::simulate(&scenario, 1).mean()?))
     });
     let (largest, fastest) = times.next()?;
     let time_limit = fastest * (1.0 + AdviceGoal::default().time_tolerance);

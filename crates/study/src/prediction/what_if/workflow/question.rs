@@ -5,7 +5,7 @@
 //! Without load, a run is one request, and successive runs take the recorded requests in turn.
 
 use crate::engine::Samplers;
-use crate::experiment::requests::{LongRunBudget, MAX_FAILED_SHARE, RequestFigure, RequestPoint, with_warm_up};
+use crate::experiment::requests::{LongRunBudget, MAX_FAILED_SHARE, RequestMetric, RequestPoint, with_warm_up};
 use crate::experiment::{PointResult, Replications, Sweep, SweepResult};
 use crate::record::METRICS;
 use crate::scenario::{Node, ResolvedWorkflow, ScenarioFile};
@@ -35,12 +35,12 @@ impl<'a> Question<'a> {
     }
 
     /// Simulates a point with some of its values replaced.
-    pub(super) fn simulate(self, point: &AxisValues<'_>, settings: &[(&str, Node)]) -> Option<RequestFigures> {
+    pub(super) fn simulate(self, point: &AxisValues<'_>, settings: &[(&str, Node)]) -> Option<RequestStats> {
         let scenario = self.scenario(point, settings)?;
         let mut row = self.row(&scenario, self.sweep.replications().min(MAX_REPLICATIONS));
         let changed = RequestPoint { file: self.file, settings: &changed_point(point, settings), scenario: &scenario };
         changed.settle(&mut row, LongRunBudget::for_one_of(self.sweep.points()), None);
-        Some(RequestFigures::of(&row, requests_in(&scenario)))
+        Some(RequestStats::of(&row, requests_in(&scenario)))
     }
 
     /// Returns the scenario of a point with some of its values replaced, and with long runs of this many `requests`.
@@ -152,11 +152,11 @@ fn simulate_row(scenario: &Scenario, replications: u64) -> PointResult {
 /// Gives a row the percentiles of other runs.
 fn copy_percentiles(runs: &Replications, row: &mut PointResult) {
     for (metric, summary) in METRICS.iter().zip(&mut row.metrics) {
-        if let Some(figure) = RequestFigure::named(metric.name).filter(|figure| figure.share().is_some())
-            && let Some(estimate) = runs.request_figure(figure)
+        if let Some(kind) = RequestMetric::named(metric.name).filter(|kind| kind.share().is_some())
+            && let Some(estimate) = runs.request_metric(kind)
             && let Some(summary) = summary
         {
-            estimate.store(figure, summary);
+            estimate.store(kind, summary);
         }
     }
 }
@@ -164,7 +164,7 @@ fn copy_percentiles(runs: &Replications, row: &mut PointResult) {
 /// The time, cost and failures of the requests of a point.
 #[derive(Clone, Copy, Debug, Default)]
 #[doc(hidden)]
-pub struct RequestFigures {
+pub struct RequestStats {
     /// In the order of [`RANGED`]; `None` if no run completed. Under load, the first is the time of all requests.
     pub(crate) times: [Option<f64>; 3],
     /// The mean cost of a request, if the calls have prices.
@@ -173,37 +173,37 @@ pub struct RequestFigures {
     pub failed_share: f64,
 }
 
-impl RequestFigures {
+impl RequestStats {
     /// Reads the figures of a row. `requests` is the number of requests in one run.
-    pub(super) fn of(row: &PointResult, requests: usize) -> RequestFigures {
+    pub(super) fn of(row: &PointResult, requests: usize) -> RequestStats {
         let mean = |metric: &str| row.metric(metric).map(|summary| summary.mean);
         let mut times = RANGED.map(mean);
         // A request alone takes as long as its run, but the mean of requests may be exact or corrected.
         if requests == 1
-            && let Some(time) = row.request_figure(RequestFigure::Mean)
+            && let Some(time) = row.request_metric(RequestMetric::Mean)
         {
             times[0] = Some(time.value);
         }
-        RequestFigures {
+        RequestStats {
             times,
             cost: mean("request_cost").filter(|cost| *cost > 0.0),
             failed_share: row.failed_share(requests),
         }
     }
 
-    pub(super) fn simulate(scenario: &Scenario, replications: u64) -> RequestFigures {
-        RequestFigures::of(&simulate_row(scenario, replications), requests_in(scenario))
+    pub(super) fn simulate(scenario: &Scenario, replications: u64) -> RequestStats {
+        RequestStats::of(&simulate_row(scenario, replications), requests_in(scenario))
     }
 
     /// Transfers the effect of a change from a small sample to a large one. `self` and `before` are the small sample
     /// with and without the change, and `base` is the large sample without the change.
     ///
     /// For example, if the change takes the small sample from 10 s to 5 s and `base` has 12 s, the result has 6 s.
-    pub(super) fn scaled(self, before: &RequestFigures, base: &RequestFigures) -> RequestFigures {
+    pub(super) fn scaled(self, before: &RequestStats, base: &RequestStats) -> RequestStats {
         let answered_share = (1.0 - self.failed_share) * ((1.0 - base.failed_share) / (1.0 - before.failed_share));
         // If no request failed with the change, the scaling must not introduce failures.
         let failed_share = if self.failed_share > 0.0 { (1.0 - answered_share).max(0.0) } else { 0.0 };
-        RequestFigures {
+        RequestStats {
             times: std::array::from_fn(|time| apply_ratio(self.times[time], before.times[time], base.times[time])),
             cost: apply_ratio(self.cost, before.cost, base.cost),
             failed_share,

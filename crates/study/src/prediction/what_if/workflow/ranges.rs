@@ -6,7 +6,7 @@
 
 use crate::experiment::PointResult;
 use crate::prediction::what_if::as_workload::MISS;
-use crate::prediction::what_if::workflow::question::{AxisValues, Question, RANGED, RequestFigures};
+use crate::prediction::what_if::workflow::question::{AxisValues, Question, RANGED, RequestStats};
 use crate::scenario::{Node, RecordedRuns, TEAM_SIZE};
 use crate::trace::workflow::{OrderReading, Workflow};
 
@@ -75,8 +75,8 @@ pub(super) fn over_readings<'a>(
 
     let ranges: TimeRanges = std::array::from_fn(|index| {
         let likely_s = mean_of(RANGED[index])?;
-        let overlapping_s = overlapping.and_then(|figures| figures.times[index]).unwrap_or(likely_s);
-        let as_recorded_s = as_recorded.and_then(|figures| figures.times[index]).unwrap_or(likely_s);
+        let overlapping_s = overlapping.and_then(|stats| stats.times[index]).unwrap_or(likely_s);
+        let as_recorded_s = as_recorded.and_then(|stats| stats.times[index]).unwrap_or(likely_s);
         let low = overlapping_s.min(likely_s);
         let high = as_recorded_s.max(likely_s + processor_wait_s);
         Some((low, high))
@@ -105,19 +105,19 @@ fn simulate_reading(
     runs: &RecordedRuns,
     reading: OrderReading,
     name: &str,
-) -> Option<RequestFigures> {
+) -> Option<RequestStats> {
     if !runs.differs(reading) {
         return None;
     }
 
-    let figures = question.simulate(point, &[("workload.reading", Node::from(name))]);
+    let stats = question.simulate(point, &[("workload.reading", Node::from(name))]);
     let was_recorded_in_sequence = reading == OrderReading::AsRecorded && runs.width() == 1;
-    if figures.is_none() && was_recorded_in_sequence {
+    if stats.is_none() && was_recorded_in_sequence {
         // Under this reading the workflow has no fan-out, so a point that sets a number of items is invalid. Such a
         // workflow would handle the items one after another, as with a concurrency of 1.
         return question.simulate(point, &[(TEAM_SIZE, Node::from(1))]);
     }
-    figures
+    stats
 }
 
 /// Returns the seconds that a request loses if the program has only one processor. The request makes `calls` calls, of

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use crate::experiment::WorkBounds;
 use crate::prediction::what_if::Reproduction;
 use crate::prediction::what_if::reading::fits_one_run;
-use crate::prediction::what_if::workflow::question::RequestFigures;
+use crate::prediction::what_if::workflow::question::RequestStats;
 use crate::problem::Problems;
 use crate::scaling::stats::quantile;
 use crate::scenario::library::no_files;
@@ -31,12 +31,12 @@ pub struct RecordedWorkflow {
     /// Set if some requests ran at the same time.
     pub overlap: Option<RequestOverlap>,
     /// The measured times and the cost of the simulated runs, and the share of all recorded runs that failed.
-    pub figures: RequestFigures,
+    pub stats: RequestStats,
     /// The measured figures to compare with a row of the sweep. If a row has fewer replications than there are recorded
     /// runs, it simulates only the first runs, and these figures cover only those runs too.
-    pub(crate) compared: RequestFigures,
+    pub(crate) compared: RequestStats,
     /// The simulated figures of the runs in `compared`, without any change to the workflow.
-    pub(super) unchanged: RequestFigures,
+    pub(super) unchanged: RequestStats,
     /// The mean number of model calls in a run.
     pub calls: f64,
     /// The mean number of tasks in a run, rounded. A task is one branch of the workflow.
@@ -103,12 +103,12 @@ impl RecordedWorkflow {
         } else {
             file.scenario()?
         };
-        let reproduced = RequestFigures::simulate(&scenario, count as u64);
+        let reproduced = RequestStats::simulate(&scenario, count as u64);
 
         // The reproduction doubles as the unchanged simulation if both have the same servers and the same runs.
         let compared_count = replications.clamp(1, count);
         let mut unchanged = if has_shared_server || compared_count < count {
-            RequestFigures::simulate(&file.scenario()?, compared_count as u64)
+            RequestStats::simulate(&file.scenario()?, compared_count as u64)
         } else {
             reproduced
         };
@@ -116,7 +116,7 @@ impl RecordedWorkflow {
         // If some requests are repeated more often than others, that moves the means.
         let has_uneven_repeats = replications > count && !replications.is_multiple_of(count);
         if has_uneven_repeats {
-            let with_repeats = RequestFigures::simulate(&file.scenario()?, replications as u64);
+            let with_repeats = RequestStats::simulate(&file.scenario()?, replications as u64);
             copy_means(&with_repeats, &mut unchanged);
         }
 
@@ -129,8 +129,8 @@ impl RecordedWorkflow {
             without_calls: runs.without_calls,
             unanswered: runs.traces.iter().filter(|trace| is_unanswered(trace)).count(),
             overlap: RequestOverlap::find(runs),
-            figures: recorded_figures(runs, count, reproduced.cost),
-            compared: recorded_figures(runs, compared_count, unchanged.cost),
+            stats: recorded_stats(runs, count, reproduced.cost),
+            compared: recorded_stats(runs, compared_count, unchanged.cost),
             unchanged,
             calls: runs.mean(|run| run.calls().count() as f64),
             tasks: match &runs.pool {
@@ -156,17 +156,17 @@ impl RecordedWorkflow {
 }
 
 /// Copies the mean time and the mean cost, and leaves the percentiles as they are.
-fn copy_means(source: &RequestFigures, target: &mut RequestFigures) {
+fn copy_means(source: &RequestStats, target: &mut RequestStats) {
     let [mean_time, ..] = &mut target.times;
     *mean_time = source.mean();
     target.cost = source.cost;
 }
 
 /// Returns the recorded times of the first `count` runs, with the given `cost` and the share of all runs that failed.
-fn recorded_figures(runs: &RecordedRuns, count: usize, cost: Option<f64>) -> RequestFigures {
+fn recorded_stats(runs: &RecordedRuns, count: usize, cost: Option<f64>) -> RequestStats {
     let mut times: Vec<f64> = runs.likely().take(count).map(|run| run.recorded.as_secs()).collect();
     let mean = times.iter().sum::<f64>() / count as f64;
     times.sort_unstable_by(f64::total_cmp);
     let failed_share = runs.failed as f64 / runs.all().count() as f64;
-    RequestFigures { times: [mean, quantile(&times, 0.5), quantile(&times, 0.95)].map(Some), cost, failed_share }
+    RequestStats { times: [mean, quantile(&times, 0.5), quantile(&times, 0.95)].map(Some), cost, failed_share }
 }

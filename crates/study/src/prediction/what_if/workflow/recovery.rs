@@ -3,7 +3,7 @@
 //! A short timeout always has the lowest times, because its requests fail. Only rows with few failures compete.
 
 use crate::experiment::SweepResult;
-use crate::experiment::requests::RequestFigure;
+use crate::experiment::requests::RequestMetric;
 use crate::experiment::result::is_agents;
 use crate::prediction::what_if::workflow::question::is_recovery_axis;
 use crate::prediction::what_if::workflow::row::WorkflowRow;
@@ -37,12 +37,12 @@ impl RecoveryChoice {
         if rows.len() < 2 || !has_one_concurrency || !varies_only_recovery(&result.axes, rows) {
             return None;
         }
-        let p95: Vec<f64> = rows.iter().map(|row| row.figures.p95()).collect::<Option<_>>()?;
+        let p95: Vec<f64> = rows.iter().map(|row| row.stats.p95()).collect::<Option<_>>()?;
         let stable: Vec<usize> = (0..rows.len()).filter(|&row| !rows[row].is_overloaded()).collect();
         let overloaded_rows = rows.len() - stable.len();
 
-        let failures = |row: usize| rows[row].figures.failed_share;
-        let cost = |row: usize| rows[row].figures.cost.unwrap_or(0.0);
+        let failures = |row: usize| rows[row].stats.failed_share;
+        let cost = |row: usize| rows[row].stats.cost.unwrap_or(0.0);
         let reliable: Vec<usize> =
             stable.iter().copied().filter(|&row| failures(row) <= MAX_ADVISED_FAILURES).collect();
         let Some(lowest_p95) = reliable.iter().map(|&row| p95[row]).reduce(f64::min) else {
@@ -53,7 +53,7 @@ impl RecoveryChoice {
         let fastest = reliable.iter().copied().filter(|&row| p95[row] <= lowest_p95 * (1.0 + SAME_P95));
         let fewest_failures = fastest.clone().map(failures).reduce(f64::min)?;
         let mut tied: Vec<usize> = fastest.filter(|&row| failures(row) <= fewest_failures).collect();
-        let mean = |row: usize| result.rows[row].request_figure(RequestFigure::Mean).map_or(0.0, |mean| mean.value);
+        let mean = |row: usize| result.rows[row].request_metric(RequestMetric::Mean).map_or(0.0, |mean| mean.value);
         let best =
             tied.iter().copied().min_by(|&a, &b| mean(a).total_cmp(&mean(b)).then(cost(a).total_cmp(&cost(b))))?;
         tied.retain(|&row| row != best);

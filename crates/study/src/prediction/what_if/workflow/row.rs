@@ -5,8 +5,8 @@
 //! sequence of branches and loop rounds that it takes, which a handwritten workflow may draw at random.
 
 use crate::experiment::PointResult;
-use crate::experiment::requests::{Demand, LimitUse, PoolTime, RequestFigure, exact, undersampled_step};
-use crate::prediction::what_if::workflow::question::{Question, RequestFigures, requests_in};
+use crate::experiment::requests::{Demand, LimitUse, PoolTime, RequestMetric, exact, undersampled_step};
+use crate::prediction::what_if::workflow::question::{Question, RequestStats, requests_in};
 use crate::prediction::what_if::workflow::ranges::{self, Doubt, ReadingRanges, TimeRanges};
 use crate::problem::Problems;
 use crate::record::IncidentKind;
@@ -19,7 +19,7 @@ use crate::workload::Script;
 /// The time, cost and limits of the requests at one point of a sweep.
 #[doc(hidden)]
 pub struct WorkflowRow {
-    pub figures: RequestFigures,
+    pub stats: RequestStats,
     /// True if the row is judged by its 95th percentile: under load, or if requests are recorded or take different
     /// paths.
     pub has_percentiles: bool,
@@ -78,7 +78,7 @@ impl WorkflowRow {
         let has_no_errors = scenario.team[0].profile.fallibility == Fallibility::default();
         let cut_off_share = if has_drawn_paths && has_no_errors { share_cut_off(&scenario, row) } else { None };
 
-        let figures = RequestFigures::of(row, requests);
+        let stats = RequestStats::of(row, requests);
         let main_time_index = main_time(has_percentiles);
         let ReadingRanges { ranges, doubt } = match runs {
             Some(runs) => ranges::over_readings(question, &point, row, runs, requests, main_time_index),
@@ -90,9 +90,9 @@ impl WorkflowRow {
         let is_shed_in_long_runs = has_long_runs && row.load().is_some_and(|load| load.is_overloaded);
         let failovers = row.incident(IncidentKind::Failover as usize).unwrap_or(0.0);
         let mut workflow_row = WorkflowRow {
-            figures,
+            stats,
             has_percentiles,
-            seconds: figures.times[main_time_index],
+            seconds: stats.times[main_time_index],
             requests,
             ranges,
             doubt,
@@ -157,12 +157,12 @@ impl WorkflowRow {
 
     /// Returns true if so many requests fail that the percentiles and the cost would mislead.
     pub fn fails_too_often(&self) -> bool {
-        self.would_fail_too_often(&self.figures)
+        self.would_fail_too_often(&self.stats)
     }
 
-    /// Like [`WorkflowRow::fails_too_often`], for the `figures` of a variant of this row.
-    pub fn would_fail_too_often(&self, figures: &RequestFigures) -> bool {
-        self.has_percentiles && !self.fails_by_design && figures.fails_too_often()
+    /// Like [`WorkflowRow::fails_too_often`], for the `stats` of a variant of this row.
+    pub fn would_fail_too_often(&self, stats: &RequestStats) -> bool {
+        self.has_percentiles && !self.fails_by_design && stats.fails_too_often()
     }
 
     /// Returns true if the requests beyond the capacity wait, so that the times depend on the length of the run.
@@ -187,10 +187,10 @@ fn union(one: TimeRanges, other: TimeRanges) -> TimeRanges {
 /// nothing else lowers the quality.
 fn share_cut_off(scenario: &Scenario, result: &PointResult) -> Option<f64> {
     let sampled = result.metric("quality")?.mean;
-    Some(1.0 - exact(scenario, RequestFigure::Success).unwrap_or(sampled))
+    Some(1.0 - exact(scenario, RequestMetric::Success).unwrap_or(sampled))
 }
 
-/// Returns the index in [`RequestFigures::times`] of a row's main time, which is the time that the row is judged by.
+/// Returns the index in [`RequestStats::times`] of a row's main time, which is the time that the row is judged by.
 pub(super) fn main_time(has_percentiles: bool) -> usize {
     const MEAN: usize = 0;
     const P95: usize = 2;

@@ -6,7 +6,7 @@
 
 use crate::experiment::replication::runner;
 use crate::prediction::what_if::as_workload::MISS;
-use crate::prediction::what_if::workflow::question::{Question, RequestFigures};
+use crate::prediction::what_if::workflow::question::{Question, RequestStats};
 use crate::prediction::what_if::workflow::ranges::TimeRanges;
 use crate::prediction::what_if::workflow::row::{WorkflowRow, main_time};
 use crate::scaling::sharing::Sharing;
@@ -125,12 +125,12 @@ pub(super) fn on_slowest_servers(
 /// `MISS`. Returns the row with the widest such range, if any.
 fn widen_bounds(shared: Question<'_>, rows: &mut [WorkflowRow]) -> Option<usize> {
     let numbers: Vec<usize> = (0..rows.len()).collect();
-    let shared_figures = runner::map(&numbers, |&number| shared.simulate(&shared.sweep.point(number), &[]));
+    let shared_stats = runner::map(&numbers, |&number| shared.simulate(&shared.sweep.point(number), &[]));
 
     let mut widest_ratio = 1.0 + MISS;
     let mut widest_row = None;
-    for (number, (row, figures)) in rows.iter_mut().zip(shared_figures).enumerate() {
-        let ranges = ranges_between(&row.figures, figures.as_ref());
+    for (number, (row, stats)) in rows.iter_mut().zip(shared_stats).enumerate() {
+        let ranges = ranges_between(&row.stats, stats.as_ref());
         let ratio = ranges[main_time(row.has_percentiles)].map_or(1.0, |(low, high)| high / low);
         if ratio > 1.0 + MISS {
             row.widen(ranges);
@@ -145,7 +145,7 @@ fn widen_bounds(shared: Question<'_>, rows: &mut [WorkflowRow]) -> Option<usize>
 
 /// Returns the range that each time spans between unshared and shared servers. `shared` is `None` if the simulation on
 /// shared servers gave no result.
-fn ranges_between(unshared: &RequestFigures, shared: Option<&RequestFigures>) -> TimeRanges {
+fn ranges_between(unshared: &RequestStats, shared: Option<&RequestStats>) -> TimeRanges {
     std::array::from_fn(|index| {
         let unshared_s = unshared.times[index]?;
         let shared_s = shared?.times[index]?;

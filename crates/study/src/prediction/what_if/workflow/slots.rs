@@ -100,13 +100,9 @@ impl Adviser<'_> {
     fn seconds_without_limits(&self, row: usize) -> Option<f64> {
         let keys: Vec<String> = self.findings.axes.iter().map(|(_, owner)| owner.key()).collect();
         let lifted: Vec<(&str, Node)> = keys.iter().map(|key| (key.as_str(), Node::from("none"))).collect();
-        let figures = self.question.simulate(&self.question.sweep.point(row), &lifted)?;
+        let stats = self.question.simulate(&self.question.sweep.point(row), &lifted)?;
         let row = &self.rows[row];
-        if figures.fails_too_often() && !row.fails_by_design {
-            None
-        } else {
-            figures.times[main_time(row.has_percentiles)]
-        }
+        if stats.fails_too_often() && !row.fails_by_design { None } else { stats.times[main_time(row.has_percentiles)] }
     }
 
     /// Advises the row of `group` with the fewest slots that is nearly as fast as having no limits.

@@ -71,7 +71,7 @@ impl StampErrors {
         let around = |seconds: Option<f64>, error: f64| {
             seconds.map(|seconds| ((seconds * (1.0 - self.doubtful_share) - error - bias).max(0.0), seconds + error))
         };
-        let [mean, median, p95] = row.figures.times;
+        let [mean, median, p95] = row.stats.times;
         // Under load, the first time is that of the whole run.
         let mean = mean.filter(|_| row.rate.is_none());
         let ranges: TimeRanges = [around(mean, of_mean), around(median, of_percentile), around(p95, of_percentile)];

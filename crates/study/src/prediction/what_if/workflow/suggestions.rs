@@ -7,7 +7,7 @@ use crate::experiment::PointResult;
 use crate::experiment::causes::PairedEffect;
 use crate::experiment::replication::runner;
 use crate::experiment::requests::{FIRST_LONG_RUNS, RequestPoint, RunLength};
-use crate::prediction::what_if::workflow::question::{AxisValues, Question, RequestFigures, requests_in};
+use crate::prediction::what_if::workflow::question::{AxisValues, Question, RequestStats, requests_in};
 use crate::prediction::what_if::workflow::row::{WorkflowRow, main_time};
 use crate::scaling::Interval;
 use crate::scenario::{NamedStep, Node, NodeKind, RecordedRuns, ResolvedWorkflow, TEAM_SIZE, role_key};
@@ -72,7 +72,7 @@ impl WorkflowChange {
 #[doc(hidden)]
 pub struct Suggestion {
     pub change: WorkflowChange,
-    pub figures: RequestFigures,
+    pub stats: RequestStats,
     /// True if only the cost is predicted, because the recording lacks the speed of the new model.
     pub has_unknown_speed: bool,
     /// The effect of the change, in the terms of a diagnosis.
@@ -137,27 +137,24 @@ impl Suggestions {
                 question.scenario(&point, &settings)?
             };
             let result = question.row(&scenario, runs);
-            let figures = RequestFigures::of(&result, requests_in(&scenario));
-            Some(Sample { result, figures })
+            let stats = RequestStats::of(&result, requests_in(&scenario));
+            Some(Sample { result, stats })
         };
         let sample = simulate(None)?;
         let suggestions = runner::map(&changes, |change| {
             let simulated = simulate(Some(change))?;
             // Under overload, the row's figures are a poor base for a change that ends the overload.
-            let figures = if row.is_overloaded() {
-                simulated.figures
-            } else {
-                simulated.figures.scaled(&sample.figures, &row.figures)
-            };
+            let stats =
+                if row.is_overloaded() { simulated.stats } else { simulated.stats.scaled(&sample.stats, &row.stats) };
             let (path, value) = change.setting();
             let has_unknown_speed = workflow.leaves_speed_unknown(&path, &value);
             let effect = simulated.effect_against(&sample, row.rate.is_some());
-            Some(Suggestion { change: change.clone(), figures, has_unknown_speed, effect })
+            Some(Suggestion { change: change.clone(), stats, has_unknown_speed, effect })
         });
         let suggestions: Vec<Suggestion> = suggestions.into_iter().flatten().collect();
         let halved_steps = suggestions.iter().filter_map(effect_of_halving).collect();
 
-        let before = if row.is_overloaded() { &sample.figures } else { &row.figures };
+        let before = if row.is_overloaded() { &sample.stats } else { &row.stats };
         let list = rank_suggestions(suggestions, row, before);
         let is_sampled = is_long || requests < row.requests || runs < question.sweep.replications();
         Some(Suggestions { row: number, list, is_sampled, halved_steps })
@@ -174,7 +171,7 @@ fn effect_of_halving(suggestion: &Suggestion) -> Option<(NamedStep, PairedEffect
 /// The runs of a point with one change, or with none.
 struct Sample {
     result: PointResult,
-    figures: RequestFigures,
+    stats: RequestStats,
 }
 
 impl Sample {
@@ -189,11 +186,11 @@ impl Sample {
             |read: fn(&Sample) -> Option<f64>| gain(read(self).zip(read(before)).map(|(new, old)| 1.0 - new / old));
         let raised = |read: fn(&Sample) -> Option<f64>| gain(read(self).zip(read(before)).map(|(new, old)| new - old));
 
-        let makespan = saved(|sample| sample.figures.mean());
+        let makespan = saved(|sample| sample.stats.mean());
         PairedEffect {
-            time: if has_load { saved(|sample| sample.figures.p95()) } else { makespan },
+            time: if has_load { saved(|sample| sample.stats.p95()) } else { makespan },
             makespan,
-            cost: saved(|sample| sample.figures.cost.or_else(|| sample.mean("request_tokens"))),
+            cost: saved(|sample| sample.stats.cost.or_else(|| sample.mean("request_tokens"))),
             quality: raised(|sample| sample.mean("quality")),
             completion: raised(|sample| Some(sample.result.completed as f64 / sample.result.runs as f64)),
         }
@@ -394,12 +391,12 @@ fn is_gain_certain(question: Question<'_>, point: &AxisValues<'_>, slots: u32, m
 
 /// Drops the changes that gain nothing or fail more requests, and sorts the others. Under overload, only fewer failures
 /// are a gain.
-fn rank_suggestions(mut list: Vec<Suggestion>, row: &WorkflowRow, before: &RequestFigures) -> Vec<Suggestion> {
+fn rank_suggestions(mut list: Vec<Suggestion>, row: &WorkflowRow, before: &RequestStats) -> Vec<Suggestion> {
     let reaches =
         |suggestion: &Suggestion, least: f64| gains(suggestion, row, before).iter().any(|gain| *gain >= least);
     list.retain(|suggestion| {
         reaches(suggestion, MEASURABLE_GAIN)
-            && suggestion.figures.failed_share <= before.failed_share + TOLERATED_EXTRA_FAILURES
+            && suggestion.stats.failed_share <= before.failed_share + TOLERATED_EXTRA_FAILURES
     });
 
     // The limits of a loop are listed from the mildest to the strictest. Keep the first notable limit, and the last.
@@ -428,8 +425,8 @@ fn rank_suggestions(mut list: Vec<Suggestion>, row: &WorkflowRow, before: &Reque
 
 /// Returns the relative gains in the judged time, the typical time and the cost. Under overload, the only gain is the
 /// drop in the share of failed requests.
-fn gains(suggestion: &Suggestion, row: &WorkflowRow, before: &RequestFigures) -> [f64; 3] {
-    let after = &suggestion.figures;
+fn gains(suggestion: &Suggestion, row: &WorkflowRow, before: &RequestStats) -> [f64; 3] {
+    let after = &suggestion.stats;
     if row.is_overloaded() {
         return [before.failed_share - after.failed_share, 0.0, 0.0];
     }
@@ -440,7 +437,7 @@ fn gains(suggestion: &Suggestion, row: &WorkflowRow, before: &RequestFigures) ->
     };
     let judged = main_time(row.has_percentiles);
     // Under load, the mean is the time of the whole run, so the median is the typical time of a request.
-    let typical_time = if row.rate.is_some() { RequestFigures::p50 } else { RequestFigures::mean };
+    let typical_time = if row.rate.is_some() { RequestStats::p50 } else { RequestStats::mean };
     [
         gain(after.times[judged], before.times[judged]),
         gain(typical_time(after), typical_time(before)),

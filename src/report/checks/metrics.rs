@@ -1,4 +1,4 @@
-//! The names and units of the figures that a check compares. Files keep the keys, such as `makespan_s`.
+//! The names and units of the metrics that a check compares. Files keep the keys, such as `makespan_s`.
 
 use crate::experiment::baseline::{COMPLETED, FAILED_REQUESTS, UTILISATION};
 use crate::report::listed;
@@ -23,7 +23,7 @@ pub(super) fn total_behind(metric: &str) -> &str {
 }
 
 /// Returns the name of a metric for people. Any other text is returned as it is.
-pub(crate) fn figure_name(metric: &str) -> &str {
+pub(crate) fn metric_name(metric: &str) -> &str {
     match metric {
         "makespan_s" => "time",
         "response_s" => "response time",
@@ -44,8 +44,8 @@ pub(crate) fn figure_name(metric: &str) -> &str {
 }
 
 /// Lists the names of some metrics: `time, cost and quality`.
-pub(crate) fn figure_names(metrics: &[&str]) -> String {
-    let names: Vec<&str> = metrics.iter().copied().map(figure_name).collect();
+pub(crate) fn metric_names(metrics: &[&str]) -> String {
+    let names: Vec<&str> = metrics.iter().copied().map(metric_name).collect();
     listed(&names)
 }
 

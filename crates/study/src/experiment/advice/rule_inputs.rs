@@ -3,7 +3,7 @@
 //! A point is one team of a sweep. The rule compares points by time, cost and quality. The metric of the sweep, which
 //! is the figure that the user asks about, decides which measurements serve as these three.
 //!
-//! `RuleFigures` holds the measurements of one point. `Criterion` is chosen once all points are known, and turns the
+//! `RuleInputs` holds the measurements of one point. `Criterion` is chosen once all points are known, and turns the
 //! measurements into the rule's input. `RuleMetrics` makes the same selection for single runs, whose noise it collects.
 
 use crate::experiment::advice::focus::Focus;
@@ -29,9 +29,9 @@ const TOKENS: &str = "tokens";
 /// this.
 const QUALITY_SPREAD: f64 = 0.03;
 
-/// The figures of a point that the rule may need. Which of them are used depends on the metric of the whole sweep.
+/// The values of a point that the rule may need. Which of them are used depends on the metric of the whole sweep.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct RuleFigures {
+pub(crate) struct RuleInputs {
     /// The team's time, cost and quality. This cost is always in tokens.
     team: Candidate,
     /// The mean cost in money, or zero if the team has no prices.
@@ -40,12 +40,12 @@ pub(crate) struct RuleFigures {
     quality_half_width: f64,
     /// The value of the metric that the scenario names in its key `metric`, if any.
     named_metric: Option<Interval>,
-    /// The means of batches of runs, which show how noisy the figures are.
+    /// The means of batches of runs, which show how noisy the values are.
     batches: Option<BatchMeans>,
 }
 
-impl RuleFigures {
-    pub(crate) fn new(row: &PointResult, outcome: &TeamOutcome, focus: &Focus) -> RuleFigures {
+impl RuleInputs {
+    pub(crate) fn new(row: &PointResult, outcome: &TeamOutcome, focus: &Focus) -> RuleInputs {
         let named_summary = focus.metric.as_deref().and_then(|name| row.metric(name));
         let named_metric = named_summary.map(|summary| Interval {
             estimate: summary.mean,
@@ -53,7 +53,7 @@ impl RuleFigures {
         });
         // The candidate is built without prices, so that its cost is in tokens.
         let use_prices = false;
-        RuleFigures {
+        RuleInputs {
             team: outcome.candidate(use_prices),
             money_cost: outcome.cost.map_or(0.0, |cost| cost.mean),
             quality_half_width: outcome.quality.half_width,
@@ -82,7 +82,7 @@ impl Criterion {
     /// Takes the metric that the scenario names, or else infers one from the points. `is_scaled` is true if the
     /// workload grows with the team.
     pub(crate) fn new<'a>(
-        points: &(impl Iterator<Item = &'a RuleFigures> + Clone),
+        points: &(impl Iterator<Item = &'a RuleInputs> + Clone),
         focus: &Focus,
         is_scaled: bool,
     ) -> Criterion {
@@ -106,7 +106,7 @@ impl Criterion {
     }
 
     /// Returns the input of the rule, or `None` if the point lacks the metric.
-    pub(crate) fn candidate(&self, point: &RuleFigures) -> Option<Candidate> {
+    pub(crate) fn candidate(&self, point: &RuleInputs) -> Option<Candidate> {
         let mut team = point.team;
         if self.has_prices && self.metric != TOKENS {
             team.cost = point.money_cost;
@@ -132,13 +132,13 @@ impl Criterion {
     }
 
     /// Returns the mean cost of a point in money, or in tokens if no point has a price.
-    pub(crate) fn spend(&self, point: &RuleFigures) -> f64 {
+    pub(crate) fn spend(&self, point: &RuleInputs) -> f64 {
         if self.has_prices { point.money_cost } else { point.team.cost }
     }
 
     /// Returns the [candidate](Self::candidate) together with the point's batch means, which show how noisy its figures
     /// are.
-    pub(crate) fn contender(&self, point: &RuleFigures) -> Option<Contender> {
+    pub(crate) fn contender(&self, point: &RuleInputs) -> Option<Contender> {
         Some(Contender::new(self.candidate(point)?, point.batches))
     }
 }

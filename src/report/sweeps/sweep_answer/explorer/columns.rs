@@ -1,10 +1,10 @@
-//! The figures of each point: the columns of the screen's table, and those of them that the chart can show.
+//! The metrics of each point: the columns of the screen's table, and those of them that the chart can show.
 
 use crate::report::render::chart::axis::{AxisRange, ChartAxis};
 use crate::report::render::chart::panel_chart::ChartLine;
 use crate::report::render::chart::scaling::range_with_guides;
 use crate::report::render::number;
-use crate::report::sweeps::point_grid::{ColumnRole, FigureColumn, speedup_format};
+use crate::report::sweeps::point_grid::{ColumnRole, GridColumn, speedup_format};
 use crate::report::sweeps::sweep_answer::chart::metric_axis;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::wording::conditions::capitalised;
@@ -14,7 +14,7 @@ pub(super) const TIME: &str = "time";
 /// The keys under which the screen shows what a run spends.
 pub(super) const SPENDING: [&str; 3] = ["cost", "tokens", "calls"];
 
-/// A figure that the chart can show.
+/// A metric that the chart can show.
 pub(super) struct Measure {
     pub(super) key: &'static str,
     pub(super) label: String,
@@ -29,7 +29,7 @@ pub(super) struct Measure {
 
 impl Measure {
     /// Returns `None` for a column that is not drawn.
-    fn new(view: &SweepView<'_>, index: usize, column: &FigureColumn) -> Option<Measure> {
+    fn new(view: &SweepView<'_>, index: usize, column: &GridColumn) -> Option<Measure> {
         let axis = match column.key {
             TIME => ChartAxis::time(""),
             SPEEDUP => ChartAxis::speedup(""),
@@ -72,16 +72,16 @@ impl Measure {
     }
 }
 
-pub(super) struct Figures {
+pub(super) struct PointColumns {
     /// The columns that have a value somewhere. The speedup comes last, next to the laws.
-    pub(super) columns: Vec<FigureColumn>,
+    pub(super) columns: Vec<GridColumn>,
     /// The speedup comes first.
     pub(super) measures: Vec<Measure>,
     pub(super) show_speedup: fn(f64) -> String,
 }
 
-impl Figures {
-    pub(super) fn new(view: &SweepView<'_>, mut columns: Vec<FigureColumn>) -> Figures {
+impl PointColumns {
+    pub(super) fn new(view: &SweepView<'_>, mut columns: Vec<GridColumn>) -> PointColumns {
         // The screen has one column of a law for all curves, whereas each curve here gets its own.
         columns.retain(|column| column.role != ColumnRole::Law && column.cells.iter().any(|cell| !cell.raw.is_empty()));
         columns.sort_by_key(|column| column.key == SPEEDUP);
@@ -92,7 +92,7 @@ impl Figures {
 
         let speedups = measures.iter().filter(|measure| measure.key == SPEEDUP).flat_map(|measure| &measure.means);
         let show_speedup = speedup_format(speedups.flatten().copied());
-        Figures { columns, measures, show_speedup }
+        PointColumns { columns, measures, show_speedup }
     }
 
     pub(super) fn measure(&self, key: &str) -> Option<&Measure> {

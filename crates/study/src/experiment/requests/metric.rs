@@ -1,13 +1,13 @@
-//! The figures of a request, and a value with its interval.
+//! The metrics of a request, and a value with its interval.
 
 use crate::scaling::{Interval, Summary};
 
 /// An estimate is rough if it may be off by more than this share.
 const ROUGH_ERROR: f64 = 0.1;
 
-/// A figure of the requests of a point. Each is a row of `METRICS`, whose mean is taken over all requests.
+/// A metric of the requests of a point. Each is a row of `METRICS`, whose mean is taken over all requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum RequestFigure {
+pub enum RequestMetric {
     Mean,
     P50,
     P95,
@@ -18,50 +18,50 @@ pub enum RequestFigure {
     Success,
 }
 
-impl RequestFigure {
-    pub const ALL: [RequestFigure; 8] = [
-        RequestFigure::Mean,
-        RequestFigure::P50,
-        RequestFigure::P95,
-        RequestFigure::P99,
-        RequestFigure::Cost,
-        RequestFigure::Calls,
-        RequestFigure::Tokens,
-        RequestFigure::Success,
+impl RequestMetric {
+    pub const ALL: [RequestMetric; 8] = [
+        RequestMetric::Mean,
+        RequestMetric::P50,
+        RequestMetric::P95,
+        RequestMetric::P99,
+        RequestMetric::Cost,
+        RequestMetric::Calls,
+        RequestMetric::Tokens,
+        RequestMetric::Success,
     ];
 
     /// Returns the name of the metric.
     pub const fn name(self) -> &'static str {
         match self {
-            RequestFigure::Mean => "request_mean_s",
-            RequestFigure::P50 => "request_p50_s",
-            RequestFigure::P95 => "request_p95_s",
-            RequestFigure::P99 => "request_p99_s",
-            RequestFigure::Cost => "request_cost",
-            RequestFigure::Calls => "request_calls",
-            RequestFigure::Tokens => "request_tokens",
-            RequestFigure::Success => "request_success",
+            RequestMetric::Mean => "request_mean_s",
+            RequestMetric::P50 => "request_p50_s",
+            RequestMetric::P95 => "request_p95_s",
+            RequestMetric::P99 => "request_p99_s",
+            RequestMetric::Cost => "request_cost",
+            RequestMetric::Calls => "request_calls",
+            RequestMetric::Tokens => "request_tokens",
+            RequestMetric::Success => "request_success",
         }
     }
 
-    pub fn named(metric: &str) -> Option<RequestFigure> {
-        RequestFigure::ALL.into_iter().find(|figure| figure.name() == metric)
+    pub fn named(metric: &str) -> Option<RequestMetric> {
+        RequestMetric::ALL.into_iter().find(|kind| kind.name() == metric)
     }
 
     /// Returns the share of the requests that a percentile covers, or `None` for a mean.
     pub fn share(self) -> Option<f64> {
         match self {
-            RequestFigure::P50 => Some(0.5),
-            RequestFigure::P95 => Some(0.95),
-            RequestFigure::P99 => Some(0.99),
+            RequestMetric::P50 => Some(0.5),
+            RequestMetric::P95 => Some(0.95),
+            RequestMetric::P99 => Some(0.99),
             _ => None,
         }
     }
 
-    /// Returns true if the value need not be in the middle of its interval. The `Summary` of such a figure keeps the
+    /// Returns true if the value need not be in the middle of its interval. The `Summary` of such a metric keeps the
     /// ends of the interval in `min` and `max`.
     pub(crate) fn has_skewed_interval(self) -> bool {
-        self.share().is_some() || self == RequestFigure::Success
+        self.share().is_some() || self == RequestMetric::Success
     }
 }
 
@@ -101,18 +101,18 @@ impl Estimate {
     }
 
     /// Replaces the mean of a summary and its interval. The other parts still describe the runs.
-    pub(crate) fn store(self, figure: RequestFigure, summary: &mut Summary) {
+    pub(crate) fn store(self, metric: RequestMetric, summary: &mut Summary) {
         summary.mean = self.value;
         summary.half_width = (self.high - self.low) / 2.0;
-        if figure.has_skewed_interval() {
+        if metric.has_skewed_interval() {
             summary.min = self.low;
             summary.max = self.high;
         }
     }
 
     /// Reads what [`Estimate::store`] has written.
-    pub(crate) fn stored_in(summary: &Summary, figure: RequestFigure) -> Estimate {
-        if figure.has_skewed_interval() {
+    pub(crate) fn stored_in(summary: &Summary, metric: RequestMetric) -> Estimate {
+        if metric.has_skewed_interval() {
             Estimate { value: summary.mean, low: summary.min, high: summary.max }
         } else {
             summary.interval().into()
