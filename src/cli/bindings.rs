@@ -11,7 +11,7 @@ use crate::cli::input::{regular_file, traces};
 use crate::cli::terminal::console::{Console, Failure};
 use crate::commands::Job;
 use crate::plan::ReadOptions;
-use crate::prediction::what_if::{Purpose, Reading};
+use crate::prediction::what_if::{Purpose, RecordingKind};
 use crate::problem::{Note, Problems};
 use crate::report::document::Report;
 use crate::report::replay::ReplayReport;
@@ -110,7 +110,7 @@ fn replay_to_json(args: &TraceArgs, prices: Option<PathBuf>, command: &str) -> R
         }
         Ok(())
     })?;
-    if let Some(log) = Reading::of(&table, Purpose::Description).pool() {
+    if let Some(log) = RecordingKind::of(&table, Purpose::Description).pool() {
         report.set_pool(&log.pool);
         log.revise_notes(&mut intake.notes);
     }

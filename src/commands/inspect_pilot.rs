@@ -12,13 +12,13 @@ use crate::trace::import::inspect::answers::LogAnswers;
 /// The graded answers of the Inspect logs that have been read so far.
 #[derive(Default)]
 pub(crate) struct InspectAnswers {
-    reading: ImportContext,
+    context: ImportContext,
     logs: Vec<LogAnswers>,
 }
 
 impl InspectAnswers {
     pub(crate) fn add(&mut self, log: &SourceFile) {
-        self.logs.push(LogAnswers::read(log, &mut self.reading));
+        self.logs.push(LogAnswers::read(log, &mut self.context));
     }
 
     /// Returns `None` unless some log has several epochs.
@@ -26,8 +26,8 @@ impl InspectAnswers {
         if !self.logs.iter().any(|log| log.has_epochs) {
             return Ok(None);
         }
-        let answers = LogAnswers::join(&self.logs, &mut self.reading);
-        let pilot = Pilot::new(name, &answers, self.reading)?;
+        let answers = LogAnswers::join(&self.logs, &mut self.context);
+        let pilot = Pilot::new(name, &answers, self.context)?;
         ScenarioFile::of_pilot(pilot, files, Registry::default()).map(Some)
     }
 }

@@ -203,7 +203,7 @@ impl Job {
         let (recording, price_notes) = open_traces(name, traces, Some(files))?;
         let file = recording.with_sizes()?;
 
-        recording.reading.revise_notes(&mut notes);
+        recording.kind.revise_notes(&mut notes);
         notes.extend(price_notes);
         notes.extend_from_slice(&recording.notes);
         if let Some(session) = &recording.session

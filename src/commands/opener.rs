@@ -1,6 +1,6 @@
 //! Opens a recording for the command line, Python and the playground.
 //!
-//! `what_if::Reading` decides what the runs are. If the user asks something that this reading cannot answer, such as
+//! `what_if::RecordingKind` decides what the runs are. If the user asks something that this kind cannot answer, such as
 //! the effect of a load on a worker pool, the runs are used as they were imported.
 
 use std::sync::Arc;
@@ -68,7 +68,7 @@ pub fn open_traces(name: &str, traces: Vec<Trace>, files: Option<Files>) -> Resu
 pub(crate) fn reopen(recording: &Recording, asked: &Asked) -> Option<Recording> {
     recording.origin.as_ref()?;
     if let Some(option) = asked.option {
-        return next_reading(recording, option, asked);
+        return open_as_next_kind(recording, option, asked);
     }
 
     let file = &recording.file;
@@ -77,7 +77,7 @@ pub(crate) fn reopen(recording: &Recording, asked: &Asked) -> Option<Recording> 
     let mut paths: Vec<&str> =
         asked.changes.paths().chain(compared).filter(|path| !is_agents(path) && *path != "seed").collect();
     if paths.iter().any(|path| file.full_path(path).starts_with(LOAD)) {
-        return next_reading(recording, "a load", asked);
+        return open_as_next_kind(recording, "a load", asked);
     }
     if paths.is_empty() || accepts(file, &asked.changes, &variants) {
         return None;
@@ -85,13 +85,13 @@ pub(crate) fn reopen(recording: &Recording, asked: &Asked) -> Option<Recording> 
 
     paths.dedup();
     let cause = format!("this setting of {}", paths.join(" with "));
-    next_reading(recording, &cause, asked).filter(|imported| accepts(&imported.file, &asked.changes, &variants))
+    open_as_next_kind(recording, &cause, asked).filter(|imported| accepts(&imported.file, &asked.changes, &variants))
 }
 
 /// Returns the next reading of a recording that suits the question, with a note that `cause` has ruled out this one.
-fn next_reading(recording: &Recording, cause: &str, asked: &Asked) -> Option<Recording> {
+fn open_as_next_kind(recording: &Recording, cause: &str, asked: &Asked) -> Option<Recording> {
     let origin = recording.origin.as_ref()?;
-    let mut next = match recording.reading.attempts() {
+    let mut next = match recording.kind.attempts() {
         Some(log) => origin.without_rates(log, cause).ok()?,
         None => origin.as_imported(cause).ok()?,
     };

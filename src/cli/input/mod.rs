@@ -239,13 +239,13 @@ impl Input {
         match &self.recording {
             Some(recording) => {
                 if sweep.is_some_and(prints_answer) {
-                    recording.print_reading_before_answer(console);
+                    recording.print_import_before_answer(console);
                 } else {
-                    recording.print_reading(console, None);
+                    recording.print_import(console, None);
                 }
                 recording.print_scenario_notes(console, file, sweep.is_some());
             }
-            None => traces::print_reading_of_scenario(console, file, None),
+            None => traces::print_import_of_scenario(console, file, None),
         }
         if let Some(note) = file.assumed_prices() {
             console.tell(note);

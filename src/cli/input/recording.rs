@@ -7,13 +7,13 @@ use crate::cli::terminal::console::{Console, Failure};
 use crate::commands::opener::{Asked, open_runs};
 use crate::prediction::what_if::{self, RunPicker};
 use crate::problem::Note;
-use crate::report::recordings::read_summary::ReadingBlock;
+use crate::report::recordings::read_summary::ImportBlock;
 use crate::report::recordings::reproduction::{REPRODUCTION, reproduction_note};
 use crate::scenario::ScenarioFile;
 use crate::scenario::library::Files;
 use crate::trace::ledger::ReadSummary;
 use crate::trace::read::ImportCaller;
-use crate::trace::{ReadingRules, Trace};
+use crate::trace::{ImportRules, Trace};
 
 /// The scenario of a recorded run, with what the user should know about it.
 pub(in crate::cli) struct Recording {
@@ -36,7 +36,7 @@ impl Recording {
         files: Files,
         asked: &Asked,
     ) -> Result<Recording, Failure> {
-        Recording::read_with(args, prices, files, asked, RunPicker::default(), ReadingRules::Current, &mut |_| ())
+        Recording::read_with(args, prices, files, asked, RunPicker::default(), ImportRules::Current, &mut |_| ())
     }
 
     /// Returns how the importer read the files.
@@ -46,7 +46,7 @@ impl Recording {
 
     fn import_notes(&self) -> Vec<Note> {
         let mut notes = self.import_notes.clone();
-        self.scenario.reading.revise_notes(&mut notes);
+        self.scenario.kind.revise_notes(&mut notes);
         notes
     }
 
@@ -63,7 +63,7 @@ impl Recording {
         files: Files,
         asked: &Asked,
         mut runs: RunPicker,
-        rules: ReadingRules,
+        rules: ImportRules,
         visit: &mut dyn FnMut(&mut Trace),
     ) -> Result<Recording, Failure> {
         let intake = traces::each_by_rules(&Console::silent(), args, rules, &mut |mut trace| {
@@ -132,31 +132,31 @@ impl Recording {
     }
 
     pub(in crate::cli) fn print_notes(&self, console: &Console) {
-        self.print_reading(console, None);
+        self.print_import(console, None);
         self.print_scenario_notes(console, &self.scenario.file, false);
     }
 
     /// Prints how the files were read and billed. A command that may read several recordings gives a `name`.
-    pub(in crate::cli) fn print_reading(&self, console: &Console, name: Option<&str>) {
-        self.print_reading_with(console, name, &self.import_notes());
+    pub(in crate::cli) fn print_import(&self, console: &Console, name: Option<&str>) {
+        self.print_import_with(console, name, &self.import_notes());
     }
 
-    /// Like [`print_reading`](Self::print_reading), without the notes that the answer of a sweep would repeat.
-    pub(in crate::cli) fn print_reading_before_answer(&self, console: &Console) {
+    /// Like [`print_import`](Self::print_import), without the notes that the answer of a sweep would repeat.
+    pub(in crate::cli) fn print_import_before_answer(&self, console: &Console) {
         let mut notes = self.import_notes();
         if let Some(summary) = &self.summary
             && self.scenario.session.is_none()
         {
             traces::withhold_notes_on_missing_ids(console, summary, &mut notes);
         }
-        self.print_reading_with(console, None, &notes);
+        self.print_import_with(console, None, &notes);
     }
 
-    fn print_reading_with(&self, console: &Console, name: Option<&str>, notes: &[Note]) {
+    fn print_import_with(&self, console: &Console, name: Option<&str>, notes: &[Note]) {
         if let Some(mut summary) = self.summary.clone() {
-            self.scenario.reading.revise_summary(&mut summary);
+            self.scenario.kind.revise_summary(&mut summary);
             let mapping_hint = self.mapping_hint.clone();
-            traces::print_reading(console, &ReadingBlock { summary: &summary, notes, name, mapping_hint });
+            traces::print_import(console, &ImportBlock { summary: &summary, notes, name, mapping_hint });
             if let Some(draft) = &self.draft {
                 traces::print_draft(console, draft, &summary);
             }

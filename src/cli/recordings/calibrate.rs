@@ -20,7 +20,7 @@ use crate::engine::Time;
 use crate::prediction::calibration::tool_loop::LoggedSession;
 use crate::prediction::calibration::{CallLog, Options, calibrate_demonstrations};
 use crate::prediction::validation::Case;
-use crate::prediction::what_if::{Purpose, Reading};
+use crate::prediction::what_if::{Purpose, RecordingKind};
 use crate::prediction::{cross_validation, self_check};
 use crate::problem::{Note, plural, quantity};
 use crate::report;
@@ -46,11 +46,11 @@ pub(in crate::cli) fn calibrate(console: &Console, args: &CalibrateArgs, matches
     let mut recordings = read_with_lone_durations(console, args, has_method)?;
     let has_team_options = options.agents != Some(DEFAULT_SIZES) || args.no_correction;
 
-    let readings = recordings.read_jobs();
-    if method.is_none() && recordings.are_attempts(&readings, args.model.as_deref()) {
+    let kinds = recordings.read_jobs();
+    if method.is_none() && recordings.are_attempts(&kinds, args.model.as_deref()) {
         let source = matches.subcommand().and_then(|(_, arguments)| arguments.value_source("agents"));
         let sizes = if source == Some(ValueSource::CommandLine) { options.agents.as_ref() } else { None };
-        let logs = attempts::select(console, &readings, recordings.intake, sizes)?;
+        let logs = attempts::select(console, &kinds, recordings.intake, sizes)?;
         return attempts::write(console, args, &logs, &name, &origin);
     }
 
@@ -63,7 +63,7 @@ pub(in crate::cli) fn calibrate(console: &Console, args: &CalibrateArgs, matches
         if has_team_options || (has_method && !recordings.method_hides_tools) {
             console.note("--agents, --method and --no-correction do not apply to a log of calls");
         }
-        recordings.find_pool(&readings, args.model.as_deref());
+        recordings.find_pool(&kinds, args.model.as_deref());
         let mut profile = calls::learn(console, args, &recordings.calls, recordings.intake, has_method)?;
         profile.notes.extend(PriceFile::built_in().stated_cost_notes(&recordings.billed, "the profile"));
         return calls::write(console, args, &profile, &name, &origin);
@@ -173,23 +173,23 @@ impl Recordings {
     }
 
     /// Returns the reading of each recorded job that has tasks.
-    fn read_jobs(&mut self) -> Vec<Reading> {
+    fn read_jobs(&mut self) -> Vec<RecordingKind> {
         let runs = std::mem::take(&mut self.runs_with_tasks);
         // If one table marks its conflicts, the others show how often there are none.
         let marks_conflicts = has_conflicts(&runs);
 
-        let mut readings = Vec::new();
+        let mut kinds = Vec::new();
         for job in runs.chunk_by(|_, next| !may_begin_job(next)) {
-            let reading = Reading::of(job, Purpose::Description);
-            self.intake.notes.extend(reading.warning_on_conflicts(job));
-            readings.push(if marks_conflicts { reading.into_attempts(job) } else { reading });
+            let kind = RecordingKind::of(job, Purpose::Description);
+            self.intake.notes.extend(kind.warning_on_conflicts(job));
+            kinds.push(if marks_conflicts { kind.into_attempts(job) } else { kind });
         }
-        readings
+        kinds
     }
 
     /// Returns true if all calls are attempts of the wanted model, and adds a warning if only some of them are.
-    fn are_attempts(&mut self, readings: &[Reading], model: Option<&str>) -> bool {
-        let steps: usize = readings.iter().filter_map(Reading::attempts).map(|log| log.trace().steps.len()).sum();
+    fn are_attempts(&mut self, kinds: &[RecordingKind], model: Option<&str>) -> bool {
+        let steps: usize = kinds.iter().filter_map(RecordingKind::attempts).map(|log| log.trace().steps.len()).sum();
         if steps == 0 {
             return false;
         }
@@ -205,8 +205,8 @@ impl Recordings {
     }
 
     /// Reads the calls as a worker pool if they all belong to one, and adds a note if only some of them do.
-    fn find_pool(&mut self, readings: &[Reading], model: Option<&str>) {
-        let Some(log) = readings.iter().find_map(Reading::pool) else { return };
+    fn find_pool(&mut self, kinds: &[RecordingKind], model: Option<&str>) {
+        let Some(log) = kinds.iter().find_map(RecordingKind::pool) else { return };
         if log.trace().steps.len() < self.calls.calls() || model.is_some_and(|model| !self.calls.is_all_of(model)) {
             let text = "tasks, pauses and rate limits are learned only from the whole log of one worker pool, so each \
                         call counts on its own here";
@@ -224,7 +224,7 @@ impl Recordings {
 fn may_begin_job(trace: &Trace) -> bool {
     let header = &trace.header;
     let is_table_of_team = header.source.format == "table" && !header.is_application() && !header.tasks.is_empty();
-    header.may_begin_pool() || is_table_of_team || Reading::may_list_attempts(trace)
+    header.may_begin_pool() || is_table_of_team || RecordingKind::may_list_attempts(trace)
 }
 
 /// Reads the recordings, including a column of durations that the importers pass over for want of time stamps. They

@@ -15,7 +15,7 @@ use crate::cli::input::recording::Recording;
 use crate::cli::input::traces;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, repeat, shell_word};
 use crate::commands::{Answer, Changes, Job, Question, Questions, Studies};
-use crate::prediction::what_if::{Purpose, Reading, SavedScenario};
+use crate::prediction::what_if::{Purpose, RecordingKind, SavedScenario};
 use crate::problem::{Note, one_line, yaml};
 use crate::report::document::Document;
 use crate::report::render::table::joined_csv;
@@ -138,7 +138,7 @@ fn print_predictions(
         let recording = Recording::of(&name, runs, &args.prices, input::files(PathBuf::new(), ""), &asked)?;
         let job = prediction_job(console, options, &recording)?;
         let answer = job.sweep()?;
-        recording.print_reading(console, None);
+        recording.print_import(console, None);
         recording.print_scenario_notes(console, job.scenario(), true);
 
         if has_several_predictions && console.is_prose() {
@@ -193,9 +193,9 @@ fn read_questions(console: &Console, args: &ReplayArgs) -> Result<(Vec<Question>
         collector.add(trace);
         Ok(())
     })?;
-    let reading = Reading::of(collector.only_runs(), Purpose::Prediction);
-    reading.revise_summary(&mut intake.summary);
-    reading.revise_notes(&mut intake.notes);
+    let kind = RecordingKind::of(collector.only_runs(), Purpose::Prediction);
+    kind.revise_summary(&mut intake.summary);
+    kind.revise_notes(&mut intake.notes);
     traces::print_intake_briefly(console, &mut intake);
     collector.workflow.add_removed(&intake.removed);
 

@@ -3,7 +3,7 @@
 //! To be comparable, the input must be read as it was when its baseline was recorded. The baseline therefore supplies
 //! the import options and built-in profiles. A baseline of brooks 0.5 lacks some kinds of cost, such as embeddings and
 //! audio. For such a baseline the recording is *reduced*: those costs are dropped from it. A baseline of brooks 0.8
-//! or earlier also needs the former [`ReadingRules`].
+//! or earlier also needs the former [`ImportRules`].
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -31,7 +31,7 @@ use crate::team::prices::ModelPrices;
 use crate::trace::ledger::Ledger;
 use crate::trace::read::ApplicationRuns;
 use crate::trace::workflow::RequestRecord;
-use crate::trace::{ReadingMark, ReadingRules, Trace, native};
+use crate::trace::{ImportDigest, ImportRules, Trace, native};
 
 /// The file name under which a scenario finds the reduced copy of its recording, which exists only in memory.
 const REDUCED_RECORDING: &str = "reduced.steps.jsonl";
@@ -57,12 +57,12 @@ pub(in crate::cli) struct BaselineInput {
     import: BTreeMap<String, String>,
     /// True if reducing the recording for an older baseline has dropped any costs.
     pub(in crate::cli) is_reduced: bool,
-    pub(in crate::cli) reading: InputReading,
+    pub(in crate::cli) applied_rules: AppliedRules,
 }
 
 /// The rules by which the recording of an input was read.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(in crate::cli) enum InputReading {
+pub(in crate::cli) enum AppliedRules {
     /// Today's rules. This also stands for an input without a recording.
     Current,
     /// The rules of an older baseline, which give the same steps as today's.
@@ -71,9 +71,9 @@ pub(in crate::cli) enum InputReading {
     FormerAndDifferent,
 }
 
-impl InputReading {
-    fn of_former(former: ReadingMark, current: Option<ReadingMark>) -> InputReading {
-        if current == Some(former) { InputReading::Former } else { InputReading::FormerAndDifferent }
+impl AppliedRules {
+    fn of_former(former: ImportDigest, current: Option<ImportDigest>) -> AppliedRules {
+        if current == Some(former) { AppliedRules::Former } else { AppliedRules::FormerAndDifferent }
     }
 }
 
@@ -166,7 +166,7 @@ impl BaselineInput {
             return None;
         }
         let before = stored.details.run.as_ref()?.reading.as_ref()?;
-        before.mapping_for(&logged_run::table_reading(self.recording.as_ref()?)?)
+        before.mapping_for(&logged_run::table_settings(self.recording.as_ref()?)?)
     }
 
     /// Returns true if an input that was read without `stored` has the run or the requests that it is compared by.
@@ -191,24 +191,24 @@ impl BaselineInput {
         let built_ins = built_ins_of(stored)?;
         let recording_args = args_if_recording(name, &options, has_import_options);
 
-        let rules = stored.map_or(ReadingRules::Current, |stored| ReadingRules::for_model(stored.model()));
+        let rules = stored.map_or(ImportRules::Current, |stored| ImportRules::for_model(stored.model()));
         let mut collector = RequestCollector::new(stored);
-        let (file, recording, reading) = if let Some(mut args) = recording_args {
+        let (file, recording, applied_rules) = if let Some(mut args) = recording_args {
             if mapping.is_some() {
                 args.columns = mapping;
             } else if !has_import_options {
                 keep_reading_as_team(&mut args, stored);
             }
-            let reading = choose_reading(&args, rules);
-            let rules = if reading == InputReading::Current { ReadingRules::Current } else { rules };
+            let applied_rules = choose_rules(&args, rules);
+            let rules = if applied_rules == AppliedRules::Current { ImportRules::Current } else { rules };
             let former = stored.and_then(|stored| stored.details.run.as_ref()?.reading.as_ref());
             let had_rates = former.is_some_and(|former| former.has_rates);
             let picker = RunPicker::for_baseline(built_ins.clone(), rules).keeping_rates(had_rates);
             let recording = read_recording(&args, prices, picker, rules, &mut collector)?;
-            (recording.scenario.with_sizes()?, Some(recording), reading)
+            (recording.scenario.with_sizes()?, Some(recording), applied_rules)
         } else {
-            let (file, reading) = read_by_rules(name, Input::open(name, options)?.file, rules)?;
-            (collect_requests(file, &mut collector)?, None, reading)
+            let (file, applied_rules) = read_by_rules(name, Input::open(name, options)?.file, rules)?;
+            (collect_requests(file, &mut collector)?, None, applied_rules)
         };
 
         let file = file.with_built_ins(&built_ins)?;
@@ -232,7 +232,7 @@ impl BaselineInput {
             prices,
             import,
             is_reduced,
-            reading,
+            applied_rules,
         };
         input.add_run(stored);
         Ok(input)
@@ -407,7 +407,7 @@ impl Prepared {
         }
         match &self.recording {
             Some(recording) => {
-                recording.print_reading(console, Some(self.file.name()));
+                recording.print_import(console, Some(self.file.name()));
                 if uses_simulation {
                     recording.print_scenario_notes(console, &recording.scenario.file, false);
                 } else {
@@ -416,7 +416,7 @@ impl Prepared {
                     }
                 }
             }
-            None => traces::print_reading_of_scenario(console, &self.file, Some(self.file.name())),
+            None => traces::print_import_of_scenario(console, &self.file, Some(self.file.name())),
         }
     }
 }
@@ -450,44 +450,44 @@ fn keep_reading_as_team(args: &mut TraceArgs, stored: Option<&StoredBaseline>) {
 
 /// Compares today's reading of a recording with that by `rules`. A recording that `rules` refuse cannot be the one of
 /// the baseline, and is read by today's rules.
-fn choose_reading(args: &TraceArgs, rules: ReadingRules) -> InputReading {
+fn choose_rules(args: &TraceArgs, rules: ImportRules) -> AppliedRules {
     let mark_by = |rules| {
-        let mut mark = ReadingMark::default();
+        let mut digest = ImportDigest::default();
         let outcome = traces::each_by_rules(&Console::silent(), args, rules, &mut |trace| {
-            mark.add(&trace);
+            digest.add(&trace);
             Ok(())
         });
-        outcome.is_ok().then_some(mark)
+        outcome.is_ok().then_some(digest)
     };
     if rules.is_current() {
-        return InputReading::Current;
+        return AppliedRules::Current;
     }
     match mark_by(rules) {
-        Some(former) => InputReading::of_former(former, mark_by(ReadingRules::Current)),
-        None => InputReading::Current,
+        Some(former) => AppliedRules::of_former(former, mark_by(ImportRules::Current)),
+        None => AppliedRules::Current,
     }
 }
 
-/// Like [`choose_reading`], for the recording that the scenario in the file `name` refers to. Also returns the scenario
+/// Like [`choose_rules`], for the recording that the scenario in the file `name` refers to. Also returns the scenario
 /// with that reading.
-fn read_by_rules(name: &str, file: ScenarioFile, rules: ReadingRules) -> Result<(ScenarioFile, InputReading), Failure> {
+fn read_by_rules(name: &str, file: ScenarioFile, rules: ImportRules) -> Result<(ScenarioFile, AppliedRules), Failure> {
     let path = Path::new(name);
     if rules.is_current() || !file.has_recorded_steps() || !path.is_file() {
-        return Ok((file, InputReading::Current));
+        return Ok((file, AppliedRules::Current));
     }
     let bytes = regular_file::open(path).and_then(regular_file::read_all);
     let bytes = bytes.map_err(|error| Failure::Io { path: path.to_owned(), error })?;
-    let Ok(former) = file.read_again(&bytes, rules) else { return Ok((file, InputReading::Current)) };
+    let Ok(former) = file.read_again(&bytes, rules) else { return Ok((file, AppliedRules::Current)) };
 
-    let mark_of = |file: &ScenarioFile| {
-        let mut mark = ReadingMark::default();
+    let digest_of = |file: &ScenarioFile| {
+        let mut digest = ImportDigest::default();
         for trace in recorded_traces(file) {
-            mark.add(trace);
+            digest.add(trace);
         }
-        mark
+        digest
     };
-    let reading = InputReading::of_former(mark_of(&former), Some(mark_of(&file)));
-    Ok((former, reading))
+    let applied_rules = AppliedRules::of_former(digest_of(&former), Some(digest_of(&file)));
+    Ok((former, applied_rules))
 }
 
 /// Reads an argument that is itself a recording, and passes its traces to `collector`.
@@ -495,7 +495,7 @@ fn read_recording(
     args: &TraceArgs,
     prices: Option<&Path>,
     picker: RunPicker,
-    rules: ReadingRules,
+    rules: ImportRules,
     collector: &mut RequestCollector,
 ) -> Result<Recording, Failure> {
     let prices = PriceArgs { prices: prices.map(Path::to_owned) };
@@ -527,7 +527,7 @@ fn with_reduced_traces(file: &ScenarioFile, traces: &[Trace]) -> Result<Scenario
 /// If the recording is a session (of a coding agent or a task board, rather than an application's requests), adds the
 /// built-in prices of the models that it called to `used`.
 fn add_session_models(used: &mut UsedBuiltIns, recording: &Recording, file: &ScenarioFile) {
-    let trace = match (&recording.scenario.session, recording.scenario.reading.attempts()) {
+    let trace = match (&recording.scenario.session, recording.scenario.kind.attempts()) {
         (Some(session), _) => &session.trace,
         (None, Some(log)) => log.trace(),
         (None, None) => return,

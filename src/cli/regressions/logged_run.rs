@@ -4,12 +4,12 @@ use std::borrow::Cow;
 
 use crate::cli::input::recording::Recording;
 use crate::experiment::baseline::requests::PriceOf;
-use crate::experiment::baseline::run::{RunRecord, TableReading, holds_batch, looks_like_one_job};
-use crate::prediction::what_if::{Purpose, Reading};
+use crate::experiment::baseline::run::{RunRecord, TableSettings, holds_batch, looks_like_one_job};
+use crate::prediction::what_if::{Purpose, RecordingKind};
 use crate::scenario::{Node, ScenarioFile};
 use crate::trace::ledger::ReadSummary;
 use crate::trace::pool::PoolLog;
-use crate::trace::{ReadingRules, Trace, native};
+use crate::trace::{ImportRules, Trace, native};
 
 /// Returns the run in a recording. With `is_expected`, the baseline has a run, so requests count as its tasks.
 pub(super) fn in_recording(recording: &Recording, is_expected: bool, prices_of: PriceOf<'_>) -> Option<RunRecord> {
@@ -21,21 +21,21 @@ pub(super) fn in_recording(recording: &Recording, is_expected: bool, prices_of: 
     let opened = &recording.scenario;
     let mut run = match &opened.session {
         Some(session) => of_team(&session.trace, prices_of),
-        None if let Some(log) = opened.reading.attempts() => match &log.pool {
+        None if let Some(log) = opened.kind.attempts() => match &log.pool {
             Some(pool) => of_pool(pool, prices_of),
             None => of_team(log.trace(), prices_of),
         },
-        None => of_workflow(&opened.file, &opened.reading, recording.summary(), is_expected, prices_of),
+        None => of_workflow(&opened.file, &opened.kind, recording.summary(), is_expected, prices_of),
     }?;
-    run.reading = table_reading(recording);
+    run.reading = table_settings(recording);
     Some(run)
 }
 
 /// Like [`in_recording`], for the recording that a scenario names as its workflow.
 pub(super) fn in_scenario(file: &ScenarioFile, is_expected: bool, prices_of: PriceOf<'_>) -> Option<RunRecord> {
     let runs = file.recording()?;
-    let reading = Reading::of(&runs.traces, Purpose::Baseline(ReadingRules::Current));
-    of_workflow(file, &reading, runs.summary.as_ref(), is_expected, prices_of)
+    let kind = RecordingKind::of(&runs.traces, Purpose::Baseline(ImportRules::Current));
+    of_workflow(file, &kind, runs.summary.as_ref(), is_expected, prices_of)
 }
 
 /// Reads the run that a scenario names as `workload.trace`. The scenario has already reported any error in it.
@@ -68,19 +68,19 @@ fn of_pool(log: &PoolLog, prices_of: PriceOf<'_>) -> Option<RunRecord> {
 
 fn of_workflow(
     file: &ScenarioFile,
-    reading: &Reading,
+    kind: &RecordingKind,
     summary: Option<&ReadSummary>,
     is_expected: bool,
     prices_of: PriceOf<'_>,
 ) -> Option<RunRecord> {
-    if let Reading::TasksAsRequests(log) = reading {
+    if let RecordingKind::TasksAsRequests(log) = kind {
         return of_pool(log, prices_of);
     }
-    if let Some(log) = reading.pool() {
+    if let Some(log) = kind.pool() {
         return of_pool(log, prices_of);
     }
 
-    let is_team = matches!(reading, Reading::Team | Reading::Attempts(_));
+    let is_team = matches!(kind, RecordingKind::Team | RecordingKind::Attempts(_));
     let lacks_request_ids = summary.is_some_and(|summary| summary.tables.iter().any(|table| table.lacks_request_ids));
     let is_one_job = if lacks_request_ids { looks_like_one_job } else { holds_batch };
     match &file.recording()?.traces[..] {
@@ -91,21 +91,21 @@ fn of_workflow(
 }
 
 /// Returns how the run was read, if the recording is one table.
-pub(super) fn table_reading(recording: &Recording) -> Option<TableReading> {
+pub(super) fn table_settings(recording: &Recording) -> Option<TableSettings> {
     let mut summary = recording.summary()?.clone();
-    let kind = match &recording.scenario.reading {
-        Reading::Pool(log) | Reading::TasksAsRequests(log) => {
+    let kind = match &recording.scenario.kind {
+        RecordingKind::Pool(log) | RecordingKind::TasksAsRequests(log) => {
             log.revise_summary(&mut summary);
             "pool"
         }
-        Reading::Attempts(log) if let Some(pool) = &log.pool => {
+        RecordingKind::Attempts(log) if let Some(pool) = &log.pool => {
             pool.revise_summary(&mut summary);
             "pool"
         }
-        Reading::Requests => "requests",
-        Reading::Team | Reading::Attempts(_) => "team",
+        RecordingKind::Requests => "requests",
+        RecordingKind::Team | RecordingKind::Attempts(_) => "team",
     };
     let [table] = &summary.tables[..] else { return None };
-    let has_rates = recording.scenario.reading.attempts().is_some();
-    Some(TableReading { columns: table.mapping.clone(), kind: kind.to_owned(), has_rates })
+    let has_rates = recording.scenario.kind.attempts().is_some();
+    Some(TableSettings { columns: table.mapping.clone(), kind: kind.to_owned(), has_rates })
 }

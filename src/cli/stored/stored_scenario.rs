@@ -14,7 +14,7 @@ use crate::experiment::{SweepResult, corrections};
 use crate::plan::ReadOptions;
 use crate::report::checks::terms::outdated_built_ins;
 use crate::scenario::{Node, ScenarioFile, UsedBuiltIns, to_yaml};
-use crate::trace::{ReadingRules, native};
+use crate::trace::{ImportRules, native};
 
 /// The oldest model version whose stored scenarios are opened. Older ones would give other results, and may not parse.
 const OLDEST_READABLE_MODEL: u32 = 7;
@@ -35,7 +35,7 @@ pub(in crate::cli) fn open(folder: &Path, plan: &PlanFile, command: &str) -> Res
 
     let mut file = Input::open(&path.to_string_lossy(), ReadOptions::default())?.file;
     // The rows of an older sweep come from the recording as its release read it.
-    let rules = ReadingRules::for_model(plan.model_version);
+    let rules = ImportRules::for_model(plan.model_version);
     if !rules.is_current() && file.has_recorded_steps() {
         let bytes = regular_file::open(&path).and_then(regular_file::read_all);
         file = file.read_again(&bytes.map_err(|error| Failure::Io { path, error })?, rules)?;

@@ -145,7 +145,7 @@ pub(in crate::cli) struct Console {
     stdout_error: Mutex<Option<Error>>,
     notes: NoteLog,
     /// True once the user has been told how a recording was read.
-    has_shown_reading: AtomicBool,
+    has_shown_import: AtomicBool,
     /// True if the command writes a page besides its answer.
     has_page: AtomicBool,
     /// Takes the place of stdout for a command that a lesson runs.
@@ -174,7 +174,7 @@ impl Console {
             status_line: StatusLine::new(),
             stdout_error: Mutex::new(None),
             notes: NoteLog::default(),
-            has_shown_reading: AtomicBool::new(false),
+            has_shown_import: AtomicBool::new(false),
             has_page: AtomicBool::new(false),
             captured: None,
         }
@@ -378,9 +378,9 @@ impl Console {
 
     /// Returns the level of detail for a printed document.
     pub(in crate::cli) fn detail(&self) -> Detail {
-        let follows_reading = self.has_shown_reading.load(Ordering::Relaxed);
+        let follows_import = self.has_shown_import.load(Ordering::Relaxed);
         let has_page = self.has_page.load(Ordering::Relaxed);
-        let on_terminal = Detail { columns: self.columns, follows_reading, has_page, ..Detail::terminal(self.width) };
+        let on_terminal = Detail { columns: self.columns, follows_import, has_page, ..Detail::terminal(self.width) };
         let detail = if self.format == Format::Markdown { Detail::MARKDOWN } else { on_terminal };
         detail.verbose(self.verbose)
     }
@@ -428,9 +428,9 @@ impl Console {
     }
 
     /// Like [`status`](Self::status), for the block that says how a recording was read. The answer then omits the rows.
-    pub(in crate::cli) fn show_reading(&self, block: &str) {
+    pub(in crate::cli) fn show_import(&self, block: &str) {
         self.status(block);
-        self.has_shown_reading.store(!self.quiet, Ordering::Relaxed);
+        self.has_shown_import.store(!self.quiet, Ordering::Relaxed);
     }
 
     /// Prints a note to stderr, unless `--quiet`, and records it for the JSON, Markdown and pages that follow.

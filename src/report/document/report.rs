@@ -40,7 +40,7 @@ pub(crate) struct Detail {
     /// the text goes elsewhere.
     pub(crate) columns: usize,
     /// True if the terminal already shows how the recording was read.
-    pub(crate) follows_reading: bool,
+    pub(crate) follows_import: bool,
     /// True if the command also writes a page, so that the text need not suggest one.
     pub(crate) has_page: bool,
 }
@@ -51,7 +51,7 @@ impl Detail {
         is_verbose: false,
         width: usize::MAX,
         columns: usize::MAX,
-        follows_reading: false,
+        follows_import: false,
         has_page: false,
     };
     pub(crate) const PAGE: Detail = Detail { medium: Medium::Page, ..Detail::MARKDOWN };

@@ -33,8 +33,8 @@ const MAX_UNUSED: usize = 8;
 /// The name of an unused column is cut to this width.
 const MAX_NAME_WIDTH: usize = 40;
 
-/// The reading of a recording, with the notes of its import.
-pub(crate) struct ReadingBlock<'a> {
+/// How a recording was read, with the notes of its import.
+pub(crate) struct ImportBlock<'a> {
     pub(crate) summary: &'a ReadSummary,
     pub(crate) notes: &'a [Note],
     /// The name of the recording, for a command that may read several.
@@ -43,7 +43,7 @@ pub(crate) struct ReadingBlock<'a> {
     pub(crate) mapping_hint: Option<String>,
 }
 
-impl ReadingBlock<'_> {
+impl ImportBlock<'_> {
     pub(crate) fn text(&self, is_verbose: bool) -> String {
         let tables = &self.summary.tables;
         let mut lines = vec![self.first_line()];

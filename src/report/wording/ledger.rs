@@ -21,7 +21,7 @@ pub(crate) const WITHOUT_REQUESTS: [&str; 2] = [
 /// Read 130 rows as 92 calls and 8 failed calls, in 20 requests. 30 rows were merged (stream frames).
 /// ```
 pub(crate) fn line(ledger: &Ledger, detail: Detail) -> Option<String> {
-    if !ledger.is_notable() || detail.follows_reading {
+    if !ledger.is_notable() || detail.follows_import {
         return None;
     }
     let is_table = false;

@@ -134,9 +134,9 @@ fn recordings_are_opened_and_classified_in_one_place() {
     let owners = [
         (".into_recording", "src/commands/opener.rs"),
         (".as_imported", "src/commands/opener.rs"),
-        ("AttemptLog::from_table", "src/prediction/what_if/reading.rs"),
-        ("AttemptLog::from_task_list", "src/prediction/what_if/reading.rs"),
-        ("PoolLog::find", "src/prediction/what_if/reading.rs"),
+        ("AttemptLog::from_table", "src/prediction/what_if/recording_kind.rs"),
+        ("AttemptLog::from_task_list", "src/prediction/what_if/recording_kind.rs"),
+        ("PoolLog::find", "src/prediction/what_if/recording_kind.rs"),
     ];
     let mut files = sources(&ALL_FOLDERS);
     files.retain(|file| !file.path.starts_with("src/trace/"));

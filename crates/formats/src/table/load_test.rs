@@ -55,11 +55,11 @@ pub fn is_load_test(file: &SourceFile) -> bool {
 /// Returns false for a table that quotes results under a key of its rows.
 fn has_result_at_top(file: &SourceFile) -> bool {
     let mut is_found = false;
-    let mut reading = ImportContext::default();
-    json::documents(file, &mut reading, |_, document, _| {
+    let mut context = ImportContext::default();
+    json::documents(file, &mut context, |_, document, _| {
         is_found |= results_in(&document).iter().any(|result| result.get("output_throughput").is_some());
     });
-    is_found || !reading.problems.is_empty()
+    is_found || !context.problems.is_empty()
 }
 
 /// Returns the items of a list, or else the document itself.
@@ -138,17 +138,17 @@ fn setup_words(path: &str) -> Vec<String> {
 
 /// Returns the runs of a file: one result, a list of them, or one after another.
 #[doc(hidden)]
-pub fn runs(file: &SourceFile, reading: &mut ImportContext) -> Vec<LoadTestRun> {
+pub fn runs(file: &SourceFile, context: &mut ImportContext) -> Vec<LoadTestRun> {
     let folder = file.path.rsplit_once(['/', '\\']).map_or("", |(folder, _)| folder);
     let folder = folder.split(['/', '\\']).filter(|part| !numbers_repetition(part)).collect::<Vec<_>>().join("/");
 
     let mut runs = Vec::new();
-    json::documents(file, reading, |line, document, reading| {
+    json::documents(file, context, |line, document, context| {
         let place = if line == 0 { file.path.clone() } else { format!("{}:{line}", file.path) };
         for result in results_in(&document) {
             match run(result) {
                 Ok(run) => runs.push(LoadTestRun { folder: folder.clone(), words: setup_words(&file.path), ..run }),
-                Err(why) => reading.note(format!("{place}: left out a result, because {why}")),
+                Err(why) => context.note(format!("{place}: left out a result, because {why}")),
             }
         }
     });

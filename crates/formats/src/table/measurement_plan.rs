@@ -77,7 +77,7 @@ pub(super) struct Planner<'a, 'b> {
     /// The columns that identify curves, if the format of the file prescribes them.
     pub(super) fixed_by: Option<Vec<String>>,
     /// Collects the problems and the notes for the user.
-    pub(super) reading: &'b mut ImportContext,
+    pub(super) context: &'b mut ImportContext,
     pub(super) suggestion: &'b mut Suggestion,
 }
 
@@ -89,7 +89,7 @@ impl<'a> Planner<'a, '_> {
     /// Reports that `option` is needed, and suggests the column `example` as its value.
     fn ask(&mut self, option: &'static str, message: String, example: Option<usize>) {
         let expected = format!("{option} NAME with one of its columns: {}", listed(self.titles));
-        self.reading.bad(self.path, self.header, "", message, &expected);
+        self.context.bad(self.path, self.header, "", message, &expected);
         if let Some(column) = example {
             self.suggestion.push((option, self.title(column).to_owned()));
         }
@@ -196,7 +196,7 @@ impl<'a> Planner<'a, '_> {
             fixed.into_iter().filter(|&column| !points.determines(&classes_by(survey, &[column], x, labeller)));
         let (commands, pooled): (Vec<usize>, Vec<usize>) = dividing.partition(|&column| self.title(column) == COMMAND);
         if !commands.is_empty() {
-            self.reading.note("the file has several commands; each gets its own curve, as with --by command");
+            self.context.note("the file has several commands; each gets its own curve, as with --by command");
         }
         by.extend(commands);
         CurveColumns { by, pooled, is_split: false }
@@ -222,7 +222,7 @@ impl<'a> Planner<'a, '_> {
     fn report_duplicate_title(&mut self, column: usize) {
         let title = self.title(column);
         if self.titles.iter().filter(|other| *other == title).count() > 1 {
-            self.reading.bad(self.path, self.header, "", format!("two columns are named {title}"), "unique names");
+            self.context.bad(self.path, self.header, "", format!("two columns are named {title}"), "unique names");
         }
     }
 
@@ -250,11 +250,11 @@ impl<'a> Planner<'a, '_> {
             [first, other, ..] => {
                 let first = self.title(first);
                 let other = self.title(other);
-                self.reading
+                self.context
                     .note(format!("{first} is taken as the team size, not {other}; --x NAME selects another column"));
             }
             [only] if self.survey.columns[only].name.size_rank() >= Some(VAGUE_SIZE_RANK) => {
-                self.reading
+                self.context
                     .note(format!("{} is taken as the team size; --x NAME selects another column", self.title(only)));
             }
             [_] => {}
@@ -284,7 +284,7 @@ impl<'a> Planner<'a, '_> {
         let message = format!("{} is a measure of quality, which follows no scaling law", self.title(column));
         let expected = "--y with a column of times, throughputs, tokens or messages, or --kind throughput if it is work per \
                         time. For quality, give brooks sweep a table of single answers with the columns task, model and right";
-        self.reading.bad(self.path, self.header, "", message, expected);
+        self.context.bad(self.path, self.header, "", message, expected);
         true
     }
 
@@ -371,7 +371,7 @@ impl<'a> Planner<'a, '_> {
         {
             let y = self.title(best);
             let other = self.title(rival);
-            self.reading.note(format!("{y} is fitted ({}), not {other}; --y NAME selects another column", kind.name()));
+            self.context.note(format!("{y} is fitted ({}), not {other}; --y NAME selects another column", kind.name()));
         }
         Some(ChosenMeasure { y: best, kind, amounts: Vec::new() })
     }
@@ -422,7 +422,7 @@ impl<'a> Planner<'a, '_> {
                     listed(self.titles)
                 );
             }
-            self.reading.bad(self.path, self.header, "", message, &expected);
+            self.context.bad(self.path, self.header, "", message, &expected);
         }
 
         if is_member_rate || is_efficiency {

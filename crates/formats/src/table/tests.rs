@@ -22,26 +22,26 @@ fn texts(table: &DataTable, column: usize) -> Vec<String> {
 }
 
 fn read_all(bytes: impl Into<Vec<u8>>) -> (Vec<String>, DataTable, ImportContext) {
-    let mut reading = ImportContext::default();
+    let mut context = ImportContext::default();
     let file = file(bytes);
-    let names = names(&file, &mut reading).unwrap_or_default();
-    let table = read(&file, &names, &mut reading);
-    (names, table, reading)
+    let names = names(&file, &mut context).unwrap_or_default();
+    let table = read(&file, &names, &mut context);
+    (names, table, context)
 }
 
 #[test]
 fn csv_accepts_commas_semicolons_and_tabs() {
     for separator in [",", ";", "\t"] {
         let text = "\u{feff}id,start,who\na,1.5,\"x\"\nb,2\nc,3,\n".replace(',', separator);
-        let (names, table, reading) = read_all(text.clone());
+        let (names, table, context) = read_all(text.clone());
         assert_eq!(names, ["id", "start", "who"], "{text}");
         assert_eq!(
             (texts(&table, 0), texts(&table, 2)),
             (vec!["a".into(), "c".into()], vec!["x".into(), String::new()])
         );
         assert_eq!(table.positions, [2, 4]);
-        assert_eq!(reading.problems.list().len(), 1);
-        assert_eq!(reading.problems.list()[0].line, 3);
+        assert_eq!(context.problems.list().len(), 1);
+        assert_eq!(context.problems.list()[0].line, 3);
     }
 }
 
@@ -57,8 +57,8 @@ fn csv_skips_titles_and_empty_lines() {
 
     let (names, table, _) = read_all(plain);
     for (text, positions) in variants {
-        let (same_names, same, reading) = read_all(text);
-        assert!(reading.problems.is_empty(), "{text:?}: {}", reading.problems);
+        let (same_names, same, context) = read_all(text);
+        assert!(context.problems.is_empty(), "{text:?}: {}", context.problems);
         assert_eq!((&same_names, texts(&same, 0), texts(&same, 1)), (&names, texts(&table, 0), texts(&table, 1)));
         assert_eq!(same.positions, positions, "{text:?}");
     }
@@ -69,8 +69,8 @@ fn csv_skips_titles_and_empty_lines() {
 
 #[test]
 fn json_nan_and_infinity_are_empty_cells() {
-    let (names, table, reading) = read_all("[{\"n\":1,\"s\":NaN},{\"n\":2,\"s\":-Infinity},{\"n\":4,\"s\":3.5}]");
-    assert!(reading.problems.is_empty(), "{}", reading.problems);
+    let (names, table, context) = read_all("[{\"n\":1,\"s\":NaN},{\"n\":2,\"s\":-Infinity},{\"n\":4,\"s\":3.5}]");
+    assert!(context.problems.is_empty(), "{}", context.problems);
     assert_eq!((names.len(), texts(&table, 1)), (2, vec![String::new(), String::new(), "3.5".to_owned()]));
 }
 
@@ -80,18 +80,18 @@ fn json_accepts_lines_lists_and_multiline_objects() {
     let list = "[{\"a\":1,\"usage\":{\"in\":5}},\n{\"a\":\"x\",\"b\":[1]}]";
     let pretty = "{\"a\":1,\n\"usage\":{\"in\":5}}\n{\"a\":\n\"x\",\"b\":[1]}\n";
     for text in [lines, list, pretty] {
-        let (names, table, reading) = read_all(text);
-        assert!(reading.problems.is_empty(), "{}", reading.problems);
+        let (names, table, context) = read_all(text);
+        assert!(context.problems.is_empty(), "{}", context.problems);
         assert_eq!(names, ["a", "usage.in", "b"]);
         assert_eq!(texts(&table, 0), ["1", "x"]);
         assert_eq!(table.column(1), [CellValue::Int(5), CellValue::Nothing]);
         assert!(table.cell(1, 2).is_nothing() && table.cell(9, 9).is_nothing());
     }
 
-    let (_, table, reading) = read_all("{\"a\":1}\n{\"a\":\n7\n{\"a\":2}\n");
-    assert_eq!((texts(&table, 0), reading.problems.list().len()), (vec!["1".to_owned(), "2".to_owned()], 2));
-    let (_, table, reading) = read_all("[{\"a\":1},{\"a\":");
-    assert_eq!((table.rows(), reading.problems.list().len()), (1, 1));
+    let (_, table, context) = read_all("{\"a\":1}\n{\"a\":\n7\n{\"a\":2}\n");
+    assert_eq!((texts(&table, 0), context.problems.list().len()), (vec!["1".to_owned(), "2".to_owned()], 2));
+    let (_, table, context) = read_all("[{\"a\":1},{\"a\":");
+    assert_eq!((table.rows(), context.problems.list().len()), (1, 1));
 }
 
 /// Options of a written Parquet file.
@@ -215,8 +215,8 @@ fn parquet_file(how: Encodings) -> Vec<u8> {
 #[test]
 fn parquet_is_read_in_all_common_encodings() {
     for how in all_encodings() {
-        let (names, table, reading) = read_all(parquet_file(how));
-        assert!(reading.problems.is_empty(), "{how:?}: {}", reading.problems);
+        let (names, table, context) = read_all(parquet_file(how));
+        assert!(context.problems.is_empty(), "{how:?}: {}", context.problems);
         let expected = ["id", "agent", "ts", "seconds", "tokens", "ok", "usage.out", "calls.list.element"];
         assert_eq!(names, expected);
         assert_eq!(table.rows(), 2 * ROWS);
@@ -247,8 +247,8 @@ fn damaged_parquet_never_panics() {
     for how in all_encodings() {
         let whole = parquet_file(how);
         for length in [0, 4, 8, 12, whole.len() / 2, whole.len() - 9, whole.len() - 1] {
-            let (_, _, reading) = read_all(&whole[..length]);
-            assert!(!reading.problems.is_empty(), "{length} bytes");
+            let (_, _, context) = read_all(&whole[..length]);
+            assert!(!context.problems.is_empty(), "{length} bytes");
         }
 
         let footer = u32::from_le_bytes(whole[whole.len() - 8..whole.len() - 4].try_into().expect("four")) as usize;
@@ -294,8 +294,8 @@ fn rows_by_crate(bytes: Vec<u8>) -> Result<usize, ParquetError> {
 #[test]
 fn damage_that_panics_the_parquet_crate_is_reported_as_an_error() {
     assert_eq!(rows_by_crate(smallest()).ok(), Some(1));
-    let (_, table, reading) = read_all(smallest());
-    assert!(reading.problems.is_empty(), "{}", reading.problems);
+    let (_, table, context) = read_all(smallest());
+    assert!(context.problems.is_empty(), "{}", context.problems);
     assert_eq!(table.column(0), [CellValue::Int(0)]);
 
     // Encoding of the data page: PLAIN becomes PLAIN_DICTIONARY. Then the compressed size of the column: 21 becomes -1.
@@ -310,7 +310,7 @@ fn damage_that_panics_the_parquet_crate_is_reported_as_an_error() {
         let text = payload.downcast_ref::<String>().map(String::as_str);
         let text = text.or_else(|| payload.downcast_ref::<&str>().copied()).unwrap_or_default();
         assert!(text.contains(panic), "{text}");
-        let (_, _, reading) = read_all(damaged);
-        assert!(reading.problems.to_string().contains(error), "{}", reading.problems);
+        let (_, _, context) = read_all(damaged);
+        assert!(context.problems.to_string().contains(error), "{}", context.problems);
     }
 }

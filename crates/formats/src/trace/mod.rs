@@ -35,7 +35,7 @@ pub mod native;
 mod person_time;
 #[doc(hidden)]
 pub mod pool;
-mod quota_reading;
+mod quota_sample;
 #[doc(hidden)]
 pub mod read;
 #[doc(hidden)]
@@ -73,11 +73,11 @@ pub use model::{
 };
 pub use person_time::time_for_persons;
 #[doc(hidden)]
-pub use quota_reading::QuotaReading;
+pub use quota_sample::QuotaSample;
 #[doc(hidden)]
 pub use rejection::{Rejection, has_conflicts};
 #[doc(hidden)]
-pub use rules::{ReadingMark, ReadingRules};
+pub use rules::{ImportDigest, ImportRules};
 #[doc(hidden)]
 pub use run_start::SharedStart;
 #[doc(hidden)]

@@ -12,7 +12,7 @@ const FORMER_RULES: &str = "x.former_rules";
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[doc(hidden)]
-pub enum ReadingRules {
+pub enum ImportRules {
     #[default]
     Current,
     /// As in brooks 0.13.0. The details of a usage object are not billed, a span with the status `failure` succeeds, and
@@ -36,57 +36,57 @@ pub enum ReadingRules {
     Model8,
 }
 
-impl ReadingRules {
+impl ImportRules {
     /// Returns the rules of the releases with a model version.
-    pub fn for_model(model: u32) -> ReadingRules {
+    pub fn for_model(model: u32) -> ImportRules {
         match model {
-            0..=8 => ReadingRules::Model8,
-            9 => ReadingRules::Model9,
-            10 => ReadingRules::Model10,
-            11 => ReadingRules::Model11,
-            12 => ReadingRules::Model12,
-            13 => ReadingRules::Model13,
-            14 => ReadingRules::Model14,
-            _ => ReadingRules::Current,
+            0..=8 => ImportRules::Model8,
+            9 => ImportRules::Model9,
+            10 => ImportRules::Model10,
+            11 => ImportRules::Model11,
+            12 => ImportRules::Model12,
+            13 => ImportRules::Model13,
+            14 => ImportRules::Model14,
+            _ => ImportRules::Current,
         }
     }
 
     pub fn is_current(self) -> bool {
-        self == ReadingRules::Current
+        self == ImportRules::Current
     }
 
     /// Returns true if times are repaired, repeated rows are merged and failed attempts are billed.
     pub fn repairs_recordings(self) -> bool {
-        self.is_since_model_11() || self == ReadingRules::Model10
+        self.is_since_model_11() || self == ImportRules::Model10
     }
 
     /// Returns true for the rules of brooks 0.10.0 and later.
     pub(super) fn is_since_model_11(self) -> bool {
-        self.is_since_model_12() || self == ReadingRules::Model11
+        self.is_since_model_12() || self == ImportRules::Model11
     }
 
     /// Returns true for the rules of brooks 0.11.0 and later.
     pub(super) fn is_since_model_12(self) -> bool {
-        self.is_since_model_13() || self == ReadingRules::Model12
+        self.is_since_model_13() || self == ImportRules::Model12
     }
 
     /// Returns true for the rules of brooks 0.12.0 and later.
     pub fn is_since_model_13(self) -> bool {
-        self.is_since_model_14() || self == ReadingRules::Model13
+        self.is_since_model_14() || self == ImportRules::Model13
     }
 
     /// Returns true for the rules of brooks 0.13.0 and later.
     pub fn is_since_model_14(self) -> bool {
-        matches!(self, ReadingRules::Current | ReadingRules::Model14)
+        matches!(self, ImportRules::Current | ImportRules::Model14)
     }
 }
 
-/// A summary of some runs. Two readings of a recording with equal marks give the same results.
+/// A summary of some runs. Two imports of a recording with equal digests give the same results.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[doc(hidden)]
-pub struct ReadingMark(Digest);
+pub struct ImportDigest(Digest);
 
-impl ReadingMark {
+impl ImportDigest {
     pub fn add(&mut self, trace: &Trace) {
         let bills_failures = is_workflow(trace) && !trace.header.has_former_rules();
         // A baseline of requests keeps them, so only the log of a team can turn into a pool.

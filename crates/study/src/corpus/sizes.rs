@@ -12,7 +12,7 @@ use crate::corpus::group::define_same_groups;
 use crate::corpus::{Grouping, RecordedRun, SIZES};
 use crate::engine::{SortedMap, SortedSet};
 use crate::trace::Trace;
-use crate::trace::workflow::{OrderReading, Workflow, is_workflow, role_stem};
+use crate::trace::workflow::{StepOrdering, Workflow, is_workflow, role_stem};
 
 /// Requests whose mean numbers of calls differ by more than this factor did different work.
 const MAX_CALL_RATIO: f64 = 1.2;
@@ -54,7 +54,7 @@ impl SizeCollector {
         // A size that a label states takes precedence. Otherwise, a request gets its size from its graph of tasks.
         if !states_size
             && is_workflow(trace)
-            && let Some(graph) = Workflow::of(trace, OrderReading::Likely)
+            && let Some(graph) = Workflow::of(trace, StepOrdering::Likely)
         {
             let recording = trace.header.source.files.first().map(|(_, checksum)| checksum.clone()).unwrap_or_default();
             self.recordings.entry(recording).or_default().push(Request {

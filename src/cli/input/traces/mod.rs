@@ -14,14 +14,14 @@ use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::progress::Progress;
 use crate::experiment::sweep::fingerprint::sha256;
 use crate::problem::Note;
-use crate::report::recordings::read_summary::ReadingBlock;
+use crate::report::recordings::read_summary::ImportBlock;
 use crate::trace::import::{self, IMPORTERS, Importer};
 use crate::trace::ledger::ReadSummary;
 use crate::trace::read::{self, Collector, DAMAGED_ROWS, ImportOptions, Intake, ReadError, TraceInput};
-use crate::trace::{ReadingRules, Trace};
+use crate::trace::{ImportRules, Trace};
 
 pub(in crate::cli) use disk::Disk;
-pub(in crate::cli) use notes::{print as print_notes, print_reading, print_reading_of_scenario};
+pub(in crate::cli) use notes::{print as print_notes, print_import, print_import_of_scenario};
 use selection::RunSelection;
 pub(in crate::cli) use selection::split;
 
@@ -35,7 +35,7 @@ const NOTES_ON_MISSING_IDS: [&str; 2] = ["one-request-assumed", "unknown-agents"
 struct Needs {
     /// True if the traces must list their source files with checksums.
     checksums: bool,
-    rules: ReadingRules,
+    rules: ImportRules,
     /// False if the caller prints the notes of the import itself.
     prints_notes: bool,
 }
@@ -51,14 +51,14 @@ pub(in crate::cli) fn each(
     args: &TraceArgs,
     mut take: impl FnMut(Trace) -> CommandResult,
 ) -> Result<Intake, Failure> {
-    each_by_rules(console, args, ReadingRules::Current, &mut take)
+    each_by_rules(console, args, ImportRules::Current, &mut take)
 }
 
 /// Like [`each`], by the rules of a baseline.
 pub(in crate::cli) fn each_by_rules(
     console: &Console,
     args: &TraceArgs,
-    rules: ReadingRules,
+    rules: ImportRules,
     take: &mut dyn FnMut(Trace) -> CommandResult,
 ) -> Result<Intake, Failure> {
     read_selected(console, args, Needs { checksums: args.output.is_some(), rules, prints_notes: true }, take)
@@ -74,7 +74,7 @@ pub(in crate::cli) fn read_all(
     read_selected(
         console,
         args,
-        Needs { checksums: with_checksums, rules: ReadingRules::Current, prints_notes: true },
+        Needs { checksums: with_checksums, rules: ImportRules::Current, prints_notes: true },
         take,
     )
 }
@@ -86,7 +86,7 @@ pub(in crate::cli) fn read_for_replay(
     with_checksums: bool,
     take: &mut dyn FnMut(Trace) -> CommandResult,
 ) -> Result<Intake, Failure> {
-    let needs = Needs { checksums: with_checksums, rules: ReadingRules::Current, prints_notes: false };
+    let needs = Needs { checksums: with_checksums, rules: ImportRules::Current, prints_notes: false };
     read_selected(console, args, needs, take)
 }
 
@@ -131,7 +131,7 @@ pub(in crate::cli) fn each_without_notes(
     args: &TraceArgs,
     take: &mut dyn FnMut(Trace) -> CommandResult,
 ) -> Result<Intake, Failure> {
-    read_selected(console, args, Needs { checksums: false, rules: ReadingRules::Current, prints_notes: false }, take)
+    read_selected(console, args, Needs { checksums: false, rules: ImportRules::Current, prints_notes: false }, take)
 }
 
 fn read_selected(
@@ -241,7 +241,7 @@ pub(in crate::cli) fn print_intake(console: &Console, intake: &Intake, name: Opt
         let problems = if lists_all { intake.skipped.clone() } else { intake.skipped.grouped() };
         console.status(&format!("skipped as invalid:\n{problems}"));
     }
-    print_reading(console, &ReadingBlock { summary: &intake.summary, notes: &notes, name, mapping_hint: None });
+    print_import(console, &ImportBlock { summary: &intake.summary, notes: &notes, name, mapping_hint: None });
     if let Some(draft) = &intake.draft {
         console.status(draft);
     }

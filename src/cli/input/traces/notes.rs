@@ -4,7 +4,7 @@ use crate::cli::args::Format;
 use crate::cli::terminal::console::Console;
 use crate::engine::{OrderBy, SortedMap, SortedSet};
 use crate::problem::{Note, one_line, plural};
-use crate::report::recordings::read_summary::ReadingBlock;
+use crate::report::recordings::read_summary::ImportBlock;
 use crate::scenario::ScenarioFile;
 use crate::trace::read::{ImportCaller, STORED_WARNING};
 
@@ -21,23 +21,23 @@ struct Line<'a> {
 
 /// Prints how a recording was read, and then the notes that add to that. Beside JSON, whose errors go to stderr too,
 /// only the notes are printed.
-pub(in crate::cli) fn print_reading(console: &Console, block: &ReadingBlock<'_>) {
+pub(in crate::cli) fn print_import(console: &Console, block: &ImportBlock<'_>) {
     if console.format == Format::Json {
         return print(console, block.notes);
     }
     console.record(block.notes.iter().cloned());
-    console.show_reading(&block.text(console.verbose));
+    console.show_import(&block.text(console.verbose));
 
     let other_notes: Vec<Note> = block.notes.iter().filter(|note| !block.replaces(note)).cloned().collect();
     print(console, &other_notes);
 }
 
 /// Prints the reading of the recording that a scenario names, if it names one.
-pub(in crate::cli) fn print_reading_of_scenario(console: &Console, file: &ScenarioFile, name: Option<&str>) {
+pub(in crate::cli) fn print_import_of_scenario(console: &Console, file: &ScenarioFile, name: Option<&str>) {
     let notes = file.recording_notes();
     let Some(summary) = file.recording().and_then(|runs| runs.summary.as_ref()) else { return print(console, &notes) };
     let mapping_hint = Some(ImportCaller::Scenario.hint("--columns"));
-    print_reading(console, &ReadingBlock { summary, notes: &notes, name, mapping_hint });
+    print_import(console, &ImportBlock { summary, notes: &notes, name, mapping_hint });
 }
 
 /// Prints warnings first. If there are many notes, those of the same kind share a line.

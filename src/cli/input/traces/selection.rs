@@ -8,7 +8,7 @@ use crate::engine::Time;
 use crate::problem::{one_line, plural};
 use crate::trace::Trace;
 use crate::trace::read::RunKind;
-use crate::trace::workflow::{OrderReading, Workflow};
+use crate::trace::workflow::{StepOrdering, Workflow};
 
 const SLOWEST: &str = "slowest";
 /// A number needs this many digits to be taken as the start of an id. A shorter one beyond the last run is a mistake.
@@ -131,7 +131,7 @@ impl RunSelection {
 /// Returns the duration of a run. For a workflow, it includes the spans around the steps.
 fn duration(trace: &Trace) -> Time {
     if RunKind::of(trace) == RunKind::Request
-        && let Some(workflow) = Workflow::of(trace, OrderReading::Likely)
+        && let Some(workflow) = Workflow::of(trace, StepOrdering::Likely)
     {
         return workflow.recorded;
     }

@@ -7,7 +7,7 @@ use crate::cli::input::traces;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::engine::SortedSet;
 use crate::prediction::calibration::CallProfile;
-use crate::prediction::what_if::Reading;
+use crate::prediction::what_if::RecordingKind;
 use crate::problem::{Note, listed, plural};
 use crate::report::calibrate::calls::CallReport;
 use crate::report::calibrate::rates::RatesReport;
@@ -17,13 +17,13 @@ use crate::trace::read::Intake;
 /// Returns the runs of the stated team `sizes`, or all of them, and prints how they were read.
 pub(super) fn select<'a>(
     console: &Console,
-    readings: &'a [Reading],
+    kinds: &'a [RecordingKind],
     mut intake: Intake,
     sizes: Option<&RangeInclusive<u32>>,
 ) -> Result<Vec<&'a AttemptLog>, Failure> {
-    for reading in readings {
-        reading.revise_summary(&mut intake.summary);
-        reading.revise_notes(&mut intake.notes);
+    for kind in kinds {
+        kind.revise_summary(&mut intake.summary);
+        kind.revise_notes(&mut intake.notes);
     }
     // A draft of a mapping cannot help if every column is in use.
     if intake.summary.tables.iter().all(|table| table.unused.is_empty()) {
@@ -31,7 +31,7 @@ pub(super) fn select<'a>(
     }
     traces::print_intake(console, &intake, None);
 
-    let logs = readings.iter().filter_map(Reading::attempts);
+    let logs = kinds.iter().filter_map(RecordingKind::attempts);
     let (selected, others): (Vec<_>, Vec<_>) =
         logs.partition(|log| sizes.is_none_or(|sizes| sizes.contains(&(log.agents as u32))));
     if selected.is_empty() {

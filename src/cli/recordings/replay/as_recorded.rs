@@ -7,7 +7,7 @@ use crate::cli::input::traces;
 use crate::cli::recordings::lone_durations;
 use crate::cli::recordings::trace_format::TraceFormat;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, shell_word};
-use crate::prediction::what_if::{Purpose, Reading};
+use crate::prediction::what_if::{Purpose, RecordingKind};
 use crate::record::Log;
 use crate::report::replay::{ReplayReport, log_timeline};
 use crate::report::timeline::{Heading, Timeline};
@@ -155,11 +155,11 @@ fn replay_files(console: &Console, args: &ReplayArgs, files: &TraceArgs) -> Resu
         Ok(())
     })?;
 
-    let reading = Reading::of(&table, Purpose::Description);
-    reading.revise_summary(&mut intake.summary);
-    reading.revise_notes(&mut intake.notes);
+    let kind = RecordingKind::of(&table, Purpose::Description);
+    kind.revise_summary(&mut intake.summary);
+    kind.revise_notes(&mut intake.notes);
     let mut pool = None;
-    if let Some(log) = reading.pool() {
+    if let Some(log) = kind.pool() {
         imported.report.set_pool(&log.pool);
         if console.is_prose() && args.trace_out.is_none() {
             table.clear();
@@ -168,7 +168,7 @@ fn replay_files(console: &Console, args: &ReplayArgs, files: &TraceArgs) -> Resu
             pool = Some(BilledRuns::of_pool(log, args)?);
         }
     }
-    drop(reading);
+    drop(kind);
 
     for trace in table {
         imported.add(trace, args, pool.is_none())?;

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use super::job::{CheckCommand, CheckJob, stores_values};
-use crate::cli::regressions::baseline_input::{InputReading, compare, tolerances_of};
+use crate::cli::regressions::baseline_input::{AppliedRules, compare, tolerances_of};
 use crate::cli::terminal::console::{Failure, shell_word};
 use crate::engine::SortedSet;
 use crate::experiment::baseline::file::StoredBaseline;
@@ -39,7 +39,7 @@ pub(super) fn reconcile_with_baseline(
         infer_cut_offs(&mut stored.details.requests, &job.now.details.requests);
     }
     note_reduced_billing(job);
-    note_former_reading(job);
+    note_former_rules(job);
     compare_recordings(settings, job);
     skip_quality(settings, job);
     require_same_kind_of_workload(job)?;
@@ -99,9 +99,9 @@ fn note_reduced_billing(job: &mut CheckJob) {
 }
 
 /// Adds a note if the recording was read as for its baseline, and today's rules would read it differently.
-fn note_former_reading(job: &mut CheckJob) {
+fn note_former_rules(job: &mut CheckJob) {
     let Some((_, stored)) = &job.baseline else { return };
-    if job.reading == InputReading::FormerAndDifferent {
+    if job.applied_rules == AppliedRules::FormerAndDifferent {
         let name = &stored.recorded.scenario;
         let record = job.record_command(None);
         job.notes.push(format!(

@@ -305,7 +305,7 @@ impl ReplayScreen<'_> {
         }
         // A table of roles counts the calls and tokens, and the lines on the reading count the calls.
         if let Some(run) = run
-            && (!is_screen || (has_lanes && (run.has_tokens || !self.detail.follows_reading)))
+            && (!is_screen || (has_lanes && (run.has_tokens || !self.detail.follows_import)))
         {
             lines.push(counts::calls(&counts::with_served_calls(&run.replay.metrics), run.has_tokens));
             lines.extend(counts::refusals(&run.replay.metrics));

@@ -6,7 +6,7 @@
 use std::borrow::Cow;
 
 use crate::engine::{SortedMap, Time};
-use crate::trace::workflow::{OrderReading, Workflow, delegating_tools, is_workflow};
+use crate::trace::workflow::{StepOrdering, Workflow, delegating_tools, is_workflow};
 use crate::trace::{Operation, Trace, TraceStep};
 
 /// Returns the start and the length of the pause in each call that has one, by the index of the call's step.
@@ -19,7 +19,7 @@ pub(super) fn tool_pauses(trace: &Trace) -> SortedMap<usize, (Time, Time)> {
     if !is_workflow(trace) || trace.steps.iter().all(|step| first_tool_start(&starts, step).is_none()) {
         return pauses;
     }
-    let Some(graph) = Workflow::of(trace, OrderReading::Likely) else { return pauses };
+    let Some(graph) = Workflow::of(trace, StepOrdering::Likely) else { return pauses };
 
     for step in graph.tasks.iter().flat_map(|task| task.steps.iter()).filter(|step| step.is_call) {
         let Some(call) = trace.steps.get(step.source) else { continue };

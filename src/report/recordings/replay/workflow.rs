@@ -17,7 +17,7 @@ use crate::report::render::chart::svg::cut;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::scenario::PriceFile;
-use crate::trace::workflow::{self, OrderReading, Workflow, WorkflowStep, role_stem};
+use crate::trace::workflow::{self, StepOrdering, Workflow, WorkflowStep, role_stem};
 use crate::trace::{Operation, TokenUsage, Trace};
 
 /// The maximum length of the graph in text. The page and JSON have all of it.
@@ -58,7 +58,7 @@ impl WorkflowRun {
             return None;
         }
 
-        let graph = Workflow::of(trace, OrderReading::Likely);
+        let graph = Workflow::of(trace, StepOrdering::Likely);
         let is_inferred = graph.as_ref().is_some_and(|graph| !graph.guesses().is_empty());
         let failure = trace.header.outcome.as_ref().filter(|outcome| outcome.success == Some(false));
         let error = failure.map(|outcome| outcome.reason.clone().unwrap_or_else(|| "error".to_owned()));

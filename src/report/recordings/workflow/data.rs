@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use crate::experiment::requests::LOAD_COLUMNS;
 use crate::prediction::what_if::{RANGED, RecordedWorkflow, TimeRanges, WorkflowRow, WorkflowSweep};
 use crate::report::recordings::reproduction::mark_unreliable;
-use crate::report::recordings::workflow::other_reading;
+use crate::report::recordings::workflow::alternative;
 use crate::report::recordings::workflow::{application, pool, servers, suggestions};
 use crate::report::sweeps::rows::{self, Series};
 use crate::report::wording::{causes, ledger};
@@ -165,7 +165,7 @@ fn recorded_json(answer: &WorkflowSweep, recorded: &RecordedWorkflow) -> Value {
         "trace": answer.result.scenario, "work_s": recorded.work.work, "tasks": recorded.tasks,
         "parallel_fraction": recorded.work.parallel_fraction, "request_p50_s": stats.p50(),
         "request_p95_s": stats.p95(), "request_cost": stats.cost, "failed_share": failed_share,
-        "other_reading": other_reading::to_json(answer),
+        "other_reading": alternative::to_json(answer),
     })
 }
 

@@ -71,14 +71,14 @@ fn find_doubtful_row(answer: &WorkflowSweep) -> Option<(usize, Doubt)> {
 }
 
 fn pool_remedy(answer: &WorkflowSweep) -> &'static str {
-    if answer.other_reading.is_some() { "For a pool, add --columns as=pool." } else { POOL_REMEDY }
+    if answer.alternative.is_some() { "For a pool, add --columns as=pool." } else { POOL_REMEDY }
 }
 
 /// Says what the recording cannot show about the order of steps, the range of times that follows, and how to find out.
 pub(super) fn unknown_order_sentence(answer: &WorkflowSweep) -> Option<String> {
     let Some((row, doubt)) = find_doubtful_row(answer) else {
         let sentence = format!("{POOL_OR_CHAINS}; in a pool, a higher concurrency would help. {}", pool_remedy(answer));
-        return answer.reading.may_have_pools.then_some(sentence);
+        return answer.graph_warnings.may_have_pools.then_some(sentence);
     };
     let (unknown, better_setup) = match doubt {
         Doubt::Program => (

@@ -10,7 +10,7 @@ use crate::experiment::PointResult;
 use crate::experiment::advice::AdviceGoal;
 use crate::prediction::what_if::{WorkflowRow, WorkflowSweep, is_same};
 use crate::report::recordings::workflow::sameness::{is_same_cost, is_same_time};
-use crate::report::recordings::workflow::{application, doubt, load, other_reading, pool, reading, remarks};
+use crate::report::recordings::workflow::{alternative, application, doubt, graph_warnings, load, pool, remarks};
 use crate::report::render::number;
 use crate::report::wording::bill_check::{bounded_cost, mismatches};
 use crate::report::wording::conditions::{capitalised, tied_points};
@@ -75,7 +75,7 @@ impl WorkflowWording<'_> {
         // If the simulation does not reproduce the recording, no advice is given.
         if let Some(refusal) = doubt::unreproduced_sentence(answer) {
             return HeadlineParts {
-                opening: [vec![refusal], Vec::from_iter(other_reading::sentence(answer)), alarms].concat(),
+                opening: [vec![refusal], Vec::from_iter(alternative::sentence(answer)), alarms].concat(),
                 current_state: Vec::new(),
                 caveats,
             };
@@ -91,9 +91,9 @@ impl WorkflowWording<'_> {
         let replacement = remarks::replacement_advice(answer);
         let beyond_log = if replacement.is_none() { pool::advice_beyond_log(answer) } else { None };
         let mut advice = replacement.map_or_else(|| self.concurrency_advice(), |text| vec![text]);
-        let on_other_reading = [other_reading::describe_single_calls(answer), other_reading::sentence(answer)];
+        let on_alternative = [alternative::describe_single_calls(answer), alternative::sentence(answer)];
         let place = advice.len().min(1);
-        advice.splice(place..place, on_other_reading.into_iter().flatten());
+        advice.splice(place..place, on_alternative.into_iter().flatten());
         advice.extend(pool::offer_parallel_calls(answer));
         advice.extend(pool::describe_hidden_limit(answer));
         advice.extend(beyond_log);
@@ -122,7 +122,7 @@ impl WorkflowWording<'_> {
         let (curve, advised) = only_curve;
 
         if let Some(trade_off) = self.answer.trade_off() {
-            return pool::trade_off_words(self.answer, &trade_off, other_reading::condition(self.answer)).lines();
+            return pool::trade_off_words(self.answer, &trade_off, alternative::condition(self.answer)).lines();
         }
 
         let mut lines = Vec::new();
@@ -149,7 +149,7 @@ impl WorkflowWording<'_> {
             // There is no concurrency to choose, so only a guess is left to mention.
             self.independence_caveat(row)
         } else if self.is_chain()
-            && (self.answer.other_reading.is_some() || other_reading::describe_single_calls(self.answer).is_some())
+            && (self.answer.alternative.is_some() || alternative::describe_single_calls(self.answer).is_some())
         {
             // The second answer is about the concurrency that can help: that among the requests.
             None
@@ -162,7 +162,7 @@ impl WorkflowWording<'_> {
 
     /// Returns a caveat if the times of a row rest on the guess that repeated calls are independent.
     fn independence_caveat(&self, row: usize) -> Option<String> {
-        let if_clause = reading::independence_clause(self.answer)?;
+        let if_clause = graph_warnings::independence_clause(self.answer)?;
         let relies_on_guess = self.point(row).agents > 1;
         relies_on_guess.then(|| format!("{if_clause}, these times hold; otherwise they are longer."))
     }
@@ -253,7 +253,7 @@ impl WorkflowWording<'_> {
         let figures = self.describe_figures(row, curve);
         // A single time that rests on guessed independence is worded as a possibility, and not as advice.
         let is_single_parallel_time = concurrency > 1 && !self.answer.rows[row].has_percentiles;
-        if let Some(if_clause) = reading::independence_clause(self.answer)
+        if let Some(if_clause) = graph_warnings::independence_clause(self.answer)
             && is_single_parallel_time
         {
             return format!("{if_clause}, a concurrency of {concurrency} would take {figures}.");
@@ -295,7 +295,7 @@ impl WorkflowWording<'_> {
         let concurrency = self.point(row).agents;
         // The guess that calls are independent is irrelevant if only a concurrency of 1 was simulated.
         let is_guess_relevant = curve.len() > 1 || concurrency > 1;
-        if let Some(if_clause) = reading::independence_clause(self.answer)
+        if let Some(if_clause) = graph_warnings::independence_clause(self.answer)
             && is_guess_relevant
         {
             return if concurrency == 1 {
@@ -316,18 +316,18 @@ impl WorkflowWording<'_> {
             let have_overlapped = self.answer.recorded.as_ref().is_some_and(|recorded| recorded.overlap.is_some());
             if have_overlapped && !is_order_in_doubt {
                 "Only separate requests can run in parallel".to_owned()
-            } else if self.answer.other_reading.is_some() || is_order_in_doubt {
+            } else if self.answer.alternative.is_some() || is_order_in_doubt {
                 "Concurrency does not help if each step waits for the one before".to_owned()
             } else {
                 "Concurrency does not help, because each step waits for the one before".to_owned()
             }
         } else if curve.len() == 1 {
             format!("With {size}")
-        } else if self.answer.reading.may_have_pools {
+        } else if self.answer.graph_warnings.may_have_pools {
             format!("If the calls form chains, use a concurrency of {concurrency}")
         } else if self.recorded_concurrency() == Some(concurrency) {
             format!("Use {size}, {}", Terms::of_workflow(self.answer).words().recorded_size)
-        } else if let Some(condition) = other_reading::condition(self.answer) {
+        } else if let Some(condition) = alternative::condition(self.answer) {
             format!("{condition}, use {size}")
         } else {
             format!("Use {size}")
@@ -435,7 +435,7 @@ impl WorkflowWording<'_> {
         let concurrencies: Vec<u32> = self.answer.advised().map(|row| self.point(row).agents).collect();
         let lowest = concurrencies.iter().copied().min().unwrap_or(1);
         let highest = concurrencies.iter().copied().max().unwrap_or(1);
-        let if_clause = reading::independence_clause(self.answer);
+        let if_clause = graph_warnings::independence_clause(self.answer);
 
         let has_one_concurrency = self.answer.curves.iter().all(|(curve, _)| curve.len() == 1);
         if has_one_concurrency {

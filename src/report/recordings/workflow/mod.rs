@@ -6,18 +6,18 @@
 //! A "point" or "row" is one simulated setting of the sweep. A "step" is a model call, tool or other part of a request,
 //! and a "change" is a suggested edit to the workflow that was simulated alone.
 
+mod alternative;
 mod application;
 mod capacity;
 mod chart;
 mod data;
 mod doubt;
+mod graph_warnings;
 mod headline;
 mod load;
 mod notes;
-mod other_reading;
 mod paths;
 pub(super) mod pool;
-mod reading;
 mod recovery;
 mod remarks;
 mod sameness;
@@ -92,7 +92,7 @@ impl WorkflowReport {
 
     /// Returns the "if" clause that opens the advice when the steps are only guessed to be independent.
     pub(crate) fn condition(&self) -> Option<String> {
-        reading::independence_clause(&self.answer).or_else(|| other_reading::condition(&self.answer))
+        graph_warnings::independence_clause(&self.answer).or_else(|| alternative::condition(&self.answer))
     }
 
     /// Returns the warning that the times are not those of the steady state.
@@ -103,7 +103,7 @@ impl WorkflowReport {
     /// Returns the reasons to doubt the figures.
     pub(crate) fn doubts(&self) -> Vec<Note> {
         let answer = &self.answer;
-        let guess = reading::independence_clause(answer)
+        let guess = graph_warnings::independence_clause(answer)
             .map(|if_clause| format!("{if_clause}, these figures hold; that is a guess."));
         // Each function returns the sentence for its kind of doubt, or `None` if that doubt does not apply.
         let candidates = [
@@ -112,12 +112,12 @@ impl WorkflowReport {
             (OVERLOADED_SLOTS, load::describe_overload(answer)),
             ("rare_step", paths::describe_rare_step(answer)),
             ("guessed_fan_out", guess),
-            ("assumed_independence", if answer.pool().is_some() { other_reading::sentence(answer) } else { None }),
+            ("assumed_independence", if answer.pool().is_some() { alternative::sentence(answer) } else { None }),
             ("hidden_retries", pool::describe_hidden_limit(answer)),
             ("unknown_order", doubt::unknown_order_sentence(answer)),
             (doubt::stamps_kind(answer), doubt::stamps_sentence(answer)),
             ("unknown_speed", doubt::speed_sentence(answer)),
-            ("guessed_order", reading::guessed_order_sentence(answer)),
+            ("guessed_order", graph_warnings::guessed_order_sentence(answer)),
         ];
 
         let mut doubts = Vec::new();
@@ -126,7 +126,7 @@ impl WorkflowReport {
                 doubts.push(Note::doubt(kind, "time", text));
             }
         }
-        for text in reading::wait_warnings(answer) {
+        for text in graph_warnings::wait_warnings(answer) {
             doubts.push(Note::doubt("recorded_waits", "time", text));
         }
         doubts
@@ -137,7 +137,7 @@ impl WorkflowReport {
         data::extend_json(document, &self.answer);
         steps::extend_json(document, &self.answer);
         slots::extend_json(document, &self.answer);
-        reading::extend_json(document, &self.answer);
+        graph_warnings::extend_json(document, &self.answer);
         document["assumptions"] = self.method().into();
     }
 
@@ -228,7 +228,7 @@ impl WorkflowReport {
         let [cause, ways_on @ ..] = ledger::WITHOUT_REQUESTS;
         let mut document = Document::titled(self.answer.result.scenario.clone());
         document
-            .wrapped_headline([format!("No advice. {cause}")].into_iter().chain(other_reading::sentence(&self.answer)))
+            .wrapped_headline([format!("No advice. {cause}")].into_iter().chain(alternative::sentence(&self.answer)))
             .gap();
         document.paragraphs(ledger::line(rows, detail)).lines(ways_on).end_section();
         document.footer(&footer(self.answer.result.seed, &self.command));

@@ -1,7 +1,7 @@
 //! The sentences that precede, replace or follow the advice on the concurrency.
 
 use crate::prediction::what_if::WorkflowSweep;
-use crate::report::recordings::workflow::{doubt, load, paths, reading, recovery, servers, slots, steps};
+use crate::report::recordings::workflow::{doubt, graph_warnings, load, paths, recovery, servers, slots, steps};
 
 const UNKNOWN_QUALITY: &str =
     "The quality of the answers is not predicted; test it before you change a model or a loop.";
@@ -29,7 +29,7 @@ pub(super) fn replacement_advice(answer: &WorkflowSweep) -> Option<String> {
 
 /// Returns the sentences that follow the advice.
 pub(super) fn caveats(answer: &WorkflowSweep) -> Vec<String> {
-    let mut caveats = Vec::from_iter(reading::guessed_order_sentence(answer));
+    let mut caveats = Vec::from_iter(graph_warnings::guessed_order_sentence(answer));
     if !answer.depends_on_unknown_sharing() {
         caveats.extend(servers::unknown_sharing_sentence(answer));
     }
@@ -38,7 +38,7 @@ pub(super) fn caveats(answer: &WorkflowSweep) -> Vec<String> {
     caveats.extend(doubt::speed_sentence(answer));
     caveats.extend(doubt::unknown_order_sentence(answer));
     caveats.extend(doubt::stamps_sentence(answer));
-    caveats.extend(reading::wait_warnings(answer));
+    caveats.extend(graph_warnings::wait_warnings(answer));
     caveats.extend(recovery::describe_diversion(answer));
     caveats.extend(paths::describe_capped_loops(answer));
     caveats.extend(paths::describe_rare_step(answer).or_else(|| paths::describe_noise(answer)));

@@ -116,6 +116,6 @@ fn marks(answer: &WorkflowSweep, findings: &Findings) -> Vec<PointMark> {
 
 /// Explains the marks of the table.
 pub(super) fn legend(answer: &WorkflowSweep, findings: &Findings, points: &GridData<'_>) -> Vec<String> {
-    let is_certain = answer.reading.guesses.is_empty() || findings.decision.is_overruled();
+    let is_certain = answer.graph_warnings.guesses.is_empty() || findings.decision.is_overruled();
     points.legend(if is_certain { "advised" } else { "best if independent" })
 }

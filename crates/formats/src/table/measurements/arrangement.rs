@@ -166,7 +166,7 @@ impl<'a> ArrangedTable<'a> {
             titles: &self.titles,
             wanted,
             fixed_by: self.fixed_by.clone(),
-            reading: import,
+            context: import,
             suggestion,
         };
         planner.plan()

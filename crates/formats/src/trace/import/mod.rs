@@ -48,7 +48,7 @@ pub use crate::table::Head;
 
 use crate::trace::formats::with_formats;
 use crate::trace::model::Trace;
-use crate::trace::rules::ReadingRules;
+use crate::trace::rules::ImportRules;
 
 /// The name of the importer of tables, which follows any mapping.
 pub(crate) const TABLE_FORMAT: &str = "table";
@@ -88,7 +88,7 @@ pub fn companions(importer: &Importer, head: &Head<'_>) -> Vec<String> {
 pub(crate) fn read_by_rules(
     importer: &Importer,
     files: &[crate::table::SourceFile],
-    rules: ReadingRules,
+    rules: ImportRules,
     context: &mut crate::table::ImportContext,
 ) -> Vec<Trace> {
     match importer.name {

@@ -57,7 +57,7 @@ fn full_width_to_ascii(letter: char) -> char {
 }
 
 /// Warns if, within each trace, every combination of input and output tokens occurs exactly twice.
-pub(super) fn warn_of_pairs(file: &str, traces: &[Trace], reading: &mut ImportContext) {
+pub(super) fn warn_of_pairs(file: &str, traces: &[Trace], context: &mut ImportContext) {
     let mut distinct = SortedSet::new();
     for trace in traces {
         let mut counts: SortedMap<(u32, u32), usize> = SortedMap::new();
@@ -71,7 +71,7 @@ pub(super) fn warn_of_pairs(file: &str, traces: &[Trace], reading: &mut ImportCo
     }
 
     if distinct.len() >= MIN_DISTINCT_USAGES {
-        reading.warn(
+        context.warn(
             "repeated-tokens",
             format!(
                 "{file}: the tokens of every call occur twice; if the log has two records for a call, calls and costs \

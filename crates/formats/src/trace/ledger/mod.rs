@@ -2,12 +2,12 @@
 //!
 //! A *row* is a data line of a table, or a span. In any other format, each step counts as a row.
 
-mod reading;
+mod read_summary;
 mod removed;
 mod stamps;
 
 #[doc(hidden)]
-pub use reading::{EstimatedOutput, ReadSummary, TableColumns};
+pub use read_summary::{EstimatedOutput, ReadSummary, TableColumns};
 #[doc(hidden)]
 pub use removed::{Removal, RemovedGroup, RemovedRows};
 pub(in crate::trace) use stamps::JITTER;

@@ -45,7 +45,7 @@ pub(in crate::trace) use recorded::store_recorded_pool;
 pub use stages::{PoolStage, WorkerPool};
 pub use stated_limits::{LimitUnit, StatedLimit};
 pub(in crate::trace) use stored::{
-    IdPlace, Joining, LabelSource, RECORDER_FORMAT, StampSide, StatedReading, TableIds, TablePool,
+    IdPlace, Joining, LabelSource, RECORDER_FORMAT, StampSide, StatedKind, TableIds, TablePool,
 };
 pub use stored::{PoolDoubt, PoolForm, RecordedFacts, TaskOrder};
 pub(in crate::trace) use tasks::{FEWEST_TASKS, is_independent_call};

@@ -14,7 +14,7 @@ pub(in crate::trace) const RECORDER_FORMAT: &str = "recorder";
 /// Header key of the [`TablePool`], in the first run of a table.
 const TABLE_POOL: &str = "x.table_pool";
 /// Header key of the value of `as=`, in the first run of a table.
-const STATED_READING: &str = "x.stated_reading";
+const STATED_KIND: &str = "x.stated_reading";
 /// Header key of the [`PoolShape`], in the joined trace of a pool.
 const POOL_SHAPE: &str = "x.pool_shape";
 /// Header key of the [`TableIds`], in the first run of a table.
@@ -28,24 +28,22 @@ const FROM_REQUESTS: &str = "requests";
 
 /// A value of `--columns as=..`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::trace) enum StatedReading {
+pub(in crate::trace) enum StatedKind {
     Pool,
     Requests,
     Team,
 }
 
-impl StatedReading {
-    pub(in crate::trace) fn from_name(name: &str) -> Option<StatedReading> {
-        [StatedReading::Pool, StatedReading::Requests, StatedReading::Team]
-            .into_iter()
-            .find(|known| known.name() == name)
+impl StatedKind {
+    pub(in crate::trace) fn from_name(name: &str) -> Option<StatedKind> {
+        [StatedKind::Pool, StatedKind::Requests, StatedKind::Team].into_iter().find(|known| known.name() == name)
     }
 
     pub(in crate::trace) fn name(self) -> &'static str {
         match self {
-            StatedReading::Pool => "pool",
-            StatedReading::Requests => "requests",
-            StatedReading::Team => "team",
+            StatedKind::Pool => "pool",
+            StatedKind::Requests => "requests",
+            StatedKind::Team => "team",
         }
     }
 }
@@ -243,8 +241,8 @@ impl Header {
 
     /// Returns true for the first run of a table that was read with `as=`.
     #[doc(hidden)]
-    pub fn has_stated_reading(&self) -> bool {
-        self.extra.get(STATED_READING).is_some()
+    pub fn has_stated_kind(&self) -> bool {
+        self.extra.get(STATED_KIND).is_some()
     }
 
     /// Returns true for the first run of a table that its importer has found to be a pool.
@@ -273,8 +271,8 @@ impl Header {
         self.source.format == RECORDER_FORMAT
     }
 
-    pub(in crate::trace) fn set_stated_reading(&mut self, reading: StatedReading) {
-        self.extra.set(STATED_READING, reading.name());
+    pub(in crate::trace) fn set_stated_kind(&mut self, kind: StatedKind) {
+        self.extra.set(STATED_KIND, kind.name());
     }
 
     pub(super) fn table_ids(&self) -> Option<TableIds> {

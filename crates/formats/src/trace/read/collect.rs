@@ -12,7 +12,7 @@ use crate::trace::read::discover::TraceInputs;
 use crate::trace::read::error::{ReadError, Refusal};
 use crate::trace::read::import::Imported;
 use crate::trace::read::split_requests::SplitRequests;
-use crate::trace::rules::ReadingRules;
+use crate::trace::rules::ImportRules;
 use crate::trace::workflow::is_of_application;
 
 /// The code given to every warning that is read from the header of a trace, because a header stores no codes.
@@ -67,7 +67,7 @@ pub struct Collector {
     /// The runs so far, to find duplicates.
     seen: SortedSet<RunIdentity>,
     split_requests: SplitRequests,
-    rules: ReadingRules,
+    rules: ImportRules,
     /// The number of rows that were skipped as invalid.
     damaged_rows: usize,
     /// True if a refused file has valid runs beside its invalid rows.

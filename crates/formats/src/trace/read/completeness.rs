@@ -7,7 +7,7 @@ use crate::table::{ImportContext, SourceFile};
 use crate::trace::formats::{self, InputTokens};
 use crate::trace::import::{self, Importer, SPAN_FORMATS, TABLE_FORMAT};
 use crate::trace::model::{Trace, TraceStep};
-use crate::trace::rules::ReadingRules;
+use crate::trace::rules::ImportRules;
 use crate::trace::stated::stated_cost;
 
 /// A model needs a noticeable time for this many output tokens.
@@ -27,7 +27,7 @@ pub(super) fn read_lookalike(
     importer: &Importer,
     files: &[SourceFile],
     traces: &[Trace],
-    rules: ReadingRules,
+    rules: ImportRules,
 ) -> Option<(Vec<Trace>, ImportContext)> {
     if formats::input_tokens(importer.name) == InputTokens::Unchecked || calls_with_input(traces) > 0 {
         return None;

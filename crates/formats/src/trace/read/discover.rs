@@ -23,7 +23,7 @@ use crate::trace::read::hint::COLUMNS;
 use crate::trace::read::import::{ImportOptions, draft};
 use crate::trace::read::mapping_trial;
 use crate::trace::read::source::{Entry, Source};
-use crate::trace::rules::ReadingRules;
+use crate::trace::rules::ImportRules;
 
 /// Maximum number of skipped files that a note lists by name.
 const MAX_NAMED: usize = 3;
@@ -62,7 +62,7 @@ pub struct TraceInputs {
     pub(super) formats: Vec<String>,
     /// Notes on the files that are not read.
     pub(super) notes: Vec<Note>,
-    pub(super) rules: ReadingRules,
+    pub(super) rules: ImportRules,
 }
 
 /// Finds the trace files of the given paths.
@@ -315,7 +315,7 @@ impl Search<'_> {
         let Some(index) = mapped_format.and_then(importer_index) else { return detected };
         // The mapping may be meant for other files, unless nothing else can read a file that is surely a recording.
         let has_alternative = detected.is_some() || !is_surely_meant;
-        if has_alternative && self.options.rules == ReadingRules::Model8 {
+        if has_alternative && self.options.rules == ImportRules::Model8 {
             return detected;
         }
         if has_alternative
@@ -363,7 +363,7 @@ impl Search<'_> {
 
     fn note_unused_columns(&mut self, name: &str, format: &str) {
         let asks_for_table =
-            self.mapping.describes_log() || (self.mapping.reading.is_some() && !self.mapping.is_team());
+            self.mapping.describes_log() || (self.mapping.stated_kind.is_some() && !self.mapping.is_team());
         if asks_for_table && !self.found.misfits.contains(name) {
             let note = format!("{name}: --columns applies to the format {TABLE_FORMAT}, and this is read as {format}");
             self.found.notes.push(Note::new("mapping-unused", note).with_key(COLUMNS));

@@ -19,7 +19,7 @@ use crate::trace::model::Trace;
 use crate::trace::read::error::ReadError;
 use crate::trace::read::source::Source;
 use crate::trace::read::{banner, completeness};
-use crate::trace::rules::ReadingRules;
+use crate::trace::rules::ImportRules;
 use crate::trace::{check, native};
 
 /// Maximum bytes of a unit of files: importers read them whole.
@@ -45,7 +45,7 @@ pub struct ImportOptions {
     pub checksum: Option<fn(&[u8]) -> String>,
     /// True to name every file that is skipped.
     pub is_verbose: bool,
-    pub rules: ReadingRules,
+    pub rules: ImportRules,
 }
 
 /// The checked traces of a unit of files, with its problems and notes.

@@ -62,7 +62,7 @@ pub use crate::trace::hints::RECORDER as RECORDER_HINT;
 use crate::problem::{Note, Problems};
 use crate::trace::ledger::ReadSummary;
 use crate::trace::model::Trace;
-use crate::trace::rules::ReadingRules;
+use crate::trace::rules::ImportRules;
 
 /// The runs of a recording, with what the user should know about them.
 #[doc(hidden)]
@@ -96,12 +96,12 @@ pub fn runs_of_scenario(
     source: &dyn Source,
     name: &str,
     mapping: Option<&str>,
-    rules: ReadingRules,
+    rules: ImportRules,
 ) -> Result<Runs, Problems> {
     read_mapped(source, name, mapping, rules).map_err(|error| error.into_problems_for(ImportCaller::Scenario, name))
 }
 
-fn read_mapped(source: &dyn Source, name: &str, mapping: Option<&str>, rules: ReadingRules) -> Result<Runs, ReadError> {
+fn read_mapped(source: &dyn Source, name: &str, mapping: Option<&str>, rules: ImportRules) -> Result<Runs, ReadError> {
     let columns = match mapping {
         Some(value) => columns(source, value)?,
         None => crate::table::ColumnMap::default(),

@@ -10,7 +10,7 @@
 //!   most of it passed.
 //! - A *group* is a set of parallel tools that are combined into one step.
 //! - The *arrangement* is the nesting of steps in sequences and fan-outs.
-//! - A *reading* is one way to interpret spans that ran one after another; see `OrderReading`.
+//! - An *ordering* is one way to interpret spans that ran one after another; see `StepOrdering`.
 //!
 //! | topic | file |
 //! |---|---|
@@ -18,7 +18,7 @@
 //! | the span tree, with roles | `tree`, corrected by `delegation` and `siblings` |
 //! | sequences and fan-outs | `order`, from `overlap`, `repetition` and `conversation` |
 //! | tasks that hold a slot, and gaps | `tasks` |
-//! | guesses, retries and signs of a wrong reading | `checks` |
+//! | guesses, retries and signs of a wrong ordering | `checks` |
 //! | a summary for reports, of one run and of many | `outline`, `merged` |
 //! | other numbers of items, speakers and rounds | `items`, `speakers`, `rounds` |
 //! | chains or a pool? | `pools` |
@@ -59,7 +59,7 @@ pub(crate) use evidence::{is_editor, is_of_application};
 #[doc(hidden)]
 pub use merged::{CountRange, MergedBranch, MergedGraph, MergedStep};
 #[doc(hidden)]
-pub use order::OrderReading;
+pub use order::StepOrdering;
 pub(crate) use outline::GraphOutline;
 #[doc(hidden)]
 pub use pools::Handovers;
@@ -105,16 +105,16 @@ pub fn step_roles(trace: &Trace) -> Vec<String> {
     roles
 }
 
-/// Returns the reading to apply to a run: the `requested` one, unless the recording rules out guessing.
-fn applicable_reading(trace: &Trace, steps: &[WorkflowStep], requested: OrderReading) -> OrderReading {
+/// Returns the ordering to apply to a run: the `requested` one, unless the recording rules out guessing.
+fn applicable_ordering(trace: &Trace, steps: &[WorkflowStep], requested: StepOrdering) -> StepOrdering {
     // A program that overlapped some calls had a free slot, so the calls that it made in sequence were not just
     // waiting for a slot.
     let calls = steps.iter().filter(|step| step.is_call).map(|call| (call.start, call.end()));
     let has_overlaps = tasks::most_at_once(calls) > 1;
     // Only the prompts can show whether the calls of one role depend on each other. The log of an application is a
     // table of calls, which has no prompts.
-    let lacks_evidence = requested == OrderReading::Likely && trace.header.is_application();
-    if has_overlaps || lacks_evidence { OrderReading::AsRecorded } else { requested }
+    let lacks_evidence = requested == StepOrdering::Likely && trace.header.is_application();
+    if has_overlaps || lacks_evidence { StepOrdering::AsRecorded } else { requested }
 }
 
 /// Returns the start of a run as the time since 1970, or `None` if the trace has no valid time stamp.
@@ -209,7 +209,7 @@ pub struct Workflow {
 
 impl Workflow {
     /// Returns the workflow of a trace, or `None` without a model call.
-    pub fn of(trace: &Trace, reading: OrderReading) -> Option<Workflow> {
+    pub fn of(trace: &Trace, ordering: StepOrdering) -> Option<Workflow> {
         if trace.header.is_pool()
             && let Some(pool) = WorkerPool::find(trace)
         {
@@ -221,13 +221,13 @@ impl Workflow {
         let first_call = steps.iter().find(|step| step.is_call)?;
         let began = absolute_start(trace, first_call);
 
-        let wants_independence = reading == OrderReading::Independent;
-        let reading = applicable_reading(trace, &steps, reading);
+        let wants_independence = ordering == StepOrdering::Independent;
+        let ordering = applicable_ordering(trace, &steps, ordering);
         let PooledStages { stages, handovers } =
             if lacks_roles { PooledStages::new(&root.children, &steps) } else { PooledStages::default() };
-        let is_pooled = wants_independence && reading == OrderReading::AsRecorded && !handovers.is_empty();
+        let is_pooled = wants_independence && ordering == StepOrdering::AsRecorded && !handovers.is_empty();
 
-        let mut arranger = order::Arranger { reading, steps: &mut steps, groups: Vec::new() };
+        let mut arranger = order::Arranger { ordering, steps: &mut steps, groups: Vec::new() };
         let arrangement = if is_pooled { arranger.in_stages(&root, stages) } else { arranger.sequence(&[&root]) };
         let groups = arranger.groups;
         add_retries_span(&arrangement, &mut steps, &mut spans);
@@ -235,7 +235,7 @@ impl Workflow {
         let slot_use = SlotUse::of(&arrangement, &steps);
         let Some(slot_replay) = settle_gaps(&arrangement, &mut steps, slot_use) else {
             // Start again without guessing any fan-out.
-            return Workflow::of(trace, OrderReading::AsRecorded);
+            return Workflow::of(trace, StepOrdering::AsRecorded);
         };
 
         Some(Workflow {
@@ -484,7 +484,7 @@ impl Workflow {
         tasks::most_at_once(self.calls().map(|call| (call.start, call.end()))) == 1
     }
 
-    /// Returns true if two workflows have equal tasks. This shows whether two readings of one run agree.
+    /// Returns true if two workflows have equal tasks. This shows whether two orderings of one run agree.
     pub fn same_graph(&self, other: &Workflow) -> bool {
         self.tasks == other.tasks
     }

@@ -22,10 +22,11 @@ use super::repetition::{RowStretch, stretches};
 use super::step::{GraphPart, WorkflowStep};
 use crate::engine::Time;
 
-/// How to read spans that ran one after another, since their times cannot show whether they had to.
+/// How to read spans that ran one after another, since their times cannot show whether they had to. The scenario key
+/// `workload.reading` selects it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[doc(hidden)]
-pub enum OrderReading {
+pub enum StepOrdering {
     /// A repeated role is a fan-out, unless the recording shows a dependency between the repetitions.
     Likely,
     /// Only overlaps and graph steps show independence.
@@ -53,7 +54,7 @@ impl<'a> GraphStage<'a> {
 
 /// Arranges a tree. Adds a step for the tools of each stage, and one for the gap before each fan-out.
 pub(super) struct Arranger<'a> {
-    pub(super) reading: OrderReading,
+    pub(super) ordering: StepOrdering,
     pub(super) steps: &'a mut Vec<WorkflowStep>,
     /// The arrangement of the tools inside each step that combines several.
     pub(super) groups: Vec<GraphPart>,
@@ -90,7 +91,7 @@ impl Arranger<'_> {
         if let Some(step) = node.step {
             parts.push(GraphPart::Step(step));
         } else {
-            for stage in stages(&node.children, self.reading) {
+            for stage in stages(&node.children, self.ordering) {
                 self.append_stage(&stage, parts);
             }
         }
@@ -183,7 +184,7 @@ fn release_time_and_delay(stage: &[Vec<&SpanNode>]) -> (Time, Time) {
 }
 
 /// Splits siblings into stages: by their graph steps if they have them, else by their overlaps and repetitions.
-fn stages(children: &[SpanNode], reading: OrderReading) -> Vec<GraphStage<'_>> {
+fn stages(children: &[SpanNode], ordering: StepOrdering) -> Vec<GraphStage<'_>> {
     let graph_steps = children.chunk_by(|a, b| a.graph_step == b.graph_step);
     let has_usable_graph_steps =
         children.is_sorted_by_key(|child| child.graph_step) && graph_steps.clone().all(is_graph_step);
@@ -195,7 +196,7 @@ fn stages(children: &[SpanNode], reading: OrderReading) -> Vec<GraphStage<'_>> {
     // A block is a series of siblings that overlap. A sibling that ran alone is a block of its own.
     let blocks = blocks(children);
     let all_ran_alone = blocks.len() == children.len();
-    if reading == OrderReading::Independent && all_ran_alone && may_be_independent(children) {
+    if ordering == StepOrdering::Independent && all_ran_alone && may_be_independent(children) {
         return most_independent_stages(&children.iter().collect::<Vec<_>>());
     }
 
@@ -205,7 +206,7 @@ fn stages(children: &[SpanNode], reading: OrderReading) -> Vec<GraphStage<'_>> {
         if let [block] = group {
             stages.push(GraphStage::certain(branches(block)));
         } else {
-            stages.extend(stages_of_row(group.iter().copied().flatten().collect(), reading));
+            stages.extend(stages_of_row(group.iter().copied().flatten().collect(), ordering));
         }
     }
     stages
@@ -218,8 +219,8 @@ fn one_branch_each(nodes: &[SpanNode]) -> Vec<Vec<&SpanNode>> {
 
 /// Returns the stages of siblings that ran one after another. Repeated items become a guessed fan-out, unless the
 /// recorded order is to be kept.
-fn stages_of_row(row: Vec<&SpanNode>, reading: OrderReading) -> Vec<GraphStage<'_>> {
-    if reading == OrderReading::AsRecorded {
+fn stages_of_row(row: Vec<&SpanNode>, ordering: StepOrdering) -> Vec<GraphStage<'_>> {
+    if ordering == StepOrdering::AsRecorded {
         return vec![GraphStage::certain(vec![row])];
     }
     let stages = stretches(&row).into_iter().map(|stretch| match stretch {

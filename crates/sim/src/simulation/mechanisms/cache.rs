@@ -144,8 +144,8 @@ fn split_input(bill: &mut AttemptBill, call: &Call) {
     bill.parts.cache_write = bill.input_tokens - bill.cached_tokens;
 }
 
-/// Returns the microseconds in which a call reads its prompt. `reading.rs` leaves them to the cache only if the agent's
-/// profile has a cache.
+/// Returns the microseconds in which a call reads its prompt. `input_tokens.rs` leaves them to the cache only if the
+/// agent's profile has a cache.
 fn reading_time_us(model: &Model<'_>, attempt: &Attempt, call: &Call) -> f64 {
     let profile = model.profile(attempt.agent);
     if profile.tokens.cache_lifetime.is_none() {

@@ -25,11 +25,11 @@ mod dispatch;
 mod escalation;
 mod failure;
 pub(super) mod faults;
+mod input_tokens;
 mod learned;
 mod panels;
 mod pool;
 mod provider;
-mod reading;
 mod resources;
 mod servers;
 mod tool_loop;
@@ -132,7 +132,7 @@ mechanisms! {
     loops: tool_loop::ToolLoops,
     panels: panels::Panels,
     provider: provider::ProviderState,
-    reading: reading::InputReading,
+    input_tokens: input_tokens::AgentContexts,
     resources: resources::Resources,
     servers: servers::ModelServers,
     variation: variation::LatencyVariation,
@@ -288,10 +288,10 @@ impl Mechanisms {
         };
 
         each!(self: panels => size = panels.resize(cx, id, size));
-        reading::bill_prompt(cx, id, profile, &size);
+        input_tokens::bill_prompt(cx, id, profile, &size);
         each!(self:
             workflow.resize(cx, id, &mut size),
-            reading => size.call_us += reading.read(cx, id),
+            input_tokens => size.call_us += input_tokens.read(cx, id),
             cache => size.call_us += cache.look_up(cx, id),
             variation => size.call_us *= variation.factor(cx, id),
         );
@@ -535,7 +535,7 @@ impl Mechanisms {
             contents.write(cx, id, index, None),
             contents.show_to_author(cx.world, id, task),
         );
-        each!(self: reading.on_write(agent, || &cx.graph()[task].writes));
+        each!(self: input_tokens.on_write(agent, || &cx.graph()[task].writes));
         let is_partial = false;
         each!(self: loops.on_accept(cx, id, task), coordination.on_write(cx, agent, task, is_partial));
     }
@@ -553,7 +553,7 @@ impl Mechanisms {
         let agent = cx.world.attempts[id].agent;
         let task = cx.world.attempts[id].tasks[index].task;
         each!(self: contents.write(cx, id, index, Some(artifact)));
-        each!(self: reading.on_write(agent, || std::slice::from_ref(&artifact)));
+        each!(self: input_tokens.on_write(agent, || std::slice::from_ref(&artifact)));
         let is_partial = true;
         self.coordination.on_write(cx, agent, task, is_partial);
     }
@@ -582,7 +582,7 @@ impl Mechanisms {
             each!(self: breaker.on_verdict(cx, cx.world.attempts[id].agent, AttemptVerdict::Rejected));
         }
         if outcome == Outcome::Unanswered {
-            each!(self: reading.on_unanswered(&mut cx.world.attempts[id]));
+            each!(self: input_tokens.on_unanswered(&mut cx.world.attempts[id]));
         }
         each!(self: cache.on_finish(id), learned.on_finish(cx, id, outcome), hedging.on_finish(cx, id, outcome));
         each!(self:
@@ -609,7 +609,7 @@ impl Mechanisms {
     }
 
     pub(super) fn on_crash(&mut self, cx: &mut Context<'_>, agent: AgentId) {
-        each!(self: locks.on_crash(cx, agent), reading.forget(cx, agent), cache.forget(cx, agent));
+        each!(self: locks.on_crash(cx, agent), input_tokens.forget(cx, agent), cache.forget(cx, agent));
         each!(self: loops.on_crash(cx, agent));
         self.coordination.on_crash(cx, agent);
     }

@@ -132,7 +132,8 @@ impl Findings {
         }
         let mut findings = Findings::decide(&answer.result, &focus, policy);
         let has_uncertain_times = answer.rows.iter().any(|row| row.range().is_some());
-        let has_guesses = !answer.reading.guesses.is_empty() || answer.reading.may_have_pools || has_uncertain_times;
+        let has_guesses =
+            !answer.graph_warnings.guesses.is_empty() || answer.graph_warnings.may_have_pools || has_uncertain_times;
         // `widest` is the largest number of steps that can run at once.
         let is_sequential = answer.widest == 1;
         if answer.is_unreliable() {

@@ -6,7 +6,7 @@
 //! - If not, its steps are cut into segments of work that take their recorded time. The segments of a coding agent
 //!   are tool loops, and teams incur the overheads of `teamwork`.
 //!
-//! A workflow is simulated call by call instead (`workflow.rs`). `reading.rs` chooses between these, and
+//! A workflow is simulated call by call instead (`workflow.rs`). `recording_kind.rs` chooses between these, and
 //! `uncertainty.rs` adds prediction intervals. `real_run.rs` limits what a real team in rounds predicts. See
 //! docs/model/replay.md.
 
@@ -14,10 +14,10 @@ mod as_workload;
 mod coding_session;
 mod learned_policy;
 mod limited_range;
-mod reading;
 mod real_run;
 mod recorded_scenario;
 mod recording;
+mod recording_kind;
 mod uncertainty;
 mod work_segments;
 mod workflow;
@@ -25,19 +25,19 @@ mod workflow;
 #[doc(hidden)]
 pub use as_workload::{Reproduction, SavedScenario};
 #[doc(hidden)]
-pub use reading::{Purpose, Reading};
-#[doc(hidden)]
 pub use real_run::{is_real_run, measure_task_list};
 pub use recorded_scenario::scenario;
 #[doc(hidden)]
 pub use recording::{ImportedRuns, RecordedSession, Recording, RunPicker};
+#[doc(hidden)]
+pub use recording_kind::{Purpose, RecordingKind};
 pub use uncertainty::{BETWEEN_RUNS, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, WhatIfAnswer};
 #[doc(hidden)]
 pub use uncertainty::{REAL_RUN_LOG_SD, TEAMWORK_LOG_SD, range_of_real_run};
 pub(crate) use workflow::advise_rows;
 #[doc(hidden)]
 pub use workflow::{
-    Capacity, Doubt, FEWEST_FOR_INTERVAL, LoadTrial, MAX_ADVISED_FAILURES, NARROW, OtherReading, Overload, RANGED,
+    AlternativeAnswer, Capacity, Doubt, FEWEST_FOR_INTERVAL, LoadTrial, MAX_ADVISED_FAILURES, NARROW, Overload, RANGED,
     RecordedWorkflow, RecoveryChoice, RequestStats, SlotAdvice, SlotFindings, SlowRequests, SlowStep, Suggestion,
     Suggestions, TOLERATED_FAILURES, TimeRanges, WorkflowChange, WorkflowRow, WorkflowSweep, is_same,
 };

@@ -11,8 +11,8 @@ use crate::experiment::advice::{RealRun, RunEvidence, Subject};
 use crate::experiment::anchor::Anchor;
 use crate::prediction::rates;
 use crate::prediction::what_if::as_workload::error;
-use crate::prediction::what_if::reading::{Purpose, Reading};
 use crate::prediction::what_if::recorded_scenario::{FILE, scenario_name};
+use crate::prediction::what_if::recording_kind::{Purpose, RecordingKind};
 use crate::prediction::what_if::{Reproduction, WhatIf, real_run};
 use crate::problem::{Note, Problem, Problems, one_line, plural, yaml};
 use crate::scenario::library::Files;
@@ -21,7 +21,7 @@ use crate::trace::attempts::AttemptLog;
 use crate::trace::ledger::{Ledger, RemovedRows};
 use crate::trace::pool::{PoolLog, WorkerPool};
 use crate::trace::read::{RunCounts, RunKind, require_durations};
-use crate::trace::{ReadingRules, Trace, TraceStep, native, work_of};
+use crate::trace::{ImportRules, Trace, TraceStep, native, work_of};
 
 /// The code of the notes on how a recording became a scenario.
 const NOTE_CODE: &str = "recording";
@@ -46,7 +46,7 @@ pub struct Recording {
     /// `None` for a workflow, whose scenario holds its runs.
     pub session: Option<Arc<RecordedSession>>,
     pub notes: Vec<Note>,
-    pub reading: Reading,
+    pub kind: RecordingKind,
     /// Set if the reading has rearranged the runs.
     pub origin: Option<Arc<ImportedRuns>>,
 }
@@ -66,8 +66,8 @@ impl ImportedRuns {
     ///
     /// As for [`RunPicker::into_recording`].
     pub fn without_rates(&self, log: &AttemptLog, cause: &str) -> Result<Recording, Problems> {
-        let reading = log.pool.clone().map_or_else(|| Reading::as_imported(self.runs.picked()), Reading::Pool);
-        let mut recording = self.runs.clone().build(reading, &self.name, self.prices.as_ref())?;
+        let kind = log.pool.clone().map_or_else(|| RecordingKind::as_imported(self.runs.picked()), RecordingKind::Pool);
+        let mut recording = self.runs.clone().build(kind, &self.name, self.prices.as_ref())?;
         let text = format!(
             "{} does not apply to learned rates, so the recorded work is repeated, and conflicts do not grow with the team",
             one_line(cause)
@@ -82,14 +82,14 @@ impl ImportedRuns {
     ///
     /// As for [`RunPicker::into_recording`].
     pub fn as_imported(&self, cause: &str) -> Result<Recording, Problems> {
-        let imported = Reading::as_imported(self.runs.picked());
+        let imported = RecordingKind::as_imported(self.runs.picked());
         let mut recording = self.runs.clone().build(imported, &self.name, self.prices.as_ref())?;
-        let reading = if recording.session.is_some() {
+        let kind = if recording.session.is_some() {
             "the work of a team, which leaves out retries, rate limits and serial stages"
         } else {
             "requests whose calls keep their recorded order"
         };
-        let text = format!("{} does not apply to a worker pool, so the log is read as {reading}", one_line(cause));
+        let text = format!("{} does not apply to a worker pool, so the log is read as {kind}", one_line(cause));
         recording.notes.push(Note::new("not-as-pool", text));
         Ok(recording)
     }
@@ -250,7 +250,7 @@ impl RunPicker {
     ///
     /// A baseline compares unscaled simulations, and stored ones must keep their run and their scenario. So the rules
     /// for real runs in rounds do not apply.
-    pub fn for_baseline(built_ins: BuiltIns, rules: ReadingRules) -> RunPicker {
+    pub fn for_baseline(built_ins: BuiltIns, rules: ImportRules) -> RunPicker {
         RunPicker { built_ins, purpose: Purpose::Baseline(rules), ..RunPicker::default() }
     }
 
@@ -353,19 +353,19 @@ impl RunPicker {
         self.counts.require_calls(name)?;
         require_durations(name, self.picked())?;
 
-        let mut reading = Reading::of(self.picked(), self.purpose);
+        let mut kind = RecordingKind::of(self.picked(), self.purpose);
         if self.keeps_rates {
-            reading = reading.keeping_rates(self.picked());
+            kind = kind.keeping_rates(self.picked());
         }
-        let note = reading.warning_on_conflicts(self.picked()).or_else(|| reading.note_on_unused_pool(self.picked()));
+        let note = kind.warning_on_conflicts(self.picked()).or_else(|| kind.note_on_unused_pool(self.picked()));
 
         // Inferring the order of so many steps takes long, so the limit is tested first. The pauses between the calls
         // count as steps too, so a somewhat smaller log can still fail afterwards.
-        let (calls, limit) = reading.size_and_limit(self.picked());
+        let (calls, limit) = kind.size_and_limit(self.picked());
         if calls as u64 >= limit {
             return Err(too_large(name, calls));
         }
-        let mut recording = self.build(reading, name, prices).map_err(|problems| {
+        let mut recording = self.build(kind, name, prices).map_err(|problems| {
             let is_too_large = problems.list().iter().any(|problem| problem.code == "workload-limit");
             if is_too_large { too_large(name, calls) } else { problems }
         })?;
@@ -373,13 +373,14 @@ impl RunPicker {
         Ok(recording)
     }
 
-    fn build(self, reading: Reading, name: &str, prices: Option<&PriceFile>) -> Result<Recording, Problems> {
-        match reading {
-            Reading::Attempts(log) => self.into_rates(name, prices, log),
-            Reading::Pool(log) if !log.was_joined() => self.into_pool(name, prices, log),
-            Reading::Pool(_) | Reading::TasksAsRequests(_) | Reading::Requests | Reading::Team => {
-                self.into_imported(reading, name, prices)
-            }
+    fn build(self, kind: RecordingKind, name: &str, prices: Option<&PriceFile>) -> Result<Recording, Problems> {
+        match kind {
+            RecordingKind::Attempts(log) => self.into_rates(name, prices, log),
+            RecordingKind::Pool(log) if !log.was_joined() => self.into_pool(name, prices, log),
+            RecordingKind::Pool(_)
+            | RecordingKind::TasksAsRequests(_)
+            | RecordingKind::Requests
+            | RecordingKind::Team => self.into_imported(kind, name, prices),
         }
     }
 
@@ -395,7 +396,7 @@ impl RunPicker {
         let notes = [Note::from_texts(NOTE_CODE, &notes), rates::notes(&file)].concat();
 
         let origin = ImportedRuns { runs: self, name: name.to_owned(), prices: prices.cloned() };
-        Ok(Recording { file, session: None, notes, reading: Reading::Attempts(log), origin: Some(Arc::new(origin)) })
+        Ok(Recording { file, session: None, notes, kind: RecordingKind::Attempts(log), origin: Some(Arc::new(origin)) })
     }
 
     /// Returns the rows of the runs that are not picked, and a note on them.
@@ -436,7 +437,7 @@ impl RunPicker {
             file,
             session: None,
             notes: Note::from_texts(NOTE_CODE, &notes),
-            reading: Reading::Pool(log),
+            kind: RecordingKind::Pool(log),
             origin: Some(Arc::new(origin)),
         })
     }
@@ -444,7 +445,7 @@ impl RunPicker {
     /// Builds the scenario of the requests, or of the picked session.
     fn into_imported(
         mut self,
-        reading: Reading,
+        kind: RecordingKind,
         name: &str,
         prices: Option<&PriceFile>,
     ) -> Result<Recording, Problems> {
@@ -463,7 +464,7 @@ impl RunPicker {
                 file,
                 session: None,
                 notes: Note::from_texts(NOTE_CODE, &notes),
-                reading,
+                kind,
                 origin: None,
             });
         }
@@ -606,7 +607,7 @@ impl Recording {
             file: session.what_if.file.clone(),
             session: Some(Arc::new(session)),
             notes,
-            reading: Reading::Team,
+            kind: RecordingKind::Team,
             origin: None,
         }
     }

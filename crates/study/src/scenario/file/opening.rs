@@ -16,7 +16,7 @@ use crate::scenario::syntax::{read, shorthands};
 use crate::scenario::workflow::RecordedRuns;
 use crate::table::SourceFile;
 use crate::table::encoding::unmarked_file;
-use crate::trace::ReadingRules;
+use crate::trace::ImportRules;
 use crate::trace::import::decompress::{MAX_UNPACKED_BYTES, unpacked};
 
 impl ScenarioFile {
@@ -155,7 +155,7 @@ impl ScenarioFile {
     ///
     /// All errors of the recording and of the scenario.
     #[doc(hidden)]
-    pub fn read_again(&self, bytes: &[u8], rules: ReadingRules) -> Result<ScenarioFile, Problems> {
+    pub fn read_again(&self, bytes: &[u8], rules: ImportRules) -> Result<ScenarioFile, Problems> {
         let Some(runs) = self.recording() else { return Ok(self.clone()) };
         let runs = RecordedRuns::read(&runs.name, &self.root, &self.files, rules)?.map(Arc::new);
         // The document has defaults from the first reading, so it cannot be reused.

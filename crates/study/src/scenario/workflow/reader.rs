@@ -24,9 +24,9 @@ use crate::scenario::workflow::names::StepNames;
 use crate::scenario::workflow::resolved::{DEFAULTS, MAX_LOAD_STEPS, ResolvedWorkflow, settings_as_text};
 use crate::scenario::workflow::runs::RecordedRuns;
 use crate::scenario::workflow::source::{Load, Runs, WorkflowSource};
-use crate::trace::ReadingRules;
+use crate::trace::ImportRules;
 use crate::trace::pool::TaskOrder;
-use crate::trace::workflow::{OrderReading, Workflow};
+use crate::trace::workflow::{StepOrdering, Workflow};
 use crate::workload::{MAX_TASKS, ScriptSlots};
 
 const WORKFLOW_PATH: &str = "workload.workflow";
@@ -54,7 +54,7 @@ pub(in crate::scenario) fn known_runs(
     let name = root.get(WORKFLOW_PATH)?.text()?;
     let runs = match known {
         Some(runs) if runs.is_named(name, root) => Arc::clone(runs),
-        _ => Arc::new(RecordedRuns::read(name, root, files, ReadingRules::Current).ok().flatten()?),
+        _ => Arc::new(RecordedRuns::read(name, root, files, ImportRules::Current).ok().flatten()?),
     };
     let servers = if root.key("servers").is_some() { servers::read(root) } else { runs.sharing.fitted() };
     Some(runs.under_limit(fitted_limits::states_limit(root)).on_servers(servers))
@@ -168,7 +168,7 @@ impl Resolver<'_> {
             let expected = "a handwritten workflow, or team.profile.tokens.cached_share";
             self.report("combination", given.line, "workload.cache_lifetime", message, expected);
         }
-        Some(Runs::Recorded(self.recorded_runs(name, node.line)?, self.workflow_reading()))
+        Some(Runs::Recorded(self.recorded_runs(name, node.line)?, self.workflow_ordering()))
     }
 
     /// Reads `workload.requests`.
@@ -215,11 +215,11 @@ impl Resolver<'_> {
         Some(())
     }
 
-    fn workflow_reading(&self) -> OrderReading {
+    fn workflow_ordering(&self) -> StepOrdering {
         match self.root.get("workload.reading").and_then(Node::text) {
-            Some("as_recorded") => OrderReading::AsRecorded,
-            Some("independent") => OrderReading::Independent,
-            _ => OrderReading::Likely,
+            Some("as_recorded") => StepOrdering::AsRecorded,
+            Some("independent") => StepOrdering::Independent,
+            _ => StepOrdering::Likely,
         }
     }
 
@@ -227,7 +227,7 @@ impl Resolver<'_> {
         if let Some(known) = self.runs.filter(|runs| runs.is_named(name, self.root)) {
             return Some(Arc::clone(known));
         }
-        let runs = match RecordedRuns::read(name, self.root, self.files, ReadingRules::Current) {
+        let runs = match RecordedRuns::read(name, self.root, self.files, ImportRules::Current) {
             Ok(runs) => runs,
             Err(problems) => {
                 // If the file cannot be read, `read_file` reports that at the line of the scenario instead.

@@ -155,8 +155,8 @@ impl ResolvedWorkflow {
     /// Calls `inspect` with the names in the runs, before any change of the scenario is applied.
     fn with_names<T>(&self, inspect: impl FnOnce(StepNames<'_>) -> T) -> T {
         match &self.source.runs {
-            Runs::Recorded(runs, reading) => {
-                let runs: Vec<_> = (0..self.source.run_count()).map(|index| runs.get(index, *reading)).collect();
+            Runs::Recorded(runs, ordering) => {
+                let runs: Vec<_> = (0..self.source.run_count()).map(|index| runs.get(index, *ordering)).collect();
                 inspect(StepNames(&runs))
             }
             Runs::Listed(design) => inspect(StepNames(&[&design.catalogue()])),

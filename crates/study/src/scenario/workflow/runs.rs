@@ -1,9 +1,9 @@
 //! The recorded runs of a workflow. They are read once, and all points of a sweep share them.
 //!
-//! A recording shows when steps ran, but not which of them had to wait for each other. A reading is one answer to that
-//! question. Each run is kept in three readings: the likely one, the order as recorded, and one with more independent
-//! steps. The likely reading may contain guesses: calls that ran in sequence, but are taken to be independent because
-//! they repeat one role.
+//! A recording shows when steps ran, but not which of them had to wait for each other. An ordering is one answer to
+//! that question. Each run is kept in three orderings: the likely one, the order as recorded, and one with more
+//! independent steps. The likely ordering may contain guesses: calls that ran in sequence, but are taken to be
+//! independent because they repeat one role.
 
 use std::sync::Arc;
 
@@ -16,15 +16,15 @@ use crate::spec::ServerSpec;
 use crate::trace::ledger::{Ledger, ReadSummary};
 use crate::trace::pool::{FittedLimit, WorkerPool};
 use crate::trace::read::{self, CallerFiles};
-use crate::trace::workflow::{Handovers, OrderReading, Workflow, WorkflowStep};
-use crate::trace::{BilledCalls, ReadingRules, Trace};
+use crate::trace::workflow::{Handovers, StepOrdering, Workflow, WorkflowStep};
+use crate::trace::{BilledCalls, ImportRules, Trace};
 
-/// A pool is a reading of its own only if chains would take longer by more than this share.
+/// A pool is an ordering of its own only if chains would take longer by more than this share.
 const NOTABLE_POOL_GAIN: f64 = 0.1;
 
-/// One run in its three readings, in this order: likely, as recorded and independent. A reading that equals the likely
-/// reading shares its `Arc`.
-type Readings = [Arc<Workflow>; 3];
+/// One run in its three orderings, in this order: likely, as recorded and independent. An ordering that equals the
+/// likely ordering shares its `Arc`.
+type RunOrderings = [Arc<Workflow>; 3];
 /// The runs of a recording that are simulated.
 #[derive(Clone)]
 #[doc(hidden)]
@@ -34,9 +34,9 @@ pub struct RecordedRuns {
     /// The value of `workload.columns`.
     columns: Option<String>,
     /// The runs that completed, or all runs if none did.
-    runs: Vec<Readings>,
+    runs: Vec<RunOrderings>,
     /// The runs that ended in an error, unless all runs did. Requests follow them only with `workload.requests`.
-    failed_runs: Vec<Readings>,
+    failed_runs: Vec<RunOrderings>,
     /// The number of runs that ended in an error, whether they are kept in `runs` or in `failed_runs`.
     pub(crate) failed: usize,
     /// Runs that are left out because they have no model call.
@@ -63,7 +63,7 @@ pub struct RecordedRuns {
 ///
 /// If some runs have parallel branches, the program is evidently able to overlap calls. Calls that it made in sequence
 /// then probably depend on each other. A run keeps its guesses only if a guessed role is in a parallel branch of a run.
-fn drop_refuted_guesses(runs: &mut [Readings]) {
+fn drop_refuted_guesses(runs: &mut [RunOrderings]) {
     let parallel_runs = runs.iter().filter(|[likely, ..]| !likely.is_sequential());
     let parallel_roles: SortedSet<String> =
         parallel_runs.flat_map(|[likely, ..]| likely.branch_roles()).map(str::to_owned).collect();
@@ -81,20 +81,20 @@ fn drop_refuted_guesses(runs: &mut [Readings]) {
     }
 }
 
-/// Returns true for a run whose independent reading takes its chains for a pool.
-fn has_pool_reading([likely, _, independent]: &Readings) -> bool {
+/// Returns true for a run whose independent ordering takes its chains for a pool.
+fn has_pool_ordering([likely, _, independent]: &RunOrderings) -> bool {
     !likely.handovers.is_empty() && !likely.is_sequential() && !Arc::ptr_eq(likely, independent)
 }
 
-/// Keeps the chains in all readings if the calls evidently depend on each other, or if a pool would hardly be faster.
+/// Keeps the chains in all orderings if the calls evidently depend on each other, or if a pool would hardly be faster.
 /// All runs are judged together, because a single run has too few calls to rule out chance.
-fn drop_refuted_pools(runs: &mut [Readings]) {
+fn drop_refuted_pools(runs: &mut [RunOrderings]) {
     let mut handovers = Handovers::default();
     let mut chained_time = Time::ZERO;
     let mut pooled_time = Time::ZERO;
-    for readings in runs.iter() {
-        let [likely, _, independent] = readings;
-        let pooled = if has_pool_reading(readings) { independent } else { likely };
+    for orderings in runs.iter() {
+        let [likely, _, independent] = orderings;
+        let pooled = if has_pool_ordering(orderings) { independent } else { likely };
         handovers.add(likely.handovers);
         chained_time += likely.shortest_time();
         pooled_time += pooled.shortest_time();
@@ -104,30 +104,30 @@ fn drop_refuted_pools(runs: &mut [Readings]) {
     if handovers.may_be_pool() && is_notable {
         return;
     }
-    for [likely, _, independent] in runs.iter_mut().filter(|readings| has_pool_reading(readings)) {
+    for [likely, _, independent] in runs.iter_mut().filter(|orderings| has_pool_ordering(orderings)) {
         *independent = Arc::clone(likely);
     }
 }
 
-/// Returns a run in its three readings, or `None` if it has no model call.
-fn readings(trace: &Trace) -> Option<Readings> {
-    let likely = Arc::new(Workflow::of(trace, OrderReading::Likely)?);
-    let read_again = |reading| match Workflow::of(trace, reading) {
+/// Returns a run in its three orderings, or `None` if it has no model call.
+fn orderings(trace: &Trace) -> Option<RunOrderings> {
+    let likely = Arc::new(Workflow::of(trace, StepOrdering::Likely)?);
+    let read_again = |ordering| match Workflow::of(trace, ordering) {
         Some(run) if !run.same_graph(&likely) => Arc::new(run),
         _ => Arc::clone(&likely),
     };
 
     // Overlaps show the order of a run, unless its chains may be a pool.
     let is_order_open = likely.is_sequential() || !likely.handovers.is_empty();
-    let independent = if is_order_open { read_again(OrderReading::Independent) } else { Arc::clone(&likely) };
-    // Without guesses, the likely reading already is the recorded order.
+    let independent = if is_order_open { read_again(StepOrdering::Independent) } else { Arc::clone(&likely) };
+    // Without guesses, the likely ordering already is the recorded order.
     let as_recorded =
-        if likely.guesses().is_empty() { Arc::clone(&likely) } else { read_again(OrderReading::AsRecorded) };
+        if likely.guesses().is_empty() { Arc::clone(&likely) } else { read_again(StepOrdering::AsRecorded) };
     Some([likely, as_recorded, independent])
 }
 
-/// Returns the run of a pool. Its task ids settle the order of its calls, so all readings are the same.
-fn pool_readings(trace: &Trace, pool: &WorkerPool, omits_refusals: bool) -> Readings {
+/// Returns the run of a pool. Its task ids settle the order of its calls, so all orderings are the same.
+fn pool_orderings(trace: &Trace, pool: &WorkerPool, omits_refusals: bool) -> RunOrderings {
     let run = if omits_refusals {
         Workflow::of_pool(trace, pool, &pool.stages_without_refusals())
     } else {
@@ -141,11 +141,11 @@ fn columns(root: &Node) -> Option<&str> {
     root.get("workload.columns")?.text()
 }
 
-fn read_as([likely, as_recorded, independent]: &Readings, reading: OrderReading) -> &Workflow {
-    match reading {
-        OrderReading::Likely => likely,
-        OrderReading::AsRecorded => as_recorded,
-        OrderReading::Independent => independent,
+fn read_as([likely, as_recorded, independent]: &RunOrderings, ordering: StepOrdering) -> &Workflow {
+    match ordering {
+        StepOrdering::Likely => likely,
+        StepOrdering::AsRecorded => as_recorded,
+        StepOrdering::Independent => independent,
     }
 }
 
@@ -155,7 +155,7 @@ impl RecordedRuns {
         name: &str,
         root: &Node,
         files: &Files,
-        rules: ReadingRules,
+        rules: ImportRules,
     ) -> Result<Option<RecordedRuns>, Problems> {
         let columns = columns(root);
         let read::Runs { traces, notes, draft, summary } =
@@ -187,21 +187,21 @@ impl RecordedRuns {
             && let Some(pool) = WorkerPool::find(trace)
         {
             let omits_refusals = pool.explains_refusals();
-            let runs = vec![pool_readings(trace, &pool, omits_refusals)];
-            let mut runs = RecordedRuns::from_readings(name, traces, runs)?;
+            let runs = vec![pool_orderings(trace, &pool, omits_refusals)];
+            let mut runs = RecordedRuns::from_orderings(name, traces, runs)?;
             if let Some(cap) = pool.cap {
                 runs.sharing.set_cap(cap);
             }
             return Some(RecordedRuns { pool: Some(Arc::new(pool)), omits_refusals, ..runs });
         }
 
-        let mut runs: Vec<Readings> = traces.iter().filter_map(readings).collect();
+        let mut runs: Vec<RunOrderings> = traces.iter().filter_map(orderings).collect();
         drop_refuted_guesses(&mut runs);
         drop_refuted_pools(&mut runs);
-        RecordedRuns::from_readings(name, traces, runs)
+        RecordedRuns::from_orderings(name, traces, runs)
     }
 
-    fn from_readings(name: &str, traces: Arc<[Trace]>, mut runs: Vec<Readings>) -> Option<RecordedRuns> {
+    fn from_orderings(name: &str, traces: Arc<[Trace]>, mut runs: Vec<RunOrderings>) -> Option<RecordedRuns> {
         let failed = runs.iter().filter(|[likely, ..]| likely.failed).count();
         let without_calls = traces.len() - runs.len();
         let has_completed = failed < runs.len();
@@ -244,7 +244,7 @@ impl RecordedRuns {
             return self;
         }
 
-        let run = pool_readings(&self.traces[0], pool, omits_refusals);
+        let run = pool_orderings(&self.traces[0], pool, omits_refusals);
         let sharing = self.sharing.for_servers(&[&run], self.sharing.servers.clone());
         Arc::new(RecordedRuns { runs: vec![run], sharing, omits_refusals, ..Arc::unwrap_or_clone(self) })
     }
@@ -269,23 +269,23 @@ impl RecordedRuns {
     }
 
     /// Returns a run by its index in [`RecordedRuns::all`].
-    pub(super) fn get(&self, index: usize, reading: OrderReading) -> &Workflow {
-        let readings = match self.runs.get(index) {
-            Some(readings) => readings,
+    pub(super) fn get(&self, index: usize, ordering: StepOrdering) -> &Workflow {
+        let orderings = match self.runs.get(index) {
+            Some(orderings) => orderings,
             None => &self.failed_runs[index - self.runs.len()],
         };
-        read_as(readings, reading)
+        read_as(orderings, ordering)
     }
 
     /// Returns the run at `index` without the time that its calls lost to each other on the servers of the scenario.
-    pub(super) fn without_contention(&self, index: usize, reading: OrderReading) -> &Workflow {
+    pub(super) fn without_contention(&self, index: usize, ordering: StepOrdering) -> &Workflow {
         match self.sharing.uncontended_runs.get(index) {
-            Some(readings) => read_as(readings, reading),
-            None => self.get(index, reading),
+            Some(orderings) => read_as(orderings, ordering),
+            None => self.get(index, ordering),
         }
     }
 
-    /// Returns the runs in their likely reading. Runs that ended in an error are left out, unless all did.
+    /// Returns the runs in their likely ordering. Runs that ended in an error are left out, unless all did.
     pub(crate) fn likely(&self) -> impl ExactSizeIterator<Item = &Workflow> + Clone {
         self.runs.iter().map(|[likely, ..]| &**likely)
     }
@@ -320,17 +320,17 @@ impl RecordedRuns {
         digest.value()
     }
 
-    /// Returns true if this reading differs from the likely one in any run.
-    pub(crate) fn differs(&self, reading: OrderReading) -> bool {
-        self.likely().enumerate().any(|(index, likely)| !std::ptr::eq(likely, self.get(index, reading)))
+    /// Returns true if this ordering differs from the likely one in any run.
+    pub(crate) fn differs(&self, ordering: StepOrdering) -> bool {
+        self.likely().enumerate().any(|(index, likely)| !std::ptr::eq(likely, self.get(index, ordering)))
     }
 
-    /// Returns true if calls that the likely reading puts in chains may instead have queued for a pool of slots.
+    /// Returns true if calls that the likely ordering puts in chains may instead have queued for a pool of slots.
     pub(crate) fn may_have_pools(&self) -> bool {
-        self.runs.iter().any(has_pool_reading)
+        self.runs.iter().any(has_pool_ordering)
     }
 
-    /// Returns the most steps that could run at once in any reading, apart from `failed_runs`.
+    /// Returns the most steps that could run at once in any ordering, apart from `failed_runs`.
     pub(crate) fn widest(&self) -> usize {
         self.runs.iter().flatten().map(|run| run.widest()).max().unwrap_or(1)
     }

@@ -22,8 +22,8 @@ const HOSTED: [&str; 14] = [
     "o4",
 ];
 
-/// A run in its readings, the likely one first.
-type Readings = [Arc<Workflow>; 3];
+/// A run in its orderings, the likely one first.
+type RunOrderings = [Arc<Workflow>; 3];
 
 /// What the recorded calls of one model reveal about its server.
 #[derive(Clone)]
@@ -71,7 +71,7 @@ pub(crate) struct RecordedSharing {
     /// The fitted servers that stand in for those servers of the scenario that the recording contradicts.
     pub(crate) replaced: Vec<ServerSpec>,
     /// The runs with the time that each call would have taken alone. Empty if no call went to a server of the scenario.
-    pub(super) uncontended_runs: Vec<Readings>,
+    pub(super) uncontended_runs: Vec<RunOrderings>,
 }
 
 /// Returns true for a model that only its maker serves.
@@ -85,7 +85,7 @@ type CallId = (usize, usize);
 
 /// Returns the calls of the wanted models on one clock, sorted by start, and the id of each call. Runs that do not say
 /// when they began are placed one after another, after all other runs.
-fn timed_calls(runs: &[&Readings], is_wanted: &dyn Fn(Option<&str>) -> bool) -> (Vec<TimedCall>, Vec<CallId>) {
+fn timed_calls(runs: &[&RunOrderings], is_wanted: &dyn Fn(Option<&str>) -> bool) -> (Vec<TimedCall>, Vec<CallId>) {
     let likely_runs = || runs.iter().map(|[likely, ..]| likely);
     let earliest_start = likely_runs().filter_map(|run| run.began).min().unwrap_or_default();
     let known_ends = likely_runs().filter_map(|run| Some(run.began? - earliest_start + run.recorded));
@@ -126,7 +126,7 @@ fn timed_call(run: &Workflow, call: &WorkflowStep, run_start: Time) -> TimedCall
 
 /// Fits the server of one model. Returns `None` if the model has no calls, or if it may be hosted and its calls did not
 /// clearly slow each other down.
-fn model_sharing(runs: &[&Readings], model: Option<&str>) -> Option<ModelSharing> {
+fn model_sharing(runs: &[&RunOrderings], model: Option<&str>) -> Option<ModelSharing> {
     let (calls, _) = timed_calls(runs, &|name| name == model);
     if calls.is_empty() {
         return None;
@@ -147,9 +147,9 @@ fn model_sharing(runs: &[&Readings], model: Option<&str>) -> Option<ModelSharing
     Some(ModelSharing { model: model.map(str::to_owned), sharing, overlap: fit.overlap, may_be_alias })
 }
 
-/// Returns the readings of the run at `index` with the new `times` of its calls. A reading that shared its `Arc` with
-/// the likely reading keeps sharing it.
-fn retimed(index: usize, readings: &Readings, times: &SortedMap<CallId, Time>) -> Readings {
+/// Returns the orderings of the run at `index` with the new `times` of its calls. An ordering that shared its `Arc`
+/// with the likely ordering keeps sharing it.
+fn retimed(index: usize, orderings: &RunOrderings, times: &SortedMap<CallId, Time>) -> RunOrderings {
     let copy = |run: &Workflow| {
         let mut run = run.clone();
         run.change_steps(&|step: &mut WorkflowStep| {
@@ -162,14 +162,14 @@ fn retimed(index: usize, readings: &Readings, times: &SortedMap<CallId, Time>) -
         Arc::new(run)
     };
 
-    let [likely, ..] = readings;
+    let [likely, ..] = orderings;
     let new_likely = copy(likely);
-    readings.each_ref().map(|run| if Arc::ptr_eq(run, likely) { Arc::clone(&new_likely) } else { copy(run) })
+    orderings.each_ref().map(|run| if Arc::ptr_eq(run, likely) { Arc::clone(&new_likely) } else { copy(run) })
 }
 
 impl RecordedSharing {
     /// Fits a server for each recorded model. If the recording names no model, all its calls count as one model.
-    pub(super) fn of(runs: &[&Readings]) -> RecordedSharing {
+    pub(super) fn of(runs: &[&RunOrderings]) -> RecordedSharing {
         let names: SortedSet<&str> = runs.iter().flat_map(|[run, ..]| &run.models).map(String::as_str).collect();
         let mut models: Vec<_> = names.iter().filter_map(|&name| model_sharing(runs, Some(name))).collect();
         if names.is_empty() {
@@ -204,7 +204,7 @@ impl RecordedSharing {
     ///
     /// The recording is assumed to have been made on these servers. If it contradicts a server, the server that is
     /// fitted to the recording is assumed instead, or an unshared server if the calls prove no sharing.
-    pub(super) fn for_servers(&self, runs: &[&Readings], servers: Vec<ServerSpec>) -> RecordedSharing {
+    pub(super) fn for_servers(&self, runs: &[&RunOrderings], servers: Vec<ServerSpec>) -> RecordedSharing {
         let mut times_alone = SortedMap::new();
         let mut is_of_other_server = false;
         let mut replaced = Vec::new();
@@ -230,7 +230,7 @@ impl RecordedSharing {
         let uncontended_runs = if times_alone.is_empty() {
             Vec::new()
         } else {
-            runs.iter().enumerate().map(|(index, readings)| retimed(index, readings, &times_alone)).collect()
+            runs.iter().enumerate().map(|(index, orderings)| retimed(index, orderings, &times_alone)).collect()
         };
         RecordedSharing { models: self.models.clone(), servers, is_of_other_server, replaced, uncontended_runs }
     }

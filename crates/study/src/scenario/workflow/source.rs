@@ -15,7 +15,7 @@ use crate::scenario::workflow::runs::RecordedRuns;
 use crate::simulation::GraphSource;
 use crate::team::Prices;
 use crate::trace::TokenUsage;
-use crate::trace::workflow::{OrderReading, Workflow, WorkflowStep};
+use crate::trace::workflow::{StepOrdering, Workflow, WorkflowStep};
 use crate::workload::{
     ExpectedRequest, ExpectedStep, RecordedCost, ScriptBuilder, ScriptOrigin, ScriptPolicy, ScriptSlots, ScriptStep,
     TaskGraph, TaskId,
@@ -29,7 +29,7 @@ const SIZING_REQUESTS: usize = 500;
 /// Where the runs come from.
 #[derive(Clone)]
 pub(super) enum Runs {
-    Recorded(Arc<RecordedRuns>, OrderReading),
+    Recorded(Arc<RecordedRuns>, StepOrdering),
     Listed(Design),
 }
 
@@ -90,11 +90,11 @@ impl WorkflowSource {
     ///
     /// For a handwritten workflow, the result has every step once; `request` draws a path through the steps.
     pub(super) fn run(&self, index: usize, seed: u64) -> Cow<'_, Workflow> {
-        let (runs, reading) = match &self.runs {
-            Runs::Recorded(runs, reading) => (runs, *reading),
+        let (runs, ordering) = match &self.runs {
+            Runs::Recorded(runs, ordering) => (runs, *ordering),
             Runs::Listed(design) => return self.changes.retime(Cow::Owned(design.catalogue())),
         };
-        let mut run = self.changes.shorten(Cow::Borrowed(runs.without_contention(index, reading)));
+        let mut run = self.changes.shorten(Cow::Borrowed(runs.without_contention(index, ordering)));
         // If a run cannot be resized, for example because it has no fan-out or chat, it stays as it is.
         if let Some(Ok(changed)) = self.items.map(|count| run.with_items(count, seed)) {
             run = Cow::Owned(changed);

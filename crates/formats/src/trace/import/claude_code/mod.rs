@@ -18,7 +18,7 @@ use crate::trace::import::importer::{ImportUnit, Importer, connected, mark, unit
 use crate::trace::import::session::{folder, identifier, stem};
 use crate::trace::import::spans::KeyShape;
 use crate::trace::model::Trace;
-use crate::trace::rules::ReadingRules;
+use crate::trace::rules::ImportRules;
 
 /// Registry entry.
 pub(super) static ROW: Importer = Importer {
@@ -40,7 +40,7 @@ pub(super) static ROW: Importer = Importer {
     companions,
     units,
     marks,
-    read: |files, context| read(files, ReadingRules::Current, context),
+    read: |files, context| read(files, ImportRules::Current, context),
 };
 
 fn sniff(head: &Head<'_>) -> Option<&'static str> {
@@ -150,7 +150,7 @@ fn units(paths: &[String]) -> Vec<ImportUnit> {
     units
 }
 
-pub(super) fn read(files: &[SourceFile], rules: ReadingRules, context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], rules: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
     let (metadata_files, transcripts): (Vec<&SourceFile>, Vec<&SourceFile>) =
         files.iter().partition(|file| is_agent_metadata(&file.path));
     if transcripts.is_empty() {
@@ -172,7 +172,7 @@ struct Transcript<'a> {
 }
 
 impl<'a> Transcript<'a> {
-    fn new(file: &'a SourceFile, rules: ReadingRules) -> Transcript<'a> {
+    fn new(file: &'a SourceFile, rules: ImportRules) -> Transcript<'a> {
         let lines = file.bytes.split(|&byte| byte == b'\n');
         let first = LineOwner::first_in(lines.clone());
         // A session can open with lines that still have the id of its predecessor.

@@ -16,7 +16,7 @@ use crate::trace::import::codex::record::{CallTokens, RecordKind, TokenCounts, T
 use crate::trace::import::codex::tool::{ToolArguments, ToolOutput};
 use crate::trace::import::session::{Ids, compaction, failed_call, length, lose_empty};
 use crate::trace::model::{Extra, FileUse, Operation, TraceStep, TraceTest, Usage};
-use crate::trace::quota_reading::QuotaReading;
+use crate::trace::quota_sample::QuotaSample;
 
 /// Builder of the steps of a thread, with its current state.
 pub(super) struct StepBuilder<'a> {
@@ -256,7 +256,7 @@ impl<'a> StepBuilder<'a> {
     }
 
     /// Adds the step of a model call when its token counts arrive, and links the call's early tools to it.
-    fn add_call(&mut self, at: Time, tokens: CallTokens, quotas: Vec<QuotaReading>) {
+    fn add_call(&mut self, at: Time, tokens: CallTokens, quotas: Vec<QuotaSample>) {
         // A record that only updates the rate limits repeats the token counts of the previous call.
         if self.last_counts.as_ref() == Some(&tokens) {
             return;
@@ -327,7 +327,7 @@ impl<'a> StepBuilder<'a> {
     }
 
     /// Fills in the tokens, the state of the rate limits and the model of a call whose counts were written `at`.
-    fn describe_call(&mut self, step: &mut TraceStep, counts: TokenCounts, at: Time, mut quotas: Vec<QuotaReading>) {
+    fn describe_call(&mut self, step: &mut TraceStep, counts: TokenCounts, at: Time, mut quotas: Vec<QuotaSample>) {
         step.usage = Usage {
             input: (counts.input > 0).then_some(counts.input),
             output: Some(counts.output),
@@ -341,7 +341,7 @@ impl<'a> StepBuilder<'a> {
         for quota in &mut quotas {
             quota.at = at.as_secs().round();
         }
-        step.set_quota_readings(&quotas);
+        step.set_quota_samples(&quotas);
         match self.tier.as_str() {
             "priority" | "fast" => step.set_fast(true),
             tier => step.set_service_tier(tier, ""),

@@ -7,7 +7,7 @@ use crate::table::json::{at, list, number, text, tokens};
 use crate::trace::import::codex::tool::{self, ToolArguments, ToolOutput};
 use crate::trace::import::drift::Drift;
 use crate::trace::import::session::{fingerprint, identifier, path, runs_tests};
-use crate::trace::quota_reading::QuotaReading;
+use crate::trace::quota_sample::QuotaSample;
 
 /// Response items, events and completed items that repeat other records or say nothing about calls, tools or waits.
 const IRRELEVANT: &str = "additional_tools ghost_snapshot compaction compaction_summary context_compaction context_compacted \
@@ -30,8 +30,8 @@ pub(super) enum RecordKind {
     /// A change of settings. The value is the service tier of the following calls.
     Tier(String),
     /// The token counts of a finished model call, and the state of the subscription's rate limits after the call. The
-    /// times of the readings are filled in when the call becomes a step.
-    Call(CallTokens, Vec<QuotaReading>),
+    /// times of the samples are filled in when the call becomes a step.
+    Call(CallTokens, Vec<QuotaSample>),
     /// The model requests a tool.
     ToolCall { id: String, name: String, arguments: Box<ToolArguments> },
     /// The result of the tool call `id` is passed to the model.
@@ -131,7 +131,7 @@ pub(super) fn parse_event(payload: &Value, drift: &mut Drift) -> Option<RecordKi
     match text(payload, "type")? {
         "token_count" => {
             let tokens = call_tokens(payload, "info.last_token_usage", "info.total_token_usage")?;
-            Some(RecordKind::Call(tokens, quota_readings(payload)))
+            Some(RecordKind::Call(tokens, quota_samples(payload)))
         }
         "item_completed" => parse_completed_item(at(payload, "item")?, drift),
         "user_message" => Some(RecordKind::Prompt(fingerprint(text(payload, "message").unwrap_or_default()))),
@@ -229,24 +229,24 @@ fn parse_tool_end(id: String, record: &Value) -> RecordKind {
     }))
 }
 
-/// Returns how much of the subscription's general rate limit is used. There is one `QuotaReading`, a snapshot of the
+/// Returns how much of the subscription's general rate limit is used. There is one `QuotaSample`, a snapshot of the
 /// usage, for each time window.
-fn quota_readings(payload: &Value) -> Vec<QuotaReading> {
+fn quota_samples(payload: &Value) -> Vec<QuotaSample> {
     let Some(limits) = at(payload, "rate_limits") else { return Vec::new() };
     if text(limits, "limit_id").is_some_and(|id| id != "codex") {
         return Vec::new();
     }
-    ["primary", "secondary"].into_iter().filter_map(|slot| quota_reading(limits, slot)).collect()
+    ["primary", "secondary"].into_iter().filter_map(|slot| quota_sample(limits, slot)).collect()
 }
 
 /// Parses one window. Early versions write `primary_used_percent` for `primary.used_percent`.
-fn quota_reading(limits: &Value, slot: &str) -> Option<QuotaReading> {
+fn quota_sample(limits: &Value, slot: &str) -> Option<QuotaSample> {
     let field = |name: &str| match limits.get(slot) {
         Some(window) => number(window, name),
         None => number(limits, &format!("{slot}_{name}")),
     };
     let minutes = field("window_minutes").filter(|&minutes| minutes > 0.0)?;
-    Some(QuotaReading { at: 0.0, minutes, used_percent: field("used_percent")?, resets_at: field("resets_at") })
+    Some(QuotaSample { at: 0.0, minutes, used_percent: field("used_percent")?, resets_at: field("resets_at") })
 }
 
 /// Returns the token counts of the object at `usage_path`.

@@ -15,7 +15,7 @@ use crate::table::{Head, ImportContext, SourceFile};
 use crate::trace::import::importer::{Importer, each_alone, no_companions, no_marks};
 use crate::trace::import::{naming, order};
 use crate::trace::model::{Outcome, Quality, Trace};
-use crate::trace::rules::ReadingRules;
+use crate::trace::rules::ImportRules;
 
 /// Registry entry.
 pub(super) static ROW: Importer = Importer {
@@ -33,7 +33,7 @@ pub(super) static ROW: Importer = Importer {
     companions: no_companions,
     units: each_alone,
     marks: no_marks,
-    read: |files, context| read(files, ReadingRules::Current, context),
+    read: |files, context| read(files, ImportRules::Current, context),
 };
 
 fn contains(bytes: &[u8], mark: &[u8]) -> bool {
@@ -58,11 +58,11 @@ fn sniff(head: &Head<'_>) -> Option<&'static str> {
     (is_json && has_marks).then_some("the keys of an Inspect log")
 }
 
-pub(super) fn read(files: &[SourceFile], rules: ReadingRules, context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], rules: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
     files.iter().filter_map(|file| read_log(file, rules, context)).collect()
 }
 
-fn read_log(file: &SourceFile, rules: ReadingRules, context: &mut ImportContext) -> Option<Trace> {
+fn read_log(file: &SourceFile, rules: ImportRules, context: &mut ImportContext) -> Option<Trace> {
     let mut samples = EvalSamples::new(&naming::stem(&file.path), &file.path);
     let keep = if rules.is_current() { log::is_trace_or_billing_key } else { log::is_trace_key };
     let EvalLog { header, samples: count } = log::read(file, keep, context, |entry, sample, context| {

@@ -46,8 +46,8 @@ fn has_named_value(names: &[String], cells: &[String]) -> bool {
 }
 
 /// Returns the line and the object of every row, including the first line.
-pub(super) fn rows(file: &SourceFile, reading: &mut ImportContext) -> Vec<(u32, Value)> {
-    let Some((first, rest)) = table::text_rows(file, reading) else { return Vec::new() };
+pub(super) fn rows(file: &SourceFile, context: &mut ImportContext) -> Vec<(u32, Value)> {
+    let Some((first, rest)) = table::text_rows(file, context) else { return Vec::new() };
     // The reader gives no line number for the first row, so that row is taken to be directly above the second.
     let first_line = rest.first().map_or(1, |(line, _)| line.saturating_sub(1).max(1));
 

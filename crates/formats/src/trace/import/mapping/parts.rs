@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::{fields, path};
 use crate::problem::Problem;
 use crate::table::ColumnMap;
-use crate::trace::pool::StatedReading;
+use crate::trace::pool::StatedKind;
 
 /// The notation of counts that are running totals.
 const CUMULATIVE: &str = "cumulative";
@@ -35,7 +35,7 @@ pub(crate) struct Mapping {
     /// The parts that say what the values of the status mean.
     pub(in crate::trace::import) statuses: Vec<StatusPart>,
     /// The value of `as=`, which settles what a table records, whatever its columns suggest.
-    pub(in crate::trace) reading: Option<StatedReading>,
+    pub(in crate::trace) stated_kind: Option<StatedKind>,
 }
 
 /// A part such as `status:failed=rejected|gave_up`.
@@ -150,7 +150,10 @@ impl Mapping {
 
         match keyword {
             "as" => {
-                set_once(&mut self.reading, StatedReading::from_name(right).ok_or("as=pool, as=requests or as=team")?)?;
+                set_once(
+                    &mut self.stated_kind,
+                    StatedKind::from_name(right).ok_or("as=pool, as=requests or as=team")?,
+                )?;
             }
             "status" if !detail.is_empty() => {
                 if !["ok", "failed", "conflict"].contains(&detail) || right.is_empty() {
@@ -183,11 +186,11 @@ impl Mapping {
     }
 
     pub(in crate::trace) fn is_pool(&self) -> bool {
-        self.reading == Some(StatedReading::Pool)
+        self.stated_kind == Some(StatedKind::Pool)
     }
 
     pub(in crate::trace) fn is_team(&self) -> bool {
-        self.reading == Some(StatedReading::Team)
+        self.stated_kind == Some(StatedKind::Team)
     }
 
     /// Returns true if the mapping selects rows or merges them.
@@ -226,7 +229,7 @@ impl Mapping {
     /// Returns true if the importer of spans can follow every part.
     pub(crate) fn fits_spans(&self) -> bool {
         !self.changes_rows()
-            && self.reading.is_none()
+            && self.stated_kind.is_none()
             && self.statuses.is_empty()
             && self.fields.iter().all(FieldPart::fits_spans)
     }
@@ -250,7 +253,7 @@ impl Mapping {
         }
         parts.extend(self.conditions().map(Condition::written));
         parts.extend(self.statuses.iter().map(StatusPart::written));
-        parts.extend(self.reading.map(|reading| format!("as={}", reading.name())));
+        parts.extend(self.stated_kind.map(|stated_kind| format!("as={}", stated_kind.name())));
         parts
     }
 

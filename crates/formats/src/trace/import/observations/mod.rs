@@ -14,7 +14,7 @@ use super::spans::position::{DocumentPosition, values};
 use super::spans::{self, KeyShape, Span};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::trace::model::Trace;
-use crate::trace::rules::ReadingRules;
+use crate::trace::rules::ImportRules;
 
 /// Number of bytes at the start of a file from which its product is recognized.
 const HEAD_BYTES: usize = 1 << 16;
@@ -37,7 +37,7 @@ pub(super) static ROW: Importer = Importer {
     companions: no_companions,
     units: each_alone,
     marks: spans::marks,
-    read: |files, context| read(files, ReadingRules::Current, context),
+    read: |files, context| read(files, ImportRules::Current, context),
 };
 
 fn sniff(head: &Head<'_>) -> Option<&'static str> {
@@ -122,18 +122,18 @@ fn is_span_row(shape: &KeyShape) -> bool {
         || (shape.has("startTime") && shape.has_any(&["parentSpanId", "spanContext", "_spanContext"]))
 }
 
-pub(super) fn read(files: &[SourceFile], rules: ReadingRules, reading: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], rules: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
     let start = files.first().map_or(&[][..], |file| &file.bytes);
     let start = start.get(..start.len().min(HEAD_BYTES)).unwrap_or_default();
     let producer = detect_product(&KeyShape::new(start)).map_or("spans", |(producer, _)| producer);
 
     let mut spans = Vec::new();
     for (index, file) in files.iter().enumerate() {
-        let mut rows = row::ObservationRows::new(file, reading);
-        values(file, reading, |line, value, reading| {
-            rows.document(&value, &mut DocumentPosition { file: &file.path, line, reading });
+        let mut rows = row::ObservationRows::new(file, context);
+        values(file, context, |line, value, context| {
+            rows.document(&value, &mut DocumentPosition { file: &file.path, line, context });
         });
-        spans.extend(rows.finish(reading).into_iter().map(|span| Span { file: index, ..span }));
+        spans.extend(rows.finish(context).into_iter().map(|span| Span { file: index, ..span }));
     }
-    spans::traces(ROW.name, producer, files, spans, rules, reading)
+    spans::traces(ROW.name, producer, files, spans, rules, context)
 }

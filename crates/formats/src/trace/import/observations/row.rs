@@ -293,7 +293,7 @@ impl<'a> ObservationRows<'a> {
             self.spans.iter().enumerate().map(|(index, span)| (span.id.clone(), index)).collect();
 
         for patch in std::mem::take(&mut self.patches) {
-            let mut position = DocumentPosition { file: &self.file.path, line: patch.line, reading: import };
+            let mut position = DocumentPosition { file: &self.file.path, line: patch.line, context: import };
             let index = patch.facts.id(SpanField::Id).and_then(|id| index_of.get(&spans::id(&id)).copied());
             if let Some(index) = index {
                 let original = &self.spans[index];
@@ -631,5 +631,5 @@ pub(in crate::trace::import) fn mlflow(value: &Value, position: &mut DocumentPos
     let file = SourceFile { path: position.file.to_owned(), bytes: Vec::new() };
     let mut rows = ObservationRows::new(&file, &mut ImportContext::default());
     rows.document(value, position);
-    spans.extend(rows.finish(position.reading));
+    spans.extend(rows.finish(position.context));
 }

@@ -12,7 +12,7 @@ use super::spans::position::{DocumentPosition, values};
 use super::spans::{self, KeyShape, Span};
 use crate::table::{Head, ImportContext, SourceFile, json};
 use crate::trace::model::Trace;
-use crate::trace::rules::ReadingRules;
+use crate::trace::rules::ImportRules;
 
 /// Registry entry.
 pub(super) static ROW: Importer = Importer {
@@ -33,7 +33,7 @@ pub(super) static ROW: Importer = Importer {
     companions: no_companions,
     units: each_alone,
     marks: spans::marks,
-    read: |files, context| read(files, ReadingRules::Current, context),
+    read: |files, context| read(files, ImportRules::Current, context),
 };
 
 fn sniff(head: &Head<'_>) -> Option<&'static str> {
@@ -66,20 +66,20 @@ fn is_protobuf(bytes: &[u8]) -> bool {
     memchr::memmem::find(start, b"\x0a\x0cservice.name\x12").is_some()
 }
 
-pub(super) fn read(files: &[SourceFile], rules: ReadingRules, reading: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], rules: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
     let mut spans = Vec::new();
     let mut product = "opentelemetry";
     for (index, file) in files.iter().enumerate() {
         if is_protobuf(&file.bytes) {
             let expected = "OTLP JSON: set `format: json` in the collector's file exporter, or write spans from the program \
                             with ConsoleSpanExporter(out=open(\"spans.json\", \"w\"))";
-            reading.bad(&file.path, 0, "", "the file is OTLP in protobuf, which brooks does not read", expected);
+            context.bad(&file.path, 0, "", "the file is OTLP in protobuf, which brooks does not read", expected);
             continue;
         }
 
         let earlier_spans = spans.len();
-        values(file, reading, |line, value, reading| {
-            let mut position = DocumentPosition { file: &file.path, line, reading };
+        values(file, context, |line, value, context| {
+            let mut position = DocumentPosition { file: &file.path, line, context };
             if let Some(identified) = add_document(&value, &mut position, &mut spans) {
                 product = identified;
             }
@@ -88,7 +88,7 @@ pub(super) fn read(files: &[SourceFile], rules: ReadingRules, reading: &mut Impo
             span.file = index;
         }
     }
-    spans::traces(ROW.name, product, files, spans, rules, reading)
+    spans::traces(ROW.name, product, files, spans, rules, context)
 }
 
 /// Adds the spans of a document of OTLP, Tempo, `MLflow` or Jaeger, or of a list of such documents. Returns the product

@@ -15,7 +15,7 @@ use crate::trace::import::importer::{Importer, each_alone, no_companions, no_mar
 use crate::trace::import::mapping::parts::Mapping;
 use crate::trace::import::{naming, session};
 use crate::trace::model::{Quality, Trace, TraceStep};
-use crate::trace::pool::{LimitUnit, RECORDER_FORMAT, StatedLimit, StatedReading, store_recorded_pool};
+use crate::trace::pool::{LimitUnit, RECORDER_FORMAT, StatedKind, StatedLimit, store_recorded_pool};
 
 /// A note names at most this many unknown keys.
 const MAX_NAMED_KEYS: usize = 5;
@@ -71,14 +71,14 @@ fn read_file(file: &SourceFile, context: &mut ImportContext) -> Option<Trace> {
 
     let is_dated = true;
     let mut trace = builder.finish(is_dated);
-    let reading = Mapping::parse(&context.columns).unwrap_or_default().reading;
-    if let Some(reading) = reading {
-        trace.header.set_stated_reading(reading);
+    let stated_kind = Mapping::parse(&context.columns).unwrap_or_default().stated_kind;
+    if let Some(stated_kind) = stated_kind {
+        trace.header.set_stated_kind(stated_kind);
     }
-    if matches!(reading, None | Some(StatedReading::Pool)) {
+    if matches!(stated_kind, None | Some(StatedKind::Pool)) {
         let limits = stated_limits(&file.path, &attempts, context);
         let threads: Vec<u32> = attempts.iter().map(|attempt| attempt.thread).collect();
-        store_recorded_pool(&mut trace, &threads, limits, reading.is_some());
+        store_recorded_pool(&mut trace, &threads, limits, stated_kind.is_some());
     }
     Some(trace)
 }

@@ -9,7 +9,7 @@ use super::{agents, cached, calls, claude_code, clocks, event_spans, instant_rep
 use crate::engine::SortedMap;
 use crate::table::{ImportContext, SourceFile};
 use crate::trace::ledger::Removal;
-use crate::trace::rules::ReadingRules;
+use crate::trace::rules::ImportRules;
 
 /// The format, the producer and the files that spans were read from.
 pub(super) struct SpanSource<'a> {
@@ -18,7 +18,7 @@ pub(super) struct SpanSource<'a> {
     /// True if a service name in the spans takes the place of `producer`.
     pub(super) prefers_service_name: bool,
     pub(super) files: &'a [SourceFile],
-    pub(super) rules: ReadingRules,
+    pub(super) rules: ImportRules,
 }
 
 impl SpanSource<'_> {

@@ -83,7 +83,7 @@ use crate::trace::import::times;
 use crate::trace::import::usage_details::UsageDetails;
 use crate::trace::ledger::RemovedRows;
 use crate::trace::model::{Trace, TraceStep};
-use crate::trace::rules::ReadingRules;
+use crate::trace::rules::ImportRules;
 
 /// Returns hashes of the trace ids near the start and the end of a file. Files that share such a *mark* are read
 /// together, because the spans of a trace can be in several files: one for each service, page of an export, or hour.
@@ -114,7 +114,7 @@ pub(super) fn traces(
     producer: &str,
     files: &[SourceFile],
     spans: Vec<Span>,
-    rules: ReadingRules,
+    rules: ImportRules,
     context: &mut ImportContext,
 ) -> Vec<Trace> {
     let mut removed = RemovedRows::default();

@@ -9,13 +9,13 @@ pub(in crate::trace) struct DocumentPosition<'a> {
     pub(in crate::trace) file: &'a str,
     pub(in crate::trace) line: usize,
     /// The import that collects the problems.
-    pub(in crate::trace) reading: &'a mut ImportContext,
+    pub(in crate::trace) context: &'a mut ImportContext,
 }
 
 impl DocumentPosition<'_> {
     /// Reports an invalid value at `path` in this document, and says what was `expected` instead.
     pub(in crate::trace) fn bad(&mut self, path: &str, message: impl Into<String>, expected: &str) {
-        self.reading.bad(self.file, self.line, path, message, expected);
+        self.context.bad(self.file, self.line, path, message, expected);
     }
 }
 
@@ -28,13 +28,13 @@ const MAX_SHOWN: usize = 40;
 /// for a single document.
 pub(in crate::trace) fn values(
     file: &SourceFile,
-    reading: &mut ImportContext,
+    context: &mut ImportContext,
     each: impl FnMut(usize, Value, &mut ImportContext),
 ) {
     if is_json_lines(&file.bytes) {
-        json::lines(file, reading, each);
+        json::lines(file, context, each);
     } else {
-        json::documents(file, reading, each);
+        json::documents(file, context, each);
     }
 }
 

@@ -5,7 +5,7 @@ use super::statuses;
 use crate::engine::SortedMap;
 use crate::table::DataTable;
 use crate::trace::import::naming;
-use crate::trace::rules::ReadingRules;
+use crate::trace::rules::ImportRules;
 
 /// Both providers label each result with this key.
 const CUSTOM_ID: &str = "custom_id";
@@ -16,7 +16,7 @@ const ANTHROPIC_RESULT: &str = "result.type";
 const ANTHROPIC_FAILURES: [&str; 3] = ["errored", "expired", "canceled"];
 
 /// Returns the columns that state the outcome of a request, if `names` are the columns of a batch's results.
-pub(super) fn outcome_columns(names: &[String], rules: ReadingRules) -> Vec<&'static str> {
+pub(super) fn outcome_columns(names: &[String], rules: ImportRules) -> Vec<&'static str> {
     let has = |wanted: &str| names.iter().any(|name| name == wanted);
     let is_batch = rules.is_current() && has(CUSTOM_ID) && (has(OPENAI_STATUS) || has(ANTHROPIC_RESULT));
     [OPENAI_STATUS, OPENAI_ERROR, ANTHROPIC_RESULT].into_iter().filter(|name| is_batch && has(name)).collect()
@@ -35,7 +35,7 @@ impl BatchFailures {
         for (index, name) in names.iter().enumerate().filter(|(_, name)| outcomes.contains(&name.as_str())) {
             for (row, cell) in table.column(index).iter().enumerate().filter(|(_, cell)| !cell.is_word_for_nothing()) {
                 let error = match name.as_str() {
-                    OPENAI_STATUS => statuses::error_in(cell, ReadingRules::Current),
+                    OPENAI_STATUS => statuses::error_in(cell, ImportRules::Current),
                     OPENAI_ERROR => cell.text().map(|code| naming::error_type(&code)),
                     _ => cell.text().filter(|result| ANTHROPIC_FAILURES.contains(&result.as_str())),
                 };

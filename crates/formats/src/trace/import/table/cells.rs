@@ -21,7 +21,7 @@ use crate::trace::import::observations::durations::{agree, agree_in_any_unit, co
 use crate::trace::import::reported_usage::ReportedUsage;
 use crate::trace::ledger::{Removal, RemovedRows};
 use crate::trace::model::Usage;
-use crate::trace::rules::ReadingRules;
+use crate::trace::rules::ImportRules;
 use crate::trace::stated::StatedUsage;
 
 /// Message for a time that is negative or beyond [`LATEST`].
@@ -42,7 +42,7 @@ pub(super) struct MappedTable<'a> {
     pub(super) preset: Option<&'a TablePreset>,
     /// True for the log of an application, and false for that of a team.
     pub(super) is_application: bool,
-    pub(super) rules: ReadingRules,
+    pub(super) rules: ImportRules,
     /// The rows of `table` that do not become steps.
     pub(super) removed: RefCell<RemovedRows>,
 }

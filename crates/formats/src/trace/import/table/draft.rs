@@ -21,7 +21,7 @@ use crate::trace::import::mapping::survey::{self, KeySummary, KeySurvey, Sample}
 use crate::trace::import::mapping::text::STAMP_KEY;
 use crate::trace::import::mapping::{path, records};
 use crate::trace::model::{Quality, Trace, TraceStep};
-use crate::trace::rules::ReadingRules;
+use crate::trace::rules::ImportRules;
 
 /// Number of rows from which the mapping is guessed.
 const MAX_ROWS: usize = 2000;
@@ -100,7 +100,7 @@ impl Draft {
             file: &lines,
             names: &names,
             is_reshaped: true,
-            rules: ReadingRules::Current,
+            rules: ImportRules::Current,
             task_implies_team: true,
         };
         let mut layout = Layout::new(&flat, &mapping, ignored);

@@ -16,8 +16,8 @@ use crate::table::{self, CellValue, DataTable, ImportContext, SourceFile};
 use crate::trace::import::mapping::parts::Mapping;
 use crate::trace::import::usage_details::parent_path;
 use crate::trace::ledger::{Removal, RemovedRows};
-use crate::trace::pool::StatedReading;
-use crate::trace::rules::ReadingRules;
+use crate::trace::pool::StatedKind;
+use crate::trace::rules::ImportRules;
 
 /// Column for the time of the last row of a call that has several.
 pub(super) const PAIR_END: &str = "(end of pair)";
@@ -30,7 +30,7 @@ pub(super) struct FlatRows<'a> {
     pub(super) names: &'a [String],
     /// True if the rows were produced by applying a mapping, and not read directly from the file.
     pub(super) is_reshaped: bool,
-    pub(super) rules: ReadingRules,
+    pub(super) rules: ImportRules,
     /// True if `task=` makes the table the log of a team, instead of only naming the items of a pool.
     pub(super) task_implies_team: bool,
 }
@@ -103,7 +103,7 @@ impl Layout {
         if let Some(pair) = stamp_pair {
             layout.map_stamp_pair(pair);
         }
-        let may_be_team = mapping.reading != Some(StatedReading::Requests);
+        let may_be_team = mapping.stated_kind != Some(StatedKind::Requests);
         layout.is_team = preset.is_some() || mapping.is_team() || (may_be_team && layout.looks_like_team(rows));
         if !layout.is_team {
             layout.choose_columns(should_guess_phase);

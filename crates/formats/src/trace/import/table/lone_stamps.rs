@@ -12,7 +12,7 @@ use crate::trace::import::times::{self, SideFinding, WrittenRequest, WrittenStep
 
 /// How the stamps of a log were read.
 #[derive(Clone, Copy, Default)]
-pub(super) struct StampReading {
+pub(super) struct StampMeaning {
     /// True if the column of starts is read as the end of each step that has a duration.
     pub(super) are_ends: bool,
     /// True if the column of starts holds ends, so that no step has a recorded start.
@@ -44,8 +44,8 @@ pub(super) fn settle(
     groups: &mut [Vec<TimedRow>],
     are_rounded: bool,
     context: &mut ImportContext,
-) -> StampReading {
-    let Some(stamp) = column(source).filter(|stamp| !names_start(&stamp.name)) else { return StampReading::default() };
+) -> StampMeaning {
+    let Some(stamp) = column(source).filter(|stamp| !names_start(&stamp.name)) else { return StampMeaning::default() };
     let SideFinding { are_ends, doubt, is_noticeable } = find_side(source, groups);
     let are_ends = are_ends.unwrap_or_else(|| requests::are_stamped_at_end(groups, are_rounded, source.rules));
 
@@ -58,7 +58,7 @@ pub(super) fn settle(
             );
             context.remark("start-fits-as-end", message);
         }
-        return StampReading::default();
+        return StampMeaning::default();
     }
 
     if source.is_repaired() {
@@ -85,7 +85,7 @@ pub(super) fn settle(
         }
     }
     let has_only_ends = are_ends && groups.iter().flatten().all(|row| row.event.opening.is_none());
-    StampReading { are_ends, has_only_ends, doubt }
+    StampMeaning { are_ends, has_only_ends, doubt }
 }
 
 /// Warns if the stamps of a team's log, which are always read as starts, fit better as ends.

@@ -81,8 +81,8 @@ use crate::trace::import::observations;
 use crate::trace::import::usage_details::UsageKey;
 use crate::trace::ledger::{Removal, RemovedRows};
 use crate::trace::model::Trace;
-use crate::trace::pool::StatedReading;
-use crate::trace::rules::ReadingRules;
+use crate::trace::pool::StatedKind;
+use crate::trace::rules::ImportRules;
 
 pub(crate) use draft::Draft;
 pub(super) use evidence::sniff;
@@ -111,7 +111,7 @@ pub(super) const fn importer(sniff: fn(&Head<'_>) -> Option<&'static str>) -> Im
         companions: no_companions,
         units: each_alone,
         marks: no_marks,
-        read: |files, context| read(files, ReadingRules::Current, context),
+        read: |files, context| read(files, ImportRules::Current, context),
     }
 }
 
@@ -122,12 +122,12 @@ pub(crate) const READ_AS_SPANS: &str = "rows-read-as-spans";
 const NEEDED_COLUMNS: &str = "a start and an end or a duration: --columns start=ts,end=te or start=ts,duration=seconds (or start \
                       alone, for costs or arrivals); unit as in start:ms=ts";
 
-pub(super) fn read(files: &[SourceFile], rules: ReadingRules, context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], rules: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
     let Some(mapping) = checked_mapping(context) else { return Vec::new() };
 
     let maps_task = mapping.fields.iter().any(|part| part.name == StepField::Task.name() && part.column().is_some());
     let may_name_items =
-        maps_task && rules.is_since_model_14() && matches!(mapping.reading, None | Some(StatedReading::Pool));
+        maps_task && rules.is_since_model_14() && matches!(mapping.stated_kind, None | Some(StatedKind::Pool));
 
     let mut traces = Vec::new();
     for file in files {
@@ -145,7 +145,7 @@ pub(super) fn read(files: &[SourceFile], rules: ReadingRules, context: &mut Impo
 fn read_with_stated_tasks(
     file: &SourceFile,
     mapping: &Mapping,
-    rules: ReadingRules,
+    rules: ImportRules,
     context: &mut ImportContext,
 ) -> Vec<Trace> {
     let [as_team, as_items] = [true, false].map(|task_implies_team| {
@@ -163,15 +163,15 @@ fn read_with_stated_tasks(
 fn read_file(
     file: &SourceFile,
     mapping: &Mapping,
-    rules: ReadingRules,
+    rules: ImportRules,
     task_implies_team: bool,
     context: &mut ImportContext,
 ) -> Vec<Trace> {
     let earlier_problems = context.problem_count();
-    let mut reading =
-        FileReading { mapping, rules, task_implies_team, removed: RemovedRows::default(), earlier_problems };
+    let mut import =
+        FileImport { mapping, rules, task_implies_team, removed: RemovedRows::default(), earlier_problems };
     let complete_lines =
-        if rules.repairs_recordings() { torn_line::cut_off(file, &mut reading.removed, context) } else { None };
+        if rules.repairs_recordings() { torn_line::cut_off(file, &mut import.removed, context) } else { None };
     let file = complete_lines.as_ref().unwrap_or(file);
 
     let mut traces = if kv_cache::is_session(&file.bytes) && !mapping.describes_log() {
@@ -179,22 +179,22 @@ fn read_file(
     } else if rules.is_since_model_14()
         && !mapping.describes_log()
         && claude_stream::may_be_stream(&file.bytes)
-        && let Some(turns) = claude_stream::read(file, &mut reading.removed, context)
+        && let Some(turns) = claude_stream::read(file, &mut import.removed, context)
     {
         turns
-    } else if let Some(detected) = read_detected(file, &mut reading, context) {
+    } else if let Some(detected) = read_detected(file, &mut import, context) {
         detected
     } else {
-        read_reshaped(file, &mut reading, context)
+        read_reshaped(file, &mut import, context)
     };
-    reading.removed.move_to(&mut traces);
+    import.removed.move_to(&mut traces);
     traces
 }
 
 /// How one file is read, and which of its rows are gone so far.
-struct FileReading<'a> {
+struct FileImport<'a> {
     mapping: &'a Mapping,
-    rules: ReadingRules,
+    rules: ImportRules,
     task_implies_team: bool,
     removed: RemovedRows,
     /// The number of problems that were reported before the file was opened.
@@ -219,8 +219,8 @@ fn checked_mapping(context: &mut ImportContext) -> Option<Mapping> {
 ///
 /// Returns `None` if the file must go to `read_reshaped` instead. That function can select rows, follow paths, and read
 /// JSON among the lines of a logger or a table without a header.
-fn read_detected(file: &SourceFile, reading: &mut FileReading<'_>, context: &mut ImportContext) -> Option<Vec<Trace>> {
-    let mapping = reading.mapping;
+fn read_detected(file: &SourceFile, import: &mut FileImport<'_>, context: &mut ImportContext) -> Option<Vec<Trace>> {
+    let mapping = import.mapping;
     if !mapping.is_plain() {
         return None;
     }
@@ -244,8 +244,8 @@ fn read_detected(file: &SourceFile, reading: &mut FileReading<'_>, context: &mut
     {
         report_pending(pending, context);
         context.remark(READ_AS_SPANS, format!("{}: rows are read as spans, with their kinds in {kind:?}", file.path));
-        reading.removed.add_all(&other_lines);
-        return Some(observations::read(&[spans], reading.rules, context));
+        import.removed.add_all(&other_lines);
+        return Some(observations::read(&[spans], import.rules, context));
     }
 
     if !mapping.is_team()
@@ -260,17 +260,17 @@ fn read_detected(file: &SourceFile, reading: &mut FileReading<'_>, context: &mut
     }
 
     report_pending(pending, context);
-    reading.removed.add_all(&other_lines);
+    import.removed.add_all(&other_lines);
     let flat = FlatRows {
         file: &file,
         names: &names,
         is_reshaped: false,
-        rules: reading.rules,
-        task_implies_team: reading.task_implies_team,
+        rules: import.rules,
+        task_implies_team: import.task_implies_team,
     };
     let layout = Layout::new(&flat, mapping, context);
-    reading.removed.add_problems(context, reading.earlier_problems);
-    Some(read_table(&flat, layout, reading, context))
+    import.removed.add_problems(context, import.earlier_problems);
+    Some(read_table(&flat, layout, import, context))
 }
 
 fn report_pending(pending: ImportContext, context: &mut ImportContext) {
@@ -281,8 +281,8 @@ fn report_pending(pending: ImportContext, context: &mut ImportContext) {
 }
 
 /// Reads the rows that a mapping describes.
-fn read_reshaped(file: &SourceFile, reading: &mut FileReading<'_>, context: &mut ImportContext) -> Vec<Trace> {
-    let mapping = reading.mapping;
+fn read_reshaped(file: &SourceFile, import: &mut FileImport<'_>, context: &mut ImportContext) -> Vec<Trace> {
+    let mapping = import.mapping;
     let records = records::read(file, &mapping.paths(), context);
     if records.list.is_empty() && !context.problems.is_empty() {
         return Vec::new();
@@ -293,7 +293,7 @@ fn read_reshaped(file: &SourceFile, reading: &mut FileReading<'_>, context: &mut
     }
     selection.describe(&file.path, mapping, context);
     for &(reason, line) in &selection.removed {
-        reading.removed.add(reason, 1, &file.path, line as usize);
+        import.removed.add(reason, 1, &file.path, line as usize);
     }
 
     let lines = selection.to_lines(&file.path, mapping);
@@ -302,11 +302,11 @@ fn read_reshaped(file: &SourceFile, reading: &mut FileReading<'_>, context: &mut
         file: &lines,
         names: &names,
         is_reshaped: true,
-        rules: reading.rules,
-        task_implies_team: reading.task_implies_team,
+        rules: import.rules,
+        task_implies_team: import.task_implies_team,
     };
     let mut layout = Layout::new(&flat, mapping, context);
-    reading.removed.add_problems(context, reading.earlier_problems);
+    import.removed.add_problems(context, import.earlier_problems);
     layout.table.separator = records.separator;
 
     if mapping.pairs_rows() && !pairs::merge(&file.path, &mut layout, mapping, context) {
@@ -315,7 +315,7 @@ fn read_reshaped(file: &SourceFile, reading: &mut FileReading<'_>, context: &mut
     if let Some(id) = &mapping.pair {
         layout.reconsider_id(id);
     }
-    read_table(&flat, layout, reading, context)
+    read_table(&flat, layout, import, context)
 }
 
 /// Returns the calls of a file as plain rows with their columns, or `None` if the file's rows can be read as they are.
@@ -378,14 +378,14 @@ fn with_token_details(
 fn read_table(
     flat: &FlatRows<'_>,
     mut layout: Layout,
-    reading: &mut FileReading<'_>,
+    import: &mut FileImport<'_>,
     context: &mut ImportContext,
 ) -> Vec<Trace> {
     let FlatRows { file: source_file, names, .. } = *flat;
     let file = source_file.path.as_str();
-    let mapping = reading.mapping;
+    let mapping = import.mapping;
     // If every row was refused, the columns only seem to be missing.
-    let has_lost_all_rows = layout.table.rows() == 0 && context.problem_count() > reading.earlier_problems;
+    let has_lost_all_rows = layout.table.rows() == 0 && context.problem_count() > import.earlier_problems;
     if has_lost_all_rows {
         return Vec::new();
     }
@@ -426,8 +426,8 @@ fn read_table(
     let removed = source.removed.into_inner();
     let step_count: usize = traces.iter().map(|trace| trace.steps.len()).sum();
     debug_assert_eq!(step_count + removed.total(), layout.table.rows(), "a row was removed without a reason");
-    reading.removed.add_all(&layout.removed);
-    reading.removed.add_all(&removed);
+    import.removed.add_all(&layout.removed);
+    import.removed.add_all(&removed);
     traces
 }
 

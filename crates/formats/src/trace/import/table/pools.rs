@@ -15,7 +15,7 @@ use crate::trace::import::spans::key_words::words;
 use crate::trace::model::{Trace, TraceStep, TraceTask};
 use crate::trace::pool::{
     CallTable, Decision, FEWEST_TASKS, IdPlace, Joining, LabelColumn, LabelSource, LabelUse, PoolCall, StampSide,
-    StatedReading, TableIds, TablePool, is_independent_call, may_hold_labels,
+    StatedKind, TableIds, TablePool, is_independent_call, may_hold_labels,
 };
 use crate::trace::rejection::has_conflicts;
 use crate::workload::TaskId;
@@ -102,7 +102,7 @@ pub(crate) fn read_spans_as_pool(file: &str, traces: &mut [Trace], context: &mut
             step.after.clear();
         }
     }
-    traces[0].header.set_stated_reading(StatedReading::Pool);
+    traces[0].header.set_stated_kind(StatedKind::Pool);
     store_decision(false, decision, &[], traces);
 }
 
@@ -128,9 +128,9 @@ pub(super) fn store_reading(
     context: &mut ImportContext,
 ) {
     let Some(first) = traces.first_mut() else { return };
-    let is_forced = mapping.reading == Some(StatedReading::Pool);
-    if let Some(reading) = mapping.reading {
-        first.header.set_stated_reading(reading);
+    let is_forced = mapping.stated_kind == Some(StatedKind::Pool);
+    if let Some(kind) = mapping.stated_kind {
+        first.header.set_stated_kind(kind);
         if !is_forced {
             return;
         }

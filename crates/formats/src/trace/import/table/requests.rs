@@ -15,7 +15,7 @@ use crate::engine::{OrderBy, Time, math};
 use crate::table::timestamp::LATEST;
 use crate::trace::import::times::{LONGEST_PAUSE, WrittenStep, role_key};
 use crate::trace::ledger::Removal;
-use crate::trace::rules::ReadingRules;
+use crate::trace::rules::ImportRules;
 
 /// Times that differ by less than this count as equal.
 pub(super) const SLACK: Time = Time::from_us(20_000);
@@ -115,7 +115,7 @@ pub(super) fn have_rounded_ends(groups: &[Vec<TimedRow>]) -> bool {
 
 /// Returns true if the time stamps, which have been read as starts so far, are really ends. Most programs write a row
 /// after the call. Under the right reading, a call starts when another call ends or starts.
-pub(super) fn are_stamped_at_end(groups: &[Vec<TimedRow>], are_rounded: bool, rules: ReadingRules) -> bool {
+pub(super) fn are_stamped_at_end(groups: &[Vec<TimedRow>], are_rounded: bool, rules: ImportRules) -> bool {
     let slack = if are_rounded { SECOND } else { SLACK };
     let as_starts = Misfit::measure(groups, slack, |row| row);
     let as_ends = Misfit::measure(groups, slack, TimedRow::ending_at_stamp);

@@ -12,7 +12,7 @@ use super::cells::{Clock, MappedTable, is_filled, whole_count};
 use super::event_name::RowKind;
 use super::events::{self, Event};
 use super::guesses::{is_reusable, is_session};
-use super::lone_stamps::{self, StampReading};
+use super::lone_stamps::{self, StampMeaning};
 use super::map::{MappedColumn, StepField};
 use super::pools::RunRows;
 use super::requests::{self, CutGroup, TimedRow};
@@ -49,7 +49,7 @@ struct StepsByRun {
     /// The run id of each group, or `None` for the group of rows without an id.
     ids: Vec<Option<String>>,
     groups: Vec<Vec<TimedRow>>,
-    stamps: StampReading,
+    stamps: StampMeaning,
 }
 
 /// The steps that become one trace.
@@ -92,7 +92,7 @@ pub(super) fn read(source: &MappedTable<'_>, context: &mut ImportContext) -> (Ve
         }
         steps
     };
-    let StampReading { are_ends, has_only_ends, doubt } = steps.stamps;
+    let StampMeaning { are_ends, has_only_ends, doubt } = steps.stamps;
     let mut requests = source.split_runs(steps, context);
     if source.is_repaired() && source.has_timed_stamps(&requests) {
         source.repair_times(&mut requests, has_only_ends, &clock, context);
@@ -290,7 +290,7 @@ impl MappedTable<'_> {
             });
             groups[index].push(row);
         }
-        StepsByRun { ids, groups, stamps: StampReading::default() }
+        StepsByRun { ids, groups, stamps: StampMeaning::default() }
     }
 
     /// Reports the rows of an application's log that did not become steps, and missing durations.
@@ -555,7 +555,7 @@ impl MappedTable<'_> {
     }
 
     /// Gives the steps their final times and order, and removes the rows that only enclose other steps.
-    fn settle_times(&self, groups: &mut [Vec<TimedRow>], context: &mut ImportContext) -> StampReading {
+    fn settle_times(&self, groups: &mut [Vec<TimedRow>], context: &mut ImportContext) -> StampMeaning {
         if self.lacks_stamps() {
             untimed::estimate(self, groups, context);
             if groups.iter().any(|rows| rows.len() > 1) {
@@ -564,7 +564,7 @@ impl MappedTable<'_> {
         }
 
         let are_rounded = self.are_stamps_rounded(groups);
-        let reading = lone_stamps::settle(self, groups, are_rounded, context);
+        let meaning = lone_stamps::settle(self, groups, are_rounded, context);
 
         if !self.lacks_stamps() {
             untimed::estimate(self, groups, context);
@@ -576,7 +576,7 @@ impl MappedTable<'_> {
                 requests::undo_rounding(rows);
             }
         }
-        reading
+        meaning
     }
 
     /// Puts the steps of each run one after another, and warns of that assumption.

@@ -6,7 +6,7 @@ use crate::table::name_words::words;
 use crate::table::{CellValue, DataTable, ImportContext};
 use crate::trace::import::mapping::parts::Mapping;
 use crate::trace::import::naming;
-use crate::trace::rules::ReadingRules;
+use crate::trace::rules::ImportRules;
 
 /// A status that contains one of these is a failure.
 const FAILURES: [&str; 8] = ["error", "fail", "timeout", "timed", "exception", "throttl", "ratelimit", "429"];
@@ -24,7 +24,7 @@ const CONFLICT: &[u8] = b"conflict";
 const MAX_LISTED: usize = 5;
 
 /// Returns the error type in a status: an HTTP status from 400 to 599, or a word for a failure, such as `timeout`.
-pub(super) fn error_in(cell: &CellValue, rules: ReadingRules) -> Option<String> {
+pub(super) fn error_in(cell: &CellValue, rules: ImportRules) -> Option<String> {
     let Some(status) = as_words(cell) else {
         return cell.number().filter(|number| (400.0..600.0).contains(number)).map(|number| number.to_string());
     };

@@ -35,7 +35,7 @@ pub(super) use self::step::{WrittenRequest, WrittenStep, role_key};
 use crate::engine::{OrderBy, Time};
 use crate::problem::Note;
 use crate::trace::ledger::Stamps;
-use crate::trace::rules::ReadingRules;
+use crate::trace::rules::ImportRules;
 
 /// Repairs the times of all requests of a log, and returns for each request what its trace should store about them.
 ///
@@ -43,7 +43,7 @@ use crate::trace::rules::ReadingRules;
 pub(super) fn repair(
     requests: &mut [WrittenRequest],
     has_both_stamps: bool,
-    rules: ReadingRules,
+    rules: ImportRules,
 ) -> Vec<Option<Stamps>> {
     let mut stamps = evidence::precision(requests);
     if rules.is_since_model_14() && has_both_stamps && stamps.is_coarse() && evidence::has_exact_handovers(requests) {

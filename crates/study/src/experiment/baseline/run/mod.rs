@@ -6,7 +6,7 @@
 //! | step | file |
 //! |---|---|
 //! | decide whether a log without ids is one run | `bare_log` |
-//! | read a table as that of the baseline was read | `reading` |
+//! | read a table as that of the baseline was read | `table_settings` |
 //! | sum up the calls of each task | `tally`, into the types of `record` |
 //! | estimate the change in each metric, and its noise | `estimate` |
 //! | give each metric a verdict | `comparison` |
@@ -14,14 +14,14 @@
 mod bare_log;
 mod comparison;
 mod estimate;
-mod reading;
 mod record;
+mod table_settings;
 mod tally;
 
 pub use bare_log::{holds_batch, looks_like_one_job};
 pub use comparison::{CostBasis, RunComparison, RunDoubt, RunMetric, RunMetricKind};
-pub use reading::TableReading;
 pub use record::RunRecord;
+pub use table_settings::TableSettings;
 
 #[doc(hidden)]
 pub use crate::compat::paths::experiment_baseline_run::*;

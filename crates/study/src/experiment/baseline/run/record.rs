@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::reading::TableReading;
+use super::table_settings::TableSettings;
 
 /// One logged run of a pool or a team.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -11,7 +11,7 @@ pub struct RunRecord {
     /// `None` if the log does not show how many workers there were.
     pub workers: Option<usize>,
     /// Set if the log is a table, whose columns and kind may have been guessed.
-    pub reading: Option<TableReading>,
+    pub reading: Option<TableSettings>,
     /// True if the recorder numbered the tasks. Numbers follow the order of the starts, so they identify no task in
     /// another run, and are not stored.
     #[serde(default)]

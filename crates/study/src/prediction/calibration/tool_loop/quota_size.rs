@@ -1,11 +1,11 @@
 //! Estimates the sizes of a subscription's usage windows, such as its allowance for five hours. With every call, Codex
-//! reports a reading: the share of each window that is used.
+//! reports a sample: the share of each window that is used.
 //!
-//! The size is the cost of the calls between two readings, divided by the rise of the used share. For example, calls
+//! The size is the cost of the calls between two samples, divided by the rise of the used share. For example, calls
 //! that cost $3 and take a window from 10 % to 16 % give $50. Use that the logs do not show makes the estimate too
 //! small.
 //!
-//! Readings can be stale, or come from several accounts or limits. Those that contradict each other are left out, and
+//! Samples can be stale, or come from several accounts or limits. Those that contradict each other are left out, and
 //! if they are more than a third, there is no estimate.
 
 use crate::engine::{OrderBy, SortedSet, number};
@@ -13,50 +13,49 @@ use crate::prediction::calibration::tool_loop::session::{LoggedSession, MeteredC
 use crate::scaling::median;
 use crate::scaling::outliers::BreakRule;
 use crate::scenario::PriceFile;
-use crate::trace::{Bill, QuotaReading};
+use crate::trace::{Bill, QuotaSample};
 
 /// After a longer pause, in seconds, other use may have moved the share, or the window may have been reset.
 const LONGEST_PAUSE: f64 = 900.0;
-/// Readings are in whole percent, so a rise of fewer percentage points is too imprecise.
+/// Samples are in whole percent, so a rise of fewer percentage points is too imprecise.
 const LEAST_RISE: f64 = 5.0;
-/// A stale reading may lag by this many percentage points. After a larger drop, the reading belongs to another window.
+/// A stale sample may lag by this many percentage points. After a larger drop, the sample belongs to another window.
 const MAX_LAG_POINTS: f64 = 5.0;
 /// The reset times that are reported for one window differ by at most so many seconds.
 const RESET_JITTER: f64 = 300.0;
-/// The largest share of the cost that may come from calls without a reading. They may or may not have used the window.
-const MAX_SHARE_WITHOUT_READING: f64 = 0.2;
-/// The largest factor between the size from one stretch of readings and the median size.
+/// The largest share of the cost that may come from calls without a sample. They may or may not have used the window.
+const MAX_SHARE_WITHOUT_SAMPLE: f64 = 0.2;
+/// The largest factor between the size from one stretch of samples and the median size.
 const MAX_FACTOR_FROM_MEDIAN: f64 = 1.5;
 /// The option `--quota` is not suggested for a window of fewer dollars.
 const MIN_DOLLARS: f64 = 0.1;
 
-/// A priced call, with its reading of one window.
+/// A priced call, with its sample of one window.
 #[derive(Clone, Copy)]
 struct Charge {
     /// The Unix time at which the call ended.
     at: f64,
     cost: Option<f64>,
-    reading: Option<QuotaReading>,
+    sample: Option<QuotaSample>,
 }
 
 impl Charge {
-    /// Prices a call, and picks its reading of the window that is `hours` long.
+    /// Prices a call, and picks its sample of the window that is `hours` long.
     fn new(call: &MeteredCall, table: &PriceFile, hours: u64) -> Charge {
         let mut bill = Bill::default();
         bill.charge(&call.model, table.find(&call.model).map(|found| found.prices), call.tokens);
 
-        // A reading of a window that has already ended is stale.
-        let mut unexpired =
-            call.readings.iter().filter(|reading| reading.resets_at.is_none_or(|reset| reset > reading.at));
-        let reading = unexpired.find(|reading| hours_of(reading) == hours);
-        Charge { at: call.at, cost: bill.total(), reading: reading.copied() }
+        // A sample of a window that has already ended is stale.
+        let mut unexpired = call.samples.iter().filter(|sample| sample.resets_at.is_none_or(|reset| reset > sample.at));
+        let sample = unexpired.find(|sample| hours_of(sample) == hours);
+        Charge { at: call.at, cost: bill.total(), sample: sample.copied() }
     }
 }
 
-/// Consecutive readings of one window, or the sum of several such stretches.
+/// Consecutive samples of one window, or the sum of several such stretches.
 #[derive(Clone, Copy, Debug, Default)]
 struct Stretch {
-    readings: usize,
+    samples: usize,
     /// The percentage points by which the used share rose.
     rise: f64,
     /// The cost of the calls during that rise, in dollars.
@@ -65,15 +64,15 @@ struct Stretch {
 }
 
 impl Stretch {
-    /// Measures consecutive readings of one window, each with the cost of its call. `without_reading` holds the other
+    /// Measures consecutive samples of one window, each with the cost of its call. `without_sample` holds the other
     /// calls, in order of time. Returns `None` if too much of the cost comes from such calls.
-    fn new(calls: &[(QuotaReading, Option<f64>)], without_reading: &[Charge]) -> Option<Stretch> {
+    fn new(calls: &[(QuotaSample, Option<f64>)], without_sample: &[Charge]) -> Option<Stretch> {
         let (first, _) = calls[0];
         let (last, _) = calls[calls.len() - 1];
         let mut last_percent = first.used_percent;
         let mut increments = Vec::new();
-        for (reading, cost) in &calls[1..] {
-            let rise = (reading.used_percent - last_percent).max(0.0);
+        for (sample, cost) in &calls[1..] {
+            let rise = (sample.used_percent - last_percent).max(0.0);
             // Calls beyond a full window are paid from credits.
             if last_percent < 100.0
                 && let Some(cost) = *cost
@@ -84,10 +83,10 @@ impl Stretch {
         }
         let Increment { rise, cost } = sum_without_jumps(&increments);
 
-        let unmetered_cost = cost_between(without_reading, first.at, last.at);
+        let unmetered_cost = cost_between(without_sample, first.at, last.at);
         let total_cost = cost + unmetered_cost;
-        let stretch = Stretch { readings: calls.len(), rise, cost: total_cost, last_percent };
-        (unmetered_cost <= MAX_SHARE_WITHOUT_READING * total_cost).then_some(stretch)
+        let stretch = Stretch { samples: calls.len(), rise, cost: total_cost, last_percent };
+        (unmetered_cost <= MAX_SHARE_WITHOUT_SAMPLE * total_cost).then_some(stretch)
     }
 
     /// Returns the size of the window in dollars, or `None` if the share rose too little.
@@ -102,11 +101,11 @@ struct Increment {
     cost: f64,
 }
 
-/// Adds up the increments. An unusually large rise comes from use outside the logs, or follows a stale reading, so it
+/// Adds up the increments. An unusually large rise comes from use outside the logs, or follows a stale sample, so it
 /// is left out.
 fn sum_without_jumps(increments: &[Increment]) -> Increment {
     let rises = increments.iter().map(|increment| increment.rise).filter(|&rise| rise > 0.0);
-    // A rise that a stale reading's usual lag can explain is never treated as a jump.
+    // A rise that a stale sample's usual lag can explain is never treated as a jump.
     let max_rise = BreakRule::new(MAX_LAG_POINTS, rises).limit;
 
     let mut sum = Increment { rise: 0.0, cost: 0.0 };
@@ -130,17 +129,17 @@ pub(super) struct QuotaSize {
     hours: u64,
     /// The sum of the stretches that agree.
     agreed: Stretch,
-    /// The number of other readings.
+    /// The number of other samples.
     disputed: usize,
 }
 
 /// Returns the length of the window in whole hours. Some versions report 299 minutes for five hours.
-fn hours_of(reading: &QuotaReading) -> u64 {
-    (reading.minutes / 60.0).round().max(1.0) as u64
+fn hours_of(sample: &QuotaSample) -> u64 {
+    (sample.minutes / 60.0).round().max(1.0) as u64
 }
 
-/// Returns true if two successive readings can belong to the same window, with no reset between them.
-fn is_same_window(before: QuotaReading, after: QuotaReading) -> bool {
+/// Returns true if two successive samples can belong to the same window, with no reset between them.
+fn is_same_window(before: QuotaSample, after: QuotaSample) -> bool {
     let has_same_reset = match (before.resets_at, after.resets_at) {
         (Some(earlier), Some(later)) => (earlier - later).abs() <= RESET_JITTER,
         _ => true,
@@ -148,13 +147,13 @@ fn is_same_window(before: QuotaReading, after: QuotaReading) -> bool {
     after.used_percent >= before.used_percent - MAX_LAG_POINTS && has_same_reset
 }
 
-/// Cuts the readings into stretches, at long pauses and wherever the window changes.
+/// Cuts the samples into stretches, at long pauses and wherever the window changes.
 fn find_stretches(hours: u64, calls: &[Charge]) -> Vec<Stretch> {
-    let readings_with_cost: Vec<_> = calls.iter().filter_map(|call| Some((call.reading?, call.cost))).collect();
-    let without_reading: Vec<Charge> = calls.iter().filter(|call| call.reading.is_none()).copied().collect();
+    let samples_with_cost: Vec<_> = calls.iter().filter_map(|call| Some((call.sample?, call.cost))).collect();
+    let without_sample: Vec<Charge> = calls.iter().filter(|call| call.sample.is_none()).copied().collect();
 
     let mut stretches = Vec::new();
-    for burst in readings_with_cost.chunk_by(|(before, _), (after, _)| after.at - before.at <= LONGEST_PAUSE) {
+    for burst in samples_with_cost.chunk_by(|(before, _), (after, _)| after.at - before.at <= LONGEST_PAUSE) {
         let windows = || burst.chunk_by(|(before, _), (after, _)| is_same_window(*before, *after));
         let (first, _) = burst[0];
         let (last, _) = burst[burst.len() - 1];
@@ -164,7 +163,7 @@ fn find_stretches(hours: u64, calls: &[Charge]) -> Vec<Stretch> {
         let possible_resets = whole_window_lengths + 1;
         let possible_windows = possible_resets + 1;
         if windows().count() <= possible_windows {
-            stretches.extend(windows().filter_map(|window| Stretch::new(window, &without_reading)));
+            stretches.extend(windows().filter_map(|window| Stretch::new(window, &without_sample)));
         }
     }
     stretches
@@ -175,11 +174,11 @@ impl QuotaSize {
     pub(super) fn all(sessions: &[LoggedSession], table: &PriceFile) -> Vec<QuotaSize> {
         let mut calls: Vec<&MeteredCall> = sessions.iter().flat_map(|session| &session.metered).collect();
         calls.order_by(|a, b| a.at.total_cmp(&b.at));
-        let lengths: SortedSet<u64> = calls.iter().flat_map(|call| &call.readings).map(hours_of).collect();
+        let lengths: SortedSet<u64> = calls.iter().flat_map(|call| &call.samples).map(hours_of).collect();
 
-        // A model that never reports a reading has separate limits, so its calls are ignored.
+        // A model that never reports a sample has separate limits, so its calls are ignored.
         let models: SortedSet<&str> =
-            calls.iter().filter(|call| !call.readings.is_empty()).map(|call| call.model.as_str()).collect();
+            calls.iter().filter(|call| !call.samples.is_empty()).map(|call| call.model.as_str()).collect();
         calls.retain(|call| models.contains(call.model.as_str()));
 
         let mut sizes = Vec::new();
@@ -199,19 +198,19 @@ impl QuotaSize {
         }
 
         let agreed = stretches.into_iter().fold(Stretch::default(), |sum, next| Stretch {
-            readings: sum.readings + next.readings,
+            samples: sum.samples + next.samples,
             rise: sum.rise + next.rise,
             cost: sum.cost + next.cost,
             last_percent: next.last_percent,
         });
-        let all_readings = calls.iter().filter(|call| call.reading.is_some()).count();
-        QuotaSize { hours, agreed, disputed: all_readings - agreed.readings }
+        let all_samples = calls.iter().filter(|call| call.sample.is_some()).count();
+        QuotaSize { hours, agreed, disputed: all_samples - agreed.samples }
     }
 
-    /// Returns true if more than a third of the readings disagree.
+    /// Returns true if more than a third of the samples disagree.
     fn is_disputed(self) -> bool {
-        let all_readings = self.disputed + self.agreed.readings;
-        3 * self.disputed > all_readings
+        let all_samples = self.disputed + self.agreed.samples;
+        3 * self.disputed > all_samples
     }
 
     fn length(self) -> String {
@@ -238,8 +237,8 @@ impl QuotaSize {
     /// ```
     pub(super) fn note(self) -> String {
         let length = self.length();
-        let Stretch { readings, rise, cost, last_percent } = self.agreed;
-        let disputed = format!("{} of {} readings", self.disputed, self.disputed + readings);
+        let Stretch { samples, rise, cost, last_percent } = self.agreed;
+        let disputed = format!("{} of {} readings", self.disputed, self.disputed + samples);
         if self.is_disputed() {
             return format!(
                 "no estimate of the subscription's {length} window: {disputed} disagree, as with several accounts or limits"

@@ -5,7 +5,7 @@ use crate::prediction::calibration::tool_loop::active_time::{ActiveTime, Breaks}
 use crate::prediction::calibration::tool_loop::shared_workers::{self, WorkerUse};
 use crate::table::timestamp;
 use crate::trace::{
-    AgentActivity, Operation, Quality, QuotaReading, TokenUsage, Trace, TraceStep, records_coding_agent,
+    AgentActivity, Operation, Quality, QuotaSample, TokenUsage, Trace, TraceStep, records_coding_agent,
 };
 
 /// If a context of at least this many tokens halves, it counts as compacted, even if the log does not say so.
@@ -42,14 +42,14 @@ pub(super) struct Compaction {
     pub(super) context_after: u64,
 }
 
-/// A call that counts against a subscription, with the quota readings that followed the call.
+/// A call that counts against a subscription, with the quota samples that followed the call.
 #[derive(Clone, Debug)]
 pub(super) struct MeteredCall {
     /// Unix time of its end.
     pub(super) at: f64,
     pub(super) model: String,
     pub(super) tokens: TokenUsage,
-    pub(super) readings: Vec<QuotaReading>,
+    pub(super) samples: Vec<QuotaSample>,
 }
 
 /// An agent's conversation up to the current step.
@@ -117,16 +117,16 @@ impl LoggedSession {
         main_model(std::slice::from_ref(self))
     }
 
-    /// Adds the tokens of a step. The step also counts as metered if its absolute time is known, either from a reading
+    /// Adds the tokens of a step. The step also counts as metered if its absolute time is known, either from a sample
     /// of a usage window or from `origin`, the start of the log.
     fn add_billed_step(&mut self, step: &TraceStep, model: &str, tokens: TokenUsage, origin: Option<Time>) {
         self.tokens += tokens;
         self.billed.entry(model.to_owned()).or_default().push(tokens);
 
-        let readings: Vec<QuotaReading> = step.quota_readings().collect();
+        let samples: Vec<QuotaSample> = step.quota_samples().collect();
         let step_end = origin.map(|origin| (origin + step.end).as_secs());
-        if let Some(at) = readings.first().map(|reading| reading.at).or(step_end) {
-            self.metered.push(MeteredCall { at, model: model.to_owned(), tokens, readings });
+        if let Some(at) = samples.first().map(|sample| sample.at).or(step_end) {
+            self.metered.push(MeteredCall { at, model: model.to_owned(), tokens, samples });
         }
     }
 

@@ -8,13 +8,13 @@
 //! differ only in concurrency. Each curve has a best row. That row is also the advised row, unless too many of its
 //! requests fail or the recording is too uncertain for any advice.
 
+mod alternative;
 mod capacity;
+mod graph_warnings;
 mod open_pool;
-mod other_reading;
 mod overload;
 mod question;
 mod ranges;
-mod reading;
 mod recorded;
 mod recovery;
 mod row;
@@ -26,9 +26,9 @@ mod stamps;
 mod suggestions;
 
 #[doc(hidden)]
-pub use capacity::{Capacity, LoadTrial, TOLERATED_FAILURES};
+pub use alternative::AlternativeAnswer;
 #[doc(hidden)]
-pub use other_reading::OtherReading;
+pub use capacity::{Capacity, LoadTrial, TOLERATED_FAILURES};
 #[doc(hidden)]
 pub use overload::Overload;
 #[doc(hidden)]
@@ -50,8 +50,8 @@ pub use slow_requests::{SlowRequests, SlowStep};
 #[doc(hidden)]
 pub use suggestions::{Suggestion, Suggestions, WorkflowChange};
 
+use self::graph_warnings::GraphWarnings;
 use self::question::Question;
-use self::reading::GraphReading;
 use self::servers::ServerFindings;
 use self::stamps::StampErrors;
 use crate::experiment::advice::{AdviceGoal, Contest, QUALITY_TOLERANCE};
@@ -110,7 +110,7 @@ pub struct WorkflowSweep {
     /// The time and cost of each step, if only the concurrency varies.
     pub steps: Option<StepTotals>,
     /// The warnings about the assumptions that were made to turn the recording into a graph of steps.
-    pub reading: GraphReading,
+    pub graph_warnings: GraphWarnings,
     pub servers: ServerFindings,
     pub slots: SlotFindings,
     /// True for each row whose cost is unknown, because some of its calls have no price.
@@ -121,7 +121,7 @@ pub struct WorkflowSweep {
     pub ledger: Option<Ledger>,
     /// True if the scenario sets or sweeps `rate_limits`.
     pub states_limits: bool,
-    pub other_reading: Option<OtherReading>,
+    pub alternative: Option<AlternativeAnswer>,
     /// The logged rate of a pool whose client may have retried refused calls. No larger pool is then advised.
     pub hidden_limit: Option<FittedLimit>,
 }
@@ -184,16 +184,16 @@ impl WorkflowSweep {
             diagnosis: None,
             suggestions: None,
             states_limits: is_set_or_swept(question, "rate_limits"),
-            other_reading: if question.has_load() {
+            alternative: if question.has_load() {
                 None
             } else {
-                recording.and_then(|runs| OtherReading::find(runs, &result.rows))
+                recording.and_then(|runs| AlternativeAnswer::find(runs, &result.rows))
             },
             hidden_limit: hidden_limit(question),
             bill: file.check_bill(),
             ledger,
             steps: if varies_only_concurrency { workflow.totals() } else { None },
-            reading: recording.map(|runs| GraphReading::new(question, runs)).unwrap_or_default(),
+            graph_warnings: recording.map(|runs| GraphWarnings::new(question, runs)).unwrap_or_default(),
             servers,
             slots,
             slow_requests: recording.and_then(|runs| SlowRequests::of(runs)),

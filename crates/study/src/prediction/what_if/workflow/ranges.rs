@@ -1,20 +1,20 @@
 //! Computes how far the times at one point of a sweep depend on the way that the recording is interpreted.
 //!
 //! A recording does not always show which steps depend on each other: two calls that ran in sequence may or may not be
-//! able to run at once. A reading is one assumption about that. Simulating the extreme readings gives a range for each
-//! time.
+//! able to run at once. An ordering is one assumption about that. Simulating the extreme orderings gives a range for
+//! each time.
 
 use crate::experiment::PointResult;
 use crate::prediction::what_if::as_workload::MISS;
 use crate::prediction::what_if::workflow::question::{AxisValues, Question, RANGED, RequestStats};
 use crate::scenario::{Node, RecordedRuns, TEAM_SIZE};
-use crate::trace::workflow::{OrderReading, Workflow};
+use crate::trace::workflow::{StepOrdering, Workflow};
 
 /// The program's total work for a call is estimated as this multiple of the recorded gap between calls. The gap shows
 /// only about half of the work. The rest happens during the call, where the client builds the request and parses the
 /// reply.
 const WORK_PER_GAP: f64 = 2.0;
-/// Chains and a pool get a range if their times differ by more than this share. It is lower than for other readings,
+/// Chains and a pool get a range if their times differ by more than this share. It is lower than for other orderings,
 /// because nothing makes chains the more likely of the two.
 const WIDE_POOL_RANGE: f64 = 0.05;
 
@@ -36,7 +36,7 @@ pub enum Doubt {
 
 /// The ranges of the times at one point.
 #[derive(Default)]
-pub(super) struct ReadingRanges {
+pub(super) struct OrderingRanges {
     pub(super) ranges: TimeRanges,
     /// Set if the time that the point is judged by has a wide range.
     pub(super) doubt: Option<Doubt>,
@@ -47,22 +47,22 @@ pub(super) struct ReadingRanges {
 ///
 /// `row` is the result of `point`, in which each run has `requests` requests. `judged_time` is the index in `RANGED` of
 /// the time that the point is judged by.
-pub(super) fn over_readings<'a>(
+pub(super) fn over_orderings<'a>(
     question: Question<'a>,
     point: &AxisValues<'a>,
     row: &PointResult,
     runs: &RecordedRuns,
     requests: usize,
     judged_time: usize,
-) -> ReadingRanges {
-    let has_user_chosen_reading = question.value(point, "workload.reading").is_some();
-    if has_user_chosen_reading {
-        return ReadingRanges::default();
+) -> OrderingRanges {
+    let has_user_chosen_ordering = question.value(point, "workload.reading").is_some();
+    if has_user_chosen_ordering {
+        return OrderingRanges::default();
     }
 
     let mean_of = |metric: &str| row.metric(metric).map(|summary| summary.mean);
-    let overlapping = simulate_reading(question, point, runs, OrderReading::Independent, "independent");
-    let as_recorded = simulate_reading(question, point, runs, OrderReading::AsRecorded, "as_recorded");
+    let overlapping = simulate_ordering(question, point, runs, StepOrdering::Independent, "independent");
+    let as_recorded = simulate_ordering(question, point, runs, StepOrdering::AsRecorded, "as_recorded");
 
     let mut processor_wait_s = 0.0;
     if let Some(items) = question.value(point, "workload.items").and_then(Node::whole)
@@ -82,7 +82,7 @@ pub(super) fn over_readings<'a>(
         Some((low, high))
     });
     let doubt = ranges[judged_time].and_then(|range| main_doubt(range, processor_wait_s, runs.may_have_pools()));
-    ReadingRanges { ranges, doubt }
+    OrderingRanges { ranges, doubt }
 }
 
 /// Returns the cause of most of a range's width, or `None` if the range is narrow enough.
@@ -97,23 +97,23 @@ fn main_doubt((low, high): (f64, f64), processor_wait_s: f64, may_have_pools: bo
     (high > low * (1.0 + tolerance)).then_some(doubt)
 }
 
-/// Simulates a point under another reading. `name` is the value of `workload.reading` that selects the reading. Returns
-/// `None` if the reading changes nothing or makes the scenario invalid.
-fn simulate_reading(
+/// Simulates a point under another ordering. `name` is the value of `workload.reading` that selects the ordering.
+/// Returns `None` if the ordering changes nothing or makes the scenario invalid.
+fn simulate_ordering(
     question: Question<'_>,
     point: &AxisValues<'_>,
     runs: &RecordedRuns,
-    reading: OrderReading,
+    ordering: StepOrdering,
     name: &str,
 ) -> Option<RequestStats> {
-    if !runs.differs(reading) {
+    if !runs.differs(ordering) {
         return None;
     }
 
     let stats = question.simulate(point, &[("workload.reading", Node::from(name))]);
-    let was_recorded_in_sequence = reading == OrderReading::AsRecorded && runs.width() == 1;
+    let was_recorded_in_sequence = ordering == StepOrdering::AsRecorded && runs.width() == 1;
     if stats.is_none() && was_recorded_in_sequence {
-        // Under this reading the workflow has no fan-out, so a point that sets a number of items is invalid. Such a
+        // Under this ordering the workflow has no fan-out, so a point that sets a number of items is invalid. Such a
         // workflow would handle the items one after another, as with a concurrency of 1.
         return question.simulate(point, &[(TEAM_SIZE, Node::from(1))]);
     }

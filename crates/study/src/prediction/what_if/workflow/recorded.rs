@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use crate::experiment::WorkBounds;
 use crate::prediction::what_if::Reproduction;
-use crate::prediction::what_if::reading::fits_one_run;
+use crate::prediction::what_if::recording_kind::fits_one_run;
 use crate::prediction::what_if::workflow::question::RequestStats;
 use crate::problem::Problems;
 use crate::scaling::stats::quantile;
@@ -75,7 +75,7 @@ impl RequestOverlap {
         let has_only_calls = steps.all(|step| step.is_call() || step.is_failed_attempt());
         let most_calls = runs.traces.iter().map(|trace| trace.steps.iter().filter(|step| step.is_call()).count()).max();
         // A scenario that names a recording has settled its reading, and so has `as=`.
-        let is_settled = runs.summary.is_some() || runs.traces[0].header.has_stated_reading();
+        let is_settled = runs.summary.is_some() || runs.traces[0].header.has_stated_kind();
         let are_single_calls = has_only_calls && most_calls == Some(1);
         Some(RequestOverlap {
             are_single_calls,

@@ -7,7 +7,7 @@
 use crate::experiment::PointResult;
 use crate::experiment::requests::{Demand, LimitUse, PoolTime, RequestMetric, exact, undersampled_step};
 use crate::prediction::what_if::workflow::question::{Question, RequestStats, requests_in};
-use crate::prediction::what_if::workflow::ranges::{self, Doubt, ReadingRanges, TimeRanges};
+use crate::prediction::what_if::workflow::ranges::{self, Doubt, OrderingRanges, TimeRanges};
 use crate::problem::Problems;
 use crate::record::IncidentKind;
 use crate::scenario::{RareStep, RecordedRuns};
@@ -80,9 +80,9 @@ impl WorkflowRow {
 
         let stats = RequestStats::of(row, requests);
         let main_time_index = main_time(has_percentiles);
-        let ReadingRanges { ranges, doubt } = match runs {
-            Some(runs) => ranges::over_readings(question, &point, row, runs, requests, main_time_index),
-            None => ReadingRanges::default(),
+        let OrderingRanges { ranges, doubt } = match runs {
+            Some(runs) => ranges::over_orderings(question, &point, row, runs, requests, main_time_index),
+            None => OrderingRanges::default(),
         };
 
         let script = scenario.graph.script();

@@ -12,7 +12,7 @@ use crate::prediction::what_if::workflow::row::{WorkflowRow, main_time};
 use crate::scaling::Interval;
 use crate::scenario::{NamedStep, Node, NodeKind, RecordedRuns, ResolvedWorkflow, TEAM_SIZE, role_key};
 use crate::team::model_name;
-use crate::trace::workflow::{OrderReading, RoundUnit, StepClass, Workflow, role_stem};
+use crate::trace::workflow::{RoundUnit, StepClass, StepOrdering, Workflow, role_stem};
 
 /// The least gain in time, cost or failures that is listed.
 const MEASURABLE_GAIN: f64 = 0.02;
@@ -378,11 +378,11 @@ fn count_roles_and_tools(run: &Workflow) -> usize {
 fn is_gain_certain(question: Question<'_>, point: &AxisValues<'_>, slots: u32, main_time_index: usize) -> bool {
     let recording = question.file.workflow().and_then(ResolvedWorkflow::recording);
     let is_stated = question.file.root().get("workload.reading").is_some();
-    if is_stated || recording.is_none_or(|runs| !runs.differs(OrderReading::AsRecorded)) {
+    if is_stated || recording.is_none_or(|runs| !runs.differs(StepOrdering::AsRecorded)) {
         return true;
     }
-    let time = |reading: &str| {
-        let settings = [(TEAM_SIZE, Node::from(slots)), ("workload.reading", Node::from(reading))];
+    let time = |ordering: &str| {
+        let settings = [(TEAM_SIZE, Node::from(slots)), ("workload.reading", Node::from(ordering))];
         question.simulate(point, &settings)?.times[main_time_index]
     };
     let (Some(likely), Some(as_recorded)) = (time("likely"), time("as_recorded")) else { return false };

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::prediction::what_if::{OtherReading, WorkflowSweep};
+use crate::prediction::what_if::{AlternativeAnswer, WorkflowSweep};
 use crate::problem::plural;
 use crate::report::render::number;
 use crate::report::wording::ledger::counted;
@@ -23,7 +23,7 @@ pub(super) fn condition(answer: &WorkflowSweep) -> Option<String> {
 
 /// Gives the second answer with its reason, and the option that selects it.
 pub(super) fn sentence(answer: &WorkflowSweep) -> Option<String> {
-    let other = answer.other_reading?;
+    let other = answer.alternative?;
     let proviso =
         if answer.is_changed || answer.states_limits || has_other_items(answer) { " without your changes" } else { "" };
     let time = format!("{}{proviso}", number::seconds(other.seconds));
@@ -51,7 +51,7 @@ pub(super) fn describe_single_calls(answer: &WorkflowSweep) -> Option<String> {
     if !overlap.are_single_calls || answer.rows.iter().any(|row| row.rate.is_some()) {
         return None;
     }
-    let offer = if overlap.may_be_pool && answer.other_reading.is_none() {
+    let offer = if overlap.may_be_pool && answer.alternative.is_none() {
         " If they are independent tasks of one job, add --columns as=pool to find the best number of workers."
     } else {
         ""
@@ -74,11 +74,11 @@ fn describe_doubt(doubt: PoolDoubt) -> &'static str {
     }
 }
 
-fn option(other: OtherReading) -> String {
+fn option(other: AlternativeAnswer) -> String {
     format!("--columns {}", other.mapping())
 }
 
 pub(super) fn to_json(answer: &WorkflowSweep) -> Value {
-    let Some(other) = answer.other_reading else { return Value::Null };
+    let Some(other) = answer.alternative else { return Value::Null };
     json!({ "option": option(other), "agents": other.workers, "makespan_s": other.seconds })
 }

@@ -15,7 +15,7 @@ const MAX_ROLES: usize = 4;
 /// Returns the "if" clause that opens advice which rests on a guess, such as "If the 8 calls of worker do not depend on
 /// each other". The clause names the guess with the most calls, or the first such guess in a tie.
 pub(super) fn independence_clause(answer: &WorkflowSweep) -> Option<String> {
-    let guesses = &answer.reading.guesses;
+    let guesses = &answer.graph_warnings.guesses;
     let main = guesses.iter().rev().max_by_key(|guess| guess.calls)?;
     let roles: Vec<_> = main.roles.iter().take(MAX_ROLES).map(|role| one_line(role)).collect();
     let what = match &roles[..] {
@@ -36,7 +36,7 @@ pub(super) fn guessed_order_sentence(answer: &WorkflowSweep) -> Option<String> {
 
 /// Returns warnings on recorded waits, which every row repeats although another concurrency may not have them.
 pub(super) fn wait_warnings(answer: &WorkflowSweep) -> Vec<String> {
-    let late = answer.reading.late_starts.as_ref().map(|(seconds, role)| {
+    let late = answer.graph_warnings.late_starts.as_ref().map(|(seconds, role)| {
         format!(
             "Branches such as {} started late although a slot was free, and the recording does not show what they \
              waited for. Times at a lower concurrency may be up to {} too long.",
@@ -50,7 +50,7 @@ pub(super) fn wait_warnings(answer: &WorkflowSweep) -> Vec<String> {
     } else {
         "a request, which is repeated at any concurrency"
     };
-    let retries = answer.reading.retries.map(|(attempts, seconds)| {
+    let retries = answer.graph_warnings.retries.map(|(attempts, seconds)| {
         format!(
             "{} failed. With the pauses before retrying they take {} {scope}; \
              --set tools.retries.time_factor=0 leaves it out.",
@@ -62,7 +62,7 @@ pub(super) fn wait_warnings(answer: &WorkflowSweep) -> Vec<String> {
 }
 
 pub(super) fn extend_json(document: &mut Value, answer: &WorkflowSweep) {
-    let guesses = answer.reading.guesses.iter();
+    let guesses = answer.graph_warnings.guesses.iter();
     let guesses = guesses.map(|guess| json!({ "roles": guess.roles, "items": guess.items, "calls": guess.calls }));
     document["answer"]["assumes_independent"] = guesses.collect();
 }

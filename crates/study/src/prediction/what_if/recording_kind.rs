@@ -9,7 +9,7 @@ use crate::trace::attempts::{AttemptLog, NotAttempts};
 use crate::trace::ledger::ReadSummary;
 use crate::trace::pool::PoolLog;
 use crate::trace::read::RunKind;
-use crate::trace::{ReadingRules, Trace, has_conflicts};
+use crate::trace::{ImportRules, Trace, has_conflicts};
 use crate::workload::MAX_TASKS;
 
 /// Why a recording is opened.
@@ -22,13 +22,13 @@ pub enum Purpose {
     /// To show the recording or to learn a profile from it, without a scenario.
     Description,
     /// To record or check a baseline, by the rules of the release that wrote it.
-    Baseline(ReadingRules),
+    Baseline(ImportRules),
 }
 
 /// What the runs of a recording are taken for.
 #[derive(Clone)]
 #[doc(hidden)]
-pub enum Reading {
+pub enum RecordingKind {
     /// Attempts at tasks, from which the rates of the core model are learned.
     Attempts(Arc<AttemptLog>),
     /// One job, whose tasks were shared among the workers of a pool.
@@ -41,15 +41,15 @@ pub enum Reading {
     Team,
 }
 
-impl Reading {
-    /// Returns the reading of runs that belong together: one session, or all runs of a table or an application.
-    pub fn of(runs: &[Trace], purpose: Purpose) -> Reading {
-        let repeated = Reading::without_rates(runs, purpose);
+impl RecordingKind {
+    /// Classifies runs that belong together: one session, or all runs of a table or an application.
+    pub fn of(runs: &[Trace], purpose: Purpose) -> RecordingKind {
+        let repeated = RecordingKind::without_rates(runs, purpose);
         let has_former_rules = matches!(purpose, Purpose::Baseline(rules) if !rules.is_since_model_14());
         match runs {
             _ if has_former_rules => repeated,
-            [trace] if Reading::may_list_attempts(trace) => {
-                AttemptLog::from_task_list(trace).map_or(repeated, |log| Reading::Attempts(Arc::new(log)))
+            [trace] if RecordingKind::may_list_attempts(trace) => {
+                AttemptLog::from_task_list(trace).map_or(repeated, |log| RecordingKind::Attempts(Arc::new(log)))
             }
             _ if has_conflicts(runs) => repeated.into_attempts(runs),
             _ => repeated,
@@ -64,32 +64,32 @@ impl Reading {
 
     /// Reads the `runs` of a table as attempts if they can be, even without conflicts, unless the user has stated `as=`.
     #[must_use]
-    pub fn into_attempts(self, runs: &[Trace]) -> Reading {
+    pub fn into_attempts(self, runs: &[Trace]) -> RecordingKind {
         match self.attempts_in_table(runs) {
-            Some(Ok(log)) => Reading::Attempts(Arc::new(log)),
+            Some(Ok(log)) => RecordingKind::Attempts(Arc::new(log)),
             _ => self,
         }
     }
 
     /// Reads a pool as attempts because its baseline was read that way, whatever the table or its mapping says now.
-    pub(super) fn keeping_rates(self, runs: &[Trace]) -> Reading {
-        let Reading::Pool(pool) = &self else { return self };
-        AttemptLog::from_table(runs, Some(Arc::clone(pool))).map_or(self, |log| Reading::Attempts(Arc::new(log)))
+    pub(super) fn keeping_rates(self, runs: &[Trace]) -> RecordingKind {
+        let RecordingKind::Pool(pool) = &self else { return self };
+        AttemptLog::from_table(runs, Some(Arc::clone(pool))).map_or(self, |log| RecordingKind::Attempts(Arc::new(log)))
     }
 
     fn attempts_in_table(&self, runs: &[Trace]) -> Option<Result<AttemptLog, NotAttempts>> {
         let header = &runs.first()?.header;
-        if header.has_stated_reading() || header.architecture.is_some() {
+        if header.has_stated_kind() || header.architecture.is_some() {
             return None;
         }
         match self {
-            Reading::Attempts(_) | Reading::TasksAsRequests(_) => None,
-            Reading::Pool(log) => Some(AttemptLog::from_table(runs, Some(Arc::clone(log)))),
-            Reading::Requests | Reading::Team => Some(AttemptLog::from_table(runs, None)),
+            RecordingKind::Attempts(_) | RecordingKind::TasksAsRequests(_) => None,
+            RecordingKind::Pool(log) => Some(AttemptLog::from_table(runs, Some(Arc::clone(log)))),
+            RecordingKind::Requests | RecordingKind::Team => Some(AttemptLog::from_table(runs, None)),
         }
     }
 
-    /// Returns a warning if the `runs` have conflicts from which this reading learns nothing.
+    /// Returns a warning if the `runs` have conflicts from which this kind learns nothing.
     pub fn warning_on_conflicts(&self, runs: &[Trace]) -> Option<Note> {
         if !has_conflicts(runs) {
             return None;
@@ -114,14 +114,14 @@ impl Reading {
 
     pub fn attempts(&self) -> Option<&AttemptLog> {
         match self {
-            Reading::Attempts(log) => Some(log),
+            RecordingKind::Attempts(log) => Some(log),
             _ => None,
         }
     }
 
-    /// Returns the reading that repeats the recorded calls instead of learning rates from them.
-    fn without_rates(runs: &[Trace], purpose: Purpose) -> Reading {
-        let imported = Reading::as_imported(runs);
+    /// Returns the kind that repeats the recorded calls instead of learning rates from them.
+    fn without_rates(runs: &[Trace], purpose: Purpose) -> RecordingKind {
+        let imported = RecordingKind::as_imported(runs);
         if matches!(purpose, Purpose::Baseline(rules) if !rules.is_since_model_13()) {
             return imported;
         }
@@ -133,33 +133,33 @@ impl Reading {
         let Some(log) = PoolLog::find(runs) else { return imported };
         match (purpose, imported) {
             // Baselines of brooks 0.12 also kept a pool that was imported as a single request.
-            (Purpose::Baseline(rules), Reading::Requests)
+            (Purpose::Baseline(rules), RecordingKind::Requests)
                 if !log.was_joined() && (runs.len() > 1 || !rules.is_since_model_14()) =>
             {
-                Reading::TasksAsRequests(Arc::new(log))
+                RecordingKind::TasksAsRequests(Arc::new(log))
             }
-            _ => Reading::Pool(Arc::new(log)),
+            _ => RecordingKind::Pool(Arc::new(log)),
         }
     }
 
-    /// Returns the reading that leaves the runs as their importer made them.
-    pub(super) fn as_imported(runs: &[Trace]) -> Reading {
+    /// Returns the kind that leaves the runs as their importer made them.
+    pub(super) fn as_imported(runs: &[Trace]) -> RecordingKind {
         let are_requests = runs.first().is_some_and(|run| RunKind::of(run) == RunKind::Request);
-        if are_requests { Reading::Requests } else { Reading::Team }
+        if are_requests { RecordingKind::Requests } else { RecordingKind::Team }
     }
 
-    /// Returns a note if the runs could be a pool, and the answer for this reading does not say so itself.
+    /// Returns a note if the runs could be a pool, and the answer for this kind does not say so itself.
     pub(super) fn note_on_unused_pool(&self, runs: &[Trace]) -> Option<Note> {
         let text = match self {
-            Reading::Team if runs.first()?.header.has_doubted_pool() => {
+            RecordingKind::Team if runs.first()?.header.has_doubted_pool() => {
                 "the log is read as the work of a team; if its tasks are independent and all wait from the start, add \
                  --columns as=pool"
             }
-            Reading::Requests if runs.first()?.header.may_begin_pool() && !fits_one_run(runs) => {
+            RecordingKind::Requests if runs.first()?.header.may_begin_pool() && !fits_one_run(runs) => {
                 "this log has too many calls to simulate as a worker pool, so each task is read as a request; to size \
                  the pool, sweep a part of the log"
             }
-            Reading::Requests if runs.len() > 1 && runs.iter().any(|run| run.header.begins_decided_pool()) => {
+            RecordingKind::Requests if runs.len() > 1 && runs.iter().any(|run| run.header.begins_decided_pool()) => {
                 "only the whole log of one run is read as a worker pool, so these calls keep their recorded order"
             }
             _ => return None,
@@ -172,30 +172,30 @@ impl Reading {
         let count_calls = |run: &Trace| run.steps.iter().filter(|step| step.is_call()).count();
         let largest_run = runs.iter().map(count_calls).max().unwrap_or(0);
         match self {
-            Reading::Pool(log) => (count_calls(log.trace()), MAX_LOAD_STEPS),
-            Reading::Requests | Reading::TasksAsRequests(_) => (largest_run, MAX_TASKS),
+            RecordingKind::Pool(log) => (count_calls(log.trace()), MAX_LOAD_STEPS),
+            RecordingKind::Requests | RecordingKind::TasksAsRequests(_) => (largest_run, MAX_TASKS),
             // Here, one simulated task can stand for many calls.
-            Reading::Attempts(_) | Reading::Team => (largest_run, u64::MAX),
+            RecordingKind::Attempts(_) | RecordingKind::Team => (largest_run, u64::MAX),
         }
     }
 
     /// Returns the pool that made the calls. The attempts of a table have one too.
     pub fn pool(&self) -> Option<&PoolLog> {
         match self {
-            Reading::Attempts(log) => log.pool.as_deref(),
-            Reading::Pool(log) => Some(log),
+            RecordingKind::Attempts(log) => log.pool.as_deref(),
+            RecordingKind::Pool(log) => Some(log),
             _ => None,
         }
     }
 
-    /// Makes the importer's summary describe this reading.
+    /// Makes the importer's summary describe this kind.
     pub fn revise_summary(&self, summary: &mut ReadSummary) {
         if let Some(log) = self.pool() {
             log.revise_summary(summary);
         }
     }
 
-    /// Replaces the importer's notes that do not hold for this reading.
+    /// Replaces the importer's notes that do not hold for this kind.
     pub fn revise_notes(&self, notes: &mut Vec<Note>) {
         if let Some(log) = self.pool() {
             log.revise_notes(notes);

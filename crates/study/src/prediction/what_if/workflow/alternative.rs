@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use crate::experiment::PointResult;
 use crate::experiment::advice::AdviceGoal;
-use crate::prediction::what_if::reading::fits_one_run;
 use crate::prediction::what_if::recording::pool_sizes;
+use crate::prediction::what_if::recording_kind::fits_one_run;
 use crate::prediction::what_if::workflow::question::RequestStats;
 use crate::scenario::library::no_files;
 use crate::scenario::{Node, RecordedRuns, ScenarioFile, TEAM_SIZE};
@@ -14,22 +14,22 @@ use crate::trace::pool::{PoolDoubt, PoolLog};
 /// The answer for the unchanged log under the reading that was not chosen.
 #[derive(Clone, Copy)]
 #[doc(hidden)]
-pub struct OtherReading {
+pub struct AlternativeAnswer {
     /// Why the log is not read as a pool. `None` if it is, and the other reading keeps the recorded order.
     pub doubt: Option<PoolDoubt>,
     pub workers: u32,
     pub seconds: f64,
 }
 
-impl OtherReading {
-    pub(super) fn find(runs: &RecordedRuns, rows: &[PointResult]) -> Option<OtherReading> {
+impl AlternativeAnswer {
+    pub(super) fn find(runs: &RecordedRuns, rows: &[PointResult]) -> Option<AlternativeAnswer> {
         // A scenario that names a recording has settled its reading.
         if runs.summary.is_some() {
             return None;
         }
         if let Some(pool) = &runs.pool {
             let as_recorded =
-                OtherReading { doubt: None, workers: pool.workers as u32, seconds: pool.duration.as_secs() };
+                AlternativeAnswer { doubt: None, workers: pool.workers as u32, seconds: pool.duration.as_secs() };
             return pool.is_assumed.then_some(as_recorded);
         }
 
@@ -42,7 +42,7 @@ impl OtherReading {
             _ => None,
         };
         let (workers, seconds) = smallest_fast_pool(&log, asked_size)?;
-        Some(OtherReading { doubt: Some(doubt), workers, seconds })
+        Some(AlternativeAnswer { doubt: Some(doubt), workers, seconds })
     }
 
     /// Returns the value of `--columns` that selects this reading.

@@ -42,7 +42,7 @@ pub(crate) fn bill_prompt(cx: &mut Context<'_>, id: AttemptId, profile: &Compile
 
 /// What each agent has in its context.
 #[derive(Clone, Debug)]
-pub(crate) struct InputReading {
+pub(crate) struct AgentContexts {
     /// The outputs of tasks that each agent knows.
     outputs: BitMatrix<AgentId, TaskId>,
     /// The agents that have a current copy of each artifact.
@@ -104,7 +104,7 @@ impl Session {
     }
 }
 
-impl InputReading {
+impl AgentContexts {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
         // The messages of an unanswered call are sent again, which needs a session even if reading is free.
         let may_resend_mail = model.reads_mail() && model.rules().provider.can_fail();
@@ -119,7 +119,7 @@ impl InputReading {
 
         let outputs = BitMatrix::empty(agents, graph.len());
         let copies = BitMatrix::empty(exists.len(), agents);
-        Some(InputReading { outputs, copies, exists, sessions: IdVec::new(agents) })
+        Some(AgentContexts { outputs, copies, exists, sessions: IdVec::new(agents) })
     }
 
     pub(crate) fn reset(&mut self, cx: &mut Context<'_>) {

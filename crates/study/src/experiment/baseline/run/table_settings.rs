@@ -1,4 +1,4 @@
-//! Keeps the reading of a table from one run to the next.
+//! Keeps the import settings of a table from one run to the next.
 //!
 //! An importer guesses from the times of the calls whether they form a pool, and whether a stamp marks a start or an
 //! end. A regression changes those times, and must not change the guesses too.
@@ -11,7 +11,7 @@ const KEPT_FIELDS: [&str; 4] = ["start", "end", "task", "run"];
 /// How a table was read.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[doc(hidden)]
-pub struct TableReading {
+pub struct TableSettings {
     /// The mapping, in the syntax of `--columns`.
     pub columns: String,
     /// The value of `as=`.
@@ -21,10 +21,10 @@ pub struct TableReading {
     pub has_rates: bool,
 }
 
-impl TableReading {
-    /// Returns the mapping that reads a table as the baseline's was read, or `None` if the reading `now` already does.
+impl TableSettings {
+    /// Returns the mapping that reads a table as the baseline's was read, or `None` if the settings `now` already do.
     /// Other columns stay as they are now, because a column of errors may have been empty before.
-    pub fn mapping_for(&self, now: &TableReading) -> Option<String> {
+    pub fn mapping_for(&self, now: &TableSettings) -> Option<String> {
         let kept = self.kept_parts();
         if self.kind == now.kind && self.has_rates == now.has_rates && kept == now.kept_parts() {
             return None;

@@ -12,11 +12,11 @@ const NOTABLE_DELAY_SHARE: f64 = 0.1;
 /// The guesses and delays in the graph of a recording that the user should be warned of.
 #[derive(Default)]
 #[doc(hidden)]
-pub struct GraphReading {
+pub struct GraphWarnings {
     /// The calls that ran in sequence, but are assumed to be fan-outs. The list comes from the recorded request with
     /// the largest such fan-out.
     pub guesses: Vec<GuessedFanOut>,
-    /// True if calls are read as chains, but may have queued for a pool of slots, and the user has chosen no reading.
+    /// True if calls are read as chains, but may have queued for a pool of slots, and the user has chosen no ordering.
     pub may_have_pools: bool,
     /// Set if branches started notably later than the graph allows, which suggests a missing dependency. Holds the mean
     /// delay of a request in seconds, and the role that waited longest.
@@ -26,17 +26,17 @@ pub struct GraphReading {
     pub retries: Option<(usize, f64)>,
 }
 
-impl GraphReading {
-    pub(super) fn new(question: Question<'_>, runs: &RecordedRuns) -> GraphReading {
+impl GraphWarnings {
+    pub(super) fn new(question: Question<'_>, runs: &RecordedRuns) -> GraphWarnings {
         let point = question.sweep.point(0);
-        let reading = question.value(&point, "workload.reading").and_then(Node::text);
-        let uses_likely_reading = reading.is_none_or(|reading| reading == "likely");
+        let ordering = question.value(&point, "workload.reading").and_then(Node::text);
+        let uses_likely_ordering = ordering.is_none_or(|ordering| ordering == "likely");
         let has_user_set_retry_time = question.value(&point, "tools.retries.time_factor").is_some();
         let negligible_s = NOTABLE_DELAY_SHARE * runs.mean(|run| run.recorded.as_secs());
 
-        GraphReading {
-            guesses: if uses_likely_reading { find_guessed_fan_outs(runs) } else { Vec::new() },
-            may_have_pools: reading.is_none() && runs.may_have_pools(),
+        GraphWarnings {
+            guesses: if uses_likely_ordering { find_guessed_fan_outs(runs) } else { Vec::new() },
+            may_have_pools: ordering.is_none() && runs.may_have_pools(),
             late_starts: find_late_starts(runs, negligible_s),
             retries: if has_user_set_retry_time { None } else { find_retries(runs, negligible_s) },
         }
