@@ -64,19 +64,19 @@ fn import_runs(
         let args = TraceArgs { traces: vec![PathBuf::from(name)], columns, ..TraceArgs::default() };
         let mut runs = String::new();
         let mut has_durations = false;
-        let intake = traces::each(&Console::silent(), &args, |trace| {
+        let outcome = traces::each(&Console::silent(), &args, |trace| {
             runs += &native::write(&trace);
             has_durations |= !lacks_durations(&trace);
             Ok(())
         });
-        let intake = intake.map_err(|failure| caller.hint_problems(failure.into_problems(name).grouped()))?;
+        let outcome = outcome.map_err(|failure| caller.hint_problems(failure.into_problems(name).grouped()))?;
 
         // Runs without durations would be refused later anyway. Refusing them here lets the error include the draft.
-        if !has_durations && let Some(draft) = intake.draft {
+        if !has_durations && let Some(draft) = outcome.draft {
             return Err(caller.hint_problems(missing_durations(name)).with_details(draft));
         }
-        let mut notes: Vec<Note> = intake.notes.into_iter().map(|note| caller.hint_note(note)).collect();
-        if let Some(draft) = intake.draft {
+        let mut notes: Vec<Note> = outcome.notes.into_iter().map(|note| caller.hint_note(note)).collect();
+        if let Some(draft) = outcome.draft {
             notes.push(Note::new("mapping-draft", draft));
         }
         Ok(Some((runs.into_bytes(), notes)))
@@ -101,7 +101,7 @@ fn replay_to_json(args: &TraceArgs, prices: Option<PathBuf>, command: &str) -> R
     let mut billing = Billing::new(&PriceArgs { prices })?;
     let mut report = ReplayReport::default();
     let mut table = Vec::new();
-    let mut intake = traces::each(&Console::silent(), args, |trace| {
+    let mut outcome = traces::each(&Console::silent(), args, |trace| {
         let may_be_pool = !table.is_empty() || (report.is_empty() && trace.header.may_begin_pool());
         report.add(&trace, replay::replay(&trace, &mut ()), billing.bill(&trace));
         report.itemize(&trace, &billing.table);
@@ -112,27 +112,27 @@ fn replay_to_json(args: &TraceArgs, prices: Option<PathBuf>, command: &str) -> R
     })?;
     if let Some(log) = RecordingKind::of(&table, Purpose::Description).pool() {
         report.set_pool(&log.pool);
-        log.revise_notes(&mut intake.notes);
+        log.revise_notes(&mut outcome.notes);
     }
-    report.ledger.removed.add_all(&intake.removed);
+    report.ledger.removed.add_all(&outcome.removed);
     report.bill_check = billing.check();
     report.rank_roles();
 
     let mut warnings = Vec::new();
-    for note in intake.notes.iter().filter(|note| note.is_warning() && note.code() != DAMAGED_ROWS) {
+    for note in outcome.notes.iter().filter(|note| note.is_warning() && note.code() != DAMAGED_ROWS) {
         warnings.push(ImportCaller::Python.hint_note(note.clone()).text().to_owned());
     }
-    if intake.bad > 0 {
-        warnings.push(format!("skipped as invalid:\n{}", intake.skipped.grouped()));
+    if outcome.bad > 0 {
+        warnings.push(format!("skipped as invalid:\n{}", outcome.skipped.grouped()));
     }
     warnings.extend(billing.caveats().iter().map(Note::line));
-    if let Some(draft) = intake.draft {
+    if let Some(draft) = outcome.draft {
         warnings.push(draft);
     }
 
     let mut document = with_header(None, command, report.json());
     document["warnings"] = warnings.into();
-    document["notes"] = intake.notes.iter().map(Note::to_json).collect();
+    document["notes"] = outcome.notes.iter().map(Note::to_json).collect();
     document["text"] = report.to_text(false, command).into();
     Ok(document)
 }

@@ -7,9 +7,9 @@ use std::sync::{Arc, OnceLock};
 
 use serde_json::Value;
 
+use crate::commands::caveats::Caveats;
 use crate::commands::chosen::ChosenTeam;
 use crate::commands::curve_laws::CurveLaws;
-use crate::commands::grounds::Grounds;
 use crate::commands::rendering::Rendering;
 use crate::commands::reruns::{CauseVisibility, Reruns, ShownTeams, Studies};
 use crate::commands::searched::SearchedAnswer;
@@ -73,7 +73,7 @@ impl<'a> Answer<'a> {
         let advice = TeamsAdvice { result, findings: findings.clone(), command: command.to_owned() };
         if let Some(run) = focus.subject.real_run().filter(|run| run.is_repeated) {
             let answer = Answer::new(UnpredictedAdvice { teams: advice, run }, command);
-            return answer.with_findings(findings, CauseVisibility::JsonOnly).with_grounds_from_rows();
+            return answer.with_findings(findings, CauseVisibility::JsonOnly).with_caveats_from_rows();
         }
         let paper = findings.measured.as_ref().and_then(|measured| PaperReproduction::new(&advice.result, measured));
 
@@ -86,27 +86,27 @@ impl<'a> Answer<'a> {
             }
             None => Answer::new(advice, command).with_findings(findings, CauseVisibility::Everywhere),
         };
-        Answer { is_searched: focus.has_open_sizes || !focus.limits.is_empty(), ..answer.with_grounds_from_rows() }
+        Answer { is_searched: focus.has_open_sizes || !focus.limits.is_empty(), ..answer.with_caveats_from_rows() }
     }
 
     /// Sets the source of the answer's notes and assumptions.
-    pub(super) fn with_grounds(mut self, grounds: Grounds) -> Answer<'a> {
-        self.reruns.grounds = grounds;
+    pub(super) fn with_caveats(mut self, caveats: Caveats) -> Answer<'a> {
+        self.reruns.caveats = caveats;
         self
     }
 
     /// Takes the notes and assumptions from the rows of a sweep, and from the scenario behind them if it is available.
-    pub(super) fn with_grounds_from_rows(self) -> Answer<'a> {
-        let grounds = match (self.advice.sweep(), &self.reruns.findings) {
-            (Some(sweep_answer), Some(findings)) => Grounds::of_sweep(sweep_answer.sweep(), findings),
-            _ => Grounds::default(),
+    pub(super) fn with_caveats_from_rows(self) -> Answer<'a> {
+        let caveats = match (self.advice.sweep(), &self.reruns.findings) {
+            (Some(sweep_answer), Some(findings)) => Caveats::of_sweep(sweep_answer.sweep(), findings),
+            _ => Caveats::default(),
         };
-        self.with_grounds(grounds)
+        self.with_caveats(caveats)
     }
 
     /// Sets the notes on the input. They are listed before the notes on the scenario.
     pub(super) fn with_input_notes(mut self, notes: Vec<Note>) -> Answer<'a> {
-        self.reruns.grounds.input_notes = notes;
+        self.reruns.caveats.input_notes = notes;
         self
     }
 
@@ -140,14 +140,14 @@ impl<'a> Answer<'a> {
         };
         reruns.run(studies);
 
-        let mut assumptions = reruns.grounds.assumptions();
+        let mut assumptions = reruns.caveats.assumptions();
         if studies.tests_defaults
             && let Some(searched) = beside_rows
         {
             assumptions = searched.assumptions_with(assumptions);
         }
         let of_headline = searched.map_or(&self.reruns, |searched| &searched.reruns);
-        let spread = if studies.teams == ShownTeams::Rows { None } else { of_headline.grounds.study_spread() };
+        let spread = if studies.teams == ShownTeams::Rows { None } else { of_headline.caveats.study_spread() };
         let refusal = self.refusal.as_ref();
         Rendering {
             advice,
@@ -207,13 +207,13 @@ impl<'a> Answer<'a> {
 
     /// Returns what the user should know about the input and the scenario, such as a key that has no effect.
     pub fn notes(&self) -> Vec<Note> {
-        let grounds = &self.reruns.grounds;
+        let caveats = &self.reruns.caveats;
         let of_input = match self.searched() {
             // Settings that do nothing for a single agent matter once the search has added teams.
             Some(searched) if self.rows().len() == 1 => {
-                [grounds.input_notes.clone(), searched.reruns.grounds.notes()].concat()
+                [caveats.input_notes.clone(), searched.reruns.caveats.notes()].concat()
             }
-            _ => grounds.notes(),
+            _ => caveats.notes(),
         };
         [of_input, self.notes_on_advice(), self.measured_warnings()].concat()
     }

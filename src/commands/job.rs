@@ -533,7 +533,7 @@ impl Job {
     fn answer_for_workflow(&self, workflow: WorkflowSweep, focus: &Focus) -> Answer<'_> {
         let advice = self.workflow_advice(workflow, focus);
         let findings = advice.findings.clone();
-        Answer::new(advice, &self.command).with_findings(findings, CauseVisibility::JsonOnly).with_grounds_from_rows()
+        Answer::new(advice, &self.command).with_findings(findings, CauseVisibility::JsonOnly).with_caveats_from_rows()
     }
 
     /// Builds the answer that predicts how other teams would do the work of a recorded session.
@@ -551,7 +551,7 @@ impl Job {
         let anchor = sweep.anchor().cloned();
         let advice =
             SessionAdvice { session, reproduction: self.reproduction, anchor, ranges: prediction_ranges, teams };
-        Ok(Answer::new(advice, command).with_findings(findings, CauseVisibility::JsonOnly).with_grounds_from_rows())
+        Ok(Answer::new(advice, command).with_findings(findings, CauseVisibility::JsonOnly).with_caveats_from_rows())
     }
 
     /// Answers from stored rows, which may be sampled or incomplete. `focus` was stored with them.

@@ -8,13 +8,13 @@ mod advised_team;
 pub(crate) mod agent_flag;
 mod answer;
 mod causes;
+mod caveats;
 pub(crate) mod changes;
 mod chosen;
 mod curve_laws;
 mod designs;
 mod dropped_files;
 pub(crate) mod equal_tasks;
-mod grounds;
 mod input_kind;
 #[cfg(feature = "recordings")]
 mod inspect_pilot;

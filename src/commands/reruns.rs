@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use crate::commands::grounds::Grounds;
+use crate::commands::caveats::Caveats;
 use crate::experiment::advice::TimeMetric;
 use crate::experiment::measured::PaperGap;
 use crate::prediction::answer::Findings;
@@ -97,7 +97,7 @@ pub(super) struct Reruns {
     /// The gaps between the paper's teams, whose causes all formats but CSV show. It is empty for any other job.
     pub(super) paper_gaps: Arc<[PaperGap]>,
     /// The input and the simulated teams, from which the notes and assumptions are derived.
-    pub(super) grounds: Grounds,
+    pub(super) caveats: Caveats,
 }
 
 impl Reruns {
@@ -107,7 +107,7 @@ impl Reruns {
             self.find_causes(findings, studies.causes);
         }
         if studies.tests_defaults {
-            self.grounds.study_defaults();
+            self.caveats.study_defaults();
         }
     }
 

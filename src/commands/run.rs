@@ -5,7 +5,7 @@ use std::sync::OnceLock;
 
 use crate::architecture::TeachingProtocol;
 use crate::commands::answer::Answer;
-use crate::commands::grounds::Grounds;
+use crate::commands::caveats::Caveats;
 use crate::commands::job::Job;
 use crate::commands::run_setting;
 use crate::experiment::advice::{Focus, TimeMetric};
@@ -182,7 +182,7 @@ impl<'a> RunAnswer<'a> {
         let job = Job::from(self.file.clone());
         let has_timeline = false;
         let answer = job.run(self, &[Audience::Json], has_timeline)?;
-        Ok(answer.with_grounds(Grounds::without_runs(self.file, input_notes)).to_json())
+        Ok(answer.with_caveats(Caveats::without_runs(self.file, input_notes)).to_json())
     }
 }
 
@@ -275,7 +275,7 @@ impl Job {
 
         let doubts = self.doubts_about_run(&run.scenario);
         let advice = RunAdvice { report, diagnosed, workflow, doubts, timeline };
-        Ok(Answer::new(advice, &self.command).with_grounds(Grounds::of_team(file)).with_rates_of(file))
+        Ok(Answer::new(advice, &self.command).with_caveats(Caveats::of_team(file)).with_rates_of(file))
     }
 
     /// Returns the answer about a workflow at the concurrency of this run, or `None` for any other input.

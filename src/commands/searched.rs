@@ -7,7 +7,7 @@ use std::sync::OnceLock;
 
 use serde_json::Value;
 
-use crate::commands::grounds::Grounds;
+use crate::commands::caveats::Caveats;
 use crate::commands::reruns::{CauseVisibility, Reruns};
 use crate::experiment::assumptions::{self, Assumption};
 use crate::experiment::size_search::SearchedSweep;
@@ -39,7 +39,7 @@ impl SearchedAnswer {
         }
         findings.search.get_or_init(|| outcome);
         let reruns = Reruns {
-            grounds: Grounds::of_sweep(&table, &findings),
+            caveats: Caveats::of_sweep(&table, &findings),
             findings: Some(findings.clone()),
             causes_shown: CauseVisibility::Everywhere,
             ..Reruns::default()
@@ -51,8 +51,8 @@ impl SearchedAnswer {
     /// Tests the defaults on the chosen teams, and adds their effects to the assumptions `of_rows`.
     pub(super) fn assumptions_with(&self, of_rows: Option<&[Assumption]>) -> Option<&[Assumption]> {
         let all = self.all_assumptions.get_or_init(|| {
-            self.reruns.grounds.study_defaults();
-            match (of_rows, self.reruns.grounds.assumptions()) {
+            self.reruns.caveats.study_defaults();
+            match (of_rows, self.reruns.caveats.assumptions()) {
                 (Some(of_rows), Some(own)) => Some(assumptions::merged(of_rows, own)),
                 (of_rows, own) => of_rows.or(own).map(<[Assumption]>::to_vec),
             }

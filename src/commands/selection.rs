@@ -15,8 +15,8 @@ use std::sync::LazyLock;
 
 use crate::commands::advised_team::{AdvisedTeam, describe_search};
 use crate::commands::answer::Answer;
+use crate::commands::caveats::Caveats;
 use crate::commands::equal_tasks::DEFAULT_TEAM;
-use crate::commands::grounds::Grounds;
 use crate::commands::job::Job;
 use crate::commands::reruns::CauseVisibility;
 use crate::commands::selection_end::SelectionEnd;
@@ -168,7 +168,7 @@ impl Job {
         let answer = workflow.advice.as_ref().map(|advice| &advice.report.answer);
         let findings = comparison_findings(&result, &focus, answer, shows_workflow);
 
-        let grounds = self.comparison_grounds(variants, &result.rows, &findings, replications);
+        let caveats = self.comparison_caveats(variants, &result.rows, &findings, replications);
         let report = CompareReport {
             conditions: ComparedConditions::new(file, variants, &result, &findings.focus),
             comparisons,
@@ -182,7 +182,7 @@ impl Job {
         };
         Ok(Answer::new(report, &self.command)
             .with_findings(findings, CauseVisibility::BottleneckOnly)
-            .with_grounds(grounds))
+            .with_caveats(caveats))
     }
 
     fn swept_sizes_as_numbers(&self) -> Vec<i128> {
@@ -248,13 +248,13 @@ impl Job {
     }
 
     /// Returns the source of a comparison's assumptions, which are tested on the advised team and on the largest team.
-    fn comparison_grounds(
+    fn comparison_caveats(
         &self,
         variants: &[Variant],
         rows: &[PointResult],
         findings: &Findings,
         replications: u64,
-    ) -> Grounds {
+    ) -> Caveats {
         // `only` is the advised row, if all rows compete in a single group.
         let advised_row = findings.decision.only.map(|index| &rows[index]);
         let advised = advised_row.and_then(|row| team_choice_of_row(variants, row));
@@ -265,7 +265,7 @@ impl Job {
         let largest_size = largest_row.map_or(1, |row| row.agents);
 
         let total_runs = replications * rows.len() as u64;
-        Grounds::of_variants(&self.file, variants, advised, (largest_variant, largest_size), total_runs)
+        Caveats::of_variants(&self.file, variants, advised, (largest_variant, largest_size), total_runs)
     }
 
     /// Selects the best team. `sweep_runs` is the number of runs that a sweep would give each team. `fixed_axes` names
@@ -313,7 +313,7 @@ impl Job {
             (Some(search), Some(team)) if policy == Policy::Teams => self.spread_question(&result, search, team),
             _ => None,
         };
-        let grounds = self.selection_grounds(&result, advised_index).with_spread_question(spread);
+        let caveats = self.selection_caveats(&result, advised_index).with_spread_question(spread);
 
         // The report on a workflow has its own diagnosis.
         let needs_diagnosis = selected_index.is_some() && !shows_workflow;
@@ -350,7 +350,7 @@ impl Job {
         let end = selection_end(&report, selected_index.is_some());
         let answer = Answer::new(report, &self.command)
             .with_refusal_for(subject)
-            .with_grounds(grounds)
+            .with_caveats(caveats)
             .with_rates_of(&self.file);
         Ok(Selected { answer, end, runs, unsearched_axes })
     }
@@ -389,7 +389,7 @@ impl Job {
 
     /// Returns the source of a selection's assumptions. They are tested on the advised team, or else the closest one, and
     /// on the largest team of each other variant in the table.
-    fn selection_grounds(&self, result: &OptimalResult, advised: Option<usize>) -> Grounds {
+    fn selection_caveats(&self, result: &OptimalResult, advised: Option<usize>) -> Caveats {
         let variants = &result.question.variants;
         let variant_and_size = |team: &CandidateTeam| Some((variant_of_team(variants, team)?, team.agents));
 
@@ -403,7 +403,7 @@ impl Job {
 
         let shown: Vec<(usize, u32)> = largest.into_iter().filter_map(variant_and_size).collect();
         let main = advised.or_else(|| result.closest_team()).and_then(|index| variant_and_size(&result.teams[index]));
-        Grounds::of_teams(StudiedTeams::of_listed(&self.file, variants, main, &shown, result.runs() as u64))
+        Caveats::of_teams(StudiedTeams::of_listed(&self.file, variants, main, &shown, result.runs() as u64))
     }
 
     /// Prepares the test of the advised `team`, or of a trade-off's largest team, with task times that vary.

@@ -384,7 +384,7 @@ fn replay_side(
     let mut runs = Vec::new();
     let mut application_runs = ApplicationRuns::default();
     let mut architecture = String::new();
-    let intake = traces::each_without_notes(console, recording, &mut |trace| {
+    let outcome = traces::each_without_notes(console, recording, &mut |trace| {
         if trace.has_workflow_lanes() {
             return Err(Failure::Usage(format!(
                 "{label} is the trace of a simulated workflow, which has lanes instead of agents, so its time cannot be \
@@ -396,7 +396,7 @@ fn replay_side(
         architecture = trace.header.architecture.clone().unwrap_or_default();
         Ok(())
     })?;
-    traces::print_intake(console, &intake, Some(&label));
+    traces::print_outcome(console, &outcome, Some(&label));
     Ok((Side { results: SideRuns { label, architecture, runs }, team: None }, application_runs))
 }
 

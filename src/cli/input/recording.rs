@@ -66,20 +66,20 @@ impl Recording {
         rules: ImportRules,
         visit: &mut dyn FnMut(&mut Trace),
     ) -> Result<Recording, Failure> {
-        let intake = traces::each_by_rules(&Console::silent(), args, rules, &mut |mut trace| {
+        let outcome = traces::each_by_rules(&Console::silent(), args, rules, &mut |mut trace| {
             visit(&mut trace);
             runs.add(trace);
             Ok(())
         })?;
-        runs.add_removed(&intake.removed);
+        runs.add_removed(&outcome.removed);
 
         let name = args.traces.first().map(|path| path.display().to_string()).unwrap_or_default();
         let mut recording = Recording::of(&name, runs, prices, files, asked)
-            .map_err(|failure| with_suggested_columns(failure, intake.draft.as_ref()))?;
+            .map_err(|failure| with_suggested_columns(failure, outcome.draft.as_ref()))?;
 
-        recording.draft = intake.draft;
-        recording.import_notes = intake.notes;
-        recording.summary = Some(intake.summary);
+        recording.draft = outcome.draft;
+        recording.import_notes = outcome.notes;
+        recording.summary = Some(outcome.summary);
         Ok(recording)
     }
 

@@ -28,7 +28,7 @@ use crate::report::calibrate::CalibrateReport;
 use crate::scenario::learned_profile::SamplingMethod;
 use crate::scenario::{MAX_BYTES, PriceFile};
 use crate::table::timestamp;
-use crate::trace::read::{Intake, RunKind};
+use crate::trace::read::{ImportOutcome, RunKind};
 use crate::trace::{BilledCalls, Trace, has_conflicts};
 
 /// The team sizes that are learned from without `--agents`.
@@ -50,7 +50,7 @@ pub(in crate::cli) fn calibrate(console: &Console, args: &CalibrateArgs, matches
     if method.is_none() && recordings.are_attempts(&kinds, args.model.as_deref()) {
         let source = matches.subcommand().and_then(|(_, arguments)| arguments.value_source("agents"));
         let sizes = if source == Some(ValueSource::CommandLine) { options.agents.as_ref() } else { None };
-        let logs = attempts::select(console, &kinds, recordings.intake, sizes)?;
+        let logs = attempts::select(console, &kinds, recordings.outcome, sizes)?;
         return attempts::write(console, args, &logs, &name, &origin);
     }
 
@@ -64,13 +64,13 @@ pub(in crate::cli) fn calibrate(console: &Console, args: &CalibrateArgs, matches
             console.note("--agents, --method and --no-correction do not apply to a log of calls");
         }
         recordings.find_pool(&kinds, args.model.as_deref());
-        let mut profile = calls::learn(console, args, &recordings.calls, recordings.intake, has_method)?;
+        let mut profile = calls::learn(console, args, &recordings.calls, recordings.outcome, has_method)?;
         profile.notes.extend(PriceFile::built_in().stated_cost_notes(&recordings.billed, "the profile"));
         return calls::write(console, args, &profile, &name, &origin);
     }
 
-    let Recordings { mut logs, cases, intake, method_hides_tools, .. } = recordings;
-    traces::print_intake(console, &intake, None);
+    let Recordings { mut logs, cases, outcome, method_hides_tools, .. } = recordings;
+    traces::print_outcome(console, &outcome, None);
     if method_hides_tools {
         console.note("--method ignores tool time and the prompt cache; leave it out for the logs of coding agents");
     }
@@ -157,7 +157,7 @@ struct Recordings {
     has_sessions: bool,
     /// True if `--method` has put recordings with tools among the `cases`.
     method_hides_tools: bool,
-    intake: Intake,
+    outcome: ImportOutcome,
 }
 
 impl Recordings {
@@ -181,7 +181,7 @@ impl Recordings {
         let mut kinds = Vec::new();
         for job in runs.chunk_by(|_, next| !may_begin_job(next)) {
             let kind = RecordingKind::of(job, Purpose::Description);
-            self.intake.notes.extend(kind.warning_on_conflicts(job));
+            self.outcome.notes.extend(kind.warning_on_conflicts(job));
             kinds.push(if marks_conflicts { kind.into_attempts(job) } else { kind });
         }
         kinds
@@ -198,7 +198,7 @@ impl Recordings {
         if has_other_calls || model.is_some_and(|model| !self.calls.is_all_of(model)) {
             let cause = if has_other_calls { "only some runs consist of attempts" } else { "--model leaves out calls" };
             let text = format!("{cause}, so no conflict probability is learned");
-            self.intake.notes.push(Note::warning("conflicts-not-learned", text));
+            self.outcome.notes.push(Note::warning("conflicts-not-learned", text));
             return false;
         }
         true
@@ -210,12 +210,12 @@ impl Recordings {
         if log.trace().steps.len() < self.calls.calls() || model.is_some_and(|model| !self.calls.is_all_of(model)) {
             let text = "tasks, pauses and rate limits are learned only from the whole log of one worker pool, so each \
                         call counts on its own here";
-            self.intake.notes.push(Note::new("not-as-pool", text));
+            self.outcome.notes.push(Note::new("not-as-pool", text));
             return;
         }
 
-        log.revise_summary(&mut self.intake.summary);
-        log.revise_notes(&mut self.intake.notes);
+        log.revise_summary(&mut self.outcome.summary);
+        log.revise_notes(&mut self.outcome.notes);
         self.calls = CallLog::from_pool(log);
     }
 }
@@ -233,7 +233,7 @@ fn read_with_lone_durations(console: &Console, args: &CalibrateArgs, has_method:
     let first_reading = read_recordings(console, args, &args.traces, has_method);
     let files = match &first_reading {
         Ok(recordings) if recordings.suit_only_a_call_profile() => {
-            lone_durations::with_lone_duration(&args.traces, &recordings.intake)
+            lone_durations::with_lone_duration(&args.traces, &recordings.outcome)
         }
         Ok(_) => None,
         Err(_) => lone_durations::as_bare_log(&args.traces),
@@ -251,7 +251,7 @@ fn read_recordings(
 ) -> Result<Recordings, Failure> {
     let mut recordings = Recordings::default();
     let mut has_chains = false;
-    let mut intake = traces::each_without_notes(console, files, &mut |trace| {
+    let mut outcome = traces::each_without_notes(console, files, &mut |trace| {
         has_chains |= trace.header.suggests_chains();
         let is_tool_loop = LoggedSession::is_tool_loop(&trace);
         if is_tool_loop && !has_method {
@@ -281,9 +281,9 @@ fn read_recordings(
     if has_chains {
         let text = "these calls seem to depend on each other, but a sweep with --tasks takes them to be independent; \
                     brooks sweep LOG keeps their order";
-        intake.notes.push(Note::warning("dependent-calls", text));
+        outcome.notes.push(Note::warning("dependent-calls", text));
     }
-    Ok(Recordings { intake, ..recordings })
+    Ok(Recordings { outcome, ..recordings })
 }
 
 /// Returns the day of `SOURCE_DATE_EPOCH` (reproducible builds), or `None` if it is not set. The clock is not read, so

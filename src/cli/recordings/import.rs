@@ -18,7 +18,7 @@ const MAX_NAME_CHARS: usize = 120;
 pub(in crate::cli) fn import(console: &Console, args: &ImportArgs) -> CommandResult {
     let mut out = args.output.as_deref().map(Output::new).transpose()?;
     let mut report = report::import::ImportReport::default();
-    let intake = traces::each(console, &args.trace_args(), |trace| {
+    let outcome = traces::each(console, &args.trace_args(), |trace| {
         for (agent, calls) in check::overlapping_calls(&trace) {
             report.overlap(&trace, agent, calls);
         }
@@ -28,9 +28,9 @@ pub(in crate::cli) fn import(console: &Console, args: &ImportArgs) -> CommandRes
             None => Ok(()),
         }
     })?;
-    report.skipped = intake.bad;
-    report.problems = intake.skipped;
-    print_formats(console, &intake.formats);
+    report.skipped = outcome.bad;
+    report.problems = outcome.skipped;
+    print_formats(console, &outcome.formats);
 
     console.emit_with_footer(&report, None, None)?;
     match out {

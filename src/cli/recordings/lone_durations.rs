@@ -2,15 +2,15 @@
 
 use crate::cli::args::TraceArgs;
 use crate::cli::input::traces;
-use crate::trace::read::{FileEnds, Intake};
+use crate::trace::read::{FileEnds, ImportOutcome};
 
 /// The code of the note on an unused column of durations, whose key is that column.
 const LONE_DURATION: &str = "lone-duration";
 
 /// Returns arguments that also read a column of durations, if the importer left it out for want of time stamps. The
 /// user's own mapping is kept.
-pub(super) fn with_lone_duration(files: &TraceArgs, intake: &Intake) -> Option<TraceArgs> {
-    with_duration(files, intake.notes.iter().find(|note| note.code() == LONE_DURATION)?.key()?)
+pub(super) fn with_lone_duration(files: &TraceArgs, outcome: &ImportOutcome) -> Option<TraceArgs> {
+    with_duration(files, outcome.notes.iter().find(|note| note.code() == LONE_DURATION)?.key()?)
 }
 
 /// Returns the arguments with which to read a table that has only the durations and the tokens of its calls.

@@ -189,15 +189,15 @@ fn prediction_job(console: &Console, options: &ReplayCommand, recording: &Record
 /// Groups the recorded runs into questions, each of which gets one prediction. Also returns the total number of runs.
 fn read_questions(console: &Console, args: &ReplayArgs) -> Result<(Vec<Question>, usize), Failure> {
     let mut collector = Questions::default();
-    let mut intake = traces::each_without_notes(console, &args.traces, &mut |trace| {
+    let mut outcome = traces::each_without_notes(console, &args.traces, &mut |trace| {
         collector.add(trace);
         Ok(())
     })?;
     let kind = RecordingKind::of(collector.only_runs(), Purpose::Prediction);
-    kind.revise_summary(&mut intake.summary);
-    kind.revise_notes(&mut intake.notes);
-    traces::print_intake_briefly(console, &mut intake);
-    collector.workflow.add_removed(&intake.removed);
+    kind.revise_summary(&mut outcome.summary);
+    kind.revise_notes(&mut outcome.notes);
+    traces::print_outcome_briefly(console, &mut outcome);
+    collector.workflow.add_removed(&outcome.removed);
 
     let count = collector.runs;
     let name = args.traces.traces.first().map(|path| path.display().to_string());

@@ -16,7 +16,7 @@ use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::{fits, rows, sweep_summary};
 use crate::report::with_header;
 use crate::report::wording::terms::Terms;
-use crate::report::wording::{causes, grounds};
+use crate::report::wording::{causes, explanations};
 
 /// Returns the document of `brooks sweep`. `advice_text` words the advice on one contest.
 pub(crate) fn sweep(
@@ -116,8 +116,8 @@ pub(crate) fn advised(answer: &SweepAnswer<'_>) -> Value {
         "causes_of_row": findings.diagnosis().map(|(row, _)| row),
         "overloaded": overloaded_rows(answer),
         "stream_warning": answer.stream_warning().as_ref().map(Note::text),
-        "rests_on": grounds::rests_on_json(&findings.summary),
-        "tested_assumptions": grounds::tested_json(&findings.summary),
+        "rests_on": explanations::rests_on_json(&findings.summary),
+        "tested_assumptions": explanations::tested_json(&findings.summary),
         "findings": answer.findings_json(),
     })
 }

@@ -17,7 +17,7 @@ use crate::problem::Note;
 use crate::report::recordings::read_summary::ImportBlock;
 use crate::trace::import::{self, IMPORTERS, Importer};
 use crate::trace::ledger::ReadSummary;
-use crate::trace::read::{self, Collector, DAMAGED_ROWS, ImportOptions, Intake, ReadError, TraceInput};
+use crate::trace::read::{self, Collector, DAMAGED_ROWS, ImportOptions, ImportOutcome, ReadError, TraceInput};
 use crate::trace::{ImportRules, Trace};
 
 pub(in crate::cli) use disk::Disk;
@@ -50,7 +50,7 @@ pub(in crate::cli) fn each(
     console: &Console,
     args: &TraceArgs,
     mut take: impl FnMut(Trace) -> CommandResult,
-) -> Result<Intake, Failure> {
+) -> Result<ImportOutcome, Failure> {
     each_by_rules(console, args, ImportRules::Current, &mut take)
 }
 
@@ -60,7 +60,7 @@ pub(in crate::cli) fn each_by_rules(
     args: &TraceArgs,
     rules: ImportRules,
     take: &mut dyn FnMut(Trace) -> CommandResult,
-) -> Result<Intake, Failure> {
+) -> Result<ImportOutcome, Failure> {
     read_selected(console, args, Needs { checksums: args.output.is_some(), rules, prints_notes: true }, take)
 }
 
@@ -70,7 +70,7 @@ pub(in crate::cli) fn read_all(
     args: &TraceArgs,
     with_checksums: bool,
     take: &mut dyn FnMut(Trace) -> CommandResult,
-) -> Result<Intake, Failure> {
+) -> Result<ImportOutcome, Failure> {
     read_selected(
         console,
         args,
@@ -79,33 +79,33 @@ pub(in crate::cli) fn read_all(
     )
 }
 
-/// Like [`read_all`], but the caller passes the result to [`print_intake_of_replay`].
+/// Like [`read_all`], but the caller passes the result to [`print_outcome_of_replay`].
 pub(in crate::cli) fn read_for_replay(
     console: &Console,
     args: &TraceArgs,
     with_checksums: bool,
     take: &mut dyn FnMut(Trace) -> CommandResult,
-) -> Result<Intake, Failure> {
+) -> Result<ImportOutcome, Failure> {
     let needs = Needs { checksums: with_checksums, rules: ImportRules::Current, prints_notes: false };
     read_selected(console, args, needs, take)
 }
 
 /// Prints how a replayed log was read. The screen itself counts the spans, and says if nothing ties the calls into
 /// requests, so the notes on that are only recorded.
-pub(in crate::cli) fn print_intake_of_replay(console: &Console, mut intake: Intake) {
-    withhold_notes_on_missing_ids(console, &intake.summary, &mut intake.notes);
+pub(in crate::cli) fn print_outcome_of_replay(console: &Console, mut outcome: ImportOutcome) {
+    withhold_notes_on_missing_ids(console, &outcome.summary, &mut outcome.notes);
     if console.format == Format::Table && !console.verbose {
-        console.record(intake.notes.extract_if(.., |note| note.code() == "span-counts"));
+        console.record(outcome.notes.extract_if(.., |note| note.code() == "span-counts"));
     }
-    print_intake_briefly(console, &mut intake);
+    print_outcome_briefly(console, &mut outcome);
 }
 
-/// Like [`print_intake`], but takes the draft out of `intake` and passes it to [`print_draft`].
-pub(in crate::cli) fn print_intake_briefly(console: &Console, intake: &mut Intake) {
-    let draft = intake.draft.take();
-    print_intake(console, intake, None);
+/// Like [`print_outcome`], but takes the draft out of `outcome` and passes it to [`print_draft`].
+pub(in crate::cli) fn print_outcome_briefly(console: &Console, outcome: &mut ImportOutcome) {
+    let draft = outcome.draft.take();
+    print_outcome(console, outcome, None);
     if let Some(draft) = draft {
-        print_draft(console, &draft, &intake.summary);
+        print_draft(console, &draft, &outcome.summary);
     }
 }
 
@@ -125,12 +125,12 @@ pub(in crate::cli) fn withhold_notes_on_missing_ids(console: &Console, summary: 
     }
 }
 
-/// Like [`each`], but the caller passes the result to [`print_intake`] once it knows which notes matter.
+/// Like [`each`], but the caller passes the result to [`print_outcome`] once it knows which notes matter.
 pub(in crate::cli) fn each_without_notes(
     console: &Console,
     args: &TraceArgs,
     take: &mut dyn FnMut(Trace) -> CommandResult,
-) -> Result<Intake, Failure> {
+) -> Result<ImportOutcome, Failure> {
     read_selected(console, args, Needs { checksums: false, rules: ImportRules::Current, prints_notes: false }, take)
 }
 
@@ -139,7 +139,7 @@ fn read_selected(
     args: &TraceArgs,
     needs: Needs,
     take: &mut dyn FnMut(Trace) -> CommandResult,
-) -> Result<Intake, Failure> {
+) -> Result<ImportOutcome, Failure> {
     // A run can be selected only if there is a single input.
     let [argument] = &args.traces[..] else { return read_files(console, args, needs, take) };
     let (path, selector) = split(argument);
@@ -148,12 +148,12 @@ fn read_selected(
     let name = path.display().to_string();
     let mut selection = RunSelection::new(wanted);
     let whole = TraceArgs { traces: vec![path], ..args.clone() };
-    let intake = read_files(console, &whole, needs, &mut |trace| {
+    let outcome = read_files(console, &whole, needs, &mut |trace| {
         selection.add(trace);
         Ok(())
     })?;
     take(selection.finish(&name)?)?;
-    Ok(intake)
+    Ok(outcome)
 }
 
 /// Reads every trace of the inputs, passes each to `take`, and prints the notes of the import.
@@ -162,7 +162,7 @@ fn read_files(
     args: &TraceArgs,
     needs: Needs,
     take: &mut dyn FnMut(Trace) -> CommandResult,
-) -> Result<Intake, Failure> {
+) -> Result<ImportOutcome, Failure> {
     if args.traces.iter().any(|path| path == Path::new("-")) {
         let message = "-: recorded runs are not read from stdin, because their format is inferred from both ends of a \
                        file; pass a file";
@@ -200,11 +200,11 @@ fn read_files(
     progress.finish();
 
     let can_skip = collector.has_skippable_rows();
-    let intake = collector.finish().map_err(|error| if can_skip { offer_skipping(error) } else { error })?;
+    let outcome = collector.finish().map_err(|error| if can_skip { offer_skipping(error) } else { error })?;
     if needs.prints_notes {
-        print_intake(console, &intake, None);
+        print_outcome(console, &outcome, None);
     }
-    Ok(intake)
+    Ok(outcome)
 }
 
 fn offer_skipping(error: ReadError) -> ReadError {
@@ -231,18 +231,18 @@ fn import_options(console: &Console, args: &TraceArgs, disk: &Disk, needs: Needs
 
 /// Prints the skipped files, the reading and the notes of an import. A command that reads several recordings gives the
 /// `name` of this one.
-pub(in crate::cli) fn print_intake(console: &Console, intake: &Intake, name: Option<&str>) {
+pub(in crate::cli) fn print_outcome(console: &Console, outcome: &ImportOutcome, name: Option<&str>) {
     // The warning about skipped rows is replaced by a longer list of their problems.
     let (damage, notes): (Vec<Note>, Vec<Note>) =
-        intake.notes.iter().cloned().partition(|note| note.code() == DAMAGED_ROWS);
+        outcome.notes.iter().cloned().partition(|note| note.code() == DAMAGED_ROWS);
     console.record(damage);
-    if !intake.skipped.is_empty() {
+    if !outcome.skipped.is_empty() {
         let lists_all = console.verbose || console.format == Format::Json;
-        let problems = if lists_all { intake.skipped.clone() } else { intake.skipped.grouped() };
+        let problems = if lists_all { outcome.skipped.clone() } else { outcome.skipped.grouped() };
         console.status(&format!("skipped as invalid:\n{problems}"));
     }
-    print_import(console, &ImportBlock { summary: &intake.summary, notes: &notes, name, mapping_hint: None });
-    if let Some(draft) = &intake.draft {
+    print_import(console, &ImportBlock { summary: &outcome.summary, notes: &notes, name, mapping_hint: None });
+    if let Some(draft) = &outcome.draft {
         console.status(draft);
     }
 }

@@ -12,24 +12,24 @@ use crate::problem::{Note, listed, plural};
 use crate::report::calibrate::calls::CallReport;
 use crate::report::calibrate::rates::RatesReport;
 use crate::trace::attempts::AttemptLog;
-use crate::trace::read::Intake;
+use crate::trace::read::ImportOutcome;
 
 /// Returns the runs of the stated team `sizes`, or all of them, and prints how they were read.
 pub(super) fn select<'a>(
     console: &Console,
     kinds: &'a [RecordingKind],
-    mut intake: Intake,
+    mut outcome: ImportOutcome,
     sizes: Option<&RangeInclusive<u32>>,
 ) -> Result<Vec<&'a AttemptLog>, Failure> {
     for kind in kinds {
-        kind.revise_summary(&mut intake.summary);
-        kind.revise_notes(&mut intake.notes);
+        kind.revise_summary(&mut outcome.summary);
+        kind.revise_notes(&mut outcome.notes);
     }
     // A draft of a mapping cannot help if every column is in use.
-    if intake.summary.tables.iter().all(|table| table.unused.is_empty()) {
-        intake.draft = None;
+    if outcome.summary.tables.iter().all(|table| table.unused.is_empty()) {
+        outcome.draft = None;
     }
-    traces::print_intake(console, &intake, None);
+    traces::print_outcome(console, &outcome, None);
 
     let logs = kinds.iter().filter_map(RecordingKind::attempts);
     let (selected, others): (Vec<_>, Vec<_>) =

@@ -6,7 +6,7 @@ use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::prediction::calibration::{CallLog, CallOptions, CallProfile, UnusableCalls};
 use crate::problem::one_line;
 use crate::report::calibrate::calls::CallReport;
-use crate::trace::read::{Intake, missing_durations};
+use crate::trace::read::{ImportOutcome, missing_durations};
 
 /// The codes of the importers' notes on how calls form requests. They matter only if a task is a request.
 const NOTES_ON_REQUESTS: [&str; 6] =
@@ -23,10 +23,10 @@ pub(super) fn learn(
     console: &Console,
     args: &CalibrateArgs,
     log: &CallLog,
-    mut intake: Intake,
+    mut outcome: ImportOutcome,
     wants_single_calls: bool,
 ) -> Result<CallProfile, Failure> {
-    let identifies_requests = !intake.summary.tables.iter().any(|table| table.lacks_request_ids);
+    let identifies_requests = !outcome.summary.tables.iter().any(|table| table.lacks_request_ids);
     let profile = log.learn(CallOptions { model: args.model.as_deref(), identifies_requests, wants_single_calls });
 
     let load = profile.as_ref().map(|profile| profile.log).unwrap_or_default();
@@ -35,7 +35,7 @@ pub(super) fn learn(
     if !is_per_request {
         hidden.extend(NOTES_ON_REQUESTS);
         // The reading need not ask for a column of requests.
-        for table in &mut intake.summary.tables {
+        for table in &mut outcome.summary.tables {
             table.lacks_request_ids = false;
         }
     }
@@ -43,12 +43,12 @@ pub(super) fn learn(
         hidden.extend(NOTES_ON_STAMPS);
     }
     // A draft cannot help if every column is in use.
-    let tables = &intake.summary.tables;
+    let tables = &outcome.summary.tables;
     if profile.is_ok() && !tables.is_empty() && tables.iter().all(|table| table.unused.is_empty()) {
-        intake.draft = None;
+        outcome.draft = None;
     }
-    intake.notes.retain(|note| !hidden.contains(&note.code()));
-    traces::print_intake(console, &intake, None);
+    outcome.notes.retain(|note| !hidden.contains(&note.code()));
+    traces::print_outcome(console, &outcome, None);
 
     profile.map_err(|why| refusal(args, &why))
 }

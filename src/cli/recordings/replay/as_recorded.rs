@@ -14,7 +14,7 @@ use crate::report::timeline::{Heading, Timeline};
 use crate::report::wording::terms::Terms;
 use crate::trace::Trace;
 use crate::trace::pool::PoolLog;
-use crate::trace::read::Intake;
+use crate::trace::read::ImportOutcome;
 use crate::trace::replay::{self, replay as replay_trace};
 
 /// A replayed run with the log of its events, from which a timeline or an exported trace is made.
@@ -26,8 +26,8 @@ struct LoggedReplay {
 /// Replays each recorded run exactly, prints the report, and writes the requested files.
 pub(super) fn replay(console: &Console, args: &ReplayArgs) -> CommandResult {
     let export_format = args.trace_out.as_deref().map(TraceFormat::from_path).transpose()?;
-    let Replayed { mut imported, pool, intake } = replay_with_lone_durations(console, args)?;
-    traces::print_intake_of_replay(console, intake);
+    let Replayed { mut imported, pool, outcome } = replay_with_lone_durations(console, args)?;
+    traces::print_outcome_of_replay(console, outcome);
 
     // Ranking the roles of a workflow takes further simulations, so it is done only for output that people read.
     if pool.is_none() && (console.is_prose() || args.page.html.is_some()) {
@@ -55,7 +55,7 @@ struct Replayed {
     imported: BilledRuns,
     /// Set if the runs form a pool, and a screen or a picture is wanted.
     pool: Option<BilledRuns>,
-    intake: Intake,
+    outcome: ImportOutcome,
 }
 
 /// Runs that have been replayed and billed.
@@ -129,7 +129,7 @@ fn sweep_command(args: &ReplayArgs) -> String {
 fn replay_with_lone_durations(console: &Console, args: &ReplayArgs) -> Result<Replayed, Failure> {
     let first_reading = replay_files(console, args, &args.traces);
     let files = match &first_reading {
-        Ok(replayed) => lone_durations::with_lone_duration(&args.traces, &replayed.intake),
+        Ok(replayed) => lone_durations::with_lone_duration(&args.traces, &replayed.outcome),
         Err(_) => lone_durations::as_bare_log(&args.traces),
     };
     let second_reading = files.and_then(|files| replay_files(console, args, &files).ok());
@@ -146,7 +146,7 @@ fn replay_files(console: &Console, args: &ReplayArgs, files: &TraceArgs) -> Resu
 
     // Runs are replayed as they arrive, unless they may belong to a pool.
     let mut table = Vec::new();
-    let mut intake = traces::read_for_replay(console, files, with_checksums, &mut |trace| {
+    let mut outcome = traces::read_for_replay(console, files, with_checksums, &mut |trace| {
         let may_be_pool = !table.is_empty() || (imported.report.is_empty() && trace.header.may_begin_pool());
         if !may_be_pool {
             return imported.add(trace, args, true);
@@ -156,8 +156,8 @@ fn replay_files(console: &Console, args: &ReplayArgs, files: &TraceArgs) -> Resu
     })?;
 
     let kind = RecordingKind::of(&table, Purpose::Description);
-    kind.revise_summary(&mut intake.summary);
-    kind.revise_notes(&mut intake.notes);
+    kind.revise_summary(&mut outcome.summary);
+    kind.revise_notes(&mut outcome.notes);
     let mut pool = None;
     if let Some(log) = kind.pool() {
         imported.report.set_pool(&log.pool);
@@ -174,10 +174,10 @@ fn replay_files(console: &Console, args: &ReplayArgs, files: &TraceArgs) -> Resu
         imported.add(trace, args, pool.is_none())?;
     }
     for runs in pool.iter_mut().chain([&mut imported]) {
-        runs.report.ledger.removed.add_all(&intake.removed);
+        runs.report.ledger.removed.add_all(&outcome.removed);
         runs.report.bill_check = runs.billing.check();
     }
-    Ok(Replayed { imported, pool, intake })
+    Ok(Replayed { imported, pool, outcome })
 }
 
 /// Draws the timeline of a run. `render` chooses between a file and a part of a page.

@@ -16,7 +16,7 @@ use crate::report::document::{Detail, Document, Report};
 use crate::report::render::{number, terminal_plot};
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_answer::explorer::ThinnedSweep;
-use crate::report::wording::grounds;
+use crate::report::wording::explanations;
 use crate::report::{self, sweeps::sweep_summary};
 
 /// The maximum number of curves in a terminal plot.
@@ -137,7 +137,7 @@ impl Report for FinishedSweep<'_> {
             (Some(summary), Some(explorer)) => {
                 let screen = sweep_summary::whole_screen(title, summary, where_to_find_rows, detail);
                 let mut remarks = Document::default();
-                remarks.paragraphs(grounds::rests_on_line(summary));
+                remarks.paragraphs(explanations::rests_on_line(summary));
                 explorer.page(self.result.question.as_deref(), screen, remarks)
             }
             (Some(summary), None) => sweep_summary::document(title, summary, where_to_find_rows, detail),

@@ -11,7 +11,7 @@ use crate::problem::plural;
 use crate::report::measured::advice::overruling_among;
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::view::SweepView;
-use crate::report::sweeps::sweep_answer::{beyond_log, effect, grounds, provider, searched, spending, stream};
+use crate::report::sweeps::sweep_answer::{beyond_log, effect, provider, searched, size_reasons, spending, stream};
 use crate::report::wording::advice::{baseline_name, nothing_completed};
 use crate::report::{listed, wording::conditions, wording::job, wording::outcome, wording::streams};
 use crate::scenario::ScenarioFile;
@@ -324,15 +324,15 @@ fn explain_choice(view: &SweepView<'_>, rows: &[usize], choice: TeamChoice) -> S
     let is_smallest = agents > 2 && smallest == Some(agents) && largest > Some(agents);
     let is_fastest = choice.fastest == choice.team;
 
-    let size_grounds = grounds::of_choice(view, choice);
-    let on_size = grounds::size_sentence(&[size_grounds]);
+    let size_reason = size_reasons::of_choice(view, choice);
+    let on_size = size_reasons::size_sentence(&[size_reason]);
     if is_fastest && let Some(sentence) = on_size {
         return sentence;
     }
 
     let tolerance = number::percent_of(AdviceGoal::default().time_tolerance);
     let among = match choice.among {
-        FastestAmong::All if grounds::untried_width(size_grounds).is_some() => " tried",
+        FastestAmong::All if size_reasons::untried_width(size_reason).is_some() => " tried",
         FastestAmong::All => "",
         FastestAmong::Eligible => " reliable team",
         FastestAmong::BestQuality => " team of the best quality",
@@ -490,8 +490,8 @@ fn advice_by_condition(view: &SweepView<'_>, advised: &[usize]) -> Vec<String> {
     } else if view.findings.decision.is_overruled() {
         format!("Where the simulation decides, each is the cheapest team within {tolerance} of the fastest.")
     } else {
-        let size_grounds: Vec<_> = grounds::of_all_choices(view).into_iter().map(|(_, grounds)| grounds).collect();
-        let may_change = size_grounds.iter().any(|&each| grounds::untried_width(each).is_some());
+        let reasons: Vec<_> = size_reasons::of_all_choices(view).into_iter().map(|(_, reason)| reason).collect();
+        let may_change = reasons.iter().any(|&each| size_reasons::untried_width(each).is_some());
         let tried = if may_change { " tried" } else { "" };
         let choices: Vec<TeamChoice> = groups.iter().filter_map(|(_, choice)| *choice).collect();
         let are_fastest = choices.iter().all(|choice| choice.team == choice.fastest);
@@ -500,7 +500,7 @@ fn advice_by_condition(view: &SweepView<'_>, advised: &[usize]) -> Vec<String> {
         } else {
             format!("Each is the smallest team within {tolerance} of the fastest{tried}{}.", same_cost_clause(view))
         };
-        match grounds::size_sentence(&size_grounds) {
+        match size_reasons::size_sentence(&reasons) {
             Some(sentence) if are_fastest => sentence,
             Some(sentence) => format!("{rule} {sentence}"),
             None => rule,

@@ -18,10 +18,10 @@ mod columns;
 mod details;
 mod effect;
 pub(crate) mod explorer;
-mod grounds;
 mod headline;
 mod provider;
 mod searched;
+mod size_reasons;
 mod spending;
 mod stream;
 mod team_table;
@@ -50,8 +50,8 @@ use crate::report::sweeps::point_grid::{GridData, PointGrid};
 use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::verdict_table::VerdictTable;
 use crate::report::sweeps::{both_jobs, charts, sweep_summary};
+use crate::report::wording::explanations::{rests_on_line, tested};
 use crate::report::wording::findings::{FindingWords, ON_SCREEN, Telling, ToldFinding};
-use crate::report::wording::grounds::{rests_on_line, tested};
 use crate::report::wording::job::{agents_line, job_line, unusual_baseline};
 use crate::report::wording::{advice, causes, outcome};
 use architectures::ArchitectureComparison;
@@ -209,7 +209,11 @@ impl<'a> SweepAnswer<'a> {
 
     /// Offers larger teams if the tried sizes may end too early. A summary of many curves has no room for that.
     fn larger_teams_line(&self) -> Option<String> {
-        if self.overview().is_some() && self.is_summarised() { None } else { grounds::larger_teams_line(&self.view) }
+        if self.overview().is_some() && self.is_summarised() {
+            None
+        } else {
+            size_reasons::larger_teams_line(&self.view)
+        }
     }
 
     /// Returns the rate limit that the team of a row needs, if that is known.

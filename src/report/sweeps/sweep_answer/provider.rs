@@ -4,7 +4,7 @@ use crate::experiment::advice::Subject;
 use crate::experiment::summary::demand::Demand;
 use crate::problem::plural;
 use crate::report::render::number;
-use crate::report::sweeps::sweep_answer::grounds::is_plain_advice;
+use crate::report::sweeps::sweep_answer::size_reasons::is_plain_advice;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::wording::trade_off::amounts;
 use crate::report::wording::{conditions, job, retries};

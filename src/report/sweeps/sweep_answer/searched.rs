@@ -6,7 +6,7 @@ use crate::problem::plural;
 use crate::report::listed;
 use crate::report::render::number;
 use crate::report::selection::optimal_answer::{AskedBy, OptimalWords};
-use crate::report::sweeps::sweep_answer::grounds::is_plain_advice;
+use crate::report::sweeps::sweep_answer::size_reasons::is_plain_advice;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::wording::conditions;
 use crate::report::wording::outcome::between;

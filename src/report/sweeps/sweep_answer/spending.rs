@@ -2,7 +2,7 @@
 
 use crate::experiment::advice::{INDIFFERENCE, TeamChoice, TimeMetric};
 use crate::report::render::number;
-use crate::report::sweeps::sweep_answer::grounds::is_plain_advice;
+use crate::report::sweeps::sweep_answer::size_reasons::is_plain_advice;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::wording::outcome::between;
 

@@ -9,7 +9,7 @@ use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::searched;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::wording::conditions::chart_label;
-use crate::report::wording::grounds;
+use crate::report::wording::explanations;
 use crate::scenario::ScenarioFile;
 
 pub(super) fn warnings(view: &SweepView<'_>) -> Vec<String> {
@@ -24,7 +24,7 @@ pub(super) fn warnings(view: &SweepView<'_>) -> Vec<String> {
         };
         lines.extend(text.map(|text| with_conditions(view, row, text)));
     }
-    lines.extend(grounds::overload_line(&view.findings.summary));
+    lines.extend(explanations::overload_line(&view.findings.summary));
 
     let escalated = view.overall_choice().and_then(|choice| view.sweep.rows[choice.team].metric("escalated_tasks"));
     if let Some(tasks) = escalated.filter(|tasks| tasks.mean > 0.0) {

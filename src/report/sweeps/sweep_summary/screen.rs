@@ -13,8 +13,8 @@ use crate::report::sweeps::sweep_summary::sentences::scope;
 use crate::report::sweeps::sweep_summary::tables::{grid_table, sized_grid};
 use crate::report::sweeps::verdict_table::VerdictTable;
 use crate::report::wording::early_stop::describe_early_stop;
+use crate::report::wording::explanations;
 use crate::report::wording::findings::{FindingWords, ON_SCREEN, Telling, ToldFinding};
-use crate::report::wording::grounds;
 use crate::report::wording::job::{agents_line, job_line, swept_line};
 use crate::report::wording::terms::Terms;
 
@@ -71,7 +71,7 @@ pub(crate) fn whole_screen(title: &str, summary: &SweepSummary, closing_line: St
     let mut screen = Screen { title: title.to_owned(), ..screen(summary, &headline(summary), detail) };
     screen.answer.splice(..0, both_jobs::comparison(&FindingWords { summary, terms: Terms::default(), advised: None }));
     (screen.laws, screen.findings) = laws_and_findings(summary);
-    screen.warnings.extend(grounds::overload_line(summary));
+    screen.warnings.extend(explanations::overload_line(summary));
     screen.closing.push(closing_line);
     if detail.is_page() {
         screen.picture = law_panel_chart(summary, None).map(|chart| chart.to_html()).unwrap_or_default();
@@ -83,7 +83,7 @@ pub(crate) fn whole_screen(title: &str, summary: &SweepSummary, closing_line: St
 pub(crate) fn document(title: &str, summary: &SweepSummary, closing_line: String, detail: Detail) -> Document {
     let mut document = whole_screen(title, summary, closing_line, detail).document(detail);
     if !detail.is_screen() {
-        document.paragraphs(grounds::rests_on_line(summary)).end_section();
+        document.paragraphs(explanations::rests_on_line(summary)).end_section();
         document.paragraphs(why_laws_are_untested(summary)).end_section();
     }
     document

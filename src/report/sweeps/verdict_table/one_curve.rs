@@ -8,7 +8,7 @@ use crate::report::sweeps::verdict_table::content::{BOTTLENECK, LAWS, OTHER_LOSS
 use crate::report::sweeps::verdict_table::shape;
 use crate::report::wording::findings::FindingWords;
 use crate::report::wording::findings::laws::{GUNTHER, bounding_law};
-use crate::report::wording::{causes, conditions, grounds, ranking};
+use crate::report::wording::{causes, conditions, explanations, ranking};
 
 pub(super) fn table(words: &FindingWords<'_>, curve: &LawVerdict) -> VerdictTable {
     let mut table = VerdictTable { explains_excess: true, ..VerdictTable::default() };
@@ -52,7 +52,7 @@ pub(super) fn hint_on_waiting(words: &FindingWords<'_>, curve: &LawVerdict) -> O
 /// Returns the labelled line "More than 14 agents do not help, because of the rate limit."
 pub(super) fn gain_end(end: &GainEnd) -> Option<(&'static str, String)> {
     let reason = match &end.reason {
-        GainEndReason::Decline(decline) => grounds::reason(decline)?,
+        GainEndReason::Decline(decline) => explanations::reason(decline)?,
         GainEndReason::Causes(all) => format!("of {}", listed(&all.iter().map(causes::name).collect::<Vec<_>>())),
     };
 

@@ -11,7 +11,7 @@ use crate::experiment::summary::verdict::{
 };
 use crate::report::render::number::{self, whole_percent};
 use crate::report::wording::findings::names::FindingWords;
-use crate::report::wording::{causes, conditions, grounds, job};
+use crate::report::wording::{causes, conditions, explanations, job};
 
 pub(crate) const GUNTHER: &str = "Gunther's law";
 
@@ -414,7 +414,7 @@ pub(super) fn slower(
     let largest = finding.rows[0];
     let fastest = finding.rows[1];
     let subject = words.terms.words().more_are;
-    let why = causes.and_then(grounds::reason).map_or(String::new(), |reason| format!(" because {reason}"));
+    let why = causes.and_then(explanations::reason).map_or(String::new(), |reason| format!(" because {reason}"));
 
     let settings = words.summary.curve_settings(largest);
     let settings_clause =

@@ -19,7 +19,7 @@ use crate::experiment::summary::findings::{Claim, Finding, Sensitivity, SerialLa
 use crate::problem::one_line;
 use crate::report::measured::errors;
 use crate::report::render::number;
-use crate::report::wording::{causes, grounds};
+use crate::report::wording::{causes, explanations};
 pub(crate) use laws::{gain_reason, law_name, times};
 pub(crate) use names::{FindingWords, under};
 
@@ -150,7 +150,7 @@ impl FindingWords<'_> {
     /// Describes how doubling or halving an assumed value would change the advice.
     fn sensitivity(&self, finding: &Finding, change: &Sensitivity) -> String {
         let factor = if change.is_doubled { "twice" } else { "half" };
-        let subject = format!("{factor} {}", grounds::assumption_name(&change.path));
+        let subject = format!("{factor} {}", explanations::assumption_name(&change.path));
         let outcome = if let [advised, better] = finding.rows[..] {
             // The time lost is infinite if the advised team would often not finish. There is then no saving to quote.
             let gain = if finding.figure.estimate.is_finite() {

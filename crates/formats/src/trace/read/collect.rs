@@ -30,7 +30,7 @@ const MAX_PROBLEM_LINES: usize = 3;
 /// Report of the files that were read.
 #[derive(Default)]
 #[doc(hidden)]
-pub struct Intake {
+pub struct ImportOutcome {
     /// Problems of the runs that were skipped.
     pub skipped: Problems,
     /// Number of runs, files or lines with problems.
@@ -63,7 +63,7 @@ pub struct Collector {
     skips_bad: bool,
     /// The calls of the runs so far, to recognize calls that a later run has copied.
     history: SeenCalls,
-    intake: Intake,
+    outcome: ImportOutcome,
     /// The runs so far, to find duplicates.
     seen: SortedSet<RunIdentity>,
     split_requests: SplitRequests,
@@ -76,12 +76,13 @@ pub struct Collector {
 
 impl Collector {
     pub fn new(inputs: &TraceInputs, skips_bad: bool) -> Collector {
-        let intake = Intake { formats: inputs.formats.clone(), notes: inputs.notes.clone(), ..Intake::default() };
+        let outcome =
+            ImportOutcome { formats: inputs.formats.clone(), notes: inputs.notes.clone(), ..ImportOutcome::default() };
         Collector {
             name: inputs.name.clone(),
             skips_bad,
             history: SeenCalls::default(),
-            intake,
+            outcome,
             seen: SortedSet::new(),
             split_requests: SplitRequests::default(),
             rules: inputs.rules,
@@ -92,24 +93,24 @@ impl Collector {
 
     /// Returns the valid runs of files that were imported together, without the calls that earlier runs contain.
     pub fn admit_imported(&mut self, Imported { traces, context, removed, tables, draft }: Imported) -> Vec<Trace> {
-        self.intake.notes.extend(context.note_values("import"));
+        self.outcome.notes.extend(context.note_values("import"));
 
         let has_problems = !context.problems.is_empty();
-        self.intake.bad += context.problem_count();
+        self.outcome.bad += context.problem_count();
         if has_problems && !self.skips_bad {
             let are_in_rows = context.problems.list().iter().all(|problem| problem.line > 0);
             self.has_skippable_rows |= are_in_rows && !traces.is_empty();
-            self.intake.skipped.append(context.problems.with_details(draft.unwrap_or_default()));
+            self.outcome.skipped.append(context.problems.with_details(draft.unwrap_or_default()));
             return Vec::new();
         }
-        self.intake.skipped.append(context.problems);
-        if self.intake.draft.is_none() {
-            self.intake.draft = draft;
+        self.outcome.skipped.append(context.problems);
+        if self.outcome.draft.is_none() {
+            self.outcome.draft = draft;
         }
 
-        self.intake.summary.tables.extend(tables);
+        self.outcome.summary.tables.extend(tables);
         self.damaged_rows += removed.count(Removal::Damaged);
-        self.intake.removed.add_all(&removed);
+        self.outcome.removed.add_all(&removed);
 
         let mut admitted = Vec::new();
         for imported in traces {
@@ -118,10 +119,10 @@ impl Collector {
                 Err(problems) => self.skip(problems),
             }
         }
-        self.intake.removed.move_to(&mut admitted);
+        self.outcome.removed.move_to(&mut admitted);
         for trace in &admitted {
             self.split_requests.add(trace);
-            self.intake.summary.add(trace);
+            self.outcome.summary.add(trace);
         }
         admitted
     }
@@ -131,10 +132,10 @@ impl Collector {
         let step_count = trace.steps.len();
         let has_rows = is_of_application(&trace);
         let is_fork = false;
-        let remainder = self.history.admit(trace, is_fork, &mut self.intake.notes);
+        let remainder = self.history.admit(trace, is_fork, &mut self.outcome.notes);
         if has_rows {
             let copies = step_count - remainder.as_ref().map_or(0, |trace| trace.steps.len());
-            self.intake.removed.add(Removal::Duplicate, copies, &self.name, 0);
+            self.outcome.removed.add(Removal::Duplicate, copies, &self.name, 0);
         }
         remainder
     }
@@ -144,9 +145,9 @@ impl Collector {
         let problems = match trace {
             Ok(trace) => {
                 let mut admitted = [self.register(trace)];
-                self.intake.removed.move_to(&mut admitted);
+                self.outcome.removed.move_to(&mut admitted);
                 let [trace] = admitted;
-                self.intake.summary.add(&trace);
+                self.outcome.summary.add(&trace);
                 return Some(trace);
             }
             Err(problems) => problems,
@@ -154,15 +155,15 @@ impl Collector {
 
         // The steps of an invalid run are not known, so the run counts as one row.
         if let Some(first) = problems.list().first() {
-            self.intake.removed.add(Removal::Damaged, 1, &first.file, first.line as usize);
+            self.outcome.removed.add(Removal::Damaged, 1, &first.file, first.line as usize);
         }
         self.skip(problems);
         None
     }
 
     fn skip(&mut self, problems: Problems) {
-        self.intake.bad += 1;
-        self.intake.skipped.append(problems);
+        self.outcome.bad += 1;
+        self.outcome.skipped.append(problems);
     }
 
     /// Adds the warnings of a valid run to the report.
@@ -170,13 +171,13 @@ impl Collector {
         if !self.rules.repairs_recordings() {
             trace.header.set_former_rules();
         }
-        self.intake.notes.extend(trace.header.warnings().map(|warning| Note::warning(STORED_WARNING, warning)));
+        self.outcome.notes.extend(trace.header.warnings().map(|warning| Note::warning(STORED_WARNING, warning)));
 
         let end = trace.steps.iter().map(|step| step.end).max().unwrap_or_default();
         let name = &trace.header.trace;
         if !self.seen.insert(RunIdentity { name: name.clone(), step_count: trace.steps.len(), end }) {
             let note = format!("{name} occurs twice with the same steps and end time; both copies are counted");
-            self.intake.notes.push(Note::new("duplicate-run", note));
+            self.outcome.notes.push(Note::new("duplicate-run", note));
         }
         trace
     }
@@ -188,38 +189,38 @@ impl Collector {
 
     /// Returns the report, with each note once. It is an error if there is no run, or a problem that may not be
     /// skipped.
-    pub fn finish(self) -> Result<Intake, ReadError> {
-        let mut intake = self.intake;
-        intake.summary.finish(&intake.removed);
-        intake.notes.extend(self.split_requests.warning());
-        let estimated_calls = intake.summary.estimated_output.calls;
+    pub fn finish(self) -> Result<ImportOutcome, ReadError> {
+        let mut outcome = self.outcome;
+        outcome.summary.finish(&outcome.removed);
+        outcome.notes.extend(self.split_requests.warning());
+        let estimated_calls = outcome.summary.estimated_output.calls;
         if estimated_calls > 0 {
             let calls = plural(estimated_calls, "call");
             let text = format!("the output tokens of {calls} are estimated, because the log has no final count");
-            intake.notes.push(Note::new(ESTIMATED_OUTPUT, text));
+            outcome.notes.push(Note::new(ESTIMATED_OUTPUT, text));
         }
 
         let mut known = SortedSet::new();
-        intake.notes.retain(|note| known.insert(note.line()));
+        outcome.notes.retain(|note| known.insert(note.line()));
 
-        if !intake.skipped.is_empty() && !self.skips_bad {
-            return Err(ReadError::Invalid(intake.skipped));
+        if !outcome.skipped.is_empty() && !self.skips_bad {
+            return Err(ReadError::Invalid(outcome.skipped));
         }
-        if self.seen.is_empty() && intake.skipped.is_empty() {
+        if self.seen.is_empty() && outcome.skipped.is_empty() {
             return Err(ReadError::Refused(
-                Refusal::new(self.name, "no recorded runs found").with_notes(&intake.notes),
+                Refusal::new(self.name, "no recorded runs found").with_notes(&outcome.notes),
             ));
         }
 
-        if !intake.skipped.is_empty() {
+        if !outcome.skipped.is_empty() {
             let rows = match self.damaged_rows {
                 0 => String::new(),
                 rows => format!(" ({})", plural(rows, "row")),
             };
-            let problems = intake.skipped.grouped().within_lines(MAX_PROBLEM_LINES).to_string().replace('\n', "; ");
+            let problems = outcome.skipped.grouped().within_lines(MAX_PROBLEM_LINES).to_string().replace('\n', "; ");
             let text = format!("skipped as invalid{rows}, so counts and costs may be too low: {problems}");
-            intake.notes.push(Note::warning(DAMAGED_ROWS, text));
+            outcome.notes.push(Note::warning(DAMAGED_ROWS, text));
         }
-        Ok(intake)
+        Ok(outcome)
     }
 }

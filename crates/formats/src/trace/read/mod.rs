@@ -32,7 +32,7 @@ mod split_requests;
 use std::path::PathBuf;
 
 #[doc(hidden)]
-pub use collect::{Collector, DAMAGED_ROWS, ESTIMATED_OUTPUT, Intake, STORED_WARNING};
+pub use collect::{Collector, DAMAGED_ROWS, ESTIMATED_OUTPUT, ImportOutcome, STORED_WARNING};
 #[doc(hidden)]
 pub use columns::{columns, mapping_file};
 #[doc(hidden)]
@@ -137,7 +137,7 @@ fn collect_runs(
         }
     }
 
-    let Intake { notes, draft, mut removed, summary, .. } = collector.finish()?;
+    let ImportOutcome { notes, draft, mut removed, summary, .. } = collector.finish()?;
     removed.move_to(&mut traces);
     Ok(Runs { traces, notes: notes.into_iter().map(|note| caller.hint_note(note)).collect(), draft, summary })
 }

@@ -60,7 +60,7 @@ pub mod shown_curve;
 #[doc(hidden)]
 pub mod shown_losses;
 #[doc(hidden)]
-pub mod size_grounds;
+pub mod size_reason;
 #[doc(hidden)]
 pub mod verdict;
 

@@ -10,7 +10,7 @@ use crate::scenario::{TEAM_SIZE, suggested_sizes};
 /// What the advised size of a fixed job rests on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[doc(hidden)]
-pub enum SizeGrounds {
+pub enum SizeReason {
     /// The advised team is the fastest, and has a worker for each task that can run at once.
     OnePerTask { has_serial_tasks: bool, has_leads: bool },
     /// The advised team is the largest that was tried, and the job has room for more agents.
@@ -20,9 +20,9 @@ pub enum SizeGrounds {
 }
 
 impl SweepSummary {
-    /// Returns the grounds of the `advised` row, whose `fastest` rival is given. Returns `None` if neither the width of
-    /// the job nor the end of the sizes decides.
-    pub fn size_grounds(&self, advised: usize, fastest: usize) -> Option<SizeGrounds> {
+    /// Returns the reason for the size of the `advised` row, whose `fastest` rival is given. Returns `None` if neither
+    /// the width of the job nor the end of the sizes decides.
+    pub fn size_reason(&self, advised: usize, fastest: usize) -> Option<SizeReason> {
         let point = &self.store.points[advised];
         if !self.follows_laws() || point.is_scaled {
             return None;
@@ -32,13 +32,13 @@ impl SweepSummary {
         let workers = point.leads.workers(point.agents);
         if advised == fastest && workers > 1 && u64::from(workers) == room.width && room.needs_one_agent_per_task {
             let has_leads = workers < point.agents;
-            return Some(SizeGrounds::OnePerTask { has_serial_tasks: room.has_serial_tasks, has_leads });
+            return Some(SizeReason::OnePerTask { has_serial_tasks: room.has_serial_tasks, has_leads });
         }
 
         if self.is_still_gaining(advised, room.width) {
-            Some(SizeGrounds::IsLargest { width: room.width })
+            Some(SizeReason::IsLargest { width: room.width })
         } else if self.largest_as_fast_as(fastest).is_some_and(|row| self.is_still_gaining(row, room.width)) {
-            Some(SizeGrounds::NearLargest { width: room.width })
+            Some(SizeReason::NearLargest { width: room.width })
         } else {
             None
         }

@@ -2,7 +2,7 @@
 //! offers larger teams.
 
 use crate::experiment::advice::{FastestAmong, Policy, Subject, TeamChoice};
-use crate::experiment::summary::size_grounds::SizeGrounds;
+use crate::experiment::summary::size_reason::SizeReason;
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::wording::outcome::between;
@@ -15,33 +15,33 @@ pub(super) fn is_plain_advice(view: &SweepView<'_>) -> bool {
 }
 
 /// Returns what the size of a chosen team rests on, if it was chosen by its time and cost among all teams.
-pub(super) fn of_choice(view: &SweepView<'_>, choice: TeamChoice) -> Option<SizeGrounds> {
+pub(super) fn of_choice(view: &SweepView<'_>, choice: TeamChoice) -> Option<SizeReason> {
     let is_by_time = choice.among == FastestAmong::All && !view.advice.minimises_metric();
     let summary = &view.findings.summary;
     let follows_usual_rule = !summary.has_limits && !summary.is_open(choice.team);
     if is_by_time && follows_usual_rule && is_plain_advice(view) {
-        summary.size_grounds(choice.team, choice.fastest)
+        summary.size_reason(choice.team, choice.fastest)
     } else {
         None
     }
 }
 
-/// Returns each advised row of a fixed job, with its grounds.
-pub(super) fn of_all_choices(view: &SweepView<'_>) -> Vec<(usize, Option<SizeGrounds>)> {
+/// Returns each advised row of a fixed job, with its reason.
+pub(super) fn of_all_choices(view: &SweepView<'_>) -> Vec<(usize, Option<SizeReason>)> {
     let choices = view.advice.groups.iter().filter_map(|(_, choice)| *choice);
     let of_fixed_jobs = choices.filter(|choice| !view.findings.summary.is_scaled(choice.team));
     of_fixed_jobs.map(|choice| (choice.team, of_choice(view, choice))).collect()
 }
 
-/// Says what limits the advised sizes, if all advised teams have the same kind of grounds.
-pub(super) fn size_sentence(grounds: &[Option<SizeGrounds>]) -> Option<String> {
+/// Says what limits the advised sizes, if all advised teams have the same kind of reason.
+pub(super) fn size_sentence(reasons: &[Option<SizeReason>]) -> Option<String> {
     let mut widths = Vec::new();
     let mut one_per_task = Vec::new();
-    for &each in grounds {
+    for &each in reasons {
         match each? {
-            SizeGrounds::OnePerTask { has_serial_tasks, has_leads } => one_per_task.push((has_serial_tasks, has_leads)),
-            SizeGrounds::IsLargest { width } => widths.push(width),
-            SizeGrounds::NearLargest { .. } => return None,
+            SizeReason::OnePerTask { has_serial_tasks, has_leads } => one_per_task.push((has_serial_tasks, has_leads)),
+            SizeReason::IsLargest { width } => widths.push(width),
+            SizeReason::NearLargest { .. } => return None,
         }
     }
 
@@ -62,10 +62,10 @@ pub(super) fn size_sentence(grounds: &[Option<SizeGrounds>]) -> Option<String> {
 }
 
 /// Returns the width of the job, if the advice could change with larger teams.
-pub(super) fn untried_width(grounds: Option<SizeGrounds>) -> Option<u64> {
-    match grounds? {
-        SizeGrounds::IsLargest { width } | SizeGrounds::NearLargest { width } => Some(width),
-        SizeGrounds::OnePerTask { .. } => None,
+pub(super) fn untried_width(reason: Option<SizeReason>) -> Option<u64> {
+    match reason? {
+        SizeReason::IsLargest { width } | SizeReason::NearLargest { width } => Some(width),
+        SizeReason::OnePerTask { .. } => None,
     }
 }
 
@@ -81,7 +81,7 @@ pub(super) fn larger_teams_line(view: &SweepView<'_>) -> Option<String> {
     }
 
     let choices = of_all_choices(view);
-    let (width, row) = choices.iter().filter_map(|&(row, grounds)| Some((untried_width(grounds)?, row))).max()?;
+    let (width, row) = choices.iter().filter_map(|&(row, reason)| Some((untried_width(reason)?, row))).max()?;
     let mut sizes = summary.larger_sizes(row, width)?;
     // Without the advised sizes, the next sweep could advise a worse team.
     sizes.extend(choices.iter().map(|&(row, _)| summary.agents(row)));

@@ -1,4 +1,4 @@
-//! The *grounds* of an answer are what a reader needs in order to judge it: the notes on its input and scenario, and
+//! The *caveats* of an answer are what a reader needs in order to judge it: the notes on its input and scenario, and
 //! its *assumptions*, which are the default settings that noticeably change its figures.
 
 use std::sync::OnceLock;
@@ -14,7 +14,7 @@ use crate::scenario::ScenarioFile;
 
 /// The notes and assumptions of an answer. Both take further runs, so each is computed once and then kept.
 #[derive(Default)]
-pub(super) struct Grounds {
+pub(super) struct Caveats {
     pub(super) input_notes: Vec<Note>,
     /// The source of `scenario_notes`. It is `None` if the scenario is not available, or if the command line computes
     /// these notes itself.
@@ -28,28 +28,28 @@ pub(super) struct Grounds {
     spread_effect: OnceLock<Option<SpreadEffect>>,
 }
 
-impl Grounds {
-    pub(super) fn of_sweep(result: &SweepResult, findings: &Findings) -> Grounds {
-        let Some(file) = findings.focus.source.scenario() else { return Grounds::default() };
+impl Caveats {
+    pub(super) fn of_sweep(result: &SweepResult, findings: &Findings) -> Caveats {
+        let Some(file) = findings.focus.source.scenario() else { return Caveats::default() };
         let advised: Vec<usize> = findings.decision.advised.iter().map(|advised| advised.row).collect();
 
-        Grounds {
+        Caveats {
             question: Some(AskedPoints::of_rows(file, result)),
             teams: Some(StudiedTeams::of_sweep(file, result, &findings.summary, &advised)),
             spread_question: spread_question(file, result, findings),
-            ..Grounds::default()
+            ..Caveats::default()
         }
     }
 
-    pub(super) fn of_team(file: &ScenarioFile) -> Grounds {
-        Grounds { teams: Some(StudiedTeams::of_team(file)), ..Grounds::default() }
+    pub(super) fn of_team(file: &ScenarioFile) -> Caveats {
+        Caveats { teams: Some(StudiedTeams::of_team(file)), ..Caveats::default() }
     }
 
-    pub(super) fn of_teams(teams: StudiedTeams) -> Grounds {
-        Grounds { teams: Some(teams), ..Grounds::default() }
+    pub(super) fn of_teams(teams: StudiedTeams) -> Caveats {
+        Caveats { teams: Some(teams), ..Caveats::default() }
     }
 
-    /// Returns the grounds of a comparison of variants that took `runs` runs. The defaults are tested on the advised
+    /// Returns the caveats of a comparison of variants that took `runs` runs. The defaults are tested on the advised
     /// team, and on each variant at the largest size.
     ///
     /// `advised` holds the index of the advised variant and its team size. `largest` holds the index of the fastest
@@ -60,19 +60,19 @@ impl Grounds {
         advised: Option<(usize, u32)>,
         largest: (Option<usize>, u32),
         runs: u64,
-    ) -> Grounds {
-        Grounds { teams: Some(StudiedTeams::of_variants(file, variants, advised, largest, runs)), ..Grounds::default() }
+    ) -> Caveats {
+        Caveats { teams: Some(StudiedTeams::of_variants(file, variants, advised, largest, runs)), ..Caveats::default() }
     }
 
-    /// Returns grounds that take no further runs, for a caller that simulates many single runs. They have no
+    /// Returns caveats that take no further runs, for a caller that simulates many single runs. They have no
     /// assumptions, and only those notes on the scenario that follow from reading its settings.
-    pub(super) fn without_runs(file: &ScenarioFile, input_notes: Vec<Note>) -> Grounds {
+    pub(super) fn without_runs(file: &ScenarioFile, input_notes: Vec<Note>) -> Caveats {
         let scenario_notes = OnceLock::from(AskedPoints::of_team(file).reasoned_notes());
-        Grounds { input_notes, scenario_notes, ..Grounds::default() }
+        Caveats { input_notes, scenario_notes, ..Caveats::default() }
     }
 
-    pub(super) fn with_spread_question(self, spread_question: Option<SpreadQuestion>) -> Grounds {
-        Grounds { spread_question, ..self }
+    pub(super) fn with_spread_question(self, spread_question: Option<SpreadQuestion>) -> Caveats {
+        Caveats { spread_question, ..self }
     }
 
     /// Returns what constant task times hide, if the headline must say so. Only the first call simulates.
