@@ -113,7 +113,7 @@ fn spread_question(file: &ScenarioFile, result: &SweepResult, findings: &Finding
         return Some(SpreadQuestion::of_trade_off(file, &point, &open.trade_off));
     }
 
-    let question = SpreadQuestion::new(file, &point, team.agents, team.metric("makespan_s")?.mean);
+    let question = SpreadQuestion::new(file, &point, team.agents, team.makespan()?.mean);
     Some(match search.and_then(|search| search.limited_at(advised)) {
         Some(contest) => {
             let limits = &contest.selection.result.question;

@@ -10,6 +10,7 @@ use crate::engine::Digest;
 use crate::experiment::advice::{Focus, is_reliable};
 use crate::experiment::summary::{SummaryBuilder, SweepSummary};
 use crate::experiment::{PointResult, SweepResult};
+use crate::record::MAKESPAN_KEY;
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::explorer::ThinnedSweep;
 use crate::scaling::precision::half_width_is_enough;
@@ -80,7 +81,7 @@ impl Total {
         if !is_reliable(row) || focus.overload(row).is_some() {
             return;
         }
-        for (best, metric) in [(&mut self.fastest, "makespan_s"), (&mut self.cheapest, "cost")] {
+        for (best, metric) in [(&mut self.fastest, MAKESPAN_KEY), (&mut self.cheapest, "cost")] {
             let best_mean = best.as_ref().map_or(f64::INFINITY, |best| mean(best, metric));
             if mean(row, metric) < best_mean {
                 *best = Some(row.clone());
@@ -122,7 +123,7 @@ impl SweepTotals {
             self.digests.push(row.digest);
         }
         if let Some(relative) = args.precision {
-            let makespan = row.metric("makespan_s");
+            let makespan = row.makespan();
             let is_precise = makespan.is_some_and(|m| half_width_is_enough(m.mean, m.half_width, relative));
             if !is_precise {
                 self.imprecise_points += 1;

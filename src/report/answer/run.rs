@@ -93,7 +93,7 @@ impl Advice for RunAdvice<'_> {
         // The workflow was simulated at one concurrency, so it has a single row.
         let row = &workflow.report.answer.result.rows[0];
         let runs = row.runs;
-        let varies = row.metric("makespan_s").is_none_or(|time| time.sd > 0.0);
+        let varies = row.makespan().is_none_or(|time| time.sd > 0.0);
         let is_fixed_pool = workflow.report.answer.pool().is_some() && !varies;
         if runs > 1 && !is_fixed_pool && audience == Audience::People {
             let ending = self.report.ending_in_words();

@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 use crate::experiment::baseline::{AssertOutcome, CheckVerdict, MetricOutcome, Overall, PointOutcome, RuleOutcome};
 use crate::prediction::answer::BestTeam;
 use crate::problem::plural;
+use crate::record::MAKESPAN_KEY;
 use crate::report::checks::check_curves::MOST_CURVES;
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::summary::{COMMENT_BYTES, summary};
@@ -283,7 +284,7 @@ fn scenario_json(entry: &CheckResult, strict: bool) -> Value {
 
 fn point_json(entry: &CheckResult, point: &PointOutcome) -> Value {
     // If the makespan was compared, it is the first metric.
-    let makespan = point.metrics.first().filter(|metric| metric.held.metric == "makespan_s");
+    let makespan = point.metrics.first().filter(|metric| metric.held.metric == MAKESPAN_KEY);
     let (estimate, interval) = match makespan.and_then(|metric| metric.difference) {
         Some(difference) => {
             (percent_json(difference.estimate), json!([percent_json(difference.low), percent_json(difference.high)]))

@@ -11,6 +11,7 @@ use crate::experiment::baseline::curve::GUSTAFSON_PARAMETER;
 use crate::experiment::baseline::{CheckVerdict, Checked, MetricOutcome, PointOutcome, RuleOutcome, UTILISATION};
 use crate::experiment::result::{axis_name, axis_number, curve_of};
 use crate::problem::plural;
+use crate::record::MAKESPAN_KEY;
 use crate::report::checks::curve_change::shown_reason;
 use crate::report::checks::mermaid::{BeforeAndNow, ChartPoint};
 use crate::report::checks::metrics::{metric_name, shown, total_behind};
@@ -231,7 +232,7 @@ fn chart(points: &[&PointOutcome], along: Along<'_>, metric: &str, has_speedups:
 
     // The long time of one agent would squeeze a change of the large teams into the bottom of the axis.
     if has_speedups
-        && metric == "makespan_s"
+        && metric == MAKESPAN_KEY
         && chart.gap_share() < MIN_AXIS_SHARE
         && let Some(speedups) = as_speedups(&chart)
         && speedups.gap_share() > chart.gap_share()

@@ -322,7 +322,7 @@ fn describe_speedup(change: &CurveChange, result: &CheckedScenario, curve: &str)
 
 /// Returns the mean time of a point's runs, before and now.
 fn makespans(point: &PointOutcome) -> Option<[f64; 2]> {
-    let time = point.metric("makespan_s")?;
+    let time = point.makespan()?;
     Some([time.recorded?, time.now?]).filter(|times| times.iter().all(|seconds| *seconds > 0.0))
 }
 

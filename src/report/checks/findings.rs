@@ -15,6 +15,7 @@ use crate::experiment::baseline::requests::{
 };
 use crate::experiment::baseline::{COMPLETED, Overall};
 use crate::problem::{one_line, plural};
+use crate::record::MAKESPAN_KEY;
 use crate::report::checks::metrics::metric_name;
 use crate::report::listed;
 use crate::report::render::number;
@@ -375,7 +376,7 @@ pub(super) fn describe_change(comparison: &RequestComparison, finding: &StepFind
     match &finding.metric {
         StepMetric::Failures => change_in_failures(comparison, finding),
         StepMetric::OfFailed(metric) => {
-            let figures = if *metric == "makespan_s" {
+            let figures = if *metric == MAKESPAN_KEY {
                 instead_of_before("take", number::seconds, " each")
             } else if comparison.has_prices {
                 instead_of_before("cost", number::money, " each")

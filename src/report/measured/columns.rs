@@ -3,6 +3,7 @@
 use crate::experiment::SweepResult;
 use crate::experiment::measured::{COMPLETION, MeasuredComparison, SPEEDUP};
 use crate::prediction::answer::Findings;
+use crate::record::MAKESPAN_KEY;
 use crate::report::render::number;
 use crate::report::render::table::Cell;
 use crate::report::sweeps::point_grid::{ColumnRole, GridColumn, SpareColumn};
@@ -24,7 +25,7 @@ pub(crate) fn of(sweep: &SweepResult, findings: &Findings) -> Vec<GridColumn> {
     let time = findings.focus.time().name();
     if has(time) {
         // A workflow is often judged by a percentile, so the title points out when the time is a mean.
-        let is_workflow_mean = findings.focus.subject.is_workflow() && time == "makespan_s";
+        let is_workflow_mean = findings.focus.subject.is_workflow() && time == MAKESPAN_KEY;
         let title = if is_workflow_mean { "measured mean" } else { "measured" };
         columns.push(GridColumn::new("measured", title, ColumnRole::Measured, cells(time, number::seconds)));
     } else if has(SPEEDUP) {

@@ -3,6 +3,7 @@
 use crate::experiment::advice::{RealRun, RunEvidence};
 use crate::experiment::anchor::Anchor;
 use crate::prediction::what_if::range_of_real_run;
+use crate::record::MAKESPAN_KEY;
 use crate::report::document::{Detail, Document, TableFit};
 use crate::report::footer;
 use crate::report::render::number;
@@ -100,7 +101,7 @@ impl UnpredictedReport<'_> {
     fn table(&self) -> Table {
         let rows = &self.answer.sweep().rows;
         let mean = |metric: &str| Some(rows.first()?.metric(metric)?.mean);
-        let seconds = mean("makespan_s");
+        let seconds = mean(MAKESPAN_KEY);
         let tokens = mean("input_tokens").zip(mean("output_tokens")).map(|(input, output)| input + output);
         // Rows differ in their cost if the prices are swept.
         let has_one_cost = self.answer.sweep().curves().len() == 1;

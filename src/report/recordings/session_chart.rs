@@ -4,6 +4,7 @@
 use crate::experiment::PointResult;
 use crate::experiment::summary::SweepSummary;
 use crate::problem::plural;
+use crate::record::MAKESPAN_KEY;
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::caption::{Caption, CaptionPriority};
 use crate::report::render::chart::panel_chart::{ChartLine, ChartMark, ChartPanel, PanelChart, Stroke};
@@ -37,7 +38,7 @@ pub(crate) fn build(
     let guesses = Guesses { rows, summary: answer.summary(), curves: &curves, recorded };
 
     let times =
-        guesses.panel("Time", ChartAxis::time("time of a run"), recorded.seconds, |row| mean(row, "makespan_s"))?;
+        guesses.panel("Time", ChartAxis::time("time of a run"), recorded.seconds, |row| mean(row, MAKESPAN_KEY))?;
     let cost = guesses.panel("Cost", ChartAxis::money("cost per run"), recorded.cost, |row| mean(row, "cost"));
     let tokens = guesses.panel("Tokens", ChartAxis::tokens("tokens per run"), recorded.tokens, |row| {
         Some(mean(row, "input_tokens")? + mean(row, "output_tokens")?)

@@ -108,7 +108,7 @@ impl WhatIfReport<'_> {
 
     /// Quotes the cost that the log states, if the simulation has no cost of its own.
     pub(super) fn describe_stated_cost(&self) -> Option<String> {
-        let has_cost = self.answer.result.rows.iter().filter_map(|row| row.metric("cost")).any(|cost| cost.mean > 0.0);
+        let has_cost = self.answer.result.rows.iter().filter_map(PointResult::cost).any(|cost| cost.mean > 0.0);
         let stated = StatedRest::from_steps(self.trace, &mut self.trace.steps.iter(), &|_| None);
         if has_cost || stated.calls == 0 {
             return None;
@@ -203,7 +203,7 @@ impl WhatIfReport<'_> {
         let metric_intervals = self.answer.metrics.get(self.index_of(row))?;
         // The makespan is the first of `METRICS`.
         let range = metric_intervals.first().copied().flatten()?;
-        let mean = row.metric("makespan_s")?.mean;
+        let mean = row.makespan()?.mean;
         Some(TimedTeam { row, mean, range })
     }
 
@@ -256,7 +256,7 @@ impl WhatIfReport<'_> {
         let opening = if label.is_empty() { capitalised(rank) } else { label + rank };
         let [mean, low, high] = [mean, low, high].map(number::seconds);
         let mut text = format!("{opening} with {}: {mean}", plural(row.agents, "agent"));
-        if let Some(cost) = row.metric("cost").filter(|cost| cost.mean > 0.0) {
+        if let Some(cost) = row.cost().filter(|cost| cost.mean > 0.0) {
             let _ = write!(text, " for {}", number::money(cost.mean));
         }
         text.push_str(". ");

@@ -45,7 +45,7 @@ const NO_INTERVAL: f64 = f64::INFINITY;
 pub fn important(comparisons: &[Comparison]) -> Vec<&'static str> {
     let mut columns = IMPORTANT.to_vec();
     let rows = comparisons.iter().flat_map(|comparison| &comparison.entries).map(|entry| &entry.row);
-    let mut qualities = rows.filter_map(|row| row.metric("quality"));
+    let mut qualities = rows.filter_map(PointResult::quality);
     // A quality that is printed as 100 % counts as perfect.
     let has_wrong_work = qualities.any(|quality| number::percent(quality.mean) != number::percent(1.0));
     if has_wrong_work {
@@ -407,7 +407,7 @@ fn entry_json(entry: &ArchitectureResult, time: TimeMetric) -> Value {
     let row = &entry.row;
     let mut json = json!({
         "architecture": row.architecture,
-        "makespan_s": row.metric("makespan_s").map(Summary::interval).map(json_interval),
+        "makespan_s": row.makespan().map(Summary::interval).map(json_interval),
         "slower_by_s": entry.slower_by.map(json_interval),
         "dearer_by": entry.dearer_by.map(json_interval),
         "speedup": row.speedup.map(json_interval),

@@ -301,7 +301,7 @@ fn standard_cells(answer: &OptimalResult, team: &CandidateTeam) -> Vec<Cell> {
         _ => Tint::Plain,
     };
     let row = team.runs.row();
-    let makespan = row.and_then(|row| row.metric("makespan_s"));
+    let makespan = row.and_then(PointResult::makespan);
     vec![
         Cell::count(u64::from(team.agents)),
         Cell::text(team.organisation()),

@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use crate::experiment::advice::COMPLETING;
 use crate::experiment::crossover::{AxisStanding, Crossovers, Probe};
 use crate::problem::plural;
+use crate::record::MAKESPAN_KEY;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::runs::run::{shown, title};
@@ -144,7 +145,7 @@ fn no_winner(answer: &Crossovers) -> String {
     let is_always_same = count_probes(answer, AxisStanding::Same) == answer.probes.len();
     if is_always_same {
         let metric = answer.question.of.name;
-        let figure = if metric == "makespan_s" { "time" } else { metric };
+        let figure = if metric == MAKESPAN_KEY { "time" } else { metric };
         return format!("No crossover: {first} and {second} have the same {figure} in every run {searched}.");
     }
 

@@ -10,6 +10,7 @@ use crate::experiment::advice::is_choice;
 use crate::experiment::result::is_agents;
 use crate::experiment::sensitivity::{Sensitivity, SensitivityMethod, SensitivityResult, VariedAxis};
 use crate::problem::plural;
+use crate::record::MAKESPAN_KEY;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::runs::run::{shown, title};
@@ -225,7 +226,7 @@ pub fn method(answer: &Sensitivity) -> Vec<String> {
     if answer.has_wide_intervals() {
         lines.push("The intervals are wide; four times as many samples would halve them.".to_owned());
     }
-    if answer.found.is_some() && answer.question.of.name == "makespan_s" {
+    if answer.found.is_some() && answer.question.of.name == MAKESPAN_KEY {
         lines.push(
             "A sweep's summary ranks conditions by speedup, which may give another order: see --of speedup.".to_owned(),
         );

@@ -5,6 +5,7 @@
 use crate::experiment::advice::{Focus, is_reliable};
 use crate::experiment::sweep::law_fits::predicted_speedup;
 use crate::experiment::{Curve, PointResult, Spend};
+use crate::record::MAKESPAN_KEY;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
 use crate::report::wording::incidents;
@@ -37,7 +38,7 @@ pub(in crate::report) fn unfinished(runs: u64, spent: Spend) -> String {
 
 /// Returns the reliable row with the least mean makespan. The smaller team wins a tie.
 fn fastest<'a>(curve: &Curve<'a>) -> Option<&'a PointResult> {
-    lowest_row(curve, |row| Some(row.metric("makespan_s")?.mean))
+    lowest_row(curve, |row| Some(row.makespan()?.mean))
 }
 
 /// Returns the reliable row that costs least, unfinished runs included. The smaller team wins a tie.
@@ -157,8 +158,8 @@ fn cells(row: &PointResult, focus: &Focus, is_fastest: bool, is_cheapest: bool) 
         [
             makespan(row).tinted(good_if(is_fastest)),
             Cell::interval(row.speedup, number::interval_speedup),
-            quantile(row, "makespan_s", |summary| summary.p50, number::seconds),
-            quantile(row, "makespan_s", |summary| summary.p90, number::seconds),
+            quantile(row, MAKESPAN_KEY, |summary| summary.p50, number::seconds),
+            quantile(row, MAKESPAN_KEY, |summary| summary.p90, number::seconds),
         ]
     };
 
@@ -207,12 +208,12 @@ pub(in crate::report) fn calls(row: &PointResult) -> Cell {
 
 /// Returns the cell of the mean makespan with its interval.
 pub(in crate::report) fn makespan(row: &PointResult) -> Cell {
-    Cell::interval(row.metric("makespan_s").map(Summary::interval), number::interval_seconds)
+    Cell::interval(row.makespan().map(Summary::interval), number::interval_seconds)
 }
 
 /// Returns the cell of the mean number of input and output tokens.
 pub(in crate::report) fn tokens(row: &PointResult) -> Cell {
-    let tokens = row.metric("input_tokens").zip(row.metric("output_tokens"));
+    let tokens = row.input_tokens().zip(row.output_tokens());
     Cell::shown(tokens.map(|(input, output)| input.mean + output.mean), number::tokens)
 }
 

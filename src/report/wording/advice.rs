@@ -160,7 +160,7 @@ pub(in crate::report) fn quality_of(row: &PointResult, rows: &[&PointResult]) ->
 }
 
 fn mean_quality(row: &PointResult) -> Option<f64> {
-    row.metric("quality").map(|quality| quality.mean)
+    row.quality().map(|quality| quality.mean)
 }
 
 /// Returns `, quality 33 % instead of 100 %`, or `, quality 90 %` if no other team is clearly better; empty for 100 %.

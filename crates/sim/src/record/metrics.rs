@@ -67,6 +67,10 @@ pub struct Metric {
     pub of: fn(&Metrics) -> f64,
 }
 
+/// The name of the makespan, the time of a whole run, in [`METRICS`].
+#[doc(hidden)]
+pub const MAKESPAN_KEY: &str = "makespan_s";
+
 /// Defines [`METRICS`], and a function that computes all of them without a call through a pointer for each.
 macro_rules! metrics {
     ($($row:expr,)*) => {
@@ -81,7 +85,7 @@ macro_rules! metrics {
 }
 
 metrics![
-    Metric { name: "makespan_s", unit: "s", about: "start to last commit", of: |m| m.makespan.as_secs() },
+    Metric { name: MAKESPAN_KEY, unit: "s", about: "start to last commit", of: |m| m.makespan.as_secs() },
     Metric { name: "rounds", unit: "", about: "barriers passed", of: |m| f64::from(m.rounds) },
     Metric {
         name: "idle_rounds",

@@ -44,7 +44,7 @@ pub use incident::AddedMetric;
 pub use incident::{INCIDENTS, Incident, IncidentCounts, IncidentKind, IncidentRow};
 pub use log::Log;
 #[doc(hidden)]
-pub use metrics::{INNER_METRICS, is_appended, is_of_stream_tail};
+pub use metrics::{INNER_METRICS, MAKESPAN_KEY, is_appended, is_of_stream_tail};
 pub use metrics::{METRICS, Metric, Metrics};
 pub use observer::Observer;
 pub use outage::NetworkOutage;

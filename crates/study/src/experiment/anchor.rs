@@ -23,9 +23,9 @@ impl RunTotals {
     /// Returns the means of a row, or `None` if none of its runs completed.
     fn of_row(row: &PointResult) -> Option<RunTotals> {
         Some(RunTotals {
-            time: row.metric("makespan_s")?.mean,
-            input_tokens: row.metric("input_tokens")?.mean,
-            output_tokens: row.metric("output_tokens")?.mean,
+            time: row.makespan()?.mean,
+            input_tokens: row.input_tokens()?.mean,
+            output_tokens: row.output_tokens()?.mean,
         })
     }
 

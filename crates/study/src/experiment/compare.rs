@@ -17,7 +17,7 @@ use crate::experiment::sweep::{baseline_settings, with};
 use crate::experiment::variant::Variant;
 use crate::experiment::work_bounds::WorkBounds;
 use crate::problem::Problems;
-use crate::record::METRICS;
+use crate::record::{MAKESPAN_KEY, METRICS};
 use crate::scaling::Variances;
 use crate::scaling::precision::Precision;
 use crate::scaling::stats::{Interval, paired_difference};
@@ -54,7 +54,7 @@ impl Comparison {
         let mut fastest_time = None;
         for ArchitectureResult { row, slower_by, .. } in &mut shown.entries {
             let Some(time) = row.request_metric(RequestMetric::Mean) else { continue };
-            replace_metric(row, "makespan_s", RequestMetric::Mean);
+            replace_metric(row, MAKESPAN_KEY, RequestMetric::Mean);
             replace_metric(row, "cost", RequestMetric::Cost);
             let fastest = *fastest_time.get_or_insert(time.value);
             if let Some(difference) = slower_by {
@@ -214,7 +214,7 @@ fn rank_each_size(
     refused: &[RefusedTeam],
     time: TimeMetric,
 ) -> Vec<Comparison> {
-    let has_prices = by_size.iter().flatten().any(|team| team.sample.all("cost").iter().any(|&cost| cost > 0.0));
+    let has_prices = by_size.iter().flatten().any(|team| team.sample.all_costs().iter().any(|&cost| cost > 0.0));
     let mut comparisons = Vec::new();
     for (size, points) in sizes.iter().zip(by_size) {
         let agents = size.whole().map_or(0, |agents| agents as u32);

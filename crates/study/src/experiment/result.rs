@@ -14,7 +14,7 @@ use crate::experiment::sweep::accumulator::{PointAccumulator, Reference};
 use crate::experiment::time_shares::TimeShares;
 use crate::experiment::work_bounds::{SerialShare, WorkBounds};
 use crate::problem::quantity;
-use crate::record::{INCIDENTS, IncidentKind, METRICS};
+use crate::record::{INCIDENTS, IncidentKind, MAKESPAN_KEY, METRICS};
 use crate::scaling::stats::{Interval, Summary, paired_ratio};
 use crate::scaling::{amdahl, bounds, gustafson};
 use crate::simulation::Scenario;
@@ -146,7 +146,7 @@ impl PointResult {
     /// Returns true if the row has a cost, and one of the `axes` of its sweep supplies prices or models.
     pub(crate) fn is_priced_by_axis(&self, axes: &[String]) -> bool {
         let varies_prices = axes.iter().any(|path| path.contains("prices") || path.rsplit('.').next() == Some("model"));
-        varies_prices && self.metric("cost").is_some_and(|cost| cost.mean > 0.0)
+        varies_prices && self.cost().is_some_and(|cost| cost.mean > 0.0)
     }
 
     /// Summarises a point and compares it with its baseline. If each replication draws its work, the bounds are
@@ -225,6 +225,42 @@ impl PointResult {
         self.metrics.get(index)?.as_ref()
     }
 
+    /// Returns the time of a run in seconds, or `None` if no run completed.
+    #[doc(hidden)]
+    pub fn makespan(&self) -> Option<&Summary> {
+        self.metric(MAKESPAN_KEY)
+    }
+
+    /// Returns the cost of a run, or `None` if no run completed.
+    #[doc(hidden)]
+    pub fn cost(&self) -> Option<&Summary> {
+        self.metric("cost")
+    }
+
+    /// Returns the share of correct tasks, or `None` if no run completed.
+    #[doc(hidden)]
+    pub fn quality(&self) -> Option<&Summary> {
+        self.metric("quality")
+    }
+
+    /// Returns the number of model calls in a run, or `None` if no run completed.
+    #[doc(hidden)]
+    pub fn llm_calls(&self) -> Option<&Summary> {
+        self.metric("llm_calls")
+    }
+
+    /// Returns the input tokens of a run, or `None` if no run completed.
+    #[doc(hidden)]
+    pub fn input_tokens(&self) -> Option<&Summary> {
+        self.metric("input_tokens")
+    }
+
+    /// Returns the output tokens of a run, or `None` if no run completed.
+    #[doc(hidden)]
+    pub fn output_tokens(&self) -> Option<&Summary> {
+        self.metric("output_tokens")
+    }
+
     /// Returns true if the row has the figures of requests: its work is a workflow or a stream, a run completed, and it
     /// was not stored by a model before 10.
     #[doc(hidden)]
@@ -257,7 +293,7 @@ impl PointResult {
     #[doc(hidden)]
     pub fn served_calls(&self) -> Option<f64> {
         let abandoned = self.incident(IncidentKind::RetriesExhausted as usize).unwrap_or(0.0);
-        Some((self.metric("llm_calls")?.mean - abandoned).max(0.0))
+        Some((self.llm_calls()?.mean - abandoned).max(0.0))
     }
 
     /// Returns the batch means that a sweep keeps for paired comparisons.
@@ -312,7 +348,7 @@ impl PointResult {
 
     /// Returns the cost of all runs, completed or not, divided by the number of completed runs.
     pub fn cost_per_completed(&self) -> Option<f64> {
-        Some(self.metric("cost")?.mean + self.unfinished.cost / self.completed as f64)
+        Some(self.cost()?.mean + self.unfinished.cost / self.completed as f64)
     }
 
     /// Returns the share of the work that is serial according to `laws.amdahl`; `None` for one agent.
@@ -325,14 +361,14 @@ impl PointResult {
 
     /// Returns the mean seconds of a run that all agents together spend on anything but waiting.
     pub(crate) fn working_seconds(&self) -> f64 {
-        let makespan = self.metric("makespan_s").map_or(0.0, |time| time.mean);
+        let makespan = self.makespan().map_or(0.0, |time| time.mean);
         let working_share = self.shares.parts.iter().sum::<f64>() - self.shares.part("waiting");
         working_share * f64::from(self.agents) * makespan
     }
 
     /// Replaces the shares of a row that knows only its [working time](Self::working_seconds).
     pub(crate) fn set_working_seconds(&mut self, seconds: f64) {
-        let team_seconds = f64::from(self.agents) * self.metric("makespan_s").map_or(0.0, |time| time.mean);
+        let team_seconds = f64::from(self.agents) * self.makespan().map_or(0.0, |time| time.mean);
         let work = if team_seconds > 0.0 { seconds / team_seconds } else { 0.0 };
         self.shares = TimeShares { parts: [work, 0.0, 0.0, 0.0, 0.0, 0.0], ..TimeShares::default() };
     }

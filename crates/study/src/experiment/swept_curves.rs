@@ -134,7 +134,7 @@ fn study_with_verdict(sample: Sample, judgement: &Judgement, options: &StudyOpti
 /// Returns the times of the rows in seconds.
 fn times(rows: &[&PointResult]) -> Sample {
     let groups = rows.iter().filter_map(|row| {
-        let time = row.metric("makespan_s")?;
+        let time = row.makespan()?;
         let sd = if time.sd.is_finite() { time.sd } else { 0.0 };
         Some(SizeGroup { n: row.agents.into(), mean: time.mean, sd, runs: row.completed, values: Vec::new() })
     });

@@ -66,7 +66,7 @@ impl CheckedRun {
         let calls = u64::from(run.metrics.llm_calls).max(condition.tasks.len() as u64);
         scenario.limits.calls = CALL_LIMIT_FACTOR * calls;
 
-        let times = runner::run(&[&scenario], RUNS, &|_| ())[0].completed("makespan_s");
+        let times = runner::run(&[&scenario], RUNS, &|_| ())[0].completed_makespans();
         let simulated = if 2 * times.len() as u64 >= RUNS { mean(times) } else { None };
         Some(CheckedRun { agents: run.agents, recorded: run.wall_clock_s, simulated })
     }

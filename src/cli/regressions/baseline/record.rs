@@ -164,7 +164,7 @@ fn refuse_other_scenario(path: &Path, scenario: &str) -> CommandResult {
 ///
 /// This is the half-width of the 90 % interval for the difference between two samples of this size and spread.
 fn smallest_detectable_change(point: &RecordedPoint) -> Option<f64> {
-    let makespan = point.column("makespan_s").filter(|column| column.n > 1 && column.mean > 0.0)?;
+    let makespan = point.makespan().filter(|column| column.n > 1 && column.mean > 0.0)?;
     let degrees_of_freedom = (2 * makespan.n - 2) as f64;
     // A two-sided interval of 90 % leaves 5 % in each tail.
     let t = crate::scaling::tails::t_quantile(0.95, degrees_of_freedom);

@@ -166,7 +166,7 @@ fn add_skipped_metrics(job: &CheckJob, stored: &StoredBaseline, result: &mut Che
         if has_too_few_completed_runs {
             incomplete_points.push(result.place(point));
         }
-        lacks_cost |= point.metric("cost").is_none();
+        lacks_cost |= point.cost().is_none();
     }
     add_incomplete_points(&incomplete_points, stored, result);
 

@@ -38,6 +38,7 @@ use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::timings::TimingTolerances;
 use crate::experiment::baseline::{self, AssertOutcome, EditDoubt, Edits, Held, Overall, Settings, usual_replications};
 use crate::problem::suggest::suggestion;
+use crate::record::MAKESPAN_KEY;
 use crate::report::check::{self as report, CheckedScenario, Length};
 use crate::report::checks::point_names::PointNames;
 use crate::report::checks::result::{Allowed, CheckResult};
@@ -301,7 +302,7 @@ fn runs_per_point(job: &CheckJob) -> u64 {
 fn parse_tolerance(given: &str) -> Result<(String, f64), Failure> {
     let (metric, value) = match given.split_once('=') {
         Some((metric, value)) => (metric.trim(), value),
-        None => ("makespan_s", given),
+        None => (MAKESPAN_KEY, given),
     };
     let known = Held::names().chain([TimingTolerances::SPEEDUP]);
     if !known.clone().any(|name| name == metric) {
@@ -358,7 +359,7 @@ fn run_job(job: &CheckJob, settings: &Settings, on_progress: &(dyn Fn(u64) + Syn
     result.change.time_metric = Some(Focus::new(&job.now.file, None).time().name());
     result.skipped.extend(job.skipped.iter().cloned());
     if have_arrivals_changed {
-        result.skip("makespan_s", "the arrivals changed, and the time of the whole run follows from them");
+        result.skip(MAKESPAN_KEY, "the arrivals changed, and the time of the whole run follows from them");
     }
     if let Some(stored) = stored {
         result.change.requests = job.counterparts.as_ref().unwrap_or(&job.grid).requests_per_run();

@@ -65,7 +65,7 @@ fn set_cells(series: &mut [Series], row: usize, cells: Vec<(String, Option<f64>)
 /// Fills the columns of requests in plain rows, such as those of a folder. Their intervals are those of the mean.
 pub(crate) fn fill_request_columns(series: &mut [Series], sweep: &SweepResult) {
     for (index, row) in sweep.rows.iter().enumerate() {
-        let interval = row.metric("makespan_s").map(|time| (time.mean - time.half_width, time.mean + time.half_width));
+        let interval = row.makespan().map(|time| (time.mean - time.half_width, time.mean + time.half_width));
         set_cells(series, index, request_cells::cells(row, interval));
     }
 }

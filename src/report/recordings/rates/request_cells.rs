@@ -34,7 +34,7 @@ pub(super) fn cells(row: &PointResult, likely_time: Option<(f64, f64)>) -> Vec<(
 
 /// Returns the mean or a percentile of the times of a row's runs.
 pub(super) fn time(row: &PointResult, metric: RequestMetric) -> Option<f64> {
-    let runs = row.metric("makespan_s")?;
+    let runs = row.makespan()?;
     if metric == RequestMetric::P50 {
         return Some(runs.p50);
     }
@@ -46,7 +46,7 @@ pub(super) fn time(row: &PointResult, metric: RequestMetric) -> Option<f64> {
 }
 
 fn time_parts(row: &PointResult, metric: RequestMetric, likely_time: Option<(f64, f64)>) -> Option<[f64; 7]> {
-    let runs = row.metric("makespan_s")?;
+    let runs = row.makespan()?;
     let value = time(row, metric)?;
     let (low, high) = likely_time.unwrap_or((f64::NEG_INFINITY, f64::INFINITY));
     Some([value, runs.sd, low.min(value), high.max(value), runs.p10, runs.p50, runs.p90])

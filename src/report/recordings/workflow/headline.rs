@@ -409,8 +409,7 @@ impl WorkflowWording<'_> {
             return TimeStatistic::P95;
         }
         // The runs differ if adding one standard deviation changes the mean noticeably.
-        let runs_differ =
-            self.point(row).metric("makespan_s").is_some_and(|runs| !is_same(runs.mean, runs.mean + runs.sd));
+        let runs_differ = self.point(row).makespan().is_some_and(|runs| !is_same(runs.mean, runs.mean + runs.sd));
         if runs_differ { TimeStatistic::Mean } else { TimeStatistic::Constant }
     }
 

@@ -44,7 +44,7 @@ fn request_row(answer: &WorkflowSweep, row: &WorkflowRow, point: &PointResult) -
         requests.success = if row.rate.is_none() { point.metric("all_right").map(|share| share.mean) } else { None };
     }
     if requests.tokens.is_none()
-        && let (Some(input), Some(output)) = (point.metric("input_tokens"), point.metric("output_tokens"))
+        && let (Some(input), Some(output)) = (point.input_tokens(), point.output_tokens())
     {
         requests.tokens = Some((input.mean + output.mean) / row.requests as f64);
     }

@@ -26,7 +26,7 @@ pub(super) fn describe_job(answer: &WorkflowSweep) -> Option<String> {
     // Rows of earlier models have only the mean of their runs.
     let calls = answer.result.rows.iter().filter_map(|row| match row.request_metric(RequestMetric::Calls) {
         Some(calls) => Some(calls.value),
-        None => Some(row.metric("llm_calls")?.mean),
+        None => Some(row.llm_calls()?.mean),
     });
     let fewest_calls = calls.clone().reduce(f64::min)?;
     let most_calls = calls.reduce(f64::max)?;

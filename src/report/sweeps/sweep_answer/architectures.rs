@@ -6,6 +6,7 @@ use crate::experiment::result::evenly;
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::prediction::answer::VerdictBasis;
 use crate::problem::one_line;
+use crate::record::MAKESPAN_KEY;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::sweeps::point_grid::{ColumnRole, GridColumn, GridData};
@@ -37,7 +38,7 @@ impl<'a> ArchitectureComparison<'a> {
         let has_only_architectures =
             matches!(view.axes_without_size()[..], [axis] if view.sweep.axes[axis] == "architecture");
         let is_simulated = findings.verdict_basis() == Some(VerdictBasis::Simulated) && findings.measured.is_none();
-        let is_about_time = view.metric == "makespan_s" && summary.completed == summary.runs;
+        let is_about_time = view.metric == MAKESPAN_KEY && summary.completed == summary.runs;
         let is_team_sweep = findings.focus.subject == Subject::Teams && !view.is_comparison;
         if !(has_only_architectures && is_simulated && is_about_time && is_team_sweep) {
             return None;

@@ -253,7 +253,7 @@ impl<'a> SweepAnswer<'a> {
     /// Returns a note if an advised team is faster than a rate limit let the log of its profile go.
     pub(crate) fn best_minute_note(&self) -> Option<Note> {
         let row = self.view.advised_rows().into_iter().max_by_key(|&row| self.view.sweep.rows[row].agents)?;
-        self.summary().best_minute_note(row, self.view.sweep.rows[row].metric("makespan_s")?.mean)
+        self.summary().best_minute_note(row, self.view.sweep.rows[row].makespan()?.mean)
     }
 
     /// Returns the findings as JSON, for the key `answer.findings`.

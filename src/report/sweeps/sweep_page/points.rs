@@ -6,6 +6,7 @@ use crate::engine::OrderBy;
 use crate::experiment::advice::Focus;
 use crate::experiment::result::{is_agents, short};
 use crate::experiment::{Curve, PointResult, SweepResult};
+use crate::record::MAKESPAN_KEY;
 use crate::report::document::{Document, TableFit};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
@@ -93,7 +94,7 @@ fn rows_to_show(sweep: &SweepResult) -> (Vec<&PointResult>, bool) {
     let mut rows: Vec<&PointResult> = sweep.rows.iter().collect();
     let has_all_points = rows.len() <= MOST_ROWS;
     if !has_all_points {
-        let mean = |row: &PointResult| row.metric("makespan_s").map_or(f64::INFINITY, |makespan| makespan.mean);
+        let mean = |row: &PointResult| row.makespan().map_or(f64::INFINITY, |makespan| makespan.mean);
         rows.order_by(|a, b| mean(a).total_cmp(&mean(b)));
         rows.truncate(FASTEST);
     }
@@ -157,11 +158,11 @@ pub(super) fn spreads(sweep: &SweepResult) -> Document {
         let mut cells = name_cells(sweep, &axes, row);
         cells.extend([
             Cell::count(u64::from(row.agents)),
-            sweep_table::mean(row, "makespan_s", number::seconds),
-            range_cell(row.metric("makespan_s"), number::seconds),
+            sweep_table::mean(row, MAKESPAN_KEY, number::seconds),
+            range_cell(row.makespan(), number::seconds),
             Cell::speedup(row.speedup.map(|speedup| speedup.estimate)),
             sweep_table::mean(row, "cost", number::money),
-            range_cell(row.metric("cost"), number::money),
+            range_cell(row.cost(), number::money),
             Cell::count(row.runs as u64),
             Cell::count(row.completed as u64),
             Cell::text(row.digest.to_string()),

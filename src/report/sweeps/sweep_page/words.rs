@@ -48,7 +48,7 @@ fn score(sweep: &SweepResult, row: &PointResult) -> Option<f64> {
         // Teams of different sizes do different jobs, so the speedup ranks them. Negating it makes lower better.
         row.speedup.map(|speedup| -speedup.estimate)
     } else {
-        row.metric("makespan_s").map(|makespan| makespan.mean)
+        row.makespan().map(|makespan| makespan.mean)
     }
 }
 

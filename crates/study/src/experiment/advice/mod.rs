@@ -172,7 +172,7 @@ pub fn advise_points(rows: &[&PointResult], architectures: &[&str]) -> Option<Te
 }
 
 fn to_tried_team<'a>(row: &PointResult, architecture: &'a str) -> TriedTeam<'a> {
-    let makespan = row.metric("makespan_s");
+    let makespan = row.makespan();
     let value = makespan.map(|makespan| makespan.mean);
     let relative_margin = match row.speedup {
         Some(speedup) => speedup.half_width / speedup.estimate,

@@ -60,19 +60,19 @@ impl TeamOutcome {
             None
         };
 
-        let cost = row.metric("cost").copied().filter(|cost| cost.mean > 0.0);
+        let cost = row.cost().copied().filter(|cost| cost.mean > 0.0);
         let spend_figure = if cost.is_some() { RequestMetric::Cost } else { RequestMetric::Tokens };
         let request_spend = if latency.is_some() { row.request_metric(spend_figure) } else { None };
 
         Some(TeamOutcome {
             agents: row.agents,
-            time: *row.metric("makespan_s")?,
+            time: *row.makespan()?,
             latency,
             response_p95,
             cost,
-            tokens: row.metric("input_tokens")?.mean + row.metric("output_tokens")?.mean,
+            tokens: row.input_tokens()?.mean + row.output_tokens()?.mean,
             request_spend: request_spend.map(|spend| spend.value),
-            quality: *row.metric("quality")?,
+            quality: *row.quality()?,
             correction: None,
             is_eligible,
         })

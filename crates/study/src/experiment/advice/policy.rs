@@ -4,6 +4,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::experiment::advice::rule::AdviceGoal;
+use crate::record::MAKESPAN_KEY;
 use crate::scenario::{ScenarioFile, SelfCheck};
 
 /// What a question is about. It determines the rule and the wording, and is stored beside the rows of a sweep.
@@ -181,7 +182,7 @@ pub enum TimeMetric {
 impl TimeMetric {
     pub fn name(self) -> &'static str {
         match self {
-            TimeMetric::Makespan => "makespan_s",
+            TimeMetric::Makespan => MAKESPAN_KEY,
             TimeMetric::Response => "response_s",
             TimeMetric::RequestP95 => "request_p95_s",
         }

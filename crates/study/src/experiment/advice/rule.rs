@@ -4,6 +4,7 @@
 
 use crate::engine::SECONDS_PER_HOUR;
 use crate::experiment::PointResult;
+use crate::record::MAKESPAN_KEY;
 
 /// Relative difference in time or cost that counts as a tie.
 pub const INDIFFERENCE: f64 = 0.02;
@@ -110,11 +111,11 @@ impl Candidate {
 
     fn from_point(row: &PointResult, has_prices: bool) -> Candidate {
         let mean = |name| row.metric(name).map_or(f64::INFINITY, |summary| summary.mean);
-        let quality = row.metric("quality");
+        let quality = row.quality();
         Candidate {
             agents: row.agents,
-            time: mean("makespan_s"),
-            time_p90: row.metric("makespan_s").map_or(f64::INFINITY, |time| time.p90),
+            time: mean(MAKESPAN_KEY),
+            time_p90: row.makespan().map_or(f64::INFINITY, |time| time.p90),
             cost: if has_prices { mean("cost") } else { mean("input_tokens") + mean("output_tokens") },
             quality: quality.map_or(1.0, |quality| quality.mean),
             quality_margin: quality.map(|quality| quality.half_width).filter(|width| width.is_finite()).unwrap_or(0.0),

@@ -13,7 +13,7 @@ use crate::experiment::advice::rule::Candidate;
 use crate::experiment::advice::ties::Contender;
 use crate::experiment::batches::{BatchMeans, BatchSums};
 use crate::experiment::{PointResult, Replications};
-use crate::record::Ending;
+use crate::record::{Ending, MAKESPAN_KEY};
 use crate::scaling::Interval;
 
 /// Metrics that count events. If a scenario asks about one of them, the rule minimises it instead of the cost.
@@ -96,7 +96,7 @@ impl Criterion {
         } else if is_scaled {
             "speedup"
         } else {
-            "makespan_s"
+            MAKESPAN_KEY
         };
 
         Criterion {
@@ -192,8 +192,8 @@ impl RuleMetrics {
         if let Some(metric) = self.cost {
             return sample.all(metric).to_vec();
         }
-        let input_tokens = sample.all("input_tokens");
-        let output_tokens = sample.all("output_tokens");
+        let input_tokens = sample.all_input_tokens();
+        let output_tokens = sample.all_output_tokens();
         let mut costs = input_tokens.to_vec();
         for (cost, output) in costs.iter_mut().zip(output_tokens) {
             *cost += output;

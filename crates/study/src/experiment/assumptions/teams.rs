@@ -281,7 +281,7 @@ fn is_alone(row: &PointResult) -> bool {
 }
 
 fn mean_time(row: &PointResult) -> f64 {
-    row.metric("makespan_s").map_or(f64::INFINITY, |time| time.mean)
+    row.makespan().map_or(f64::INFINITY, |time| time.mean)
 }
 
 /// Returns the rows on which every default is tried, and their rivals.

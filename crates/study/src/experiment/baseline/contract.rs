@@ -20,7 +20,7 @@ use crate::experiment::requests::{
 use crate::experiment::result::{PointResult, curve_of};
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::problem::plural;
-use crate::record::Ending;
+use crate::record::{Ending, MAKESPAN_KEY};
 use crate::scaling::proportion::Proportion;
 use crate::scaling::{Interval, Summary};
 use crate::scenario::ScenarioFile;
@@ -154,11 +154,11 @@ impl MeasuredPoint<'_> {
     /// grows with the team.
     fn paces(&self) -> Vec<Option<f64>> {
         let amount = self.sample.work_of(&self.point.scenario).amount;
-        self.sample.by_replication("makespan_s").into_iter().map(|time| time.map(|time| time / amount)).collect()
+        self.sample.makespans_by_replication().into_iter().map(|time| time.map(|time| time / amount)).collect()
     }
 
     fn mean_pace(&self) -> f64 {
-        let makespan = self.row.metric("makespan_s").map_or(f64::INFINITY, |makespan| makespan.mean);
+        let makespan = self.row.makespan().map_or(f64::INFINITY, |makespan| makespan.mean);
         makespan / self.sample.work_of(&self.point.scenario).amount
     }
 
@@ -283,7 +283,7 @@ fn test_bounds(
         Some(metric) => measured.load_interval(metric),
         None => match figure {
             BoundedFigure::Speedup => row.speedup,
-            BoundedFigure::Makespan => mean("makespan_s"),
+            BoundedFigure::Makespan => mean(MAKESPAN_KEY),
             BoundedFigure::Cost => mean("cost"),
             BoundedFigure::Quality => mean("quality"),
             BoundedFigure::Completion => return test_completion(sample, witness, bounds),

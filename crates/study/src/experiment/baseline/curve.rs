@@ -135,7 +135,7 @@ fn fit_growing_job(grid: &Grid, samples: &[Replications], label: &str, seed: u64
         has_lead = is_led(&point.architecture);
         let size = f64::from(point.agents);
         let amount = sample.work_of(&point.scenario).amount;
-        let times = sample.completed("makespan_s");
+        let times = sample.completed_makespans();
         rates.extend(SizeGroup::new(size, times.iter().map(|time| amount / time).collect()));
 
         // A sweep chooses its law from summaries alone, so the single values are dropped here too.
@@ -242,7 +242,7 @@ fn compare(
 /// Returns true if some time has changed, and the changes along the curve differ by more than the tolerance. Times that
 /// all grow by one factor leave the speedups as they were.
 fn is_reshaped<'a>(points: impl Iterator<Item = &'a PointOutcome>) -> bool {
-    let times: Vec<_> = points.filter_map(|point| point.metric("makespan_s")).collect();
+    let times: Vec<_> = points.filter_map(PointOutcome::makespan).collect();
     let Some(changed) = times.iter().find(|time| time.verdict.is_change()) else { return false };
     let factors = times.iter().map(|time| 1.0 + time.difference.map_or(0.0, |found| found.estimate));
     let smallest_factor = factors.clone().fold(f64::INFINITY, f64::min);

@@ -18,6 +18,7 @@ use crate::experiment::baseline::run::RunRecord;
 use crate::experiment::baseline::timings::TimingTable;
 use crate::experiment::baseline::values::MetricValues;
 use crate::problem::{Problem, Problems, one_line};
+use crate::record::MAKESPAN_KEY;
 use crate::scenario::is_same_json;
 
 /// Size limit of a file, bytes.
@@ -368,7 +369,7 @@ impl Reader {
     }
 
     fn is_valid(point: &RecordedPoint, axis_count: usize, replications: u64) -> bool {
-        let starts_with_makespan = point.columns.first().is_some_and(|column| column.metric == "makespan_s");
+        let starts_with_makespan = point.columns.first().is_some_and(|column| column.metric == MAKESPAN_KEY);
         starts_with_makespan
             && point.axes.len() == axis_count
             && point.columns.iter().all(|column| column.values(replications, &point.incomplete).is_some())
@@ -402,7 +403,7 @@ impl Reader {
     }
 
     fn point(value: &Value) -> Option<RecordedPoint> {
-        let mut columns = vec![Reader::column("makespan_s", value)?];
+        let mut columns = vec![Reader::column(MAKESPAN_KEY, value)?];
         for (metric, column) in value.get("more")?.as_object()? {
             columns.push(Reader::column(metric, column)?);
         }

@@ -9,6 +9,7 @@ use crate::experiment::Replications;
 use crate::experiment::advice::{Focus, TimeMetric};
 use crate::experiment::baseline::difference::Difference;
 use crate::experiment::requests::RequestMetric;
+use crate::record::MAKESPAN_KEY;
 use crate::scenario::ScenarioFile;
 use crate::simulation::Scenario;
 
@@ -107,7 +108,7 @@ impl Held {
             } else if metric == FAILED_REQUESTS && time == TimeMetric::RequestP95 {
                 Some(DEFAULT_TOLERANCE)
             } else if metric == time.name() {
-                Some(stated_or_default("makespan_s"))
+                Some(stated_or_default(MAKESPAN_KEY))
             } else {
                 usual_tolerance
             };
@@ -150,7 +151,7 @@ pub(super) fn figure_of(sample: &Replications, scenario: &Scenario, metric: &str
 pub(super) fn is_time(metric: &str) -> bool {
     let is_request_time =
         RequestMetric::named(metric).is_some_and(|kind| kind == RequestMetric::Mean || kind.share().is_some());
-    is_request_time || metric == "makespan_s" || metric == RESPONSE_TIME
+    is_request_time || metric == MAKESPAN_KEY || metric == RESPONSE_TIME
 }
 
 /// Verdict on a figure or a point.
@@ -296,13 +297,25 @@ impl PointOutcome {
         self.metrics.iter().find(|metric| metric.held.metric == name)
     }
 
+    /// Returns the outcome of the makespan, if it was compared.
+    #[doc(hidden)]
+    pub fn makespan(&self) -> Option<&MetricOutcome> {
+        self.metric(MAKESPAN_KEY)
+    }
+
+    /// Returns the outcome of the cost, if it was compared.
+    #[doc(hidden)]
+    pub fn cost(&self) -> Option<&MetricOutcome> {
+        self.metric("cost")
+    }
+
     /// Returns the outcome of the time by which teams are judged: a waiting time if one is held, or else the makespan.
     #[doc(hidden)]
     pub fn time(&self) -> Option<&MetricOutcome> {
         // The makespan is the first figure, so a waiting time is preferred if there is one.
         self.metrics
             .iter()
-            .rfind(|metric| metric.held.metric == "makespan_s" || WAITING_TIMES.contains(&metric.held.metric))
+            .rfind(|metric| metric.held.metric == MAKESPAN_KEY || WAITING_TIMES.contains(&metric.held.metric))
     }
 
     /// Returns the figure with the worst verdict. The first one wins a tie.

@@ -3,6 +3,7 @@
 use crate::engine::Digest;
 use crate::experiment::baseline::identity::Identity;
 use crate::experiment::baseline::values::MetricValues;
+use crate::record::MAKESPAN_KEY;
 
 /// Version of the file format. A change that an older brooks can't read increases it.
 pub const SCHEMA: u32 = 1;
@@ -79,6 +80,12 @@ impl RecordedPoint {
     /// Returns a figure by its name.
     pub fn column(&self, metric: &str) -> Option<&MetricValues> {
         self.columns.iter().find(|column| column.metric == metric)
+    }
+
+    /// Returns the stored times of the runs.
+    #[doc(hidden)]
+    pub fn makespan(&self) -> Option<&MetricValues> {
+        self.column(MAKESPAN_KEY)
     }
 }
 

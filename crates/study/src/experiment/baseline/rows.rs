@@ -75,7 +75,7 @@ impl TeamRuns {
     fn simulated(point: &GridPoint, sample: &Replications) -> TeamRuns {
         let work = WorkBounds::new(&point.scenario);
         let row = PointResult::from_sample(point.axes.clone(), &point.architecture, sample, None, &work);
-        TeamRuns { row, makespans: sample.by_replication("makespan_s") }
+        TeamRuns { row, makespans: sample.makespans_by_replication() }
     }
 
     fn recorded(point: &RecordedPoint, replications: u64, present: Option<&PointResult>) -> TeamRuns {
@@ -111,7 +111,7 @@ impl TeamRuns {
             row.set_working_seconds(seconds);
         }
 
-        let makespans = point.column("makespan_s").and_then(|times| times.values(replications, &point.incomplete));
+        let makespans = point.makespan().and_then(|times| times.values(replications, &point.incomplete));
         TeamRuns { row, makespans: makespans.unwrap_or_default() }
     }
 }

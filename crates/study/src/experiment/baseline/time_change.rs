@@ -4,6 +4,7 @@ use crate::experiment::baseline::back_to_back::BackToBack;
 use crate::experiment::baseline::details::BaselineDetails;
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::outcome::FAILING_SLOWDOWN;
+use crate::experiment::baseline::recorded::RecordedPoint;
 use crate::experiment::baseline::timings::TimingTolerances;
 use crate::scaling::stats::mean;
 use crate::scenario::TEAM_SIZE;
@@ -82,8 +83,7 @@ impl TimeChange {
         let size: u32 = stored.details.value(TEAM_SIZE).or(now.value(TEAM_SIZE))?.parse().ok()?;
         let points = &stored.recorded.points;
         let nearest = points.iter().map(|point| point.agents).filter(|agents| *agents <= size).max()?;
-        let times =
-            points.iter().filter(|point| point.agents == nearest).filter_map(|point| point.column("makespan_s"));
+        let times = points.iter().filter(|point| point.agents == nearest).filter_map(RecordedPoint::makespan);
         let before = times.filter(|time| time.n > 0).map(|time| time.mean).reduce(f64::max)?;
 
         let part = if now.several_runs.is_some() { TimedPart::MeanRun } else { TimedPart::WholeRun };

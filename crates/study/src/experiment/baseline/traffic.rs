@@ -5,6 +5,7 @@ use crate::experiment::baseline::details::{BaselineDetails, Values};
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::outcome::{Held, WAITING_TIMES};
 use crate::experiment::baseline::recorded::RecordedBaseline;
+use crate::record::MAKESPAN_KEY;
 use crate::scenario::SHORT_RUN;
 
 const COUNTS: [&str; 2] = ["workload.requests.count", "workload.stream.tasks"];
@@ -26,7 +27,7 @@ pub fn for_other_arrivals(stored: &StoredBaseline, now: &BaselineDetails) -> Opt
     let factor = f64::from(now) / f64::from(before);
     recorded.curves.clear();
     for point in &mut recorded.points {
-        point.columns.retain(|column| column.metric != "makespan_s");
+        point.columns.retain(|column| column.metric != MAKESPAN_KEY);
         for column in point.columns.iter_mut().filter(|column| Held::is_total(&column.metric)) {
             column.mean *= factor;
             column.sd *= factor;

@@ -11,7 +11,7 @@ use crate::experiment::baseline::outcome::{
 };
 use crate::experiment::replication::runner;
 use crate::experiment::requests::{BATCHES, FIRST_LONG_RUNS, LongRunBudget, RequestMetric, exact, undersampled_step};
-use crate::record::Ending;
+use crate::record::{Ending, MAKESPAN_KEY};
 use crate::scaling::Welford;
 use crate::scenario::{RareStep, SampleSize};
 use crate::simulation::Scenario;
@@ -183,16 +183,16 @@ impl Versions {
         let mut all = held.to_vec();
         // The time of a single request is the makespan.
         if self.has_load() {
-            all.push(Held { metric: mean, tolerance: widest_tolerance(&["makespan_s", p95]) });
+            all.push(Held { metric: mean, tolerance: widest_tolerance(&[MAKESPAN_KEY, p95]) });
         }
         if held.iter().all(|held| held.metric != p95) {
-            all.push(Held { metric: p95, tolerance: widest_tolerance(&["makespan_s"]) });
+            all.push(Held { metric: p95, tolerance: widest_tolerance(&[MAKESPAN_KEY]) });
         }
         all.push(Held { metric: success, tolerance: widest_tolerance(&["quality", COMPLETED, FAILED_REQUESTS]) });
 
         // If requests arrive over time, the makespan is mostly the time until the last one arrives.
         if self.has_load() && self.scenarios.iter().any(has_arrivals) {
-            all.retain(|held| held.metric != "makespan_s");
+            all.retain(|held| held.metric != MAKESPAN_KEY);
         }
         all
     }
@@ -313,7 +313,7 @@ fn steps_of(script: &Script) -> &[ExpectedStep] {
 
 /// Returns the function for a step's contribution to a metric, per request, if the metric is a sum over steps.
 fn step_part(metric: &str, has_load: bool) -> Option<fn(&ExpectedStep) -> f64> {
-    let mean_time = if has_load { RequestMetric::Mean.name() } else { "makespan_s" };
+    let mean_time = if has_load { RequestMetric::Mean.name() } else { MAKESPAN_KEY };
     match metric {
         "cost" => Some(|step| step.cost),
         "input_tokens" => Some(|step| step.input),

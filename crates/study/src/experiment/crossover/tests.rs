@@ -18,7 +18,7 @@ fn long_run(file: &ScenarioFile, question: &CrossoverQuestion, at: &Node) -> f64
     let scenario = |index: usize| file.at(&question.between[index].at(&[(question.path.as_str(), at)])).expect("valid");
     let scenarios = [scenario(0), scenario(1)];
     let samples = runner::run(&scenarios.iter().collect::<Vec<_>>(), 500, &|_| ());
-    let mean = |index: usize| samples[index].completed("makespan_s").into_iter().collect::<Welford>().mean();
+    let mean = |index: usize| samples[index].completed_makespans().into_iter().collect::<Welford>().mean();
     mean(0) - mean(1)
 }
 

@@ -1,10 +1,10 @@
 //! The metrics that can be measured: every row of `METRICS`, and a few that follow from a whole row.
 
 use crate::experiment::result::PointResult;
-use crate::record::{INCIDENTS, METRICS};
+use crate::record::{INCIDENTS, MAKESPAN_KEY, METRICS};
 
 #[doc(hidden)]
-pub const TIME: &str = "makespan_s";
+pub const TIME: &str = MAKESPAN_KEY;
 #[doc(hidden)]
 pub const SPEEDUP: &str = "speedup";
 #[doc(hidden)]
@@ -69,7 +69,7 @@ pub(super) fn is_relative(metric: &str) -> bool {
 pub fn simulated(row: &PointResult, metric: &str) -> Option<f64> {
     match metric {
         SPEEDUP => row.speedup.map(|speedup| speedup.estimate),
-        TOKENS => Some(row.metric("input_tokens")?.mean + row.metric("output_tokens")?.mean),
+        TOKENS => Some(row.input_tokens()?.mean + row.output_tokens()?.mean),
         TOKEN_MULTIPLIER => row.token_multiplier,
         COMPLETION => Some(row.completed as f64 / row.runs as f64),
         _ => match INCIDENTS.iter().position(|incident| incident.name == metric) {

@@ -76,9 +76,9 @@ impl Runs {
         quality.extend(sample.all("quality"));
 
         if has_prices {
-            cost.extend(sample.all("cost"));
+            cost.extend(sample.all_costs());
         } else {
-            let tokens = sample.all("input_tokens").iter().zip(sample.all("output_tokens"));
+            let tokens = sample.all_input_tokens().iter().zip(sample.all_output_tokens());
             cost.extend(tokens.map(|(input, output)| input + output));
         }
 

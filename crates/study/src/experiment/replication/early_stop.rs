@@ -66,13 +66,13 @@ impl EarlyStop {
         self.events += sample.events();
         self.has_unfinished_run |= sample.count(Ending::Completed) < sample.endings.len();
 
-        for &seconds in sample.all("makespan_s") {
+        for &seconds in sample.all_makespans() {
             self.time.push(seconds);
         }
-        for &cost in sample.all("cost") {
+        for &cost in sample.all_costs() {
             self.cost.push(cost);
         }
-        for (input, output) in sample.all("input_tokens").iter().zip(sample.all("output_tokens")) {
+        for (input, output) in sample.all_input_tokens().iter().zip(sample.all_output_tokens()) {
             self.tokens.push(input + output);
         }
     }

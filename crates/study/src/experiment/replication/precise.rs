@@ -14,7 +14,7 @@ pub fn replications(scenarios: &[&Scenario], precision: &Precision, done: &(dyn 
         let Some(runs_wanted) = total_runs_wanted(&makespans, runs_so_far, precision) else { return runs_so_far };
         let samples = runner::more(scenarios, runs_so_far..runs_wanted, done);
         for (makespan, sample) in makespans.iter_mut().zip(samples) {
-            for value in sample.completed("makespan_s") {
+            for value in sample.completed_makespans() {
                 makespan.push(value);
             }
         }

@@ -10,7 +10,7 @@ use crate::experiment::incident_sums::IncidentSums;
 use crate::experiment::replication::each_run::measure_each_run;
 use crate::experiment::requests::{Estimate, RequestMetric, RequestSample};
 use crate::experiment::work_bounds::WorkBounds;
-use crate::record::{Ending, METRICS, Metrics, NAMED_QUEUES, Stats, TimeBudget};
+use crate::record::{Ending, MAKESPAN_KEY, METRICS, Metrics, NAMED_QUEUES, Stats, TimeBudget};
 use crate::scaling::Summary;
 use crate::simulation::Scenario;
 use crate::spec::Spec;
@@ -187,7 +187,7 @@ impl Replications {
     #[doc(hidden)]
     pub fn request_metric(&self, metric: RequestMetric) -> Option<Estimate> {
         let runs = Summary::from_sample(&mut self.completed(metric.name()))?;
-        self.requests().estimate(metric, &runs, self.all("makespan_s"), &self.works)
+        self.requests().estimate(metric, &runs, self.all_makespans(), &self.works)
     }
 
     /// Number of replications with this ending.
@@ -212,6 +212,42 @@ impl Replications {
     /// that stopped it, not the length of the work.
     pub fn completed(&self, name: &str) -> Vec<f64> {
         self.by_replication(name).into_iter().flatten().collect()
+    }
+
+    /// Returns the time of each completed run in seconds.
+    #[doc(hidden)]
+    pub fn completed_makespans(&self) -> Vec<f64> {
+        self.completed(MAKESPAN_KEY)
+    }
+
+    /// Returns the time of each run in seconds, or `None` where the run did not complete.
+    #[doc(hidden)]
+    pub fn makespans_by_replication(&self) -> Vec<Option<f64>> {
+        self.by_replication(MAKESPAN_KEY)
+    }
+
+    /// Returns the time of each run in seconds, completed or not.
+    #[doc(hidden)]
+    pub fn all_makespans(&self) -> &[f64] {
+        self.all(MAKESPAN_KEY)
+    }
+
+    /// Returns the cost of each run, completed or not.
+    #[doc(hidden)]
+    pub fn all_costs(&self) -> &[f64] {
+        self.all("cost")
+    }
+
+    /// Returns the input tokens of each run, completed or not.
+    #[doc(hidden)]
+    pub fn all_input_tokens(&self) -> &[f64] {
+        self.all("input_tokens")
+    }
+
+    /// Returns the output tokens of each run, completed or not.
+    #[doc(hidden)]
+    pub fn all_output_tokens(&self) -> &[f64] {
+        self.all("output_tokens")
     }
 
     /// Returns the pairs (value in `other`, value in `self`) of a metric, for the replications that completed in both.

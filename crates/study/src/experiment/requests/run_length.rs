@@ -86,7 +86,7 @@ impl RunLength {
         let precision = if is_slow { ROUGH_PRECISION } else { USUAL_PRECISION };
 
         // If nothing is left to chance, no queue builds up below a full load.
-        let is_clockwork = row.metric("makespan_s").is_some_and(|time| time.n > 1 && time.max <= time.min);
+        let is_clockwork = row.makespan().is_some_and(|time| time.n > 1 && time.max <= time.min);
         let idle_share = if is_clockwork { 1.0 } else { (1.0 - utilisation).max(0.0) };
         let for_tightest = USUAL_VARIABILITY / (idle_share * idle_share) + mean_time / gap;
         let for_uneven = uneven.iter().map(|settling| settling.slots + settling.queue).fold(0.0, f64::max);
@@ -195,9 +195,9 @@ impl Settling {
 /// Returns the requests that one window of a quota pays for, if more than that arrive in it. Of several such quotas,
 /// the smallest counts.
 fn served_by_exceeded_quota(scenario: &Scenario, row: &PointResult, arrivals: Arrivals) -> Option<f64> {
-    let run_cost = row.metric("cost").map(|cost| cost.mean).filter(|cost| *cost > 0.0)?;
+    let run_cost = row.cost().map(|cost| cost.mean).filter(|cost| *cost > 0.0)?;
     let request_cost = run_cost / arrivals.count as f64;
-    let call_cost = run_cost / row.metric("llm_calls")?.mean.max(1.0);
+    let call_cost = run_cost / row.llm_calls()?.mean.max(1.0);
 
     let spec = Spec::of(scenario);
     let exceeded = spec.rules.provider.quotas.iter().filter_map(|quota| {

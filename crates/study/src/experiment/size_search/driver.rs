@@ -86,7 +86,7 @@ impl CurveRoom {
             return None;
         }
         let row = self.row(self.verdict.largest()?.agents)?;
-        let seconds_alone = row.speedup?.estimate * row.metric("makespan_s")?.mean;
+        let seconds_alone = row.speedup?.estimate * row.makespan()?.mean;
         Some(self.verdict.serial_share? * seconds_alone).filter(|seconds| *seconds > 0.0)
     }
 }

@@ -67,7 +67,7 @@ impl ShownSize {
 
     /// Returns `None` without prices.
     pub fn cost(&self) -> Option<f64> {
-        self.row.metric("cost").map(|cost| cost.mean).filter(|cost| *cost > 0.0)
+        self.row.cost().map(|cost| cost.mean).filter(|cost| *cost > 0.0)
     }
 }
 
@@ -98,7 +98,7 @@ impl TradeOff {
         // The smallest team has the most work for each agent, so the end of the job distorts its demand least.
         let team = &self.teams[0].row;
         let of_team = summary.demand(row, team)?;
-        let seconds = team.working_seconds() / team.metric("llm_calls")?.mean;
+        let seconds = team.working_seconds() / team.llm_calls()?.mean;
         let requests = (SECONDS_PER_MINUTE / seconds).max(1.0);
         let tokens =
             of_team.tokens_per_minute.map(|tokens| requests * tokens as f64 / of_team.requests_per_minute as f64);

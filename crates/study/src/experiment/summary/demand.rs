@@ -48,15 +48,15 @@ impl SweepSummary {
             return None;
         }
         let provider = self.store.inspect(index, |team| team.provider_use())?;
-        let calls = Some(row.metric("llm_calls")?.mean).filter(|calls| *calls > 0.0)?;
+        let calls = Some(row.llm_calls()?.mean).filter(|calls| *calls > 0.0)?;
 
         let call_seconds = row.working_seconds() / calls;
         let requests_of_agent = (SECONDS_PER_MINUTE / call_seconds).max(1.0);
         let requests_per_minute = rounded_up((f64::from(row.agents) * requests_of_agent).min(calls));
         let sustained = requests_per_minute as f64 * (SECONDS_PER_MINUTE / call_seconds).min(1.0);
 
-        let input = row.metric("input_tokens")?.mean;
-        let tokens_per_call = (input + row.metric("output_tokens")?.mean) / calls;
+        let input = row.input_tokens()?.mean;
+        let tokens_per_call = (input + row.output_tokens()?.mean) / calls;
         let are_tokens_stated = self.states_tokens() && (input > 0.0 || !self.assumes_task_size());
         let has_token_demand = are_tokens_stated && !provider.has_growing_histories;
 
@@ -76,7 +76,7 @@ impl SweepSummary {
         }
 
         let calls = row.served_calls()?;
-        let seconds = row.metric("makespan_s")?.mean;
+        let seconds = row.makespan()?.mean;
         let (seconds_per_call, burst) = self.store.inspect(index, |team| {
             let capacities = team.capacities()?;
             let paces = capacities.iter().filter_map(|capacity| capacity.binding_pace(calls, seconds));

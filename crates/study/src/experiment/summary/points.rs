@@ -244,7 +244,7 @@ impl PointStore {
         let is_scaled = is_scaled_at(&self.paths, &row.axes).unwrap_or(self.is_scaled);
         let law_speedup = predicted_speedup(row, is_scaled);
         let law_applies = row.over_one_agent && law_speedup.is_finite();
-        let time = row.metric("makespan_s").map_or(f64::NAN, |time| time.mean);
+        let time = row.makespan().map_or(f64::NAN, |time| time.mean);
         let alone_s = row.speedup.map_or(f64::NAN, |speedup| speedup.estimate * time);
         self.points.push(StoredPoint {
             agents: row.agents,

@@ -101,9 +101,9 @@ impl Reference {
 
     fn add(&mut self, sample: &Replications) {
         self.agents = sample.agents;
-        self.makespans.extend_from_slice(sample.all("makespan_s"));
-        let input = sample.all("input_tokens");
-        let output = sample.all("output_tokens");
+        self.makespans.extend_from_slice(sample.all_makespans());
+        let input = sample.all_input_tokens();
+        let output = sample.all_output_tokens();
         self.tokens.extend(input.iter().zip(output).map(|(input, output)| input + output));
         self.completed.extend(sample.endings.iter().map(|ending| *ending == Ending::Completed));
         self.works.extend_from_slice(&sample.works);
@@ -197,9 +197,9 @@ impl PointAccumulator {
     }
 
     fn add_unfinished(&mut self, sample: &Replications) {
-        let input = sample.all("input_tokens");
-        let output = sample.all("output_tokens");
-        let cost = sample.all("cost");
+        let input = sample.all_input_tokens();
+        let output = sample.all_output_tokens();
+        let cost = sample.all_costs();
         for (run, ending) in sample.endings.iter().enumerate() {
             if *ending != Ending::Completed {
                 self.unfinished += Spend { tokens: input[run] + output[run], cost: cost[run] };

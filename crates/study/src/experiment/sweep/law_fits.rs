@@ -62,7 +62,7 @@ pub(crate) struct TimeScatter {
 
 impl TimeScatter {
     pub(crate) fn new(row: &PointResult) -> TimeScatter {
-        let variation = row.metric("makespan_s").map(|time| time.sd / time.mean).filter(|share| share.is_finite());
+        let variation = row.makespan().map(|time| time.sd / time.mean).filter(|share| share.is_finite());
         TimeScatter { variation: variation.unwrap_or(0.0), runs: row.completed.max(1) }
     }
 

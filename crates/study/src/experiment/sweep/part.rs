@@ -254,15 +254,15 @@ mod tests {
     fn decoding_matches_stored_metrics_by_name_rather_than_position() {
         let original = points().remove(0).row;
         let mut row = original.clone();
-        row.metrics = vec![original.metric("cost").copied(), original.metrics[1], original.metrics[0]];
+        row.metrics = vec![original.cost().copied(), original.metrics[1], original.metrics[0]];
 
         let layout = PartLayout { metrics: vec!["cost", "added_later", "makespan_s"], ..PartLayout::current() };
         let stored = (("plan", 0_usize, 0_usize), layout, vec![(0_usize, row, Vec::<()>::new())]);
         let bytes = pack(&postcard::to_allocvec(&stored).unwrap()).unwrap();
         let row = decode("plan", &bytes[..]).unwrap().remove(0).row;
 
-        assert_eq!(row.metric("cost"), original.metric("cost"));
-        assert_eq!(row.metric("makespan_s"), original.metric("makespan_s"));
+        assert_eq!(row.cost(), original.cost());
+        assert_eq!(row.makespan(), original.makespan());
         assert_eq!(row.metric("rounds"), None);
     }
 

@@ -121,7 +121,7 @@ fn adaptive_and_fixed_replication_counts_give_the_same_row() {
     let sizes: std::collections::BTreeSet<usize> = all.iter().map(|(_, row)| row.runs).collect();
     assert!(sizes.len() > 3, "every point stops where it is known: {sizes:?}");
     for (number, row) in all {
-        let makespan = row.metric("makespan_s").expect("completed runs");
+        let makespan = row.makespan().expect("completed runs");
         assert!(makespan.half_width <= 0.02 / 1.02 * makespan.mean, "point {number}");
         let fixed = Sweep::new(&file, row.runs as u64);
         assert_eq!(rows(&fixed, &[number], 1), [(number, row)]);

@@ -406,7 +406,7 @@ impl<'a> Comparison<'a> {
 
         let is_other_curve = advised.is_some_and(|row| !curve.contains(&row));
         let other_curve = is_other_curve.then(|| curve_of(&self.rows.now.axes, &self.rows.now.rows[row].axes));
-        let [former_time, time] = [&self.rows.before, &self.rows.now].map(|sweep| sweep.rows[row].metric("makespan_s"));
+        let [former_time, time] = [&self.rows.before, &self.rows.now].map(|sweep| sweep.rows[row].makespan());
         let slowdown = time?.mean / former_time?.mean;
         Some(GrownCause { other_curve, ranking: now.grown_since(&before, slowdown)? })
     }
@@ -498,7 +498,7 @@ fn repeat(
 /// Gives both rows of a workflow the figures of requests that the check has compared. These may rest on further runs of
 /// both versions. Otherwise a request that runs alone is taken to have changed as its run has.
 fn adopt_request_metrics(before: &mut PointResult, now: &mut PointResult, outcome: &PointOutcome, scenario: &Scenario) {
-    let ratio = before.metric("makespan_s").zip(now.metric("makespan_s")).map(|(before, now)| (*before, *now));
+    let ratio = before.makespan().zip(now.makespan()).map(|(before, now)| (*before, *now));
     if let Some((recorded, present)) = ratio {
         let factors =
             [(RequestMetric::Mean, recorded.mean / present.mean), (RequestMetric::P95, recorded.p90 / present.p90)];

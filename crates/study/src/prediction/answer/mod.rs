@@ -20,6 +20,7 @@ use crate::experiment::{PointResult, SweepResult};
 use crate::prediction::rates::likely_times;
 use crate::prediction::what_if::WorkflowSweep;
 use crate::problem::Note;
+use crate::record::MAKESPAN_KEY;
 use crate::scaling::Ranged;
 use crate::scenario::RecordedRates;
 
@@ -391,7 +392,7 @@ fn agreement_finding(sweep: &SweepResult, measured: &MeasuredComparison) -> Opti
 #[doc(hidden)]
 pub fn workflow_policy(answer: &WorkflowSweep, curves: Vec<Contest>) -> Policy {
     let has_percentiles = answer.rows.iter().any(|row| row.has_percentiles);
-    Policy::Concurrency { metric: if has_percentiles { "request_p95_s" } else { "makespan_s" }, curves }
+    Policy::Concurrency { metric: if has_percentiles { "request_p95_s" } else { MAKESPAN_KEY }, curves }
 }
 
 /// Returns the row to diagnose: the advised team of the middle group of competing rows, preferably among the groups
@@ -409,7 +410,7 @@ fn choose_row_to_diagnose(sweep: &SweepResult, teams: &SweepAdvice) -> Option<us
     {
         return Some(choice.team);
     }
-    let time = |row: usize| results[row].metric("makespan_s").map_or(f64::INFINITY, |time| time.mean);
+    let time = |row: usize| results[row].makespan().map_or(f64::INFINITY, |time| time.mean);
     rows.iter().copied().min_by(|&a, &b| {
         let larger_first = results[b].agents.cmp(&results[a].agents);
         let faster_first = time(a).total_cmp(&time(b));

@@ -9,7 +9,7 @@ use crate::experiment::advice::{COMPLETING, Candidate, TimeMetric};
 use crate::experiment::causes::Subject;
 use crate::experiment::replication::runner;
 use crate::problem::{Problems, plural};
-use crate::record::Ending;
+use crate::record::{Ending, MAKESPAN_KEY};
 use crate::scaling::stats::quantile;
 use crate::scenario::{Node, SETUPS, ScenarioFile, TEAM_SIZE, team_sizes};
 use crate::simulation::Scenario;
@@ -127,7 +127,7 @@ impl TeamForecast {
         }
 
         let outlook = |metric: &str| Outlook::new(runs.completed(metric));
-        let time_s = outlook("makespan_s");
+        let time_s = outlook(MAKESPAN_KEY);
         let cost = outlook("cost");
         let calls = outlook("llm_calls");
         let input_tokens = outlook("input_tokens");

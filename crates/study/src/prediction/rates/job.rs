@@ -174,7 +174,7 @@ fn reads_per_attempt(log: &AttemptLog) -> f64 {
 fn checked_job(log: &AttemptLog, file: &ScenarioFile) -> Result<RecordedJob, Problems> {
     let scenario = file.scenario()?;
     let runs = file.replications();
-    let mut times = runner::run(&[&scenario], runs, &|_| ())[0].completed("makespan_s");
+    let mut times = runner::run(&[&scenario], runs, &|_| ())[0].completed_makespans();
     let check = match Summary::from_sample(&mut times) {
         Some(simulated) if 2 * simulated.n as u64 > runs => compare(log.duration.as_secs(), &simulated),
         _ => SelfCheck::Unfinished,

@@ -53,13 +53,13 @@ struct Uncertainty<'a> {
 
 impl Uncertainty<'_> {
     fn range(&self, row: &PointResult) -> Option<(f64, f64)> {
-        let time = row.metric("makespan_s")?.mean;
+        let time = row.makespan()?.mean;
         Some((time / self.factor(row, |rate| rate.low)?, time * self.factor(row, |rate| rate.high)?))
     }
 
     /// Returns the factor between a row's time and one end of its range, or `None` if no run finishes at that end.
     fn factor(&self, row: &PointResult, end: fn(RateEstimate) -> f64) -> Option<f64> {
-        let time = row.metric("makespan_s").filter(|time| time.mean > 0.0)?;
+        let time = row.makespan().filter(|time| time.mean > 0.0)?;
         let mut shift = self.latency_margin;
         if !self.rates.is_empty() {
             shift += math::ln(self.time_at(row, end)? / time.mean).abs();
@@ -78,6 +78,6 @@ impl Uncertainty<'_> {
 
         let point: Vec<_> = settings.iter().map(|(path, value)| (path.as_str(), value)).collect();
         let scenario = self.file.at(&point).ok()?;
-        mean(runner::run(&[&scenario], row.runs.min(MOST_RUNS) as u64, &|_| ())[0].completed("makespan_s"))
+        mean(runner::run(&[&scenario], row.runs.min(MOST_RUNS) as u64, &|_| ())[0].completed_makespans())
     }
 }

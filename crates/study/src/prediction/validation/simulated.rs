@@ -169,7 +169,7 @@ fn apply_correction(simulated: &Prediction, solo_makespan: f64, correction: &Rec
 
 /// Summarises the simulated runs of one cell. The speedup and the correction are left unset.
 fn summary(runs: &Replications) -> Simulated {
-    let mut times = runs.completed("makespan_s");
+    let mut times = runs.completed_makespans();
     times.sort_by(f64::total_cmp);
     let completed = runs.count(Ending::Completed);
     let count = runs.endings.len();

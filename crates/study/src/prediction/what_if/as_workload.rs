@@ -13,6 +13,7 @@ use crate::prediction::what_if::coding_session::{CodingSession, is_delegated};
 use crate::prediction::what_if::recorded_scenario::mean;
 use crate::prediction::what_if::{WhatIf, learned_policy};
 use crate::problem::{Problems, yaml};
+use crate::record::MAKESPAN_KEY;
 use crate::scenario::{Node, ScenarioFile, TEAM_SIZE, to_yaml};
 use crate::trace::replay::replay;
 use crate::trace::{Bill, Trace};
@@ -270,7 +271,7 @@ impl WhatIf {
         let (recorded_seconds, _) = original.seconds;
         let recorded_cost = original.cost.map(|(recorded, _)| recorded);
         let cost = recorded_cost.zip(mean(&runs, "cost"));
-        Some(Reproduction { agents, seconds: (recorded_seconds, mean(&runs, "makespan_s")?), cost })
+        Some(Reproduction { agents, seconds: (recorded_seconds, mean(&runs, MAKESPAN_KEY)?), cost })
     }
 
     /// Returns the number of simulated runs per team, which is smaller for a long recording.
@@ -298,7 +299,7 @@ impl WhatIf {
         self.file = self.file.with(&settings.map(|(path, value)| (path.to_owned(), value.to_string())))?;
         let runs = Replications::run(&self.file.scenario()?, 0..self.replications(), &Samplers::default());
         let cost = cost.zip(mean(&runs, "cost"));
-        Ok(mean(&runs, "makespan_s").map(|simulated| Reproduction { agents, seconds: (seconds, simulated), cost }))
+        Ok(mean(&runs, MAKESPAN_KEY).map(|simulated| Reproduction { agents, seconds: (seconds, simulated), cost }))
     }
 
     /// Returns the time during which any agent works, and the most agents that work at once.

@@ -10,7 +10,7 @@ use crate::prediction::calibration::{Demonstration, Options, calibrate_demonstra
 use crate::prediction::what_if::recorded_scenario::{AttachedFile, PROFILE, build_scenario, mean};
 use crate::prediction::what_if::work_segments::MIN_RESIDUALS;
 use crate::problem::Problems;
-use crate::record::{Ending, TimeBudget};
+use crate::record::{Ending, MAKESPAN_KEY, TimeBudget};
 use crate::scenario::learned_profile::SamplingMethod;
 use crate::scenario::{Node, ScenarioFile, TEAM_SIZE};
 use crate::team::RecordedCall;
@@ -145,7 +145,7 @@ fn self_replication_check(trace: &Trace, file: &ScenarioFile) -> Result<(), Stri
     }
 
     let recorded = recording.replayed.as_secs();
-    let mean = mean(&runs, "makespan_s").unwrap_or(0.0);
+    let mean = mean(&runs, MAKESPAN_KEY).unwrap_or(0.0);
     if recorded > 0.0 && (mean / recorded - 1.0).abs() > MAX_ERROR {
         return Err(format!(
             "self-check failed: simulated runs of the recorded team take {mean:.0} s on average, the recording {recorded:.0} s"

@@ -13,7 +13,7 @@ use crate::experiment::advice::{RealRun, RunEvidence};
 use crate::experiment::{PointResult, Sweep, SweepResult, WorkBounds};
 use crate::prediction::what_if::{Basis, WhatIf, limited_range};
 use crate::problem::Problems;
-use crate::record::METRICS;
+use crate::record::{MAKESPAN_KEY, METRICS};
 use crate::scenario::ScenarioFile;
 use crate::simulation::Scenario;
 use crate::spec::Spec;
@@ -214,7 +214,7 @@ impl Spread {
         let is_usage = matches!(name, "cost" | "llm_calls") || name.ends_with("tokens");
         if self.has_only_times && !is_time {
             None
-        } else if name == "makespan_s" && !self.includes_usage && !self.has_only_times {
+        } else if name == MAKESPAN_KEY && !self.includes_usage && !self.has_only_times {
             Some(limited_range::narrow(lognormal_interval(summary.mean, self.log_sd), summary.mean, row, scenario))
         } else if is_time || (self.includes_usage && is_usage) {
             Some(lognormal_interval(summary.mean, self.log_sd))

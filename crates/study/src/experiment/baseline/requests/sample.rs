@@ -11,6 +11,7 @@ use super::pairing::{compared_indices, pair_requests};
 use super::renames::renamed_steps;
 use super::shift::{BEFORE, NOW, Pairing, Shift, Values};
 use crate::engine::{OrderBy, SortedMap, SortedSet};
+use crate::record::MAKESPAN_KEY;
 use crate::scaling::stats::mean;
 use crate::team::model_name;
 use crate::team::prices::ModelPrices;
@@ -22,7 +23,7 @@ use crate::trace::workflow::{RequestRecord, RequestStep, Schedule, SpeedFit};
 pub type PriceOf<'a> = &'a dyn Fn(&str) -> Option<ModelPrices>;
 
 /// The name of the metric for the time of a whole request.
-pub(super) const TIME: &str = "makespan_s";
+pub(super) const TIME: &str = MAKESPAN_KEY;
 /// The name of the metric for the cost of a whole request.
 pub(super) const COST: &str = "cost";
 /// The cost of a role is unknown if more than this share of its replies lacks token counts, or lacks a price.

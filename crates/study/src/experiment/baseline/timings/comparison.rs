@@ -8,6 +8,7 @@ use crate::engine::{OrderBy, math};
 use crate::experiment::baseline::check::FALSE_DISCOVERY_RATE;
 use crate::experiment::baseline::difference::Difference;
 use crate::experiment::baseline::outcome::{CheckVerdict, Overall};
+use crate::record::MAKESPAN_KEY;
 use crate::scaling::benjamini_hochberg;
 
 /// By default, a curve may lose this share of its speedup. A level that clearly exceeds it is reported.
@@ -28,7 +29,7 @@ impl TimingTolerances {
     /// The name of the speedup in `--tolerance`.
     pub const SPEEDUP: &str = "speedup";
     /// The name of the time in `--tolerance`.
-    pub const TIME: &str = "makespan_s";
+    pub const TIME: &str = MAKESPAN_KEY;
 
     /// Picks the tolerances that apply to timings. Of two for the same figure, the later one counts.
     pub fn new(given: &[(String, f64)]) -> TimingTolerances {

@@ -46,8 +46,8 @@ impl WorkflowSweep {
 /// Returns the mean demand of one worker in a pool that is small enough to keep all its workers busy.
 fn demand_of_worker(pool: &ShownSize) -> Option<AgentDemand> {
     let worker_minutes = f64::from(pool.row.agents) * pool.seconds / SECONDS_PER_MINUTE;
-    let calls = Some(pool.row.metric("llm_calls")?.mean).filter(|calls| *calls > 0.0)?;
-    let tokens = pool.row.metric("input_tokens")?.mean + pool.row.metric("output_tokens")?.mean;
+    let calls = Some(pool.row.llm_calls()?.mean).filter(|calls| *calls > 0.0)?;
+    let tokens = pool.row.input_tokens()?.mean + pool.row.output_tokens()?.mean;
     Some(AgentDemand {
         requests: calls / worker_minutes,
         tokens: (tokens > 0.0).then_some(tokens / worker_minutes),

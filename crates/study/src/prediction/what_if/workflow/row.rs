@@ -186,7 +186,7 @@ fn union(one: TimeRanges, other: TimeRanges) -> TimeRanges {
 /// Returns the share of requests in which a loop was cut off. The runs must have no simulated errors, because then
 /// nothing else lowers the quality.
 fn share_cut_off(scenario: &Scenario, result: &PointResult) -> Option<f64> {
-    let sampled = result.metric("quality")?.mean;
+    let sampled = result.quality()?.mean;
     Some(1.0 - exact(scenario, RequestMetric::Success).unwrap_or(sampled))
 }
 
