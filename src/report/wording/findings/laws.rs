@@ -300,7 +300,10 @@ impl FindingWords<'_> {
             let sizes = sizes_of_fit(curve);
             format!("{claim}. Fitted to {sizes}, it has contention σ {sigma}{}{height}.", kappa_after(" and"))
         } else {
-            format!("{claim} (contention σ {sigma}{}{height}).", kappa_after(","))
+            // A close fit to all sizes must not hide that the verdict on the prediction is a miss.
+            let is_missed = curve.prediction.is_some_and(|found| found.test.outcome == LawOutcome::Misses);
+            let miss = if is_missed && curve.follows == Follows::Limit { ", but its prediction misses" } else { "" };
+            format!("{claim} (contention σ {sigma}{}{height}){miss}.", kappa_after(","))
         })
     }
 
