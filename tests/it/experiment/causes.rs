@@ -36,7 +36,7 @@ const IMPAIRMENTS: [(&str, &[&str], &str); 21] = [
     ("loops", &["team.profile=coding-agent", "workload.time=1m", "teamwork.dispatch=20m"], "dispatch"),
     ("panels", &["agreement.of=3"], "voting"),
     ("provider", &["rate_limits=[{requests_per_minute: 2, burst: 1, when_limited: wait}]"], "rate_limit"),
-    ("reading", &["team.profile.tokens.briefing=400000"], "reading"),
+    ("input_tokens", &["team.profile.tokens.briefing=400000"], "reading"),
     ("resources", &["resources.review={service: 1m, blocks: nobody}"], "review"),
     ("servers", &["servers=[{slots: 1}]"], "model_server"),
     ("variation", &["team.profile.variation.call=0.9"], "variance"),
