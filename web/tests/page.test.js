@@ -143,7 +143,8 @@ test('the advice is that of a plain `brooks sweep`', async () => {
 
 test('an adaptive sweep says why its answer can differ from the terminal', async () => {
   const { page } = await open(browser, `${server.address}#scenario=teams`);
-  assert.match(await text(page, 'advice'), /^Use /);
+  assert.match(await text(page, 'advice'), /Amdahl.*Gustafson/);
+  assert.match(await text(page, 'reason'), /^Use /);
   assert.match(await text(page, 'warnings'), /brooks sweep adds runs/);
 });
 
