@@ -134,6 +134,7 @@ pub static FORMER_PRICES: &[(u32, &str)] = &[
     (8, include_str!("prices/former/0.7.yaml")),
     (10, include_str!("prices/former/0.9.yaml")),
     (11, include_str!("prices/former/0.10.yaml")),
+    (14, include_str!("prices/former/0.13.yaml")),
 ];
 
 /// Means of all 1,413 runs of arXiv 2603.12229: over the finished runs of each task suite, and then over the suites.

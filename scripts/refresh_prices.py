@@ -55,10 +55,6 @@ KEYS = {
     "audio_output": "output_cost_per_audio_token",
 }
 
-# Models that are newer than the package, and an older one with the same prices.
-# Source: github.com/BerriAI/litellm/discussions/60238
-SAME_PRICE = {"claude-opus-5-6": "claude-opus-5-5", "claude-sonnet-5-6": "claude-sonnet-5-5"}
-
 # The shortest cached prompt of the models for which the catalogue has none. The first pattern that matches counts.
 CACHE_MIN_TOKENS = {
     # Source: learn.microsoft.com/azure/foundry/openai/how-to/prompt-caching
@@ -127,7 +123,7 @@ def with_cache_terms(name: str, text: str, minimums: dict[str, int]) -> str:
         # Anthropic bills an hour at twice the input. The others have no one-hour cache, and one price of writes.
         hour = f"{2 * float(listed['input']):g}" if name.startswith("claude") else listed["cache_write"]
         base = re.sub(r"cache_write: [^,]+", rf"\g<0>, cache_write_1h: {hour}", base)
-    minimum = minimums.get(name) or minimums.get(SAME_PRICE.get(name, ""))
+    minimum = minimums.get(name)
     if minimum is None and "cached_input" in listed:
         minimum = next((tokens for pattern, tokens in CACHE_MIN_TOKENS.items() if re.match(pattern, name)), None)
     if minimum and "cache_min_tokens" not in listed:
@@ -190,7 +186,7 @@ def rows(catalogue: dict[str, Entry]) -> dict[str, str]:
         is_own = provider in MAKERS and re.match(MAKERS[provider], name) and "/" not in name
         if is_own and entry.get("mode") in MODES and not NOT_FOR_AGENTS.search(name) and (text := row(entry)):
             found[name] = text
-    return {new: found[old] for new, old in SAME_PRICE.items() if old in found} | found
+    return found
 
 
 def merged(current: dict[str, str], minimums: dict[str, int]) -> dict[str, str]:
