@@ -11,7 +11,10 @@ use crate::scenario::syntax::step_paths::role_key;
 const SYNONYMS: [(&[&str], &[&str]); 27] = [
     (&["size", "team_size", "n", "n_agents", "num_agents", "workers", "agents"], &["agents", "count"]),
     (&["runs", "reps", "repeats", "repetitions", "replicates", "trials", "iterations", "samples"], &["replications"]),
-    (&["duration", "task_time", "service_time", "response_time", "time", "delay", "speed"], &["time", "latency"]),
+    (
+        &["duration", "task_time", "service_time", "response_time", "time", "delay", "speed"],
+        &["time", "latency", "makespan_s"],
+    ),
     (&["after", "deps", "dependencies", "depends", "needs", "requires"], &["depends_on"]),
     (&["name"], &["id"]),
     (&["count", "n", "n_tasks", "num_tasks"], &["tasks"]),

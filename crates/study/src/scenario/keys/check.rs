@@ -200,7 +200,7 @@ static TOLERANCE: Section = section(
     "Largest relative difference of a mean from that of the baseline that counts as equal: 0.02 is 2 %.",
     &[
         key("makespan_s", TOLERANCE_RANGE, "0.02", "Tolerance of the time."),
-        key("cost", TOLERANCE_RANGE, "0.02", "Tolerance of the cost; without prices, that of the output tokens."),
+        key("cost", TOLERANCE_RANGE, "0.02", "Tolerance of the cost; without prices, that of the tokens."),
         key("quality", TOLERANCE_RANGE, "0.02", "Tolerance of the quality."),
         key(
             "completed",
@@ -209,7 +209,7 @@ static TOLERANCE: Section = section(
             "Tolerance of the proportion of completed runs; an absolute difference.",
         ),
         key("llm_calls", TOLERANCE_RANGE, "(not checked)", "Tolerance of the calls."),
-        key("input_tokens", TOLERANCE_RANGE, "(not checked)", "Tolerance of the input tokens."),
+        key("input_tokens", TOLERANCE_RANGE, "(0.02 without prices)", "Tolerance of the input tokens."),
         key("output_tokens", TOLERANCE_RANGE, "(0.02 without prices)", "Tolerance of the output tokens."),
         key(
             "response_s",
