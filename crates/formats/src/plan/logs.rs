@@ -99,7 +99,10 @@ fn calls_of_named_tasks(records: &[Tree]) -> Option<RowSubject> {
         return None;
     }
 
-    let start = records.iter().flat_map(Tree::fields).find(|field| is_precise_start(field))?;
+    // A start without a unit, such as `12.5`, is as precise as the duration beside it.
+    let mut fields = records.iter().flat_map(Tree::fields);
+    let has_precise_ends = fields.clone().any(|field| is_end(field) && counts_seconds_or_less(field));
+    let start = fields.find(|field| is_start(field) && is_precise_start(field, has_precise_ends))?;
     Some(RowSubject::Calls(start.name.clone()))
 }
 
@@ -114,14 +117,19 @@ fn is_time(text: &str) -> bool {
     text.starts_with(|c: char| c.is_ascii_digit())
 }
 
-/// Returns true for a start that counts seconds or less, or is a precise time stamp.
-fn is_precise_start(field: &TreeField) -> bool {
+fn is_start(field: &TreeField) -> bool {
     // Trackers also record when a task was created.
-    if field.key == "createdat" || !has_role(field, ColumnRole::Start) {
-        return false;
-    }
-    let unit = units::stated_in(&words(&field.name));
-    unit.is_some_and(|unit| unit <= TimeUnit::Second) || is_precise(field.value.text())
+    field.key != "createdat" && has_role(field, ColumnRole::Start)
+}
+
+/// Returns true for a start that counts seconds or less, or is a precise time stamp.
+fn is_precise_start(field: &TreeField, has_precise_ends: bool) -> bool {
+    let time = field.value.text();
+    counts_seconds_or_less(field) || is_precise(time) || (has_precise_ends && time.parse::<f64>().is_ok())
+}
+
+fn counts_seconds_or_less(field: &TreeField) -> bool {
+    units::stated_in(&words(&field.name)).is_some_and(|unit| unit <= TimeUnit::Second)
 }
 
 /// Returns true for a Unix timestamp, and for a time of day whose seconds are not `00`.
