@@ -5,7 +5,7 @@
 
 use std::cell::RefCell;
 
-use super::batch_results::BatchFailures;
+use super::api_results::ApiFailures;
 use super::durations::{self, CallGaps, MAX_COMPARED};
 use super::event_name::EventName;
 use super::map::{self, Map, StepField, TablePreset, TimeNotation};
@@ -38,7 +38,7 @@ pub(super) struct MappedTable<'a> {
     /// Index of the column of each field.
     pub(super) columns: SortedMap<StepField, usize>,
     pub(super) usage_columns: &'a UsageColumns,
-    pub(super) batch_failures: &'a BatchFailures,
+    pub(super) api_failures: &'a ApiFailures,
     pub(super) preset: Option<&'a TablePreset>,
     /// True for the log of an application, and false for that of a team.
     pub(super) is_application: bool,
@@ -123,7 +123,7 @@ impl MappedTable<'_> {
             self.text(row, StepField::Success).is_some_and(|text| text == "0" || text.eq_ignore_ascii_case("false"));
         error_in_cell(self.cell(row, StepField::Error))
             .or_else(|| statuses::error_in(self.cell(row, StepField::Status), self.rules))
-            .or_else(|| self.batch_failures.error(row).map(str::to_owned))
+            .or_else(|| self.api_failures.error(row).map(str::to_owned))
             .or_else(|| (is_unsuccessful || self.is_named_as_failure(row)).then(|| "error".to_owned()))
     }
 
@@ -342,7 +342,7 @@ impl MappedTable<'_> {
             duration: self.time_or_report(row, StepField::Duration, clock, context).ok()?,
         };
         if times.start.or(times.end).or(times.duration).is_none()
-            && let Some(other) = self.batch_failures.row_with_stamp(row)
+            && let Some(other) = self.api_failures.row_with_stamp(row)
         {
             // A bad stamp is reported when its own row is read.
             let (start, _) = self.times(other, clock, &mut ImportContext::default())?;

@@ -7,6 +7,7 @@ use std::fmt::Write as _;
 
 use serde_json::Value;
 
+use super::api_results;
 use super::cells::is_filled;
 use super::layout::{FlatRows, Layout};
 use super::map::{MappedColumn, StepField, TimeNotation};
@@ -96,6 +97,10 @@ impl Draft {
 
         let lines = selection.to_lines(&file.path, &mapping);
         let names = table::names(&lines, ignored)?;
+        // The results of a batch have no durations that a mapping could name.
+        if !traces.is_empty() && api_results::is_batch(&names, ImportRules::Current) {
+            return None;
+        }
         let flat = FlatRows {
             file: &lines,
             names: &names,

@@ -129,7 +129,7 @@ impl<'a> EventLog<'a> {
         if !self.source.is_bare_failure(row) || name.marks_start || self.has_nonzero_duration(row) {
             return false;
         }
-        if self.source.batch_failures.error(row).is_some() {
+        if self.source.api_failures.error(row).is_some() {
             return true;
         }
         let stamps = [StepField::Start, StepField::End];

@@ -9,7 +9,7 @@ use super::guesses::{Guesses, is_session, unit_of_duration};
 use super::map::{self, Map, MappedColumn, StepField, TablePreset, TimeNotation};
 use super::reshape::{COUNTER, FIRST, PAIR};
 use super::usage_columns::{self, UsageColumns};
-use super::{batch_results, merging, outcomes, sendings, subject};
+use super::{api_results, merging, outcomes, sendings, subject};
 use crate::engine::{SortedMap, SortedSet};
 use crate::problem::plural;
 use crate::table::{self, CellValue, DataTable, ImportContext, SourceFile};
@@ -80,7 +80,11 @@ impl Layout {
         if rows.rules.is_current() {
             wanted.extend(rows.names.iter().filter(|name| usage_columns::is_wanted(name, mapping)).cloned());
         }
-        wanted.extend(batch_results::outcome_columns(rows.names, rows.rules).into_iter().map(str::to_owned));
+        wanted.extend(api_results::outcome_columns(rows.names, rows.rules).into_iter().map(str::to_owned));
+        let is_batch = api_results::is_batch(rows.names, rows.rules);
+        if is_batch {
+            wanted.push(api_results::CUSTOM_ID.to_owned());
+        }
         wanted.sort_unstable();
         wanted.dedup();
 
@@ -111,6 +115,12 @@ impl Layout {
                 layout.find_call_ids(mapping);
             }
             layout.merge_columns(&rows.file.path, context);
+            if is_batch && !layout.is_explicit(StepField::Run) {
+                let name = api_results::CUSTOM_ID.to_owned();
+                layout
+                    .map
+                    .insert(StepField::Run, MappedColumn { name, unit: TimeNotation::Unknown, is_explicit: true });
+            }
             layout.unmap_needless_event_names(mapping);
         } else if preset.is_none()
             && rows.rules.is_since_model_13()

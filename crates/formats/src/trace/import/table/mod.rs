@@ -15,13 +15,13 @@
 //! - `subject` tells the log of an application from the log of a team.
 //! - `cells`, `dates`, `durations`, `statuses` and `usage_columns` read the values of cells.
 //! - `sendings`, `repeated` and `wrappers` find rows that repeat the tokens of a call, and `suspects` warns of more.
-//! - `batch_results` finds the failed requests of a provider's batch.
+//! - `api_results` finds the failed requests among a provider's responses.
 //! - `event_name` interprets names such as `llm_start`.
 //! - `events` picks the rows that are calls, `clock_changes`, `lone_stamps`, `requests` and `untimed` settle their
 //!   times, and `rows` makes the steps.
 //! - `final_columns` writes down the reading that was used, and `pools` whether the table is a worker pool.
 
-mod batch_results;
+mod api_results;
 mod call_ids;
 mod cells;
 mod claude_stream;
@@ -62,7 +62,7 @@ mod wrappers;
 use std::borrow::Cow;
 use std::cell::RefCell;
 
-use batch_results::BatchFailures;
+use api_results::ApiFailures;
 use cells::MappedTable;
 use guesses::Guesses;
 use layout::{FlatRows, Layout};
@@ -411,9 +411,9 @@ fn read_table(
         running_totals::subtract(file, &mut layout, mapping, context);
     }
 
-    let batch_outcomes = batch_results::outcome_columns(names, flat.rules);
-    let batch_failures = BatchFailures::find(&layout.table, &layout.wanted, &batch_outcomes);
-    let source = mapped_table(flat, &layout, columns, &batch_failures);
+    let outcome_columns = api_results::outcome_columns(names, flat.rules);
+    let api_failures = ApiFailures::find(&layout.table, &layout.wanted, &outcome_columns);
+    let source = mapped_table(flat, &layout, columns, &api_failures);
     let (mut traces, times) = rows::read(&source, context);
     if layout.preset.is_none()
         && let Some(first) = traces.first_mut()
@@ -435,7 +435,7 @@ fn mapped_table<'a>(
     flat: &FlatRows<'a>,
     layout: &'a Layout,
     columns: SortedMap<StepField, usize>,
-    batch_failures: &'a BatchFailures,
+    api_failures: &'a ApiFailures,
 ) -> MappedTable<'a> {
     MappedTable {
         file: &flat.file.path,
@@ -445,7 +445,7 @@ fn mapped_table<'a>(
         map: &layout.map,
         columns,
         usage_columns: &layout.usage_columns,
-        batch_failures,
+        api_failures,
         preset: layout.preset,
         is_application: !layout.is_team && describes_calls(&layout.map),
         rules: flat.rules,
