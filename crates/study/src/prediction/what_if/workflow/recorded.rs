@@ -13,6 +13,7 @@ use crate::problem::Problems;
 use crate::scaling::stats::quantile;
 use crate::scenario::library::no_files;
 use crate::scenario::{RecordedRuns, ScenarioFile};
+use crate::simulation::Scenario;
 use crate::trace::workflow::Workflow;
 use crate::trace::{Trace, TraceStep};
 
@@ -41,6 +42,7 @@ pub struct RecordedWorkflow {
     pub calls: f64,
     /// The mean number of tasks in a run, rounded. A task is one branch of the workflow.
     pub tasks: u64,
+    /// The mean work of a run.
     pub work: WorkBounds,
     /// True if no two calls overlapped in any run.
     pub is_sequential: bool,
@@ -137,7 +139,7 @@ impl RecordedWorkflow {
                 Some(pool) => pool.task_count as u64,
                 None => runs.mean(|run| run.tasks.len() as f64).round() as u64,
             },
-            work: WorkBounds::new(&scenario),
+            work: mean_work(&scenario, count),
             is_sequential: runs.likely().all(Workflow::is_sequential),
             // The cost of the recording is also taken from the simulation, so only the times can differ.
             reproduction: Reproduction {
@@ -153,6 +155,15 @@ impl RecordedWorkflow {
         // If all runs failed, `runs` counts the failed runs already.
         if self.has_only_failed { self.runs } else { self.runs + self.failed }
     }
+}
+
+/// Returns the mean work of the `count` recorded runs, each of which is one replication of the scenario.
+fn mean_work(scenario: &Scenario, count: usize) -> WorkBounds {
+    if count == 1 {
+        return WorkBounds::new(scenario);
+    }
+    let works: Vec<WorkBounds> = (0..count as u64).map(|run| WorkBounds::new(&scenario.of_replication(run))).collect();
+    WorkBounds::mean(&works).unwrap_or_else(|| WorkBounds::new(scenario))
 }
 
 /// Copies the mean time and the mean cost, and leaves the percentiles as they are.
