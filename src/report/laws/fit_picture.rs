@@ -69,9 +69,9 @@ fn panel_chart(report: &FitReport, mut all_curves: Vec<CurveView<'_>>, is_in_sec
         panels.push(measured_times(report, &curves, time_unit));
         spread_short_times(&mut panels[1..]);
     } else if kind == MeasurementKind::Response {
-        panels[0].title = format!("Throughput ({} / response time)", report.x.replace('_', " "));
+        panels[0].title = format!("Throughput ({} / time)", report.x.replace('_', " "));
         let times = measured_times(report, &curves, time_unit);
-        panels.push(ChartPanel { title: "Measured response times".to_owned(), ..times });
+        panels.push(ChartPanel { title: "Measured times".to_owned(), ..times });
     }
 
     let mut caption = fit_caption::describe(&curves, &report.x, &report.y, time_unit);

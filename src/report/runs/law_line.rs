@@ -84,7 +84,9 @@ impl<'a> LawLine<'a> {
         let law = self.times(self.predicted);
         let reached = self.times(self.speedup);
         let scope = if self.is_mean { "On average" } else { "In this run" };
-        let share = number::percent((self.speedup / self.predicted).min(1.0));
+        // Figures that read differently must not be said to be equal.
+        let highest_share = if self.is_visibly_above(self.predicted, self.speedup) { 0.99 } else { 1.0 };
+        let share = number::percent((self.speedup / self.predicted).min(highest_share));
 
         let mut sentences = Vec::new();
         if self.is_exceeded() {

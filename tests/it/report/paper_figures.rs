@@ -257,6 +257,12 @@ fn title_gives_the_speedups_of_both_jobs() {
 }
 
 #[test]
+fn title_of_growing_jobs_names_the_axis_although_the_times_are_equal() {
+    let figure = saved("", &["sweep --tasks 10 --serial 10%,30% --latency 10s --set scaling=scaled -n 1,4"]).figure;
+    assert!(title(&figure).ends_with("depending on the serial share"), "{figure}");
+}
+
+#[test]
 fn caption_warns_if_the_advised_team_runs_out_of_retries() {
     for (limit, warns) in [(30, true), (3000, false)] {
         let figure = saved("", &[&format!("sweep --tasks 96 --latency 20s --rate-limit {limit} -n 1,16")]).figure;

@@ -80,6 +80,10 @@ impl<'a> DrawnCurves<'a> {
         self.changes(axis, |team| self.summary.baseline_seconds(team.point) / team.speedup.estimate)
     }
 
+    pub(super) fn changes_speedups(&self, axis: usize) -> bool {
+        self.changes(axis, |team| team.speedup.estimate)
+    }
+
     /// Returns true for an axis such as a price, unless the only costs are tokens that nobody stated.
     fn changes_only_costs(&self, axis: usize) -> bool {
         let has_costs = self.summary.states_tokens() || self.summary.parts.iter().any(|part| part.best.has_prices);

@@ -113,7 +113,9 @@ pub(super) fn of_comparison(work: &DrawnCurves<'_>, shows_times: bool) -> String
         }
     };
     let [low, high] = show([value(lowest), value(highest)]);
-    let named = (0..axes.len()).filter(|&axis| low == high || work.changes_times(axis));
+    // The speedups of a growing job can differ although its times do not.
+    let changes_value = |axis| work.changes_times(axis) || (!shows_times && work.changes_speedups(axis));
+    let named = (0..axes.len()).filter(|&axis| low == high || changes_value(axis));
     let names = conditions::chart_names(named.map(|axis| axes[axis].name.as_str()));
 
     conditions::capitalised(&if low == high {
