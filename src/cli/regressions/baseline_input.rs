@@ -362,7 +362,10 @@ impl BaselineInput {
             }
         }
         Ok(Prepared {
-            file,
+            file: match stored {
+                Some(stored) => stored.with_recorded_sizes(&file),
+                None => file,
+            },
             written,
             details,
             default_seed,

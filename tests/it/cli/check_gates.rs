@@ -40,6 +40,58 @@ fn baseline_of_one_agent_warns_if_the_job_has_a_curve() {
     assert!(run(&folder, "check").done().contains("guards only one agent"));
 }
 
+/// Returns a batch whose agents each send six requests a minute.
+fn limited_batch(requests_per_minute: u32, seconds: f64) -> String {
+    format!(
+        "workload: {{ amdahl: {{ tasks: 1000, serial: 0 }} }}
+team: {{ profile: {{ latency: 'lognormal(mean={seconds}s, cv=0.2)' }} }}
+rate_limits: [{{ requests_per_minute: {requests_per_minute}, burst: 10, when_limited: wait }}]
+replications: 10
+diagnosis: {{ runs: 0 }}
+sweep: {{ agents: auto }}
+"
+    )
+}
+
+fn largest_checked_team(json: &serde_json::Value) -> u64 {
+    json["points"].as_array().unwrap().iter().map(|point| point["agents"].as_u64().unwrap()).max().unwrap()
+}
+
+#[test]
+#[ignore = "left to CI: searches a large batch three times"]
+fn chosen_team_beyond_64_agents_is_guarded() {
+    let folder = recorded("job.yaml", &limited_batch(1200, 10.0));
+    let unchanged = run(&folder, "check --strict --format json").json();
+    assert!((150..=220).contains(&largest_checked_team(&unchanged)), "{unchanged}");
+    assert_eq!(unchanged["scenarios"][0]["notes"], serde_json::json!([]));
+
+    write(&folder, "job.yaml", &limited_batch(1200, 10.05));
+    let slight = run(&folder, "check --format json").json();
+    assert!(slight["points"][7]["runs"].as_u64().unwrap() > 10, "{slight}");
+
+    // 64 agents stay far below both limits.
+    write(&folder, "job.yaml", &limited_batch(800, 10.0));
+    assert!(run(&folder, "check").exits(1).stdout.contains("1 of 8 points worse"));
+    assert!(run(&folder, "baseline review").done().contains("1 of 8 points worse"));
+    run(&folder, "baseline accept").done();
+    run(&folder, "check --strict").done();
+
+    write(&folder, "job.yaml", &limited_batch(2400, 10.0));
+    run(&folder, "check").exits(1);
+    run(&folder, "baseline accept").done();
+    let accepted = run(&folder, "check --strict --format json").json();
+    assert!(largest_checked_team(&accepted) > 220, "{accepted}");
+}
+
+#[test]
+fn diff_of_files_without_a_size_says_that_it_compares_one_agent() {
+    let folder = TempDir::new().unwrap();
+    write(&folder, "old.yaml", PAIR);
+    write(&folder, "new.yaml", &PAIR.replace("id: b,", "id: b, depends_on: [a],"));
+    assert!(run(&folder, "diff old.yaml new.yaml").done().contains("That is for one agent"));
+    assert!(!run(&folder, "diff old.yaml new.yaml -n 1").done().contains("That is for one agent"));
+}
+
 /// Returns a job whose tasks have descending numbers as ids, so that their order is not that of their paths.
 fn listed_job(tasks: u32, first_size: u32, error_rate: f64) -> String {
     let mut text = "workload:\n  tasks:\n".to_owned();

@@ -82,6 +82,8 @@ pub(super) fn record(
 
     let path = output_path(args, scenario.name())?;
     let replications = args.reps.unwrap_or_else(|| usual_replications(scenario));
+    let chosen = StoredChoice::find_all(scenario, replications);
+    let scenario = &baseline::with_chosen_size(scenario, &chosen);
     let grid = Grid::new(scenario)?;
     if let Some(warning) = overload_warning(scenario, &grid) {
         console.tell(Note::warning("overloaded", warning));
@@ -91,7 +93,7 @@ pub(super) fn record(
     let took = progress.finish();
     console.verbose(&format!("recorded in {:.2} s", took.as_secs_f64()));
 
-    let details = &BaselineDetails { chosen: StoredChoice::find_all(scenario, replications), ..details.clone() };
+    let details = &BaselineDetails { chosen, ..details.clone() };
     let contents = file::write_with(&recorded, details);
     console.write(&path, contents.as_bytes())?;
 

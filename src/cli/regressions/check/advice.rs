@@ -143,15 +143,17 @@ fn render_pending_baseline(
     // If the check ran another file than the baseline's source, `review` and `accept` need to know which one.
     let checked_path = (source.scenario != job.source.scenario).then(|| job.source.scenario.clone());
     let runs = runs.unwrap_or_else(|| usual_replications(&now.file));
-    let can_reuse_runs = job.counterparts.is_none() && !is_read_as_before && runs == recorded.replications;
-    let new_baseline = if can_reuse_runs {
-        baseline::from_samples(&now.file, &job.grid, source, runs, VERSION, &checked.samples)
+    let chosen = if chosen.is_empty() { StoredChoice::find_all(&now.file, runs) } else { chosen.to_vec() };
+    let scenario = baseline::with_chosen_size(&now.file, &chosen);
+    let grid = Grid::new(&scenario)?;
+
+    let has_checked_points = job.counterparts.is_none() && !is_read_as_before && grid.identity() == job.grid.identity();
+    let new_baseline = if has_checked_points && runs == recorded.replications {
+        baseline::from_samples(&scenario, &grid, source, runs, VERSION, &checked.samples)
     } else {
-        let grid = Grid::new(&now.file)?;
-        baseline::record(&now.file, &grid, source, runs, VERSION, &|_| ())
+        baseline::record(&scenario, &grid, source, runs, VERSION, &|_| ())
     };
 
-    let chosen = if chosen.is_empty() { StoredChoice::find_all(&now.file, runs) } else { chosen.to_vec() };
     let details = BaselineDetails { checked: checked_path, chosen, ..now.details.clone() };
     Ok(file::write_with(&new_baseline, &details))
 }

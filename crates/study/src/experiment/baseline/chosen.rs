@@ -61,6 +61,8 @@ fn search(file: &ScenarioFile, runs: u64) -> Option<SearchedSweep> {
     if !file.has_auto_sizes() {
         return None;
     }
+    // The search must start from the sizes of a sweep, without those that a baseline may have added.
+    let file = &file.with_sizes_beyond_grid(&[]);
     let sweep = Sweep::new(file, runs).with_ties();
     let focus = sweep.focus();
     if !focus.has_open_sizes {

@@ -23,7 +23,7 @@ const MOST_PLACES: usize = 50;
 pub(crate) fn restore(stored: &StoredBaseline, file: &ScenarioFile) -> Option<(ScenarioFile, Grid)> {
     let open = |mut root: Node| {
         root.set("seed", Node::new(NodeKind::Int(stored.recorded.seed.into()))).ok()?;
-        let earlier = file.with_root(root).ok()?;
+        let earlier = stored.with_recorded_sizes(&file.with_root(root).ok()?);
         let grid = Grid::new(&earlier).ok()?;
         (grid.identity().work == stored.recorded.identity.work).then_some((earlier, grid))
     };

@@ -69,7 +69,7 @@ pub use chosen::StoredChoice;
 pub use contract::{AssertOutcome, Claim, ClaimStatus};
 pub use curve::RuleOutcome;
 #[doc(hidden)]
-pub use default_sizes::needs_default_sizes;
+pub use default_sizes::{needs_default_sizes, with_chosen_size};
 #[doc(hidden)]
 pub use details::{BaselineDetails, BaselineKind};
 pub use difference::{Difference, DifferenceMethod};

@@ -4,6 +4,7 @@
 //! architectures, never on results, so all seeds and shards of a sweep have the same.
 
 use std::collections::BTreeSet;
+use std::sync::OnceLock;
 
 use super::ScenarioFile;
 use crate::problem::Problems;
@@ -61,6 +62,27 @@ impl ScenarioFile {
         ScenarioFile { pinned_grid: self.has_auto_sizes().then(|| self.size_grid()), ..self }
     }
 
+    /// Returns a copy whose grid has the default sizes, and those of `sizes` that lie beyond them. A job that grows with
+    /// the team keeps the default sizes, because its runs would take too long.
+    pub(crate) fn with_sizes_beyond_grid(&self, sizes: &[u32]) -> ScenarioFile {
+        let mut file = ScenarioFile { pinned_grid: None, auto_axes: OnceLock::new(), ..self.clone() };
+        let mut sizes: BTreeSet<u32> = sizes.iter().copied().filter(|&size| size > LARGEST_DEFAULT).collect();
+        if !sizes.is_empty() && file.has_auto_sizes() && !file.is_scaled_by_value().contains(&true) {
+            sizes.extend(file.size_grid());
+            file.pinned_grid = Some(sizes.into_iter().collect());
+            file.auto_axes = OnceLock::new();
+        }
+        file
+    }
+
+    /// Returns whether the job grows with the team, for each value that `scaling` has in the sweep.
+    fn is_scaled_by_value(&self) -> Vec<bool> {
+        match axis(self, "scaling") {
+            Some(axis) => axis.values.iter().map(|value| value.text() == Some("scaled")).collect(),
+            None => vec![self.is_scaled()],
+        }
+    }
+
     /// Returns the sizes for the jobs and architectures of the sweep, in ascending order: the powers of two up to the
     /// width, the width itself, and the smallest team that has as many workers under every architecture. A job that
     /// grows with the team gets all powers of two.
@@ -68,10 +90,7 @@ impl ScenarioFile {
         if let Some(sizes) = &self.pinned_grid {
             return sizes.clone();
         }
-        let is_scaled_by_value: Vec<bool> = match axis(self, "scaling") {
-            Some(axis) => axis.values.iter().map(|value| value.text() == Some("scaled")).collect(),
-            None => vec![self.is_scaled()],
-        };
+        let is_scaled_by_value = self.is_scaled_by_value();
 
         let mut sizes = BTreeSet::new();
         if is_scaled_by_value.contains(&true) {
