@@ -214,7 +214,8 @@ fn print_difference(console: &Console, args: &DiffArgs, sides: &[Side; 2], seed:
     };
 
     let mut verdict = report::attribution::verdict(&answer);
-    if answer.agents == [1, 1] && sides.iter().all(|side| side.team.as_ref().is_some_and(omits_size)) {
+    let omits_sizes = sides.iter().all(|side| side.team.as_ref().is_some_and(|team| team.file.omits_own_size()));
+    if omits_sizes && answer.agents == [1, 1] {
         verdict.push("That is for one agent. To compare teams, add their size, as in -n 8.".to_owned());
     }
     let mut json = report::attribution::to_json(&answer);
@@ -266,11 +267,6 @@ fn print_difference(console: &Console, args: &DiffArgs, sides: &[Side; 2], seed:
 /// Returns false if the tokens of a side are only defaults.
 fn states_tokens(side: &Side) -> bool {
     side.team.as_ref().is_none_or(|team| variant_states_tokens(&team.file, &team.variant.settings))
-}
-
-fn omits_size(team: &SimulatedTeam) -> bool {
-    let states_team = ["team.agents", "team.members"].iter().any(|key| team.file.root().get(key).is_some());
-    !states_team && team.file.workflow().is_none()
 }
 
 fn has_arrivals(team: &SimulatedTeam) -> bool {

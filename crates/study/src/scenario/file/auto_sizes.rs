@@ -46,6 +46,12 @@ impl ScenarioFile {
         self.axes.is_empty() && keys.iter().all(|key| self.root.get(key).is_none())
     }
 
+    /// Returns true for a job of tasks that gives no team size for the commands that ignore its sweep.
+    #[doc(hidden)]
+    pub fn omits_own_size(&self) -> bool {
+        self.workflow().is_none() && [TEAM_SIZE, "team.members"].iter().all(|key| self.root.get(key).is_none())
+    }
+
     /// Returns the scenario with `agents: auto`.
     ///
     /// # Errors
