@@ -369,7 +369,7 @@ pub(super) fn json_with(answer: &OptimalResult, advised: Option<&CandidateTeam>)
         "objective": question.objective.name(),
         "cost_unit": if answer.has_prices { "$" } else { "tokens" },
         "best": answer.best.and_then(|best| answer.team(best)).map(|team| team_json(team, answer)),
-        "advised": advised.map(|team| team_json(team, answer)),
+        "advised": advised.map(|team| advised_json(team, answer)),
         "indistinguishable": alike,
     "selection": selection_json(answer),
         "deadline": deadline.map(limit),
@@ -414,6 +414,16 @@ fn step_json(step: &SizeStep) -> Value {
     let seconds = json_interval(step.buys);
     let costs = json_interval(step.costs);
     json!({ "agents": step.from, "next": step.to, "buys_s": seconds, "costs": costs, "pays": step.pays })
+}
+
+/// Describes the advised team. A twin is never compared with other teams, so it is ranked as the team that it equals.
+fn advised_json(team: &CandidateTeam, answer: &OptimalResult) -> Value {
+    let original = answer.original(team);
+    let mut json = team_json(team, answer);
+    json["standing"] = standing(original).into();
+    json["worse_by"] = original.worse_by.map(json_interval).into();
+    json["on_front"] = original.on_front.into();
+    json
 }
 
 fn team_json(team: &CandidateTeam, answer: &OptimalResult) -> Value {

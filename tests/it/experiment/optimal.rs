@@ -466,3 +466,22 @@ fn advice_on_cost_explains_why_a_slightly_faster_team_loses() {
     assert!(text.starts_with("Use 60 agents"), "{text}");
     assert!(text.contains("it is the smallest within 2 % of the fastest."), "{text}");
 }
+
+#[test]
+fn advised_twin_is_ranked_as_the_team_that_it_equals() {
+    let folder = TempDir::new().expect("a folder");
+    brooks("new job.yaml --from review").within(&folder).run().done();
+    let answer = brooks("optimal job.yaml --set diagnosis.runs=0 --format json").within(&folder).run().json();
+
+    // One agent works alike under every architecture, and the file's own is advised.
+    let advised = &answer["advised"];
+    assert_eq!(advised["architecture"], "lead_assigned");
+    assert_eq!(advised["same_as"], serde_json::json!([1, "preassigned_lead"]));
+
+    let is_original = |team: &&Value| team["agents"] == 1 && team["architecture"] == "preassigned_lead";
+    let original = answer["teams"].as_array().expect("teams").iter().find(is_original).expect("the original");
+    for key in ["standing", "worse_by", "on_front"] {
+        assert_eq!(advised[key], original[key], "{key}");
+    }
+    assert!(advised["worse_by"]["mean"].as_f64().expect("a difference") > 0.0);
+}
