@@ -77,7 +77,7 @@ pub use quota_sample::QuotaSample;
 #[doc(hidden)]
 pub use rejection::{Rejection, has_conflicts};
 #[doc(hidden)]
-pub use rules::{ImportDigest, ImportRules};
+pub use rules::{ImportDigest, ImportRules, ReadingRules};
 #[doc(hidden)]
 pub use run_start::SharedStart;
 #[doc(hidden)]

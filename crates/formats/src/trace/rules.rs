@@ -15,6 +15,8 @@ const FORMER_RULES: &str = "x.former_rules";
 pub enum ImportRules {
     #[default]
     Current,
+    /// As in brooks 0.14.0.
+    Model15,
     /// As in brooks 0.13.0. The details of a usage object are not billed, a span with the status `failure` succeeds, and
     /// spans are never a pool.
     Model14,
@@ -47,6 +49,7 @@ impl ImportRules {
             12 => ImportRules::Model12,
             13 => ImportRules::Model13,
             14 => ImportRules::Model14,
+            15 => ImportRules::Model15,
             _ => ImportRules::Current,
         }
     }
@@ -77,9 +80,18 @@ impl ImportRules {
 
     /// Returns true for the rules of brooks 0.13.0 and later.
     pub fn is_since_model_14(self) -> bool {
-        matches!(self, ImportRules::Current | ImportRules::Model14)
+        self.is_since_model_15() || self == ImportRules::Model14
+    }
+
+    /// Returns true for the rules of brooks 0.14.0 and later.
+    pub fn is_since_model_15(self) -> bool {
+        matches!(self, ImportRules::Current | ImportRules::Model15)
     }
 }
+
+/// The name of [`ImportRules`] in brooks 0.13.0.
+#[doc(hidden)]
+pub type ReadingRules = ImportRules;
 
 /// A summary of some runs. Two imports of a recording with equal digests give the same results.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -225,7 +225,7 @@ fn read_files(
         *context = table_context;
     }
     let mapping = Mapping::parse(&options.columns).unwrap_or_default();
-    if mapping.is_pool() && SPAN_FORMATS.contains(&format) && options.rules.is_current() && !traces.is_empty() {
+    if mapping.is_pool() && SPAN_FORMATS.contains(&format) && options.rules.is_since_model_15() && !traces.is_empty() {
         read_spans_as_pool(&main.path, &mut traces, context);
     }
     if let Some(model) = mapping.constant_model() {

@@ -64,7 +64,7 @@ pub(super) fn read(files: &[SourceFile], rules: ImportRules, context: &mut Impor
 
 fn read_log(file: &SourceFile, rules: ImportRules, context: &mut ImportContext) -> Option<Trace> {
     let mut samples = EvalSamples::new(&naming::stem(&file.path), &file.path);
-    let keep = if rules.is_current() { log::is_trace_or_billing_key } else { log::is_trace_key };
+    let keep = if rules.is_since_model_15() { log::is_trace_or_billing_key } else { log::is_trace_key };
     let EvalLog { header, samples: count } = log::read(file, keep, context, |entry, sample, context| {
         samples.add(entry, sample, context);
     });

@@ -142,7 +142,7 @@ fn traces_of_recording(
     assume_calls(file, &mut spans, context);
     assume_calls_in_leaves(file, &mut spans, context);
     for span in &mut spans {
-        if source.rules.is_current() {
+        if source.rules.is_since_model_15() {
             span.read_stated_failure();
         } else {
             span.facts.details = UsageDetails::default();
@@ -217,7 +217,7 @@ fn group_into_runs(
         groups.push(classify::classify(source, trace_spans, counts, context));
     }
     twins::merge(&mut groups);
-    if source.rules.is_current() {
+    if source.rules.is_since_model_15() {
         twins::merge_by_response_id(&mut groups);
     }
     if source.rules.repairs_recordings() {
@@ -225,7 +225,7 @@ fn group_into_runs(
     }
 
     // Under `as=pool`, each trace is a task, and not a lost part of a request.
-    let is_pool = source.rules.is_current() && Mapping::parse(&context.columns).is_ok_and(|mapping| mapping.is_pool());
+    let is_pool = source.rules.is_since_model_15() && Mapping::parse(&context.columns).is_ok_and(|mapping| mapping.is_pool());
     let has_only_calls = || groups.iter().flat_map(|group| &group.spans).all(|span| span.infer_kind().is_call());
     let mut runs = if is_pool && has_only_calls() { groups } else { joining::join_into_runs(groups) };
     requests::warn(&mut runs);

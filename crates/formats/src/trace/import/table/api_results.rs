@@ -22,7 +22,7 @@ const BODY_MARKS: [&str; 2] = ["object", "stop_reason"];
 /// Returns true if `names` are the columns of a batch's results.
 pub(super) fn is_batch(names: &[String], rules: ImportRules) -> bool {
     let has = |wanted: &str| names.iter().any(|name| name == wanted);
-    rules.is_current() && has(CUSTOM_ID) && (has(OPENAI_STATUS) || has(ANTHROPIC_RESULT))
+    rules.is_since_model_15() && has(CUSTOM_ID) && (has(OPENAI_STATUS) || has(ANTHROPIC_RESULT))
 }
 
 /// Returns those of the columns `names` that state the outcome of a request.
@@ -31,7 +31,7 @@ pub(super) fn outcome_columns(names: &[String], rules: ImportRules) -> Vec<&str>
     if is_batch(names, rules) {
         all.filter(|name| [OPENAI_STATUS, OPENAI_ERROR, ANTHROPIC_RESULT].contains(name)).collect()
     } else {
-        all.filter(|name| rules.is_current() && is_error_of_body(name, names)).collect()
+        all.filter(|name| rules.is_since_model_15() && is_error_of_body(name, names)).collect()
     }
 }
 

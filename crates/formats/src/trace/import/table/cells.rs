@@ -499,7 +499,7 @@ impl MappedTable<'_> {
             cache_read: self.tokens(row, StepField::CachedTokens, context),
             cache_write: self.tokens(row, StepField::CacheWriteTokens, context),
         };
-        if !self.is_application && !self.rules.is_current() {
+        if !self.is_application && !self.rules.is_since_model_15() {
             return usage;
         }
 

@@ -77,7 +77,7 @@ impl Layout {
         }
         let stamp_pair = if may_guess_stamps(rows, mapping) { map::stamp_pair(rows.names) } else { None };
         wanted.extend(stamp_pair.iter().flatten().map(|column| column.name.clone()));
-        if rows.rules.is_current() {
+        if rows.rules.is_since_model_15() {
             wanted.extend(rows.names.iter().filter(|name| usage_columns::is_wanted(name, mapping)).cloned());
         }
         wanted.extend(api_results::outcome_columns(rows.names, rows.rules).into_iter().map(str::to_owned));
@@ -128,7 +128,7 @@ impl Layout {
         {
             layout.map.insert(StepField::Cost, column);
         }
-        if rows.rules.is_current() {
+        if rows.rules.is_since_model_15() {
             layout.choose_usage_columns(mapping);
         }
         layout
@@ -434,7 +434,7 @@ fn map_columns(rows: &FlatRows<'_>, preset: Option<&TablePreset>, mapping: &Mapp
     if rows.rules.is_since_model_12() {
         guesses.exclude_times_between_tokens();
     }
-    if !rows.rules.is_current() {
+    if !rows.rules.is_since_model_15() {
         for name in names.iter().filter(|name| name.split('.').count() > FORMER_NESTING && name.contains("usage")) {
             // The dots of an attribute are part of one key.
             if !name.contains("gen_ai.") {
