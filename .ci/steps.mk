@@ -1,6 +1,6 @@
 # The steps of .ci/run and .ci/release, and what each waits for. A step is a script in this folder and also runs alone.
 run := readme install-tools semver test python playground book web lint small-scores outside-data langgraph record baselines acceptance
-release := optimised slow-cases full-scores samples small-module fuzz-briefly install instructions library semver-planted frameworks record-frameworks mutants
+release := optimised slow-cases full-scores samples small-module fuzz-briefly install instructions library semver-planted frameworks record-frameworks mutants released-tests
 # .ci/run exports BROOKS_DATA wherever it finds other people's data.
 left-out := $(if $(BROOKS_DATA),,outside-data)
 
@@ -29,6 +29,7 @@ lint small-scores outside-data: web test
 fuzz-briefly: small-module
 instructions library: fuzz-briefly
 semver-planted: library
+released-tests: semver-planted
 
 SHELL := bash
 # Without MAKEFLAGS, cargo uses every core that the other step leaves idle.

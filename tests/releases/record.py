@@ -8,6 +8,7 @@ Run it once per release, with the binary built from CHECKOUT. Never regenerate t
 
 import ast
 import json
+import os
 import re
 import shutil
 import signal
@@ -242,6 +243,33 @@ FORM = {"tasks": "24", "serial": "25%", "latency": "45s", "error-rate": "0.1", "
 REFUSED = "--tasks 20 --latency 3s --rate-limit 10 -n 1,2,4"
 # A run has over 2,500 events.
 LARGE = "--tasks 4000 --latency 5s --error-rate 0.1 -n 1,8"
+# Its runs vary so little that each point stops after a few of them.
+STOPPING = "--tasks 6000 --latency 5s --error-rate 0.05"
+# The limit sustains 100 agents, so the advised team has over 64.
+WIDE = "--tasks 600 --latency 5s --rate-limit 1200"
+# Four threads make two calls for each document, and the second call quotes the first. A refused call is tried again.
+PROGRAM = """\
+import json, sys, time, urllib.error, urllib.request
+from concurrent.futures import ThreadPoolExecutor
+from model_server import ModelServer
+
+server = ModelServer()
+
+def ask(model, text):
+    body = json.dumps({"model": model, "messages": [{"role": "user", "content": text}]}).encode()
+    try:
+        with urllib.request.urlopen(server.url + "/v1/chat/completions", body) as reply:
+            return json.load(reply)["choices"][0]["message"]["content"]
+    except urllib.error.HTTPError:
+        time.sleep(0.05)
+        return ask(model, text)
+
+def work(number):
+    ask("gpt-6-sol", "Shorten this: " + ask(sys.argv[1], f"Summarise document {number}."))
+
+with ThreadPoolExecutor(4) as pool:
+    list(pool.map(work, range(24)))
+"""
 # Each release takes these recordings from the fixtures of the first release that had them.
 RECORDINGS = [
     Path(__file__).with_name("0.11.0") / name
@@ -355,6 +383,13 @@ WRITERS = [
     "baseline record uses-rates.yaml --reps 10 -o jobs/uses-rates.json",
     "sweep large.yaml -o large-sweep",
     "sweep limited-job.yaml -r 10 -o refused-sweep",
+    *(f"baseline record {name}.jsonl -o recorded/{name}.json" for name in ["recorded", "recorded-refusals"]),
+    "calibrate recorded-refusals.jsonl -o from-recorder.yaml",
+    "baseline record uses-from-recorder.yaml --reps 10 -o recorded/profile.json",
+    f"new wide.yaml {WIDE}",
+    "baseline record wide.yaml --reps 10 -o batches/wide.json",
+    f"new stopping.yaml {STOPPING}",
+    "sweep stopping.yaml -n 1,8 -o stopping-sweep",
 ]
 READERS = [
     "run mine.yaml",
@@ -451,10 +486,16 @@ READERS = [
     "report rate-limit-sweep",
     *(f"report {name}-sweep" for name in ["large", "refused"]),
     "check --baselines batches",
+    *(f"{command} {name}.jsonl" for name in ["recorded", "recorded-refusals"] for command in ["replay", "sweep"]),
+    "optimal recorded.jsonl",
+    "check --baselines recorded",
+    "report stopping-sweep",
+    "sweep wide.yaml -r 10",
     f"optimal {FLAGS} --max-agents 4 --deadline 10m",
     *(f"{command} mapped.jsonl --columns mapped.columns" for command in ["replay", "sweep"]),
     *(f"list {table}" for table in ["architectures", "scenarios", "profiles", "metrics", "importers", "laws"]),
 ]
+DERIVED_TABLES = ["laws.csv", "points.csv", "stacks.csv", "verdicts.csv"]
 MODULES = {
     "__init__.py": "brooks",
     "_forecast.py": "brooks",
@@ -537,16 +578,31 @@ def record_link(folder: Path) -> None:
     (folder / "form.json").write_text(json.dumps(link, indent=2) + "\n")
 
 
-def record_interrupted_sweep(folder: Path) -> None:
-    """Interrupts a sweep of the large job once its folder holds some points."""
-    line = "sweep large.yaml -n 1..400 -t 1 -o large-interrupted"
-    command = [str(Path(sys.argv[1]).resolve()), *line.split()]
+def record_programs(checkout: Path, folder: Path) -> None:
+    """Records a program against the mock of the recorder's tests, which refuses the first attempts at a flaky model."""
+    environment = os.environ | {"PYTHONPATH": str(checkout.resolve() / "tests/record"), "PYTHONDONTWRITEBYTECODE": "1"}
+    for name, model in [("recorded", "gpt-6-sol"), ("recorded-refusals", "gpt-6-sol-flaky")]:
+        command = [str(Path(sys.argv[1]).resolve()), "record", "-o", f"{name}.jsonl", "--", sys.executable]
+        subprocess.run([*command, "-c", PROGRAM, model], cwd=folder, env=environment, check=True)
+
+
+def record_interrupted_sweep(name: str, folder: Path) -> None:
+    """Interrupts a sweep of a job once its folder holds some points."""
+    output = folder / f"{name}-interrupted"
+    command = [str(Path(sys.argv[1]).resolve()), *f"sweep {name}.yaml -n 1..400 -t 1 -o {output.name}".split()]
     with subprocess.Popen(command, cwd=folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as sweep:
-        while sweep.poll() is None and not any((folder / "large-interrupted").glob("parts/*")):
+        while sweep.poll() is None and not any(output.glob("parts/*")):
             time.sleep(0.01)
         sweep.send_signal(signal.SIGINT)
-    if json.loads((folder / "large-interrupted/plan.json").read_text())["complete"]:
+    if json.loads((output / "plan.json").read_text())["complete"]:
         raise RuntimeError("the sweep finished before it could be interrupted")
+
+
+def is_kept(path: Path) -> bool:
+    """Reports and pictures are made anew from a folder's parts, so only two folders keep their derived tables."""
+    if path.name in DERIVED_TABLES:
+        return path.parent.name in ["finished", "stacked"]
+    return path.suffix not in [".lock", ".parquet", ".svg", ".html"]
 
 
 def main() -> None:
@@ -588,18 +644,19 @@ def main() -> None:
     (folder / "sizeless.yaml").write_text(SIZELESS)
     (folder / "sequence.csv").write_text(SEQUENCE)
     (folder / "conflicts.csv").write_text(CONFLICTS)
-    for name in ["queued", "refused", "native", "rates"]:
+    for name in ["queued", "refused", "native", "rates", "from-recorder"]:
         job = PROFILED.replace("PROFILE", f"{name}.yaml").replace("[1, 3]", "[1, 3, 6]")
         (folder / f"uses-{name}.yaml").write_text(f"name: uses-{name}\n{job}")
     for recording in RECORDINGS:
         shutil.copy(recording, folder)
+    record_programs(Path(sys.argv[2]), folder)
     for line in WRITERS:
         run(line, folder).check_returncode()
     record_profiles(Path(sys.argv[2]), folder)
     record_link(folder)
-    record_interrupted_sweep(folder)
+    record_interrupted_sweep("stopping", folder)
     (folder / "pilot.json").write_text(run("sweep answers.csv --format json", folder).stdout)
-    kept = {path for path in folder.rglob("*") if not path.name.endswith((".lock", ".parquet", ".svg"))}
+    kept = {path for path in folder.rglob("*") if is_kept(path)}
     interface = [*flags("", folder), *outputs(folder)]
     for path in sorted(set(folder.rglob("*")) - kept, reverse=True):
         (path.rmdir if path.is_dir() else path.unlink)()

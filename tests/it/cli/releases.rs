@@ -11,7 +11,7 @@ use tempfile::TempDir;
 use crate::support::binary::{Ran, brooks};
 
 /// The folders of the releases, and their model versions.
-const RELEASES: [(&str, u32); 14] = [
+const RELEASES: [(&str, u32); 15] = [
     ("0.1.0-first", 1),
     ("0.1.0", 2),
     ("0.2.0", 3),
@@ -26,6 +26,7 @@ const RELEASES: [(&str, u32); 14] = [
     ("0.11.0", 12),
     ("0.12.0", 13),
     ("0.13.0", 14),
+    ("0.14.0", 15),
 ];
 
 fn copy(from: &Path, to: &Path) {
@@ -235,6 +236,59 @@ fn slow_the_cli_keeps_the_flags_and_outputs_of_release_0_12_0() {
 #[ignore = "left to CI: runs many commands"]
 fn slow_the_cli_keeps_the_flags_and_outputs_of_release_0_13_0() {
     assert_interface_remains("0.13.0", true);
+}
+
+#[test]
+#[ignore = "left to CI: runs many commands"]
+fn slow_the_cli_keeps_the_flags_and_outputs_of_release_0_14_0() {
+    assert_interface_remains("0.14.0", true);
+}
+
+#[test]
+#[ignore = "left to CI: an older release"]
+fn slow_a_baseline_from_model_version_15_passes_on_unchanged_inputs() {
+    let folder = fixtures("0.14.0");
+    let names = "baselines streams applications tables workflows logs teams paper learned coding priced handwritten \
+                 profiles requests mappings curves settled timed workers growing jobs programs batches recorded";
+
+    for name in names.split(' ') {
+        let check = brooks(&format!("check --baselines {name}")).within(&folder).run().done();
+        assert!(!check.contains("its defaults differ") && !check.contains("not compared"), "{name}: {check}");
+    }
+}
+
+#[test]
+fn recordings_and_their_profile_pass_their_baselines_from_model_version_15() {
+    let folder = fixtures("0.14.0");
+
+    for name in ["recorded", "recorded-refusals", "profile"] {
+        let check = brooks(&format!("check recorded/{name}.json --format json")).within(&folder).run().json();
+        assert_eq!(check["verdict"], "pass", "{name}");
+    }
+}
+
+#[test]
+#[ignore = "left to CI: a large sample"]
+fn slow_a_baseline_from_model_version_15_keeps_its_advised_team_of_over_64() {
+    let folder = fixtures("0.14.0");
+
+    let check = brooks("check batches/wide.json --format json").within(&folder).run().json();
+
+    let points = check["points"].as_array().unwrap();
+    assert!(points.iter().any(|point| point["agents"].as_u64() > Some(64)), "{points:?}");
+    assert!(points.iter().all(|point| point["verdict"] == "identical"), "{points:?}");
+}
+
+#[test]
+fn folders_that_stopped_early_in_model_version_15_keep_their_runs() {
+    let folder = fixtures("0.14.0");
+
+    for (name, code, count) in [("stopping-sweep", 0, 2), ("stopping-interrupted", 3, 50)] {
+        let report = brooks(&format!("report {name} --format json")).within(&folder).run().exits(code);
+        let report: Value = serde_json::from_str(&report.stdout).unwrap();
+        assert_eq!(report["points"], count, "{name}");
+        assert_eq!(report["runs"], 20 * count, "{name}");
+    }
 }
 
 #[test]

@@ -1,0 +1,2 @@
+name: mapped
+workload: { workflow: mapped.jsonl, columns: mapped.columns }
