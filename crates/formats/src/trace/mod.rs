@@ -9,6 +9,7 @@
 //! | read and write the native format | [`native`] |
 //! | read a recording of any format | `read` |
 //! | turn the events of `brooks record` into its file | `recorder` |
+//! | group the runs of a program by their stated sizes | `series` |
 //! | account for every row of a recording | `ledger` |
 //! | import other formats | [`import`]: one importer per file or folder, and the registry [`IMPORTERS`](import::IMPORTERS) |
 //! | write other formats | [`export`] |
@@ -49,6 +50,8 @@ mod run_files;
 mod run_start;
 mod run_steps;
 mod run_times;
+#[doc(hidden)]
+pub mod series;
 mod span_tree;
 mod stated;
 pub mod summary;

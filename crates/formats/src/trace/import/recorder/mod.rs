@@ -1,12 +1,14 @@
 //! Files of `brooks record`: JSON lines with one HTTP attempt each. The format fixes every key and unit, so nothing is
-//! guessed or repaired. A file is one run of a worker pool.
+//! guessed or repaired. Each run in a file becomes the trace of a worker pool.
 
 mod row;
+mod runs;
 
 use serde_json::Value;
 
 use self::row::{Attempt, InvalidKey, VERSION};
-use crate::engine::{OrderBy, SortedMap, SortedSet};
+use self::runs::Run;
+use crate::engine::{SortedMap, SortedSet};
 use crate::problem::{first_few, plural};
 use crate::table::json::{at, lines};
 use crate::table::{Head, ImportContext, SourceFile};
@@ -35,7 +37,7 @@ pub(super) static ROW: Importer = Importer {
     companions: no_companions,
     units: each_alone,
     marks: no_marks,
-    read: |files, context| files.iter().filter_map(|file| read_file(file, context)).collect(),
+    read: |files, context| files.iter().flat_map(|file| read_file(file, context)).collect(),
 };
 
 /// Recognises any version of the format, so that a newer one is not mistaken for a home-made table.
@@ -46,12 +48,18 @@ fn sniff(head: &Head<'_>) -> Option<&'static str> {
     row.get("recorder")?.is_u64().then_some("the key recorder")
 }
 
-fn read_file(file: &SourceFile, context: &mut ImportContext) -> Option<Trace> {
-    let mut attempts = read_attempts(file, context)?;
-    attempts.order_by_key(|attempt| (attempt.start, attempt.end));
+fn read_file(file: &SourceFile, context: &mut ImportContext) -> Vec<Trace> {
+    let Some(attempts) = read_attempts(file, context) else { return Vec::new() };
     warn_of_missing_tokens(&file.path, &attempts, context);
 
-    let mut builder = Builder::new(&naming::stem(&file.path), RECORDER_FORMAT, "brooks record");
+    let runs = runs::split(&naming::stem(&file.path), attempts);
+    runs.into_iter().map(|run| to_trace(&file.path, run, context)).collect()
+}
+
+fn to_trace(path: &str, run: Run, context: &mut ImportContext) -> Trace {
+    let mut builder = Builder::new(&run.name, RECORDER_FORMAT, "brooks record");
+    builder.header().set_launch(run.launch());
+    let attempts = run.attempts;
     builder.header().set_application();
     builder.qualities(&[("start_us", Quality::Recorded), ("end_us", Quality::Recorded)]);
     for field in ["gen_ai.agent.name", "task.events", "files.write", "tests", "after"] {
@@ -76,11 +84,11 @@ fn read_file(file: &SourceFile, context: &mut ImportContext) -> Option<Trace> {
         trace.header.set_stated_kind(stated_kind);
     }
     if matches!(stated_kind, None | Some(StatedKind::Pool)) {
-        let limits = stated_limits(&file.path, &attempts, context);
+        let limits = stated_limits(path, &attempts, context);
         let threads: Vec<u32> = attempts.iter().map(|attempt| attempt.thread).collect();
         store_recorded_pool(&mut trace, &threads, limits, stated_kind.is_some());
     }
-    Some(trace)
+    trace
 }
 
 /// Returns the valid attempts of a file, or `None` if there are none, or the file is of a newer format.

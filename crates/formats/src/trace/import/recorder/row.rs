@@ -12,7 +12,7 @@ use crate::trace::pool::LimitUnit;
 /// The newest version of the format that this release reads.
 pub(super) const VERSION: u64 = 1;
 /// The keys of that version, apart from those of the limits.
-const KEYS: [&str; 20] = [
+const KEYS: [&str; 24] = [
     "recorder",
     "start",
     "duration_s",
@@ -33,7 +33,13 @@ const KEYS: [&str; 20] = [
     "thread",
     "after",
     "retry_after_s",
+    "run",
+    "run_s",
+    "size",
+    "rehearsed",
 ];
+/// The largest size that a row may state.
+const MAX_SIZE: f64 = 1e6;
 
 pub(super) struct Attempt {
     pub(super) start: Time,
@@ -52,6 +58,19 @@ pub(super) struct Attempt {
     pub(super) provider: Option<String>,
     /// The limits per minute that the response stated.
     pub(super) limits: Vec<(LimitUnit, u64)>,
+    /// When the recorded command started. This tells the runs of a file apart.
+    pub(super) run_start: Option<Time>,
+    pub(super) run_duration: Option<Time>,
+    pub(super) size: Option<u32>,
+    pub(super) rehearsed: Option<ReplyChoice>,
+}
+
+/// How a rehearsal chose the reply to a call.
+#[derive(Clone, Copy)]
+pub(super) enum ReplyChoice {
+    Exact,
+    Similar,
+    Borrowed,
 }
 
 /// A key whose value is missing or invalid.
@@ -104,6 +123,10 @@ impl Attempt {
             service_tier: text(row, "service_tier")?.map(str::to_owned),
             provider: text(row, "provider")?.map(str::to_owned),
             limits,
+            run_start: optional(row, "run", "seconds since 1970", as_time)?,
+            run_duration: optional(row, "run_s", "seconds, zero or more", as_time)?,
+            size: optional(row, "size", "a whole number from 1 to 1,000,000", as_size)?,
+            rehearsed: optional(row, "rehearsed", "exact, similar or borrowed", as_reply_choice)?,
         })
     }
 
@@ -159,6 +182,19 @@ fn as_time(value: &Value) -> Option<Time> {
 
 fn as_amount(value: &Value) -> Option<u64> {
     value.as_f64().filter(|amount| *amount >= 0.0).map(|amount| amount as u64)
+}
+
+fn as_size(value: &Value) -> Option<u32> {
+    value.as_f64().filter(|size| (1.0..=MAX_SIZE).contains(size) && size.fract() == 0.0).map(|size| size as u32)
+}
+
+fn as_reply_choice(value: &Value) -> Option<ReplyChoice> {
+    match value.as_str()? {
+        "exact" => Some(ReplyChoice::Exact),
+        "similar" => Some(ReplyChoice::Similar),
+        "borrowed" => Some(ReplyChoice::Borrowed),
+        _ => None,
+    }
 }
 
 fn as_names(value: &Value) -> Option<Vec<String>> {

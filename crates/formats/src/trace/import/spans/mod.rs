@@ -225,7 +225,8 @@ fn group_into_runs(
     }
 
     // Under `as=pool`, each trace is a task, and not a lost part of a request.
-    let is_pool = source.rules.is_since_model_15() && Mapping::parse(&context.columns).is_ok_and(|mapping| mapping.is_pool());
+    let is_pool =
+        source.rules.is_since_model_15() && Mapping::parse(&context.columns).is_ok_and(|mapping| mapping.is_pool());
     let has_only_calls = || groups.iter().flat_map(|group| &group.spans).all(|span| span.infer_kind().is_call());
     let mut runs = if is_pool && has_only_calls() { groups } else { joining::join_into_runs(groups) };
     requests::warn(&mut runs);

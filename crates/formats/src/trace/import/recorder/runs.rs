@@ -1,0 +1,62 @@
+//! Splits the attempts of a file into the runs of the recorded command.
+
+use super::row::{Attempt, ReplyChoice};
+use crate::engine::{OrderBy, SortedMap, Time};
+use crate::trace::series::{Launch, ReplyCounts};
+
+/// The attempts of one run, in the order of their starts. There is at least one.
+pub(super) struct Run {
+    pub(super) name: String,
+    pub(super) attempts: Vec<Attempt>,
+}
+
+/// Returns the runs in the order of their first rows. A single run is named `stem`, and others as in `debate-n4`.
+pub(super) fn split(stem: &str, attempts: Vec<Attempt>) -> Vec<Run> {
+    let mut positions: SortedMap<(Option<Time>, Option<u32>), usize> = SortedMap::new();
+    let mut runs: Vec<Run> = Vec::new();
+    for attempt in attempts {
+        let position = *positions.entry((attempt.run_start, attempt.size)).or_insert(runs.len());
+        if position == runs.len() {
+            runs.push(Run { name: stem.to_owned(), attempts: Vec::new() });
+        }
+        runs[position].attempts.push(attempt);
+    }
+
+    let has_several = runs.len() > 1;
+    let mut runs_by_size: SortedMap<Option<u32>, usize> = SortedMap::new();
+    for run in &mut runs {
+        run.attempts.order_by_key(|attempt| (attempt.start, attempt.end));
+        let size = run.attempts[0].size;
+        let repeat = runs_by_size.entry(size).or_default();
+        *repeat += 1;
+        match size {
+            _ if !has_several => {}
+            Some(size) if *repeat == 1 => run.name = format!("{stem}-n{size}"),
+            Some(size) => run.name = format!("{stem}-n{size}-{repeat}"),
+            None => run.name = format!("{stem}-{repeat}"),
+        }
+    }
+    runs
+}
+
+impl Run {
+    pub(super) fn launch(&self) -> Launch {
+        let mut rehearsed: Option<ReplyCounts> = None;
+        for choice in self.attempts.iter().filter_map(|attempt| attempt.rehearsed) {
+            let counts = rehearsed.get_or_insert_default();
+            match choice {
+                ReplyChoice::Exact => counts.exact += 1,
+                ReplyChoice::Similar => counts.similar += 1,
+                ReplyChoice::Borrowed => counts.borrowed += 1,
+            }
+        }
+
+        let first = &self.attempts[0];
+        Launch {
+            size: first.size,
+            before_calls_us: first.run_start.map(|start| first.start.as_us().saturating_sub(start.as_us())),
+            duration_us: self.attempts.iter().find_map(|attempt| attempt.run_duration).map(Time::as_us),
+            rehearsed,
+        }
+    }
+}

@@ -1,0 +1,77 @@
+//! What `brooks record` and `brooks rehearse` know about one run of a command, beyond its calls.
+
+use serde::{Deserialize, Serialize};
+
+use crate::engine::Time;
+use crate::trace::model::Header;
+
+/// Header key of the [`Launch`].
+const LAUNCH: &str = "x.launch";
+
+/// One run of a recorded command. All fields are empty for the files of brooks 0.14.0.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[doc(hidden)]
+pub struct Launch {
+    /// The size that the user stated with `-n`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub size: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(in crate::trace) before_calls_us: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(in crate::trace) duration_us: Option<u64>,
+    /// Set if the replies came from a file.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rehearsed: Option<ReplyCounts>,
+}
+
+impl Launch {
+    /// Returns the time from the start of the command to its first call, which is time zero of the trace.
+    pub fn before_calls(&self) -> Option<Time> {
+        self.before_calls_us.map(Time::from_us)
+    }
+
+    /// Returns how long the command ran.
+    pub fn duration(&self) -> Option<Time> {
+        self.duration_us.map(Time::from_us)
+    }
+}
+
+/// How the replies of a rehearsal were chosen.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[doc(hidden)]
+pub struct ReplyCounts {
+    /// The same request had been recorded.
+    pub exact: u64,
+    /// A similar request had been recorded.
+    pub similar: u64,
+    /// The reply had been used before, or belongs to an unrelated request.
+    pub borrowed: u64,
+}
+
+impl ReplyCounts {
+    pub fn total(&self) -> u64 {
+        self.exact.saturating_add(self.similar).saturating_add(self.borrowed)
+    }
+
+    pub fn add(&mut self, other: ReplyCounts) {
+        self.exact = self.exact.saturating_add(other.exact);
+        self.similar = self.similar.saturating_add(other.similar);
+        self.borrowed = self.borrowed.saturating_add(other.borrowed);
+    }
+}
+
+impl Header {
+    /// Returns the facts about the recorded command. They are empty for any other recording.
+    #[doc(hidden)]
+    pub fn launch(&self) -> Launch {
+        let launch = self.extra.get(LAUNCH).and_then(|stored| Launch::deserialize(stored).ok()).unwrap_or_default();
+        Launch { size: launch.size.filter(|size| *size > 0), ..launch }
+    }
+
+    pub(in crate::trace) fn set_launch(&mut self, launch: Launch) {
+        if launch != Launch::default() {
+            self.extra.set(LAUNCH, serde_json::to_value(launch).unwrap_or_default());
+        }
+    }
+}

@@ -1,0 +1,120 @@
+//! A *series* is a recording of one program at several stated sizes. `brooks record -n` and `brooks rehearse` write it.
+//!
+//! The importer makes a trace of each run, and keeps the stated size in its header. [`Series::new`] groups those traces.
+
+mod launch;
+mod totals;
+
+pub use launch::{Launch, ReplyCounts};
+pub use totals::RunTotals;
+
+use crate::engine::SortedMap;
+use crate::problem::{Problem, Problems, one_line};
+use crate::trace::model::Trace;
+
+/// The runs of a program, by size.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct Series {
+    sizes: Vec<RunsAtSize>,
+}
+
+/// The runs at one size, in the order of the recording. There is at least one, and each has a successful call.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct RunsAtSize {
+    pub size: u32,
+    pub runs: Vec<Trace>,
+}
+
+impl Series {
+    /// Returns true if the runs state at least two sizes, or if a run with a size was rehearsed. Any other recording
+    /// of a program is read as a pool.
+    pub fn is_series<'a>(runs: impl IntoIterator<Item = &'a Trace>) -> bool {
+        let mut first_size = None;
+        runs.into_iter().any(|run| {
+            let launch = run.header.launch();
+            launch.size.is_some_and(|size| launch.rehearsed.is_some() || *first_size.get_or_insert(size) != size)
+        })
+    }
+
+    /// Groups runs by their stated sizes. `name` is the recording's name in errors.
+    ///
+    /// # Errors
+    ///
+    /// If there is no run, if a run has no size or no successful call, or if only some runs were rehearsed.
+    pub fn new(name: &str, runs: Vec<Trace>) -> Result<Series, Problems> {
+        check_same_source(name, &runs)?;
+
+        let mut by_size: SortedMap<u32, Vec<Trace>> = SortedMap::new();
+        for run in runs {
+            let Some(size) = run.header.launch().size else {
+                let message = format!("the run {} states no size, but others do", one_line(&run.header.trace));
+                return Err(error(name, message, "a size for every run; `brooks record -n SIZES` states them"));
+            };
+            if RunTotals::new(&run).calls == 0 {
+                let message = format!("the run at size {size} has no successful call");
+                return Err(error(name, message, "at least one reply in every run; record that size again"));
+            }
+            by_size.entry(size).or_default().push(run);
+        }
+
+        if by_size.is_empty() {
+            return Err(error(name, "there is no run".to_owned(), "a file of `brooks record -n SIZES`"));
+        }
+        Ok(Series { sizes: by_size.into_iter().map(|(size, runs)| RunsAtSize { size, runs }).collect() })
+    }
+
+    /// Returns the sizes in ascending order. There is at least one.
+    pub fn sizes(&self) -> &[RunsAtSize] {
+        &self.sizes
+    }
+
+    pub fn largest(&self) -> &RunsAtSize {
+        &self.sizes[self.sizes.len() - 1]
+    }
+
+    /// Returns all runs, from the smallest size to the largest.
+    pub fn runs(&self) -> impl Iterator<Item = &Trace> {
+        self.sizes.iter().flat_map(|size| &size.runs)
+    }
+
+    /// Returns true if the replies came from a file. That holds for all runs or for none.
+    pub fn is_rehearsed(&self) -> bool {
+        self.runs().any(is_rehearsed)
+    }
+}
+
+impl RunsAtSize {
+    /// Returns how the replies of all these runs were chosen. The counts are zero for real runs.
+    pub fn replies(&self) -> ReplyCounts {
+        let mut counts = ReplyCounts::default();
+        for run in &self.runs {
+            counts.add(run.header.launch().rehearsed.unwrap_or_default());
+        }
+        counts
+    }
+}
+
+fn is_rehearsed(run: &Trace) -> bool {
+    run.header.launch().rehearsed.is_some()
+}
+
+/// Refuses a mix of rehearsed and real runs.
+///
+/// # Errors
+///
+/// If only some of the runs were rehearsed.
+#[doc(hidden)]
+pub fn check_same_source(name: &str, runs: &[Trace]) -> Result<(), Problems> {
+    let rehearsed = runs.iter().filter(|run| is_rehearsed(run)).count();
+    if rehearsed == 0 || rehearsed == runs.len() {
+        return Ok(());
+    }
+    let message = format!("this is a mix of rehearsed and real runs ({rehearsed} and {})", runs.len() - rehearsed);
+    Err(error(name, message, "runs of one kind, because a rehearsal only approximates a real run"))
+}
+
+fn error(name: &str, message: String, expected: &str) -> Problems {
+    Problems::one(Problem::new("series", name, 0, "", message, expected))
+}
