@@ -119,9 +119,10 @@ test('a link of 0.12.0 opens the rows that it had', async () => {
   assert.deepEqual(faults, []);
 });
 
-test('the links of 0.13.0 open the rows that they had', async () => {
-  for (const [name, table] of [['playground', '#points'], ['form', '#screen-points']]) {
-    const { link, digests } = JSON.parse(readFileSync(new URL(`../../tests/releases/0.13.0/${name}.json`, import.meta.url)));
+test('the links of 0.13.0 and 0.14.0 open the rows that they had', async () => {
+  const tables = ['0.13.0', '0.14.0'].flatMap((release) => [[`${release}/playground`, '#points'], [`${release}/form`, '#screen-points']]);
+  for (const [name, table] of tables) {
+    const { link, digests } = JSON.parse(readFileSync(new URL(`../../tests/releases/${name}.json`, import.meta.url)));
     const { page, faults } = await open(browser, server.address + link);
     const shown = await page.locator(`${table} tbody td:last-child`).allTextContents();
     assert(digests.length > 0 && digests.every((digest) => shown.includes(digest)), name);
