@@ -1,6 +1,6 @@
 # The steps of .ci/run and .ci/release, and what each waits for. A step is a script in this folder and also runs alone.
 run := readme install-tools semver test python playground book web lint small-scores outside-data langgraph record baselines acceptance
-release := optimised slow-cases full-scores samples small-module fuzz-briefly install instructions library semver-planted frameworks record-frameworks mutants released-tests
+release := optimised slow-cases full-scores samples small-module fuzz-briefly install instructions library semver-planted frameworks record-frameworks mutants released-tests rehearsals
 # .ci/run exports BROOKS_DATA wherever it finds other people's data.
 left-out := $(if $(BROOKS_DATA),,outside-data)
 
@@ -16,6 +16,8 @@ python: web
 # The cases have a time limit, so they run alone.
 acceptance: $(filter-out $(left-out),python small-scores outside-data lint langgraph record baselines)
 small-module install instructions frameworks record-frameworks full-scores slow-cases: optimised
+# Rehearsals run in real time, so they run alone.
+rehearsals: $(filter-out rehearsals,$(release))
 # `cargo install` moves target/debug/brooks away, which the tests need.
 install: samples mutants
 

@@ -53,6 +53,15 @@ need_environment() {
     cp "$2" "$1/requirements.txt"
 }
 
+# need_modules FOLDER PACKAGE_JSON installs Node packages.
+need_modules() {
+    cmp -s "$2" "$1/installed.json" && return
+    mkdir -p "$1"
+    cp "$2" "$1/package.json"
+    npm install --prefix "$1" --silent --no-audit --no-fund --ignore-scripts
+    cp "$2" "$1/installed.json"
+}
+
 need_web() {
     has npm || fail 'Node.js 20.19 or later is required'
     [ -d "$(rustc --print target-libdir --target wasm32-unknown-unknown)" ] || rustup target add wasm32-unknown-unknown
