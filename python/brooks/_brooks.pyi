@@ -148,6 +148,12 @@ class Table:
 
         A workflow or a stream also has the figures of a request, such as `request_p95_s` with `_low` and `_high`.
         """
+    def brief(self) -> Any:
+        """The teams on the screen of `brooks sweep`, which `--brief` prints, as a `pandas.DataFrame`.
+
+        It has the columns of `to_points()`, and a last one, `advised`. Unless the sizes were stated, this searches those
+        between the rows, which takes further runs.
+        """
     def __arrow_c_stream__(self, requested_schema: object | None = None) -> object: ...
 
 def run_command(arguments: list[str]) -> int: ...

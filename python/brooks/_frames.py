@@ -38,7 +38,7 @@ def data_frame(columns: Mapping[str, list[Any]]) -> Any:
         ) from None
     frame = pandas.DataFrame(columns)
     # The table has these flags as text, but "false" would count as true.
-    for name in ("steady", "extrapolated"):
+    for name in ("steady", "extrapolated", "advised"):
         if name in frame.columns:
             frame[name] = [{"true": True, "false": False}.get(flag, math.nan) for flag in columns[name]]
     # A column without any value would have no type.

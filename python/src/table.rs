@@ -180,16 +180,18 @@ impl Table {
 
     /// Returns the columns of the short table as lists, by name.
     fn short_columns<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, pyo3::types::PyDict>> {
-        let columns = pyo3::types::PyDict::new(py);
-        let table = work::run(py, 0, None, |_| self.short_table())?.map_err(PyValueError::new_err)?;
-        for Series { name, values } in table {
-            match values {
-                Values::Text(values) => columns.set_item(name, values)?,
-                Values::Whole(values) => columns.set_item(name, values)?,
-                Values::Real(values) => columns.set_item(name, values)?,
-            }
+        to_lists(py, work::run(py, 0, None, |_| self.short_table())?.map_err(PyValueError::new_err)?)
+    }
+
+    /// Returns the columns of `brief.csv`.
+    fn brief_table(&self) -> Result<Vec<Series>, String> {
+        // For a pilot, the advice is about votes.
+        if let Some(source) = self.source.as_ref().map(Py::get)
+            && let Some(votes) = source.job().answer_without_runs().map_err(|problems| problems.to_string())?
+        {
+            return Ok(votes.brief_columns());
         }
-        Ok(columns)
+        Ok(self.answer()?.brief_columns())
     }
 
     /// Draws the main chart of the sweep as SVG. A shard has only parts of the curves, and so gets none.
@@ -263,6 +265,19 @@ impl Table {
         let schema = Schema::new(self.columns.iter().map(to_arrow_field).collect::<Vec<_>>()).with_metadata(about);
         RecordBatch::try_new(Arc::new(schema), self.columns.iter().map(to_arrow_array).collect())
     }
+}
+
+/// Converts columns to lists, by name.
+fn to_lists(py: Python<'_>, table: Vec<Series>) -> PyResult<Bound<'_, pyo3::types::PyDict>> {
+    let columns = pyo3::types::PyDict::new(py);
+    for Series { name, values } in table {
+        match values {
+            Values::Text(values) => columns.set_item(name, values)?,
+            Values::Whole(values) => columns.set_item(name, values)?,
+            Values::Real(values) => columns.set_item(name, values)?,
+        }
+    }
+    Ok(columns)
 }
 
 /// Copies a range of the rows of a column.
@@ -445,6 +460,15 @@ impl Table {
     /// The short table, `points.csv` of `brooks sweep`, as a `pandas.DataFrame`. Numeric axes are numbers.
     fn to_points<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
         py.import("brooks._frames")?.getattr("data_frame")?.call1((self.short_columns(py)?,))
+    }
+
+    /// The teams on the screen of `brooks sweep`, which `--brief` prints, as a `pandas.DataFrame`.
+    ///
+    /// It has the columns of `to_points()`, and a last one, `advised`. Unless the sizes were stated, this searches those
+    /// between the rows, which takes further runs.
+    fn brief<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
+        let table = work::run(py, 0, None, |_| self.brief_table())?.map_err(PyValueError::new_err)?;
+        py.import("brooks._frames")?.getattr("data_frame")?.call1((to_lists(py, table)?,))
     }
 
     /// The short table and the chart of its curves, for a notebook.

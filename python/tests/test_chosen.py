@@ -47,3 +47,16 @@ def test_limits_apply_to_a_scenario_too():
 def test_budget_without_a_unit_still_limits_retries():
     job = {"tasks": 12, "latency": "10s", "agents": [1, 4], "set": {"api_errors.rate": 0.3}}
     assert brooks.sweep(**job, budget=0.1).digest == brooks.sweep(**job, **{"retry.budget": 0.1}).digest
+
+
+def test_brief_has_the_searched_team_and_marks_it():
+    table = brooks.sweep(**JOB)
+    brief = table.brief()
+    assert list(brief.columns) == [*table.to_points().columns, "advised"]
+    assert 20 not in table["agents"]
+    assert brief[brief.advised].agents.tolist() == [20]
+    assert brief[brief.advised].time_s.tolist() == [240]
+
+
+def test_brief_marks_no_team_if_more_agents_keep_helping():
+    assert not brooks.sweep(**BATCH).brief().advised.any()

@@ -41,7 +41,7 @@ pub struct Answer<'a> {
     /// Why no advice is given. The headline shows this reason.
     refusal: Option<Note>,
     /// The command line that repeats the answer; may be empty.
-    command: String,
+    pub(super) command: String,
     reruns: Reruns,
     /// The outcome of the search for the best size; `None` if it has added no team.
     searched: OnceLock<Option<SearchedAnswer>>,

@@ -301,8 +301,21 @@ fn parse_values<T>(flag: &str, text: &str, parse: fn(&str) -> Result<T, String>)
 }
 
 fn parse_task_count(text: &str) -> Result<u64, String> {
-    let count = quantity::count(text).ok().filter(|count| (1..=MAX_TASKS).contains(count));
-    count.ok_or_else(|| format!("\"{text}\" is not a whole number from 1 to {MAX_TASKS}; commas separate the values"))
+    match quantity::count(text) {
+        Ok(count) if count > MAX_TASKS => Err(too_many_tasks(count)),
+        Ok(count) if count > 0 => Ok(count),
+        _ => Err(format!("\"{text}\" is not a whole number from 1 to {MAX_TASKS}; commas separate the values")),
+    }
+}
+
+/// Says which share of a job that is too large can stand for the whole.
+fn too_many_tasks(count: u64) -> String {
+    let parts = count.div_ceil(MAX_TASKS);
+    format!(
+        "{count} tasks are more than the {MAX_TASKS} that can be simulated. Simulate 1/{parts} of the job with --tasks \
+         {}, and multiply its time and cost by {parts}",
+        count.div_ceil(parts)
+    )
 }
 
 /// Returns 1 minus each serial share, rounded to 12 decimals, so that 1 - 0.9 equals a written 0.1.

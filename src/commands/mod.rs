@@ -7,6 +7,7 @@ pub(crate) mod accepted;
 mod advised_team;
 pub(crate) mod agent_flag;
 mod answer;
+mod brief;
 mod causes;
 mod caveats;
 pub(crate) mod changes;

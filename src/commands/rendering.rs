@@ -285,6 +285,12 @@ impl Report for Rendering<'_> {
         if (!self.measured_headline().is_empty() || self.spread.is_some()) && document["answer"].is_object() {
             document["answer"]["headline"] = self.headline().into();
         }
+        if document["chosen"].is_array() {
+            document["headline"] = self.headline().into();
+            if let Some(searched) = self.searched {
+                document["chosen"] = searched.chosen_json();
+            }
+        }
         // The headline of `optimal` is the start of its verdict.
         if let Some(effect) = self.spread
             && let Some(Value::Array(verdict)) = document.get_mut("verdict")

@@ -62,6 +62,8 @@ impl Studies {
     pub(crate) const CHART: Studies = Studies::PAGE.without_defaults();
     pub(crate) const PAGE: Studies = Studies::new(Causes::Figures, ShownTeams::Searched);
     pub(crate) const FOLDER: Studies = Studies::new(Causes::StoredTables, ShownTeams::RowsAndChosen);
+    pub(crate) const VERDICTS: Studies = Studies::new(Causes::StoredTables, ShownTeams::Searched).without_defaults();
+    pub(crate) const NOTES_BESIDE_BRIEF: Studies = Studies::new(Causes::StreamWarning, ShownTeams::Searched);
     pub(crate) const JSON: Studies = Studies::new(Causes::Json, ShownTeams::RowsAndChosen);
 
     const fn new(causes: Causes, teams: ShownTeams) -> Studies {

@@ -84,7 +84,7 @@ pub struct SweepArgs {
     /// hierarchical
     #[arg(short, long, alias = "architectures")]
     pub architecture: Option<String>,
-    /// Folder for points.csv, sweep.csv, sweep.parquet, verdicts.csv, laws.csv, stacks.csv, curve.svg and report.html; progress is also saved there
+    /// Folder for brief.csv, points.csv, sweep.csv, sweep.parquet, verdicts.csv, laws.csv, stacks.csv, curve.svg and report.html; progress is also saved there
     #[arg(short, long, value_name = "DIR")]
     pub output: Option<PathBuf>,
     #[command(flatten)]
@@ -193,7 +193,7 @@ pub struct MergeArgs {
     /// Give the folders of its shards, or folders that contain them
     #[arg(required = true, value_name = "DIR")]
     pub folders: Vec<PathBuf>,
-    /// Folder for points.csv, sweep.csv, sweep.parquet, verdicts.csv, laws.csv, stacks.csv, curve.svg and report.html
+    /// Folder for brief.csv, points.csv, sweep.csv, sweep.parquet, verdicts.csv, laws.csv, stacks.csv, curve.svg and report.html
     #[arg(short, long, value_name = "DIR")]
     pub output: PathBuf,
     /// Exit with code 1 if a run did not complete

@@ -7,7 +7,7 @@ use clap::{ArgMatches, Args, Command, FromArgMatches};
 use crate::cli::input::job_flags::JobFlags;
 use crate::cli::input::{self, agent_flags, profile_flag};
 use crate::cli::stored::editable_scenario;
-use crate::cli::terminal::console::{Console, Failure};
+use crate::cli::terminal::console::{Console, Failure, shell_word};
 use crate::commands::changes::{PARALLEL_KEY, SERIAL_KEY};
 use crate::commands::equal_tasks::{DEFAULT_TEAM, PROFILE_KEY};
 use crate::commands::{Job, NoteScope};
@@ -66,6 +66,11 @@ struct NewJob {
     /// Runs of each team
     #[arg(short, long)]
     reps: Option<String>,
+    // These two are accepted only to say where they belong.
+    #[arg(long, hide = true)]
+    deadline: Option<String>,
+    #[arg(long, hide = true)]
+    budget: Option<String>,
 }
 
 /// Adds the options to `brooks new`, whose released arguments are frozen.
@@ -84,6 +89,7 @@ pub(in crate::cli) fn scenario_text(
 ) -> Result<Option<String>, Failure> {
     let Some(given) = matches.subcommand_matches("new") else { return Ok(None) };
     let options = NewJob::from_arg_matches(given).map_err(|error| Failure::Usage(error.to_string()))?;
+    options.refuse_limits(path)?;
     if options.is_empty() {
         return Ok(None);
     }
@@ -103,6 +109,26 @@ pub(in crate::cli) fn scenario_text(
 }
 
 impl NewJob {
+    fn refuse_limits(&self, path: &Path) -> Result<(), Failure> {
+        let mut flags = Vec::new();
+        let mut command = format!("brooks sweep {}", shell_word(&path.to_string_lossy()));
+        for (flag, value) in [("--deadline", &self.deadline), ("--budget", &self.budget)] {
+            if let Some(value) = value {
+                flags.push(flag);
+                command = format!("{command} {flag} {}", shell_word(value));
+            }
+        }
+        if flags.is_empty() {
+            return Ok(());
+        }
+
+        let (belongs, it) = if flags.len() == 1 { ("belongs", "it") } else { ("belong", "them") };
+        let flags = flags.join(" and ");
+        Err(Failure::Usage(format!(
+            "{flags} {belongs} to brooks sweep, not to a scenario. Write the file without {it}, and then run:\n  {command}"
+        )))
+    }
+
     fn is_empty(&self) -> bool {
         let has_teams = self.agents.is_some() || self.architecture.is_some() || self.reps.is_some();
         self.flags.typed().is_empty() && self.set.is_empty() && self.axis.is_empty() && !has_teams

@@ -180,7 +180,7 @@ impl<'a> Assembly<'a> {
         }
         rows::clear_unknown_costs(&mut series, &chunk, &self.focus);
         rows::add_curve_columns(&mut series, &self.survey.verdicts, first_row..first_row + chunk.rows.len());
-        if self.console.format == Format::Csv {
+        if self.console.format == Format::Csv && !self.console.is_brief() {
             // The printed columns are the same as those of a sweep without a folder.
             let mut printed = series.clone();
             if self.point_count > HELD {

@@ -55,11 +55,32 @@ pub(in crate::cli) struct PlanFile {
 }
 
 /// Options of `sweep` that do not affect the results.
-const OPTIONS_WITHOUT_EFFECT: [&str; 10] =
-    ["-o", "--output", "--html", "-t", "--threads", "--shard", "--shards", "--save-every", "--format", "--color"];
+const OPTIONS_WITHOUT_EFFECT: [&str; 11] = [
+    "-o",
+    "--output",
+    "--html",
+    "--svg",
+    "-t",
+    "--threads",
+    "--shard",
+    "--shards",
+    "--save-every",
+    "--format",
+    "--color",
+];
 /// Flags that do not affect the results.
-const FLAGS_WITHOUT_EFFECT: [&str; 9] =
-    ["--wide", "--resume", "-q", "--quiet", "-v", "--verbose", "--no-progress", "--verify", "--require-complete"];
+const FLAGS_WITHOUT_EFFECT: [&str; 10] = [
+    "--wide",
+    "--brief",
+    "--resume",
+    "-q",
+    "--quiet",
+    "-v",
+    "--verbose",
+    "--no-progress",
+    "--verify",
+    "--require-complete",
+];
 
 impl PlanFile {
     /// Creates the plan of a sweep. `files` holds the name and the SHA-256 sum of each file that the scenario names.

@@ -148,6 +148,8 @@ pub(in crate::cli) struct Console {
     has_shown_import: AtomicBool,
     /// True if the command writes a page besides its answer.
     has_page: AtomicBool,
+    /// True if CSV and JSON hold only what the screen shows.
+    is_brief: AtomicBool,
     /// Takes the place of stdout for a command that a lesson runs.
     captured: Option<Mutex<String>>,
 }
@@ -176,6 +178,7 @@ impl Console {
             notes: NoteLog::default(),
             has_shown_import: AtomicBool::new(false),
             has_page: AtomicBool::new(false),
+            is_brief: AtomicBool::new(false),
             captured: None,
         }
     }
@@ -259,7 +262,9 @@ impl Console {
 
         // A verbose answer in the terminal is shortened to a limited number of lines, unless `--wide` is given.
         let is_width_limited = self.width != usize::MAX;
-        if self.verbose && self.format == Format::Table && is_width_limited {
+        if self.is_brief() {
+            self.print_brief(answer);
+        } else if self.verbose && self.format == Format::Table && is_width_limited {
             self.show(&rendering.document(self.detail()).shortened(self.color, self.detail()));
         } else {
             self.print_report(&rendering);
@@ -275,9 +280,18 @@ impl Console {
         self.write_html(path, answer.study(Studies::PAGE).page(&Provenance::default(), self.verbose))
     }
 
+    fn print_brief(&self, answer: &Answer<'_>) {
+        if self.format == Format::Csv {
+            self.print(&answer.brief_csv());
+        } else {
+            self.print_json(&answer.brief_json());
+        }
+    }
+
     /// Returns the studies whose results the chosen format shows.
     pub(in crate::cli) fn studies(&self) -> Studies {
         match self.format {
+            _ if self.is_brief() => Studies::HEADLINE,
             Format::Json => Studies::JSON,
             Format::Csv => Studies::NONE,
             _ => Studies::TEXT,
@@ -310,7 +324,8 @@ impl Console {
     /// even computed.
     pub(in crate::cli) fn print_notes_beside_csv(&self, answer: &Answer<'_>) {
         if self.has_notes_beside_csv() {
-            let rendering = answer.study(Studies::NOTES_BESIDE_CSV);
+            let studies = if self.is_brief() { Studies::NOTES_BESIDE_BRIEF } else { Studies::NOTES_BESIDE_CSV };
+            let rendering = answer.study(studies);
             if let Some(warning) = rendering.stream_warning() {
                 self.print_note(&warning);
             }
@@ -374,6 +389,16 @@ impl Console {
     /// Announces that the command writes a page, so that its answer does not ask for one.
     pub(in crate::cli) fn expect_page(&self) {
         self.has_page.store(true, Ordering::Relaxed);
+    }
+
+    /// Applies `sweep --brief`.
+    pub(in crate::cli) fn make_brief(&self) {
+        self.is_brief.store(true, Ordering::Relaxed);
+    }
+
+    /// Returns true if the format is CSV or JSON, and holds only what the screen shows.
+    pub(in crate::cli) fn is_brief(&self) -> bool {
+        self.is_brief.load(Ordering::Relaxed) && !self.is_prose()
     }
 
     /// Returns the level of detail for a printed document.

@@ -1,4 +1,5 @@
-//! Builds the JSON document of `brooks sweep`. Its keys `advice`, `answer` and `summary` all describe one decision.
+//! Builds the JSON document of `brooks sweep`. Its keys `advice`, `answer` and `summary` all describe one decision, the
+//! best among the `rows`. `headline` and `chosen` are the answer of the screen, whose team may lie between the rows.
 //!
 //! A *contest* is a pair: the indices of the rows that compete with each other, and the index of the advised row, if
 //! there is one.
@@ -37,6 +38,8 @@ pub(crate) fn sweep(
     let mut contents = json!({
         "scenario": sweep.scenario, "question": sweep.question, "axes": sweep.axes, "baseline": sweep.baseline,
     });
+    contents["headline"] = answer.headline().into();
+    contents["chosen"] = chosen(answer);
     let contests = &findings.decision.by_settings;
     contents["advice"] = contests.iter().map(entry).collect();
     contents["rows"] = rows::objects(sweep, &answer.summary().verdicts);
@@ -122,6 +125,16 @@ pub(crate) fn advised(answer: &SweepAnswer<'_>) -> Value {
     })
 }
 
+/// Returns the teams that the headline of an answer names. If shared slots are swept, their advice includes the
+/// concurrency.
+pub(crate) fn chosen(answer: &SweepAnswer<'_>) -> Value {
+    if answer.advised_slots.is_empty() {
+        return advised_teams(answer, &Some);
+    }
+    let rows = answer.advised_slots.iter().map(|&row| AdvisedRow { row, ties: Vec::new(), is_settled: true });
+    rows.map(|row| advised_team(answer, &row, &Some)).collect()
+}
+
 /// Returns the advised team under each condition. `sweep_row` translates an index in the answer's table to one in the
 /// key `rows`.
 pub(crate) fn advised_teams(answer: &SweepAnswer<'_>, sweep_row: &dyn Fn(usize) -> Option<usize>) -> Value {
@@ -187,7 +200,7 @@ pub(crate) fn summary(answer: &SweepAnswer<'_>) -> Value {
         sweep_summary::json_with_words(summary, &answer.headline(), None)
     } else if matches!(decision.policy, Policy::Teams) {
         // An ordinary sweep of teams uses the summary's own words.
-        sweep_summary::to_json(summary)
+        sweep_summary::to_json(summary, answer.scope_of_rows())
     } else {
         // Any other policy has a headline of its own, but keeps the summary's conclusion.
         sweep_summary::json_with_words(summary, &answer.headline(), sweep_summary::conclusion(summary).as_deref())

@@ -10,11 +10,14 @@ mod unpredicted;
 mod votes;
 mod workflow;
 
+use serde_json::Value;
+
 use crate::experiment::assumptions::Assumption;
 use crate::problem::Note;
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
 use crate::report::recordings::workflow::WorkflowReport;
+use crate::report::sweeps::rows::Series;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page::{Provenance, SweepReport, missing};
 use crate::report::wording::assumptions;
@@ -82,6 +85,21 @@ pub(crate) trait Advice: Report + Send + Sync {
     /// Returns the rows with their decision, if the answer rests on a sweep.
     fn sweep(&self) -> Option<SweepAnswer<'_>> {
         None
+    }
+
+    /// Returns the teams that the headline names, for the key `chosen` at the top of a sweep's JSON.
+    fn chosen_json(&self) -> Value {
+        self.sweep().map_or(Value::Array(Vec::new()), |answer| data::chosen(&answer))
+    }
+
+    /// Returns the seed behind the answer of a sweep.
+    fn seed(&self) -> Option<u64> {
+        self.sweep().map(|answer| answer.sweep().seed)
+    }
+
+    /// Returns the table of `sweep --brief`, if the answer does not rest on a sweep.
+    fn brief_columns(&self) -> Vec<Series> {
+        Vec::new()
     }
 
     /// Returns true if the documents and pictures already include the sweep's measurements. Otherwise the `Answer` adds

@@ -8,6 +8,7 @@ use crate::report::answer::Advice;
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
 use crate::report::pilot::PilotReport;
+use crate::report::sweeps::rows::Series;
 use crate::scenario::ScenarioFile;
 
 pub(crate) struct VotesAdvice<'a> {
@@ -43,6 +44,18 @@ impl Advice for VotesAdvice<'_> {
 
     fn headline(&self) -> Vec<String> {
         self.report().headline()
+    }
+
+    fn chosen_json(&self) -> Value {
+        self.report().chosen_json()
+    }
+
+    fn seed(&self) -> Option<u64> {
+        Some(self.file.seed())
+    }
+
+    fn brief_columns(&self) -> Vec<Series> {
+        self.report().brief_columns()
     }
 
     fn advised_size(&self) -> Option<u32> {

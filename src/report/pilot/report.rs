@@ -10,6 +10,7 @@ use crate::problem::Note;
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::pilot::{chart, tables, words};
 use crate::report::render::table::TERMINAL_WIDTH;
+use crate::report::sweeps::rows::Series;
 use crate::report::{footer, with_header};
 
 /// The layouts for a screen, from the fullest to the shortest. The first one that fits is used.
@@ -51,6 +52,25 @@ impl PilotReport<'_> {
             words::assumptions(self.sweep).into_iter().map(|text| Note::doubt("assumed_parameter", "quality", text));
         let extrapolated = words::extrapolation(self.sweep).map(|text| Note::doubt("extrapolated", "quality", text));
         assumed.chain(extrapolated).collect()
+    }
+
+    /// Returns the advised team under each voting rule.
+    pub(crate) fn chosen_json(&self) -> Value {
+        self.sweep.advice.iter().map(|advice| self.team_json(advice)).collect()
+    }
+
+    fn team_json(&self, advice: &VoteAdvice) -> Value {
+        let row = &advice.row;
+        json!({
+            "agreement.vote": words::rule_key(advice.rule),
+            "agreement.of": row.votes,
+            "models": row.team.iter().map(|&model| &self.sweep.pilot.models[model].name).collect::<Vec<_>>(),
+            "quality": { "mean": row.accuracy.estimate, "ci90": [row.accuracy.low, row.accuracy.high] },
+        })
+    }
+
+    pub(crate) fn brief_columns(&self) -> Vec<Series> {
+        tables::brief_columns(self.sweep)
     }
 
     /// Draws accuracy against cost, as a file.
@@ -126,20 +146,17 @@ impl Report for PilotReport<'_> {
     fn json(&self) -> Value {
         let sweep = self.sweep;
         let advice = sweep.advice.iter().map(|advice| {
-            let row = &advice.row;
-            json!({
-                "agreement.vote": words::rule_key(advice.rule),
-                "agreement.of": row.votes,
-                "models": row.team.iter().map(|&model| &sweep.pilot.models[model].name).collect::<Vec<_>>(),
-                "quality": { "mean": row.accuracy.estimate, "ci90": [row.accuracy.low, row.accuracy.high] },
-                "text": words::advice(sweep, advice).join(" "),
-            })
+            let mut entry = self.team_json(advice);
+            entry["text"] = words::advice(sweep, advice).join(" ").into();
+            entry
         });
 
         let columns = sweep.pilot.columns.iter().map(|(role, names)| ((*role).to_owned(), json!(names)));
         let contents = json!({
             "scenario": self.name,
             "tasks": sweep.pilot.tasks(),
+            "headline": self.headline(),
+            "chosen": self.chosen_json(),
             "advice": advice.collect::<Vec<_>>(),
             "assumptions": words::assumptions(sweep),
             "notes": sweep.pilot.notes.iter().map(Note::line).collect::<Value>(),

@@ -8,6 +8,8 @@ use crate::experiment::pilot::{PilotSweep, VoteAdvice, VoteRow};
 use crate::report::pilot::words::{rule_key, short_name, team_name};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
+use crate::report::sweeps::brief::advised_column;
+use crate::report::sweeps::rows::Series;
 use crate::scaling::Ranged;
 use crate::team::VoteRule;
 
@@ -171,4 +173,29 @@ pub(super) fn rows(sweep: &PilotSweep<'_>) -> Table {
         table.push(cells);
     }
     table
+}
+
+/// Returns the columns of [`rows`], and a last one that marks the advised row of each rule.
+pub(super) fn brief_columns(sweep: &PilotSweep<'_>) -> Vec<Series> {
+    let mut rows: Vec<&VoteRow> = sweep.rows.iter().collect();
+    let mut advised = Vec::new();
+    for VoteAdvice { row: team, rule, .. } in &sweep.advice {
+        let found = rows.iter().position(|row| row.rule == *rule && row.votes == team.votes && row.team == team.team);
+        advised.push(found.unwrap_or(rows.len()));
+        // One answer of a single model can be advised although only a mix with that model was asked for.
+        if found.is_none() {
+            rows.push(team);
+        }
+    }
+
+    let mut columns = vec![
+        Series::text("team", rows.iter().map(|row| team_name(sweep, &row.team))),
+        Series::text("agreement.vote", rows.iter().map(|row| rule_key(row.rule).to_owned())),
+        Series::whole("agreement.of", rows.iter().map(|row| row.votes as usize)),
+    ];
+    for (key, read) in FIGURES {
+        columns.push(Series::real(key.to_owned(), rows.iter().map(|row| read(sweep, row))));
+    }
+    columns.push(advised_column((0..rows.len()).map(|row| advised.contains(&row))));
+    columns
 }

@@ -5,6 +5,7 @@
 
 pub(crate) mod appended_columns;
 mod both_jobs;
+pub(crate) mod brief;
 pub(crate) mod charts;
 pub mod corrected_speedups;
 pub mod crossover;

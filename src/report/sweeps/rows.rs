@@ -8,7 +8,7 @@ use crate::engine::MODEL_VERSION;
 use crate::experiment::advice::Focus;
 use crate::experiment::requests::{Estimate, Load, RequestMetric};
 use crate::experiment::result::is_agents;
-use crate::experiment::summary::verdict::Verdicts;
+use crate::experiment::summary::verdict::{RowVerdict, Verdicts};
 use crate::experiment::sweep::QueueNames;
 use crate::experiment::sweep::model1;
 use crate::experiment::time_shares::TimeShares;
@@ -182,10 +182,15 @@ pub(crate) fn load_columns(loads: &[Option<Load>]) -> Vec<Series> {
 /// Adds the columns that some rows take from the verdicts on their curves. A sweep without verdicts gets none.
 #[doc(hidden)]
 pub fn add_curve_columns(columns: &mut Vec<Series>, verdicts: &Verdicts, rows: Range<usize>) {
-    let Some(rows) = rows.map(|row| verdicts.row(row)).collect::<Option<Vec<_>>>() else { return };
+    if let Some(rows) = rows.map(|row| verdicts.row(row)).collect::<Option<Vec<_>>>() {
+        add_verdict_columns(columns, &rows);
+    }
+}
+
+pub(super) fn add_verdict_columns(columns: &mut Vec<Series>, rows: &[RowVerdict]) {
     for entry in APPENDED_COLUMNS {
         if let Source::Curves(values) = entry.source {
-            columns.push(Series { name: entry.name.to_owned(), values: values(&rows) });
+            columns.push(Series { name: entry.name.to_owned(), values: values(rows) });
         }
     }
     sort_appended_columns(columns);
@@ -266,8 +271,17 @@ pub fn run_series(sweep: &SweepResult, points: &[(&PointResult, &[Metrics])]) ->
 
 /// Returns CSV with all digits; unknown values are empty.
 pub fn to_csv(sweep: &SweepResult) -> String {
-    let series = series(sweep);
-    csv_head(&series) + &csv_rows(&series)
+    table_csv(&series(sweep))
+}
+
+/// Returns a whole CSV file.
+pub(crate) fn table_csv(series: &[Series]) -> String {
+    csv_head(series) + &csv_rows(series)
+}
+
+/// Returns a JSON object for each row.
+pub(crate) fn table_json(series: &[Series]) -> Value {
+    (0..row_count(series)).map(|row| Value::from(row_object(series, row))).collect()
 }
 
 /// Returns the header line of a CSV file.
@@ -313,7 +327,7 @@ fn row_object(series: &[Series], row: usize) -> Map<String, Value> {
 pub(crate) fn objects(sweep: &SweepResult, verdicts: &Verdicts) -> Value {
     let mut series = series(sweep);
     add_curve_columns(&mut series, verdicts, 0..sweep.rows.len());
-    (0..sweep.rows.len()).map(|row| Value::from(row_object(&series, row))).collect()
+    table_json(&series)
 }
 
 #[cfg(test)]

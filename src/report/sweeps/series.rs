@@ -11,8 +11,10 @@ use crate::table::csv_cell;
 
 /// The column of flags, which are 0 or 1 in a table and Boolean in JSON.
 const OVERLOADED: &str = LOAD_COLUMNS[2];
+/// The column of a brief table that marks the advised teams.
+pub(super) const ADVISED_COLUMN: &str = "advised";
 /// The columns of flags that may be unknown. They are text in a table, and Boolean or null in JSON.
-const TEXT_FLAGS: [&str; 2] = [STEADY_COLUMN, EXTRAPOLATED_COLUMN];
+const TEXT_FLAGS: [&str; 3] = [STEADY_COLUMN, EXTRAPOLATED_COLUMN, ADVISED_COLUMN];
 
 /// A column of a file.
 #[derive(Clone, Debug, PartialEq)]
@@ -42,15 +44,15 @@ impl Values {
 }
 
 impl Series {
-    pub(super) fn text(name: &str, values: impl Iterator<Item = String>) -> Series {
+    pub(in crate::report) fn text(name: &str, values: impl Iterator<Item = String>) -> Series {
         Series { name: name.to_owned(), values: Values::Text(values.collect()) }
     }
 
-    pub(super) fn whole(name: &str, values: impl Iterator<Item = usize>) -> Series {
+    pub(in crate::report) fn whole(name: &str, values: impl Iterator<Item = usize>) -> Series {
         Series { name: name.to_owned(), values: Values::Whole(values.map(|value| value as i64).collect()) }
     }
 
-    pub(super) fn real(name: String, values: impl Iterator<Item = Option<f64>>) -> Series {
+    pub(in crate::report) fn real(name: String, values: impl Iterator<Item = Option<f64>>) -> Series {
         let finite = values.map(|value| value.filter(|value| value.is_finite()));
         Series { name, values: Values::Real(finite.collect()) }
     }

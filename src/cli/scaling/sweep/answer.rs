@@ -4,14 +4,14 @@
 use std::path::Path;
 
 use crate::cli::args::Format;
-use crate::cli::scaling::sweep::show::{show, show_totals, write_findings};
+use crate::cli::scaling::sweep::show::{show, show_totals, write_figure, write_findings};
 use crate::cli::scaling::sweep::stream::PlannedSweep;
 use crate::cli::stored::plan::PlanFile;
 use crate::cli::stored::shard::Shard;
 use crate::cli::stored::totals::{SHOWN as MAX_SHOWN_POINTS, SUMMARISED as MAX_PAGE_POINTS, Total};
 use crate::cli::terminal::console::{CommandResult, Failure, repeat_without};
 use crate::commands::{SelectionEnd, Studies};
-use crate::experiment::{Sweep, SweepResult};
+use crate::experiment::SweepResult;
 use crate::problem::Note;
 use crate::report::corrected_speedups;
 use crate::report::render::number;
@@ -32,14 +32,23 @@ pub(in crate::cli) fn stored_origin(plan: &PlanFile) -> Provenance {
     }
 }
 
-/// Checks that the sweep is small enough for a page, before it runs.
-pub(super) fn check_page(path: Option<&Path>, sweep: &Sweep<'_>) -> CommandResult {
-    if path.is_none() || sweep.points() <= MAX_PAGE_POINTS {
-        return Ok(());
+/// Checks that the sweep is small enough for its outputs, before it runs.
+pub(super) fn check_outputs(planned: PlannedSweep<'_>) -> CommandResult {
+    let outputs = [
+        ("--html", planned.args.page.html.is_some(), MAX_PAGE_POINTS, ""),
+        ("--brief", planned.console.is_brief(), MAX_SHOWN_POINTS, ", or -o DIR for points.csv"),
+        ("--svg", planned.figure.is_some(), MAX_SHOWN_POINTS, ", or -o DIR for curve.svg"),
+    ];
+    for (option, is_wanted, max_points, alternative) in outputs {
+        if is_wanted && planned.sweep.points() > max_points {
+            let points = number::count(planned.sweep.points() as u64);
+            let max_points = number::count(max_points as u64);
+            return Err(Failure::Usage(format!(
+                "{option}: {points} points; expected at most {max_points}{alternative}"
+            )));
+        }
     }
-    let points = number::count(sweep.points() as u64);
-    let max_points = number::count(MAX_PAGE_POINTS as u64);
-    Err(Failure::Usage(format!("--html: {points} points; expected at most {max_points}")))
+    Ok(())
 }
 
 /// Prints the answer of a sweep and writes its pages. `output` is the sweep's folder, if it has one; the findings and a
@@ -85,6 +94,7 @@ pub(super) fn answer(
     } else {
         show(console, &report)?;
     }
+    write_figure(console, &report, planned.figure)?;
 
     let pages: Vec<&Path> = [folder_page.as_deref(), page].into_iter().flatten().collect();
     if pages.is_empty() {

@@ -36,7 +36,7 @@ impl RowUse {
     fn choose(planned: &PlannedSweep<'_>) -> Result<RowUse, Failure> {
         let points = planned.sweep.points();
         let can_keep_rows = points <= MAX_KEPT_POINTS;
-        let needs_answer = !planned.streams_csv() || planned.args.page.html.is_some();
+        let needs_answer = !planned.streams_csv() || planned.args.page.html.is_some() || planned.figure.is_some();
         if needs_answer {
             check_fits_summary(points)?;
             return Ok(if can_keep_rows { RowUse::Answer } else { RowUse::Summary });

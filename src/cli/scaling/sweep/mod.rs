@@ -19,9 +19,9 @@ mod show;
 mod stream;
 mod verify;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use crate::cli::args::{Format, PriceArgs, ScenarioArgs, SweepArgs};
+use crate::cli::args::{Format, PriceArgs, ScenarioArgs, SweepArgs, file_of};
 use crate::cli::input::agent_flags;
 use crate::cli::input::idle_settings;
 use crate::cli::input::job_flags::{self, JobCommand, JobFlags};
@@ -39,6 +39,9 @@ use crate::scenario::ScenarioFile;
 
 pub(in crate::cli) use answer::{PAGE, check_limits_met, stored_origin};
 pub(in crate::cli) use show::{show, show_totals, write_findings};
+
+/// The options under which a sweep advises no team.
+const WITHOUT_ANSWER: [&str; 4] = ["question", "shard", "job_script", "dry_run"];
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct SweepCommand {
@@ -58,6 +61,12 @@ pub(in crate::cli) struct SweepCommand {
     /// Choose among the teams whose mean cost of a run is at most this: 0.50usd, or without prices 200ktokens
     #[arg(long, value_name = "COST", conflicts_with = "question")]
     budget: Option<String>,
+    /// Print only what the screen shows, with --format csv or json: a short table that marks the advised teams
+    #[arg(long, conflicts_with_all = WITHOUT_ANSWER)]
+    brief: bool,
+    /// Write a chart of the speedups and the scaling laws
+    #[arg(long, value_name = "FILE.svg", value_parser = file_of(&["svg"]), conflicts_with_all = WITHOUT_ANSWER)]
+    svg: Option<PathBuf>,
     #[command(flatten)]
     input_flags: InputFlags,
     #[command(flatten)]
@@ -106,6 +115,13 @@ impl SweepCommand {
 
 pub(in crate::cli) fn sweep(console: &Console, command: &SweepCommand) -> CommandResult {
     let args = &command.expanded_args()?;
+    let figure = command.svg.as_deref();
+    if command.brief {
+        console.make_brief();
+        if console.is_prose() {
+            console.tell_later([Note::new(NO_EFFECT, "--brief has no effect without --format csv or --format json")]);
+        }
+    }
     let input = open_input(command, args)?;
     let file = input.scenario_under(console, &args.scenario, args)?;
     let decimal = command.input_flags.options().recording.and_then(|flags| flags.decimal);
@@ -121,7 +137,7 @@ pub(in crate::cli) fn sweep(console: &Console, command: &SweepCommand) -> Comman
 
     if args.questions.find.is_some() {
         // `--find` always needs a simulation, so this call gives no answer. For a pilot, it prints a note that says so.
-        pilot::answer(console, args, &base_job)?;
+        pilot::answer(console, args, &base_job, None)?;
         note_doubts(console, &base_job, &base_job.plan(None, args.max_reps));
         console.tell_later(base_job.scenario().unused_measurements("--find"));
         return crossover::crossover(console, args, &input, base_job.scenario());
@@ -133,7 +149,7 @@ pub(in crate::cli) fn sweep(console: &Console, command: &SweepCommand) -> Comman
     for note in job.scenario().axis_notes().into_iter().chain(command.notes_on_overridden_options(job.scenario())) {
         console.tell(note);
     }
-    let is_answered = pilot::answer(console, args, &job)?;
+    let is_answered = pilot::answer(console, args, &job, figure)?;
     if is_answered {
         return Ok(());
     }
@@ -159,14 +175,14 @@ pub(in crate::cli) fn sweep(console: &Console, command: &SweepCommand) -> Comman
         return dry_run::dry_run(console, &job, &sweep);
     }
 
-    check_and_run(PlannedSweep { console, args, input: &input, job: &job, sweep: &sweep })
+    check_and_run(PlannedSweep { console, args, input: &input, job: &job, sweep: &sweep, figure })
 }
 
 /// Makes the last checks of the options, queues the notes on the scenario, and runs the sweep.
 fn check_and_run(planned: PlannedSweep<'_>) -> CommandResult {
     let PlannedSweep { console, args, input, sweep, .. } = planned;
     prepare::check(console, args, sweep)?;
-    answer::check_page(args.page.html.as_deref(), sweep)?;
+    answer::check_outputs(planned)?;
 
     // The notes follow the answer, and a shard prints no answer.
     if args.shard.is_none() {

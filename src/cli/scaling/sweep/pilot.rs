@@ -1,15 +1,18 @@
 //! `brooks sweep` on a *pilot*: a table of recorded answers that models gave to the same questions. The sweep tells how
 //! many votes of which model or mix of models to use.
 
+use std::path::Path;
+
 use crate::cli::args::SweepArgs;
 use crate::cli::input::traces;
 use crate::cli::scaling::sweep::dry_run;
+use crate::cli::scaling::sweep::show::{BRIEF_TABLE, write_figure};
 use crate::cli::stored::plan::PlanFile;
 use crate::cli::terminal::console::{Console, Failure};
 use crate::commands::{Job, Studies};
 
 /// Prints the answer if it can be computed without simulation. Returns false if the sweep still has to be simulated.
-pub(super) fn answer(console: &Console, args: &SweepArgs, job: &Job) -> Result<bool, Failure> {
+pub(super) fn answer(console: &Console, args: &SweepArgs, job: &Job, figure: Option<&Path>) -> Result<bool, Failure> {
     let computed = job.computed(simulating_flag(args))?;
     traces::print_notes(console, &computed.notes);
     let Some(answer) = computed.answer else { return Ok(false) };
@@ -27,10 +30,12 @@ pub(super) fn answer(console: &Console, args: &SweepArgs, job: &Job) -> Result<b
             return Err(Failure::Usage(format!("-o {folder}: it holds another sweep; nothing was written")));
         }
         console.write(&folder.join("sweep.csv"), answer.to_csv().as_bytes())?;
+        console.write(&folder.join(BRIEF_TABLE), answer.brief_csv().as_bytes())?;
         console
             .write(&folder.join("curve.svg"), answer.study(Studies::CHART).chart().unwrap_or_default().as_bytes())?;
     }
     console.emit_answer(&answer, args.page.html.as_deref())?;
+    write_figure(console, &answer, figure)?;
     Ok(true)
 }
 

@@ -17,8 +17,10 @@ use crate::report::render::{number, terminal_plot};
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_answer::explorer::ThinnedSweep;
 use crate::report::wording::explanations;
-use crate::report::{self, sweeps::sweep_summary};
+use crate::report::{self, rows, sweeps::sweep_summary};
 
+/// The name of the brief table in the folder of a sweep.
+pub(super) const BRIEF_TABLE: &str = "brief.csv";
 /// The maximum number of curves in a terminal plot.
 const MAX_PLOTTED: usize = 12;
 
@@ -51,8 +53,18 @@ fn can_plot(result: &SweepResult) -> bool {
     curves.len() <= MAX_PLOTTED && curves.iter().any(|curve| curve.rows.len() > 1)
 }
 
-/// Writes the findings of a sweep into its folder: the comparison with measurements, the notes, the main chart, the
-/// scaling laws of each curve, and the *speedup stacks*, which split the lost speedup of a team by cause.
+/// Writes the main chart to the `path` of `--svg`, if there is one.
+pub(super) fn write_figure(console: &Console, answer: &Answer<'_>, path: Option<&Path>) -> CommandResult {
+    let Some(path) = path else { return Ok(()) };
+    let Some(chart) = answer.study(Studies::PAGE).chart() else {
+        console.status("no picture written: this sweep has no curve");
+        return Ok(());
+    };
+    console.write(path, chart.as_bytes())
+}
+
+/// Writes the findings of a sweep into its folder: the brief table, the comparison with measurements, the notes, the main
+/// chart, the scaling laws of each curve, and the *speedup stacks*, which split the lost speedup of a team by cause.
 pub(in crate::cli) fn write_findings(console: &Console, answer: &Answer<'_>, folder: &Path) -> CommandResult {
     searched_rows::write(answer, folder)?;
 
@@ -64,10 +76,20 @@ pub(in crate::cli) fn write_findings(console: &Console, answer: &Answer<'_>, fol
         console.write(&folder.join("measured.svg"), chart.as_bytes())?;
     }
     stored_notes::write(console, rendering.assumed_json(), folder)?;
+    console.write(&folder.join(BRIEF_TABLE), answer.brief_csv().as_bytes())?;
+
+    // The verdicts are those of the screen, so they cover the teams that a search has added.
+    if let Some(shown) = answer.study(Studies::VERDICTS).sweep() {
+        write_verdicts(console, shown.summary(), folder)?;
+    }
     write_files(console, chart, rendering.sweep().as_ref().map(SweepAnswer::summary), folder)
 }
 
-/// Writes `curve.svg` from the chart, and `verdicts.csv`, `laws.csv` and `stacks.csv` from the summary.
+fn write_verdicts(console: &Console, summary: &SweepSummary, folder: &Path) -> CommandResult {
+    console.write(&folder.join("verdicts.csv"), rows::table_csv(&sweep_summary::verdict_series(summary)).as_bytes())
+}
+
+/// Writes `curve.svg` from the chart, and `laws.csv` and `stacks.csv` from the summary.
 fn write_files(
     console: &Console,
     chart: Option<String>,
@@ -78,8 +100,6 @@ fn write_files(
         console.write(&folder.join("curve.svg"), chart.as_bytes())?;
     }
     let Some(summary) = summary else { return Ok(()) };
-    let verdicts = sweep_summary::verdicts_csv(summary, &summary.study_law_checks());
-    console.write(&folder.join("verdicts.csv"), verdicts.as_bytes())?;
     console.write(&folder.join("laws.csv"), sweep_summary::curve_table(summary).to_csv().as_bytes())?;
     if !summary.highlights.has_stacks {
         return Ok(());
@@ -107,7 +127,9 @@ pub(in crate::cli) fn show_totals(
             stored_notes::write(console, Value::Null, folder)?;
             let is_narrow = false;
             let is_file = true;
-            write_files(console, sweep_summary::main_picture(summary, is_narrow, is_file), Some(summary), folder)?;
+            let chart = sweep_summary::main_picture(summary, is_narrow, is_file);
+            write_verdicts(console, summary, folder)?;
+            write_files(console, chart, Some(summary), folder)?;
         }
     }
 
@@ -168,13 +190,14 @@ fn too_large_document(points: usize, where_to_find_rows: &str) -> Document {
 fn totals_json(result: &SweepResult, total: &Total, command: &str) -> Value {
     let mut document = report::document(Some(result.seed), command);
     document["scenario"] = result.scenario.as_str().into();
+    document["headline"] = total.summary.as_ref().map(sweep_summary::headline).into();
     document["points"] = total.points.into();
     document["runs"] = total.runs.into();
     document["completed"] = total.completed.into();
     document["fastest"] = best_point_json(result, total.fastest.as_ref(), "makespan_s");
     document["cheapest"] = best_point_json(result, total.cheapest.as_ref(), "cost");
     document["speedup_stacks"] = total.summary.as_ref().map(sweep_summary::stacks_json).into();
-    document["summary"] = total.summary.as_ref().map(sweep_summary::to_json).into();
+    document["summary"] = total.summary.as_ref().map(|summary| sweep_summary::to_json(summary, None)).into();
     document
 }
 

@@ -1,6 +1,7 @@
 //! Runs a sweep on several threads, with a progress bar and support for interruption. Finished points are passed on in
 //! *blocks*, so that they can be saved or printed while the sweep runs.
 
+use std::path::Path;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use crate::cli::args::{Format, SweepArgs};
@@ -53,6 +54,8 @@ pub(super) struct PlannedSweep<'a> {
     /// The input with the user's changes. It plans the sweep, and turns the rows into an answer.
     pub(super) job: &'a Job,
     pub(super) sweep: &'a Sweep<'a>,
+    /// The file of `--svg`.
+    pub(super) figure: Option<&'a Path>,
 }
 
 impl PlannedSweep<'_> {
@@ -123,13 +126,14 @@ impl PlannedSweep<'_> {
         // Other inputs, such as workflows, print a CSV table of their own, which is built from all rows at the end.
         // With `-o`, or with too many points to keep, they print the plain rows too.
         let is_streamed = self.job.has_plain_rows() || self.args.output.is_some() || self.sweep.points() > SHOWN;
-        self.console.format == Format::Csv && is_streamed
+        self.console.format == Format::Csv && is_streamed && !self.console.is_brief()
     }
 
     /// Estimates the simulations that follow the rows, relative to the work of the rows.
     fn analysis_share(&self) -> f64 {
         // Only a few teams are studied, which is little beside a sweep with many curves.
-        let has_answer = self.args.shard.is_none() && (!self.streams_csv() || self.args.output.is_some());
+        let has_answer =
+            self.args.shard.is_none() && (!self.streams_csv() || self.args.output.is_some() || self.figure.is_some());
         if !has_answer || self.sweep.points() > MOST_POINTS_WITH_LONG_ANALYSIS {
             return 0.0;
         }

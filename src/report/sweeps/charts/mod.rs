@@ -18,7 +18,7 @@ mod law_panels;
 pub(in crate::report) mod load;
 mod measurements;
 pub(in crate::report) mod outcome_panels;
-mod title;
+pub(in crate::report) mod title;
 
 use crate::experiment::summary::SweepSummary;
 use crate::report::render::chart::caption::{Caption, CaptionPriority};

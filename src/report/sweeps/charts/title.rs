@@ -36,6 +36,35 @@ pub(super) fn of_curve(summary: &SweepSummary, curve: &ShownCurve) -> String {
     conditions::capitalised(&format!("{scope}{claim}{}", bound.unwrap_or_default()))
 }
 
+/// Names the advised team of a single curve: "Use 8 agents: 3.1x as fast as one, 66 % of Amdahl's 4.7x".
+pub(in crate::report) fn of_advice(summary: &SweepSummary, row: usize) -> Option<String> {
+    let curve = &summary.highlights.laws.first()?.typical;
+    let team = curve.teams.iter().find(|team| team.point == row)?;
+    if team.agents == 1 {
+        return Some(format!("Use 1 agent: {}", of_curve(summary, curve)));
+    }
+
+    let words = finding_words(summary);
+    let verdict = summary.verdicts.of_row(row).filter(|verdict| verdict.is_telling());
+    let comparison = verdict.and_then(|verdict| match verdict.largest() {
+        _ if verdict.above_law.is_some() && team.speedup.estimate <= team.law => None,
+        Some(largest) if verdict.above_law.is_none() && has_peak(verdict) => {
+            Some(format!("; {} agents fall to {}", largest.agents, words.speedup(largest.speedup.estimate)))
+        }
+        _ => against_bound(summary, verdict, team),
+    });
+
+    let size = plural(number::count(team.agents.into()), "agent");
+    let speedup = words.speedup(team.speedup.estimate);
+    let gain = if curve.is_scaled { "as much work per hour as" } else { "as fast as" };
+    let baseline = unusual_baseline(summary).unwrap_or("one");
+    Some(format!("Use {size}: {speedup} {gain} {baseline}{}", comparison.unwrap_or_default()))
+}
+
+fn has_peak(verdict: &LawVerdict) -> bool {
+    !verdict.is_scaled && verdict.fit.is_some_and(|fit| fit.peak.is_some())
+}
+
 /// Compares a measured speedup with the simulated one: "Measured: 8 agents are 2.5x as fast as one, not the simulated
 /// 4.4x". The team is the largest, or the one that contradicts the simulation most.
 pub(super) fn of_measurements(work: &DrawnCurves<'_>) -> Option<String> {
@@ -174,7 +203,7 @@ fn against_bound(summary: &SweepSummary, verdict: &LawVerdict, team: &ShownTeam)
     if verdict.above_law.is_some() {
         let reason = summary.reason_above_law(verdict).map(|cause| format!(": {}", gain_reason(&cause)));
         Some(format!(", above {bound}{}", reason.unwrap_or_default()))
-    } else if !verdict.is_scaled && verdict.fit.is_some_and(|fit| fit.peak.is_some()) {
+    } else if has_peak(verdict) {
         let best = verdict.best()?;
         Some(format!(", down from {} at {}", words.speedup(best.speedup.estimate), best.agents))
     } else if let Some(limit) = guides::TighterLimit::new(verdict) {

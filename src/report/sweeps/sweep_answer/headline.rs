@@ -208,6 +208,31 @@ fn explain_lower_work_rate(view: &SweepView<'_>, advised: usize) -> Option<Strin
 
 /// Returns the advice on rows that share their conditions.
 pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<TeamChoice>) -> Vec<String> {
+    for_group_provided(view, rows, choice, view.proviso.as_deref())
+}
+
+/// Names the best of some rows without advising it. `scope` opens the sentence.
+pub(super) fn among_rows(
+    view: &SweepView<'_>,
+    rows: &[usize],
+    choice: Option<TeamChoice>,
+    scope: &str,
+) -> Option<String> {
+    for_group_provided(view, rows, choice, Some(scope)).into_iter().next()
+}
+
+/// Returns true if one agent was not tried, but is faster than the `advised` team.
+pub(super) fn loses_to_untried_agent(view: &SweepView<'_>, advised: usize) -> bool {
+    let rows: Vec<usize> = (0..view.sweep.rows.len()).collect();
+    speedup_over_untried_single_agent(view, &rows, advised, None).is_some_and(loses_to_one_agent)
+}
+
+fn for_group_provided(
+    view: &SweepView<'_>,
+    rows: &[usize],
+    choice: Option<TeamChoice>,
+    proviso: Option<&str>,
+) -> Vec<String> {
     // Measurements of real teams can overrule the simulation.
     if let Some(lines) = overruling_among(view.sweep, &view.findings, rows) {
         return lines;
@@ -235,7 +260,7 @@ pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<Tea
     let speedup = speedup_over_untried_single_agent(view, rows, choice.team, team.correction);
     let first_line = if speedup.is_some_and(loses_to_one_agent) {
         format!("One agent is faster than the best team tried. That team is {summary}")
-    } else if let Some(proviso) = &view.proviso {
+    } else if let Some(proviso) = proviso {
         format!("{proviso}, the best is {summary}")
     } else if view.findings.focus.subject.real_run().is_some() {
         format!("The best guess from one run is {summary}")

@@ -339,11 +339,27 @@ impl<'a> SweepAnswer<'a> {
     /// Returns `None` if the laws must not be shown.
     fn with_proviso(&self, mut chart: PanelChart) -> Option<PanelChart> {
         self.findings().verdict_basis()?;
+        if let Some(title) = self.title_with_advice() {
+            chart.title = title;
+        }
         if matches!(self.findings().focus.subject, Subject::Session { .. }) {
             chart.title.push_str(" (a guess from one recorded run)");
         }
         warnings::add_to_caption(&self.view, &mut chart);
         Some(chart)
+    }
+
+    /// Returns the title of the chart of a single curve, if the simulation alone advises one of its teams.
+    fn title_with_advice(&self) -> Option<String> {
+        let findings = self.findings();
+        let is_simulated = findings.measured.is_none() && findings.verdict_basis() == Some(VerdictBasis::Simulated);
+        let is_advice = is_simulated && self.is_one_curve() && size_reasons::is_plain_advice(&self.view);
+        let [row] = self.view.starred_rows()[..] else { return None };
+        if is_advice && !headline::loses_to_untried_agent(&self.view, row) {
+            charts::title::of_advice(self.summary(), row)
+        } else {
+            None
+        }
     }
 
     /// Draws the metric that the user asked about over the swept axis, as a self-contained SVG. For a large sweep, it
@@ -617,7 +633,31 @@ impl<'a> SweepAnswer<'a> {
             let advised = self.view.advised_rows().into_iter().find(|row| rows.contains(row))?;
             return Some(headline::advice_by_work_rate(&self.view, advised));
         }
-        headline::for_group(&self.view, rows, self.view.advice.choose(rows)).into_iter().next()
+        let choice = self.view.advice.choose(rows);
+        match self.scope_of_rows() {
+            Some(scope) => headline::among_rows(&self.view, rows, choice, scope),
+            None => headline::for_group(&self.view, rows, choice).into_iter().next(),
+        }
+    }
+
+    /// Returns the words that must open a sentence on the best of the rows, because a search, a deadline or a budget
+    /// decides which team is advised. Returns `None` if the best of the rows is the advice.
+    pub(crate) fn scope_of_rows(&self) -> Option<&'static str> {
+        let focus = &self.findings().focus;
+        if focus.subject != Subject::Teams {
+            return None;
+        }
+        match (focus.limits.deadline, focus.limits.budget) {
+            (None, None) => focus.has_open_sizes.then_some("Of the sizes in rows"),
+            (Some(_), None) => Some("Of the sizes in rows, and without the deadline"),
+            (None, Some(_)) => Some("Of the sizes in rows, and without the budget"),
+            (Some(_), Some(_)) => Some("Of the sizes in rows, and without the deadline and the budget"),
+        }
+    }
+
+    /// Returns the rows that the table marks as advised.
+    pub(crate) fn marked_rows(&self) -> Vec<usize> {
+        if self.advised_slots.is_empty() { self.view.starred_rows() } else { self.advised_slots.clone() }
     }
 
     /// Returns each selection under a deadline or a budget that has found no team, with the sentence that says so.

@@ -34,22 +34,22 @@ const MIN_RATIO_AS_FACTOR: f64 = 2.0;
 /// Returns the advice, its cost, how often each team wins, the axis that matters most, and the best team for scaled
 /// work. Last come a warning if more runs could change the advice, and the parameters of the advised architectures.
 pub(crate) fn headline(summary: &SweepSummary) -> Vec<String> {
-    headline_lines(summary, summary.states_tokens())
+    headline_lines(summary, summary.states_tokens(), None)
 }
 
 /// Like [`headline`], but gives the tokens even if the scenario states none, because programs find lines by position.
-pub(super) fn json_headline(summary: &SweepSummary) -> Vec<String> {
+pub(super) fn json_headline(summary: &SweepSummary, scope: Option<&str>) -> Vec<String> {
     let shows_tokens = true;
-    headline_lines(summary, shows_tokens)
+    headline_lines(summary, shows_tokens, scope)
 }
 
-fn headline_lines(summary: &SweepSummary, shows_tokens: bool) -> Vec<String> {
+fn headline_lines(summary: &SweepSummary, shows_tokens: bool, scope: Option<&str>) -> Vec<String> {
     let Some(main) = summary.parts.first() else { return vec!["The sweep has no finished point.".to_owned()] };
     let mut lines = Vec::new();
 
-    let general_advice = advice_for_varying_winners(main);
+    let general_advice = advice_for_varying_winners(main, scope);
     let has_varying_winners = general_advice.is_some();
-    lines.extend(general_advice.or_else(|| leader_advice(summary, main)));
+    lines.extend(general_advice.or_else(|| leader_advice(summary, main, scope)));
     if (main.best.has_prices || shows_tokens)
         && let Some(cost) = cost(main)
     {
@@ -65,7 +65,7 @@ fn headline_lines(summary: &SweepSummary, shows_tokens: bool) -> Vec<String> {
 
     lines.extend(effects(main, summary.is_sampled));
     if let Some(scaled_part) = summary.parts.get(1) {
-        lines.extend(leader_advice(summary, scaled_part));
+        lines.extend(leader_advice(summary, scaled_part, scope));
     }
     let has_marks = false;
     lines.extend(unsettled(summary, has_marks));
@@ -77,7 +77,7 @@ fn headline_lines(summary: &SweepSummary, shows_tokens: bool) -> Vec<String> {
 /// agents. Depending on the conditions, `self_claim` or `preassigned` is best."
 ///
 /// The advice does not count the wins, because the counts vary with the seed.
-fn advice_for_varying_winners(part: &WorkSummary) -> Option<String> {
+fn advice_for_varying_winners(part: &WorkSummary, scope: Option<&str>) -> Option<String> {
     let best = &part.best;
     let leader = best.standings.first()?;
     let wins_everywhere = leader.wins >= best.advised.len();
@@ -90,8 +90,8 @@ fn advice_for_varying_winners(part: &WorkSummary) -> Option<String> {
     let most_agents = size_ranges.map(|(_, most)| most).max()?;
     let sizes = range_start(fewest_agents, most_agents) + &plural(most_agents, "agent");
     let mut sentences = vec![match size_trend(best) {
-        Some(trend) => format!("{} {sizes}: {trend}.", opening_words(part)),
-        None => format!("{} {sizes}.", opening_words(part)),
+        Some(trend) => format!("{} {sizes}: {trend}.", opening_words(part, scope)),
+        None => format!("{} {sizes}.", opening_words(part, scope)),
     }];
 
     // If some kind of team is good nearly everywhere, the best choice hardly depends on the conditions.
@@ -178,14 +178,18 @@ fn size_trend(best: &BestTeams) -> Option<String> {
 }
 
 /// Returns the words that precede the advised team.
-fn opening_words(part: &WorkSummary) -> &'static str {
-    if part.is_scaled { "For the highest scaled speedup, where the work grows with the team, use" } else { "Use" }
+fn opening_words(part: &WorkSummary, scope: Option<&str>) -> String {
+    match scope {
+        _ if part.is_scaled => "For the highest scaled speedup, where the work grows with the team, use".to_owned(),
+        Some(scope) => format!("{scope}, the best is"),
+        None => "Use".to_owned(),
+    }
 }
 
 /// Names the team with the most wins, or says that no team is advised. Returns `None` if the sweep offers no choice.
 ///
 /// For example: "Use 4 to 8 agents: `self_claim` and `preassigned` tie in all 6 conditions."
-fn leader_advice(summary: &SweepSummary, part: &WorkSummary) -> Option<String> {
+fn leader_advice(summary: &SweepSummary, part: &WorkSummary, scope: Option<&str>) -> Option<String> {
     let best = &part.best;
     let Some(leader) = best.standings.first() else {
         let work = if part.is_scaled { " of scaled work" } else { "" };
@@ -195,7 +199,7 @@ fn leader_advice(summary: &SweepSummary, part: &WorkSummary) -> Option<String> {
         return None;
     }
 
-    let opening = opening_words(part);
+    let opening = opening_words(part, scope);
     let team = describe_team(leader, summary.architectures.len() > 1);
     let has_one_kind = leader.kinds.len() == 1;
     if best.conditions == 1 && has_one_kind {
@@ -210,7 +214,7 @@ fn leader_advice(summary: &SweepSummary, part: &WorkSummary) -> Option<String> {
     }
 
     let verdict = if has_one_kind { "it is best".to_owned() } else { format!("{} tie", kind_names(&leader.kinds)) };
-    let scope = match best.conditions {
+    let extent = match best.conditions {
         1 => String::new(),
         2 if leader.wins == 2 => " in both conditions".to_owned(),
         all if all == leader.wins => format!(" in all {} conditions", count(all)),
@@ -224,7 +228,7 @@ fn leader_advice(summary: &SweepSummary, part: &WorkSummary) -> Option<String> {
             )
         }
     };
-    let advice = format!("{opening} {team}: {verdict}{scope}.");
+    let advice = format!("{opening} {team}: {verdict}{extent}.");
     match size_trend(best) {
         Some(trend) => Some(format!("{advice} Use {trend}.")),
         None => Some(advice),

@@ -22,4 +22,4 @@ pub(crate) use screen::{document, largest_team, screen, whole_screen};
 pub(in crate::report) use sentences::serial_law;
 pub(crate) use stacks::{stacks_csv, stacks_json};
 pub(in crate::report) use tables::{CaptionedTable, grid_table};
-pub(crate) use verdicts_file::verdicts_csv;
+pub(crate) use verdicts_file::verdict_series;

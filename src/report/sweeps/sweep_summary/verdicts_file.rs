@@ -2,12 +2,13 @@
 
 use crate::experiment::result::is_agents;
 use crate::experiment::summary::SweepSummary;
-use crate::experiment::summary::law_checks::LawCheck;
 use crate::report::sweeps::point_table::PointTable;
-use crate::report::sweeps::rows::{Series, csv_head, csv_rows};
+use crate::report::sweeps::rows::Series;
 use crate::report::sweeps::sweep_summary::curve_table::outcome_key;
 
-pub(crate) fn verdicts_csv(summary: &SweepSummary, checks: &[LawCheck<'_>]) -> String {
+/// Returns the columns of the file. Finding the main causes may take further runs.
+pub(crate) fn verdict_series(summary: &SweepSummary) -> Vec<Series> {
+    let checks = summary.study_law_checks();
     let rows: Vec<usize> = checks.iter().map(|check| check.curve.last_point()).collect();
     let causes = checks.iter().map(|check| check.cause.as_ref().map_or("", |cause| cause.kind.key).to_owned());
 
@@ -21,7 +22,7 @@ pub(crate) fn verdicts_csv(summary: &SweepSummary, checks: &[LawCheck<'_>]) -> S
         Series::text("main_cause", causes),
         Series::whole("curve_id", checks.iter().map(|check| check.curve.id)),
     ]);
-    csv_head(&columns) + &csv_rows(&columns)
+    columns
 }
 
 /// Returns the axes other than the size, and the architecture, with the names and values that `points.csv` has.

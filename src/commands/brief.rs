@@ -1,0 +1,43 @@
+//! What the screen of a sweep shows, as data: `sweep --brief`, `brief.csv` and Python's `Table.brief`.
+
+#[cfg(feature = "cli")]
+use serde_json::{Value, json};
+
+use crate::commands::answer::Answer;
+use crate::commands::reruns::Studies;
+use crate::report::sweeps::brief;
+use crate::report::sweeps::rows::Series;
+#[cfg(feature = "cli")]
+use crate::report::{rows, sweeps::sweep_summary, with_header};
+
+impl Answer<'_> {
+    /// Returns the teams of the screen with the columns of `points.csv`, and a last column `advised`.
+    #[doc(hidden)]
+    pub fn brief_columns(&self) -> Vec<Series> {
+        let rendering = self.study(Studies::HEADLINE);
+        match rendering.sweep() {
+            Some(answer) => brief::columns(&answer),
+            None => rendering.advice.brief_columns(),
+        }
+    }
+}
+
+#[cfg(feature = "cli")]
+impl Answer<'_> {
+    pub(crate) fn brief_csv(&self) -> String {
+        rows::table_csv(&self.brief_columns())
+    }
+
+    /// Returns the brief JSON document. The `row` of a chosen team is its index in `points`.
+    pub(crate) fn brief_json(&self) -> Value {
+        let rendering = self.study(Studies::VERDICTS);
+        let verdicts = rendering.sweep().map(|answer| sweep_summary::verdict_series(answer.summary()));
+        let contents = json!({
+            "headline": rendering.headline(),
+            "chosen": rendering.advice.chosen_json(),
+            "points": rows::table_json(&self.brief_columns()),
+            "verdicts": rows::table_json(&verdicts.unwrap_or_default()),
+        });
+        with_header(rendering.advice.seed(), &self.command, contents)
+    }
+}
