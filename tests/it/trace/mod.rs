@@ -14,6 +14,7 @@ mod inspect_answers;
 mod ledger;
 mod mappings;
 mod overlaps;
+mod provider_usage;
 mod read;
 mod readers;
 mod replay;

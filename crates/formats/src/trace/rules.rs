@@ -15,7 +15,7 @@ const FORMER_RULES: &str = "x.former_rules";
 pub enum ImportRules {
     #[default]
     Current,
-    /// As in brooks 0.14.0.
+    /// As in brooks 0.14.0. Claude's thinking is added to its output if the usage has Anthropic's counts of the cache.
     Model15,
     /// As in brooks 0.13.0. The details of a usage object are not billed, a span with the status `failure` succeeds, and
     /// spans are never a pool.

@@ -96,6 +96,7 @@ pub(crate) fn read_by_rules(
         name if name == otlp::ROW.name => otlp::read(files, rules, context),
         name if name == observations::ROW.name => observations::read(files, rules, context),
         name if name == claude_code::ROW.name => claude_code::read(files, rules, context),
+        name if name == swe_agent::ROW.name => swe_agent::read(files, rules, context),
         #[cfg(feature = "recordings")]
         name if name == inspect::ROW.name => inspect::read(files, rules, context),
         _ => (importer.read)(files, context),

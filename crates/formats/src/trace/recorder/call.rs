@@ -6,6 +6,7 @@ use super::event::{CallEvent, Status};
 use super::limits::{self, StatedLimits};
 use crate::trace::import::response_usage;
 use crate::trace::model::Usage;
+use crate::trace::rules::ImportRules;
 use crate::trace::usage::{BillingDetails, ServiceTier};
 
 /// The name of the model is the only text from the program, so its length is limited.
@@ -36,7 +37,7 @@ pub(super) struct Call {
 
 impl Call {
     pub(super) fn new(event: &CallEvent) -> Call {
-        let (usage, billing) = response_usage(&event.usage);
+        let (usage, billing) = response_usage(&event.usage, ImportRules::Current);
         Call {
             thread: (event.process, event.thread),
             job: event.job.map(|job| (event.process, job)),

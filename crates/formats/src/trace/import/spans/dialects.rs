@@ -91,9 +91,10 @@ pub(in crate::trace) enum SpanField {
     Tier,
     RequestedTier,
     Provider,
-    /// A flag that the counts of tokens do not overlap: `Input` excludes the cached tokens, and `Output` excludes the
-    /// reasoning tokens.
+    /// A flag that `Input` excludes the cached tokens.
     Disjoint,
+    /// A flag that `Output` excludes the reasoning tokens.
+    DisjointReasoning,
     /// Seconds until the first chunk of the reply arrived.
     FirstChunk,
     /// Milliseconds until the first chunk of the reply arrived.

@@ -37,6 +37,8 @@ const USAGE_FIELDS: [SpanField; 10] = [
 pub(in crate::trace) struct SpanAttributes {
     fields: SortedMap<SpanField, (Rank, Value)>,
     pub(super) details: UsageDetails,
+    /// True if the tokens are counted as in brooks 0.14.0, for an older baseline.
+    pub(super) has_former_counts: bool,
 }
 
 /// The priority of a key. The lowest rank wins.
@@ -122,6 +124,9 @@ impl SpanAttributes {
         for (field, sum) in sums.into_iter().filter(|(_, sum)| *sum > 0.0) {
             self.put(field, RANK, &sum.into());
             self.put(SpanField::Disjoint, RANK, &Value::Bool(true));
+            if field == SpanField::Reasoning {
+                self.put(SpanField::DisjointReasoning, RANK, &Value::Bool(true));
+            }
         }
     }
 
@@ -288,7 +293,7 @@ impl SpanAttributes {
 
     /// Takes all counts of tokens from another span of the same call.
     pub(super) fn replace_tokens_from(&mut self, other: &SpanAttributes) {
-        for field in USAGE_FIELDS.into_iter().chain([SpanField::Disjoint]) {
+        for field in USAGE_FIELDS.into_iter().chain([SpanField::Disjoint, SpanField::DisjointReasoning]) {
             self.take(field);
             self.copy_if_all_missing(other, &[field]);
         }

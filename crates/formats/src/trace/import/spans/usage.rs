@@ -14,6 +14,7 @@ use super::tree::Tree;
 use crate::engine::SortedSet;
 use crate::trace::import::reported_usage::{ReportedUsage, sum};
 use crate::trace::model::Usage;
+use crate::trace::rules::ImportRules;
 use crate::trace::stated::StatedUsage;
 use crate::trace::usage::BillingDetails;
 
@@ -37,21 +38,23 @@ pub(super) fn tokens(facts: &SpanAttributes) -> Usage {
         return usage;
     }
 
-    let is_disjoint = facts.get(SpanField::Disjoint).is_some();
+    let excludes_cache = facts.get(SpanField::Disjoint).is_some();
+    let excludes_reasoning =
+        if facts.has_former_counts { excludes_cache } else { facts.get(SpanField::DisjointReasoning).is_some() };
     let reasoning = facts.tokens(SpanField::Reasoning);
     let total = facts.tokens(SpanField::Total);
     // Other input tokens are added, unless the stated total shows that the input count is already complete.
     if total != sum(usage.input, usage.output) {
         usage.input = sum(usage.input, facts.tokens(SpanField::OtherInput));
     }
-    let reported =
-        ReportedUsage { usage, reasoning, total, excludes_cache: is_disjoint, excludes_reasoning: is_disjoint };
+    let reported = ReportedUsage { usage, reasoning, total, excludes_cache, excludes_reasoning };
     facts.details.complete(reported)
 }
 
 /// Returns the tokens in the `usage` object of any provider's response, and the parts that have their own prices.
-pub(crate) fn response_usage(usage: &Value) -> (Usage, BillingDetails) {
+pub(crate) fn response_usage(usage: &Value, rules: ImportRules) -> (Usage, BillingDetails) {
     let mut facts = SpanAttributes::default();
+    facts.has_former_counts = !rules.is_current();
     reply::read(&json!({ "usage": usage }), &mut facts);
     facts.discover(std::iter::once(("usage", usage)));
 
