@@ -64,6 +64,7 @@ fn only_jobs_without_rare_events_may_stop_early() {
         ("team.profile.crash_rate", "0.00001"),
         ("team.profile.stall_rate", "0.00001"),
         ("api_errors", "{outage: {every: exponential(mean=10h), lasts: 5m}}"),
+        ("team.profile.variation.run", "0.001"),
         ("limits.time", "8h"),
         ("rate_limits", "[{tokens: 1000000, every: 24h}]"),
     ] {
@@ -130,6 +131,33 @@ fn optimal_adds_runs_only_to_teams_near_the_deadline() {
     assert_eq!(runs_of_teams("90m"), [20, 25, 25]);
     let [late, near, early] = runs_of_teams("3560s");
     assert!(late == 20 && near >= 100 && early == 25, "{late}, {near}, {early}");
+}
+
+/// Runs a command on 20,000 tasks of a second, of which one in 200,000 takes up to `longest` seconds instead.
+fn with_rare_long_task(longest: u32, command: &str) -> serde_json::Value {
+    let folder = TempDir::new().expect("a folder");
+    let times = path(&folder, "times.txt");
+    std::fs::write(&times, format!("{}{longest}", "1\n".repeat(200_000))).expect("writable");
+    let job = format!("--tasks 20000 --latency empirical({times}) -n 64 --set diagnosis.runs=0");
+    brooks(&format!("{command} {job} --format json")).run().json()
+}
+
+#[test]
+fn slow_unseen_long_task_keeps_all_runs_only_if_it_matters() {
+    assert_eq!(with_rare_long_task(2, "sweep")["rows"][0]["runs"], 5);
+    assert_eq!(with_rare_long_task(14_400, "sweep")["rows"][0]["runs"], 100);
+}
+
+#[test]
+fn slow_share_on_time_allows_for_a_long_task_that_no_run_has_drawn() {
+    // A usual run takes 313 s. One in ten has a task of up to 40 s, so Cantelli's inequality must use a deviation of
+    // sqrt(0.1 * 40^2 / 3) = 7 s or more. With a lead of 87 s, it then proves at most 99.4 %.
+    let document = with_rare_long_task(40, "optimal --deadline 400s");
+
+    let team = &document["teams"][0];
+    assert_eq!(team["runs"], 5);
+    let lowest_share = team["on_time"]["ci95"][0].as_f64().expect("a share");
+    assert!((0.95..0.994).contains(&lowest_share), "{lowest_share}");
 }
 
 /// Under its limit, a run of 32 agents takes many times the events of a run of one agent.

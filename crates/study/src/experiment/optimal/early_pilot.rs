@@ -6,12 +6,16 @@
 use std::ops::Range;
 
 use crate::engine::SortedMap;
+use crate::experiment::optimal::runs::EarlyPilot;
 use crate::experiment::optimal::{CandidateTeam, Objective, OptimalQuestion, Runs, TeamRunner};
 use crate::experiment::replication::early_stop::{EarlyStop, FEWEST_RUNS, PRECISION};
 
 /// The true standard deviation is assumed to be at most `1 + DEVIATION_MARGIN / sqrt(n - 1)` times that of `n` runs. For
 /// five runs or more, this lies above the 97.5 % bound of the chi-squared distribution.
 const DEVIATION_MARGIN: f64 = 4.0;
+/// By Cantelli's inequality, a mean of runs is too low by more than this many standard errors in at most 2.5 % of the
+/// samples, for any distribution.
+const MEAN_MARGIN: f64 = 6.25;
 
 impl TeamRunner<'_> {
     /// Brings the runs behind the advice up to `most_runs` for the teams at `indices`, unless fewer are enough.
@@ -57,7 +61,7 @@ impl TeamRunner<'_> {
         if question.budget.zip(cost).is_some_and(|(budget, cost)| cost.low() <= budget && budget < cost.high()) {
             return runs_so_far..most_runs;
         }
-        runs.early_pilot = Some(runs_so_far);
+        runs.early_pilot = Some(EarlyPilot { runs: runs_so_far, deviation_bound: rule.deviation_bound() });
         runs_so_far..runs_so_far
     }
 }
@@ -66,18 +70,22 @@ impl Runs {
     /// Returns a lower bound on the share of runs within the `deadline`, from the lead of the mean time. It is 0 unless
     /// the pilot has ended early and all runs were on time.
     pub(super) fn share_on_time_by_lead(&self, deadline: f64) -> f64 {
-        if !self.has_stopped_early() || self.within(Objective::Time, deadline) < self.len() {
+        let (Some(pilot), Some(time)) = (self.early_pilot, self.summary(Objective::Time)) else { return 0.0 };
+        if self.within(Objective::Time, deadline) < self.len() {
             return 0.0;
         }
-        let Some(time) = self.summary(Objective::Time) else { return 0.0 };
 
         // Constant task times make the time of a run move in steps, so a few equal runs do not prove that all are equal.
         let count = self.len() as f64;
         let least_deviation = PRECISION * time.mean * FEWEST_RUNS as f64 / count;
-        let deviation = (time.sd * (1.0 + DEVIATION_MARGIN / (count - 1.0).sqrt())).max(least_deviation);
+        let seen_deviation = (time.sd * (1.0 + DEVIATION_MARGIN / (count - 1.0).sqrt())).max(least_deviation);
+
+        // The runs may have missed a rare long task, which would raise both the deviation and the mean.
+        let deviation = seen_deviation.max(pilot.deviation_bound);
+        let highest_mean = time.mean + time.half_width.max(MEAN_MARGIN * pilot.deviation_bound / count.sqrt());
 
         // Cantelli's inequality holds for any distribution.
-        let lead = (deadline - time.mean - time.half_width).max(0.0) / deviation;
+        let lead = (deadline - highest_mean).max(0.0) / deviation;
         1.0 - 1.0 / (1.0 + lead * lead)
     }
 }

@@ -478,7 +478,7 @@ fn may_be_late(question: &OptimalQuestion, team: &CandidateTeam) -> bool {
 
 /// Returns the runs of the shortest pilot that has ended early among the teams at `indices`.
 fn shortest_early_pilot(indices: &[usize], teams: &[CandidateTeam]) -> Option<u64> {
-    indices.iter().filter_map(|&index| teams[index].runs.early_pilot).min()
+    indices.iter().filter_map(|&index| teams[index].runs.early_pilot).map(|pilot| pilot.runs).min()
 }
 
 /// Returns the indices of the teams that meet a condition.

@@ -64,8 +64,16 @@ pub struct Runs {
     pub(super) is_dropped: bool,
     /// True if the team has the scenario's own architecture.
     pub(super) has_own_architecture: bool,
-    /// The runs of the team's pilot, if that ended early because its time and cost were known.
-    pub(super) early_pilot: Option<u64>,
+    /// Set if the team's pilot ended early because its time and cost were known.
+    pub(super) early_pilot: Option<EarlyPilot>,
+}
+
+/// A pilot that has ended early.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct EarlyPilot {
+    pub(super) runs: u64,
+    /// An upper bound on the standard deviation that the stated times give the time of a run.
+    pub(super) deviation_bound: f64,
 }
 
 impl Runs {

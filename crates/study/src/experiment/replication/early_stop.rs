@@ -2,12 +2,14 @@
 //!
 //! A run of 10,000 tasks already averages over 10,000 draws, so a few runs give its mean time and cost. But a few runs
 //! would miss anything rare, such as an outage. The rule therefore applies only to the jobs that the flags of
-//! `brooks sweep --tasks` can describe.
+//! `brooks sweep --tasks` can describe. Even those may have a rare long task, so the mean time must also be precise
+//! enough with the variance that follows from the stated times.
 //!
 //! The decision depends only on the scenario's own runs, so it is the same for any number of threads or shards.
 
 use crate::experiment::Replications;
 use crate::experiment::replication::identical_runs::is_plain_batch;
+use crate::experiment::replication::stated_deviation::StatedDeviation;
 use crate::record::Ending;
 use crate::scaling::Welford;
 use crate::scaling::stats::t95;
@@ -18,6 +20,8 @@ use crate::team::{ApiErrors, Batching, Fallibility, Profile, Renewal};
 
 /// The 95 % intervals of the mean time and cost must be within this share of the means.
 pub const PRECISION: f64 = 0.01;
+/// The half-width of a 95 % interval in standard errors, if the variance is known.
+const Z_95: f64 = 1.96;
 /// The fewest runs after which a job may stop.
 pub(crate) const FEWEST_RUNS: u64 = 5;
 /// The numbers of runs after which a job may stop.
@@ -49,6 +53,7 @@ pub(crate) struct EarlyStop {
     cost: Welford,
     /// Tokens stand in for the cost if there are no prices.
     tokens: Welford,
+    stated: StatedDeviation,
 }
 
 impl EarlyStop {
@@ -57,7 +62,15 @@ impl EarlyStop {
         let spec = Spec::of(scenario);
         let has_limit = !spec.rules.provider.limits.is_empty();
         let may_be_large = has_limit || spec.graph.len() >= MIN_TASKS_WITHOUT_LIMIT;
-        (may_be_large && has_no_rare_events(&spec)).then(EarlyStop::default)
+        if !may_be_large || !has_no_rare_events(&spec) {
+            return None;
+        }
+        Some(EarlyStop { stated: StatedDeviation::new(&spec)?, ..EarlyStop::default() })
+    }
+
+    /// Returns an upper bound on the standard deviation that the stated times give the time of a run.
+    pub(crate) fn deviation_bound(&self) -> f64 {
+        self.stated.bound
     }
 
     /// Adds the runs that follow.
@@ -116,6 +129,7 @@ impl EarlyStop {
         let t = t95(runs as usize);
         let mut figures = [&self.time, &self.cost, &self.tokens].into_iter();
         self.events_of(runs) >= MIN_EVENTS
+            && Z_95 * self.stated.estimate / (runs as f64).sqrt() <= PRECISION * self.time.mean()
             && figures.all(|figure| t * (figure.variance() / runs as f64).sqrt() <= PRECISION * figure.mean())
     }
 
@@ -175,6 +189,14 @@ mod tests {
         assert_eq!(after(&precise, 20_000).runs_wanted(100), 5);
         assert_eq!(after(&precise, 19_999).runs_wanted(100), 10);
         assert_eq!(after(&noisy, 20_000).runs_wanted(100), 10);
+    }
+
+    #[test]
+    fn equal_runs_do_not_suffice_if_the_stated_times_vary_more() {
+        // 1.96 * 2 / sqrt(n) is at most 1 from n = 16 on.
+        let stated = StatedDeviation { estimate: 2.0, bound: 5.0 };
+        let rule = EarlyStop { stated, ..after(&[100.0; 5], 20_000) };
+        assert_eq!((rule.runs_wanted(100), rule.runs_expected(100)), (10, 20));
     }
 
     #[test]

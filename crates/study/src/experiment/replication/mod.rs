@@ -9,6 +9,7 @@ pub mod precise;
 mod replications;
 mod run_counter;
 pub mod runner;
+mod stated_deviation;
 
 pub(crate) use each_run::measure_each_run;
 pub(crate) use identical_runs::RepeatedRuns;
