@@ -52,6 +52,10 @@ impl RunWords<'_> {
                 format!("the log has {} instead of {}", plural(now, self.unit()), number::count(before as u64))
             }
             Some(RunDoubt::LostTokens) => format!("the new log shows no {}", self.label(metric.figure)),
+            Some(RunDoubt::OtherCounts) => {
+                let [before, now] = self.run.uncounted_share.map(number::percent);
+                format!("the tokens of {now} of the calls are unknown, against {before} in the baseline")
+            }
             Some(RunDoubt::FewTasks) => {
                 format!("{} cannot tell a change from chance", plural(before.min(now), self.unit()))
             }
@@ -66,6 +70,7 @@ impl RunWords<'_> {
     fn change(&self, metric: &RunMetric) -> String {
         let [before, now] = metric.values.map(|value| self.value(metric.figure, value));
         let unit = self.unit();
+        let subject = if self.run.is_rehearsal { "the run".to_owned() } else { format!("a {unit}") };
         match metric.figure {
             RunMetricKind::Completed => {
                 let [before, now] = self.run.failed.map(|failed| number::count(failed as u64));
@@ -80,10 +85,14 @@ impl RunWords<'_> {
                 format!("a task needs {now} {noun} instead of {before}")
             }
             RunMetricKind::Concurrency => format!("{now} calls ran at a time instead of {before}"),
-            RunMetricKind::Cost if self.has_prices() => format!("a {unit} costs {now} instead of {before}"),
-            RunMetricKind::Cost | RunMetricKind::InputTokens | RunMetricKind::OutputTokens => {
-                format!("a {unit} needs {now} {} instead of {before}", self.noun(metric.figure))
+            RunMetricKind::Cost if self.run.omits_unpriced_calls => {
+                format!("the priced calls of {subject} cost {now} instead of {before}")
             }
+            RunMetricKind::Cost if self.has_prices() => format!("{subject} costs {now} instead of {before}"),
+            RunMetricKind::Cost | RunMetricKind::InputTokens | RunMetricKind::OutputTokens => {
+                format!("{subject} needs {now} {} instead of {before}", self.noun(metric.figure))
+            }
+            RunMetricKind::Time if self.run.is_rehearsal => format!("the run takes {now} instead of {before}"),
             RunMetricKind::Time => format!("the run takes {now} per {unit} instead of {before}"),
             RunMetricKind::CallTime => format!("a call takes {now} instead of {before}"),
         }
@@ -179,8 +188,10 @@ impl RunWords<'_> {
 
     /// Says how to settle an inconclusive comparison.
     pub(crate) fn advice(&self) -> Option<String> {
-        Some(match self.run.decisive(self.allows_better)?.doubt? {
+        let doubt = self.run.decisive(self.allows_better)?.doubt?;
+        let advice = match doubt {
             RunDoubt::OtherIds | RunDoubt::LostTokens => "log the same columns as for the baseline".to_owned(),
+            RunDoubt::OtherCounts => "log the tokens of every call, in the baseline and now".to_owned(),
             RunDoubt::OtherSize => "run the same tasks as for the baseline, or record it again".to_owned(),
             RunDoubt::FewTasks => {
                 format!("log {} or more {}s, and record the baseline again", RunRecord::FEWEST_TASKS, self.unit())
@@ -188,7 +199,13 @@ impl RunWords<'_> {
             RunDoubt::Suspected | RunDoubt::Noisy => {
                 "run the program again, or record the baseline with more tasks".to_owned()
             }
-        })
+        };
+
+        let lacks_data = matches!(doubt, RunDoubt::OtherIds | RunDoubt::LostTokens | RunDoubt::OtherCounts);
+        if self.run.is_small() && !lacks_data {
+            return Some(format!("{advice}; or check the output of brooks rehearse, which needs no minimum of tasks"));
+        }
+        Some(advice)
     }
 
     /// Names a figure in a table.
@@ -197,8 +214,13 @@ impl RunWords<'_> {
             RunMetricKind::Completed => format!("successful {}s", self.unit()),
             RunMetricKind::Calls if self.run.counts_all_calls => "calls".to_owned(),
             RunMetricKind::Concurrency => "mean concurrency".to_owned(),
-            RunMetricKind::Time => format!("run time per {}", self.unit()),
             RunMetricKind::CallTime => "time of a call".to_owned(),
+            RunMetricKind::Cost if self.run.omits_unpriced_calls && self.run.is_rehearsal => {
+                "cost of priced calls".to_owned()
+            }
+            _ if self.run.is_rehearsal => self.noun(kind).to_owned(),
+            RunMetricKind::Cost if self.run.omits_unpriced_calls => format!("cost of priced calls per {}", self.unit()),
+            RunMetricKind::Time => format!("run time per {}", self.unit()),
             _ => format!("{} per {}", self.noun(kind), self.unit()),
         }
     }
@@ -206,7 +228,7 @@ impl RunWords<'_> {
     pub(super) fn value(&self, kind: RunMetricKind, value: f64) -> String {
         match kind {
             RunMetricKind::Completed => number::percent_of(value),
-            RunMetricKind::Calls if self.run.counts_all_calls => number::count(value as u64),
+            RunMetricKind::Calls if self.run.counts_all_calls => number::count(value.round() as u64),
             RunMetricKind::Calls => number::significant(value),
             RunMetricKind::Concurrency => number::fixed(value, 1),
             // Two digits could hide a change beyond the tolerance.

@@ -154,6 +154,7 @@ impl NewBaseline<'_> {
         if run.task_count() < RunRecord::FEWEST_TASKS {
             let fewest = RunRecord::FEWEST_TASKS;
             let _ = writeln!(text, "Unless a mock repeats the replies, another run needs {fewest} {unit}s to pass.");
+            text += "The output of brooks rehearse can be checked however small it is.\n";
         }
         if let Some(advice) = &self.request_ids_advice
             && !run.has_ids()

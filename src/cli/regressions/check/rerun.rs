@@ -9,6 +9,7 @@ use crate::experiment::baseline::{Overall, Settings, TimeChange};
 use crate::problem::plural;
 use crate::report::checks::recorded_time;
 use crate::report::checks::result::CheckResult;
+use crate::report::render::number;
 use crate::scenario::TEAM_SIZE;
 
 /// Adds the recorded times, and the reasons why a comparison of runs cannot decide.
@@ -135,8 +136,16 @@ fn note_gaps(run: &RunComparison, result: &mut CheckResult) {
         result.notes.push(format!("{name}: the cost is not compared, because the baseline has no token counts"));
     } else if run.cost_basis == CostBasis::Tokens {
         result.notes.push(format!("{name}: tokens are compared instead of the cost, because a call has no price"));
+    } else if run.omits_unpriced_calls {
+        result.notes.push(format!("{name}: the cost leaves out the calls that have no price; --prices FILE adds them"));
     } else if run.cost_basis == CostBasis::BaselineCache {
         result.notes.push(format!("{name}: the prompt cache saves more than in the baseline, which is not counted"));
+    }
+
+    let is_cost_judged = run.metric(RunMetricKind::Cost).is_some_and(|cost| cost.doubt.is_none());
+    if is_cost_judged && run.uncounted_share != [0.0; 2] {
+        let [before, now] = run.uncounted_share.map(number::percent);
+        result.notes.push(format!("{name}: the cost leaves out calls without token counts: {before} before, {now} now"));
     }
 
     let [before, now] = run.tasks;

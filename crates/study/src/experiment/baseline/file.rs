@@ -107,7 +107,9 @@ fn detail_fields(details: &BaselineDetails) -> Vec<String> {
     if !details.requests.is_empty() || details.run.is_some() {
         fields.push(format!("\"settings\": {}", text(&details.settings)));
     }
-    fields.extend(details.run.as_ref().map(run_field));
+    if let Some(run) = &details.run {
+        fields.push(format!("\"run\": {}", run_object(run)));
+    }
     if !details.requests.is_empty() {
         fields.push(list_field("requests", details.requests.iter().map(|request| json!(request))));
     }
@@ -119,15 +121,23 @@ fn detail_fields(details: &BaselineDetails) -> Vec<String> {
     fields
 }
 
-fn run_field(run: &RunRecord) -> String {
-    let RunRecord { workers, reading, numbered, priced, refusals, tasks } = run;
-    let numbered = if *numbered { "\"numbered\": true, " } else { "" };
-    let tasks = list_field("tasks", tasks.iter().map(|task| json!(task)));
-    format!(
-        "\"run\": {{\"workers\": {}, \"reading\": {}, {numbered}\"priced\": {priced}, \"refusals\": {refusals}, {tasks}}}",
-        json!(workers),
-        json!(reading)
-    )
+/// Formats a run as an object, with one task per line.
+fn run_object(run: &RunRecord) -> String {
+    let RunRecord { workers, reading, numbered, priced, unpriced_tokens, uncounted_calls, refusals, tasks, runs: _ } = run;
+    let mut fields = vec![format!("\"workers\": {}", json!(workers)), format!("\"reading\": {}", json!(reading))];
+    if *numbered {
+        fields.push("\"numbered\": true".to_owned());
+    }
+    fields.push(format!("\"priced\": {priced}"));
+    if *unpriced_tokens > 0 {
+        fields.push(format!("\"unpriced_tokens\": {unpriced_tokens}"));
+    }
+    if let Some(calls) = uncounted_calls {
+        fields.push(format!("\"uncounted_calls\": {calls}"));
+    }
+    fields.push(format!("\"refusals\": {refusals}"));
+    fields.push(list_field("tasks", tasks.iter().map(|task| json!(task))));
+    format!("{{{}}}", fields.join(", "))
 }
 
 /// Formats a field whose value is an array, with one entry per line.

@@ -70,6 +70,12 @@ impl<'a> PairedTasks<'a> {
         let df = count - 1.0;
         (values, Some(Shift { means: values.map(math::ln), error: (squares * count / df).sqrt(), df }))
     }
+
+    /// Like [`PairedTasks::ratio`], for the total of a run, which is taken as exact.
+    pub(super) fn totals(&self, amount: Amount) -> ([f64; 2], Option<Shift>) {
+        let values = self.runs.map(|run| run.per_run(amount));
+        (values, (!values.contains(&0.0)).then(|| Shift { means: values.map(math::ln), error: 0.0, df: 1.0 }))
+    }
 }
 
 /// Returns the seconds of each task in both runs, if all got the same replies.

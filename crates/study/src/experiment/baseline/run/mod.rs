@@ -9,11 +9,12 @@
 //! | read a table as that of the baseline was read | `table_settings` |
 //! | sum up the calls of each task | `tally`, into the types of `record` |
 //! | estimate the change in each metric, and its noise | `estimate` |
-//! | give each metric a verdict | `comparison` |
+//! | give each metric a verdict | `judge`, into the types of `comparison` |
 
 mod bare_log;
 mod comparison;
 mod estimate;
+mod judge;
 mod record;
 mod table_settings;
 mod tally;

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::table_settings::TableSettings;
+use crate::engine::OrderBy;
 
 /// One logged run of a pool or a team.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -18,10 +19,23 @@ pub struct RunRecord {
     pub(in crate::experiment::baseline) numbered: bool,
     /// False if a call with tokens has no price.
     pub(in crate::experiment::baseline) priced: bool,
+    /// The tokens of the calls without a price. Baselines of brooks 0.14.0 lack this field and the next.
+    #[serde(default)]
+    pub(in crate::experiment::baseline) unpriced_tokens: u64,
+    /// The number of calls that succeeded, but lack a token count.
+    #[serde(default)]
+    pub(in crate::experiment::baseline) uncounted_calls: Option<u64>,
     /// All refusals, including those without a task id.
     pub(in crate::experiment::baseline) refusals: u64,
     /// Sorted by id. Tasks without an id come first, sorted by their tokens.
     pub(in crate::experiment::baseline) tasks: Vec<TaskRecord>,
+    /// The number of runs that the tasks come from. A baseline stores each run separately.
+    #[serde(skip, default = "single_run")]
+    pub(in crate::experiment::baseline) runs: usize,
+}
+
+fn single_run() -> usize {
+    1
 }
 
 /// The sums over the calls of one task. Failed attempts are calls, but refusals are not.
@@ -103,7 +117,7 @@ impl RunRecord {
     /// Returns the time from the start of the first call to the end of the last.
     pub fn seconds(&self) -> f64 {
         // The shares of the tasks are rounded, so their sum is not exact to the microsecond.
-        (self.sum(|task| task.clock_us) / 1e3).round() / 1e3
+        (self.per_run(|task| task.clock_us) / 1e3).round() / 1e3
     }
 
     /// Returns true if the run has timed calls, and its ids are in order.
@@ -120,6 +134,38 @@ impl RunRecord {
     pub(super) fn sum(&self, amount: fn(&TaskRecord) -> u64) -> f64 {
         self.tasks.iter().map(|task| amount(task) as f64).sum()
     }
+
+    pub(super) fn per_run(&self, amount: fn(&TaskRecord) -> u64) -> f64 {
+        self.sum(amount) / self.runs as f64
+    }
+
+    pub(super) fn sort_tasks(&mut self) {
+        self.tasks.order_by_key(|task| (task.id, task.output_tokens, task.input_tokens));
+    }
+
+    /// Returns the share of the tokens that are known to have a price.
+    pub(super) fn priced_share(&self) -> f64 {
+        let is_unknown = !self.priced && self.unpriced_tokens == 0;
+        if is_unknown || self.sum(|task| task.nanodollars) == 0.0 {
+            return 0.0;
+        }
+        let tokens = self.sum(|task| task.input_tokens.saturating_add(task.output_tokens));
+        1.0 - self.unpriced_tokens as f64 / tokens
+    }
+
+    /// Returns the share of each run's calls that succeeded, but lack a token count. If a run does not state their
+    /// number, only the tasks without any tokens count, in both runs.
+    pub(super) fn uncounted_shares(runs: [&RunRecord; 2]) -> [f64; 2] {
+        let counts = match runs.map(|run| run.uncounted_calls) {
+            [Some(before), Some(now)] => [before as f64, now as f64],
+            _ => runs.map(|run| run.sum(calls_if_without_tokens)),
+        };
+        [0, 1].map(|side| counts[side] / runs[side].sum(|task| task.calls))
+    }
+}
+
+fn calls_if_without_tokens(task: &TaskRecord) -> u64 {
+    if task.failed || task.input_tokens > 0 || task.output_tokens > 0 { 0 } else { task.calls }
 }
 
 fn without_cost(task: &TaskRecord) -> TaskRecord {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::record::{RunRecord, TaskRecord};
-use crate::engine::{Digest, OrderBy, Time};
+use crate::engine::{Digest, Time};
 use crate::experiment::baseline::requests::PriceOf;
 use crate::team::prices::ModelPrices;
 use crate::trace::model::{Operation, TaskNoteKind};
@@ -34,15 +34,25 @@ impl RunRecord {
         }
         tally.share_clock();
 
-        let Tally { mut tasks, refusals, has_unpriced_calls, .. } = tally;
+        let Tally { mut tasks, refusals, unpriced_tokens, uncounted_calls, .. } = tally;
         let numbered = traces.iter().all(|trace| trace.header.is_from_recorder());
         if numbered {
             for task in &mut tasks {
                 task.id = None;
             }
         }
-        tasks.order_by_key(|task| (task.id, task.output_tokens, task.input_tokens));
-        let run = RunRecord { workers: None, reading: None, numbered, priced: !has_unpriced_calls, refusals, tasks };
+        let mut run = RunRecord {
+            workers: None,
+            reading: None,
+            numbered,
+            priced: unpriced_tokens == 0,
+            unpriced_tokens,
+            uncounted_calls: Some(uncounted_calls),
+            refusals,
+            tasks,
+            runs: 1,
+        };
+        run.sort_tasks();
         run.is_valid().then_some(run)
     }
 }
@@ -63,7 +73,8 @@ struct Tally<'a> {
     events: Vec<(Time, Event)>,
     prices_by_model: BTreeMap<&'a str, Option<ModelPrices>>,
     refusals: u64,
-    has_unpriced_calls: bool,
+    unpriced_tokens: u64,
+    uncounted_calls: u64,
 }
 
 impl<'a> Tally<'a> {
@@ -96,6 +107,7 @@ impl<'a> Tally<'a> {
         task.failed = step.more().error.is_some()
             || step.rejection().is_some()
             || step.events.iter().any(|note| note.event == TaskNoteKind::Fail);
+        self.uncounted_calls += u64::from(lacks_token_count(step));
         self.events.extend([(start, Event::CallStarts(index)), (end, Event::CallEnds(index))]);
         self.charge(index, trace.model_of(step).unwrap_or_default(), step, prices_of);
     }
@@ -125,11 +137,12 @@ impl<'a> Tally<'a> {
         uncached.cache_write_1h = 0;
 
         let prices = self.prices_by_model.entry(model).or_insert_with(|| prices_of(model));
-        for (sum, tokens) in [(&mut task.nanodollars, tokens), (&mut task.uncached_nanodollars, uncached)] {
-            match prices.as_ref().and_then(|prices| tokens.cost(prices)) {
-                Some(dollars) => *sum = sum.saturating_add((dollars * NANODOLLARS_PER_DOLLAR).round() as u64),
-                None => self.has_unpriced_calls = true,
-            }
+        let Some((billed, without_cache)) = prices.as_ref().and_then(|prices| tokens.cost(prices).zip(uncached.cost(prices))) else {
+            self.unpriced_tokens += tokens.input() + tokens.output;
+            return;
+        };
+        for (sum, dollars) in [(&mut task.nanodollars, billed), (&mut task.uncached_nanodollars, without_cache)] {
+            *sum = sum.saturating_add((dollars * NANODOLLARS_PER_DOLLAR).round() as u64);
         }
     }
 
@@ -171,6 +184,12 @@ impl<'a> Tally<'a> {
             task.clock_us = f64::round(clock) as u64;
         }
     }
+}
+
+/// Returns true for a reply without a count of its input or its output. No prompt is empty, so a zero is no count.
+fn lacks_token_count(step: &TraceStep) -> bool {
+    let is_reply = step.is_call() && step.more().error.is_none();
+    is_reply && (step.usage.output.is_none() || step.tokens().is_none_or(|tokens| tokens.input() == 0))
 }
 
 fn hash(id: &str) -> u64 {
