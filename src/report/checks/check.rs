@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use crate::experiment::baseline::{AssertOutcome, CheckVerdict, MetricOutcome, Overall, PointOutcome, RuleOutcome};
 use crate::prediction::answer::BestTeam;
-use crate::problem::plural;
+use crate::problem::{one_line, plural};
 use crate::record::MAKESPAN_KEY;
 use crate::report::checks::check_curves::MOST_CURVES;
 use crate::report::checks::result::CheckResult;
@@ -99,7 +99,7 @@ pub(crate) enum Length {
 /// Lays out the headline, the tables and the remarks.
 fn document(entries: &[CheckResult], headline: Vec<String>, length: Length) -> Document {
     let mut document = Document::default();
-    document.headline(headline);
+    document.headline(headline.iter().map(|line| one_line(line)));
     add_run_tables(&mut document, entries, length);
     add_step_tables(&mut document, entries, length);
     add_timing_tables(&mut document, entries, length);
@@ -112,9 +112,14 @@ fn document(entries: &[CheckResult], headline: Vec<String>, length: Length) -> D
 
     let remarks: Vec<&String> = entries.iter().flat_map(|entry| entry.notes.iter().chain(&entry.advice)).collect();
     if !remarks.is_empty() {
-        document.gap().lines(remarks);
+        document.gap().lines(remarks.into_iter().map(|remark| one_line(remark)));
     }
     document
+}
+
+/// Returns the line that names a scenario above its table, if there are several scenarios.
+fn label(entries: &[CheckResult], entry: &CheckResult) -> Option<String> {
+    (entries.len() > 1).then(|| format!("{}:", one_line(&entry.scenario)))
 }
 
 /// Adds a table of figures for each scenario that compares two runs. The short screen omits it if nothing has changed.
@@ -124,8 +129,7 @@ fn add_run_tables(document: &mut Document, entries: &[CheckResult], length: Leng
         let allows_better = false;
         let is_notable = entry.run_leads() && words.run.decisive(allows_better).is_some();
         if is_notable || !matches!(length, Length::Screen) {
-            let label = (entries.len() > 1).then(|| format!("{}:", entry.scenario));
-            document.gap().lines(label).table(run_tables::table(words), TableFit::Wrap);
+            document.gap().lines(label(entries, entry)).table(run_tables::table(words), TableFit::Wrap);
         }
     }
 }
@@ -138,8 +142,7 @@ fn add_step_tables(document: &mut Document, entries: &[CheckResult], length: Len
             continue;
         }
 
-        let label = (entries.len() > 1).then(|| format!("{}:", entry.scenario));
-        document.gap().lines(label);
+        document.gap().lines(label(entries, entry));
         let rows = match length {
             Length::Screen | Length::Verbose => steps::screen_rows(comparison),
             Length::Full => usize::MAX,
@@ -175,7 +178,7 @@ fn add_timing_tables(document: &mut Document, entries: &[CheckResult], length: L
                 timings::stated_verdict(curve, entry.allowed.better)
             };
             let verdict = verdict.name();
-            document.gap().lines((!names.is_empty()).then(|| format!("{} ({verdict}):", names.join(", "))));
+            document.gap().lines((!names.is_empty()).then(|| format!("{} ({verdict}):", one_line(&names.join(", ")))));
 
             let table = timing_tables::table(comparison, curve, MOST_ROWS);
             let remark = timing_tables::omitted_sizes(curve, &table);

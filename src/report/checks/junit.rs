@@ -5,6 +5,7 @@ use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
 use crate::experiment::baseline::timings::TimingComparison;
 use crate::experiment::baseline::{CheckVerdict, Overall, PointOutcome};
+use crate::problem::is_obeyed;
 use crate::report::checks::recorded_time;
 use crate::report::checks::result::{CheckResult, Skipped, StepCase};
 use crate::report::checks::run::RunWords;
@@ -40,7 +41,7 @@ pub(crate) fn of_results(entries: &[CheckResult], problems: &[(String, u32, Stri
 
     // Writing to memory does not fail.
     let xml = report.to_string().unwrap_or_default();
-    xml.replace(|c| !is_allowed_in_xml(c), "\u{fffd}")
+    xml.replace(|c| !is_allowed_in_xml(c), "\u{fffd}").replace(|c| c != '\n' && is_obeyed(c), " ")
 }
 
 /// Returns the test suite of one scenario.

@@ -7,6 +7,7 @@ use std::cmp::Reverse;
 
 use crate::engine::OrderBy;
 use crate::experiment::baseline::{CheckVerdict, ClaimStatus, MetricOutcome, PointOutcome};
+use crate::problem::one_line;
 use crate::report::checks::assertion_sentence;
 use crate::report::checks::check_curves::compare_points;
 use crate::report::checks::curve_change::shown_reason;
@@ -45,28 +46,29 @@ fn empty_point_table() -> Table {
 
 /// Builds the table for programs, which keeps the totals of a run.
 fn all_figures(entries: &[CheckResult]) -> Table {
-    let mut table = empty_point_table();
+    let mut rows = Vec::new();
     for entry in entries {
         for point in entry.points() {
-            for metric in &point.metrics {
-                table.push(row(entry, point, metric));
-            }
+            rows.extend(point.metrics.iter().map(|metric| row(entry, point, metric)));
         }
         if let Some(steps) = &entry.steps {
-            for row in findings::csv_rows(&entry.scenario, steps) {
-                table.push(row);
-            }
+            rows.extend(findings::csv_rows(&entry.scenario, steps));
         }
         if let Some(run) = &entry.run {
-            for row in run_tables::csv_rows(&entry.scenario, run) {
-                table.push(row);
-            }
+            rows.extend(run_tables::csv_rows(&entry.scenario, run));
         }
         if let Some(timings) = &entry.timings {
-            for row in timing_tables::csv_rows(&entry.scenario, timings) {
-                table.push(row);
-            }
+            rows.extend(timing_tables::csv_rows(&entry.scenario, timings));
         }
+    }
+
+    let mut table = empty_point_table();
+    for mut cells in rows {
+        // A check's CSV often ends up in the log of a CI job, which obeys control characters in names.
+        for cell in &mut cells {
+            cell.raw = one_line(&cell.raw).into_owned();
+        }
+        table.push(cells);
     }
     table
 }
