@@ -44,7 +44,7 @@ pub(crate) fn describe_steps(ledger: &Ledger, is_table: bool, name: Option<&str>
     let runs = if let Some(slots) = ledger.pool_slots {
         format!("in a pool of {slots}")
     } else if ledger.lacks_requests() {
-        "without requests".to_owned()
+        "which the log does not group into requests".to_owned()
     } else {
         format!("in {}", counted(ledger.runs, if ledger.requests == ledger.runs { "request" } else { "run" }))
     };
