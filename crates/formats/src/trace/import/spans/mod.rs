@@ -217,7 +217,7 @@ fn group_into_runs(
     for trace_spans in by_trace {
         groups.push(classify::classify(source, trace_spans, counts, context));
     }
-    twins::merge(&mut groups);
+    twins::merge(&mut groups, source.rules);
     if source.rules.is_since_model_15() {
         twins::merge_by_response_id(&mut groups);
     }
