@@ -15,7 +15,7 @@ use crate::report::checks::check_curves::MOST_CURVES;
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::summary::{COMMENT_BYTES, summary};
 use crate::report::checks::tables::{MOST_ROWS, claims, differences, rules};
-use crate::report::checks::{run_tables, steps, timing_tables, timings};
+use crate::report::checks::{run_tables, series, series_tables, steps, timing_tables, timings};
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::table::{TERMINAL_WIDTH, Table};
 use crate::report::wording::ledger;
@@ -101,6 +101,7 @@ fn document(entries: &[CheckResult], headline: Vec<String>, length: Length) -> D
     let mut document = Document::default();
     document.headline(headline.iter().map(|line| one_line(line)));
     add_run_tables(&mut document, entries, length);
+    add_series_tables(&mut document, entries, length);
     add_step_tables(&mut document, entries, length);
     add_timing_tables(&mut document, entries, length);
     add_point_table(&mut document, entries, length);
@@ -130,6 +131,26 @@ fn add_run_tables(document: &mut Document, entries: &[CheckResult], length: Leng
         let is_notable = entry.run_leads() && words.run.decisive(allows_better).is_some();
         if is_notable || !matches!(length, Length::Screen) {
             document.gap().lines(label(entries, entry)).table(run_tables::table(words), TableFit::Wrap);
+        }
+    }
+}
+
+/// Adds the table of sizes for each series, and then the figures of its worst size, or with `-v` those of all sizes. The
+/// short screen omits both if nothing has changed.
+fn add_series_tables(document: &mut Document, entries: &[CheckResult], length: Length) {
+    let is_short = matches!(length, Length::Screen);
+    for entry in entries {
+        let Some(words) = entry.series_words() else { continue };
+        let Some(worst) = words.worst() else { continue };
+        if is_short && words.stated_verdict(worst) < CheckVerdict::Inconclusive {
+            continue;
+        }
+
+        let (table, remark) = series_tables::table(words, MOST_ROWS);
+        document.gap().lines(label(entries, entry)).table(table, TableFit::Wrap).lines(remark);
+        for size in words.series.sizes.iter().filter(|size| !is_short || size.size == worst.size) {
+            document.gap().line(format!("{}:", series::agents(&[size.size])));
+            document.table(run_tables::table(words.at(size)), TableFit::Wrap);
         }
     }
 }
@@ -281,6 +302,9 @@ fn scenario_json(entry: &CheckResult, strict: bool) -> Value {
     }
     if let Some(comparison) = &entry.timings {
         json["timings"] = timing_tables::to_json(comparison);
+    }
+    if let Some(words) = entry.series_words() {
+        json["series"] = series_tables::to_json(words);
     }
     json
 }

@@ -85,7 +85,7 @@ fn message(entry: &CheckResult, strict: bool) -> Vec<String> {
 /// Returns what a reviewer should know even if the check passes.
 fn cautions(entry: &CheckResult) -> Vec<String> {
     let mut cautions = entry.warnings.clone();
-    if entry.timings.is_some() {
+    if entry.is_measured() {
         cautions.extend(first_few(&entry.input_warnings, MAX_LISTED));
     }
     let points = &entry.dropped_points;

@@ -13,6 +13,8 @@ use crate::report::checks::run_tables::shown_change;
 use crate::report::checks::scenario::{
     CheckedScenario, claim_found_with, claim_name, difference, overall_of, reason_with,
 };
+use crate::report::checks::series::SeriesWords;
+use crate::report::checks::series_tables::point_name;
 use crate::report::checks::timings::{CurveWords, describe_failures};
 
 /// Returns `JUnit` XML; the same results give the same bytes.
@@ -57,7 +59,10 @@ fn scenario_suite(entry: &CheckResult, strict: bool) -> TestSuite {
         suite.add_test_cases(timing_cases(entry, comparison, strict));
     }
     if let Some(words) = entry.run_words() {
-        suite.add_test_cases(run_cases(entry, words, strict));
+        suite.add_test_cases(run_cases(entry, "run", words, strict));
+    }
+    if let Some(words) = entry.series_words() {
+        suite.add_test_cases(series_cases(entry, words, strict));
     }
     for point in entry.judged_points() {
         suite.add_test_case(point_case(entry, point, strict));
@@ -87,15 +92,33 @@ fn scenario_suite(entry: &CheckResult, strict: bool) -> TestSuite {
 }
 
 /// Returns a case for each figure of two runs. A figure that is not judged is a skipped case.
-fn run_cases(entry: &CheckResult, words: RunWords<'_>, strict: bool) -> Vec<TestCase> {
+fn run_cases(entry: &CheckResult, class: &str, words: RunWords<'_>, strict: bool) -> Vec<TestCase> {
     let mut cases = Vec::new();
     for metric in &words.run.metrics {
         let name = metric.figure.key();
         let text = format!("{}: {}", words.finding(metric), shown_change(metric));
         cases.push(match metric.verdict {
-            Some(verdict) => case(entry, "run", name, entry.overall_of_figure(verdict, strict), verdict.name(), &text),
-            None => skipped(entry, "run", name, &format!("not judged: {text}")),
+            Some(verdict) => case(entry, class, name, entry.overall_of_figure(verdict, strict), verdict.name(), &text),
+            None => skipped(entry, class, name, &format!("not judged: {text}")),
         });
+    }
+    cases
+}
+
+/// Returns a case for each figure at each size. An identical or a missing size has a single case.
+fn series_cases(entry: &CheckResult, words: SeriesWords<'_>, strict: bool) -> Vec<TestCase> {
+    let mut cases = Vec::new();
+    for size in &words.series.sizes {
+        let class = point_name(size.size);
+        if size.is_identical {
+            cases.push(case(entry, &class, "run", Overall::Pass, "identical", "identical"));
+        } else {
+            cases.extend(run_cases(entry, &class, words.at(size), strict));
+        }
+    }
+    for size in &words.series.missing_sizes {
+        let overall = Overall::new(CheckVerdict::Inconclusive, strict);
+        cases.push(case(entry, &point_name(*size), "run", overall, "missing", "the recording has no run at this size"));
     }
     cases
 }

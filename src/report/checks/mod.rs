@@ -17,6 +17,8 @@ pub(crate) mod result;
 mod run;
 mod run_tables;
 mod scenario;
+pub(crate) mod series;
+mod series_tables;
 pub(crate) mod steps;
 pub(crate) mod summary;
 mod tables;

@@ -1,6 +1,6 @@
 //! The result of the check of one scenario, and the rules that combine its parts into one verdict.
 //!
-//! A check has up to six parts:
+//! A check has up to seven parts:
 //!
 //! - Each *point* (one team size and setting of the sweep) is compared with a recorded baseline.
 //! - A *rule* compares a property of a whole curve, such as its scaling law.
@@ -11,6 +11,7 @@
 //! - For a recorded pool or team, the tasks of the old and the new *run* are compared, if they differ. They too are
 //!   judged instead of the points.
 //! - A table of measured *timings* is compared with the recorded table. Such a check has none of the other parts.
+//! - The runs of a *series* are compared size by size. Such a check has none of the other parts either.
 //!
 //! Points and rules have a `CheckVerdict`. In ascending order, the verdicts are identical, equivalent, inconclusive,
 //! better and worse. Each part contributes an `Overall` (pass, inconclusive or fail) to the check, and the gravest
@@ -22,7 +23,7 @@
 use std::ops::{Deref, DerefMut};
 
 use crate::experiment::baseline::requests::{Certainty, RequestComparison, StepMetric};
-use crate::experiment::baseline::run::RunComparison;
+use crate::experiment::baseline::run::{RunComparison, SeriesComparison};
 use crate::experiment::baseline::timings::TimingComparison;
 use crate::experiment::baseline::{
     CheckVerdict, Checked, EditDoubt, LostConcurrency, MetricOutcome, Overall, PointOutcome, RuleOutcome, TimeChange,
@@ -34,6 +35,7 @@ use crate::report::checks::metrics::{metric_name, metric_names, shown};
 use crate::report::checks::point_names::{PointNames, ValueNames};
 use crate::report::checks::run::RunWords;
 use crate::report::checks::scenario::{CheckedScenario, overall_of, verdict_of_claims};
+use crate::report::checks::series::SeriesWords;
 use crate::report::checks::{findings, recorded_time, steps, timings};
 use crate::trace::ledger::Ledger;
 
@@ -89,6 +91,8 @@ pub(crate) struct CheckResult {
     pub(crate) doubts: Vec<EditDoubt>,
     /// The comparison of two tables of measured timings.
     pub(crate) timings: Option<TimingComparison>,
+    /// The comparison of a program's runs at several sizes.
+    pub(crate) series: Option<SeriesComparison>,
     /// True if inconclusive points that may be noise are excused, which lets them pass.
     pub(crate) excuses_noise: bool,
     /// True if the scenario was edited along with its recording. The steps do not show the effect of that edit, so the
@@ -179,6 +183,7 @@ impl CheckResult {
             lost_concurrency: None,
             doubts: Vec::new(),
             timings: None,
+            series: None,
             excuses_noise: false,
             has_unjudged_settings: false,
             unwatched: Vec::new(),
@@ -228,6 +233,15 @@ impl CheckResult {
 
     pub(crate) fn run_words(&self) -> Option<RunWords<'_>> {
         Some(RunWords { run: self.run.as_ref()?, time: self.time, allows_better: self.allowed.better })
+    }
+
+    pub(super) fn series_words(&self) -> Option<SeriesWords<'_>> {
+        Some(SeriesWords { series: self.series.as_ref()?, allows_better: self.allowed.better })
+    }
+
+    /// Returns true if the check compares measurements, and simulates nothing.
+    pub(super) fn is_measured(&self) -> bool {
+        self.timings.is_some() || self.series.is_some()
     }
 
     /// Returns true if the first line is about the run, because neither the steps nor the points have a graver result.
@@ -402,7 +416,7 @@ impl CheckResult {
 
     /// Returns the seed of the runs, unless they were measured.
     pub(crate) fn simulated_seed(&self) -> Option<u64> {
-        self.timings.is_none().then_some(self.seed)
+        (!self.is_measured()).then_some(self.seed)
     }
 
     /// Returns the word for a point's verdict.
@@ -432,7 +446,8 @@ impl CheckResult {
         let omissions = self.omissions.iter().map(|(overall, _)| *overall);
         let timings = self.timings.iter().map(|comparison| comparison.overall(self.allowed.better, strict));
         let run = self.run.iter().map(|run| self.overall_of_figure(run.verdict(self.allowed.better), strict));
-        let parts = points.chain(rules).chain(omissions).chain(timings).chain(run);
+        let series = self.series.iter().map(|comparison| comparison.overall(self.allowed.better, strict));
+        let parts = points.chain(rules).chain(omissions).chain(timings).chain(series).chain(run);
         parts.fold(self.overall_of_steps(strict), Overall::max)
     }
 
@@ -445,6 +460,9 @@ impl CheckResult {
     pub(crate) fn summary(&self) -> String {
         if let Some(comparison) = &self.timings {
             return timings::summary(comparison, self.allowed.better);
+        }
+        if let Some(words) = self.series_words() {
+            return words.summary();
         }
         if let Some(words) = self.run_words()
             && self.run_leads()
@@ -543,6 +561,9 @@ impl CheckResult {
     pub(super) fn explanation(&self) -> Vec<String> {
         if let Some(comparison) = &self.timings {
             return timings::explanation(comparison, self.allowed.better);
+        }
+        if let Some(words) = self.series_words() {
+            return words.explanation();
         }
 
         let mut lines = Vec::from_iter(self.lost_concurrency.map(recorded_time::describe_loss));

@@ -18,7 +18,9 @@ pub(crate) struct RunWords<'a> {
 impl RunWords<'_> {
     /// Returns the first line, without the verdict and the name.
     pub(crate) fn summary(&self) -> String {
-        let longer = self.time.filter(TimeChange::is_much_longer).map(recorded_time::describe);
+        // The time of a rehearsal is judged, so it needs no separate mention.
+        let longer = self.time.filter(|time| time.is_much_longer() && !self.run.is_rehearsal);
+        let longer = longer.map(recorded_time::describe);
         let Some(metric) = self.stated_metric() else {
             if let Some(longer) = longer {
                 return format!("no regression found, but {longer}");
@@ -38,7 +40,7 @@ impl RunWords<'_> {
     }
 
     /// Returns the figure that the first line names. An improvement is named even if it passes.
-    fn stated_metric(&self) -> Option<&RunMetric> {
+    pub(super) fn stated_metric(&self) -> Option<&RunMetric> {
         self.run.decisive(self.allows_better).or(self.run.first_with(CheckVerdict::Better))
     }
 
@@ -102,6 +104,42 @@ impl RunWords<'_> {
     pub(super) fn explanation(&self) -> Vec<String> {
         let run = self.run;
         let stated = self.stated_metric();
+        let mut lines = if run.is_rehearsal { self.causes_in_rehearsal() } else { self.causes() };
+
+        if stated.is_none() && !run.is_rehearsal {
+            lines.push(self.bounds());
+        } else if run.verdict(self.allows_better) == CheckVerdict::Better && run.decisive(true).is_none() {
+            lines.push("the baseline is out of date; --allow-better lets an improvement pass".to_owned());
+        }
+        lines
+    }
+
+    /// Describes the changes besides the one in the first line. If the time has changed, the concurrency may say why.
+    fn causes_in_rehearsal(&self) -> Vec<String> {
+        let run = self.run;
+        let stated = self.stated_metric().map(|metric| metric.figure);
+        let changed = run.metrics.iter().filter(|metric| metric.verdict.is_some_and(CheckVerdict::is_change));
+        let others = changed.filter(|metric| Some(metric.figure) != stated);
+        let mut lines: Vec<String> = others.map(|metric| self.change(metric)).collect();
+
+        if let Some(concurrency) = run.concurrency_behind_time() {
+            lines.push(self.change(concurrency));
+        }
+        lines.extend(self.describe_more_refusals());
+        lines
+    }
+
+    fn describe_more_refusals(&self) -> Option<String> {
+        let [before, now] = self.run.refusals;
+        let subject = if self.run.is_rehearsal { "the rate limit" } else { "the provider" };
+        let text = format!("{subject} refused {} instead of {}", plural(now as usize, "call"), number::count(before));
+        self.run.has_more_refusals().then_some(text)
+    }
+
+    /// Describes the changes in workers, tasks, refusals and the time of a call that bear on the verdict.
+    fn causes(&self) -> Vec<String> {
+        let run = self.run;
+        let stated = self.stated_metric();
         let mut lines = Vec::new();
 
         let concurrency = run.metric(RunMetricKind::Concurrency);
@@ -113,11 +151,7 @@ impl RunWords<'_> {
         } else if run.tasks[0] != run.tasks[1] && stated.is_none() {
             lines.push(format!("the run had {}", self.sizes()));
         }
-        let [refused_before, refused_now] = run.refusals;
-        if run.has_more_refusals() {
-            let before = number::count(refused_before);
-            lines.push(format!("the provider refused {} instead of {before}", plural(refused_now as usize, "call")));
-        }
+        lines.extend(self.describe_more_refusals());
 
         let is_longer = self.time.is_some_and(|time| time.is_much_longer());
         let is_about_time = stated.is_some_and(|metric| metric.figure == RunMetricKind::Time);
@@ -130,12 +164,6 @@ impl RunWords<'_> {
             lines.push(format!(
                 "a call takes {rise} longer, which may be the provider's speed or a wait inside the call"
             ));
-        }
-
-        if stated.is_none() {
-            lines.push(self.bounds());
-        } else if run.verdict(self.allows_better) == CheckVerdict::Better && run.decisive(true).is_none() {
-            lines.push("the baseline is out of date; --allow-better lets an improvement pass".to_owned());
         }
         lines
     }

@@ -9,13 +9,16 @@ use crate::report::checks::timing_tables::CsvRow;
 use crate::report::checks::timings::Change;
 use crate::report::render::table::{Cell, Column, Table, Tint};
 
+const NOT_JUDGED: &str = "not judged";
+
 /// Returns a row for each figure. The share of successful tasks is left out if none has failed.
 pub(super) fn table(words: RunWords<'_>) -> Table {
+    let has_intervals = words.run.metrics.iter().any(|metric| metric.interval.is_some());
     let mut table = Table::new(vec![
         Column::text("figure", "figure"),
         Column::number("before", "before"),
         Column::number("now", "now"),
-        Column::number("change", "change [90 %]"),
+        Column::number("change", if has_intervals { "change [90 %]" } else { "change" }),
         Column::text("verdict", "verdict"),
     ]);
 
@@ -24,21 +27,25 @@ pub(super) fn table(words: RunWords<'_>) -> Table {
             continue;
         }
         let [before, now] = metric.values.map(|value| Cell::number(value, words.value(metric.figure, value)));
-        let tint = match metric.verdict {
-            Some(CheckVerdict::Worse) => Tint::Bad,
-            Some(CheckVerdict::Better) => Tint::Good,
-            _ => Tint::Plain,
-        };
         table.push(vec![
             Cell::text(words.label(metric.figure)),
             before,
             now,
             Cell::number(metric.change, shown_change(metric)),
-            Cell::text(if metric.verdict == Some(CheckVerdict::Equivalent) { "pass" } else { verdict_name(metric) })
-                .tinted(tint),
+            verdict_cell(metric.verdict),
         ]);
     }
     table
+}
+
+pub(super) fn verdict_cell(verdict: Option<CheckVerdict>) -> Cell {
+    match verdict {
+        None => Cell::text(NOT_JUDGED),
+        Some(CheckVerdict::Equivalent) => Cell::text("pass"),
+        Some(verdict @ CheckVerdict::Worse) => Cell::text(verdict.name()).tinted(Tint::Bad),
+        Some(verdict @ CheckVerdict::Better) => Cell::text(verdict.name()).tinted(Tint::Good),
+        Some(verdict) => Cell::text(verdict.name()),
+    }
 }
 
 /// Formats `-49 % [-52, -46]`.
@@ -51,11 +58,11 @@ fn change(metric: &RunMetric) -> Change {
 }
 
 fn verdict_name(metric: &RunMetric) -> &'static str {
-    metric.verdict.map_or("not judged", CheckVerdict::name)
+    metric.verdict.map_or(NOT_JUDGED, CheckVerdict::name)
 }
 
 /// Returns a row for each figure, in the columns of the points of a check.
-pub(super) fn csv_rows(scenario: &str, run: &RunComparison) -> Vec<Vec<Cell>> {
+pub(super) fn csv_rows(scenario: &str, point: &str, run: &RunComparison) -> Vec<Vec<Cell>> {
     let mut rows = Vec::new();
     for metric in &run.metrics {
         let is_paired = run.partners > 0 && metric.figure != RunMetricKind::Completed;
@@ -68,7 +75,7 @@ pub(super) fn csv_rows(scenario: &str, run: &RunComparison) -> Vec<Vec<Cell>> {
             runs: run.tasks[1],
             verdict: verdict_name(metric),
         };
-        rows.push(row.cells_with([scenario, "run", if is_tokens { "tokens" } else { metric.figure.key() }], method));
+        rows.push(row.cells_with([scenario, point, if is_tokens { "tokens" } else { metric.figure.key() }], method));
     }
     rows
 }
@@ -88,5 +95,6 @@ pub(super) fn to_json(run: &RunComparison) -> Value {
     json!({
         "tasks": run.tasks, "refusals": run.refusals, "workers": run.workers, "has_ids": run.has_ids,
         "mock": run.is_mock, "cost_in_tokens": run.cost_basis == CostBasis::Tokens, "metrics": metrics,
+        "cost_omits_unpriced_calls": run.omits_unpriced_calls, "uncounted_share": run.uncounted_share,
     })
 }

@@ -7,7 +7,7 @@ use crate::engine::OrderBy;
 use crate::experiment::baseline::Overall;
 use crate::problem::{first_few, plural};
 use crate::report::checks::result::CheckResult;
-use crate::report::checks::{check_curves, run_tables, steps, tables};
+use crate::report::checks::{check_curves, run_tables, series_tables, steps, tables};
 use crate::report::render::table::{Table, markdown};
 
 /// The start of every summary.
@@ -123,6 +123,8 @@ fn details(entries: &[CheckResult], gravest_first: &[&CheckResult], max_rows: us
             let table = run_tables::table(words).to_markdown();
             sections.push(format!("\n#### {}: the two runs\n\n{table}", escape_line(&entry.scenario)));
         }
+        sections
+            .extend(entry.series_words().and_then(|words| series_tables::section(&entry.scenario, words, max_rows)));
         if let Some(section) = steps_section(entry, max_rows) {
             sections.push(section);
         }

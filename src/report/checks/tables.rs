@@ -14,7 +14,7 @@ use crate::report::checks::curve_change::shown_reason;
 use crate::report::checks::metrics::{metric_name, shown};
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::scenario::{claim_found_with, gravest_point, short_difference, tolerance};
-use crate::report::checks::{findings, run_tables, timing_tables};
+use crate::report::checks::{findings, run_tables, series_tables, timing_tables};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
 
@@ -55,7 +55,10 @@ fn all_figures(entries: &[CheckResult]) -> Table {
             rows.extend(findings::csv_rows(&entry.scenario, steps));
         }
         if let Some(run) = &entry.run {
-            rows.extend(run_tables::csv_rows(&entry.scenario, run));
+            rows.extend(run_tables::csv_rows(&entry.scenario, "run", run));
+        }
+        if let Some(series) = &entry.series {
+            rows.extend(series_tables::csv_rows(&entry.scenario, series));
         }
         if let Some(timings) = &entry.timings {
             rows.extend(timing_tables::csv_rows(&entry.scenario, timings));

@@ -42,7 +42,7 @@ pub(in crate::cli) fn repeat_record_command(stored: &StoredBaseline, path: &Path
         BaselineKind::Sweep | BaselineKind::Workflow => (Some(recorded.replications), Some(recorded.seed)),
         // The runs of a recording or a table follow from the input.
         BaselineKind::Requests => (None, Some(recorded.seed)),
-        BaselineKind::Timings => (None, None),
+        BaselineKind::Timings | BaselineKind::Series => (None, None),
     };
 
     let mut command =

@@ -10,6 +10,7 @@ mod new_baseline;
 pub(super) mod paths;
 mod pending;
 pub(super) mod record;
+mod record_series;
 mod record_timings;
 mod review;
 

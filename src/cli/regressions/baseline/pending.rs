@@ -93,7 +93,7 @@ pub(super) fn read_pending_results(args: &PendingArgs) -> Result<Vec<Pending>, F
         let new = pending_path(&path);
         let Some(bytes) = read(&new)? else {
             if let Some(stored) = read(&path)?.and_then(|bytes| parse(&path, &bytes).ok())
-                && stored.details.kind() == BaselineKind::Timings
+                && matches!(stored.details.kind(), BaselineKind::Timings | BaselineKind::Series)
             {
                 let record = repeat_record_command(&stored, &path, &stored.recorded.source.scenario);
                 let why = "holds measured timings, for which a check writes no results";

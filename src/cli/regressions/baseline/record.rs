@@ -1,4 +1,4 @@
-//! `brooks baseline record`: simulates a scenario or reads a table of timings, and writes the baseline.
+//! `brooks baseline record`: simulates a scenario, or reads a series or a table of timings, and writes the baseline.
 
 use std::path::{Path, PathBuf};
 
@@ -6,11 +6,13 @@ use super::command_lines::check_command;
 use super::files::read;
 use super::new_baseline::NewBaseline;
 use super::paths::default_path;
+use super::record_series::SeriesBaseline;
 use super::record_timings::TimingsBaseline;
 use crate::cli::args::RecordArgs;
 use crate::cli::atomic_file;
 use crate::cli::input::{RecordingFlags, regular_file};
 use crate::cli::regressions::baseline_input::{BaselineInput, Prepared};
+use crate::cli::regressions::series_input::SeriesInput;
 use crate::cli::regressions::timings_detection::{
     is_stamped_table, is_table, is_table_of_numbers, is_timings, note_on_other_reading, with_hint_on_columns,
 };
@@ -54,6 +56,9 @@ pub(super) fn record(
     table_options.extend(flags.to_stored());
     if has_table_options || is_timings(&source.scenario, flags) {
         return record_timings(console, args, prices, table_options);
+    }
+    if let Some(series) = SeriesInput::read(&source.scenario, prices, flags, None)? {
+        return record_series(console, args, series);
     }
     let input = match BaselineInput::read(&source.scenario, prices, flags, None) {
         Err(failure) if is_table(&source.scenario, flags) || is_table_of_numbers(&source.scenario, flags, &failure) => {
@@ -118,6 +123,14 @@ fn record_timings(console: &Console, args: &RecordArgs, prices: Option<&Path>, o
         return Err(Failure::Usage(ONLY_FOR_RECORDINGS.to_owned()));
     }
     let baseline = TimingsBaseline::new(args, options)?;
+    let path = output_path(args, &baseline.name)?;
+    console.write(&path, baseline.contents.as_bytes())?;
+    baseline.print(console, &path, &check_command(&path));
+    Ok(())
+}
+
+fn record_series(console: &Console, args: &RecordArgs, series: SeriesInput) -> CommandResult {
+    let baseline = SeriesBaseline::new(args, series)?;
     let path = output_path(args, &baseline.name)?;
     console.write(&path, baseline.contents.as_bytes())?;
     baseline.print(console, &path, &check_command(&path));

@@ -41,19 +41,8 @@ impl TimingsBaseline {
         refuse_unused_options(args, &options)?;
         let TimingsInput { table, notes } = read_new(path, &options)?;
 
-        // Nothing is simulated, so the baseline has no points, and its seed and fingerprints are not used.
         let name = name_of(path);
-        let recorded = RecordedBaseline {
-            scenario: name.clone(),
-            source: ScenarioSource { scenario: path.clone(), ..ScenarioSource::default() },
-            brooks: VERSION.to_owned(),
-            identity: Identity::default(),
-            seed: 0,
-            replications: 1,
-            axes: Vec::new(),
-            points: Vec::new(),
-            curves: Vec::new(),
-        };
+        let recorded = without_points(&name, path);
         let details = BaselineDetails { import: options, timings: Some(table.clone()), ..BaselineDetails::default() };
         Ok(TimingsBaseline { name, contents: file::write_with(&recorded, &details), table, notes })
     }
@@ -132,6 +121,21 @@ impl TimingsBaseline {
                 "Each size has one row, so the noise is unknown. Give {needed} or more runs of each size their own rows{how}."
             ),
         })
+    }
+}
+
+/// Returns the head of a baseline of measurements. Nothing is simulated, so its seed and fingerprints are not used.
+pub(super) fn without_points(name: &str, path: &str) -> RecordedBaseline {
+    RecordedBaseline {
+        scenario: name.to_owned(),
+        source: ScenarioSource { scenario: path.to_owned(), ..ScenarioSource::default() },
+        brooks: VERSION.to_owned(),
+        identity: Identity::default(),
+        seed: 0,
+        replications: 1,
+        axes: Vec::new(),
+        points: Vec::new(),
+        curves: Vec::new(),
     }
 }
 

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use super::claims::{ClaimScope, Claims};
 use super::job::{CheckCommand, CheckJob};
 use super::reconcile::{baseline_error, reconcile_with_baseline};
+use super::series::SeriesJob;
 use super::timings::TimingsJob;
 use crate::cli::input::{Input, InputKind};
 use crate::cli::regressions::baseline::command_lines::{
@@ -14,6 +15,7 @@ use crate::cli::regressions::baseline::files::{list_folder, parse, read};
 use crate::cli::regressions::baseline::paths::file_name;
 use crate::cli::regressions::baseline::record::ONLY_FOR_RECORDINGS;
 use crate::cli::regressions::baseline_input::{BaselineInput, Prepared, built_ins_of};
+use crate::cli::regressions::series_input::SeriesInput;
 use crate::cli::regressions::timings_detection::{is_table, is_timings, may_be_table, name_of, with_advice_on_table};
 use crate::cli::regressions::unrecorded::Unrecorded;
 use crate::cli::terminal::console::Failure;
@@ -33,13 +35,14 @@ const DERIVED_FROM_PLAN: [&str; 2] = [TEAM_SIZE, "sweep.agents"];
 pub(super) enum Target {
     Simulated(Box<CheckJob>),
     Measured(Box<TimingsJob>),
+    Series(Box<SeriesJob>),
 }
 
 impl Target {
     pub(super) fn simulated(&self) -> Option<&CheckJob> {
         match self {
             Target::Simulated(job) => Some(job),
-            Target::Measured(_) => None,
+            Target::Measured(_) | Target::Series(_) => None,
         }
     }
 }
@@ -73,7 +76,8 @@ pub(super) fn load(command: &CheckCommand, settings: &Settings) -> Result<(Vec<T
 
     let mut simulated = jobs.iter().filter_map(Target::simulated);
     let are_prices_unused = command.prices.prices.is_some() && simulated.all(|job| job.now.details.prices.is_none());
-    if failures.is_empty() && are_prices_unused {
+    let has_series = jobs.iter().any(|job| matches!(job, Target::Series(_)));
+    if failures.is_empty() && are_prices_unused && !has_series {
         return Err(Failure::Usage(ONLY_FOR_RECORDINGS.to_owned()));
     }
     Ok((jobs, failures))
@@ -113,7 +117,7 @@ fn is_input(command: &CheckCommand, target: &str) -> bool {
     let has_importer_options = !command.flags.to_stored().is_empty();
     if InputKind::of(target) == InputKind::Recording
         || has_importer_options
-        || timings_baseline(command, target).is_some()
+        || baseline_of_file(command, target).is_some_and(|(_, stored)| stored.details.kind() == BaselineKind::Timings)
     {
         return true;
     }
@@ -133,31 +137,39 @@ fn from_baseline_file(command: &CheckCommand, settings: &Settings, path: &Path) 
     if let Some(table) = &stored.details.timings {
         return Ok(Target::Measured(Box::new(TimingsJob::open(command, &source.scenario, path, &stored, table)?)));
     }
+    if let Some(job) = SeriesJob::open(command, &source.scenario, path, &stored)? {
+        return Ok(Target::Series(Box::new(job)));
+    }
     Ok(Target::Simulated(Box::new(prepare_job(command, settings, source, Some((path.to_owned(), stored)), None)?)))
 }
 
 /// Loads a target that names an input, and finds its baseline by the input's name.
 fn from_input(command: &CheckCommand, settings: &Settings, input: &str) -> Result<Target, Failure> {
-    if let Some((path, stored)) = timings_baseline(command, input)
-        && let Some(table) = &stored.details.timings
-    {
-        return Ok(Target::Measured(Box::new(TimingsJob::open(command, input, &path, &stored, table)?)));
+    if let Some((path, stored)) = baseline_of_file(command, input) {
+        if let Some(table) = &stored.details.timings {
+            return Ok(Target::Measured(Box::new(TimingsJob::open(command, input, &path, &stored, table)?)));
+        }
+        if let Some(job) = SeriesJob::open(command, input, &path, &stored)? {
+            return Ok(Target::Series(Box::new(job)));
+        }
+    } else if SeriesInput::read(input, command.prices(None), &command.flags, None)?.is_some() {
+        return Err(without_measured_baseline(command, input));
     }
     Ok(Target::Simulated(Box::new(from_scenario(command, settings, input)?)))
 }
 
-/// Returns the baseline of measured timings that has the name of the file `input`, if there is one.
-fn timings_baseline(command: &CheckCommand, input: &str) -> Option<(PathBuf, StoredBaseline)> {
+/// Returns the baseline that has the name of the file `input`, as those of timings and of series do.
+fn baseline_of_file(command: &CheckCommand, input: &str) -> Option<(PathBuf, StoredBaseline)> {
     if !may_be_table(input) {
         return None;
     }
     let path = command.args.baselines.join(file_name(&name_of(input)));
     let stored = parse(&path, &read(&path).ok()??).ok()?;
-    (stored.details.kind() == BaselineKind::Timings).then_some((path, stored))
+    Some((path, stored))
 }
 
-/// Returns the reason why a table of timings has no baseline.
-fn without_timings_baseline(command: &CheckCommand, table: &str) -> Failure {
+/// Returns the reason why a table of timings or a series has no baseline.
+fn without_measured_baseline(command: &CheckCommand, table: &str) -> Failure {
     let path = command.args.baselines.join(file_name(&name_of(table)));
     let source = ScenarioSource { scenario: table.to_owned(), ..ScenarioSource::default() };
     let record = record_command(&source, None, None, None) + &import_options(&command.flags.to_stored());
@@ -198,7 +210,7 @@ fn from_scenario(command: &CheckCommand, settings: &Settings, scenario: &str) ->
     let source = ScenarioSource { scenario: scenario.to_owned(), ..ScenarioSource::default() };
     let input = match read_input(command, scenario) {
         Err(_) if is_timings(scenario, &command.flags) || is_table(scenario, &command.flags) => {
-            return Err(without_timings_baseline(command, scenario));
+            return Err(without_measured_baseline(command, scenario));
         }
         input => input.map_err(|failure| with_advice_on_table(scenario, failure))?,
     };
@@ -206,7 +218,7 @@ fn from_scenario(command: &CheckCommand, settings: &Settings, scenario: &str) ->
     match read(&path)? {
         Some(bytes) => {
             let stored = parse(&path, &bytes)?;
-            if stored.details.kind() == BaselineKind::Timings {
+            if matches!(stored.details.kind(), BaselineKind::Timings | BaselineKind::Series) {
                 return Err(of_other_kind(&path, &stored, scenario));
             }
             let source = ScenarioSource { scenario: scenario.to_owned(), ..stored.recorded.source.clone() };

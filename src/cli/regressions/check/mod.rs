@@ -16,6 +16,7 @@ mod reconcile;
 mod repository;
 mod rerun;
 mod scenario_notes;
+mod series;
 mod terms;
 mod timings;
 mod upgrade;
@@ -200,7 +201,7 @@ fn check_all(
                     and to a baseline with the tasks of a logged run";
         return Err(Failure::Usage(text.to_owned()));
     }
-    if jobs.is_empty() {
+    if targets.iter().all(|target| matches!(target, Target::Measured(_))) {
         for option in timings::unused_options(command, &settings) {
             console.note(&format!("{option} has no effect on measured timings"));
         }
@@ -212,6 +213,7 @@ fn check_all(
         match target {
             Target::Simulated(_) => results.extend(simulated.next()),
             Target::Measured(job) => results.push(job.run(console, command, &settings)),
+            Target::Series(job) => results.push(job.run(console, command, &settings)),
         }
     }
 

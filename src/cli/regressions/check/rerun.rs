@@ -124,7 +124,7 @@ fn explain_pass(job: &CheckJob, time: TimeChange) -> &'static str {
 }
 
 /// Notes what the comparison of two runs has left out or replaced.
-fn note_gaps(run: &RunComparison, result: &mut CheckResult) {
+pub(super) fn note_gaps(run: &RunComparison, result: &mut CheckResult) {
     // A comparison of requests has its own notes on these gaps.
     if result.steps.is_some() {
         return;
@@ -145,11 +145,13 @@ fn note_gaps(run: &RunComparison, result: &mut CheckResult) {
     let is_cost_judged = run.metric(RunMetricKind::Cost).is_some_and(|cost| cost.doubt.is_none());
     if is_cost_judged && run.uncounted_share != [0.0; 2] {
         let [before, now] = run.uncounted_share.map(number::percent);
-        result.notes.push(format!("{name}: the cost leaves out calls without token counts: {before} before, {now} now"));
+        result
+            .notes
+            .push(format!("{name}: the cost leaves out calls without token counts: {before} before, {now} now"));
     }
 
     let [before, now] = run.tasks;
-    if run.has_ids == [true; 2] && now < before {
+    if run.has_ids == [true; 2] && now < before && !run.is_rehearsal {
         let missing = plural(before - now, "task");
         result.annotate(format!("{name}: the new log lacks {missing}; the run may have stopped early"));
     }

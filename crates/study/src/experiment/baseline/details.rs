@@ -11,7 +11,7 @@ use serde::Deserialize;
 use crate::engine::{Digest, OrderBy};
 use crate::experiment::baseline::chosen::StoredChoice;
 use crate::experiment::baseline::recorded_time::SeveralRuns;
-use crate::experiment::baseline::run::RunRecord;
+use crate::experiment::baseline::run::{RunRecord, SeriesRecord};
 use crate::experiment::baseline::terms::{ContractTerms, TermChange};
 use crate::experiment::baseline::timings::TimingTable;
 use crate::problem::one_line;
@@ -69,6 +69,8 @@ pub struct BaselineDetails {
     pub workflow: Option<String>,
     /// The runs of a table of timings. Such a baseline has no points. Since brooks 0.11.0.
     pub timings: Option<TimingTable>,
+    /// The runs of a program at several sizes. Such a baseline has no points either. Since brooks 0.15.0.
+    pub series: Option<SeriesRecord>,
 }
 
 /// What a baseline was recorded from, which decides how it is checked.
@@ -83,6 +85,8 @@ pub enum BaselineKind {
     Requests,
     /// A table of measured timings. Nothing is simulated.
     Timings,
+    /// The recorded or rehearsed runs of a program, which are compared size by size. Nothing is simulated.
+    Series,
 }
 
 impl BaselineDetails {
@@ -90,6 +94,8 @@ impl BaselineDetails {
     pub fn kind(&self) -> BaselineKind {
         if self.timings.is_some() {
             BaselineKind::Timings
+        } else if self.series.is_some() {
+            BaselineKind::Series
         } else if !self.requests.is_empty() {
             BaselineKind::Requests
         } else if self.workflow.is_some() {

@@ -14,7 +14,7 @@ use crate::experiment::baseline::outcome::Held;
 use crate::experiment::baseline::recorded::{
     CurveParameter, MODEL, RecordedBaseline, RecordedCurve, RecordedPoint, SCHEMA, ScenarioSource,
 };
-use crate::experiment::baseline::run::RunRecord;
+use crate::experiment::baseline::run::{RunRecord, SeriesRecord};
 use crate::experiment::baseline::timings::TimingTable;
 use crate::experiment::baseline::values::MetricValues;
 use crate::problem::{Problem, Problems, one_line};
@@ -118,12 +118,23 @@ fn detail_fields(details: &BaselineDetails) -> Vec<String> {
         let curves = list_field("curves", curves.iter().map(|curve| json!(curve)));
         fields.push(format!("\"timings\": {{\"columns\": {columns}, \"failed_runs\": {failed_runs}, {curves}}}"));
     }
+    fields.extend(details.series.as_ref().map(series_field));
     fields
+}
+
+fn series_field(series: &SeriesRecord) -> String {
+    let mut sizes = Vec::new();
+    for size in &series.sizes {
+        let runs: Vec<String> = size.runs.iter().map(run_object).collect();
+        sizes.push(format!("{{\"size\": {}, \"runs\": [{}]}}", size.size, runs.join(",\n")));
+    }
+    format!("\"series\": {{\"rehearsed\": {}, \"sizes\": [\n{}\n]}}", series.rehearsed, sizes.join(",\n"))
 }
 
 /// Formats a run as an object, with one task per line.
 fn run_object(run: &RunRecord) -> String {
-    let RunRecord { workers, reading, numbered, priced, unpriced_tokens, uncounted_calls, refusals, tasks, runs: _ } = run;
+    let RunRecord { workers, reading, numbered, priced, unpriced_tokens, uncounted_calls, refusals, tasks, runs: _ } =
+        run;
     let mut fields = vec![format!("\"workers\": {}", json!(workers)), format!("\"reading\": {}", json!(reading))];
     if *numbered {
         fields.push("\"numbered\": true".to_owned());
@@ -311,7 +322,8 @@ fn read_contents(document: &Value) -> Option<(RecordedBaseline, BaselineDetails)
     let recorded = Reader::recorded(document)?;
     let details = BaselineDetails::deserialize(document).ok()?;
     let is_valid = details.timings.as_ref().is_none_or(TimingTable::is_valid)
-        && details.run.as_ref().is_none_or(RunRecord::is_valid);
+        && details.run.as_ref().is_none_or(RunRecord::is_valid)
+        && details.series.as_ref().is_none_or(SeriesRecord::is_valid);
     is_valid.then_some((recorded, details))
 }
 

@@ -159,6 +159,14 @@ impl RunComparison {
         now - before > 2.0 * (before + now).sqrt()
     }
 
+    /// Returns the concurrency, if it is not judged itself, but accounts for most of a clear change in the time.
+    pub fn concurrency_behind_time(&self) -> Option<&RunMetric> {
+        let time = self.metric(RunMetricKind::Time).filter(|time| time.verdict.is_some_and(CheckVerdict::is_change))?;
+        let concurrency = self.metric(RunMetricKind::Concurrency).filter(|metric| metric.verdict.is_none())?;
+        let explained_share = -math::ln_1p(concurrency.change) / math::ln_1p(time.change);
+        (explained_share > 0.5).then_some(concurrency)
+    }
+
     /// Returns the rise in the time of a call, if it is clear and accounts for most of a rise in the time per task.
     pub fn slower_calls(&self) -> Option<f64> {
         let call = self.metric(RunMetricKind::CallTime)?;
@@ -167,4 +175,3 @@ impl RunComparison {
         (lowest > 0.0 && 2.0 * math::ln_1p(call.change) > math::ln_1p(time.change)).then_some(call.change)
     }
 }
-

@@ -2,8 +2,7 @@
 
 use super::comparison::{CostBasis, RunComparison, RunDoubt, RunMetric, RunMetricKind};
 use super::estimate::{Amount, PairedTasks};
-use super::record::RunRecord;
-use super::tally::NANODOLLARS_PER_DOLLAR;
+use super::record::{NANODOLLARS_PER_DOLLAR, RunRecord};
 use crate::engine::math;
 use crate::experiment::baseline::outcome::{CheckVerdict, DEFAULT_TOLERANCE, FAILING_SLOWDOWN};
 use crate::experiment::baseline::requests::{Shift, Tolerances, shift_of_share};
@@ -249,7 +248,8 @@ impl Judge<'_> {
         let is_loss = loss > limit + coverage_gain.max(0.0);
         let is_gain = loss < -limit && coverage_gain >= 0.0;
         let [uncounted_before, uncounted_now] = self.comparison.uncounted_share;
-        let has_other_counts = needs_token_counts(kind) && (uncounted_now - uncounted_before).abs() > MOST_COUNTED_CHANGE;
+        let has_other_counts =
+            needs_token_counts(kind) && (uncounted_now - uncounted_before).abs() > MOST_COUNTED_CHANGE;
 
         let is_stated = kind != RunMetricKind::Completed && self.tolerances.user_tolerance(kind.key()).is_some();
         let to_rule_out = if is_stated { limit + coverage_gain } else { std::f64::consts::LN_2.max(limit) };

@@ -10,18 +10,21 @@
 //! | sum up the calls of each task | `tally`, into the types of `record` |
 //! | estimate the change in each metric, and its noise | `estimate` |
 //! | give each metric a verdict | `judge`, into the types of `comparison` |
+//! | do so for each size of a series | `series` |
 
 mod bare_log;
 mod comparison;
 mod estimate;
 mod judge;
 mod record;
+mod series;
 mod table_settings;
 mod tally;
 
 pub use bare_log::{holds_batch, looks_like_one_job};
 pub use comparison::{CostBasis, RunComparison, RunDoubt, RunMetric, RunMetricKind};
 pub use record::RunRecord;
+pub use series::{SeriesComparison, SeriesRecord, SizeComparison, SizeRecord};
 pub use table_settings::TableSettings;
 
 #[doc(hidden)]

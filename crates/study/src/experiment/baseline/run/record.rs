@@ -5,6 +5,8 @@ use serde::{Deserialize, Serialize};
 use super::table_settings::TableSettings;
 use crate::engine::OrderBy;
 
+pub(super) const NANODOLLARS_PER_DOLLAR: f64 = 1e9;
+
 /// One logged run of a pool or a team.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[doc(hidden)]
@@ -141,6 +143,12 @@ impl RunRecord {
 
     pub(super) fn sort_tasks(&mut self) {
         self.tasks.order_by_key(|task| (task.id, task.output_tokens, task.input_tokens));
+    }
+
+    /// Returns the cost of a run in dollars, unless a call lacks a price or a token count.
+    pub(super) fn complete_cost(&self) -> Option<f64> {
+        let is_complete = self.priced && self.uncounted_calls == Some(0);
+        is_complete.then(|| self.per_run(|task| task.nanodollars) / NANODOLLARS_PER_DOLLAR)
     }
 
     /// Returns the share of the tokens that are known to have a price.

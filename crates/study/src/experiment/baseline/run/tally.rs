@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::record::{RunRecord, TaskRecord};
+use super::record::{NANODOLLARS_PER_DOLLAR, RunRecord, TaskRecord};
 use crate::engine::{Digest, Time};
 use crate::experiment::baseline::requests::PriceOf;
 use crate::team::prices::ModelPrices;
@@ -12,7 +12,6 @@ use crate::trace::{Trace, TraceStep};
 
 /// A hash keeps this many bits, so that tools that read JSON numbers as floats do not round it.
 const HASH_BITS: u32 = 48;
-pub(super) const NANODOLLARS_PER_DOLLAR: f64 = 1e9;
 
 impl RunRecord {
     /// Sums up a run, which is either one trace, or a trace for each task. Returns `None` if no call has a duration, or
@@ -137,7 +136,9 @@ impl<'a> Tally<'a> {
         uncached.cache_write_1h = 0;
 
         let prices = self.prices_by_model.entry(model).or_insert_with(|| prices_of(model));
-        let Some((billed, without_cache)) = prices.as_ref().and_then(|prices| tokens.cost(prices).zip(uncached.cost(prices))) else {
+        let Some((billed, without_cache)) =
+            prices.as_ref().and_then(|prices| tokens.cost(prices).zip(uncached.cost(prices)))
+        else {
             self.unpriced_tokens += tokens.input() + tokens.output;
             return;
         };

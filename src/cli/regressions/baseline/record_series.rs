@@ -1,0 +1,108 @@
+//! Makes the baseline of a series, and describes it.
+
+use std::path::Path;
+
+use serde_json::json;
+
+use super::record_timings::without_points;
+use crate::cli::args::{Format, RecordArgs};
+use crate::cli::regressions::series_input::SeriesInput;
+use crate::cli::regressions::timings_detection::name_of;
+use crate::cli::terminal::console::{Console, Failure, command};
+use crate::experiment::baseline::file;
+use crate::experiment::baseline::run::{RunComparison, RunMetricKind, RunRecord};
+use crate::problem::one_line;
+use crate::report::checks::series::agents;
+use crate::report::document::Document;
+use crate::report::render::number;
+
+/// The baseline of a series, before it is written.
+pub(super) struct SeriesBaseline {
+    pub(super) name: String,
+    pub(super) contents: String,
+    input: SeriesInput,
+}
+
+impl SeriesBaseline {
+    pub(super) fn new(args: &RecordArgs, input: SeriesInput) -> Result<SeriesBaseline, Failure> {
+        let path = &args.scenario.scenario;
+        let options = [
+            ("-n", args.scenario.agents.is_some()),
+            ("-a", args.architecture.is_some()),
+            ("--set", !args.scenario.set.is_empty()),
+            ("--reps", args.reps.is_some()),
+        ];
+        if let Some((option, _)) = options.into_iter().find(|(_, is_given)| *is_given) {
+            return Err(Failure::Usage(format!(
+                "{option} does not apply to {path}: the baseline of a series holds its measured runs, and simulates \
+                 nothing"
+            )));
+        }
+
+        let name = name_of(path);
+        let contents = file::write_with(&without_points(&name, path), &input.details());
+        Ok(SeriesBaseline { name, contents, input })
+    }
+
+    /// Reports the baseline, which has been written to `path`. `check` is the command that checks it.
+    pub(super) fn print(&self, console: &Console, path: &Path, check: &str) {
+        for note in &self.input.notes {
+            console.tell(note.clone());
+        }
+        if console.format == Format::Json {
+            console.print_document(None, &command(), self.to_json(path));
+            return;
+        }
+
+        let footer = crate::report::footer_without_seed(&command());
+        console.show(Document::default().lines(self.describe(check)).gap().footer(&footer));
+    }
+
+    fn sizes(&self) -> Vec<u32> {
+        self.input.record.sizes.iter().map(|size| size.size).collect()
+    }
+
+    fn to_json(&self, path: &Path) -> serde_json::Value {
+        let series = &self.input.record;
+        let time = if series.rehearsed { RunMetricKind::Time } else { RunMetricKind::Concurrency };
+        let held = [time, RunMetricKind::Calls, RunMetricKind::Cost, RunMetricKind::Completed].map(RunMetricKind::key);
+        json!({
+            "baseline": path.display().to_string(), "scenario": self.name, "points": series.sizes.len(),
+            "replications": series.fewest_runs(), "bytes": self.contents.len(), "held": held,
+            "requests": 0, "reach_percent": null, "too_few_sizes": false, "not_recorded": [],
+            "sizes": self.sizes(), "rehearsed": series.rehearsed,
+        })
+    }
+
+    fn describe(&self, check: &str) -> Vec<String> {
+        let series = &self.input.record;
+        let name = one_line(&self.name);
+        let sizes = agents(&self.sizes());
+        let kilobytes = self.contents.len().div_ceil(1000);
+        if series.rehearsed {
+            let tolerance = number::percent(RunComparison::REHEARSAL_TOLERANCE);
+            let slack = RunComparison::REHEARSAL_SLACK_S;
+            return vec![
+                format!("recorded {name}: a rehearsal with {sizes}, {kilobytes} kB"),
+                "A check compares the time, calls, cost and failures at each size.".to_owned(),
+                format!("The time may change by {tolerance}, or by {slack} s if that is more."),
+                format!("Commit the file and the replies. In CI, rehearse again and run {check}."),
+            ];
+        }
+
+        let mut lines = vec![
+            format!("recorded {name}: real runs with {sizes}, {kilobytes} kB"),
+            "A check compares the concurrency, calls, cost and failures at each size.".to_owned(),
+            "Slower calls pass, because a provider's speed varies; check --tolerance 10% gates the time too."
+                .to_owned(),
+        ];
+        let fewest = RunRecord::FEWEST_TASKS;
+        if series.sizes.iter().any(|size| size.task_count() < fewest) {
+            lines.push(format!(
+                "A size needs {fewest} tasks to pass. The output of brooks rehearse has no such minimum."
+            ));
+        }
+        lines.push(format!("Commit the file. In CI, record the same sizes again and run {check}."));
+        lines
+    }
+}

@@ -1,0 +1,114 @@
+//! Reads a series, which `brooks record -n` and `brooks rehearse` write, for `baseline record` and `check`.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::{BufRead as _, BufReader, Read as _};
+use std::path::Path;
+
+use crate::cli::args::PriceArgs;
+use crate::cli::input::prices::Billing;
+use crate::cli::input::traces::{self, Disk};
+use crate::cli::input::{InputOptions, RecordingFlags};
+use crate::cli::regressions::baseline_input::{built_ins_of, prices_in};
+use crate::cli::terminal::console::{Console, Failure};
+use crate::experiment::baseline::BaselineDetails;
+use crate::experiment::baseline::file::StoredBaseline;
+use crate::experiment::baseline::run::SeriesRecord;
+use crate::problem::{Note, Problem, Problems};
+use crate::scenario::UsedBuiltIns;
+use crate::trace::read::Source as _;
+use crate::trace::series::Series;
+use crate::trace::{ImportRules, Trace};
+
+/// The first row of a recording is far shorter than this.
+const LONGEST_ROW_BYTES: u64 = 1 << 20;
+
+/// A series, summed up by task.
+pub(super) struct SeriesInput {
+    pub(super) record: SeriesRecord,
+    /// The notes on the import and on the prices.
+    pub(super) notes: Vec<Note>,
+    import: BTreeMap<String, String>,
+    prices: Option<String>,
+    built_in: UsedBuiltIns,
+}
+
+impl SeriesInput {
+    /// Reads a file for comparison with `stored`, or for a new baseline. `flags` override the stored ones. Returns `None`
+    /// if the file is not a series. Beside the baseline of a series, a run at a single size is one too.
+    pub(super) fn read(
+        path: &str,
+        prices: Option<&Path>,
+        flags: &RecordingFlags,
+        stored: Option<&StoredBaseline>,
+    ) -> Result<Option<SeriesInput>, Failure> {
+        if !starts_with_size(path) {
+            return Ok(None);
+        }
+
+        let mut import = stored.map(|stored| stored.details.import.clone()).unwrap_or_default();
+        import.extend(flags.to_stored());
+        let options = InputOptions { recording: Some(RecordingFlags::from_stored(&import)), ..InputOptions::default() };
+        let rules = stored.map_or(ImportRules::Current, |stored| ImportRules::for_model(stored.model()));
+        let mut runs: Vec<Trace> = Vec::new();
+        let outcome = traces::each_by_rules(&Console::silent(), &options.trace_args(path), rules, &mut |run| {
+            runs.push(run);
+            Ok(())
+        })?;
+        let is_expected = stored.is_some_and(|stored| stored.details.series.is_some());
+        if !is_expected && !Series::is_series(&runs) {
+            return Ok(None);
+        }
+        let series = Series::new(path, runs)?;
+
+        let mut billing = Billing::new(&PriceArgs { prices: prices.map(Path::to_owned) })?;
+        let mut models = BTreeSet::new();
+        for run in series.runs() {
+            billing.bill(run);
+            models.extend(run.steps.iter().filter_map(|step| run.model_of(step)));
+        }
+
+        // The baseline keeps the built-in prices, so that a new price list is not taken for a regression.
+        let built_ins = built_ins_of(stored)?;
+        let table = if prices.is_some() { &*billing.table } else { built_ins.prices() };
+        let mut built_in = UsedBuiltIns::default();
+        if prices.is_none() {
+            for model in models {
+                built_in.add_model(&built_ins, model);
+            }
+        }
+
+        let record = SeriesRecord::new(&series, &|model| prices_in(table, model)).map_err(|size| {
+            let message = format!("no call at size {size} has a duration");
+            Problems::one(Problem::new("series", path, 0, "", message, "the times that brooks record writes"))
+        })?;
+        let notes = [outcome.notes, billing.caveats()].concat();
+        let prices = prices.map(|path| path.display().to_string());
+        Ok(Some(SeriesInput { record, notes, import, prices, built_in }))
+    }
+
+    /// Returns the sections of the series' baseline.
+    pub(super) fn details(&self) -> BaselineDetails {
+        BaselineDetails {
+            series: Some(self.record.clone()),
+            import: self.import.clone(),
+            prices: self.prices.clone(),
+            built_in: self.built_in.clone(),
+            ..BaselineDetails::default()
+        }
+    }
+}
+
+/// Returns true if the first row of a file comes from the recorder, and states a size. Any other file is spared an import.
+fn starts_with_size(path: &str) -> bool {
+    let path = Path::new(path);
+    if !path.is_file() {
+        return false;
+    }
+    let disk = Disk::default();
+    let Ok(file) = disk.peek(path, 0) else { return false };
+
+    let mut lines = BufReader::new(file.take(LONGEST_ROW_BYTES)).lines().map_while(Result::ok);
+    let first = lines.find(|line| !line.trim().is_empty()).unwrap_or_default();
+    let row: serde_json::Value = serde_json::from_str(first.trim_start_matches('\u{feff}')).unwrap_or_default();
+    !row["recorder"].is_null() && !row["size"].is_null()
+}
