@@ -6,18 +6,18 @@ use serde_json::Value;
 
 use crate::cli::args::{PriceArgs, TraceArgs};
 use crate::cli::input::prices::Billing;
-use crate::cli::input::{self, Input, InputKind};
+use crate::cli::input::{self, Input, InputKind, InputOptions};
 use crate::cli::input::{regular_file, traces};
+use crate::cli::recordings::replay::series::keep_shown_run;
 use crate::cli::terminal::console::{Console, Failure};
 use crate::commands::Job;
-use crate::plan::ReadOptions;
 use crate::prediction::what_if::{Purpose, RecordingKind};
 use crate::problem::{Note, Problems};
 use crate::report::document::Report;
 use crate::report::replay::ReplayReport;
 use crate::report::with_header;
 use crate::trace::read::{DAMAGED_ROWS, ImportCaller, lacks_durations, missing_durations};
-use crate::trace::{native, replay};
+use crate::trace::{Trace, native, replay};
 
 /// Runs in the native format, and the notes of their importers.
 type ImportedRuns<N = String> = (Vec<u8>, Vec<N>);
@@ -103,13 +103,17 @@ fn replay_to_json(args: &TraceArgs, prices: Option<PathBuf>, command: &str) -> R
     let mut table = Vec::new();
     let mut outcome = traces::each(&Console::silent(), args, |trace| {
         let may_be_pool = !table.is_empty() || (report.is_empty() && trace.header.may_begin_pool());
-        report.add(&trace, replay::replay(&trace, &mut ()), billing.bill(&trace));
-        report.itemize(&trace, &billing.table);
         if may_be_pool {
             table.push(trace);
+        } else {
+            add_replay(&mut report, &trace, &mut billing);
         }
         Ok(())
     })?;
+    let shown_run = keep_shown_run(args, &mut table)?;
+    for trace in &table {
+        add_replay(&mut report, trace, &mut billing);
+    }
     if let Some(log) = RecordingKind::of(&table, Purpose::Description).pool() {
         report.set_pool(&log.pool);
         log.revise_notes(&mut outcome.notes);
@@ -118,7 +122,7 @@ fn replay_to_json(args: &TraceArgs, prices: Option<PathBuf>, command: &str) -> R
     report.bill_check = billing.check();
     report.rank_roles();
 
-    let mut warnings = Vec::new();
+    let mut warnings = Vec::from_iter(shown_run.iter().map(|note| note.text().to_owned()));
     for note in outcome.notes.iter().filter(|note| note.is_warning() && note.code() != DAMAGED_ROWS) {
         warnings.push(ImportCaller::Python.hint_note(note.clone()).text().to_owned());
     }
@@ -137,6 +141,11 @@ fn replay_to_json(args: &TraceArgs, prices: Option<PathBuf>, command: &str) -> R
     Ok(document)
 }
 
+fn add_replay(report: &mut ReplayReport, trace: &Trace, billing: &mut Billing) {
+    report.add(trace, replay::replay(trace, &mut ()), billing.bill(trace));
+    report.itemize(trace, &billing.table);
+}
+
 impl Job {
     /// Opens whatever `brooks sweep` opens: a built-in scenario, or a file or folder on the disk. The files that a
     /// scenario names are relative to it. It needs the feature `cli`.
@@ -146,7 +155,9 @@ impl Job {
     /// All problems of the input.
     pub fn open_path(path: impl AsRef<Path>) -> Result<Job, Problems> {
         let name = path.as_ref().to_string_lossy();
-        let input = regular_file::scoped(|| Input::open(&name, ReadOptions::default()));
+        let mut options = InputOptions::default();
+        options.asked.takes_series = true;
+        let input = regular_file::scoped(|| Input::open(&name, options));
         input.map(Input::into_job).map_err(|failure| failure.into_problems(&name))
     }
 }

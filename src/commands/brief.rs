@@ -36,7 +36,7 @@ impl Answer<'_> {
             "headline": rendering.headline(),
             "chosen": rendering.advice.chosen_json(),
             "points": rows::table_json(&self.brief_columns()),
-            "verdicts": rows::table_json(&verdicts.unwrap_or_default()),
+            "verdicts": rows::table_json(&verdicts.unwrap_or_else(|| rendering.advice.brief_verdicts())),
         });
         with_header(rendering.advice.seed(), &self.command, contents)
     }

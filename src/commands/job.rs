@@ -17,8 +17,9 @@ use crate::commands::answer::Answer;
 use crate::commands::changes::Changes;
 use crate::commands::input_kind::InputKind;
 use crate::commands::limits::{self, TypedLimits};
-use crate::commands::opener::{open_traces, reopen};
+use crate::commands::opener::{OpenedTraces, open_traces_or_series, reopen};
 use crate::commands::reruns::CauseVisibility;
+use crate::commands::series::SeriesQuestion;
 use crate::engine::OrderBy;
 use crate::experiment::advice::{Focus, RealRun, Subject, TeamLimits};
 use crate::experiment::doubts;
@@ -30,6 +31,7 @@ use crate::experiment::sweep::{ReplicationCount, settings_of};
 use crate::experiment::{PointResult, Sweep, SweepResult, Variant};
 use crate::prediction::answer::Findings;
 use crate::prediction::forecast::TaskSchedule;
+use crate::prediction::series::MeasuredSeries;
 use crate::prediction::what_if::{RecordedSession, Recording, Reproduction, WorkflowSweep};
 use crate::problem::{Note, Problem, Problems};
 use crate::report::answer::{SessionAdvice, TeamsAdvice, VotesAdvice, WorkflowAdvice};
@@ -86,6 +88,8 @@ pub struct Job {
     pub(super) command: String,
     /// Set if the input is a recording that a change may give another reading.
     opened: Option<OpenedRecording>,
+    /// Set if the input is a series, whose measured sizes are the answer. The scenario is then its largest run.
+    series: Option<SeriesQuestion>,
     typed_limits: TypedLimits,
     /// The values of the `typed_limits`.
     limits: TeamLimits,
@@ -159,6 +163,7 @@ impl Job {
             setting_notes: Vec::new(),
             command: String::new(),
             opened: None,
+            series: None,
             typed_limits: TypedLimits::default(),
             limits: TeamLimits::default(),
         }
@@ -200,7 +205,7 @@ impl Job {
     /// If the runs contain no work.
     #[doc(hidden)]
     pub fn from_traces(name: &str, traces: Vec<Trace>, mut notes: Vec<Note>, files: Files) -> Result<Job, Problems> {
-        let (recording, price_notes) = open_traces(name, traces, Some(files))?;
+        let OpenedTraces { recording, price_notes, series } = open_traces_or_series(name, traces, Some(files))?;
         let file = recording.with_sizes()?;
 
         recording.kind.revise_notes(&mut notes);
@@ -211,7 +216,20 @@ impl Job {
         {
             notes.push(reproduction_note(session, reproduction));
         }
-        Ok(Job::of_recording(file, recording).with_notes(notes))
+        Ok(Job::of_recording(file, recording).with_series(series).with_notes(notes))
+    }
+
+    pub(crate) fn with_series(self, series: Option<Arc<MeasuredSeries>>) -> Job {
+        Job { series: series.map(|series| SeriesQuestion { series, has_sizes: false }), ..self }
+    }
+
+    /// Returns the job for a question that needs a simulation. Of a series, it keeps only the largest run.
+    fn simulated_for(&self, cause: &str) -> Result<Job, Problems> {
+        let mut job = self.clone();
+        if let Some(question) = job.series.take() {
+            job.setting_notes.push(question.series.check_pool(cause)?);
+        }
+        Ok(job)
     }
 
     /// Creates the job of an unchanged recording. `file` is its scenario with the default sizes.
@@ -237,6 +255,12 @@ impl Job {
     ///
     /// Unknown keys and invalid values.
     pub fn with(&self, changes: &Changes) -> Result<Job, Problems> {
+        if self.series.is_some()
+            && let Some(key) = SeriesQuestion::simulated_key(changes)
+        {
+            return self.simulated_for(key)?.with(changes);
+        }
+
         let opened = self
             .opened
             .clone()
@@ -276,7 +300,8 @@ impl Job {
             *outdated = reproduction_note(session, reproduction);
         }
         let setting_notes = self.setting_notes.clone();
-        let job = Job { voting_scenario, setting_notes, command: self.command.clone(), ..job };
+        let series = self.series.as_ref().map(|question| question.with(changes));
+        let job = Job { voting_scenario, setting_notes, series, command: self.command.clone(), ..job };
         job.with_notes(notes).with_limits(self.typed_limits.clone())
     }
 
@@ -287,7 +312,8 @@ impl Job {
     ///
     /// If `time` is not a time above 0.
     pub fn with_deadline(&self, time: &str) -> Result<Job, Problems> {
-        self.clone().with_limits(TypedLimits { deadline: Some(time.to_owned()), ..self.typed_limits.clone() })
+        self.simulated_for("a deadline")?
+            .with_limits(TypedLimits { deadline: Some(time.to_owned()), ..self.typed_limits.clone() })
     }
 
     /// Returns the job with a limit on the mean cost of a run, as `--budget` does: `2usd`, or `200k tokens` if the job has
@@ -297,7 +323,8 @@ impl Job {
     ///
     /// If `cost` is not an amount above 0 in the job's unit.
     pub fn with_budget(&self, cost: &str) -> Result<Job, Problems> {
-        self.clone().with_limits(TypedLimits { budget: Some(cost.to_owned()), ..self.typed_limits.clone() })
+        self.simulated_for("a budget")?
+            .with_limits(TypedLimits { budget: Some(cost.to_owned()), ..self.typed_limits.clone() })
     }
 
     pub(super) fn with_limits(self, typed_limits: TypedLimits) -> Result<Job, Problems> {
@@ -328,7 +355,11 @@ impl Job {
     pub fn with_measurements(&self, name: &str, table: Vec<u8>) -> Result<Job, Problems> {
         let voting_scenario =
             self.voting_scenario.as_ref().map(|file| file.with_measurements(name, table.clone())).transpose()?;
-        Ok(Job { file: self.file.with_measurements(name, table)?, voting_scenario, ..self.clone() })
+        Ok(Job {
+            file: self.file.with_measurements(name, table)?,
+            voting_scenario,
+            ..self.simulated_for("a comparison with measurements")?
+        })
     }
 
     /// Checks the table of measurements, if there is one, and returns the notes on it.
@@ -388,6 +419,7 @@ impl Job {
         notes.extend(self.file.assumed_prices());
         notes.extend_from_slice(&self.setting_notes);
         notes.extend(self.file.axis_notes());
+        notes.extend(self.series.as_ref().map(SeriesQuestion::simulation_warning));
         notes
     }
 
@@ -466,7 +498,7 @@ impl Job {
         self.answer(&sweep, sweep.run_watched(on_progress)?)
     }
 
-    /// Returns the answer if it needs no simulation, as for most pilots. If it returns `None`, run the sweep and call
+    /// Returns the answer if it needs no simulation, as for a series and most pilots. If it returns `None`, run the sweep and call
     /// [`Job::answer`].
     ///
     /// # Errors
@@ -474,6 +506,13 @@ impl Job {
     /// If the input is a pilot, and its settings for the vote are invalid.
     #[doc(hidden)]
     pub fn answer_without_runs(&self) -> Result<Option<Answer<'_>>, Problems> {
+        // The playground refuses a series when it is opened, and should not load its report.
+        if !cfg!(target_family = "wasm")
+            && let Some(question) = &self.series
+        {
+            let answer = Answer::for_series(question.advice(&self.file, &self.command)?);
+            return Ok(Some(answer.with_input_notes(self.recording_notes.clone())));
+        }
         let flag_needing_simulation = None;
         Ok(self.computed(flag_needing_simulation)?.answer)
     }

@@ -33,6 +33,7 @@ mod run_setting;
 mod searched;
 mod selection;
 mod selection_end;
+mod series;
 pub(crate) mod timings_table;
 pub(crate) mod typed_counts;
 mod typed_spread;
@@ -78,5 +79,7 @@ pub(crate) use reruns::Studies;
 pub use run::RunAnswer;
 pub(crate) use selection::{Selected, TriedSizes, default_variants};
 pub(crate) use selection_end::SelectionEnd;
+#[cfg(feature = "cli")]
+pub(crate) use series::SeriesQuestion;
 
 pub use crate::compat::answers::{sweep_pilot, workflow_answer};

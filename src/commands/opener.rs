@@ -8,6 +8,7 @@ use std::sync::Arc;
 use crate::commands::changes::Changes;
 use crate::experiment::Variant;
 use crate::experiment::result::is_agents;
+use crate::prediction::series::{MeasuredSeries, RunSorter, SortedRuns};
 use crate::prediction::what_if::{Recording, RunPicker};
 use crate::problem::{Note, Problems};
 use crate::scenario::library::Files;
@@ -26,6 +27,8 @@ pub(crate) struct Asked {
     pub(crate) variants: Option<VariantsOf>,
     /// A given option that applies only to requests or to a team, such as `--mix`.
     pub(crate) option: Option<&'static str>,
+    /// True if the caller shows the sizes of a series. Any other caller simulates its largest run.
+    pub(crate) takes_series: bool,
 }
 
 impl From<Changes> for Asked {
@@ -56,12 +59,36 @@ pub(crate) fn open_runs(
 ///
 /// If the runs contain no work.
 pub fn open_traces(name: &str, traces: Vec<Trace>, files: Option<Files>) -> Result<(Recording, Vec<Note>), Problems> {
-    let mut runs = RunPicker::default();
-    for trace in traces {
-        runs.add(trace);
+    let OpenedTraces { mut recording, price_notes, series } = open_traces_or_series(name, traces, files)?;
+    if let Some(series) = series {
+        recording.notes.push(series.check_pool("this question")?);
     }
-    let notes = PriceFile::built_in().caveats(&BilledCalls::of(runs.picked()), "the prices of the scenario");
-    Ok((open_runs(name, runs, None, files, &Asked::default())?, notes))
+    Ok((recording, price_notes))
+}
+
+pub(super) struct OpenedTraces {
+    /// For a series, this is its largest run.
+    pub(super) recording: Recording,
+    pub(super) price_notes: Vec<Note>,
+    pub(super) series: Option<Arc<MeasuredSeries>>,
+}
+
+/// Like [`open_traces`], for a caller that can show a series.
+pub(super) fn open_traces_or_series(
+    name: &str,
+    traces: Vec<Trace>,
+    files: Option<Files>,
+) -> Result<OpenedTraces, Problems> {
+    let mut sorter = RunSorter::default();
+    for trace in traces {
+        sorter.add(trace);
+    }
+    let SortedRuns { picker, series, notes, .. } = sorter.finish(name, PriceFile::built_in())?;
+
+    let price_notes = PriceFile::built_in().caveats(&BilledCalls::of(picker.picked()), "the prices of the scenario");
+    let mut recording = open_runs(name, picker, None, files, &Asked::default())?;
+    recording.notes.extend(notes);
+    Ok(OpenedTraces { recording, price_notes, series })
 }
 
 /// Returns another reading of an opened recording, if the question suits only that one.

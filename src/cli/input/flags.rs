@@ -71,6 +71,8 @@ pub(in crate::cli) struct InputOptions {
     pub(in crate::cli) recording: Option<RecordingFlags>,
     /// True if `--decimal` may be meant for a table of measurements.
     pub(in crate::cli) may_have_measurements: bool,
+    /// The files after the first, which hold further runs of the same program.
+    pub(in crate::cli) more_files: Vec<PathBuf>,
     /// The question, which can affect how a recording is read.
     pub(in crate::cli) asked: Asked,
 }
@@ -109,6 +111,7 @@ impl InputOptions {
     /// Returns the arguments with which to read `path` as a recording.
     pub(in crate::cli) fn trace_args(&self, path: impl Into<PathBuf>) -> TraceArgs {
         let RecordingFlags { from, skip_bad, columns, decimal } = self.recording.clone().unwrap_or_default();
-        TraceArgs { traces: vec![path.into()], from, skip_bad, columns, decimal, output: None }
+        let traces = std::iter::once(path.into()).chain(self.more_files.iter().cloned()).collect();
+        TraceArgs { traces, from, skip_bad, columns, decimal, output: None }
     }
 }

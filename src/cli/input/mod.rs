@@ -256,7 +256,7 @@ impl Input {
     pub(super) fn into_job(self) -> Job {
         let Some(recording) = self.recording else { return self.file.into() };
         let notes = recording.notes();
-        Job::of_recording(self.file, recording.scenario).with_notes(notes)
+        Job::of_recording(self.file, recording.scenario).with_series(recording.series).with_notes(notes)
     }
 
     /// Returns the names and SHA-256 sums of the files that the scenario has named so far.
@@ -316,6 +316,12 @@ fn read_unless_recording(
             .map_err(|problems| with_suggested_columns(name, kind, problems))?
     };
 
+    if let (Some(_), Some(second)) = (&file, options.more_files.first()) {
+        return Err(Failure::Usage(format!(
+            "unexpected argument {}: {name} is not a recording, and only files of brooks record can be listed together",
+            second.display()
+        )));
+    }
     if file.is_some() && options.is_for_recording() {
         return Err(Failure::Usage(format!("{name} is no recording; {ONLY_FOR_RECORDINGS}")));
     }

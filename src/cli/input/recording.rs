@@ -1,10 +1,13 @@
 //! Turns a recorded run into a scenario, so that it can take the place of one, as in `brooks sweep session.jsonl`.
 
+use std::sync::Arc;
+
 use crate::cli::args::{Format, PriceArgs, TraceArgs};
-use crate::cli::input::prices::Billing;
+use crate::cli::input::prices::{self, Billing};
 use crate::cli::input::traces;
 use crate::cli::terminal::console::{Console, Failure};
 use crate::commands::opener::{Asked, open_runs};
+use crate::prediction::series::{MeasuredSeries, RunSorter, SortedRuns};
 use crate::prediction::what_if::{self, RunPicker};
 use crate::problem::Note;
 use crate::report::recordings::read_summary::ImportBlock;
@@ -12,13 +15,15 @@ use crate::report::recordings::reproduction::{REPRODUCTION, reproduction_note};
 use crate::scenario::ScenarioFile;
 use crate::scenario::library::Files;
 use crate::trace::ledger::ReadSummary;
-use crate::trace::read::ImportCaller;
+use crate::trace::read::{ImportCaller, ImportOutcome};
 use crate::trace::{ImportRules, Trace};
 
 /// The scenario of a recorded run, with what the user should know about it.
 pub(in crate::cli) struct Recording {
     /// The scenario that was inferred from the recording, with the recorded session if there is one.
     pub(in crate::cli) scenario: what_if::Recording,
+    /// Set for a series. The scenario is then that of its largest run.
+    pub(in crate::cli) series: Option<Arc<MeasuredSeries>>,
     import_notes: Vec<Note>,
     /// How the files were read. `None` if the caller has read them, and reports that itself.
     summary: Option<ReadSummary>,
@@ -36,7 +41,33 @@ impl Recording {
         files: Files,
         asked: &Asked,
     ) -> Result<Recording, Failure> {
-        Recording::read_with(args, prices, files, asked, RunPicker::default(), ImportRules::Current, &mut |_| ())
+        let mut sorter = RunSorter::default();
+        let mut has_run_stamps = false;
+        let mut outcome = traces::each(&Console::silent(), args, |trace| {
+            has_run_stamps |= trace.header.launch().before_calls().is_some();
+            sorter.add(trace);
+            Ok(())
+        })?;
+
+        let names: Vec<String> = args.traces.iter().map(|path| path.display().to_string()).collect();
+        let table = prices::table(prices.prices.as_deref())?;
+        let SortedRuns { picker, series, notes, mismatch } = sorter.finish(&names.join(", "), &table)?;
+        // A folder may hold unrelated recordings, of which the largest is used.
+        let is_one_program = names.len() > 1 || (has_run_stamps && !args.traces[0].is_dir());
+        if let Some(problems) = mismatch
+            && is_one_program
+            && asked.takes_series
+        {
+            return Err(problems.into());
+        }
+
+        outcome.notes.extend(notes);
+        if let Some(series) = &series
+            && !asked.takes_series
+        {
+            outcome.notes.push(series.check_pool("this command")?);
+        }
+        Ok(Recording { series, ..Recording::from_import(args, prices, files, asked, picker, outcome)? })
     }
 
     /// Returns how the importer read the files.
@@ -71,6 +102,17 @@ impl Recording {
             runs.add(trace);
             Ok(())
         })?;
+        Recording::from_import(args, prices, files, asked, runs, outcome)
+    }
+
+    fn from_import(
+        args: &TraceArgs,
+        prices: &PriceArgs,
+        files: Files,
+        asked: &Asked,
+        mut runs: RunPicker,
+        outcome: ImportOutcome,
+    ) -> Result<Recording, Failure> {
         runs.add_removed(&outcome.removed);
 
         let name = args.traces.first().map(|path| path.display().to_string()).unwrap_or_default();
@@ -100,6 +142,7 @@ impl Recording {
         let user_prices = if prices.prices.is_some() { Some(&*billing.table) } else { None };
         Ok(Recording {
             scenario: open_runs(name, runs, user_prices, Some(files), asked)?,
+            series: None,
             import_notes: Vec::new(),
             summary: None,
             mapping_hint: None,
@@ -150,6 +193,14 @@ impl Recording {
             traces::withhold_notes_on_missing_ids(console, summary, &mut notes);
         }
         self.print_import_with(console, None, &notes);
+    }
+
+    /// Like [`print_import`](Self::print_import), without describing the pool of the largest run.
+    pub(in crate::cli) fn print_import_of_series(&self, console: &Console) {
+        for note in &self.import_notes {
+            console.tell(note.clone());
+        }
+        self.billing.print_notes(console);
     }
 
     fn print_import_with(&self, console: &Console, name: Option<&str>, notes: &[Note]) {

@@ -3,6 +3,7 @@
 //! For a what-if, the recorded runs are grouped into *questions*. Each question gets one prediction.
 
 mod as_recorded;
+pub(in crate::cli) mod series;
 
 use std::path::{Path, PathBuf};
 
@@ -189,10 +190,24 @@ fn prediction_job(console: &Console, options: &ReplayCommand, recording: &Record
 /// Groups the recorded runs into questions, each of which gets one prediction. Also returns the total number of runs.
 fn read_questions(console: &Console, args: &ReplayArgs) -> Result<(Vec<Question>, usize), Failure> {
     let mut collector = Questions::default();
+    // The runs of a program are held back until a run of another kind arrives, because they may form a series.
+    let mut program_runs = Vec::new();
     let mut outcome = traces::each_without_notes(console, &args.traces, &mut |trace| {
-        collector.add(trace);
+        if collector.runs == 0 && trace.header.is_run_of_program() {
+            program_runs.push(trace);
+            return Ok(());
+        }
+        for run in program_runs.drain(..).chain([trace]) {
+            collector.add(run);
+        }
         Ok(())
     })?;
+    let name = args.traces.traces.first().map(|path| path.display().to_string()).unwrap_or_default();
+    outcome.notes.extend(series::keep_simulated_run(&name, &mut program_runs)?);
+    for run in program_runs {
+        collector.add(run);
+    }
+
     let kind = RecordingKind::of(collector.only_runs(), Purpose::Prediction);
     kind.revise_summary(&mut outcome.summary);
     kind.revise_notes(&mut outcome.notes);
@@ -200,8 +215,7 @@ fn read_questions(console: &Console, args: &ReplayArgs) -> Result<(Vec<Question>
     collector.workflow.add_removed(&outcome.removed);
 
     let count = collector.runs;
-    let name = args.traces.traces.first().map(|path| path.display().to_string());
-    let (questions, left_out) = collector.finish(&name.unwrap_or_default());
+    let (questions, left_out) = collector.finish(&name);
     if questions.is_empty()
         && let Some(name) = left_out.last()
     {

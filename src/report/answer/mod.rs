@@ -102,6 +102,12 @@ pub(crate) trait Advice: Report + Send + Sync {
         Vec::new()
     }
 
+    /// Returns the verdicts of `sweep --brief`, if the answer does not rest on a sweep.
+    #[cfg(feature = "cli")]
+    fn brief_verdicts(&self) -> Vec<Series> {
+        Vec::new()
+    }
+
     /// Returns true if the documents and pictures already include the sweep's measurements. Otherwise the `Answer` adds
     /// them.
     fn shows_measurements(&self) -> bool {

@@ -436,6 +436,19 @@ impl Report for PrintedFit<'_> {
     }
 }
 
+/// Returns the sentence on the shape of a curve, and the lines on its laws. `x` names its sizes.
+pub(in crate::report) fn lines_of_study(study: &Study, x: &str) -> (String, Vec<(&'static str, String)>) {
+    let curve = CurveView { label: "", study, context: None };
+    let words = VerdictWords { x };
+    let lines = fit_law_lines::lines(&curve, &words).into_iter().map(|(label, text)| (label, text.join(" ")));
+    (words.shape(&curve), lines.collect())
+}
+
+/// Returns the laws and the verdict of a curve, with the keys of `brooks fit`.
+pub(in crate::report) fn json_of_study(study: &Study, x: &str) -> Value {
+    study_json(&CurveView { label: "", study, context: None }, &VerdictWords { x }).into()
+}
+
 fn shows_statistics(detail: Detail) -> bool {
     detail.is_verbose || detail.is_page()
 }

@@ -10,6 +10,7 @@ pub(crate) mod charts;
 pub mod corrected_speedups;
 pub mod crossover;
 pub mod fits;
+pub(crate) mod measured_series;
 #[cfg(feature = "parquet")]
 pub mod parquet;
 pub(crate) mod point_grid;

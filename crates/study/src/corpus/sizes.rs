@@ -35,8 +35,8 @@ struct Request {
 #[doc(hidden)]
 pub struct SizeCollector {
     runs: Vec<RecordedRun>,
-    /// The requests of each recording, by the checksum of its first file.
-    recordings: SortedMap<String, Vec<Request>>,
+    /// The requests of each recording, by the checksum of its first file and the size that it states.
+    recordings: SortedMap<(String, Option<u32>), Vec<Request>>,
 }
 
 /// Runs whose label `agents` holds their size.
@@ -57,9 +57,11 @@ impl SizeCollector {
             && let Some(graph) = Workflow::of(trace, StepOrdering::Likely)
         {
             let recording = trace.header.source.files.first().map(|(_, checksum)| checksum.clone()).unwrap_or_default();
-            self.recordings.entry(recording).or_default().push(Request {
+            // One file of `brooks record` may hold runs at several sizes.
+            let stated_size = trace.header.launch().size;
+            self.recordings.entry((recording, stated_size)).or_default().push(Request {
                 run: self.runs.len(),
-                width: graph.width.max(1) as u32,
+                width: stated_size.unwrap_or(graph.width.max(1) as u32),
                 calls: graph.calls().count(),
                 roles: graph.roles.iter().map(|role| role_stem(role).to_owned()).collect(),
             });
@@ -90,7 +92,7 @@ impl SizeCollector {
 
 /// Groups the requests by their size. This is the largest width in a request's recording, or the request's own width if
 /// the concurrency changed during the recording.
-fn group_by_size(recordings: &SortedMap<String, Vec<Request>>) -> SortedMap<u32, Vec<&Request>> {
+fn group_by_size(recordings: &SortedMap<(String, Option<u32>), Vec<Request>>) -> SortedMap<u32, Vec<&Request>> {
     let mut by_size = SortedMap::<u32, Vec<&Request>>::default();
     for requests in recordings.values() {
         let largest_width = requests.iter().map(|request| request.width).max().unwrap_or(1);

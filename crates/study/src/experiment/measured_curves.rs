@@ -249,7 +249,7 @@ impl CurveFitter<'_> {
 }
 
 /// If no law fits, the throughput of one agent can only be estimated from the smallest team.
-pub(super) fn scale_from_smallest_team(study: &mut Study) {
+pub(crate) fn scale_from_smallest_team(study: &mut Study) {
     if study.follows().is_none()
         && let Some(smallest_team) = study.sample.points.first()
     {

@@ -8,6 +8,7 @@
 //! | learn a profile from recordings | [`calibration`] |
 //! | learn the three rates of the core model from attempts | `rates` |
 //! | check that a learned policy repeats its own runs | `self_check` |
+//! | compare the sizes at which a program was recorded | `series` |
 //! | score a profile on recorded teams | [`validation`] |
 //! | score a profile on the runs that it was learned from | [`cross_validation`] |
 //! | give the work of a recorded run to another team | [`what_if`] |
@@ -23,5 +24,7 @@ pub mod forecast;
 pub mod rates;
 #[doc(hidden)]
 pub mod self_check;
+#[doc(hidden)]
+pub mod series;
 pub mod validation;
 pub mod what_if;

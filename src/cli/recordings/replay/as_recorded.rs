@@ -5,6 +5,7 @@ use crate::cli::args::{DecimalChoice, ReplayArgs, TraceArgs};
 use crate::cli::input::prices::Billing;
 use crate::cli::input::traces;
 use crate::cli::recordings::lone_durations;
+use crate::cli::recordings::replay::series;
 use crate::cli::recordings::trace_format::TraceFormat;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, shell_word};
 use crate::prediction::what_if::{Purpose, RecordingKind};
@@ -155,6 +156,7 @@ fn replay_files(console: &Console, args: &ReplayArgs, files: &TraceArgs) -> Resu
         Ok(())
     })?;
 
+    outcome.notes.extend(series::keep_shown_run(files, &mut table)?);
     let kind = RecordingKind::of(&table, Purpose::Description);
     kind.revise_summary(&mut outcome.summary);
     kind.revise_notes(&mut outcome.notes);

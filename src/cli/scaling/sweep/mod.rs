@@ -1,7 +1,7 @@
 //! `brooks sweep`: the scaling curve of one scenario.
 //!
 //! [`sweep`] opens the input, applies the command line to it, and chooses a mode. Every mode has a file of its own:
-//! `pilot`, `crossover`, `sensitivity`, `job_script`, `dry_run`, `in_memory` and `in_folder`.
+//! `pilot`, `series`, `crossover`, `sensitivity`, `job_script`, `dry_run`, `in_memory` and `in_folder`.
 
 mod answer;
 mod crossover;
@@ -15,6 +15,7 @@ mod pilot;
 mod prepare;
 mod resumed_sizes;
 mod sensitivity;
+pub(in crate::cli) mod series;
 mod show;
 mod stream;
 mod verify;
@@ -47,6 +48,9 @@ const WITHOUT_ANSWER: [&str; 4] = ["question", "shard", "job_script", "dry_run"]
 pub(in crate::cli) struct SweepCommand {
     #[command(flatten)]
     args: SweepArgs,
+    /// More files of `brooks record`: other sizes of the same program, or repeats
+    #[arg(value_name = "MORE_RUNS")]
+    others: Vec<PathBuf>,
     #[command(flatten)]
     job_flags: JobFlags,
     /// Add runs where the advice is close, until it is settled; --reps is then the number that every point starts with
@@ -97,6 +101,26 @@ impl SweepCommand {
         Ok(args)
     }
 
+    /// Returns one of the given options whose effect only a simulation can show. `args` are the expanded arguments.
+    fn simulating_option(&self, args: &SweepArgs) -> Option<String> {
+        let options = [
+            (self.adaptive, "--adaptive"),
+            (self.job_flags.profile.is_some(), "--profile"),
+            (args.architecture.is_some(), "--architecture"),
+            (self.deadline.is_some(), "--deadline"),
+            (self.budget.is_some(), "--budget"),
+            (self.measured.is_some(), "--measured"),
+        ];
+        let given = options.into_iter().find_map(|(is_given, option)| is_given.then_some(option));
+        if let Some(option) = given.or(pilot::simulating_flag(args)) {
+            return Some(option.to_owned());
+        }
+
+        let settings = args.scenario.set.iter().map(|setting| ("--set", setting));
+        let (option, setting) = settings.chain(args.questions.axis.iter().map(|axis| ("--axis", axis))).next()?;
+        Some(agent_flags::as_typed(setting).unwrap_or_else(|| option.to_owned()))
+    }
+
     fn with_limits(&self, mut job: Job) -> Result<Job, Failure> {
         if let Some(time) = &self.deadline {
             job = job.with_deadline(time)?;
@@ -123,6 +147,9 @@ pub(in crate::cli) fn sweep(console: &Console, command: &SweepCommand) -> Comman
         }
     }
     let input = open_input(command, args)?;
+    if series::answer(console, args, &input, command.simulating_option(args).as_deref(), figure)? {
+        return Ok(());
+    }
     let file = input.scenario_under(console, &args.scenario, args)?;
     let decimal = command.input_flags.options().recording.and_then(|flags| flags.decimal);
     let has_table = input.recording.is_some() || command.measured.is_some() || file.measured_name().is_some();
@@ -196,6 +223,8 @@ fn check_and_run(planned: PlannedSweep<'_>) -> CommandResult {
 fn open_input(command: &SweepCommand, args: &SweepArgs) -> Result<Input, Failure> {
     let options = InputOptions { may_have_measurements: true, ..command.input_flags.options() };
     let mut options = options.asking(&[], None, args.questions.between.as_deref());
+    options.more_files.clone_from(&command.others);
+    options.asked.takes_series = true;
     options.asked.changes =
         input::axes(&args.scenario.set, args.scenario.agents.as_deref(), args.architecture.as_deref())
             .and_then(|changes| input::with_axis_options(changes, &args.questions.axis))

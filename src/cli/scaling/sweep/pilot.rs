@@ -40,7 +40,7 @@ pub(super) fn answer(console: &Console, args: &SweepArgs, job: &Job, figure: Opt
 }
 
 /// Returns one of the given options that make sense only for simulated runs, if there is any.
-fn simulating_flag(args: &SweepArgs) -> Option<&'static str> {
+pub(super) fn simulating_flag(args: &SweepArgs) -> Option<&'static str> {
     let flags = [
         (args.questions.find.is_some(), "--find"),
         (args.questions.sensitivity.is_some(), "--sensitivity"),

@@ -69,6 +69,12 @@ impl Header {
         Launch { size: launch.size.filter(|size| *size > 0), ..launch }
     }
 
+    /// Returns true for a run of `brooks record`, unless the user has asked to read it as requests or as a team.
+    #[doc(hidden)]
+    pub fn is_run_of_program(&self) -> bool {
+        self.is_from_recorder() && (self.begins_decided_pool() || !self.has_stated_kind()) && !self.is_pool()
+    }
+
     pub(in crate::trace) fn set_launch(&mut self, launch: Launch) {
         if launch != Launch::default() {
             self.extra.set(LAUNCH, serde_json::to_value(launch).unwrap_or_default());

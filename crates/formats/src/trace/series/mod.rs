@@ -6,7 +6,7 @@ mod launch;
 mod totals;
 
 pub use launch::{Launch, ReplyCounts};
-pub use totals::RunTotals;
+pub use totals::{RunTotals, stretch};
 
 use crate::engine::SortedMap;
 use crate::problem::{Problem, Problems, one_line};
@@ -72,6 +72,15 @@ impl Series {
 
     pub fn largest(&self) -> &RunsAtSize {
         &self.sizes[self.sizes.len() - 1]
+    }
+
+    /// Returns the most typical run of the largest size, and all other runs.
+    pub fn into_typical_run(mut self) -> (Trace, Vec<Trace>) {
+        let last = self.sizes.len() - 1;
+        let largest = &mut self.sizes[last].runs;
+        let position = RunTotals::most_typical(largest).unwrap_or_default();
+        let typical = largest.remove(position);
+        (typical, self.sizes.into_iter().flat_map(|size| size.runs).collect())
     }
 
     /// Returns all runs, from the smallest size to the largest.

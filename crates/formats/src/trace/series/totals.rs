@@ -40,6 +40,33 @@ impl RunTotals {
             call_seconds: answered.iter().map(|step| (step.end - step.start).as_secs()).sum(),
         }
     }
+
+    /// Returns the position of the run whose time is nearest to the mean.
+    pub fn most_typical(runs: &[Trace]) -> Option<usize> {
+        let times: Vec<f64> = runs.iter().map(|run| RunTotals::new(run).seconds).collect();
+        let mean = times.iter().sum::<f64>() / times.len() as f64;
+        (0..times.len()).min_by(|&a, &b| (times[a] - mean).abs().total_cmp(&(times[b] - mean).abs()))
+    }
+}
+
+/// Scales all times of a run, so that its calls span `seconds`. The time before and after the calls stays.
+#[doc(hidden)]
+pub fn stretch(run: &mut Trace, seconds: f64) {
+    let recorded = RunTotals::new(run).seconds;
+    if recorded <= 0.0 {
+        return;
+    }
+    for step in &mut run.steps {
+        step.start = Time::from_secs(step.start.as_secs() * seconds / recorded);
+        step.end = Time::from_secs(step.end.as_secs() * seconds / recorded);
+    }
+    run.sort();
+    let totals = run.counted();
+    run.header.totals.extend(totals);
+
+    let mut launch = run.header.launch();
+    launch.duration_us = launch.duration().map(|whole| Time::from_secs(whole.as_secs() + seconds - recorded).as_us());
+    run.header.set_launch(launch);
 }
 
 fn sum_tokens(run: &Trace, tokens_of: fn(&TraceStep) -> Option<u32>) -> Option<u64> {

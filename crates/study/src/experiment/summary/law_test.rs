@@ -33,7 +33,7 @@ pub struct LawTest {
 impl LawTest {
     /// Tests a law. Each item of `sizes` is a team size, its simulated speedup, and the speedup that the law predicts.
     /// Returns `None` if there are no sizes.
-    pub(super) fn new(sizes: impl Iterator<Item = (u32, Interval, f64)>) -> Option<LawTest> {
+    pub(crate) fn new(sizes: impl Iterator<Item = (u32, Interval, f64)>) -> Option<LawTest> {
         let mut result = None;
         for (agents, speedup, predicted) in sizes {
             let test = result.get_or_insert(LawTest { outcome: LawOutcome::Holds, below: 0.0, above: 0.0, agents });

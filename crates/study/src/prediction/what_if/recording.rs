@@ -302,6 +302,11 @@ impl RunPicker {
         }
     }
 
+    /// Counts the rows of a run that must not be picked.
+    pub(in crate::prediction) fn leave_out(&mut self, trace: &Trace) {
+        self.other_rows.leave_out(trace);
+    }
+
     /// Adds removed rows that none of the runs lists.
     pub fn add_removed(&mut self, rows: &RemovedRows) {
         self.other_rows.removed.add_all(rows);

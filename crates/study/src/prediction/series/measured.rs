@@ -1,0 +1,199 @@
+//! The figures of a series at each of its sizes, and the kind of work that they show.
+
+use crate::engine::math::pow;
+use crate::problem::{Note, Problem, Problems, one_line};
+use crate::scenario::PriceFile;
+use crate::trace::Trace;
+use crate::trace::series::{ReplyCounts, RunTotals, RunsAtSize, Series};
+
+/// The work grows if the calls rise by at least this factor, which is the cube root of one doubling.
+const MIN_GROWTH: f64 = 1.26;
+/// The calls must also rise at least with this power of the size.
+const MIN_GROWTH_EXPONENT: f64 = 1.0 / 3.0;
+/// Runs whose numbers of calls differ by less than this factor may have done the same work.
+const SIMILAR_CALLS: f64 = 1.25;
+/// The position of the output tokens in `Bill::parts`.
+const OUTPUT_PART: usize = 3;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WorkKind {
+    /// Every size does the same job.
+    Fixed,
+    /// Each agent adds calls.
+    Grows,
+}
+
+/// The means of one size. Tokens and costs are `None` if a call lacks its tokens or its price.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct SizeFigures {
+    pub seconds: f64,
+    /// The successful calls.
+    pub calls: f64,
+    pub input_tokens: Option<f64>,
+    pub output_tokens: Option<f64>,
+    pub cost: Option<f64>,
+}
+
+impl SizeFigures {
+    pub fn tokens(&self) -> Option<f64> {
+        Some(self.input_tokens? + self.output_tokens?)
+    }
+}
+
+#[derive(Clone, Debug)]
+pub struct MeasuredSize {
+    pub size: u32,
+    pub figures: SizeFigures,
+    pub runs: Vec<RunTotals>,
+    /// The sum over all runs; zero unless they were rehearsed.
+    pub replies: ReplyCounts,
+    /// The part of the mean cost that output tokens caused.
+    pub(super) output_cost: f64,
+}
+
+impl MeasuredSize {
+    fn new(at_size: &RunsAtSize, prices: &PriceFile) -> MeasuredSize {
+        let runs: Vec<RunTotals> = at_size.runs.iter().map(RunTotals::new).collect();
+        let count = runs.len() as f64;
+        let (costs, output_costs): (Vec<Option<f64>>, Vec<f64>) =
+            at_size.runs.iter().map(|run| cost_and_output_cost(run, prices)).unzip();
+
+        let input_tokens: Option<u64> = runs.iter().map(|run| run.input_tokens).sum();
+        let output_tokens: Option<u64> = runs.iter().map(|run| run.output_tokens).sum();
+        // A bill leaves out the calls without tokens, so it would be too low.
+        let cost: Option<f64> = input_tokens.and(output_tokens).and(costs.into_iter().sum());
+        let figures = SizeFigures {
+            seconds: runs.iter().map(|run| run.seconds).sum::<f64>() / count,
+            calls: runs.iter().map(|run| run.calls as f64).sum::<f64>() / count,
+            input_tokens: input_tokens.map(|tokens| tokens as f64 / count),
+            output_tokens: output_tokens.map(|tokens| tokens as f64 / count),
+            cost: cost.map(|cost| cost / count),
+        };
+        let output_cost = output_costs.iter().sum::<f64>() / count;
+        MeasuredSize { size: at_size.size, figures, runs, replies: at_size.replies(), output_cost }
+    }
+
+    /// Returns the largest number of calls that ran at once in any run.
+    pub fn peak_concurrency(&self) -> u32 {
+        self.runs.iter().map(|run| run.peak_concurrency).max().unwrap_or(0)
+    }
+
+    /// Returns the mean number of failed attempts in a run.
+    pub fn failed_calls(&self) -> f64 {
+        self.runs.iter().map(|run| run.failed_calls as f64).sum::<f64>() / self.runs.len() as f64
+    }
+
+    /// Returns the times of the fastest and of the slowest run.
+    pub fn time_range(&self) -> (f64, f64) {
+        let times = self.runs.iter().map(|run| run.seconds);
+        (times.clone().fold(f64::INFINITY, f64::min), times.fold(0.0, f64::max))
+    }
+
+    pub(super) fn mean_call_seconds(&self) -> f64 {
+        let seconds: f64 = self.runs.iter().map(|run| run.call_seconds).sum();
+        seconds / self.runs.iter().map(|run| run.calls as f64).sum::<f64>()
+    }
+}
+
+fn cost_and_output_cost(run: &Trace, prices: &PriceFile) -> (Option<f64>, f64) {
+    let bill = prices.bill(run);
+    (prices.stated_costs(run, &mut run.steps.iter()).total_with(Some(&bill)), bill.parts[OUTPUT_PART])
+}
+
+/// The figures of a series, without its calls.
+#[derive(Clone, Debug)]
+pub struct MeasuredSeries {
+    /// The name of the recording.
+    pub name: String,
+    sizes: Vec<MeasuredSize>,
+    pub is_rehearsed: bool,
+}
+
+impl MeasuredSeries {
+    /// # Errors
+    ///
+    /// If the calls of a run took no time.
+    pub fn new(name: &str, series: &Series, prices: &PriceFile) -> Result<MeasuredSeries, Problems> {
+        let sizes: Vec<MeasuredSize> = series.sizes().iter().map(|runs| MeasuredSize::new(runs, prices)).collect();
+        if let Some(untimed) = sizes.iter().find(|size| size.runs.iter().any(|run| run.call_seconds <= 0.0)) {
+            let message = format!("the calls at size {} took no time", untimed.size);
+            return Err(Problems::one(Problem::new("series", name, 0, "", message, "calls with durations")));
+        }
+        Ok(MeasuredSeries { name: name.to_owned(), sizes, is_rehearsed: series.is_rehearsed() })
+    }
+
+    /// Returns the sizes in ascending order. There is at least one.
+    pub fn sizes(&self) -> &[MeasuredSize] {
+        &self.sizes
+    }
+
+    pub fn smallest(&self) -> &MeasuredSize {
+        &self.sizes[0]
+    }
+
+    pub fn largest(&self) -> &MeasuredSize {
+        &self.sizes[self.sizes.len() - 1]
+    }
+
+    pub(super) fn two_largest(&self) -> Option<(&MeasuredSize, &MeasuredSize)> {
+        let [.., second, largest] = &self.sizes[..] else { return None };
+        Some((second, largest))
+    }
+
+    pub fn work(&self) -> WorkKind {
+        let growth = self.largest().figures.calls / self.smallest().figures.calls;
+        let size_ratio = f64::from(self.largest().size) / f64::from(self.smallest().size);
+        let grows = growth >= MIN_GROWTH && growth >= pow(size_ratio, MIN_GROWTH_EXPONENT);
+        if grows { WorkKind::Grows } else { WorkKind::Fixed }
+    }
+
+    /// Returns false if the work seems fixed, but the sizes are less than a doubling apart.
+    pub fn is_work_certain(&self) -> bool {
+        self.work() == WorkKind::Grows || self.largest().size / 2 >= self.smallest().size
+    }
+
+    /// Returns the peak of concurrent calls, if it is below the largest size and no higher than at the size before.
+    /// Then something other than the size limits the calls, such as a lock.
+    pub fn concurrency_cap(&self) -> Option<u32> {
+        let (second, largest) = self.two_largest()?;
+        let peak = largest.peak_concurrency();
+        (peak <= second.peak_concurrency() && peak < largest.size).then_some(peak)
+    }
+
+    /// Returns true if a rehearsal may have shown the recorded team at every size, as it does if a planner's reply sets
+    /// the size.
+    pub fn may_repeat_recorded_team(&self) -> bool {
+        let Some((second, largest)) = self.two_largest() else { return false };
+        let has_inexact_requests = [second, largest].iter().any(|size| size.replies.exact < size.replies.total());
+        has_inexact_requests
+            && second.peak_concurrency() == largest.peak_concurrency()
+            && have_similar_calls(second.figures.calls, largest.figures.calls)
+    }
+
+    /// Checks that a question which needs a simulation can use the largest run as a pool, and returns a note that says
+    /// so. `cause` names the question, such as `--set`.
+    ///
+    /// # Errors
+    ///
+    /// If the series shows that the program is not a pool.
+    pub fn check_pool(&self, cause: &str) -> Result<Note, Problems> {
+        let cause = one_line(cause);
+        let size = self.largest().size;
+        let difference = match (self.work(), self.concurrency_cap()) {
+            (WorkKind::Grows, _) => "its work grows with its size".to_owned(),
+            (WorkKind::Fixed, Some(cap)) => format!("at size {size}, it never had more than {cap} calls at once"),
+            (WorkKind::Fixed, None) => {
+                let text = format!("{cause} needs a simulation, so only the run at size {size} is used, as a pool");
+                return Ok(Note::new("series-as-pool", text));
+            }
+        };
+
+        let message = format!("{cause} simulates a pool of workers, and this series is not one: {difference}");
+        let expected = "brooks sweep with at most -n, which shows the measured sizes; FILE#N selects a single run";
+        Err(Problems::one(Problem::new("series", &self.name, 0, "", message, expected)))
+    }
+}
+
+pub(super) fn have_similar_calls(calls: f64, other: f64) -> bool {
+    calls.max(other) < SIMILAR_CALLS * calls.min(other)
+}

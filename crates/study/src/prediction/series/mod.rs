@@ -1,0 +1,21 @@
+//! What a series shows: a program's time and cost at each size, and whether its work is fixed or grows with the size.
+//!
+//! | step | file |
+//! |---|---|
+//! | tell a series from repeats of one run, and from other recordings | `sorting.rs` |
+//! | add up the runs of each size, and decide on the kind of work | `measured.rs` |
+//! | estimate other sizes | `estimate.rs` |
+//! | compare the sizes with the scaling laws | `laws.rs` |
+//! | gather the rows, the advice and the doubts | `sweep.rs` |
+
+mod estimate;
+mod laws;
+mod measured;
+mod sorting;
+mod sweep;
+
+pub use estimate::MAX_ESTIMATED_FACTOR;
+pub use laws::{SeriesLaw, SeriesLaws};
+pub use measured::{MeasuredSeries, MeasuredSize, SizeFigures, WorkKind};
+pub use sorting::{RunSorter, SortedRuns};
+pub use sweep::{PoolTimes, RowSource, SeriesDoubt, SeriesRow, SeriesSweep};

@@ -1,0 +1,120 @@
+//! `brooks sweep` on a *series*: a recording of one program at several sizes.
+
+use std::path::Path;
+
+use crate::cli::args::{PriceArgs, SweepArgs};
+use crate::cli::input::{self, Input, InputOptions};
+use crate::cli::scaling::sweep::answer::PAGE;
+use crate::cli::scaling::sweep::show::{BRIEF_TABLE, write_figure};
+use crate::cli::stored::plan::PlanFile;
+use crate::cli::terminal::console::{CommandResult, Console, Failure, command};
+use crate::commands::{Answer, SeriesQuestion, Studies};
+use crate::prediction::series::SeriesSweep;
+use crate::report::sweep_page::Provenance;
+use crate::report::sweeps::measured_series::data;
+use crate::report::{parquet, rows};
+use crate::scenario::ScenarioFile;
+
+/// The files to write beside the printed answer.
+#[derive(Clone, Copy, Default)]
+pub(in crate::cli) struct SeriesFiles<'a> {
+    pub(in crate::cli) page: Option<&'a Path>,
+    pub(in crate::cli) figure: Option<&'a Path>,
+    pub(in crate::cli) folder: Option<&'a Path>,
+}
+
+/// Prints what `brooks sweep FILE` prints for a series.
+pub(in crate::cli) fn print(
+    console: &Console,
+    file: &Path,
+    prices: &PriceArgs,
+    files: SeriesFiles<'_>,
+) -> CommandResult {
+    let name = file.to_string_lossy();
+    let mut options = InputOptions::default();
+    options.asked.takes_series = true;
+    let input = Input::open_priced(&name, &options, prices)?;
+
+    let series = input.recording.as_ref().and_then(|recording| recording.series.clone());
+    let series = series.ok_or_else(|| Failure::Usage(format!("{name} is not a series")))?;
+    emit(console, &input, &SeriesQuestion { series, has_sizes: false }, &input.file, files)
+}
+
+/// Prints the answer if the input is a series, and returns false if a simulation has to answer. `simulating_option`
+/// is one of the given options whose effect only a simulation can show.
+pub(super) fn answer(
+    console: &Console,
+    args: &SweepArgs,
+    input: &Input,
+    simulating_option: Option<&str>,
+    figure: Option<&Path>,
+) -> Result<bool, Failure> {
+    let Some(series) = input.recording.as_ref().and_then(|recording| recording.series.clone()) else {
+        return Ok(false);
+    };
+    if let Some(option) = simulating_option {
+        console.tell(series.check_pool(option)?);
+        return Ok(false);
+    }
+
+    let sizes = args.scenario.agents.as_deref();
+    let pool = input::with_seed(input::axes(&[], sizes, None)?, console.seed).apply(input.file.clone())?;
+    if args.dry_run {
+        return Err(Failure::Usage(
+            "--dry-run does not apply to a series, whose sizes are measured already".to_owned(),
+        ));
+    }
+    if args.reps.is_some() {
+        console.note("--reps has no effect on a series; to repeat a size, record it again, as in -n 2,2,4,4");
+    }
+
+    let files = SeriesFiles { page: args.page.html.as_deref(), figure, folder: args.output.as_deref() };
+    emit(console, input, &SeriesQuestion { series, has_sizes: sizes.is_some() }, &pool, files)?;
+    Ok(true)
+}
+
+fn emit(
+    console: &Console,
+    input: &Input,
+    question: &SeriesQuestion,
+    pool: &ScenarioFile,
+    files: SeriesFiles<'_>,
+) -> CommandResult {
+    if let Some(folder) = files.folder
+        && PlanFile::read(folder)?.is_some()
+    {
+        return Err(Failure::Usage(format!("-o {}: it holds another sweep; nothing was written", folder.display())));
+    }
+    if let Some(recording) = &input.recording {
+        recording.print_import_of_series(console);
+    }
+
+    let advice = question.advice(pool, &command())?;
+    if let Some(folder) = files.folder {
+        write_tables(console, &advice.sweep, folder)?;
+    }
+    let answer = Answer::for_series(advice);
+    if let Some(folder) = files.folder {
+        console.write(&folder.join(BRIEF_TABLE), answer.brief_csv().as_bytes())?;
+        write_figure(console, &answer, Some(&folder.join("curve.svg")))?;
+        let page = answer.study(Studies::PAGE).page(&Provenance::default(), console.verbose);
+        console.write_html(&folder.join(PAGE), page)?;
+    }
+    console.emit_answer(&answer, files.page)?;
+    write_figure(console, &answer, files.figure)
+}
+
+fn write_tables(console: &Console, sweep: &SeriesSweep, folder: &Path) -> CommandResult {
+    let columns = data::columns(sweep);
+    console.write(&folder.join("sweep.csv"), rows::table_csv(&columns).as_bytes())?;
+    console.write(&folder.join("points.csv"), rows::table_csv(&data::points(sweep)).as_bytes())?;
+    console.write(&folder.join("verdicts.csv"), rows::table_csv(&data::verdicts(sweep)).as_bytes())?;
+
+    let path = folder.join("sweep.parquet");
+    let written = parquet::Writer::new(Vec::new(), &columns, &[]).and_then(|mut writer| {
+        writer.write(&columns)?;
+        writer.finish()
+    });
+    let bytes = written.map_err(|error| Failure::Io { path: path.clone(), error: std::io::Error::other(error) })?;
+    console.write(&path, &bytes)
+}
