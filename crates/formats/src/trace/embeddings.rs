@@ -1,4 +1,5 @@
-//! The embeddings that a tool made. They have a cost, but are not model calls.
+//! The embeddings that a tool made, which have a cost but are not model calls, and those that `brooks record` has seen
+//! as calls of their own.
 
 use serde_json::{Value, json};
 
@@ -6,8 +7,19 @@ use crate::trace::model::TraceStep;
 
 /// Step key for a list of `[model, input tokens]`.
 pub(super) const EMBEDDINGS: &str = "x.embeddings";
+/// Step key that marks a recorded call as an embedding.
+const EMBEDDING_CALL: &str = "x.embedding_call";
 
 impl TraceStep {
+    pub(super) fn set_embedding_call(&mut self) {
+        self.more_mut().extra.set(EMBEDDING_CALL, true);
+    }
+
+    #[doc(hidden)]
+    pub fn is_embedding_call(&self) -> bool {
+        self.more().extra.get(EMBEDDING_CALL).is_some()
+    }
+
     /// Adds the tokens of an embedding to the step's total for that model.
     pub(super) fn add_embedding(&mut self, model: &str, tokens: u32) {
         let mut all = self.embeddings();

@@ -16,6 +16,9 @@ pub enum ImportRules {
     #[default]
     Current,
     /// As in brooks 0.14.0. Claude's thinking is added to its output if the usage has Anthropic's counts of the cache.
+    ///
+    /// In a recorder's file, the job decides a call's task, embeddings and any number of threads can be workers, a pause
+    /// hides a barrier, and a stated size is ignored. Such a file is a table once another program has saved it.
     Model15,
     /// As in brooks 0.13.0. The details of a usage object are not billed, a span with the status `failure` succeeds, and
     /// spans are never a pool.
@@ -102,11 +105,15 @@ impl ImportDigest {
     pub fn add(&mut self, trace: &Trace) {
         let bills_failures = is_workflow(trace) && !trace.header.has_former_rules();
         // A baseline of requests keeps them, so only the log of a team can turn into a pool.
-        if !trace.header.is_application()
+        if (!trace.header.is_application() || trace.header.is_from_recorder())
             && let Some(PoolLog { pool, .. }) = PoolLog::find(std::slice::from_ref(trace))
         {
             let rate = pool.limit.map_or(0, |limit| limit.per_minute);
             self.0.add_all([pool.form as u64, pool.workers as u64, pool.cap.unwrap_or(0) as u64, rate]);
+            if pool.recorded.is_some() {
+                self.0.add_all([pool.task_count, pool.stages.len(), pool.side_embeddings].map(|count| count as u64));
+                self.0.add(trace.header.has_named_pool_workers().into());
+            }
         }
         self.0.add(trace.steps.len() as u64);
         for step in &trace.steps {

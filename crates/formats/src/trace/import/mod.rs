@@ -93,6 +93,7 @@ pub(crate) fn read_by_rules(
 ) -> Vec<Trace> {
     match importer.name {
         TABLE_FORMAT => table::read(files, rules, context),
+        name if name == recorder::ROW.name => recorder::read(files, rules, context),
         name if name == otlp::ROW.name => otlp::read(files, rules, context),
         name if name == observations::ROW.name => observations::read(files, rules, context),
         name if name == claude_code::ROW.name => claude_code::read(files, rules, context),

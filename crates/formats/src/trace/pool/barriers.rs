@@ -5,12 +5,18 @@ use std::ops::Range;
 use super::slots::{Slots, TaskSpan, median_duration};
 use super::tasks::FEWEST_TASKS;
 use crate::engine::Time;
+use crate::scaling::stats::quantile_of;
 
 /// A loop whose tasks change their kind more often than this mixes them, and has no stages.
 const MOST_LOOP_BARRIERS: usize = 4;
 /// A slot has waited at a barrier if it paused for this many usual pauses, plus this share of a typical task.
 const BARRIER_PAUSES: f64 = 3.0;
 const BARRIER_TASK_SHARE: f64 = 0.1;
+/// Slots start together if each adds at most this share of a typical task, and all of them at most the second share.
+const RESTART_SHARE_PER_SLOT: f64 = 0.05;
+const RESTART_SHARE: f64 = 0.5;
+/// Most handovers in a small batch cross a barrier, so only a low quantile of the pauses shows a plain handover.
+const PLAIN_HANDOVER_QUANTILE: f64 = 0.1;
 
 /// What tells a plan or a report from the items beside it.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -67,13 +73,37 @@ pub(super) fn of_pausing_slots(spans: &[TaskSpan], slack: Time) -> Vec<usize> {
     let longest_pause =
         BARRIER_PAUSES * slots.median_pause().as_secs() + BARRIER_TASK_SHARE * typical_task + slack.as_secs();
 
-    let mut waits = vec![0.0; spans.len()];
-    for (&(_, task), pause) in slots.handovers.iter().zip(slots.pauses()) {
-        waits[task] = pause;
-    }
+    let waits = slots.waits();
     // A first task that ran alone leaves no waiting slot behind, but is serial too.
     let starts = unbroken_stretches(spans, slack).into_iter().skip(1).map(|stretch| stretch.start);
     starts.filter(|&task| task == 1 || waits[task] > longest_pause).collect()
+}
+
+/// Returns the barriers at which no task ran, and then all slots started again together, even after a pause.
+pub(super) fn of_restarts(spans: &[TaskSpan], slack: Time) -> Vec<usize> {
+    let slots = Slots::fewest(spans, slack);
+    let typical_task = median_duration(spans).as_secs();
+    let plain_pause = quantile_of(slots.pauses(), PLAIN_HANDOVER_QUANTILE).unwrap_or(0.0).max(0.0);
+    let longest_pause = BARRIER_PAUSES * plain_pause + BARRIER_TASK_SHARE * typical_task + slack.as_secs();
+    let share = RESTART_SHARE.min(RESTART_SHARE_PER_SLOT * (slots.count() - 1) as f64);
+    let opening = Time::from_secs(share * typical_task) + slack;
+
+    // Slots with equal tasks and equal pauses also start together, but none of them waits for another.
+    let waits = slots.waits();
+    let mut drains = unbroken_stretches(spans, slack);
+    drains.retain(|stretch| waits[stretch.start] > longest_pause);
+    let drain_count = drains.len();
+
+    drains.retain(|stretch| {
+        let last_to_open = stretch.start + stretch.len().min(slots.count()) - 1;
+        spans[last_to_open].start <= spans[stretch.start].start + opening
+    });
+    // A few slots with long pauses often drain, and sometimes start together by chance. The last batch can be small.
+    let restarts = drains.iter().filter(|stretch| stretch.len() >= slots.count()).count();
+    if slots.count() == 1 || 2 * restarts < drain_count {
+        return Vec::new();
+    }
+    drains.into_iter().map(|stretch| stretch.start).collect()
 }
 
 /// Returns the barriers of a loop, whose times cannot show any.

@@ -37,6 +37,12 @@ impl FormFit {
         if self.is_full { (false, !self.is_steady, self.slots) } else { (true, true, 0) }
     }
 
+    pub(super) fn add_barriers(&mut self, barriers: Vec<usize>) {
+        self.barriers.extend(barriers);
+        self.barriers.sort_unstable();
+        self.barriers.dedup();
+    }
+
     /// Returns a queue that is not known to be full. `slots` are those of the stage that begins with `first_task`.
     pub(super) fn queue(barriers: Vec<usize>, slots: &Slots<'_>, first_task: usize) -> FormFit {
         FormFit {
@@ -107,9 +113,7 @@ fn as_queue(spans: &[TaskSpan], kinds: &[TaskKind<'_>], slack: Time) -> Option<F
     } else if let Some(mut fit) = as_busy_queue(spans, slack) {
         // Steady slots do not drain by chance, so they also show a stage that starts at once, as in a map and a reduce.
         if fit.is_steady {
-            fit.barriers.extend(barriers::of_pausing_slots(spans, slack));
-            fit.barriers.sort_unstable();
-            fit.barriers.dedup();
+            fit.add_barriers(barriers::of_pausing_slots(spans, slack));
         }
         return Some(fit);
     } else {

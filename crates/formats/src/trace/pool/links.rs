@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
+use super::tasks::PoolCall;
 use crate::engine::Time;
 use crate::trace::model::{Trace, TraceStep};
 
@@ -25,11 +26,12 @@ impl TraceStep {
     }
 }
 
-/// Links each step to the latest answer before it, in its own task and in each task that it quotes.
-pub(super) fn find(trace: &Trace, slack: Time) -> Links {
+/// Links each of the calls to the latest answer before it, in its own task and in each task that it quotes.
+pub(super) fn find(trace: &Trace, calls: &[PoolCall], slack: Time) -> Links {
     let mut answers_by_task: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
     let mut links = Links::new();
-    for (index, step) in trace.steps.iter().enumerate() {
+    for &PoolCall { step: index, .. } in calls {
+        let step = &trace.steps[index];
         let Some(task) = step.task.and_then(|task| trace.header.tasks.get(task.index())) else { continue };
 
         for id in step.quoted_tasks().chain([task.id.as_str()]) {
@@ -43,4 +45,16 @@ pub(super) fn find(trace: &Trace, slack: Time) -> Links {
         }
     }
     links
+}
+
+/// Returns the most calls that follow from each other, and each quote the replies of several other tasks. A report on
+/// all items makes one such round, and a debate makes one for each exchange.
+pub(super) fn count_exchanges(trace: &Trace, links: &Links) -> usize {
+    let mut rounds: BTreeMap<usize, usize> = BTreeMap::new();
+    for (&step, needed) in links {
+        let earlier = needed.iter().filter_map(|other| rounds.get(other)).max().copied().unwrap_or(0);
+        let quoted = needed.iter().filter(|&&other| trace.steps[other].task != trace.steps[step].task).count();
+        rounds.insert(step, earlier + usize::from(quoted > 1));
+    }
+    rounds.into_values().max().unwrap_or(0)
 }

@@ -92,7 +92,8 @@ impl PoolLog {
         self.joining.is_none()
     }
 
-    /// Returns the trace with an agent for each slot, for pictures. The workers of a table keep their names.
+    /// Returns the trace with an agent for each slot, and then one for any embeddings beside them. The workers of a
+    /// table keep their names.
     pub fn by_slot(&self) -> Trace {
         let mut trace = self.trace().clone();
         if trace.header.agents.len() > 1 && self.pool.recorded.is_none() {
@@ -107,7 +108,14 @@ impl PoolLog {
             }
         }
         trace.header.agents =
-            (1..=slots).map(|slot| TraceAgent { name: format!("slot {slot}"), ..TraceAgent::default() }).collect();
+            (1..=slots).map(|slot| TraceAgent { name: format!("worker {slot}"), ..TraceAgent::default() }).collect();
+
+        if self.pool.side_embeddings > 0 {
+            for step in trace.steps.iter_mut().filter(|step| step.is_embedding_call()) {
+                step.agent = AgentId::at(slots);
+            }
+            trace.header.agents.push(TraceAgent { name: "embeddings".to_owned(), ..TraceAgent::default() });
+        }
         trace
     }
 

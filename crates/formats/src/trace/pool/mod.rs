@@ -17,7 +17,7 @@
 //! | its calls may show a limit of the provider | `limit` |
 //!
 //! A file of `brooks record` states its items and threads, so `recorded` takes the place of `decision`. Such a file also
-//! has `links` between its calls, and `stated_limits`.
+//! has `links` between its calls, `stated_limits`, and perhaps a `stated_size`.
 
 mod barriers;
 mod decision;
@@ -32,6 +32,7 @@ mod recorded;
 mod slots;
 mod stages;
 mod stated_limits;
+mod stated_size;
 mod stored;
 mod tasks;
 
@@ -41,9 +42,10 @@ pub use limit::FittedLimit;
 pub(in crate::trace) use limit::names_refusal;
 pub(in crate::trace) use links::Links;
 pub use log::PoolLog;
-pub(in crate::trace) use recorded::store_recorded_pool;
+pub(in crate::trace) use recorded::{RecordedProgram, store_recorded_pool};
 pub use stages::{PoolStage, WorkerPool};
 pub use stated_limits::{LimitUnit, StatedLimit};
+pub use stated_size::SlotsPerWorker;
 pub(in crate::trace) use stored::{
     IdPlace, Joining, LabelSource, RECORDER_FORMAT, StampSide, StatedKind, TableIds, TablePool,
 };

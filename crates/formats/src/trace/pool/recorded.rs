@@ -10,9 +10,10 @@ use super::links::{self, Links};
 use super::slots::{Slots, TaskSpan, median_duration};
 use super::stated_limits::StatedLimit;
 use super::stored::{Joining, LabelSource, PoolForm, PoolShape, RecordedFacts, TablePool, TaskOrder};
-use super::tasks::{LabelledCalls, PoolCall, PoolTask, spans_of};
+use super::tasks::{LabelledCalls, PoolCall, PoolTask, calls_of_workers, peak_of, spans_of};
 use crate::engine::Time;
-use crate::trace::model::{Trace, TraceTask};
+use crate::trace::ImportRules;
+use crate::trace::model::{Trace, TraceStep, TraceTask};
 use crate::workload::TaskId;
 
 /// Threads take turns if an earlier thread comes back this often. A main thread that plans and reports comes back once,
@@ -31,6 +32,18 @@ const OPENING_SHARE: f64 = 0.5;
 const PACED_GAP_SHARE: f64 = 0.7;
 /// Fewer starts can be evenly spaced by chance.
 const FEWEST_PACED_TASKS: usize = 10;
+/// So few other calls are only the plan and the report of a pool that makes embeddings.
+const MOST_CALLS_AROUND_EMBEDDINGS: usize = 2;
+
+/// What the importer knows about a run, besides its trace.
+pub(in crate::trace) struct RecordedProgram {
+    /// The thread of each step.
+    pub(in crate::trace) threads: Vec<usize>,
+    pub(in crate::trace) limits: Vec<StatedLimit>,
+    /// True if the user has said that the tasks could run side by side from the start.
+    pub(in crate::trace) is_forced: bool,
+    pub(in crate::trace) rules: ImportRules,
+}
 
 /// The way in which the calls share their slots.
 struct Layout {
@@ -40,30 +53,28 @@ struct Layout {
     has_named_workers: bool,
 }
 
-/// Stores the pool of a recording in its header. `threads` has the thread of each step. With `is_forced`, the user has
-/// said that the tasks could run side by side from the start.
-pub(in crate::trace) fn store_recorded_pool(
-    trace: &mut Trace,
-    threads: &[u32],
-    limits: Vec<StatedLimit>,
-    is_forced: bool,
-) {
-    let calls: Vec<PoolCall> =
-        trace.steps.iter().enumerate().map(|(index, step)| PoolCall::new(trace, step, index, Time::ZERO)).collect();
+/// Stores the pool of a recording in its header.
+pub(in crate::trace) fn store_recorded_pool(trace: &mut Trace, program: RecordedProgram) {
+    let RecordedProgram { threads, mut limits, is_forced, rules } = program;
+    let has_side_embeddings = do_embeddings_raise_peak(trace);
+    let calls = calls_of_workers(trace, has_side_embeddings);
     let slack = usual_slack(&calls);
-    separate_overlapping_calls(trace, slack);
+    separate_overlapping_calls(trace, &calls, slack);
+    if has_side_embeddings {
+        limits.retain(|limit| calls.iter().any(|call| trace.model_of(&trace.steps[call.step]) == Some(&limit.model)));
+    }
 
     let items: Vec<usize> = trace.steps.iter().map(|step| step.task.map_or(0, TaskId::index)).collect();
-    let threads: Vec<usize> = threads.iter().map(|&thread| thread as usize).collect();
-    let links = links::find(trace, slack);
+    let call_threads: Vec<usize> = calls.iter().map(|call| threads[call.step]).collect();
+    let links = links::find(trace, &calls, slack);
     let unnamed = LabelledCalls { calls: &calls, items: &items, workers: None, slack };
 
-    let spans: Vec<TaskSpan> = calls.iter().map(PoolCall::span).collect();
-    let is_sequential = Slots::fewest(&spans, slack).count() == 1;
+    let peak = peak_of(&calls, slack);
+    let is_sequential = peak == 1;
     let mut order = if is_sequential && is_chain(&calls, &links) {
         TaskOrder::Chain
-    } else if is_sequential && !is_forced && take_turns(&threads) {
-        TaskOrder::Serialised { threads: count_distinct(&threads) }
+    } else if is_sequential && !is_forced && take_turns(&call_threads) {
+        TaskOrder::Serialised { threads: count_distinct(&call_threads) }
     } else {
         TaskOrder::Free
     };
@@ -71,10 +82,15 @@ pub(in crate::trace) fn store_recorded_pool(
     let layout = if matches!(order, TaskOrder::Serialised { .. }) {
         one_by_one(unnamed)
     } else {
-        let kinds = kinds(&items, &links);
-        as_loop(unnamed, &kinds).or_else(|| find_layout(unnamed, (!is_sequential).then_some(&threads[..]), &kinds))
+        let kinds = kinds(&calls, &items, &links);
+        let has_spare_threads = rules.is_current() && count_parallel_threads(&calls, &threads, slack) > peak;
+        let possible_workers = (!is_sequential && !has_spare_threads).then_some(&threads[..]);
+        as_loop(unnamed, &kinds).or_else(|| find_layout(unnamed, possible_workers, &kinds, is_sequential))
     };
-    let Some(Layout { fit, tasks, has_named_workers }) = layout else { return };
+    let Some(Layout { mut fit, tasks, has_named_workers }) = layout else { return };
+    if rules.is_current() && !is_sequential && !fit.form.depends_on_size() {
+        fit.add_barriers(barriers::of_restarts(&spans_of(&tasks), slack));
+    }
 
     let is_open = !is_forced && order == TaskOrder::Free && largest_stage(&fit.barriers, tasks.len()).len() > 1;
     // Threads that are kept busy need no other evidence of a queue.
@@ -94,16 +110,45 @@ pub(in crate::trace) fn store_recorded_pool(
         workers: if has_named_workers { LabelSource::Listed(labels.collect()) } else { LabelSource::Absent },
         corrected_side: None,
     };
-    let recorded = Some(RecordedFacts { order, limits });
+    let size = if rules.is_current() { trace.header.launch().size } else { None };
+    let outside_us = time_outside_calls(trace).map(|times| times.map(Time::as_us));
+    let recorded = Some(RecordedFacts { order, limits, has_side_embeddings, size, outside_us });
     let shape = PoolShape { form: fit.form, slack_us: slack.as_us(), barriers: fit.barriers, is_assumed, recorded };
     trace.header.set_table_pool(&TablePool { joining, shape, doubt: None });
 }
 
+/// Returns true if more calls ran at once with the embeddings than without, so that they have slots of their own.
+fn do_embeddings_raise_peak(trace: &Trace) -> bool {
+    if !trace.steps.iter().any(TraceStep::is_embedding_call) {
+        return false;
+    }
+    let others = calls_of_workers(trace, true);
+    let slack = usual_slack(&others);
+    let answers = others.iter().filter(|call| !call.has_failed).count();
+    answers > MOST_CALLS_AROUND_EMBEDDINGS && peak_of(&calls_of_workers(trace, false), slack) > peak_of(&others, slack)
+}
+
+/// Returns the time for which the program ran before its first call, and after its last.
+fn time_outside_calls(trace: &Trace) -> Option<[Time; 2]> {
+    let launch = trace.header.launch();
+    let before = launch.before_calls()?;
+    let last_end = trace.steps.iter().map(|step| step.end).max()?;
+    Some([before, launch.duration()? - (before + last_end)])
+}
+
+/// Counts the threads that made a call while another call ran. A main thread that only plans and reports does not count.
+fn count_parallel_threads(calls: &[PoolCall], threads: &[usize], slack: Time) -> usize {
+    let spans: Vec<TaskSpan> = calls.iter().map(PoolCall::span).collect();
+    let parallel = unbroken_stretches(&spans, slack).into_iter().filter(|stretch| stretch.len() > 1).flatten();
+    parallel.map(|index| threads[calls[index].step]).collect::<BTreeSet<_>>().len()
+}
+
 /// Gives a call a task of its own if it starts while another call of its task runs, because each needs a slot.
-fn separate_overlapping_calls(trace: &mut Trace, slack: Time) {
+fn separate_overlapping_calls(trace: &mut Trace, calls: &[PoolCall], slack: Time) {
     let tasks = &mut trace.header.tasks;
     let mut busy_until = vec![Time::ZERO; tasks.len()];
-    for step in &mut trace.steps {
+    for call in calls {
+        let step = &mut trace.steps[call.step];
         let Some(task) = step.task.map(TaskId::index) else { continue };
         if step.start + slack < busy_until[task] {
             step.task = Some(TaskId::at(tasks.len()));
@@ -140,7 +185,7 @@ fn take_turns(threads: &[usize]) -> bool {
 }
 
 /// Tells plans and reports from the other tasks, by their links. The list is indexed by step.
-fn kinds(items: &[usize], links: &Links) -> Vec<TaskKind<'static>> {
+fn kinds(calls: &[PoolCall], items: &[usize], links: &Links) -> Vec<TaskKind<'static>> {
     let mut partners: BTreeMap<usize, BTreeSet<usize>> = BTreeMap::new();
     for (&step, needed) in links {
         for other in needed.iter().map(|&other| items[other]).filter(|&other| other != items[step]) {
@@ -149,7 +194,8 @@ fn kinds(items: &[usize], links: &Links) -> Vec<TaskKind<'static>> {
         }
     }
 
-    let fewest_links = FEWEST_HUB_LINKS.max((HUB_SHARE * count_distinct(items) as f64) as usize);
+    let called_items: Vec<usize> = calls.iter().map(|call| items[call.step]).collect();
+    let fewest_links = FEWEST_HUB_LINKS.max((HUB_SHARE * count_distinct(&called_items) as f64) as usize);
     let kinds = items.iter().map(|item| {
         let is_hub = partners.get(item).is_some_and(|others| others.len() >= fewest_links);
         TaskKind { role: if is_hub { "hub" } else { "" }, has_numbered_id: true }
@@ -175,12 +221,18 @@ fn as_loop(calls: LabelledCalls<'_>, kinds: &[TaskKind<'_>]) -> Option<Layout> {
     Some(Layout { fit, tasks, has_named_workers: false })
 }
 
-/// Returns the form that fits best, or else a plain queue. `threads` is given if calls overlapped.
-fn find_layout(unnamed: LabelledCalls<'_>, threads: Option<&[usize]>, kinds: &[TaskKind<'_>]) -> Option<Layout> {
+/// Returns the form that fits best, or else a plain queue. `threads` is given if they can be the workers.
+fn find_layout(
+    unnamed: LabelledCalls<'_>,
+    threads: Option<&[usize]>,
+    kinds: &[TaskKind<'_>],
+    is_sequential: bool,
+) -> Option<Layout> {
     let slack = unnamed.slack;
     let named = LabelledCalls { workers: threads, ..unnamed };
     // Threads are workers if each makes one call at a time, and takes several tasks.
-    let thread_count = threads.map_or(0, count_distinct);
+    let call_threads: Vec<usize> = unnamed.calls.iter().filter_map(|call| Some(threads?[call.step])).collect();
+    let thread_count = count_distinct(&call_threads);
     let named_tasks = if thread_count > 1 { named.tasks(PoolForm::ItemQueue) } else { None };
     let named_tasks = named_tasks.filter(|tasks| tasks.len() >= 2 * thread_count);
 
@@ -198,16 +250,12 @@ fn find_layout(unnamed: LabelledCalls<'_>, threads: Option<&[usize]>, kinds: &[T
         Layout { fit: plain_queue(PoolForm::ItemQueue, Vec::new(), &tasks, slack), tasks, has_named_workers: true }
     } else {
         let tasks = unnamed.tasks(PoolForm::ItemQueue)?;
-        let barriers =
-            if threads.is_some() { barriers::of_pausing_slots(&spans_of(&tasks), slack) } else { Vec::new() };
+        let barriers = if is_sequential { Vec::new() } else { barriers::of_pausing_slots(&spans_of(&tasks), slack) };
         Layout { fit: plain_queue(PoolForm::ItemQueue, barriers, &tasks, slack), tasks, has_named_workers: false }
     };
 
-    if threads.is_some() && matches!(layout.fit.form, PoolForm::ItemQueue | PoolForm::CallQueue) {
-        let barriers = &mut layout.fit.barriers;
-        barriers.extend(around_outer_tasks(&spans_of(&layout.tasks), slack));
-        barriers.sort_unstable();
-        barriers.dedup();
+    if !is_sequential && !layout.fit.form.depends_on_size() {
+        layout.fit.add_barriers(around_outer_tasks(&spans_of(&layout.tasks), slack));
     }
     Some(layout)
 }

@@ -101,6 +101,15 @@ impl<'a> Slots<'a> {
         pairs.map(|(before, after)| after.start.as_secs() - before.end.as_secs()).collect()
     }
 
+    /// Returns for each task the seconds for which its slot had been free.
+    pub(super) fn waits(&self) -> Vec<f64> {
+        let mut waits = vec![0.0; self.spans.len()];
+        for (&(_, task), pause) in self.handovers.iter().zip(self.pauses()) {
+            waits[task] = pause;
+        }
+        waits
+    }
+
     pub(super) fn median_pause(&self) -> Time {
         Time::from_secs(quantile_of(self.pauses(), 0.5).unwrap_or(0.0).max(0.0))
     }

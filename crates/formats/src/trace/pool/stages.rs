@@ -8,14 +8,19 @@ use super::limit::{self, FittedLimit};
 use super::links::{self, Links};
 use super::slots::{SLOT_SLACK, Slots, TaskSpan};
 use super::stated_limits::StatedLimit;
+use super::stated_size::SlotsPerWorker;
 use super::stored::{PoolForm, PoolShape, RecordedFacts, TaskOrder};
-use super::tasks::{FEWEST_TASKS, LabelledCalls, PoolCall, PoolTask, is_independent_call, spans_of, stations};
+use super::tasks::{
+    FEWEST_TASKS, LabelledCalls, PoolCall, PoolTask, calls_of_workers, is_independent_call, peak_of, spans_of, stations,
+};
 use crate::engine::Time;
 use crate::scaling::stats::mean;
 use crate::trace::model::{Trace, TraceStep};
 
 /// Shorter pauses cannot move a prediction by more than the tolerance of the advice, whatever caused them.
 const NOTABLE_PAUSE_SHARE: f64 = 0.1;
+/// The same holds for the time before the first call and after the last.
+const NOTABLE_OUTSIDE_SHARE: f64 = 0.1;
 
 /// The structure of a pool's run.
 #[derive(Clone, Debug)]
@@ -23,16 +28,23 @@ const NOTABLE_PAUSE_SHARE: f64 = 0.1;
 pub struct WorkerPool {
     pub form: PoolForm,
     pub stages: Vec<PoolStage>,
-    /// The slots of the stage with the most tasks.
+    /// The size that the user stated, or else the slots of the stage with the most tasks.
     pub workers: usize,
     /// Those slots by station. Only a pipeline has several stations.
     pub stations: Vec<usize>,
+    pub slots_per_worker: SlotsPerWorker,
+    /// The most calls that ran at once, if the user stated the size.
+    pub peak_at_stated_size: Option<usize>,
+    /// The number of embeddings that ran beside the workers. They are in none of the stages.
+    pub side_embeddings: usize,
     /// True if the log would look the same had its tasks depended on each other, or arrived over time.
     pub is_assumed: bool,
     /// The number of distinct task ids.
     pub task_count: usize,
     /// The tasks whose last call failed.
     pub failed_tasks: usize,
+    /// The number of successive rounds in which calls quoted the replies of several other tasks.
+    pub exchanges: usize,
     pub refusals: usize,
     pub limit: Option<FittedLimit>,
     /// The most calls that the provider admitted at once, if that explains the refusals.
@@ -66,8 +78,12 @@ impl WorkerPool {
         let form = stored_shape.as_ref().map_or(PoolForm::ItemQueue, |shape| shape.form);
         let slack = stored_shape.as_ref().map_or(SLOT_SLACK, |shape| Time::from_us(shape.slack_us));
 
-        let tasks = tasks_of(trace, form, slack)?;
-        let last_calls: BTreeMap<_, _> = trace.steps.iter().map(|call| (call.task, call)).collect();
+        let recorded = stored_shape.as_ref().and_then(|shape| shape.recorded.as_ref());
+        let stated_size = recorded.and_then(|recorded| recorded.size).filter(|size| *size > 0);
+        let calls = calls_of_workers(trace, recorded.is_some_and(|recorded| recorded.has_side_embeddings));
+        let tasks = tasks_of(trace, &calls, form, slack)?;
+        let steps = calls.iter().map(|call| &trace.steps[call.step]);
+        let last_calls: BTreeMap<_, _> = steps.map(|call| (call.task, call)).collect();
         let shape = stored_shape.or_else(|| former_shape(&tasks, last_calls.len()))?;
 
         let mut stages = split(tasks, &shape.barriers);
@@ -79,21 +95,56 @@ impl WorkerPool {
             form,
             workers: stations.iter().sum(),
             stations,
+            slots_per_worker: SlotsPerWorker::One,
+            peak_at_stated_size: stated_size.map(|_| peak_of(&calls, slack)),
+            side_embeddings: trace.steps.len() - calls.len(),
             is_assumed: shape.is_assumed,
             task_count: last_calls.len(),
             failed_tasks: last_calls.values().filter(|call| call.more().error.is_some()).count(),
+            exchanges: 0,
             refusals: stages.iter().flat_map(PoolStage::calls).filter(|call| call.is_refusal).count(),
             limit: None,
             cap: None,
             hidden_limit: None,
             duration: stages.iter().flat_map(PoolStage::calls).map(|call| call.end).max()?,
             stages,
-            links: if shape.recorded.is_some() { links::find(trace, slack) } else { Links::new() },
+            links: if shape.recorded.is_some() { links::find(trace, &calls, slack) } else { Links::new() },
             recorded: shape.recorded,
         };
         pool.fit_limits(trace, main, has_current_rules);
         pool.remove_waits_for_replies(trace);
+        if pool.side_embeddings > 0 {
+            pool.duration = trace.steps.iter().map(|step| step.end).max()?;
+        }
+        if let Some(size) = stated_size {
+            pool.workers = size as usize;
+            let spans = spans_of(&pool.stages[main].tasks);
+            pool.slots_per_worker = SlotsPerWorker::find(pool.workers, pool.slots(), form, &spans, slack);
+        }
+        pool.exchanges = links::count_exchanges(trace, &pool.links);
         Some(pool)
+    }
+
+    /// Returns the slots of the stage with the most tasks.
+    pub fn slots(&self) -> usize {
+        self.stations.iter().sum()
+    }
+
+    /// Returns true if the number of workers changes the graph of the tasks.
+    pub fn depends_on_size(&self) -> bool {
+        self.form.depends_on_size() || self.slots_per_worker != SlotsPerWorker::One
+    }
+
+    /// Returns the time for which a recorded program ran before its first call, and after its last.
+    pub fn time_outside_calls(&self) -> Option<[Time; 2]> {
+        Some(self.recorded.as_ref()?.outside_us?.map(Time::from_us))
+    }
+
+    /// Like [`Self::time_outside_calls`], if that time is a notable share of the run.
+    pub fn notable_time_outside_calls(&self) -> Option<[Time; 2]> {
+        let [before, after] = self.time_outside_calls()?;
+        let outside = before.as_secs() + after.as_secs();
+        (outside > NOTABLE_OUTSIDE_SHARE * (outside + self.duration.as_secs())).then_some([before, after])
     }
 
     /// Shortens each pause in which a worker waited for the reply to another task, because that wait is simulated.
@@ -281,14 +332,12 @@ impl PoolStage {
     }
 }
 
-fn tasks_of(trace: &Trace, form: PoolForm, slack: Time) -> Option<Vec<PoolTask>> {
+fn tasks_of(trace: &Trace, calls: &[PoolCall], form: PoolForm, slack: Time) -> Option<Vec<PoolTask>> {
     let steps = &trace.steps;
-    let calls: Vec<_> =
-        steps.iter().enumerate().map(|(index, step)| PoolCall::new(trace, step, index, Time::ZERO)).collect();
     let items: Vec<usize> = steps.iter().map(|step| Some(step.task?.index())).collect::<Option<_>>()?;
     let agents: Vec<usize> = steps.iter().map(|step| step.agent.index()).collect();
     let workers = (trace.header.agents.len() > 1).then_some(&agents[..]);
-    LabelledCalls { calls: &calls, items: &items, workers, slack }.tasks(form)
+    LabelledCalls { calls, items: &items, workers, slack }.tasks(form)
 }
 
 fn former_shape(tasks: &[PoolTask], item_count: usize) -> Option<PoolShape> {

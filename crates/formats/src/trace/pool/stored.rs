@@ -111,6 +111,15 @@ pub(in crate::trace) struct PoolShape {
 pub struct RecordedFacts {
     pub order: TaskOrder,
     pub limits: Vec<StatedLimit>,
+    /// True if the embeddings run beside the pool, and hold none of its workers.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) has_side_embeddings: bool,
+    /// The number of workers that the user stated.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) size: Option<u32>,
+    /// The time for which the program ran before its first call, and after its last.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) outside_us: Option<[u64; 2]>,
 }
 
 /// What, besides a free worker, the tasks of a recorded program wait for.
@@ -263,6 +272,11 @@ impl Header {
         let Some(pool) = self.extra.get(TABLE_POOL) else { return false };
         matches!(PoolDoubt::deserialize(&pool["doubt"]), Ok(PoolDoubt::Prompts | PoolDoubt::Chains))
             || TaskOrder::deserialize(&pool["shape"]["recorded"]["order"]).is_ok_and(TaskOrder::is_sequential)
+    }
+
+    /// Returns true for the first run of a pool whose calls are labelled with their workers.
+    pub(in crate::trace) fn has_named_pool_workers(&self) -> bool {
+        self.extra.get(TABLE_POOL).is_some_and(|pool| pool["joining"]["workers"].is_object())
     }
 
     /// Returns true for a run that `brooks record` has written.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::limit::names_refusal;
-use super::slots::TaskSpan;
+use super::slots::{Slots, TaskSpan};
 use super::stored::PoolForm;
 use crate::engine::Time;
 use crate::trace::model::{Trace, TraceStep};
@@ -46,6 +46,18 @@ impl PoolCall {
         let certain_end = if self.has_estimated_end { self.start } else { self.end };
         TaskSpan { start: self.start, end: self.end, certain_end, worker: None }
     }
+}
+
+/// Returns the calls of a trace that hold a worker.
+pub(super) fn calls_of_workers(trace: &Trace, has_side_embeddings: bool) -> Vec<PoolCall> {
+    let steps = trace.steps.iter().enumerate().filter(|(_, step)| !(has_side_embeddings && step.is_embedding_call()));
+    steps.map(|(index, step)| PoolCall::new(trace, step, index, Time::ZERO)).collect()
+}
+
+/// Returns the most calls that ran at once.
+pub(super) fn peak_of(calls: &[PoolCall], slack: Time) -> usize {
+    let spans: Vec<TaskSpan> = calls.iter().map(PoolCall::span).collect();
+    Slots::fewest(&spans, slack).count()
 }
 
 /// The calls that a worker made for one item, without turning to another. There is at least one.

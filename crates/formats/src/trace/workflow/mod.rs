@@ -85,7 +85,7 @@ use self::tasks::SlotUse;
 use crate::engine::{Keys, SortedMap, SortedSet, Time};
 use crate::table::timestamp;
 use crate::trace::model::{Trace, TraceStep};
-use crate::trace::pool::{Links, PoolForm, PoolStage, WorkerPool};
+use crate::trace::pool::{Links, PoolForm, PoolStage, SlotsPerWorker, WorkerPool};
 
 /// Most steps of a workflow with added items or speakers.
 const MAX_STEPS: usize = 1_000_000;
@@ -281,6 +281,11 @@ impl Workflow {
             links: if pool.form == PoolForm::Pipeline { Links::new() } else { pool.links.clone() },
             ..Workflow::default()
         };
+        if pool.side_embeddings > 0 {
+            workflow.embeddings = worker_pool::side_embeddings(trace);
+            let last_end = pool.stages.iter().flat_map(PoolStage::calls).map(|call| call.end).max();
+            workflow.tail = pool.duration - last_end.unwrap_or_default();
+        }
         workflow.cut_into_tasks();
         workflow
     }
@@ -291,14 +296,28 @@ impl Workflow {
         self.tasks = linked_tasks::with_links(tasks, &self.links);
     }
 
-    /// Adds the dependencies that the batches or stations of `pool` have with this number of workers.
+    /// Adds the dependencies that the batches, stations or limited slots of `pool` have with this number of workers.
     pub fn fit_to_workers(&mut self, pool: &WorkerPool, workers: usize) {
+        let useful_workers = match pool.slots_per_worker {
+            SlotsPerWorker::One => workers,
+            SlotsPerWorker::Capped => workers.min(pool.slots()),
+            SlotsPerWorker::Proportional => {
+                worker_pool::share_slots(&self.arrangement, pool, &mut self.steps);
+                self.cut_into_tasks();
+                // With this many workers, every task has a slot.
+                workers.min((self.widest() * pool.workers).div_ceil(pool.slots()))
+            }
+        };
+
         match pool.form {
             PoolForm::Batches => {
-                self.arrangement = worker_pool::in_batches(&self.arrangement, workers.max(1), &mut self.steps);
+                self.arrangement = worker_pool::in_batches(&self.arrangement, useful_workers.max(1), &mut self.steps);
                 self.cut_into_tasks();
             }
-            PoolForm::Pipeline => worker_pool::queue_at_stations(&mut self.tasks, &pool.stations, workers),
+            PoolForm::Pipeline => worker_pool::queue_at_stations(&mut self.tasks, &pool.stations, useful_workers),
+            PoolForm::ItemQueue | PoolForm::CallQueue if useful_workers < workers => {
+                worker_pool::queue_at_stations(&mut self.tasks, &[useful_workers], useful_workers);
+            }
             PoolForm::ItemQueue | PoolForm::CallQueue => {}
         }
     }

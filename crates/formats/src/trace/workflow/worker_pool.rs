@@ -9,7 +9,7 @@ use super::tasks::WorkflowTask;
 use super::tree::{FlatSteps, agent};
 use crate::engine::Time;
 use crate::trace::model::Trace;
-use crate::trace::pool::{PoolForm, PoolStage, PoolTask};
+use crate::trace::pool::{PoolForm, PoolStage, PoolTask, WorkerPool};
 
 /// The role of workers that have no name in common, such as thread ids, or only a letter.
 const WORKER: &str = "worker";
@@ -64,6 +64,28 @@ fn fan_out(form: PoolForm, tasks: &[PoolTask], steps: &mut [WorkflowStep]) -> Gr
         }
     }
     GraphPart::FanOut(branches.into_iter().map(GraphPart::Sequence).collect())
+}
+
+/// Returns the model and the tokens of each embedding that ran beside the workers.
+pub(super) fn side_embeddings(trace: &Trace) -> Vec<(String, u32)> {
+    let embeddings = trace.steps.iter().filter(|step| step.is_embedding_call());
+    embeddings.filter_map(|step| Some((trace.model_of(step)?.to_owned(), step.usage.input?))).collect()
+}
+
+/// Scales the times of queued tasks to the share of a worker that they held. A simulated worker runs one task at a time,
+/// so one that really runs three at once finishes each in a third of its time.
+pub(super) fn share_slots(arrangement: &GraphPart, pool: &WorkerPool, steps: &mut [WorkflowStep]) {
+    for stage in arrangement.parts() {
+        let GraphPart::FanOut(branches) = stage else { continue };
+        let share = pool.workers.min(branches.len()) as f64 / pool.slots().min(branches.len()) as f64;
+        stage.visit(&mut |part| {
+            if let GraphPart::Step(index) = part {
+                let step = &mut steps[*index];
+                step.gap = Time::from_secs(share * step.gap.as_secs());
+                step.time = Time::from_secs(share * step.time.as_secs());
+            }
+        });
+    }
 }
 
 /// Cuts each fan-out into batches of `size`, which run one after another.

@@ -98,7 +98,7 @@ impl ResolvedWorkflow {
 
     /// Returns the workflow for this number of workers, or `None` if its graph is the same for any number.
     pub(in crate::scenario) fn for_workers(&self, workers: u32) -> Option<ResolvedWorkflow> {
-        if !self.pool()?.form.depends_on_size() {
+        if !self.pool()?.depends_on_size() {
             return None;
         }
         let source = WorkflowSource { workers: Some(workers as usize), ..WorkflowSource::clone(&self.source) };

@@ -1,23 +1,23 @@
 //! Files of `brooks record`: JSON lines with one HTTP attempt each. The format fixes every key and unit, so nothing is
 //! guessed or repaired. Each run in a file becomes the trace of a worker pool.
 
+mod container;
+mod continuations;
 mod row;
 mod runs;
-
-use serde_json::Value;
 
 use self::row::{Attempt, InvalidKey, VERSION};
 use self::runs::Run;
 use crate::engine::{SortedMap, SortedSet};
 use crate::problem::{first_few, plural};
-use crate::table::json::{at, lines};
+use crate::table::json::at;
 use crate::table::{Head, ImportContext, SourceFile};
-use crate::trace::Builder;
 use crate::trace::import::importer::{Importer, each_alone, no_companions, no_marks};
 use crate::trace::import::mapping::parts::Mapping;
-use crate::trace::import::{naming, session};
+use crate::trace::import::{naming, session, table};
 use crate::trace::model::{Quality, Trace, TraceStep};
-use crate::trace::pool::{LimitUnit, RECORDER_FORMAT, StatedKind, StatedLimit, store_recorded_pool};
+use crate::trace::pool::{LimitUnit, RECORDER_FORMAT, RecordedProgram, StatedKind, StatedLimit, store_recorded_pool};
+use crate::trace::{Builder, ImportRules};
 
 /// A note names at most this many unknown keys.
 const MAX_NAMED_KEYS: usize = 5;
@@ -37,29 +37,36 @@ pub(super) static ROW: Importer = Importer {
     companions: no_companions,
     units: each_alone,
     marks: no_marks,
-    read: |files, context| files.iter().flat_map(|file| read_file(file, context)).collect(),
+    read: |files, context| read(files, ImportRules::Current, context),
 };
 
 /// Recognises any version of the format, so that a newer one is not mistaken for a home-made table.
 fn sniff(head: &Head<'_>) -> Option<&'static str> {
-    let first_line = head.start.trim_ascii_start().split(|&byte| byte == b'\n').next()?;
-    memchr::memmem::find(first_line, b"\"recorder\"")?;
-    let row: Value = serde_json::from_slice(first_line).ok()?;
-    row.get("recorder")?.is_u64().then_some("the key recorder")
+    container::is_recording(head.start).then_some("the key recorder")
 }
 
-fn read_file(file: &SourceFile, context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], rules: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
+    if !rules.is_current() && !files.iter().all(container::is_as_written) {
+        return table::read(files, rules, context);
+    }
+    files.iter().flat_map(|file| read_file(file, rules, context)).collect()
+}
+
+fn read_file(file: &SourceFile, rules: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
     let Some(attempts) = read_attempts(file, context) else { return Vec::new() };
     warn_of_missing_tokens(&file.path, &attempts, context);
 
     let runs = runs::split(&naming::stem(&file.path), attempts);
-    runs.into_iter().map(|run| to_trace(&file.path, run, context)).collect()
+    runs.into_iter().map(|run| to_trace(&file.path, run, rules, context)).collect()
 }
 
-fn to_trace(path: &str, run: Run, context: &mut ImportContext) -> Trace {
+fn to_trace(path: &str, run: Run, rules: ImportRules, context: &mut ImportContext) -> Trace {
     let mut builder = Builder::new(&run.name, RECORDER_FORMAT, "brooks record");
     builder.header().set_launch(run.launch());
-    let attempts = run.attempts;
+    let mut attempts = run.attempts;
+    if rules.is_current() {
+        continuations::follow_quotations(&mut attempts);
+    }
     builder.header().set_application();
     builder.qualities(&[("start_us", Quality::Recorded), ("end_us", Quality::Recorded)]);
     for field in ["gen_ai.agent.name", "task.events", "files.write", "tests", "after"] {
@@ -71,7 +78,10 @@ fn to_trace(path: &str, run: Run, context: &mut ImportContext) -> Trace {
     }
 
     for attempt in &attempts {
-        let step = to_step(attempt, &mut builder);
+        let mut step = to_step(attempt, &mut builder);
+        if attempt.is_embedding && rules.is_current() {
+            step.set_embedding_call();
+        }
         builder.push(step);
     }
     let has_class = builder.steps().iter().any(|step| step.class.is_some());
@@ -85,8 +95,8 @@ fn to_trace(path: &str, run: Run, context: &mut ImportContext) -> Trace {
     }
     if matches!(stated_kind, None | Some(StatedKind::Pool)) {
         let limits = stated_limits(path, &attempts, context);
-        let threads: Vec<u32> = attempts.iter().map(|attempt| attempt.thread).collect();
-        store_recorded_pool(&mut trace, &threads, limits, stated_kind.is_some());
+        let threads = attempts.iter().map(|attempt| attempt.thread as usize).collect();
+        store_recorded_pool(&mut trace, RecordedProgram { threads, limits, is_forced: stated_kind.is_some(), rules });
     }
     trace
 }
@@ -97,8 +107,8 @@ fn read_attempts(file: &SourceFile, context: &mut ImportContext) -> Option<Vec<A
     let mut attempts = Vec::new();
     let mut unknown_keys = SortedSet::new();
     let mut newer_version = None;
-    lines(file, context, |line, row, context| {
-        if let Some(version) = at(&row, "recorder").and_then(Value::as_u64).filter(|version| *version > VERSION) {
+    container::rows(file, context, |line, row, context| {
+        if let Some(version) = at(&row, "recorder").and_then(row::as_whole).filter(|version| *version > VERSION) {
             newer_version.get_or_insert((line, version));
             return;
         }

@@ -47,6 +47,8 @@ pub(super) struct Attempt {
     pub(super) task: String,
     pub(super) thread: u32,
     pub(super) after: Vec<String>,
+    pub(super) is_retry: bool,
+    pub(super) is_embedding: bool,
     /// The HTTP status or the recorder's word for a failure.
     pub(super) error: Option<String>,
     pub(super) model: Option<String>,
@@ -82,7 +84,7 @@ pub(super) struct InvalidKey {
 impl Attempt {
     pub(super) fn read(row: &Value) -> Result<Attempt, InvalidKey> {
         required(row, "recorder", "the version of the format, in every row", |version| {
-            version.as_u64().filter(|version| *version > 0)
+            as_whole(version).filter(|version| *version > 0)
         })?;
         let start = required(row, "start", "seconds since 1970", as_time)?;
         let duration = required(row, "duration_s", "seconds, zero or more", as_time)?;
@@ -94,7 +96,8 @@ impl Attempt {
             cache_read: count(row, "cached_tokens")?,
             cache_write: count(row, "cache_write_tokens")?,
         };
-        if usage.input.is_some() && text(row, "kind")? == Some("embedding") {
+        let is_embedding = text(row, "kind")? == Some("embedding");
+        if usage.input.is_some() && is_embedding {
             usage.output.get_or_insert(0);
         }
 
@@ -111,6 +114,8 @@ impl Attempt {
             task: naming::id(required(row, "task", "the name of a task", Value::as_str)?),
             thread: count(row, "thread")?.unwrap_or(1),
             after: optional(row, "after", "a list of the names of tasks", as_names)?.unwrap_or_default(),
+            is_retry: at(row, "attempt").and_then(as_whole).is_some_and(|number| number > 1),
+            is_embedding,
             error: match status {
                 Status::Answered => None,
                 Status::Failed(error) => Some(error),
@@ -180,6 +185,11 @@ fn as_time(value: &Value) -> Option<Time> {
     value.as_f64().filter(|seconds| (0.0..timestamp::LATEST.as_secs()).contains(seconds)).map(Time::from_secs)
 }
 
+/// Accepts `1.0` too, which pandas writes for a column with gaps.
+pub(super) fn as_whole(value: &Value) -> Option<u64> {
+    value.as_f64().filter(|number| *number >= 0.0 && number.fract() == 0.0).map(|number| number as u64)
+}
+
 fn as_amount(value: &Value) -> Option<u64> {
     value.as_f64().filter(|amount| *amount >= 0.0).map(|amount| amount as u64)
 }
@@ -207,10 +217,13 @@ enum Status {
 }
 
 fn as_status(value: &Value) -> Option<Status> {
-    if let Some(word) = value.as_str() {
-        return word.starts_with("error").then(|| Status::Failed(naming::error_type(word)));
-    }
-    match value.as_u64()? {
+    let code = match value.as_str() {
+        Some(word) if word.starts_with("error") => return Some(Status::Failed(naming::error_type(word))),
+        // A table with both codes and words in this column may be saved with all of them as text.
+        Some(digits) => digits.parse().ok()?,
+        None => as_whole(value)?,
+    };
+    match code {
         200..300 => Some(Status::Answered),
         code @ 100..1000 => Some(Status::Failed(code.to_string())),
         _ => None,
