@@ -665,7 +665,13 @@ impl Job {
     /// Builds the advice and the report for the answer about a workflow.
     pub(super) fn workflow_advice(&self, answer: WorkflowSweep, focus: &Focus) -> WorkflowAdvice {
         let findings = Findings::of_workflow(&answer, focus);
-        WorkflowAdvice { report: WorkflowReport::new(answer, &findings, self.command.clone()), findings }
+        let is_withheld = answer.is_unreproduced() && !answer.is_unreliable();
+        let shown_findings = if is_withheld { Findings::without_advice(&answer, focus) } else { Arc::clone(&findings) };
+        WorkflowAdvice {
+            report: WorkflowReport::new(answer, &findings, self.command.clone()),
+            findings,
+            shown_findings,
+        }
     }
 
     /// Returns the `Focus`: what an answer needs besides the rows of a sweep. It is stored beside the rows, so that

@@ -156,6 +156,9 @@ impl<'a> RunAnswer<'a> {
         }
 
         let mut chart = text_timeline::chart(&facts, log, log.workflow_lanes().is_none())?;
+        if self.is_pool && chart.lanes.len() > 1 {
+            chart.caption = "Share of the workers' time:";
+        }
         if self.is_narrated {
             chart.lanes.clear();
         }

@@ -16,12 +16,23 @@ use crate::report::sweeps::sweep_answer::SweepAnswer;
 pub(crate) struct WorkflowAdvice {
     pub(crate) report: WorkflowReport,
     pub(crate) findings: Arc<Findings>,
+    /// What people see. It lacks the advice if the simulation of a pool misses the recorded time, while the released
+    /// data formats keep theirs.
+    pub(crate) shown_findings: Arc<Findings>,
 }
 
 impl WorkflowAdvice {
     fn answer(&self) -> SweepAnswer<'_> {
+        self.answer_with(&self.findings)
+    }
+
+    fn shown_answer(&self) -> SweepAnswer<'_> {
+        self.answer_with(&self.shown_findings)
+    }
+
+    fn answer_with<'a>(&'a self, findings: &'a Arc<Findings>) -> SweepAnswer<'a> {
         let workflow = &self.report.answer;
-        let mut answer = SweepAnswer::of(&workflow.result, &self.findings).with_headline(self.headline());
+        let mut answer = SweepAnswer::of(&workflow.result, findings).with_headline(self.headline());
         answer.advised_slots = workflow.slots.advice.iter().filter_map(|advice| advice.advised).collect();
         answer
     }
@@ -75,7 +86,7 @@ impl WorkflowView {
 
 impl Report for WorkflowAdvice {
     fn document(&self, detail: Detail) -> Document {
-        self.report.document(&self.answer(), detail)
+        self.report.document(&self.shown_answer(), detail)
     }
 
     fn json(&self) -> Value {
@@ -105,7 +116,7 @@ impl Advice for WorkflowAdvice {
     }
 
     fn explored(&self) -> Option<Explored<'_>> {
-        Some(Explored::Workflow(&self.report, self.answer()))
+        Some(Explored::Workflow(&self.report, self.shown_answer()))
     }
 
     fn stream_warning(&self) -> Option<Note> {
@@ -114,7 +125,7 @@ impl Advice for WorkflowAdvice {
 
     fn chart(&self) -> Option<String> {
         let is_file = true;
-        self.report.panel_chart(&self.answer())?.to_svg(is_file)
+        self.report.panel_chart(&self.shown_answer())?.to_svg(is_file)
     }
 }
 

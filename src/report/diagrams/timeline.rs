@@ -118,7 +118,7 @@ fn draw(heading: Heading<'_>, run: &DrawnRun<'_>, terms: Terms, format: &Format)
     let (count, member) = match run.log.workflow_lanes() {
         Some(lanes) if lanes.subject == LaneSubject::Request => (lanes.subjects, "request"),
         Some(lanes) => (lanes.subjects, "role"),
-        None => (names.len(), if terms.is_workflow { "slot" } else { "agent" }),
+        None => (names.len(), terms.words().unit),
     };
     let heading = match heading {
         Heading::Subject(title) => format!("{title}, {}: {}", plural(count, member), ending(run)),

@@ -101,10 +101,11 @@ pub(crate) fn smaller_teams(summary: &SweepSummary) -> Option<String> {
     let team = summary.logged_team(summary.largest_row()?)?;
     let concurrency = team.log.concurrency?;
     let applies = team.log.may_include_waits() && !team.has_stated_servers && summary.smallest_team()? < concurrency;
+    let (group, member) = if summary.is_pool { ("pool", "worker") } else { ("team", "agent") };
     let teams = if concurrency == 2 {
-        "one agent is".to_owned()
+        format!("one {member} is")
     } else {
-        format!("teams of fewer than {concurrency} agents are")
+        format!("{group}s of fewer than {concurrency} {member}s are")
     };
     applies.then(|| format!("If the logged times include queueing, {teams} faster than shown."))
 }

@@ -43,6 +43,7 @@ mod output_files;
 mod pasted_settings;
 mod precedence;
 mod recorded;
+mod recorded_pools;
 mod recorded_workloads;
 mod recorder_files;
 mod releases;

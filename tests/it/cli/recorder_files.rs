@@ -11,7 +11,7 @@ use crate::support::json::{assert_near, column, lines};
 const EPOCH: f64 = 1_800_000_000.0;
 
 /// Returns an answered call of one second.
-fn call(start: f64, task: usize, thread: usize) -> Value {
+pub(super) fn call(start: f64, task: usize, thread: usize) -> Value {
     json!({
         "recorder": 1, "start": EPOCH + start, "duration_s": 1.0, "task": format!("item-{task}"), "status": 200,
         "model": "gpt-4o-mini", "input_tokens": 900, "output_tokens": 100, "attempt": 1, "thread": thread,
@@ -19,7 +19,7 @@ fn call(start: f64, task: usize, thread: usize) -> Value {
 }
 
 /// Returns the calls of threads that each take the next task.
-fn pool(tasks: usize, threads: usize) -> Vec<Value> {
+pub(super) fn pool(tasks: usize, threads: usize) -> Vec<Value> {
     let mut free_at = vec![0.0_f64; threads];
     let mut calls = Vec::new();
     for task in 1..=tasks {
@@ -38,7 +38,7 @@ fn in_turn(tasks: usize, thread_of: fn(usize) -> usize) -> Vec<Value> {
     (0..tasks).map(|index| call(index as f64, index + 1, thread_of(index))).collect()
 }
 
-fn with(mut calls: Vec<Value>, key: &str, value: impl Into<Value>) -> Vec<Value> {
+pub(super) fn with(mut calls: Vec<Value>, key: &str, value: impl Into<Value>) -> Vec<Value> {
     let value = value.into();
     for call in &mut calls {
         call[key] = value.clone();
@@ -46,15 +46,15 @@ fn with(mut calls: Vec<Value>, key: &str, value: impl Into<Value>) -> Vec<Value>
     calls
 }
 
-fn recorded(calls: &[Value]) -> TempDir {
+pub(super) fn recorded(calls: &[Value]) -> TempDir {
     project(&[("run.jsonl", &lines(calls))])
 }
 
-fn times(folder: &TempDir, options: &str) -> Vec<f64> {
+pub(super) fn times(folder: &TempDir, options: &str) -> Vec<f64> {
     column(&run(folder, &format!("sweep run.jsonl --format json {options}")).json(), "makespan_s.mean")
 }
 
-fn assert_times(found: &[f64], expected: &[f64]) {
+pub(super) fn assert_times(found: &[f64], expected: &[f64]) {
     assert_eq!(found.len(), expected.len());
     for (found, expected) in found.iter().zip(expected) {
         assert!((found / expected - 1.0).abs() < 0.03, "{found} is not near {expected}");

@@ -95,7 +95,7 @@ fn replay_names_backoff_and_offers_the_sweep() {
     assert!(screen.contains("brooks sweep log.csv --columns as=pool"), "{screen}");
 
     let picture = std::fs::read_to_string(folder.path().join("lanes.svg")).unwrap();
-    assert!(picture.contains("slot 10") && picture.contains("after refused calls"));
+    assert!(picture.contains("worker 10") && picture.contains("after refused calls"));
 }
 
 #[test]

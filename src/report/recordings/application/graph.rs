@@ -101,7 +101,7 @@ pub(super) fn to_svg(graph: &MergedGraph, width: f64) -> String {
     let block = painter.draw(graph, width - 2.0 * MARGIN, Passes::AtMostOnce);
     let width = block.width + 2.0 * MARGIN;
     let description = cut(&inline(graph), MAX_DESCRIPTION);
-    let mut svg = Svg::new(width, block.height + 2.0 * MARGIN, "Graph of the workflow", &description, None);
+    let mut svg = Svg::new(width, block.height + 2.0 * MARGIN, "Graph of the steps", &description, None);
     svg.push(&format!("<g class=\"s0\">{}</g>", block.markup_at(width / 2.0, MARGIN)));
     svg.finish()
 }

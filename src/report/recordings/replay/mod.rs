@@ -291,8 +291,12 @@ impl ReplayReport {
         }
         figures.extend(timeline.map(|picture| ("Timeline".to_owned(), picture)));
         if let Some(logs) = logs {
-            let title = if logs.len() == 1 { "Wall-clock time" } else { "Time, summed over the runs" };
-            let breakdown = pictures::breakdown(title, &spending::elapsed(&logs), self.ledger.total_bill().as_ref());
+            let (title, times) = match (&self.shown_pool, &logs[..]) {
+                (Some(pool), [run]) => ("The workers' time", pool.time_of_workers(run)),
+                (_, [_]) => ("Wall-clock time", spending::elapsed(&logs)),
+                _ => ("Time, summed over the runs", spending::elapsed(&logs)),
+            };
+            let breakdown = pictures::breakdown(title, &times, self.ledger.total_bill().as_ref());
             figures.push(("Where time and money went".to_owned(), breakdown));
         }
         figures

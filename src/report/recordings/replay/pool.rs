@@ -1,13 +1,15 @@
-//! A worker pool as one job, with a lane for each slot.
+//! A worker pool as one job, with a lane for each worker.
 
 use serde_json::{Value, json};
 
 use super::backoff::AFTER_REFUSAL;
 use super::lanes::label;
 use super::log_lanes::agent_labels;
+use super::spending::{Spending, Times};
 use crate::report::diagrams::text_timeline::{SpanLabel, TextTimeline, UNRECORDED_CAUSE};
 use crate::report::json_seconds;
-use crate::report::recordings::workflow::pool::{describe_form, describe_job};
+use crate::report::recordings::workflow::pool::{describe_embeddings, describe_form, describe_job};
+use crate::report::recordings::workflow::pool_caveats::{describe_stated_size, describe_time_outside_calls};
 use crate::report::render::lane_chart::{LaneChart, LaneSymbol};
 use crate::report::wording::ledger::counted;
 use crate::trace::pool::{PoolCall, PoolForm, WorkerPool};
@@ -20,15 +22,26 @@ pub(super) struct ReplayedPool {
     pub(super) remarks: Vec<String>,
     /// The command that predicts other sizes.
     pub(super) sweep_command: String,
+    /// True if the last agent of the trace stands for the embeddings, and is not a worker.
+    has_side_embeddings: bool,
 }
 
 impl ReplayedPool {
     pub(super) fn new(pool: &WorkerPool, sweep_command: String) -> ReplayedPool {
         let mut remarks = Vec::from_iter(describe_form(pool));
+        remarks.extend(describe_embeddings(pool));
+        remarks.extend(describe_time_outside_calls(pool, None));
+        remarks.extend(describe_stated_size(pool));
         if pool.failed_tasks > 0 {
             remarks.push(format!("{} ended in an error.", counted(pool.failed_tasks, "task")));
         }
-        ReplayedPool { job: describe_job(pool), remarks, sweep_command }
+        ReplayedPool { job: describe_job(pool), remarks, sweep_command, has_side_embeddings: pool.side_embeddings > 0 }
+    }
+
+    /// Adds up the time of the workers, which the shares below their lanes divide too.
+    pub(super) fn time_of_workers(&self, spending: &Spending) -> Times {
+        let workers = spending.agents.iter().rev().skip(self.has_side_embeddings.into());
+        std::array::from_fn(|activity| workers.clone().map(|times| times[activity]).sum())
     }
 }
 
@@ -46,8 +59,12 @@ struct Lane {
 
 /// Draws the slots, which are the agents of `trace`.
 pub(super) fn chart(trace: &Trace, pool: &WorkerPool) -> Option<LaneChart> {
-    let mut timeline = TextTimeline::new(&agent_labels(trace), None);
-    let mut lanes = vec![Lane::default(); trace.header.agents.len()];
+    let mut labels = agent_labels(trace);
+    if pool.side_embeddings > 0 {
+        labels.pop();
+    }
+    let mut timeline = TextTimeline::new(&labels, None);
+    let mut lanes = vec![Lane::default(); labels.len()];
     let tasks =
         pool.stages.iter().enumerate().flat_map(|(index, stage)| stage.tasks.iter().map(move |task| (index, task)));
     for (stage, task) in tasks {

@@ -243,9 +243,10 @@ impl ReplayedRun {
         lines
     }
 
-    pub(super) fn agent_table(&self) -> Table {
+    /// `member` is the title of the names in a log, such as `worker`.
+    pub(super) fn agent_table(&self, member: &str) -> Table {
         if let Some(spending) = &self.spending {
-            return spending.agent_table(&self.agents);
+            return spending.agent_table(&self.agents, member);
         }
 
         let has_rounds = !self.replay.rounds.is_empty();

@@ -21,9 +21,10 @@ use crate::trace::ledger::Ledger;
 const MAX_ROWS: usize = 12;
 /// The answer mentions duplicated work from this share of the agents' time.
 const NOTABLE_SHARE: f64 = 0.1;
-const LOG_METHOD: &str = "Wall-clock time counts as model time while any agent is in a model call, and as waiting only \
-    while no agent works.\nMost logs do not record permission prompts, so their time is part of the tool's.\n\
-    Cost is the recorded tokens at API list prices, or at those of --prices; a subscription is billed differently.";
+const TIME_METHOD: &str = "Wall-clock time counts as model time while any agent is in a model call, and as waiting only \
+    while no agent works.\nMost logs do not record permission prompts, so their time is part of the tool's.";
+const COST_METHOD: &str =
+    "Cost is the recorded tokens at API list prices, or at those of --prices; a subscription is billed differently.";
 
 pub(super) fn max_rows(detail: Detail) -> usize {
     if detail.is_terminal() { MAX_ROWS } else { usize::MAX }
@@ -243,7 +244,7 @@ impl ReplayScreen<'_> {
 
     fn add_agents_or_runs(&self, document: &mut Document) {
         if let Some(run) = self.only_run() {
-            document.table(run.agent_table(), TableFit::Whole);
+            document.table(run.agent_table(if self.pool.is_some() { "worker" } else { "agent" }), TableFit::Whole);
             return;
         }
 
@@ -297,8 +298,10 @@ impl ReplayScreen<'_> {
         let run = if self.is_untimed { None } else { self.only_run() };
 
         let mut lines = Vec::new();
+        // The lanes of a pool already divide the time of its workers.
         if let Some(logs) = &self.logs
             && !self.is_untimed
+            && !(has_lanes && self.pool.is_some())
             && (!has_lanes || !is_screen || self.has_summed_shares())
         {
             lines.extend(self.describe_times(logs).map(|text| ("Time", text)));
@@ -338,7 +341,8 @@ impl ReplayScreen<'_> {
             self.add_agents_or_runs(page);
         }
         let assumption = if self.draws_graph() { workflow::assumption(&self.workflows) } else { None };
-        page.heading("Method").details(assumption.into_iter().chain([LOG_METHOD]));
+        let time_method = self.pool.is_none().then_some(TIME_METHOD);
+        page.heading("Method").details(assumption.into_iter().chain(time_method).chain([COST_METHOD]));
     }
 }
 

@@ -126,11 +126,11 @@ impl Spending {
     }
 
     /// Returns a row for each agent, with a column for each activity that occurs.
-    pub(super) fn agent_table(&self, names: &[String]) -> Table {
+    pub(super) fn agent_table(&self, names: &[String], member: &str) -> Table {
         let used_activities: Vec<usize> =
             (0..ACTIVITIES.len()).filter(|&index| self.agents.iter().any(|times| times[index] > Time::ZERO)).collect();
         let has_cost = self.by_agent.values().any(|account| account.cost.total().is_some());
-        let mut columns = vec![Column::text("agent", "agent"), Column::number("lifetime_s", "lifetime")];
+        let mut columns = vec![Column::text("agent", member), Column::number("lifetime_s", "lifetime")];
         for &index in &used_activities {
             columns.push(Column::number(ACTIVITIES[index].key, ACTIVITIES[index].label));
         }

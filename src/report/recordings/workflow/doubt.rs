@@ -23,7 +23,7 @@ const POOL_REMEDY: &str = "Record the agent of each call, or add --set workload.
 pub(super) fn unreproduced_sentence(answer: &WorkflowSweep) -> Option<String> {
     let recorded = answer.recorded.as_ref()?;
     let size = Terms::of_workflow(answer).words().of_size;
-    answer.is_unreliable().then(|| unreliable(&recorded.reproduction, size))
+    answer.is_unreproduced().then(|| unreliable(&recorded.reproduction, size))
 }
 
 /// Returns the range of a row's time, if that is in doubt.

@@ -37,8 +37,9 @@ pub(super) fn guessed_order_sentence(answer: &WorkflowSweep) -> Option<String> {
 /// Returns warnings on recorded waits, which every row repeats although another concurrency may not have them.
 pub(super) fn wait_warnings(answer: &WorkflowSweep) -> Vec<String> {
     let late = answer.graph_warnings.late_starts.as_ref().map(|(seconds, role)| {
+        let unit = if answer.pool().is_some() { "worker" } else { "slot" };
         format!(
-            "Branches such as {} started late although a slot was free, and the recording does not show what they \
+            "Branches such as {} started late although a {unit} was free, and the recording does not show what they \
              waited for. Times at a lower concurrency may be up to {} too long.",
             one_line(role),
             number::seconds(*seconds)

@@ -10,7 +10,9 @@ use crate::experiment::PointResult;
 use crate::experiment::advice::AdviceGoal;
 use crate::prediction::what_if::{WorkflowRow, WorkflowSweep, is_same};
 use crate::report::recordings::workflow::sameness::{is_same_cost, is_same_time};
-use crate::report::recordings::workflow::{alternative, application, doubt, graph_warnings, load, pool, remarks};
+use crate::report::recordings::workflow::{
+    alternative, application, doubt, graph_warnings, load, pool, pool_caveats, remarks,
+};
 use crate::report::render::number;
 use crate::report::wording::bill_check::{bounded_cost, mismatches};
 use crate::report::wording::conditions::{capitalised, tied_points};
@@ -74,11 +76,12 @@ impl WorkflowWording<'_> {
 
         // If the simulation does not reproduce the recording, no advice is given.
         if let Some(refusal) = doubt::unreproduced_sentence(answer) {
-            return HeadlineParts {
-                opening: [vec![refusal], Vec::from_iter(alternative::sentence(answer)), alarms].concat(),
-                current_state: Vec::new(),
-                caveats,
-            };
+            let mut opening = Vec::from_iter(pool_caveats::growing_work_warning(answer));
+            opening.push(refusal);
+            opening.extend(alternative::sentence(answer));
+            opening.extend(self.pool_caveats());
+            opening.extend(alarms);
+            return HeadlineParts { opening, current_state: Vec::new(), caveats };
         }
 
         let summary = application::summary(answer);
@@ -97,6 +100,7 @@ impl WorkflowWording<'_> {
         advice.extend(pool::offer_parallel_calls(answer));
         advice.extend(pool::describe_hidden_limit(answer));
         advice.extend(beyond_log);
+        advice.extend(self.pool_caveats());
 
         let (lines, mut current_state) =
             if self.leads_with_advice() { (advice, summary) } else { ([summary, advice].concat(), Vec::new()) };
@@ -104,8 +108,25 @@ impl WorkflowWording<'_> {
 
         // The first line states the cost, so warnings about the bill follow that line directly.
         let (first_line, other_lines) = lines.split_at(lines.len().min(1));
-        let opening = [&alarms[..], first_line, &bill_warnings, other_lines].concat();
+        let growing_work = pool_caveats::growing_work_warning(answer);
+        let opening = [growing_work.as_slice(), &alarms, first_line, &bill_warnings, other_lines].concat();
         HeadlineParts { opening, current_state, caveats }
+    }
+
+    /// Returns what the recording of a pool leaves out, and what it assumes.
+    fn pool_caveats(&self) -> Vec<String> {
+        let answer = self.answer;
+        let Some(pool) = answer.pool() else { return Vec::new() };
+        let advised = match answer.curves[..] {
+            [(_, Some(row))] if !answer.is_unreproduced() => Some((self.point(row).agents, self.seconds(row))),
+            _ => None,
+        };
+        let sentences = [
+            pool_caveats::describe_time_outside_calls(pool, advised),
+            pool_caveats::describe_stated_size(pool),
+            pool_caveats::fixed_work_assumption(answer),
+        ];
+        sentences.into_iter().flatten().collect()
     }
 
     /// Returns true if the advice comes before the summary of the requests. It does if the workflow is unchanged, and
@@ -242,9 +263,8 @@ impl WorkflowWording<'_> {
     /// Returns the advice for the rows of one curve, such as
     /// "Use a concurrency of 4: a p95 of 12 s versus 40 s as recorded."
     pub(super) fn advice(&self, curve: &[usize], advised: Option<usize>) -> String {
-        if let Some(text) =
-            doubt::unreproduced_sentence(self.answer).or_else(|| remarks::replacement_advice(self.answer))
-        {
+        let refusal = if advised.is_none() { doubt::unreproduced_sentence(self.answer) } else { None };
+        if let Some(text) = refusal.or_else(|| remarks::replacement_advice(self.answer)) {
             return text;
         }
         let Some(row) = advised else { return self.explain_lack_of_advice(curve).to_owned() };
@@ -353,16 +373,19 @@ impl WorkflowWording<'_> {
             Some(other) => format!("{time} {versus} {} {}", number::seconds(other.seconds), other.origin),
         };
 
-        let Some(cost) = self.cost(row) else { return time_part };
+        let is_pool = self.answer.pool().is_some();
+        let has_other_size = self.recorded_concurrency() != Some(self.point(row).agents);
+        let proviso = if is_pool && (has_other_size || !has_same_time) { ", if the work stays the same" } else { "" };
+        let Some(cost) = self.cost(row) else { return format!("{time_part}{proviso}") };
         let money = self.format_cost(cost);
         let cost_part = match reference.and_then(|other| other.cost) {
             Some(other_cost) if !is_same_cost(cost, other_cost) => {
                 format!("for {money} {versus} {}", number::money(other_cost))
             }
-            Some(_) if !has_same_time => format!("at the same cost of {money}"),
+            Some(_) if !has_same_time && !is_pool => format!("at the same cost of {money}"),
             _ => format!("for {money}"),
         };
-        format!("{time_part}, {cost_part}")
+        format!("{time_part}, {cost_part}{proviso}")
     }
 
     /// Chooses the figures to compare a row with. If a role or tool was changed, the row is compared with the

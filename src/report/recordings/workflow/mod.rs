@@ -18,6 +18,7 @@ mod load;
 mod notes;
 mod paths;
 pub(super) mod pool;
+pub(super) mod pool_caveats;
 mod recovery;
 mod remarks;
 mod sameness;
@@ -108,6 +109,7 @@ impl WorkflowReport {
         // Each function returns the sentence for its kind of doubt, or `None` if that doubt does not apply.
         let candidates = [
             ("unreproduced", doubt::unreproduced_sentence(answer)),
+            ("growing_work", pool_caveats::growing_work_warning(answer)),
             ("shared_server", servers::unknown_sharing_sentence(answer)),
             (OVERLOADED_SLOTS, load::describe_overload(answer)),
             ("rare_step", paths::describe_rare_step(answer)),
@@ -175,7 +177,9 @@ impl WorkflowReport {
             };
             tables.push((caption, table, TableFit::Wrap));
         }
-        if let Some((caption, table)) = suggestions::table(&self.answer, max_rows) {
+        if !self.answer.is_unreproduced()
+            && let Some((caption, table)) = suggestions::table(&self.answer, max_rows)
+        {
             tables.push((format!("{caption}:"), table, TableFit::DropQuietly(vec!["setting", "time", "effect"])));
         }
         tables
@@ -266,6 +270,8 @@ impl WorkflowReport {
             screen.legend = table::legend(answer, sweep.findings(), &points);
             screen.points = Some(if shows_everything {
                 points.whole()
+            } else if let Some(grid) = table::doublings_of_pool(answer, &points) {
+                grid
             } else {
                 points.fitting().unwrap_or_else(|| points.thinned())
             });
@@ -276,7 +282,7 @@ impl WorkflowReport {
         }
 
         // The tables of the steps and of the changes already rank the roles.
-        if !steps::are_on_screen(answer) && !self.has_suggested_changes() {
+        if !steps::are_on_screen(answer) && !self.has_suggested_changes() && !answer.is_unreproduced() {
             screen.findings.extend(self.rank_roles());
         }
         screen

@@ -39,7 +39,7 @@ pub(in crate::report) fn describe_form(pool: &WorkerPool) -> Option<String> {
         return Some(format!("{threads} threads took turns, and their calls never overlapped."));
     }
     Some(match pool.form {
-        PoolForm::ItemQueue => return None,
+        PoolForm::ItemQueue => return describe_stages(pool),
         PoolForm::Batches => {
             "The tasks run in batches of one per worker, and each batch waits for its slowest task.".to_owned()
         }
@@ -49,6 +49,22 @@ pub(in crate::report) fn describe_form(pool: &WorkerPool) -> Option<String> {
             format!("The tasks pass through a pipeline, whose stations have {} of these workers.", listed(&shares))
         }
     })
+}
+
+/// Says that a recorded queue runs dry between its batches, if it has several.
+fn describe_stages(pool: &WorkerPool) -> Option<String> {
+    pool.recorded.as_ref()?;
+    let sizes = pool.stages.iter().map(|stage| stage.tasks.len()).filter(|&tasks| tasks > 1);
+    let count = sizes.clone().count();
+    let largest = sizes.max()?;
+    (count > 1)
+        .then(|| format!("The tasks run in {count} batches of up to {largest}, and each waits for the one before."))
+}
+
+/// Says that the embeddings hold no worker, if that is so.
+pub(in crate::report) fn describe_embeddings(pool: &WorkerPool) -> Option<String> {
+    let count = pool.side_embeddings;
+    (count > 0).then(|| format!("{} ran beside the workers.", counted(count, "embedding")))
 }
 
 /// Returns a line such as "Recorded: 400 tasks on 32 workers in 3m 26s (simulated: 3m 26s)."
@@ -62,6 +78,9 @@ pub(super) fn describe_recording(answer: &WorkflowSweep) -> Option<String> {
         number::seconds(simulated)
     )];
     sentences.extend(describe_form(pool));
+    if let Some(embeddings) = describe_embeddings(pool) {
+        sentences.push(format!("{embeddings} Their cost is included, but not their tokens or their rate limits."));
+    }
     if let Some(share) = pool.notable_pause_share() {
         sentences.push(format!(
             "The workers spent {} of their time between calls, which is taken to be their own work. If they waited for \
@@ -198,6 +217,7 @@ pub(super) fn to_json(answer: &WorkflowSweep) -> Value {
         Some(TaskOrder::Serialised { threads }) => Some(threads),
         _ => None,
     };
+    let outside_calls = pool.time_outside_calls();
     json!({
         "workers": pool.workers,
         "failed_tasks": pool.failed_tasks,
@@ -207,5 +227,7 @@ pub(super) fn to_json(answer: &WorkflowSweep) -> Value {
         "concurrency_cap": pool.cap,
         "stated_limits": stated_limits,
         "serial_threads": serial_threads,
+        "before_calls_s": outside_calls.map(|[before, _]| before.as_secs()),
+        "after_calls_s": outside_calls.map(|[_, after]| after.as_secs()),
     })
 }

@@ -10,7 +10,9 @@ use crate::report::recordings::workflow::{doubt, load};
 use crate::report::render::number;
 use crate::report::render::table::Cell;
 use crate::report::sweeps::point_grid::ColumnRole::{Kept, Spare};
-use crate::report::sweeps::point_grid::{GridColumn, GridData, PointMark, SpareColumn, law_columns, speedup_format};
+use crate::report::sweeps::point_grid::{
+    GridColumn, GridData, PointGrid, PointMark, SpareColumn, law_columns, speedup_format,
+};
 use crate::report::sweeps::request_table;
 use crate::report::wording::terms::Terms;
 
@@ -54,6 +56,19 @@ pub(super) fn points<'a>(answer: &'a WorkflowSweep, findings: &Findings) -> Grid
     GridData { sweep: &answer.result, terms, columns, marks: marks(answer, findings) }
 }
 
+/// Lays out the default sizes of a pool for a screen: the doublings, the recorded size, and the sizes that the sentences
+/// name, which are the advised and the largest.
+pub(super) fn doublings_of_pool(answer: &WorkflowSweep, points: &GridData<'_>) -> Option<PointGrid> {
+    if !answer.has_default_pool_sizes() {
+        return None;
+    }
+    let rows = &answer.result.rows;
+    let mut named_sizes: Vec<u32> = answer.advised().map(|row| rows[row].agents).collect();
+    named_sizes.push(answer.pool()?.workers as u32);
+    named_sizes.extend(rows.iter().map(|row| row.agents).max());
+    points.fitting_sizes(&|size| size.is_power_of_two() || named_sizes.contains(&size))
+}
+
 /// Returns true if a row can show a speedup: its runs are single requests, and not too many of them fail.
 fn has_speedup(row: &WorkflowRow) -> bool {
     row.rate.is_none() && !row.is_overloaded()
@@ -88,6 +103,7 @@ fn marks(answer: &WorkflowSweep, findings: &Findings) -> Vec<PointMark> {
         for (curve, advised) in &answer.curves {
             if let Some(row) = *advised
                 && curve.len() > 1
+                && !answer.is_unreproduced()
                 && !findings.summary.is_open(row)
             {
                 marks[row] = PointMark::Advised;

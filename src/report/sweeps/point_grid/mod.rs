@@ -142,6 +142,30 @@ impl GridData<'_> {
         if can_be_summarised { None } else { Some(self.thinned()) }
     }
 
+    /// Lays out the points with the wanted sizes, if they fit a screen.
+    pub(crate) fn fitting_sizes(&self, is_wanted: &dyn Fn(u32) -> bool) -> Option<PointGrid> {
+        let axes = VaryingAxes::of(self.sweep);
+        let mut arrangements = self.arrangements(&axes);
+        for arrangement in &mut arrangements {
+            arrangement.lines.retain(|line| is_wanted(self.sweep.rows[first_row(line)].agents));
+        }
+        arrangements.retain(|arrangement| arrangement.lines.len() <= MOST_LINES);
+        self.widest_fitting_grid(&axes, &arrangements)
+    }
+
+    /// Returns the first layout that fits the terminal, with as many spare columns as possible.
+    fn widest_fitting_grid(&self, axes: &VaryingAxes, arrangements: &[Arrangement]) -> Option<PointGrid> {
+        for cutoff in SPARE_CUTOFFS {
+            for arrangement in arrangements {
+                let grid = self.lay_out(axes, arrangement, cutoff);
+                if grid.width() <= TERMINAL_WIDTH {
+                    return Some(grid);
+                }
+            }
+        }
+        None
+    }
+
     /// Returns a table that is thinned to about `MOST_LINES_WHEN_THINNED` lines, if it would otherwise be longer.
     pub(crate) fn thinned(&self) -> PointGrid {
         self.grid_thinned_to(MOST_LINES_WHEN_THINNED)
@@ -217,13 +241,8 @@ impl GridData<'_> {
         let mut arrangements = self.arrangements(axes);
         arrangements.retain(|arrangement| arrangement.lines.len() <= max_lines);
 
-        for cutoff in SPARE_CUTOFFS {
-            for arrangement in &arrangements {
-                let grid = self.lay_out(axes, arrangement, cutoff);
-                if grid.width() <= TERMINAL_WIDTH {
-                    return Some(grid);
-                }
-            }
+        if let Some(grid) = self.widest_fitting_grid(axes, &arrangements) {
+            return Some(grid);
         }
 
         // If there is room for the speedups and the laws, the caller can omit the times, or else the table is split.

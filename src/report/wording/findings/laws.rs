@@ -368,7 +368,7 @@ fn both_speedups(words: &FindingWords<'_>, curve: &LawVerdict, prediction: &Gunt
     let agents = prediction.test.agents;
     let predicted = words.speedup(prediction.speedup(agents)?);
     let reached = words.speedup(curve.team(agents)?.speedup.estimate);
-    let team = if words.terms.is_workflow { "workflow" } else { "team" };
+    let team = if words.terms.serves_requests() { "workflow" } else { words.terms.words().group };
     let about = if prediction.test.outcome == LawOutcome::Undecided { "about " } else { "" };
     Some(format!("it predicts {predicted} at {agents}, where the {team} reaches {about}{reached}"))
 }

@@ -151,6 +151,15 @@ impl Findings {
         Arc::new(findings)
     }
 
+    /// Returns the findings on a workflow without any advice or verdict.
+    pub fn without_advice(answer: &WorkflowSweep, focus: &Focus) -> Arc<Findings> {
+        let curves = answer.curves.iter().map(|(rows, _)| (rows.clone(), None)).collect();
+        let mut findings = Findings::decide(&answer.result, focus, workflow_policy(answer, curves));
+        findings.support = SupportedFindings::None;
+        findings.summary.study_failures();
+        Arc::new(findings)
+    }
+
     /// Decides by the given policy.
     pub fn new(sweep: &SweepResult, focus: &Focus, policy: Policy) -> Arc<Findings> {
         Arc::new(Findings::decide(sweep, focus, policy))

@@ -201,7 +201,7 @@ impl<'a> Builder<'a> {
         let view = self.view();
         let row = self.grid.teams.examples[team];
         if self.grid.teams.axes.is_empty() && view.terms().is_workflow {
-            "the workflow".to_owned()
+            if view.terms().is_pool { "the pool" } else { "the workflow" }.to_owned()
         } else if self.grid.teams.axes.is_empty() {
             one_line(team_names::short_name(view.sweep.architecture(&view.sweep.rows[row]), &[])).into_owned()
         } else {

@@ -70,6 +70,9 @@ use std::sync::Arc;
 
 /// Relative differences below this read as "the same".
 const SAME_TOLERANCE: f64 = 0.005;
+/// People get no advice on a pool whose simulation misses the recorded time by more than this share. On recordings of
+/// real tools, this limit blocked no right answer.
+const MAX_POOL_ERROR: f64 = 0.15;
 
 /// The rows of a sweep of a workflow with the conclusions from them.
 #[doc(hidden)]
@@ -357,6 +360,15 @@ impl WorkflowSweep {
     /// Returns true if the simulation misses the recorded time at the recorded concurrency.
     pub fn is_unreliable(&self) -> bool {
         self.recorded.as_ref().is_some_and(|recorded| recorded.reproduction.misses())
+    }
+
+    /// Returns true if people get no advice, because the simulation misses the recorded time. The limit for a pool is
+    /// stricter than that of [`Self::is_unreliable`], which also removes the advice from the released data formats.
+    pub fn is_unreproduced(&self) -> bool {
+        let Some((recorded, simulated)) = self.recorded.as_ref().map(|recorded| recorded.reproduction.seconds) else {
+            return false;
+        };
+        self.is_unreliable() || (self.pool().is_some() && (simulated - recorded).abs() > MAX_POOL_ERROR * recorded)
     }
 
     /// Returns true if each of the best rows is overloaded, or fails most of its requests.

@@ -7,6 +7,14 @@ use crate::prediction::what_if::workflow::WorkflowSweep;
 const SECONDS_PER_MINUTE: f64 = 60.0;
 
 impl WorkflowSweep {
+    /// Returns true if each curve has the sizes that a pool gets unless the user states any.
+    pub fn has_default_pool_sizes(&self) -> bool {
+        let Some(pool) = self.pool() else { return false };
+        let default_sizes = sizes_of_pool(pool, self.widest);
+        let sizes_of = |curve: &[usize]| curve.iter().map(|&row| self.result.rows[row].agents).collect::<Vec<_>>();
+        self.curves.iter().all(|(curve, _)| sizes_of(curve) == default_sizes)
+    }
+
     /// Returns a trade-off if the largest default size of a pool is advised, has fewer workers than tasks, and is still
     /// much faster than half its size.
     pub fn trade_off(&self) -> Option<TradeOff> {
@@ -15,10 +23,8 @@ impl WorkflowSweep {
         let points = &self.result.rows;
         let largest = points[*advised].agents;
 
-        let default_sizes = sizes_of_pool(pool, self.widest);
-        let has_default_sizes = curve.iter().map(|&row| points[row].agents).eq(default_sizes);
         let is_cut_off = curve.last() == Some(advised) && (largest as usize) < self.widest;
-        if !has_default_sizes || !is_cut_off || self.reason.is_some() || self.hidden_limit.is_some() {
+        if !self.has_default_pool_sizes() || !is_cut_off || self.reason.is_some() || self.hidden_limit.is_some() {
             return None;
         }
         let half = *curve.iter().rfind(|&&row| 2 * points[row].agents <= largest)?;

@@ -261,7 +261,8 @@ fn model_changes<'a>(
 ) -> Vec<WorkflowChange> {
     // A request often names a model without the date that its reply has.
     let mut models: Vec<String> = Vec::new();
-    for model in workflow.models() {
+    let embedders = embedding_models(workflow);
+    for model in workflow.models().into_iter().filter(|model| !embedders.contains(model)) {
         if !models.iter().any(|known| model_name::is_same(known, &model)) {
             models.push(model);
         }
@@ -274,7 +275,7 @@ fn model_changes<'a>(
     for role in workflow.roles() {
         let current = match question.value(point, &format!("roles.{role}.model")).and_then(Node::text) {
             Some(model) => vec![model.to_owned()],
-            None => workflow.models_of(&role),
+            None => workflow.models_of(&role).into_iter().filter(|model| !embedders.contains(model)).collect(),
         };
         let others = models.iter().filter(|model| current.iter().any(|used| !model_name::is_same(used, model)));
         for model in others.take(MAX_VARIANTS) {
@@ -282,6 +283,16 @@ fn model_changes<'a>(
         }
     }
     changes
+}
+
+/// Returns the models that made embeddings in the recording, or are named for them. They cannot answer a chat.
+fn embedding_models(workflow: &ResolvedWorkflow) -> SortedSet<String> {
+    let mut models: SortedSet<String> = workflow.models().into_iter().filter(|model| model.contains("embed")).collect();
+    for trace in workflow.recording().into_iter().flat_map(|runs| runs.traces.iter()) {
+        let embeddings = trace.steps.iter().filter(|step| step.is_embedding_call());
+        models.extend(embeddings.filter_map(|step| trace.model_of(step)).map(str::to_owned));
+    }
+    models
 }
 
 /// Returns the changes that limit a recorded loop to fewer rounds. The limits of each loop are in falling order.
