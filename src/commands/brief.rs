@@ -15,7 +15,7 @@ impl Answer<'_> {
     #[doc(hidden)]
     pub fn brief_columns(&self) -> Vec<Series> {
         let rendering = self.study(Studies::HEADLINE);
-        match rendering.sweep() {
+        match rendering.advice.shown_sweep() {
             Some(answer) => brief::columns(&answer),
             None => rendering.advice.brief_columns(),
         }

@@ -87,9 +87,14 @@ pub(crate) trait Advice: Report + Send + Sync {
         None
     }
 
+    /// Returns the sweep with the advice that people see, which may be less than the released data formats have.
+    fn shown_sweep(&self) -> Option<SweepAnswer<'_>> {
+        self.sweep()
+    }
+
     /// Returns the teams that the headline names, for the key `chosen` at the top of a sweep's JSON.
     fn chosen_json(&self) -> Value {
-        self.sweep().map_or(Value::Array(Vec::new()), |answer| data::chosen(&answer))
+        self.shown_sweep().map_or(Value::Array(Vec::new()), |answer| data::chosen(&answer))
     }
 
     /// Returns the seed behind the answer of a sweep.

@@ -93,6 +93,7 @@ impl Report for WorkflowAdvice {
         let advice_text = |(rows, advised_row): &Contest| Some(self.report.advice(rows, *advised_row));
         let mut document = data::sweep(&self.answer(), &advice_text, &self.report.command);
         self.report.extend_json(&mut document);
+        document["chosen"] = self.chosen_json();
         document["answer"]["stream_warning"] = self.stream_warning().as_ref().map(Note::text).into();
         document
     }
@@ -113,6 +114,10 @@ impl Advice for WorkflowAdvice {
 
     fn sweep(&self) -> Option<SweepAnswer<'_>> {
         Some(self.answer())
+    }
+
+    fn shown_sweep(&self) -> Option<SweepAnswer<'_>> {
+        Some(self.shown_answer())
     }
 
     fn explored(&self) -> Option<Explored<'_>> {

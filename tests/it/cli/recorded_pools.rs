@@ -37,14 +37,14 @@ fn turns_in_main_task(items: usize) -> Vec<Value> {
 
 #[test]
 fn batches_followed_by_a_pause_limit_the_speedup() {
-    // Ten tasks take 2.8 s on four threads, and their slowest takes 1.3 s.
+    // Ten tasks take 2.9 s on four threads, and their slowest takes 1.3 s.
     let mut calls: Vec<Value> = (0..4).flat_map(|batch| delayed(pool(10, 4), 3.5 * f64::from(batch))).collect();
     for (index, call) in calls.iter_mut().enumerate() {
         call["task"] = format!("item-{index}").into();
     }
     let folder = recorded(&calls);
 
-    assert_times(&times(&folder, "-n 10,40"), &[7.3, 7.3]);
+    assert_times(&times(&folder, "-n 10,40"), &[7.0, 7.0]);
     assert!(screen(&folder, "sweep run.jsonl").contains("4 batches of up to 10"));
 }
 
@@ -167,6 +167,7 @@ fn missed_recorded_time_withholds_advice_except_from_the_released_keys() {
 
     assert!(text.starts_with("No advice") && !text.contains("advised"), "{text}");
     assert!(sweep["advice"][0]["agents"].is_u64() && sweep["answer"]["advised"][0].is_object());
+    assert_eq!(sweep["chosen"], json!([]));
     assert!(sweep["doubts"].to_string().contains("unreproduced"));
 }
 

@@ -78,7 +78,7 @@ impl PoolAttempts {
         let summary = ProfiledPool {
             has_stated_limit: pool.limit.is_none() && limit.is_some(),
             workers: pool.workers,
-            refusals: trace.steps.len() - calls.len(),
+            refusals: trace.steps.len() - pool.side_embeddings - calls.len(),
             serial_share: 0.0,
             recorded_seconds: pool.duration.as_secs(),
             simulated_seconds: None,
