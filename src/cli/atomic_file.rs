@@ -37,6 +37,13 @@ pub(super) struct AtomicFile {
     file: BufWriter<File>,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Readers {
+    /// Those of the file that is replaced, or else those of any new file.
+    Usual,
+    Owner,
+}
+
 struct PendingRename {
     temporary: PathBuf,
     target: PathBuf,
@@ -45,8 +52,17 @@ struct PendingRename {
 impl AtomicFile {
     /// Creates the temporary file, and the folder of the target if it is missing.
     pub(super) fn create(path: PathBuf) -> Result<AtomicFile, WriteError> {
+        AtomicFile::create_for(path, Readers::Usual)
+    }
+
+    /// Like [`create`](Self::create), for a file that only its owner may read.
+    pub(super) fn create_private(path: PathBuf) -> Result<AtomicFile, WriteError> {
+        AtomicFile::create_for(path, Readers::Owner)
+    }
+
+    fn create_for(path: PathBuf, readers: Readers) -> Result<AtomicFile, WriteError> {
         refuse_input(&path)?;
-        match open(&path) {
+        match open(&path, readers) {
             Ok((pending, file)) => Ok(AtomicFile { path, pending, file: BufWriter::with_capacity(1 << 16, file) }),
             Err(error) => Err(WriteError { path, error }),
         }
@@ -124,15 +140,17 @@ pub(super) fn refuse_input(path: &Path) -> Result<(), WriteError> {
 
 /// Opens a temporary file and returns it with the rename that will complete it. A pipe, a device or an open descriptor
 /// is opened directly, without a rename.
-fn open(path: &Path) -> IoResult<(Option<PendingRename>, File)> {
+fn open(path: &Path, readers: Readers) -> IoResult<(Option<PendingRename>, File)> {
     let existing = std::fs::metadata(path).ok();
     let is_special = existing.as_ref().is_some_and(|metadata| !metadata.is_file() && !metadata.is_dir());
     let target = match follow_links(path)? {
         Some(target) if !is_special => target,
         _ => return Ok((None, File::options().append(true).open(path)?)),
     };
-    let (temporary, file) = create_temporary(&target)?;
-    if let Some(metadata) = existing.filter(std::fs::Metadata::is_file) {
+    let (temporary, file) = create_temporary(&target, readers)?;
+    if readers == Readers::Usual
+        && let Some(metadata) = existing.filter(std::fs::Metadata::is_file)
+    {
         // Some file systems have no permissions.
         let _ = file.set_permissions(metadata.permissions());
     }
@@ -167,9 +185,16 @@ fn folder(path: &Path) -> &Path {
 
 /// Creates a file of an unused name beside `path`. Other processes may write the same target, also from other machines
 /// with the same process id.
-fn create_temporary(path: &Path) -> IoResult<(PathBuf, File)> {
+fn create_temporary(path: &Path, readers: Readers) -> IoResult<(PathBuf, File)> {
     let Some(name) = path.file_name() else { return Err(Error::new(ErrorKind::InvalidInput, "it names no file")) };
     std::fs::create_dir_all(folder(path))?;
+
+    let mut options = File::options();
+    options.read(true).write(true).create_new(true);
+    if readers == Readers::Owner {
+        #[cfg(unix)]
+        std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
+    }
 
     let mut unfinished = interrupt::unfinished_files();
     let mut number = 0_u32;
@@ -177,7 +202,7 @@ fn create_temporary(path: &Path) -> IoResult<(PathBuf, File)> {
         let mut name = name.to_owned();
         name.push(format!("{UNFINISHED}{}-{number}", std::process::id()));
         let temporary = path.with_file_name(name);
-        match File::create_new(&temporary) {
+        match options.open(&temporary) {
             Ok(file) => {
                 unfinished.insert(temporary.clone());
                 return Ok((temporary, file));

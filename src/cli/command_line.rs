@@ -9,7 +9,7 @@ use crate::cli::choosing::{compare, diff, optimal};
 use crate::cli::input::{agent_flags, job_flags};
 use crate::cli::planning::forecast::ForecastArgs;
 use crate::cli::planning::plan;
-use crate::cli::recordings::{calibrate, record, replay};
+use crate::cli::recordings::{calibrate, record, rehearse, replay};
 use crate::cli::regressions::{baseline, check};
 use crate::cli::scaling::{new_job, sweep};
 use crate::cli::teaching::{explore, lesson, run};
@@ -31,6 +31,8 @@ args::with_released_commands! {
         Forecast(ForecastArgs),
         /// Run an unchanged Python or Node program, and record its model calls
         Record(record::RecordCommand),
+        /// Measure a program at several sizes without a model, using its recorded replies
+        Rehearse(rehearse::RehearseCommand),
     }
     run::RunCommand, sweep::SweepCommand, compare::CompareCommand, diff::DiffCommand, optimal::OptimalCommand,
     plan::PlanCommand, explore::ExploreCommand, replay::ReplayCommand, lesson::LessonCommand,

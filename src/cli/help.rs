@@ -26,6 +26,7 @@ Teach distributed systems:
   run        Simulate one run, and show where the time went
 Start from a recording:
   record     Log the model calls of an unchanged Python or Node program
+  rehearse   Measure that program at other sizes, offline and without a key
   replay     Show where the time and money of a real run went
   calibrate  Learn the agents' numbers from a log of calls
 ";
@@ -34,7 +35,7 @@ Start from a recording:
 pub(super) fn short() -> String {
     format!(
         "brooks simulates teams of LLM agents: how many, organised how, at what cost.\n\
-         Usage: brooks COMMAND [OPTIONS]\n\n\
+         Usage: brooks COMMAND [OPTIONS]\n\
          {COMMON}\n\
          Try these; they need no files:\n{EXAMPLES}\n\
          `brooks COMMAND -h` lists its options, and `brooks explain TERM` defines a term.\n\
@@ -47,7 +48,7 @@ const GROUPS: [(&str, &[&str]); 7] = [
     ("Sweep teams against the scaling laws", &["new", "sweep", "fit", "infer-p", "report", "merge"]),
     ("Catch regressions in CI", &["baseline", "check"]),
     ("Teach and learn", &["lesson", "run", "explore", "anomalies", "explain", "list"]),
-    ("Record and replay real runs", &["record", "replay", "analyze", "calibrate", "validate", "import"]),
+    ("Record and replay real runs", &["record", "rehearse", "replay", "analyze", "calibrate", "validate", "import"]),
     ("Choose between teams", &["optimal", "compare", "diff"]),
     ("Plan a coding job", &["forecast", "plan"]),
     ("Set up", &[]),

@@ -29,7 +29,7 @@ use crate::cli::choosing::{compare, diff, optimal};
 use crate::cli::command_line::{AnyCommand, CommandLine};
 use crate::cli::input::agent_flags;
 use crate::cli::planning::{forecast, plan};
-use crate::cli::recordings::{analyze, calibrate, import, record, replay, validate};
+use crate::cli::recordings::{analyze, calibrate, import, record, rehearse, replay, validate};
 use crate::cli::regressions::{baseline, check};
 use crate::cli::scaling::{fit, infer_p, merge, new, report, sweep};
 use crate::cli::teaching::{anomalies, explain, explore, lesson, list, run};
@@ -175,6 +175,7 @@ fn dispatch(console: &Console, command: &AnyCommand, matches: &ArgMatches) -> Co
         AnyCommand::Explore(args) => explore::explore(console, args),
         AnyCommand::Import(args) => import::import(console, args),
         AnyCommand::Record(_) => unreachable!("`execute` runs it, and no lesson does"),
+        AnyCommand::Rehearse(args) => rehearse::rehearse(console, args),
         AnyCommand::Replay(args) => replay::replay(console, args),
         AnyCommand::Analyze(args) => analyze::analyze(console, args),
         AnyCommand::Anomalies(args) => anomalies::anomalies(console, args),

@@ -11,6 +11,7 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use crate::cli::terminal::console::Console;
 use crate::cli::terminal::status_line::LINE_INTERVAL;
 use crate::engine::Time;
+use crate::problem::plural;
 
 pub(in crate::cli) struct Progress {
     bar: ProgressBar,
@@ -49,6 +50,26 @@ impl Progress {
     /// Progress towards reading `files`.
     pub(in crate::cli) fn by_files(console: &Console, files: u64) -> Progress {
         Progress::with_unit(console, Some(files), "files")
+    }
+
+    /// Progress of a rehearsal. The sizes take very different times, so no time left is given.
+    pub(in crate::cli) fn by_sizes(console: &Console, sizes: usize) -> Progress {
+        let template = "{spinner} {bar:20} {pos} of {len} sizes done{msg}";
+        Progress::with_template(console, Some(sizes as u64), "sizes", template)
+    }
+
+    /// Reports that the run at a size starts, after `done` others.
+    pub(in crate::cli) fn start_size(&self, done: usize, size: u32) {
+        self.bar.set_position(done as u64);
+        self.count_calls(size, 0);
+        if self.last_line.is_some() {
+            let _ = writeln!(std::io::stderr(), "Rehearsing size {size}");
+        }
+    }
+
+    /// Reports the calls so far of the run at a size.
+    pub(in crate::cli) fn count_calls(&self, size: u32, calls: usize) {
+        self.set_suffix(format!(", {} at size {size}", plural(calls, "call")));
     }
 
     /// Advances the progress to an absolute count.

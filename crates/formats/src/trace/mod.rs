@@ -9,6 +9,7 @@
 //! | read and write the native format | [`native`] |
 //! | read a recording of any format | `read` |
 //! | turn the events of `brooks record` into its file | `recorder` |
+//! | keep replies, and choose them for `brooks rehearse` | `rehearsal` |
 //! | group the runs of a program by their stated sizes | `series` |
 //! | account for every row of a recording | `ledger` |
 //! | import other formats | [`import`]: one importer per file or folder, and the registry [`IMPORTERS`](import::IMPORTERS) |
@@ -41,6 +42,8 @@ mod quota_sample;
 pub mod read;
 #[doc(hidden)]
 pub mod recorder;
+#[doc(hidden)]
+pub mod rehearsal;
 mod rejection;
 pub mod replay;
 mod rules;

@@ -1,53 +1,106 @@
-//! Runs the recorded program. It gets each signal once, and brooks outlives it to save the calls.
+//! Runs the recorded program, once or several times. It gets each signal once, and brooks outlives it to save the calls.
 
 use std::io::Result as IoResult;
 use std::path::Path;
 use std::process::Command;
+use std::sync::atomic::{AtomicBool, Ordering};
 
-/// Runs a command to its end, and returns its exit code as a shell would report it. Signals no longer end brooks
-/// afterwards. `scratch` is a folder that is deleted later.
 #[cfg(unix)]
-pub(super) fn run(command: &mut Command, scratch: &Path) -> IoResult<i32> {
-    use std::os::unix::process::ExitStatusExt;
-    use std::sync::atomic::{AtomicBool, Ordering};
+use nix::sys::signal::{SigSet, Signal};
 
-    use nix::sys::signal::{SigSet, Signal, kill};
-    use nix::unistd::Pid;
+use super::launch::exit_code;
 
-    /// A shell adds the number of a fatal signal to this.
-    const SIGNAL_EXIT_CODE: i32 = 128;
-    const FORWARDED: [Signal; 6] =
-        [Signal::SIGINT, Signal::SIGTERM, Signal::SIGHUP, Signal::SIGQUIT, Signal::SIGUSR1, Signal::SIGUSR2];
-    static HAS_ENDED: AtomicBool = AtomicBool::new(false);
+static IS_INTERRUPTED: AtomicBool = AtomicBool::new(false);
 
-    // Children inherit blocked signals, so both are started first.
-    let mut witness = witness::Witness::start(scratch);
-    let mut child = command.spawn()?;
-    let signals: SigSet = FORWARDED.into_iter().collect();
-    // This fails only for an invalid signal.
-    let _ = signals.thread_block();
-
-    let program = Pid::from_raw(child.id() as i32);
-    std::thread::spawn(move || {
-        while let Ok(signal) = signals.wait() {
-            // After the end, the id may belong to another process.
-            if !witness.has_received(signal) && !HAS_ENDED.load(Ordering::SeqCst) {
-                let _ = kill(program, signal);
-            }
-        }
-    });
-
-    let status = child.wait()?;
-    HAS_ENDED.store(true, Ordering::SeqCst);
-    Ok(status.code().unwrap_or_else(|| SIGNAL_EXIT_CODE + status.signal().unwrap_or(0)))
+/// Takes over the signals, which no longer end brooks.
+pub(super) struct Launcher {
+    /// The signals that were blocked before, as SIGHUP is under `nohup`.
+    #[cfg(unix)]
+    original_mask: SigSet,
 }
 
-/// Runs a command to its end, and returns its exit code. Ctrl-C no longer ends brooks afterwards.
+/// Returns true once brooks has been asked to stop, even if the program has handled that and succeeded.
+pub(super) fn is_interrupted() -> bool {
+    IS_INTERRUPTED.load(Ordering::SeqCst)
+}
+
+#[cfg(unix)]
+impl Launcher {
+    /// Call this before any thread starts, so that all threads block the signals.
+    pub(super) fn start() -> Launcher {
+        use nix::sys::signal::SigmaskHow;
+
+        const STOPPING: [Signal; 4] = [Signal::SIGINT, Signal::SIGTERM, Signal::SIGHUP, Signal::SIGQUIT];
+
+        let signals: SigSet = STOPPING.into_iter().chain([Signal::SIGUSR1, Signal::SIGUSR2]).collect();
+        // This fails only for an invalid signal.
+        let original_mask = signals.thread_swap_mask(SigmaskHow::SIG_BLOCK).unwrap_or_else(|_| SigSet::empty());
+        std::thread::spawn(move || {
+            while let Ok(signal) = signals.wait() {
+                if STOPPING.contains(&signal) && !original_mask.contains(signal) {
+                    IS_INTERRUPTED.store(true, Ordering::SeqCst);
+                }
+                if let Some((program, witness)) = &mut *running::lock()
+                    && !witness.has_received(signal)
+                {
+                    let _ = nix::sys::signal::kill(*program, signal);
+                }
+            }
+        });
+        Launcher { original_mask }
+    }
+
+    /// Runs a command to its end, and returns its exit code. `scratch` is a folder that is deleted later.
+    pub(super) fn run(&self, command: &mut Command, scratch: &Path) -> IoResult<i32> {
+        // A signal that arrives during the start waits for this lock, and so reaches the program.
+        let mut running = running::lock();
+        let witness = self.unblocked(|| witness::Witness::start(scratch));
+        let mut child = self.unblocked(|| command.spawn())?;
+        *running = Some((nix::unistd::Pid::from_raw(child.id() as i32), witness));
+        drop(running);
+
+        let status = child.wait();
+        // After the end, the id may belong to another process.
+        *running::lock() = None;
+        status.map(exit_code)
+    }
+
+    /// Children inherit blocked signals, so they are started under the original mask.
+    fn unblocked<T>(&self, start: impl FnOnce() -> T) -> T {
+        let blocked = self.original_mask.thread_swap_mask(nix::sys::signal::SigmaskHow::SIG_SETMASK);
+        let started = start();
+        let _ = blocked.and_then(|blocked| blocked.thread_set_mask());
+        started
+    }
+}
+
 #[cfg(not(unix))]
-pub(super) fn run(command: &mut Command, _scratch: &Path) -> IoResult<i32> {
-    // The console sends Ctrl-C to the program too. This fails if the program that embeds brooks has a handler.
-    let _ = ctrlc::set_handler(|| {});
-    Ok(command.status()?.code().unwrap_or(1))
+impl Launcher {
+    pub(super) fn start() -> Launcher {
+        // The console sends Ctrl-C to the program too. This fails if the program that embeds brooks has a handler.
+        let _ = ctrlc::set_handler(|| IS_INTERRUPTED.store(true, Ordering::SeqCst));
+        Launcher {}
+    }
+
+    /// Runs a command to its end, and returns its exit code.
+    pub(super) fn run(&self, command: &mut Command, _scratch: &Path) -> IoResult<i32> {
+        command.status().map(exit_code)
+    }
+}
+
+#[cfg(unix)]
+mod running {
+    use std::sync::{Mutex, MutexGuard, PoisonError};
+
+    use nix::unistd::Pid;
+
+    use super::witness::Witness;
+
+    /// Returns the program that is running, to which signals are forwarded.
+    pub(super) fn lock() -> MutexGuard<'static, Option<(Pid, Witness)>> {
+        static RUNNING: Mutex<Option<(Pid, Witness)>> = Mutex::new(None);
+        RUNNING.lock().unwrap_or_else(PoisonError::into_inner)
+    }
 }
 
 #[cfg(unix)]

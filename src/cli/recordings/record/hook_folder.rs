@@ -10,24 +10,32 @@ use std::process::Command;
 use crate::cli::terminal::console::{CommandResult, Failure};
 use crate::trace::recorder::{EventSink, RecordedProgram};
 
-const HOOKS: [(&str, &str); 8] = [
+const HOOKS: &[(&str, &str)] = &[
     ("python/sitecustomize.py", include_str!("hooks/python/sitecustomize.py")),
     ("python/_brooks_record/__init__.py", include_str!("hooks/python/_brooks_record/__init__.py")),
     ("python/_brooks_record/calls.py", include_str!("hooks/python/_brooks_record/calls.py")),
     ("python/_brooks_record/clients.py", include_str!("hooks/python/_brooks_record/clients.py")),
     ("python/_brooks_record/content.py", include_str!("hooks/python/_brooks_record/content.py")),
+    ("python/_brooks_record/guard.py", include_str!("hooks/python/_brooks_record/guard.py")),
+    ("python/_brooks_record/redirects.py", include_str!("hooks/python/_brooks_record/redirects.py")),
+    ("python/_brooks_record/replies.py", include_str!("hooks/python/_brooks_record/replies.py")),
+    ("python/_brooks_record/stand_in.py", include_str!("hooks/python/_brooks_record/stand_in.py")),
     ("node/preload.cjs", include_str!("hooks/node/preload.cjs")),
     ("node/calls.cjs", include_str!("hooks/node/calls.cjs")),
     ("node/content.cjs", include_str!("hooks/node/content.cjs")),
+    ("node/guard.cjs", include_str!("hooks/node/guard.cjs")),
+    ("node/redirects.cjs", include_str!("hooks/node/redirects.cjs")),
+    ("node/replies.cjs", include_str!("hooks/node/replies.cjs")),
+    ("node/stand_in.cjs", include_str!("hooks/node/stand_in.cjs")),
 ];
 
 /// The folder is deleted when this is dropped.
-pub(super) struct HookFolder {
+pub(in crate::cli) struct HookFolder {
     path: PathBuf,
 }
 
 impl HookFolder {
-    pub(super) fn create() -> Result<HookFolder, Failure> {
+    pub(in crate::cli) fn create() -> Result<HookFolder, Failure> {
         let parent = std::env::temp_dir();
         let created = create_private_folder(&parent).and_then(|path| {
             let folder = HookFolder { path };
@@ -51,7 +59,7 @@ impl HookFolder {
     }
 
     /// Makes every Python and Node process of a command load its hook. The user's own settings follow ours.
-    pub(super) fn add_hooks_to(&self, command: &mut Command) -> CommandResult {
+    pub(in crate::cli) fn add_hooks_to(&self, command: &mut Command) -> CommandResult {
         let mut python_folders = vec![self.path.join("python")];
         if let Some(existing) = nonempty_variable("PYTHONPATH") {
             python_folders.extend(std::env::split_paths(&existing));
@@ -77,7 +85,7 @@ impl HookFolder {
     }
 
     /// Reads the events that the hooks have written so far.
-    pub(super) fn read(&self) -> Result<RecordedProgram, Failure> {
+    pub(in crate::cli) fn read(&self) -> Result<RecordedProgram, Failure> {
         let files = self.event_files().map_err(|error| self.failure(error))?;
         RecordedProgram::from_events(&mut |sink| read_lines(&files, sink)).map_err(|error| self.failure(error))
     }

@@ -1,4 +1,4 @@
-//! The output file. It replaces only an earlier recording.
+//! The output files. Each replaces only an earlier file of its kind.
 
 use std::fs::File;
 use std::io::{ErrorKind, Read, Result as IoResult};
@@ -7,20 +7,41 @@ use std::path::{Path, PathBuf};
 use super::hook_folder::random_name;
 use crate::cli::atomic_file::{AtomicFile, UNFINISHED};
 use crate::cli::terminal::console::{CommandResult, Failure};
-use crate::problem::one_line;
+use crate::problem::{one_line, plural};
 use crate::trace::recorder::{RecordedProgram, starts_recording};
+use crate::trace::rehearsal::{ReplyFile, starts_replies};
 
 /// The first row of a recording quotes no other, so it is much shorter than this.
 const HEAD_BYTES: u64 = 4096;
 
 /// Refuses an output that could not be saved, before the program spends time and money.
-pub(super) fn check(path: &Path) -> CommandResult {
-    if path == Path::new("-") {
-        return Err(Failure::Usage("-o -: standard output belongs to the recorded program; name a file".to_owned()));
-    }
-    if !is_replaceable(path).map_err(|error| Failure::Io { path: path.to_owned(), error })? {
+pub(in crate::cli) fn check(path: &Path) -> CommandResult {
+    check_file(path, "-o", "a recording", starts_recording)
+}
+
+/// Like [`check`], for the file of replies.
+pub(super) fn check_replies(path: &Path, recording: &Path) -> CommandResult {
+    check_file(path, "--replies", "a file of replies", starts_replies)?;
+    if [recording, &cut_path(recording)].iter().any(|other| resolved(other) == resolved(path)) {
         let name = shown(path);
-        return Err(Failure::Usage(format!("{name} exists and is not a recording; choose another file with -o")));
+        return Err(Failure::Usage(format!("--replies {name}: the calls are saved there; choose another file")));
+    }
+    Ok(())
+}
+
+/// Returns the path without links and dots. The folder must exist, but the file need not.
+fn resolved(path: &Path) -> Option<PathBuf> {
+    let path = path.canonicalize().or_else(|_| std::path::absolute(path)).ok()?;
+    Some(path.parent()?.canonicalize().ok()?.join(path.file_name()?))
+}
+
+fn check_file(path: &Path, flag: &str, kind: &str, has_kind: fn(&[u8]) -> bool) -> CommandResult {
+    if path == Path::new("-") {
+        return Err(Failure::Usage(format!("{flag} -: this cannot go to standard output; name a file")));
+    }
+    if !is_replaceable(path, has_kind).map_err(|error| Failure::Io { path: path.to_owned(), error })? {
+        let name = shown(path);
+        return Err(Failure::Usage(format!("{name} exists and is not {kind}; choose another file with {flag}")));
     }
 
     // An `AtomicFile` would install a handler of signals, which must not start before the program.
@@ -31,29 +52,60 @@ pub(super) fn check(path: &Path) -> CommandResult {
 }
 
 /// Writes the file. If the program has written a file of that name meanwhile, the calls are saved beside it.
-pub(super) fn save(path: &Path, recorded: &RecordedProgram) -> CommandResult {
-    if is_replaceable(path).unwrap_or(false) {
-        return write(path, recorded);
+pub(in crate::cli) fn save(path: &Path, runs: &[RecordedProgram]) -> CommandResult {
+    let target = free_name(path, starts_recording, "jsonl");
+    let mut file = AtomicFile::create(target.clone())?;
+    for run in runs {
+        run.write(&mut file).map_err(|error| Failure::Io { path: target.clone(), error })?;
     }
+    file.keep()?;
+    report_other_name(path, &target, "a recording, so the calls")
+}
 
-    let other = with_suffix(&path.with_extension(""), &format!("-{}.jsonl", random_name()));
-    write(&other, recorded)?;
+/// Like [`save`], for the file of replies, which only its owner may read.
+pub(super) fn save_replies(path: &Path, replies: &ReplyFile) -> CommandResult {
+    let target = free_name(path, starts_replies, "replies");
+    let mut file = AtomicFile::create_private(target.clone())?;
+    replies.write(&mut file).map_err(|error| Failure::Io { path: target.clone(), error })?;
+    file.keep()?;
+    report_other_name(path, &target, "a file of replies, so they")
+}
+
+/// Returns the path itself if it may be replaced, and otherwise a new name beside it.
+fn free_name(path: &Path, has_kind: fn(&[u8]) -> bool, extension: &str) -> PathBuf {
+    if is_replaceable(path, has_kind).unwrap_or(false) {
+        return path.to_owned();
+    }
+    with_suffix(&path.with_extension(""), &format!("-{}.{extension}", random_name()))
+}
+
+fn report_other_name(path: &Path, target: &Path, kind_and_subject: &str) -> CommandResult {
+    if path == target {
+        return Ok(());
+    }
     Err(Failure::Usage(format!(
-        "{} was written while the program ran and is not a recording, so the calls were saved to {}",
+        "{} was written while the program ran and is not {kind_and_subject} were saved to {}",
         shown(path),
-        shown(&other)
+        shown(target)
     )))
 }
 
-fn write(path: &Path, recorded: &RecordedProgram) -> CommandResult {
-    let mut file = AtomicFile::create(path.to_owned())?;
-    recorded.write(&mut file).map_err(|error| Failure::Io { path: path.to_owned(), error })?;
-    file.keep()?;
-    Ok(())
+/// Returns the file for the calls of a run that did not finish.
+pub(super) fn cut_path(series: &Path) -> PathBuf {
+    with_suffix(&series.with_extension(""), "-cut.jsonl")
 }
 
-/// Returns true if the file is missing, empty, or an earlier recording.
-fn is_replaceable(path: &Path) -> IoResult<bool> {
+/// Says what a file holds after a series has ended early.
+pub(in crate::cli) fn what_is_kept(path: &Path, finished_runs: usize) -> String {
+    match finished_runs {
+        0 if path.exists() => format!("{} is unchanged.", shown(path)),
+        0 => format!("{} was not written.", shown(path)),
+        runs => format!("{} has {}.", shown(path), plural(runs, "finished run")),
+    }
+}
+
+/// Returns true if the file is missing, empty, or an earlier one of its kind.
+fn is_replaceable(path: &Path, has_kind: fn(&[u8]) -> bool) -> IoResult<bool> {
     match path.metadata() {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(true),
         Err(error) => return Err(error),
@@ -63,7 +115,7 @@ fn is_replaceable(path: &Path) -> IoResult<bool> {
 
     let mut head = Vec::new();
     File::open(path)?.take(HEAD_BYTES).read_to_end(&mut head)?;
-    Ok(head.is_empty() || starts_recording(&head))
+    Ok(head.is_empty() || has_kind(&head))
 }
 
 fn with_suffix(path: &Path, suffix: &str) -> PathBuf {
@@ -73,6 +125,6 @@ fn with_suffix(path: &Path, suffix: &str) -> PathBuf {
 }
 
 /// Returns a path as it appears in a message.
-pub(super) fn shown(path: &Path) -> String {
+pub(in crate::cli) fn shown(path: &Path) -> String {
     one_line(&path.display().to_string()).into_owned()
 }

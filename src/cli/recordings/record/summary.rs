@@ -13,7 +13,7 @@ use crate::report::render::number;
 use crate::trace::Bill;
 use crate::trace::recorder::{HookReport, LimitKind, RecordedTotals};
 
-const NOT_LOADED: &str = "\
+pub(in crate::cli) const NOT_LOADED: &str = "\
 No Python or Node process loaded the recorder. It cannot record other programs, such as curl, nor
 Python before 3.8, with -I, -E or -S, in a container, or under a replaced PYTHONPATH.";
 const NO_CALLS: &str = "\
@@ -22,17 +22,20 @@ fetch and node:http, but not Bedrock, gRPC, a model inside the process, or cache
 
 pub(super) fn nothing_recorded(path: &Path, hooks: &HookReport) -> String {
     let effect = if path.exists() { "is unchanged" } else { "was not written" };
-    let cause = if !hooks.is_loaded {
+    format!("no model calls were recorded, so {} {effect}.\n{}", shown(path), cause_of_no_calls(hooks))
+}
+
+pub(super) fn cause_of_no_calls(hooks: &HookReport) -> &'static str {
+    if !hooks.is_loaded {
         NOT_LOADED
     } else if hooks.unhooked.is_empty() && hooks.failures.is_empty() && hooks.damaged == 0 {
         NO_CALLS
     } else {
         "The recorder was loaded, but did not work properly."
-    };
-    format!("no model calls were recorded, so {} {effect}.\n{cause}", shown(path))
+    }
 }
 
-pub(super) fn notes_on_hooks(hooks: &HookReport) -> Vec<Note> {
+pub(in crate::cli) fn notes_on_hooks(hooks: &HookReport) -> Vec<Note> {
     let mut notes = Vec::new();
     for library in &hooks.unhooked {
         let text = format!("this version of {library} could not be hooked, so calls may be missing or wrongly grouped");
@@ -54,7 +57,47 @@ pub(super) fn notes_on_hooks(hooks: &HookReport) -> Vec<Note> {
     notes
 }
 
-pub(super) fn print(console: &Console, path: &Path, totals: &RecordedTotals) {
+pub(super) fn note_on_missing_replies(calls: usize) -> Note {
+    let text = format!(
+        "could not keep the reply of {}, so a rehearsal will lack it. This happens if a request's body is a stream or \
+         is compressed",
+        counted(calls, "call")
+    );
+    Note::warning("recorder", text)
+}
+
+pub(super) fn print_kept_replies(console: &Console, path: &Path, count: usize) {
+    let noun = if count == 1 { "reply" } else { "replies" };
+    console.status(&format!(
+        "Kept {} {noun} in {} for brooks rehearse. It holds the model's replies as text, which may quote your prompts.",
+        number::count(count as u64),
+        shown(path)
+    ));
+}
+
+/// Prints the line of one run of a series.
+pub(super) fn print_run(console: &Console, size: u32, totals: &RecordedTotals) {
+    console.status(&format!("Size {size}: {}, {}.", counted(totals.calls, "call"), pace(totals)));
+}
+
+/// Formats the peak and the time: `4 at once, 11.1 s`.
+fn pace(totals: &RecordedTotals) -> String {
+    format!("{} at once, {}", number::count(totals.peak as u64), number::seconds(totals.seconds))
+}
+
+/// Adds the counts and the limits of a later run.
+fn add_run(mut total: RecordedTotals, run: RecordedTotals) -> RecordedTotals {
+    total.calls += run.calls;
+    total.failed += run.failed;
+    total.without_tokens += run.without_tokens;
+    total.limits.extend(run.limits);
+    total.ignored_limits.extend(run.ignored_limits);
+    total
+}
+
+pub(super) fn print(console: &Console, path: &Path, runs: Vec<RecordedTotals>) {
+    let run_count = runs.len();
+    let Some(totals) = &runs.into_iter().reduce(add_run) else { return };
     if console.quiet {
         return;
     }
@@ -63,14 +106,12 @@ pub(super) fn print(console: &Console, path: &Path, totals: &RecordedTotals) {
     let bill = read_bill(path).unwrap_or_default();
     let is_known = totals.without_tokens == 0 && bill.unpriced == 0 && (bill.calls > 0 || bill.has_only_embeddings());
     let cost = if is_known { number::money(bill.cost()) } else { "cost unknown".to_owned() };
-    console.status(&format!(
-        "Recorded {} in {} to {}: {} at once, {}, {cost}.",
-        counted(totals.calls, "call"),
-        counted(totals.tasks, "task"),
-        shown(path),
-        number::count(totals.peak as u64),
-        number::seconds(totals.seconds),
-    ));
+    let calls = counted(totals.calls, "call");
+    console.status(&if run_count == 1 {
+        format!("Recorded {calls} in {} to {}: {}, {cost}.", counted(totals.tasks, "task"), shown(path), pace(totals))
+    } else {
+        format!("Recorded {calls} in {run_count} runs to {}: {cost}.", shown(path))
+    });
     if totals.failed > 0 {
         console.status(&format!("{} failed or did not finish.", counted(totals.failed, "call")));
     }
@@ -84,8 +125,8 @@ pub(super) fn print(console: &Console, path: &Path, totals: &RecordedTotals) {
         console.tell(note);
     }
     if totals.failed < totals.calls {
-        console
-            .status(&format!("To predict other numbers of workers: brooks sweep {}", shell_os_word(path.as_os_str())));
+        let purpose = if run_count == 1 { "predict other numbers of workers" } else { "compare the sizes" };
+        console.status(&format!("To {purpose}: brooks sweep {}", shell_os_word(path.as_os_str())));
     }
 }
 

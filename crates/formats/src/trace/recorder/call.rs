@@ -2,7 +2,7 @@
 
 use compact_str::CompactString;
 
-use super::event::{CallEvent, Status};
+use super::event::{CallEvent, ReplyMatch, Status};
 use super::limits::{self, StatedLimits};
 use crate::trace::import::response_usage;
 use crate::trace::model::Usage;
@@ -24,6 +24,7 @@ pub(super) struct Call {
     pub(super) duration_s: f64,
     pub(super) status: Status,
     pub(super) body: i64,
+    pub(super) rehearsed: Option<ReplyMatch>,
     pub(super) model: CompactString,
     pub(super) is_embedding: bool,
     pub(super) is_ollama: bool,
@@ -45,6 +46,7 @@ impl Call {
             duration_s: event.duration_s.max(0.0),
             status: event.status,
             body: event.body,
+            rehearsed: event.rehearsed,
             model: event.model.chars().take(MAX_MODEL_CHARACTERS).collect(),
             is_embedding: event.is_embedding,
             is_ollama: event.usage.get("prompt_eval_count").is_some() || event.usage.get("eval_count").is_some(),

@@ -20,6 +20,8 @@ pub(super) enum Event {
     Failed(String),
     /// A request went to the address of a model, but the model is unknown.
     Skipped(IgnoredAny),
+    /// A rehearsal has refused a connection to the named host.
+    Refused(String),
     Call(Box<CallEvent>),
 }
 
@@ -48,6 +50,7 @@ pub(super) struct CallEvent {
     pub(super) server: Server,
     /// The headers on rate limits, with names in lower case.
     pub(super) limits: BTreeMap<String, String>,
+    pub(super) rehearsed: Option<ReplyMatch>,
     /// A hash of the path and the body.
     pub(super) body: i64,
     pub(super) request: Hashes,
@@ -78,6 +81,27 @@ pub(super) enum Failure {
     /// The status was 200, but the body reports an error.
     #[serde(rename = "error_in_stream")]
     InStream,
+}
+
+/// How the stand-in of a rehearsal chose a reply.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ReplyMatch {
+    /// The recorded request had the same body.
+    Exact,
+    Similar,
+    /// The reply was used before, or belongs to a different request.
+    Borrowed,
+}
+
+impl ReplyMatch {
+    pub fn name(self) -> &'static str {
+        match self {
+            ReplyMatch::Exact => "exact",
+            ReplyMatch::Similar => "similar",
+            ReplyMatch::Borrowed => "borrowed",
+        }
+    }
 }
 
 /// Who answered, as far as the period of a limit depends on it.

@@ -6,6 +6,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use serde::{Deserialize, Serialize};
+
 use super::event::Server;
 
 const MINUTE_S: f64 = 60.0;
@@ -16,7 +18,8 @@ const PERIOD_TOLERANCE: f64 = 0.15;
 type Headers = BTreeMap<String, String>;
 
 /// What a limit counts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize)]
+#[serde(rename_all = "snake_case")]
 pub enum LimitKind {
     Requests,
     Tokens,
@@ -25,11 +28,11 @@ pub enum LimitKind {
 }
 
 impl LimitKind {
-    const ALL: [LimitKind; 4] =
+    pub(crate) const ALL: [LimitKind; 4] =
         [LimitKind::Requests, LimitKind::Tokens, LimitKind::InputTokens, LimitKind::OutputTokens];
 
     /// Returns the end of the file's keys `limit_X` and `remaining_X`.
-    pub(super) fn key(self) -> &'static str {
+    pub(crate) fn key(self) -> &'static str {
         match self {
             LimitKind::Requests => "requests",
             LimitKind::Tokens => "tokens",

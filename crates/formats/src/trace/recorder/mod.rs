@@ -22,12 +22,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::{Result as IoResult, Write};
 
 use self::call::Call;
-use self::event::Event;
+use self::event::{Event, Status};
 use self::quotes::{QuoteSearch, ReplySample};
 use self::tasks::Placement;
 
+pub use self::event::ReplyMatch;
 pub use self::limits::LimitKind;
-pub use self::rows::starts_recording;
+pub use self::rows::{RunLabel, starts_recording};
 pub use self::totals::RecordedTotals;
 
 /// Receives the events of the hooks, each a line of JSON.
@@ -46,6 +47,8 @@ pub struct HookReport {
     pub skipped: usize,
     /// The number of events that could not be read, as when a process was killed while writing.
     pub damaged: usize,
+    /// The number of connections that a rehearsal refused, by host.
+    pub refused: BTreeMap<String, usize>,
 }
 
 /// The calls of one run of a program, grouped into tasks.
@@ -56,6 +59,8 @@ pub struct RecordedProgram {
     /// The stated limits that were left out, because they are not known to be per minute.
     ignored_limits: BTreeSet<LimitKind>,
     pub hooks: HookReport,
+    /// Only the caller knows when the command ran.
+    pub label: Option<RunLabel>,
 }
 
 impl RecordedProgram {
@@ -76,6 +81,7 @@ impl RecordedProgram {
                 Some(Event::Unhooked(library)) => drop(hooks.unhooked.insert(library)),
                 Some(Event::Failed(error)) => *hooks.failures.entry(error).or_default() += 1,
                 Some(Event::Skipped(_)) => hooks.skipped += 1,
+                Some(Event::Refused(host)) => *hooks.refused.entry(host).or_default() += 1,
                 None => hooks.damaged += 1,
             }
             line_count += 1;
@@ -104,12 +110,22 @@ impl RecordedProgram {
         let placements = tasks::place(&calls, &search.finish());
         let stated = calls.iter_mut().map(|call| (call.model.as_str(), &mut call.limits)).collect();
         let ignored_limits = limits::keep_those_per_minute(stated);
-        Ok(RecordedProgram { calls, placements, ignored_limits, hooks })
+        Ok(RecordedProgram { calls, placements, ignored_limits, hooks, label: None })
     }
 
     /// Returns true if no call was recorded.
     pub fn is_empty(&self) -> bool {
         self.calls.is_empty()
+    }
+
+    /// Counts the successful calls that no stand-in has answered.
+    pub fn unrehearsed_answers(&self) -> usize {
+        self.calls.iter().filter(|call| call.status.is_success() && call.rehearsed.is_none()).count()
+    }
+
+    /// Counts the calls that met a rate limit.
+    pub fn rate_limited(&self) -> usize {
+        self.calls.iter().filter(|call| call.status == Status::Http(429)).count()
     }
 
     /// Writes the file.
@@ -118,7 +134,7 @@ impl RecordedProgram {
     ///
     /// Those of `out`.
     pub fn write(&self, out: &mut dyn Write) -> IoResult<()> {
-        rows::write(&self.calls, &self.placements, out)
+        rows::write(&self.calls, &self.placements, self.label, out)
     }
 
     /// Returns the figures of the summary.

@@ -6,10 +6,20 @@ use std::io::{Result as IoResult, Write};
 use serde_json::{Map, Value, json};
 
 use super::call::Call;
+use super::event::ReplyMatch;
 use super::tasks::Placement;
 
 /// The version of the format.
 const VERSION: u32 = 1;
+
+/// What each row says about the run of the command.
+#[derive(Clone, Copy, Debug)]
+pub struct RunLabel {
+    /// Seconds since 1970.
+    pub start: f64,
+    pub seconds: f64,
+    pub size: Option<u32>,
+}
 
 /// Returns true if a file that starts with these bytes was written by `brooks record`.
 pub fn starts_recording(head: &[u8]) -> bool {
@@ -17,17 +27,22 @@ pub fn starts_recording(head: &[u8]) -> bool {
     serde_json::from_slice::<Value>(first_line).is_ok_and(|row| row["recorder"].is_u64())
 }
 
-pub(super) fn write(calls: &[Call], placements: &[Placement], out: &mut dyn Write) -> IoResult<()> {
+pub(super) fn write(
+    calls: &[Call],
+    placements: &[Placement],
+    run: Option<RunLabel>,
+    out: &mut dyn Write,
+) -> IoResult<()> {
     let mut thread_numbers = BTreeMap::new();
     for (call, placement) in calls.iter().zip(placements) {
         let next_number = thread_numbers.len() + 1;
         let thread = *thread_numbers.entry(call.thread).or_insert(next_number);
-        writeln!(out, "{}", Value::Object(row(call, placement, thread)))?;
+        writeln!(out, "{}", Value::Object(row(call, placement, thread, run)))?;
     }
     Ok(())
 }
 
-fn row(call: &Call, placement: &Placement, thread: usize) -> Map<String, Value> {
+fn row(call: &Call, placement: &Placement, thread: usize, run: Option<RunLabel>) -> Map<String, Value> {
     let after: Vec<String> = placement.after.iter().copied().map(task_name).collect();
     // An embedding has no output, though some servers report zero.
     let output = if call.is_embedding { None } else { call.usage.output };
@@ -52,6 +67,10 @@ fn row(call: &Call, placement: &Placement, thread: usize) -> Map<String, Value> 
         ("thread", json!(thread)),
         ("after", if after.is_empty() { Value::Null } else { json!(after) }),
         ("retry_after_s", json!(call.retry_after_s)),
+        ("run", json!(run.map(|run| rounded(run.start)))),
+        ("run_s", json!(run.map(|run| rounded(run.seconds)))),
+        ("size", json!(run.and_then(|run| run.size))),
+        ("rehearsed", json!(call.rehearsed.map(ReplyMatch::name))),
     ];
 
     let known = values.into_iter().filter(|(_, value)| !value.is_null());

@@ -7,7 +7,9 @@ const { join } = require("node:path");
 const { performance } = require("node:perf_hooks");
 const { threadId } = require("node:worker_threads");
 const content = require("./content.cjs");
+const replies = require("./replies.cjs");
 
+const IS_REHEARSAL = Boolean(process.env.BROOKS_STAND_IN);
 const FILE = join(__dirname, "..", `${process.pid}-${threadId}.jsonl`);
 
 const ENDPOINT = new RegExp(
@@ -34,7 +36,7 @@ function append(event) {
 
 /**
  * Writes an event that only has a name. It never throws.
- * @param {"loaded" | "unhooked" | "failed" | "skipped"} kind
+ * @param {"loaded" | "unhooked" | "failed" | "skipped" | "refused"} kind
  * @param {string} subject
  */
 function report(kind, subject) {
@@ -67,6 +69,7 @@ function safely(name, action) {
  * @param {string[]} headerNames
  */
 function serverKind(host, headerNames) {
+  if (IS_REHEARSAL) return "local";
   if (host.endsWith(".groq.com") || headerNames.some((name) => name.startsWith("x-groq-"))) return "groq";
   if (host.endsWith(".openai.com")) return "openai";
   return LOCAL_HOST.test(host) ? "local" : "other";
@@ -82,12 +85,19 @@ class Call {
   server = "other";
   /** @type {Record<string, string>} */
   limits = {};
+  contentType = "";
+  /**
+   * How the stand-in of a rehearsal chose the reply.
+   * @type {string | null}
+   */
+  rehearsed = null;
   /**
    * Undoes the compression of the chunks.
    * @type {(raw: Buffer) => Buffer}
    */
   decode = (raw) => raw;
   clockAtStart = performance.now();
+  clockAtFirstChunk = this.clockAtStart;
   clockAtLastChunk = this.clockAtStart;
 
   /**
@@ -98,6 +108,7 @@ class Call {
     this.host = host;
     this.path = path;
     openCalls.add(this);
+    replies.prepare();
   }
 
   restart() {
@@ -110,11 +121,13 @@ class Call {
    */
   answer(status, headers) {
     this.status = status;
-    this.clockAtLastChunk = performance.now();
+    this.clockAtFirstChunk = this.clockAtLastChunk = performance.now();
 
     this.server = serverKind(this.host, headers.map(([name]) => name));
     for (const [name, value] of headers) {
       if (LIMIT_HEADER.test(name) && LIMIT_VALUE.test(String(value))) this.limits[name] = String(value);
+      if (name === "content-type") this.contentType = String(value);
+      if (name === "x-brooks-rehearsed" && IS_REHEARSAL) this.rehearsed = String(value);
     }
   }
 
@@ -123,6 +136,7 @@ class Call {
     // The program may change or detach the original.
     this.chunks.push(Buffer.from(chunk));
     this.clockAtLastChunk = performance.now();
+    if (this.chunks.length === 1) this.clockAtFirstChunk = this.clockAtLastChunk;
   }
 
   /**
@@ -141,7 +155,8 @@ class Call {
     const now = performance.now();
     const body = Buffer.concat(this.request).toString();
     const request = content.parse(body)[0] ?? {};
-    const reply = new content.Reply(safely("decode", () => this.decode(Buffer.concat(this.chunks)).toString()) ?? "");
+    const replyBody = safely("decode", () => this.decode(Buffer.concat(this.chunks)).toString()) ?? "";
+    const reply = new content.Reply(replyBody);
 
     const model = request.model || this.path.match(MODEL_IN_PATH)?.[1] || reply.model;
     if (typeof model !== "string") {
@@ -168,11 +183,23 @@ class Call {
       tier: typeof tier === "string" && TIER.test(tier) ? tier : null,
       server: this.server,
       limits: this.limits,
+      rehearsed: this.rehearsed,
       body: content.digest(this.path + body),
       request: asked.hashes(),
       reply: reply.strings.hashes(),
     };
     append({ call });
+
+    replies.send({
+      start: call.start,
+      duration_s: call.duration_s,
+      status: call.status,
+      path: this.path,
+      content_type: this.contentType,
+      first_byte_s: (this.clockAtFirstChunk - this.clockAtStart) / 1000,
+      request: body,
+      reply: replyBody,
+    });
   }
 
   /**
@@ -187,6 +214,15 @@ class Call {
 }
 
 /**
+ * Decides both what is recorded and what a rehearsal redirects.
+ * @param {string} method
+ * @param {string} path without a query
+ */
+function isModelCall(method, path) {
+  return method.toUpperCase() === "POST" && ENDPOINT.test(path);
+}
+
+/**
  * Returns a new call if the request goes to a model.
  * @param {string} method
  * @param {string} host
@@ -194,11 +230,11 @@ class Call {
  */
 function begin(method, host, target) {
   const [path] = target.split("?");
-  return method.toUpperCase() === "POST" && ENDPOINT.test(path) ? new Call(host, path) : undefined;
+  return isModelCall(method, path) ? new Call(host, path) : undefined;
 }
 
 function finishOpenCalls() {
   for (const call of openCalls) call.finish("error_cancelled");
 }
 
-module.exports = { begin, finishOpenCalls, report, safely };
+module.exports = { IS_REHEARSAL, begin, finishOpenCalls, isModelCall, report, safely };

@@ -1,7 +1,7 @@
 // Notes each HTTP attempt at a model, for `brooks record`. It hooks `fetch` and `node:http`, which `node:https` uses.
 "use strict";
 
-const { begin, finishOpenCalls, report, safely } = require("./calls.cjs");
+const { IS_REHEARSAL, begin, finishOpenCalls, report, safely } = require("./calls.cjs");
 
 /** @typedef {NonNullable<ReturnType<typeof begin>>} Call */
 /** @typedef {import("node:http").ClientRequest} ClientRequest */
@@ -244,5 +244,11 @@ for (const [name, patch] of Object.entries({ fetch: patchFetch, "node:http": pat
     report("unhooked", name);
   }
 }
+if (IS_REHEARSAL) {
+  const { redirectFetch, redirectHttp } = require("./redirects.cjs");
+  redirectFetch();
+  redirectHttp();
+}
+if (process.env.BROOKS_OFFLINE) require("./guard.cjs").guardSockets();
 process.on("exit", finishOpenCalls);
 report("loaded", "node");

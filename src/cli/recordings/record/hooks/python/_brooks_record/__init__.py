@@ -30,6 +30,16 @@ PATCHES = {
     "httpx": "patch_httpx",
     "httpx2": "patch_httpx",
 }
+# The function in `redirects` that sends the calls of each library to the stand-in of `brooks rehearse`.
+REDIRECTS = {
+    "aiohttp": "redirect_aiohttp",
+    "http.client": "redirect_http_client",
+    "httpx": "redirect_httpx",
+    "httpx2": "redirect_httpx",
+    "urllib3.connectionpool": "redirect_urllib3",
+}
+IS_REHEARSAL = bool(os.environ.get("BROOKS_STAND_IN"))
+LIBRARIES = {**PATCHES, **REDIRECTS} if IS_REHEARSAL else PATCHES
 
 
 def append(event: str) -> None:
@@ -53,9 +63,14 @@ def report(kind: str, subject: str) -> None:
 
 def patch(name: str, module: ModuleType) -> None:
     try:
-        from . import clients
+        if name in PATCHES:
+            from . import clients
 
-        getattr(clients, PATCHES[name])(module)
+            getattr(clients, PATCHES[name])(module)
+        if IS_REHEARSAL and name in REDIRECTS:
+            from . import redirects
+
+            getattr(redirects, REDIRECTS[name])(module)
     except Exception:
         report("unhooked", name)
 
@@ -85,7 +100,7 @@ class Finder:
 
     def find_spec(self, name: str, path: Any = None, target: Any = None) -> ModuleSpec | None:
         search = (_thread.get_ident(), name)
-        if name not in PATCHES or search in self._searches:
+        if name not in LIBRARIES or search in self._searches:
             return None
 
         self._searches.add(search)
@@ -102,8 +117,13 @@ class Finder:
 
 
 def install() -> None:
+    if os.environ.get("BROOKS_OFFLINE"):
+        from . import guard
+
+        sys.addaudithook(guard.audit)
+
     sys.meta_path.insert(0, Finder())
-    for name in PATCHES:
+    for name in LIBRARIES:
         # A .pth file may have imported it already.
         if name in sys.modules:
             patch(name, sys.modules[name])

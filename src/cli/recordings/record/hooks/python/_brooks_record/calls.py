@@ -14,7 +14,7 @@ import time
 import weakref
 from typing import Any, Callable, TypeVar
 
-from . import append, content, report
+from . import IS_REHEARSAL, append, content, replies, report
 
 T = TypeVar("T")
 
@@ -70,6 +70,8 @@ def current_job() -> int | None:
 
 def server_kind(host: str, header_names: list[str]) -> str:
     """Names the servers for which the period of a rate limit is known."""
+    if IS_REHEARSAL:
+        return "local"
     if host.endswith(".groq.com") or any(name.startswith("x-groq-") for name in header_names):
         return "groq"
     if host.endswith(".openai.com"):
@@ -89,6 +91,9 @@ class Call:
         self.status: int | None = None
         self.server = "other"
         self.limits: dict[str, str] = {}
+        self.content_type = ""
+        # How the stand-in of a rehearsal chose the reply.
+        self.rehearsed: str | None = None
         self.chunks: list[bytes] = []
         # Undoes the compression and the framing of the chunks.
         self.decode: Callable[[bytes], bytes] = bytes
@@ -99,13 +104,15 @@ class Call:
     def restart(self) -> None:
         self.start = time.time()
         self.clock_at_start = time.perf_counter()
-        self.clock_at_last_chunk = self.clock_at_start
+        self.clock_at_first_chunk = self.clock_at_last_chunk = self.clock_at_start
 
     def answer(self, status: int, headers: Any) -> None:
         self.status = status
-        self.clock_at_last_chunk = time.perf_counter()
+        self.clock_at_first_chunk = self.clock_at_last_chunk = time.perf_counter()
 
         pairs = [(name.lower(), value) for name, value in headers.items()]
+        self.content_type = dict(pairs).get("content-type", "")
+        self.rehearsed = dict(pairs).get("x-brooks-rehearsed") if IS_REHEARSAL else None
         self.server = server_kind(self.host, [name for name, _ in pairs])
         self.limits = {
             name: value for name, value in pairs if LIMIT_HEADER.fullmatch(name) and LIMIT_VALUE.fullmatch(value)
@@ -113,8 +120,10 @@ class Call:
 
     def receive(self, chunk: bytes) -> None:
         if chunk:
-            self.chunks.append(chunk)
             self.clock_at_last_chunk = time.perf_counter()
+            if not self.chunks:
+                self.clock_at_first_chunk = self.clock_at_last_chunk
+            self.chunks.append(chunk)
 
     def finish(self, error: BaseException | None = None) -> None:
         """Writes the event of the call. Only the first of several attempts to finish it counts."""
@@ -132,7 +141,8 @@ class Call:
     def write(self, error: BaseException | None) -> None:
         now = time.perf_counter()
         request = next(iter(content.parse(self.request)), {})
-        reply = content.Reply(safely(self.decode, b"".join(self.chunks)) or b"")
+        reply_body = safely(self.decode, b"".join(self.chunks)) or b""
+        reply = content.Reply(reply_body)
 
         in_path = MODEL_IN_PATH.search(self.path)
         model = request.get("model") or (in_path and in_path[1]) or reply.model
@@ -161,11 +171,18 @@ class Call:
             "tier": tier if isinstance(tier, str) and TIER.fullmatch(tier) else None,
             "server": self.server,
             "limits": self.limits,
+            "rehearsed": self.rehearsed,
             "body": content.digest(self.path.encode(errors="ignore") + self.request),
             "request": asked.hashes(),
             "reply": reply.strings.hashes(),
         }
         append(json.dumps({"call": event}))
+
+        if replies.IS_WANTED:
+            exchange = {key: event[key] for key in ("start", "duration_s", "status")}
+            first_byte_s = self.clock_at_first_chunk - self.clock_at_start
+            exchange.update(path=self.path, content_type=self.content_type, first_byte_s=first_byte_s)
+            replies.send(exchange, self.request, reply_body)
 
     def outcome(self, error: BaseException | None, reply: content.Reply) -> int | str:
         # aiohttp can raise the status instead of returning it.
@@ -180,16 +197,27 @@ class Call:
         return "error_in_stream" if reply.has_error else self.status
 
 
+def split_url(url: object) -> tuple[str, str]:
+    """Returns the host, which is empty if the URL is only a path, and the path without its query."""
+    parts = URL.match(str(url))
+    return (parts["host"] or "", parts["path"]) if parts else ("", "")
+
+
+def is_model_call(method: str, path: str) -> bool:
+    """Decides both what is recorded and what a rehearsal redirects."""
+    return method.upper() == "POST" and ENDPOINT.search(path) is not None
+
+
 def begin(method: str, url: object, host: str = "") -> Call | None:
     """Returns a new call if the request goes to a model. `host` is needed if the URL is only a path."""
-    parts = URL.match(str(url))
-    if method.upper() != "POST" or parts is None or not ENDPOINT.search(parts["path"]):
+    host_in_url, path = split_url(url)
+    if not is_model_call(method, path):
         return None
 
     outer = current.get()
-    if outer is not None and outer in open_calls and outer.path == parts["path"]:
+    if outer is not None and outer in open_calls and outer.path == path:
         return None
-    return Call(parts["host"] or host, parts["path"])
+    return Call(host_in_url or host, path)
 
 
 class Sending:

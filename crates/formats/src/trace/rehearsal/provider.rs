@@ -1,0 +1,88 @@
+//! Decides how the stand-in answers each call of one run.
+
+use std::collections::BTreeMap;
+
+use super::chooser::Chooser;
+use super::file::ReplyFile;
+use super::limiter::{Demand, Limiter, TypedLimits};
+use super::request::Request;
+use crate::trace::recorder::ReplyMatch;
+
+/// A program that makes this many times the recorded calls is probably in a loop that no recorded reply ends.
+const MAX_CALLS_PER_REPLY: usize = 100;
+
+/// The answer to a call. The headers state the rate limits.
+#[derive(Debug)]
+pub enum Decision {
+    /// The reply at this position in the file.
+    Reply {
+        position: usize,
+        matched: ReplyMatch,
+        headers: Vec<(String, String)>,
+    },
+    RateLimited {
+        wait_s: f64,
+        headers: Vec<(String, String)>,
+    },
+    /// No recorded call has the form of this one.
+    NoReply,
+    /// The program has made more than `limit` calls.
+    TooManyCalls {
+        limit: usize,
+    },
+}
+
+/// The state of the provider that the stand-in plays.
+pub struct Provider {
+    chooser: Chooser,
+    /// The limiter of all models, which replaces the stated ones.
+    typed: Option<Limiter>,
+    stated: BTreeMap<String, Limiter>,
+    answered: usize,
+}
+
+impl Provider {
+    pub fn new(file: &ReplyFile, size: u32, typed: Option<TypedLimits>) -> Provider {
+        let stated = file.header.limits.iter().map(|(model, limits)| (model.clone(), Limiter::per_minute(limits)));
+        Provider {
+            chooser: Chooser::new(file, size),
+            typed: typed.map(|typed| typed.0),
+            stated: stated.collect(),
+            answered: 0,
+        }
+    }
+
+    /// Decides on a call that arrives `now_s` seconds into the run. `file` is the one given to [`Provider::new`].
+    pub fn decide(&mut self, file: &ReplyFile, request: &Request, now_s: f64) -> Decision {
+        let limit = MAX_CALLS_PER_REPLY * file.replies.len();
+        if self.answered >= limit {
+            return Decision::TooManyCalls { limit };
+        }
+        let Some(choice) = self.chooser.choose(request) else { return Decision::NoReply };
+
+        let reply = &file.replies[choice.reply];
+        let mut headers = Vec::new();
+        if let Some(limiter) = self.typed.as_mut().or_else(|| self.stated.get_mut(&reply.model)) {
+            let demand = Demand {
+                input: f64::from(reply.input_tokens) * reply.scale(request),
+                cached: f64::from(reply.cached_tokens) * reply.scale(request),
+                output: f64::from(reply.output_tokens),
+                duration_s: reply.duration_s,
+            };
+            let admitted = limiter.admit(demand, now_s);
+            headers = limiter.headers(request.endpoint == "messages");
+            if let Err(wait_s) = admitted {
+                return Decision::RateLimited { wait_s, headers };
+            }
+        }
+
+        self.chooser.count_use(choice);
+        self.answered += 1;
+        Decision::Reply { position: choice.reply, matched: choice.matched, headers }
+    }
+
+    /// Returns the number of calls that have got a reply.
+    pub fn answered(&self) -> usize {
+        self.answered
+    }
+}

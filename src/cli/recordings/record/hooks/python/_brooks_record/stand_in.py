@@ -1,0 +1,35 @@
+"""Decides which requests go to the stand-in server of `brooks rehearse`. stand_in.cjs does the same for Node."""
+
+from __future__ import annotations
+
+import os
+
+from .calls import is_model_call, split_url
+
+HOST = "127.0.0.1"
+_port, _, _token = os.environ.get("BROOKS_STAND_IN", "").partition("/")
+PORT = int(_port or 0)
+ORIGIN = f"http://{HOST}:{PORT}"
+# The stand-in answers only paths that start with this secret.
+PREFIX = f"/{_token}/"
+
+
+def is_moved(url: object) -> bool:
+    return bool(PORT) and split_url(url)[1].startswith(PREFIX)
+
+
+def moved_path(method: str, url: object, body: object = None) -> str | None:
+    """Returns the path at `ORIGIN` to which a request must go instead, without TLS or a proxy.
+
+    It returns None outside a rehearsal, for a request that is not a model call, and for one that was moved already.
+    `url` may be only a path. Pass the body if it is known.
+    """
+    path = split_url(url)[1]
+    if not PORT or is_moved(url) or not is_model_call(method, path):
+        return None
+
+    # MCP servers and chat services also have this path, but a model's API needs the name of a model there.
+    text = body.encode(errors="ignore") if isinstance(body, str) else body
+    if path.rstrip("/").endswith("/messages") and isinstance(text, bytes) and text and b'"model"' not in text:
+        return None
+    return PREFIX + path.lstrip("/")

@@ -1,0 +1,100 @@
+//! Builds the command for each size, for both `record` and `rehearse`.
+
+use std::ffi::OsString;
+use std::io::{Error, ErrorKind};
+use std::path::Path;
+use std::process::{Command, ExitStatus};
+use std::str::FromStr;
+use std::time::{Instant, SystemTime};
+
+use crate::cli::terminal::console::{CommandResult, Failure};
+use crate::scenario::argument_values;
+use crate::trace::recorder::RunLabel;
+
+/// What stands for the size in a command.
+const PLACEHOLDER: &str = "{n}";
+
+/// The value of `-n`, in the typed order and with its repeats.
+#[derive(Clone, Debug)]
+pub(in crate::cli) struct Sizes(pub(in crate::cli) Vec<u32>);
+
+impl FromStr for Sizes {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Sizes, String> {
+        let values = argument_values(text)?;
+        let sizes: Option<Vec<u32>> = values.iter().map(|value| value.parse().ok().filter(|&size| size > 0)).collect();
+        match sizes {
+            Some(sizes) if !sizes.is_empty() => Ok(Sizes(sizes)),
+            _ => Err("expected whole numbers from 1, such as 4, 2,4,8 or 1..4".to_owned()),
+        }
+    }
+}
+
+impl Sizes {
+    /// Refuses different sizes if the command would be the same for all of them.
+    pub(in crate::cli) fn check_placeholder(&self, words: &[OsString]) -> CommandResult {
+        let has_placeholder = words.iter().filter_map(|word| word.to_str()).any(|word| word.contains(PLACEHOLDER));
+        if has_placeholder || self.0.iter().all(|&size| size == self.0[0]) {
+            return Ok(());
+        }
+        Err(Failure::Usage(format!(
+            "several sizes need {PLACEHOLDER} in the command, where the size goes, as in `-- python team.py \
+             {PLACEHOLDER}` or `-- env WORKERS={PLACEHOLDER} python job.py`"
+        )))
+    }
+}
+
+pub(in crate::cli) fn with_size(text: &str, size: u32) -> String {
+    text.replace(PLACEHOLDER, &size.to_string())
+}
+
+/// Returns the command with the size in all of its words. Without a size, they stay as they are.
+pub(in crate::cli) fn command_at(words: &[OsString], size: Option<u32>) -> Command {
+    let mut words = words.iter().map(|word| match (word.to_str(), size) {
+        (Some(text), Some(size)) => with_size(text, size).into(),
+        _ => word.clone(),
+    });
+    let mut command = Command::new(words.next().unwrap_or_default());
+    command.args(words);
+    command
+}
+
+/// Returns the exit code as a shell would report it.
+pub(in crate::cli) fn exit_code(status: ExitStatus) -> i32 {
+    #[cfg(unix)]
+    if let Some(signal) = std::os::unix::process::ExitStatusExt::signal(&status) {
+        /// A shell adds the number of a fatal signal to this.
+        const SIGNAL_EXIT_CODE: i32 = 128;
+        return SIGNAL_EXIT_CODE + signal;
+    }
+    status.code().unwrap_or(1)
+}
+
+pub(in crate::cli) fn cannot_start(program: &Path, error: &Error) -> Failure {
+    let reason = if program.is_file() {
+        "cannot run this file; a script needs its interpreter, as in `-- python job.py`".to_owned()
+    } else if error.kind() == ErrorKind::NotFound {
+        "command not found".to_owned()
+    } else {
+        error.to_string()
+    };
+    Failure::Io { path: program.to_owned(), error: Error::other(reason) }
+}
+
+/// Times one run of a command.
+pub(in crate::cli) struct RunClock {
+    date: SystemTime,
+    started: Instant,
+}
+
+impl RunClock {
+    pub(in crate::cli) fn start() -> RunClock {
+        RunClock { date: SystemTime::now(), started: Instant::now() }
+    }
+
+    pub(in crate::cli) fn stop(self, size: Option<u32>) -> RunLabel {
+        let start = self.date.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default().as_secs_f64();
+        RunLabel { start, seconds: self.started.elapsed().as_secs_f64(), size }
+    }
+}

@@ -1,0 +1,110 @@
+//! Reads requests and writes responses in HTTP/1.1, as far as the clients of models need it.
+
+use std::fmt::Write as _;
+use std::io::{BufRead, Read, Result as IoResult, Write};
+
+use httparse::Status;
+
+const MAX_HEAD_BYTES: u64 = 1 << 16;
+const MAX_HEADERS: usize = 200;
+/// No provider accepts a larger request.
+const MAX_BODY_BYTES: u64 = 1 << 28;
+
+/// The part of a request before its body.
+pub(super) struct Head {
+    /// Without the query.
+    pub(super) path: String,
+    /// `None` for a body in chunks.
+    length: Option<u64>,
+    /// True if the client wants the connection to be closed after the response.
+    pub(super) is_last: bool,
+}
+
+/// Returns `None` if the connection has ended, or the request is invalid.
+pub(super) fn read_head(reader: &mut dyn BufRead) -> Option<Head> {
+    let mut bytes = Vec::new();
+    let mut reader = reader.take(MAX_HEAD_BYTES);
+    while !bytes.ends_with(b"\r\n\r\n") {
+        reader.read_until(b'\n', &mut bytes).ok().filter(|&count| count > 0)?;
+    }
+    let mut headers = [httparse::EMPTY_HEADER; MAX_HEADERS];
+    let mut request = httparse::Request::new(&mut headers);
+    request.parse(&bytes).ok().filter(Status::is_complete)?;
+
+    let mut head = Head { path: request.path?.split('?').next()?.to_owned(), length: Some(0), is_last: false };
+    for header in request.headers {
+        let value = header.value.trim_ascii();
+        match header.name.to_ascii_lowercase().as_str() {
+            "content-length" if head.length.is_some() => head.length = Some(str::from_utf8(value).ok()?.parse().ok()?),
+            "transfer-encoding" => head.length = None,
+            "connection" => head.is_last = value.eq_ignore_ascii_case(b"close"),
+            _ => {}
+        }
+    }
+    Some(head)
+}
+
+pub(super) fn read_body(reader: &mut dyn BufRead, head: &Head) -> Option<Vec<u8>> {
+    let mut reader = reader.take(MAX_BODY_BYTES);
+    let mut body = Vec::new();
+    if let Some(length) = head.length {
+        return append(&mut reader, length, &mut body).map(|()| body);
+    }
+
+    loop {
+        let mut line = Vec::new();
+        reader.read_until(b'\n', &mut line).ok()?;
+        let Ok(Status::Complete((_, length))) = httparse::parse_chunk_size(&line) else { return None };
+        append(&mut reader, length, &mut body)?;
+        // A line break follows each chunk, also the empty last one.
+        reader.read_until(b'\n', &mut line).ok()?;
+        if length == 0 {
+            return Some(body);
+        }
+    }
+}
+
+fn append(reader: &mut dyn BufRead, length: u64, body: &mut Vec<u8>) -> Option<()> {
+    let count = reader.take(length).read_to_end(body).ok()?;
+    (count as u64 == length).then_some(())
+}
+
+pub(super) struct Response {
+    pub(super) status: u16,
+    pub(super) headers: Vec<(String, String)>,
+    pub(super) body: String,
+}
+
+impl Response {
+    pub(super) fn send(&self, out: &mut dyn Write) -> IoResult<()> {
+        let head = self.head(&format!("content-length: {}", self.body.len()));
+        out.write_all((head + &self.body).as_bytes())
+    }
+
+    /// Sends the head and about half of the events, calls `pause`, and sends the rest.
+    pub(super) fn send_in_two_pieces(&self, out: &mut dyn Write, pause: impl FnOnce()) -> IoResult<()> {
+        let middle = self.body.floor_char_boundary(self.body.len() / 2);
+        // The last event must wait, because a client may stop reading there.
+        let separator = if self.body.contains("\n\n") { "\n\n" } else { "\n" };
+        let line_end = self.body[..middle].rfind(separator).map(|start| start + separator.len());
+        let (first, rest) = self.body.split_at(line_end.unwrap_or(middle));
+
+        out.write_all((self.head("transfer-encoding: chunked") + &chunk(first)).as_bytes())?;
+        pause();
+        out.write_all((chunk(rest) + "0\r\n\r\n").as_bytes())
+    }
+
+    fn head(&self, framing: &str) -> String {
+        let reason = if self.status < 300 { "OK" } else { "Error" };
+        let mut head = format!("HTTP/1.1 {} {reason}\r\n{framing}\r\n", self.status);
+        for (name, value) in &self.headers {
+            let _ = write!(head, "{name}: {value}\r\n");
+        }
+        head + "\r\n"
+    }
+}
+
+fn chunk(text: &str) -> String {
+    // An empty chunk would end the body.
+    if text.is_empty() { String::new() } else { format!("{:x}\r\n{text}\r\n", text.len()) }
+}

@@ -1,0 +1,164 @@
+//! The server that stands in for the provider during one run. `trace::rehearsal` decides what it answers.
+
+use std::fs::File;
+use std::io::{BufReader, Read, Result as IoResult, Seek, SeekFrom, Write};
+use std::net::TcpStream;
+use std::ops::Range;
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::time::{Duration, Instant};
+
+use serde_json::json;
+
+use super::http::{self, Response};
+use crate::cli::recordings::record::local_server::{LocalServer, Session};
+use crate::trace::rehearsal::{Decision, Provider, ReplyFile, Request, TypedLimits};
+
+/// A reply whose first and last bytes were closer than this is sent in one piece.
+const MIN_STREAM_S: f64 = 0.005;
+
+/// An open file of replies, from which each body is read when it is needed.
+pub(super) struct Replies {
+    pub(super) index: ReplyFile,
+    pub(super) file: Mutex<File>,
+}
+
+impl Replies {
+    fn read(&self, bytes: &Range<u64>) -> IoResult<Vec<u8>> {
+        let mut line = vec![0; (bytes.end - bytes.start) as usize];
+        let mut file = self.file.lock().unwrap_or_else(PoisonError::into_inner);
+        file.seek(SeekFrom::Start(bytes.start))?;
+        file.read_exact(&mut line)?;
+        Ok(line)
+    }
+}
+
+/// A reason to stop the program, which might otherwise retry or wait for ever.
+#[derive(Clone)]
+pub(super) enum Fault {
+    NoReply { endpoint: String, model: String },
+    UnreadableRequest,
+    TooManyCalls { limit: usize },
+    FileChanged,
+}
+
+pub(super) struct StandIn {
+    pub(super) server: LocalServer,
+    state: Arc<State>,
+}
+
+struct State {
+    replies: Arc<Replies>,
+    provider: Mutex<Provider>,
+    started: Instant,
+    first_fault: OnceLock<Fault>,
+}
+
+impl StandIn {
+    pub(super) fn start(replies: &Arc<Replies>, size: u32, limits: Option<TypedLimits>) -> IoResult<StandIn> {
+        let state = Arc::new(State {
+            replies: Arc::clone(replies),
+            provider: Mutex::new(Provider::new(&replies.index, size, limits)),
+            started: Instant::now(),
+            first_fault: OnceLock::new(),
+        });
+        let shared = Arc::clone(&state);
+        let server = LocalServer::start(move |stream, session| shared.serve(stream, session))?;
+        Ok(StandIn { server, state })
+    }
+
+    pub(super) fn answered(&self) -> usize {
+        self.state.provider().answered()
+    }
+
+    pub(super) fn fault(&self) -> Option<Fault> {
+        self.state.first_fault.get().cloned()
+    }
+}
+
+impl State {
+    fn provider(&self) -> MutexGuard<'_, Provider> {
+        self.provider.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Answers the requests of one connection until it ends.
+    fn serve(&self, mut stream: &TcpStream, session: &Session) {
+        let _ = stream.set_nodelay(true);
+        let prefix = format!("/{}", session.secret);
+        let mut reader = BufReader::new(stream);
+        while let Some(head) = http::read_head(&mut reader) {
+            let arrived = Instant::now();
+            let Some(path) = head.path.strip_prefix(&prefix).filter(|_| !session.is_over()) else {
+                let _ = refusal(403, "This server answers only the program that it rehearses.").send(&mut stream);
+                return;
+            };
+            let Some(body) = http::read_body(&mut reader, &head) else { return };
+            if self.answer(path, &body, arrived, &mut stream).is_err() || head.is_last {
+                return;
+            }
+        }
+    }
+
+    fn answer(&self, path: &str, body: &[u8], arrived: Instant, out: &mut dyn Write) -> IoResult<()> {
+        let index = &self.replies.index;
+        let Some(request) = Request::new(index.salt(), path, body) else {
+            return self.fail(Fault::UnreadableRequest, out);
+        };
+
+        let decision = self.provider().decide(index, &request, (arrived - self.started).as_secs_f64());
+        match decision {
+            Decision::Reply { position, matched, mut headers } => {
+                headers.push(("x-brooks-rehearsed".to_owned(), matched.name().to_owned()));
+                self.play(position, &request, headers, arrived, out)
+            }
+            Decision::RateLimited { wait_s, headers } => {
+                let mut response = refusal(429, "Rate limit reached.");
+                response.headers.extend(headers);
+                response.headers.push(("retry-after".to_owned(), wait_s.ceil().to_string()));
+                response.send(out)
+            }
+            Decision::NoReply => self.fail(Fault::NoReply { endpoint: request.endpoint, model: request.model }, out),
+            Decision::TooManyCalls { limit } => self.fail(Fault::TooManyCalls { limit }, out),
+        }
+    }
+
+    /// Sends a reply at its recorded times, counted from the arrival of the request.
+    fn play(
+        &self,
+        position: usize,
+        request: &Request,
+        mut headers: Vec<(String, String)>,
+        arrived: Instant,
+        out: &mut dyn Write,
+    ) -> IoResult<()> {
+        let reply = &self.replies.index.replies()[position];
+        let Some(body) = self.replies.read(&reply.line).ok().and_then(|line| reply.body_for(request, &line)) else {
+            return self.fail(Fault::FileChanged, out);
+        };
+        if !reply.content_type.is_empty() {
+            headers.push(("content-type".to_owned(), reply.content_type.clone()));
+        }
+
+        let response = Response { status: reply.status, headers, body };
+        if reply.duration_s - reply.first_byte_s < MIN_STREAM_S {
+            sleep_until(arrived, reply.duration_s);
+            return response.send(out);
+        }
+        sleep_until(arrived, reply.first_byte_s);
+        response.send_in_two_pieces(out, || sleep_until(arrived, reply.duration_s))
+    }
+
+    fn fail(&self, fault: Fault, out: &mut dyn Write) -> IoResult<()> {
+        let _ = self.first_fault.set(fault);
+        refusal(400, "The rehearsal has no reply for this call.").send(out)
+    }
+}
+
+fn refusal(status: u16, message: &str) -> Response {
+    let kind = if status == 429 { "rate_limit_error" } else { "invalid_request_error" };
+    let body = json!({ "type": "error", "error": { "type": kind, "message": message } }).to_string();
+    Response { status, headers: vec![("content-type".to_owned(), "application/json".to_owned())], body }
+}
+
+fn sleep_until(start: Instant, seconds: f64) {
+    std::thread::sleep(Duration::from_secs_f64(seconds).saturating_sub(start.elapsed()));
+}
