@@ -20,7 +20,11 @@ pub(super) fn growing_work_warning(answer: &WorkflowSweep) -> Option<String> {
 /// Says that all sizes repeat the recorded calls, unless the warning on growing work does.
 pub(super) fn fixed_work_assumption(answer: &WorkflowSweep) -> Option<String> {
     let applies = answer.pool().is_some() && has_other_sizes(answer) && growing_work_warning(answer).is_none();
-    applies.then(|| format!("If more agents make more calls, {REMEDY}."))
+    // Advice on one size already has this condition.
+    let has_one_advice = answer.curves.len() == 1 && answer.trade_off().is_none() && !answer.is_unreproduced();
+    let assumption =
+        if has_one_advice { "" } else { "The figures assume that the work stays the same at every size. " };
+    applies.then(|| format!("{assumption}If more agents make more calls, {REMEDY}."))
 }
 
 fn has_other_sizes(answer: &WorkflowSweep) -> bool {
