@@ -139,6 +139,9 @@ impl<'a> Answer<'a> {
             _ => (&*self.advice, &self.reruns, searched),
         };
         reruns.run(studies);
+        if studies.teams != ShownTeams::Rows {
+            self.study_limits();
+        }
 
         let mut assumptions = reruns.caveats.assumptions();
         if studies.tests_defaults
@@ -157,6 +160,14 @@ impl<'a> Answer<'a> {
             spread,
             searched: beside_rows,
             learned: self.learned.as_ref(),
+        }
+    }
+
+    /// Finds out what a quota or a rate limit means for the teams that the headline names.
+    fn study_limits(&self) {
+        let shown = self.searched().map(|searched| searched.advice.answer()).or_else(|| self.curves_of_rows());
+        if let Some(shown) = shown {
+            shown.findings().study_limits(shown.sweep());
         }
     }
 
@@ -361,6 +372,7 @@ impl<'a> Answer<'a> {
     /// Returns the speedup curves with their scaling laws, if this kind of answer shows them.
     #[doc(hidden)]
     pub fn curves(&self) -> Option<SweepAnswer<'_>> {
+        self.study_limits();
         self.searched().map(|searched| searched.advice.answer()).or_else(|| self.curves_of_rows())
     }
 

@@ -11,7 +11,7 @@ use crate::experiment::advice::TimeMetric;
 use crate::experiment::assumptions::{Assumption, SpreadEffect};
 use crate::experiment::doubts::{self, sentences};
 use crate::experiment::measured::MeasuredComparison;
-use crate::prediction::answer::Findings;
+use crate::prediction::answer::{Findings, LimitEffect, LimitEffectKind};
 use crate::problem::Note;
 use crate::report::answer::{Advice, Audience, data};
 use crate::report::answer_page::AnswerPage;
@@ -103,11 +103,15 @@ impl<'a> Rendering<'a> {
         assumptions::add(document, &shown, detail);
     }
 
-    /// Returns the assumptions that neither a doubt nor the line on constant times mentions.
+    /// Returns the assumptions that no doubt mentions, nor the lines on constant times and on a paced client.
     fn assumptions_not_in_headline(&self) -> Vec<Assumption> {
         let doubts = self.doubts();
         let mut mentioned: Vec<&str> = doubts.iter().filter_map(doubts::assumed_key).collect();
         mentioned.extend(self.spread.map(|effect| effect.key.as_str()));
+        let effect = self.findings.and_then(|findings| findings.limit_effect.get()?.as_ref());
+        if let Some(LimitEffect { kind: LimitEffectKind::OutrunsPace(paced), .. }) = effect {
+            mentioned.extend(paced.keys.iter().map(String::as_str));
+        }
         self.assumptions().iter().filter(|assumption| !mentioned.contains(&assumption.key())).cloned().collect()
     }
 

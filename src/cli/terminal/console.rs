@@ -309,7 +309,8 @@ impl Console {
     ) -> CommandResult {
         self.emit_with_footer(&WithAssumptions { report, assumptions }, seed, page)?;
         if self.has_notes_beside_csv() {
-            self.print_assumptions(assumptions.unwrap_or_default());
+            let is_about_rows = false;
+            self.print_assumptions(assumptions.unwrap_or_default(), is_about_rows);
         }
         self.print_waiting_notes();
         Ok(())
@@ -329,12 +330,12 @@ impl Console {
             if let Some(warning) = rendering.stream_warning() {
                 self.print_note(&warning);
             }
-            self.print_assumptions(rendering.assumptions());
+            self.print_assumptions(rendering.assumptions(), answer.is_searched() && !self.is_brief());
         }
     }
 
-    fn print_assumptions(&self, assumptions: &[Assumption]) {
-        for note in assumed_notes(assumptions) {
+    fn print_assumptions(&self, assumptions: &[Assumption], is_about_rows: bool) {
+        for note in assumed_notes(assumptions, is_about_rows) {
             self.print_note(&note);
         }
     }

@@ -6,7 +6,9 @@ use crate::experiment::optimal::{CandidateTeam, Objective, OptimalResult, TeamSt
 use crate::report::listed;
 use crate::report::render::number;
 use crate::report::selection::optimal::closest_to_being_on_time;
-use crate::report::selection::optimal_answer::{deadline_reason, describe_skipped_sizes, why_no_advice};
+use crate::report::selection::optimal_answer::{
+    deadline_reason, describe_skipped_sizes, why_no_advice, with_budget_risk,
+};
 use crate::report::selection::optimal_table::cost;
 use crate::report::wording::outcome;
 use crate::report::wording::terms::Terms;
@@ -131,5 +133,6 @@ pub(crate) fn reason(answer: &OptimalResult, terms: Terms) -> String {
     } else {
         format!("lowest {}", terms.candidate())
     };
-    format!("It was chosen for {goal}{within}. If several are about as good, the {tie_breaker} wins.")
+    let rule = format!("It was chosen for {goal}{within}. If several are about as good, the {tie_breaker} wins.");
+    with_budget_risk(rule, answer)
 }

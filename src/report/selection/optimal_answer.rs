@@ -160,8 +160,12 @@ impl OptimalWords<'_> {
         if matters && !self.omits_architecture { short_organisation(self.result, team) } else { String::new() }
     }
 
-    /// Explains why the advised team was chosen.
+    /// Explains why the advised team was chosen, and says how often it exceeds a budget.
     pub(in crate::report) fn reason(self) -> String {
+        with_budget_risk(self.rule(), self.result)
+    }
+
+    fn rule(self) -> String {
         let result = self.result;
         let question = &result.question;
         let choice = result.rule_choice();
@@ -240,6 +244,14 @@ impl OptimalWords<'_> {
             format!("{} of its runs finish within {time}", number::percent_of(result.question.on_time))
         };
         Some(format!("The closest team is {name}: {figure}."))
+    }
+}
+
+/// Adds to a `reason` how often the advised team exceeds the budget, unless that is rare.
+pub(super) fn with_budget_risk(reason: String, result: &OptimalResult) -> String {
+    match result.frequent_share_over_budget() {
+        Some(share) => format!("{reason} It exceeds the budget in {} of the runs.", number::whole_percent(share)),
+        None => reason,
     }
 }
 
@@ -387,6 +399,9 @@ fn describe_larger_teams(result: &OptimalResult, larger: LargerTeams, asked_by: 
                 "The critical path, the longest chain of tasks, alone takes {}, so no size is fast enough.",
                 number::seconds(seconds)
             )
+        }
+        LargerTeams::QuotaTooSmall(seconds) => {
+            format!("Waiting for the quota alone takes {}, so no size is fast enough.", number::seconds(seconds))
         }
         LargerTeams::ArrivesTooLate(seconds) => {
             format!("The last task arrives after about {}, so no size is fast enough.", number::seconds(seconds))

@@ -5,6 +5,8 @@
 //! another team is a *weak point*. The second experiment looks for the causes of a *decline*, where larger teams are
 //! slower.
 
+use std::cmp::Ordering;
+
 use serde_json::{Value, json};
 
 use crate::experiment::causes::{CLEAR_LOSS, Cause, ComparedTime, DeclineCauses, Robustness, WeakPoint};
@@ -62,7 +64,7 @@ const MOST_CAUSES: usize = 3;
 
 /// Names the assumption whose change would cost an advised team the most time.
 pub(crate) fn rests_on_line(summary: &SweepSummary) -> Option<String> {
-    let text = describe_study(weakest_study(summary)?)?;
+    let text = describe_study(weakest_study(summary)?, summary.has_open_sizes)?;
     Some(one_line(&text).into_owned())
 }
 
@@ -106,7 +108,7 @@ fn describe_overload(worst: &WorstOverload) -> Option<String> {
 
 /// Describes the weakest point of the advice ("The advice rests most on the error rate: if that is ..."), or reports
 /// that the study found no weak point.
-fn describe_study(study: &RestsOn) -> Option<String> {
+fn describe_study(study: &RestsOn, has_open_sizes: bool) -> Option<String> {
     let result = study.result()?;
     if let Robustness::AllSwept = result {
         return Some("The axes already vary every rate, time and limit that the scenario states.".into());
@@ -126,7 +128,7 @@ fn describe_study(study: &RestsOn) -> Option<String> {
         let advised_size = plural(study.teams[0].agents, "agent");
         let advice = if has_conditions { format!("advice ({advised_size})") } else { "advice".to_owned() };
         let note = second_weak_point_note(weakest, weak_points);
-        format!("{opening} {advice} rests most on {}.{note}", describe_weak_point(study, weakest))
+        format!("{opening} {advice} rests most on {}.{note}", describe_weak_point(study, weakest, has_open_sizes))
     } else {
         let limit = number::percent(CLEAR_LOSS);
         let claim = format!(
@@ -195,7 +197,7 @@ fn ends_with_words(path: &str, end: &str) -> bool {
 
 /// Names an assumption, the changed value, and the team that would then be better: "the error rate: if that is 10 %
 /// instead of 5 %, use 4 agents (20 % less time)".
-fn describe_weak_point(study: &RestsOn, point: &WeakPoint) -> String {
+fn describe_weak_point(study: &RestsOn, point: &WeakPoint, has_open_sizes: bool) -> String {
     let name = name(&point.path);
     let change = describe_change(point);
     let Some(better) = point.team else {
@@ -204,8 +206,22 @@ fn describe_weak_point(study: &RestsOn, point: &WeakPoint) -> String {
         return format!("{name}: if that is {change}, none of these teams {requirement}");
     };
 
+    // A search would not be confined to the sizes that were compared.
+    if has_open_sizes {
+        let team = other_team(study.teams[better].agents, study.teams[0].agents);
+        return format!("{name}: if that is {change}, {team} is better");
+    }
     let gain = describe_gain(point, study.time);
     format!("{name}: if that is {change}, use {} ({gain})", rival_name(&study.teams[better], &study.teams[0]))
+}
+
+/// Describes a team of `agents` by how it differs from the `advised` size, without naming its own.
+pub(super) fn other_team(agents: u32, advised: u32) -> &'static str {
+    match agents.cmp(&advised) {
+        Ordering::Greater => "a larger team",
+        Ordering::Less => "a smaller team",
+        Ordering::Equal => "another kind of team",
+    }
 }
 
 /// Returns `10 % instead of 5 %`. A value with parentheses, such as a distribution, is only `doubled` or `halved`.

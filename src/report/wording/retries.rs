@@ -6,11 +6,15 @@ use crate::report::render::shell::shell_words;
 
 /// Says that a `team`, such as `8 agents`, gives up this many `calls` in a run.
 pub(crate) fn warning(team: &str, calls: f64) -> String {
-    let calls = if calls.round() >= 1.0 { number::count(calls.round() as u64) } else { number::mean_count(calls) };
     format!(
         "With {team}, calls use up their retries about {} a run. The time assumes that those tasks are sent again.",
-        plural(calls, "time")
+        counted(calls, "time")
     )
+}
+
+/// Formats a mean count with its `noun`. Only a mean that would round to 0 keeps its decimals.
+pub(crate) fn counted(mean: f64, noun: &str) -> String {
+    plural(if mean.round() >= 1.0 { number::count(mean.round() as u64) } else { number::mean_count(mean) }, noun)
 }
 
 /// Offers the `arguments` that make calls wait at a rate limit.

@@ -6,7 +6,7 @@ use crate::report::render::number;
 use crate::report::render::shell::shell_words;
 use crate::report::wording::job::plain_time;
 
-/// Returns "That assumes exactly 10 s a task. If times vary as real calls do, it takes about 22.3 s (--spread 50%)."
+/// Returns "That assumes exactly 10 s a task. If times vary by 50 %, it takes about 22.3 s (--spread 50%)."
 pub(crate) fn sentence(effect: &SpreadEffect) -> String {
     let assumed = match effect.task_seconds {
         Some(seconds) => format!("exactly {} a task", plain_time(seconds)),
@@ -23,5 +23,5 @@ pub(crate) fn sentence(effect: &SpreadEffect) -> String {
         }
         Some(DeadlineWithSpread::Missed) => format!("{takes}, and neither it nor a larger team is reliably on time"),
     };
-    format!("That assumes {assumed}. If times vary as real calls do, {outcome} ({}).", shell_words(&effect.arguments))
+    format!("That assumes {assumed}. If times vary by 50 %, {outcome} ({}).", shell_words(&effect.arguments))
 }

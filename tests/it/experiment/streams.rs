@@ -103,7 +103,7 @@ fn slow_a_sweep_does_not_favour_teams_that_a_changed_assumption_would_overload()
     // Twice the load keeps ten agents busy.
     let screen = text("sweep", "-n 7,8");
     assert!(screen.contains("would overload all these teams"), "{screen}");
-    assert!(text("sweep", "-n 8,14").contains("favours 14 agents over 8"));
+    assert!(text("sweep", "-n 8,14").contains("would call for a larger team"));
 }
 
 #[test]

@@ -34,10 +34,10 @@ fn fall_of_a_curve_is_explained_once() {
 #[test]
 fn limit_on_requests_that_sets_the_time_gives_its_pace() {
     let job = "--tasks 60 --latency 3s";
-    for command in ["sweep", "optimal"] {
-        let text = screen(&format!("{command} {job} --rate-limit 10 {WAITING}"));
-        assert!(text.contains("allows a call every 6 s. The time assumes that the first 10 need not wait."), "{text}");
-    }
+    let text = screen(&format!("optimal {job} --rate-limit 10 {WAITING}"));
+    assert!(text.contains("allows a call every 6 s. The time assumes that the first 10 need not wait."), "{text}");
+    let text = screen(&format!("sweep {job} --rate-limit 10 {WAITING} --set rate_limits.burst=1"));
+    assert!(text.contains("Your limit allows a call every 6 s."), "{text}");
 
     // The first limit is never reached, and under the second the tokens run out first.
     for limit in ["500", "requests=10,tokens=300"] {

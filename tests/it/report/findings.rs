@@ -90,8 +90,9 @@ rate_limits: [{requests_per_minute: 6, burst: 1, when_limited: wait}]";
 
 #[test]
 fn sweep_says_which_team_a_changed_assumption_favours_and_by_how_much() {
-    let text = screen(RATE_LIMITED, "-n 1,2,4,6");
-    assert!(text.contains("favours 2 agents over 1 (49 % less time)."), "{text}");
+    let [plain, verbose] = ["", "-v"].map(|more| screen(RATE_LIMITED, &format!("-n 1,2,4,6 {more}")));
+    assert!(verbose.contains("would let 2 agents finish in 49 % less time than 1."), "{verbose}");
+    assert!(!plain.contains("would let"), "{plain}");
 
     let stream = "workload: {stream: {tasks: 200, interarrival: 10s}}\nteam: {profile: {latency: 25s}}";
     let document = sweep_json(stream, "-n 1,2,3,4,6");
@@ -114,9 +115,9 @@ fn sweep_over_several_rate_limits_says_which_one_its_bottleneck_refers_to() {
 
     // Two limits give two speedups, so the text must say which one it means.
     let text = screen(RATE_LIMITED, options);
-    assert!(text.contains("share of Amdahl's speedup 17 % 33 %"), "{text}");
+    assert!(text.contains("Amdahl's law Misses (17 % of it) Misses (33 % of it)"), "{text}");
     assert!(text.contains("time saved without the rate limit 83 % 67 %"), "{text}");
-    assert!(text.contains("requests per minute none share of Amdahl's speedup 100 %"), "{text}");
+    assert!(text.contains("requests per minute none Amdahl's law Holds (100 % of it)"), "{text}");
     assert!(text.contains("tighter bound rate limit 1.0x rate limit 2.0x"), "{text}");
     assert!(ceiling["text"].as_str().unwrap().starts_with("Amdahl's law with requests per minute "), "{ceiling}");
 }

@@ -38,8 +38,8 @@ fn one_curve_gets_its_speedup_its_agents_and_a_line_for_each_law() {
         &[
             "Use 8 agents: 2m 50s, 4.7 times as fast as one.",
             "Agents: 10s a task. Each takes a free task, and no two take the same (self_claim).",
-            "Amdahl's law Every team is within 1 % of the speedup that the law allows.",
-            "Gunther's law It is the same as Amdahl's law at these sizes (contention σ 0.10).",
+            "Amdahl's law Holds. Every team is within 1 % of the speedup that the law allows.",
+            "Gunther's law Holds. It is the same as Amdahl's law at these sizes (contention σ 0.10).",
         ],
     );
     assert!(!text.contains("tokens") && !text.contains("8 in 10"), "{text}");
@@ -47,12 +47,12 @@ fn one_curve_gets_its_speedup_its_agents_and_a_line_for_each_law() {
 }
 
 #[test]
-fn hard_limit_is_named_and_gets_no_error_of_gunthers_law() {
+fn hard_limit_is_why_both_laws_miss() {
     assert_says(
         &screen(FOUR_SLOTS, ""),
         &[
-            "16 agents reach 4.0x of an ideal 16x (25 %). The shared model server allows no team more than 4.0x.",
-            "Gunther's law It does not fit a curve that ends at a hard limit.",
+            "Amdahl's law Misses. The shared model server allows no team more than 4.0x.",
+            "Gunther's law Misses. Fitted to 1 to 8 agents, it",
             "Bottleneck More than 4 agents do not help, because of the shared model server.",
         ],
     );
@@ -138,8 +138,8 @@ fn few_curves_get_a_column_each_and_a_line_for_what_they_share() {
     assert_says(
         &text,
         &[
-            "at 16 agents 2 slots 4 slots share of Amdahl's speedup 12 % 25 %",
-            "Gunther's law It does not fit a curve that ends at a hard limit.",
+            "at 16 agents 2 slots 4 slots Amdahl's law Misses (12 % of it) Misses (25 % of it)",
+            "Gunther's law Misses (",
             "time saved without the shared model server 88 % 75 %",
         ],
     );
@@ -179,8 +179,8 @@ fn profiles_written_as_maps_are_called_by_name_or_by_the_keys_that_differ() {
 fn few_curves_with_long_names_get_medians_and_their_columns_only_on_request() {
     let [plain, verbose] = ["", "-v"].map(|more| brooks(&format!("sweep discovery -r 3 {more}")).run().done());
 
-    assert!(plain.contains("median at 16 agents") && !plain.contains("share of Amdahl's speedup"), "{plain}");
-    assert_eq!(verbose.matches("share of Amdahl's speedup").count(), 6, "{verbose}");
+    assert!(plain.contains("median at 16 agents") && !plain.contains("% of it)"), "{plain}");
+    assert_eq!(verbose.matches("\n  Amdahl's law ").count(), 6, "{verbose}");
 }
 
 #[test]
@@ -201,10 +201,10 @@ fn stated_sizes_get_the_shape_of_their_curve() {
 }
 
 #[test]
-fn flat_curve_gets_one_line_on_the_laws() {
+fn flat_curve_names_its_limit_and_no_parameters() {
     let text = screen(FOUR_SLOTS, "--set servers[0].slots=1");
 
-    assert_says(&text, &["Laws The shared model server allows no team more than 1.00x."]);
+    assert_says(&text, &["Amdahl's law Misses. The shared model server allows no team more than 1.00x."]);
     assert!(!text.contains("ideal") && !text.contains('σ'), "{text}");
 }
 
@@ -226,6 +226,6 @@ fn both_jobs_get_their_own_laws_on_the_screen_and_in_the_verdicts() {
 fn limit_that_refuses_calls_also_keeps_a_curve_flat() {
     let text = brooks("sweep --tasks 100 --latency 3s --rate-limit 10 -n 1,2,4,8,16 -r 3").run().done();
 
-    assert!(text.lines().any(|line| line.starts_with("Laws") && line.contains("rate limit")), "{text}");
+    assert!(text.lines().any(|line| line.starts_with("Amdahl") && line.contains("rate limit")), "{text}");
     assert!(!text.contains("ideal") && !text.contains('σ'), "{text}");
 }

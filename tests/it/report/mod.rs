@@ -6,6 +6,7 @@ mod answer_pages;
 mod answers;
 mod application;
 mod architectures;
+mod brief;
 mod choice_screens;
 mod consistent_screens;
 mod constant_times;

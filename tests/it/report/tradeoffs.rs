@@ -75,8 +75,8 @@ fn answer_warns_of_used_up_retries_in_place_of_the_note() {
     let ran = brooks(line).run().exits(0);
     let text = flat(&ran.stdout);
 
-    assert!(text.contains("With 16 agents, calls use up their retries"), "{text}");
-    assert!(text.contains("sent again. To avoid this, use 4 agents (3m 20s)."), "{text}");
+    assert!(text.contains("The advised team loses about"), "{text}");
+    assert!(text.contains("A client that keeps to the limit's pace needs 16 agents and 2m 03s"), "{text}");
     assert!(!ran.stderr.contains("attempts"), "{}", ran.stderr);
 
     let notes = brooks(&format!("{line} --format json")).run().json()["notes"].take();

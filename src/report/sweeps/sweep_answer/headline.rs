@@ -33,6 +33,9 @@ pub(super) fn lines(view: &SweepView<'_>) -> Vec<String> {
     {
         *reason = format!("{reason} {caveat}");
     }
+    if let Some(line) = provider::limit_line(view) {
+        lines.insert(lines.len().min(1), line);
+    }
     // The lines on a team beyond its log take the place of the demand.
     if view.findings.decision.only.is_none_or(|row| beyond_log::lines(view, row).is_empty()) {
         lines.extend(provider::demand_line(view));

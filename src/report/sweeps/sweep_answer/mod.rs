@@ -209,7 +209,7 @@ impl<'a> SweepAnswer<'a> {
 
     /// Offers larger teams if the tried sizes may end too early. A summary of many curves has no room for that.
     fn larger_teams_line(&self) -> Option<String> {
-        if self.overview().is_some() && self.is_summarised() {
+        if provider::waits_for_quota(&self.view) || (self.overview().is_some() && self.is_summarised()) {
             None
         } else {
             size_reasons::larger_teams_line(&self.view)
@@ -601,6 +601,7 @@ impl<'a> SweepAnswer<'a> {
         let mut screen = sweep_summary::screen(self.summary(), &self.headline(), detail);
         // For an overview, the screen may shorten the headline, so the caveats of the headline are added as warnings.
         if self.overview().is_some() {
+            screen.warnings.extend(provider::limit_line(&self.view));
             screen.warnings.extend(provider::retries_line(&self.view));
             screen.warnings.extend(sentences(&self.findings().doubts));
             screen.warnings.extend(outcome::correction_note(self.view.advice.outcomes.iter().flatten()));

@@ -1,9 +1,14 @@
-//! What the answer says about the provider: the rate limit that the advised team needs, and the calls that it gives up.
+//! What the answer says about the provider: the rate limit that the advised team needs, what a limit means for
+//! that team, and the calls that it gives up.
 
+use crate::experiment::PointResult;
 use crate::experiment::advice::Subject;
-use crate::experiment::summary::demand::Demand;
+use crate::experiment::causes::QuotaEnd;
+use crate::experiment::summary::demand::{Demand, RequestPace};
+use crate::prediction::answer::{LimitEffect, LimitEffectKind, PacedAdvice};
 use crate::problem::plural;
 use crate::report::render::number;
+use crate::report::render::shell::shell_words;
 use crate::report::sweeps::sweep_answer::size_reasons::is_plain_advice;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::wording::trade_off::amounts;
@@ -28,7 +33,9 @@ pub(super) fn demand_line(view: &SweepView<'_>) -> Option<String> {
     if let Some(row) = view.findings.decision.only
         && let Some(pace) = view.findings.summary.request_pace(row, &view.sweep.rows[row])
     {
-        return Some(job::pace_line(pace));
+        // `limit_line` already says if the time relies on the burst.
+        let burst = if limit_effect(view).is_some() { None } else { pace.burst };
+        return (!waits_for_quota(view)).then(|| job::pace_line(RequestPace { burst, ..pace }));
     }
 
     let advised = view.starred_rows();
@@ -59,6 +66,62 @@ pub(super) fn demand_line(view: &SweepView<'_>) -> Option<String> {
     Some(format!("{needs} {rate} a minute. If your provider allows fewer, add --rate-limit {limit}."))
 }
 
+fn limit_effect<'a>(view: &'a SweepView<'_>) -> Option<&'a LimitEffect> {
+    view.findings.limit_effect.get()?.as_ref()
+}
+
+/// Returns true if an advised team waits for a quota, against which more agents do not help.
+pub(super) fn waits_for_quota(view: &SweepView<'_>) -> bool {
+    limit_effect(view).is_some_and(|effect| matches!(effect.kind, LimitEffectKind::Quota(_)))
+}
+
+/// Says when a quota runs out, or what a client needs that keeps to the pace of a rate limit.
+pub(super) fn limit_line(view: &SweepView<'_>) -> Option<String> {
+    let LimitEffect { row, kind } = limit_effect(view)?;
+    let mut scope = Vec::new();
+    if view.findings.decision.only != Some(*row) && waits_for_quota(view) {
+        scope.push(plural(view.sweep.rows[*row].agents, "agent"));
+    }
+    let conditions = view.findings.summary.conditions(*row);
+    if !conditions.is_empty() {
+        scope.push(conditions::phrase(&conditions));
+    }
+
+    let clause = match kind {
+        LimitEffectKind::Quota(end) => quota_clause(&view.sweep.rows[*row], end),
+        LimitEffectKind::OutrunsPace(paced) => pace_clause(view, *row, paced),
+    };
+    let scope = if scope.is_empty() { String::new() } else { format!("with {}, ", scope.join(" and ")) };
+    Some(conditions::sentence(&format!("{scope}{clause}")))
+}
+
+fn quota_clause(team: &PointResult, end: &QuotaEnd) -> String {
+    // The figures are those of one run.
+    let about = if team.makespan().is_some_and(|time| time.min < time.max) { "about " } else { "" };
+    format!(
+        "the quota runs out after {about}{} of {} tasks, at {}, and is renewed at {}",
+        number::count(end.done as u64),
+        number::count(end.tasks as u64),
+        number::seconds(end.seconds),
+        number::seconds(end.renewal_seconds)
+    )
+}
+
+fn pace_clause(view: &SweepView<'_>, row: usize, paced: &PacedAdvice) -> String {
+    let problem = match view.sweep.rows[row].abandoned_calls() {
+        Some(calls) => format!("loses about {} a run, which it sends again", retries::counted(calls, "call")),
+        None => "relies on an opening burst of calls".to_owned(),
+    };
+    let outcome = match paced.team {
+        Some((agents, seconds)) => format!("needs {} and {}", plural(agents, "agent"), number::seconds(seconds)),
+        None if view.findings.focus.limits.deadline.is_some() => "was not shown to meet the deadline".to_owned(),
+        None => "was not shown to meet the budget".to_owned(),
+    };
+    let option =
+        if paced.arguments.is_empty() { String::new() } else { format!(" ({})", shell_words(&paced.arguments)) };
+    format!("a client that keeps to the limit's pace {outcome}{option}. The advised team {problem}")
+}
+
 /// Returns true if `retries_line` warns, or if it need not because the user chooses only a size and the advised teams
 /// give up no calls.
 pub(super) fn covers_retries(view: &SweepView<'_>) -> bool {
@@ -67,9 +130,10 @@ pub(super) fn covers_retries(view: &SweepView<'_>) -> bool {
 }
 
 /// Warns if an advised team uses up the retries of its calls, at which point a real client would lose the task. Of
-/// several such teams, it describes the worst.
+/// several such teams, it describes the worst. There is no warning if `limit_line` covers it.
 pub(super) fn retries_line(view: &SweepView<'_>) -> Option<String> {
-    if !is_plain_advice(view) {
+    let is_covered = limit_effect(view).is_some_and(|effect| matches!(effect.kind, LimitEffectKind::OutrunsPace(_)));
+    if !is_plain_advice(view) || is_covered {
         return None;
     }
 
@@ -82,9 +146,6 @@ pub(super) fn retries_line(view: &SweepView<'_>) -> Option<String> {
     let scope = if conditions.is_empty() { team } else { format!("{team} and {}", conditions::phrase(&conditions)) };
 
     let mut sentences = vec![retries::warning(&scope, calls)];
-    if view.is_along_agents() {
-        sentences.push(size_within_retries(view, row));
-    }
     let affected = view.advised_rows().into_iter().filter(|&other| view.sweep.rows[other].abandoned_calls().is_some());
     let others = affected.count().saturating_sub(1);
     if others > 0 {
@@ -94,28 +155,4 @@ pub(super) fn retries_line(view: &SweepView<'_>) -> Option<String> {
         sentences.push(retries::offer_to_wait(&arguments));
     }
     Some(sentences.join(" "))
-}
-
-/// Names the fastest size on the curve of the `advised` row that gives up no calls.
-fn size_within_retries(view: &SweepView<'_>, advised: usize) -> String {
-    let rows = &view.sweep.rows;
-    let curve = view.curves.iter().filter(|curve| curve.contains(&advised)).flatten();
-    let safe_rows = curve.copied().filter(|&row| rows[row].abandoned_calls().is_none());
-    let times = safe_rows.filter_map(|row| {
-        let (_, time) = view.advice.outcomes[row].filter(|team| team.is_eligible)?.judged();
-        Some((rows[row].agents, time.mean))
-    });
-
-    // The teams of a growing job do different amounts of work, so their times cannot be compared.
-    let is_scaled = view.findings.summary.is_scaled(advised);
-    let best = if is_scaled {
-        times.max_by_key(|&(agents, _)| agents)
-    } else {
-        times.min_by(|(_, one), (_, other)| one.total_cmp(other))
-    };
-    match best {
-        None => "No size that was tried avoids this.".to_owned(),
-        Some((agents, _)) if is_scaled => format!("To avoid this, use {}.", plural(agents, "agent")),
-        Some((agents, time)) => format!("To avoid this, use {} ({}).", plural(agents, "agent"), number::seconds(time)),
-    }
 }

@@ -4,11 +4,11 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::experiment::causes::Cause;
 use crate::experiment::summary::law_test::LawOutcome;
-use crate::experiment::summary::verdict::{Follows, LawVerdict};
+use crate::experiment::summary::verdict::LawVerdict;
 use crate::problem::one_line;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
-use crate::report::sweeps::verdict_table::content::{LAWS, VerdictTable, WIDTH, job_name};
+use crate::report::sweeps::verdict_table::content::{VerdictTable, WIDTH, at_largest_sizes, job_name};
 use crate::report::sweeps::verdict_table::{one_curve, shape};
 use crate::report::wording::findings::FindingWords;
 use crate::report::wording::findings::laws::{self, GUNTHER, bounding_law};
@@ -39,7 +39,6 @@ pub(super) fn table(words: &FindingWords<'_>, curves: &[&LawVerdict]) -> Verdict
     comparison.add_bounding_law(false);
     comparison.add_bounding_law(true);
     comparison.add_gunther();
-    comparison.limit_gunther_to_fixed_job();
     comparison.add_losses();
     comparison.add_shapes();
 
@@ -80,7 +79,7 @@ fn common<T: PartialEq>(mut items: impl Iterator<Item = Option<T>>) -> Option<T>
 fn titles(words: &FindingWords<'_>, curves: &[&LawVerdict], names_jobs: bool) -> Row {
     let corner = match common(curves.iter().map(|curve| Some(curve.largest()?.agents))) {
         Some(agents) => format!("at {}", words.terms.in_short(agents, "")),
-        None => "at the largest size that finishes".to_owned(),
+        None => at_largest_sizes(curves.iter().copied()),
     };
 
     let mut titles = Vec::new();
@@ -120,14 +119,6 @@ impl Comparison<'_> {
             self.curves.iter().copied().filter(|curve| curve.is_scaled == is_scaled).collect();
 
         if self.has_all_curves
-            && let Some(text) = common(curves.iter().map(|curve| words.flat_curve(curve)))
-        {
-            let has_both_jobs = curves.len() < self.curves.len();
-            self.verdicts.lines.push((if has_both_jobs { law } else { LAWS }, text));
-            return;
-        }
-
-        if self.has_all_curves
             && let Some(text) = common(curves.iter().map(|curve| words.against_bound(curve)))
         {
             self.verdicts.lines.push((law, text));
@@ -136,16 +127,12 @@ impl Comparison<'_> {
             return;
         }
 
-        if self.has_all_curves && !curves.is_empty() && curves.iter().all(|curve| laws::reaches_law(curve)) {
+        if self.has_all_curves && !curves.is_empty() && laws::all_hold(&curves) {
             let errors = curves.iter().filter_map(|curve| curve.serial).map(|test| test.error().abs());
-            self.verdicts.lines.push((law, laws::within_law(words, &curves, errors.fold(0.0, f64::max))));
+            let fact = laws::within_law(words, &curves, errors.fold(0.0, f64::max));
+            self.verdicts.lines.push((law, format!("{}. {fact}", laws::verdict(LawOutcome::Holds))));
         } else {
-            let subject = if is_scaled { "share of Gustafson's speedup" } else { "share of Amdahl's speedup" };
-            self.add_row(subject, |curve| if curve.is_scaled == is_scaled { share_of_law(curve) } else { None });
-            self.add_row(
-                "  lowest at any size",
-                |curve| if curve.is_scaled == is_scaled { lowest_share(curve) } else { None },
-            );
+            self.add_row(law, |curve| if curve.is_scaled == is_scaled { bound_cell(curve) } else { None });
             self.add_row("  tighter bound", |curve| {
                 let bound = curve.ceiling_below_law().filter(|_| curve.is_scaled == is_scaled)?;
                 Some(format!("{} {}", laws::bound_label(&bound.kind), words.speedup(bound.speedup)))
@@ -161,27 +148,24 @@ impl Comparison<'_> {
     fn add_gunther(&mut self) {
         let words = self.words;
         let fixed = self.curves.iter().copied().filter(|curve| !curve.is_scaled);
-        if self.has_all_curves && fixed.clone().all(LawVerdict::is_kept_flat) {
-            // A line that the flat curves share covers this law too.
-            if fixed.clone().next().is_some() && common(fixed.map(|curve| words.flat_curve(curve))).is_none() {
-                self.verdicts.lines.push((GUNTHER, "It adds nothing for curves that a limit keeps flat.".to_owned()));
-            }
-            return;
-        }
+        // A line must not be read as a claim about a growing job.
+        let scope = if words.summary.parts.len() > 1 { " for the fixed job" } else { "" };
+        let outcome = common(fixed.clone().map(|curve| Some(curve.prediction?.test.outcome)));
+        let verdict = if self.has_all_curves { outcome.map(laws::verdict) } else { None };
 
-        if self.has_all_curves
-            && let Some(text) = common(fixed.clone().map(|curve| words.gunther(curve)))
+        if let Some(verdict) = verdict
+            && let Some(fact) = common(fixed.clone().map(|curve| words.gunther_fact(curve)))
         {
-            self.verdicts.lines.push((GUNTHER, text));
+            self.verdicts.lines.push((GUNTHER, format!("{verdict}{scope}. {fact}")));
             return;
         }
 
-        if self.has_all_curves
+        if let Some(verdict) = verdict
             && let Some(claim) = common(fixed.clone().map(|curve| words.gunther_claim(curve)))
         {
-            self.verdicts.lines.push((GUNTHER, claim + "."));
-        } else if fixed.clone().any(|curve| curve.quoted_prediction().is_some()) {
-            self.add_row("error of Gunther's prediction", prediction_error);
+            self.verdicts.lines.push((GUNTHER, format!("{verdict}{scope}. {claim}.")));
+        } else if fixed.clone().any(|curve| curve.prediction.is_some()) {
+            self.add_row(GUNTHER, gunther_cell);
             let sizes = common(fixed.clone().map(|curve| Some(curve.prediction?.up_to)));
             let sizes = sizes.map_or("half the largest size".to_owned(), |size| words.terms.in_words(size, ""));
             self.verdicts.table.notes.insert(0, format!("Gunther's law is fitted up to {sizes}."));
@@ -191,25 +175,12 @@ impl Comparison<'_> {
             if curve.is_kept_flat() { None } else { words.gunther_claim(curve).and(curve.shown_fit().copied()) }
         };
         self.add_row("contention σ", |curve| Some(laws::parameter(shown_fit(curve)?.sigma)));
-        let fits = fixed.clone().filter_map(shown_fit);
+        let mut fits = fixed.filter_map(shown_fit);
         self.add_row("coherency κ", |curve| laws::coherency(&shown_fit(curve)?));
-        if fits.clone().any(|fit| laws::has_notable_height(&fit)) {
+        if fits.any(|fit| laws::has_notable_height(&fit)) {
             self.add_row("fitted speedup of one worker", |curve| {
                 Some(number::speedup(shown_fit(curve)?.law.lambda, 2))
             });
-        }
-        if (1..fixed.filter(|curve| !curve.is_kept_flat()).count()).contains(&fits.count()) {
-            let note = "σ is given only where Gunther's law fits all sizes within 10 %.";
-            self.verdicts.table.notes.push(note.to_owned());
-        }
-    }
-
-    /// Keeps the line on Gunther's law from being read as a claim about a growing job.
-    fn limit_gunther_to_fixed_job(&mut self) {
-        if self.words.summary.parts.len() > 1
-            && let Some((_, text)) = self.verdicts.lines.iter_mut().find(|(label, _)| *label == GUNTHER)
-        {
-            text.insert_str(0, "Fixed job: ");
         }
     }
 
@@ -280,20 +251,32 @@ pub(crate) fn share_of_law(curve: &LawVerdict) -> Option<String> {
     }
 }
 
-fn lowest_share(curve: &LawVerdict) -> Option<String> {
-    let test = curve.dip_below_law()?;
-    Some(format!("{} at {}", number::whole_percent(1.0 + test.error()), test.agents))
+/// Returns "Misses (64 % of it)". The share is that of the largest team, unless only a smaller one falls short.
+fn bound_cell(curve: &LawVerdict) -> Option<String> {
+    let fact = match curve.dip_below_law() {
+        _ if curve.above_law.is_some() => "exceeded".to_owned(),
+        Some(test) => format!("{} of it at {}", number::whole_percent(1.0 + test.error()), test.agents),
+        None => format!("{} of it", number::percent(curve.share_of_law()?)),
+    };
+    Some(format!("{} ({fact})", laws::verdict(curve.serial?.outcome)))
+}
+
+/// Returns "Holds (2 % off)".
+fn gunther_cell(curve: &LawVerdict) -> Option<String> {
+    let error = worded_error(curve, " off")?;
+    Some(format!("{} ({error})", laws::verdict(curve.prediction?.test.outcome)))
 }
 
 pub(crate) fn prediction_error(curve: &LawVerdict) -> Option<String> {
+    let about = if curve.prediction?.test.outcome == LawOutcome::Undecided { "about " } else { "" };
+    Some(format!("{about}{}", worded_error(curve, "")?))
+}
+
+/// Returns the largest error of Gunther's prediction, followed by `unit`. It names the size unless that is the largest.
+fn worded_error(curve: &LawVerdict, unit: &str) -> Option<String> {
     let test = curve.prediction.filter(|_| !curve.is_scaled)?.test;
-    let error = number::whole_percent(test.error().abs());
-    Some(match curve.quoted_prediction() {
-        Some(_) if test.outcome == LawOutcome::Undecided => format!("about {error}"),
-        Some(_) => error,
-        None if curve.follows == Follows::Limit => "at a hard limit".to_owned(),
-        None => "as Amdahl's".to_owned(),
-    })
+    let place = if curve.largest()?.agents == test.agents { String::new() } else { format!(" at {}", test.agents) };
+    Some(format!("{}{unit}{place}", number::whole_percent(test.error().abs())))
 }
 
 /// Lays out the rows, the first of which is the head. Curves that do not fit into `WIDTH` continue in a further table.

@@ -5,7 +5,9 @@ use crate::problem::{alternatives, one_line};
 use crate::report::render::number::{self, count};
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::sweeps::verdict_table::by_architecture;
-use crate::report::sweeps::verdict_table::content::{NotedTable, VerdictTable, job_name};
+use crate::report::sweeps::verdict_table::content::{
+    NotedTable, VerdictTable, at_largest_sizes, end_of_test, job_name,
+};
 use crate::report::wording::findings::laws::{bound_label, bound_name};
 use crate::report::wording::findings::{FindingWords, ToldFinding, under};
 use crate::report::wording::ranking;
@@ -42,7 +44,7 @@ fn size_phrase(words: &FindingWords<'_>) -> String {
     let mut sizes = words.summary.verdicts.judged().filter_map(|curve| Some(curve.largest()?.agents));
     match sizes.next() {
         Some(first) if sizes.all(|size| size == first) => format!("at {}", words.terms.in_short(first, "")),
-        _ => "at the largest size that finishes".to_owned(),
+        _ => at_largest_sizes(words.summary.verdicts.judged()),
     }
 }
 
@@ -83,7 +85,8 @@ fn brief_table(words: &FindingWords<'_>, groups: &[LawGroup]) -> NotedTable {
     if let Some(up_to) = groups.iter().filter_map(|group| group.gunther_up_to).max()
         && errors.iter().any(Option::is_some)
     {
-        let subject = format!("Gunther: error when fitted up to {}", words.terms.in_short(up_to, ""));
+        let fitted = words.terms.in_short(up_to, "");
+        let subject = format!("Gunther: error when fitted up to {fitted}{}", end_of_test(words.summary));
         let mut cells = vec![Cell::text(subject), Cell::default()];
         cells.extend(errors.into_iter().map(|error| Cell::shown(error, number::whole_percent)));
         table.push(cells);

@@ -4,7 +4,7 @@ use crate::experiment::summary::gain_end::{CurveBottleneck, GainEnd, GainEndReas
 use crate::experiment::summary::shown_losses::ShownLosses;
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::report::listed;
-use crate::report::sweeps::verdict_table::content::{BOTTLENECK, LAWS, OTHER_LOSSES, VerdictTable};
+use crate::report::sweeps::verdict_table::content::{BOTTLENECK, OTHER_LOSSES, VerdictTable};
 use crate::report::sweeps::verdict_table::shape;
 use crate::report::wording::findings::FindingWords;
 use crate::report::wording::findings::laws::{GUNTHER, bounding_law};
@@ -13,10 +13,7 @@ use crate::report::wording::{causes, conditions, explanations, ranking};
 pub(super) fn table(words: &FindingWords<'_>, curve: &LawVerdict) -> VerdictTable {
     let mut table = VerdictTable { explains_excess: true, ..VerdictTable::default() };
 
-    match words.flat_curve(curve) {
-        Some(text) => table.lines.push((LAWS, text)),
-        None => add_laws(&mut table, words, curve),
-    }
+    add_laws(&mut table, words, curve);
     if !table.states_fall {
         table.lines.splice(..0, shape::sentence(words, curve).map(|text| (shape::LABEL, text)));
     }

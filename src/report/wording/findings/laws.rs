@@ -1,7 +1,8 @@
 //! What a verdict says about the scaling laws, in words. The lines of a screen and the findings in JSON share them.
 //!
 //! Amdahl's and Gustafson's laws are bounds, so a team reaches a share of them. Gunther's law is a prediction: it is
-//! fitted to the smaller teams, and tested on the larger ones. Each text follows the name of its law.
+//! fitted to the smaller teams, and tested on the larger ones. Each text follows the name of its law, and a line of a
+//! screen starts with the verdict of `verdicts.csv`.
 
 use crate::experiment::causes::{Cause, DeclineCauses};
 use crate::experiment::summary::findings::{Finding, SerialLaw};
@@ -54,17 +55,26 @@ pub(crate) fn drawn_fit(curve: &LawVerdict) -> Option<&GuntherFit> {
 
 /// Names the line of Gunther's fit, so that it is not taken for the prediction.
 pub(crate) fn fit_label(curve: &LawVerdict, fit: &GuntherFit) -> String {
-    format!("Gunther's fit to {}, within {}", sizes_of_fit(curve), at_most(fit.error.abs()))
+    // The error of the fit does not cover the sizes that a search has added.
+    if curve.searched_sizes.is_empty() {
+        format!("Gunther's fit to all sizes, within {}", at_most(fit.error.abs()))
+    } else {
+        "Gunther's fit".to_owned()
+    }
 }
 
-/// Returns `all sizes`, or `all sizes but 20` if a search has added that one.
-fn sizes_of_fit(curve: &LawVerdict) -> String {
-    match curve.searched_sizes[..] {
-        [] => "all sizes".to_owned(),
-        [only] => format!("all sizes but {only}"),
-        [first, second] => format!("all sizes but {first} and {second}"),
-        _ => "all but the searched sizes".to_owned(),
+/// Returns the word with which a line on a law starts.
+pub(crate) fn verdict(outcome: LawOutcome) -> &'static str {
+    match outcome {
+        LawOutcome::Holds => "Holds",
+        LawOutcome::Undecided => "Undecided",
+        LawOutcome::Misses => "Misses",
     }
+}
+
+/// Puts the verdict of Amdahl's or Gustafson's law on a curve before a `fact`.
+pub(super) fn with_bound_verdict(curve: &LawVerdict, fact: &str) -> Option<String> {
+    Some(format!("{}. {fact}", verdict(curve.serial?.outcome)))
 }
 
 /// Formats a speedup, such as `3.1x`. Small speedups get two decimals.
@@ -144,9 +154,13 @@ pub(crate) fn within_law(words: &FindingWords<'_>, curves: &[&LawVerdict], error
     let subject = words.terms.words().group;
     let all_finish = curves.iter().all(|curve| curve.teams.len() == curve.points.len());
     let finishing = if all_finish { "" } else { " that finishes" };
-    let is_certain = curves.iter().all(|curve| curve.serial.is_some_and(|test| test.outcome == LawOutcome::Holds));
-    let about = if is_certain { "" } else { "about " };
+    let about = if all_hold(curves) { "" } else { "about " };
     format!("Every {subject}{finishing} is within {about}{} of the speedup that the law allows.", at_most(error))
+}
+
+/// Returns true if Amdahl's or Gustafson's law holds on all these curves.
+pub(crate) fn all_hold(curves: &[&LawVerdict]) -> bool {
+    curves.iter().all(|curve| curve.serial.is_some_and(|test| test.outcome == LawOutcome::Holds))
 }
 
 /// Returns true if every mean speedup of a curve is close to Amdahl's or Gustafson's law.
@@ -167,23 +181,31 @@ impl FindingWords<'_> {
         format!("{} {verb}", self.terms.in_words(agents, ""))
     }
 
-    /// Compares a curve with Amdahl's or Gustafson's law. Returns `None` if its baseline is not one agent.
+    /// Gives the verdict of Amdahl's or Gustafson's law on a curve, and the fact behind it. Returns `None` if the
+    /// baseline is not one agent.
     pub(crate) fn against_bound(&self, curve: &LawVerdict) -> Option<String> {
         if curve.above_law.is_some() {
-            return self.excess(curve);
+            return with_bound_verdict(curve, &self.excess(curve)?);
         }
 
-        let text = if reaches_law(curve) {
+        let fact = if reaches_law(curve) {
             within_law(self, &[curve], curve.serial?.error().abs())
         } else {
-            self.share_of_bound(curve)?
+            self.dip(curve).or_else(|| self.reached_limit(curve)).or_else(|| self.share_of_bound(curve))?
         };
-        Some(if curve.has_lead { text + " The law does not count the lead." } else { text })
+        let lead = if curve.has_lead { " The law does not count the lead." } else { "" };
+        with_bound_verdict(curve, &(fact + lead))
     }
 
-    /// Returns "The serial work limits 64 agents to 8.8x. They reach 7.3x (83 %).", followed by a tighter bound if there
-    /// is one.
-    pub(super) fn share_of_bound(&self, curve: &LawVerdict) -> Option<String> {
+    /// Like `share_of_bound`, followed by a tighter bound or a smaller team that falls short, if there is one.
+    pub(super) fn share_and_tighter_bound(&self, curve: &LawVerdict) -> Option<String> {
+        let mut sentences = vec![self.share_of_bound(curve)?];
+        sentences.extend(self.tighter_bound(curve).or_else(|| self.dip(curve)));
+        Some(sentences.join(" "))
+    }
+
+    /// Returns "The serial work limits 64 agents to 8.8x. They reach 7.3x (83 %)."
+    fn share_of_bound(&self, curve: &LawVerdict) -> Option<String> {
         let team = curve.largest()?;
         let law = team.law?;
         let share = team.speedup.estimate / law;
@@ -210,29 +232,23 @@ impl FindingWords<'_> {
         if team.point != curve.last_point() {
             sentences.push("Beyond that, too few runs finish.".to_owned());
         }
-        sentences.extend(self.tighter_bound(curve).or_else(|| self.dip(curve)));
         Some(sentences.join(" "))
     }
 
-    /// Says all that there is to say about the laws, if a limit keeps the curve flat.
-    pub(crate) fn flat_curve(&self, curve: &LawVerdict) -> Option<String> {
+    /// Names the capacity or the critical path that holds a curve below the law.
+    fn reached_limit(&self, curve: &LawVerdict) -> Option<String> {
+        let is_missed = curve.serial?.outcome == LawOutcome::Misses;
+        let bound = curve.ceiling_below_law();
+        let is_approached = bound.zip(curve.approached_limit()).is_some_and(|(bound, limit)| bound.kind == limit.kind);
+        let is_capacity = bound.is_some_and(|bound| matches!(bound.kind, BoundKind::Capacity(_)));
+        if is_missed && (is_approached || (is_capacity && curve.binding_capacity().is_some())) {
+            return self.tighter_bound(curve);
+        }
         if !curve.is_kept_flat() {
             return None;
         }
-        let laws = match curve.prediction.map(|prediction| prediction.test.outcome) {
-            _ if curve.is_scaled => "That is below Gustafson's law",
-            Some(LawOutcome::Holds) => "Amdahl's law is too high; Gunther's fits trivially",
-            Some(LawOutcome::Misses) => "Neither Amdahl's law nor Gunther's predicts that",
-            Some(LawOutcome::Undecided) => "Amdahl's law is too high; Gunther's is undecided",
-            None => "That is below Amdahl's law",
-        };
-        let limit = if curve.ceiling_below_law().is_some_and(|bound| matches!(bound.kind, BoundKind::Capacity(_))) {
-            self.tighter_bound(curve)?
-        } else {
-            let speedup = self.speedup(curve.best()?.speedup.estimate);
-            format!("Under {}, the speedup stops at {speedup}.", causes::name(curve.binding_capacity()?))
-        };
-        Some(format!("{limit} {laws}."))
+        let speedup = self.speedup(curve.best()?.speedup.estimate);
+        Some(format!("Under {}, the speedup stops at {speedup}.", causes::name(curve.binding_capacity()?)))
     }
 
     /// Names the capacity or the critical path that allows less than the law.
@@ -262,7 +278,8 @@ impl FindingWords<'_> {
     fn dip(&self, curve: &LawVerdict) -> Option<String> {
         let test = curve.dip_below_law()?;
         let share = whole_percent(1.0 + test.error());
-        Some(format!("But {} only {share} of what the law allows at that size.", self.team_reaches(test.agents)))
+        let team_reaches = conditions::capitalised(&self.team_reaches(test.agents));
+        Some(format!("{team_reaches} only {share} of what the law allows at that size."))
     }
 
     /// Says why the law is no bound for a curve, and gives the team that exceeds it most.
@@ -282,49 +299,37 @@ impl FindingWords<'_> {
         Some(format!("It does not apply{reason}: {} {reached}, above its {law}.", self.team_reaches(team.agents)))
     }
 
-    /// Says how well Gunther's law describes a fixed job, with its parameters if they fit. Returns `None` for a growing
-    /// job, and if there are too few sizes to test the law.
+    /// Gives the verdict of Gunther's law on a fixed job, and the fact behind it. Returns `None` for a growing job, and
+    /// if there are too few sizes to test the law.
     pub(crate) fn gunther(&self, curve: &LawVerdict) -> Option<String> {
-        let claim = self.gunther_claim(curve)?;
-        let Some(fit) = curve.shown_fit() else { return Some(claim + ".") };
-
-        let sigma = parameter(fit.sigma);
-        let kappa_after =
-            |separator: &str| coherency(fit).map_or(String::new(), |kappa| format!("{separator} coherency κ {kappa}"));
-        let lambda = number::speedup(fit.law.lambda, 2);
-        let height = if has_notable_height(fit) { format!(", from {lambda} for one worker") } else { String::new() };
-
-        // The parameters come from all sizes. They also describe the prediction only if that holds.
-        let is_mispredicted = curve.quoted_prediction().is_some_and(|found| found.test.outcome != LawOutcome::Holds);
-        Some(if is_mispredicted {
-            let sizes = sizes_of_fit(curve);
-            format!("{claim}. Fitted to {sizes}, it has contention σ {sigma}{}{height}.", kappa_after(" and"))
-        } else {
-            // A close fit to all sizes must not hide that the verdict on the prediction is a miss.
-            let is_missed = curve.prediction.is_some_and(|found| found.test.outcome == LawOutcome::Misses);
-            let miss = if is_missed && curve.follows == Follows::Limit { ", but its prediction misses" } else { "" };
-            format!("{claim} (contention σ {sigma}{}{height}){miss}.", kappa_after(","))
-        })
+        let fact = self.gunther_fact(curve)?;
+        Some(format!("{}. {fact}", verdict(curve.prediction?.test.outcome)))
     }
 
-    /// Returns the first sentence on Gunther's law, without its parameters and its full stop.
+    /// Says how well Gunther's law predicts a fixed job, with its parameters if they describe the curve.
+    pub(crate) fn gunther_fact(&self, curve: &LawVerdict) -> Option<String> {
+        let claim = self.gunther_claim(curve)?;
+        let is_missed = curve.prediction?.test.outcome == LawOutcome::Misses;
+        let fit = if is_missed || curve.is_kept_flat() { None } else { curve.shown_fit() };
+        let Some(fit) = fit else { return Some(claim + ".") };
+
+        let sigma = parameter(fit.sigma);
+        let kappa = coherency(fit).map_or(String::new(), |kappa| format!(", coherency κ {kappa}"));
+        let lambda = number::speedup(fit.law.lambda, 2);
+        let height = if has_notable_height(fit) { format!(", from {lambda} for one worker") } else { String::new() };
+        Some(format!("{claim} (contention σ {sigma}{kappa}{height})."))
+    }
+
+    /// Returns that sentence without its parameters and its full stop.
     pub(crate) fn gunther_claim(&self, curve: &LawVerdict) -> Option<String> {
         let prediction = curve.prediction.as_ref().filter(|_| !curve.is_scaled)?;
-        if curve.quoted_prediction().is_some() {
+        let do_both_hold = reaches_law(curve) && prediction.test.outcome == LawOutcome::Holds;
+        if !do_both_hold || curve.quoted_prediction().is_some() {
             return Some(format!("Fitted to {}, {}", self.fitted_sizes(prediction), outcome(self, curve, prediction)));
         }
 
-        let fit = curve.shown_fit();
-        Some(match (curve.follows, fit) {
-            (Follows::Limit, None) if self.dip(curve).is_some() => "It does not fit a curve with steps".to_owned(),
-            (Follows::Limit, None) => "It does not fit a curve that ends at a hard limit".to_owned(),
-            // A contended server sets a limit too, but the curve approaches it just as the law does.
-            (Follows::Limit, Some(fit)) => {
-                format!("Fitted to {}, it is within {}", sizes_of_fit(curve), at_most(fit.error.abs()))
-            }
-            (_, Some(fit)) if !fit.kappa.is_negligible => "It is close to Amdahl's law at these sizes".to_owned(),
-            _ => "It is the same as Amdahl's law at these sizes".to_owned(),
-        })
+        let has_coherency = curve.shown_fit().is_some_and(|fit| !fit.kappa.is_negligible);
+        Some(format!("It is {} Amdahl's law at these sizes", if has_coherency { "close to" } else { "the same as" }))
     }
 
     /// Names the sizes behind Gunther's prediction: `1 to 24 agents`.
@@ -359,6 +364,7 @@ fn outcome(words: &FindingWords<'_>, curve: &LawVerdict, prediction: &GuntherPre
         (LawOutcome::Holds, [first, last]) => format!("it predicts {first} and {last} within {}", at_most(error)),
         (LawOutcome::Holds, [first, .., last]) => format!("it predicts {first} to {last} within {}", at_most(error)),
         (LawOutcome::Holds, _) => off,
+        _ if curve.is_kept_flat() => off,
         _ => both_speedups(words, curve, prediction).unwrap_or(off),
     }
 }
@@ -399,7 +405,8 @@ pub(super) fn holds(words: &FindingWords<'_>, finding: &Finding, settings: Optio
 
     let law = bounding_law(summary.is_scaled(finding.rows[0]));
     let error = curves.iter().filter_map(|curve| curve.serial).map(|test| test.error().abs()).fold(0.0, f64::max);
-    format!("{law}{scope}: {}", within_law(words, &curves, error))
+    let outcome = if all_hold(&curves) { LawOutcome::Holds } else { LawOutcome::Undecided };
+    format!("{law}{scope}: {}. {}", verdict(outcome), within_law(words, &curves, error))
 }
 
 fn with_settings(settings: &[String]) -> String {

@@ -20,6 +20,7 @@ use crate::problem::one_line;
 use crate::report::measured::errors;
 use crate::report::render::number;
 use crate::report::wording::{causes, explanations};
+use laws::with_bound_verdict;
 pub(crate) use laws::{gain_reason, law_name, times};
 pub(crate) use names::{FindingWords, under};
 
@@ -73,7 +74,7 @@ enum Importance {
     Choice,
     /// A comparison with a law, for a job that gets no lines on the laws because all of it is serial.
     Law,
-    /// An assumption that the advice depends on.
+    /// A changed assumption under which the advised team fails or is overloaded.
     Sensitivity,
     CostLoss,
     /// Shown only if the length of the list has no limit.
@@ -103,11 +104,15 @@ impl FindingWords<'_> {
             Claim::NoBaseline { law } => failures::no_baseline(self, finding, *law),
             Claim::LawHolds { settings, .. } => laws::holds(self, finding, settings.as_deref()),
             Claim::LawBeaten { law, .. } => {
-                laws::about_curve(self, finding, &format!("{}'s law", law_name(*law)), |curve| self.excess(curve))
+                laws::about_curve(self, finding, &format!("{}'s law", law_name(*law)), |curve| {
+                    with_bound_verdict(curve, &self.excess(curve)?)
+                })
             }
             Claim::Ceiling(ceiling) => {
                 let law = format!("{}'s law", law_name(ceiling.law));
-                laws::about_curve(self, finding, &law, |curve| self.share_of_bound(curve))
+                laws::about_curve(self, finding, &law, |curve| {
+                    with_bound_verdict(curve, &self.share_and_tighter_bound(curve)?)
+                })
             }
             Claim::Slower { is_scaled, causes } => laws::slower(self, finding, *is_scaled, causes.as_ref()),
             Claim::Gunther { .. } => laws::about_curve(self, finding, laws::GUNTHER, |curve| {
@@ -153,12 +158,14 @@ impl FindingWords<'_> {
         let subject = format!("{factor} {}", explanations::assumption_name(&change.path));
         let outcome = if let [advised, better] = finding.rows[..] {
             // The time lost is infinite if the advised team would often not finish. There is then no saving to quote.
-            let gain = if finding.figure.estimate.is_finite() {
-                format!(" ({} less time)", number::whole_percent(change.time_saved))
+            if self.summary.has_open_sizes || finding.figure.estimate.is_infinite() {
+                let team = explanations::other_team(self.summary.agents(better), self.summary.agents(advised));
+                format!("would call for {team}")
             } else {
-                String::new()
-            };
-            format!("favours {} over {}{gain}", self.rival(better, advised), self.outdone(advised, better))
+                let saved = number::whole_percent(change.time_saved);
+                let rival = self.rival(better, advised);
+                format!("would let {rival} finish in {saved} less time than {}", self.outdone(advised, better))
+            }
         } else if change.time == ComparedTime::Response {
             "would overload all these teams".to_owned()
         } else {
@@ -235,6 +242,8 @@ fn importance(finding: &Finding, findings: &[Finding], telling: Telling) -> Impo
         Claim::LawHolds { .. } | Claim::Ceiling(_) => Importance::Law,
         Claim::Slower { .. } | Claim::Gunther { .. } => Importance::Slowdown,
         Claim::Choice(_) => Importance::Choice,
+        // The better team is only one of those that were compared, so the changed command may advise another.
+        Claim::Sensitive(_) if finding.rows.len() > 1 && finding.figure.estimate.is_finite() => Importance::Detail,
         Claim::Sensitive(_) => Importance::Sensitivity,
         Claim::Split { .. } => loss_importance(RemedyGoal::Time, findings, telling),
         Claim::Loss(loss) => loss_importance(loss.goal, findings, telling),

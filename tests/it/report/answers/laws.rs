@@ -327,7 +327,7 @@ fn sweep_explains_the_team_size_that_falls_furthest_below_the_law() {
     // Eleven agents need two rounds, and twelve follow the law.
     assert_eq!(sweep_json(scenario, "-n 1,11,12 -r 2")["laws"][0]["cause"], "whole_tasks");
     let text = screen(scenario, "-n 1,11,12 -r 2");
-    assert!(text.contains("But 11 agents reach only 55 % of what the law allows at that size"), "{text}");
+    assert!(text.contains("Misses. 11 agents reach only 55 % of what the law allows at that size"), "{text}");
 
     // Five agents are a lead, two group leads and two workers.
     let options = "-n 1,5,16 -r 2 -a hierarchical";

@@ -55,6 +55,13 @@ impl Usage {
         }
     }
 
+    /// Returns the `tokens` that an allowance counts, or the calls if it counts none.
+    fn demand(self, tokens: Option<CountedTokens>) -> f64 {
+        tokens.map_or(self.calls, |counted| {
+            f64::from(counted.input) * self.input_tokens + f64::from(counted.output) * self.output_tokens
+        })
+    }
+
     /// Returns the lower of each figure.
     pub(crate) fn min(self, other: Usage) -> Usage {
         Usage {
@@ -111,6 +118,18 @@ impl Capacity {
         (waiting > last_call_s && waiting + last_call_s >= BINDING_SHARE * seconds).then(|| (per_second.recip(), burst))
     }
 
+    /// Returns the time in which a rate limit renews what the team of a `row` uses of it.
+    pub(super) fn paced_seconds(&self, row: &PointResult) -> Option<f64> {
+        let Supply::Allowance { tokens, per_second, window_s: None, .. } = self.supply else { return None };
+        Some(Usage::new(row, 1.0).demand(tokens) / per_second)
+    }
+
+    /// Returns the length of a quota's window, and how many windows' worth the team of a `row` uses.
+    pub(crate) fn windows_needed(&self, row: &PointResult) -> Option<(f64, f64)> {
+        let Supply::Allowance { tokens, burst, window_s: Some(window_s), .. } = self.supply else { return None };
+        Some((window_s, Usage::new(row, 1.0).demand(tokens) / burst))
+    }
+
     /// Returns the highest speedup of `workers` agents on a job that takes one agent `alone_s` seconds. Either number
     /// may be infinite, and so may the result.
     pub(crate) fn allows(&self, usage: Usage, workers: f64, alone_s: f64) -> f64 {
@@ -122,9 +141,7 @@ impl Capacity {
                 at_once.max(1.0) / (of_busy * usage.busy + of_service * usage.service)
             }
             Supply::Allowance { tokens, per_second, burst, last_call_s, window_s } => {
-                let demand = tokens.map_or(usage.calls, |counted| {
-                    f64::from(counted.input) * usage.input_tokens + f64::from(counted.output) * usage.output_tokens
-                });
+                let demand = usage.demand(tokens);
                 // A call that exceeds the burst is still made.
                 let free = burst.max(demand / usage.calls);
                 let mut waiting = (demand - free / alone_s) / per_second;
@@ -215,7 +232,7 @@ fn service_per_task(resource: &Resource) -> f64 {
 }
 
 /// Returns the allowances of a limit, if it covers all calls of the team together.
-fn allowances(team: &Trial, index: usize, limit: &RateLimit) -> Vec<Capacity> {
+pub(super) fn allowances(team: &Trial, index: usize, limit: &RateLimit) -> Vec<Capacity> {
     let covers_all_calls = if team.is_workflow() {
         limit.model.is_none()
     } else {

@@ -13,6 +13,7 @@ mod edits;
 mod failures;
 mod ideal;
 mod limit_outline;
+mod limit_use;
 mod remedies;
 mod removal;
 mod robustness;
@@ -42,6 +43,8 @@ pub use failures::{RunFailure, StoppingLimit};
 pub(crate) use limit_outline::common_limits;
 #[doc(hidden)]
 pub use limit_outline::{LimitAmount, LimitOutline};
+#[doc(hidden)]
+pub use limit_use::QuotaEnd;
 pub(crate) use removal::{KnownTeam, parameter_causes};
 pub(crate) use robustness::robustness;
 #[doc(hidden)]

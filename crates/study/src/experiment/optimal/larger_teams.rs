@@ -1,6 +1,7 @@
 //! Decides whether teams beyond the searched sizes are worth trying.
 
 use crate::experiment::advice::{AdviceGoal, COMPLETING, TimeMetric};
+use crate::experiment::causes::Trial;
 use crate::experiment::optimal::{CandidateTeam, Objective, OptimalResult, TeamStanding, is_stream};
 use crate::experiment::work_bounds::{TaskWeight, WorkBounds, planned};
 use crate::record::IncidentKind;
@@ -31,6 +32,8 @@ pub enum LargerTeams {
     TooSerial(f64),
     /// The critical path takes this many seconds, which is beyond the deadline.
     PathTooLong(f64),
+    /// The job has to wait this many seconds for the renewals of a quota, which is beyond the deadline.
+    QuotaTooSmall(f64),
     /// The last task arrives after this many seconds, which is beyond the deadline.
     ArrivesTooLate(f64),
     /// No team is on time, and the largest has an agent for every task that can run.
@@ -50,6 +53,19 @@ struct JobLimits {
     times: Option<JobTimes>,
     /// The mean time at which the last task arrives, if that can explain why no team is on time.
     last_arrival: Option<f64>,
+    /// The seconds until the last window of a quota that the job needs, if that can explain why no team is on time.
+    last_window: Option<f64>,
+}
+
+/// Returns the start of the last window of a quota that even the most frugal team needs.
+fn last_window(result: &OptimalResult, scenario: &Scenario) -> Option<f64> {
+    let capacities = Trial::new(scenario.clone()).capacities();
+    let rows = result.completing_teams().filter_map(|team| team.runs.row());
+    let starts = rows.map(|row| {
+        let quotas = capacities.iter().filter_map(|capacity| capacity.windows_needed(row));
+        quotas.map(|(window_s, windows)| ((windows - SLACK).ceil() - 1.0) * window_s).fold(0.0, f64::max)
+    });
+    starts.reduce(f64::min)
 }
 
 /// Returns the mean number of seconds until the last task of a run arrives.
@@ -107,7 +123,13 @@ impl JobLimits {
         let scenarios: Vec<Scenario> =
             variants.filter_map(|variant| file?.at(&variant.at(&[(TEAM_SIZE, &size)])).ok()).collect();
         let Some((first, others)) = scenarios.split_first() else {
-            return JobLimits { useful_size: result.width, half_size: largest / 2, times: None, last_arrival: None };
+            return JobLimits {
+                useful_size: result.width,
+                half_size: largest / 2,
+                times: None,
+                last_arrival: None,
+                last_window: None,
+            };
         };
 
         let leads: Vec<Leads> = scenarios.iter().map(Leads::of_team).collect();
@@ -115,12 +137,13 @@ impl JobLimits {
             .and_then(|width| leads.iter().map(|leads| u64::from(leads.smallest_team(width as u32))).min());
         let half_size = leads.iter().map(|leads| half_of(*leads, largest)).max().unwrap_or(largest / 2);
 
-        let mut limits = JobLimits { useful_size, half_size, times: None, last_arrival: None };
+        let mut limits = JobLimits { useful_size, half_size, times: None, last_arrival: None, last_window: None };
         if result.best.is_some() || result.question.on_time < MIN_SHARE_FOR_BOUNDS {
             return limits;
         }
 
         if result.time() == TimeMetric::Makespan {
+            limits.last_window = last_window(result, first);
             limits.times = JobTimes::new(first).filter(|&times| {
                 others.iter().all(|other| JobTimes::new(other) == Some(times))
                     && result.teams.iter().all(|team| times.bound(team))
@@ -219,6 +242,11 @@ impl OptimalResult {
             && arrival >= deadline
         {
             return Some(LargerTeams::ArrivesTooLate(arrival));
+        }
+        if let Some(start) = limits.last_window
+            && start >= deadline
+        {
+            return Some(LargerTeams::QuotaTooSmall(start));
         }
         if let Some(JobTimes { span, serial, .. }) = limits.times
             && span > deadline * (1.0 + SLACK)

@@ -10,6 +10,9 @@ use crate::experiment::optimal::steps::{self, SizedRuns, stops};
 use crate::experiment::optimal::{CandidateTeam, ELIGIBLE, OptimalResult, TeamStanding, front, indices_where};
 use crate::scaling::{Interval, Variances};
 
+/// A team may exceed a budget in this share of its runs without a remark, as it may miss a deadline.
+const RARELY_OVER_BUDGET: f64 = 0.05;
+
 /// A team, given by its index, with the figures that decide among equally cheap teams.
 struct TimedTeam {
     index: usize,
@@ -26,6 +29,17 @@ fn cheapest_teams(teams: &[TriedTeam<'_>], zone: f64) -> Vec<usize> {
 }
 
 impl OptimalResult {
+    /// Returns the share of the advised team's completed runs that cost more than the budget, which limits only the mean.
+    /// Returns `None` if that share is at most 5 %.
+    #[doc(hidden)]
+    pub fn frequent_share_over_budget(&self) -> Option<f64> {
+        let (_, team) = self.advised()?;
+        let runs = &self.original(team).runs;
+        let within = runs.within(Objective::Cost, self.question.budget?);
+        let share = (runs.completed() - within) as f64 / runs.completed().max(1) as f64;
+        (share > RARELY_OVER_BUDGET).then_some(share)
+    }
+
     /// Undoes `compare_with_best`, so that the best team can be selected again.
     pub(super) fn clear_comparison(&mut self) {
         self.noise = Variances::default();

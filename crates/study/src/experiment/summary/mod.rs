@@ -135,6 +135,8 @@ pub struct SweepSummary {
     pub is_pool: bool,
     /// True if a deadline or a budget chooses the team.
     pub has_limits: bool,
+    /// True if a search chooses the size, so that a changed job may get a size that is not among the points.
+    pub has_open_sizes: bool,
     /// True if the teams are judged by the time of the whole job, which is what the laws predict.
     is_about_whole_jobs: bool,
     /// True if a ruling overrides the usual choice of the best teams.
@@ -565,6 +567,7 @@ impl SummaryBuilder {
             is_pool: focus.subject.is_pool(),
             is_about_whole_jobs: focus.time() == TimeMetric::Makespan,
             has_limits: !focus.limits.is_empty(),
+            has_open_sizes: focus.has_open_sizes,
             has_ruling: ruling.is_some(),
             failing: FailingPoint::new(&store),
             job: OnceLock::new(),

@@ -5,6 +5,7 @@
 
 mod best_team;
 mod decision;
+mod limit_effect;
 
 use std::sync::{Arc, OnceLock};
 
@@ -17,6 +18,7 @@ use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::findings::{self, Claim, Finding};
 use crate::experiment::variant::settings_of_row;
 use crate::experiment::{PointResult, SweepResult};
+use crate::prediction::answer::limit_effect::LimitStudy;
 use crate::prediction::rates::likely_times;
 use crate::prediction::what_if::WorkflowSweep;
 use crate::problem::Note;
@@ -29,6 +31,8 @@ pub use best_team::{BestTeam, Capacity, CapacityChange, CurveStudy, GrownCause};
 #[doc(hidden)]
 pub use decision::AdvisedRow;
 pub(crate) use decision::Decision;
+#[doc(hidden)]
+pub use limit_effect::{LimitEffect, LimitEffectKind, PacedAdvice};
 
 /// Everything that reports show besides the rows. Reports only read it, so a command calls `study` before reporting.
 #[doc(hidden)]
@@ -43,6 +47,8 @@ pub struct Findings {
     pub measured: Option<MeasuredComparison>,
     /// What a search for the best size has found, once it has run.
     pub search: OnceLock<SearchOutcome>,
+    /// What a quota or a rate limit means for the advised team, once that has been studied.
+    pub limit_effect: OnceLock<Option<LimitEffect>>,
     /// For the sweep of a recording of attempts, the likely range of each row's time. Otherwise it is empty.
     pub likely_times: Vec<Option<(f64, f64)>>,
     row_to_diagnose: Option<StudiedRow>,
@@ -192,6 +198,7 @@ impl Findings {
             single_agent_rows: (0..sweep.rows.len()).filter(|&row| sweep.rows[row].agents == 1).collect(),
             measured,
             search: OnceLock::new(),
+            limit_effect: OnceLock::new(),
             likely_times: Vec::new(),
             focus: focus.clone(),
             decision,
@@ -297,6 +304,14 @@ impl Findings {
         {
             self.summary.rank_advised_team(row, diagnosis);
         }
+    }
+
+    /// Finds out what a quota or a rate limit means for the advised teams of `sweep`, which these findings are about.
+    /// Only the first call does any work.
+    pub fn study_limits(&self, sweep: &SweepResult) {
+        let study = LimitStudy { sweep, focus: &self.focus, decision: &self.decision, summary: &self.summary };
+        // The client of a recording is known.
+        self.limit_effect.get_or_init(|| if self.rates().is_some() { None } else { study.effect() });
     }
 
     /// Runs the further simulations behind the text of a report, which needs no speedup stacks.
