@@ -18,16 +18,20 @@ use std::sync::{Arc, Mutex};
 use self::distrust::Distrust;
 use self::process::Process;
 use self::stand_in::{Replies, StandIn};
+use crate::cli::args::{PageArgs, PriceArgs, file_of};
 use crate::cli::atomic_file;
+use crate::cli::input::prices::Billing;
 use crate::cli::input::regular_file;
 use crate::cli::recordings::record::hook_folder::HookFolder;
 use crate::cli::recordings::record::launch::{self, RunClock, Sizes};
 use crate::cli::recordings::record::output::{self, shown};
 use crate::cli::recordings::record::replies::KEY_VARIABLES;
 use crate::cli::recordings::record::summary;
+use crate::cli::scaling::sweep::series::{self, SeriesFiles};
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::interrupt;
 use crate::cli::terminal::progress::Progress;
+use crate::experiment::scenario_notes::NO_EFFECT;
 use crate::problem::{Note, first_few, one_line, plural};
 use crate::scenario::MinuteLimits;
 use crate::trace::recorder::RecordedProgram;
@@ -47,7 +51,7 @@ pub(in crate::cli) struct RehearseCommand {
     /// Run the command once for each size, such as 2,4,8
     #[arg(short = 'n', long = "agents", value_name = "SIZES")]
     sizes: Sizes,
-    /// File to write; only an earlier recording is replaced
+    /// File for the calls; only an earlier recording is replaced
     #[arg(short, long, value_name = "FILE", default_value = "rehearsal.jsonl")]
     output: PathBuf,
     /// Run this shell command before each size, for example to clear a cache
@@ -59,6 +63,16 @@ pub(in crate::cli) struct RehearseCommand {
     /// Let the program's tools connect to other machines
     #[arg(long)]
     allow_network: bool,
+    /// Print only what the screen shows, with --format csv or json
+    #[arg(long)]
+    brief: bool,
+    #[command(flatten)]
+    page: PageArgs,
+    /// Write a chart of the time and the cost at each size
+    #[arg(long, value_name = "FILE.svg", value_parser = file_of(&["svg"]))]
+    svg: Option<PathBuf>,
+    #[command(flatten)]
+    prices: PriceArgs,
     /// The command that starts the program, with its arguments
     #[arg(required = true, last = true, value_name = "COMMAND")]
     words: Vec<OsString>,
@@ -92,6 +106,8 @@ pub(in crate::cli) fn rehearse(console: &Console, args: &RehearseCommand) -> Com
     let replies = Arc::new(open_replies(&args.replies)?);
     atomic_file::refuse_input(&args.output)?;
     output::check(&args.output)?;
+    // A bad file of prices should not be found only after the runs.
+    Billing::new(&args.prices)?;
 
     interrupt::listen();
     console.status(
@@ -123,9 +139,22 @@ pub(in crate::cli) fn rehearse(console: &Console, args: &RehearseCommand) -> Com
         failures.push(output::what_is_kept(&args.output, 0));
     } else {
         drop(runs);
-        console.status(&format!("Wrote {}.", shown(&args.output)));
+        print_series(console, args)?;
     }
     if failures.is_empty() { Ok(()) } else { Err(Failure::Finding(failures.join("\n"))) }
+}
+
+fn print_series(console: &Console, args: &RehearseCommand) -> CommandResult {
+    if args.brief {
+        console.make_brief();
+        if console.is_prose() {
+            console.tell_later([Note::new(NO_EFFECT, "--brief has no effect without --format csv or --format json")]);
+        }
+    }
+    let files = SeriesFiles { page: args.page.html.as_deref(), figure: args.svg.as_deref(), folder: None };
+    series::print(console, &args.output, &args.prices, files)?;
+    console.status(&format!("The calls are in {}.", shown(&args.output)));
+    Ok(())
 }
 
 fn open_replies(path: &Path) -> Result<Replies, Failure> {
