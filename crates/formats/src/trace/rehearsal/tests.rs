@@ -1,1 +1,243 @@
+use serde_json::{Value, json};
 
+use super::{Decision, Exchange, Provider, ReplyCollector, ReplyFile, Request, TypedLimits};
+use crate::trace::recorder::ReplyMatch::{Borrowed, Exact, Similar};
+use crate::trace::recorder::{LimitKind, RecordedProgram, ReplyMatch};
+
+const CHAT: &str = "/v1/chat/completions";
+const SALT: &str = "salt";
+
+fn chat(prompt: &str) -> Value {
+    json!({ "model": "m", "messages": [{ "role": "user", "content": prompt }] })
+}
+
+fn with(mut value: Value, key: &str, setting: Value) -> Value {
+    value[key] = setting;
+    value
+}
+
+/// Returns the message of a hook for a successful call of one second.
+fn call(request: &Value, reply: &str) -> Value {
+    json!({
+        "start": 0, "duration_s": 1, "first_byte_s": 1, "status": 200, "path": CHAT, "content_type": "text/plain",
+        "request": request.to_string(), "reply": reply, "variables": ["OPENAI_API_KEY", "OTHER_KEY"],
+    })
+}
+
+struct Rehearsal {
+    text: String,
+    file: ReplyFile,
+    provider: Provider,
+}
+
+impl Rehearsal {
+    fn new(calls: &[Value]) -> Rehearsal {
+        Rehearsal::from_runs(&[(1, calls)], &[], None)
+    }
+
+    /// Writes the runs to a file, reads it again, and rehearses the size of the last run.
+    fn from_runs(runs: &[(u32, &[Value])], limits: &[(LimitKind, u64)], typed: Option<TypedLimits>) -> Rehearsal {
+        let mut totals = RecordedProgram::from_events(&mut |_| Ok(())).unwrap().totals();
+        totals.limits.insert("m".to_owned(), limits.iter().copied().collect());
+        let mut collector = ReplyCollector::new(SALT.to_owned());
+        for (size, calls) in runs {
+            let exchanges = calls.iter().filter_map(|call| Exchange::parse(SALT, call.to_string().as_bytes()));
+            collector.add_run(Some(*size), &totals, exchanges.collect());
+        }
+
+        let mut bytes = Vec::new();
+        collector.finish(&["OPENAI_API_KEY"]).write(&mut bytes).unwrap();
+        let file = ReplyFile::read(&mut bytes.as_slice()).unwrap();
+        let provider = Provider::new(&file, runs[runs.len() - 1].0, typed);
+        Rehearsal { text: String::from_utf8(bytes).unwrap(), file, provider }
+    }
+
+    fn decide(&mut self, request: &Value, now_s: f64) -> Decision {
+        self.provider.decide(&self.file, &parsed(request), now_s)
+    }
+
+    fn choose(&mut self, request: &Value) -> Option<(usize, ReplyMatch)> {
+        match self.decide(request, 0.0) {
+            Decision::Reply { position, matched, .. } => Some((position, matched)),
+            _ => None,
+        }
+    }
+
+    fn body(&mut self, request: &Value) -> String {
+        let (position, _) = self.choose(request).unwrap();
+        let reply = &self.file.replies()[position];
+        let line = &self.text[reply.line.start as usize..reply.line.end as usize];
+        reply.body_for(&parsed(request), line.as_bytes()).unwrap()
+    }
+
+    fn wait_s(&mut self, request: &Value, now_s: f64) -> Option<f64> {
+        match self.decide(request, now_s) {
+            Decision::RateLimited { wait_s, .. } => Some(wait_s),
+            _ => None,
+        }
+    }
+}
+
+fn parsed(request: &Value) -> Request {
+    Request::new(SALT, CHAT, request.to_string().as_bytes()).unwrap()
+}
+
+fn document(number: usize, own_words: usize) -> String {
+    let words: Vec<String> = (0..own_words).map(|word| format!("w{number}x{word}")).collect();
+    format!("Summarise the following document in plain words, and keep its figures: {}", words.join(" "))
+}
+
+#[test]
+fn hashes_of_format_1_never_change() {
+    let request = with(chat("Two words, 世界"), "tools", json!([{ "function": { "name": "search" } }]));
+    let text = Rehearsal::new(&[call(&request, "{}")]).text;
+
+    assert!(text.contains(r#""exact":"d8c5cf5b814a057e","form":"5bfa12ece4ee3297""#), "{text}");
+    assert!(text.contains(r#""phrases":[1492630180,3053014423,4117289657,4215245538]"#), "{text}");
+}
+
+#[test]
+fn exact_request_gets_its_own_reply_in_any_order_of_keys() {
+    let mut rehearsal = Rehearsal::new(&[call(&chat("one"), "{}"), call(&chat("two"), "{}")]);
+    let reordered = json!({ "messages": [{ "content": "two", "role": "user" }], "model": "m" });
+
+    assert_eq!(rehearsal.choose(&reordered), Some((1, Exact)));
+    assert_eq!(rehearsal.choose(&reordered), Some((1, Borrowed)));
+}
+
+#[test]
+fn edited_prompt_gets_the_reply_of_its_document() {
+    for own_words in [1, 200] {
+        let calls: Vec<Value> = (0..30).map(|number| call(&chat(&document(number, own_words)), "{}")).collect();
+        let mut rehearsal = Rehearsal::new(&calls);
+
+        for number in (0..30).rev() {
+            let edited = chat(&format!("It is noon. {}", document(number, own_words)));
+            assert_eq!(rehearsal.choose(&edited), Some((number, Similar)));
+        }
+    }
+}
+
+#[test]
+fn new_requests_take_the_replies_in_turn() {
+    let calls: Vec<Value> = (0..12).map(|number| call(&chat(&document(number, 40)), "{}")).collect();
+    let mut rehearsal = Rehearsal::new(&calls);
+
+    for number in 0..36 {
+        assert_eq!(rehearsal.choose(&chat(&document(100 + number, 40))), Some((number % 12, Borrowed)));
+    }
+}
+
+#[test]
+fn other_form_has_no_reply() {
+    let tool = |name: &str, text: &str| json!([{ "function": { "name": name, "description": text } }]);
+    let recorded = with(chat("one"), "tools", tool("search", "Finds"));
+    let mut rehearsal = Rehearsal::new(&[call(&recorded, "{}")]);
+
+    for (key, setting) in [
+        ("model", json!("other")),
+        ("stream", json!(true)),
+        ("tools", tool("write", "Finds")),
+        ("reasoning_effort", json!("high")),
+        ("thinking", json!({ "budget_tokens": 2000 })),
+        ("max_tokens", json!(50)),
+        ("n", json!(3)),
+        ("service_tier", json!("flex")),
+        ("response_format", json!({ "json_schema": { "name": "plan" } })),
+        ("generationConfig", json!({ "maxOutputTokens": 50 })),
+    ] {
+        assert_eq!(rehearsal.choose(&with(recorded.clone(), key, setting)), None, "{key}");
+    }
+    for (key, setting) in [("stream", json!(false)), ("tools", tool("search", "Looks")), ("temperature", json!(1))] {
+        assert!(rehearsal.choose(&with(recorded.clone(), key, setting)).is_some(), "{key}");
+    }
+}
+
+#[test]
+fn failure_is_played_once_unless_its_form_never_succeeded() {
+    let failed = with(call(&chat("one"), "{}"), "status", json!(500));
+    let limited = with(call(&chat("one"), "{}"), "status", json!(429));
+    let mut retried = Rehearsal::new(&[limited, failed.clone(), call(&chat("one"), "{}")]);
+    let mut hopeless = Rehearsal::new(&[failed]);
+
+    let chosen: Vec<_> = (0..3).filter_map(|_| retried.choose(&chat("one"))).collect();
+    assert_eq!(chosen, [(0, Exact), (1, Exact), (1, Borrowed)]);
+    assert_eq!([hopeless.choose(&chat("one")), hopeless.choose(&chat("one"))], [Some((0, Exact)), Some((0, Borrowed))]);
+}
+
+#[test]
+fn run_of_the_same_size_comes_first() {
+    let calls = [call(&chat("one"), "{}")];
+    let mut rehearsal = Rehearsal::from_runs(&[(2, &calls), (6, &calls)], &[], None);
+
+    assert_eq!(rehearsal.choose(&chat("one")), Some((1, Exact)));
+}
+
+#[test]
+fn file_has_no_text_of_a_request() {
+    let response = json!({
+        "instructions": "PLANTED", "tools": [{ "description": "PLANTED" }], "metadata": { "a": "PLANTED" },
+        "prompt": { "id": "PLANTED" }, "user": "PLANTED", "text": { "format": { "schema": { "title": "PLANTED" } } },
+        "output": "Good morning",
+    });
+    let event = json!({ "type": "response.created", "response": response }).to_string();
+    let cut_stream = format!("event: response.created\ndata: {event}\n\ndata: {}", &event[..event.len() - 5]);
+    let error = json!({ "error": { "message": "Incorrect key PLANTED", "code": "invalid_api_key" } }).to_string();
+    let request = chat("PLANTED");
+    let calls = [
+        call(&request, &format!("{response:#}")),
+        call(&request, &cut_stream),
+        with(call(&request, &error), "status", json!(401)),
+    ];
+    let Rehearsal { text, file, .. } = Rehearsal::new(&calls);
+
+    assert!(!text.contains("PLANTED"), "{text}");
+    assert_eq!(text.matches("Good morning").count(), 2);
+    assert!(text.contains("invalid_api_key"));
+    assert!(file.had_variable("OPENAI_API_KEY") && !file.had_variable("OTHER_KEY"));
+}
+
+#[test]
+fn input_tokens_grow_with_the_request() {
+    let usage = |prompt: u32, cached: u32| {
+        let counts = json!({
+            "prompt_tokens": prompt, "completion_tokens": 20, "total_tokens": prompt + 20,
+            "prompt_tokens_details": { "cached_tokens": cached },
+        });
+        format!("data: {{\"text\": \"Hi\"}}\n\ndata: {}\n\ndata: [DONE]\n\n", json!({ "usage": counts }))
+    };
+    let mut rehearsal = Rehearsal::new(&[call(&chat(""), &usage(100, 60))]);
+    let twice_as_long = chat(&"x".repeat(chat("").to_string().len()));
+
+    assert_eq!(rehearsal.body(&twice_as_long), usage(200, 120));
+}
+
+#[test]
+fn embeddings_are_repeated_to_fit_the_batch() {
+    let reply = json!({ "data": [{ "index": 0, "embedding": [1] }, { "index": 1, "embedding": [2] }] });
+    let mut rehearsal = Rehearsal::new(&[call(&json!({ "model": "m", "input": ["a", "b"] }), &reply.to_string())]);
+
+    let body: Value =
+        serde_json::from_str(&rehearsal.body(&json!({ "model": "m", "input": ["c", "d", "e"] }))).unwrap();
+    assert_eq!(body["data"][2], json!({ "index": 2, "embedding": [1] }));
+}
+
+#[test]
+fn stated_limit_on_tokens_refills_over_a_minute() {
+    let calls = [call(&chat("one"), r#"{"usage": {"prompt_tokens": 100, "completion_tokens": 20}}"#)];
+    let mut rehearsal = Rehearsal::from_runs(&[(1, &calls)], &[(LimitKind::Tokens, 240)], None);
+
+    let waits = [0.0, 0.0, 0.0, 20.0, 30.0].map(|now_s| rehearsal.wait_s(&chat("one"), now_s));
+    assert_eq!(waits, [None, None, Some(30.0), Some(10.0), None]);
+}
+
+#[test]
+fn typed_limits_replace_the_stated_ones() {
+    let mut typed = TypedLimits::default();
+    typed.set("concurrent", "2").unwrap();
+    let calls = [call(&chat("one"), "{}")];
+    let mut rehearsal = Rehearsal::from_runs(&[(1, &calls)], &[(LimitKind::Requests, 1)], Some(typed));
+
+    let waits = [0.0, 0.5, 0.75, 1.0].map(|now_s| rehearsal.wait_s(&chat("one"), now_s));
+    assert_eq!(waits, [None, None, Some(0.25), None]);
+}
