@@ -538,3 +538,22 @@ def recorded_program(t: Trial) -> None:
     }
     seen = totals(t.json("replay", "program.jsonl", under=READS))
     t.same("round trip", "read again, the figures are the same", seen, right, "replay of a recorded program")
+
+
+@probe({"recording"}, 0.1)
+def rehearsed_program(t: Trial) -> None:
+    usages = [{"prompt_tokens": t.rng.randint(1, 9000), "completion_tokens": t.rng.randint(1, 900)} for _ in range(6)]
+    calls = "".join(json.dumps({"model": "gpt-4o", "usage": usage}) + "\n" for usage in usages)
+    (t.folder / "calls.txt").write_text(calls)
+    # A rehearsed program gets no input.
+    client = ECHO_CLIENT.replace("sys.stdin.buffer", "open('calls.txt', 'rb')")
+    program = ["--", sys.executable, "-c", client, "{n}"]
+    t.run("record", "-n", 1, "-o", "program.jsonl", "--replies", "program.replies", *program)
+
+    rehearse = ["rehearse", "program.replies", "-n", "1,2", "-o", "rehearsed.jsonl"]
+    t.run(*rehearse, "--brief", "--format", "csv", "--html", "page.html", "--svg", "figure.svg", *program)
+    rows = json.loads(t.run(*rehearse, "--format", "json", *program))["rows"]
+
+    seen = {row["agents"]: row["input_tokens.mean"] for row in rows}
+    right = dict.fromkeys([1, 2], sum(usage["prompt_tokens"] for usage in usages))
+    t.same("round trip", "read again, the figures are the same", seen, right, "rehearsal of a recorded program")

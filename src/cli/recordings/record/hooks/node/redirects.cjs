@@ -30,7 +30,7 @@ function redirectFetch() {
     if (!path) return send(input, options);
 
     // Any other dispatcher stays, because it may limit the connections.
-    const isProxied = /Proxy/.test(options?.dispatcher?.constructor.name ?? "");
+    const isProxied = /Proxy/.test(Object(options).dispatcher?.constructor.name ?? "");
     const direct = isProxied ? { ...options, dispatcher: undefined } : options;
     if (!request) return send(ORIGIN + path, direct);
     return withAddress(request, ORIGIN + path).then((moved) => send(moved, direct));

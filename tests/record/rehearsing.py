@@ -1,0 +1,105 @@
+"""Records a program against the mock, and rehearses it."""
+
+from __future__ import annotations
+
+import json
+import socket
+import ssl
+import subprocess
+from pathlib import Path
+from typing import Any
+
+from model_server import SECRET, ModelServer
+from recording import BROOKS, TIMEOUT_S, Recorder, Result
+
+REPLIES = "job.replies"
+
+
+def make_certificate(folder: Path) -> Path:
+    """Writes a key and a certificate for 127.0.0.1 to one file."""
+    path = folder / "mock.pem"
+    request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2 -subj /CN=mock"
+    command = ["openssl", *request.split(), "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", "-"]
+    path.write_bytes(subprocess.run(command, capture_output=True, check=True).stdout)
+    return path
+
+
+class WatchedServer(ModelServer):
+    """Counts its connections, including those that send no request. With a certificate, it speaks HTTPS."""
+
+    def __init__(self, certificate: Path | None = None) -> None:
+        self.connections = 0
+        self.tls = None
+        if certificate is not None:
+            self.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            self.tls.load_cert_chain(certificate)
+        super().__init__()
+        if certificate is not None:
+            self.url = self.url.replace("http:", "https:")
+
+    def get_request(self) -> tuple[socket.socket, Any]:
+        connection, address = super().get_request()
+        self.connections += 1
+        if self.tls is not None:
+            connection = self.tls.wrap_socket(connection, server_side=True, do_handshake_on_connect=False)
+        return connection, address
+
+
+class Rehearser(Recorder):
+    def __init__(self, folder: Path, server: WatchedServer, proxy: WatchedServer, certificate: Path) -> None:
+        super().__init__(folder, server)
+        self.provider = server
+        self.proxy = proxy
+        for name in ("SSL_CERT_FILE", "REQUESTS_CA_BUNDLE", "NODE_EXTRA_CA_CERTS"):
+            self.environment[name] = str(certificate)
+
+    def brooks(self, *words: str) -> subprocess.Popen[str]:
+        return subprocess.Popen(
+            [*BROOKS, *words],
+            cwd=self.folder,
+            env=self.environment,
+            text=True,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
+            start_new_session=True,
+        )
+
+    def result(self, process: subprocess.Popen[str], output: str = "rehearsal.jsonl") -> Result:
+        stdout, stderr = process.communicate(timeout=TIMEOUT_S)
+        assert not list(self.temporary.glob("brooks-*"))
+        path = self.folder / output
+        lines = path.read_text().splitlines() if path.exists() else []
+        return Result(process.returncode, stdout, stderr, [json.loads(line) for line in lines])
+
+    def record(self, command: list[str]) -> Result:
+        result = self.result(self.brooks("record", "--replies", REPLIES, "--", *command), "run.jsonl")
+        assert result.code == 0 and "warning" not in result.stderr.lower(), result.stderr
+        assert SECRET not in self.output.read_text()
+        return result
+
+    def start_rehearsal(self, command: list[str], *options: str, sizes: str = "1") -> subprocess.Popen[str]:
+        """Starts it with a proxy in every variable, and with no exception for this machine."""
+        for name in ("HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY", "NO_PROXY"):
+            value = "" if name == "NO_PROXY" else self.proxy.url
+            self.environment |= {name: value, name.lower(): value}
+        self.provider.connections = 0
+        return self.brooks("rehearse", REPLIES, "-n", sizes, *options, "--", *command)
+
+    def rehearse(self, command: list[str], *options: str, sizes: str = "1") -> Result:
+        """Rehearses, and checks that neither the provider nor the proxy has seen a connection."""
+        result = self.result(self.start_rehearsal(command, *options, sizes=sizes))
+        assert (self.provider.connections, self.proxy.connections) == (0, 0), result.stderr
+        return result
+
+    def assert_same_calls(self, command: list[str]) -> None:
+        recorded = self.record(command)
+        assert self.provider.connections > 0
+        rehearsed = self.rehearse(command)
+
+        assert rehearsed.code == 0 and "refused" not in rehearsed.stderr, rehearsed.stderr
+        assert {row["rehearsed"] for row in rehearsed.rows} == {"exact"}
+        for before, after in zip(recorded.rows, rehearsed.rows, strict=True):
+            for key in ("model", "status", "input_tokens", "cached_tokens", "output_tokens", "limit_requests"):
+                assert before.get(key) == after.get(key), (before, after)
+            assert after["duration_s"] >= before["duration_s"] - 0.001
