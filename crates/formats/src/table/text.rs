@@ -365,10 +365,20 @@ fn push_object(
     let mut cells = vec![CellValue::Nothing; width];
     flatten(object, &mut String::new(), 0, &mut |name, value| {
         if let Some(cell) = indices.get(name).and_then(|&index| cells.get_mut(index)) {
-            *cell = cell_of(value);
+            *cell = match value {
+                Value::Array(entries) if name.contains("usage") => cell_of_usage_list(entries),
+                _ => cell_of(value),
+            };
         }
     });
     table.push_row(position, cells)
+}
+
+/// Keeps a list in a usage object as JSON text, because it holds counts. Anthropic's iterations of the type `message`
+/// only repeat the usage, and would make the text too long for a cell.
+fn cell_of_usage_list(entries: &[Value]) -> CellValue {
+    let kept: Vec<Value> = entries.iter().filter(|entry| entry["type"] != "message").cloned().collect();
+    if kept.is_empty() { CellValue::Nothing } else { CellValue::from_any_text(&Value::Array(kept).to_string()) }
 }
 
 fn cell_of(value: &Value) -> CellValue {

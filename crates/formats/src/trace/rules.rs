@@ -16,6 +16,7 @@ pub enum ImportRules {
     #[default]
     Current,
     /// As in brooks 0.14.0. Claude's thinking is added to its output if the usage has Anthropic's counts of the cache.
+    /// Gemini's tool use, audio and tier, Anthropic's compactions and the 12-hour cache are not read from a usage object.
     ///
     /// In a recorder's file, the job decides a call's task, embeddings and any number of threads can be workers, a pause
     /// hides a barrier, and a stated size is ignored. Such a file is a table once another program has saved it.
@@ -124,6 +125,7 @@ impl ImportDigest {
             self.0.add(has_failed.into());
             let tokens = step.tokens().unwrap_or_default();
             self.0.add_all([tokens.cache_read, tokens.cache_write, tokens.cache_write_1h, tokens.tier as u64]);
+            self.0.add_all([tokens.audio[0], tokens.audio[1], tokens.cache_write_12h].map(u64::from));
             self.0.add(step.rejection().is_some().into());
             self.0.add_all([step.start.as_us(), step.end.as_us(), input, output, is_billed_failure.into()]);
         }

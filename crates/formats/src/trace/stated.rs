@@ -10,7 +10,7 @@ use crate::engine::SortedMap;
 use crate::team::model_name;
 use crate::team::prices::ModelPrices;
 use crate::trace::bill::Bill;
-use crate::trace::model::{Extra, Trace, TraceStep};
+use crate::trace::model::{Extra, Trace, TraceStep, Usage};
 use crate::trace::usage::TokenUsage;
 
 /// Key of the stated cost, in a step or a header.
@@ -40,8 +40,8 @@ impl StatedUsage {
     /// Adds hidden thinking tokens to the output of a call, and returns true if there are any.
     ///
     /// Some providers count thinking only in the total: with input 100, output 20 and total 150, the output becomes 50.
-    pub(super) fn add_thinking(self, call: &mut TraceStep, model: &str) -> bool {
-        let (Some(total), Some(input), Some(output)) = (self.total, call.usage.input, call.usage.output) else {
+    pub(super) fn add_thinking(self, usage: &mut Usage, model: &str) -> bool {
+        let (Some(total), Some(input), Some(output)) = (self.total, usage.input, usage.output) else {
             return false;
         };
         let has_uncounted_tokens = total > input.saturating_add(output);
@@ -49,7 +49,7 @@ impl StatedUsage {
         if !has_uncounted_tokens || reports_reasoning || !omits_thinking_from_output(model) {
             return false;
         }
-        call.usage.output = Some(total - input);
+        usage.output = Some(total - input);
         true
     }
 

@@ -13,6 +13,8 @@ use crate::trace::names::Extra;
 
 /// Step key for the part of the cache write that has a lifetime of one hour.
 const CACHE_WRITE_1H: &str = "x.cache_write_1h_tokens";
+/// Step key for the part of the cache write that has a lifetime of 12 hours.
+const CACHE_WRITE_12H: &str = "x.cache_write_12h_tokens";
 /// Step key that marks a side call: billed usage without times of its own.
 const SIDE_CALL: &str = "x.side_call";
 
@@ -25,6 +27,10 @@ const AUDIO_INPUT: &str = "x.audio_input_tokens";
 const AUDIO_OUTPUT: &str = "x.audio_output_tokens";
 /// Step key that marks a call to a local server.
 const LOCAL: &str = "x.local";
+
+/// `OpenAI` bills a write to its 12-hour cache at this multiple of the input price. The factor holds for every model
+/// and size of prompt that `LiteLLM` 1.116.0 lists with such a price.
+const WRITE_12H_FACTOR: f64 = 2.5;
 
 /// How a call was served, as far as it changes the price.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -48,9 +54,16 @@ pub enum ServiceTier {
 impl ServiceTier {
     pub(crate) fn from_name(name: &str) -> ServiceTier {
         match name.strip_prefix("on_demand_").unwrap_or(name) {
-            "" | "auto" | "default" | "standard" | "standard_only" | "on_demand" | "none" | "null" => {
-                ServiceTier::Standard
-            }
+            ""
+            | "auto"
+            | "default"
+            | "standard"
+            | "standard_only"
+            | "on_demand"
+            | "none"
+            | "null"
+            | "unspecified"
+            | "traffic_type_unspecified" => ServiceTier::Standard,
             "fast" | "priority" => ServiceTier::Fast,
             "ultrafast" => ServiceTier::Ultrafast,
             "flex" => ServiceTier::Flex,
@@ -87,6 +100,9 @@ pub struct BillingDetails {
     /// The output tokens that are audio.
     #[serde(skip_serializing_if = "is_default")]
     pub audio_output: u32,
+    /// The tokens of the cache write that have a lifetime of 12 hours.
+    #[serde(skip_serializing_if = "is_default")]
+    pub cache_write_12h: u32,
 }
 
 pub(crate) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
@@ -111,6 +127,8 @@ pub struct TokenUsage {
     pub(crate) tier: ServiceTier,
     /// The audio tokens of a single call, as `[input, output]`. They are also counted in the fields above.
     pub(crate) audio: [u32; 2],
+    /// The tokens of a single call that were written to the cache for 12 hours. They are also counted in `cache_write`.
+    pub(crate) cache_write_12h: u32,
 }
 
 impl TokenUsage {
@@ -133,6 +151,7 @@ impl TokenUsage {
             output: count(usage.output),
             tier: details.tier,
             audio: [details.audio_input, details.audio_output],
+            cache_write_12h: details.cache_write_12h,
         }
     }
 
@@ -153,7 +172,11 @@ impl TokenUsage {
     #[doc(hidden)]
     pub fn prices(self, model: &ModelPrices) -> Option<Prices> {
         let one_hour_share = share(self.cache_write_1h, self.cache_write + self.cache_write_1h);
-        self.prices_from(model, model.at(self.input(), one_hour_share))
+        let mut prices = model.at(self.input(), one_hour_share);
+
+        let twelve_hour_share = share(self.cache_write_12h.into(), self.cache_write);
+        prices.cache_write += (WRITE_12H_FACTOR * prices.input - prices.cache_write) * twelve_hour_share;
+        self.prices_from(model, prices)
     }
 
     /// Applies the service tier and the audio of this call to the model's standard `text_prices`.
@@ -206,7 +229,7 @@ fn mean_price_with_audio(text_price: f64, audio_price: Option<f64>, audio_share:
 
 /// Returns true for the key of a billing detail that brooks 0.5.0 did not price.
 fn is_unpriced_in_0_5(key: &str, is_workflow: bool) -> bool {
-    [EMBEDDINGS, SERVICE_TIER, AUDIO_INPUT, AUDIO_OUTPUT, LOCAL].contains(&key)
+    [EMBEDDINGS, CACHE_WRITE_12H, SERVICE_TIER, AUDIO_INPUT, AUDIO_OUTPUT, LOCAL].contains(&key)
         || (is_workflow && [CACHE_WRITE_1H, FAST].contains(&key))
 }
 
@@ -236,6 +259,7 @@ impl TraceStep {
             let count = || value.as_u64().map_or(0, |count| u32::try_from(count).unwrap_or(u32::MAX));
             match (key.as_str(), value) {
                 (CACHE_WRITE_1H, _) => details.cache_write_1h = count(),
+                (CACHE_WRITE_12H, _) => details.cache_write_12h = count(),
                 (AUDIO_INPUT, _) => details.audio_input = count(),
                 (AUDIO_OUTPUT, _) => details.audio_output = count(),
                 (FAST, Value::Bool(true)) => details.tier = ServiceTier::Fast,
@@ -294,6 +318,13 @@ impl TraceStep {
     pub fn set_cache_write_1h(&mut self, tokens: u32) {
         if tokens > 0 {
             self.more_mut().extra.set(CACHE_WRITE_1H, tokens);
+        }
+    }
+
+    /// Records how much of the cache write has a lifetime of 12 hours.
+    pub(crate) fn set_cache_write_12h(&mut self, tokens: u32) {
+        if tokens > 0 {
+            self.more_mut().extra.set(CACHE_WRITE_12H, tokens);
         }
     }
 

@@ -8,7 +8,8 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::cli::terminal::console::{CommandResult, Failure};
-use crate::trace::recorder::{EventSink, RecordedProgram};
+use crate::scenario::PriceFile;
+use crate::trace::recorder::{EventSink, LossCause, RecordedProgram};
 
 const HOOKS: &[(&str, &str)] = &[
     ("python/sitecustomize.py", include_str!("hooks/python/sitecustomize.py")),
@@ -28,6 +29,9 @@ const HOOKS: &[(&str, &str)] = &[
     ("node/replies.cjs", include_str!("hooks/node/replies.cjs")),
     ("node/stand_in.cjs", include_str!("hooks/node/stand_in.cjs")),
 ];
+
+/// A hook that cannot write an event renames this file to `lost-ERROR`, which needs no descriptor and no space.
+const INTACT: &str = "intact";
 
 /// The folder is deleted when this is dropped.
 pub(in crate::cli) struct HookFolder {
@@ -55,7 +59,7 @@ impl HookFolder {
             std::fs::create_dir_all(path.parent().unwrap_or(&self.path))?;
             std::fs::write(path, source)?;
         }
-        Ok(())
+        std::fs::write(self.path.join(INTACT), "")
     }
 
     /// Makes every Python and Node process of a command load its hook. The user's own settings follow ours.
@@ -87,7 +91,25 @@ impl HookFolder {
     /// Reads the events that the hooks have written so far.
     pub(in crate::cli) fn read(&self) -> Result<RecordedProgram, Failure> {
         let files = self.event_files().map_err(|error| self.failure(error))?;
-        RecordedProgram::from_events(&mut |sink| read_lines(&files, sink)).map_err(|error| self.failure(error))
+        let mut recorded =
+            RecordedProgram::from_events(&mut |sink| read_lines(&files, sink)).map_err(|error| self.failure(error))?;
+        recorded.hooks.loss = self.loss();
+        recorded.keep_response_models(&has_own_price);
+        Ok(recorded)
+    }
+
+    /// Returns why events are missing, if a hook has renamed or deleted the file [`INTACT`].
+    fn loss(&self) -> Option<LossCause> {
+        let has_any = |names: &[&str]| names.iter().any(|name| self.path.join(name).exists());
+        if has_any(&[INTACT]) {
+            None
+        } else if has_any(&["lost-ENOSPC", "lost-EDQUOT"]) {
+            Some(LossCause::FullFolder)
+        } else if has_any(&["lost-EMFILE", "lost-ENFILE"]) {
+            Some(LossCause::NoDescriptor)
+        } else {
+            Some(LossCause::Unknown)
+        }
     }
 
     /// Returns the files of events with their sizes. A process that outlives the command may still append to them.
@@ -114,6 +136,13 @@ impl Drop for HookFolder {
         // A process that is still running may add a file while the others are deleted.
         let _ = std::fs::remove_dir_all(&self.path).or_else(|_| std::fs::remove_dir_all(&self.path));
     }
+}
+
+/// Returns true if the built-in table has prices for the model that answered, and they are not those of the requested
+/// model. A dated version of the requested model usually has the same prices.
+fn has_own_price(answered: &str, requested: &str) -> bool {
+    let [answered, requested] = [answered, requested].map(|model| PriceFile::built_in().find(model));
+    answered.is_some_and(|answered| requested.is_none_or(|requested| requested.prices != answered.prices))
 }
 
 fn create_private_folder(parent: &Path) -> IoResult<PathBuf> {

@@ -11,7 +11,7 @@ use crate::cli::terminal::console::{Console, Failure, shell_os_word};
 use crate::problem::{Note, listed, one_line, plural};
 use crate::report::render::number;
 use crate::trace::Bill;
-use crate::trace::recorder::{HookReport, LimitKind, RecordedTotals};
+use crate::trace::recorder::{HookReport, LimitKind, LossCause, OtherLimit, RecordedTotals, UnrecordedApi};
 
 pub(in crate::cli) const NOT_LOADED: &str = "\
 No Python or Node process loaded the recorder. It cannot record other programs, such as curl, nor
@@ -19,6 +19,7 @@ Python before 3.8, with -I, -E or -S, in a container, or under a replaced PYTHON
 const NO_CALLS: &str = "\
 The recorder was loaded, but saw no request to a model. It sees httpx, aiohttp, requests, urllib,
 fetch and node:http, but not Bedrock, gRPC, a model inside the process, or cached replies.";
+const PASS_LIMITS: &str = "to simulate it, pass all your limits to brooks sweep with --rate-limit";
 
 pub(super) fn nothing_recorded(path: &Path, hooks: &HookReport) -> String {
     let effect = if path.exists() { "is unchanged" } else { "was not written" };
@@ -26,12 +27,16 @@ pub(super) fn nothing_recorded(path: &Path, hooks: &HookReport) -> String {
 }
 
 pub(super) fn cause_of_no_calls(hooks: &HookReport) -> &'static str {
-    if !hooks.is_loaded {
-        NOT_LOADED
-    } else if hooks.unhooked.is_empty() && hooks.failures.is_empty() && hooks.damaged == 0 {
-        NO_CALLS
-    } else {
+    let has_fault =
+        !hooks.unhooked.is_empty() || !hooks.failures.is_empty() || hooks.damaged > 0 || hooks.loss.is_some();
+    if has_fault {
         "The recorder was loaded, but did not work properly."
+    } else if !hooks.is_loaded {
+        NOT_LOADED
+    } else if !hooks.unrecorded.is_empty() || hooks.skipped > 0 {
+        "The recorder was loaded, but saw only requests that it cannot record."
+    } else {
+        NO_CALLS
     }
 }
 
@@ -46,6 +51,8 @@ pub(in crate::cli) fn notes_on_hooks(hooks: &HookReport) -> Vec<Note> {
             format!("the recorder failed {} ({error}), so calls or tokens may be missing", counted(count, "time"));
         notes.push(Note::warning("recorder", text));
     }
+    notes.extend(hooks.loss.map(loss_warning));
+    notes.extend(hooks.unrecorded.iter().copied().map(unrecorded_warning));
     if hooks.damaged > 0 {
         let records = counted(hooks.damaged, "record");
         notes.push(Note::warning("recorder", format!("left out {records} that the recorder could not finish writing")));
@@ -55,6 +62,29 @@ pub(in crate::cli) fn notes_on_hooks(hooks: &HookReport) -> Vec<Note> {
             .push(Note::new("recorder", format!("left out {} to an unknown model", counted(hooks.skipped, "request"))));
     }
     notes
+}
+
+fn loss_warning(cause: LossCause) -> Note {
+    let text = match cause {
+        LossCause::FullFolder => {
+            "calls are missing, because the temporary folder was full; free some space, or choose another folder with TMPDIR"
+        }
+        LossCause::NoDescriptor => {
+            "calls are missing, because the program had used up its file descriptors; allow more with ulimit -n"
+        }
+        LossCause::Unknown => "calls are missing, because the recorder could not write to its temporary folder",
+    };
+    Note::warning("recorder", text)
+}
+
+fn unrecorded_warning(api: UnrecordedApi) -> Note {
+    let text = match api {
+        UnrecordedApi::WebSocket => "the program opened a WebSocket to a model; the calls over it are not recorded",
+        UnrecordedApi::Batch => "the program submitted a batch; the calls in it are not recorded",
+        UnrecordedApi::Background => "the program asked for background responses, which are not recorded",
+        UnrecordedApi::Advisor => "Claude consulted an advisor model, whose tokens and cost are not recorded",
+    };
+    Note::warning("recorder", text)
 }
 
 pub(super) fn note_on_missing_replies(calls: usize) -> Note {
@@ -92,6 +122,7 @@ fn add_run(mut total: RecordedTotals, run: RecordedTotals) -> RecordedTotals {
     total.without_tokens += run.without_tokens;
     total.limits.extend(run.limits);
     total.ignored_limits.extend(run.ignored_limits);
+    total.other_limits.extend(run.other_limits);
     total
 }
 
@@ -157,7 +188,19 @@ fn notes_on_gaps(totals: &RecordedTotals, bill: &Bill) -> Vec<Note> {
         notes.push(Note::new("prices", text));
     }
     for &kind in &totals.ignored_limits {
-        let text = format!("left out a stated limit on {}s, because it is not known to be per minute", unit(kind));
+        let text = format!(
+            "left out a stated limit on {}s, because it is not known to be per minute; {PASS_LIMITS}",
+            unit(kind)
+        );
+        notes.push(Note::new("recorder", text));
+    }
+    for &OtherLimit { kind, period, limit } in &totals.other_limits {
+        let mut text =
+            format!("left out the stated limit of {} per {period}", allowance(&BTreeMap::from([(kind, limit)])));
+        // The flag has no such period.
+        if period != "month" {
+            text = format!("{text}; {PASS_LIMITS}");
+        }
         notes.push(Note::new("recorder", text));
     }
     notes

@@ -25,6 +25,7 @@ mod opencode;
 mod order;
 mod otlp;
 mod pi;
+mod provider_counts;
 mod prune;
 mod recorder;
 mod repeats;

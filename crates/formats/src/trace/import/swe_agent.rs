@@ -135,9 +135,10 @@ fn add_answers(run: &mut ChatRun, messages: &[Value], rules: ImportRules) -> boo
             continue;
         }
 
-        let reported = at(message, "extra.response.usage");
-        let (usage, billing) = reported.map(|counts| usage::response_usage(counts, rules)).unwrap_or_default();
         let model = text(message, "extra.response.model");
+        let reported = at(message, "extra.response.usage");
+        let (usage, billing) =
+            reported.map(|counts| usage::response_usage(counts, model.unwrap_or_default(), rules)).unwrap_or_default();
         let end = now.or(run.until(agent)).unwrap_or(Time::ZERO);
         run.call(agent, end, &ChatCall { model, usage, cache_write_1h: billing.cache_write_1h, ..ChatCall::default() });
         mark_order(run);

@@ -6,9 +6,11 @@
 use compact_str::CompactString;
 use serde_json::Value;
 
+use super::provider_counts::{ProviderCounts, ProviderKey};
 use super::reported_usage::ReportedUsage;
 use crate::table::json;
 use crate::trace::model::{TraceStep, Usage};
+use crate::trace::usage::BillingDetails;
 
 /// What the value of a key says about a call.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -25,6 +27,7 @@ pub(super) enum UsageKey {
     /// `LangChain` states the tier by counting tokens under its name.
     TokensInTier(&'static str),
     Speed,
+    Provider(ProviderKey),
 }
 
 /// The last keys of the paths that the SDKs of Anthropic and `OpenAI`, `LangChain` and OpenTelemetry write.
@@ -77,6 +80,7 @@ impl UsageKey {
             _ if path.ends_with("ephemeral_5m_input_tokens") => UsageKey::WriteForFiveMinutes,
             _ if path.ends_with("ephemeral_1h_input_tokens") => UsageKey::WriteForHour,
             _ if ends_in_keys(path, "usage.input_tokens") && !path.contains("gen_ai") => UsageKey::Input,
+            _ if let Some(key) = ProviderKey::from_path(path) => UsageKey::Provider(key),
             _ => KEYS.iter().find(|(keys, _)| ends_in_keys(path, keys))?.1,
         };
         // Trace stores list dollars under the same keys, and a request may ask for a tier that it does not get.
@@ -85,7 +89,14 @@ impl UsageKey {
     }
 
     pub(super) fn states_tier(self) -> bool {
-        matches!(self, UsageKey::Tier | UsageKey::TokensInTier(_) | UsageKey::Speed)
+        matches!(
+            self,
+            UsageKey::Tier | UsageKey::TokensInTier(_) | UsageKey::Speed | UsageKey::Provider(ProviderKey::GeminiTier)
+        )
+    }
+
+    pub(super) fn holds_count(self) -> bool {
+        !self.states_tier() && !matches!(self, UsageKey::Provider(key) if key.holds_list())
     }
 }
 
@@ -104,7 +115,7 @@ pub(super) struct UsageDetails {
     cache_read: u32,
     cache_write: u32,
     write_for_five_minutes: u32,
-    pub(super) write_for_hour: u32,
+    write_for_hour: u32,
     /// Each `input_tokens`, with the path of its object.
     inputs: Vec<(CompactString, u32)>,
     /// The paths of the objects that count cached tokens under Anthropic's names.
@@ -112,6 +123,7 @@ pub(super) struct UsageDetails {
     tier: Option<CompactString>,
     is_fast: bool,
     is_batch: bool,
+    pub(super) provider: ProviderCounts,
 }
 
 impl UsageDetails {
@@ -155,6 +167,7 @@ impl UsageDetails {
             UsageKey::TokensInTier(name) if count > 0 => self.tier = Some(name.into()),
             UsageKey::Tier | UsageKey::TokensInTier(_) => {}
             UsageKey::Speed => self.is_fast |= value == "fast",
+            UsageKey::Provider(key) => self.provider.add(key, value),
         }
     }
 
@@ -178,10 +191,12 @@ impl UsageDetails {
         }
         self.is_fast |= other.is_fast;
         self.is_batch |= other.is_batch;
+        self.provider.merge(&other.provider);
     }
 
-    /// Returns the tokens of the call, with the cached tokens that `reported` lacks.
+    /// Returns the tokens of the call, with the cached tokens and the provider's own counts that `reported` lacks.
     pub(super) fn complete(&self, mut reported: ReportedUsage) -> Usage {
+        self.provider.add_gemini_counts(&mut reported);
         let Some(input) = reported.usage.input else { return reported.normalize() };
 
         // LangChain sets the sum of the writes to zero if it lists them by lifetime.
@@ -195,18 +210,38 @@ impl UsageDetails {
 
         reported.excludes_cache |=
             self.inputs.iter().any(|(object, count)| *count == input && self.anthropic_objects.contains(object));
-        reported.normalize()
+        let usage = reported.normalize();
+
+        // A library that states another input than the reply does may have added the compactions itself.
+        let cached = self.cache_read.saturating_add(written);
+        let is_input_of_reply = self.inputs.iter().any(|(_, count)| Some(count.saturating_add(cached)) == usage.input);
+        if is_input_of_reply { self.provider.with_compactions(usage) } else { usage }
     }
 
     /// Returns the tier that answered, if the usage states one.
     pub(super) fn tier(&self) -> Option<&str> {
-        self.tier.as_deref()
+        self.tier.as_deref().or(self.provider.tier.as_deref())
     }
 
-    /// Records the lifetime of the cache write and the tier in a call to `model`. `tier` is the reader's best choice,
-    /// but a batch and fast mode outrank it, because both state the standard tier.
+    /// Returns the parts of the usage that have their own prices. The tier is left at its default.
+    pub(super) fn billing(&self) -> BillingDetails {
+        BillingDetails {
+            cache_write_1h: self.write_for_hour.saturating_add(self.provider.compaction_write_for_hour),
+            cache_write_12h: self.provider.write_for_twelve_hours,
+            audio_input: self.provider.fresh_input_audio(),
+            audio_output: self.provider.output_audio,
+            ..BillingDetails::default()
+        }
+    }
+
+    /// Records the lifetime of the cache write, the audio and the tier in a call to `model`. `tier` is the reader's best
+    /// choice, but a batch and fast mode outrank it, because both state the standard tier.
     pub(super) fn store_in(&self, step: &mut TraceStep, tier: Option<&str>, model: &str) {
-        step.set_cache_write_1h(self.write_for_hour);
+        let billing = self.billing();
+        step.set_cache_write_1h(billing.cache_write_1h);
+        step.set_cache_write_12h(billing.cache_write_12h);
+        step.set_audio_tokens(billing.audio_input, billing.audio_output);
+
         if self.is_batch {
             step.set_service_tier("batch", model);
         } else if self.is_fast && model.contains("claude") {
@@ -219,5 +254,7 @@ impl UsageDetails {
 
 /// Returns true if JSON text is worth parsing for its details.
 pub(super) fn may_have_details(text: &str) -> bool {
-    ["cache_", "cached_", "ephemeral_", "service_tier", "speed"].iter().any(|part| text.contains(part))
+    const PARTS: [&str; 8] =
+        ["cache_", "cached_", "ephemeral_", "service_tier", "speed", "TokenCount", "_token_count", "total_input_"];
+    PARTS.iter().any(|part| text.contains(part))
 }

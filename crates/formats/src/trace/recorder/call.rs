@@ -3,7 +3,7 @@
 use compact_str::CompactString;
 
 use super::event::{CallEvent, ReplyMatch, Status};
-use super::limits::{self, StatedLimits};
+use super::limits::{self, OtherLimit, StatedLimits};
 use crate::trace::import::response_usage;
 use crate::trace::model::Usage;
 use crate::trace::rules::ImportRules;
@@ -26,6 +26,8 @@ pub(super) struct Call {
     pub(super) body: i64,
     pub(super) rehearsed: Option<ReplyMatch>,
     pub(super) model: CompactString,
+    /// The model that the reply names, if it is another one.
+    pub(super) response_model: Option<CompactString>,
     pub(super) is_embedding: bool,
     pub(super) is_ollama: bool,
     pub(super) usage: Usage,
@@ -34,11 +36,14 @@ pub(super) struct Call {
     pub(super) tier: Option<&'static str>,
     pub(super) retry_after_s: Option<f64>,
     pub(super) limits: StatedLimits,
+    pub(super) other_limits: Vec<OtherLimit>,
 }
 
 impl Call {
     pub(super) fn new(event: &CallEvent) -> Call {
-        let (usage, billing) = response_usage(&event.usage, ImportRules::Current);
+        let response_model = event.response_model.as_deref().filter(|model| *model != event.model);
+        let (usage, billing) =
+            response_usage(&event.usage, response_model.unwrap_or(&event.model), ImportRules::Current);
         Call {
             thread: (event.process, event.thread),
             job: event.job.map(|job| (event.process, job)),
@@ -48,6 +53,7 @@ impl Call {
             body: event.body,
             rehearsed: event.rehearsed,
             model: event.model.chars().take(MAX_MODEL_CHARACTERS).collect(),
+            response_model: response_model.map(|model| model.chars().take(MAX_MODEL_CHARACTERS).collect()),
             is_embedding: event.is_embedding,
             is_ollama: event.usage.get("prompt_eval_count").is_some() || event.usage.get("eval_count").is_some(),
             usage,
@@ -55,6 +61,7 @@ impl Call {
             tier: event.tier.as_deref().and_then(tier_name),
             retry_after_s: limits::retry_after_s(&event.limits),
             limits: limits::stated(&event.limits, event.server),
+            other_limits: limits::with_other_period(&event.limits),
         }
     }
 

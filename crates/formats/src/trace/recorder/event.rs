@@ -22,7 +22,20 @@ pub(super) enum Event {
     Skipped(IgnoredAny),
     /// A rehearsal has refused a connection to the named host.
     Refused(String),
+    Unrecorded(UnrecordedApi),
     Call(Box<CallEvent>),
+}
+
+/// A way of using a model that the hooks notice, but cannot record.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum UnrecordedApi {
+    WebSocket,
+    Batch,
+    /// A response or an interaction that the server computes after the request has returned.
+    Background,
+    /// Anthropic's advisor tool, whose tokens belong to another model than the call does.
+    Advisor,
 }
 
 impl Event {
@@ -43,6 +56,8 @@ pub(super) struct CallEvent {
     pub(super) duration_s: f64,
     pub(super) status: Status,
     pub(super) model: String,
+    /// The model that the reply names.
+    pub(super) response_model: Option<String>,
     pub(super) is_embedding: bool,
     /// The numbers in the reply's usage object, under the provider's keys.
     pub(super) usage: Value,
@@ -78,7 +93,7 @@ pub(super) enum Failure {
     Connection,
     #[serde(rename = "error_cancelled")]
     Cancelled,
-    /// The status was 200, but the body reports an error.
+    /// The status was 200, but the body reports an error, or the stream ends before its last event.
     #[serde(rename = "error_in_stream")]
     InStream,
 }

@@ -14,6 +14,7 @@ const MINUTE_S: f64 = 60.0;
 const DAY_S: f64 = 86_400.0;
 /// Providers round the time of a reset and the remaining count, so a computed period may be off by this share.
 const PERIOD_TOLERANCE: f64 = 0.15;
+const OTHER_PERIODS: [&str; 4] = ["second", "hour", "day", "month"];
 
 type Headers = BTreeMap<String, String>;
 
@@ -52,6 +53,15 @@ pub(super) struct StatedLimit {
 
 pub(super) type StatedLimits = Vec<StatedLimit>;
 
+/// A stated limit for another period than a minute. The file has no key for it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct OtherLimit {
+    pub kind: LimitKind,
+    /// A word such as `day`.
+    pub period: &'static str,
+    pub limit: u64,
+}
+
 pub(super) fn retry_after_s(headers: &Headers) -> Option<f64> {
     let in_milliseconds = number(headers, "retry-after-ms").map(|milliseconds| milliseconds / 1000.0);
     in_milliseconds.or_else(|| number(headers, "retry-after"))
@@ -77,12 +87,13 @@ fn stated_limit(headers: &Headers, server: Server, kind: LimitKind) -> Option<St
 
     let anthropic = format!("anthropic-ratelimit-{name}");
     let per_minute = read(format!("{anthropic}-limit"), format!("{anthropic}-remaining"), true)
-        .or_else(|| read_with_suffix("-minute", true));
+        .or_else(|| read_with_suffix("-minute", true))
+        .or_else(|| read_mistral(headers, kind));
     if per_minute.is_some() {
         return per_minute;
     }
 
-    let Some(mut stated) = read_with_suffix("", false) else { return read_with_suffix("-day", false) };
+    let mut stated = read_with_suffix("", false)?;
     // Azure states the period.
     stated.seems_per_minute = if let Some(period_s) = number(headers, &format!("x-ratelimit-renewalperiod-{name}")) {
         is_about(period_s, MINUTE_S)
@@ -91,6 +102,35 @@ fn stated_limit(headers: &Headers, server: Server, kind: LimitKind) -> Option<St
         infer_per_minute(&stated, reset_s, server)
     };
     Some(stated)
+}
+
+/// Reads the limit on requests under Mistral's short name.
+fn read_mistral(headers: &Headers, kind: LimitKind) -> Option<StatedLimit> {
+    if kind != LimitKind::Requests {
+        return None;
+    }
+    let limit = count(headers, "x-ratelimit-limit-req-minute").filter(|&limit| limit > 0)?;
+    let remaining = count(headers, "x-ratelimit-remaining-req-minute");
+    Some(StatedLimit { kind, limit, remaining, seems_per_minute: true })
+}
+
+/// Returns the limits whose names state another period than a minute, as in `x-ratelimit-limit-requests-day`.
+pub(super) fn with_other_period(headers: &Headers) -> Vec<OtherLimit> {
+    let mut limits = Vec::new();
+    for name in headers.keys() {
+        let Some((unit, period)) = name.strip_prefix("x-ratelimit-limit-").and_then(|rest| rest.rsplit_once('-'))
+        else {
+            continue;
+        };
+        let unit = if unit == "req" { "requests".to_owned() } else { unit.replace('-', "_") };
+        if let Some(kind) = LimitKind::ALL.into_iter().find(|kind| kind.key() == unit)
+            && let Some(period) = OTHER_PERIODS.into_iter().find(|known| *known == period)
+            && let Some(limit) = count(headers, name).filter(|&limit| limit > 0)
+        {
+            limits.push(OtherLimit { kind, period, limit });
+        }
+    }
+    limits
 }
 
 /// Decides on a limit under OpenAI's names. `reset_s` is the time until its allowance is full again.

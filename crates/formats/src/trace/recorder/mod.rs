@@ -26,8 +26,8 @@ use self::event::{Event, Status};
 use self::quotes::{QuoteSearch, ReplySample};
 use self::tasks::Placement;
 
-pub use self::event::ReplyMatch;
-pub use self::limits::LimitKind;
+pub use self::event::{ReplyMatch, UnrecordedApi};
+pub use self::limits::{LimitKind, OtherLimit};
 pub use self::rows::{RunLabel, starts_recording};
 pub use self::totals::RecordedTotals;
 
@@ -49,6 +49,17 @@ pub struct HookReport {
     pub damaged: usize,
     /// The number of connections that a rehearsal refused, by host.
     pub refused: BTreeMap<String, usize>,
+    pub unrecorded: BTreeSet<UnrecordedApi>,
+    /// Why a hook could not write some of its events.
+    pub loss: Option<LossCause>,
+}
+
+/// Why events are missing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LossCause {
+    FullFolder,
+    NoDescriptor,
+    Unknown,
 }
 
 /// The calls of one run of a program, grouped into tasks.
@@ -82,6 +93,7 @@ impl RecordedProgram {
                 Some(Event::Failed(error)) => *hooks.failures.entry(error).or_default() += 1,
                 Some(Event::Skipped(_)) => hooks.skipped += 1,
                 Some(Event::Refused(host)) => *hooks.refused.entry(host).or_default() += 1,
+                Some(Event::Unrecorded(api)) => drop(hooks.unrecorded.insert(api)),
                 None => hooks.damaged += 1,
             }
             line_count += 1;
@@ -126,6 +138,13 @@ impl RecordedProgram {
     /// Counts the calls that met a rate limit.
     pub fn rate_limited(&self) -> usize {
         self.calls.iter().filter(|call| call.status == Status::Http(429)).count()
+    }
+
+    /// Keeps the model that answered a call only if `has_own_price(answered, requested)`. The file is priced by it.
+    pub fn keep_response_models(&mut self, has_own_price: &dyn Fn(&str, &str) -> bool) {
+        for call in &mut self.calls {
+            call.response_model.take_if(|answered| !has_own_price(answered, &call.model));
+        }
     }
 
     /// Writes the file.

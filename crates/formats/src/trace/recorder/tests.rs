@@ -2,7 +2,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
 
-use super::{LimitKind, RecordedProgram, starts_recording};
+use super::{LimitKind, OtherLimit, RecordedProgram, starts_recording};
 
 /// Returns the event of a call of one second, with its own body. The keys of `changes` replace the defaults.
 fn call(start: u32, changes: Value) -> Value {
@@ -212,4 +212,18 @@ fn counts_the_events_that_are_not_calls() {
         (recorded.hooks.failures["KeyError in write"], recorded.hooks.skipped, recorded.hooks.damaged),
         (2, 1, 1)
     );
+}
+
+#[test]
+fn reads_limits_whose_names_state_their_period() {
+    let limits = json!({
+        "x-ratelimit-limit-req-minute": "240", "x-ratelimit-remaining-req-minute": "200",
+        "x-ratelimit-limit-requests-day": "1000", "x-ratelimit-limit-tokens-minute": "60000",
+    });
+    let events = [call(0, json!({ "limits": limits }))];
+
+    let row = &rows(&events)[0];
+    assert_eq!([&row["limit_requests"], &row["remaining_requests"], &row["limit_tokens"]], [240, 200, 60_000]);
+    let daily = OtherLimit { kind: LimitKind::Requests, period: "day", limit: 1000 };
+    assert_eq!(Vec::from_iter(record(&events).totals().other_limits), [daily]);
 }

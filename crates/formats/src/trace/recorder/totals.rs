@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::call::{Call, peak_concurrency};
-use super::limits::LimitKind;
+use super::limits::{LimitKind, OtherLimit};
 use super::tasks::Placement;
 
 /// The totals of a recorded program.
@@ -23,6 +23,8 @@ pub struct RecordedTotals {
     pub limits: BTreeMap<String, BTreeMap<LimitKind, u64>>,
     /// The stated limits that were left out, because they are not known to be per minute.
     pub ignored_limits: BTreeSet<LimitKind>,
+    /// The stated limits that were left out, because they are for another period.
+    pub other_limits: BTreeSet<OtherLimit>,
 }
 
 impl RecordedTotals {
@@ -44,6 +46,7 @@ impl RecordedTotals {
             seconds: end - start,
             limits,
             ignored_limits,
+            other_limits: calls.iter().flat_map(|call| call.other_limits.iter().copied()).collect(),
         }
     }
 }

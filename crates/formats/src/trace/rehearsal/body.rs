@@ -112,7 +112,7 @@ fn blank_echo(part: &mut Value) {
 fn add_usage(event: &Value, total: &mut Usage) {
     let places = USAGE_PLACES.iter().filter(|place| !place.is_empty() || event.get("eval_count").is_some());
     if let Some(counts) = places.filter_map(|place| event.pointer(place)).find(|counts| counts.is_object()) {
-        let (usage, _) = response_usage(counts, ImportRules::Current);
+        let (usage, _) = response_usage(counts, event["model"].as_str().unwrap_or_default(), ImportRules::Current);
         total.input = total.input.max(usage.input);
         total.output = total.output.max(usage.output);
         total.cache_read = total.cache_read.max(usage.cache_read);

@@ -136,6 +136,7 @@ fn read_attempts(file: &SourceFile, context: &mut ImportContext) -> Option<Vec<A
         let keys = first_few(unknown_keys, MAX_NAMED_KEYS).join(", ");
         context.remark("unknown-keys", format!("{path}: ignored keys that this version does not know: {keys}"));
     }
+    row::name_models_of_failures(&mut attempts);
     Some(attempts)
 }
 
@@ -154,6 +155,7 @@ fn to_step(attempt: &Attempt, builder: &mut Builder) -> TraceStep {
     step.set_quoted_tasks(&attempt.after);
 
     step.set_cache_write_1h(attempt.cache_write_1h_tokens);
+    step.set_cache_write_12h(attempt.cache_write_12h_tokens);
     step.set_audio_tokens(attempt.audio_input_tokens, attempt.audio_output_tokens);
     if let Some(tier) = &attempt.service_tier {
         step.set_service_tier(tier, attempt.model.as_deref().unwrap_or_default());

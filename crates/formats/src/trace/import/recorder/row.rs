@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::engine::{SortedSet, Time};
+use crate::engine::{SortedMap, SortedSet, Time};
 use crate::table::json::{as_tokens, at};
 use crate::table::timestamp;
 use crate::trace::import::naming;
@@ -12,19 +12,21 @@ use crate::trace::pool::LimitUnit;
 /// The newest version of the format that this release reads.
 pub(super) const VERSION: u64 = 1;
 /// The keys of that version, apart from those of the limits.
-const KEYS: [&str; 24] = [
+const KEYS: [&str; 26] = [
     "recorder",
     "start",
     "duration_s",
     "task",
     "status",
     "model",
+    "response_model",
     "kind",
     "input_tokens",
     "output_tokens",
     "cached_tokens",
     "cache_write_tokens",
     "cache_write_1h_tokens",
+    "cache_write_12h_tokens",
     "audio_input_tokens",
     "audio_output_tokens",
     "service_tier",
@@ -51,9 +53,12 @@ pub(super) struct Attempt {
     pub(super) is_embedding: bool,
     /// The HTTP status or the recorder's word for a failure.
     pub(super) error: Option<String>,
+    /// The model that is priced: the one that answered if the row names it, or else the requested one.
     pub(super) model: Option<String>,
+    requested_model: Option<String>,
     pub(super) usage: Usage,
     pub(super) cache_write_1h_tokens: u32,
+    pub(super) cache_write_12h_tokens: u32,
     pub(super) audio_input_tokens: u32,
     pub(super) audio_output_tokens: u32,
     pub(super) service_tier: Option<String>,
@@ -108,6 +113,7 @@ impl Attempt {
             limits.extend(amount.filter(|amount| *amount > 0).map(|amount| (unit, amount)));
         }
 
+        let requested_model = text(row, "model")?;
         Ok(Attempt {
             start,
             end: (start + duration).min(timestamp::LATEST),
@@ -120,9 +126,11 @@ impl Attempt {
                 Status::Answered => None,
                 Status::Failed(error) => Some(error),
             },
-            model: text(row, "model")?.map(naming::model),
+            model: text(row, "response_model")?.or(requested_model).map(naming::model),
+            requested_model: requested_model.map(naming::model),
             usage,
             cache_write_1h_tokens: count(row, "cache_write_1h_tokens")?.unwrap_or(0),
+            cache_write_12h_tokens: count(row, "cache_write_12h_tokens")?.unwrap_or(0),
             audio_input_tokens: count(row, "audio_input_tokens")?.unwrap_or(0),
             audio_output_tokens: count(row, "audio_output_tokens")?.unwrap_or(0),
             service_tier: text(row, "service_tier")?.map(str::to_owned),
@@ -142,6 +150,24 @@ impl Attempt {
     /// Returns true if the provider may have begun its reply before the attempt ended.
     pub(super) fn was_cut_short(&self) -> bool {
         matches!(self.error.as_deref(), Some("error_cancelled" | "error_in_stream"))
+    }
+}
+
+/// Gives a failed attempt the model that answered all other requests for its model, such as the one behind a deployment.
+/// A refusal names no model, but it counts against the same limits.
+pub(super) fn name_models_of_failures(attempts: &mut [Attempt]) {
+    let mut answering_models: SortedMap<Option<String>, SortedSet<Option<String>>> = SortedMap::new();
+    for answer in attempts.iter().filter(|attempt| attempt.error.is_none()) {
+        answering_models.entry(answer.requested_model.clone()).or_default().insert(answer.model.clone());
+    }
+
+    for failure in attempts.iter_mut().filter(|attempt| attempt.error.is_some()) {
+        if failure.model == failure.requested_model
+            && let Some(models) = answering_models.get(&failure.requested_model)
+            && models.len() == 1
+        {
+            failure.model = models.iter().next().cloned().flatten();
+        }
     }
 }
 

@@ -13,6 +13,7 @@ use super::kind::SpanKind;
 use crate::engine::SortedMap;
 use crate::table::json;
 use crate::trace::import::literal::literal;
+use crate::trace::import::provider_counts::ProviderCounts;
 use crate::trace::import::usage_details::UsageDetails;
 
 /// Number of elements that are kept from a list of words.
@@ -151,6 +152,12 @@ impl SpanAttributes {
         {
             self.fields.insert(field, (rank, value));
         }
+    }
+
+    /// Counts the tokens as brooks 0.14.0 did.
+    pub(super) fn use_former_counts(&mut self) {
+        self.has_former_counts = true;
+        self.details.provider = ProviderCounts::default();
     }
 
     /// Returns the value of a field.

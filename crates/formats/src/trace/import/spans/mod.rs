@@ -142,7 +142,9 @@ fn traces_of_recording(
     assume_calls(file, &mut spans, context);
     assume_calls_in_leaves(file, &mut spans, context);
     for span in &mut spans {
-        span.facts.has_former_counts = !source.rules.is_current();
+        if !source.rules.is_current() {
+            span.facts.use_former_counts();
+        }
         if source.rules.is_since_model_15() {
             span.read_stated_failure();
         } else {

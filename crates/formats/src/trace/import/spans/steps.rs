@@ -350,7 +350,7 @@ impl Converter<'_> {
     /// Stores the cost and the total that the span of a call states, and adds the thinking tokens that they reveal.
     fn add_stated_usage(&self, span: &Span, step: &mut TraceStep, context: &mut ImportContext) {
         let stated = usage::stated(&span.facts);
-        if stated.add_thinking(step, span.facts.model().unwrap_or_default()) {
+        if stated.add_thinking(&mut step.usage, span.facts.model().unwrap_or_default()) {
             context.remark("thinking-tokens", format!("{}: {THINKING_NOTE}", self.source.file(span)));
         }
         stated.store_in_call(step);

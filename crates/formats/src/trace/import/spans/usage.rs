@@ -32,7 +32,7 @@ pub(super) fn tokens(facts: &SpanAttributes) -> Usage {
     }
 
     let cached = usage.cache_read.unwrap_or(0).saturating_add(usage.cache_write.unwrap_or(0));
-    if usage.input.is_none() && cached == 0 {
+    if usage.input.is_none() && cached == 0 && !facts.details.provider.has_input() {
         // Zeros mean unknown, since no call has an empty prompt.
         usage.output = usage.output.filter(|&tokens| tokens > 0);
         return usage;
@@ -51,20 +51,24 @@ pub(super) fn tokens(facts: &SpanAttributes) -> Usage {
     facts.details.complete(reported)
 }
 
-/// Returns the tokens in the `usage` object of any provider's response, and the parts that have their own prices.
-pub(crate) fn response_usage(usage: &Value, rules: ImportRules) -> (Usage, BillingDetails) {
+/// Returns the tokens in the `usage` object of a response of `model`, and the parts that have their own prices.
+pub(crate) fn response_usage(usage: &Value, model: &str, rules: ImportRules) -> (Usage, BillingDetails) {
     let mut facts = SpanAttributes::default();
-    facts.has_former_counts = !rules.is_current();
     reply::read(&json!({ "usage": usage }), &mut facts);
     facts.discover(std::iter::once(("usage", usage)));
+    if !rules.is_current() {
+        facts.use_former_counts();
+    }
 
-    let details = BillingDetails {
-        cache_write_1h: facts.details.write_for_hour,
-        audio_input: facts.tokens(SpanField::AudioInput).unwrap_or(0),
-        audio_output: facts.tokens(SpanField::AudioOutput).unwrap_or(0),
-        ..BillingDetails::default()
-    };
-    (tokens(&facts), details)
+    let mut counts = tokens(&facts);
+    if rules.is_current() {
+        stated(&facts).add_thinking(&mut counts, model);
+    }
+
+    let mut billing = facts.details.billing();
+    billing.audio_input = facts.tokens(SpanField::AudioInput).unwrap_or(billing.audio_input);
+    billing.audio_output = facts.tokens(SpanField::AudioOutput).unwrap_or(billing.audio_output);
+    (counts, billing)
 }
 
 /// Returns the cost and the total that a span states.

@@ -78,7 +78,8 @@ impl Layout {
         let stamp_pair = if may_guess_stamps(rows, mapping) { map::stamp_pair(rows.names) } else { None };
         wanted.extend(stamp_pair.iter().flatten().map(|column| column.name.clone()));
         if rows.rules.is_since_model_15() {
-            wanted.extend(rows.names.iter().filter(|name| usage_columns::is_wanted(name, mapping)).cloned());
+            wanted
+                .extend(rows.names.iter().filter(|name| usage_columns::is_wanted(name, mapping, rows.rules)).cloned());
         }
         wanted.extend(api_results::outcome_columns(rows.names, rows.rules).into_iter().map(str::to_owned));
         let is_batch = api_results::is_batch(rows.names, rows.rules);
@@ -129,12 +130,12 @@ impl Layout {
             layout.map.insert(StepField::Cost, column);
         }
         if rows.rules.is_since_model_15() {
-            layout.choose_usage_columns(mapping);
+            layout.choose_usage_columns(mapping, rows.rules);
         }
         layout
     }
 
-    fn choose_usage_columns(&mut self, mapping: &Mapping) {
+    fn choose_usage_columns(&mut self, mapping: &Mapping, rules: ImportRules) {
         if self.is_team && !self.map.contains_key(&StepField::InputTokens) {
             self.map_usage_object();
         }
@@ -142,7 +143,7 @@ impl Layout {
         let candidates = self.guesses.of(StepField::InputTokens).iter();
         let merged = candidates.filter(|column| self.merged.contains(&column.name));
         let inputs: Vec<&str> = merged.chain([input]).flat_map(|column| column.name.split(['|', '+'])).collect();
-        self.usage_columns = UsageColumns::new(&self.wanted, &inputs, mapping);
+        self.usage_columns = UsageColumns::new(&self.wanted, &inputs, mapping, rules);
     }
 
     /// Maps the counts in a provider's usage object, and the model. A team's log gets no other guessed columns.

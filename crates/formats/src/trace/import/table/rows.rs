@@ -778,7 +778,7 @@ impl MappedTable<'_> {
     /// Adds the stated cost, further counts of tokens, the service tier and the provider to the step of a model call.
     fn describe_call(&self, event: Event, model: &str, step: &mut TraceStep, context: &mut ImportContext) {
         let stated = self.stated_usage(event.row);
-        if stated.add_thinking(step, model) {
+        if stated.add_thinking(&mut step.usage, model) {
             context.remark("thinking-tokens", format!("{}: {THINKING_NOTE}", self.file));
         }
         stated.store_in_call(step);

@@ -371,8 +371,9 @@ impl<'a> ComparedStep<'_, 'a> {
 
     /// Names the detail of billing whose share of the calls has changed most.
     fn billing_change(&self) -> Option<&'static str> {
-        let details: [(&str, HasDetail); 3] = [
+        let details: [(&str, HasDetail); 4] = [
             ("one-hour cache writes", |call| call.recorded.billing.cache_write_1h > 0),
+            ("12-hour cache writes", |call| call.recorded.billing.cache_write_12h > 0),
             ("the service tier", |call| call.recorded.billing.tier != ServiceTier::Standard),
             ("audio", |call| call.recorded.billing.audio_input > 0 || call.recorded.billing.audio_output > 0),
         ];

@@ -20,6 +20,7 @@ struct CacheUse {
     read: f64,
     written: f64,
     written_for_an_hour: f64,
+    written_for_12_hours: f64,
 }
 
 impl CacheUse {
@@ -30,6 +31,7 @@ impl CacheUse {
         self.read += f64::from(read);
         self.written += f64::from(written);
         self.written_for_an_hour += f64::from(step.billing.cache_write_1h);
+        self.written_for_12_hours += f64::from(step.billing.cache_write_12h);
     }
 
     fn hit_rate(&self) -> f64 {
@@ -49,6 +51,7 @@ impl CacheUse {
         step.input = Some(input as u32);
         step.cache = Some([part(self.read), part(self.written)]);
         step.billing.cache_write_1h = part(self.written_for_an_hour);
+        step.billing.cache_write_12h = part(self.written_for_12_hours);
     }
 }
 
