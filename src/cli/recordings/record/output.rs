@@ -1,7 +1,7 @@
 //! The output files. Each replaces only an earlier file of its kind.
 
 use std::fs::File;
-use std::io::{ErrorKind, Read, Result as IoResult};
+use std::io::{Error, ErrorKind, Read, Result as IoResult};
 use std::path::{Path, PathBuf};
 
 use super::hook_folder::random_name;
@@ -54,21 +54,46 @@ fn check_file(path: &Path, flag: &str, kind: &str, has_kind: fn(&[u8]) -> bool) 
 /// Writes the file. If the program has written a file of that name meanwhile, the calls are saved beside it.
 pub(in crate::cli) fn save(path: &Path, runs: &[RecordedProgram]) -> CommandResult {
     let target = free_name(path, starts_recording, "jsonl");
-    let mut file = AtomicFile::create(target.clone())?;
-    for run in runs {
-        run.write(&mut file).map_err(|error| Failure::Io { path: target.clone(), error })?;
-    }
-    file.keep()?;
+    write_somewhere(&target, "calls", &|target| {
+        let mut file = AtomicFile::create(target.to_owned())?;
+        for run in runs {
+            run.write(&mut file).map_err(|error| Failure::Io { path: target.to_owned(), error })?;
+        }
+        file.keep()?;
+        Ok(())
+    })?;
     report_other_name(path, &target, "a recording, so the calls")
 }
 
 /// Like [`save`], for the file of replies, which only its owner may read.
 pub(super) fn save_replies(path: &Path, replies: &ReplyFile) -> CommandResult {
     let target = free_name(path, starts_replies, "replies");
-    let mut file = AtomicFile::create_private(target.clone())?;
-    replies.write(&mut file).map_err(|error| Failure::Io { path: target.clone(), error })?;
-    file.keep()?;
+    write_somewhere(&target, "replies", &|target| {
+        let mut file = AtomicFile::create_private(target.to_owned())?;
+        replies.write(&mut file).map_err(|error| Failure::Io { path: target.to_owned(), error })?;
+        file.keep()?;
+        Ok(())
+    })?;
     report_other_name(path, &target, "a file of replies, so they")
+}
+
+/// Writes a file. If that fails, its content goes to the first other folder that takes it, because the run has cost
+/// money. The failure then says where.
+fn write_somewhere(target: &Path, content: &str, write: &dyn Fn(&Path) -> CommandResult) -> CommandResult {
+    let (path, error) = match write(target) {
+        Err(Failure::Io { path, error }) => (path, error),
+        result => return result,
+    };
+
+    let name =
+        Path::new(&format!("{content}-{}", random_name())).with_extension(target.extension().unwrap_or_default());
+    let folders = [Some(std::env::temp_dir()), std::env::current_dir().ok(), std::env::home_dir()];
+    let saved = folders.into_iter().flatten().map(|folder| folder.join(&name)).find(|other| write(other).is_ok());
+    let outcome = match saved {
+        Some(other) => format!("the {content} were saved to {}", shown(&other)),
+        None => format!("no other folder could take the {content} either, so they are lost"),
+    };
+    Err(Failure::Io { path, error: Error::new(error.kind(), format!("{error}; {outcome}")) })
 }
 
 /// Returns the path itself if it may be replaced, and otherwise a new name beside it.

@@ -8,8 +8,9 @@ use crate::trace::model::Usage;
 
 /// The keys under which an API repeats the request. Most belong to OpenAI's Responses API. Ollama's `context` and
 /// vLLM's `prompt_` keys hold the tokens of the prompt.
-const ECHOED_KEYS: [&str; 12] = [
+const ECHOED_KEYS: [&str; 13] = [
     "instructions",
+    "system_instruction",
     "input",
     "tools",
     "metadata",
@@ -23,16 +24,21 @@ const ECHOED_KEYS: [&str; 12] = [
     "texts",
 ];
 /// The places of the token counts in an event, as JSON pointers. Ollama has them at the top.
-const USAGE_PLACES: [&str; 6] = ["/usage", "/message/usage", "/response/usage", "/x_groq/usage", "/usageMetadata", ""];
+const USAGE_PLACES: [&str; 7] =
+    ["/usage", "/message/usage", "/response/usage", "/interaction/usage", "/x_groq/usage", "/usageMetadata", ""];
 /// The counts of the prompt that a total includes.
-const PROMPT_COUNTS: [&str; 4] = ["prompt_tokens", "input_tokens", "promptTokenCount", "prompt_eval_count"];
-const CACHE_COUNTS: [&str; 9] = [
+const PROMPT_COUNTS: [&str; 5] =
+    ["prompt_tokens", "input_tokens", "total_input_tokens", "promptTokenCount", "prompt_eval_count"];
+const CACHE_COUNTS: [&str; 12] = [
     "cached_tokens",
     "cache_write_tokens",
     "cache_read_input_tokens",
     "cache_creation_input_tokens",
     "ephemeral_5m_input_tokens",
     "ephemeral_1h_input_tokens",
+    "ttl_30m_tokens",
+    "ttl_12h_tokens",
+    "total_cached_tokens",
     "cachedContentTokenCount",
     "prompt_cache_hit_tokens",
     "prompt_cache_miss_tokens",
@@ -75,8 +81,10 @@ pub(super) fn without_echo(body: &str) -> (String, Usage) {
     let mut usage = Usage::default();
     let body = edit_events(body, &mut |event| {
         blank_echo(event);
-        if let Some(response) = event.get_mut("response") {
-            blank_echo(response);
+        for key in ["response", "interaction"] {
+            if let Some(reply) = event.get_mut(key) {
+                blank_echo(reply);
+            }
         }
         add_usage(event, &mut usage);
     });

@@ -1,51 +1,26 @@
-// One HTTP attempt at a model, from its start to its event. crates/formats/src/trace/recorder/event.rs describes the
-// events.
+// One HTTP attempt at a model, from its start to its event.
 "use strict";
 
-const { appendFileSync } = require("node:fs");
-const { join } = require("node:path");
 const { performance } = require("node:perf_hooks");
 const { threadId } = require("node:worker_threads");
 const content = require("./content.cjs");
+const endpoints = require("./endpoints.cjs");
+const { append, report } = require("./events.cjs");
 const replies = require("./replies.cjs");
 
 const IS_REHEARSAL = Boolean(process.env.BROOKS_STAND_IN);
-const FILE = join(__dirname, "..", `${process.pid}-${threadId}.jsonl`);
 
-const ENDPOINT = new RegExp(
-  "(/completions|/responses|/messages|/embeddings|/api/(chat|generate|embed)" +
-    "|:(streamG|g)enerateContent|:(streamR|r)awPredict|:embedContent|:batchEmbedContents)/?$",
-);
-const EMBEDDING_ENDPOINT = /(\/embeddings|\/embed|[eE]mbedContents?)\/?$/;
-const MODEL_IN_PATH = /\/(?:models|deployments)\/([^/:]+)/;
 const LIMIT_HEADER = /^(retry-after(-ms)?|(x|anthropic)-ratelimit-[a-z-]+)$/;
 // A count, or a duration such as 2m59.5s.
 const LIMIT_VALUE = /^[0-9][0-9.hms]{0,19}$/;
 const TIER = /^[A-Za-z_]{1,30}$/;
+const STREAM_TYPE = /^(text\/event-stream|application\/x-ndjson)/;
 const LOCAL_HOST = /^(localhost|127\.[0-9.]+|\[?::1\]?)$/;
 
 /** @typedef {"error" | "error_cancelled"} Failure */
 
 /** @type {Set<Call>} */
 const openCalls = new Set();
-
-/** @param {object} event */
-function append(event) {
-  appendFileSync(FILE, `${JSON.stringify(event)}\n`, { mode: 0o600 });
-}
-
-/**
- * Writes an event that only has a name. It never throws.
- * @param {"loaded" | "unhooked" | "failed" | "skipped" | "refused"} kind
- * @param {string} subject
- */
-function report(kind, subject) {
-  try {
-    append({ [kind]: subject });
-  } catch {
-    // The folder is gone if this process has outlived the recorded command.
-  }
-}
 
 /**
  * Runs a part of the recorder. A failure is reported to brooks, and never reaches the program.
@@ -96,6 +71,8 @@ class Call {
    * @type {(raw: Buffer) => Buffer}
    */
   decode = (raw) => raw;
+  // True once the server has ended the body. It stays false if the program stops reading before that.
+  hasEnded = false;
   clockAtStart = performance.now();
   clockAtFirstChunk = this.clockAtStart;
   clockAtLastChunk = this.clockAtStart;
@@ -139,6 +116,12 @@ class Call {
     if (this.chunks.length === 1) this.clockAtFirstChunk = this.clockAtLastChunk;
   }
 
+  /** Finishes the call at the end of its body. */
+  end() {
+    this.hasEnded = true;
+    this.finish();
+  }
+
   /**
    * Writes the event of the call. Only the first of several attempts to finish it counts.
    * @param {Failure} [failure]
@@ -158,16 +141,13 @@ class Call {
     const replyBody = safely("decode", () => this.decode(Buffer.concat(this.chunks)).toString()) ?? "";
     const reply = new content.Reply(replyBody);
 
-    const model = request.model || this.path.match(MODEL_IN_PATH)?.[1] || reply.model;
-    if (typeof model !== "string") {
-      report("skipped", "node");
-      return;
-    }
+    const model = this.modelToRecord(request, reply);
+    if (!model) return;
 
     // A program may drop the connection as soon as it has the last event.
     if (reply.isComplete) failure = undefined;
     const end = failure || this.status === null ? now : this.clockAtLastChunk;
-    const tier = reply.tier || request.service_tier;
+    const tier = reply.tier || request.service_tier || request.serviceTier;
     const asked = new content.Strings();
     asked.addAll(request);
     const call = {
@@ -176,9 +156,10 @@ class Call {
       job: null,
       start: (performance.timeOrigin + this.clockAtStart) / 1000,
       duration_s: (end - this.clockAtStart) / 1000,
-      status: this.outcome(failure, reply.hasError),
+      status: this.outcome(failure, reply.hasError || this.isCutOff(reply)),
       model: Buffer.from(model).toString(),
-      is_embedding: EMBEDDING_ENDPOINT.test(this.path),
+      response_model: reply.model && Buffer.from(reply.model).toString(),
+      is_embedding: endpoints.isEmbedding(this.path),
       usage: reply.usage,
       tier: typeof tier === "string" && TIER.test(tier) ? tier : null,
       server: this.server,
@@ -203,23 +184,47 @@ class Call {
   }
 
   /**
-   * @param {Failure | undefined} failure
-   * @param {boolean} hasErrorEvent
+   * Returns the model of the request, or nothing if the request gets no row.
+   * @param {Record<string, any>} request
+   * @param {InstanceType<typeof content.Reply>} reply
    */
-  outcome(failure, hasErrorEvent) {
+  modelToRecord(request, reply) {
+    const hasUsage = Object.keys(reply.usage).length > 0;
+    // A body that is streamed or compressed is unknown, and then only the path and the reply are evidence.
+    const isKnown = Object.keys(request).length > 0;
+    if (isKnown && !endpoints.hasPrompt(this.path, request) && !(hasUsage && reply.model)) return undefined;
+
+    if (request.background === true && this.status === 200 && !hasUsage) {
+      // The reply only confirms that the work has been queued.
+      report("unrecorded", "background");
+      return undefined;
+    }
+    if (reply.hasAdvisor) report("unrecorded", "advisor");
+
+    const model = request.model || endpoints.modelInPath(this.path) || reply.model;
+    if (typeof model === "string") return model;
+    report("skipped", "node");
+    return undefined;
+  }
+
+  /**
+   * Returns true if the server has ended a stream before its last event.
+   * @param {InstanceType<typeof content.Reply>} reply
+   */
+  isCutOff(reply) {
+    const isStream = STREAM_TYPE.test(this.contentType) || this.path.endsWith(":streamGenerateContent");
+    return this.hasEnded && isStream && !reply.hasLastEvent();
+  }
+
+  /**
+   * @param {Failure | undefined} failure
+   * @param {boolean} hasFailedInStream
+   */
+  outcome(failure, hasFailedInStream) {
     if (this.status === null) return failure ?? "error";
     if (this.status >= 300) return this.status;
-    return hasErrorEvent ? "error_in_stream" : (failure ?? this.status);
+    return hasFailedInStream ? "error_in_stream" : (failure ?? this.status);
   }
-}
-
-/**
- * Decides both what is recorded and what a rehearsal redirects.
- * @param {string} method
- * @param {string} path without a query
- */
-function isModelCall(method, path) {
-  return method.toUpperCase() === "POST" && ENDPOINT.test(path);
 }
 
 /**
@@ -229,12 +234,16 @@ function isModelCall(method, path) {
  * @param {string} target the path, with or without a query
  */
 function begin(method, host, target) {
-  const [path] = target.split("?");
-  return isModelCall(method, path) ? new Call(host, path) : undefined;
+  const [path] = target.split(/[?#]/);
+  if (endpoints.isModelCall(method, path)) return new Call(host, path);
+
+  const api = endpoints.unrecordedApi(method, path);
+  if (api) report("unrecorded", api);
+  return undefined;
 }
 
 function finishOpenCalls() {
   for (const call of openCalls) call.finish("error_cancelled");
 }
 
-module.exports = { IS_REHEARSAL, begin, finishOpenCalls, isModelCall, report, safely };
+module.exports = { IS_REHEARSAL, begin, finishOpenCalls, report, safely };

@@ -7,12 +7,23 @@
 const TEXT_KEYS = new Set(["content", "text", "delta", "arguments", "partial_json", "response"]);
 // The keys of tool arguments that are objects. Every string in them is text.
 const ARGUMENT_KEYS = new Set(["input", "args", "arguments"]);
-const ID_KEYS = new Set(["id", "call_id", "tool_call_id", "tool_use_id", "previous_response_id"]);
+const ID_KEYS = new Set([
+  "id", "call_id", "tool_call_id", "tool_use_id", "previous_response_id", "previous_interaction_id",
+]);
 // Definitions, labels and binary data cannot quote a reply.
 const IGNORED_KEYS = new Set([
   "tools", "role", "type", "data", "url", "image_url", "signature", "encrypted_content", "embedding",
 ]);
-const END_OF_STREAM = /\ndata: \[DONE\]|\nevent: (message_stop|response\.completed)/;
+const END_OF_STREAM = /\ndata: \[DONE\]|\nevent: (message_stop|response\.completed|interaction\.completed)/;
+// Some servers send no event for the end of a stream. One of these then shows that the model has finished.
+const END_OF_REPLY = new RegExp(
+  '"(finish_reason|finishReason|stop_reason|blockReason)":\\s*"\\w|"done":\\s*true|"completion_tokens"' +
+    '|"(message_stop|(response|interaction)\\.(completed|incomplete))"',
+);
+// Anthropic's counts of the input, which add up to the whole prompt.
+const INPUT_KEYS = ["input_tokens", "cache_read_input_tokens", "cache_creation_input_tokens"];
+// The only texts that are kept from a usage object. They label the entries of its lists.
+const LABELS = new Set(["compaction", "AUDIO", "audio"]);
 
 // A long text is cut to its start and its end, which bounds the time that a call spends here.
 const HEAD_CHARACTERS = 16_000;
@@ -167,22 +178,33 @@ class Strings {
 }
 
 /**
- * Copies the numbers of a usage object. The counts in a stream are running totals, so the largest is kept.
+ * Adds the usage in an event. The counts in a stream are running totals, so the latest is kept.
  * @param {JsonObject} total
  * @param {JsonObject} usage
  */
 function mergeCounts(total, usage) {
+  // Some servers fill the counts that an event does not repeat with zeros.
+  const restatesInput = INPUT_KEYS.some((key) => usage[key]);
   for (const [key, value] of Object.entries(usage)) {
-    if (isObject(value)) {
-      if (!isObject(total[key])) total[key] = Object.create(null);
-      mergeCounts(total[key], value);
-    } else if (Number.isInteger(value)) {
-      total[key] = typeof total[key] === "number" ? Math.max(value, total[key]) : value;
-    } else if (value === null) {
-      // Even a key without a value tells which provider's convention applies.
-      total[key] ??= null;
-    }
+    const isRestatedZero = value === 0 && restatesInput && INPUT_KEYS.includes(key);
+    // Even a key without a value tells which provider's convention applies.
+    total[key] = value || isRestatedZero ? value : (total[key] ?? value);
   }
+}
+
+/**
+ * Returns a usage object without any text that could be private.
+ * @param {JsonObject} usage
+ * @returns {JsonObject}
+ */
+function onlyCounts(usage) {
+  const counts = Object.create(null);
+  for (const [key, value] of Object.entries(usage)) {
+    if (isObject(value)) counts[key] = onlyCounts(value);
+    else if (Array.isArray(value)) counts[key] = value.filter(isObject).map(onlyCounts);
+    else if (value === null || Number.isInteger(value) || LABELS.has(value)) counts[key] = value;
+  }
+  return counts;
 }
 
 /** What the events of a reply say about its call. */
@@ -192,12 +214,14 @@ class Reply {
   usage = Object.create(null);
   /** @type {unknown} */
   tier = null;
-  /** @type {unknown} */
+  /** @type {string | null} */
   model = null;
   hasError = false;
+  hasAdvisor = false;
 
   /** @param {string} body */
   constructor(body) {
+    this.body = body;
     this.isComplete = END_OF_STREAM.test(body);
     for (const event of parse(body)) {
       // The last event of OpenAI's Responses API repeats the whole reply.
@@ -205,22 +229,40 @@ class Reply {
       this.strings.addReply(event);
       this.hasError ||= Boolean(event.error) || event.type === "error" || event.type === "response.failed";
 
-      for (const part of [event, event.message, event.response, event.x_groq].filter(isObject)) this.readBilling(part);
+      const parts = [event, event.message, event.response, event.interaction, event.x_groq];
+      for (const part of parts.filter(isObject)) this.readBilling(part);
       // Anthropic starts a stream with a provisional count.
       if (event.type === "message_start") delete this.usage.output_tokens;
+    }
+
+    this.readIterations();
+    this.usage = onlyCounts(this.usage);
+  }
+
+  hasLastEvent() {
+    return this.isComplete || END_OF_REPLY.test(this.body);
+  }
+
+  /** Reads Anthropic's list of the model calls behind a reply. A stream names a fallback model only there. */
+  readIterations() {
+    for (const { type, model } of [this.usage.iterations].flat().filter(isObject)) {
+      this.hasAdvisor ||= type === "advisor_message";
+      if (type === "fallback_message" && typeof model === "string") this.model = model;
     }
   }
 
   /** @param {JsonObject} part */
   readBilling(part) {
-    this.model = part.model || this.model;
+    const model = part.model || part.modelVersion;
+    if (model && typeof model === "string") this.model = model;
     this.tier = part.service_tier || this.tier;
+    this.hasError ||= part.status === "failed";
 
     const usage = part.usage ?? part.usageMetadata;
     if (isObject(usage)) {
       mergeCounts(this.usage, usage);
       const speed = usage.speed === "fast" ? "fast" : null;
-      this.tier = speed || usage.service_tier || usage.trafficType || this.tier;
+      this.tier = speed || usage.service_tier || usage.serviceTier || usage.trafficType || this.tier;
     } else if ("eval_count" in part || "prompt_eval_count" in part) {
       // Ollama has no usage object.
       mergeCounts(this.usage, { prompt_eval_count: part.prompt_eval_count, eval_count: part.eval_count });

@@ -83,7 +83,7 @@ function tapped(call, body) {
       call.receive(chunk);
       controller.enqueue(new Uint8Array(chunk));
     } else {
-      call.finish();
+      call.end();
       controller.close();
       controller.byobRequest?.respond(0);
     }
@@ -189,7 +189,7 @@ function watchResponse(call, response) {
   const encoding = response.headers["content-encoding"];
   call.decode = (raw) => decompress(encoding, raw);
   // A listener for `data` would start the flow before the program is ready.
-  before(response, "push", (_, chunk) => (chunk === null ? call.finish() : call.receive(chunk)));
+  before(response, "push", (_, chunk) => (chunk === null ? call.end() : call.receive(chunk)));
 }
 
 /**
@@ -237,7 +237,15 @@ function patchHttp() {
   before(prototype, "end", send);
 }
 
-for (const [name, patch] of Object.entries({ fetch: patchFetch, "node:http": patchHttp })) {
+/** Notices a connection of Node's own `WebSocket` to a model, which cannot be recorded. */
+function watchWebSockets() {
+  require("node:diagnostics_channel").subscribe?.("undici:request:create", (/** @type {any} */ { request }) => {
+    if (request?.upgrade) safely("WebSocket", () => begin("GET", "", request.path));
+  });
+}
+
+const PATCHES = { fetch: patchFetch, "node:http": patchHttp, WebSocket: watchWebSockets };
+for (const [name, patch] of Object.entries(PATCHES)) {
   try {
     patch();
   } catch {

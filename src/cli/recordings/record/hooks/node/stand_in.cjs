@@ -1,7 +1,7 @@
 // Decides which requests go to the stand-in server of `brooks rehearse`. stand_in.py does the same for Python.
 "use strict";
 
-const { isModelCall } = require("./calls.cjs");
+const { isModelCall } = require("./endpoints.cjs");
 
 const HOST = "127.0.0.1";
 const [PORT, TOKEN] = (process.env.BROOKS_STAND_IN ?? "").split("/");
@@ -17,7 +17,7 @@ const PREFIX = `/${TOKEN}/`;
  * @param {unknown} [body] if it is known
  */
 function movedPath(method, url, body) {
-  const [path] = url.replace(/^\w+:\/\/[^/]*/, "").split("?");
+  const [path] = url.replace(/^\w+:\/\/[^/]*/, "").split(/[?#]/);
   if (!PORT || path.startsWith(PREFIX) || !isModelCall(method, path)) return undefined;
 
   // MCP servers and chat services also have this path, but a model's API needs the name of a model there.

@@ -18,6 +18,7 @@ except Exception:
 _folder = os.path.dirname(os.path.abspath(__file__))
 sys.path[:] = [entry for entry in sys.path if os.path.abspath(entry) != _folder]
 
+_was_first = os.environ.get("PYTHONPATH", "").split(os.pathsep)[0] == _folder
 _this_module = sys.modules.pop("sitecustomize")
 try:
     __import__("sitecustomize")
@@ -27,3 +28,7 @@ except ImportError as error:
 finally:
     # The import of this file fails unless it leaves a module under its name.
     sys.modules.setdefault("sitecustomize", _this_module)
+
+if _was_first and "_brooks_record" in sys.modules:
+    # OpenTelemetry's `sitecustomize` moves its folder to the front, which would hide this file from child processes.
+    _brooks_record.put_first_in_python_path()

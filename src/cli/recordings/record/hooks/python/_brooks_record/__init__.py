@@ -1,7 +1,7 @@
 """Notes each HTTP attempt at a model, for `brooks record`.
 
 This file runs at the start of every Python process, so it only waits for the import of an HTTP library. The rest of
-the package is loaded then. crates/formats/src/trace/recorder/event.rs describes the events that it writes.
+the package is loaded then.
 """
 
 from __future__ import annotations
@@ -9,6 +9,8 @@ from __future__ import annotations
 import _thread
 import os
 import sys
+
+from .events import FOLDER, report
 
 # Importing `typing` would slow down the start of every process.
 TYPE_CHECKING = False
@@ -18,55 +20,49 @@ if TYPE_CHECKING:
     from typing import Any
 
 OLDEST_PYTHON = (3, 8)
-FOLDER = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 
-# The function in `clients` that hooks each library.
+# The module and the function that hook each library.
 PATCHES = {
-    "aiohttp": "patch_aiohttp",
-    "concurrent.futures.thread": "patch_thread_pool",
-    "http.client": "patch_http_client",
-    "httpcore": "patch_httpcore",
-    "httpcore2": "patch_httpcore",
-    "httpx": "patch_httpx",
-    "httpx2": "patch_httpx",
+    "aiohttp": ("clients", "patch_aiohttp"),
+    "concurrent.futures.thread": ("taps", "patch_thread_pool"),
+    "dspy._vendor.lm15.transports": ("clients", "patch_lm15"),
+    "http.client": ("wire", "patch_http_client"),
+    "httpcore": ("clients", "patch_httpcore"),
+    "httpcore2": ("clients", "patch_httpcore"),
+    "httpx": ("clients", "patch_httpx"),
+    "httpx2": ("clients", "patch_httpx"),
+    "lm15.transports": ("clients", "patch_lm15"),
+    "opentelemetry.instrumentation.auto_instrumentation": ("clients", "patch_opentelemetry"),
+    "urllib3.connectionpool": ("wire", "patch_urllib3"),
+    "websockets.uri": ("clients", "patch_websockets"),
 }
 # The function in `redirects` that sends the calls of each library to the stand-in of `brooks rehearse`.
 REDIRECTS = {
     "aiohttp": "redirect_aiohttp",
+    "dspy._vendor.lm15.transports": "redirect_lm15",
     "http.client": "redirect_http_client",
     "httpx": "redirect_httpx",
     "httpx2": "redirect_httpx",
+    "lm15.transports": "redirect_lm15",
     "urllib3.connectionpool": "redirect_urllib3",
 }
 IS_REHEARSAL = bool(os.environ.get("BROOKS_STAND_IN"))
 LIBRARIES = {**PATCHES, **REDIRECTS} if IS_REHEARSAL else PATCHES
 
 
-def append(event: str) -> None:
-    """Appends a line of JSON to the file of this thread. No descriptor stays open, since the program may close it."""
-    path = os.path.join(FOLDER, f"{os.getpid()}-{_thread.get_ident()}.jsonl")
-    descriptor = os.open(path, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o600)
-    try:
-        os.write(descriptor, f"{event}\n".encode())
-    finally:
-        os.close(descriptor)
-
-
-def report(kind: str, subject: str) -> None:
-    """Writes an event that only has a name, such as that of a library. It never raises."""
-    try:
-        append(f'{{"{kind}":"{subject}"}}')
-    except Exception:
-        # The folder is gone if this process has outlived the recorded command.
-        pass
+def put_first_in_python_path() -> None:
+    """Makes child processes find the `sitecustomize` of the recorder, which then runs the one that it hides."""
+    folder = os.path.join(FOLDER, "python")
+    entries = os.environ.get("PYTHONPATH", "").split(os.pathsep)
+    if folder in entries[1:]:
+        os.environ["PYTHONPATH"] = os.pathsep.join([folder, *(entry for entry in entries if entry != folder)])
 
 
 def patch(name: str, module: ModuleType) -> None:
     try:
         if name in PATCHES:
-            from . import clients
-
-            getattr(clients, PATCHES[name])(module)
+            hooks, function = PATCHES[name]
+            getattr(__import__(f"{__name__}.{hooks}", fromlist=[function]), function)(module)
         if IS_REHEARSAL and name in REDIRECTS:
             from . import redirects
 

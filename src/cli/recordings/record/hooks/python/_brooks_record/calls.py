@@ -14,21 +14,16 @@ import time
 import weakref
 from typing import Any, Callable, TypeVar
 
-from . import IS_REHEARSAL, append, content, replies, report
+from . import IS_REHEARSAL, content, endpoints, replies
+from .events import append, keep_spare_descriptor, report
 
 T = TypeVar("T")
 
-ENDPOINT = re.compile(
-    r"(/completions|/responses|/messages|/embeddings|/api/(chat|generate|embed)"
-    r"|:(streamG|g)enerateContent|:(streamR|r)awPredict|:embedContent|:batchEmbedContents)/?$"
-)
-EMBEDDING_ENDPOINT = re.compile(r"(/embeddings|/embed|[eE]mbedContents?)/?$")
-URL = re.compile(r"(?:\w+://(?:[^/@]*@)?(?P<host>\[[^]]*\]|[^/:]*)[^/]*)?(?P<path>[^?]*)")
-MODEL_IN_PATH = re.compile(r"/(?:models|deployments)/([^/:]+)")
 LIMIT_HEADER = re.compile(r"retry-after(-ms)?|(x|anthropic)-ratelimit-[a-z-]+")
 # A count, or a duration such as 2m59.5s.
 LIMIT_VALUE = re.compile(r"[0-9][0-9.hms]{0,19}")
 TIER = re.compile(r"[A-Za-z_]{1,30}")
+STREAM_TYPES = ("text/event-stream", "application/x-ndjson")
 LOCAL_HOST = re.compile(r"localhost|127\.[0-9.]+|\[?::1\]?")
 
 # The call that is being sent. Lower libraries that send it on must not record it again.
@@ -97,7 +92,12 @@ class Call:
         self.chunks: list[bytes] = []
         # Undoes the compression and the framing of the chunks.
         self.decode: Callable[[bytes], bytes] = bytes
+        # True once the server has ended the body. It stays false if the program stops reading before that.
+        self.has_ended = False
+        # Set if the library's transport reports the attempts of this call. The first attempt is this call itself.
+        self.last_attempt: Call | None = None
 
+        keep_spare_descriptor()
         self.restart()
         open_calls.add(self)
 
@@ -125,6 +125,11 @@ class Call:
                 self.clock_at_first_chunk = self.clock_at_last_chunk
             self.chunks.append(chunk)
 
+    def end(self) -> None:
+        """Finishes the call at the end of its body."""
+        self.has_ended = True
+        self.finish()
+
     def finish(self, error: BaseException | None = None) -> None:
         """Writes the event of the call. Only the first of several attempts to finish it counts."""
         try:
@@ -144,18 +149,17 @@ class Call:
         reply_body = safely(self.decode, b"".join(self.chunks)) or b""
         reply = content.Reply(reply_body)
 
-        in_path = MODEL_IN_PATH.search(self.path)
-        model = request.get("model") or (in_path and in_path[1]) or reply.model
-        if not isinstance(model, str):
-            report("skipped", "python")
+        model = self.model_to_record(request, reply)
+        if model is None:
             return
 
         if reply.is_complete:
             # A program may drop the connection as soon as it has the last event.
             error = None
-        end = now if error is not None or self.status is None else self.clock_at_last_chunk
+        has_failed_just_now = self.status is None or (error is not None and self.status < 300)
+        end = now if has_failed_just_now else self.clock_at_last_chunk
 
-        tier = reply.tier or request.get("service_tier")
+        tier = reply.tier or request.get("service_tier") or request.get("serviceTier")
         asked = content.Strings()
         asked.add_all(request)
         event = {
@@ -166,7 +170,8 @@ class Call:
             "duration_s": end - self.clock_at_start,
             "status": self.outcome(error, reply),
             "model": model.encode(errors="replace").decode(),
-            "is_embedding": bool(EMBEDDING_ENDPOINT.search(self.path)),
+            "response_model": reply.model and reply.model.encode(errors="replace").decode(),
+            "is_embedding": bool(endpoints.EMBEDDING_ENDPOINT.search(self.path)),
             "usage": reply.usage,
             "tier": tier if isinstance(tier, str) and TIER.fullmatch(tier) else None,
             "server": self.server,
@@ -184,6 +189,30 @@ class Call:
             exchange.update(path=self.path, content_type=self.content_type, first_byte_s=first_byte_s)
             replies.send(exchange, self.request, reply_body)
 
+    def model_to_record(self, request: dict[str, Any], reply: content.Reply) -> str | None:
+        """Returns the model of the request, or None if the request gets no row."""
+        # A body that is streamed or compressed is unknown, and then only the path and the reply are evidence.
+        if request and not endpoints.has_prompt(self.path, request) and not (reply.usage and reply.model):
+            return None
+
+        if request.get("background") is True and self.status == 200 and not reply.usage:
+            # The reply only confirms that the work has been queued.
+            report("unrecorded", "background")
+            return None
+        if reply.has_advisor:
+            report("unrecorded", "advisor")
+
+        model = request.get("model") or endpoints.model_in_path(self.path) or reply.model
+        if isinstance(model, str):
+            return model
+        report("skipped", "python")
+        return None
+
+    def is_cut_off(self, reply: content.Reply) -> bool:
+        """Returns true if the server has ended a stream before its last event."""
+        is_stream = self.content_type.startswith(STREAM_TYPES) or self.path.endswith(":streamGenerateContent")
+        return self.has_ended and is_stream and not reply.has_last_event()
+
     def outcome(self, error: BaseException | None, reply: content.Reply) -> int | str:
         # aiohttp can raise the status instead of returning it.
         status = self.status or getattr(error, "status", None)
@@ -194,30 +223,36 @@ class Call:
             return "error_cancelled"
         if error is not None or self.status is None:
             return "error"
-        return "error_in_stream" if reply.has_error else self.status
-
-
-def split_url(url: object) -> tuple[str, str]:
-    """Returns the host, which is empty if the URL is only a path, and the path without its query."""
-    parts = URL.match(str(url))
-    return (parts["host"] or "", parts["path"]) if parts else ("", "")
-
-
-def is_model_call(method: str, path: str) -> bool:
-    """Decides both what is recorded and what a rehearsal redirects."""
-    return method.upper() == "POST" and ENDPOINT.search(path) is not None
+        return "error_in_stream" if reply.has_error or self.is_cut_off(reply) else self.status
 
 
 def begin(method: str, url: object, host: str = "") -> Call | None:
     """Returns a new call if the request goes to a model. `host` is needed if the URL is only a path."""
-    host_in_url, path = split_url(url)
-    if not is_model_call(method, path):
+    host_in_url, path = endpoints.split_url(url)
+    if not endpoints.is_model_call(method, path):
+        api = endpoints.unrecorded_api(method, path)
+        if api is not None:
+            report("unrecorded", api)
         return None
 
     outer = current.get()
     if outer is not None and outer in open_calls and outer.path == path:
         return None
     return Call(host_in_url or host, path)
+
+
+def begin_attempt(url: object) -> Call | None:
+    """Returns the call for one attempt to send the current call. A transport that retries makes several."""
+    outer = current.get()
+    if outer is None or outer.path != endpoints.split_url(url)[1]:
+        return None
+
+    earlier = outer.last_attempt
+    if earlier is not None and (earlier.status or 0) >= 300:
+        # The transport may drop a refusal without closing it.
+        earlier.finish()
+    outer.last_attempt = outer if earlier is None else Call(outer.host, outer.path)
+    return outer.last_attempt
 
 
 class Sending:

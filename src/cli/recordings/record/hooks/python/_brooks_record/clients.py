@@ -4,44 +4,13 @@ from __future__ import annotations
 
 import functools
 import json
-import re
-import weakref
-import zlib
+import sys
 from collections.abc import Iterator
 from typing import Any, Callable
 
-from .calls import Call, Sending, begin, connected, safely, start_pool_job
-
-CHUNK_HEADER = re.compile(rb"([0-9a-fA-F]+).*\r\n")
-# Lets zlib accept both its own header and that of gzip.
-ANY_HEADER = zlib.MAX_WBITS + 32
-
-
-def before(owner: Any, name: str, action: Callable[..., None]) -> None:
-    """Runs `action` with the positional arguments of a method, just before that method."""
-    method = getattr(owner, name)
-
-    @functools.wraps(method)
-    def wrapper(*args: Any, **options: Any) -> Any:
-        safely(action, *args)
-        return method(*args, **options)
-
-    setattr(owner, name, wrapper)
-
-
-def patch_thread_pool(module: Any) -> None:
-    before(module._WorkItem, "run", start_pool_job)
-
-
-class Tap:
-    """Stands in for the source of a reply's body, and passes what is read from it to the call."""
-
-    def __init__(self, source: Any, call: Call) -> None:
-        self._source = source
-        self._call = call
-
-    def __getattr__(self, name: str) -> Any:
-        return getattr(self.__dict__.get("_source"), name)
+from . import put_first_in_python_path
+from .calls import Call, Sending, begin, begin_attempt, connected, safely
+from .taps import Tap, before
 
 
 class SyncStreamTap(Tap):
@@ -56,6 +25,7 @@ class SyncStreamTap(Tap):
         except BaseException as error:
             self._call.finish(error)
             raise
+        self._call.end()
 
     def close(self) -> None:
         self._call.finish()
@@ -74,7 +44,10 @@ class AsyncChunkTap(Tap):
     async def __anext__(self) -> bytes:
         try:
             chunk: bytes = await self._source.__anext__()
-        except (StopAsyncIteration, GeneratorExit):
+        except StopAsyncIteration:
+            self._call.end()
+            raise
+        except GeneratorExit:
             raise
         except BaseException as error:
             self._call.finish(error)
@@ -102,10 +75,38 @@ class AsyncStreamTap(Tap):
         await self._source.aclose()
 
 
+def hooked(send: Any, begin_call: Callable[[Any], Call | None], watch: Callable[[Call, Any], None]) -> Any:
+    """Wraps a method that takes a request and returns its response."""
+
+    @functools.wraps(send)
+    def wrapper(sender: Any, request: Any, *args: Any, **options: Any) -> Any:
+        call = safely(begin_call, request)
+        if call is None:
+            return send(sender, request, *args, **options)
+        with Sending(call):
+            response = send(sender, request, *args, **options)
+        safely(watch, call, response)
+        return response
+
+    return wrapper
+
+
+def hooked_async(send: Any, begin_call: Callable[[Any], Call | None], watch: Callable[[Call, Any], None]) -> Any:
+    @functools.wraps(send)
+    async def wrapper(sender: Any, request: Any, *args: Any, **options: Any) -> Any:
+        call = safely(begin_call, request)
+        if call is None:
+            return await send(sender, request, *args, **options)
+        with Sending(call):
+            response = await send(sender, request, *args, **options)
+        safely(watch, call, response)
+        return response
+
+    return wrapper
+
+
 def patch_httpx(httpx: Any) -> None:
     """Covers the SDKs of OpenAI, Anthropic and Google, and the frameworks that are built on them."""
-    send = httpx.Client._send_single_request
-    send_async = httpx.AsyncClient._send_single_request
     # httpx checks the class of a stream.
     sync_tap = type("SyncTap", (SyncStreamTap, httpx.SyncByteStream), {})
     async_tap = type("AsyncTap", (AsyncStreamTap, httpx.AsyncByteStream), {})
@@ -117,12 +118,21 @@ def patch_httpx(httpx: Any) -> None:
             call.request = getattr(request, "_content", b"")
         return call
 
+    def begin_transport_request(request: Any) -> Call | None:
+        call = begin_attempt(request.url)
+        if call is not None:
+            call.request = getattr(request, "_content", b"")
+        return call
+
     def watch(call: Call, response: Any, tap: type) -> None:
+        if call.status is not None or call.last_attempt not in (None, call):
+            # The hook in the transport has seen the reply.
+            return
         call.answer(response.status_code, response.headers)
         if response.is_closed:
             # A custom transport has read the body already.
             call.receive(getattr(response, "_content", b""))
-            call.finish()
+            call.end()
             return
 
         encoding = response.headers.get("content-encoding")
@@ -133,28 +143,17 @@ def patch_httpx(httpx: Any) -> None:
     def decode(encoding: str, raw: bytes) -> bytes:
         return bytes(httpx.Response(200, headers={"content-encoding": encoding}, content=raw).content)
 
-    @functools.wraps(send)
-    def sync_wrapper(client: Any, request: Any, *args: Any, **options: Any) -> Any:
-        call = safely(begin_request, request)
-        if call is None:
-            return send(client, request, *args, **options)
-        with Sending(call):
-            response = send(client, request, *args, **options)
-        safely(watch, call, response, sync_tap)
-        return response
+    watch_sync = functools.partial(watch, tap=sync_tap)
+    watch_async = functools.partial(watch, tap=async_tap)
 
-    @functools.wraps(send_async)
-    async def async_wrapper(client: Any, request: Any, *args: Any, **options: Any) -> Any:
-        call = safely(begin_request, request)
-        if call is None:
-            return await send_async(client, request, *args, **options)
-        with Sending(call):
-            response = await send_async(client, request, *args, **options)
-        safely(watch, call, response, async_tap)
-        return response
+    # A client may have any transport, and a transport around the standard one may send a request several times.
+    client, transport = httpx.Client, httpx.HTTPTransport
+    client._send_single_request = hooked(client._send_single_request, begin_request, watch_sync)
+    transport.handle_request = hooked(transport.handle_request, begin_transport_request, watch_sync)
 
-    httpx.Client._send_single_request = sync_wrapper
-    httpx.AsyncClient._send_single_request = async_wrapper
+    client, transport = httpx.AsyncClient, httpx.AsyncHTTPTransport
+    client._send_single_request = hooked_async(client._send_single_request, begin_request, watch_async)
+    transport.handle_async_request = hooked_async(transport.handle_async_request, begin_transport_request, watch_async)
 
 
 def patch_httpcore(httpcore: Any) -> None:
@@ -163,9 +162,14 @@ def patch_httpcore(httpcore: Any) -> None:
 
 
 def patch_aiohttp(aiohttp: Any) -> None:
+    import asyncio
+
     send = aiohttp.ClientSession._request
+    wait = aiohttp.StreamReader._wait
     # The reader of each open reply, by its id, with its call. Holding the reader keeps the id from being reused.
     reading: dict[int, tuple[Any, Call]] = {}
+    # The timeout or cancellation that ended the latest wait of a reader. The program may still wait again.
+    interruptions: dict[int, BaseException] = {}
 
     def begin_request(method: str, url: object, options: dict[str, Any]) -> Call | None:
         call = begin(method, url)
@@ -182,18 +186,37 @@ def patch_aiohttp(aiohttp: Any) -> None:
         for chunk in getattr(reader, "_buffer", ()):
             call.receive(chunk)
         reading[id(reader)] = (reader, call)
-        reader.on_eof(functools.partial(safely, end, reader))
+        reader.on_eof(functools.partial(safely, reach_end, reader))
 
     def feed(reader: Any, data: bytes, *_: Any) -> None:
         if id(reader) in reading:
             reading[id(reader)][1].receive(data)
 
+    def reach_end(reader: Any) -> None:
+        if id(reader) in reading:
+            reading[id(reader)][1].has_ended = True
+        end(reader)
+
     def end(reader: Any, error: BaseException | None = None, *_: Any) -> None:
+        interruptions.pop(id(reader), None)
         if id(reader) in reading:
             reading.pop(id(reader))[1].finish(error)
 
     def release(response: Any) -> None:
-        end(response.content)
+        # The task may also have been interrupted between two reads.
+        raised = sys.exc_info()[1]
+        is_interrupted = isinstance(raised, (asyncio.CancelledError, asyncio.TimeoutError, KeyboardInterrupt))
+        end(response.content, interruptions.get(id(response.content), raised if is_interrupted else None))
+
+    @functools.wraps(wait)
+    async def wait_wrapper(reader: Any, *args: Any, **options: Any) -> Any:
+        interruptions.pop(id(reader), None)
+        try:
+            return await wait(reader, *args, **options)
+        except (asyncio.CancelledError, asyncio.TimeoutError) as error:
+            if id(reader) in reading:
+                interruptions[id(reader)] = error
+            raise
 
     @functools.wraps(send)
     async def wrapper(session: Any, method: str, str_or_url: object, **options: Any) -> Any:
@@ -209,119 +232,45 @@ def patch_aiohttp(aiohttp: Any) -> None:
     before(aiohttp.StreamReader, "set_exception", end)
     before(aiohttp.ClientResponse, "close", release)
     before(aiohttp.ClientResponse, "release", release)
+    aiohttp.StreamReader._wait = wait_wrapper
     aiohttp.ClientSession._request = wrapper
     before(aiohttp.ClientRequest, "send" if hasattr(aiohttp.ClientRequest, "send") else "_send", connected)
 
 
-class FileTap(Tap):
-    """The socket file from which http.client reads a reply."""
+def patch_lm15(transports: Any) -> None:
+    """Covers DSPy, whose own client lm15 writes to sockets."""
 
-    def _read(self, method: str, *args: Any) -> Any:
-        try:
-            return getattr(self._source, method)(*args)
-        except BaseException as error:
-            self._call.finish(error)
-            raise
-
-    def _keep(self, chunk: bytes) -> bytes:
-        self._call.receive(chunk)
-        return chunk
-
-    def read(self, *args: Any) -> bytes:
-        return self._keep(self._read("read", *args))
-
-    def read1(self, *args: Any) -> bytes:
-        return self._keep(self._read("read1", *args))
-
-    def readline(self, *args: Any) -> bytes:
-        return self._keep(self._read("readline", *args))
-
-    def readinto(self, buffer: Any) -> Any:
-        count = self._read("readinto", buffer)
-        self._keep(memoryview(buffer)[: count or 0].tobytes())
-        return count
-
-    def close(self) -> None:
-        self._call.finish()
-        self._source.close()
-
-
-def without_chunk_headers(raw: bytes) -> bytes:
-    parts = []
-    position = 0
-    while header := CHUNK_HEADER.match(raw, position):
-        end = header.end() + int(header[1], 16)
-        parts.append(raw[header.end() : end])
-        position = end + len(b"\r\n")
-    return b"".join(parts)
-
-
-def decode_wire_format(is_chunked: bool, encoding: str, raw: bytes) -> bytes:
-    body = without_chunk_headers(raw) if is_chunked else raw
-    if encoding in ("gzip", "deflate"):
-        return zlib.decompressobj(ANY_HEADER).decompress(body)
-    if encoding in ("br", "zstd"):
-        # Only urllib3 asks for these, and only if it can decode them.
-        import io
-
-        import urllib3
-
-        return bytes(urllib3.HTTPResponse(io.BytesIO(body), headers={"content-encoding": encoding}).data)
-    return body
-
-
-def patch_http_client(client: Any) -> None:
-    """Covers requests, urllib3 and urllib, which all send through http.client."""
-    send = client.HTTPConnection.send
-    getresponse = client.HTTPConnection.getresponse
-    # The call that each connection is sending, with the bytes sent so far.
-    sending: weakref.WeakKeyDictionary[Any, tuple[Call, list[bytes]]] = weakref.WeakKeyDictionary()
-
-    def begin_request(connection: Any, method: str = "", url: str = "", *_: Any) -> None:
-        sending.pop(connection, None)
-        call = begin(method, url, connection.host)
+    def begin_request(request: Any) -> Call | None:
+        call = begin(request.method, request.url)
         if call is not None:
-            sending[connection] = (call, [])
-
-    def keep(connection: Any, data: object) -> None:
-        if connection in sending and isinstance(data, bytes):
-            sending[connection][1].append(data)
-
-    def take_call(connection: Any) -> Call | None:
-        if connection not in sending:
-            return None
-        call, sent = sending.pop(connection)
-        # The headers come first, and are dropped.
-        call.request = b"".join(sent).rpartition(b"\r\n\r\n")[2]
+            call.request = request.body
         return call
 
-    def watch(call: Call, response: Any) -> None:
-        call.answer(response.status, response.headers)
-        encoding = response.headers.get("content-encoding", "").lower()
-        call.decode = functools.partial(decode_wire_format, response.chunked, encoding)
-        response.fp = FileTap(response.fp, call)
+    def watch(call: Call, response: Any, tap: type) -> None:
+        release = response._release
 
-    @functools.wraps(send)
-    def send_wrapper(connection: Any, data: object) -> Any:
-        safely(keep, connection, data)
-        try:
-            return send(connection, data)
-        except BaseException as error:
-            call = safely(take_call, connection)
-            if call is not None:
-                call.finish(error)
-            raise
+        def finish_and_release(*args: Any) -> Any:
+            call.finish()
+            return release(*args)
 
-    @functools.wraps(getresponse)
-    def getresponse_wrapper(connection: Any, *args: Any, **options: Any) -> Any:
-        call = safely(take_call, connection)
-        if call is None:
-            return getresponse(connection, *args, **options)
-        with Sending(call):
-            response = getresponse(connection, *args, **options)
-        safely(watch, call, response)
-        return response
+        call.answer(response.status, dict(response.headers))
+        response._chunks = tap(response._chunks, call)
+        response._release = finish_and_release
 
-    before(client.HTTPConnection, "putrequest", begin_request)
-    client.HTTPConnection.send = send_wrapper
-    client.HTTPConnection.getresponse = getresponse_wrapper
+    blocking, awaited = transports.StdlibTransport, transports.StdlibAsyncTransport
+    blocking.stream = hooked(blocking.stream, begin_request, functools.partial(watch, tap=SyncStreamTap))
+    awaited._do_stream = hooked_async(awaited._do_stream, begin_request, functools.partial(watch, tap=AsyncChunkTap))
+    # A pool is asked for a connection once it has room for the call.
+    before(transports._sync._ConnectionPool, "checkout", connected)
+    before(transports._async._AsyncConnectionPool, "checkout", connected)
+
+
+def patch_websockets(uri: Any) -> None:
+    """Notices a WebSocket to a model, which cannot be recorded. Every client of the library parses its address here."""
+    before(uri, "parse_uri", lambda address="", *_: begin("GET", address))
+
+
+def patch_opentelemetry(launcher: Any) -> None:
+    """`opentelemetry-instrument` starts the program with its own `sitecustomize` first, which runs no other."""
+    if hasattr(launcher, "execl"):
+        before(launcher, "execl", lambda *_: put_first_in_python_path())

@@ -18,10 +18,21 @@ SALT = zlib.crc32(os.environ.get("BROOKS_RECORD_SALT", "").encode())
 TEXT_KEYS = {"content", "text", "delta", "arguments", "partial_json", "response"}
 # The keys of tool arguments that are objects. Every string in them is text.
 ARGUMENT_KEYS = {"input", "args", "arguments"}
-ID_KEYS = {"id", "call_id", "tool_call_id", "tool_use_id", "previous_response_id"}
+ID_KEYS = {"id", "call_id", "tool_call_id", "tool_use_id", "previous_response_id", "previous_interaction_id"}
 # Definitions, labels and binary data cannot quote a reply.
 IGNORED_KEYS = {"tools", "role", "type", "data", "url", "image_url", "signature", "encrypted_content", "embedding"}
-END_OF_STREAM = re.compile(rb"\ndata: \[DONE\]|\nevent: (message_stop|response\.completed)")
+END_OF_STREAM = re.compile(rb"\ndata: \[DONE\]|\nevent: (message_stop|response\.completed|interaction\.completed)")
+# Some servers send no event for the end of a stream. One of these then shows that the model has finished.
+END_OF_REPLY = re.compile(
+    rb'"(finish_reason|finishReason|stop_reason|blockReason)":\s*"\w|"done":\s*true|"completion_tokens"'
+    rb'|"(message_stop|(response|interaction)\.(completed|incomplete))"'
+)
+# The keys under which an event of a stream holds the reply, or its usage.
+INNER_REPLY_KEYS = ("message", "response", "interaction", "x_groq")
+# Anthropic's counts of the input, which add up to the whole prompt.
+INPUT_KEYS = ("input_tokens", "cache_read_input_tokens", "cache_creation_input_tokens")
+# The only texts that are kept from a usage object. They label the entries of its lists.
+LABELS = {"compaction", "AUDIO", "audio"}
 
 # A long text is cut to its start and its end, which bounds the time that a call spends here.
 HEAD_CHARACTERS = 16_000
@@ -140,17 +151,26 @@ class Strings:
 
 
 def merge_counts(total: dict[str, Any], usage: dict[str, Any]) -> None:
-    """Copies the numbers of a usage object. The counts in a stream are running totals, so the largest is kept."""
+    """Adds the usage in an event. The counts in a stream are running totals, so the latest is kept."""
+    # Some servers fill the counts that an event does not repeat with zeros.
+    restates_input = any(map(usage.get, INPUT_KEYS))
     for key, value in usage.items():
-        known = total.get(key)
+        # Even a key without a value tells which provider's convention applies.
+        if value or total.get(key) is None or (value == 0 and restates_input and key in INPUT_KEYS):
+            total[key] = value
+
+
+def only_counts(usage: dict[str, Any]) -> dict[str, Any]:
+    """Returns a usage object without any text that could be private."""
+    counts: dict[str, Any] = {}
+    for key, value in usage.items():
         if isinstance(value, dict):
-            total[key] = known if isinstance(known, dict) else {}
-            merge_counts(total[key], value)
-        elif isinstance(value, int):
-            total[key] = max(value, known) if isinstance(known, int) else value
-        elif value is None:
-            # Even a key without a value tells which provider's convention applies.
-            total.setdefault(key, None)
+            counts[key] = only_counts(value)
+        elif isinstance(value, list):
+            counts[key] = [only_counts(entry) for entry in value if isinstance(entry, dict)]
+        elif value is None or isinstance(value, int) or value in LABELS:
+            counts[key] = value
+    return counts
 
 
 class Reply:
@@ -160,8 +180,10 @@ class Reply:
         self.strings = Strings()
         self.usage: dict[str, Any] = {}
         self.tier: object = None
-        self.model: object = None
+        self.model: str | None = None
         self.has_error = False
+        self.has_advisor = False
+        self.body = body
         self.is_complete = END_OF_STREAM.search(body) is not None
 
         for event in parse(body):
@@ -171,22 +193,43 @@ class Reply:
             self.strings.add_reply(event)
             self.has_error |= bool(event.get("error")) or event.get("type") in ("error", "response.failed")
 
-            for part in (event, event.get("message"), event.get("response"), event.get("x_groq")):
-                if isinstance(part, dict):
-                    self.read_billing(part)
+            self.read_billing(event)
+            for key in INNER_REPLY_KEYS:
+                if key in event and isinstance(event[key], dict):
+                    self.read_billing(event[key])
             if event.get("type") == "message_start":
                 # Anthropic starts a stream with a provisional count.
                 self.usage.pop("output_tokens", None)
 
+        self.read_iterations()
+        self.usage = only_counts(self.usage)
+
+    def has_last_event(self) -> bool:
+        return self.is_complete or END_OF_REPLY.search(self.body) is not None
+
+    def read_iterations(self) -> None:
+        """Reads Anthropic's list of the model calls behind a reply. A stream names a fallback model only there."""
+        iterations = self.usage.get("iterations")
+        for iteration in iterations if isinstance(iterations, list) else ():
+            kind = iteration.get("type") if isinstance(iteration, dict) else None
+            self.has_advisor |= kind == "advisor_message"
+            if kind == "fallback_message" and isinstance(iteration.get("model"), str):
+                self.model = iteration["model"]
+
     def read_billing(self, part: dict[str, Any]) -> None:
-        self.model = part.get("model") or self.model
+        model = part.get("model") or part.get("modelVersion")
+        if model and isinstance(model, str):
+            self.model = model
         self.tier = part.get("service_tier") or self.tier
+        if part.get("status") == "failed":
+            self.has_error = True
 
         usage = part.get("usage") or part.get("usageMetadata")
         if isinstance(usage, dict):
             merge_counts(self.usage, usage)
             speed = "fast" if usage.get("speed") == "fast" else None
-            self.tier = speed or usage.get("service_tier") or usage.get("trafficType") or self.tier
+            tier = usage.get("service_tier") or usage.get("serviceTier") or usage.get("trafficType")
+            self.tier = speed or tier or self.tier
         elif "eval_count" in part or "prompt_eval_count" in part:
             # Ollama has no usage object.
             merge_counts(self.usage, {key: part.get(key) for key in ("prompt_eval_count", "eval_count")})

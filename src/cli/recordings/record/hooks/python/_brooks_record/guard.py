@@ -5,7 +5,7 @@ It sees only Python's own sockets, and not those of uvloop, gRPC or another libr
 
 from __future__ import annotations
 
-from . import report
+from .events import report
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

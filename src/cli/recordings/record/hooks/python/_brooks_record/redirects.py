@@ -8,6 +8,7 @@ provider.
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import functools
 import json
 import socket
@@ -75,6 +76,31 @@ def redirect_aiohttp(aiohttp: Any) -> None:
         return await send(session, method, str_or_url, **options)
 
     aiohttp.ClientSession._request = wrapper
+
+
+def redirect_lm15(transports: Any) -> None:
+    """Covers DSPy."""
+
+    def redirect(module: Any, transport: Any) -> None:
+        stream = transport.stream
+        choose_proxy = module.proxy_route_for
+
+        @functools.wraps(stream)
+        def stream_wrapper(sender: Any, request: Any, *args: Any, **options: Any) -> Any:
+            path = moved_path(request.method, request.url, request.body)
+            if path is not None:
+                request = dataclasses.replace(request, url=ORIGIN + path)
+            return stream(sender, request, *args, **options)
+
+        @functools.wraps(choose_proxy)
+        def proxy_wrapper(url: Any, *args: Any, **options: Any) -> Any:
+            return None if is_moved(url.target) else choose_proxy(url, *args, **options)
+
+        transport.stream = stream_wrapper
+        module.proxy_route_for = proxy_wrapper
+
+    redirect(transports._sync, transports.StdlibTransport)
+    redirect(transports._async, transports.StdlibAsyncTransport)
 
 
 def redirect_urllib3(pools: Any) -> None:

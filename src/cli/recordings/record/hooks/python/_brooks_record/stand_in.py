@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 
-from .calls import is_model_call, split_url
+from .endpoints import is_model_call, split_url
 
 HOST = "127.0.0.1"
 _port, _, _token = os.environ.get("BROOKS_STAND_IN", "").partition("/")

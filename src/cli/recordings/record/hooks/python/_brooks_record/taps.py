@@ -1,0 +1,35 @@
+"""What the hooks of all HTTP libraries share."""
+
+from __future__ import annotations
+
+import functools
+from typing import Any, Callable
+
+from .calls import Call, safely, start_pool_job
+
+
+def before(owner: Any, name: str, action: Callable[..., object]) -> None:
+    """Runs `action` with the positional arguments of a method, just before that method."""
+    method = getattr(owner, name)
+
+    @functools.wraps(method)
+    def wrapper(*args: Any, **options: Any) -> Any:
+        safely(action, *args)
+        return method(*args, **options)
+
+    setattr(owner, name, wrapper)
+
+
+def patch_thread_pool(module: Any) -> None:
+    before(module._WorkItem, "run", start_pool_job)
+
+
+class Tap:
+    """Stands in for the source of a reply's body, and passes what is read from it to the call."""
+
+    def __init__(self, source: Any, call: Call) -> None:
+        self._source = source
+        self._call = call
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self.__dict__.get("_source"), name)
