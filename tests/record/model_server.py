@@ -6,6 +6,10 @@ Every reply has 100 input tokens, 60 of them cached, and 20 output tokens. Words
     hangs   no reply comes
     stalls  a stream stops halfway, and stays open
     breaks  a stream ends with an error event
+    cuts    a stream ends halfway, as if it were complete
+    drops   the connection is closed halfway through a stream
+
+A request with the key `canned` gets that value as its reply, or as its events if it is a list. It is not logged.
 """
 
 from __future__ import annotations
@@ -29,6 +33,7 @@ SECRET = "SECRET"
 
 def openai_reply(request: Json, words: list[str]) -> tuple[Json, list[Json | str]]:
     usage = {"prompt_tokens": 100, "completion_tokens": 20, "prompt_tokens_details": {"cached_tokens": 60}}
+    usage["total_tokens"] = 120
     head = {"id": f"chatcmpl-{words[1]}", "created": 1, "model": request["model"], "object": "chat.completion"}
     head["service_tier"] = request.get("service_tier", "default")
     message: Json = {"role": "assistant", "content": "".join(words)}
@@ -37,8 +42,11 @@ def openai_reply(request: Json, words: list[str]) -> tuple[Json, list[Json | str
         message = {"role": "assistant", "content": None, "tool_calls": [call]}
 
     whole = head | {"usage": usage, "choices": [{"index": 0, "finish_reason": "stop", "message": message}]}
-    stream: list[Json | str] = [head | {"choices": [{"index": 0, "delta": {"content": word}}]} for word in words]
-    if "stream_options" in request:
+    choices = [{"index": 0, "delta": {"content": word}, "finish_reason": None} for word in words]
+    stream: list[Json | str] = [head | {"choices": [choice]} for choice in choices]
+    stream.append(head | {"choices": [{"index": 0, "delta": {}, "finish_reason": "stop"}]})
+    # Mistral's streams always state their usage.
+    if "stream_options" in request or "mistral" in request["model"]:
         stream.append(head | {"choices": [], "usage": usage})
     return whole, [*stream, "[DONE]"]
 
@@ -70,7 +78,23 @@ def gemini_reply(_: Json, words: list[str]) -> tuple[Json, list[Json | str]]:
     def event(text: str) -> Json:
         return {"candidates": [{"content": {"role": "model", "parts": [{"text": text}]}}], "usageMetadata": usage}
 
-    return event("".join(words)), [event(word) for word in words]
+    whole, last = event("".join(words)), event(words[-1])
+    for final in (whole, last):
+        final["candidates"][0]["finishReason"] = "STOP"
+    return whole, [*map(event, words[:-1]), last]
+
+
+def interaction_reply(request: Json, words: list[str]) -> tuple[Json, list[Json | str]]:
+    usage = {"total_input_tokens": 100, "total_cached_tokens": 60, "total_tokens": 120}
+    usage |= {"total_output_tokens": 15, "total_thought_tokens": 5}
+    head = {"id": f"v1_{words[1]}", "model": request["model"], "status": "completed"}
+    step = {"type": "model_output", "content": [{"type": "text", "text": "".join(words)}]}
+    return head | {"steps": [step], "usage": usage}, [
+        {"event_type": "interaction.created", "interaction": head | {"status": "in_progress"}},
+        *({"event_type": "step.delta", "index": 0, "delta": {"type": "text", "text": word}} for word in words),
+        {"event_type": "interaction.completed", "interaction": head | {"usage": usage}},
+        "[DONE]",
+    ]
 
 
 def responses_reply(request: Json, words: list[str]) -> tuple[Json, list[Json | str]]:
@@ -99,6 +123,7 @@ REPLIES = {
     "/completions": openai_reply,
     "/messages": anthropic_reply,
     "Content": gemini_reply,
+    "/interactions": interaction_reply,
     "/responses": responses_reply,
     "/api/chat": ollama_reply,
     "/embeddings": embedding_reply,
@@ -114,6 +139,9 @@ class Handler(BaseHTTPRequestHandler):
         body = self.rfile.read(int(self.headers["content-length"]))
         request = json.loads(body)
         path = self.path.partition("?")[0]
+        if "canned" in request:
+            self.send_canned(request["canned"])
+            return
         model = request.get("model") or re.split("[/:]", path)[-2]
         is_first_attempt = self.server.note(model, body)
 
@@ -129,6 +157,12 @@ class Handler(BaseHTTPRequestHandler):
             self.send_stream(model, stream)
         else:
             self.send_json(200, whole)
+
+    def send_canned(self, reply: Json | list[Json | str]) -> None:
+        if isinstance(reply, list):
+            self.send_stream("", reply)
+        else:
+            self.send_json(200, reply)
 
     def send_head(self, status: int, headers: dict[str, str]) -> None:
         self.send_response(status)
@@ -153,7 +187,13 @@ class Handler(BaseHTTPRequestHandler):
         middle = len(events) // 2
         self.send_events(events[:middle])
         time.sleep(HANG_S if "stalls" in model else LATENCY_S)
-        self.send_events([{"type": "error", "error": {"message": SECRET}}] if "breaks" in model else events[middle:])
+        if "drops" in model:
+            self.close_connection = True
+            return
+        if "breaks" in model:
+            self.send_events([{"type": "error", "error": {"message": SECRET}}])
+        elif "cuts" not in model:
+            self.send_events(events[middle:])
         self.wfile.write(b"0\r\n\r\n")
 
     def send_events(self, events: list[Json | str]) -> None:
@@ -168,7 +208,7 @@ class Handler(BaseHTTPRequestHandler):
 
 class ModelServer(ThreadingHTTPServer):
     daemon_threads = True
-    request_queue_size = 64
+    request_queue_size = 512
 
     def __init__(self) -> None:
         super().__init__(("127.0.0.1", 0), Handler)

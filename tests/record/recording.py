@@ -8,6 +8,7 @@ import shlex
 import subprocess
 import sys
 import textwrap
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -44,6 +45,7 @@ OFFLINE = {
     "LANGSMITH_TRACING": "false",
     "LANGCHAIN_TRACING_V2": "false",
     "OTEL_SDK_DISABLED": "true",
+    "MISTRAL_SDK_TELEMETRY": "false",
     "DO_NOT_TRACK": "1",
     "NO_PROXY": "127.0.0.1",
     "no_proxy": "127.0.0.1",
@@ -72,6 +74,7 @@ class Recorder:
 
         self.environment = os.environ | OFFLINE | {"MOCK_URL": server.url, "TMPDIR": str(self.temporary)}
         self.environment |= {"OPENAI_BASE_URL": f"{server.url}/v1", "ANTHROPIC_BASE_URL": server.url}
+        self.environment |= {"DSPY_CACHEDIR": str(folder / "dspy")}
         self.environment |= {"OPENAI_API_KEY": SECRET, "ANTHROPIC_API_KEY": SECRET}
 
     def python(self, source: str, interpreter: str = sys.executable) -> list[str]:
@@ -83,10 +86,10 @@ class Recorder:
         (self.folder / "job.mjs").write_text(NODE_PRELUDE + textwrap.dedent(source))
         return ["node", "job.mjs"]
 
-    def start(self, command: list[str]) -> subprocess.Popen[str]:
+    def start(self, command: list[str], flags: Sequence[str] = ()) -> subprocess.Popen[str]:
         """Starts brooks in a process group of its own, as a shell does."""
         return subprocess.Popen(
-            [*BROOKS, "record", "--", *command],
+            [*BROOKS, "record", *flags, "--", *command],
             cwd=self.folder,
             env=self.environment,
             text=True,

@@ -80,3 +80,26 @@ def test_calls_that_end_early(recorder):
         "aborted-stalls": "error_cancelled",
         "http-hangs": "error_cancelled",
     }
+
+
+def test_node_http_sees_a_stream_end_early(recorder):
+    source = """
+        import axios from "axios";
+        await axios.post(CHAT, body("cuts", USAGE));
+        await assert.rejects(axios.post(CHAT, body("drops", USAGE)));
+        await assert.rejects(async () => (await fetch(CHAT, post("drops", USAGE))).text());
+    """
+    result = recorder.run_cleanly(recorder.node(source))
+
+    assert [row["status"] for row in result.rows] == ["error_in_stream", "error", "error"]
+
+
+def test_websocket_is_named(recorder):
+    source = """
+        const socket = new WebSocket(URL.replace("http", "ws") + "/v1/realtime?model=m");
+        await new Promise((resolve) => socket.addEventListener("error", resolve));
+    """
+    node, script = recorder.node(source)
+    result = recorder.run([node, "--experimental-websocket", script])
+
+    assert "warning: the program opened a WebSocket" in result.stderr

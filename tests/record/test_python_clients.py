@@ -1,6 +1,8 @@
 """Each way to call a model from Python. The model's name says which way it is."""
 
+import sys
 from collections import Counter
+from pathlib import Path
 
 from model_server import LATENCY_S
 from recording import assert_complete, tokens
@@ -184,3 +186,124 @@ def test_result_of_a_tool_continues_its_task(recorder):
                 request["messages"] += [message, dict(role="tool", tool_call_id=message["tool_calls"][0]["id"])]
     """
     assert task_sizes(recorder.run_cleanly(recorder.python(source)).rows) == [3, 3]
+
+
+def test_each_retry_inside_a_transport_is_a_row(recorder):
+    source = """
+        import asyncio, httpx, httpx2
+        class Retrying(httpx.HTTPTransport):
+            def handle_request(self, request):
+                # The refusal is dropped without being closed.
+                reply = super().handle_request(request)
+                return super().handle_request(request) if reply.status_code == 429 else reply
+        httpx.Client(transport=Retrying()).post(CHAT, json=body("flaky"))
+
+        class AsyncRetrying(httpx2.AsyncBaseTransport):
+            inner = httpx2.AsyncHTTPTransport()
+            async def handle_async_request(self, request):
+                while (reply := await self.inner.handle_async_request(request)).status_code == 429:
+                    await reply.aclose()
+                return reply
+        asyncio.run(httpx2.AsyncClient(transport=AsyncRetrying()).post(CHAT, json=body("async-flaky")))
+    """
+    result = recorder.run_cleanly(recorder.python(source))
+
+    assert [(row["status"], row["attempt"]) for row in result.rows] == [(429, 1), (200, 2)] * 2
+    assert_complete(result.rows[1::2])
+
+
+def test_failed_connections_are_rows(recorder):
+    source = """
+        import contextlib, socket, requests
+        closed = socket.socket()
+        closed.bind(("127.0.0.1", 0))
+        address = "127.0.0.1:%d" % closed.getsockname()[1]
+        for scheme in ("http", "https"):
+            url = f"{scheme}://{address}/v1/chat/completions"
+            with contextlib.suppress(requests.ConnectionError):
+                requests.post(url, json=body(f"requests-{scheme}"))
+            with contextlib.suppress(OSError):
+                urllib.request.urlopen(url, json.dumps(body(f"urllib-{scheme}")).encode())
+        with contextlib.suppress(requests.ConnectionError):
+            requests.post(CHAT.replace("http", "https"), json=body("handshake"), timeout=5)
+    """
+    result = recorder.run(recorder.python(source))
+
+    models = ["requests-http", "urllib-http", "requests-https", "urllib-https", "handshake"]
+    assert [(row["model"], row["status"]) for row in result.rows] == [(model, "error") for model in models]
+
+
+def test_aiohttp_streams_that_are_interrupted(recorder):
+    source = """
+        import asyncio, contextlib, aiohttp
+        async def main():
+            async with aiohttp.ClientSession() as session:
+                async def read(model, pause=0, **options):
+                    async with session.post(CHAT, json=body(model, **USAGE), **options) as reply:
+                        with contextlib.suppress(asyncio.TimeoutError, aiohttp.ClientError):
+                            async for _ in reply.content:
+                                await asyncio.sleep(pause)
+
+                await read("timeout-stalls", timeout=aiohttp.ClientTimeout(total=1))
+                await read("silence-stalls", timeout=aiohttp.ClientTimeout(sock_read=1))
+                for model, pause in (("cancelled-stalls", 0), ("busy-stalls", 9)):
+                    with contextlib.suppress(asyncio.TimeoutError):
+                        await asyncio.wait_for(read(model, pause), 1)
+
+                async with session.post(CHAT, json=body("polled", **USAGE)) as reply:
+                    while not reply.content.at_eof():
+                        with contextlib.suppress(asyncio.TimeoutError):
+                            await asyncio.wait_for(reply.content.readany(), 0.02)
+        asyncio.run(main())
+    """
+    *failed, polled = recorder.run_cleanly(recorder.python(source)).rows
+
+    assert [row["status"] for row in failed] == ["error", "error", "error_cancelled", "error_cancelled"]
+    assert all(row["duration_s"] > 0.5 for row in failed)
+    assert_complete([polled])
+
+
+def test_every_library_sees_a_stream_end_early(recorder):
+    source = """
+        import asyncio, contextlib, aiohttp, httpx, requests
+        async def with_aiohttp(request):
+            async with aiohttp.ClientSession() as session, session.post(CHAT, json=request) as reply:
+                await reply.read()
+
+        for model in ("cuts", "drops"):
+            for send in (
+                lambda request: httpx.post(CHAT, json=request),
+                lambda request: requests.post(CHAT, json=request),
+                lambda request: urllib.request.urlopen(CHAT, json.dumps(request).encode()).read(),
+                lambda request: asyncio.run(httpx.AsyncClient().post(CHAT, json=request)),
+                lambda request: asyncio.run(with_aiohttp(request)),
+            ):
+                with contextlib.suppress(Exception):
+                    send(body(model, **USAGE))
+    """
+    result = recorder.run_cleanly(recorder.python(source))
+
+    assert [row["status"] for row in result.rows] == ["error_in_stream"] * 5 + ["error"] * 5
+
+
+def test_websocket_is_named(recorder):
+    source = """
+        import contextlib, openai
+        client = openai.OpenAI(websocket_base_url=URL.replace("http", "ws") + "/v1")
+        with contextlib.suppress(Exception), client.responses.connect():
+            pass
+        ask()
+    """
+    assert "warning: the program opened a WebSocket" in recorder.run(recorder.python(source)).stderr
+
+
+def test_program_under_opentelemetry_instrument(recorder):
+    source = """
+        import subprocess
+        assert "opentelemetry.instrumentation" in sys.modules
+        ask()
+        if sys.argv[1:] != ["child"]:
+            subprocess.run([sys.executable, "job.py", "child"], check=True)
+    """
+    launcher = str(Path(sys.executable).with_name("opentelemetry-instrument"))
+    assert len(recorder.run_cleanly([launcher, *recorder.python(source)]).rows) == 2
