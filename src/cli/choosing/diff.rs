@@ -388,7 +388,14 @@ fn replay_side(
     let mut runs = Vec::new();
     let mut application_runs = ApplicationRuns::default();
     let mut architecture = String::new();
+    let mut first_size = None;
     let outcome = traces::each_without_notes(console, recording, &mut |trace| {
+        if trace.header.launch().size.is_some_and(|size| *first_size.get_or_insert(size) != size) {
+            return Err(Failure::Usage(format!(
+                "{label} is a series of runs at several sizes; expected one run, which FILE#N selects. To compare two \
+                 series size by size, use brooks baseline record and brooks check"
+            )));
+        }
         if trace.has_workflow_lanes() {
             return Err(Failure::Usage(format!(
                 "{label} is the trace of a simulated workflow, which has lanes instead of agents, so its time cannot be \

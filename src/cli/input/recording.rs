@@ -44,7 +44,7 @@ impl Recording {
         let mut sorter = RunSorter::default();
         let mut has_run_stamps = false;
         let mut outcome = traces::each(&Console::silent(), args, |trace| {
-            has_run_stamps |= trace.header.launch().before_calls().is_some();
+            has_run_stamps |= trace.header.is_run_of_program() && trace.header.launch().before_calls().is_some();
             sorter.add(trace);
             Ok(())
         })?;

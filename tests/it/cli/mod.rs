@@ -49,6 +49,7 @@ mod recorder_files;
 mod releases;
 mod report;
 mod schedules;
+mod series;
 mod short_help;
 mod size_search;
 mod starters;

@@ -44,12 +44,19 @@ fn panel(sweep: &SeriesSweep, title: &str, y: ChartAxis, figure: Figure) -> Char
     };
 
     let mut lines = Vec::new();
-    if let Some(last) = sweep.rows.iter().rposition(|row| row.source == RowSource::Estimated) {
-        // This line also passes through the measured sizes, whose solid symbols are drawn on top of it.
-        let first = sweep.rows.iter().position(|row| row.source == RowSource::Estimated).unwrap_or(last);
-        let rows = &sweep.rows[first.saturating_sub(1)..=last];
-        lines.push(ChartLine::series("estimated", 0, Stroke::Guess, rows.iter().filter_map(mark).collect()));
+    if sweep.has_estimates() {
+        let through_all_rows = sweep.rows.iter().filter_map(mark).collect();
+        lines.push(ChartLine::series("", 0, Stroke::Thin, through_all_rows));
     }
+    // A line of estimates must not pass over a measured size, so each stretch of them has its own.
+    let mut label = "estimated";
+    for stretch in sweep.rows.chunk_by(|a, b| a.source == b.source).rev() {
+        if stretch[0].source == RowSource::Estimated {
+            let marks = stretch.iter().filter_map(mark).collect();
+            lines.push(ChartLine::series(std::mem::take(&mut label), 0, Stroke::Guess, marks));
+        }
+    }
+
     let label = if sweep.series.is_rehearsed { "rehearsed" } else { "recorded" };
     let measured = sweep.rows.iter().filter(|row| row.measured.is_some());
     lines.push(ChartLine::series(label, 0, Stroke::Solid, measured.filter_map(mark).collect()));

@@ -16,7 +16,9 @@ pub(crate) fn columns(sweep: &SeriesSweep) -> Vec<Series> {
     let rows = &sweep.rows;
     vec![
         Series::whole("agents", rows.iter().map(|row| row.size as usize)),
-        Series::whole("runs", rows.iter().map(|row| row.measured.as_ref().map_or(0, |size| size.runs.len()))),
+        Series::whole("runs", rows.iter().map(run_count)),
+        // `brooks fit` leaves out the rows without a completed run, and so the estimates.
+        Series::whole("completed", rows.iter().map(run_count)),
         figure(rows, "makespan_s.mean", |row| Some(row.figures.seconds)),
         figure(rows, "speedup.mean", |row| sweep.speedup(row)),
         figure(rows, "cost.mean", |row| row.figures.cost),
@@ -38,6 +40,10 @@ pub(crate) fn points(sweep: &SeriesSweep) -> Vec<Series> {
     let mut points = PointTable::new(&[], &full).select(&full);
     points.extend(full.into_iter().find(|column| column.name == "source"));
     points
+}
+
+fn run_count(row: &SeriesRow) -> usize {
+    row.measured.as_ref().map_or(0, |size| size.runs.len())
 }
 
 /// Builds a column in which estimates are rounded to three significant digits.

@@ -14,6 +14,7 @@ use crate::report::answer::{Advice, Audience};
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::footer_without_seed;
 use crate::report::laws::fit::lines_of_study;
+use crate::report::render::chart::panel_chart::PanelChart;
 use crate::report::sweeps::brief::advised_column;
 use crate::report::sweeps::rows::{Series, table_csv};
 
@@ -29,18 +30,23 @@ impl Report for SeriesAdvice {
         let mut document = Document::titled(words::title(sweep));
         document.wrapped_headline(self.headline()).gap();
         if detail.is_page() {
-            document.main_figure("Time and cost", &chart::chart(sweep).to_html()).heading("Sizes");
+            // The page has the title of the figure as its headline.
+            let figure = PanelChart { title: String::new(), ..chart::chart(sweep) };
+            document.main_figure("Time and cost", &figure.to_html()).heading("Sizes");
         }
 
         let important = vec!["agents", "time", "cost", "source"];
         document.table(table::table(sweep, shows_details), TableFit::Drop(important));
-        document.table_note(&table::legend(sweep)).gap();
+        document.table_note(&table::legend(sweep));
 
         let lines = law_lines::lines(sweep);
         if !lines.is_empty() {
-            document.labelled_lines(lines).gap();
+            document.gap().labelled_lines(lines);
         }
-        document.paragraphs(words::remarks(sweep, detail));
+        let remarks = words::remarks(sweep, detail);
+        if !remarks.is_empty() {
+            document.gap().paragraphs(remarks);
+        }
 
         if shows_details {
             document.gap();

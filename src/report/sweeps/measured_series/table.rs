@@ -82,8 +82,14 @@ fn measured_cells(row: &SeriesRow) -> [Cell; 5] {
 /// Says where the rows come from.
 pub(super) fn legend(sweep: &SeriesSweep) -> String {
     let series = &sweep.series;
-    let mut sentences =
-        vec![if series.is_rehearsed { "Rehearsed with recorded replies." } else { "Recorded." }.to_owned()];
+    let mut sentences = vec![
+        if series.is_rehearsed {
+            "Measured in rehearsals with recorded replies."
+        } else {
+            "Measured in recorded runs."
+        }
+        .to_owned(),
+    ];
     let smallest = series.smallest().size;
     if smallest > 1 && sweep.speedup(&sweep.rows[0]).is_some() {
         sentences.push(format!("Speedups are over {}.", Noun::new(sweep).counted(smallest)));

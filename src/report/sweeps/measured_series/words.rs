@@ -179,7 +179,7 @@ pub(super) fn unestimated(sweep: &SeriesSweep) -> Option<String> {
         _ if sweep.series.work() == WorkKind::Fixed => "the simulated pool does not finish".to_owned(),
         _ => {
             let limit = number::count(u64::from(sweep.series.largest().size) * u64::from(MAX_ESTIMATED_FACTOR));
-            format!("estimates reach only {MAX_ESTIMATED_FACTOR} times the largest measured size, which makes {limit}")
+            format!("estimates end at {limit}, which is {MAX_ESTIMATED_FACTOR} times the largest measured size")
         }
     };
     let sizes = match sweep.unestimated[..] {
@@ -197,7 +197,7 @@ pub(super) fn remarks(sweep: &SeriesSweep, detail: Detail) -> Vec<String> {
     let may_gain = sweep.advised.is_some_and(|row| sweep.rows[row].size == largest);
     if is_open_to_estimates && !detail.is_page() && (may_gain || sweep.series.work() == WorkKind::Grows) {
         let sizes = format!("{},{}", 2 * largest, MAX_ESTIMATED_FACTOR * largest);
-        lines.push(format!("To estimate larger sizes, pass this recording to brooks sweep with -n {sizes}."));
+        lines.push(format!("To estimate larger sizes, sweep this recording with -n {sizes}."));
     }
     lines
 }

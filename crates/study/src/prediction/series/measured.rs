@@ -189,7 +189,7 @@ impl MeasuredSeries {
         };
 
         let message = format!("{cause} simulates a pool of workers, and this series is not one: {difference}");
-        let expected = "brooks sweep with at most -n, which shows the measured sizes; FILE#N selects a single run";
+        let expected = "`brooks sweep FILE`, which shows the measured sizes and takes -n, or FILE#N for a single run";
         Err(Problems::one(Problem::new("series", &self.name, 0, "", message, expected)))
     }
 }

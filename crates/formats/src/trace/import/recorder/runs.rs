@@ -15,11 +15,14 @@ pub(super) fn split(stem: &str, attempts: Vec<Attempt>) -> Vec<Run> {
     let mut positions: SortedMap<(Option<Time>, Option<u32>), usize> = SortedMap::new();
     let mut runs: Vec<Run> = Vec::new();
     for attempt in attempts {
-        let position = *positions.entry((attempt.run_start, attempt.size)).or_insert(runs.len());
-        if position == runs.len() {
+        let position = positions.entry((attempt.run_start, attempt.size)).or_insert(runs.len());
+        if runs.get(*position).is_some_and(|run| run.starts_again_with(&attempt)) {
+            *position = runs.len();
+        }
+        if *position == runs.len() {
             runs.push(Run { name: stem.to_owned(), attempts: Vec::new() });
         }
-        runs[position].attempts.push(attempt);
+        runs[*position].attempts.push(attempt);
     }
 
     let has_several = runs.len() > 1;
@@ -40,6 +43,14 @@ pub(super) fn split(stem: &str, attempts: Vec<Attempt>) -> Vec<Run> {
 }
 
 impl Run {
+    /// Returns true if a row repeats the first one, as it does where a file was appended twice. The copy must not double
+    /// the calls of the run.
+    fn starts_again_with(&self, attempt: &Attempt) -> bool {
+        let [first, _, ..] = &self.attempts[..] else { return false };
+        let is_copy = first.start == attempt.start && first.end == attempt.end && first.task == attempt.task;
+        is_copy && first.thread == attempt.thread && attempt.run_start.is_some()
+    }
+
     pub(super) fn launch(&self) -> Launch {
         let mut rehearsed: Option<ReplyCounts> = None;
         for choice in self.attempts.iter().filter_map(|attempt| attempt.rehearsed) {

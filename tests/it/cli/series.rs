@@ -1,0 +1,272 @@
+//! Recordings of one program at several sizes.
+
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+use crate::support::binary::run_outside_ci as run;
+use crate::support::files::{names, project};
+use crate::support::json::{assert_near, column, doubt, lines};
+
+const EPOCH: f64 = 1_800_000_000.0;
+/// The cost of one input token and of one output token of gpt-4o-mini.
+const INPUT_PRICE: f64 = 0.15e-6;
+const OUTPUT_PRICE: f64 = 0.6e-6;
+
+/// Returns an answered call of one second, in a run that starts `100 * size` seconds after the epoch.
+fn call(size: usize, start: usize, task: usize, thread: usize) -> Value {
+    let run_start = EPOCH + 100.0 * size as f64;
+    json!({
+        "recorder": 1, "start": run_start + start as f64, "duration_s": 1.0, "task": format!("item-{}", task + 1),
+        "status": 200, "model": "gpt-4o-mini", "input_tokens": 1000, "output_tokens": 100, "attempt": 1,
+        "thread": thread + 1, "run": run_start, "size": size,
+    })
+}
+
+/// Returns 24 tasks, of which at most `cap` run at once.
+fn pool(size: usize, cap: usize) -> Vec<Value> {
+    let width = size.min(cap);
+    (0..24).map(|task| call(size, task / width, task, task % width)).collect()
+}
+
+/// Returns three rounds in which every agent reads 100 tokens of each agent.
+fn debate(size: usize) -> Vec<Value> {
+    let calls = (0..3 * size).map(|index| call(size, index / size, index % size, index % size)).collect();
+    with(calls, "input_tokens", 100 * size)
+}
+
+fn with(mut calls: Vec<Value>, key: &str, value: impl Into<Value>) -> Vec<Value> {
+    let value = value.into();
+    for call in &mut calls {
+        call[key] = value.clone();
+    }
+    calls
+}
+
+/// Repeats a run an hour later, and `factor` times as slowly.
+fn repeated(mut calls: Vec<Value>, factor: f64) -> Vec<Value> {
+    for call in &mut calls {
+        let run_start = call["run"].as_f64().unwrap();
+        call["start"] = (run_start + 3600.0 + factor * (call["start"].as_f64().unwrap() - run_start)).into();
+        call["duration_s"] = factor.into();
+        call["run"] = (run_start + 3600.0).into();
+    }
+    calls
+}
+
+fn recorded(runs: &[Vec<Value>]) -> TempDir {
+    project(&[("run.jsonl", &lines(&runs.concat()))])
+}
+
+fn sweep(folder: &TempDir, options: &str) -> Value {
+    run(folder, &format!("sweep run.jsonl --format json {options}")).json()
+}
+
+fn sources(answer: &Value) -> Vec<&str> {
+    answer["rows"].as_array().unwrap().iter().map(|row| row["source"].as_str().unwrap()).collect()
+}
+
+#[test]
+fn fixed_work_gets_the_smallest_size_that_is_nearly_the_fastest() {
+    let folder = recorded(&[pool(8, 4), pool(1, 4), pool(2, 4), pool(4, 4)]);
+
+    let answer = sweep(&folder, "");
+
+    assert_eq!(column(&answer, "makespan_s.mean"), [24.0, 12.0, 6.0, 6.0]);
+    assert_eq!(column(&answer, "speedup.mean"), [1.0, 2.0, 4.0, 4.0]);
+    assert_eq!(answer["series"]["work"], "fixed");
+    assert_eq!(answer["chosen"][0]["agents"], 4);
+    assert_eq!(
+        (&answer["verdicts"][0]["law"], &answer["verdicts"][0]["verdict"]),
+        (&json!("amdahl"), &json!("misses"))
+    );
+    assert!(run(&folder, "sweep run.jsonl").done().starts_with("Use 4 workers: 6.0 s"));
+}
+
+#[test]
+fn other_sizes_of_fixed_work_are_predicted_as_a_pool_unless_a_cap_was_seen() {
+    let free = sweep(&recorded(&[pool(2, 99), pool(4, 99)]), "-n 3,8");
+    let capped = sweep(&recorded(&[pool(4, 4), pool(8, 4)]), "-n 24");
+
+    assert_eq!(sources(&free), ["recorded", "estimated", "recorded", "estimated"]);
+    assert_eq!(column(&free, "makespan_s.mean"), [12.0, 8.0, 6.0, 3.0]);
+    assert_eq!(free["chosen"][0]["agents"], 4, "an estimate is never advised");
+    assert_eq!(column(&capped, "makespan_s.mean"), [6.0, 6.0, 6.0]);
+}
+
+#[test]
+fn growing_work_is_estimated_up_to_four_times_the_largest_size() {
+    let answer = sweep(&recorded(&[debate(2), debate(4)]), "-n 3,16,17");
+
+    assert_eq!(answer["series"]["work"], "grows");
+    assert_eq!(answer["chosen"], json!([]));
+    assert_eq!(answer["series"]["unestimated"], json!([17]));
+    assert_eq!(column(&answer, "llm_calls.mean"), [6.0, 9.0, 12.0, 48.0]);
+    assert_eq!(column(&answer, "input_tokens.mean"), [1200.0, 2700.0, 4800.0, 76_800.0]);
+    assert_eq!(column(&answer, "makespan_s.mean"), [3.0; 4]);
+    assert_near(&answer["rows"][3]["cost.mean"], 76_800.0 * INPUT_PRICE + 4800.0 * OUTPUT_PRICE, 0.005);
+}
+
+#[test]
+fn gustafsons_law_holds_for_a_debate_of_constant_time() {
+    let answer = sweep(&recorded(&[debate(2), debate(4), debate(8)]), "");
+
+    assert_eq!(answer["verdicts"][0]["verdict"], "holds");
+    assert!(answer["verdicts"][0]["serial_share"].as_f64().unwrap() < 1e-3);
+}
+
+#[test]
+fn unknown_prices_leave_the_cost_empty_and_show_tokens() {
+    let folder = recorded(&[debate(2), debate(4)].map(|calls| with(calls, "model", "in-house")));
+
+    assert_eq!(sweep(&folder, "-n 8")["rows"][2]["cost.mean"], Value::Null);
+    let screen = run(&folder, "sweep run.jsonl").done();
+    assert!(screen.lines().next().unwrap().contains("tokens") && !screen.contains('$'), "{screen}");
+}
+
+#[test]
+fn runs_of_one_size_are_averaged() {
+    let series = sweep(&recorded(&[pool(2, 99), pool(4, 99), repeated(pool(4, 99), 1.5)]), "");
+    let repeats = sweep(&recorded(&[pool(4, 99), repeated(pool(4, 99), 1.5)]), "-n 4");
+
+    assert_eq!(column(&series, "runs"), [1.0, 2.0]);
+    assert_eq!(column(&series, "makespan_s.mean"), [12.0, 7.5]);
+    assert_eq!(repeats["series"], Value::Null);
+    assert_near(&repeats["rows"][0]["makespan_s.mean"], 7.5, 0.01);
+}
+
+#[test]
+fn run_that_was_appended_twice_does_not_double_its_calls() {
+    let answer = sweep(&recorded(&[debate(2), debate(2), debate(4)]), "");
+
+    assert_eq!(column(&answer, "llm_calls.mean"), [6.0, 12.0]);
+}
+
+#[test]
+fn single_run_with_a_size_can_still_be_read_as_requests() {
+    assert_eq!(sweep(&recorded(&[pool(4, 99)]), "--columns as=requests")["series"], Value::Null);
+}
+
+#[test]
+fn size_that_lost_calls_is_not_advised() {
+    let mut lossy = pool(8, 99);
+    for call in &mut lossy[12..] {
+        call["status"] = 429.into();
+    }
+
+    let answer = sweep(&recorded(&[pool(2, 99), pool(4, 99), lossy]), "");
+
+    assert_eq!(answer["chosen"][0]["agents"], 4);
+    doubt(&answer, "lost_calls");
+}
+
+#[test]
+fn sizes_under_a_doubling_apart_leave_the_kind_of_work_unsure() {
+    doubt(&sweep(&recorded(&[pool(3, 99), pool(4, 99)]), ""), "close_sizes");
+}
+
+#[test]
+fn rehearsal_at_one_size_has_one_row_and_counts_borrowed_replies() {
+    let mut calls = with(pool(4, 99), "rehearsed", "exact");
+    calls[0]["rehearsed"] = "borrowed".into();
+    let folder = recorded(&[calls]);
+
+    assert_eq!(sources(&sweep(&folder, "")), ["rehearsed"]);
+    assert!(run(&folder, "sweep run.jsonl").done().contains("1 of 24 replies was borrowed"));
+}
+
+#[test]
+fn rehearsal_that_repeats_one_team_gives_no_advice_unless_all_requests_were_exact() {
+    let rehearsal = |choice| recorded(&[pool(4, 4), pool(8, 4)].map(|calls| with(calls, "rehearsed", choice)));
+
+    let doubted = sweep(&rehearsal("similar"), "-n 16");
+    let exact = sweep(&rehearsal("exact"), "");
+
+    assert!(doubt(&doubted, "model_decides_size")["text"].as_str().unwrap().contains("record -n"));
+    assert_eq!((&doubted["chosen"], sources(&doubted).len()), (&json!([]), 2));
+    assert_eq!((&exact["chosen"][0]["agents"], &exact["doubts"]), (&json!(4), &json!([])));
+}
+
+#[test]
+fn bad_series_are_refused() {
+    let cases = [
+        (with(pool(4, 99), "size", 2.5), "a whole number"),
+        (with(pool(4, 99), "status", 500), "no successful call"),
+        (with(pool(4, 99), "rehearsed", "exact"), "mix of rehearsed and real"),
+        (with(pool(4, 99), "size", Value::Null), "record -n"),
+    ];
+    for (second, expected) in cases {
+        run(&recorded(&[pool(2, 99), second]), "sweep run.jsonl").fails(2, expected);
+    }
+}
+
+#[test]
+fn only_recorder_files_can_be_listed_together() {
+    let folder = project(&[("two.jsonl", &lines(&debate(2))), ("four.jsonl", &lines(&debate(4)))]);
+
+    let answer = run(&folder, "sweep four.jsonl two.jsonl --format json").json();
+
+    assert_eq!(column(&answer, "agents"), [2.0, 4.0]);
+    run(&folder, "sweep hello two.jsonl").fails(2, "hello is not a recording");
+    run(&folder, "sweep two.jsonl traces/pool.csv").fails(2, "brooks record");
+}
+
+#[test]
+fn simulations_use_the_largest_run_only_if_the_series_is_a_pool() {
+    let growing = recorded(&[debate(2), debate(4)]);
+    let capped = recorded(&[pool(4, 4), pool(8, 4)]);
+    let free = recorded(&[pool(2, 99), pool(4, 99)]);
+
+    for command in ["optimal run.jsonl", "run run.jsonl", "replay run.jsonl -n 8", "sweep run.jsonl --rate-limit 60"] {
+        run(&growing, command).fails(2, "its work grows");
+        run(&capped, command).fails(2, "never had more than 4 calls at once");
+        let stderr = run(&free, command).exits(0).stderr;
+        assert!(stderr.contains("only the run at size 4"), "{command}: {stderr}");
+    }
+    run(&growing, "run run.jsonl#2").exits(0);
+    run(&free, "diff run.jsonl run.jsonl").fails(2, "is a series");
+}
+
+#[test]
+fn replay_shows_the_largest_size_and_fit_reads_the_stated_sizes() {
+    let folder = recorded(&[pool(1, 4), pool(8, 4), pool(2, 4), pool(4, 4)]);
+
+    let replay = run(&recorded(&[debate(4), debate(2)]), "replay run.jsonl --format json").exits(0);
+    let fit = run(&folder, "fit run.jsonl --format json").json();
+
+    assert!(replay.stderr.contains("largest size, 4"), "{}", replay.stderr);
+    assert_eq!(replay.json()["ledger"]["billed"]["calls"], 12);
+    assert_eq!(fit["points"][3]["agents"], 8);
+}
+
+#[test]
+fn every_output_has_the_answer_of_the_screen() {
+    let folder = recorded(&[pool(2, 99), pool(4, 99)]);
+
+    let screen = run(&folder, "sweep run.jsonl -n 8 -o out --svg figure.svg").done();
+    let brief = run(&folder, "sweep run.jsonl -n 8 --format json --brief").json();
+
+    let read = |name: &str| std::fs::read_to_string(folder.path().join(name)).unwrap();
+    let headline = screen.lines().next().unwrap();
+    assert_eq!(brief["headline"][0], headline);
+    assert_eq!(brief["points"][1]["advised"], true);
+    assert_eq!(brief["points"][2]["source"], "estimated");
+    assert_eq!(brief["verdicts"][0]["law"], "amdahl");
+    assert!(read("out/report.html").contains(headline.trim_end_matches('.')));
+    assert!(read("figure.svg").contains("Hollow symbols are estimates"));
+    assert_eq!(read("out/brief.csv"), run(&folder, "sweep run.jsonl -n 8 --format csv --brief").done());
+    let files = ["brief.csv", "curve.svg", "points.csv", "report.html", "sweep.csv", "sweep.parquet", "verdicts.csv"];
+    assert_eq!(names(&folder.path().join("out")), files);
+}
+
+#[test]
+fn library_answers_as_the_command_does() {
+    let folder = recorded(&[debate(2), debate(4)]);
+    let job = brooks::Job::open_path(folder.path().join("run.jsonl")).unwrap();
+    let changes = brooks::commands::Changes::default;
+
+    let larger = job.with(&changes().axis("agents", "16")).unwrap();
+
+    assert_eq!(larger.sweep().unwrap().to_json()["rows"], sweep(&folder, "-n 16")["rows"]);
+    assert!(job.with(&changes().set("team.profile.error_rate", "0.1")).is_err());
+    assert!(job.with_deadline("10s").is_err());
+}
