@@ -2,8 +2,9 @@
 
 use std::path::Path;
 
-const EXAMPLES: [(&str, &[u8]); 9] = [
+const EXAMPLES: [(&str, &[u8]); 10] = [
     ("traces/centralized.steps.jsonl", include_bytes!("../../../traces/centralized.steps.jsonl")),
+    ("traces/debate.jsonl", include_bytes!("../../../traces/debate.jsonl")),
     ("traces/decentralized.steps.jsonl", include_bytes!("../../../traces/decentralized.steps.jsonl")),
     ("traces/loop.csv", include_bytes!("../../../traces/loop.csv")),
     ("traces/merges.csv", include_bytes!("../../../traces/merges.csv")),

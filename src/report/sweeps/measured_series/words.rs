@@ -1,11 +1,16 @@
 //! The sentences on a series: its headline, its doubts, and the remarks below its table.
 
+use std::ops::Range;
+
 use crate::prediction::series::{
     MAX_ESTIMATED_FACTOR, MeasuredSize, RowSource, SeriesDoubt, SeriesRow, SeriesSweep, WorkKind,
 };
 use crate::problem::{Note, listed, one_line, plural};
 use crate::report::document::Detail;
 use crate::report::render::number;
+
+/// Estimates in this range have no decimal, because `22.0 s` would claim a third digit.
+const WHOLE_SECONDS: Range<f64> = 10.0..60.0;
 
 /// What the size of a series counts.
 #[derive(Clone, Copy)]
@@ -37,9 +42,10 @@ pub(super) fn rounded(row: &SeriesRow, value: f64) -> f64 {
 
 pub(super) fn time(row: &SeriesRow) -> String {
     let seconds = rounded(row, row.figures.seconds);
-    let shown = number::seconds(seconds);
-    // `22.0 s` would claim a third digit.
-    if row.source == RowSource::Estimated && seconds >= 10.0 { shown.replace(".0 s", " s") } else { shown }
+    if row.source == RowSource::Estimated && WHOLE_SECONDS.contains(&seconds) {
+        return format!("{seconds:.0} s");
+    }
+    number::seconds(seconds)
 }
 
 /// Returns the answer, followed by its doubts.

@@ -4,10 +4,9 @@ use std::sync::Arc;
 
 use crate::engine::number;
 use crate::prediction::series::measured::{MeasuredSeries, have_similar_calls};
-use crate::prediction::what_if::RunPicker;
+use crate::prediction::what_if::{Purpose, RecordingKind, RunPicker};
 use crate::problem::{Note, Problem, Problems};
 use crate::scenario::PriceFile;
-use crate::trace::pool::PoolLog;
 use crate::trace::series::{RunTotals, Series, check_same_source, stretch};
 use crate::trace::{BilledCalls, Trace};
 
@@ -140,8 +139,13 @@ fn describe_difference(runs: &[Trace]) -> Option<String> {
 }
 
 fn workers_of(run: &Trace) -> u32 {
-    let inferred = || PoolLog::find(std::slice::from_ref(run)).map(|log| log.pool.workers as u32);
-    run.header.launch().size.or_else(inferred).unwrap_or_else(|| RunTotals::new(run).peak_concurrency)
+    if let Some(size) = run.header.launch().size {
+        return size;
+    }
+    match RecordingKind::of(std::slice::from_ref(run), Purpose::Description).pool() {
+        Some(log) => log.pool.workers as u32,
+        None => RunTotals::new(run).peak_concurrency,
+    }
 }
 
 fn error(name: &str, message: String, expected: &str) -> Problems {
