@@ -16,7 +16,7 @@ pub enum ImportRules {
     #[default]
     Current,
     /// As in brooks 0.14.0. Claude's thinking is added to its output if the usage has Anthropic's counts of the cache.
-    /// Gemini's tool use, audio and tier, Anthropic's compactions and the 12-hour cache are not read from a usage object.
+    /// Gemini's tool use, audio and tier, Anthropic's compactions and the 12-hour cache are not read from the usage.
     ///
     /// In a recorder's file, the job decides a call's task, embeddings and any number of threads can be workers, a pause
     /// hides a barrier, and a stated size is ignored. Such a file is a table once another program has saved it.

@@ -67,7 +67,7 @@ pub(in crate::cli) fn notes_on_hooks(hooks: &HookReport) -> Vec<Note> {
 fn loss_warning(cause: LossCause) -> Note {
     let text = match cause {
         LossCause::FullFolder => {
-            "calls are missing, because the temporary folder was full; free some space, or choose another folder with TMPDIR"
+            "calls are missing, because the temporary folder was full; free some space, or choose another with TMPDIR"
         }
         LossCause::NoDescriptor => {
             "calls are missing, because the program had used up its file descriptors; allow more with ulimit -n"

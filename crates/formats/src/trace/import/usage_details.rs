@@ -234,8 +234,8 @@ impl UsageDetails {
         }
     }
 
-    /// Records the lifetime of the cache write, the audio and the tier in a call to `model`. `tier` is the reader's best
-    /// choice, but a batch and fast mode outrank it, because both state the standard tier.
+    /// Records the lifetime of the cache write, the audio and the tier in a call to `model`. `tier` is the reader's
+    /// best choice, but a batch and fast mode outrank it, because both state the standard tier.
     pub(super) fn store_in(&self, step: &mut TraceStep, tier: Option<&str>, model: &str) {
         let billing = self.billing();
         step.set_cache_write_1h(billing.cache_write_1h);

@@ -1,3 +1,5 @@
+use std::collections::BTreeSet;
+
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
@@ -225,5 +227,5 @@ fn reads_limits_whose_names_state_their_period() {
     let row = &rows(&events)[0];
     assert_eq!([&row["limit_requests"], &row["remaining_requests"], &row["limit_tokens"]], [240, 200, 60_000]);
     let daily = OtherLimit { kind: LimitKind::Requests, period: "day", limit: 1000 };
-    assert_eq!(Vec::from_iter(record(&events).totals().other_limits), [daily]);
+    assert_eq!(record(&events).totals().other_limits, BTreeSet::from([daily]));
 }
