@@ -27,6 +27,8 @@ pub struct ShownCurve {
     pub teams: Vec<ShownTeam>,
     /// For each team, its value on each axis of the sweep.
     pub(super) labels: Vec<Vec<String>>,
+    /// The runs of the curve if none of its teams had stopped early, or 0 if they could not.
+    planned_runs: u64,
     stack: OnceLock<Option<SpeedupStack>>,
 }
 
@@ -95,6 +97,7 @@ impl ShownCurve {
             parallel_fraction: LawLine::new(store, points).map_or(f64::NAN, |line| line.parallel_fraction),
             teams,
             labels: points.iter().map(|&point| store.labels(point)).collect(),
+            planned_runs: store.most_runs.unwrap_or(0) * points.len() as u64,
             stack: OnceLock::new(),
         }
     }
@@ -105,6 +108,8 @@ impl ShownCurve {
 
     /// Simulates the stack, on the first call only. `runs`, this curve's share of the sweep's runs, limits the effort.
     pub(super) fn study(&self, source: &SweepSource, axes: &[String], runs: u64) {
+        // A large job needs only one run of each variant, so stopping early must not cost the stack its sizes.
+        let runs = runs.max(self.planned_runs);
         self.stack.get_or_init(|| {
             source.study_teams((axes, &self.labels), runs, |subjects| {
                 let teams = subjects.iter().zip(&self.teams);
