@@ -97,7 +97,8 @@ fn run_count_line(answer: &OptimalResult) -> String {
     let has_more = answer.teams.iter().filter_map(|team| team.on_time).any(|share| share.of > pilot_runs);
     let more = if has_more { ", and more for those still in question" } else { "" };
     let runs = number::count(answer.runs() as u64);
-    let up_to = if answer.teams.iter().any(|team| team.runs.has_stopped_early()) { "up to " } else { "" };
+    let has_fewer = |team: &CandidateTeam| team.runs.has_stopped_early() || (team.runs.len() as u64) < pilot_runs;
+    let up_to = if answer.teams.iter().any(has_fewer) { "up to " } else { "" };
     format!("{runs} runs, {up_to}{} per team{more}", number::count(pilot_runs))
 }
 

@@ -48,6 +48,7 @@ impl TeamRunner<'_> {
     /// Returns the replications that a team needs next. If its pilot ends early, this is recorded in its `runs`.
     fn next_pilot_runs(&self, question: &OptimalQuestion, index: usize, most_runs: u64, runs: &mut Runs) -> Range<u64> {
         let runs_so_far = runs.advice_run_count() as u64;
+        let most_runs = most_runs.min(self.pilot_limit(question, index, runs));
         let rule = if self.stops_early { EarlyStop::new(&self.scenarios[index]) } else { None };
         let Some(mut rule) = rule else { return runs_so_far..most_runs };
         if runs_so_far > 0 {

@@ -18,6 +18,10 @@ impl CandidateTeam {
         let runs = self.runs.len() as f64;
 
         let for_deadline = match self.on_time {
+            // Whatever its estimate, such a team has not had the runs that would rule it out.
+            Some(share) if self.runs.is_cut_short && share.high >= question.on_time => {
+                share.trials_above(question.on_time).unwrap_or(runs)
+            }
             Some(share) => share.trials_above(question.on_time)?,
             None => 0.0,
         };

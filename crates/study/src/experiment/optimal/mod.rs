@@ -263,6 +263,9 @@ pub fn optimal_with_rows(
     let cycle = if is_workflow { sweep_runs.count().min(question.pilot).max(1) } else { 1 };
     let advice_runs = question.pilot - question.pilot % cycle;
     let adapts_runs = !is_workflow && matches!(sweep_runs, SweepRuns::Default(_));
+    let has_deadline = question.deadline.is_some() && deadline_of == DeadlineOf::Run;
+    let runs_in_stages = has_deadline && adapts_runs;
+    team_runner.drops_late_teams = runs_in_stages;
     let is_pilot_short = if adapts_runs && team_runner.suits_short_pilot(&question) && !is_stream(file) {
         team_runner.try_short_pilot(&mut question, &mut teams)
     } else {
@@ -278,8 +281,6 @@ pub fn optimal_with_rows(
         team_runner.count_tasks_on_time(&question, &mut teams);
     }
     set_standings(&question, &mut teams);
-    let has_deadline = question.deadline.is_some() && deadline_of == DeadlineOf::Run;
-    let runs_in_stages = has_deadline && adapts_runs;
     if runs_in_stages || (has_deadline && is_workflow) {
         team_runner.run_undecided_teams(&question, &mut teams, runs_in_stages);
     }
@@ -514,6 +515,8 @@ struct TeamRunner<'a> {
     first_round: u64,
     /// True if the pilot of a large batch may end as soon as its result is known.
     stops_early: bool,
+    /// True if the pilot of an expensive team may end as soon as the team is clearly late.
+    drops_late_teams: bool,
     has_prices: bool,
     price_of_second: f64,
     progress: OptimalProgress<'a>,
@@ -531,6 +534,7 @@ impl<'a> TeamRunner<'a> {
             advice_samples: vec![Replications::default(); teams.len()],
             first_round: FIRST,
             stops_early,
+            drops_late_teams: false,
             has_prices: teams.iter().any(|team| team.scenario.has_prices()),
             price_of_second: question.pays.second(),
             progress,

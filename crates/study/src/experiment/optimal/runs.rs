@@ -64,6 +64,8 @@ pub struct Runs {
     pub(super) is_dropped: bool,
     /// True if the team has the scenario's own architecture.
     pub(super) has_own_architecture: bool,
+    /// True if the team is undecided under a deadline, and further runs would have taken too many events.
+    pub(super) is_cut_short: bool,
     /// Set if the team's pilot ended early because its time and cost were known.
     pub(super) early_pilot: Option<EarlyPilot>,
 }
