@@ -150,3 +150,18 @@ fn limit_that_only_searched_teams_reach_is_not_called_idle() {
         assert_eq!(notes.contains("the same without it"), is_idle, "{notes}");
     }
 }
+
+#[test]
+fn each_condition_has_the_searched_sizes_of_its_own_sweep() {
+    let job = "sweep --tasks 60 --latency 5s --set diagnosis.runs=0 -r 10";
+    let together = json(&format!("{job} --serial 10%,30%"));
+    let searched = together["searched"].as_array().unwrap();
+
+    for (serial, parallel, expected) in [("10%", "0.9", vec![]), ("30%", "0.7", vec![21])] {
+        let on_curve = searched.iter().filter(|row| row["workload.amdahl.parallel_fraction"] == parallel);
+        assert_eq!(sizes(&on_curve.cloned().collect()), expected, "{serial}");
+
+        let alone = json(&format!("{job} --serial {serial}"));
+        assert_eq!(alone["searched"].as_array().map_or(0, Vec::len), expected.len(), "{serial}");
+    }
+}

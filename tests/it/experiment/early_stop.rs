@@ -95,6 +95,46 @@ fn slow_searched_teams_find_their_own_number_of_runs() {
 }
 
 #[test]
+#[ignore = "left to CI: 100 runs of a large batch"]
+fn stated_runs_go_to_the_rows_and_the_advised_team_but_not_to_other_doublings() {
+    let text = BATCH.replace("parallel_fraction: 1", "parallel_fraction: 0.8, free: after");
+    let document = sweep_json(&text, "-n auto -r 100");
+
+    let advised = &document["answer"]["chosen"][0]["agents"];
+    let teams = ["rows", "searched"].into_iter().flat_map(|key| document[key].as_array().expect("a list"));
+    let (doublings, others): (Vec<_>, Vec<_>) =
+        teams.partition(|team| team["agents"].as_u64() >= Some(128) && team["agents"] != *advised);
+    assert!(!doublings.is_empty() && doublings.iter().all(|team| team["runs"].as_u64() < Some(100)));
+    assert!(others.iter().all(|team| team["runs"] == 100));
+}
+
+#[test]
+#[ignore = "left to CI: a large batch"]
+fn stack_of_a_batch_that_stops_early_has_every_size() {
+    let job = "--tasks 10000 --serial 10% --latency 30s --error-rate 0.1 --conflict-probability 0.02";
+    let document = brooks(&format!("sweep {job} -n 1,2,4,8,16,32,64 --format json")).run().json();
+
+    assert_eq!(document["speedup_stacks"][0]["sizes"].as_array().expect("a list").len(), 7);
+}
+
+#[test]
+#[ignore = "left to CI: millions of events"]
+fn large_job_near_its_deadline_is_undecided_once_its_events_are_spent() {
+    // One run in twenty has a timeout. A thousand runs would take 100 million events.
+    let text = "\
+workload: { amdahl: { tasks: 100000, parallel_fraction: 1 } }
+team: { profile: { latency: 1s } }
+api_errors: { timeout_rate: 0.0000005, timeout: 2h }
+";
+    let line = "optimal - -a self_claim -n 64 --deadline 1h --format json";
+    let document = brooks(line).stdin(text.as_bytes()).run().exits(4).json();
+
+    assert!(document["verdict"][0].as_str().expect("a sentence").starts_with("There are too few runs"));
+    let teams = document["teams"].as_array().expect("a list");
+    assert!(teams.iter().all(|team| team["simulated_runs"].as_u64() <= Some(300)));
+}
+
+#[test]
 fn slow_early_stop_gives_the_same_bytes_for_any_threads_and_shards() {
     let folder = TempDir::new().expect("a folder");
     let [one, two, merged] = ["one", "two", "merged"].map(|name| path(&folder, name));

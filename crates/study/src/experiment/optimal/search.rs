@@ -93,28 +93,30 @@ pub fn search(
     let mut search = SizeSearch::new(question.sizes.iter().copied());
 
     let grid = admit_teams(file, &question, TimeMetric::Makespan)?;
-    let runner = TeamRunner::new(&grid.admitted, &question, progress, sweep_runs.may_stop_early(file));
+    let runs_in_stages = has_deadline && matches!(sweep_runs, SweepRuns::Default(_));
+    let mut runner = TeamRunner::new(&grid.admitted, &question, progress, sweep_runs.may_stop_early(file));
+    runner.drops_late_teams = runs_in_stages;
     let teams = grid.admitted.iter().map(|team| new_candidate(team, &question, TimeMetric::Makespan, false)).collect();
     let mut trials = SelectionTrials {
         file,
         variants: grid.admitted.iter().map(|team| team.variant).collect(),
         result: runner.start_result(question, teams, grid.refused),
         runner,
-        runs_in_stages: has_deadline && matches!(sweep_runs, SweepRuns::Default(_)),
+        runs_in_stages,
     };
     trials.run_new_teams(trials.result.question.pilot);
 
-    let growth = search.double(&mut trials).pop();
-    let is_cut_off = matches!(growth, Some(Growth::CutOff));
+    let growth = search.double(&mut trials);
+    let is_cut_off = matches!(growth, Growth::CutOff);
     let is_within_budget = trials.result.question.budget.is_some();
-    let trade_off = growth.and_then(Growth::into_trade_off).map(|trade_off| TradeOff { is_within_budget, ..trade_off });
+    let trade_off = growth.into_trade_off().map(|trade_off| TradeOff { is_within_budget, ..trade_off });
     let open = trade_off.map(|trade_off| OpenSelection { trade_off, doubled: trials.result.clone() });
     if open.is_some() {
         trials.drop_teams_above(search.grid_end);
         search.return_to_grid();
     }
 
-    search.refine(&mut trials, &[]);
+    search.refine(&mut trials);
     let by_sweep = trials.advised();
     if matches!(sweep_runs, SweepRuns::Default(_)) && !has_every_size {
         trials.runner.shorten_first_round(&trials.result.teams);
@@ -175,8 +177,21 @@ struct SelectionTrials<'a> {
 }
 
 impl Trials for SelectionTrials<'_> {
-    fn contests(&self) -> Vec<SizeContest> {
-        vec![self.contest()]
+    fn contest(&self) -> SizeContest {
+        let result = &self.result;
+        let mut teams = Vec::new();
+        for (team, &curve) in result.teams.iter().zip(&self.variants) {
+            let Some(outcome) = result.outcome(team) else {
+                teams.push(TriedSize::failed(curve, team.agents));
+                continue;
+            };
+            let candidate = result.contender(team).map_or(outcome.candidate(result.has_prices), |rival| rival.team);
+            teams.push(TriedSize { curve, team: candidate, is_dropped: team.runs.is_dropped });
+        }
+        for curve in 0..result.question.variants.len() {
+            teams.extend(self.refused_sizes(curve).map(|size| TriedSize::failed(curve, size)));
+        }
+        SizeContest::new(teams, result.goal())
     }
 
     fn room(&self, variant: usize) -> Option<CurveRoom> {
@@ -239,7 +254,7 @@ impl SelectionTrials<'_> {
             if self.result.best.is_none() {
                 search.double(self);
             }
-            search.refine(self, &[]);
+            search.refine(self);
             if self.result.teams.len() == team_count {
                 return;
             }
@@ -254,23 +269,6 @@ impl SelectionTrials<'_> {
         self.runner.advice_samples.truncate(kept);
         self.result.question.sizes.retain(|&other| other <= size);
         self.result.refused.retain(|team| team.agents <= size);
-    }
-
-    fn contest(&self) -> SizeContest {
-        let result = &self.result;
-        let mut teams = Vec::new();
-        for (team, &curve) in result.teams.iter().zip(&self.variants) {
-            let Some(outcome) = result.outcome(team) else {
-                teams.push(TriedSize::failed(curve, team.agents));
-                continue;
-            };
-            let candidate = result.contender(team).map_or(outcome.candidate(result.has_prices), |rival| rival.team);
-            teams.push(TriedSize { curve, team: candidate, is_dropped: team.runs.is_dropped });
-        }
-        for curve in 0..result.question.variants.len() {
-            teams.extend(self.refused_sizes(curve).map(|size| TriedSize::failed(curve, size)));
-        }
-        SizeContest::new(teams, result.goal())
     }
 
     fn refused_sizes(&self, variant: usize) -> impl Iterator<Item = u32> {

@@ -3,7 +3,7 @@
 use crate::engine::SortedSet;
 use crate::experiment::PointResult;
 use crate::experiment::causes::NOTABLE;
-use crate::experiment::size_search::steps::{SizeContest, TriedSize};
+use crate::experiment::size_search::steps::SizeContest;
 use crate::experiment::size_search::trade_off::{OPEN_SAVING, SMALLER_SHOWN, ShownSize, StatedCapacity, TradeOff};
 use crate::experiment::summary::verdict::{BoundKind, LawVerdict};
 use crate::scenario::{LARGEST_SEARCHED, Leads, least_width};
@@ -13,10 +13,10 @@ use crate::simulation::Scenario;
 /// as much again, which is little beside the 10 % that the advice tolerates.
 const LEAST_SAVING: f64 = 0.01;
 
-/// Simulates the teams of a search, and keeps their results.
+/// Simulates the teams that compete under one condition, and keeps their results.
 pub(crate) trait Trials {
-    /// Returns the teams that have been tried, with one contest for each condition.
-    fn contests(&self) -> Vec<SizeContest>;
+    /// Returns the teams that have been tried.
+    fn contest(&self) -> SizeContest;
 
     /// Returns `None` if the width of the curve's job is unknown.
     fn room(&self, curve: usize) -> Option<CurveRoom>;
@@ -28,16 +28,6 @@ pub(crate) trait Trials {
 
     /// If no team is on time, returns the next size that may be.
     fn size_for_deadline(&self) -> Option<u32> {
-        None
-    }
-
-    /// Returns a size that the answer offers beside the `advised` team.
-    fn offered_size(&self, _advised: &TriedSize) -> Option<u32> {
-        None
-    }
-
-    /// Returns an untried size that may be a better offer than `offered_size`.
-    fn size_for_offer(&self, _advised: &TriedSize) -> Option<u32> {
         None
     }
 }
@@ -116,7 +106,7 @@ pub(crate) struct SizeSearch {
     /// The largest size of the grid.
     pub(crate) grid_end: u32,
     /// The grid and its further doublings.
-    doubled: SortedSet<u32>,
+    pub(super) doubled: SortedSet<u32>,
 }
 
 impl SizeSearch {
@@ -125,18 +115,13 @@ impl SizeSearch {
         SizeSearch { grid_end: doubled.iter().copied().max().unwrap_or(1), doubled }
     }
 
-    /// Doubles the largest team while that is worthwhile. Returns the growth under each condition, which is then final.
-    pub(crate) fn double(&mut self, trials: &mut dyn Trials) -> Vec<Growth> {
+    /// Doubles the largest team while that is worthwhile. Returns the final growth.
+    pub(crate) fn double(&mut self, trials: &mut dyn Trials) -> Growth {
         loop {
             let growth = self.growth(trials);
-            let mut has_run = false;
-            for each in &growth {
-                if let Growth::Next(size) = *each {
-                    has_run |= trials.run_all_curves(size);
-                    self.doubled.insert(size);
-                }
-            }
-            if !has_run {
+            let Growth::Next(size) = growth else { return growth };
+            self.doubled.insert(size);
+            if !trials.run_all_curves(size) {
                 return growth;
             }
         }
@@ -147,27 +132,17 @@ impl SizeSearch {
         self.doubled = self.doubled.iter().copied().filter(|&size| size <= self.grid_end).collect();
     }
 
-    /// Narrows gaps until none could change the advice, except in the `skipped` contests. Returns the sizes that a table
-    /// needs to support the advice.
-    pub(crate) fn refine(&self, trials: &mut dyn Trials, skipped: &[usize]) -> SortedSet<u32> {
+    /// Narrows gaps until none could change the advice. Returns the sizes that a table needs to support the advice.
+    pub(crate) fn refine(&self, trials: &mut dyn Trials) -> SortedSet<u32> {
         loop {
-            let all = trials.contests().into_iter().enumerate();
-            let contests: Vec<SizeContest> =
-                all.filter(|(index, _)| !skipped.contains(index)).map(|(_, contest)| contest).collect();
-            let next_team = contests.iter().find_map(SizeContest::next_team).or_else(|| {
-                let mut advised = contests.iter().filter_map(SizeContest::advised);
-                advised.find_map(|team| Some((team.curve, trials.size_for_offer(team)?)))
-            });
-            if let Some((curve, size)) = next_team {
+            let contest = trials.contest();
+            if let Some((curve, size)) = contest.next_team() {
                 trials.run(curve, size);
                 continue;
             }
 
             let mut sizes = self.doubled.clone();
-            for contest in &contests {
-                contest.add_deciding_sizes(&mut sizes);
-                sizes.extend(contest.advised().and_then(|advised| trials.offered_size(advised)));
-            }
+            contest.add_deciding_sizes(&mut sizes);
             // A team that only completes the table may still turn out to be better.
             if !sizes.iter().any(|&size| trials.run_all_curves(size)) {
                 return sizes;
@@ -175,9 +150,9 @@ impl SizeSearch {
         }
     }
 
-    /// Judges the teams that have been tried under each condition.
-    pub(crate) fn growth(&self, trials: &dyn Trials) -> Vec<Growth> {
-        trials.contests().iter().map(|contest| self.growth_of(contest, trials).unwrap_or(Growth::Ended)).collect()
+    /// Judges the teams that have been tried.
+    pub(crate) fn growth(&self, trials: &dyn Trials) -> Growth {
+        self.growth_of(&trials.contest(), trials).unwrap_or(Growth::Ended)
     }
 
     fn growth_of(&self, contest: &SizeContest, trials: &dyn Trials) -> Option<Growth> {

@@ -1,7 +1,7 @@
 //! Searches the sizes between and beyond the rows of a finished sweep.
 //!
-//! The sweep keeps its rows. The search returns a second table for people to read, in which every curve also has the
-//! chosen sizes.
+//! The sweep keeps its rows. The search returns a second table for people to read, in which each curve also has the
+//! sizes that were chosen under its own condition.
 
 use crate::engine::{OrderBy, SortedSet};
 use crate::experiment::advice::{AdviceGoal, Focus, SweepAdvice, group_rows};
@@ -60,11 +60,19 @@ impl SearchedSweep {
         };
 
         let mut trials = SweepTrials::new(&file, grid, focus)?;
-        let (sizes, selections) =
-            if focus.limits.is_empty() { (trials.search(), Vec::new()) } else { trials.select_within_limits()? };
-
-        let is_added = |row: &PointResult| sizes.contains(&row.agents) && index_in(sweep, row).is_none();
-        let added = trials.tried.rows.into_iter().filter(is_added).collect();
+        let mut added = Vec::new();
+        let mut selections = Vec::new();
+        for contest in 0..trials.contest_count {
+            let sizes = if focus.limits.is_empty() {
+                trials.of_contest(contest).search()
+            } else {
+                let (sizes, selection) = trials.of_contest(contest).select_within_limits()?;
+                selections.push(selection);
+                sizes
+            };
+            let rows = trials.rows_of(contest).into_iter().map(|row| &trials.tried.rows[row]);
+            added.extend(rows.filter(|row| sizes.contains(&row.agents) && index_in(sweep, row).is_none()).cloned());
+        }
         Some(SearchedSweep::with_selections(sweep, focus, added, selections))
     }
 
@@ -104,15 +112,15 @@ impl SearchedSweep {
     /// `selections`, all this follows from the table, so a stored table gives the same answer.
     fn conclude(&mut self, search: &SizeSearch, selections: Vec<SearchedSelection>) {
         let Some(file) = self.focus.source.scenario() else { return };
-        let Some(trials) = SweepTrials::new(file, self.table.clone(), &self.focus) else { return };
+        let Some(mut trials) = SweepTrials::new(file, self.table.clone(), &self.focus) else { return };
         let rows = &self.table.rows;
         let mut outcome = SearchOutcome::default();
         let mut ruled_out = Vec::new();
 
         if selections.is_empty() {
-            for (contest, growth) in search.growth(&trials).into_iter().enumerate() {
+            for contest in 0..trials.contest_count {
                 let contest_rows = trials.rows_of(contest);
-                match growth {
+                match search.growth(&trials.of_contest(contest)) {
                     Growth::Ended => {}
                     Growth::Next(_) | Growth::CutOff => outcome.cut_off.extend(contest_rows),
                     Growth::Open(trade_off) => {
@@ -212,6 +220,11 @@ struct SweepTrials<'a> {
     focus: Focus,
     /// The rows of the grid, and then the new teams in the order of their trial.
     tried: SweepResult,
+    grid_sizes: SortedSet<u32>,
+    /// The fewest runs of a row of the grid.
+    grid_runs: u64,
+    /// True if all rows have the same fixed number of runs, which a doubling may not need.
+    has_equal_runs: bool,
     curves: Vec<SearchedCurve>,
     contest_count: usize,
     points: FurtherPoints<'a>,
@@ -239,35 +252,22 @@ impl<'a> SweepTrials<'a> {
             });
         }
         let points = FurtherPoints::new(file, &focus);
-        Some(SweepTrials { file, focus, tried: grid, curves, contest_count: contests.len(), points })
+        let grid_runs = grid.rows.iter().map(|row| row.runs as u64).min()?;
+        Some(SweepTrials {
+            file,
+            grid_sizes: grid.rows.iter().map(|row| row.agents).collect(),
+            grid_runs,
+            has_equal_runs: !focus.is_adaptive && grid.rows.iter().all(|row| row.runs as u64 == grid_runs),
+            focus,
+            tried: grid,
+            curves,
+            contest_count: contests.len(),
+            points,
+        })
     }
 
-    /// Searches for the best size under each condition. Returns the sizes of the table.
-    fn search(&mut self) -> SortedSet<u32> {
-        let mut search = SizeSearch::new(self.tried.rows.iter().map(|row| row.agents));
-        let growth = search.double(self);
-        // On an open curve, a size between those of the grid would only measure where the grid ends.
-        let open: Vec<usize> = (0..growth.len()).filter(|&index| matches!(growth[index], Growth::Open(_))).collect();
-        search.refine(self, &open)
-    }
-
-    /// Selects a team under each condition as `optimal` does. Returns the sizes of the table, and the selections.
-    fn select_within_limits(&mut self) -> Option<(SortedSet<u32>, Vec<SearchedSelection>)> {
-        let mut sizes: SortedSet<u32> = self.tried.rows.iter().map(|row| row.agents).collect();
-        let grid: Vec<u32> = sizes.iter().copied().collect();
-        let runs = self.tried.rows.iter().map(|row| row.runs as u64).min()?;
-
-        let mut selections = Vec::new();
-        for contest in 0..self.contest_count {
-            let question = question_within(self.focus.limits, self.variants(contest), grid.clone(), runs);
-            let selection = select(self.file, question, self.focus.has_open_sizes)?;
-            if let Some(size) = selection.quoted_size() {
-                self.run_all_curves(size);
-                sizes.insert(size);
-            }
-            selections.push(selection);
-        }
-        Some((sizes, selections))
+    fn of_contest(&mut self, contest: usize) -> ContestTrials<'_, 'a> {
+        ContestTrials { sweep: self, contest, is_doubling: false }
     }
 
     /// Describes the curves of a contest as the variants of a selection.
@@ -303,62 +303,113 @@ impl<'a> SweepTrials<'a> {
     }
 }
 
-impl Trials for SweepTrials<'_> {
-    fn contests(&self) -> Vec<SizeContest> {
-        let advice = SweepAdvice::new(&self.tried, &self.focus);
-        let mut teams = vec![Vec::new(); self.contest_count];
-        for (index, curve) in self.curves.iter().enumerate() {
+/// The search under one condition of a sweep. Its curves compete, so they share the sizes at which they are compared.
+struct ContestTrials<'s, 'a> {
+    sweep: &'s mut SweepTrials<'a>,
+    contest: usize,
+    /// True while the largest team is being doubled.
+    is_doubling: bool,
+}
+
+impl ContestTrials<'_, '_> {
+    /// Searches for the best size. Returns the sizes of the table.
+    fn search(mut self) -> SortedSet<u32> {
+        let mut search = SizeSearch::new(self.sweep.grid_sizes.iter().copied());
+        self.is_doubling = true;
+        let growth = search.double(&mut self);
+        self.is_doubling = false;
+        // On an open curve, a size between those of the grid would only measure where the grid ends.
+        if matches!(growth, Growth::Open(_)) {
+            return search.doubled;
+        }
+
+        loop {
+            let sizes = search.refine(&mut self);
+            if !self.complete_advised_doubling() {
+                return sizes;
+            }
+        }
+    }
+
+    /// Gives the advised team all its runs if it is a doubling that has fewer than the rows. Returns true if it was.
+    fn complete_advised_doubling(&mut self) -> bool {
+        let Some(&TriedSize { curve, team, .. }) = self.contest().advised() else { return false };
+        let sweep = &mut *self.sweep;
+        let Some(row) = sweep.curves[curve].row_at(team.agents) else { return false };
+        let has_stated_runs = sweep.has_equal_runs && sweep.focus.most_runs.is_none();
+        if !has_stated_runs || sweep.tried.rows[row].runs as u64 >= sweep.grid_runs {
+            return false;
+        }
+
+        let Some(complete) = sweep.points.run(sweep.curves[curve].values_at(team.agents), sweep.grid_runs) else {
+            return false;
+        };
+        sweep.tried.rows[row] = complete;
+        true
+    }
+
+    /// Selects a team as `optimal` does. Returns the sizes of the table, and the selection.
+    fn select_within_limits(mut self) -> Option<(SortedSet<u32>, SearchedSelection)> {
+        let SweepTrials { file, focus, grid_sizes, grid_runs, .. } = &*self.sweep;
+        let variants = self.sweep.variants(self.contest);
+        let question = question_within(focus.limits, variants, grid_sizes.iter().copied().collect(), *grid_runs);
+        let selection = select(file, question, focus.has_open_sizes)?;
+
+        let mut sizes = grid_sizes.clone();
+        if let Some(size) = selection.quoted_size() {
+            self.run_all_curves(size);
+            sizes.insert(size);
+        }
+        Some((sizes, selection))
+    }
+}
+
+impl Trials for ContestTrials<'_, '_> {
+    fn contest(&self) -> SizeContest {
+        let advice = SweepAdvice::new(&self.sweep.tried, &self.sweep.focus);
+        let mut teams = Vec::new();
+        for (index, curve) in self.sweep.curves.iter().enumerate().filter(|(_, curve)| curve.contest == self.contest) {
             for &(size, row) in &curve.sizes {
-                teams[curve.contest].push(match row.and_then(|row| advice.contender(row)) {
+                teams.push(match row.and_then(|row| advice.contender(row)) {
                     Some(rival) => TriedSize { curve: index, team: rival.team, is_dropped: rival.is_dropped() },
                     None => TriedSize::failed(index, size),
                 });
             }
         }
-        teams.into_iter().map(|teams| SizeContest::new(teams, AdviceGoal::default())).collect()
+        SizeContest::new(teams, AdviceGoal::default())
     }
 
     fn room(&self, curve: usize) -> Option<CurveRoom> {
-        let curve = &self.curves[curve];
-        let rows: Vec<PointResult> = curve.rows().map(|row| self.tried.rows[row].clone()).collect();
+        let curve = &self.sweep.curves[curve];
+        let rows: Vec<PointResult> = curve.rows().map(|row| self.sweep.tried.rows[row].clone()).collect();
         let values = curve.values_at(rows.iter().map(|row| row.agents).max()?);
         let point: Vec<_> = curve.settings.iter().map(|(path, _)| path.as_str()).zip(&values).collect();
-        CurveRoom::new(rows, &self.file.at(&point).ok()?)
+        CurveRoom::new(rows, &self.sweep.file.at(&point).ok()?)
     }
 
     fn run(&mut self, curve: usize, size: u32) {
-        let curve = &mut self.curves[curve];
-        let row = self.points.run(curve.values_at(size), curve.runs);
-        curve.sizes.push((size, row.is_some().then_some(self.tried.rows.len())));
-        self.tried.rows.extend(row);
+        let SweepTrials { curves, points, tried, has_equal_runs, .. } = &mut *self.sweep;
+        let curve = &mut curves[curve];
+        // The doublings are the most expensive teams, and mostly serve to show where the curve levels off.
+        let row = if self.is_doubling && *has_equal_runs {
+            points.run_until_known(curve.values_at(size), curve.runs)
+        } else {
+            points.run(curve.values_at(size), curve.runs)
+        };
+        curve.sizes.push((size, row.is_some().then_some(tried.rows.len())));
+        tried.rows.extend(row);
     }
 
     fn run_all_curves(&mut self, size: u32) -> bool {
         let mut has_run = false;
-        for curve in 0..self.curves.len() {
-            if self.curves[curve].sizes.iter().all(|&(tried, _)| tried != size) {
-                self.run(curve, size);
+        for index in 0..self.sweep.curves.len() {
+            let curve = &self.sweep.curves[index];
+            if curve.contest == self.contest && curve.sizes.iter().all(|&(tried, _)| tried != size) {
+                self.run(index, size);
                 has_run = true;
             }
         }
         has_run
-    }
-
-    /// If the calls of the `advised` team use up their retries, returns the next smaller tried size that avoids this.
-    fn offered_size(&self, advised: &TriedSize) -> Option<u32> {
-        let rows = self.curves[advised.curve].rows().map(|row| &self.tried.rows[row]);
-        let safe_rows = rows.filter(|row| row.completed > 0 && row.abandoned_calls().is_none());
-        safe_rows.map(|row| row.agents).filter(|&size| size <= advised.team.agents).max()
-    }
-
-    fn size_for_offer(&self, advised: &TriedSize) -> Option<u32> {
-        let safe_size = self.offered_size(advised).filter(|&size| size < advised.team.agents)?;
-        let tried_sizes = self.curves[advised.curve].sizes.iter().map(|&(size, _)| size);
-        let next_size = tried_sizes.filter(|&size| size > safe_size).min()?;
-
-        // The gap is worth a try if a team in it could be faster by more than the advice tolerates.
-        let greatest_gain = f64::from(next_size - 1) / f64::from(safe_size) - 1.0;
-        (greatest_gain > AdviceGoal::default().time_tolerance).then(|| safe_size.midpoint(next_size))
     }
 }
 

@@ -131,6 +131,6 @@ fn comparable_time(ranking: &Ranking<'_>, point: usize) -> Option<f64> {
 fn fastest_trusted(ranking: &Ranking<'_>, timed: impl Iterator<Item = TimedPoint>) -> Option<TimedPoint> {
     let store = ranking.store;
     let was_dropped =
-        |team: &TimedPoint| store.most_runs.is_none() && store.points[team.point].scatter.runs < SURE_RUNS;
+        |team: &TimedPoint| store.may_be_dropped(team.point) && store.points[team.point].scatter.runs < SURE_RUNS;
     timed.min_by(|a, b| was_dropped(a).cmp(&was_dropped(b)).then(a.time.total_cmp(&b.time)))
 }

@@ -369,6 +369,11 @@ impl PointStore {
         (0..self.axes.len()).map(|axis| self.label(point, axis).to_owned()).collect()
     }
 
+    /// Returns false if a point can have fewer runs than others only because its result was already known.
+    pub(super) fn may_be_dropped(&self, point: usize) -> bool {
+        self.most_runs.is_none() && !self.searched_sizes.contains(&self.points[point].agents)
+    }
+
     /// Like `study`, for a question whose effort does not depend on the size of the sweep.
     pub(super) fn inspect<R>(&self, point: usize, question: impl Fn(Subject<'_>) -> Option<R>) -> Option<R> {
         self.study(point, 0, question)

@@ -97,7 +97,16 @@ impl<'a> FurtherPoints<'a> {
     /// Returns the row of the point with these `values` on the axes, or `None` if the scenario refuses that point. See
     /// [`Sweep::continuing`] for its `replications`.
     pub(crate) fn run(&mut self, values: Vec<Node>, replications: u64) -> Option<PointResult> {
-        let sweep = Sweep::continuing(self.file, &self.focus, replications).of_points(vec![values]);
+        self.run_point(Sweep::continuing(self.file, &self.focus, replications), values)
+    }
+
+    /// Like `run`, but the point of a large batch may stop early even if those of the finished sweep could not.
+    pub(crate) fn run_until_known(&mut self, values: Vec<Node>, replications: u64) -> Option<PointResult> {
+        self.run_point(Sweep::continuing(self.file, &self.focus, replications).stopping_early(), values)
+    }
+
+    fn run_point(&mut self, sweep: Sweep<'_>, values: Vec<Node>) -> Option<PointResult> {
+        let sweep = sweep.of_points(vec![values]);
         let mut state = StreamState {
             baselines: &mut self.baselines,
             samplers: Samplers::default(),

@@ -142,7 +142,7 @@ fn best_of_kinds(points: &Points<'_>, group: &[usize], axes: &[usize]) -> BestOf
     for kind in store.groups(&rivals, axes) {
         let most_runs = kind.iter().map(|&point| store.points[point].runs).max().unwrap_or(0);
         let is_well_sampled =
-            |point: &usize| store.most_runs.is_some() || store.points[*point].runs >= most_runs.min(SURE_RUNS);
+            |point: &usize| !store.may_be_dropped(*point) || store.points[*point].runs >= most_runs.min(SURE_RUNS);
         let Some(surest) = fastest_point(points, kind.iter().copied().filter(is_well_sampled)) else { continue };
 
         // A team whose adaptive runs stopped early may have been lucky, so it counts only if it is clearly faster.
