@@ -59,6 +59,7 @@ pub mod result;
 #[doc(hidden)]
 pub mod scenario_notes;
 pub mod sensitivity;
+mod size_rules;
 #[doc(hidden)]
 pub mod size_search;
 pub mod solo_baseline;

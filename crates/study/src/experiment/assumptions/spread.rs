@@ -3,11 +3,14 @@
 //! The team of the answer runs again with the spread of real calls. If that makes it miss a deadline, larger teams are
 //! tried until one is on time.
 
+use std::iter::successors;
+
 use crate::engine::Samplers;
 use crate::experiment::assumptions::LARGE_CHANGE;
 use crate::experiment::causes::{Subject, Trial, TrialRun};
 use crate::experiment::doubts::PointSettings;
 use crate::experiment::result::is_agents;
+use crate::experiment::size_rules::{has_levelled_off, share_on_time, smallest_size};
 use crate::experiment::size_search::TradeOff;
 use crate::scaling::Proportion;
 use crate::scaling::stats::Welford;
@@ -32,8 +35,6 @@ const DEADLINE_STAGES: [u64; 4] = [10, 100, 300, 1000];
 const DEVIATION_SAFETY: f64 = 1.4;
 /// A lead of this many standard deviations suggests that a team is on time, if its runs cannot show that.
 const LIKELY_LEAD: f64 = 2.0;
-/// Larger teams are no longer tried once one with about twice the agents saves less than this share of the time.
-const LEAST_GAIN: f64 = 0.01;
 
 /// A team whose answer may rest on constant task times.
 #[doc(hidden)]
@@ -201,40 +202,24 @@ fn smallest_on_time(
     largest: u32,
     judge: &dyn Fn(u32) -> Option<Punctuality>,
 ) -> Option<DeadlineWithSpread> {
-    let mut late_size = first_size;
+    let steps = successors(Some(1), |&step| (first_size + step < largest).then_some(2 * step));
+    let larger = steps.map(|step| (first_size + step).min(largest)).filter(|&size| size > first_size);
+
     let mut late = first_verdict;
-    let mut step = 1;
-    let (mut punctual_size, mut punctual) = loop {
-        if late_size >= largest {
-            return None;
-        }
-        let size = (first_size + step).min(largest);
+    let mut punctual = None;
+    let agents = smallest_size(first_size, larger, |size| {
         let verdict = judge(size)?;
+        let has_doubled = punctual.is_none() && size > 2 * first_size;
         if verdict.is_on_time {
-            break (size, verdict);
-        }
-
-        let has_levelled_off = step > first_size && verdict.mean_seconds > (1.0 - LEAST_GAIN) * late.mean_seconds;
-        if has_levelled_off {
+            punctual = Some(verdict);
+        } else if has_doubled && has_levelled_off(late.mean_seconds, verdict.mean_seconds) {
             return None;
-        }
-        late_size = size;
-        late = verdict;
-        step *= 2;
-    };
-
-    while punctual_size - late_size > 1 {
-        let size = late_size.midpoint(punctual_size);
-        let verdict = judge(size)?;
-        if verdict.is_on_time {
-            punctual_size = size;
-            punctual = verdict;
         } else {
-            late_size = size;
             late = verdict;
         }
-    }
-    Some(DeadlineWithSpread::Needs { agents: punctual_size, is_certain: late.is_certain && punctual.is_certain })
+        Some(verdict.is_on_time)
+    })?;
+    Some(DeadlineWithSpread::Needs { agents, is_certain: late.is_certain && punctual?.is_certain })
 }
 
 /// The first runs of a team with the spread. There is at least one.
@@ -279,21 +264,20 @@ impl TeamRuns {
 
     /// Adds runs until it is clear whether the team is on time, or until it has used up its events.
     fn punctuality(&mut self, deadline: Deadline) -> Punctuality {
-        // By Cantelli's inequality, this lead is enough for any distribution of the times.
-        let safe_lead = DEVIATION_SAFETY * (deadline.on_time / (1.0 - deadline.on_time)).sqrt();
-
         let mut verdict = Punctuality { is_on_time: false, is_certain: false, mean_seconds: f64::INFINITY };
         for runs in DEADLINE_STAGES {
             self.extend(runs, MOST_EVENTS);
             let times = self.times();
             let punctual = self.outcomes.iter().filter(|run| run.is_complete && run.time <= deadline.seconds);
             let share = Proportion::new(punctual.count() as u64, self.outcomes.len() as u64);
-            // The number of standard deviations by which the team is early, if all its runs are on time.
-            let lead = if share.hits == share.of { (deadline.seconds - times.mean()) / times.sd() } else { 0.0 };
+            // A lead counts only if all runs are on time.
+            let lead = if share.hits == share.of { deadline.seconds - times.mean() } else { 0.0 };
 
-            let is_shown = share.low >= deadline.on_time || lead >= safe_lead;
+            let lowest_share = share.low.max(share_on_time(lead, DEVIATION_SAFETY * times.sd()));
+            let is_shown = lowest_share >= deadline.on_time;
             let has_all_runs = share.of >= runs;
-            let is_likely = lead >= LIKELY_LEAD || (share.of >= RUNS_FOR_MEAN && share.estimate() > deadline.on_time);
+            let is_likely =
+                lead / times.sd() >= LIKELY_LEAD || (share.of >= RUNS_FOR_MEAN && share.estimate() > deadline.on_time);
             verdict = Punctuality {
                 // Like `optimal`, this rejects a team that all the runs do not show to be on time.
                 is_on_time: is_shown || (is_likely && !has_all_runs),

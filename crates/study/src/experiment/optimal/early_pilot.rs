@@ -9,6 +9,7 @@ use crate::engine::SortedMap;
 use crate::experiment::optimal::runs::EarlyPilot;
 use crate::experiment::optimal::{CandidateTeam, Objective, OptimalQuestion, Runs, TeamRunner};
 use crate::experiment::replication::early_stop::{EarlyStop, FEWEST_RUNS, PRECISION};
+use crate::experiment::size_rules::share_on_time;
 
 /// The true standard deviation is assumed to be at most `1 + DEVIATION_MARGIN / sqrt(n - 1)` times that of `n` runs. For
 /// five runs or more, this lies above the 97.5 % bound of the chi-squared distribution.
@@ -84,9 +85,6 @@ impl Runs {
         // The runs may have missed a rare long task, which would raise both the deviation and the mean.
         let deviation = seen_deviation.max(pilot.deviation_bound);
         let highest_mean = time.mean + time.half_width.max(MEAN_MARGIN * pilot.deviation_bound / count.sqrt());
-
-        // Cantelli's inequality holds for any distribution.
-        let lead = (deadline - highest_mean).max(0.0) / deviation;
-        1.0 - 1.0 / (1.0 + lead * lead)
+        share_on_time(deadline - highest_mean, deviation)
     }
 }

@@ -2,6 +2,8 @@
 //!
 //! A size meets the goal if the whole 95 % interval of the percentile in question is within the limit.
 
+use std::iter::successors;
+
 use crate::engine::OrderBy;
 use crate::experiment::Replications;
 use crate::experiment::requests::demand::POOL_KEY;
@@ -11,6 +13,7 @@ use crate::experiment::requests::point::RequestPoint;
 use crate::experiment::requests::run_length::RunLength;
 use crate::experiment::requests::steady::RunState;
 use crate::experiment::result::PointResult;
+use crate::experiment::size_rules::smallest_size;
 use crate::experiment::variant::Variant;
 use crate::problem::{Note, Problems};
 use crate::record::Ending;
@@ -179,25 +182,12 @@ impl Searcher<'_> {
             ArrivalKind::Stream => MAX_TEAM_FACTOR * busy + SPARE_AGENTS,
         };
 
-        let mut too_few = 1;
-        let mut enough = busy.max(2);
-        while !self.is_in_time(variant, Some(enough)) {
-            if enough >= largest {
-                return;
-            }
-            too_few = enough;
-            let step = (enough - busy).saturating_sub(1).max(1);
-            enough = (enough + step).min(largest);
-        }
-
-        while enough - too_few > 1 {
-            let middle = too_few.midpoint(enough);
-            if self.is_in_time(variant, Some(middle)) {
-                enough = middle;
-            } else {
-                too_few = middle;
-            }
-        }
+        let larger = successors(Some(busy.max(2)), |&size| {
+            let step = (size - busy).saturating_sub(1).max(1);
+            (size < largest).then_some((size + step).min(largest))
+        });
+        // The advice is read from `tried`.
+        smallest_size(1, larger, |size| Some(self.is_in_time(variant, Some(size))));
     }
 
     /// Simulates one size, notes the result, and returns true if it meets the goal.

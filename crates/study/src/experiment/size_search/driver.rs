@@ -9,10 +9,6 @@ use crate::experiment::summary::verdict::{BoundKind, LawVerdict};
 use crate::scenario::{LARGEST_SEARCHED, Leads, least_width};
 use crate::simulation::Scenario;
 
-/// The search ends once a doubling saves less than this share. Under Amdahl's law, all further doublings together save
-/// as much again, which is little beside the 10 % that the advice tolerates.
-const LEAST_SAVING: f64 = 0.01;
-
 /// Simulates the teams that compete under one condition, and keeps their results.
 pub(crate) trait Trials {
     /// Returns the teams that have been tried.
@@ -171,7 +167,7 @@ impl SizeSearch {
         }
 
         let leader = contest.leading_largest()?;
-        if contest.saving_of_last_doubling(leader)? < LEAST_SAVING {
+        if !contest.has_gained_by_doubling(leader) {
             return None;
         }
         let room = trials.room(leader.curve)?;

@@ -3,6 +3,7 @@
 use crate::engine::{OrderBy, SECONDS_PER_HOUR, SortedSet};
 use crate::experiment::advice::{AdviceGoal, Candidate, INDIFFERENCE, choose};
 use crate::experiment::causes::NOTABLE;
+use crate::experiment::size_rules::has_levelled_off;
 
 /// Under a value of time, nearly every gap might hide a slightly better team, so a gap must promise to save this share.
 const LEAST_PROMISE: f64 = 0.01;
@@ -66,10 +67,10 @@ impl SizeContest {
         self.teams_of(curve).find(|team| team.agents == size)
     }
 
-    /// Returns the share that a team saves over the one of about half its size.
-    pub(super) fn saving_of_last_doubling(&self, largest: &TriedSize) -> Option<f64> {
-        let half = self.teams_of(largest.curve).rfind(|team| 2 * team.agents <= largest.team.agents)?;
-        Some(if half.time.is_finite() { 1.0 - self.price(&largest.team) / self.price(half) } else { 1.0 })
+    /// Returns true if a team is notably better than the one of about half its size.
+    pub(super) fn has_gained_by_doubling(&self, largest: &TriedSize) -> bool {
+        let half = self.teams_of(largest.curve).rfind(|team| 2 * team.agents <= largest.team.agents);
+        half.is_some_and(|half| !has_levelled_off(self.price(half), self.price(&largest.team)))
     }
 
     /// Returns a team's time, or under a value of time its cost with the time priced in.
