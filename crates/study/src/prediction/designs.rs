@@ -21,7 +21,7 @@ use crate::trace::Trace;
 use crate::trace::replay::replay;
 
 /// An interval needs at least two runs, so even a scenario without randomness gets two.
-const FEWEST_RUNS: u64 = 2;
+const RUNS_FOR_INTERVAL: u64 = 2;
 
 /// A workflow that mostly fails is not ranked if another design's success is higher by at least this much.
 const CLEARLY_MORE_SUCCESS: f64 = 0.1;
@@ -303,7 +303,8 @@ impl DesignComparison {
     /// If a scenario is invalid.
     pub fn new(contenders: &[Contender<'_>], replications: Option<u64>) -> Result<DesignComparison, Problems> {
         let simulated = contenders.iter().filter(|contender| !contender.is_as_recorded);
-        let default_replications = simulated.map(|contender| contender.file.replications()).fold(FEWEST_RUNS, u64::max);
+        let default_replications =
+            simulated.map(|contender| contender.file.replications()).fold(RUNS_FOR_INTERVAL, u64::max);
         let replications = replications.unwrap_or(default_replications);
 
         let scenarios = DesignComparison::scenarios(contenders)?;

@@ -10,7 +10,7 @@ use crate::cli::input::RecordingFlags;
 use crate::cli::regressions::timings_detection::{folder_error, may_be_table, name_of};
 use crate::cli::regressions::timings_input::{DECIMAL, TableOptions, TimingsInput, read_new};
 use crate::cli::terminal::console::{Console, Failure, command};
-use crate::experiment::baseline::timings::{FEWEST_RUNS, TimingTable, TimingTolerances};
+use crate::experiment::baseline::timings::{FEWEST_TIMED_RUNS, TimingTable, TimingTolerances};
 use crate::experiment::baseline::{BaselineDetails, Identity, RecordedBaseline, ScenarioSource, file};
 use crate::problem::{Note, one_line, plural};
 use crate::report::VERSION;
@@ -112,7 +112,7 @@ impl TimingsBaseline {
         let has_commands = self.table.curves[0].labels.as_ref().is_some_and(|labels| labels.contains_key("command"));
         let how = if has_commands { " (hyperfine: --export-json)" } else { "" };
         Some(match self.table.noise() {
-            Some(noise) if needed > FEWEST_RUNS => format!(
+            Some(noise) if needed > FEWEST_TIMED_RUNS => format!(
                 "The runs vary by {}. Run each size {needed} times, or checks will often be inconclusive.",
                 number::percent(noise)
             ),

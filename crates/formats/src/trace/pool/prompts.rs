@@ -1,6 +1,7 @@
 //! Looks in the token counts for signs that a task was sent the reply to the task before it.
 
-use crate::scaling::stats::{mean, squared_deviations};
+use crate::scaling::correlation::pearson;
+use crate::scaling::stats::mean;
 use crate::trace::model::Usage;
 
 const FEWEST_PAIRS: usize = 10;
@@ -33,13 +34,9 @@ pub(super) fn follow_replies(handovers: impl Iterator<Item = (Usage, Usage)>) ->
     }
 
     // Items that are sorted by length correlate too, but then the earlier prompt explains at least as much.
-    let threshold = LEAST_CORRELATION.max(LEAST_EVIDENCE / count.sqrt()).max(correlation(&earlier_prompts, &prompts));
-    correlation(&replies, &prompts) > threshold
-}
-
-fn correlation(x: &[f64], y: &[f64]) -> f64 {
-    let scale = (squared_deviations(x) * squared_deviations(y)).sqrt();
-    if scale > 0.0 { joint_deviations(x, y) / scale } else { 0.0 }
+    let [by_prompt, by_reply] =
+        [earlier_prompts, replies].map(|cause| pearson(&cause, &prompts).map_or(0.0, |r| r.rho));
+    by_reply > LEAST_CORRELATION.max(LEAST_EVIDENCE / count.sqrt()).max(by_prompt)
 }
 
 /// Returns the sum of the products of the deviations from the two means.

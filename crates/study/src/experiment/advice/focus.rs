@@ -141,10 +141,10 @@ impl Focus {
     pub(crate) fn runs_for_studies(&self, row: &PointResult) -> u64 {
         /// A row that has stopped early counts as at least this many runs. A curve can then afford the smallest form of
         /// each study, however large its job is.
-        const FEWEST_RUNS: u64 = 30;
+        const RUNS_CREDITED: u64 = 30;
 
         let runs = row.runs as u64;
-        if self.has_stopped_early(row) { runs.max(FEWEST_RUNS) } else { runs }
+        if self.has_stopped_early(row) { runs.max(RUNS_CREDITED) } else { runs }
     }
 
     /// Returns true if the cost of a row is unknown. `axes` are those of the row's sweep.

@@ -20,7 +20,7 @@ use crate::spec::Spec;
 /// The end of the path of a profile's spread.
 const SPREAD_KEY: &str = "profile.latency.cv";
 /// Even the largest job gets this many runs, because fewer give no useful interval.
-const FEWEST_RUNS: u64 = 3;
+const FEWEST_SPREAD_RUNS: u64 = 3;
 /// The mean time rests on at most this many runs, which is the default of a sweep.
 const RUNS_FOR_MEAN: u64 = 100;
 /// The events for a first estimate of the mean time. They take about a fiftieth of a second.
@@ -237,7 +237,7 @@ impl TeamRuns {
 
     /// Brings the team up to the `wanted` number of runs, as far as they fit into this many `events`.
     fn extend(&mut self, wanted: u64, events: u64) {
-        let affordable = (events / self.outcomes[0].effort().max(1)).max(FEWEST_RUNS);
+        let affordable = (events / self.outcomes[0].effort().max(1)).max(FEWEST_SPREAD_RUNS);
         let made = self.outcomes.len() as u64;
         let runs = wanted.min(affordable);
         if made < runs {

@@ -26,7 +26,7 @@ const MOST_RUNS: u64 = 50_000;
 
 /// An edit such as a higher error rate changes only some runs, and a small sample that lacks them looks precise. A pass
 /// therefore needs this many runs, and this many simulated tasks, as far as the budget allows.
-const FEWEST_RUNS: u64 = 100;
+const RUNS_TO_PASS_EDIT: u64 = 100;
 const FEWEST_TASKS: u64 = 1_000;
 
 /// A job of tasks that differs from its baseline.
@@ -50,7 +50,7 @@ impl<'a> TaskEdit<'a> {
 
     /// Returns the runs that the `present` version of a point needs for a pass.
     pub(super) fn fewest_runs(&self, present: &Scenario) -> u64 {
-        if self.may_be_upgrade { 0 } else { FEWEST_RUNS.max(FEWEST_TASKS / present.graph.len().max(1) as u64) }
+        if self.may_be_upgrade { 0 } else { RUNS_TO_PASS_EDIT.max(FEWEST_TASKS / present.graph.len().max(1) as u64) }
     }
 
     /// Returns the points of the recorded version, if the baseline holds all its settings.

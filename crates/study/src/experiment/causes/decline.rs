@@ -15,7 +15,7 @@ const USUAL_RUNS: u64 = 10;
 /// Runs of each variant if the budget is ample.
 const MOST_RUNS: u64 = 48;
 /// With fewer runs than this, a curve is not studied.
-const FEWEST_RUNS: u64 = 3;
+const FEWEST_DECLINE_RUNS: u64 = 3;
 /// Long runs vary little, so a variant needs only as many as add up to this number of events.
 const ENOUGH_EVENTS: u64 = 5_000;
 /// The share of a decline that the removal of a cause must take away.
@@ -53,12 +53,12 @@ impl DeclineBudget {
     /// if the budget does not allow enough runs. `spare` is the number of runs that the whole budget would pay for, at
     /// this curve's `events` per run.
     fn take(&mut self, spare: u64, variants: u64, events: u64) -> Option<u64> {
-        let fewest = (ENOUGH_EVENTS / events.max(1)).clamp(FEWEST_RUNS, USUAL_RUNS);
+        let fewest = (ENOUGH_EVENTS / events.max(1)).clamp(FEWEST_DECLINE_RUNS, USUAL_RUNS);
         let equal_share = spare / variants / self.curves;
         let wanted = (equal_share / SHARE_DIVISOR).clamp(fewest, MOST_RUNS);
         let affordable = (self.left * spare as f64) as u64 / variants;
         let runs = wanted.min(affordable);
-        if runs < FEWEST_RUNS {
+        if runs < FEWEST_DECLINE_RUNS {
             return None;
         }
         self.left -= (runs * variants) as f64 / spare as f64;
@@ -76,7 +76,7 @@ impl Subject<'_> {
         budget: &mut DeclineBudget,
     ) -> Option<DeclineCauses> {
         let larger = self.with(&[])?;
-        if !self.can_afford(&larger, ASSUMED_VARIANTS * FEWEST_RUNS) {
+        if !self.can_afford(&larger, ASSUMED_VARIANTS * FEWEST_DECLINE_RUNS) {
             return None;
         }
 

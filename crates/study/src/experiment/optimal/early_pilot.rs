@@ -8,7 +8,7 @@ use std::ops::Range;
 use crate::engine::SortedMap;
 use crate::experiment::optimal::runs::EarlyPilot;
 use crate::experiment::optimal::{CandidateTeam, Objective, OptimalQuestion, Runs, TeamRunner};
-use crate::experiment::replication::early_stop::{EarlyStop, FEWEST_RUNS, PRECISION};
+use crate::experiment::replication::early_stop::{EarlyStop, FIRST_CHECKPOINT, PRECISION};
 use crate::experiment::size_rules::share_on_time;
 
 /// The true standard deviation is assumed to be at most `1 + DEVIATION_MARGIN / sqrt(n - 1)` times that of `n` runs. For
@@ -79,7 +79,7 @@ impl Runs {
 
         // Constant task times make the time of a run move in steps, so a few equal runs do not prove that all are equal.
         let count = self.len() as f64;
-        let least_deviation = PRECISION * time.mean * FEWEST_RUNS as f64 / count;
+        let least_deviation = PRECISION * time.mean * FIRST_CHECKPOINT as f64 / count;
         let seen_deviation = (time.sd * (1.0 + DEVIATION_MARGIN / (count - 1.0).sqrt())).max(least_deviation);
 
         // The runs may have missed a rare long task, which would raise both the deviation and the mean.

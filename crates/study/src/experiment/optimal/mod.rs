@@ -681,7 +681,7 @@ impl<'a> TeamRunner<'a> {
             let eligible = indices_where(teams, |team| team.standing == ELIGIBLE);
             let indifference_zone = indifference_zone_of(question, teams, &eligible);
             let has_early_pilot = shortest_early_pilot(&eligible, teams).is_some();
-            let first = if has_early_pilot { early_stop::FEWEST_RUNS } else { self.first_round };
+            let first = if has_early_pilot { early_stop::FIRST_CHECKPOINT } else { self.first_round };
             let config = SelectionConfig { confidence: question.confidence, indifference_zone, first };
             let selection = self.run_kim_nelson(&eligible, &config, question, teams);
             let best = selection.as_ref().and_then(|selection| eligible.get(selection.best)).copied();

@@ -23,9 +23,9 @@ pub const PRECISION: f64 = 0.01;
 /// The half-width of a 95 % interval in standard errors, if the variance is known.
 const Z_95: f64 = 1.96;
 /// The fewest runs after which a job may stop.
-pub(crate) const FEWEST_RUNS: u64 = 5;
+pub(crate) const FIRST_CHECKPOINT: u64 = 5;
 /// The numbers of runs after which a job may stop.
-const CHECKPOINTS: [u64; 4] = [FEWEST_RUNS, 10, 20, 40];
+const CHECKPOINTS: [u64; 4] = [FIRST_CHECKPOINT, 10, 20, 40];
 /// The runs must have taken at least this many events. A smaller job gets all its runs within a fraction of a second.
 const MIN_EVENTS: u64 = 100_000;
 /// Runs do not pause at a checkpoint unless their events, multiplied by this factor, are expected to reach `MIN_EVENTS`.

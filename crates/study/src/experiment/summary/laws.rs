@@ -238,7 +238,8 @@ fn speedups_by_size(
             agents,
             measured,
             predicted: ValueRange::of(stored.filter_map(|point| point.predicted)),
-            gunther: median(gunther_fits.iter().filter_map(|fit| fit.law.speedup(agents.into()))),
+            gunther: ValueRange::of(gunther_fits.iter().filter_map(|fit| fit.law.speedup(agents.into())))
+                .map(|range| range.median),
             gap: gap.unwrap_or_default(),
         });
     }
@@ -260,10 +261,6 @@ fn gap_at_worst_point(store: &PointStore, records: &[CurveRecord], sizes: &[Size
     let worst = worst_of_middle.or_else(|| records.iter().find_map(|record| record.worst_point))?;
 
     if Some(worst) == middle_point { None } else { LawGap::new(store, &[worst]) }
-}
-
-fn median(values: impl Iterator<Item = f64>) -> Option<f64> {
-    ValueRange::of(values).map(|range| range.median)
 }
 
 /// Returns the number of curves of each shape, the most frequent first.

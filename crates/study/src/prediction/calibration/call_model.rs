@@ -172,7 +172,7 @@ fn goodness_of_fit(
         sigma: round_for_profile(log_latencies.deviation()),
         sigma_left: round_for_profile(all_residuals.deviation()),
         sigma_runs: round_for_profile(agent_means.deviation()),
-        lag1: round_for_profile(correlation(&successive_pairs)),
+        lag1: round_for_profile(correlation_about_zero(&successive_pairs)),
     };
     let spreads = Spreads {
         small: small_calls.deviation().unwrap_or(DEFAULT_SPREAD_SMALL),
@@ -182,7 +182,7 @@ fn goodness_of_fit(
 }
 
 /// Returns the correlation of pairs from which the mean has already been subtracted; 0 if they do not vary.
-fn correlation(pairs: &[(f64, f64)]) -> f64 {
+fn correlation_about_zero(pairs: &[(f64, f64)]) -> f64 {
     let products: f64 = pairs.iter().map(|(a, b)| a * b).sum();
     let first_squares: f64 = pairs.iter().map(|(a, _)| a * a).sum();
     let second_squares: f64 = pairs.iter().map(|(_, b)| b * b).sum();

@@ -22,7 +22,7 @@ use crate::workload::TaskGraph;
 
 /// The runs of a team simulate about this many attempts in all, within the next two bounds.
 const SIMULATED_ATTEMPTS: usize = 50_000;
-const FEWEST_RUNS: usize = 10;
+const RUNS_OF_LONGEST_LOG: usize = 10;
 const MOST_RUNS: usize = 100;
 /// A simulated time is rough beyond the first relative error, and says nothing reliable beyond the second.
 const ROUGH_ERROR: f64 = 0.1;
@@ -115,7 +115,7 @@ fn job_document(log: &AttemptLog, profile: &Value) -> Value {
     let mut document = json!({
         "team": { "agents": log.agents, "profile": profile },
         "architecture": architecture(log),
-        "replications": (SIMULATED_ATTEMPTS / log.attempts.len()).clamp(FEWEST_RUNS, MOST_RUNS),
+        "replications": (SIMULATED_ATTEMPTS / log.attempts.len()).clamp(RUNS_OF_LONGEST_LOG, MOST_RUNS),
     });
     document["workload"]["tasks"] = tasks.into();
     document

@@ -21,9 +21,9 @@ use crate::trace::{Bill, Trace};
 /// The number of simulated runs of a team for a short recording.
 const MOST_RUNS: usize = 400;
 /// The number of simulated runs of a team for the longest recordings.
-const FEWEST_RUNS: usize = 40;
+const RUNS_OF_LONGEST: usize = 40;
 /// A recording of up to this many tasks gets `MOST_RUNS`, one of up to twice as many gets half, and so on down to
-/// `FEWEST_RUNS`. The noise of single tasks averages out in a long recording.
+/// `RUNS_OF_LONGEST`. The noise of single tasks averages out in a long recording.
 const TASKS_FOR_ALL_RUNS: usize = 200;
 /// The largest relative error of time or cost at which a simulation counts as close to its recording.
 const MAX_CLOSE_ERROR: f64 = 0.1;
@@ -277,7 +277,7 @@ impl WhatIf {
     /// Returns the number of simulated runs per team, which is smaller for a long recording.
     pub(super) fn replications(&self) -> u64 {
         let divisor = self.data.tasks.div_ceil(TASKS_FOR_ALL_RUNS).max(1);
-        (MOST_RUNS / divisor).max(FEWEST_RUNS) as u64
+        (MOST_RUNS / divisor).max(RUNS_OF_LONGEST) as u64
     }
 
     /// Sets the replications and the recorded team size. Returns how close that team comes to the recording, or `None`

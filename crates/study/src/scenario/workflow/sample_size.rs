@@ -5,7 +5,7 @@ use crate::workload::{ExpectedRequest, ExpectedStep, Script};
 /// With this many requests, 40 lie beyond the 99th percentile.
 const FEWEST_REQUESTS: f64 = 4_000.0;
 /// The requests of a run wait for each other, so an interval needs this many independent runs.
-const FEWEST_RUNS: u64 = 20;
+const FEWEST_LOAD_RUNS: u64 = 20;
 /// With this many draws of a rare step, the 95 % interval of its frequency is ±14 %.
 const WANTED_DRAWS: f64 = 200.0;
 /// With fewer draws of a step, the intervals are not reliable.
@@ -41,7 +41,7 @@ impl SampleSize {
         let steps_per_run = requests_per_run * (1.0 + expected.total(|step| step.uses));
         let steps = MAX_STEPS_PER_POINT.min(MAX_STEPS_PER_SWEEP / points as f64);
         Some(SampleSize {
-            wanted: ((requests / requests_per_run).ceil() as u64).max(FEWEST_RUNS),
+            wanted: ((requests / requests_per_run).ceil() as u64).max(FEWEST_LOAD_RUNS),
             affordable: (steps / steps_per_run) as u64,
         })
     }

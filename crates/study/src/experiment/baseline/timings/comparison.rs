@@ -3,7 +3,7 @@
 use super::curve::{CurveTimings, EverySize, TimingFinding};
 use super::failures::TimingFailures;
 use super::matching::MatchedTable;
-use super::table::{FEWEST_RUNS, HALVED, TimingColumns, TimingTable, runs_to_rule_out, spread_of};
+use super::table::{FEWEST_TIMED_RUNS, HALVED, TimingColumns, TimingTable, runs_to_rule_out, spread_of};
 use crate::engine::{OrderBy, math};
 use crate::experiment::baseline::check::FALSE_DISCOVERY_RATE;
 use crate::experiment::baseline::difference::Difference;
@@ -140,18 +140,18 @@ impl TimingComparison {
 
     /// Returns the runs of each size, in both tables, with which a check can usually decide.
     pub fn runs_needed(&self) -> u64 {
-        self.curves.iter().map(|curve| runs_needed(curve, self.tolerances)).max().unwrap_or(FEWEST_RUNS)
+        self.curves.iter().map(|curve| runs_needed(curve, self.tolerances)).max().unwrap_or(FEWEST_TIMED_RUNS)
     }
 }
 
 fn runs_needed(curve: &CurveTimings, tolerances: TimingTolerances) -> u64 {
-    let Some(noise) = curve.noise else { return FEWEST_RUNS };
+    let Some(noise) = curve.noise else { return FEWEST_TIMED_RUNS };
     if curve.needs_repeats() {
-        return FEWEST_RUNS;
+        return FEWEST_TIMED_RUNS;
     }
     let sizes: Vec<f64> = curve.sizes.iter().map(|compared| compared.size).collect();
 
-    let mut needed = FEWEST_RUNS;
+    let mut needed = FEWEST_TIMED_RUNS;
     if let Some(spread) = spread_of(&sizes) {
         needed = needed.max(runs_to_rule_out(tolerances.limit_of_trend(), noise, spread));
     }

@@ -18,4 +18,4 @@ pub use conversion::Incomparable;
 pub use curve::{ComparedSize, CurveTimings, EverySize, TimingFinding};
 pub use failures::{FailedPoint, FailureCounts, TimingFailures};
 pub use matching::MatchedTable;
-pub use table::{FEWEST_RUNS, TimingColumns, TimingTable};
+pub use table::{FEWEST_TIMED_RUNS, TimingColumns, TimingTable};

@@ -10,7 +10,7 @@ use crate::table::measurements::MeasuredRow;
 use crate::table::measurements::runs::{CurveRuns, RunTable};
 
 /// Fewer runs of each size are never advised, because they give only a rough estimate of the noise.
-pub const FEWEST_RUNS: u64 = 3;
+pub const FEWEST_TIMED_RUNS: u64 = 3;
 /// More runs of each size are never advised. Only a tolerance of nearly 0 reaches this limit.
 const MOST_RUNS: f64 = 1e6;
 /// An unchanged curve passes 19 times in 20 if the limit is this many standard errors away: 1.645 for the upper end of
@@ -132,7 +132,7 @@ impl TimingTable {
             let sizes: Vec<f64> = curve.sizes.iter().map(|timed| timed.size).collect();
             Some(runs_to_rule_out(HALVED, curve.noise()?, spread_of(&sizes)?))
         });
-        by_curve.max().unwrap_or(FEWEST_RUNS)
+        by_curve.max().unwrap_or(FEWEST_TIMED_RUNS)
     }
 }
 
@@ -226,5 +226,5 @@ pub(super) fn spread_of(sizes: &[f64]) -> Option<f64> {
 pub(super) fn runs_to_rule_out(limit: f64, noise: f64, spread: f64) -> u64 {
     let ratio = if noise > 0.0 { ERRORS_PER_LIMIT * noise / limit } else { 0.0 };
     let runs = (2.0 * ratio * ratio / spread).ceil().min(MOST_RUNS);
-    (runs as u64).max(FEWEST_RUNS)
+    (runs as u64).max(FEWEST_TIMED_RUNS)
 }
