@@ -10,7 +10,7 @@ use crate::experiment::optimal::{
     set_standings,
 };
 use crate::experiment::refused::{AdmittedTeam, RefusedTeam};
-use crate::experiment::size_search::{CurveRoom, Growth, SizeContest, SizeSearch, TradeOff, Trials, TriedSize};
+use crate::experiment::size_search::{CurveLimits, Growth, SizeSearch, TradeOff, Trials, TriedSize, TriedTeams};
 use crate::experiment::{PointResult, Replications, WorkBounds};
 use crate::problem::Problems;
 use crate::scenario::{LARGEST_SEARCHED, Leads, ScenarioFile, TEAM_SIZE, least_width};
@@ -108,12 +108,12 @@ pub fn search(
 
     let growth = search.double(&mut trials);
     let is_cut_off = matches!(growth, Growth::CutOff);
-    let is_within_budget = trials.result.question.budget.is_some();
-    let trade_off = growth.into_trade_off().map(|trade_off| TradeOff { is_within_budget, ..trade_off });
-    let open = trade_off.map(|trade_off| OpenSelection { trade_off, doubled: trials.result.clone() });
-    if open.is_some() {
+    let mut open = None;
+    if let Growth::Open(trade_off) = growth {
+        let trade_off = TradeOff { is_within_budget: trials.result.question.budget.is_some(), ..*trade_off };
+        open = Some(OpenSelection { trade_off, doubled: trials.result.clone() });
         trials.drop_teams_above(search.grid_end);
-        search.return_to_grid();
+        search = SizeSearch::new(search.coarse_sizes.iter().copied().filter(|&size| size <= search.grid_end));
     }
 
     search.refine(&mut trials);
@@ -177,7 +177,7 @@ struct SelectionTrials<'a> {
 }
 
 impl Trials for SelectionTrials<'_> {
-    fn contest(&self) -> SizeContest {
+    fn tried_teams(&self) -> TriedTeams {
         let result = &self.result;
         let mut teams = Vec::new();
         for (team, &curve) in result.teams.iter().zip(&self.variants) {
@@ -191,10 +191,10 @@ impl Trials for SelectionTrials<'_> {
         for curve in 0..result.question.variants.len() {
             teams.extend(self.refused_sizes(curve).map(|size| TriedSize::failed(curve, size)));
         }
-        SizeContest::new(teams, result.goal())
+        TriedTeams::new(teams, result.goal())
     }
 
-    fn room(&self, variant: usize) -> Option<CurveRoom> {
+    fn limits(&self, variant: usize) -> Option<CurveLimits> {
         let curve: Vec<usize> = (0..self.variants.len()).filter(|&team| self.variants[team] == variant).collect();
         let TeamRunner { scenarios, advice_samples, .. } = &self.runner;
         let smallest = *curve.first()?;
@@ -209,7 +209,7 @@ impl Trials for SelectionTrials<'_> {
             let row = PointResult::from_sample(Vec::new(), name, &advice_samples[team], baseline, &work);
             rows.push(row.with_serial_share(&scenarios[team], is_scaled));
         }
-        CurveRoom::new(rows, largest)
+        CurveLimits::new(rows, largest)
     }
 
     fn run(&mut self, variant: usize, size: u32) {
@@ -278,7 +278,7 @@ impl SelectionTrials<'_> {
 
     /// Returns the variant and the size that the runs so far advise.
     fn advised(&self) -> Option<(usize, u32)> {
-        self.contest().advised().map(|tried| (tried.curve, tried.team.agents))
+        self.tried_teams().advised().map(|tried| (tried.curve, tried.team.agents))
     }
 
     fn index_of(&self, (variant, size): (usize, u32)) -> Option<usize> {

@@ -8,8 +8,9 @@ use crate::experiment::advice::{AdviceGoal, Focus, SweepAdvice, group_rows};
 use crate::experiment::causes::SweepSource;
 use crate::experiment::optimal::SearchedSelection;
 use crate::experiment::result::{PointResult, SweepResult, curve_of, is_agents};
-use crate::experiment::size_search::driver::{CurveRoom, Growth, SizeSearch, Trials};
-use crate::experiment::size_search::steps::{SizeContest, TriedSize};
+use crate::experiment::size_search::curve_limits::CurveLimits;
+use crate::experiment::size_search::driver::{Growth, SizeSearch, Trials};
+use crate::experiment::size_search::steps::{TriedSize, TriedTeams};
 use crate::experiment::size_search::trade_off::TradeOff;
 use crate::experiment::size_search::within_limits::{LimitedContest, question_within, select};
 use crate::experiment::sweep::{FurtherPoints, Sweep, settings_of};
@@ -62,15 +63,15 @@ impl SearchedSweep {
         let mut trials = SweepTrials::new(&file, grid, focus)?;
         let mut added = Vec::new();
         let mut selections = Vec::new();
-        for contest in 0..trials.contest_count {
+        for condition in 0..trials.condition_count {
             let sizes = if focus.limits.is_empty() {
-                trials.of_contest(contest).search()
+                trials.of_condition(condition).search()
             } else {
-                let (sizes, selection) = trials.of_contest(contest).select_within_limits()?;
+                let (sizes, selection) = trials.of_condition(condition).select_within_limits()?;
                 selections.push(selection);
                 sizes
             };
-            let rows = trials.rows_of(contest).into_iter().map(|row| &trials.tried.rows[row]);
+            let rows = trials.rows_of(condition).into_iter().map(|row| &trials.tried.rows[row]);
             added.extend(rows.filter(|row| sizes.contains(&row.agents) && index_in(sweep, row).is_none()).cloned());
         }
         Some(SearchedSweep::with_selections(sweep, focus, added, selections))
@@ -118,40 +119,40 @@ impl SearchedSweep {
         let mut ruled_out = Vec::new();
 
         if selections.is_empty() {
-            for contest in 0..trials.contest_count {
-                let contest_rows = trials.rows_of(contest);
-                match search.growth(&trials.of_contest(contest)) {
+            for condition in 0..trials.condition_count {
+                let competing_rows = trials.rows_of(condition);
+                match search.growth(&trials.of_condition(condition)) {
                     Growth::Ended => {}
-                    Growth::Next(_) | Growth::CutOff => outcome.cut_off.extend(contest_rows),
+                    Growth::Next(_) | Growth::CutOff => outcome.cut_off.extend(competing_rows),
                     Growth::Open(trade_off) => {
                         // Programs still get a team for an open curve, which is the best on the grid.
                         let added_sizes = &self.focus.searched_sizes;
-                        ruled_out.extend(contest_rows.iter().filter(|&&row| added_sizes.contains(&rows[row].agents)));
+                        ruled_out.extend(competing_rows.iter().filter(|&&row| added_sizes.contains(&rows[row].agents)));
                         let row = trials.curves[trade_off.curve].row;
-                        outcome.open.push(OpenContest { rows: contest_rows, row, trade_off: *trade_off });
+                        outcome.open.push(OpenContest { rows: competing_rows, row, trade_off: *trade_off });
                     }
                 }
             }
         }
-        for (contest, selection) in selections.into_iter().enumerate() {
-            let contest_rows = trials.rows_of(contest);
-            let curves: Vec<&SearchedCurve> = trials.curves_of(contest).collect();
+        for (condition, selection) in selections.into_iter().enumerate() {
+            let competing_rows = trials.rows_of(condition);
+            let curves: Vec<&SearchedCurve> = trials.curves_of(condition).collect();
             let advised = match &selection.open {
                 // A budget that leaves the curve open does not change the team that programs get.
                 Some(open) => curves[open.trade_off.curve].row_at(search.grid_end),
                 None => selection.advised_team().and_then(|(variant, size)| curves[variant].row_at(size)),
             };
-            ruled_out.extend(contest_rows.iter().filter(|&&row| Some(row) != advised));
+            ruled_out.extend(competing_rows.iter().filter(|&&row| Some(row) != advised));
 
             if let Some(open) = &selection.open {
                 let row = curves[open.trade_off.curve].row;
-                outcome.open.push(OpenContest { rows: contest_rows.clone(), row, trade_off: open.trade_off.clone() });
+                outcome.open.push(OpenContest { rows: competing_rows.clone(), row, trade_off: open.trade_off.clone() });
             }
             let is_searched = self.focus.has_open_sizes;
-            outcome.limited.push(LimitedContest { rows: contest_rows, selection, is_searched });
+            outcome.limited.push(LimitedContest { rows: competing_rows, selection, is_searched });
         }
 
-        let has_best_size = outcome.open.len() < trials.contest_count;
+        let has_best_size = outcome.open.len() < trials.condition_count;
         outcome.covers_gaps =
             self.focus.has_open_sizes && has_best_size && outcome.cut_off.is_empty() && skips_sizes(&self.table);
         let open_rows = outcome.open.iter().flat_map(|contest| &contest.rows);
@@ -207,7 +208,7 @@ struct SearchedCurve {
     /// The settings of that row.
     settings: Vec<(String, Node)>,
     /// The index of its condition.
-    contest: usize,
+    condition: usize,
     /// The runs of a new team. They are those of the best team of the grid, which adaptive runs may have extended.
     runs: u64,
     /// Each tried size with its row; `None` if the scenario refuses that team.
@@ -226,7 +227,7 @@ struct SweepTrials<'a> {
     /// True if all rows have the same fixed number of runs, which a doubling may not need.
     has_equal_runs: bool,
     curves: Vec<SearchedCurve>,
-    contest_count: usize,
+    condition_count: usize,
     points: FurtherPoints<'a>,
 }
 
@@ -234,19 +235,19 @@ impl<'a> SweepTrials<'a> {
     fn new(file: &'a ScenarioFile, grid: SweepResult, focus: &Focus) -> Option<SweepTrials<'a>> {
         let mut focus = focus.clone();
         focus.source = SweepSource::new(file);
-        let mut contests = SweepAdvice::new(&grid, &focus).groups;
-        contests.retain(|(rows, _)| !grid.is_scaled(&grid.rows[rows[0]]));
+        let mut conditions = SweepAdvice::new(&grid, &focus).groups;
+        conditions.retain(|(rows, _)| !grid.is_scaled(&grid.rows[rows[0]]));
         let other_axes: Vec<usize> = (0..grid.axes.len()).filter(|&axis| !is_agents(&grid.axes[axis])).collect();
 
         let mut curves = Vec::new();
         for rows in group_rows(&grid, &other_axes) {
             let row = rows[0];
-            let Some(contest) = contests.iter().position(|(rivals, _)| rivals.contains(&row)) else { continue };
-            let (_, choice) = contests[contest];
+            let Some(condition) = conditions.iter().position(|(rivals, _)| rivals.contains(&row)) else { continue };
+            let (_, choice) = conditions[condition];
             curves.push(SearchedCurve {
                 row,
                 settings: settings_of(file, &grid.axes, &grid.rows[row].axes)?,
-                contest,
+                condition,
                 runs: grid.rows[choice.map_or(row, |choice| choice.team)].runs as u64,
                 sizes: rows.iter().map(|&row| (grid.rows[row].agents, Some(row))).collect(),
             });
@@ -261,18 +262,18 @@ impl<'a> SweepTrials<'a> {
             focus,
             tried: grid,
             curves,
-            contest_count: contests.len(),
+            condition_count: conditions.len(),
             points,
         })
     }
 
-    fn of_contest(&mut self, contest: usize) -> ContestTrials<'_, 'a> {
-        ContestTrials { sweep: self, contest, is_doubling: false }
+    fn of_condition(&mut self, condition: usize) -> ConditionTrials<'_, 'a> {
+        ConditionTrials { sweep: self, condition, is_doubling: false }
     }
 
-    /// Describes the curves of a contest as the variants of a selection.
-    fn variants(&self, contest: usize) -> Vec<Variant> {
-        let rows: Vec<&PointResult> = self.curves_of(contest).map(|curve| &self.tried.rows[curve.row]).collect();
+    /// Describes the curves of a condition as the variants of a selection.
+    fn variants(&self, condition: usize) -> Vec<Variant> {
+        let rows: Vec<&PointResult> = self.curves_of(condition).map(|curve| &self.tried.rows[curve.row]).collect();
         let mut other_choices: Vec<usize> = (0..self.tried.axes.len()).collect();
         other_choices.retain(|&axis| {
             let path = &self.tried.axes[axis];
@@ -281,7 +282,7 @@ impl<'a> SweepTrials<'a> {
         let paths: Vec<String> = other_choices.iter().map(|&axis| self.tried.axes[axis].clone()).collect();
 
         let mut variants = Vec::new();
-        for (curve, row) in self.curves_of(contest).zip(rows) {
+        for (curve, row) in self.curves_of(condition).zip(rows) {
             let values: Vec<String> = other_choices.iter().map(|&axis| row.axes[axis].clone()).collect();
             let label = if paths.is_empty() {
                 row.architecture.clone()
@@ -294,24 +295,24 @@ impl<'a> SweepTrials<'a> {
         variants
     }
 
-    fn curves_of(&self, contest: usize) -> impl Iterator<Item = &SearchedCurve> {
-        self.curves.iter().filter(move |curve| curve.contest == contest)
+    fn curves_of(&self, condition: usize) -> impl Iterator<Item = &SearchedCurve> {
+        self.curves.iter().filter(move |curve| curve.condition == condition)
     }
 
-    fn rows_of(&self, contest: usize) -> Vec<usize> {
-        self.curves_of(contest).flat_map(SearchedCurve::rows).collect()
+    fn rows_of(&self, condition: usize) -> Vec<usize> {
+        self.curves_of(condition).flat_map(SearchedCurve::rows).collect()
     }
 }
 
 /// The search under one condition of a sweep. Its curves compete, so they share the sizes at which they are compared.
-struct ContestTrials<'s, 'a> {
+struct ConditionTrials<'s, 'a> {
     sweep: &'s mut SweepTrials<'a>,
-    contest: usize,
+    condition: usize,
     /// True while the largest team is being doubled.
     is_doubling: bool,
 }
 
-impl ContestTrials<'_, '_> {
+impl ConditionTrials<'_, '_> {
     /// Searches for the best size. Returns the sizes of the table.
     fn search(mut self) -> SortedSet<u32> {
         let mut search = SizeSearch::new(self.sweep.grid_sizes.iter().copied());
@@ -320,7 +321,7 @@ impl ContestTrials<'_, '_> {
         self.is_doubling = false;
         // On an open curve, a size between those of the grid would only measure where the grid ends.
         if matches!(growth, Growth::Open(_)) {
-            return search.doubled;
+            return search.coarse_sizes;
         }
 
         loop {
@@ -333,7 +334,7 @@ impl ContestTrials<'_, '_> {
 
     /// Gives the advised team all its runs if it is a doubling that has fewer than the rows. Returns true if it was.
     fn complete_advised_doubling(&mut self) -> bool {
-        let Some(&TriedSize { curve, team, .. }) = self.contest().advised() else { return false };
+        let Some(&TriedSize { curve, team, .. }) = self.tried_teams().advised() else { return false };
         let sweep = &mut *self.sweep;
         let Some(row) = sweep.curves[curve].row_at(team.agents) else { return false };
         let has_stated_runs = sweep.has_equal_runs && sweep.focus.most_runs.is_none();
@@ -351,7 +352,7 @@ impl ContestTrials<'_, '_> {
     /// Selects a team as `optimal` does. Returns the sizes of the table, and the selection.
     fn select_within_limits(mut self) -> Option<(SortedSet<u32>, SearchedSelection)> {
         let SweepTrials { file, focus, grid_sizes, grid_runs, .. } = &*self.sweep;
-        let variants = self.sweep.variants(self.contest);
+        let variants = self.sweep.variants(self.condition);
         let question = question_within(focus.limits, variants, grid_sizes.iter().copied().collect(), *grid_runs);
         let selection = select(file, question, focus.has_open_sizes)?;
 
@@ -364,11 +365,13 @@ impl ContestTrials<'_, '_> {
     }
 }
 
-impl Trials for ContestTrials<'_, '_> {
-    fn contest(&self) -> SizeContest {
+impl Trials for ConditionTrials<'_, '_> {
+    fn tried_teams(&self) -> TriedTeams {
         let advice = SweepAdvice::new(&self.sweep.tried, &self.sweep.focus);
         let mut teams = Vec::new();
-        for (index, curve) in self.sweep.curves.iter().enumerate().filter(|(_, curve)| curve.contest == self.contest) {
+        for (index, curve) in
+            self.sweep.curves.iter().enumerate().filter(|(_, curve)| curve.condition == self.condition)
+        {
             for &(size, row) in &curve.sizes {
                 teams.push(match row.and_then(|row| advice.contender(row)) {
                     Some(rival) => TriedSize { curve: index, team: rival.team, is_dropped: rival.is_dropped() },
@@ -376,15 +379,15 @@ impl Trials for ContestTrials<'_, '_> {
                 });
             }
         }
-        SizeContest::new(teams, AdviceGoal::default())
+        TriedTeams::new(teams, AdviceGoal::default())
     }
 
-    fn room(&self, curve: usize) -> Option<CurveRoom> {
+    fn limits(&self, curve: usize) -> Option<CurveLimits> {
         let curve = &self.sweep.curves[curve];
         let rows: Vec<PointResult> = curve.rows().map(|row| self.sweep.tried.rows[row].clone()).collect();
         let values = curve.values_at(rows.iter().map(|row| row.agents).max()?);
         let point: Vec<_> = curve.settings.iter().map(|(path, _)| path.as_str()).zip(&values).collect();
-        CurveRoom::new(rows, &self.sweep.file.at(&point).ok()?)
+        CurveLimits::new(rows, &self.sweep.file.at(&point).ok()?)
     }
 
     fn run(&mut self, curve: usize, size: u32) {
@@ -404,7 +407,7 @@ impl Trials for ContestTrials<'_, '_> {
         let mut has_run = false;
         for index in 0..self.sweep.curves.len() {
             let curve = &self.sweep.curves[index];
-            if curve.contest == self.contest && curve.sizes.iter().all(|&(tried, _)| tried != size) {
+            if curve.condition == self.condition && curve.sizes.iter().all(|&(tried, _)| tried != size) {
                 self.run(index, size);
                 has_run = true;
             }

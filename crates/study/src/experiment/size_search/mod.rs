@@ -7,15 +7,17 @@
 //! `driver.rs` is the search, and `steps.rs` compares the teams that it has tried. Neither simulates. `in_sweep.rs` runs
 //! the teams as points of a sweep, and `optimal/search.rs` as candidates of a selection.
 
+mod curve_limits;
 mod driver;
 mod in_sweep;
 mod steps;
 mod trade_off;
 mod within_limits;
 
-pub(crate) use driver::{CurveRoom, Growth, SizeSearch, Trials};
+pub(crate) use curve_limits::CurveLimits;
+pub(crate) use driver::{Growth, SizeSearch, Trials};
 pub use in_sweep::{OpenContest, SearchOutcome, SearchedSweep};
-pub(crate) use steps::{SizeContest, TriedSize};
+pub(crate) use steps::{TriedSize, TriedTeams};
 pub use trade_off::{AgentDemand, LongCalls, ShownSize, StatedCapacity, TradeOff};
 pub(crate) use trade_off::{OPEN_SAVING, SMALLER_SHOWN};
 pub use within_limits::{LimitedContest, question_within};

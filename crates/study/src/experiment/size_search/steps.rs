@@ -37,26 +37,26 @@ impl TriedSize {
 }
 
 /// The tried teams that compete under one condition.
-pub(crate) struct SizeContest {
+pub(crate) struct TriedTeams {
     /// The teams by size, and then by curve.
     teams: Vec<TriedSize>,
     pub(super) goal: AdviceGoal,
 }
 
-impl SizeContest {
-    pub(crate) fn new(mut teams: Vec<TriedSize>, goal: AdviceGoal) -> SizeContest {
+impl TriedTeams {
+    pub(crate) fn new(mut teams: Vec<TriedSize>, goal: AdviceGoal) -> TriedTeams {
         teams.order_by_key(|tried| (tried.team.agents, tried.curve));
-        SizeContest { teams, goal }
+        TriedTeams { teams, goal }
     }
 
     pub(crate) fn advised(&self) -> Option<&TriedSize> {
         Some(&self.teams[choose(&self.candidates(), &self.goal)?.team])
     }
 
-    /// Returns the contest among the teams of at most this size.
-    pub(super) fn up_to(&self, size: u32) -> SizeContest {
+    /// Returns the teams of at most this size.
+    pub(super) fn up_to(&self, size: u32) -> TriedTeams {
         let teams = self.teams.iter().filter(|tried| tried.team.agents <= size);
-        SizeContest { teams: teams.copied().collect(), goal: self.goal }
+        TriedTeams { teams: teams.copied().collect(), goal: self.goal }
     }
 
     pub(super) fn largest_size(&self) -> Option<u32> {
@@ -88,7 +88,7 @@ impl SizeContest {
     }
 
     /// Returns the fastest of the largest teams, if it is about as fast as any team.
-    pub(crate) fn leading_largest(&self) -> Option<&TriedSize> {
+    pub(crate) fn largest_if_fast(&self) -> Option<&TriedSize> {
         let largest = self.teams.last()?.team.agents;
         let rivals = self.teams.iter().filter(|tried| tried.team.agents == largest && tried.team.is_eligible);
         let leader = fastest_among(rivals)?;
@@ -167,7 +167,7 @@ impl SizeContest {
 
         for witness in std::iter::once(fastest).chain(by_cost) {
             let shown = self.teams.iter().filter(|tried| sizes.contains(&tried.team.agents));
-            let table = SizeContest { teams: shown.copied().collect(), goal: self.goal };
+            let table = TriedTeams { teams: shown.copied().collect(), goal: self.goal };
             if table.advised().is_some_and(|other| other.curve == advised.curve && other.team == advised.team) {
                 // A headline must not call the advised team the fastest if the search has found a faster one.
                 let seems_fastest = table.fastest().is_some_and(|other| other.team == advised.team);
@@ -233,10 +233,10 @@ mod tests {
         loop {
             let teams = sizes.iter().map(|&size| Candidate::new(size, time(size), time(size), 1.0));
             let tried = teams.map(|team| TriedSize { curve: 0, team, is_dropped: false });
-            let contest = SizeContest::new(tried.collect(), AdviceGoal::default());
-            match contest.next_team() {
+            let tried = TriedTeams::new(tried.collect(), AdviceGoal::default());
+            match tried.next_team() {
                 Some((_, size)) => sizes.push(size),
-                None => return (contest.advised().unwrap().team.agents, sizes.len() - doublings),
+                None => return (tried.advised().unwrap().team.agents, sizes.len() - doublings),
             }
         }
     }
