@@ -247,6 +247,8 @@ function tile(condition, row, column, isDense) {
 const isCrowded = data.teams.length > MOST_LABELLED;
 const shownGuides = () => (item(data.metrics, state.metric).hasLaws ? chosenCurve().guides : []);
 const labelledCurves = () => (isCrowded ? [chosenCurve()] : chosenCondition().curves);
+/** Returns false for a size that was searched only under other conditions. */
+const hasStep = (/** @type {number} */ step) => chosenCondition().curves.some(({ rows }) => item(rows, step).length > 0);
 
 /** Returns the pixels of the plot, which depend on the width of the page and on the labels. */
 function measurePlot() {
@@ -292,6 +294,7 @@ function drawAxes(/** @type {Plot} */ { width, height, left, right, bottom, y, s
   // A label is left out if it would touch the one before it.
   let firstFree = -Infinity;
   for (const [step, { label }] of data.x.values.entries()) {
+    if (!hasStep(step)) continue;
     const x = item(steps, step);
     const halfWidth = (CHARACTER * label.length) / 2;
     const fits = x - halfWidth > firstFree && x + halfWidth < width;
@@ -312,14 +315,15 @@ function drawGuide(plot, { kind, points }) {
 /** @type {(plot: Plot, curve: Curve) => Element} */
 function drawCurve(plot, curve) {
   const points = pointsOf(curve);
-  const line = svg('path', { class: 'curve', d: pathThrough(plot, points) });
+  const ownPoints = points.filter((_, step) => hasStep(step));
+  const line = svg('path', { class: 'curve', d: pathThrough(plot, ownPoints) });
   const isChosen = curve === chosenCurve();
   if (isCrowded && !isChosen) return svg('g', { class: 'crowd' }, line);
 
   const outline = [...pointsOf(curve, 1), ...pointsOf(curve, 2).reverse()].filter(Boolean);
   const marks = points.map((point, step) => {
     const isOpen = curve.unfinished.includes(step);
-    const symbol = point && (isOpen || points.length <= MOST_MARKED) && mark(curve.team, plot.x(point[0]), plot.y(point[1]), isOpen);
+    const symbol = point && (isOpen || ownPoints.length <= MOST_MARKED) && mark(curve.team, plot.x(point[0]), plot.y(point[1]), isOpen);
     return symbol && curve.beyond.includes(step) ? svg('g', { opacity: 0.4 }, symbol) : symbol;
   });
   return svg('g', { class: `${colour(curve.team)} ${isChosen ? 'chosen' : 'other'}` },
@@ -437,14 +441,15 @@ function moveCursor(/** @type {number | null} */ step) {
 
 function followPointer(/** @type {PointerEvent} */ event) {
   const x = event.clientX - byId('chart').getBoundingClientRect().left;
-  const distances = measurePlot().steps.map((step) => Math.abs(step - x));
+  const distances = measurePlot().steps.map((at, step) => (hasStep(step) ? Math.abs(at - x) : Infinity));
   moveCursor(distances.indexOf(Math.min(...distances)));
 }
 
 function onChartKey(/** @type {KeyboardEvent} */ event) {
   if (event.key === 'Escape') moveCursor(null);
   const [down, right] = ARROWS[event.key] ?? [0, 0];
-  if (right) moveCursor(clamp((state.cursor ?? 0) + right, data.x.values.length));
+  const steps = [...data.x.values.keys()].filter(hasStep);
+  if (right) moveCursor(item(steps, clamp(steps.indexOf(state.cursor ?? 0) + right, steps.length)));
   if (down) choose({ team: clamp(chosenCurve().team + down, data.teams.length) });
   if (right || down) event.preventDefault();
 }
