@@ -194,18 +194,17 @@ impl SpreadQuestion {
     }
 }
 
-/// Searches the sizes above that of a late team, up to `largest`. It takes ever longer steps until a team is on time,
+/// Searches the sizes above that of a `late` team, up to `largest`. It takes ever longer steps until a team is on time,
 /// and then halves the gap below that team. Returns `None` if it finds none.
 fn smallest_on_time(
     first_size: u32,
-    first_verdict: Punctuality,
+    mut late: Punctuality,
     largest: u32,
     judge: &dyn Fn(u32) -> Option<Punctuality>,
 ) -> Option<DeadlineWithSpread> {
     let steps = successors(Some(1), |&step| (first_size + step < largest).then_some(2 * step));
     let larger = steps.map(|step| (first_size + step).min(largest)).filter(|&size| size > first_size);
 
-    let mut late = first_verdict;
     let mut punctual = None;
     let agents = smallest_size(first_size, larger, |size| {
         let verdict = judge(size)?;

@@ -111,7 +111,7 @@ impl SizeSearch {
     /// A curve is open if the first doubling beyond the grid saves much time, and no capacity will end the gain.
     /// Returns `None` unless the tried teams show that.
     fn trade_off_if_open(&self, tried: &TriedTeams, trials: &dyn Trials) -> Option<TradeOff> {
-        if tried.largest_size()? <= self.grid_end {
+        if tried.teams.last()?.team.agents <= self.grid_end {
             return None;
         }
         let end_of_grid = *tried.up_to(self.grid_end).largest_if_fast()?;

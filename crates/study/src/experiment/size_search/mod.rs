@@ -4,8 +4,8 @@
 //! is worthwhile, and then halves each *gap* between two tried sizes that could hide a better team. A curve is *open* if
 //! nothing in the job sets its size. It then gets a trade-off instead.
 //!
-//! `driver.rs` is the search, and `steps.rs` compares the teams that it has tried. Neither simulates. `in_sweep.rs` runs
-//! the teams as points of a sweep, and `optimal/search.rs` as candidates of a selection.
+//! `driver.rs` is the search, `steps.rs` compares the tried teams, and `curve_limits.rs` bounds larger ones. `in_sweep.rs`
+//! simulates the teams as points of a sweep, and `optimal/search.rs` as candidates of a selection.
 
 mod curve_limits;
 mod driver;

@@ -39,7 +39,7 @@ impl TriedSize {
 /// The tried teams that compete under one condition.
 pub(crate) struct TriedTeams {
     /// The teams by size, and then by curve.
-    teams: Vec<TriedSize>,
+    pub(super) teams: Vec<TriedSize>,
     pub(super) goal: AdviceGoal,
 }
 
@@ -57,10 +57,6 @@ impl TriedTeams {
     pub(super) fn up_to(&self, size: u32) -> TriedTeams {
         let teams = self.teams.iter().filter(|tried| tried.team.agents <= size);
         TriedTeams { teams: teams.copied().collect(), goal: self.goal }
-    }
-
-    pub(super) fn largest_size(&self) -> Option<u32> {
-        Some(self.teams.last()?.team.agents)
     }
 
     pub(super) fn team(&self, curve: usize, size: u32) -> Option<&Candidate> {

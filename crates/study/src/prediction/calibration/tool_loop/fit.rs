@@ -163,18 +163,14 @@ fn fit_compaction(agent: &mut ToolLoop, sessions: &[LoggedSession], mean_context
     } else {
         let count = before.len() as f64;
         // A person may compact early, so the harness's threshold is also at least the peak context of most logs.
-        agent.compact_at = median_of(before).max(quantile_of(peaks, PEAK_CONTEXT_QUANTILE));
-        agent.compact_to = median_of(after);
+        agent.compact_at = quantile_of(before, 0.5).max(quantile_of(peaks, PEAK_CONTEXT_QUANTILE));
+        agent.compact_to = quantile_of(after, 0.5);
         let timed = total(sessions, |session| f64::from(session.time.timed_compactions));
         agent.compact_time = total(sessions, |session| session.time.compaction) / timed.max(1.0);
         agent.compact_output = total(sessions, |session| session.compaction_output as f64) / count;
     }
 
     agent.compact_at = agent.compact_at.max(COMPACTION_HEADROOM * mean_context.max(agent.compact_to));
-}
-
-fn median_of(values: Vec<f64>) -> f64 {
-    quantile_of(values, 0.5)
 }
 
 fn quantile_of(values: Vec<f64>, share: f64) -> f64 {
