@@ -127,7 +127,7 @@ team: { profile: { latency: 1s } }
 api_errors: { timeout_rate: 0.0000005, timeout: 2h }
 ";
     let line = "optimal - -a self_claim -n 64 --deadline 1h --format json";
-    let document = brooks(line).stdin(text.as_bytes()).run().exits(4).json();
+    let document = brooks(line).stdin(text.as_bytes()).run().json_with_code(4);
 
     assert!(document["verdict"][0].as_str().expect("a sentence").starts_with("There are too few runs"));
     let teams = document["teams"].as_array().expect("a list");
