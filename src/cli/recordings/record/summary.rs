@@ -10,6 +10,7 @@ use crate::cli::input::traces;
 use crate::cli::terminal::console::{Console, Failure, shell_os_word};
 use crate::problem::{Note, listed, one_line, plural};
 use crate::report::render::number;
+use crate::report::wording::ledger::counted;
 use crate::trace::Bill;
 use crate::trace::recorder::{HookReport, LimitKind, LossCause, OtherLimit, RecordedTotals, UnrecordedApi};
 
@@ -223,8 +224,4 @@ fn unit(kind: LimitKind) -> &'static str {
         LimitKind::InputTokens => "input token",
         LimitKind::OutputTokens => "output token",
     }
-}
-
-fn counted(count: usize, noun: &str) -> String {
-    plural(number::count(count as u64), noun)
 }
