@@ -28,6 +28,7 @@ pub(crate) struct Asked {
     /// A given option that applies only to requests or to a team, such as `--mix`.
     pub(crate) option: Option<&'static str>,
     /// True if the caller shows the sizes of a series. Any other caller simulates its largest run.
+    #[cfg(feature = "cli")]
     pub(crate) takes_series: bool,
 }
 
