@@ -10,12 +10,13 @@
 //! tolerance (`Tolerances::of`) does not count. A rise beyond the limit (`Tolerances::limit`) must be ruled out before
 //! the check can pass.
 
+use super::billing::{MOST_UNCOUNTED, PriceOf};
 use super::doubts;
 use super::failures::{compare_spending, failures, flag};
 use super::finding::{Certainty, StepFinding, StepMetric, StepName};
 use super::permutation::PermutationTest;
 use super::runaways::runaways;
-use super::sample::{COST, MOST_UNCOUNTED, PriceOf, RequestSample, TIME};
+use super::sample::{COST, RequestSample, TIME};
 use super::shift::{BEFORE, NOW};
 use super::speeds::Speeds;
 use super::steps::step_findings;
@@ -153,7 +154,7 @@ impl RequestComparison {
         let has_same_replies = sample.is_exact();
         let has_same_completions =
             [BEFORE, NOW].into_iter().all(|side| compares_all_completed_in_order(&sample, side, failed[side]));
-        let has_changed_counts = find_changed_counts(&sample.uncounted).is_some();
+        let has_changed_counts = find_changed_counts(&sample.billing.uncounted).is_some();
         let is_repeat = has_same_replies && has_same_completions && doubt.is_none() && !has_changed_counts;
 
         let mut comparison = RequestComparison {
@@ -168,13 +169,13 @@ impl RequestComparison {
             doubt,
             has_same_replies,
             is_repeat,
-            has_prices: sample.has_prices,
-            unpriced: sample.unpriced.iter().map(|model| (*model).to_owned()).collect(),
+            has_prices: sample.billing.has_prices,
+            unpriced: sample.billing.unpriced.iter().map(|model| (*model).to_owned()).collect(),
             p95_seconds: has_requests.then(|| [BEFORE, NOW].map(|side| p95_seconds(&sample, side))),
             model_slowdowns,
             warmer_caches: Vec::new(),
             renamed: sample.renamed.clone(),
-            uncounted: sample.uncounted.clone(),
+            uncounted: sample.billing.uncounted.clone(),
         };
         comparison.drop_unfounded_findings();
         comparison
@@ -607,10 +608,10 @@ fn is_beyond_tolerance(
 /// Returns true for a change that may cost anything, because a price or the token counts are missing.
 fn has_unknown_cost(finding: &StepFinding, sample: &RequestSample<'_>) -> bool {
     let is_uncounted =
-        finding.step.as_ref().is_some_and(|step| sample.uncounted.iter().any(|(role, _)| *role == step.name));
+        finding.step.as_ref().is_some_and(|step| sample.billing.uncounted.iter().any(|(role, _)| *role == step.name));
     match &finding.metric {
         StepMetric::Model(models) => {
-            is_uncounted || models.iter().any(|model| sample.unpriced.contains(model.as_str()))
+            is_uncounted || models.iter().any(|model| sample.billing.unpriced.contains(model.as_str()))
         }
         StepMetric::Calls | StepMetric::Presence => is_uncounted && finding.values[NOW] > finding.values[BEFORE],
         _ => false,
@@ -630,9 +631,8 @@ fn rows(sample: &RequestSample<'_>, findings: &[StepFinding]) -> Vec<StepRow> {
             // The call's part of the request is scaled by the ratio of its standard time to its recorded time.
             let recorded_seconds = call.recorded.seconds().max(MIN_CALL_SECONDS);
             row.standard_seconds[side] += call.share_s * call.standard / recorded_seconds / count;
-            let unpriced_tokens = call.unpriced;
-            let spending = if sample.has_prices { call.cost } else { unpriced_tokens };
-            row.cost[side] += spending.iter().sum::<f64>() / count;
+            let spending = if sample.billing.has_prices { call.cost() } else { call.unpriced_tokens() };
+            row.cost[side] += spending / count;
         }
     }
 

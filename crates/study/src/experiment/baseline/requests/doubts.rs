@@ -53,7 +53,7 @@ pub fn advice_on_doubt(doubt: &Note) -> String {
 
 /// Returns a doubt if a role has a price in only one recording, so that its cost may have changed in any way.
 pub(super) fn of_prices(sample: &RequestSample<'_>) -> Option<Note> {
-    let role = sample.priced_once.first()?;
+    let role = sample.billing.priced_once.first()?;
     let text = format!("the cost of {} is known in only one recording", one_line(role));
     Some(Note::warning(PRICED_ONCE, text).with_key(role))
 }
@@ -212,7 +212,7 @@ impl<'s, 'r> UnpairedRequests<'s, 'r> {
 fn format_total(sample: &RequestSample<'_>, metric: &str, total: f64) -> String {
     if metric == TIME {
         number::seconds(total)
-    } else if sample.has_prices {
+    } else if sample.billing.has_prices {
         number::money(total)
     } else {
         format!("{} tokens", number::tokens(total))

@@ -175,7 +175,7 @@ impl<'s, 'r> Spending<'s, 'r> {
         finding.share = rise_per_request / mean_before;
         if metric == TIME {
             finding.seconds = rise_per_request;
-        } else if sample.has_prices {
+        } else if sample.billing.has_prices {
             finding.cost = rise_per_request;
         } else {
             finding.tokens = rise_per_request;
@@ -241,8 +241,7 @@ fn call_total(sample: &RequestSample<'_>, call: &Call<'_>, metric: &str) -> f64 
     if metric == TIME {
         return if sample.is_exact() { call.recorded.seconds() } else { call.standard };
     }
-    let [input, output] = if sample.has_prices { call.cost } else { call.unpriced };
-    input + output
+    if sample.billing.has_prices { call.cost() } else { call.unpriced_tokens() }
 }
 
 /// Returns the shift in the share of failed requests among the pairs, and its p-value.

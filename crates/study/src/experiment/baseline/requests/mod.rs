@@ -6,7 +6,8 @@
 //!
 //! | stage | file |
 //! |---|---|
-//! | pair the requests, and give each call a cost and a standard time | `sample`, `renames` |
+//! | pair the requests | `sample`, `pairing`, `renames` |
+//! | give each call a cost and a standard time | `billing`, `standard_times` |
 //! | compute each figure for each request | `steps`, `speeds` and `totals` |
 //! | test all figures at once | `permutation` |
 //! | test the failures, and bound the rise in the totals of a request | `failures`, `shift` |
@@ -17,6 +18,7 @@
 //! Two more files serve only `check`. `warm_cache` discounts additional hits in the provider's prompt cache, and
 //! `cut_offs` infers which replies of an old baseline were cut off at the token limit.
 
+mod billing;
 mod comparison;
 mod cut_offs;
 mod doubts;
@@ -30,10 +32,13 @@ mod runaways;
 mod sample;
 mod shift;
 mod speeds;
+mod standard_times;
 mod steps;
 mod totals;
 mod warm_cache;
 
+#[doc(hidden)]
+pub use billing::PriceOf;
 #[doc(hidden)]
 pub use comparison::{RequestComparison, StepRow};
 #[doc(hidden)]
@@ -44,8 +49,6 @@ pub(super) use failures::{p_of_more_failures, shift_of_share};
 #[doc(hidden)]
 pub use finding::{Certainty, StepFinding, StepMetric};
 pub(super) use pairing::{have_scatter, scatter_exceeds};
-#[doc(hidden)]
-pub use sample::PriceOf;
 pub(super) use shift::Shift;
 #[doc(hidden)]
 pub use totals::{RiseBound, Tolerances};

@@ -52,8 +52,8 @@ fn find_runaway(sample: &RequestSample<'_>, step: usize) -> Option<StepFinding> 
     let values = [most_before as f64, most_now as f64];
     Some(StepFinding {
         seconds: per_request(|call| call.share_s),
-        cost: per_request(|call| call.cost.iter().sum()),
-        tokens: per_request(|call| call.unpriced.iter().sum()),
+        cost: per_request(|call| call.cost()),
+        tokens: per_request(|call| call.unpriced_tokens()),
         certainty: Certainty::Suspected,
         ..StepFinding::new(Some(&sample.names[step]), metric, values, Evidence::NONE)
     })

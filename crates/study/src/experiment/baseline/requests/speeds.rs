@@ -9,7 +9,7 @@
 //! blamed only for the loss that exceeds all these explanations.
 
 use super::finding::{Certainty, MIN_SECONDS, StepFinding, StepMetric};
-use super::observed::{Call, INPUT, OUTPUT, log_seconds};
+use super::observed::{Call, log_seconds};
 use super::permutation::{Evidence, PermutationTest};
 use super::sample::RequestSample;
 use super::shift::{BEFORE, NOW, Shift, Values};
@@ -131,13 +131,13 @@ impl Direction {
 /// Returns the calls of `step` to `model` that succeeded in one recording.
 fn successful_calls<'s, 'a>(sample: &'s RequestSample<'a>, side: usize, step: usize, model: &str) -> Vec<&'s Call<'a>> {
     let calls = sample.side(side).flat_map(|request| request.calls_of(step));
-    calls.filter(|call| call.model() == model && !call.recorded.failed).collect()
+    calls.filter(|call| call.model == model && !call.recorded.failed).collect()
 }
 
 impl<'a> StepSpeed<'a> {
     fn new(sample: &RequestSample<'a>, step: usize, model: &'a str) -> Option<StepSpeed<'a>> {
         let per_call =
-            |value: fn(&Call<'_>) -> f64| sample.per_call(step, &|call| (call.model() == model).then(|| value(call)));
+            |value: fn(&Call<'_>) -> f64| sample.per_call(step, &|call| (call.model == model).then(|| value(call)));
         #[expect(
             clippy::redundant_closure_for_method_calls,
             reason = "the method is not generic over the lifetime of `Call`"
@@ -146,8 +146,8 @@ impl<'a> StepSpeed<'a> {
         let shift = Shift::of(&slowness, sample.pairing, TIME_SPREAD)?;
         let seconds = sample.means(&per_call(|call| call.recorded.seconds()))?;
 
-        let uncached_input = sample.means(&per_call(|call| call.tokens[INPUT] - call.cached))?;
-        let output = sample.means(&per_call(|call| call.tokens[OUTPUT]))?;
+        let uncached_input = sample.means(&per_call(|call| call.input.tokens - call.input.cached))?;
+        let output = sample.means(&per_call(|call| call.output.tokens))?;
         let sensitivity = Sensitivity::new(uncached_input, output);
 
         let old = successful_calls(sample, BEFORE, step, model);
@@ -258,7 +258,7 @@ fn total_slowness(calls: &[&Call<'_>], max_seconds: f64) -> f64 {
 impl Speeds {
     pub(super) fn new(sample: &RequestSample<'_>, test: &mut PermutationTest) -> Speeds {
         let calls = sample.side(BEFORE).flat_map(|request| &request.calls).filter(|call| !call.recorded.failed);
-        let steps: SortedSet<(usize, &str)> = calls.map(|call| (call.step, call.model())).collect();
+        let steps: SortedSet<(usize, &str)> = calls.map(|call| (call.step, call.model)).collect();
         let mut speeds = Speeds::default();
         let mut roles = SortedMap::<&str, Vec<StepSpeed<'_>>>::new();
         for speed in steps.into_iter().filter_map(|(step, model)| StepSpeed::new(sample, step, model)) {
@@ -376,7 +376,7 @@ fn test_speed_directly(sample: &RequestSample<'_>, test: &mut PermutationTest, s
 /// rank. A common factor would not do, because a parallel step hides a small delay but not a long one.
 fn seconds_added_by_rank(sample: &RequestSample<'_>, speed: &StepSpeed<'_>) -> f64 {
     let [old, new] = [BEFORE, NOW].map(|side| {
-        sample.slownesses(side, &|call| call.step == speed.step && call.model() == speed.model && !call.recorded.failed)
+        sample.slownesses(side, &|call| call.step == speed.step && call.model == speed.model && !call.recorded.failed)
     });
 
     // The address of the recorded call serves as its key.
@@ -395,7 +395,7 @@ fn seconds_added_by_rank(sample: &RequestSample<'_>, speed: &StepSpeed<'_>) -> f
 /// Returns the finding, without evidence, that a step has slowed down. `slowdown` is a logarithm.
 fn slowdown_finding(sample: &RequestSample<'_>, speed: &StepSpeed<'_>, slowdown: f64) -> StepFinding {
     let factor = math::exp(slowdown);
-    let seconds = sample.effect_of(speed.step, &|call| if call.model() == speed.model { factor } else { 1.0 });
+    let seconds = sample.effect_of(speed.step, &|call| if call.model == speed.model { factor } else { 1.0 });
     let name = Some(&sample.names[speed.step]);
     StepFinding { seconds, ..StepFinding::new(name, StepMetric::CallTime, speed.seconds, Evidence::NONE) }
 }

@@ -8,7 +8,7 @@
 
 use super::failures::flag;
 use super::finding::{ANY_CHANGE, Certainty, MIN_SECONDS, StepFinding, StepMetric};
-use super::observed::{Call, INPUT, OUTPUT};
+use super::observed::{Call, Part};
 use super::permutation::{Evidence, PermutationTest};
 use super::sample::RequestSample;
 use super::shift::{BEFORE, NOW, Pairing, Values};
@@ -37,11 +37,6 @@ const LEAST_PRICE_SHARE: f64 = 0.25;
 const MIN_FIGURE: f64 = 1e-12;
 /// Prices are stated for this many tokens.
 const MILLION_TOKENS: f64 = 1e6;
-
-/// The indices into `Call::exposure`. One estimate keeps the gaps between calls as recorded, as for a sleep. The other
-/// stretches the gaps with the calls that ran meanwhile, as for a wait for a slot.
-const FIXED_GAPS: usize = 0;
-const STRETCHED_GAPS: usize = 1;
 
 /// Tells whether a detail of billing, such as audio tokens, applies to a call.
 type HasDetail = fn(&Call<'_>) -> bool;
@@ -144,8 +139,8 @@ impl<'a> ComparedStep<'_, 'a> {
         let mean_per_call = |read: fn(&Call<'_>) -> f64| mean(examples.iter().map(|call| read(call))).unwrap_or(0.0);
         Some(StepFinding {
             seconds: self.limit_to_added_delay(added_calls * mean_per_call(|call| call.share_s)),
-            cost: added_calls * mean_per_call(|call| call.cost.iter().sum()),
-            tokens: added_calls * mean_per_call(|call| call.unpriced.iter().sum()),
+            cost: added_calls * mean_per_call(|call| call.cost()),
+            tokens: added_calls * mean_per_call(|call| call.unpriced_tokens()),
             certainty,
             ..self.finding(metric, [before, now], test.add(&values, ANY_CHANGE))
         })
@@ -180,7 +175,7 @@ impl<'a> ComparedStep<'_, 'a> {
     }
 
     fn ever_runs_in_parallel(&self) -> bool {
-        self.calls.iter().flatten().any(|call| call.exposure[STRETCHED_GAPS] < 1.0)
+        self.calls.iter().flatten().any(|call| call.exposure.stretched_gaps < 1.0)
     }
 
     /// Returns the nominal seconds that a request of one side would save without this step.
@@ -235,15 +230,15 @@ impl<'a> ComparedStep<'_, 'a> {
             return None;
         }
         // `Call::exposure` has two estimates, and both must show the change.
-        let with_fixed_gaps = self.values(&|call| call.exposure[FIXED_GAPS]);
-        let with_stretched_gaps = self.values(&|call| call.exposure[STRETCHED_GAPS]);
+        let with_fixed_gaps = self.values(&|call| call.exposure.fixed_gaps);
+        let with_stretched_gaps = self.values(&|call| call.exposure.stretched_gaps);
         let evidence = test
             .add_logarithm(&with_fixed_gaps, MIN_EXPOSURE_CHANGE)
             .and(test.add_logarithm(&with_stretched_gaps, MIN_EXPOSURE_CHANGE));
 
         let call_seconds = self.per_request(BEFORE, &|call| call.recorded.seconds());
         let [before, now] = self.sample.means(&with_stretched_gaps)?.map(|exposure| call_seconds * (1.0 - exposure));
-        let is_sequential = self.calls[NOW].iter().all(|call| call.exposure[STRETCHED_GAPS] > SEQUENTIAL_EXPOSURE);
+        let is_sequential = self.calls[NOW].iter().all(|call| call.exposure.stretched_gaps > SEQUENTIAL_EXPOSURE);
         let reported_now = if is_sequential { 0.0 } else { now };
         let finding = self.finding(StepMetric::Overlap, [before, reported_now], evidence);
         Some(StepFinding { seconds: before - now, ..finding })
@@ -285,7 +280,7 @@ impl<'a> ComparedStep<'_, 'a> {
         }
 
         let TestedMetric { finding, means: [before, now] } =
-            self.test_metric(test, model_change, OUTPUT, min_change, &|call| call.standard)?;
+            self.test_metric(test, model_change, Part::Output, min_change, &|call| call.standard)?;
         let seconds = self.sample.effect_of(self.step, &|_| now / before.max(MIN_SECONDS));
         Some(StepFinding { seconds, ..finding })
     }
@@ -294,12 +289,12 @@ impl<'a> ComparedStep<'_, 'a> {
     fn compare_cost(&self, test: &mut PermutationTest, model_change: Option<&StepFinding>) -> Vec<StepFinding> {
         let calls_per_request = self.per_request(NOW, &|call| flag(!call.recorded.failed));
         let mut findings = Vec::new();
-        for part in [INPUT, OUTPUT] {
-            let priced = self.test_metric(test, model_change, part, ANY_CHANGE, &|call| call.cost[part]);
+        for part in Part::BOTH {
+            let priced = self.test_metric(test, model_change, part, ANY_CHANGE, &|call| call.usage(part).cost);
             if let Some(TestedMetric { finding, means: [before, now] }) = priced {
                 findings.push(StepFinding { cost: calls_per_request * (now - before), ..finding });
             }
-            let unpriced = self.test_metric(test, model_change, part, ANY_CHANGE, &|call| call.unpriced[part]);
+            let unpriced = self.test_metric(test, model_change, part, ANY_CHANGE, &|call| call.usage(part).unpriced);
             if let Some(TestedMetric { finding, means: [before, now] }) = unpriced {
                 findings.push(StepFinding { tokens: calls_per_request * (now - before), ..finding });
             }
@@ -309,7 +304,7 @@ impl<'a> ComparedStep<'_, 'a> {
 
     /// Compares the cached share of the input if the input has no price, because a lost cache then shows in no cost.
     fn compare_unpriced_cache(&self, test: &mut PermutationTest) -> Option<StepFinding> {
-        let unpriced_tokens = self.per_request(NOW, &|call| call.unpriced[INPUT]);
+        let unpriced_tokens = self.per_request(NOW, &|call| call.input.unpriced);
         if unpriced_tokens <= 0.0 || unpriced_tokens.is_nan() {
             return None;
         }
@@ -321,12 +316,12 @@ impl<'a> ComparedStep<'_, 'a> {
     }
 
     /// Adds a metric of a call to the test, unless the metric is always zero. `part` says whether the metric depends on
-    /// the `INPUT` or the `OUTPUT`. `min_change` is the smallest relative change that counts as evidence.
+    /// the input or the output. `min_change` is the smallest relative change that counts as evidence.
     fn test_metric(
         &self,
         test: &mut PermutationTest,
         model_change: Option<&StepFinding>,
-        part: usize,
+        part: Part,
         min_change: f64,
         value: &dyn Fn(&Call<'a>) -> f64,
     ) -> Option<TestedMetric> {
@@ -343,9 +338,9 @@ impl<'a> ComparedStep<'_, 'a> {
     }
 
     /// Attributes a change of `means` to the model, the number of tokens, the prompt cache or the price. `part` says
-    /// whether the means depend on the `INPUT` or the `OUTPUT` of a call.
-    fn cause(&self, part: usize, means: [f64; 2], model_change: Option<&StepFinding>) -> StepFinding {
-        let tokens = self.means(&|call| call.tokens[part]);
+    /// whether the means depend on the input or the output of a call.
+    fn cause(&self, part: Part, means: [f64; 2], model_change: Option<&StepFinding>) -> StepFinding {
+        let tokens = self.means(&|call| call.usage(part).tokens);
         // The tokens are the cause if they changed at least as much as the metric per token did.
         let growth_per_token = log_growth(means) - log_growth(tokens);
         let is_by_tokens = log_growth(tokens).abs() >= growth_per_token.abs();
@@ -355,15 +350,15 @@ impl<'a> ComparedStep<'_, 'a> {
             return model_change.clone();
         }
 
-        let prices = self.means(&|call| MILLION_TOKENS * call.cost[part] / call.tokens[part].max(1.0));
+        let prices = self.means(&|call| MILLION_TOKENS * call.usage(part).cost / call.usage(part).tokens.max(1.0));
         let price_explains_little = log_growth(prices).abs() < LEAST_PRICE_SHARE * log_growth(means).abs();
         if is_by_tokens || price_explains_little {
-            let metric = if part == INPUT { StepMetric::InputTokens } else { StepMetric::OutputTokens };
+            let metric = if part == Part::Input { StepMetric::InputTokens } else { StepMetric::OutputTokens };
             return self.finding(metric, tokens, Evidence::NONE);
         }
 
         let [cached_before, cached_now] = self.means(&cached_share);
-        if part == INPUT && (cached_now - cached_before).abs() >= LEAST_SHARE {
+        if part == Part::Input && (cached_now - cached_before).abs() >= LEAST_SHARE {
             return self.finding(StepMetric::Cache, [cached_before, cached_now], Evidence::NONE);
         }
         self.finding(StepMetric::Price(self.billing_change()), self.means(&price_per_million), Evidence::NONE)
@@ -393,7 +388,7 @@ impl<'a> ComparedStep<'_, 'a> {
     fn find_model_change(&self) -> Option<StepFinding> {
         let mut shares: SortedMap<&str, [f64; 2]> = SortedMap::new();
         for (side, calls) in self.calls.iter().enumerate() {
-            let models: Vec<&str> = calls.iter().map(|call| call.model()).filter(|model| !model.is_empty()).collect();
+            let models: Vec<&str> = calls.iter().map(|call| call.model).filter(|model| !model.is_empty()).collect();
             if models.is_empty() {
                 return None;
             }
@@ -415,8 +410,7 @@ impl<'a> ComparedStep<'_, 'a> {
         let is_replaced = !has_common_model && self.requests.iter().all(|requests| *requests >= min_requests);
 
         // At equal prices, a replaced model is not a clear finding by itself. The permutation test must show an effect.
-        let [old_rates, new_rates] = [old, new].map(|model| self.sample.rates.get(model));
-        let has_equal_prices = old_rates.is_some() && old_rates == new_rates;
+        let has_equal_prices = self.sample.billing.have_equal_rates(old, new);
         let certainty = if is_replaced && !has_equal_prices { Certainty::Clear } else { Certainty::None };
 
         let finding = self.finding(StepMetric::Model([old, new].map(str::to_owned)), values, Evidence::NONE);
@@ -446,9 +440,9 @@ fn log_growth([before, now]: [f64; 2]) -> f64 {
 }
 
 fn price_per_million(call: &Call<'_>) -> f64 {
-    MILLION_TOKENS * call.cost.iter().sum::<f64>() / call.tokens.iter().sum::<f64>().max(1.0)
+    MILLION_TOKENS * call.cost() / (call.input.tokens + call.output.tokens).max(1.0)
 }
 
 fn cached_share(call: &Call<'_>) -> f64 {
-    call.cached / call.tokens[INPUT].max(1.0)
+    call.input.cached / call.input.tokens.max(1.0)
 }

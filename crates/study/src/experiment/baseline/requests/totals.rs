@@ -4,7 +4,7 @@
 //! out before the check can pass.
 
 use super::finding::{ANY_CHANGE, Certainty, MIN_SECONDS, StepFinding, StepMetric};
-use super::observed::{Call, INPUT, OUTPUT, Observed};
+use super::observed::{Call, Observed};
 use super::permutation::{Evidence, PermutationTest};
 use super::sample::{COST, RequestSample, TIME};
 use super::shift::{BEFORE, NOW, Shift, Values};
@@ -104,11 +104,10 @@ impl<'s, 'a> Totals<'s, 'a> {
         unexplained_seconds: f64,
     ) -> Totals<'s, 'a> {
         let mean_seconds = sample.mean(BEFORE, &|observed| observed.request.seconds());
-        let mean_cost = sample.mean(BEFORE, &|observed| observed.sum(|call| call.cost));
+        let mean_cost = sample.mean(BEFORE, &|observed| observed.sum(|usage| usage.cost));
         // The tokens of tools are those of embeddings. They are far cheaper, and would dilute the tokens of a model
         // without a price.
-        let mean_tokens = sample
-            .mean(BEFORE, &|observed| observed.sum(|call| if call.recorded.tool { [0.0; 2] } else { call.tokens }));
+        let mean_tokens = sample.mean(BEFORE, &|observed| observed.model_tokens());
 
         let whole = [mean_seconds, mean_cost, mean_tokens];
         let mut totals = Totals { sample, tolerances, whole, findings: Vec::new(), bounds: Vec::new() };
@@ -129,12 +128,12 @@ impl<'s, 'a> Totals<'s, 'a> {
         let sample = self.sample;
         self.test_and_add(test, COST, &|observed| sample.total(observed, COST));
 
-        if sample.has_prices && !sample.unpriced.is_empty() {
+        if sample.billing.has_prices && !sample.billing.unpriced.is_empty() {
             // The priced tokens are added to both recordings as a constant. The change thus becomes a share of all
             // tokens, and a small call cannot look large.
-            let unpriced_tokens = sample.mean(BEFORE, &|observed| observed.sum(|call| call.unpriced));
+            let unpriced_tokens = sample.mean(BEFORE, &|observed| observed.sum(|usage| usage.unpriced));
             let priced_tokens = (mean_tokens - unpriced_tokens).max(0.0);
-            self.test_and_add(test, TOKENS, &|observed| priced_tokens + observed.sum(|call| call.unpriced));
+            self.test_and_add(test, TOKENS, &|observed| priced_tokens + observed.sum(|usage| usage.unpriced));
         }
     }
 
@@ -142,8 +141,8 @@ impl<'s, 'a> Totals<'s, 'a> {
     fn add_requested_counts(&mut self, test: &mut PermutationTest) {
         let counts: [(&str, CountOf); 3] = [
             ("llm_calls", |call| call.recorded.is_reply().into()),
-            ("input_tokens", |call| if call.recorded.tool { 0 } else { call.tokens[INPUT].round() as u32 }),
-            ("output_tokens", |call| call.tokens[OUTPUT].round() as u32),
+            ("input_tokens", |call| if call.recorded.tool { 0 } else { call.input.tokens.round() as u32 }),
+            ("output_tokens", |call| call.output.tokens.round() as u32),
         ];
         for (metric, count) in counts {
             if self.tolerances.user_tolerance(metric).is_some() {
@@ -221,7 +220,7 @@ impl<'s, 'a> Totals<'s, 'a> {
             StepFinding { share, certainty, ..StepFinding::new(None, StepMetric::Total(metric), means, evidence) };
         match metric {
             TIME => finding.seconds = share * self.seconds_before(),
-            COST if self.sample.has_prices => finding.cost = share * mean_before,
+            COST if self.sample.billing.has_prices => finding.cost = share * mean_before,
             COST | TOKENS => finding.tokens = share * mean_before,
             _ => {}
         }

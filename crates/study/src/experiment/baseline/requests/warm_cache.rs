@@ -1,9 +1,10 @@
 //! Inputs that are sent again hit the provider's prompt cache. That is not a change in the application, and the saving
 //! could hide one. So a check bills both recordings at the hit rates of the baseline.
 
+use super::billing::PriceOf;
 use super::comparison::RequestComparison;
 use super::finding::StepMetric;
-use super::sample::{PriceOf, TIME};
+use super::sample::TIME;
 use super::totals::Tolerances;
 use crate::engine::SortedMap;
 use crate::experiment::baseline::outcome::COMPLETED;
