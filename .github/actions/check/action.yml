@@ -10,6 +10,20 @@ inputs:
   record:
     description: A command to run under brooks record before the check, such as "python job.py"
     default: ""
+  rehearse:
+    description: >-
+      A command to run under brooks rehearse before the check, such as "python team.py {n}". It calls no model, and
+      needs no key
+    default: ""
+  replies:
+    description: For rehearse, the file that brooks record --replies has written
+    default: ""
+  sizes:
+    description: For rehearse, the sizes that replace {n}, such as "2,4,8"
+    default: ""
+  rehearse-arguments:
+    description: More arguments for brooks rehearse, one on each line, such as "--prepare=rm -rf cache"
+    default: ""
   changed-scenarios:
     description: >-
       What to do when a scenario or profile differs from the recorded one: "compare" measures the effect of the change,
@@ -72,6 +86,25 @@ runs:
         COMMAND: ${{ inputs.record }}
       run: |
         "$RUNNER_TEMP/brooks/bin/brooks" record -- bash -ec "$COMMAND"
+    - name: Rehearse the program
+      if: inputs.rehearse != '' || inputs.replies != '' || inputs.sizes != '' || inputs.rehearse-arguments != ''
+      shell: bash
+      working-directory: ${{ inputs.working-directory }}
+      env:
+        COMMAND: ${{ inputs.rehearse }}
+        REPLIES: ${{ inputs.replies }}
+        SIZES: ${{ inputs.sizes }}
+        ARGUMENTS: ${{ inputs.rehearse-arguments }}
+      run: |
+        if [[ -z "$COMMAND" || -z "$REPLIES" || -z "$SIZES" ]]; then
+          echo "::error title=brooks rehearse::a rehearsal needs the inputs rehearse, replies and sizes"
+          exit 2
+        fi
+        arguments=("$REPLIES" -n "$SIZES")
+        while read -r argument; do
+          [[ -z "$argument" ]] || arguments+=("$argument")
+        done <<<"${ARGUMENTS//$'\r'/}"
+        "$RUNNER_TEMP/brooks/bin/brooks" rehearse "${arguments[@]}" -- bash -ec "$COMMAND"
     - name: Check the baselines
       shell: bash
       working-directory: ${{ inputs.working-directory }}

@@ -84,3 +84,42 @@ fn github_action_passes_multiline_arguments_and_inputs() {
         assert_eq!(output.status.code(), Some(code), "{arguments}: {output:?}");
     }
 }
+
+/// Runs a step of the action with a `brooks` that prints its arguments. Returns the exit code and the output.
+#[cfg(unix)]
+fn run_step(name: &str, variables: &[(&str, &str)]) -> (Option<i32>, String) {
+    use std::os::unix::fs::PermissionsExt as _;
+
+    let action = fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/.github/actions/check/action.yml")).unwrap();
+    let step = action.split("    - name: ").find(|step| step.starts_with(name)).unwrap();
+    assert!(!step.contains("secrets."));
+    let runner = TempDir::new().unwrap();
+    let binary = runner.path().join("brooks/bin/brooks");
+    fs::create_dir_all(binary.parent().unwrap()).unwrap();
+    fs::write(&binary, "#!/bin/sh\nprintf '[%s]' \"$@\"\n").unwrap();
+    fs::set_permissions(&binary, fs::Permissions::from_mode(0o755)).unwrap();
+
+    let output = std::process::Command::new("bash")
+        .args(["-eo", "pipefail", "-c", step.split_once("run: |").unwrap().1])
+        .env("RUNNER_TEMP", runner.path())
+        .envs(variables.iter().copied())
+        .output()
+        .unwrap();
+    (output.status.code(), String::from_utf8(output.stdout).unwrap())
+}
+
+#[cfg(unix)]
+#[test]
+fn action_passes_its_inputs_to_record_and_rehearse_unchanged() {
+    let command = ("COMMAND", "python team.py {n} '$(x)'");
+    let tail = "[--][bash][-ec][python team.py {n} '$(x)']";
+    assert_eq!(run_step("Record", &[command]), (Some(0), format!("[record]{tail}")));
+
+    let arguments = ("ARGUMENTS", "--prepare=rm -rf cache\r\n\n--allow-network\n");
+    let (code, words) = run_step("Rehearse", &[command, ("REPLIES", "a b.replies"), ("SIZES", "2,8"), arguments]);
+    assert_eq!(code, Some(0));
+    assert_eq!(words, format!("[rehearse][a b.replies][-n][2,8][--prepare=rm -rf cache][--allow-network]{tail}"));
+
+    let (code, message) = run_step("Rehearse", &[command, ("REPLIES", ""), ("SIZES", "2,8"), ("ARGUMENTS", "")]);
+    assert!(code == Some(2) && message.starts_with("::error"), "{message}");
+}
