@@ -16,6 +16,7 @@ mod check_recordings;
 mod check_repository;
 mod check_reruns;
 mod check_reviews;
+mod check_series;
 mod check_summary;
 mod check_timings;
 mod check_undecided;

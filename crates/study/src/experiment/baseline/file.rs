@@ -14,7 +14,7 @@ use crate::experiment::baseline::outcome::Held;
 use crate::experiment::baseline::recorded::{
     CurveParameter, MODEL, RecordedBaseline, RecordedCurve, RecordedPoint, SCHEMA, ScenarioSource,
 };
-use crate::experiment::baseline::run::{RunRecord, SeriesRecord};
+use crate::experiment::baseline::run::{RunRecord, SeriesRecord, SizeRecord};
 use crate::experiment::baseline::timings::TimingTable;
 use crate::experiment::baseline::values::MetricValues;
 use crate::problem::{Problem, Problems, one_line};
@@ -125,8 +125,9 @@ fn detail_fields(details: &BaselineDetails) -> Vec<String> {
 fn series_field(series: &SeriesRecord) -> String {
     let mut sizes = Vec::new();
     for size in &series.sizes {
-        let runs: Vec<String> = size.runs.iter().map(run_object).collect();
-        sizes.push(format!("{{\"size\": {}, \"runs\": [{}]}}", size.size, runs.join(",\n")));
+        let SizeRecord { size, borrowed, runs } = size;
+        let runs: Vec<String> = runs.iter().map(run_object).collect();
+        sizes.push(format!("{{\"size\": {size}, \"borrowed\": {borrowed}, \"runs\": [{}]}}", runs.join(",\n")));
     }
     format!("\"series\": {{\"rehearsed\": {}, \"sizes\": [\n{}\n]}}", series.rehearsed, sizes.join(",\n"))
 }

@@ -10,7 +10,7 @@
 //! | sum up the calls of each task | `tally`, into the types of `record` |
 //! | estimate the change in each metric, and its noise | `estimate` |
 //! | give each metric a verdict | `judge`, into the types of `comparison` |
-//! | do so for each size of a series | `series` |
+//! | do so for each size of a series | `series_record`, `series` |
 
 mod bare_log;
 mod comparison;
@@ -18,13 +18,15 @@ mod estimate;
 mod judge;
 mod record;
 mod series;
+mod series_record;
 mod table_settings;
 mod tally;
 
 pub use bare_log::{holds_batch, looks_like_one_job};
 pub use comparison::{CostBasis, RunComparison, RunDoubt, RunMetric, RunMetricKind};
 pub use record::RunRecord;
-pub use series::{SeriesComparison, SeriesRecord, SizeComparison, SizeRecord};
+pub use series::{SeriesComparison, SizeComparison};
+pub use series_record::{SeriesRecord, SizeRecord};
 pub use table_settings::TableSettings;
 
 #[doc(hidden)]

@@ -1,85 +1,15 @@
-//! The baseline of a program that was recorded or rehearsed at several sizes. Each size is compared as one logged run.
+//! Compares two series. Each size is compared as one logged run.
 
-use serde::Deserialize;
-
-use super::comparison::RunComparison;
+use super::comparison::{RunComparison, RunMetricKind};
 use super::record::RunRecord;
+use super::series_record::{SeriesRecord, SizeRecord};
 use crate::engine::math;
 use crate::experiment::baseline::outcome::{CheckVerdict, Overall};
-use crate::experiment::baseline::requests::{PriceOf, Tolerances};
-use crate::trace::series::Series;
+use crate::experiment::baseline::requests::Tolerances;
 
-/// The section `series` of a baseline.
-#[derive(Clone, Debug, PartialEq, Deserialize)]
-#[doc(hidden)]
-pub struct SeriesRecord {
-    /// True if the replies came from a file.
-    pub rehearsed: bool,
-    /// In ascending order.
-    pub sizes: Vec<SizeRecord>,
-}
-
-/// The runs at one size.
-#[derive(Clone, Debug, PartialEq, Deserialize)]
-#[doc(hidden)]
-pub struct SizeRecord {
-    pub size: u32,
-    pub runs: Vec<RunRecord>,
-}
-
-impl SeriesRecord {
-    /// Sums up each run by task.
-    ///
-    /// # Errors
-    ///
-    /// The size of a run in which no call has a duration.
-    pub fn new(series: &Series, prices_of: PriceOf<'_>) -> Result<SeriesRecord, u32> {
-        let mut sizes = Vec::new();
-        for at_size in series.sizes() {
-            let runs = at_size.runs.iter().map(|run| RunRecord::new(std::slice::from_ref(run), prices_of));
-            sizes.push(SizeRecord { size: at_size.size, runs: runs.collect::<Option<_>>().ok_or(at_size.size)? });
-        }
-        Ok(SeriesRecord { rehearsed: series.is_rehearsed(), sizes })
-    }
-
-    /// Returns the number of runs at the size that has the fewest.
-    pub fn fewest_runs(&self) -> u64 {
-        self.sizes.iter().map(|size| size.runs.len() as u64).min().unwrap_or(0)
-    }
-
-    pub(in crate::experiment::baseline) fn is_valid(&self) -> bool {
-        let has_valid_runs = |size: &SizeRecord| !size.runs.is_empty() && size.runs.iter().all(RunRecord::is_valid);
-        !self.sizes.is_empty()
-            && self.sizes.is_sorted_by(|a, b| a.size < b.size)
-            && self.sizes.iter().all(has_valid_runs)
-    }
-
-    fn at(&self, size: u32) -> Option<&SizeRecord> {
-        self.sizes.iter().find(|record| record.size == size)
-    }
-}
-
-impl SizeRecord {
-    /// Returns the number of tasks in all runs together.
-    pub fn task_count(&self) -> usize {
-        self.runs.iter().map(RunRecord::task_count).sum()
-    }
-
-    /// Returns one record with the tasks of all runs.
-    fn joined(&self) -> RunRecord {
-        let mut joined = self.runs[0].clone();
-        for run in &self.runs[1..] {
-            joined.priced &= run.priced;
-            joined.unpriced_tokens = joined.unpriced_tokens.saturating_add(run.unpriced_tokens);
-            joined.uncounted_calls = joined.uncounted_calls.zip(run.uncounted_calls).map(|(a, b)| a.saturating_add(b));
-            joined.refusals = joined.refusals.saturating_add(run.refusals);
-            joined.tasks.extend_from_slice(&run.tasks);
-            joined.runs += 1;
-        }
-        joined.sort_tasks();
-        joined
-    }
-}
+/// The default tolerance of a rehearsal's cost if replies were borrowed. Which call gets which of them depends on the
+/// order of the threads, so that unchanged rehearsals of a debate differ by up to 4 %.
+const BORROWED_TOLERANCE: f64 = 0.1;
 
 /// The comparison of two series.
 #[derive(Clone, Debug)]
@@ -130,7 +60,7 @@ impl SeriesComparison {
                 calls: runs.map(|run| run.per_run(|task| task.calls)),
                 cost: runs.map(RunRecord::complete_cost),
                 is_identical: old == new,
-                run: RunComparison::between(runs, tolerances, is_rehearsal),
+                run: RunComparison::between(runs, &with_defaults([old, new], tolerances), is_rehearsal),
             });
         }
 
@@ -156,6 +86,16 @@ impl SeriesComparison {
         let verdicts = self.sizes.iter().map(|size| size.verdict(allows_better)).chain(missing);
         Overall::new(verdicts.max().unwrap_or(CheckVerdict::Inconclusive), strict)
     }
+}
+
+/// Returns the tolerances at one size. The user's own come last, and so take precedence.
+fn with_defaults(sizes: [&SizeRecord; 2], given: &Tolerances) -> Tolerances {
+    let mut tolerances = Vec::new();
+    if sizes.iter().any(|size| size.borrowed > 0) {
+        tolerances.push((RunMetricKind::Cost.key().to_owned(), BORROWED_TOLERANCE));
+    }
+    tolerances.extend_from_slice(&given.0);
+    Tolerances(tolerances)
 }
 
 impl SizeComparison {

@@ -1,0 +1,82 @@
+//! The section `series` of a baseline: the runs of a program that was recorded or rehearsed at several sizes.
+
+use serde::Deserialize;
+
+use super::record::RunRecord;
+use crate::experiment::baseline::requests::PriceOf;
+use crate::trace::series::Series;
+
+/// The runs of a series, summed up by task.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[doc(hidden)]
+pub struct SeriesRecord {
+    /// True if the replies came from a file.
+    pub rehearsed: bool,
+    /// In ascending order.
+    pub sizes: Vec<SizeRecord>,
+}
+
+/// The runs at one size.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[doc(hidden)]
+pub struct SizeRecord {
+    pub size: u32,
+    /// The number of rehearsed calls whose reply had been used before, or belongs to an unrelated request.
+    pub borrowed: u64,
+    pub runs: Vec<RunRecord>,
+}
+
+impl SeriesRecord {
+    /// Sums up each run by task.
+    ///
+    /// # Errors
+    ///
+    /// The size of a run in which no call has a duration.
+    pub fn new(series: &Series, prices_of: PriceOf<'_>) -> Result<SeriesRecord, u32> {
+        let mut sizes = Vec::new();
+        for at_size in series.sizes() {
+            let runs = at_size.runs.iter().map(|run| RunRecord::new(std::slice::from_ref(run), prices_of));
+            let runs = runs.collect::<Option<_>>().ok_or(at_size.size)?;
+            sizes.push(SizeRecord { size: at_size.size, borrowed: at_size.replies().borrowed, runs });
+        }
+        Ok(SeriesRecord { rehearsed: series.is_rehearsed(), sizes })
+    }
+
+    /// Returns the number of runs at the size that has the fewest.
+    pub fn fewest_runs(&self) -> u64 {
+        self.sizes.iter().map(|size| size.runs.len() as u64).min().unwrap_or(0)
+    }
+
+    pub(in crate::experiment::baseline) fn is_valid(&self) -> bool {
+        let has_valid_runs = |size: &SizeRecord| !size.runs.is_empty() && size.runs.iter().all(RunRecord::is_valid);
+        !self.sizes.is_empty()
+            && self.sizes.is_sorted_by(|a, b| a.size < b.size)
+            && self.sizes.iter().all(has_valid_runs)
+    }
+
+    pub(super) fn at(&self, size: u32) -> Option<&SizeRecord> {
+        self.sizes.iter().find(|record| record.size == size)
+    }
+}
+
+impl SizeRecord {
+    /// Returns the number of tasks in all runs together.
+    pub fn task_count(&self) -> usize {
+        self.runs.iter().map(RunRecord::task_count).sum()
+    }
+
+    /// Returns one record with the tasks of all runs.
+    pub(super) fn joined(&self) -> RunRecord {
+        let mut joined = self.runs[0].clone();
+        for run in &self.runs[1..] {
+            joined.priced &= run.priced;
+            joined.unpriced_tokens = joined.unpriced_tokens.saturating_add(run.unpriced_tokens);
+            joined.uncounted_calls = joined.uncounted_calls.zip(run.uncounted_calls).map(|(a, b)| a.saturating_add(b));
+            joined.refusals = joined.refusals.saturating_add(run.refusals);
+            joined.tasks.extend_from_slice(&run.tasks);
+            joined.runs += 1;
+        }
+        joined.sort_tasks();
+        joined
+    }
+}
