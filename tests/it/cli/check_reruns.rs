@@ -9,7 +9,7 @@ use tempfile::TempDir;
 use super::check_timings::rewritten;
 use crate::support::binary::run_outside_ci as run;
 use crate::support::files::{project, root};
-use crate::support::json::assert_near;
+use crate::support::json::{assert_near, lines};
 
 /// Returns a log of 60 tasks on six workers: `before`, or a later run such as `same` or `lock`.
 fn log(name: &str) -> String {
@@ -142,6 +142,75 @@ fn lost_token_counts_are_not_a_saving() {
     let now = reshaped("same", "start,duration_s,worker,task,model", |cells| cells[..5].join(","));
     let folder = rewritten("labels.csv", &log("before"), &now);
     assert_eq!(metrics(&folder, " --allow-better", 4)["cost"]["verdict"], "inconclusive");
+}
+
+/// Returns a log in which `edit` has changed the model and the token counts of each row, given the row's index.
+fn with_calls(name: &str, edit: impl Fn(usize, &mut [&str])) -> String {
+    let log = log(name);
+    let mut text = format!("{}\n", log.lines().next().unwrap());
+    for (index, line) in log.lines().skip(1).enumerate() {
+        let mut cells: Vec<&str> = line.split(',').collect();
+        edit(index, &mut cells[4..7]);
+        let _ = writeln!(text, "{}", cells.join(","));
+    }
+    text
+}
+
+#[test]
+fn calls_without_a_price_neither_hide_a_rise_nor_show_a_saving() {
+    let with_models = |name, model: &'static str, unpriced_calls: usize| {
+        with_calls(name, move |index, cells| cells[0] = if index < unpriced_calls { "in-house" } else { model })
+    };
+    // The log `before` repeats the tasks of the baseline exactly.
+    for (unpriced_before, rerun, model, unpriced_now, code) in [
+        (0, "same", "gpt-5", 1, 1),
+        (0, "before", "gpt-5", 1, 1),
+        (30, "same", "gpt-5", 30, 1),
+        (0, "same", "gpt-5-mini", 30, 0),
+        (30, "same", "gpt-5-mini", 0, 0),
+    ] {
+        let before = with_models("before", "gpt-5-mini", unpriced_before);
+        let folder = rewritten("labels.csv", &before, &with_models(rerun, model, unpriced_now));
+        assert_eq!(metrics(&folder, "", code)["cost"]["verdict"], if code == 1 { "worse" } else { "equivalent" });
+    }
+}
+
+#[test]
+fn changed_share_of_token_counts_is_inconclusive() {
+    let without_counts = |name, calls: usize| {
+        with_calls(name, move |index, cells| {
+            if index < calls {
+                cells[1..].fill("");
+            }
+        })
+    };
+    for (before, now, code) in [(0, 30, 4), (30, 0, 4), (30, 30, 0), (0, 3, 0)] {
+        let folder = rewritten("labels.csv", &without_counts("before", before), &without_counts("same", now));
+        let verdict = if code == 4 { "inconclusive" } else { "equivalent" };
+        assert_eq!(metrics(&folder, " --allow-better", code)["cost"]["verdict"], verdict);
+    }
+}
+
+#[test]
+fn single_conversation_fails_only_far_beyond_chance() {
+    let conversation = |turns: u32| {
+        let rows: Vec<Value> = (0..turns)
+            .map(|turn| {
+                json!({
+                    "recorder": 1, "start": 1_800_000_000 + 2 * turn, "duration_s": 1.9, "task": "item-1", "thread": 1,
+                    "status": 200, "model": "gpt-5", "input_tokens": 50 + 1000 * turn, "output_tokens": 200,
+                })
+            })
+            .collect();
+        lines(&rows)
+    };
+
+    let cost = &metrics(&rewritten("talk.jsonl", &conversation(12), &conversation(24)), "", 1)["cost"];
+    assert!(cost["verdict"] == "worse" && cost["ci90"].is_null(), "{cost}");
+    for [before, now] in [[12, 15], [2, 5]] {
+        let folder = rewritten("talk.jsonl", &conversation(before), &conversation(now));
+        assert!(run(&folder, "check").exits(4).stdout.contains("brooks rehearse"));
+    }
 }
 
 #[test]

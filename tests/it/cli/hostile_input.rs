@@ -6,6 +6,8 @@ use std::process::{Command, Stdio};
 
 use tempfile::TempDir;
 
+use super::check_series::{Program, REAL, REHEARSED};
+use super::check_timings::{halved, perfect, rows};
 use crate::support::binary::{Ran, brooks};
 
 /// A name with all that a terminal, a workflow command, markup, a shell or a spreadsheet obeys.
@@ -83,6 +85,80 @@ fn a_hostile_recording_cannot_inject_content_into_the_output() {
         assert!([0, 1].contains(&ran.code), "{ran:?}");
         assert_harmless(&ran.stdout, line);
         assert_harmless(&ran.stderr, line);
+    }
+}
+
+/// Records the baselines of the file `before` under two names, replaces the file, and examines every output of the check.
+fn assert_check_is_harmless(extension: &str, before: &str, now: &str) {
+    let folder = TempDir::new().expect("a folder");
+    let run = |words: &[&str]| {
+        let ran = brooks(words).within(folder.path()).run();
+        // The annotations of `--github` are workflow commands.
+        let text =
+            [ran.stdout.as_str(), &ran.stderr].concat().replace("::error file=", "").replace("::warning file=", "");
+        assert_harmless(&text, &format!("{words:?} of {extension}"));
+        ran
+    };
+
+    // With several baselines, each table gets a label.
+    for stem in ["a", "b"] {
+        let name = format!("{stem}.{extension}");
+        std::fs::write(folder.path().join(&name), before).expect("an input");
+        run(&["baseline", "record", &name, "-o", &format!("baselines/{stem}.json")]).done();
+        std::fs::write(folder.path().join(&name), now).expect("an input");
+    }
+
+    for format in ["table", "csv", "json", "markdown"] {
+        run(&["check", "-v", "--github", "--junit", "out.xml", "--format", format]).exits(1);
+    }
+    assert_harmless(&std::fs::read_to_string(folder.path().join("out.xml")).expect("a report"), "JUnit");
+}
+
+/// A name with a colour that reports use themselves, a bell and a change of direction.
+const COLOURED_NAME: &str = "x\x1b[31m\x07\u{202e}y";
+
+#[test]
+fn hostile_names_stay_text_in_a_check_of_timings() {
+    let [before, now] = [perfect, halved].map(|seconds| {
+        let curves = rows(&format!("{COLOURED_NAME},"), seconds) + &rows("plain,", seconds);
+        format!("model,agents,seconds\n{curves}")
+    });
+    assert_check_is_harmless("csv", &before, &now);
+}
+
+#[test]
+fn hostile_names_stay_text_in_a_check_of_a_series_or_a_run() {
+    let model = serde_json::json!(COLOURED_NAME).to_string();
+    for (program, sizes) in [(REHEARSED, &[2, 8][..]), (REAL, &[8][..])] {
+        let [before, now] = [program, Program { cap: 2, day: 2, ..program }].map(|program| program.log(sizes));
+        assert_check_is_harmless("jsonl", &before, &now.replace("\"gpt-5-mini\"", &model));
+    }
+}
+
+#[test]
+fn hostile_names_stay_text_in_a_check_of_requests() {
+    let [before, now] = [100, 400].map(|tokens| {
+        let calls = (0..60).map(|call| {
+            let role = if call % 2 == 0 { COLOURED_NAME } else { "writer" };
+            format!(
+                "{},{role},{},2,gpt-5-mini,{tokens},{tokens}\n",
+                call / 2,
+                1_800_000_000 + 60 * (call / 2) + 2 * (call % 2)
+            )
+        });
+        format!("request_id,agent,start,duration_s,model,input_tokens,output_tokens\n{}", calls.collect::<String>())
+    });
+    assert_check_is_harmless("csv", &before, &now);
+}
+
+#[test]
+fn slow_hostile_names_stay_text_in_a_check_of_a_scenario_or_a_workflow() {
+    let name = serde_json::json!(COLOURED_NAME).to_string();
+    let tasks = format!("workload: {{ tasks: [{{ id: {name}, size: SIZE tokens }}] }}");
+    let workflow = format!("workload: {{ workflow: [{{ role: {name}, time: SIZEs, input: 100, output: 10 }}] }}");
+    for workload in [tasks, workflow] {
+        let scenario = format!("name: {name}\n{workload}\nsweep: {{ agents: [1, 2] }}\ndiagnosis: {{ runs: 0 }}\n");
+        assert_check_is_harmless("yaml", &scenario.replace("SIZE", "400"), &scenario.replace("SIZE", "900"));
     }
 }
 

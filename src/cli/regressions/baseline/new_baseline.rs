@@ -13,7 +13,7 @@ use crate::cli::terminal::console::{Console, repeat};
 use crate::experiment::baseline::curve::FEWEST_SIZES;
 use crate::experiment::baseline::run::RunRecord;
 use crate::experiment::baseline::{BaselineDetails, BaselineKind, Held, RecordedBaseline};
-use crate::problem::plural;
+use crate::problem::{one_line, plural};
 use crate::report::checks::metrics::metric_names;
 use crate::report::document::Document;
 use crate::report::render::number;
@@ -107,7 +107,8 @@ impl NewBaseline<'_> {
         let points = plural(self.results.points.len(), "point");
         let runs = number::count(self.replications);
         let kilobytes = self.bytes.div_ceil(1000);
-        let mut text = format!("recorded {}: {points}, {runs} runs each, {kilobytes} kB\n", self.results.scenario);
+        let mut text =
+            format!("recorded {}: {points}, {runs} runs each, {kilobytes} kB\n", one_line(&self.results.scenario));
         if self.details.kind() == BaselineKind::Workflow {
             return text
                 + "After an edit, a check simulates both versions, and compares the mean time, p95, cost and success \
@@ -141,7 +142,7 @@ impl NewBaseline<'_> {
             "recorded {}: {} ({} failed){workers}, {}, {} kB\n\
              A check compares the next run's concurrency, calls, cost and failures.\n\
              Slower calls pass, because a provider's speed varies; check --tolerance 10% gates the time too.\n",
-            self.results.scenario,
+            one_line(&self.results.scenario),
             plural(run.task_count(), unit),
             run.failed_tasks(),
             plural(self.results.points.len(), "point"),
@@ -172,7 +173,7 @@ impl NewBaseline<'_> {
         let mut text = format!(
             "recorded {}: {} ({failed} failed), {points}, {} kB\n\
              A check compares failures, calls, tokens, models, time and overlap, step by step.\n",
-            self.results.scenario,
+            one_line(&self.results.scenario),
             plural(requests.len(), "request"),
             self.bytes.div_ceil(1000)
         );
