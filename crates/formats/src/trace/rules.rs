@@ -20,6 +20,7 @@ pub enum ImportRules {
     ///
     /// In a recorder's file, the job decides a call's task, embeddings and any number of threads can be workers, a pause
     /// hides a barrier, and a stated size is ignored. Such a file is a table once another program has saved it.
+    /// A failed call in `LiteLLM`'s log is merged with a success that has nearly the same times.
     Model15,
     /// As in brooks 0.13.0. The details of a usage object are not billed, a span with the status `failure` succeeds, and
     /// spans are never a pool.
