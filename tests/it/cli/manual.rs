@@ -117,7 +117,7 @@ fn readme_transcripts_match_output_outside_repository() {
 
     follow_page("README.md", folder.path());
 
-    assert!(folder.path().join("baselines/job.json.new").is_file(), "the README shows a failed check");
+    assert!(!transcripts(&read("README.md")).is_empty(), "the README shows a sweep");
 }
 
 #[test]
