@@ -151,8 +151,8 @@ class Table:
     def brief(self) -> Any:
         """The teams on the screen of `brooks sweep`, which `--brief` prints, as a `pandas.DataFrame`.
 
-        It has the columns of `to_points()`, and a last one, `advised`. Unless the sizes were stated, this searches those
-        between the rows, which takes further runs.
+        It has the columns of `to_points()`, and a last one, `advised`. Unless the sizes were stated, this searches
+        those between the rows, which takes further runs.
         """
     def __arrow_c_stream__(self, requested_schema: object | None = None) -> object: ...
 

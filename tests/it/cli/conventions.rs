@@ -364,6 +364,7 @@ fn sweep_output_is_identical_across_thread_counts() {
         left,
         [
             ".lock",
+            "brief.csv",
             "curve.svg",
             "laws.csv",
             "notes.json",

@@ -57,7 +57,7 @@ team: {profile: {latency: 10s}}\nreplications: 2";
 
     let text = screen(job, "-n 1,2,4,8");
 
-    assert!(text.contains("Gustafson's law Every team is within 1 %") && !text.contains("Gunther"), "{text}");
+    assert!(text.contains("Gustafson's law Holds. Every team is within 1 %") && !text.contains("Gunther"), "{text}");
 }
 
 #[test]

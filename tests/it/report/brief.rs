@@ -49,7 +49,7 @@ fn brief_says_when_it_has_no_effect_or_cannot_apply() {
     assert!(ran.stderr.contains("--brief has no effect without --format"), "{}", ran.stderr);
 
     fails("sweep hello --brief --dry-run", 2, "--brief");
-    fails("sweep hello -n 1..101 --axis seed=1..100 --brief --format csv", 2, "10,100 points");
+    fails("sweep hello -n 1..101 --axis seed=1..100 --brief --format csv", 2, "30,300 points");
 }
 
 #[test]

@@ -85,7 +85,7 @@ fn caption_names_the_defaults_that_rank_architectures() {
 fn figure_and_explorer_draw_the_critical_path() {
     let Saved { figure, page } = saved(CHAINS, &["sweep input.yaml -n 1,2,4,6"]);
 
-    assert_eq!(title(&figure), "2 to 6 agents are 2.0x as fast as one; the critical path allows no more than 2.0x");
+    assert_eq!(title(&figure), "Use 2 agents: 2.0x as fast as one; the critical path allows no more than 2.0x");
     assert!(figure.contains("viewBox=\"0 0 800 "));
     assert_eq!(panels(&figure).len(), 1);
     assert!(figure.contains(">critical path allows 2.0x<") && figure.contains(">dependencies between tasks<"));
