@@ -166,9 +166,6 @@ impl Comparison<'_> {
             self.verdicts.lines.push((GUNTHER, format!("{verdict}{scope}. {claim}.")));
         } else if fixed.clone().any(|curve| curve.prediction.is_some()) {
             self.add_row(GUNTHER, gunther_cell);
-            let sizes = common(fixed.clone().map(|curve| Some(curve.prediction?.up_to)));
-            let sizes = sizes.map_or("half the largest size".to_owned(), |size| words.terms.in_words(size, ""));
-            self.verdicts.table.notes.insert(0, format!("Gunther's law is fitted up to {sizes}."));
         }
 
         let shown_fit = |curve: &LawVerdict| {
