@@ -158,6 +158,33 @@ def test_pool_of_connections_still_limits_the_calls(rehearser):
     assert third["start"] - first["start"] >= first["duration_s"] + second["duration_s"] - 0.01
 
 
+@pytest.mark.parametrize("language", ["python", "node"])
+def test_tool_with_the_path_of_a_model_is_not_redirected(rehearser, language):
+    # The program's own server plays an MCP server.
+    python = """
+        import http.server, threading, httpx
+        class Tool(http.server.BaseHTTPRequestHandler):
+            def do_POST(self):
+                self.rfile.read(int(self.headers["content-length"]))
+                self.wfile.write(b"HTTP/1.0 202 Accepted\\r\\n\\r\\n")
+        tool = http.server.HTTPServer(("127.0.0.1", 0), Tool)
+        threading.Thread(target=tool.serve_forever, daemon=True).start()
+        assert httpx.post(f"http://127.0.0.1:{tool.server_port}/messages/", json=dict(id=1)).status_code == 202
+        ask()
+    """
+    node = """
+        import { once } from "node:events";
+        import { createServer } from "node:http";
+        const tool = createServer((_, reply) => reply.writeHead(202).end()).listen(0, "127.0.0.1").unref();
+        await once(tool, "listening");
+        const url = `http://127.0.0.1:${tool.address().port}/messages`;
+        assert.equal((await fetch(url, { method: "POST", body: '{"id": 1}' })).status, 202);
+        await (await fetch(CHAT, post("m"))).text();
+        process.exit(0);
+    """
+    rehearser.assert_same_calls(rehearser.python(python) if language == "python" else rehearser.node(node))
+
+
 def test_replies_are_private_and_no_request_is_written(rehearser):
     source = """
         import pathlib

@@ -27,6 +27,8 @@ pub(super) enum Distrust {
         rate_limited: usize,
     },
     NoHook,
+    /// The hooks could not write all calls, so the run would look faster and cheaper than it was.
+    LostCalls,
     /// These calls were answered by something other than the stand-in.
     NotRedirected(usize),
     NoCalls,
@@ -39,6 +41,9 @@ pub(super) enum Distrust {
 impl Distrust {
     /// Judges a run that has ended successfully, in which the stand-in has answered `made` calls.
     pub(super) fn of_calls(calls: &RecordedProgram, made: usize, file: &ReplyFile, size: u32) -> Option<Distrust> {
+        if calls.hooks.loss.is_some() {
+            return Some(Distrust::LostCalls);
+        }
         if !calls.hooks.is_loaded {
             return Some(Distrust::NoHook);
         }
@@ -69,6 +74,7 @@ impl Distrust {
             Distrust::NotRedirected(calls) => {
                 format!("{} could not be redirected, and got a reply from elsewhere.", plural(*calls, "call"))
             }
+            Distrust::LostCalls => "some calls could not be recorded.".to_owned(),
             Distrust::NoCalls => format!("the program made no model call. {CACHE}"),
             Distrust::FewCalls { made, recorded } => {
                 format!("the program made only {}, and the recording has {recorded}. {CACHE}", plural(*made, "call"))

@@ -108,11 +108,21 @@ fn blank_echo(part: &mut Value) {
     if let Some(choice) = part.get_mut("tool_choice").filter(|choice| choice.is_object()) {
         *choice = json!("required");
     }
-    if let Some(error) = part.get_mut("error").filter(|error| !error.is_null()) {
+    if let Some(error) = part.get_mut("error").filter(|error| has_content(error)) {
         *error = without_message(error);
     }
     if part["type"] == "error" && part["message"].is_string() {
         part["message"] = without_message(part)["message"].take();
+    }
+}
+
+/// Some servers send an empty `error` with a successful reply.
+fn has_content(error: &Value) -> bool {
+    match error {
+        Value::Object(fields) => !fields.is_empty(),
+        Value::Array(items) => !items.is_empty(),
+        Value::String(text) => !text.is_empty(),
+        _ => false,
     }
 }
 

@@ -198,6 +198,13 @@ fn file_has_no_text_of_a_request() {
 }
 
 #[test]
+fn reply_without_an_echo_is_kept_as_it_is() {
+    let reply = r#"{"error": "",  "text": "Hi"}"#;
+
+    assert_eq!(Rehearsal::new(&[call(&chat("one"), reply)]).body(&chat("one")), reply);
+}
+
+#[test]
 fn input_tokens_grow_with_the_request() {
     let usage = |prompt: u32, cached: u32| {
         let counts = json!({

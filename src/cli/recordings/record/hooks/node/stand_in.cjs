@@ -1,13 +1,24 @@
 // Decides which requests go to the stand-in server of `brooks rehearse`. stand_in.py does the same for Python.
 "use strict";
 
-const { isModelCall } = require("./endpoints.cjs");
+const { parse } = require("./content.cjs");
+const { hasPrompt, isModelCall } = require("./endpoints.cjs");
 
 const HOST = "127.0.0.1";
 const [PORT, TOKEN] = (process.env.BROOKS_STAND_IN ?? "").split("/");
 const ORIGIN = `http://${HOST}:${PORT}`;
 // The stand-in answers only paths that start with this secret.
 const PREFIX = `/${TOKEN}/`;
+
+/**
+ * MCP servers and chat services have the same paths as models, but their requests have no model and no prompt.
+ * @param {string} path
+ * @param {unknown} body
+ */
+function isForOtherService(path, body) {
+  if (typeof body !== "string" || body.includes('"model"')) return false;
+  return parse(body).some((request) => !hasPrompt(path, request));
+}
 
 /**
  * Returns the path at `ORIGIN` to which a request must go instead, without TLS or a proxy. It returns nothing outside a
@@ -18,10 +29,7 @@ const PREFIX = `/${TOKEN}/`;
  */
 function movedPath(method, url, body) {
   const [path] = url.replace(/^\w+:\/\/[^/]*/, "").split(/[?#]/);
-  if (!PORT || path.startsWith(PREFIX) || !isModelCall(method, path)) return undefined;
-
-  // MCP servers and chat services also have this path, but a model's API needs the name of a model there.
-  if (/\/messages\/?$/.test(path) && typeof body === "string" && !body.includes('"model"')) return undefined;
+  if (!PORT || path.startsWith(PREFIX) || !isModelCall(method, path) || isForOtherService(path, body)) return undefined;
   return PREFIX + path.replace(/^\/+/, "");
 }
 

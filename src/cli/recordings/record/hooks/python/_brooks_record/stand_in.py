@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import os
 
-from .endpoints import is_model_call, split_url
+from .content import parse
+from .endpoints import has_prompt, is_model_call, split_url
 
 HOST = "127.0.0.1"
 _port, _, _token = os.environ.get("BROOKS_STAND_IN", "").partition("/")
@@ -18,6 +19,14 @@ def is_moved(url: object) -> bool:
     return bool(PORT) and split_url(url)[1].startswith(PREFIX)
 
 
+def is_for_other_service(path: str, body: object) -> bool:
+    """MCP servers and chat services have the same paths as models, but their requests have no model and no prompt."""
+    text = body.encode(errors="ignore") if isinstance(body, str) else body
+    if not isinstance(text, bytes) or b'"model"' in text:
+        return False
+    return any(not has_prompt(path, request) for request in parse(text))
+
+
 def moved_path(method: str, url: object, body: object = None) -> str | None:
     """Returns the path at `ORIGIN` to which a request must go instead, without TLS or a proxy.
 
@@ -25,11 +34,6 @@ def moved_path(method: str, url: object, body: object = None) -> str | None:
     `url` may be only a path. Pass the body if it is known.
     """
     path = split_url(url)[1]
-    if not PORT or is_moved(url) or not is_model_call(method, path):
-        return None
-
-    # MCP servers and chat services also have this path, but a model's API needs the name of a model there.
-    text = body.encode(errors="ignore") if isinstance(body, str) else body
-    if path.rstrip("/").endswith("/messages") and isinstance(text, bytes) and text and b'"model"' not in text:
+    if not PORT or is_moved(url) or not is_model_call(method, path) or is_for_other_service(path, body):
         return None
     return PREFIX + path.lstrip("/")
