@@ -7,7 +7,7 @@ use crate::support::files::root;
 
 /// The pages of the guide that a reader follows in one folder, in order. Other pages are run from the clone.
 const GUIDE: [&str; 4] =
-    ["docs/guide/first-sweep.md", "docs/guide/scenarios.md", "docs/guide/ci.md", "docs/guide/replay.md"];
+    ["docs/guide/first-sweep.md", "docs/guide/scenarios.md", "docs/guide/replay.md", "docs/guide/ci.md"];
 
 /// The console blocks of a page: a command after `$ brooks`, and the output below it up to the end of the block.
 fn transcripts(page: &str) -> Vec<(String, String)> {
@@ -96,6 +96,8 @@ fn follow_block(block: &str, folder: &Path) -> String {
                 run_in(folder, command).exits(0);
             }
         }
+        // tests/record/test_manual.py follows the blocks about the Python program.
+        "diff" if text.contains("ThreadPoolExecutor") => {}
         "diff" => apply_diff(&folder.join("job.yaml"), text),
         _ => {}
     }
