@@ -223,7 +223,7 @@ impl Recordings {
 /// Returns true if a run may be the first or the only one of a pool, or of a recording of attempts.
 fn may_begin_job(trace: &Trace) -> bool {
     let header = &trace.header;
-    let is_table_of_team = header.source.format == "table" && !header.is_application() && !header.tasks.is_empty();
+    let is_table_of_team = header.source_format().is_any_table && !header.is_application() && !header.tasks.is_empty();
     header.may_begin_pool() || is_table_of_team || RecordingKind::may_list_attempts(trace)
 }
 
@@ -268,7 +268,7 @@ fn read_recordings(
             recordings.billed.add(&trace, has_user_prices);
         }
 
-        let is_evaluation = trace.header.source.format.starts_with("inspect") && trace.header.agents.len() > 1;
+        let is_evaluation = trace.header.source_format().has_independent_samples && trace.header.agents.len() > 1;
         recordings.evaluations += usize::from(is_evaluation);
         if may_begin_job(&trace)
             || has_conflicts(std::slice::from_ref(&trace))

@@ -70,7 +70,7 @@ pub use bill::Bill;
 pub use billed_calls::{BillCheck, BilledCalls, ModelUse};
 pub use builder::Builder;
 #[doc(hidden)]
-pub use formats::records_coding_agent;
+pub use formats::{Format, records_coding_agent};
 pub use from_run::RunFacts;
 pub use leads::Leadership;
 pub use model::{

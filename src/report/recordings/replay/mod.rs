@@ -145,7 +145,7 @@ impl ReplayReport {
             picture,
             is_without_calls: is_without_calls(trace),
             is_simulated: trace.header.source.format == "simulation",
-            is_table: trace.header.source.format == "table",
+            is_table: trace.header.source_format().is_any_table,
             is_from_recorder: trace.header.is_from_recorder(),
             has_workflow_lanes: trace.has_workflow_lanes(),
             end_reason: trace.header.outcome.as_ref().and_then(|outcome| outcome.reason.clone()),

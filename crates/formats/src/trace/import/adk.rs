@@ -6,36 +6,21 @@ use serde_json::Value;
 use crate::engine::{SortedMap, Time};
 use crate::table::json::{at, list, text, tokens};
 use crate::table::{Head, ImportContext, SourceFile};
+use crate::trace::formats::ADK;
 use crate::trace::import::chat::{ChatCall, ChatRun, ChatTool, no_time, time};
-use crate::trace::import::importer::{Importer, each_alone, no_companions, no_marks};
 use crate::trace::import::reported_usage::{ReportedUsage, sum};
 use crate::trace::import::spans::KeyShape;
 use crate::trace::import::spans::position::values;
 use crate::trace::model::{Quality, Trace, Usage};
+use crate::trace::rules::ImportRules;
 
-/// The entry of this format in the table of importers.
-pub(super) static ROW: Importer = Importer {
-    name: "adk",
-    about: "sessions of Google's Agent Development Kit",
-    obtain: "adk run --save_session AGENT, or GET /apps/APP/users/USER/sessions/ID of adk api_server.",
-    exact: "Agents by their names, ends of calls and tools; tokens and models where the events have them.",
-    inferred: "A call starts with the event before it. Time from an answer to the next prompt counts as waiting for a \
-              person.",
-    keys: &["events", "author", "invocation_id", "invocationId"],
-    sniff,
-    companions: no_companions,
-    units: each_alone,
-    marks: no_marks,
-    read,
-};
-
-fn sniff(head: &Head<'_>) -> Option<&'static str> {
+pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     let shape = KeyShape::new(head.start);
     let is_event = shape.has_inner("author") && (shape.has_inner("invocation_id") || shape.has_inner("invocationId"));
     (shape.has("events") && is_event).then_some("events with author and invocation, as in ADK")
 }
 
-fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], _: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
     files.iter().filter_map(|file| read_session(file, context)).collect()
 }
 
@@ -48,7 +33,7 @@ fn read_session(file: &SourceFile, context: &mut ImportContext) -> Option<Trace>
     // A session is one JSON document. If the file has several, the last one is read.
     let mut document = Value::Null;
     values(file, context, |_, value, _| document = value);
-    let mut run = ChatRun::new(ROW.name, "ADK", text(&document, "id"), file);
+    let mut run = ChatRun::new(ADK.name, "ADK", text(&document, "id"), file);
     let events = list(&document, "events");
     // Times at which tools were requested, by their name or id.
     let mut request_times: SortedMap<String, Time> = SortedMap::new();

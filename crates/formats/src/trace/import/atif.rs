@@ -16,28 +16,13 @@ use crate::table::timestamp;
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::team::AgentId;
 use crate::trace::Builder;
-use crate::trace::import::importer::{ImportUnit, Importer, families, no_companions, no_marks, units_by_key};
+use crate::trace::import::importer::{ImportUnit, families, units_by_key};
 use crate::trace::import::spans::KeyShape;
 use crate::trace::import::{naming, order, prune};
 use crate::trace::model::{Operation, Quality, Trace, TraceStep, Usage};
+use crate::trace::rules::ImportRules;
 
-/// Registry entry.
-pub(super) static ROW: Importer = Importer {
-    name: "atif",
-    about: "trajectories in ATIF, the Agent Trajectory Interchange Format of Harbor",
-    obtain: "Harbor writes agent/trajectory.json into the folder of each trial. Other tools export the same format.",
-    exact: "End of every call, tokens, models and tool names. Agents, and subagents whose trajectories are included.",
-    inferred: "A call starts at the time of the previous step. The time of tools is therefore part of the call after \
-              them, and tools have no duration of their own. Files to which a trajectory refers belong to its run.",
-    keys: &["schema_version", "agent", "steps"],
-    sniff,
-    companions: no_companions,
-    units,
-    marks: no_marks,
-    read,
-};
-
-fn sniff(head: &Head<'_>) -> Option<&'static str> {
+pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     let shape = KeyShape::new(head.start);
     if shape.has("schema_version") && memchr::memmem::find(head.start, b"\"ATIF-v").is_some() {
         return Some("the schema version of ATIF");
@@ -71,7 +56,7 @@ fn main_path(path: &str) -> String {
 }
 
 /// Groups the files `trajectory.SUFFIX.json` with `trajectory.json`, which refers to them.
-fn units(paths: &[String]) -> Vec<ImportUnit> {
+pub(super) fn units(paths: &[String]) -> Vec<ImportUnit> {
     let all_paths: SortedSet<&str> = paths.iter().map(String::as_str).collect();
     units_by_key(paths, |path| {
         let main = main_path(path);
@@ -89,7 +74,7 @@ struct TrajectoryFile<'a> {
     is_continuation: bool,
 }
 
-fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], _: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
     let mut trajectory_files: Vec<TrajectoryFile<'_>> =
         files.iter().filter_map(|file| read_file(file, context)).collect();
     link_files(&mut trajectory_files, context);

@@ -11,31 +11,17 @@ use crate::table::commas::is_digits;
 use crate::table::json::{text, tokens};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::team::AgentId;
+use crate::trace::formats::CLINE;
 use crate::trace::import::chat::{ChatCall, ChatRun, ChatTool, no_time, time};
 use crate::trace::import::copies::count_once;
-use crate::trace::import::importer::{Importer, each_alone, first_number, mark, no_companions};
+use crate::trace::import::importer::{first_number, mark};
 use crate::trace::import::reported_usage::ReportedUsage;
 use crate::trace::import::spans::KeyShape;
 use crate::trace::import::spans::position::values;
 use crate::trace::model::{Quality, Trace, Usage};
+use crate::trace::rules::ImportRules;
 
-/// Registry entry.
-pub(super) static ROW: Importer = Importer {
-    name: "cline",
-    about: "tasks of Cline and Roo Code: ui_messages.json",
-    obtain: "Cline writes tasks/ID/ui_messages.json into its folder of the editor's global storage.",
-    exact: "Tokens of every call with their cached parts, models, tools with their files.",
-    inferred: "A call starts with the input that it answers and ends with its first tool or question, else with the last part of its answer. A tool lasts until the \
-              next message. Time from a question or a result to the reply counts as waiting for a person.",
-    keys: &["ts", "type", "say", "ask"],
-    sniff,
-    companions: no_companions,
-    units: each_alone,
-    marks,
-    read,
-};
-
-fn sniff(head: &Head<'_>) -> Option<&'static str> {
+pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     let shape = KeyShape::new(head.start);
     (shape.has_all(&["ts", "type"]) && shape.has_any(&["say", "ask"]))
         .then_some("messages of type say or ask, as in Cline")
@@ -47,11 +33,11 @@ const IRRELEVANT: &str = "task_progress command_output checkpoint_created checkp
     browser_action_result error diff_error info user_feedback_diff shell_integration_warning mistake_limit_reached";
 
 /// Returns the mark by which copies of a task are grouped: a hash of the time of the first message.
-fn marks(head: &Head<'_>) -> Vec<u64> {
+pub(super) fn marks(head: &Head<'_>) -> Vec<u64> {
     first_number(head.start, "ts").map(|ts| mark("task", ts)).into_iter().collect()
 }
 
-fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], _: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
     let traces = files.iter().filter_map(|file| read_task(file, context));
     // The logs do not record forks, so no run has a fork time.
     count_once(traces.map(|trace| (trace, None)).collect(), context)
@@ -73,7 +59,7 @@ fn read_task(file: &SourceFile, context: &mut ImportContext) -> Option<Trace> {
         other => messages.push(other),
     });
 
-    let mut run = ChatRun::new(ROW.name, "Cline", folder_name(&file.path), file);
+    let mut run = ChatRun::new(CLINE.name, "Cline", folder_name(&file.path), file);
     let agent = run.agent("main");
     let mut request: Option<Request<'_>> = None;
     for (index, message) in messages.iter().enumerate() {

@@ -113,7 +113,7 @@ fn fingerprints(trace: &Trace, origin: Option<Time>) -> Vec<CallFingerprint> {
     // Single calls can agree by chance in a run without a clock, and in a run from a table, which has no session id.
     // The content of the whole run then goes into every fingerprint, so that only the whole run can be a copy.
     let is_all_or_nothing =
-        origin.is_none() || trace.header.source.format == "table" || trace.header.is_from_recorder();
+        origin.is_none() || trace.header.source_format().is_any_table || trace.header.is_from_recorder();
     if is_all_or_nothing {
         if trace.steps.iter().all(|step| step.end == Time::ZERO && step.tokens().is_none()) {
             return Vec::new();

@@ -9,32 +9,17 @@ use crate::engine::{SortedMap, Time};
 use crate::table::json::{at, lines, list, number, text, tokens};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::team::AgentId;
+use crate::trace::formats::COPILOT_CLI;
 use crate::trace::import::chat::{ChatCall, ChatRun, ChatTool, no_time, time};
 use crate::trace::import::copies::count_once;
-use crate::trace::import::importer::{Importer, each_alone, mark, no_companions, values};
+use crate::trace::import::importer::{mark, values};
 use crate::trace::import::naming;
 use crate::trace::import::session::Ids;
 use crate::trace::import::spans::KeyShape;
 use crate::trace::model::{Quality, Trace, Usage};
+use crate::trace::rules::ImportRules;
 
-/// This format's row in the table of importers.
-pub(super) static ROW: Importer = Importer {
-    name: "copilot-cli",
-    about: "events of Copilot CLI",
-    obtain: "Copilot CLI writes ~/.copilot/session-state/ID/events.jsonl.",
-    exact: "Start and end of every turn and tool, output tokens, models, errors, files read and written.",
-    inferred: "A call starts with its turn, else with the input that it answers. Input tokens of calls are not recorded. \
-              Time from an answer to the next prompt counts as waiting for a person. Calls inside a tool are those of the \
-              subagent that it started.",
-    keys: &["type", "data", "parentId"],
-    sniff,
-    companions: no_companions,
-    units: each_alone,
-    marks,
-    read,
-};
-
-fn sniff(head: &Head<'_>) -> Option<&'static str> {
+pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     let shape = KeyShape::new(head.start);
     let is_event = shape.has_all(&["type", "data", "id", "timestamp"]);
 
@@ -54,11 +39,11 @@ const IRRELEVANT: &str = "abort assistant.reasoning assistant.turn_end hook.star
     session.permissions_changed tool.user_requested";
 
 /// Returns a hash of the session id, so that copies of one session are read together.
-fn marks(head: &Head<'_>) -> Vec<u64> {
+pub(super) fn marks(head: &Head<'_>) -> Vec<u64> {
     values(head.start, "sessionId").take(1).map(|id| mark("session", id)).collect()
 }
 
-fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], _: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
     // `count_once` takes each run with the time at which it was forked, which these logs do not record.
     let traces = files.iter().filter_map(|file| read_session(file, context));
     let runs = traces.map(|trace| (trace, None)).collect();
@@ -87,7 +72,7 @@ struct RunningTool {
 }
 
 fn read_session(file: &SourceFile, context: &mut ImportContext) -> Option<Trace> {
-    let run = ChatRun::new(ROW.name, "Copilot CLI", None, file);
+    let run = ChatRun::new(COPILOT_CLI.name, "Copilot CLI", None, file);
     let mut session = CopilotSession {
         run,
         model: None,

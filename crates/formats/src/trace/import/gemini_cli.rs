@@ -9,41 +9,24 @@ use crate::engine::{SortedMap, SortedSet, Time};
 use crate::table::json::{at, list, text, tokens};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::team::AgentId;
+use crate::trace::formats::GEMINI_CLI;
 use crate::trace::import::chat::{ChatCall, ChatRun, ChatTool, no_time, note_missing, time};
 use crate::trace::import::copies::counted_once;
-use crate::trace::import::importer::{self, Importer, each_alone, families, mark, no_companions};
+use crate::trace::import::importer::{self, families, mark};
 use crate::trace::import::reported_usage::{ReportedUsage, sum};
 use crate::trace::import::session::folder;
 use crate::trace::import::spans::KeyShape;
 use crate::trace::import::spans::position::values;
 use crate::trace::model::{Quality, Trace, Usage};
+use crate::trace::rules::ImportRules;
 
-/// Registry entry.
-pub(super) static ROW: Importer = Importer {
-    name: "gemini-cli",
-    about: "sessions of Gemini CLI, .json or .jsonl",
-    obtain: "Gemini CLI writes ~/.gemini/tmp/PROJECT/chats/session-TIME-ID.json or .jsonl, and subagents to \
-             chats/SESSION/ID.jsonl.",
-    exact: "Tokens of every call with their cached parts, models, tools with their ends and errors, files read and \
-            written.",
-    inferred: "A call starts with the input that it answers and ends with the request of its first tool, as the id of the \
-              tool has it, else with its message. Time from an answer to the next prompt counts as waiting for a person. \
-              Tool results are not prompts. Files with the same session id are one run.",
-    keys: &["sessionId", "projectHash", "messages"],
-    sniff,
-    companions: no_companions,
-    units: each_alone,
-    marks,
-    read,
-};
-
-fn sniff(head: &Head<'_>) -> Option<&'static str> {
+pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     KeyShape::new(head.start).has_all(&["sessionId", "projectHash"]).then_some("a session with a projectHash")
 }
 
 /// Returns the marks by which related files are grouped: hashes of the session id and, for a subagent, of its parent's
 /// id.
-fn marks(head: &Head<'_>) -> Vec<u64> {
+pub(super) fn marks(head: &Head<'_>) -> Vec<u64> {
     let mut marks = Vec::new();
     if let Some(id) = importer::values(head.start, "sessionId").next() {
         marks.push(mark("session", id));
@@ -165,7 +148,7 @@ fn parent_of(child: &GeminiSession<'_>, sessions: &[GeminiSession<'_>]) -> Optio
     sessions.iter().position(|other| other.id != child.id && other.id.as_deref() == Some(id))
 }
 
-fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], _: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
     let mut sessions: Vec<GeminiSession<'_>> = Vec::new();
     for file in files {
         let session = GeminiSession::read(file, context);
@@ -192,7 +175,7 @@ fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
 /// Returns the trace of a session and its subagents.
 fn build_trace(family: &[&GeminiSession<'_>], context: &mut ImportContext) -> Option<Trace> {
     let (main, children) = family.split_first()?;
-    let mut run = ChatRun::new(ROW.name, "Gemini CLI", main.id.as_deref(), main.file);
+    let mut run = ChatRun::new(GEMINI_CLI.name, "Gemini CLI", main.id.as_deref(), main.file);
     let main_agent = run.agent("main");
     let mut agents = vec![main_agent];
     let mut subagents: SortedMap<&str, AgentId> = SortedMap::new();

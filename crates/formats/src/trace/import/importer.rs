@@ -5,6 +5,7 @@
 
 use crate::engine::{Digest, SortedMap};
 use crate::table::{Head, ImportContext, SourceFile};
+use crate::trace::formats::Format;
 use crate::trace::import::session::identifier;
 use crate::trace::model::Trace;
 
@@ -36,6 +37,25 @@ pub struct Importer {
     pub marks: fn(&Head<'_>) -> Vec<u64>,
     /// Reads the files of a unit and reports their errors to the [`ImportContext`].
     pub read: fn(&[SourceFile], &mut ImportContext) -> Vec<Trace>,
+}
+
+impl Importer {
+    /// Returns the importer of a format in which each file stands alone. It detects and reads nothing yet.
+    pub(super) const fn with_defaults(format: &Format) -> Importer {
+        Importer {
+            name: format.name,
+            about: format.about,
+            obtain: format.obtain,
+            exact: format.exact,
+            inferred: format.inferred,
+            keys: format.keys,
+            sniff: |_| None,
+            companions: |_| Vec::new(),
+            units: |paths| paths.iter().map(|path| ImportUnit { paths: vec![path.clone()] }).collect(),
+            marks: |_| Vec::new(),
+            read: |_, _| Vec::new(),
+        }
+    }
 }
 
 /// Files that are read together, such as a session and its subagents. The first is the main one.
@@ -136,21 +156,6 @@ pub(super) fn values<'a>(bytes: &'a [u8], key: &'a str) -> impl Iterator<Item = 
         let end = rest.iter().take(MAX_VALUE_BYTES).position(|&byte| byte == b'"')?;
         identifier(std::str::from_utf8(rest.get(..end)?).ok()?)
     })
-}
-
-/// Returns no marks, for formats in which no file continues another.
-pub(super) fn no_marks(_head: &Head<'_>) -> Vec<u64> {
-    Vec::new()
-}
-
-/// Returns no companions, for formats of one file.
-pub(super) fn no_companions(_path: &str) -> Vec<String> {
-    Vec::new()
-}
-
-/// Returns a unit for each path, for formats of one file.
-pub(super) fn each_alone(paths: &[String]) -> Vec<ImportUnit> {
-    paths.iter().map(|path| ImportUnit { paths: vec![path.clone()] }).collect()
 }
 
 /// Returns the digits of the first number under a key in JSON text that may be cut off at both ends.

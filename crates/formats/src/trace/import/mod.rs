@@ -47,25 +47,36 @@ pub use crate::compat::paths::trace_import::*;
 #[doc(hidden)]
 pub use crate::table::Head;
 
-use crate::trace::formats::with_formats;
+use crate::table::{ImportContext, SourceFile};
+use crate::trace::formats::{self, with_formats};
 use crate::trace::model::Trace;
 use crate::trace::rules::ImportRules;
 
 /// The name of the importer of tables, which follows any mapping.
-pub(crate) const TABLE_FORMAT: &str = "table";
+pub(crate) const TABLE_FORMAT: &str = formats::TABLE.name;
 /// The names of the importers of spans. The first follows a mapping that only names the keys of fields.
-pub(crate) const SPAN_FORMATS: [&str; 2] = ["observations", "otlp"];
+pub(crate) const SPAN_FORMATS: [&str; 2] = [formats::OBSERVATIONS.name, formats::OTLP.name];
+
+type ReadByRules = fn(&[SourceFile], ImportRules, &mut ImportContext) -> Vec<Trace>;
 
 macro_rules! importers {
-    ($($(#[$condition:meta])? ($name:literal, $importer:path, $program:ident, $tokens:ident),)*) => {
-        &[$($(#[$condition])? &$importer),*]
+    ($($(#[$condition:meta])? $id:ident, $read:path, { $($function:ident: $path:path),* $(,)? }, $facts:tt)*) => {
+        /// All importers, by number of users, largest first. Detection takes the first match.
+        pub static IMPORTERS: &[&Importer] = &[$($(#[$condition])? &Importer {
+            $($function: $path,)*
+            read: |files, context| $read(files, ImportRules::Current, context),
+            ..Importer::with_defaults(&formats::$id)
+        }),*];
+
+        static READERS: &[(&str, ReadByRules)] = &[$($(#[$condition])? (formats::$id.name, $read)),*];
     };
 }
-/// All importers, by number of users, largest first. Detection takes the first match.
-pub static IMPORTERS: &[&Importer] = with_formats!(importers);
+with_formats!(importers);
 
-/// The logs of other formats have lists of calls too, so this importer needs to know all the others.
-static TABLE: Importer = table::importer(|head| table::sniff(head, has_specific_format));
+/// The logs of other formats have lists of calls too, so the detection of a table needs to know all the others.
+fn sniff_table(head: &Head<'_>) -> Option<&'static str> {
+    table::sniff(head, has_specific_format)
+}
 
 fn has_specific_format(head: &Head<'_>) -> bool {
     IMPORTERS.iter().any(|importer| importer.name != TABLE_FORMAT && (importer.sniff)(head).is_some())
@@ -79,43 +90,22 @@ pub fn find(name: &str) -> Option<&'static Importer> {
 /// Returns the files and folders to read along with a file, including those that only its content names.
 pub fn companions(importer: &Importer, head: &Head<'_>) -> Vec<String> {
     let mut paths = (importer.companions)(head.path);
-    if importer.name == gemini_cli::ROW.name {
+    if importer.name == formats::GEMINI_CLI.name {
         paths.extend(gemini_cli::subagent_folder(head));
     }
     paths
 }
 
-/// Reads the files of a unit by some rules. Most importers have never had other rules than today's.
+/// Reads the files of a unit by the rules of some release.
 pub(crate) fn read_by_rules(
     importer: &Importer,
-    files: &[crate::table::SourceFile],
+    files: &[SourceFile],
     rules: ImportRules,
-    context: &mut crate::table::ImportContext,
+    context: &mut ImportContext,
 ) -> Vec<Trace> {
-    match importer.name {
-        TABLE_FORMAT => table::read(files, rules, context),
-        name if name == recorder::ROW.name => recorder::read(files, rules, context),
-        name if name == otlp::ROW.name => otlp::read(files, rules, context),
-        name if name == observations::ROW.name => observations::read(files, rules, context),
-        name if name == claude_code::ROW.name => claude_code::read(files, rules, context),
-        name if name == swe_agent::ROW.name => swe_agent::read(files, rules, context),
-        #[cfg(feature = "recordings")]
-        name if name == inspect::ROW.name => inspect::read(files, rules, context),
-        _ => (importer.read)(files, context),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn each_row_has_the_name_of_its_importer() {
-        macro_rules! compare_names {
-            ($($(#[$condition:meta])? ($name:literal, $importer:path, $program:ident, $tokens:ident),)*) => {
-                $($(#[$condition])? assert_eq!($name, $importer.name);)*
-            };
-        }
-        with_formats!(compare_names);
+    match READERS.iter().find(|(name, _)| *name == importer.name) {
+        Some((_, read)) => read(files, rules, context),
+        // A program may bring an importer of its own.
+        None => (importer.read)(files, context),
     }
 }

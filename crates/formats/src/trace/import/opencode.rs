@@ -9,35 +9,20 @@ use crate::engine::{SortedMap, SortedSet, Time};
 use crate::table::json::{at, list, text, tokens};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::team::AgentId;
+use crate::trace::formats::OPENCODE;
 use crate::trace::import::chat::{ChatCall, ChatRun, ChatTool, no_time, note_missing, time};
 use crate::trace::import::copies::{count_once, counted_once};
-use crate::trace::import::importer::{Importer, each_alone, families, first_number, mark, no_companions, values};
+use crate::trace::import::importer::{families, first_number, mark, values};
 use crate::trace::import::reported_usage::ReportedUsage;
 use crate::trace::import::session::Ids;
 use crate::trace::import::spans::KeyShape;
 use crate::trace::import::spans::position as positions;
 use crate::trace::model::{Quality, Trace, Usage};
+use crate::trace::rules::ImportRules;
 
 /// The first version of opencode whose count of output tokens excludes reasoning: 1.4.
 const SEPARATE_REASONING_SINCE: &[u32] = &[1, 4];
-/// Registry entry.
-pub(super) static ROW: Importer = Importer {
-    name: "opencode",
-    about: "exported sessions of opencode",
-    obtain: "opencode export SESSION > session.json; in opencode 2: opencode session export SESSION > session.json",
-    exact: "Start, tokens and model of every call, tools with start, end and errors, files read and written.",
-    inferred: "A call ends with the start of its last tool, else with its message. All modes, such as plan and build, are \
-              one agent. Time from an answer to the next prompt counts as waiting for a person. A subagent is a session \
-              of its own: export it to the same folder.",
-    keys: &["info", "messages", "parts"],
-    sniff,
-    companions: no_companions,
-    units: each_alone,
-    marks,
-    read,
-};
-
-fn sniff(head: &Head<'_>) -> Option<&'static str> {
+pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     let shape = KeyShape::new(head.start);
     let is_session = shape.has("info") && (shape.has_inner("projectID") || shape.has_inner("directory"));
     is_session.then_some("a session with its project, as exported by opencode")
@@ -45,7 +30,7 @@ fn sniff(head: &Head<'_>) -> Option<&'static str> {
 
 /// Returns the hashes by which related files are grouped: the ids of the session and of its parent, and the time of the
 /// first message, which a fork keeps.
-fn marks(head: &Head<'_>) -> Vec<u64> {
+pub(super) fn marks(head: &Head<'_>) -> Vec<u64> {
     const MESSAGES: &[u8] = b"\"messages\"";
     let messages_at = head.start.windows(MESSAGES.len()).position(|window| window == MESSAGES);
     let (info, messages) = head.start.split_at(messages_at.unwrap_or(head.start.len()));
@@ -90,7 +75,7 @@ fn progress(export: &Value) -> (usize, Option<Time>) {
     (list(export, "messages").len(), time(export, "info.time.updated"))
 }
 
-fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], _: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
     let exports = latest_exports(files, context);
 
     // A family is a main session, followed by the sessions of its subagents.
@@ -128,7 +113,7 @@ fn forked_at(session: &Value) -> Option<Time> {
 fn build_trace(family: &[&Export<'_>], context: &mut ImportContext) -> Option<Trace> {
     let Export { file, session: main } = family.first()?;
     let version = text(main, "info.version").unwrap_or_default();
-    let mut run = ChatRun::new(ROW.name, &format!("opencode {version}"), text(main, "info.id"), file);
+    let mut run = ChatRun::new(OPENCODE.name, &format!("opencode {version}"), text(main, "info.id"), file);
 
     let mut names = Ids::default();
     // The session id and the agent of each export, the main session first.

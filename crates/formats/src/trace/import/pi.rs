@@ -7,29 +7,15 @@ use crate::engine::{SortedMap, Time};
 use crate::table::json::{at, lines, number, text, tokens};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::team::AgentId;
+use crate::trace::formats::PI;
 use crate::trace::import::chat::{ChatCall, ChatRun, ChatTool, no_time, time};
 use crate::trace::import::copies::count_once;
-use crate::trace::import::importer::{Importer, each_alone, mark, no_companions, values};
+use crate::trace::import::importer::{mark, values};
 use crate::trace::import::spans::KeyShape;
 use crate::trace::model::{Quality, Trace, Usage};
+use crate::trace::rules::ImportRules;
 
-/// Registry entry.
-pub(super) static ROW: Importer = Importer {
-    name: "pi",
-    about: "sessions of pi and OpenClaw",
-    obtain: "pi writes ~/.pi/agent/sessions/PROJECT/TIME_ID.jsonl, OpenClaw ~/.openclaw/agents/AGENT/sessions/ID.jsonl.",
-    exact: "Tokens of every call with their cached parts, models, ends of calls and tools, the time to the first token.",
-    inferred: "A call starts with its message, and a tool with the end of the call that requested it. Time from an answer to \
-              the next prompt counts as waiting for a person.",
-    keys: &["type", "parentId", "message"],
-    sniff,
-    companions: no_companions,
-    units: each_alone,
-    marks,
-    read,
-};
-
-fn sniff(head: &Head<'_>) -> Option<&'static str> {
+pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     let shape = KeyShape::new(head.start);
     let is_header = shape.has_all(&["type", "id", "timestamp", "cwd"]) && !shape.has_any(&["sessionId", "payload"]);
     let is_message = shape.has_all(&["type", "id", "parentId", "timestamp", "message"]) && shape.has_inner("role");
@@ -42,17 +28,17 @@ const IRRELEVANT: &str = "session session_info model_change thinking_level_chang
 
 /// Returns the mark by which related files are grouped: a hash of the time of the first entry after the header, which
 /// forks and copies keep.
-fn marks(head: &Head<'_>) -> Vec<u64> {
+pub(super) fn marks(head: &Head<'_>) -> Vec<u64> {
     values(head.start, "timestamp").nth(1).map(|at| mark("entry", at)).into_iter().collect()
 }
 
-fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], _: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
     count_once(files.iter().filter_map(|file| read_session(file, context)).collect(), context)
 }
 
 /// Returns the trace of a session, and its creation time if it is a fork.
 fn read_session(file: &SourceFile, context: &mut ImportContext) -> Option<(Trace, Option<Time>)> {
-    let mut run = ChatRun::new(ROW.name, "pi", None, file);
+    let mut run = ChatRun::new(PI.name, "pi", None, file);
     let agent = run.agent("main");
     let mut reader = SessionReader { run, agent, tool_paths: SortedMap::new(), last_call_end: None, forked_at: None };
 

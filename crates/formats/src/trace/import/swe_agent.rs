@@ -8,8 +8,8 @@ use serde_json::Value;
 use crate::engine::Time;
 use crate::table::json::{at, number, text};
 use crate::table::{Head, ImportContext, SourceFile};
+use crate::trace::formats::SWE_AGENT;
 use crate::trace::import::chat::{ChatCall, ChatRun, ChatTool, time};
-use crate::trace::import::importer::{Importer, each_alone, no_companions, no_marks};
 use crate::trace::import::spans::position::values;
 use crate::trace::import::spans::{KeyShape, usage};
 use crate::trace::model::{Quality, Trace};
@@ -17,23 +17,7 @@ use crate::trace::rules::ImportRules;
 
 /// Upper limit of a valid duration of a tool, in seconds.
 const MAX_TOOL_SECONDS: f64 = 1e9;
-/// Registry entry.
-pub(super) static ROW: Importer = Importer {
-    name: "swe-agent",
-    about: "trajectories of SWE-agent (.traj) and mini-swe-agent (.traj.json)",
-    obtain: "SWE-agent writes trajectories/USER/RUN/INSTANCE/INSTANCE.traj, mini-swe-agent INSTANCE.traj.json.",
-    exact: "Calls and tools in their order; in SWE-agent the time of every tool and, where it counts them, the tokens of \
-            the whole run.",
-    inferred: "Calls take no time, since none is recorded. Steps follow one another without a pause.",
-    keys: &["trajectory", "history", "info", "messages"],
-    sniff,
-    companions: no_companions,
-    units: each_alone,
-    marks: no_marks,
-    read: |files, context| read(files, ImportRules::Current, context),
-};
-
-fn sniff(head: &Head<'_>) -> Option<&'static str> {
+pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     let shape = KeyShape::new(head.start);
     let is_message_list = shape.has_all(&["role", "content"]) && head.path.contains(".traj");
     let has_mini_header = shape.has("trajectory_format") || (shape.has("info") && shape.has_inner("mini_version"));
@@ -61,7 +45,7 @@ fn read_file(file: &SourceFile, rules: ImportRules, context: &mut ImportContext)
 }
 
 fn read_swe_agent(document: &Value, steps: &[Value], file: &SourceFile, context: &mut ImportContext) -> Option<Trace> {
-    let mut run = ChatRun::new(ROW.name, "SWE-agent", None, file);
+    let mut run = ChatRun::new(SWE_AGENT.name, "SWE-agent", None, file);
     add_actions(&mut run, steps);
 
     for (key, field) in
@@ -85,7 +69,7 @@ fn read_mini_swe_agent(
     context: &mut ImportContext,
 ) -> Option<Trace> {
     let messages = document.as_array().or_else(|| at(document, "messages")?.as_array());
-    let mut run = ChatRun::new(ROW.name, "mini-swe-agent", None, file);
+    let mut run = ChatRun::new(SWE_AGENT.name, "mini-swe-agent", None, file);
     let has_times = add_answers(&mut run, messages.map_or(&[], Vec::as_slice), rules);
     if !has_times {
         context.remark("no-times", format!("{}: no times are recorded, only the order of calls", file.path));

@@ -9,7 +9,7 @@ use crate::table::timestamp;
 use crate::trace::model::Header;
 
 /// The format of the runs that `brooks record` has written.
-pub(in crate::trace) const RECORDER_FORMAT: &str = "recorder";
+pub(in crate::trace) const RECORDER_FORMAT: &str = crate::trace::formats::RECORDER.name;
 
 /// Header key of the [`TablePool`], in the first run of a table.
 const TABLE_POOL: &str = "x.table_pool";

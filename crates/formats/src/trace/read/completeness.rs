@@ -29,7 +29,7 @@ pub(super) fn read_lookalike(
     traces: &[Trace],
     rules: ImportRules,
 ) -> Option<(Vec<Trace>, ImportContext)> {
-    if formats::input_tokens(importer.name) == InputTokens::Unchecked || calls_with_input(traces) > 0 {
+    if formats::named(importer.name).input_tokens == InputTokens::Unchecked || calls_with_input(traces) > 0 {
         return None;
     }
 
@@ -84,7 +84,7 @@ pub(super) fn needs_mapping(format: &str, traces: &[Trace]) -> bool {
 /// Returns true if a format always records input tokens, but no call has any, although some call succeeded.
 fn lacks_expected_input(format: &str, traces: &[Trace]) -> bool {
     let is_uncounted_reply = |call: &TraceStep| call.more().error.is_none() && call.usage.input.is_none();
-    formats::input_tokens(format) == InputTokens::Always
+    formats::named(format).input_tokens == InputTokens::Always
         && calls_with_input(traces) == 0
         && calls(traces).any(is_uncounted_reply)
 }

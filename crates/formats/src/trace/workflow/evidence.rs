@@ -1,7 +1,7 @@
 //! Decides whether a recording is a workflow, or a coding agent's log, a task board or a simulation.
 
 use crate::engine::SortedSet;
-use crate::trace::formats::records_framework;
+use crate::trace::formats::RecordedProgram;
 use crate::trace::model::{Operation, Trace};
 
 /// Beginnings of the names under which coding agents export spans.
@@ -29,7 +29,8 @@ pub fn is_workflow(trace: &Trace) -> bool {
 /// Returns true for the spans of another program, and for a table of an application's calls.
 pub(crate) fn is_of_application(trace: &Trace) -> bool {
     let source = &trace.header.source;
-    let is_traced = records_framework(&source.format) && source.producer != "brooks" && trace.header.tasks.is_empty();
+    let is_framework = trace.header.source_format().program == RecordedProgram::Framework;
+    let is_traced = is_framework && source.producer != "brooks" && trace.header.tasks.is_empty();
     is_traced || trace.header.is_application()
 }
 

@@ -44,8 +44,7 @@ pub(super) fn is_finished(trace: &Trace) -> bool {
 /// Returns true if the recording lists its tasks.
 pub(super) fn has_task_list(trace: &Trace) -> bool {
     let tasks = &trace.header.tasks;
-    // The log of the paper's harness names tasks even without their list, but not their files or dependencies.
-    let has_only_names = trace.header.source.format == "llm-teams"
+    let has_only_names = trace.header.source_format().names_unlisted_tasks
         && tasks.iter().all(|task| task.depends_on.is_empty() && task.extra.get("x.writes").is_none());
     !tasks.is_empty() && !has_only_names
 }

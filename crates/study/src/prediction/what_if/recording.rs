@@ -198,7 +198,7 @@ impl RecordedSession {
             notes.push(DIVIDED_TOKENS.to_owned());
         }
         if !real_run::has_task_list(&trace) {
-            let hint = if trace.header.source.format == "llm-teams" { TASK_LIST_HINT } else { "" };
+            let hint = if trace.header.source_format().names_unlisted_tasks { TASK_LIST_HINT } else { "" };
             notes.push(format!("the task list is missing, so the tasks and their order are guessed{hint}"));
         }
         let real_run = Some(real_run::classify(&trace, &what_if));

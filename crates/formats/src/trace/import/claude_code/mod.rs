@@ -14,36 +14,13 @@ use crate::table::json::{parse_lines, text_of};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::trace::import::claude_code::lazy_json::Index;
 use crate::trace::import::claude_code::log::Session;
-use crate::trace::import::importer::{ImportUnit, Importer, connected, mark, units_by_key, values};
+use crate::trace::import::importer::{ImportUnit, connected, mark, units_by_key, values};
 use crate::trace::import::session::{folder, identifier, stem};
 use crate::trace::import::spans::KeyShape;
 use crate::trace::model::Trace;
 use crate::trace::rules::ImportRules;
 
-/// Registry entry.
-pub(super) static ROW: Importer = Importer {
-    name: "claude-code",
-    about: "sessions of Claude Code, with their subagents",
-    obtain: "Claude Code writes ~/.claude/projects/PROJECT/SESSION.jsonl, with subagents in the same folder or in \
-             SESSION/subagents/. Pass a file or a whole project folder.",
-    exact: "Agent, model and tool of every call; input tokens with their cached parts by lifetime; advisor calls; the \
-            end of every call and tool; \
-            the tool that started each subagent; files read and written; errors.",
-    inferred: "A call starts with the input it answers. Output tokens are estimated from the length of the answer if only \
-              a count from the middle of the stream is recorded. Time from the end of a turn to the next typed prompt \
-              counts as waiting for a person. Waiting for a permission is part of the time of the tool. Test runs are \
-              recognized by their shell command. The last call of a subagent may be missing if the subagent appears \
-              only in progress records. A tool without a result ends when its agent goes on. Time in failed calls is \
-              lost. Sessions that repeat lines of each other, and those of an agent team, are one run.",
-    keys: &["sessionId", "isSidechain", "parentUuid"],
-    sniff,
-    companions,
-    units,
-    marks,
-    read: |files, context| read(files, ImportRules::Current, context),
-};
-
-fn sniff(head: &Head<'_>) -> Option<&'static str> {
+pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     if is_agent_metadata(head.path) && KeyShape::new(head.start).has("agentType") {
         return Some("the type of a subagent");
     }
@@ -67,7 +44,7 @@ fn subagent_name(path: &str) -> Option<&str> {
 }
 
 /// Returns the marks by which files are read together. The id of its session finds a subagent's file of any name.
-fn marks(head: &Head<'_>) -> Vec<u64> {
+pub(super) fn marks(head: &Head<'_>) -> Vec<u64> {
     let mut marks = run_marks(head);
     let last_id = values(head.end, "sessionId").last().or_else(|| values(head.start, "sessionId").last());
     marks.extend(last_id.map(|id| mark(folder(head.path), id)));
@@ -97,7 +74,7 @@ fn run_marks(head: &Head<'_>) -> Vec<u64> {
 
 /// Returns the folder of the subagents of a session. Older versions write the subagents beside the session, and then
 /// the user has to pass the whole folder.
-fn companions(path: &str) -> Vec<String> {
+pub(super) fn companions(path: &str) -> Vec<String> {
     match file_kind(path) {
         FileKind::Main => vec![format!("{}/subagents", session_path(path))],
         FileKind::SubagentBelow(_) | FileKind::SubagentBeside => Vec::new(),
@@ -134,7 +111,7 @@ fn session_path(path: &str) -> &str {
 
 /// Groups each session with its subagents. A folder with subagents beside sessions is one unit, because only the
 /// content of such a file names its session.
-fn units(paths: &[String]) -> Vec<ImportUnit> {
+pub(super) fn units(paths: &[String]) -> Vec<ImportUnit> {
     let beside = paths.iter().filter(|path| file_kind(path) == FileKind::SubagentBeside);
     let shared_folders: SortedSet<&str> = beside.map(|path| folder(path)).collect();
 

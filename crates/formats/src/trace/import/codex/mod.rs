@@ -19,37 +19,17 @@ use crate::table::{Head, ImportContext, SourceFile};
 use crate::trace::builder::Builder;
 use crate::trace::import::codex::thread::{Thread, ThreadResult};
 use crate::trace::import::copies::counted_once;
-use crate::trace::import::importer::{Importer, each_alone, mark, no_companions, roots, values};
+use crate::trace::import::importer::{mark, roots, values};
 use crate::trace::import::session::{self, Ids, Member};
 use crate::trace::model::{Quality, Trace, TraceStep};
+use crate::trace::rules::ImportRules;
 use crate::trace::usage::ServiceTier;
-
-/// Registry entry.
-pub(super) static ROW: Importer = Importer {
-    name: "codex",
-    about: "rollouts of the Codex command line, with their subagents",
-    obtain: "Codex writes ~/.codex/sessions/YEAR/MONTH/DAY/rollout-TIME-ID.jsonl. Pass a file, or a folder, \
-             which connects subagents with the threads that started them.",
-    exact: "Tokens of every call with their cached parts, the end of every call, tools with their exit codes, files in \
-            patches, the thread that started each thread.",
-    inferred: "A call starts with the input it answers. Older versions write a tool call when it has ended: its start is \
-              the end minus the recorded duration, within the call that requested it. Time from the end of a turn to the \
-              next prompt counts as waiting for a person. Waiting for an approval is part of the time of the tool. Test \
-              runs are recognized by their shell command. Time in failed calls is lost. Records that a thread repeats from \
-              the one it continues are left out.",
-    keys: &["timestamp", "type", "payload", "session_meta"],
-    sniff,
-    companions: no_companions,
-    units: each_alone,
-    marks,
-    read,
-};
 
 fn first_line<'a>(head: &Head<'a>) -> &'a [u8] {
     head.start.trim_ascii_start().split(|&byte| byte == b'\n').next().unwrap_or_default()
 }
 
-fn sniff(head: &Head<'_>) -> Option<&'static str> {
+pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     let line = first_line(head);
     let has = |key: &[u8]| memchr::memmem::find(line, key).is_some();
     let is_meta = line.starts_with(b"{") && has(b"\"session_meta\"") && has(b"\"payload\"");
@@ -57,13 +37,13 @@ fn sniff(head: &Head<'_>) -> Option<&'static str> {
 }
 
 /// Returns marks, by which related files are grouped: the ids of the thread, its parent and the thread that it forks.
-fn marks(head: &Head<'_>) -> Vec<u64> {
+pub(super) fn marks(head: &Head<'_>) -> Vec<u64> {
     let line = first_line(head);
     let ids = ["id", "parent_thread_id", "forked_from_id"].into_iter().filter_map(|key| values(line, key).next());
     ids.map(|id| mark("thread", id)).collect()
 }
 
-fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], _: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
     let mut threads = read_threads(files, context);
     let paths: Vec<String> = threads.iter().map(|thread| thread.path.clone()).collect();
     let index_of: SortedMap<String, usize> =

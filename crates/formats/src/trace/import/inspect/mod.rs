@@ -12,29 +12,9 @@ use serde_json::Value;
 
 use crate::table::json::{at, number, text};
 use crate::table::{Head, ImportContext, SourceFile};
-use crate::trace::import::importer::{Importer, each_alone, no_companions, no_marks};
 use crate::trace::import::{naming, order};
 use crate::trace::model::{Outcome, Quality, Trace};
 use crate::trace::rules::ImportRules;
-
-/// Registry entry.
-pub(super) static ROW: Importer = Importer {
-    name: "inspect",
-    about: "logs of Inspect AI, .eval or .json; every sample is an agent",
-    obtain: "Inspect writes one file per evaluation to ./logs (INSPECT_LOG_DIR): pass that file. \
-             `inspect log convert --to eval` converts older logs.",
-    exact: "Samples; model and tool calls with start, end, tokens and working time (x.working_us, without waiting for a \
-            connection or a retry, which is x.wait_us of a call); error types; status and score.",
-    inferred: "Dependencies between steps, from the order of time. Every sample is an agent, and so is every agent inside \
-              a sample. Ends of calls in old logs, from the duration of the answer. Calls of scorers have the class \
-              verify. Time in failed calls without output tokens is lost.",
-    keys: &["eval", "samples", "inspect_ai", "task_id"],
-    sniff,
-    companions: no_companions,
-    units: each_alone,
-    marks: no_marks,
-    read: |files, context| read(files, ImportRules::Current, context),
-};
 
 fn contains(bytes: &[u8], mark: &[u8]) -> bool {
     memchr::memmem::find(bytes, mark).is_some()
@@ -46,7 +26,7 @@ fn has_log_entries(head: &Head<'_>) -> bool {
     has(b"_journal/start.json") || (has(b"samples/") && has(b"_epoch_"))
 }
 
-fn sniff(head: &Head<'_>) -> Option<&'static str> {
+pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     let is_zip = head.start.starts_with(b"PK\x03\x04");
     if is_zip && has_log_entries(head) {
         return Some("a zip file with the entries of an Inspect log");

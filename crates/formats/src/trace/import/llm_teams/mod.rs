@@ -8,29 +8,10 @@ mod task_files;
 
 use crate::engine::SortedMap;
 use crate::table::{Head, ImportContext, SourceFile};
-use crate::trace::import::importer::{ImportUnit, Importer, no_marks};
+use crate::trace::import::importer::ImportUnit;
 use crate::trace::import::llm_teams::assemble::file_name;
 use crate::trace::model::Trace;
-
-/// Registry entry.
-pub(super) static ROW: Importer = Importer {
-    name: "llm-teams",
-    about: "runs of the harness of arXiv 2603.12229: runs.parquet with events.parquet, or run folders with events.jsonl",
-    obtain: "The data folder of github.com/emieczkowski/distributed-llm-teams, or the output folder of its \
-             scripts/run_amdahl_experiment.py. The folder tasks/ beside it provides the names of tasks.",
-    exact: "Times of calls, rounds and tests; edits with their paths; claims, blocked claims and completions; tokens of \
-            the whole run.",
-    inferred: "The agent of an edit, a completion or a blocked claim is that of the latest reply, since the recorder has \
-              one thread. The task of a step is inferred from the files it writes, if tasks/ is present. The latency of \
-              a reply that arrives during a test includes the remaining time of that test. The tables have no tokens of \
-              single calls.",
-    keys: &["run_dir", "round", "agent_reply"],
-    sniff,
-    companions,
-    units,
-    marks: no_marks,
-    read,
-};
+use crate::trace::rules::ImportRules;
 
 /// The table with a row for each run.
 const RUNS: &str = "runs.parquet";
@@ -44,7 +25,7 @@ fn contains_text(bytes: &[u8], text: &str) -> bool {
 }
 
 /// Returns the evidence that a file belongs to the harness, or `None` if there is none.
-fn sniff(head: &Head<'_>) -> Option<&'static str> {
+pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     if head.start.starts_with(b"PAR1") && contains_text(head.end, "run_dir") {
         return Some("a Parquet table with a column run_dir");
     }
@@ -66,7 +47,7 @@ fn sniff(head: &Head<'_>) -> Option<&'static str> {
 }
 
 /// Returns the paths of the other files that may belong to the same runs as the file at `path`.
-fn companions(path: &str) -> Vec<String> {
+pub(super) fn companions(path: &str) -> Vec<String> {
     let folder = folder_or_dot(path);
     let beside = [RUNS, EVENTS, LOG, "tasks", "final_tasks.json", "tasks.json", "../../results.json"];
     beside.iter().map(|name| format!("{folder}/{name}")).collect()
@@ -90,7 +71,7 @@ fn describes_runs(path: &str, folder: &str) -> bool {
 }
 
 /// Makes one unit of each folder that has tables or a log. Every unit also gets the files with its tasks and results.
-fn units(all_paths: &[String]) -> Vec<ImportUnit> {
+pub(super) fn units(all_paths: &[String]) -> Vec<ImportUnit> {
     let mut by_folder: SortedMap<String, Vec<String>> = SortedMap::new();
     for path in all_paths.iter().filter(|path| [RUNS, EVENTS, LOG].contains(&file_name(path))) {
         by_folder.entry(folder_of(path).to_owned()).or_default().push(path.clone());
@@ -107,7 +88,7 @@ fn units(all_paths: &[String]) -> Vec<ImportUnit> {
     grouped
 }
 
-fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], _: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
     let find = |name: &str| files.iter().find(|file| file_name(&file.path) == name);
     let graphs = task_files::read(files, context);
     if graphs.is_empty() {

@@ -8,39 +8,17 @@ mod search;
 
 pub(super) use self::columns::is_read;
 pub(super) use self::row::mlflow;
-use super::importer::{Importer, each_alone, no_companions};
 use super::spans::dialects::{COLUMN_TABLE, SpanField};
 use super::spans::position::{DocumentPosition, values};
 use super::spans::{self, KeyShape, Span};
 use crate::table::{Head, ImportContext, SourceFile};
+use crate::trace::formats::OBSERVATIONS;
 use crate::trace::model::Trace;
 use crate::trace::rules::ImportRules;
 
 /// Number of bytes at the start of a file from which its product is recognized.
 const HEAD_BYTES: usize = 1 << 16;
-/// Registry entry.
-pub(super) static ROW: Importer = Importer {
-    name: "observations",
-    about: "spans in any JSON container: Langfuse, Phoenix, LangSmith, Weave, MLflow, Monocle, ClickHouse rows, or others \
-            with --columns",
-    obtain: "Langfuse: GET /api/public/traces/ID, or the JSON of a trace, or an export of observations. \
-             Phoenix: GET /v1/projects/P/spans, or client.spans.get_spans_dataframe().to_json(orient='records', \
-             lines=True). LangSmith: client.list_runs(), one run per line. Weave: client.get_calls(), one call per \
-             line, or Export to JSON lines. MLflow: mlflow.search_traces().to_json(orient='records', lines=True).",
-    exact: "Times in the resolution of the file (Phoenix data frames: milliseconds), nesting of spans, model names, \
-            token counts of the innermost calls, tools.",
-    inferred: "As for otlp. A span without a kind, but with model and tokens, is a call. Times without a zone are UTC. A \
-              duration without a unit has that of a numeric start, or nanoseconds in ClickHouse; any other gets a warning. \
-              Patches of LangSmith and events of BeeAI are merged.",
-    keys: &["start_time", "parent_id", "traceId", "parentObservationId"],
-    sniff,
-    companions: no_companions,
-    units: each_alone,
-    marks: spans::marks,
-    read: |files, context| read(files, ImportRules::Current, context),
-};
-
-fn sniff(head: &Head<'_>) -> Option<&'static str> {
+pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     if let Some((_product, evidence)) = detect_product(&KeyShape::new(head.start)) {
         return Some(evidence);
     }
@@ -135,5 +113,5 @@ pub(super) fn read(files: &[SourceFile], rules: ImportRules, context: &mut Impor
         });
         spans.extend(rows.finish(context).into_iter().map(|span| Span { file: index, ..span }));
     }
-    spans::traces(ROW.name, producer, files, spans, rules, context)
+    spans::traces(OBSERVATIONS.name, producer, files, spans, rules, context)
 }

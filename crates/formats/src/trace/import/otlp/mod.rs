@@ -6,37 +6,15 @@ mod otel;
 
 use serde_json::Value;
 
-use super::importer::{Importer, each_alone, no_companions};
 use super::observations;
 use super::spans::position::{DocumentPosition, values};
 use super::spans::{self, KeyShape, Span};
 use crate::table::{Head, ImportContext, SourceFile, json};
+use crate::trace::formats::OTLP;
 use crate::trace::model::Trace;
 use crate::trace::rules::ImportRules;
 
-/// Registry entry.
-pub(super) static ROW: Importer = Importer {
-    name: "otlp",
-    about: "OpenTelemetry spans: OTLP JSON or JSON lines, Grafana Tempo exports, Jaeger UI JSON, MLflow trace JSON",
-    obtain: "OpenTelemetry: the collector's file exporter (format: json), or an OTLP file exporter in the program. \
-             Tempo: GET /api/traces/ID, or Export in Grafana's trace view. \
-             Jaeger: JSON, at the top right of a trace, or GET /api/traces/ID. \
-             MLflow: trace.to_json(), or traces.json among the artifacts of a trace.",
-    exact: "Times in microseconds, nesting of spans, model names, token counts, tools, error types, and agents that \
-            spans name (gen_ai.agent.name and similar attributes).",
-    inferred: "Of nested model spans with one response, only the innermost counts as a call. Without an agent name, the agent is the service \
-              or the root span. Concurrent agents with the same name get a number each. Without links, a call follows \
-              the previous tools and call of its agent. A call or tool without an end lasts until the next step of its \
-              agent. Time in failed calls without output tokens is lost. Files with spans of one trace are one run.",
-    keys: &["resourceSpans", "scopeSpans", "spanId", "traceId"],
-    sniff,
-    companions: no_companions,
-    units: each_alone,
-    marks: spans::marks,
-    read: |files, context| read(files, ImportRules::Current, context),
-};
-
-fn sniff(head: &Head<'_>) -> Option<&'static str> {
+pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     let shape = KeyShape::new(head.start);
     let spans = ["resourceSpans", "resource_spans"];
     if is_protobuf(head.start) {
@@ -88,7 +66,7 @@ pub(super) fn read(files: &[SourceFile], rules: ImportRules, context: &mut Impor
             span.file = index;
         }
     }
-    spans::traces(ROW.name, product, files, spans, rules, context)
+    spans::traces(OTLP.name, product, files, spans, rules, context)
 }
 
 /// Adds the spans of a document of OTLP, Tempo, `MLflow` or Jaeger, or of a list of such documents. Returns the product

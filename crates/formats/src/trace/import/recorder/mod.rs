@@ -12,7 +12,6 @@ use crate::engine::{SortedMap, SortedSet};
 use crate::problem::{first_few, plural};
 use crate::table::json::at;
 use crate::table::{Head, ImportContext, SourceFile};
-use crate::trace::import::importer::{Importer, each_alone, no_companions, no_marks};
 use crate::trace::import::mapping::parts::Mapping;
 use crate::trace::import::{naming, session, table};
 use crate::trace::model::{Quality, Trace, TraceStep};
@@ -24,24 +23,8 @@ const MAX_NAMED_KEYS: usize = 5;
 /// The agent of all calls. Threads say which worker made a call, and not in which role.
 const AGENT: &str = "llm";
 
-/// Registry entry.
-pub(super) static ROW: Importer = Importer {
-    name: RECORDER_FORMAT,
-    about: "files of `brooks record`",
-    obtain: "Run a Python or Node program as in `brooks record -o run.jsonl -- python job.py`.",
-    exact: "The start, duration, status, model, tokens, task and thread of every attempt, and the provider's rate limits.",
-    inferred: "Workers, batches, stages and shared servers follow from the times. Threads that take turns and never \
-              overlap are taken to wait for each other.",
-    keys: &["recorder", "start", "duration_s", "task"],
-    sniff,
-    companions: no_companions,
-    units: each_alone,
-    marks: no_marks,
-    read: |files, context| read(files, ImportRules::Current, context),
-};
-
 /// Recognises any version of the format, so that a newer one is not mistaken for a home-made table.
-fn sniff(head: &Head<'_>) -> Option<&'static str> {
+pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     container::is_recording(head.start).then_some("the key recorder")
 }
 

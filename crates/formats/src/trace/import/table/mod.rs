@@ -74,7 +74,6 @@ use crate::engine::{SortedMap, SortedSet};
 use crate::problem::Note;
 use crate::table::commas::{Commas, SETTLED_BY};
 use crate::table::{self, CellValue, DataTable, Head, ImportContext, SourceFile};
-use crate::trace::import::importer::{Importer, each_alone, no_companions, no_marks};
 use crate::trace::import::mapping::parts::{FieldPart, Mapping};
 use crate::trace::import::mapping::{headerless, records};
 use crate::trace::import::observations;
@@ -88,32 +87,6 @@ pub(crate) use draft::Draft;
 pub(super) use evidence::sniff;
 pub(crate) use evidence::{ANY_TABLE, WITHOUT_DURATIONS, lone_duration};
 pub(crate) use pools::read_spans_as_pool;
-
-/// Returns this importer, which detects its files with `sniff`.
-pub(super) const fn importer(sniff: fn(&Head<'_>) -> Option<&'static str>) -> Importer {
-    Importer {
-        name: "table",
-        about: "any table of calls in CSV, .xlsx, JSON lines or Parquet; kv-cache-tester, Azure LLM inference, Mooncake and \
-                BurstGPT are recognized by their columns, and so is the stream-json output of Claude Code",
-        obtain: "Write one row per call with its request id, agent, model, tokens, start, and end or duration. Describe any other log with \
-                 --columns, as docs/how-to/calls.md explains. The public traces are at \
-                 github.com/callanjfox/kv-cache-tester, Azure/AzurePublicDataset, kvcache-ai/Mooncake and HPMLL/BurstGPT.",
-        exact: "The values of columns: times, agents, models, tokens, tools, tasks, rounds, runs and parents. In \
-                kv-cache-tester also subagents and the time to the first token.",
-        inferred: "Columns are matched by name, and units of times by size, unless --columns or a known format defines them; \
-                  every match is reported. In kv-cache-tester, dependencies follow from the order of time, and the start of \
-                  a subagent from its duration. A log without durations can be priced, but not simulated. A lone time stamp is the start or the \
-                  end of its call, whichever fits the order of the calls. Without request ids, a pause of ten minutes ends a \
-                  request. Time in failed calls without output tokens is lost. Copies of a row and frames of a stream are \
-                  one call, missing durations are estimated, and starts are repaired if stamps are coarse or late.",
-        keys: &["start", "end", "duration", "agent"],
-        sniff,
-        companions: no_companions,
-        units: each_alone,
-        marks: no_marks,
-        read: |files, context| read(files, ImportRules::Current, context),
-    }
-}
 
 /// The code of the note on a table whose rows are spans. Any mapping turns that reading off.
 pub(crate) const READ_AS_SPANS: &str = "rows-read-as-spans";

@@ -15,8 +15,6 @@ const SLOW_EDIT_FACTOR: f64 = 3.0;
 /// The resulting limit on the time of an edit is kept between these bounds, in seconds.
 const MIN_EDIT_LIMIT_S: f64 = 5.0;
 const MAX_EDIT_LIMIT_S: f64 = 60.0;
-/// Claude Code stops commands after ten minutes by default, so a longer tool call includes a wait.
-const CLAUDE_CODE_TIMEOUT_S: f64 = 600.0;
 /// A gap of more seconds than this between an agent's steps is taken to mean that the session was left and resumed.
 const LONGEST_GAP_S: f64 = 300.0;
 /// For each kind of step, the seconds above which it may include a break, such as a hung request or a closed laptop.
@@ -249,7 +247,7 @@ fn permission_waits(trace: &Trace) -> Vec<Vec<Span>> {
     let seconds = |step: &TraceStep| (step.end - step.start).as_secs();
     let fastest_edit = tools().filter(|step| is_edit(trace, step)).map(seconds).fold(f64::INFINITY, f64::min);
     let edit_limit = (SLOW_EDIT_FACTOR * fastest_edit).clamp(MIN_EDIT_LIMIT_S, MAX_EDIT_LIMIT_S);
-    let tool_limit = if trace.header.source.format == "claude-code" { CLAUDE_CODE_TIMEOUT_S } else { f64::INFINITY };
+    let tool_limit = trace.header.source_format().tool_timeout_s.unwrap_or(f64::INFINITY);
 
     let mut waits = vec![Vec::new(); trace.header.agents.len()];
     for step in tools() {

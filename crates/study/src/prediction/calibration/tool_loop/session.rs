@@ -74,9 +74,8 @@ impl LoggedSession {
         let has_estimated_output = trace.quality("gen_ai.usage.output_tokens") == Some(Quality::Estimated);
         let breaks = Breaks::new(trace);
         let origin = timestamp::parse(&trace.header.origin).map(|origin| origin.at);
-        // Only Codex reports the usage windows of a subscription, so only its calls need an absolute time.
-        let is_codex = trace.header.source.format.starts_with("codex");
-        let metering_origin = if is_codex { origin } else { None };
+        // Only calls that report the usage windows of a subscription need an absolute time.
+        let metering_origin = if trace.header.source_format().reports_usage_windows { origin } else { None };
 
         let mut session = LoggedSession { has_estimated_output, ..LoggedSession::default() };
         // Measuring the time also records when the session used its workers.
