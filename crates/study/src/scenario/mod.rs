@@ -15,6 +15,7 @@ mod defaults;
 pub mod extrapolation;
 mod file;
 mod from_plan;
+mod key;
 pub mod keys;
 mod leads;
 pub mod learned_profile;

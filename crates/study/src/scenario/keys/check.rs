@@ -6,7 +6,7 @@
 //! "Baseline" has two meanings in the descriptions. Under `assert` it is the team that speedups are measured against,
 //! and under `check` it is the stored results. A workflow is "under a load" if `workload.requests` runs it many times.
 
-use crate::scenario::keys::key::{AGENTS, Expects, Key, MAX_REPLICATIONS, Section, key, needed, section};
+use crate::scenario::key::{AGENTS, Expects, Key, MAX_REPLICATIONS, Section, key, needed, section};
 
 pub(super) static ASSERT: Section = Section {
     about: "Condition on the curve.",

@@ -12,7 +12,7 @@
 //! - In an assigned team the tasks are given to the agents. In other teams the agents claim them.
 //! - A log deviation is the standard deviation of the logarithm of a time.
 
-use crate::scenario::keys::key::{Expects, Key, Section, key, section};
+use crate::scenario::key::{Expects, Key, Section, key, section};
 use crate::team::ContextWindow;
 
 pub(super) const ANY_NUMBER: Expects = Expects::Number(-1e12, 1e12);

@@ -14,8 +14,8 @@
 //! - A digest is a hash. It lets brooks recognise a run, a file or a graph without storing it.
 //! - In a recording with rounds, the agents act in lockstep: each round ends before the next one starts.
 
+use crate::scenario::key::{Expects, Section, key, needed, section};
 use crate::scenario::keys::habits::{ANY_NUMBER, HABITS, INPUT, NON_NEGATIVE};
-use crate::scenario::keys::key::{Expects, Section, key, needed, section};
 
 pub(super) static BEHAVIOUR: Section = section(
     "Learned policy: actions by observation. Written by brooks calibrate.",

@@ -12,24 +12,22 @@
 mod check;
 mod habits;
 mod job_kinds;
-mod key;
 mod learned_profile;
 pub mod prices;
 pub mod profile;
 mod workflow;
 mod workload;
 
-pub(super) use crate::scenario::keys::key::{key, needed, section};
+pub use crate::scenario::key::{Expects, Key, MAX_AGENTS, MAX_REPLICATIONS, MAX_RESOURCES, Section};
 #[doc(hidden)]
 pub use job_kinds::meanings_by_job;
-pub use key::{Expects, Key, MAX_AGENTS, MAX_REPLICATIONS, MAX_RESOURCES, Section};
 pub(super) use workflow::{ENTRY, GROUPS, MOST_NESTED_GROUPS, NESTED_ENTRY, unnested};
 
 use std::sync::LazyLock;
 
 use crate::problem::quantity::Unit;
+use crate::scenario::key::{AGENTS, key, needed, section};
 use crate::scenario::keys::check::{ASSERT, CHECK};
-use crate::scenario::keys::key::AGENTS;
 use crate::scenario::keys::prices::PRICES;
 use crate::scenario::keys::profile::{ESCALATION, PROFILE_OR_NAME};
 pub(super) use crate::scenario::keys::workload::WORKLOAD;

@@ -1,6 +1,6 @@
 //! Keys of prices, and of price files.
 
-use crate::scenario::keys::key::{Expects, Section, key, needed, section};
+use crate::scenario::key::{Expects, Section, key, needed, section};
 
 const PRICE: Expects = Expects::Number(0.0, 1e9);
 const TOKENS: Expects = Expects::Count(0, 1_000_000_000);

@@ -1,8 +1,8 @@
 //! Keys of a profile: latency, tokens, batching and faults of one kind of agent.
 
 use crate::problem::quantity::Unit;
+use crate::scenario::key::{Expects, Key, MAX_AGENTS, Section, key, needed, section};
 use crate::scenario::keys::habits::HABITS;
-use crate::scenario::keys::key::{Expects, Key, MAX_AGENTS, Section, key, needed, section};
 use crate::scenario::keys::learned_profile::BEHAVIOUR;
 use crate::scenario::keys::prices::PRICES;
 use crate::scenario::sections::tool_loop::TOOL_LOOP;

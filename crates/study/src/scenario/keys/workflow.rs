@@ -4,7 +4,7 @@
 //! group of entries. A role is the name of a step, such as `planner`, and may occur several times.
 
 use crate::problem::quantity::Unit;
-use crate::scenario::keys::key::{Expects, Key, Section, key, needed, section};
+use crate::scenario::key::{Expects, Key, Section, key, needed, section};
 use crate::scenario::keys::prices::{MODEL_PRICES, PRICES};
 use crate::workload::MAX_TASKS;
 

@@ -1,7 +1,7 @@
 //! Keys of `workload`: one generator, a list of tasks, a task file or plan, a recorded run, or a workflow.
 
 use crate::problem::quantity::Unit;
-use crate::scenario::keys::key::{Expects, Key, Section, key, needed, section};
+use crate::scenario::key::{Expects, Key, Section, key, needed, section};
 use crate::scenario::keys::profile::PROFILE_OR_NAME;
 use crate::scenario::keys::workflow::{
     CACHE_LIFETIME, COLUMNS, HISTORY, ITEMS, MODELS, READING, REQUESTS, SPEAKERS, WORKFLOW,

@@ -2,7 +2,7 @@
 //! team and the architecture.
 
 use crate::architecture::Architecture;
-use crate::scenario::keys::{Expects, Section, key, needed, section};
+use crate::scenario::key::{Expects, Section, key, needed, section};
 use crate::scenario::resolver::Resolver;
 use crate::scenario::syntax::node::Node;
 use crate::spec::Rules;

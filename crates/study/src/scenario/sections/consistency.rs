@@ -13,7 +13,7 @@
 use crate::engine::{Dist, Time};
 use crate::problem::quantity::Unit;
 use crate::problem::{Problem, Problems};
-use crate::scenario::keys::{Expects, Section, key, needed, section};
+use crate::scenario::key::{Expects, Section, key, needed, section};
 use crate::scenario::resolver::{Resolver, ScenarioDocument, duration, file_at};
 use crate::scenario::syntax::node::{Node, NodeKind};
 use crate::team::{

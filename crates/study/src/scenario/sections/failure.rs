@@ -2,7 +2,7 @@
 
 use crate::engine::Time;
 use crate::problem::Problems;
-use crate::scenario::keys::{Expects, MAX_AGENTS, Section, key, needed, section};
+use crate::scenario::key::{Expects, MAX_AGENTS, Section, key, needed, section};
 use crate::scenario::resolver::{Resolver, ScenarioDocument, duration, value_or_default};
 use crate::scenario::syntax::node::Node;
 use crate::spec::{Checkpointing, FailureSpec, ScriptedCrash};

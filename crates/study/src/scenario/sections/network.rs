@@ -3,7 +3,7 @@
 use crate::engine::Time;
 use crate::problem::plural;
 use crate::problem::quantity::Unit;
-use crate::scenario::keys::{Expects, MAX_AGENTS, Section, key, needed, section};
+use crate::scenario::key::{Expects, MAX_AGENTS, Section, key, needed, section};
 use crate::scenario::resolver::{Resolver, duration};
 use crate::scenario::syntax::node::{Node, NodeKind};
 use crate::spec::{BoardPlacement, Disruption, NetworkSpec, Severed};

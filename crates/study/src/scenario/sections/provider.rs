@@ -5,7 +5,7 @@ use crate::problem::quantity::Unit;
 use crate::problem::suggest::suggestion;
 use crate::problem::{Problems, one_line};
 use crate::scenario::built_ins::RETRY_AFTER_MODEL;
-use crate::scenario::keys::{Expects, Section, key, needed, section};
+use crate::scenario::key::{Expects, Section, key, needed, section};
 use crate::scenario::resolver::{Resolver, ScenarioDocument, duration};
 use crate::scenario::sections::stated_limits::{
     ANY, StatedLimit, allowances, is_amount_key, named_model, stated_limits,

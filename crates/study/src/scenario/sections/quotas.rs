@@ -2,7 +2,7 @@
 
 use crate::engine::Time;
 use crate::problem::Problems;
-use crate::scenario::keys::{Expects, Section, key, needed, section};
+use crate::scenario::key::{Expects, Section, key, needed, section};
 use crate::scenario::resolver::{Resolver, ScenarioDocument, duration};
 use crate::scenario::syntax::node::Node;
 use crate::spec::QuotaSpec;

@@ -3,8 +3,8 @@
 use crate::engine::SortedSet;
 use crate::problem::{Problems, one_line, yaml};
 use crate::scaling::shared_server::SharedServer;
+use crate::scenario::key::{Expects, Section, key, section};
 use crate::scenario::keys::profile::{CONTENTION, SLOTS};
-use crate::scenario::keys::{Expects, Section, key, section};
 use crate::scenario::resolver::ScenarioDocument;
 use crate::scenario::syntax::node::{Node, quoted};
 use crate::scenario::workflow::runs::RecordedRuns;

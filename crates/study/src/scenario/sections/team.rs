@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use crate::engine::SortedSet;
 use crate::scenario::default_profile::{TEAM_PROFILE, team_profile};
-use crate::scenario::keys::MAX_AGENTS;
+use crate::scenario::key::MAX_AGENTS;
 use crate::scenario::logged_load::LoggedLoad;
 use crate::scenario::resolver::{GivenKey, Resolver};
 use crate::scenario::sections::profile::{ResolvedProfile, ScenarioPrices};

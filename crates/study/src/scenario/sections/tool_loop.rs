@@ -6,7 +6,7 @@
 
 use crate::engine::key_of;
 use crate::problem::quantity::Unit;
-use crate::scenario::keys::{Expects, Key, Section, key, section};
+use crate::scenario::key::{Expects, Key, Section, key, section};
 use crate::scenario::resolver::Resolver;
 use crate::scenario::syntax::node::Node;
 use crate::team::tool_loop::{Effort, Efforts, Setup, Teamwork, ToolLoop};
