@@ -122,7 +122,7 @@ fn replay_to_json(args: &TraceArgs, prices: Option<PathBuf>, command: &str) -> R
     report.bill_check = billing.check();
     report.rank_roles();
 
-    let mut warnings = Vec::from_iter(shown_run.iter().map(|note| note.text().to_owned()));
+    let mut warnings: Vec<String> = shown_run.iter().map(|note| note.text().to_owned()).collect();
     for note in outcome.notes.iter().filter(|note| note.is_warning() && note.code() != DAMAGED_ROWS) {
         warnings.push(ImportCaller::Python.hint_note(note.clone()).text().to_owned());
     }

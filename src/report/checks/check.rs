@@ -51,8 +51,8 @@ pub fn to_text(entries: &[CheckedScenario], strict: bool, color: bool) -> String
 }
 
 pub(crate) fn screen(entries: &[CheckResult], strict: bool, length: Length) -> Document {
-    let verdicts = entries.iter().flat_map(|entry| entry.headline(strict)).collect();
-    document(entries, verdicts, length)
+    let verdicts: Vec<String> = entries.iter().flat_map(|entry| entry.headline(strict)).collect();
+    document(entries, &verdicts, length)
 }
 
 /// Returns the text of a review, without verdicts.
@@ -66,9 +66,10 @@ pub(crate) struct Review<'a>(pub(crate) &'a [CheckResult]);
 impl Report for Review<'_> {
     fn document(&self, detail: Detail) -> Document {
         let Review(entries) = *self;
-        let summaries = entries.iter().map(|entry| format!("{}: {}", entry.scenario, entry.summary())).collect();
+        let summaries: Vec<String> =
+            entries.iter().map(|entry| format!("{}: {}", entry.scenario, entry.summary())).collect();
         let on_screen = if detail.is_verbose { Length::Verbose } else { Length::Screen };
-        document(entries, summaries, if detail.is_terminal() { on_screen } else { Length::Full })
+        document(entries, &summaries, if detail.is_terminal() { on_screen } else { Length::Full })
     }
 
     fn json(&self) -> Value {
@@ -97,7 +98,7 @@ pub(crate) enum Length {
 }
 
 /// Lays out the headline, the tables and the remarks.
-fn document(entries: &[CheckResult], headline: Vec<String>, length: Length) -> Document {
+fn document(entries: &[CheckResult], headline: &[String], length: Length) -> Document {
     let mut document = Document::default();
     document.headline(headline.iter().map(|line| one_line(line)));
     add_run_tables(&mut document, entries, length);

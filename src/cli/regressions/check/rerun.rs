@@ -143,7 +143,7 @@ pub(super) fn note_gaps(run: &RunComparison, result: &mut CheckResult) {
     }
 
     let is_cost_judged = run.metric(RunMetricKind::Cost).is_some_and(|cost| cost.doubt.is_none());
-    if is_cost_judged && run.uncounted_share != [0.0; 2] {
+    if is_cost_judged && run.uncounted_share.iter().any(|&share| share > 0.0) {
         let [before, now] = run.uncounted_share.map(number::percent);
         result
             .notes

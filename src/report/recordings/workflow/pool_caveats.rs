@@ -1,5 +1,6 @@
 //! What one recording of a pool assumes, and what it leaves out.
 
+use crate::engine::Time;
 use crate::prediction::what_if::WorkflowSweep;
 use crate::report::render::number;
 use crate::trace::pool::{SlotsPerWorker, WorkerPool};
@@ -34,7 +35,7 @@ fn has_other_sizes(answer: &WorkflowSweep) -> bool {
 /// States the time before the first call and after the last, if it is notable. It also gives the time of the whole
 /// program for the `advised` number of workers.
 pub(in crate::report) fn describe_time_outside_calls(pool: &WorkerPool, advised: Option<(u32, f64)>) -> Option<String> {
-    let [before, after] = pool.notable_time_outside_calls()?.map(|time| time.as_secs());
+    let [before, after] = pool.notable_time_outside_calls()?.map(Time::as_secs);
     let recorded = number::seconds(before + pool.duration.as_secs() + after);
     let total = match advised {
         Some((workers, seconds)) if workers as usize != pool.workers => {

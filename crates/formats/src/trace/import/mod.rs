@@ -47,7 +47,7 @@ pub use crate::compat::paths::trace_import::*;
 #[doc(hidden)]
 pub use crate::table::Head;
 
-use crate::table::{ImportContext, SourceFile};
+use crate::table::ImportContext;
 use crate::trace::formats::{self, with_formats};
 use crate::trace::model::Trace;
 use crate::trace::rules::ImportRules;
@@ -57,7 +57,7 @@ pub(crate) const TABLE_FORMAT: &str = formats::TABLE.name;
 /// The names of the importers of spans. The first follows a mapping that only names the keys of fields.
 pub(crate) const SPAN_FORMATS: [&str; 2] = [formats::OBSERVATIONS.name, formats::OTLP.name];
 
-type ReadByRules = fn(&[SourceFile], ImportRules, &mut ImportContext) -> Vec<Trace>;
+type ReadByRules = fn(&[crate::table::SourceFile], ImportRules, &mut ImportContext) -> Vec<Trace>;
 
 macro_rules! importers {
     ($($(#[$condition:meta])? $id:ident, $read:path, { $($function:ident: $path:path),* $(,)? }, $facts:tt)*) => {
@@ -99,7 +99,7 @@ pub fn companions(importer: &Importer, head: &Head<'_>) -> Vec<String> {
 /// Reads the files of a unit by the rules of some release.
 pub(crate) fn read_by_rules(
     importer: &Importer,
-    files: &[SourceFile],
+    files: &[crate::table::SourceFile],
     rules: ImportRules,
     context: &mut ImportContext,
 ) -> Vec<Trace> {

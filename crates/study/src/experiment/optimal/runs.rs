@@ -46,6 +46,7 @@ impl Objective {
 
 /// The figures of a team's replications 0, 1, 2 and so on, with one column for each figure.
 #[derive(Clone, Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct Runs {
     /// Four columns with one value per replication: time, cost, quality, and cost with the time priced in.
     columns: [Vec<f64>; 4],

@@ -73,7 +73,7 @@ use reshape::Selection;
 use crate::engine::{SortedMap, SortedSet};
 use crate::problem::Note;
 use crate::table::commas::{Commas, SETTLED_BY};
-use crate::table::{self, CellValue, DataTable, Head, ImportContext, SourceFile};
+use crate::table::{self, CellValue, DataTable, ImportContext, SourceFile};
 use crate::trace::import::mapping::parts::{FieldPart, Mapping};
 use crate::trace::import::mapping::{headerless, records};
 use crate::trace::import::observations;

@@ -26,10 +26,11 @@ pub(super) fn is_wanted(name: &str, mapping: &Mapping, rules: ImportRules) -> bo
         Some(key) if key.states_tier() => StepField::Tier,
         Some(_) if mapping.has_running_totals() => return false,
         Some(UsageKey::Provider(ProviderKey::GeminiOutput | ProviderKey::GeminiThoughts)) => StepField::OutputTokens,
-        Some(UsageKey::Provider(ProviderKey::GeminiCache)) => StepField::CachedTokens,
+        Some(UsageKey::CacheRead | UsageKey::AnthropicRead | UsageKey::Provider(ProviderKey::GeminiCache)) => {
+            StepField::CachedTokens
+        }
         Some(UsageKey::Provider(ProviderKey::WriteForTwelveHours)) => StepField::CacheWriteTokens,
         Some(UsageKey::Input | UsageKey::Provider(_)) => StepField::InputTokens,
-        Some(UsageKey::CacheRead | UsageKey::AnthropicRead) => StepField::CachedTokens,
         Some(_) => StepField::CacheWriteTokens,
     };
     !mapping.fields.iter().any(|part| part.name == field.name() && part.path().is_none())

@@ -32,7 +32,7 @@ fn call_counts(sample: &RequestSample<'_>, side: usize, step: usize) -> Vec<usiz
 }
 
 /// Returns a finding if `step` has runaways. Its effect consists of the calls beyond the baseline's maximum.
-fn find_runaway(sample: &RequestSample<'_>, step: usize) -> Option<StepFinding> {
+fn find_runaway<'a>(sample: &RequestSample<'a>, step: usize) -> Option<StepFinding> {
     let counts_before = call_counts(sample, BEFORE, step);
     let most_before = *counts_before.iter().max()?;
     let most_now = call_counts(sample, NOW, step).into_iter().max()?;
@@ -44,16 +44,16 @@ fn find_runaway(sample: &RequestSample<'_>, step: usize) -> Option<StepFinding> 
         return None;
     }
 
-    let extra: Vec<&Call<'_>> = requests.iter().flat_map(|request| request.calls_of(step).skip(most_before)).collect();
-    let per_request = |read: fn(&Call<'_>) -> f64| {
+    let extra: Vec<&Call<'a>> = requests.iter().flat_map(|request| request.calls_of(step).skip(most_before)).collect();
+    let per_request = |read: fn(&Call<'a>) -> f64| {
         extra.iter().map(|call| read(call)).sum::<f64>() / sample.compared[NOW].len() as f64
     };
     let metric = StepMetric::Runaway(requests.len());
     let values = [most_before as f64, most_now as f64];
     Some(StepFinding {
         seconds: per_request(|call| call.share_s),
-        cost: per_request(|call| call.cost()),
-        tokens: per_request(|call| call.unpriced_tokens()),
+        cost: per_request(Call::cost),
+        tokens: per_request(Call::unpriced_tokens),
         certainty: Certainty::Suspected,
         ..StepFinding::new(Some(&sample.names[step]), metric, values, Evidence::NONE)
     })

@@ -136,11 +136,11 @@ impl<'a> ComparedStep<'_, 'a> {
         };
 
         let added_calls = now - before;
-        let mean_per_call = |read: fn(&Call<'_>) -> f64| mean(examples.iter().map(|call| read(call))).unwrap_or(0.0);
+        let mean_per_call = |read: fn(&Call<'a>) -> f64| mean(examples.iter().map(|call| read(call))).unwrap_or(0.0);
         Some(StepFinding {
             seconds: self.limit_to_added_delay(added_calls * mean_per_call(|call| call.share_s)),
-            cost: added_calls * mean_per_call(|call| call.cost()),
-            tokens: added_calls * mean_per_call(|call| call.unpriced_tokens()),
+            cost: added_calls * mean_per_call(Call::cost),
+            tokens: added_calls * mean_per_call(Call::unpriced_tokens),
             certainty,
             ..self.finding(metric, [before, now], test.add(&values, ANY_CHANGE))
         })

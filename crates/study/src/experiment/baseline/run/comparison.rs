@@ -90,6 +90,7 @@ pub struct RunMetric {
 
 /// The comparison of two runs.
 #[derive(Clone, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct RunComparison {
     /// In the order of [`RunMetricKind::ALL`], without the metrics that the baseline lacks.
     pub metrics: Vec<RunMetric>,
