@@ -176,7 +176,7 @@ impl RunWords<'_> {
         if before == now { format!("the same {workers} and {tasks}") } else { format!("{workers}, and {tasks}") }
     }
 
-    /// Says what a pass has ruled out: `at most 6 % less concurrency and 4 % more calls; no worse in cost`.
+    /// Says what a pass has ruled out: `allowing for chance, at most 4 % more calls; no worse in cost`.
     fn bounds(&self) -> String {
         let mut losses = Vec::new();
         let mut unharmed = Vec::new();
@@ -193,7 +193,7 @@ impl RunWords<'_> {
 
         let mut parts = Vec::new();
         if !losses.is_empty() {
-            parts.push(format!("at most {}", listed(&losses)));
+            parts.push(format!("allowing for chance, at most {}", listed(&losses)));
         }
         if !unharmed.is_empty() {
             parts.push(format!("no worse in {}", listed(&unharmed)));

@@ -198,3 +198,31 @@ fn verbose_replay_has_the_shares_of_the_plain_one() {
     assert!(!plain.is_empty());
     assert_eq!(plain, verbose);
 }
+
+#[test]
+fn a_pool_that_embeds_and_then_chats_with_hosted_models_gets_advice() {
+    let mut calls = Vec::new();
+    for task in 0..24 {
+        let thread = 1 + task % 4;
+        let start = 1.4 * (task / 4) as f64 + 0.13 * thread as f64;
+        let mut embedding = call(start, task, thread);
+        embedding["kind"] = "embedding".into();
+        embedding["model"] = "text-embedding-3-small".into();
+        embedding["output_tokens"] = Value::Null;
+        embedding["duration_s"] = (0.35 + 0.01 * (task % 5) as f64).into();
+        calls.extend([embedding, call(start + 0.4, task, thread)]);
+    }
+
+    let text = screen(&recorded(&calls), "sweep run.jsonl");
+
+    assert!(text.contains("24 tasks on 4 workers") && !text.contains("slow each other down"), "{text}");
+}
+
+#[test]
+fn a_recorder_file_can_be_swept_as_requests() {
+    let folder = recorded(&with(with(pool(12, 1), "run", 1), "run_s", 20));
+
+    let sweep = run(&folder, "sweep run.jsonl --columns as=requests --format json").json();
+
+    assert!(sweep["rows"].as_array().is_some_and(|rows| !rows.is_empty()));
+}

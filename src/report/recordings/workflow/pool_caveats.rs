@@ -37,9 +37,10 @@ fn has_other_sizes(answer: &WorkflowSweep) -> bool {
 pub(in crate::report) fn describe_time_outside_calls(pool: &WorkerPool, advised: Option<(u32, f64)>) -> Option<String> {
     let [before, after] = pool.notable_time_outside_calls()?.map(Time::as_secs);
     let recorded = number::seconds(before + pool.duration.as_secs() + after);
-    let total = match advised {
-        Some((workers, seconds)) if workers as usize != pool.workers => {
-            format!("would take {} instead of {recorded}", number::seconds(before + seconds + after))
+    let predicted = advised.map(|(workers, seconds)| (workers as usize, number::seconds(before + seconds + after)));
+    let total = match predicted {
+        Some((workers, time)) if workers != pool.workers && time != recorded => {
+            format!("would take {time} instead of {recorded} as recorded")
         }
         _ => format!("took {recorded}"),
     };

@@ -17,9 +17,22 @@ use crate::trace::workflow::{Workflow, WorkflowStep, role_stem};
 /// More concurrency does not help if it raises the throughput by less than this factor.
 const MIN_THROUGHPUT_GAIN: f64 = 1.1;
 /// The beginnings of the names of models that only their makers serve. One user's calls do not slow those servers down.
-const HOSTED: [&str; 14] = [
-    "claude", "sonnet", "opus", "haiku", "gemini", "gpt-3", "gpt-4", "gpt-5", "gpt-6", "chatgpt", "codex", "o1", "o3",
+const HOSTED: [&str; 15] = [
+    "claude",
+    "sonnet",
+    "opus",
+    "haiku",
+    "gemini",
+    "gpt-3",
+    "gpt-4",
+    "gpt-5",
+    "gpt-6",
+    "chatgpt",
+    "codex",
+    "o1",
+    "o3",
     "o4",
+    "text-embedding",
 ];
 
 /// A run in its orderings, the likely one first.
