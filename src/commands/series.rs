@@ -35,7 +35,7 @@ impl SeriesQuestion {
     pub(crate) fn advice(&self, pool: &ScenarioFile, command: &str) -> Result<SeriesAdvice, Problems> {
         let asked = if self.has_sizes { sizes_of(pool) } else { Vec::new() };
         let sweep = SeriesSweep::new(Arc::clone(&self.series), &asked, &|sizes| simulate(pool, sizes))?;
-        Ok(SeriesAdvice { sweep, command: command.to_owned() })
+        Ok(SeriesAdvice { sweep, command: command.to_owned(), files: "FILE".to_owned() })
     }
 
     /// Returns the warning for a caller that simulates the largest run, instead of asking for the answer.

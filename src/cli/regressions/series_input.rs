@@ -13,6 +13,7 @@ use crate::cli::terminal::console::{Console, Failure};
 use crate::experiment::baseline::BaselineDetails;
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::run::SeriesRecord;
+use crate::prediction::series::MeasuredSeries;
 use crate::problem::{Note, Problem, Problems};
 use crate::scenario::UsedBuiltIns;
 use crate::trace::read::Source as _;
@@ -27,6 +28,8 @@ pub(super) struct SeriesInput {
     pub(super) record: SeriesRecord,
     /// The notes on the import and on the prices.
     pub(super) notes: Vec<Note>,
+    /// True for a rehearsal in which the model's replies may have set the size.
+    pub(super) may_repeat_recorded_team: bool,
     import: BTreeMap<String, String>,
     prices: Option<String>,
     built_in: UsedBuiltIns,
@@ -83,7 +86,9 @@ impl SeriesInput {
         })?;
         let notes = [outcome.notes, billing.caveats()].concat();
         let prices = prices.map(|path| path.display().to_string());
-        Ok(Some(SeriesInput { record, notes, import, prices, built_in }))
+        let may_repeat_recorded_team = series.is_rehearsed()
+            && MeasuredSeries::new(path, &series, table).is_ok_and(|measured| measured.may_repeat_recorded_team());
+        Ok(Some(SeriesInput { record, notes, may_repeat_recorded_team, import, prices, built_in }))
     }
 
     /// Returns the sections of the series' baseline.

@@ -53,7 +53,11 @@ pub(in crate::cli) fn gather(folder: &Path) -> Result<Gathered, Failure> {
     let missing_shards = PlanFile::missing(&plans);
     let folders: Vec<PathBuf> = plans.iter().map(|(path, _)| path.clone()).collect();
     let Some((_, plan)) = plans.into_iter().next() else {
-        let hint = if table.is_file() { " (a pilot's folder has none; its page comes from sweep --html)" } else { "" };
+        let hint = if table.is_file() {
+            " (only a simulated sweep writes one; any other gets its page from sweep --html)"
+        } else {
+            ""
+        };
         return Err(no_sweep(folder, &format!("no plan.json in this folder or its shard-* subfolders{hint}")));
     };
 

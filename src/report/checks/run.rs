@@ -118,15 +118,26 @@ impl RunWords<'_> {
     fn causes_in_rehearsal(&self) -> Vec<String> {
         let run = self.run;
         let stated = self.stated_metric().map(|metric| metric.figure);
-        let changed = run.metrics.iter().filter(|metric| metric.verdict.is_some_and(CheckVerdict::is_change));
+        // An improvement is no reason for a regression.
+        let direction =
+            if run.first_with(CheckVerdict::Worse).is_some() { CheckVerdict::Worse } else { CheckVerdict::Better };
+        let changed = run.metrics.iter().filter(|metric| metric.verdict == Some(direction));
         let others = changed.filter(|metric| Some(metric.figure) != stated);
         let mut lines: Vec<String> = others.map(|metric| self.change(metric)).collect();
 
-        if let Some(concurrency) = run.concurrency_behind_time() {
-            lines.push(self.change(concurrency));
+        if run.metric(RunMetricKind::Time).is_some_and(|time| time.verdict == Some(direction)) {
+            lines.extend(run.concurrency_behind_time().map(|concurrency| self.change(concurrency)));
+            lines.extend(self.describe_busy_machine());
         }
         lines.extend(self.describe_more_refusals());
         lines
+    }
+
+    /// A rehearsed call has a recorded time, so a change in it points to the machine.
+    fn describe_busy_machine(&self) -> Option<String> {
+        let call = self.run.call_time_behind_time()?;
+        let when = if call.change > 0.0 { "" } else { " for the baseline" };
+        Some(format!("{}; unless the replies are new, the machine may have been busy{when}", self.change(call)))
     }
 
     fn describe_more_refusals(&self) -> Option<String> {

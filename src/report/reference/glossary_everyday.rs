@@ -48,4 +48,18 @@ pub(in crate::report) static EVERYDAY: &[(&str, &str, &[&str])] = &[
          `per: speaker` runs once for each of the `workload.speakers`. Example: brooks sweep group-chat",
         &["swarm", "supervisor"],
     ),
+    (
+        "series",
+        "A recording of one program at several sizes, which `brooks record -n 2,4` makes. Its sweep shows the measured \
+         time and cost of each size, and whether the work is fixed or grows with the team. Example: brooks sweep \
+         traces/debate.jsonl",
+        &["rehearsal"],
+    ),
+    (
+        "rehearsal",
+        "A run of your unchanged program in which the model's replies come from a file, so that it needs no key and \
+         costs no tokens. `brooks record --replies` keeps the replies, and `brooks rehearse` runs any sizes with them. \
+         A reply is borrowed if it was used before, or belongs to an unrelated request.",
+        &["series"],
+    ),
 ];

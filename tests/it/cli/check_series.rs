@@ -159,7 +159,30 @@ fn slower_provider_passes_a_real_series_with_a_warning() {
 #[test]
 fn small_real_series_is_inconclusive_and_names_rehearse() {
     let small = Program { tasks: 8, ..REAL };
-    assert!(run(&rerun(small, small, &[2, 4]), "check").exits(4).stdout.contains("brooks rehearse"));
+    let screen = run(&rerun(small, small, &[2, 4]), "check").exits(4).stdout;
+    assert!(screen.contains("--replies") && !screen.contains("log 20"), "{screen}");
+
+    let advice = run(&project(&[("job.jsonl", &small.log(&[2, 4]))]), "baseline record job.jsonl").done();
+    assert!(advice.contains("brooks rehearse") && !advice.contains("Commit the file"), "{advice}");
+}
+
+#[test]
+fn failed_rehearsal_blames_the_machine_only_for_slower_calls_and_lists_no_improvement() {
+    let screen = |now| run(&rerun(REHEARSED, now, &[2]), "check").exits(1).stdout;
+
+    assert!(screen(Program { call_s: 2.6, ..REHEARSED }).contains("busy"));
+    assert!(!screen(Program { cap: 1, ..REHEARSED }).contains("busy"));
+    assert!(!screen(Program { call_s: 1.0, prompt: 2000, ..REHEARSED }).contains("takes"));
+}
+
+#[test]
+fn borrowed_replies_widen_the_tolerance_of_the_calls() {
+    let before = Program { tasks: 38, ..REHEARSED }.log(&[8]);
+    for (reply, verdict, code) in [("exact", "worse", 1), ("borrowed", "equivalent", 0)] {
+        let now = Program { tasks: 40, ..REHEARSED }.log(&[8]).replace("exact", reply);
+        let series = series(&rewritten("job.jsonl", &before, &now), "", code);
+        assert_eq!(series["sizes"][0]["run"]["metrics"]["llm_calls"]["verdict"], verdict);
+    }
 }
 
 #[test]

@@ -106,6 +106,33 @@ fn growing_work_is_estimated_up_to_four_times_the_largest_size() {
     assert_near(&answer["rows"][3]["cost.mean"], 76_800.0 * INPUT_PRICE + 4800.0 * OUTPUT_PRICE, 0.005);
 }
 
+/// Returns calls that the agents share evenly, and make one after another.
+fn team(size: usize, calls: usize) -> Vec<Value> {
+    (0..calls).map(|index| call(size, index / size, index, index % size)).collect()
+}
+
+#[test]
+fn calls_that_outgrow_the_team_follow_a_line_or_a_parabola() {
+    for (at_2, at_4, at_16) in [(3, 7, 31.0), (4, 10, 46.0), (4, 16, 256.0), (6, 20, 272.0)] {
+        let folder = recorded(&[team(2, at_2), team(4, at_4)]);
+        let estimate = &sweep(&folder, "-n 16")["rows"][2];
+
+        assert_eq!(estimate["llm_calls.mean"], at_16);
+        assert_eq!(estimate["input_tokens.mean"], 1000.0 * at_16);
+        assert!(estimate["makespan_s.mean"].as_f64().unwrap() >= at_16 / 16.0);
+        assert!(run(&folder, "sweep run.jsonl -n 16").done().contains("two sizes also fit"));
+    }
+}
+
+#[test]
+fn third_size_decides_on_the_shape_of_the_calls() {
+    let folder = recorded(&[team(2, 5), team(4, 13), team(8, 29)]);
+
+    assert_eq!(sweep(&folder, "-n 32")["rows"][3]["llm_calls.mean"], 125.0);
+    assert!(!run(&folder, "sweep run.jsonl -n 32").done().contains("two sizes also fit"));
+    assert!(run(&folder, "sweep run.jsonl").done().contains("brooks sweep run.jsonl -n 16,32"));
+}
+
 #[test]
 fn gustafsons_law_holds_for_a_debate_of_constant_time() {
     let answer = sweep(&recorded(&[debate(2), debate(4), debate(8)]), "");
@@ -184,6 +211,28 @@ fn rehearsal_that_repeats_one_team_gives_no_advice_unless_all_requests_were_exac
     assert!(doubt(&doubted, "model_decides_size")["text"].as_str().unwrap().contains("record -n"));
     assert_eq!((&doubted["chosen"], sources(&doubted).len()), (&json!([]), 2));
     assert_eq!((&exact["chosen"][0]["agents"], &exact["doubts"]), (&json!(4), &json!([])));
+}
+
+#[test]
+fn planner_is_told_from_a_pool_with_two_sizes() {
+    // The recording had four workers, and the first `new` requests are not in it.
+    let rehearsed = |size, cap, new: usize| {
+        let mut calls = with(with(pool(size, cap), "rehearsed", "exact"), "recorded_peak", 4);
+        for call in &mut calls[..new] {
+            call["rehearsed"] = "similar".into();
+        }
+        calls
+    };
+
+    for planner in [[rehearsed(2, 4, 1), rehearsed(8, 4, 1)], [rehearsed(2, 4, 1), rehearsed(4, 4, 0)]] {
+        let folder = recorded(&planner);
+        assert!(doubt(&sweep(&folder, ""), "model_decides_size")["text"].as_str().unwrap().contains("--replies"));
+        assert!(run(&folder, "baseline record run.jsonl").exits(0).stderr.contains("may set the size"));
+    }
+    for (larger, cap, new) in [(8, 4, 0), (8, 99, 24), (8, 6, 24), (4, 99, 24)] {
+        let answer = sweep(&recorded(&[rehearsed(2, cap, new), rehearsed(larger, cap, new)]), "");
+        assert_eq!(answer["doubts"], json!([]), "{larger} {cap} {new}");
+    }
 }
 
 #[test]

@@ -95,6 +95,6 @@ impl RunClock {
 
     pub(in crate::cli) fn stop(self, size: Option<u32>) -> RunLabel {
         let start = self.date.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default().as_secs_f64();
-        RunLabel { start, seconds: self.started.elapsed().as_secs_f64(), size }
+        RunLabel { start, seconds: self.started.elapsed().as_secs_f64(), size, recorded_peak: None }
     }
 }

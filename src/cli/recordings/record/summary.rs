@@ -100,9 +100,13 @@ pub(super) fn note_on_missing_replies(calls: usize) -> Note {
 pub(super) fn print_kept_replies(console: &Console, path: &Path, count: usize) {
     let noun = if count == 1 { "reply" } else { "replies" };
     console.status(&format!(
-        "Kept {} {noun} in {} for brooks rehearse. It holds the model's replies as text, which may quote your prompts.",
+        "Kept {} {noun} in {}. It holds the model's replies as text, which may quote your prompts.",
         number::count(count as u64),
         shown(path)
+    ));
+    console.status(&format!(
+        "To run other sizes offline, put {{n}} for the size in your command: brooks rehearse {} -n 2,4,8 -- COMMAND",
+        shell_os_word(path.as_os_str())
     ));
 }
 

@@ -33,6 +33,7 @@ use crate::cli::terminal::interrupt;
 use crate::cli::terminal::progress::Progress;
 use crate::experiment::scenario_notes::NO_EFFECT;
 use crate::problem::{Note, first_few, one_line, plural};
+use crate::report::render::number;
 use crate::scenario::MinuteLimits;
 use crate::trace::recorder::RecordedProgram;
 use crate::trace::rehearsal::{ReplyFile, ReplyFileError, TypedLimits};
@@ -41,6 +42,9 @@ const DUMMY_KEY: &str = "brooks-rehearsal";
 /// Clients read these in either case.
 const PROXY_VARIABLES: [&str; 3] = ["http_proxy", "https_proxy", "all_proxy"];
 const MAX_NAMED_HOSTS: usize = 3;
+/// Replies are late if they take this share longer than planned, and this many seconds longer on average.
+const LATE_SHARE: f64 = 0.15;
+const LATE_SECONDS: f64 = 0.1;
 
 #[derive(Debug, clap::Args)]
 #[command(override_usage = "brooks rehearse FILE -n SIZES [OPTIONS] -- COMMAND...", after_help = EXAMPLE)]
@@ -213,7 +217,8 @@ impl Rehearsal<'_> {
             self.progress.count_calls(size, stand_in.answered());
             stand_in.fault().is_some()
         })?;
-        let label = clock.stop(Some(size));
+        let mut label = clock.stop(Some(size));
+        label.recorded_peak = self.replies.index.peak_of_other_sizes(size);
         let last_lines = process.into_last_lines();
 
         let mut calls = folder.read()?;
@@ -221,6 +226,11 @@ impl Rehearsal<'_> {
         for note in
             summary::notes_on_hooks(&calls.hooks).into_iter().chain(note_on_refusals(size, &calls.hooks.refused))
         {
+            self.console.tell(note);
+        }
+
+        let seconds = [stand_in.planned_seconds(), calls.rehearsed_seconds()];
+        if let Some(note) = note_on_late_replies(size, stand_in.answered(), seconds) {
             self.console.tell(note);
         }
 
@@ -271,6 +281,20 @@ impl Rehearsal<'_> {
     }
 }
 
+/// Compares the summed times of the calls with those that the stand-in had planned.
+fn note_on_late_replies(size: u32, calls: usize, [planned, measured]: [f64; 2]) -> Option<Note> {
+    let delay = measured - planned;
+    if calls == 0 || delay <= (LATE_SHARE * planned).max(LATE_SECONDS * calls as f64) {
+        return None;
+    }
+    let [planned, measured] = [planned, measured].map(|seconds| number::seconds(seconds / calls as f64));
+    let text = format!(
+        "at size {size}, a call took {measured} instead of the recorded {planned}. The machine may have been busy, so \
+         that this size seems too slow"
+    );
+    Some(Note::warning("rehearsal", text))
+}
+
 fn note_on_refusals(size: u32, refused: &BTreeMap<String, usize>) -> Option<Note> {
     if refused.is_empty() {
         return None;
@@ -281,4 +305,16 @@ fn note_on_refusals(size: u32, refused: &BTreeMap<String, usize>) -> Option<Note
         "at size {size}, refused {connections} to {hosts}. If the program's tools need the network, add --allow-network"
     );
     Some(Note::warning("rehearsal", text))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::note_on_late_replies;
+
+    #[test]
+    fn replies_are_late_only_beyond_both_limits() {
+        for (seconds, is_late) in [([10.0, 12.0], true), ([10.0, 11.2], false), ([1.0, 1.9], false)] {
+            assert_eq!(note_on_late_replies(8, 10, seconds).is_some(), is_late, "{seconds:?}");
+        }
+    }
 }

@@ -70,6 +70,10 @@ impl StandIn {
         self.state.provider().answered()
     }
 
+    pub(super) fn planned_seconds(&self) -> f64 {
+        self.state.provider().planned_seconds()
+    }
+
     pub(super) fn fault(&self) -> Option<Fault> {
         self.state.first_fault.get().cloned()
     }

@@ -11,7 +11,7 @@ use crate::cli::regressions::timings_detection::name_of;
 use crate::cli::terminal::console::{Console, Failure, command};
 use crate::experiment::baseline::file;
 use crate::experiment::baseline::run::{RunComparison, RunMetricKind, RunRecord};
-use crate::problem::one_line;
+use crate::problem::{Note, one_line};
 use crate::report::checks::series::agents;
 use crate::report::document::Document;
 use crate::report::render::number;
@@ -48,6 +48,11 @@ impl SeriesBaseline {
     pub(super) fn print(&self, console: &Console, path: &Path, check: &str) {
         for note in &self.input.notes {
             console.tell(note.clone());
+        }
+        if self.input.may_repeat_recorded_team {
+            let text = "the model's replies may set the size, and then every size of this baseline repeats the \
+                        recorded team. To rule that out, record each size: brooks record -n SIZES --replies FILE";
+            console.tell(Note::warning("rehearsal", text));
         }
         if console.format == Format::Json {
             console.print_document(None, &command(), self.to_json(path));
@@ -99,10 +104,14 @@ impl SeriesBaseline {
         let fewest = RunRecord::FEWEST_TASKS;
         if series.sizes.iter().any(|size| size.task_count() < fewest) {
             lines.push(format!(
-                "A size needs {fewest} tasks to pass. The output of brooks rehearse has no such minimum."
+                "With a real model, a size of under {fewest} tasks can fail a check, but cannot pass it."
             ));
+            lines.push(
+                "For CI, record with --replies, and make the baseline from the output of brooks rehearse.".to_owned(),
+            );
+        } else {
+            lines.push(format!("Commit the file. In CI, record the same sizes again and run {check}."));
         }
-        lines.push(format!("Commit the file. In CI, record the same sizes again and run {check}."));
         lines
     }
 }

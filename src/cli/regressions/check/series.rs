@@ -11,7 +11,7 @@ use crate::cli::regressions::series_input::SeriesInput;
 use crate::cli::terminal::console::{Console, Failure};
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::Tolerances;
-use crate::experiment::baseline::run::{RunMetricKind, SeriesComparison, SeriesRecord};
+use crate::experiment::baseline::run::{RunDoubt, RunMetricKind, SeriesComparison, SeriesRecord};
 use crate::experiment::baseline::{FAILED_REQUESTS, Overall, Settings};
 use crate::report::check::CheckedScenario;
 use crate::report::checks::recorded_time;
@@ -174,6 +174,13 @@ impl SeriesJob {
 
     /// Says how the next check can decide.
     fn advice_on_doubt(&self, words: SeriesWords<'_>) -> String {
+        // A team cannot be given more tasks, which is the advice for a logged run.
+        let doubt = words.leading_size().and_then(|size| size.run.decisive(words.allows_better)?.doubt);
+        if matches!(doubt, Some(RunDoubt::FewTasks | RunDoubt::OtherSize | RunDoubt::Suspected | RunDoubt::Noisy)) {
+            return "record the program with --replies, and make the baseline from the output of brooks rehearse, \
+                    whose replies do not vary"
+                .to_owned();
+        }
         let advice = words.leading_size().and_then(|size| words.at(size).advice());
         advice.unwrap_or_else(|| format!("run every size of the baseline, or record it again: {}", self.record))
     }

@@ -147,7 +147,7 @@ pub(in crate::cli) fn sweep(console: &Console, command: &SweepCommand) -> Comman
         }
     }
     let input = open_input(command, args)?;
-    if series::answer(console, args, &input, command.simulating_option(args).as_deref(), figure)? {
+    if series::answer(console, args, &command.others, &input, command.simulating_option(args).as_deref(), figure)? {
         return Ok(());
     }
     let file = input.scenario_under(console, &args.scenario, args)?;

@@ -1,13 +1,13 @@
 //! `brooks sweep` on a *series*: a recording of one program at several sizes.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use crate::cli::args::{PriceArgs, SweepArgs};
 use crate::cli::input::{self, Input, InputOptions};
 use crate::cli::scaling::sweep::answer::PAGE;
 use crate::cli::scaling::sweep::show::{BRIEF_TABLE, write_figure};
 use crate::cli::stored::plan::PlanFile;
-use crate::cli::terminal::console::{CommandResult, Console, Failure, command};
+use crate::cli::terminal::console::{CommandResult, Console, Failure, command, shell_os_word};
 use crate::commands::{Answer, SeriesQuestion, Studies};
 use crate::prediction::series::SeriesSweep;
 use crate::report::sweep_page::Provenance;
@@ -37,7 +37,7 @@ pub(in crate::cli) fn print(
 
     let series = input.recording.as_ref().and_then(|recording| recording.series.clone());
     let series = series.ok_or_else(|| Failure::Usage(format!("{name} is not a series")))?;
-    emit(console, &input, &SeriesQuestion { series, has_sizes: false }, &input.file, files)
+    emit(console, &input, &SeriesQuestion { series, has_sizes: false }, &input.file, &[file], files)
 }
 
 /// Prints the answer if the input is a series, and returns false if a simulation has to answer. `simulating_option`
@@ -45,6 +45,7 @@ pub(in crate::cli) fn print(
 pub(super) fn answer(
     console: &Console,
     args: &SweepArgs,
+    more_files: &[PathBuf],
     input: &Input,
     simulating_option: Option<&str>,
     figure: Option<&Path>,
@@ -69,7 +70,9 @@ pub(super) fn answer(
     }
 
     let files = SeriesFiles { page: args.page.html.as_deref(), figure, folder: args.output.as_deref() };
-    emit(console, input, &SeriesQuestion { series, has_sizes: sizes.is_some() }, &pool, files)?;
+    let mut recordings = vec![Path::new(&args.scenario.scenario)];
+    recordings.extend(more_files.iter().map(PathBuf::as_path));
+    emit(console, input, &SeriesQuestion { series, has_sizes: sizes.is_some() }, &pool, &recordings, files)?;
     Ok(true)
 }
 
@@ -78,6 +81,7 @@ fn emit(
     input: &Input,
     question: &SeriesQuestion,
     pool: &ScenarioFile,
+    recordings: &[&Path],
     files: SeriesFiles<'_>,
 ) -> CommandResult {
     if let Some(folder) = files.folder
@@ -89,7 +93,8 @@ fn emit(
         recording.print_import_of_series(console);
     }
 
-    let advice = question.advice(pool, &command())?;
+    let mut advice = question.advice(pool, &command())?;
+    advice.files = recordings.iter().map(|path| shell_os_word(path.as_os_str())).collect::<Vec<_>>().join(" ");
     if let Some(folder) = files.folder {
         write_tables(console, &advice.sweep, folder)?;
     }

@@ -21,6 +21,8 @@ use crate::report::sweeps::rows::{Series, table_csv};
 pub(crate) struct SeriesAdvice {
     pub(crate) sweep: SeriesSweep,
     pub(crate) command: String,
+    /// The files of the recording, as they are typed in a shell.
+    pub(crate) files: String,
 }
 
 impl Report for SeriesAdvice {
@@ -43,7 +45,7 @@ impl Report for SeriesAdvice {
         if !lines.is_empty() {
             document.gap().labelled_lines(lines);
         }
-        let remarks = words::remarks(sweep, detail);
+        let remarks = words::remarks(sweep, detail, &self.files);
         if !remarks.is_empty() {
             document.gap().paragraphs(remarks);
         }

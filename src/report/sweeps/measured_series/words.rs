@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use crate::prediction::series::{
-    MAX_ESTIMATED_FACTOR, MeasuredSize, RowSource, SeriesDoubt, SeriesRow, SeriesSweep, WorkKind,
+    CallShape, MAX_ESTIMATED_FACTOR, MeasuredSize, RowSource, SeriesDoubt, SeriesRow, SeriesSweep, WorkKind,
 };
 use crate::problem::{Note, listed, one_line, plural};
 use crate::report::document::Detail;
@@ -142,10 +142,11 @@ pub(super) fn doubt(sweep: &SeriesSweep, doubt: &SeriesDoubt) -> Note {
         SeriesDoubt::ModelDecidesSize => {
             let sizes: Vec<u32> = series.sizes().iter().rev().take(2).rev().map(|size| size.size).collect();
             let text = format!(
-                "Sizes {} made about as many calls, and as many at once. The model's replies may set the size, as a \
-                 planner's do, and then every size repeats the recorded team. To find out, run the real model with \
-                 brooks record -n.",
-                list_sizes(&sizes)
+                "Sizes {} made about as many calls, although some requests had not been recorded. The model's replies \
+                 may set the size, as a planner's do, and then every size repeats the recorded team. To find out, \
+                 record each size with the real model: brooks record -n {} --replies FILE -- COMMAND",
+                list_sizes(&sizes),
+                series.sizes().iter().map(|size| size.size.to_string()).collect::<Vec<_>>().join(",")
             );
             Note::doubt("model_decides_size", "time", text)
         }
@@ -195,17 +196,30 @@ pub(super) fn unestimated(sweep: &SeriesSweep) -> Option<String> {
     Some(format!("There is no estimate for {sizes}, because {reason}."))
 }
 
-/// Returns the lines below the laws.
-pub(super) fn remarks(sweep: &SeriesSweep, detail: Detail) -> Vec<String> {
+/// Returns the lines below the laws. `files` names the recording on a command line.
+pub(super) fn remarks(sweep: &SeriesSweep, detail: Detail, files: &str) -> Vec<String> {
     let mut lines: Vec<String> = borrowed_replies(sweep).into_iter().chain(unestimated(sweep)).collect();
+    lines.extend(guessed_shape(sweep));
     let is_open_to_estimates = !sweep.has_estimates() && sweep.unestimated.is_empty() && sweep.doubts.is_empty();
     let largest = sweep.series.largest().size;
     let may_gain = sweep.advised.is_some_and(|row| sweep.rows[row].size == largest);
     if is_open_to_estimates && !detail.is_page() && (may_gain || sweep.series.work() == WorkKind::Grows) {
         let sizes = format!("{},{}", 2 * largest, MAX_ESTIMATED_FACTOR * largest);
-        lines.push(format!("To estimate larger sizes, sweep this recording with -n {sizes}."));
+        lines.push(format!("To estimate larger sizes: brooks sweep {files} -n {sizes}"));
     }
     lines
+}
+
+fn guessed_shape(sweep: &SeriesSweep) -> Option<String> {
+    let (assumed, other) = match sweep.guessed_shape()? {
+        CallShape::Line => ("a straight line", "a parabola"),
+        CallShape::Parabola => ("a parabola", "a straight line"),
+    };
+    Some(format!(
+        "The estimates assume that the calls follow {assumed}, but two sizes also fit {other}. A third size, such as \
+         {}, would decide.",
+        number::count(2 * u64::from(sweep.series.largest().size))
+    ))
 }
 
 fn borrowed_replies(sweep: &SeriesSweep) -> Option<String> {

@@ -135,6 +135,11 @@ impl RecordedProgram {
         self.calls.iter().filter(|call| call.status.is_success() && call.rehearsed.is_none()).count()
     }
 
+    /// Returns the summed durations of the calls that got a reply from a stand-in.
+    pub fn rehearsed_seconds(&self) -> f64 {
+        self.calls.iter().filter(|call| call.rehearsed.is_some()).map(|call| call.duration_s).sum()
+    }
+
     /// Counts the calls that met a rate limit.
     pub fn rate_limited(&self) -> usize {
         self.calls.iter().filter(|call| call.status == Status::Http(429)).count()

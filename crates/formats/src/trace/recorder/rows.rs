@@ -19,6 +19,8 @@ pub struct RunLabel {
     pub start: f64,
     pub seconds: f64,
     pub size: Option<u32>,
+    /// In a rehearsal of a size that was not recorded, the most calls that ran at once in the recording.
+    pub recorded_peak: Option<u32>,
 }
 
 /// Returns true if a file that starts with these bytes was written by `brooks record`.
@@ -73,6 +75,7 @@ fn row(call: &Call, placement: &Placement, thread: usize, run: Option<RunLabel>)
         ("run_s", json!(run.map(|run| rounded(run.seconds)))),
         ("size", json!(run.and_then(|run| run.size))),
         ("rehearsed", json!(call.rehearsed.map(ReplyMatch::name))),
+        ("recorded_peak", json!(run.and_then(|run| run.recorded_peak))),
     ];
 
     let known = values.into_iter().filter(|(_, value)| !value.is_null());

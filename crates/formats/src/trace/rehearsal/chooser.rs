@@ -1,7 +1,11 @@
 //! Chooses the recorded reply for a request.
 //!
-//! The reply to the same body comes first. Otherwise each reply of the same form is scored by the share of its phrases
-//! that the request holds, and the score halves with each use.
+//! The reply to the same body comes first. Otherwise each reply of the same form and the same turn of a conversation is
+//! scored by the share of its phrases that the request holds, and the score halves with each use.
+//!
+//! In a tool loop, the replies decide how many calls follow, which should not depend on the order in which concurrent
+//! calls arrive. So there, weak likenesses are ignored, and a reply's use by its own request does not lower its score.
+//! New requests then take the replies of their turn in a fixed rotation.
 //!
 //! The search does not visit every reply. A rare phrase leads straight to its few replies. Replies that have the same
 //! common phrases form a *family*. Its members score alike unless a rare phrase matches, so only the least used one
@@ -30,6 +34,8 @@ const MAX_HALVINGS: u64 = 60;
 enum Group {
     Exact(u64),
     Form(u64),
+    /// A form, and a turn of the conversation.
+    Turn(u64, u32),
     Family(u32),
 }
 
@@ -38,15 +44,24 @@ struct Candidate {
     reply: usize,
     exact: u64,
     form: u64,
+    turn: u32,
     family: u32,
     phrase_count: usize,
     is_failure: bool,
     uses: u64,
+    /// The uses that halve its score.
+    halvings: u64,
 }
 
 impl Candidate {
-    fn groups(&self) -> [Group; 3] {
-        [Group::Exact(self.exact), Group::Form(self.form), Group::Family(self.family)]
+    /// Returns its groups, each with the count by which that group is ordered.
+    fn groups(&self) -> [(Group, u64); 4] {
+        [
+            (Group::Exact(self.exact), self.uses),
+            (Group::Form(self.form), self.halvings),
+            (Group::Turn(self.form, self.turn), self.halvings),
+            (Group::Family(self.family), self.halvings),
+        ]
     }
 }
 
@@ -83,6 +98,7 @@ pub(super) struct Choice {
     /// Its position in the file.
     pub(super) reply: usize,
     pub(super) matched: ReplyMatch,
+    halves_score: bool,
 }
 
 pub(super) struct Chooser {
@@ -104,7 +120,7 @@ impl Chooser {
         order.sort_unstable();
 
         let common = common_phrases(&file.replies);
-        let mut families: BTreeMap<(u64, usize, Vec<u32>), u32> = BTreeMap::new();
+        let mut families: BTreeMap<(u64, u32, usize, Vec<u32>), u32> = BTreeMap::new();
         let mut candidates = Vec::new();
         let mut rare_pairs = Vec::new();
         for (number, (_, position)) in (0..).zip(order) {
@@ -116,18 +132,28 @@ impl Chooser {
 
             let phrase_count = reply.phrases.len();
             let next_family = families.len() as u32;
-            let family = *families.entry((reply.form, phrase_count, shared)).or_insert(next_family);
-            let Reply { exact, form, failed: is_failure, .. } = *reply;
-            candidates.push(Candidate { reply: position, exact, form, family, phrase_count, is_failure, uses: 0 });
+            let family = *families.entry((reply.form, reply.turn, phrase_count, shared)).or_insert(next_family);
+            let Reply { exact, form, turn, failed: is_failure, .. } = *reply;
+            candidates.push(Candidate {
+                reply: position,
+                exact,
+                form,
+                turn,
+                family,
+                phrase_count,
+                is_failure,
+                uses: 0,
+                halvings: 0,
+            });
         }
 
         let mut common_pairs = Vec::new();
-        for ((_, _, phrases), &family) in &families {
+        for ((_, _, _, phrases), &family) in &families {
             common_pairs.extend(phrases.iter().map(|&phrase| (phrase, family)));
         }
         let mut by_uses = BTreeSet::new();
         for (number, candidate) in (0..).zip(&candidates) {
-            by_uses.extend(candidate.groups().map(|group| (group, 0, number)));
+            by_uses.extend(candidate.groups().map(|(group, uses)| (group, uses, number)));
         }
         Chooser {
             candidates,
@@ -141,30 +167,37 @@ impl Chooser {
     /// Returns `None` if no reply has the form of the request. A failure is chosen again only if its form never
     /// succeeded.
     pub(super) fn choose(&self, request: &Request) -> Option<Choice> {
-        let least_used = self.least_used(Group::Form(request.form))?;
+        let mut group = Group::Turn(request.form, request.turn);
+        if self.least_used(group).is_none_or(|number| self.candidate(number).uses >= USES_OF_PLAYED_FAILURE) {
+            // The conversation of a larger team may be longer than any recorded one.
+            group = Group::Form(request.form);
+        }
+        let least_used = self.least_used(group)?;
         let same = self.least_used(Group::Exact(request.exact));
         let (number, matched) = match same.filter(|&same| self.candidate(same).uses < USES_OF_PLAYED_FAILURE) {
             Some(same) => (same, ReplyMatch::Exact),
-            None => self.most_similar(request, least_used),
+            None => self.most_similar(request, group, least_used),
         };
 
         let candidate = self.candidate(number);
+        let halves_score = !request.may_loop || candidate.exact != request.exact || candidate.is_failure;
         let matched = if candidate.uses > 0 { ReplyMatch::Borrowed } else { matched };
-        Some(Choice { candidate: number, reply: candidate.reply, matched })
+        Some(Choice { candidate: number, reply: candidate.reply, matched, halves_score })
     }
 
     pub(super) fn count_use(&mut self, choice: Choice) {
         let candidate = &mut self.candidates[choice.candidate as usize];
-        let earlier = candidate.uses;
-        candidate.uses = (earlier + 1).max(if candidate.is_failure { USES_OF_PLAYED_FAILURE } else { 0 });
-        for group in candidate.groups() {
-            self.by_uses.remove(&(group, earlier, choice.candidate));
-            self.by_uses.insert((group, candidate.uses, choice.candidate));
+        for (group, uses) in candidate.groups() {
+            self.by_uses.remove(&(group, uses, choice.candidate));
         }
+        let least = if candidate.is_failure { USES_OF_PLAYED_FAILURE } else { 0 };
+        candidate.uses = (candidate.uses + 1).max(least);
+        candidate.halvings = (candidate.halvings + u64::from(choice.halves_score)).max(least);
+        self.by_uses.extend(candidate.groups().map(|(group, uses)| (group, uses, choice.candidate)));
     }
 
-    /// `least_used` is the best candidate if no phrase matches.
-    fn most_similar(&self, request: &Request, least_used: u32) -> (u32, ReplyMatch) {
+    /// Chooses within `group`, whose `least_used` is the best candidate if no phrase matches.
+    fn most_similar(&self, request: &Request, group: Group, least_used: u32) -> (u32, ReplyMatch) {
         let mut phrases = request.phrases.clone();
         phrases.sort_unstable();
         phrases.dedup();
@@ -172,15 +205,16 @@ impl Chooser {
         let (common_counts, families) = self.common_phrases.count(&phrases, self.family_count);
         contenders.extend(families.into_iter().filter_map(|family| self.least_used(Group::Family(family))));
         contenders.push(least_used);
-        contenders.retain(|&number| self.candidate(number).form == request.form);
+        contenders.retain(|&number| self.candidate(number).groups().iter().any(|&(other, _)| other == group));
 
-        let fewest_uses = self.candidate(least_used).uses;
+        let fewest_halvings = self.candidate(least_used).halvings;
         let mut best = (0.0, Reverse(least_used), 0.0);
         for number in contenders {
             let candidate = self.candidate(number);
             let held = rare_counts[number as usize] + common_counts[candidate.family as usize];
             let share = f64::from(held) / candidate.phrase_count.max(1) as f64;
-            let halvings = (candidate.uses - fewest_uses).min(MAX_HALVINGS);
+            let share = if request.may_loop && share < MIN_SIMILAR_SHARE { 0.0 } else { share };
+            let halvings = (candidate.halvings - fewest_halvings).min(MAX_HALVINGS);
             let scored = ((share + BASE_SCORE) / (1_u64 << halvings) as f64, Reverse(number), share);
             if scored > best {
                 best = scored;

@@ -72,6 +72,7 @@ impl Exchange {
             model: request.model,
             exact: request.exact,
             form: request.form,
+            turn: request.turn,
             phrases,
             request_bytes: request.bytes,
             status,

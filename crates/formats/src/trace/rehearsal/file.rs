@@ -61,6 +61,8 @@ pub struct Reply {
     pub(super) exact: u64,
     #[serde(with = "hex")]
     pub(super) form: u64,
+    #[serde(default)]
+    pub(super) turn: u32,
     pub(super) phrases: Vec<u32>,
     pub(super) request_bytes: usize,
     pub status: u16,
@@ -195,6 +197,12 @@ impl ReplyFile {
 
     pub fn has_model(&self, model: &str) -> bool {
         self.replies.iter().any(|reply| reply.model == model)
+    }
+
+    /// Returns the most calls that ran at once in the recording, unless this very size was recorded.
+    pub fn peak_of_other_sizes(&self, size: u32) -> Option<u32> {
+        let runs = &self.header.runs;
+        if runs.iter().any(|run| run.size == Some(size)) { None } else { runs.iter().map(|run| run.peak).max() }
     }
 
     /// Returns the fewest calls of any run that was no larger than `size`.

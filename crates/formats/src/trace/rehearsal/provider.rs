@@ -39,6 +39,7 @@ pub struct Provider {
     typed: Option<Limiter>,
     stated: BTreeMap<String, Limiter>,
     answered: usize,
+    planned_s: f64,
 }
 
 impl Provider {
@@ -49,6 +50,7 @@ impl Provider {
             typed: typed.map(|typed| typed.0),
             stated: stated.collect(),
             answered: 0,
+            planned_s: 0.0,
         }
     }
 
@@ -78,11 +80,17 @@ impl Provider {
 
         self.chooser.count_use(choice);
         self.answered += 1;
+        self.planned_s += reply.duration_s;
         Decision::Reply { position: choice.reply, matched: choice.matched, headers }
     }
 
     /// Returns the number of calls that have got a reply.
     pub fn answered(&self) -> usize {
         self.answered
+    }
+
+    /// Returns the sum of the recorded times of those replies.
+    pub fn planned_seconds(&self) -> f64 {
+        self.planned_s
     }
 }

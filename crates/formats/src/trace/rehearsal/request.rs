@@ -54,6 +54,10 @@ pub struct Request {
     pub(super) exact: u64,
     /// A hash of everything that a reply must fit.
     pub(super) form: u64,
+    /// The number of the model's earlier turns in the conversation.
+    pub(super) turn: u32,
+    /// True if it offers tools or continues a conversation. Its reply may then decide whether a loop goes on.
+    pub(super) may_loop: bool,
     pub(super) bytes: usize,
     /// A hash of each run of three words, in order.
     pub(super) phrases: Vec<u32>,
@@ -71,12 +75,15 @@ impl Request {
         let model = value["model"].as_str().or_else(|| model_in(path)).unwrap_or_default();
         let mut words = Words { seed: digest(&[salt]), hashes: Vec::new() };
         words.add_all(&value);
+        let turn = turn(&value);
 
         Some(Request {
             endpoint: endpoint.to_owned(),
             model: model.to_owned(),
             exact: digest(&[salt, endpoint, model, &value.to_string()]),
             form: digest(&[salt, endpoint, model, &form(&value)]),
+            turn,
+            may_loop: turn > 0 || !value["tools"][0].is_null() || !value["functions"][0].is_null(),
             bytes: body.len(),
             phrases: words.into_phrases(),
             batch: batch_size(&value),
@@ -147,6 +154,23 @@ fn add_outline(place: &str, value: &Value, parts: &mut Vec<String>) {
     }
 }
 
+/// Counts the model's earlier turns. A history that the provider keeps counts as one.
+fn turn(body: &Value) -> u32 {
+    let history = ["messages", "contents", "input"].into_iter().find_map(|key| body[key].as_array());
+    let mut turns = u32::from(body["previous_response_id"].is_string() || body["previous_interaction_id"].is_string());
+    let mut follows_model = false;
+    for item in history.into_iter().flatten() {
+        // The Responses API has an item without a role for each thought and each tool call of a turn.
+        let kind = item["type"].as_str().unwrap_or_default();
+        let is_from_model = matches!(item["role"].as_str(), Some("assistant" | "model"))
+            || matches!(kind, "reasoning" | "item_reference")
+            || kind.ends_with("_call");
+        turns += u32::from(is_from_model && !follows_model);
+        follows_model = is_from_model;
+    }
+    turns
+}
+
 fn batch_size(body: &Value) -> usize {
     match body["input"].as_array().or_else(|| body["requests"].as_array()) {
         // A list of numbers is the tokens of one text.
@@ -198,12 +222,12 @@ impl Words {
     fn into_phrases(mut self) -> Vec<u32> {
         // The last two words also start a phrase, so that even a single word has one.
         self.hashes.extend([0, 0]);
-        self.hashes.windows(3).map(|words| (words.iter().fold(self.seed, mix) >> 32) as u32).collect()
+        self.hashes.windows(3).map(|words| (words.iter().copied().fold(self.seed, mix) >> 32) as u32).collect()
     }
 }
 
 /// Adds a word to a hash, with the finaliser of `SplitMix64`.
-fn mix(hash: u64, word: &u64) -> u64 {
+fn mix(hash: u64, word: u64) -> u64 {
     let mut hash = hash ^ word;
     hash = (hash ^ (hash >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     hash = (hash ^ (hash >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);

@@ -128,6 +128,60 @@ fn new_requests_take_the_replies_in_turn() {
     }
 }
 
+/// Returns the request of a researcher that has made `turn` tool calls.
+fn research(researcher: usize, turn: usize) -> Value {
+    let mut messages = vec![json!({ "role": "user", "content": document(researcher, 40) })];
+    for _ in 0..turn {
+        messages.extend([json!({ "role": "assistant" }), json!({ "role": "tool", "content": "Nothing found" })]);
+    }
+    json!({ "model": "m", "messages": messages, "tools": [{ "name": "search" }] })
+}
+
+#[test]
+fn tool_loops_repeat_the_recorded_lengths_in_any_order() {
+    let mut calls = Vec::new();
+    for (researcher, length) in [2, 3, 2, 3].into_iter().enumerate() {
+        for turn in 0..length {
+            calls.push(call(&research(researcher, turn), if turn + 1 < length { "search" } else { "done" }));
+        }
+    }
+
+    for stride in [1, 3, 7, 11, 15] {
+        let mut rehearsal = Rehearsal::new(&calls);
+        let mut running: Vec<usize> = (0..16).map(|place| (5 + place * stride) % 16).collect();
+        let running_after = [0, 1, 2].map(|turn| {
+            running.retain(|&researcher| rehearsal.body(&research(researcher, turn)) == "search");
+            running.len()
+        });
+        assert_eq!(running_after, [16, 8, 0], "stride {stride}");
+    }
+}
+
+#[test]
+fn turn_that_was_never_recorded_borrows_from_any_other() {
+    let mut rehearsal = Rehearsal::new(&[call(&research(0, 0), "{}")]);
+
+    assert_eq!(rehearsal.choose(&research(0, 5)), Some((0, Similar)));
+}
+
+#[test]
+fn turns_are_counted_in_every_dialect() {
+    let items = |key: &str, values: &[&str]| values.iter().map(|value| json!({ key: value })).collect::<Value>();
+    let responses = ["message", "reasoning", "function_call", "function_call", "function_call_output", "function_call"];
+    for (request, turn) in [
+        (
+            json!({ "messages": items("role", &["system", "user", "assistant", "tool", "tool", "assistant", "user"]) }),
+            2,
+        ),
+        (json!({ "contents": items("role", &["user", "model", "user"]) }), 1),
+        (json!({ "input": items("type", &responses) }), 2),
+        (json!({ "previous_response_id": "r", "input": items("type", &["function_call_output"]) }), 1),
+        (json!({ "input": ["a text", "to embed"] }), 0),
+    ] {
+        assert_eq!(parsed(&request).turn, turn, "{request}");
+    }
+}
+
 #[test]
 fn other_form_has_no_reply() {
     let tool = |name: &str, text: &str| json!([{ "function": { "name": name, "description": text } }]);

@@ -23,6 +23,12 @@ pub struct Launch {
     /// Set if the replies came from a file.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rehearsed: Option<ReplyCounts>,
+    /// In a rehearsal of a size that was not recorded, the most calls that ran at once in the recording.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub recorded_peak: Option<u32>,
+    /// True for a rehearsal whose first request had not been recorded.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub starts_with_new_request: bool,
 }
 
 impl Launch {

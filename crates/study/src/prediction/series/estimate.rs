@@ -9,6 +9,26 @@ use crate::prediction::series::measured::{MeasuredSeries, MeasuredSize, SizeFigu
 pub const MAX_ESTIMATED_FACTOR: u32 = 4;
 /// A total grows faster than the team if its share per agent rises by more than this factor.
 const FASTER_THAN_LINEAR: f64 = 1.15;
+/// A call for each pair of agents adds `n² / 2`. Calls with less than this multiple of `n²` follow a straight line.
+const MIN_SQUARE_TERM: f64 = 1.0 / 3.0;
+/// A third size confirms a straight line that misses its calls by less than this share.
+const ON_LINE: f64 = 0.05;
+/// Prompts that hold something of every agent grow at least with this power of the size.
+const GROWING_PROMPTS: f64 = 0.6;
+
+/// The curve of calls that rise faster than the team.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CallShape {
+    /// As in `2 n - 1`.
+    Line,
+    Parabola,
+}
+
+/// Returns the shape that the estimates assume, if only a third size could confirm it.
+pub(super) fn guessed_shape(series: &MeasuredSeries) -> Option<CallShape> {
+    let [small, large] = series.sizes() else { return None };
+    Extrapolation { smaller: None, small, large, size: large.size.into() }.call_shape()
+}
 
 /// Returns `None` if the size is too large, or if only one size was measured.
 pub(super) fn growing_work(series: &MeasuredSeries, size: u32) -> Option<SizeFigures> {
@@ -17,7 +37,8 @@ pub(super) fn growing_work(series: &MeasuredSeries, size: u32) -> Option<SizeFig
         return None;
     }
     if size > largest.size {
-        return Some(Extrapolation { small: second, large: largest, size: size.into() }.figures());
+        let smaller = series.sizes().iter().rev().nth(2);
+        return Some(Extrapolation { smaller, small: second, large: largest, size: size.into() }.figures());
     }
     let neighbours = series.sizes().windows(2).find(|pair| size < pair[1].size)?;
     Some(along_power(&neighbours[0], &neighbours[1], size))
@@ -42,6 +63,8 @@ fn along_power(small: &MeasuredSize, large: &MeasuredSize, size: u32) -> SizeFig
 
 /// The two largest measured sizes, and a size above both.
 struct Extrapolation<'a> {
+    /// The third largest size.
+    smaller: Option<&'a MeasuredSize>,
     small: &'a MeasuredSize,
     large: &'a MeasuredSize,
     size: f64,
@@ -51,8 +74,15 @@ impl Extrapolation<'_> {
     fn figures(&self) -> SizeFigures {
         let small = self.small.figures;
         let large = self.large.figures;
-        let call_growth = self.growth(small.calls, large.calls);
-        let input_growth = small.input_tokens.zip(large.input_tokens).map(|(from, to)| self.growth(from, to));
+        let is_line = self.call_shape() == Some(CallShape::Line);
+        // Input tokens stay on the line of the calls, unless each prompt grows with the team.
+        let prompt_growth = pow(f64::from(self.large.size) / f64::from(self.small.size), GROWING_PROMPTS);
+        let growth = |from: f64, to: f64| {
+            let follows_calls = is_line && to > 0.0 && to / large.calls < prompt_growth * from / small.calls;
+            if follows_calls { self.line(from, to) / to } else { self.growth(from, to) }
+        };
+        let call_growth = growth(small.calls, large.calls);
+        let input_growth = small.input_tokens.zip(large.input_tokens).map(|(from, to)| growth(from, to));
 
         // Replies keep their length, so the output follows the calls.
         let output_cost = self.large.output_cost;
@@ -64,6 +94,26 @@ impl Extrapolation<'_> {
             output_tokens: large.output_tokens.map(|tokens| tokens * call_growth),
             cost: cost.map(|(cost, growth)| (cost - output_cost) * growth + output_cost * call_growth),
         }
+    }
+
+    /// Returns `None` unless the calls rise faster than the team.
+    fn call_shape(&self) -> Option<CallShape> {
+        let [small_size, large_size] = [self.small.size, self.large.size].map(f64::from);
+        let [from, to] = [self.small.figures.calls, self.large.figures.calls];
+        let on_line = |size: f64| from + (to - from) * (size - small_size) / (large_size - small_size);
+        // Half a call allows for rounding.
+        if on_line(0.0) > -0.5 {
+            return None;
+        }
+
+        let is_line = match self.smaller {
+            Some(third) => (on_line(third.size.into()) / third.figures.calls - 1.0).abs() < ON_LINE,
+            None => -on_line(0.0) / (small_size * large_size) < MIN_SQUARE_TERM,
+        };
+        if is_line {
+            return Some(CallShape::Line);
+        }
+        (to / large_size > FASTER_THAN_LINEAR * from / small_size).then_some(CallShape::Parabola)
     }
 
     fn seconds(&self, call_growth: f64) -> f64 {
@@ -78,7 +128,12 @@ impl Extrapolation<'_> {
         let speed_ratio = self.large.mean_call_seconds() / self.small.mean_call_seconds();
         let step = (seconds - self.small.figures.seconds * speed_ratio).max(0.0);
         let large_size = f64::from(self.large.size);
-        seconds + step * ln(self.size / large_size) / ln(large_size / f64::from(self.small.size))
+        let by_doublings = seconds + step * ln(self.size / large_size) / ln(large_size / f64::from(self.small.size));
+
+        // If each agent makes more calls in a row, they need at least their total time divided by their concurrency.
+        let [small_peak, large_peak] = [self.small, self.large].map(|size| f64::from(size.peak_concurrency()));
+        let peak = large_peak * self.growth(small_peak, large_peak).max(self.size / large_size);
+        by_doublings.max(self.large.figures.calls * call_growth * self.large.mean_call_seconds() / peak)
     }
 
     /// Returns the factor by which a total grows from the larger measured size on. A total that grows faster than the

@@ -4,7 +4,7 @@ use crate::engine::math::pow;
 use crate::problem::{Note, Problem, Problems, one_line};
 use crate::scenario::PriceFile;
 use crate::trace::Trace;
-use crate::trace::series::{ReplyCounts, RunTotals, RunsAtSize, Series};
+use crate::trace::series::{Launch, ReplyCounts, RunTotals, RunsAtSize, Series};
 
 /// The work grows if the calls rise by at least this factor, which is the cube root of one doubling.
 const MIN_GROWTH: f64 = 1.26;
@@ -49,6 +49,8 @@ pub struct MeasuredSize {
     pub replies: ReplyCounts,
     /// The part of the mean cost that output tokens caused.
     pub(super) output_cost: f64,
+    /// That of the first run.
+    launch: Launch,
 }
 
 impl MeasuredSize {
@@ -70,7 +72,8 @@ impl MeasuredSize {
             cost: cost.map(|cost| cost / count),
         };
         let output_cost = output_costs.iter().sum::<f64>() / count;
-        MeasuredSize { size: at_size.size, figures, runs, replies: at_size.replies(), output_cost }
+        let launch = at_size.runs[0].header.launch();
+        MeasuredSize { size: at_size.size, figures, runs, replies: at_size.replies(), output_cost, launch }
     }
 
     /// Returns the largest number of calls that ran at once in any run.
@@ -164,9 +167,18 @@ impl MeasuredSeries {
     /// the size.
     pub fn may_repeat_recorded_team(&self) -> bool {
         let Some((second, largest)) = self.two_largest() else { return false };
-        let has_inexact_requests = [second, largest].iter().any(|size| size.replies.exact < size.replies.total());
-        has_inexact_requests
-            && second.peak_concurrency() == largest.peak_concurrency()
+        let is_exact = |size: &MeasuredSize| size.replies.exact == size.replies.total();
+        let peak = largest.peak_concurrency();
+        let has_same_peak = second.peak_concurrency() == peak && !(is_exact(second) && is_exact(largest));
+
+        // A planner comes first, and its request changes with the size.
+        let stays_as_recorded = largest.launch.starts_with_new_request
+            && largest.launch.recorded_peak.is_some_and(|recorded| peak <= recorded && recorded < largest.size);
+        let changes_only_plan = second.launch.starts_with_new_request
+            && 2 * second.replies.exact > second.replies.total()
+            && is_exact(largest);
+
+        (has_same_peak || stays_as_recorded || changes_only_plan)
             && have_similar_calls(second.figures.calls, largest.figures.calls)
     }
 

@@ -14,7 +14,7 @@ mod measured;
 mod sorting;
 mod sweep;
 
-pub use estimate::MAX_ESTIMATED_FACTOR;
+pub use estimate::{CallShape, MAX_ESTIMATED_FACTOR};
 pub use laws::{SeriesLaw, SeriesLaws};
 pub use measured::{MeasuredSeries, MeasuredSize, SizeFigures, WorkKind};
 pub use sorting::{RunSorter, SortedRuns};

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::engine::OrderBy;
 use crate::experiment::advice::AdviceGoal;
-use crate::prediction::series::estimate;
+use crate::prediction::series::estimate::{self, CallShape};
 use crate::prediction::series::laws::SeriesLaws;
 use crate::prediction::series::measured::{MeasuredSeries, MeasuredSize, SizeFigures, WorkKind, have_similar_calls};
 use crate::problem::Problems;
@@ -34,7 +34,7 @@ pub struct SeriesRow {
 /// A reason to distrust the figures of a series.
 #[derive(Clone, Debug, PartialEq)]
 pub enum SeriesDoubt {
-    /// The two largest sizes of a rehearsal behaved alike, so the model's replies may set the size.
+    /// The two largest sizes of a rehearsal did the same work, and the model's replies may set the size.
     ModelDecidesSize,
     /// The work seems fixed, but the sizes are less than a doubling apart.
     CloseSizes,
@@ -127,6 +127,16 @@ impl SeriesSweep {
     pub fn speedup(&self, row: &SeriesRow) -> Option<f64> {
         let is_comparable = self.series.work() == WorkKind::Fixed && self.rows.len() > 1;
         is_comparable.then(|| self.series.smallest().figures.seconds / row.figures.seconds)
+    }
+
+    /// Returns the shape of the calls that the estimates of larger sizes assume, if a third size would decide it.
+    pub fn guessed_shape(&self) -> Option<CallShape> {
+        let has_larger_size = self.rows.iter().any(|row| row.size > self.series.largest().size);
+        if has_larger_size && self.series.work() == WorkKind::Grows {
+            estimate::guessed_shape(&self.series)
+        } else {
+            None
+        }
     }
 
     pub fn has_estimates(&self) -> bool {

@@ -12,7 +12,7 @@ use crate::trace::pool::LimitUnit;
 /// The newest version of the format that this release reads.
 pub(super) const VERSION: u64 = 1;
 /// The keys of that version, apart from those of the limits.
-const KEYS: [&str; 26] = [
+const KEYS: [&str; 27] = [
     "recorder",
     "start",
     "duration_s",
@@ -39,6 +39,7 @@ const KEYS: [&str; 26] = [
     "run_s",
     "size",
     "rehearsed",
+    "recorded_peak",
 ];
 /// The largest size that a row may state.
 const MAX_SIZE: f64 = 1e6;
@@ -70,6 +71,7 @@ pub(super) struct Attempt {
     pub(super) run_duration: Option<Time>,
     pub(super) size: Option<u32>,
     pub(super) rehearsed: Option<ReplyChoice>,
+    pub(super) recorded_peak: Option<u32>,
 }
 
 /// How a rehearsal chose the reply to a call.
@@ -140,6 +142,7 @@ impl Attempt {
             run_duration: optional(row, "run_s", "seconds, zero or more", as_time)?,
             size: optional(row, "size", "a whole number from 1 to 1,000,000", as_size)?,
             rehearsed: optional(row, "rehearsed", "exact, similar or borrowed", as_reply_choice)?,
+            recorded_peak: count(row, "recorded_peak")?,
         })
     }
 

@@ -68,6 +68,8 @@ impl Run {
             before_calls_us: first.run_start.map(|start| first.start.as_us().saturating_sub(start.as_us())),
             duration_us: self.attempts.iter().find_map(|attempt| attempt.run_duration).map(Time::as_us),
             rehearsed,
+            recorded_peak: first.recorded_peak,
+            starts_with_new_request: matches!(first.rehearsed, Some(ReplyChoice::Similar | ReplyChoice::Borrowed)),
         }
     }
 }

@@ -168,6 +168,13 @@ impl RunComparison {
         (explained_share > 0.5).then_some(concurrency)
     }
 
+    /// Returns the time of a call, if it accounts for most of a clear change in the time.
+    pub fn call_time_behind_time(&self) -> Option<&RunMetric> {
+        let time = self.metric(RunMetricKind::Time).filter(|time| time.verdict.is_some_and(CheckVerdict::is_change))?;
+        let call = self.metric(RunMetricKind::CallTime)?;
+        (math::ln_1p(call.change) / math::ln_1p(time.change) > 0.5).then_some(call)
+    }
+
     /// Returns the rise in the time of a call, if it is clear and accounts for most of a rise in the time per task.
     pub fn slower_calls(&self) -> Option<f64> {
         let call = self.metric(RunMetricKind::CallTime)?;

@@ -7,8 +7,8 @@ use crate::engine::math;
 use crate::experiment::baseline::outcome::{CheckVerdict, Overall};
 use crate::experiment::baseline::requests::Tolerances;
 
-/// The default tolerance of a rehearsal's cost if replies were borrowed. Which call gets which of them depends on the
-/// order of the threads, so that unchanged rehearsals of a debate differ by up to 4 %.
+/// The default tolerance of a rehearsal's calls and cost if replies were borrowed. Which call gets which of them can
+/// depend on the order of the threads, so that the costs of unchanged rehearsals of a debate differ by up to 4 %.
 const BORROWED_TOLERANCE: f64 = 0.1;
 
 /// The comparison of two series.
@@ -92,7 +92,8 @@ impl SeriesComparison {
 fn with_defaults(sizes: [&SizeRecord; 2], given: &Tolerances) -> Tolerances {
     let mut tolerances = Vec::new();
     if sizes.iter().any(|size| size.borrowed > 0) {
-        tolerances.push((RunMetricKind::Cost.key().to_owned(), BORROWED_TOLERANCE));
+        let varying = [RunMetricKind::Calls, RunMetricKind::Cost];
+        tolerances.extend(varying.map(|kind| (kind.key().to_owned(), BORROWED_TOLERANCE)));
     }
     tolerances.extend_from_slice(&given.0);
     Tolerances(tolerances)
