@@ -34,7 +34,7 @@ The teams, any other setting (see `brooks explain KEY`), and the results:
       --axis KEY=VALUES         Sweep a setting: scaling=fixed,scaled
   -r, --reps N                  Runs of each team
   -o, --output DIR              Save tables, a chart and an HTML report
-      --format FORMAT           table, json, csv or markdown; --brief is shorter
+      --format FORMAT           json, csv, markdown; --brief: the screen's rows
 
 The same job works in `run`, `new` and, with a deadline, `brooks optimal`.
 ",

@@ -69,8 +69,8 @@ pub(crate) struct Selected<'a> {
 
 /// How `optimal` treats the sizes of its question.
 pub(crate) enum TriedSizes {
-    /// It tries exactly these sizes.
-    Listed,
+    /// It tries exactly these sizes. `is_by_option` is true if `-n` lists them.
+    Listed { is_by_option: bool },
     /// It searches from this `grid`. The sizes of the question run only if an output lists every team.
     Searched { grid: Vec<u32>, lists_every_team: bool },
 }
@@ -283,8 +283,9 @@ impl Job {
         progress: OptimalProgress<'_>,
     ) -> Result<Selected<'_>, Problems> {
         let is_workflow = self.subject.is_workflow();
+        let lists_sizes = matches!(sizes, TriedSizes::Listed { is_by_option: true });
         let (result, rows, larger_teams, mut size_search) = match sizes {
-            TriedSizes::Listed => {
+            TriedSizes::Listed { .. } => {
                 let (result, rows) = optimal_with_rows(&self.file, question, deadline_of, progress, sweep_runs)?;
                 let larger_teams = if is_workflow { None } else { result.larger_teams(Some(&self.file)) };
                 (result, rows, larger_teams, None)
@@ -336,6 +337,7 @@ impl Job {
             setting,
             larger_teams,
             search: size_search,
+            lists_sizes,
             policy,
             terms: Terms { time: result.time(), ..Terms::of_subject(self.subject) },
             workflow: self.workflow_view(workflow, shows_workflow, &focus),

@@ -17,7 +17,7 @@ const MAX_THREADS: usize = 1024;
 #[command(next_help_heading = "Global options")]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag of its own")]
 pub struct Global {
-    /// Output format of results; sweep --brief shortens CSV and JSON
+    /// Output format of results; sweep --brief gives the screen's rows as CSV or JSON
     #[arg(long, global = true, value_enum, default_value_t = Format::Table)]
     pub format: Format,
     /// Random seed [default: the seed in the scenario; 42 for fit, 1 for validate]

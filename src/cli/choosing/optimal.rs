@@ -90,7 +90,7 @@ fn search_team(
             let has_chart = args.svg.is_some() || args.page.html.is_some();
             TriedSizes::Searched { grid, lists_every_team: !console.is_prose() || has_details || has_chart }
         }
-        _ => TriedSizes::Listed,
+        _ => TriedSizes::Listed { is_by_option: args.scenario.agents.is_some() },
     };
 
     let progress = Progress::new(console, 0);

@@ -284,7 +284,13 @@ impl Console {
         if self.format == Format::Csv {
             self.print(&answer.brief_csv());
         } else {
-            self.print_json(&answer.brief_json());
+            let document = answer.brief_json();
+            let rendering = answer.study(Studies::NOTES_BESIDE_BRIEF);
+            let is_about_rows = false;
+            let mut all_notes = self.notes();
+            all_notes.extend(rendering.stream_warning());
+            all_notes.extend(assumed_notes(rendering.assumptions(), is_about_rows));
+            self.print_bare_json(&notes::add_to_json(document, &all_notes));
         }
     }
 

@@ -1,8 +1,10 @@
 //! Words the comparison of two logged runs: the verdict, the lines below it, and the advice.
 
-use crate::experiment::baseline::run::{CostBasis, RunComparison, RunDoubt, RunMetric, RunMetricKind, RunRecord};
+use crate::experiment::baseline::run::{
+    CostBasis, ModelChange, RunComparison, RunDoubt, RunMetric, RunMetricKind, RunRecord,
+};
 use crate::experiment::baseline::{CheckVerdict, TimeChange};
-use crate::problem::plural;
+use crate::problem::{one_line, plural};
 use crate::report::checks::{recorded_time, timing_tables};
 use crate::report::listed;
 use crate::report::render::number;
@@ -53,11 +55,19 @@ impl RunWords<'_> {
             Some(RunDoubt::OtherSize) => {
                 format!("the log has {} instead of {}", plural(now, self.unit()), number::count(before as u64))
             }
+            Some(RunDoubt::LostTokens) if metric.figure == RunMetricKind::Cost && metric.known_change().is_none() => {
+                "the new log has no token counts".to_owned()
+            }
             Some(RunDoubt::LostTokens) => format!("the new log shows no {}", self.label(metric.figure)),
             Some(RunDoubt::OtherCounts) => {
                 let [before, now] = self.run.uncounted_share.map(number::percent);
                 format!("the tokens of {now} of the calls are unknown, against {before} in the baseline")
             }
+            Some(RunDoubt::OtherModel) => {
+                let change = self.run.model_change.as_ref().map(describe_models).unwrap_or_default();
+                format!("{change}, and the effect on the cost is unknown")
+            }
+            Some(RunDoubt::FewTasks) if self.run.is_mock => "one task is too few to rule out more failures".to_owned(),
             Some(RunDoubt::FewTasks) => {
                 format!("{} cannot tell a change from chance", plural(before.min(now), self.unit()))
             }
@@ -227,10 +237,21 @@ impl RunWords<'_> {
 
     /// Says how to settle an inconclusive comparison.
     pub(crate) fn advice(&self) -> Option<String> {
-        let doubt = self.run.decisive(self.allows_better)?.doubt?;
+        let metric = self.run.decisive(self.allows_better)?;
+        let doubt = metric.doubt?;
+        let is_from_recorder = self.run.is_from_recorder;
         let advice = match doubt {
+            RunDoubt::OtherIds if is_from_recorder => "log both runs in the same way".to_owned(),
+            RunDoubt::LostTokens | RunDoubt::OtherCounts if is_from_recorder => {
+                "request the usage of every call; OpenAI's streams need include_usage".to_owned()
+            }
             RunDoubt::OtherIds | RunDoubt::LostTokens => "log the same columns as for the baseline".to_owned(),
             RunDoubt::OtherCounts => "log the tokens of every call, in the baseline and now".to_owned(),
+            RunDoubt::OtherModel => {
+                let has_gaps = metric.known_change().is_none() || self.has_prices();
+                let remedy = if has_gaps { "log the tokens of both runs" } else { "give both runs --prices FILE" };
+                format!("{remedy}, or record the baseline again to accept the change")
+            }
             RunDoubt::OtherSize => "run the same tasks as for the baseline, or record it again".to_owned(),
             RunDoubt::FewTasks => {
                 format!("log {} or more {}s, and record the baseline again", RunRecord::FEWEST_TASKS, self.unit())
@@ -240,8 +261,9 @@ impl RunWords<'_> {
             }
         };
 
-        let lacks_data = matches!(doubt, RunDoubt::OtherIds | RunDoubt::LostTokens | RunDoubt::OtherCounts);
-        if self.run.is_small() && !lacks_data {
+        let lacks_data =
+            matches!(doubt, RunDoubt::OtherIds | RunDoubt::LostTokens | RunDoubt::OtherCounts | RunDoubt::OtherModel);
+        if doubt == RunDoubt::FewTasks || (self.run.is_small() && !lacks_data) {
             return Some(format!("{advice}; or check the output of brooks rehearse, which needs no minimum of tasks"));
         }
         Some(advice)
@@ -300,6 +322,18 @@ impl RunWords<'_> {
 
     fn has_prices(&self) -> bool {
         self.run.cost_basis != CostBasis::Tokens
+    }
+}
+
+/// Formats `the model changed from a to b`, or names the models that are new or gone.
+fn describe_models(change: &ModelChange) -> String {
+    let [removed, added] = [&change.removed, &change.added].map(|models| one_line(&listed(models)).into_owned());
+    if removed.is_empty() {
+        format!("the run now also uses {added}")
+    } else if added.is_empty() {
+        format!("the run no longer uses {removed}")
+    } else {
+        format!("the model changed from {removed} to {added}")
     }
 }
 

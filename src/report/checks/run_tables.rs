@@ -10,6 +10,7 @@ use crate::report::checks::timings::Change;
 use crate::report::render::table::{Cell, Column, Table, Tint};
 
 const NOT_JUDGED: &str = "not judged";
+const UNKNOWN: &str = "unknown";
 
 /// Returns a row for each figure. The share of successful tasks is left out if none has failed.
 pub(super) fn table(words: RunWords<'_>) -> Table {
@@ -26,12 +27,15 @@ pub(super) fn table(words: RunWords<'_>) -> Table {
         if metric.figure == RunMetricKind::Completed && words.run.failed == [0, 0] {
             continue;
         }
-        let [before, now] = metric.values.map(|value| Cell::number(value, words.value(metric.figure, value)));
+        let [before, now] = metric.known_values().map(|value| match value {
+            Some(value) => Cell::number(value, words.value(metric.figure, value)),
+            None => Cell::text(UNKNOWN),
+        });
         table.push(vec![
             Cell::text(words.label(metric.figure)),
             before,
             now,
-            Cell::number(metric.change, shown_change(metric)),
+            Cell::shown(metric.known_change(), |_| shown_change(metric)),
             verdict_cell(metric.verdict),
         ]);
     }
@@ -50,11 +54,12 @@ pub(super) fn verdict_cell(verdict: Option<CheckVerdict>) -> Cell {
 
 /// Formats `-49 % [-52, -46]`.
 pub(super) fn shown_change(metric: &RunMetric) -> String {
-    change(metric).in_unit(if metric.figure == RunMetricKind::Completed { "points" } else { "%" })
+    let unit = if metric.figure == RunMetricKind::Completed { "points" } else { "%" };
+    change(metric).map_or_else(|| UNKNOWN.to_owned(), |change| change.in_unit(unit))
 }
 
-fn change(metric: &RunMetric) -> Change {
-    Change { estimate: metric.change, interval: metric.interval }
+fn change(metric: &RunMetric) -> Option<Change> {
+    Some(Change { estimate: metric.known_change()?, interval: metric.interval })
 }
 
 fn verdict_name(metric: &RunMetric) -> &'static str {
@@ -69,8 +74,8 @@ pub(super) fn csv_rows(scenario: &str, point: &str, run: &RunComparison) -> Vec<
         let method = if is_paired { DifferenceMethod::Paired } else { DifferenceMethod::Unpaired };
         let is_tokens = metric.figure == RunMetricKind::Cost && run.cost_basis == CostBasis::Tokens;
         let row = CsvRow {
-            values: Some(metric.values),
-            change: Some(change(metric)),
+            values: metric.known_values(),
+            change: change(metric),
             tolerance: metric.tolerance,
             runs: run.tasks[1],
             verdict: verdict_name(metric),
@@ -84,10 +89,10 @@ pub(super) fn csv_rows(scenario: &str, point: &str, run: &RunComparison) -> Vec<
 pub(super) fn to_json(run: &RunComparison) -> Value {
     let mut metrics = Map::new();
     for metric in &run.metrics {
-        let [recorded, now] = metric.values;
+        let [recorded, now] = metric.known_values();
         let json = json!({
             "verdict": verdict_name(metric), "tolerance": metric.tolerance, "recorded": recorded, "now": now,
-            "difference_percent": 100.0 * metric.change,
+            "difference_percent": metric.known_change().map(|change| 100.0 * change),
             "ci90": metric.interval.map(|ends| ends.map(|end| 100.0 * end)),
         });
         metrics.insert(metric.figure.key().to_owned(), json);

@@ -86,7 +86,7 @@ pub(super) fn csv_rows(scenario: &str, series: &SeriesComparison) -> Vec<Vec<Cel
     }
     for size in &series.missing_sizes {
         let verdict = CheckVerdict::Inconclusive.name();
-        let row = CsvRow { values: None, change: None, tolerance: None, runs: 0, verdict };
+        let row = CsvRow { values: [None; 2], change: None, tolerance: None, runs: 0, verdict };
         rows.push(row.cells_with([scenario, &point_name(*size), "missing"], DifferenceMethod::Unpaired));
     }
     rows

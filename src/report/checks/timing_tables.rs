@@ -117,7 +117,11 @@ pub(super) fn csv_rows(scenario: &str, comparison: &TimingComparison) -> Vec<Vec
             ("time", time, comparison.tolerances.time, true),
         ] {
             let verdict = verdict_name(comparison, curve, is_about_time);
-            rows.push(CsvRow { values: None, change, tolerance, runs, verdict }.cells([scenario, &curve.name, figure]));
+            rows.push(CsvRow { values: [None; 2], change, tolerance, runs, verdict }.cells([
+                scenario,
+                &curve.name,
+                figure,
+            ]));
         }
 
         for size in &curve.sizes {
@@ -125,15 +129,20 @@ pub(super) fn csv_rows(scenario: &str, comparison: &TimingComparison) -> Vec<Vec
             let name = size_name(&comparison.columns, size.size);
             let point = if curve.name.is_empty() { name } else { format!("{}, {name}", curve.name) };
             let change = Some(Change { estimate: now / before - 1.0, interval: None });
-            let row =
-                CsvRow { values: Some(size.means), change, tolerance: None, runs: size.runs[1], verdict: "not judged" };
+            let row = CsvRow {
+                values: size.means.map(Some),
+                change,
+                tolerance: None,
+                runs: size.runs[1],
+                verdict: "not judged",
+            };
             rows.push(row.cells([scenario, &point, &comparison.columns.y]));
         }
     }
 
     let failures = &comparison.failures;
     if failures.total.failed != [0, 0] {
-        let values = Some(failures.total.failed.map(|count| count as f64));
+        let values = failures.total.failed.map(|count| Some(count as f64));
         let verdict = if failures.is_worse { CheckVerdict::Worse } else { CheckVerdict::Equivalent }.name();
         let row = CsvRow { values, change: None, tolerance: None, runs: failures.total.runs[1], verdict };
         rows.push(row.cells([scenario, "", "failed_runs"]));
@@ -144,7 +153,7 @@ pub(super) fn csv_rows(scenario: &str, comparison: &TimingComparison) -> Vec<Vec
 /// The figures of one row of the CSV.
 pub(super) struct CsvRow {
     /// The recorded value and the present one.
-    pub(super) values: Option<[f64; 2]>,
+    pub(super) values: [Option<f64>; 2],
     pub(super) change: Option<Change>,
     pub(super) tolerance: Option<f64>,
     pub(super) runs: usize,
@@ -158,7 +167,7 @@ impl CsvRow {
     }
 
     pub(super) fn cells_with(&self, names: [&str; 3], method: DifferenceMethod) -> Vec<Cell> {
-        let [before, now] = self.values.map_or([None; 2], |values| values.map(Some));
+        let [before, now] = self.values;
         let [low, high] = self.change.and_then(|change| change.interval).map_or([None; 2], |ends| ends.map(Some));
         let numbers = [before, now, self.change.map(|change| change.estimate), low, high, self.tolerance];
 

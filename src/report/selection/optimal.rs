@@ -23,7 +23,7 @@ pub fn verdict(answer: &OptimalResult) -> Vec<String> {
     let words = OptimalWords {
         result: answer,
         larger_teams,
-        asked_by: AskedBy::Optimal { team_of_sweep: None },
+        asked_by: AskedBy::Optimal { team_of_sweep: None, lists_sizes: false },
         is_searched: false,
         quotes_spending: true,
         omits_architecture: false,

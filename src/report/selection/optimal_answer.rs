@@ -26,6 +26,8 @@ pub(in crate::report) enum AskedBy {
     /// `team_of_sweep` is the index of the team that the fewer runs of a sweep advise, if that is another one.
     Optimal {
         team_of_sweep: Option<usize>,
+        /// True if the command has `-n`, which rules out `--max-agents`.
+        lists_sizes: bool,
     },
     Sweep,
 }
@@ -61,7 +63,7 @@ impl OptimalWords<'_> {
         if !self.is_searched {
             lines.extend(describe_skipped_sizes(self.result));
         }
-        if let AskedBy::Optimal { team_of_sweep: Some(index) } = self.asked_by {
+        if let AskedBy::Optimal { team_of_sweep: Some(index), .. } = self.asked_by {
             let team = &self.result.teams[index];
             let name = team_names::in_short(team.agents, &self.organisation(team));
             lines.push(format!("This is a close call; a sweep's fewer runs give {name}."));
@@ -81,7 +83,7 @@ impl OptimalWords<'_> {
     pub(in crate::report) fn rule_for_each(self) -> String {
         let limits = limits(self.result).unwrap_or_default();
         if self.result.question.deadline.is_some() {
-            return format!("Each is the cheapest team that was shown to meet {limits}.");
+            return format!("Each is the cheapest team that was shown to meet {limits}{}.", on_average(self.result));
         }
         let tolerance = number::percent_of(AdviceGoal::default().time_tolerance);
         format!("Of the teams that meet {limits}, each is the cheapest within {tolerance} of the fastest.")
@@ -198,7 +200,7 @@ impl OptimalWords<'_> {
                     && question.objective == Objective::Time
                     && let Some(limits) = limits(result)
                 {
-                    return format!("It is the fastest team that was shown to meet {limits}.");
+                    return format!("It is the fastest team that was shown to meet {limits}{}.", on_average(result));
                 }
 
                 let mut goal = AdviceGoal::default();
@@ -314,6 +316,11 @@ fn limits(result: &OptimalResult) -> Option<String> {
     (!limits.is_empty()).then(|| listed(&limits))
 }
 
+/// Returns the words that follow the limits if the last is a budget, which applies to the mean cost.
+fn on_average(result: &OptimalResult) -> &'static str {
+    if result.question.budget.is_some() { " on average" } else { "" }
+}
+
 /// Returns true if a single agent differs from a plain one, for example because it reviews its own work.
 fn single_agent_needs_name(result: &OptimalResult, agent: &CandidateTeam) -> bool {
     let single_agents = result.teams.iter().filter(|team| team.agents == 1);
@@ -427,7 +434,8 @@ fn size_option(result: &OptimalResult, needed: Option<u64>, offer: u64, asked_by
     if has_mixes {
         return format!("-n {largest},{offer}");
     }
-    if asked_by != AskedBy::Sweep && offer.saturating_mul(variants.len() as u64) <= MOST_TEAMS as u64 {
+    let allows_max_agents = matches!(asked_by, AskedBy::Optimal { lists_sizes: false, .. });
+    if allows_max_agents && offer.saturating_mul(variants.len() as u64) <= MOST_TEAMS as u64 {
         return format!("--max-agents {offer}");
     }
 

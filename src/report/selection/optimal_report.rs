@@ -52,6 +52,8 @@ pub(crate) struct OptimalReport {
     pub(crate) setting: RunSetting,
     pub(crate) larger_teams: Option<LargerTeams>,
     pub(crate) search: Option<SizeSearch>,
+    /// True if the command has `-n`.
+    pub(crate) lists_sizes: bool,
     pub(crate) policy: Policy,
     pub(crate) terms: Terms,
     pub(crate) workflow: WorkflowView,
@@ -160,7 +162,10 @@ impl OptimalReport {
         OptimalWords {
             result: &self.result,
             larger_teams: self.larger_teams,
-            asked_by: AskedBy::Optimal { team_of_sweep: self.search.as_ref().and_then(|search| search.team_of_sweep) },
+            asked_by: AskedBy::Optimal {
+                team_of_sweep: self.search.as_ref().and_then(|search| search.team_of_sweep),
+                lists_sizes: self.lists_sizes,
+            },
             is_searched: self.search.is_some(),
             quotes_spending: self.shows_tokens() && !has_guessed_cost,
             omits_architecture: question.variants.len() == 1 && is_about_teams,

@@ -20,7 +20,7 @@ fn table(label: &str, rows: &[AssumedRow<'_>], width: usize) -> Option<Vec<Strin
     let main_row = rows.iter().min_by_key(|row| row.team.team)?;
     let mut cells = vec![(label.to_owned(), "try instead", format!("rough effect on {}", main_row.team_size()))];
     for row in rows {
-        let team = if row.has_team_of(main_row) { String::new() } else { format!(" ({})", row.team_name()) };
+        let team = if row.has_team_of(main_row) { String::new() } else { format!(" (but on {})", row.team_name()) };
         cells.push((
             format!("{GAP}{}", row.assumption.text()),
             row.setting.as_deref()?,

@@ -49,7 +49,7 @@ def read_rows(screen: str) -> list[Row]:
     rows = []
     if head := re.search(rf"rough effect on {TEAM}", block[0]):
         for setting, effect in re.findall(rf"{SETTING}  +(.*)", block[0]):
-            team = re.search(rf"\({TEAM}", effect) or head
+            team = re.search(rf"\((?:but on )?{TEAM}", effect) or head
             rows.append(Row(shlex.split(setting), int(team[1]), read_effects(effect)))
     elif block[0].startswith("Assumed:\n"):
         for sentence in " ".join(block[0].split()).split(" Otherwise, ")[1:]:

@@ -141,7 +141,14 @@ fn warmer_cache_passes_and_colder_cache_fails() {
 fn lost_token_counts_are_not_a_saving() {
     let now = reshaped("same", "start,duration_s,worker,task,model", |cells| cells[..5].join(","));
     let folder = rewritten("labels.csv", &log("before"), &now);
-    assert_eq!(metrics(&folder, " --allow-better", 4)["cost"]["verdict"], "inconclusive");
+    let cost = &metrics(&folder, " --allow-better", 4)["cost"];
+    assert_eq!(cost["verdict"], "inconclusive");
+    assert!(cost["recorded"].is_number() && cost["now"].is_null() && cost["difference_percent"].is_null(), "{cost}");
+
+    let screen = run(&folder, "check --junit out.xml").exits(4).stdout;
+    assert!(screen.contains("has no token counts") && screen.contains("unknown"), "{screen}");
+    assert!(!screen.contains("-100") && !read(&folder, "out.xml").contains("-100"), "{screen}");
+    assert!(run(&folder, "baseline record labels.csv").done().contains("calls and failures (not the cost)."));
 }
 
 /// Returns a log in which `edit` has changed the model and the token counts of each row, given the row's index.
@@ -166,12 +173,47 @@ fn calls_without_a_price_neither_hide_a_rise_nor_show_a_saving() {
         (0, "same", "gpt-5", 1, 1),
         (0, "before", "gpt-5", 1, 1),
         (30, "same", "gpt-5", 30, 1),
-        (0, "same", "gpt-5-mini", 30, 0),
-        (30, "same", "gpt-5-mini", 0, 0),
+        (0, "same", "gpt-5-mini", 30, 4),
+        (30, "same", "gpt-5-mini", 0, 4),
+        (1, "same", "gpt-5-mini", 30, 0),
+        (30, "same", "gpt-5-mini", 1, 0),
     ] {
         let before = with_models("before", "gpt-5-mini", unpriced_before);
         let folder = rewritten("labels.csv", &before, &with_models(rerun, model, unpriced_now));
-        assert_eq!(metrics(&folder, "", code)["cost"]["verdict"], if code == 1 { "worse" } else { "equivalent" });
+        let verdict = match code {
+            0 => "equivalent",
+            1 => "worse",
+            _ => "inconclusive",
+        };
+        assert_eq!(metrics(&folder, "", code)["cost"]["verdict"], verdict);
+    }
+}
+
+#[test]
+fn other_model_of_unknown_cost_is_inconclusive() {
+    for (rerun, model, tokens) in [("same", "in-house", "100"), ("before", "in-house", "100"), ("same", "gpt-5", "")] {
+        let [before, now] = [("before", "gpt-5-mini"), (rerun, model)]
+            .map(|(name, model)| with_calls(name, |_, cells| cells.copy_from_slice(&[model, tokens, tokens])));
+        let screen = run(&rewritten("labels.csv", &before, &now), "check").exits(4).stdout;
+        assert!(screen.contains(&format!("the model changed from gpt-5-mini to {model}")), "{screen}");
+    }
+}
+
+#[test]
+fn calls_without_token_counts_do_not_hide_a_rise() {
+    // Each task makes two calls, so a task with a gap still has tokens.
+    let log = |input_tokens: &str, gaps: usize| {
+        let mut text = "start,duration_s,worker,task,model,input_tokens,output_tokens\n".to_owned();
+        for call in 0..120 {
+            let (task, start) = (call / 2, call / 8 * 2 + call % 2);
+            let tokens = if call % 2 == 0 && task < gaps { ",".to_owned() } else { format!("{input_tokens},0") };
+            let _ = writeln!(text, "{start},0.99,w{},t{task},gpt-5,{tokens}", task % 4);
+        }
+        text
+    };
+    for (before, now) in [(0, 8), (8, 0)] {
+        let cost = &metrics(&rewritten("job.csv", &log("1000", before), &log("1070", now)), "", 1)["cost"];
+        assert_near(&cost["difference_percent"], 7.0, 1e-6);
     }
 }
 
@@ -207,6 +249,13 @@ fn single_conversation_fails_only_far_beyond_chance() {
 
     let cost = &metrics(&rewritten("talk.jsonl", &conversation(12), &conversation(24)), "", 1)["cost"];
     assert!(cost["verdict"] == "worse" && cost["ci90"].is_null(), "{cost}");
+    let slower = conversation(12).replace("1.9", "1.901");
+    let screen = run(&rewritten("talk.jsonl", &conversation(12), &slower), "check").exits(4).stdout;
+    assert!(screen.contains("one task is too few") && screen.contains("brooks rehearse"), "{screen}");
+    let uncounted = conversation(12).replace("_tokens", "_unused");
+    let screen = run(&rewritten("talk.jsonl", &conversation(12), &uncounted), "check").exits(4).stdout;
+    assert!(screen.contains("include_usage") && !screen.contains("columns"), "{screen}");
+
     for [before, now] in [[12, 15], [2, 5]] {
         let folder = rewritten("talk.jsonl", &conversation(before), &conversation(now));
         assert!(run(&folder, "check").exits(4).stdout.contains("brooks rehearse"));

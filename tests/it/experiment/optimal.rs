@@ -408,6 +408,9 @@ fn slow_the_optimal_command_is_inconclusive_about_a_deadline_after_too_few_runs(
     // Larger teams than those tried may be in time.
     let text = ends("optimal hello -a self_claim --max-agents 4 --deadline 6m", 1);
     assert!(text.contains("Larger teams may be fast enough; try --max-agents 8."), "{text}");
+    // `--max-agents` cannot be combined with `-n`.
+    let text = ends("optimal hello -a self_claim -n 1..4 --deadline 6m", 1);
+    assert!(text.contains("Larger teams may be fast enough; try -n 4,"), "{text}");
 }
 
 /// The step from 6 to 12 agents was called that of the last agent.

@@ -39,8 +39,20 @@ fn whole_json_starts_with_the_answer_and_advises_no_row() {
     assert!(keys.windows(3).any(|keys| keys == ["headline", "chosen", "advice"]), "{keys:?}");
     assert_eq!(document["chosen"], document["answer"]["chosen"]);
     assert_eq!(document["summary"]["headline"][0], "Of the sizes in rows, the best is 8 agents.");
+    assert!(document["summary"]["headline"][1].as_str().unwrap().starts_with("The best team in rows "));
     let stated = brooks(&format!("{FIVE_SLOTS} -n 1,4,8 --format json")).run().json();
     assert_eq!(stated["summary"]["headline"][0], "Use 8 agents.");
+}
+
+#[test]
+fn brief_json_has_the_assumptions_that_accompany_brief_csv() {
+    let job = "sweep --tasks 20 --serial 5% --latency 20s --error-rate 0.1 -r 10 --brief --format";
+    let beside_csv = flat(&brooks(&format!("{job} csv")).run().exits(0).stderr);
+    let document = brooks(&format!("{job} json")).run().json();
+
+    let notes = document["notes"].as_array().unwrap().iter().filter(|note| note["code"] == "assumed");
+    let texts: Vec<&str> = notes.map(|note| note["text"].as_str().unwrap()).collect();
+    assert!(!texts.is_empty() && texts.iter().all(|text| beside_csv.contains(&flat(text))), "{texts:?}");
 }
 
 #[test]
@@ -84,6 +96,7 @@ fn budget_says_how_often_it_is_exceeded_unless_that_is_rare() {
     let (_, rest) = text.split_once("It exceeds the budget in ").expect(&text);
     let percent: u32 = rest.split(' ').next().unwrap().parse().unwrap();
 
+    assert!(text.contains("tokens on average. It exceeds"), "{text}");
     assert!((17..=37).contains(&percent), "{text}");
     assert!(!done(&format!("{job} 3000tokens")).contains("exceeds"));
 }

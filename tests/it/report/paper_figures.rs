@@ -3,6 +3,7 @@
 use tempfile::TempDir;
 
 use crate::support::binary::brooks;
+use crate::support::files::root;
 
 /// Two chains of three tasks, which allow a speedup of 2.
 const CHAINS: &str = "
@@ -168,6 +169,18 @@ fn pool_figure_shows_the_overload_and_whether_smaller_sizes_were_tried() {
 
     let figure = saved(POOL, &["sweep input.yaml --axis requests.slots=2,3,6"]).figure;
     assert!(title(&figure).ends_with("3 workers answer 95 % within 10.0 s"), "{figure}");
+}
+
+#[test]
+fn title_of_a_recorded_pool_advises_what_its_screen_does() {
+    let folder = TempDir::new().unwrap();
+    let log = root().join("traces/run.jsonl");
+    std::fs::copy(log, folder.path().join("run.jsonl")).unwrap();
+    let screen = brooks("sweep run.jsonl --svg pool.svg").within(&folder).run().done();
+
+    let figure = std::fs::read_to_string(folder.path().join("pool.svg")).unwrap();
+    let (advice, _) = title(&figure).split_once(':').unwrap();
+    assert!(advice.starts_with("Use ") && advice.ends_with(" workers") && screen.contains(advice), "{advice}");
 }
 
 #[test]

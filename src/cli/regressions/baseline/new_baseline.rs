@@ -21,6 +21,17 @@ use crate::report::render::number;
 /// A check of fewer requests than this rarely passes, so `record` advises recording well above this number.
 const FEW_REQUESTS: usize = 30;
 
+/// Lists what a check of these runs can compare, besides their concurrency or time.
+pub(super) fn compared_amounts<'a>(mut runs: impl Iterator<Item = &'a RunRecord> + Clone) -> &'static str {
+    if runs.clone().any(RunRecord::has_cost) {
+        "calls, cost and failures"
+    } else if runs.any(RunRecord::has_tokens) {
+        "calls, tokens and failures"
+    } else {
+        "calls and failures (not the cost)"
+    }
+}
+
 /// A baseline that has just been written, with the figures that `record` reports about it.
 pub(super) struct NewBaseline<'a> {
     pub(super) path: &'a Path,
@@ -138,9 +149,10 @@ impl NewBaseline<'_> {
     fn describe_run(&self, run: &RunRecord) -> String {
         let unit = if run.has_ids() { "task" } else { "call" };
         let workers = run.workers.map(|workers| format!(" on {}", plural(workers, "worker"))).unwrap_or_default();
+        let compared = compared_amounts([run].into_iter());
         let mut text = format!(
             "recorded {}: {} ({} failed){workers}, {}, {} kB\n\
-             A check compares the next run's concurrency, calls, cost and failures.\n\
+             A check compares the next run's concurrency, {compared}.\n\
              Slower calls pass, because a provider's speed varies; check --tolerance 10% gates the time too.\n",
             one_line(&self.results.scenario),
             plural(run.task_count(), unit),
@@ -154,7 +166,8 @@ impl NewBaseline<'_> {
         }
         if run.task_count() < RunRecord::FEWEST_TASKS {
             let fewest = RunRecord::FEWEST_TASKS;
-            let _ = writeln!(text, "Unless a mock repeats the replies, another run needs {fewest} {unit}s to pass.");
+            let subject = if run.task_count() > 1 { "Unless a mock repeats the replies, another" } else { "Another" };
+            let _ = writeln!(text, "{subject} run needs {fewest} {unit}s to pass.");
             text += "The output of brooks rehearse can be checked however small it is.\n";
         }
         if let Some(advice) = &self.request_ids_advice

@@ -4,6 +4,7 @@ use std::path::Path;
 
 use serde_json::json;
 
+use super::new_baseline::compared_amounts;
 use super::record_timings::without_points;
 use crate::cli::args::{Format, RecordArgs};
 use crate::cli::regressions::series_input::SeriesInput;
@@ -84,12 +85,13 @@ impl SeriesBaseline {
         let name = one_line(&self.name);
         let sizes = agents(&self.sizes());
         let kilobytes = self.contents.len().div_ceil(1000);
+        let compared = compared_amounts(series.sizes.iter().flat_map(|size| &size.runs));
         if series.rehearsed {
             let tolerance = number::percent(RunComparison::REHEARSAL_TOLERANCE);
             let slack = RunComparison::REHEARSAL_SLACK_S;
             return vec![
                 format!("recorded {name}: a rehearsal with {sizes}, {kilobytes} kB"),
-                "A check compares the time, calls, cost and failures at each size.".to_owned(),
+                format!("A check compares the time, {compared} at each size."),
                 format!("The time may change by {tolerance}, or by {slack} s if that is more."),
                 format!("Commit the file and the replies. In CI, rehearse again and run {check}."),
             ];
@@ -97,7 +99,7 @@ impl SeriesBaseline {
 
         let mut lines = vec![
             format!("recorded {name}: real runs with {sizes}, {kilobytes} kB"),
-            "A check compares the concurrency, calls, cost and failures at each size.".to_owned(),
+            format!("A check compares the concurrency, {compared} at each size."),
             "Slower calls pass, because a provider's speed varies; check --tolerance 10% gates the time too."
                 .to_owned(),
         ];

@@ -131,10 +131,11 @@ pub(super) fn note_gaps(run: &RunComparison, result: &mut CheckResult) {
     }
     let name = result.scenario.clone();
 
+    let has_both_values = run.metric(RunMetricKind::Cost).is_some_and(|cost| cost.known_change().is_some());
     if run.metric(RunMetricKind::Cost).is_none() {
         result.skip("cost", "the baseline has no token counts");
         result.notes.push(format!("{name}: the cost is not compared, because the baseline has no token counts"));
-    } else if run.cost_basis == CostBasis::Tokens {
+    } else if run.cost_basis == CostBasis::Tokens && has_both_values {
         result.notes.push(format!("{name}: tokens are compared instead of the cost, because a call has no price"));
     } else if run.omits_unpriced_calls {
         result.notes.push(format!("{name}: the cost leaves out the calls that have no price; --prices FILE adds them"));

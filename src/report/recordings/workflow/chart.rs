@@ -48,7 +48,10 @@ struct RequestTimes<'a> {
 pub(super) fn build(answer: &WorkflowSweep, sweep: &SweepAnswer<'_>, doubts: Vec<String>) -> Option<PanelChart> {
     let mut advised: Vec<usize> = sweep.findings().decision.advised.iter().map(|advice| advice.row).collect();
     advised.retain(|&row| !sweep.summary().is_open(row));
-    let mut chart = sweep.law_panel_chart().or_else(|| RequestTimes::new(answer)?.panel_chart(&advised))?;
+    let mut chart = match sweep.law_panel_chart() {
+        Some(chart) => PanelChart { title: title_of_pool(answer, sweep, &advised).unwrap_or(chart.title), ..chart },
+        None => RequestTimes::new(answer)?.panel_chart(&advised)?,
+    };
     mark_recorded_concurrency(answer, &mut chart);
 
     let mut caption = Caption::default();
@@ -57,6 +60,13 @@ pub(super) fn build(answer: &WorkflowSweep, sweep: &SweepAnswer<'_>, doubts: Vec
     caption.append(chart.caption);
     chart.caption = caption;
     Some(chart)
+}
+
+/// Returns a title with the advised number of workers, if the headline gives one.
+fn title_of_pool(answer: &WorkflowSweep, sweep: &SweepAnswer<'_>, advised: &[usize]) -> Option<String> {
+    let &[row] = advised else { return None };
+    let is_advice = answer.pool().is_some() && super::remarks::replacement_advice(answer).is_none();
+    if is_advice { sweep.title_advising(row) } else { None }
 }
 
 /// Labels the point that simulates the recording, if nothing but the concurrency differs from it.

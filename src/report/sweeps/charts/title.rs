@@ -40,8 +40,9 @@ pub(super) fn of_curve(summary: &SweepSummary, curve: &ShownCurve) -> String {
 pub(in crate::report) fn of_advice(summary: &SweepSummary, row: usize) -> Option<String> {
     let curve = &summary.highlights.laws.first()?.typical;
     let team = curve.teams.iter().find(|team| team.point == row)?;
+    let member = if summary.is_pool { "worker" } else { "agent" };
     if team.agents == 1 {
-        return Some(format!("Use 1 agent: {}", of_curve(summary, curve)));
+        return Some(format!("Use 1 {member}: {}", of_curve(summary, curve)));
     }
 
     let words = finding_words(summary);
@@ -49,12 +50,12 @@ pub(in crate::report) fn of_advice(summary: &SweepSummary, row: usize) -> Option
     let comparison = verdict.and_then(|verdict| match verdict.largest() {
         _ if verdict.above_law.is_some() && team.speedup.estimate <= team.law => None,
         Some(largest) if verdict.above_law.is_none() && has_peak(verdict) => {
-            Some(format!("; {} agents fall to {}", largest.agents, words.speedup(largest.speedup.estimate)))
+            Some(format!("; {} {member}s fall to {}", largest.agents, words.speedup(largest.speedup.estimate)))
         }
         _ => against_bound(summary, verdict, team),
     });
 
-    let size = plural(number::count(team.agents.into()), "agent");
+    let size = plural(number::count(team.agents.into()), member);
     let speedup = words.speedup(team.speedup.estimate);
     let gain = if curve.is_scaled { "as much work per hour as" } else { "as fast as" };
     let baseline = unusual_baseline(summary).unwrap_or("one");

@@ -351,15 +351,19 @@ impl<'a> SweepAnswer<'a> {
 
     /// Returns the title of the chart of a single curve, if the simulation alone advises one of its teams.
     fn title_with_advice(&self) -> Option<String> {
-        let findings = self.findings();
-        let is_simulated = findings.measured.is_none() && findings.verdict_basis() == Some(VerdictBasis::Simulated);
-        let is_advice = is_simulated && self.is_one_curve() && size_reasons::is_plain_advice(&self.view);
         let [row] = self.view.starred_rows()[..] else { return None };
-        if is_advice && !headline::loses_to_untried_agent(&self.view, row) {
-            charts::title::of_advice(self.summary(), row)
+        if size_reasons::is_plain_advice(&self.view) && !headline::loses_to_untried_agent(&self.view, row) {
+            self.title_advising(row)
         } else {
             None
         }
+    }
+
+    /// Returns a title that advises a row, if the sweep is a single curve that rests on the simulation alone.
+    pub(in crate::report) fn title_advising(&self, row: usize) -> Option<String> {
+        let findings = self.findings();
+        let is_simulated = findings.measured.is_none() && findings.verdict_basis() == Some(VerdictBasis::Simulated);
+        if is_simulated && self.is_one_curve() { charts::title::of_advice(self.summary(), row) } else { None }
     }
 
     /// Draws the metric that the user asked about over the swept axis, as a self-contained SVG. For a large sweep, it

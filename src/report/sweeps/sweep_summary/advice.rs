@@ -51,7 +51,7 @@ fn headline_lines(summary: &SweepSummary, shows_tokens: bool, scope: Option<&str
     let has_varying_winners = general_advice.is_some();
     lines.extend(general_advice.or_else(|| leader_advice(summary, main, scope)));
     if (main.best.has_prices || shows_tokens)
-        && let Some(cost) = cost(main)
+        && let Some(cost) = cost(main, scope)
     {
         lines.push(match cheaper_team_sentence(main) {
             Some(cheaper) => format!("{cost} {cheaper}"),
@@ -193,7 +193,11 @@ fn leader_advice(summary: &SweepSummary, part: &WorkSummary, scope: Option<&str>
     let best = &part.best;
     let Some(leader) = best.standings.first() else {
         let work = if part.is_scaled { " of scaled work" } else { "" };
-        return Some(format!("No team {}{work}, so none is advised.", streams::requirement(part.has_overloads)));
+        let requirement = streams::requirement(part.has_overloads);
+        return Some(match scope {
+            Some(scope) => format!("{scope}, no team {requirement}{work}."),
+            None => format!("No team {requirement}{work}, so none is advised."),
+        });
     };
     if !best.has_choice {
         return None;
@@ -230,6 +234,7 @@ fn leader_advice(summary: &SweepSummary, part: &WorkSummary, scope: Option<&str>
     };
     let advice = format!("{opening} {team}: {verdict}{extent}.");
     match size_trend(best) {
+        Some(trend) if scope.is_some() => Some(format!("{advice} The best teams need {trend}.")),
         Some(trend) => Some(format!("{advice} Use {trend}.")),
         None => Some(advice),
     }
@@ -300,14 +305,19 @@ fn describe_wins(part: &WorkSummary, first_rank: usize) -> String {
 }
 
 /// States the cost of the advised team: "The advised team costs $4.00 per run, 2.0 times as much as one agent."
-fn cost(part: &WorkSummary) -> Option<String> {
+/// If there is a `scope`, another team may be advised.
+fn cost(part: &WorkSummary, scope: Option<&str>) -> Option<String> {
     let best = &part.best;
     let comparison = match best.cost.as_ref()?.times_one_agent {
         Some((low, high)) if !part.is_scaled => compare_with_one_agent(low, high),
         _ => String::new(),
     };
-    let subject = if best.is_overruled {
+    let subject = if best.is_overruled && scope.is_some() {
+        "In the simulation, the best team in rows"
+    } else if best.is_overruled {
         "In the simulation, the advised team"
+    } else if best.has_choice && scope.is_some() {
+        "The best team in rows"
     } else if best.has_choice {
         "The advised team"
     } else {

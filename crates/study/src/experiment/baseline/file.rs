@@ -134,8 +134,18 @@ fn series_field(series: &SeriesRecord) -> String {
 
 /// Formats a run as an object, with one task per line.
 fn run_object(run: &RunRecord) -> String {
-    let RunRecord { workers, reading, numbered, priced, unpriced_tokens, uncounted_calls, refusals, tasks, runs: _ } =
-        run;
+    let RunRecord {
+        workers,
+        reading,
+        numbered,
+        priced,
+        unpriced_tokens,
+        uncounted_calls,
+        models,
+        refusals,
+        tasks,
+        runs: _,
+    } = run;
     let mut fields = vec![format!("\"workers\": {}", json!(workers)), format!("\"reading\": {}", json!(reading))];
     if *numbered {
         fields.push("\"numbered\": true".to_owned());
@@ -146,6 +156,9 @@ fn run_object(run: &RunRecord) -> String {
     }
     if let Some(calls) = uncounted_calls {
         fields.push(format!("\"uncounted_calls\": {calls}"));
+    }
+    if !models.is_empty() {
+        fields.push(format!("\"models\": {}", json!(models)));
     }
     fields.push(format!("\"refusals\": {refusals}"));
     fields.push(list_field("tasks", tasks.iter().map(|task| json!(task))));

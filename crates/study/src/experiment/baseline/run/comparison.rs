@@ -66,6 +66,8 @@ pub enum RunDoubt {
     LostTokens,
     /// The share of calls without token counts has changed.
     OtherCounts,
+    /// A model whose cost is unknown has come or gone. The tokens of different models do not stand for their cost.
+    OtherModel,
     FewTasks,
     /// The loss is beyond the tolerance, but may be chance.
     Suspected,
@@ -78,6 +80,8 @@ pub enum RunDoubt {
 pub struct RunMetric {
     pub figure: RunMetricKind,
     pub values: [f64; 2],
+    /// False for a value that is 0 only because its log has no token counts.
+    pub is_known: [bool; 2],
     /// The relative change, or the difference for [`RunMetricKind::Completed`].
     pub change: f64,
     /// The 90 % interval of `change`.
@@ -88,11 +92,50 @@ pub struct RunMetric {
     pub doubt: Option<RunDoubt>,
 }
 
+impl RunMetric {
+    pub fn known_values(&self) -> [Option<f64>; 2] {
+        [0, 1].map(|side| self.is_known[side].then_some(self.values[side]))
+    }
+
+    pub fn known_change(&self) -> Option<f64> {
+        (self.is_known == [true; 2]).then_some(self.change)
+    }
+}
+
+/// A change of models that has an unknown effect on the cost.
+#[derive(Clone, Debug)]
+pub struct ModelChange {
+    pub removed: Vec<String>,
+    pub added: Vec<String>,
+}
+
+impl ModelChange {
+    /// Returns `None` if a run names no models, or if every model that only one run uses has a known cost.
+    pub(super) fn find([before, now]: [&RunRecord; 2]) -> Option<ModelChange> {
+        if before.models.is_empty() || now.models.is_empty() {
+            return None;
+        }
+        let mut has_unknown_cost = false;
+        let [removed, added] = [(before, now), (now, before)].map(|(run, other)| {
+            let mut names = Vec::new();
+            for (model, is_billed) in &run.models {
+                if !other.models.contains_key(model) {
+                    has_unknown_cost |= !is_billed;
+                    names.push(model.clone());
+                }
+            }
+            names
+        });
+        has_unknown_cost.then_some(ModelChange { removed, added })
+    }
+}
+
 /// The comparison of two runs.
 #[derive(Clone, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct RunComparison {
-    /// In the order of [`RunMetricKind::ALL`], without the metrics that the baseline lacks.
+    /// In the order of [`RunMetricKind::ALL`], without the metrics that the baseline lacks, except for the
+    /// cost after a `model_change`.
     pub metrics: Vec<RunMetric>,
     /// The tasks of one run. Like `failed` and `refusals`, this is a mean if a size of a series was repeated.
     pub tasks: [usize; 2],
@@ -115,6 +158,9 @@ pub struct RunComparison {
     pub omits_unpriced_calls: bool,
     /// The share of the calls that succeeded, but have no token counts.
     pub uncounted_share: [f64; 2],
+    pub model_change: Option<ModelChange>,
+    /// True if `brooks record` wrote the new log, so that the user does not choose its columns.
+    pub is_from_recorder: bool,
     /// True if both runs got their replies from a file. Nothing is then left to chance, so the totals are compared.
     pub is_rehearsal: bool,
 }

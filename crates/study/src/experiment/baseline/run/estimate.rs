@@ -45,12 +45,29 @@ impl<'a> PairedTasks<'a> {
         self.pairs.iter().filter(|pair| pair.iter().all(Option::is_some)).count()
     }
 
+    /// Leaves out the tasks that lack a token count, together with their partners. Returns `None` if there are no such
+    /// tasks, or if the others are too few to stand for their run.
+    pub(super) fn with_token_counts(&self) -> Option<PairedTasks<'a>> {
+        let mut pairs = self.pairs.clone();
+        pairs.retain(|pair| !pair.iter().flatten().any(|task| task.lacks_token_counts()));
+        let counted = PairedTasks { pairs, ..*self };
+
+        let has_enough = |side: usize| counted.tasks(side).count() >= self.runs[side].task_count().div_ceil(2).max(2);
+        (counted.pairs.len() < self.pairs.len() && has_enough(0) && has_enough(1)).then_some(counted)
+    }
+
+    fn tasks(&self, side: usize) -> impl Iterator<Item = &'a TaskRecord> {
+        self.pairs.iter().filter_map(move |pair| pair[side])
+    }
+
     /// Returns the ratio of two sums in each run, and the shift of its logarithm. There is no shift if a sum is zero.
     ///
     /// A task moves the logarithm of A / B by its influence, a/A − b/B. The squared changes of the influences add up to
     /// about the variance that resampling the tasks would give.
     pub(super) fn ratio(&self, numerator: Amount, denominator: Amount) -> ([f64; 2], Option<Shift>) {
-        let sums = self.runs.map(|run| [run.sum(numerator), run.sum(denominator)]);
+        let sums = [0, 1].map(|side| {
+            [numerator, denominator].map(|amount| self.tasks(side).map(|task| amount(task) as f64).sum::<f64>())
+        });
         let values = sums.map(|[above, below]| above / below);
         if sums.as_flattened().contains(&0.0) {
             return (values, None);
@@ -65,7 +82,7 @@ impl<'a> PairedTasks<'a> {
             squares += (now - before) * (now - before);
         }
 
-        let [old_count, new_count] = self.runs.map(RunRecord::task_count);
+        let [old_count, new_count] = [0, 1].map(|side| self.tasks(side).count());
         let count = old_count.min(new_count).max(2) as f64;
         let df = count - 1.0;
         (values, Some(Shift { means: values.map(math::ln), error: (squares * count / df).sqrt(), df }))

@@ -1,6 +1,6 @@
 //! Gives a verdict on each metric of two runs. Arrays of two values are `[before, now]`.
 
-use super::comparison::{CostBasis, RunComparison, RunDoubt, RunMetric, RunMetricKind};
+use super::comparison::{CostBasis, ModelChange, RunComparison, RunDoubt, RunMetric, RunMetricKind};
 use super::estimate::{Amount, PairedTasks};
 use super::record::{NANODOLLARS_PER_DOLLAR, RunRecord};
 use crate::engine::math;
@@ -39,7 +39,8 @@ impl RunComparison {
         let is_rehearsal = false;
         let comparison = RunComparison::between(runs, tolerances, is_rehearsal);
         // A simulation has no cost if any call lacks a price, so it would miss a rise in the other calls.
-        (!before.has_same_tasks(now) || comparison.omits_unpriced_calls).then_some(comparison)
+        let needs_comparison = comparison.omits_unpriced_calls || comparison.model_change.is_some();
+        (!before.has_same_tasks(now) || needs_comparison).then_some(comparison)
     }
 
     pub(in crate::experiment::baseline) fn between(
@@ -52,7 +53,7 @@ impl RunComparison {
         let tasks = runs.map(|run| run.task_count().div_ceil(run.runs));
         let has_ids = runs.map(RunRecord::has_ids);
         let is_regrouped = before.numbered && now.numbered && are_other_sizes(tasks);
-        let is_priced = before.priced && now.priced && before.sum(|task| task.nanodollars) > 0.0;
+        let is_priced = before.has_cost() && now.priced;
 
         let facts = RunComparison {
             metrics: Vec::new(),
@@ -68,9 +69,13 @@ impl RunComparison {
             cost_basis: if is_priced { basis_in_dollars(runs) } else { CostBasis::Tokens },
             omits_unpriced_calls: false,
             uncounted_share: RunRecord::uncounted_shares(runs),
+            model_change: ModelChange::find(runs),
+            is_from_recorder: now.numbered,
             is_rehearsal,
         };
-        Judge { comparison: facts, pairs, runs, tolerances }.finish()
+        // A rehearsal is compared by its totals, from which no task can be left out.
+        let counted_pairs = if is_rehearsal { None } else { pairs.with_token_counts() };
+        Judge { comparison: facts, pairs, counted_pairs, runs, tolerances }.finish()
     }
 }
 
@@ -95,6 +100,8 @@ struct Judge<'a> {
     /// The facts about the runs, still without metrics.
     comparison: RunComparison,
     pairs: PairedTasks<'a>,
+    /// The tasks whose tokens and cost are compared, if some are left out.
+    counted_pairs: Option<PairedTasks<'a>>,
     runs: [&'a RunRecord; 2],
     tolerances: &'a Tolerances,
 }
@@ -140,7 +147,17 @@ impl Judge<'_> {
         let (values @ [before, now], mut shift) = self.measure(figure);
         let is_share = figure == RunMetricKind::Completed;
         if before == 0.0 && !is_share {
-            return None;
+            let has_other_model = figure == RunMetricKind::Cost && self.comparison.model_change.is_some();
+            return has_other_model.then_some(RunMetric {
+                figure,
+                values,
+                is_known: [false, now > 0.0],
+                change: 0.0,
+                interval: None,
+                tolerance,
+                verdict: Some(CheckVerdict::Inconclusive),
+                doubt: Some(RunDoubt::OtherModel),
+            });
         }
         if is_rehearsal && let Some(shift) = &mut shift {
             shift.error = 0.0;
@@ -156,7 +173,9 @@ impl Judge<'_> {
         }
         let outcome = tolerance.map(|tolerance| self.decide(figure, shift, tolerance));
         let verdict = outcome.map(|outcome| outcome.unwrap_or(CheckVerdict::Inconclusive));
-        Some(RunMetric { figure, values, change, interval, tolerance, verdict, doubt: outcome.and_then(Result::err) })
+        let is_lost = needs_token_counts(figure) && now == 0.0 && self.comparison.uncounted_share[1] > 0.0;
+        let doubt = outcome.and_then(Result::err);
+        Some(RunMetric { figure, values, is_known: [true, !is_lost], change, interval, tolerance, verdict, doubt })
     }
 
     fn fewer_tasks(&self) -> usize {
@@ -165,7 +184,7 @@ impl Judge<'_> {
 
     /// Returns true if the differences between the tasks give an interval.
     fn shows_noise(&self) -> bool {
-        !self.comparison.is_rehearsal && (self.fewer_tasks() > 1 || self.comparison.is_mock)
+        !self.comparison.is_rehearsal && self.fewer_tasks() > 1
     }
 
     /// Compares the calls of the whole runs. Nothing shows their noise, so only a large rise fails.
@@ -175,7 +194,16 @@ impl Judge<'_> {
         let change = now / before - 1.0;
         let tolerance = self.tolerances.user_tolerance(figure.key()).unwrap_or(MOST_TASK_GROWTH);
         let verdict = Some(if change > tolerance { CheckVerdict::Worse } else { CheckVerdict::Equivalent });
-        RunMetric { figure, values, change, interval: None, tolerance: Some(tolerance), verdict, doubt: None }
+        RunMetric {
+            figure,
+            values,
+            is_known: [true; 2],
+            change,
+            interval: None,
+            tolerance: Some(tolerance),
+            verdict,
+            doubt: None,
+        }
     }
 
     fn tolerance(&self, kind: RunMetricKind) -> Option<f64> {
@@ -221,6 +249,7 @@ impl Judge<'_> {
             RunMetricKind::CallTime => self.pairs.ratio(numerator, |task| task.calls),
             // The recorder may group the same calls into other tasks, which does not change the totals.
             _ if self.comparison.is_rehearsal => self.pairs.totals(numerator),
+            _ if needs_token_counts(kind) => self.counted_pairs.as_ref().unwrap_or(&self.pairs).ratio(numerator, |_| 1),
             _ => self.pairs.ratio(numerator, |_| 1),
         };
         (values.map(|value| value * unit), shift)
@@ -259,6 +288,8 @@ impl Judge<'_> {
             Ok(CheckVerdict::Worse)
         } else if has_other_counts {
             Err(RunDoubt::OtherCounts)
+        } else if kind == RunMetricKind::Cost && self.comparison.model_change.is_some() {
+            Err(RunDoubt::OtherModel)
         } else if is_gain && p < BETTER_P {
             Ok(CheckVerdict::Better)
         } else if is_small {
@@ -266,7 +297,8 @@ impl Judge<'_> {
         } else if is_loss && p < SUSPECTED_P {
             Err(RunDoubt::Suspected)
         } else if loss + shift.half_width() > to_rule_out {
-            Err(RunDoubt::Noisy)
+            // A single task cannot vary, even if a mock has repeated its replies.
+            Err(if self.fewer_tasks() == 1 { RunDoubt::FewTasks } else { RunDoubt::Noisy })
         } else {
             Ok(CheckVerdict::Equivalent)
         }
@@ -301,6 +333,10 @@ impl Judge<'_> {
             return 0.0;
         }
         let mut shares = self.comparison.uncounted_share.map(|uncounted| 1.0 - uncounted);
+        // Partners are left out together, so the same tasks remain in both runs.
+        if self.counted_pairs.as_ref().is_some_and(|counted| counted.partners() > 0) {
+            shares = [1.0; 2];
+        }
         if kind == RunMetricKind::Cost && self.comparison.omits_unpriced_calls {
             shares = [0, 1].map(|side| shares[side] * self.runs[side].priced_share());
         }

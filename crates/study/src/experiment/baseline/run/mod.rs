@@ -23,7 +23,7 @@ mod table_settings;
 mod tally;
 
 pub use bare_log::{holds_batch, looks_like_one_job};
-pub use comparison::{CostBasis, RunComparison, RunDoubt, RunMetric, RunMetricKind};
+pub use comparison::{CostBasis, ModelChange, RunComparison, RunDoubt, RunMetric, RunMetricKind};
 pub use record::RunRecord;
 pub use series::{SeriesComparison, SizeComparison};
 pub use series_record::{SeriesRecord, SizeRecord};

@@ -1,5 +1,7 @@
 //! The section `run` of a baseline.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 use super::table_settings::TableSettings;
@@ -21,12 +23,15 @@ pub struct RunRecord {
     pub(in crate::experiment::baseline) numbered: bool,
     /// False if a call with tokens has no price.
     pub(in crate::experiment::baseline) priced: bool,
-    /// The tokens of the calls without a price. Baselines of brooks 0.14.0 lack this field and the next.
+    /// The tokens of the calls without a price. Baselines of brooks 0.14.0 lack this field and the next two.
     #[serde(default)]
     pub(in crate::experiment::baseline) unpriced_tokens: u64,
     /// The number of calls that succeeded, but lack a token count.
     #[serde(default)]
     pub(in crate::experiment::baseline) uncounted_calls: Option<u64>,
+    /// The models that replied, each with true if any of its calls has a known cost.
+    #[serde(default)]
+    pub(in crate::experiment::baseline) models: BTreeMap<String, bool>,
     /// All refusals, including those without a task id.
     pub(in crate::experiment::baseline) refusals: u64,
     /// Sorted by id. Tasks without an id come first, sorted by their tokens.
@@ -59,11 +64,32 @@ pub(in crate::experiment::baseline) struct TaskRecord {
     pub(super) clock_us: u64,
     /// True if the last attempt failed.
     pub(super) failed: bool,
+    /// True if a call succeeded, but lacks a token count. Baselines of brooks 0.14.0 do not state this.
+    pub(super) has_uncounted_call: bool,
+}
+
+impl TaskRecord {
+    /// Returns true if the task's tokens, and so its cost, are too low or missing.
+    pub(super) fn lacks_token_counts(&self) -> bool {
+        self.has_uncounted_call || calls_if_without_tokens(self) > 0
+    }
 }
 
 /// A task as it is stored: an array without keys, which keeps the baseline of a large run small.
 #[derive(Serialize, Deserialize)]
-struct TaskRow(Option<u64>, u64, u64, u64, u64, u64, u64, u64, u64, bool);
+struct TaskRow(
+    Option<u64>,
+    u64,
+    u64,
+    u64,
+    u64,
+    u64,
+    u64,
+    u64,
+    u64,
+    bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")] bool,
+);
 
 impl From<TaskRecord> for TaskRow {
     fn from(task: TaskRecord) -> TaskRow {
@@ -78,6 +104,7 @@ impl From<TaskRecord> for TaskRow {
             task.work_us,
             task.clock_us,
             task.failed,
+            task.has_uncounted_call,
         )
     }
 }
@@ -95,6 +122,7 @@ impl From<TaskRow> for TaskRecord {
             work_us: row.7,
             clock_us: row.8,
             failed: row.9,
+            has_uncounted_call: row.10,
         }
     }
 }
@@ -114,6 +142,15 @@ impl RunRecord {
     /// Returns true if the log names the task of any call.
     pub fn has_ids(&self) -> bool {
         self.numbered || self.tasks.iter().any(|task| task.id.is_some())
+    }
+
+    pub fn has_tokens(&self) -> bool {
+        self.tasks.iter().any(|task| task.input_tokens > 0 || task.output_tokens > 0)
+    }
+
+    /// Returns true if a check can compare the cost in dollars.
+    pub fn has_cost(&self) -> bool {
+        self.priced && self.sum(|task| task.nanodollars) > 0.0
     }
 
     /// Returns the time from the start of the first call to the end of the last.
@@ -177,5 +214,5 @@ fn calls_if_without_tokens(task: &TaskRecord) -> u64 {
 }
 
 fn without_cost(task: &TaskRecord) -> TaskRecord {
-    TaskRecord { nanodollars: 0, uncached_nanodollars: 0, ..*task }
+    TaskRecord { nanodollars: 0, uncached_nanodollars: 0, has_uncounted_call: false, ..*task }
 }

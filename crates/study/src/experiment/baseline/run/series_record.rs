@@ -72,6 +72,9 @@ impl SizeRecord {
             joined.priced &= run.priced;
             joined.unpriced_tokens = joined.unpriced_tokens.saturating_add(run.unpriced_tokens);
             joined.uncounted_calls = joined.uncounted_calls.zip(run.uncounted_calls).map(|(a, b)| a.saturating_add(b));
+            for (model, is_billed) in &run.models {
+                *joined.models.entry(model.clone()).or_default() |= is_billed;
+            }
             joined.refusals = joined.refusals.saturating_add(run.refusals);
             joined.tasks.extend_from_slice(&run.tasks);
             joined.runs += 1;

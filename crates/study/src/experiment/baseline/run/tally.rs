@@ -33,7 +33,7 @@ impl RunRecord {
         }
         tally.share_clock();
 
-        let Tally { mut tasks, refusals, unpriced_tokens, uncounted_calls, .. } = tally;
+        let Tally { mut tasks, refusals, unpriced_tokens, uncounted_calls, models, .. } = tally;
         let numbered = traces.iter().all(|trace| trace.header.is_from_recorder());
         if numbered {
             for task in &mut tasks {
@@ -47,6 +47,7 @@ impl RunRecord {
             priced: unpriced_tokens == 0,
             unpriced_tokens,
             uncounted_calls: Some(uncounted_calls),
+            models: models.into_iter().map(|(model, is_billed)| (model.to_owned(), is_billed)).collect(),
             refusals,
             tasks,
             runs: 1,
@@ -74,6 +75,7 @@ struct Tally<'a> {
     refusals: u64,
     unpriced_tokens: u64,
     uncounted_calls: u64,
+    models: BTreeMap<&'a str, bool>,
 }
 
 impl<'a> Tally<'a> {
@@ -106,9 +108,15 @@ impl<'a> Tally<'a> {
         task.failed = step.more().error.is_some()
             || step.rejection().is_some()
             || step.events.iter().any(|note| note.event == TaskNoteKind::Fail);
+        task.has_uncounted_call |= lacks_token_count(step);
         self.uncounted_calls += u64::from(lacks_token_count(step));
         self.events.extend([(start, Event::CallStarts(index)), (end, Event::CallEnds(index))]);
-        self.charge(index, trace.model_of(step).unwrap_or_default(), step, prices_of);
+
+        let model = trace.model_of(step).unwrap_or_default();
+        let is_billed = self.charge(index, model, step, prices_of);
+        if is_reply(step) && !model.is_empty() {
+            *self.models.entry(model).or_default() |= is_billed;
+        }
     }
 
     /// Returns the index of a task, and adds the task if it is new or has no id.
@@ -122,9 +130,9 @@ impl<'a> Tally<'a> {
         index
     }
 
-    /// Adds the tokens and the cost of a call to its task.
-    fn charge(&mut self, index: usize, model: &'a str, call: &TraceStep, prices_of: PriceOf<'_>) {
-        let Some(tokens) = call.tokens().filter(|tokens| tokens.input() + tokens.output > 0) else { return };
+    /// Adds the tokens and the cost of a call to its task. Returns false if the cost is unknown.
+    fn charge(&mut self, index: usize, model: &'a str, call: &TraceStep, prices_of: PriceOf<'_>) -> bool {
+        let Some(tokens) = call.tokens().filter(|tokens| tokens.input() + tokens.output > 0) else { return false };
         let task = &mut self.tasks[index];
         task.input_tokens += tokens.input();
         task.output_tokens += tokens.output;
@@ -140,11 +148,12 @@ impl<'a> Tally<'a> {
             prices.as_ref().and_then(|prices| tokens.cost(prices).zip(uncached.cost(prices)))
         else {
             self.unpriced_tokens += tokens.input() + tokens.output;
-            return;
+            return false;
         };
         for (sum, dollars) in [(&mut task.nanodollars, billed), (&mut task.uncached_nanodollars, without_cache)] {
             *sum = sum.saturating_add((dollars * NANODOLLARS_PER_DOLLAR).round() as u64);
         }
+        true
     }
 
     /// Divides the time from the first call to the last among the tasks. A wait for a person belongs to none of them.
@@ -189,8 +198,11 @@ impl<'a> Tally<'a> {
 
 /// Returns true for a reply without a count of its input or its output. No prompt is empty, so a zero is no count.
 fn lacks_token_count(step: &TraceStep) -> bool {
-    let is_reply = step.is_call() && step.more().error.is_none();
-    is_reply && (step.usage.output.is_none() || step.tokens().is_none_or(|tokens| tokens.input() == 0))
+    is_reply(step) && (step.usage.output.is_none() || step.tokens().is_none_or(|tokens| tokens.input() == 0))
+}
+
+fn is_reply(step: &TraceStep) -> bool {
+    step.is_call() && step.more().error.is_none()
 }
 
 fn hash(id: &str) -> u64 {
