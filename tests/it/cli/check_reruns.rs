@@ -200,6 +200,13 @@ fn other_model_of_unknown_cost_is_inconclusive() {
 }
 
 #[test]
+fn dated_name_of_a_model_without_a_price_is_the_same_model() {
+    let [before, now] = [("before", "in-house"), ("same", "in-house-2026-05-01")]
+        .map(|(name, model)| with_calls(name, |_, cells| cells[0] = model));
+    assert_eq!(metrics(&rewritten("labels.csv", &before, &now), "", 0)["cost"]["verdict"], "equivalent");
+}
+
+#[test]
 fn calls_without_token_counts_do_not_hide_a_rise() {
     // Each task makes two calls, so a task with a gap still has tokens.
     let log = |input_tokens: &str, gaps: usize| {

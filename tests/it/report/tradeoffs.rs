@@ -136,6 +136,13 @@ fn effect_of_an_assumption_is_what_pasting_its_setting_gives() {
 }
 
 #[test]
+fn effect_on_another_team_is_set_apart_from_the_heading() {
+    let job = "--tasks 80 --serial 5% --latency 30s --conflict-probability 0.05 --budget 2usd -r 10";
+    let text = sweep(&format!("{job} --model claude-sonnet-5 --input-tokens 6000 --output-tokens 800"));
+    assert!(text.contains("rough effect on 6 agents") && text.contains("more time (but on 64 agents)"), "{text}");
+}
+
+#[test]
 fn timeout_of_the_providers_clients_is_tried() {
     let text = sweep("--tasks 40 --latency 10s -n 1,8 --set api_errors.timeout_rate=0.05 -r 4");
     assert!(text.contains("--set api_errors.timeout=600s") && text.contains("times as long"), "{text}");

@@ -4,6 +4,7 @@ use super::record::RunRecord;
 use crate::engine::math;
 use crate::experiment::baseline::outcome::{COMPLETED, CheckVerdict, Overall};
 use crate::experiment::baseline::timings::TimingTolerances;
+use crate::team::model_name;
 
 /// A metric of a run. Calls, cost, tokens and time are per task, except in a rehearsal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -110,7 +111,8 @@ pub struct ModelChange {
 }
 
 impl ModelChange {
-    /// Returns `None` if a run names no models, or if every model that only one run uses has a known cost.
+    /// Returns `None` if a run names no models, or if every model that only one run uses has a known cost. A date
+    /// in a name does not make another model.
     pub(super) fn find([before, now]: [&RunRecord; 2]) -> Option<ModelChange> {
         if before.models.is_empty() || now.models.is_empty() {
             return None;
@@ -119,7 +121,7 @@ impl ModelChange {
         let [removed, added] = [(before, now), (now, before)].map(|(run, other)| {
             let mut names = Vec::new();
             for (model, is_billed) in &run.models {
-                if !other.models.contains_key(model) {
+                if !other.models.keys().any(|name| model_name::undated(name) == model_name::undated(model)) {
                     has_unknown_cost |= !is_billed;
                     names.push(model.clone());
                 }
