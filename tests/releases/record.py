@@ -495,7 +495,7 @@ READERS = [
     *(f"{command} mapped.jsonl --columns mapped.columns" for command in ["replay", "sweep"]),
     *(f"list {table}" for table in ["architectures", "scenarios", "profiles", "metrics", "importers", "laws"]),
 ]
-DERIVED_TABLES = ["laws.csv", "points.csv", "stacks.csv", "verdicts.csv"]
+DERIVED_TABLES = ["brief.csv", "laws.csv", "points.csv", "stacks.csv", "verdicts.csv"]
 MODULES = {
     "__init__.py": "brooks",
     "_forecast.py": "brooks",

@@ -5,7 +5,7 @@
 //!
 //! 1. The public settings, in [`Mechanisms`], whose fields are frozen.
 //! 2. The private settings that version 3 of the simulation model had. This file writes them as they were written then,
-//!    with their former names, and also if they have their defaults.
+//!    with their former names. If any of them is set, it writes them all.
 //! 3. All newer settings. Their structs write only the fields that differ from their defaults (see `settings!`), so a
 //!    new setting needs no change here.
 
@@ -27,12 +27,13 @@ pub(super) fn settings_texts(rules: &Rules) -> Vec<String> {
     let (public, private) = rules.clone().split();
     let mut newer = private.clone();
     let model_3_text = take_model_3_settings(&mut newer);
+    let has_model_3_settings = newer != private;
 
     let mut texts = Vec::new();
     if public != Mechanisms::default() {
         texts.push(format!("{public:?}"));
     }
-    if private != newer {
+    if has_model_3_settings {
         texts.push(model_3_text);
     }
     if newer != Rules::default() {

@@ -50,7 +50,8 @@ impl SizeSearch {
         SizeSearch { grid_end: coarse_sizes.iter().copied().max().unwrap_or(1), coarse_sizes }
     }
 
-    /// Doubles the largest team while that is worthwhile. Returns the reason for stopping.
+    /// Doubles the largest team while that is worthwhile. Returns the last decision, which is `Next` only if that team
+    /// has been tried already.
     pub(crate) fn double(&mut self, trials: &mut dyn Trials) -> Growth {
         loop {
             let growth = self.growth(trials);
@@ -73,7 +74,7 @@ impl SizeSearch {
 
             let mut sizes = self.coarse_sizes.clone();
             tried.add_deciding_sizes(&mut sizes);
-            // A team that only completes the table may still turn out to be better.
+            // Simulate the first size that some curve lacks. Its team may turn out to be better, so then look again.
             let has_new_team = sizes.iter().any(|&size| trials.run_all_curves(size));
             if !has_new_team {
                 return sizes;
@@ -87,7 +88,7 @@ impl SizeSearch {
         if tried.goal.has_deadline() && tried.advised().is_none() {
             return trials.size_for_deadline().map_or(Growth::Ended, Growth::Next);
         }
-        // A deadline or a value of time settles the size. Only the second rewards a team for being faster still.
+        // If time has a price, a faster team may always be worth its cost. Otherwise meeting the deadline is enough.
         if tried.goal.value_of_hour.is_none() {
             if tried.goal.has_deadline() {
                 return Growth::Ended;
@@ -108,15 +109,16 @@ impl SizeSearch {
         if next_size > size { Growth::Next(next_size) } else { Growth::CutOff }
     }
 
-    /// A curve is open if the first doubling beyond the grid saves much time, and no capacity will end the gain.
-    /// Returns `None` unless the tried teams show that.
+    /// Returns a few sizes to choose from if the job has no best size: the first doubling beyond the grid still saves
+    /// much time, and no rate limit or other shared resource will end that gain.
     fn trade_off_if_open(&self, tried: &TriedTeams, trials: &dyn Trials) -> Option<TradeOff> {
         if tried.teams.last()?.team.agents <= self.grid_end {
             return None;
         }
         let end_of_grid = *tried.up_to(self.grid_end).largest_if_fast()?;
         let limits = trials.limits(end_of_grid.curve)?;
-        // A job that needs the doubling only to make up for its leads has a best size.
+        // The width is the number of tasks that can run at once. If the grid reaches it, more agents help only because
+        // some members of the team are leads, and the gain ends soon.
         if limits.width <= u64::from(self.grid_end) {
             return None;
         }
@@ -135,6 +137,7 @@ impl SizeSearch {
         }
 
         let mut sizes: Vec<u32> = SMALLER_SHOWN.into_iter().filter(|&size| size < self.grid_end).collect();
+        // The largest size shown is the end of the grid, or its doubling if no team can be faster than that.
         sizes.push(if limits.has_worker_for_each_task(doubled_size) { doubled_size } else { self.grid_end });
         let shown = sizes.into_iter().filter_map(|size| {
             let team = tried.team(curve, size).filter(|team| team.is_eligible)?;

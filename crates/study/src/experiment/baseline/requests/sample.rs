@@ -100,14 +100,14 @@ impl<'a> RequestSample<'a> {
     /// Returns the `TIME` or the `COST` of a request. The cost is in tokens if no call has a price.
     ///
     /// If both recordings have the same replies, the time is the recorded one. Otherwise it is computed from the
-    /// standard times of the calls, with gaps that stretch along with the calls.
+    /// standard times of the calls, and the gaps between the calls are scaled by the same factor.
     pub(super) fn total(&self, request: &Observed<'_>, metric: &str) -> f64 {
         if metric == TIME {
             if self.is_exact() {
                 return request.request.seconds();
             }
-            let [_with_recorded_gaps, stretched_seconds] = request.seconds_with(|call| call.standard);
-            return stretched_seconds;
+            let [_, with_scaled_gaps] = request.seconds_with(|call| call.standard);
+            return with_scaled_gaps;
         }
         if self.billing.has_prices { request.sum(|usage| usage.cost) } else { request.sum(|usage| usage.unpriced) }
     }
@@ -123,7 +123,7 @@ impl<'a> RequestSample<'a> {
         self.compared[side].iter().map(move |&index| &self.all[side][index])
     }
 
-    /// Like [`side`](Self::side), with the failed requests and their partners.
+    /// Returns the requests of a side that have a partner, even if they failed. Without pairs, returns all.
     pub(super) fn with_failed(&self, side: usize) -> Vec<&Observed<'a>> {
         if self.pairing == Pairing::None {
             return self.all[side].iter().collect();
@@ -131,7 +131,7 @@ impl<'a> RequestSample<'a> {
         self.pairs.iter().map(|pair| &self.all[side][pair[side]]).collect()
     }
 
-    /// Returns the chosen calls of a side with their slowness, the fastest first.
+    /// Returns the chosen calls of a side with their [slowness](Call::slowness), the fastest first.
     pub(super) fn slownesses(&self, side: usize, is_chosen: &dyn Fn(&Call<'a>) -> bool) -> Vec<(f64, &Call<'a>)> {
         let calls = self.side(side).flat_map(|request| &request.calls).filter(|call| is_chosen(call));
         let mut calls: Vec<_> = calls.map(|call| (call.slowness(), call)).collect();
