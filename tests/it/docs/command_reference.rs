@@ -66,7 +66,7 @@ fn slow_the_examples_in_the_help_run_in_an_empty_folder() {
     assert_eq!(ways.len(), 3, "{top}");
     assert_eq!(bare, top);
     assert!(top.lines().all(|line| line.len() <= 80), "{top}");
-    assert_eq!(subcommands(&top).len(), 10);
+    assert_eq!(subcommands(&top).len(), 11);
     for name in subcommands(&top) {
         assert!(help(name).contains(&format!("Usage: brooks {name}")));
     }

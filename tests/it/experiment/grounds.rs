@@ -37,9 +37,9 @@ fn sweep_says_when_its_advice_depends_on_the_number_of_server_slots() {
     let sensitive = finding(&advice, "sensitive");
     assert_eq!([&advice["advised"][0]["agents"], &advice["rests_on"][0]["agents"]], [2, 4]);
     assert_eq!([&sensitive["set"], &sensitive["time_saved"]], [&json!(["servers[0].slots=4"]), &json!(0.5)]);
-    for options in [&[][..], &["--format", "markdown"]] {
+    for (options, count) in [(&[][..], 0), (&["-v"], 1)] {
         let screen = text(options, &[TWO_SLOTS]);
-        assert_eq!(screen.matches(text_of(sensitive)).count(), 1, "{screen}");
+        assert_eq!(screen.matches(text_of(sensitive)).count(), count, "{screen}");
     }
 
     let found = &advice["rests_on"];
