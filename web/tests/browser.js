@@ -49,6 +49,11 @@ export async function open(browser, address, options = {}) {
   return { page, faults };
 }
 
+/** Closes all pages. Each keeps its processes and workers, which slow down the later tests on a busy machine. */
+export function closePages(browser) {
+  return Promise.all(browser.contexts().map((context) => context.close()));
+}
+
 /** Opens a link in a page that is already loaded, which saves compiling the module again. */
 export async function visit(page, link) {
   await page.evaluate((hash) => {

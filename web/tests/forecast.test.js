@@ -4,9 +4,9 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { after, afterEach, before, test } from 'node:test';
 
-import { assertScreen, binary, finished, launch, open, repeat, serve, text } from './browser.js';
+import { assertScreen, binary, closePages, finished, launch, open, repeat, serve, text } from './browser.js';
 
 const PLAN = `- [ ] schema: Design the <img src=x> tables (10 min)
 - [ ] api: Serve them (after: schema; 40 min)
@@ -24,6 +24,8 @@ before(async () => {
   cpSync(new URL('../../traces/research.steps.jsonl', import.meta.url), join(cwd, 'research.steps.jsonl'));
   [server, browser] = await Promise.all([serve(), launch()]);
 });
+
+afterEach(() => closePages(browser));
 
 after(async () => {
   await browser?.close();

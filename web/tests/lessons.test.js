@@ -279,7 +279,7 @@ test('a scaling lesson compares its speedup with the law', async () => {
   assert.match(await text(page, 'advice'), /^Amdahl's law: Holds\. Every team is within \d+ % of the speedup that the law allows/);
   assert.match(await page.locator('#chart svg').first().textContent(), /Amdahl/);
   await click(page, '#version-2');
-  assert.match(await text(page, 'advice'), /^Gustafson's law: Every team is within \d+ % of the speedup that the law allows/);
+  assert.match(await text(page, 'advice'), /^Gustafson's law: Holds\. Every team is within \d+ % of the speedup that the law allows/);
   await page.close();
 });
 

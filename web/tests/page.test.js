@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { after, before, test } from 'node:test';
+import { after, afterEach, before, test } from 'node:test';
 
-import { binary, dist, finished, launch, open, repeat, screenshot, serve, text, visit } from './browser.js';
+import { binary, closePages, dist, finished, launch, open, repeat, screenshot, serve, text, visit } from './browser.js';
 
 let server;
 let browser;
@@ -13,6 +13,8 @@ let browser;
 before(async () => {
   [server, browser] = await Promise.all([serve(), launch()]);
 });
+
+afterEach(() => closePages(browser));
 
 after(async () => {
   await browser?.close();

@@ -1,8 +1,8 @@
 // The Watch view in Chromium, against the native binary.
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, afterEach, before, test } from 'node:test';
 
-import { finished, launch, open, repeat, serve, text } from './browser.js';
+import { closePages, finished, launch, open, repeat, serve, text } from './browser.js';
 
 let server;
 let browser;
@@ -10,6 +10,8 @@ let browser;
 before(async () => {
   [server, browser] = await Promise.all([serve(), launch()]);
 });
+
+afterEach(() => closePages(browser));
 
 after(async () => {
   await browser?.close();
