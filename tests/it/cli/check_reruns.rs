@@ -262,6 +262,9 @@ fn single_conversation_fails_only_far_beyond_chance() {
     let uncounted = conversation(12).replace("_tokens", "_unused");
     let screen = run(&rewritten("talk.jsonl", &conversation(12), &uncounted), "check").exits(4).stdout;
     assert!(screen.contains("include_usage") && !screen.contains("columns"), "{screen}");
+    let slower = uncounted.replace("1.9", "1.5");
+    let screen = run(&rewritten("talk.jsonl", &uncounted, &slower), "check").exits(4).stdout;
+    assert!(!screen.contains("mock"), "{screen}");
 
     for [before, now] in [[12, 15], [2, 5]] {
         let folder = rewritten("talk.jsonl", &conversation(before), &conversation(now));

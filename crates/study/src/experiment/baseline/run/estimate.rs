@@ -11,6 +11,9 @@ const JITTER: f64 = 0.004;
 
 pub(super) type Amount = fn(&TaskRecord) -> u64;
 
+/// Without token counts, only the times can show a mock. One factor and one delay explain any change in fewer tasks.
+const FEWEST_TASKS_TO_SHOW_MOCK: usize = 3;
+
 /// The tasks of two runs, each beside its partner if it has one.
 pub(super) struct PairedTasks<'a> {
     runs: [&'a RunRecord; 2],
@@ -101,6 +104,11 @@ fn times_of_same_replies([before, now]: [&RunRecord; 2]) -> Option<Vec<[f64; 2]>
         return None;
     }
     let pairs = before.tasks.iter().zip(&now.tasks);
+    let lacks_counts = before.tasks.iter().all(|task| task.output_tokens == 0);
+    let has_other_times = pairs.clone().any(|(old, new)| old.work_us != new.work_us);
+    if lacks_counts && has_other_times && before.tasks.len() < FEWEST_TASKS_TO_SHOW_MOCK {
+        return None;
+    }
     Some(pairs.map(|(old, new)| [old, new].map(|task| task.work_us as f64 / 1e6)).collect())
 }
 
