@@ -37,6 +37,7 @@ fn searched_team_has_the_runs_of_a_stated_one_and_leaves_the_rows_alone() {
     let on_grid = json(&format!("{job} -n 1,2,4,8,16,32,40"));
     for key in ["rows", "laws", "advice", "summary"] {
         let as_advice = searched[key].to_string().replace("Of the sizes in rows, the best is", "Use");
+        let as_advice = as_advice.replace("The best team in rows", "The advised team");
         assert_eq!(as_advice, on_grid[key].to_string(), "{key}");
     }
 
