@@ -52,7 +52,7 @@ fn optimal_command_reports_the_best_team_and_the_pareto_front() {
     let text = ends("optimal paper --agents 1..4 -a preassigned -v", 0);
     let lines: Vec<&str> = text.lines().collect();
     assert!(lines[0].starts_with("Use 4 agents: ") && text.contains("(preassigned)"), "{text}");
-    assert!(lines[2].contains("--max-agents 8"), "{text}");
+    assert!(lines[2].contains("try -n 4,5,6,8."), "{text}");
     assert!(text.contains("Under preassigned each added agent is worthwhile up to 4"), "{text}");
     for part in ["Kim and Nelson", "2 % of it", "Common random numbers cut the variance", "parallel_fraction = 0.9"] {
         assert!(text.contains(part), "{part}\n{text}");
