@@ -77,7 +77,9 @@ def check_brief(t: Trial, screen: str, whole: Json, brief: Json, table: str) -> 
     sizes = {size_of(row) for row in advised}
     check("advised is chosen", sizes <= {size_of(team) for team in brief["chosen"]}, sizes)
     if len(brief["chosen"]) == 1:
-        check("the headline's team is marked", advised_sizes(brief["headline"][0]) <= sizes, sizes)
+        # Under a load, the headline may name the workers of a pool instead of the concurrency.
+        marked = sizes | {row["slots"] for row in advised if "slots" in row}
+        check("the headline's team is marked", advised_sizes(brief["headline"][0]) <= marked, marked)
     if t.case.kind == "pilot":
         return
 
