@@ -43,9 +43,18 @@ pub(crate) struct Rendering<'a> {
 impl<'a> Rendering<'a> {
     /// Returns the advice or the refusal, followed by its caveats, one line each.
     pub(crate) fn headline(&self) -> Vec<String> {
+        self.complete_headline(|advice| advice.headline())
+    }
+
+    /// Returns the headline in the order of the screen.
+    pub(crate) fn shown_headline(&self) -> Vec<String> {
+        self.complete_headline(|advice| advice.shown_headline())
+    }
+
+    fn complete_headline(&self, lines_of: fn(&dyn Advice) -> Vec<String>) -> Vec<String> {
         self.with_spread(match self.searched {
-            Some(searched) => searched.advice.headline(),
-            None => self.measured_headline().around(self.advice.headline()),
+            Some(searched) => lines_of(&searched.advice),
+            None => self.measured_headline().around(lines_of(self.advice)),
         })
     }
 
@@ -200,7 +209,7 @@ impl<'a> Rendering<'a> {
     pub(crate) fn page(&self, origin: &Provenance, is_verbose: bool) -> Document {
         let mut explored = self.advice.explored();
         if self.spread.is_some() {
-            explored = explored.map(|answer| answer.with_headline(self.headline()));
+            explored = explored.map(|answer| answer.with_headline(self.shown_headline()));
         }
         let with_explorer = explored.and_then(|answer| answer.page(origin, self.assumptions()));
         let mut page = with_explorer.unwrap_or_else(|| {
@@ -243,7 +252,7 @@ impl crate::report::laws::fit_of_sweep::SweepJudgement for Rendering<'_> {
         let (laws, _) = self.advice.sweep()?.laws_and_findings(is_verbose);
 
         let mut document = Document::default();
-        document.wrapped_headline(self.headline());
+        document.wrapped_headline(self.shown_headline());
         laws?.add_to(&mut document, detail);
         Some(document)
     }
@@ -290,7 +299,7 @@ impl Report for Rendering<'_> {
             document["answer"]["headline"] = self.headline().into();
         }
         if document["chosen"].is_array() {
-            document["headline"] = self.headline().into();
+            document["headline"] = self.shown_headline().into();
             if let Some(searched) = self.searched {
                 document["chosen"] = searched.chosen_json();
             }

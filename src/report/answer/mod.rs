@@ -78,6 +78,11 @@ pub(crate) trait Advice: Report + Send + Sync {
     /// Returns the advice, or the reason why none can be given, followed by any caveats.
     fn headline(&self) -> Vec<String>;
 
+    /// Returns the headline in the order that people see, in which a warning may come before the advice.
+    fn shown_headline(&self) -> Vec<String> {
+        self.headline()
+    }
+
     /// Returns the reasons to distrust the figures. The text for people already shows them below the advice. `Answer`
     /// adds them to the formats for programs.
     fn doubts(&self) -> Vec<Note>;

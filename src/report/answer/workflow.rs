@@ -23,16 +23,16 @@ pub(crate) struct WorkflowAdvice {
 
 impl WorkflowAdvice {
     fn answer(&self) -> SweepAnswer<'_> {
-        self.answer_with(&self.findings)
+        self.answer_with(&self.findings).with_headline(self.headline())
     }
 
     fn shown_answer(&self) -> SweepAnswer<'_> {
-        self.answer_with(&self.shown_findings)
+        self.answer_with(&self.shown_findings).with_headline(self.shown_headline())
     }
 
     fn answer_with<'a>(&'a self, findings: &'a Arc<Findings>) -> SweepAnswer<'a> {
         let workflow = &self.report.answer;
-        let mut answer = SweepAnswer::of(&workflow.result, findings).with_headline(self.headline());
+        let mut answer = SweepAnswer::of(&workflow.result, findings);
         answer.advised_slots = workflow.slots.advice.iter().filter_map(|advice| advice.advised).collect();
         answer
     }
@@ -110,6 +110,10 @@ impl Advice for WorkflowAdvice {
 
     fn headline(&self) -> Vec<String> {
         self.report.headline()
+    }
+
+    fn shown_headline(&self) -> Vec<String> {
+        self.report.shown_headline()
     }
 
     fn sweep(&self) -> Option<SweepAnswer<'_>> {

@@ -230,7 +230,7 @@ impl Report for CompareReport {
 
         let mut document = Document::titled(format!("{}: a comparison", self.rows.scenario));
         let shown_answer = self.shown_answer();
-        document.wrapped_headline(shown_answer.headline()).gap();
+        document.wrapped_headline(self.shown_headline()).gap();
 
         if detail.is_page() {
             let differences: String = ranked
@@ -295,6 +295,13 @@ impl Advice for CompareReport {
 
     fn headline(&self) -> Vec<String> {
         self.shown_answer().headline()
+    }
+
+    fn shown_headline(&self) -> Vec<String> {
+        match self.workflow.shown() {
+            Some(workflow) if self.conditions.is_none() => workflow.shown_headline(),
+            _ => self.headline(),
+        }
     }
 
     fn sweep(&self) -> Option<SweepAnswer<'_>> {

@@ -141,12 +141,42 @@ fn recording_saved_again_gives_the_same_pool() {
     }
 }
 
-#[test]
-fn debate_is_warned_of_first_and_a_plain_pool_states_its_assumption() {
+/// Returns three rounds of three agents, each of which quotes the whole round before.
+fn debate() -> Vec<Value> {
     let mut calls: Vec<Value> = (0..9).map(|task| call((task / 3) as f64, task, 1 + task % 3)).collect();
     for (task, call) in calls.iter_mut().enumerate().skip(3) {
         call["after"] = (0..3).map(|agent| format!("item-{}", task / 3 * 3 - 3 + agent)).collect();
     }
+    calls
+}
+
+#[test]
+fn released_headlines_of_a_debate_start_with_the_advice() {
+    let folder = recorded(&debate());
+    run(&folder, "sweep run.jsonl -o out").done();
+
+    for (command, key, advice_line, warning_line) in [
+        ("sweep run.jsonl", "/answer/headline", 0, 1),
+        ("sweep run.jsonl", "/summary/headline", 0, 1),
+        ("compare run.jsonl", "/answer/headline", 0, 1),
+        ("optimal run.jsonl", "/verdict", 0, 1),
+        ("report out", "/verdict", 0, 1),
+        ("sweep run.jsonl", "/headline", 1, 0),
+        ("sweep run.jsonl --brief", "/headline", 1, 0),
+    ] {
+        let document = run(&folder, &format!("{command} --format json")).json();
+        let lines = document.pointer(key).unwrap();
+        assert!(lines[advice_line].as_str().unwrap().starts_with("Use 3 workers"), "{command}, {key}: {lines}");
+        assert!(lines[warning_line].as_str().unwrap().starts_with("In 2 rounds"), "{command}, {key}: {lines}");
+    }
+    for command in ["compare run.jsonl", "optimal run.jsonl", "report out"] {
+        assert!(screen(&folder, command).starts_with("In 2 rounds"), "{command}");
+    }
+}
+
+#[test]
+fn debate_is_warned_of_first_and_a_plain_pool_states_its_assumption() {
+    let calls = debate();
 
     assert!(screen(&recorded(&calls), "sweep run.jsonl").starts_with("In 2 rounds, calls quote"));
     assert!(sweep(&recorded(&calls))["doubts"].to_string().contains("growing_work"));
