@@ -23,7 +23,7 @@ class Run:
     def __init__(self, size: int) -> None:
         self.size = size
         self.rows: list[dict[str, object]] = []
-        self.seconds = 0.0
+        self.spans: list[tuple[float, float]] = []
 
     def call(self, key: int, prompt: int = 0, status: int = 200, **labels: object) -> int:
         """Sleeps like a model, logs the end of the call, and returns the length of the reply."""
@@ -31,6 +31,7 @@ class Run:
         reply = fixed.randint(30, 200) if status == 200 else 0
         start = time.time()
         time.sleep((0.2 + reply / 150) * random.uniform(0.92, 1.08))
+        self.spans.append((start, time.time()))
         times = {"timestamp": datetime.now(UTC).isoformat(), "latency_ms": round(1000 * (time.time() - start))}
         usage = {"prompt_tokens": prompt or fixed.randint(300, 1500), "completion_tokens": reply}
         self.rows.append({**times, **labels, "model": "gpt-4o-mini", **usage, "status": status})
@@ -40,10 +41,9 @@ class Run:
         with ThreadPoolExecutor(threads or self.size) as pool:
             list(pool.map(work, items))
 
-    def measure(self, program: Callable[["Run"], None]) -> None:
-        start = time.time()
-        program(self)
-        self.seconds = time.time() - start
+    def seconds(self) -> float:
+        """Returns the time from the first start to the last end."""
+        return max(end for _, end in self.spans) - min(start for start, _ in self.spans)
 
 
 def polite(run: Run) -> None:
@@ -143,14 +143,14 @@ def record(folder: Path, program: Callable[[Run], None], size: int, kind: str) -
     logged = Run(size)
     others = [Run(other) for other in SIZES for _ in range(3)]
     with ThreadPoolExecutor(len(others) + 1) as pool:
-        list(pool.map(lambda run: run.measure(program), [logged, *others]))
+        list(pool.map(program, [logged, *others]))
 
     name = f"{program.__name__}-{size}.csv.gz"
     with gzip.open(folder / name, "wt") as file:
         writer = csv.DictWriter(file, logged.rows[0], lineterminator="\n")
         writer.writeheader()
         writer.writerows(logged.rows)
-    times = [f"{median(run.seconds for run in others if run.size == other):.2f}" for other in SIZES]
+    times = [f"{median(run.seconds() for run in others if run.size == other):.2f}" for other in SIZES]
     return ",".join([name, kind, str(size), *times])
 
 

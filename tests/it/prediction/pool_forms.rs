@@ -54,6 +54,29 @@ fn slowest_station_limits_a_pipeline() {
     assert_times(&answer, &[24.0 * (1.123 + 3.217), 1.123 + 24.0 * 3.217, 1.123 + 6.0 * 3.217]);
 }
 
+/// Returns the calls of workers that take 64 items from a queue, and work on each for 2 s after its call.
+fn calls_of_pausing_workers(workers: usize) -> Vec<(u32, f64, f64)> {
+    let mut free_at = vec![0.0; workers];
+    let mut calls = Vec::new();
+    for item in 0..64 {
+        let seconds = f64::from(1_123 + 769 * item % 3_001) / 1000.0;
+        free_at.sort_by(f64::total_cmp);
+        calls.push((item, free_at[0], seconds));
+        free_at[0] += seconds + 2.0;
+    }
+    calls
+}
+
+#[test]
+fn time_of_pausing_workers_ends_with_the_last_call() {
+    let folder = folder_with(&log_of(calls_of_pausing_workers(4).into_iter()));
+    let last_end = |workers| {
+        let calls = calls_of_pausing_workers(workers);
+        calls.iter().map(|(_, start, seconds)| start + seconds).fold(0.0, f64::max)
+    };
+    assert_times(&sweep(&folder, "-n 16,32,64"), &[16, 32, 64].map(last_end));
+}
+
 #[test]
 fn loop_with_stamps_in_whole_seconds_has_one_worker() {
     let log = log_of((0..40).map(|item| (item, (3.317 * f64::from(item)).floor(), 3.317)));

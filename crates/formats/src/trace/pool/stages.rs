@@ -132,7 +132,12 @@ impl WorkerPool {
 
     /// Returns true if the number of workers changes the graph of the tasks.
     pub fn depends_on_size(&self) -> bool {
-        self.form.depends_on_size() || self.slots_per_worker != SlotsPerWorker::One
+        self.form.depends_on_size() || self.slots_per_worker != SlotsPerWorker::One || self.pauses_after_items()
+    }
+
+    /// Returns true if the workers take independent items from a queue, and spend notable time on each after its calls.
+    pub(in crate::trace) fn pauses_after_items(&self) -> bool {
+        self.form == PoolForm::ItemQueue && self.links.is_empty() && self.pause_share() > NOTABLE_PAUSE_SHARE
     }
 
     /// Returns the time for which a recorded program ran before its first call, and after its last.
@@ -167,10 +172,14 @@ impl WorkerPool {
         }
     }
 
-    /// Returns the share of its workers' time that a recorded program spent between calls, if that is notable. Backoffs
-    /// after failures do not count.
+    /// Returns the share of its workers' time that a recorded program spent between calls, if that is notable.
     pub fn notable_pause_share(&self) -> Option<f64> {
         self.recorded.as_ref()?;
+        Some(self.pause_share()).filter(|share| *share > NOTABLE_PAUSE_SHARE)
+    }
+
+    /// Returns the share of the workers' time that passed between calls. Backoffs after failures do not count.
+    fn pause_share(&self) -> f64 {
         let mut paused = 0.0;
         let mut total = 0.0;
         for call in self.stages.iter().flat_map(PoolStage::calls) {
@@ -179,7 +188,7 @@ impl WorkerPool {
                 paused += call.pause.as_secs();
             }
         }
-        (paused > NOTABLE_PAUSE_SHARE * total).then_some(paused / total)
+        if total > 0.0 { paused / total } else { 0.0 }
     }
 
     /// Looks for a limit of the provider in one stage.

@@ -296,7 +296,8 @@ impl Workflow {
         self.tasks = linked_tasks::with_links(tasks, &self.links);
     }
 
-    /// Adds the dependencies that the batches, stations or limited slots of `pool` have with this number of workers.
+    /// Adds the dependencies that the batches, stations or limited slots of `pool` have with this number of workers, and
+    /// removes the pauses after the last call.
     pub fn fit_to_workers(&mut self, pool: &WorkerPool, workers: usize) {
         let useful_workers = match pool.slots_per_worker {
             SlotsPerWorker::One => workers,
@@ -308,6 +309,10 @@ impl Workflow {
                 workers.min((self.widest() * pool.workers).div_ceil(pool.slots()))
             }
         };
+
+        if pool.pauses_after_items() {
+            worker_pool::end_at_last_calls(&mut self.tasks, useful_workers);
+        }
 
         match pool.form {
             PoolForm::Batches => {

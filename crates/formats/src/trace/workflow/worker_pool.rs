@@ -129,9 +129,48 @@ pub(super) fn queue_at_stations(tasks: &mut [WorkflowTask], recorded: &[usize], 
             task.after.push(first_to_end);
         }
         let start = task.after.iter().map(|&before| ends[before]).max().unwrap_or_default();
-        ends.push(start + task.steps.iter().map(|step| step.gap + step.time).sum::<Time>());
+        ends.push(start + duration(task));
         running[station].push(Reverse((ends[index], index)));
     }
+}
+
+/// Makes each fan-out of queued items end with its last call. A recorded stage ends there too, so the pauses that
+/// follow are either outside the run or already part of the time before the next stage.
+pub(super) fn end_at_last_calls(tasks: &mut [WorkflowTask], workers: usize) {
+    let fan_outs = tasks.chunk_by_mut(|a, b| a.after == b.after).filter(|stage| stage.len() > 1);
+    for fan_out in fan_outs {
+        let ends = ends_in_queue(fan_out, workers);
+        // `branch` has moved the pause after a task's last call to the front.
+        let pause_of = |task: &WorkflowTask| task.steps.first().map_or(Time::ZERO, |step| step.gap);
+        let call_ends = fan_out.iter().zip(&ends).map(|(task, &end)| end - pause_of(task));
+        let last_call_end = call_ends.max().unwrap_or_default();
+
+        // All tasks have started by then, so a shorter pause frees no worker for another task.
+        for (task, &end) in fan_out.iter_mut().zip(&ends) {
+            if end > last_call_end
+                && let Some(first) = task.steps.first_mut()
+            {
+                first.gap = first.gap - (end - last_call_end);
+            }
+        }
+    }
+}
+
+/// Returns when each task ends if `workers` take the tasks in order.
+fn ends_in_queue(tasks: &[WorkflowTask], workers: usize) -> Vec<Time> {
+    let mut free_at: BinaryHeap<Reverse<Time>> = vec![Reverse(Time::ZERO); workers.min(tasks.len())].into();
+    let mut ends = Vec::with_capacity(tasks.len());
+    for task in tasks {
+        let start = free_at.pop().map_or(Time::ZERO, |Reverse(free)| free);
+        let end = start + duration(task);
+        free_at.push(Reverse(end));
+        ends.push(end);
+    }
+    ends
+}
+
+fn duration(task: &WorkflowTask) -> Time {
+    task.steps.iter().map(|step| step.gap + step.time).sum()
 }
 
 /// Returns the calls of a task. A step has a gap only before it, so the pause after the last call moves to the front.
