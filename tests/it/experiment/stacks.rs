@@ -77,6 +77,28 @@ fn dependencies_get_the_whole_loss_above_the_critical_path_of_a_chain() {
 }
 
 #[test]
+fn chain_keeps_its_loss_if_the_team_beats_the_ideal_schedule() {
+    // The job takes 25 minutes, of which 2 are serial, and its critical path takes 10. Four agents need 10 or 12
+    // minutes, depending on whether b or e ends first.
+    let job = "
+workload:
+  tasks:
+    - { id: a, time: 2m }
+    - { id: b, time: 1m, depends_on: [a] }
+    - { id: c, time: 1m, depends_on: [b] }
+    - { id: d, time: 3m, depends_on: [c] }
+    - { id: e, time: 1m, depends_on: [a] }
+    - { id: f, time: 5m, depends_on: [e] }
+    - { id: g, time: 3m, depends_on: [b] }
+    - { id: h, time: 2m, depends_on: [e] }
+    - { id: i, time: 7m, depends_on: [b] }
+team: { profile: { latency: 60s } }
+";
+    let law = 25.0 / (2.0 + 23.0 / 4.0);
+    assert_part(&sweep_json(job, "-n 1,4 -r 20"), "dependencies", law - 25.0 / 10.0);
+}
+
+#[test]
 fn curves_with_and_without_a_stack_name_the_same_cause() {
     let options = "-r 2 --axis team.profile.latency=10s,20s,30s";
     let serial = TWELVE.replace("fraction: 1", "fraction: 0.75, free: after");

@@ -133,7 +133,9 @@ impl GraphGap<'_> {
             return self.name_division(loss);
         }
 
-        let by_division = (self.predicted - self.ideal - by_dependencies).min(loss);
+        // A better order than that of the ideal schedule packs the tasks better, but cannot shorten a chain.
+        let gap = self.predicted - self.ideal;
+        let by_division = (gap.min(loss) - by_dependencies).max(0.0);
         let mut parts = self.name_division(by_division);
         parts.extend(Cause::named("dependencies").map(|cause| (cause, loss - by_division)));
         parts
