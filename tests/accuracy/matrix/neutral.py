@@ -311,11 +311,15 @@ def rescaled(t: Trial) -> None:
     if base["completed"] and not HIDDEN_TIMES & set(t.case.extras) and not any("=" in extra for extra in t.case.extras):
         slow = t.write("slow.yaml", re.sub(r"\b(\d+(?:\.\d+)?)s\b", lambda m: f"{float(m[1]) * 4:.4f}s", text))
         t.input.flags = [flag.replace("=300s", "=1200s") for flag in t.input.flags]
+        scaled = {**base, "makespan_s": 4 * base["makespan_s"]}
+        if {"prompt cache", "role cache"} & set(t.case.extras):
+            # A prompt is cached 3 s after its call starts, however long the call takes.
+            del scaled["cost"]
         t.same(
             "neutral",
             "four times the durations is four times the time",
             point(t, path=slow),
-            {**base, "makespan_s": 4 * base["makespan_s"]},
+            scaled,
             share=2e-3,
         )
     if t.input.is_certain:
