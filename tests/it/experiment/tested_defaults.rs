@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::support::binary::{brooks, sweep_json};
+use crate::support::files::project;
 
 fn assumed(flags: &str) -> Value {
     brooks(&format!("sweep {flags} --format json")).run().json()["assumed"].take()
@@ -56,6 +57,26 @@ resources: { review: { capacity: 2, service: 4m } }
 sweep: { agents: [1, 2, 4, 8] }
 ";
     assert!(entry(&sweep_json(review, "-r 2")["assumed"], "resources.review.blocks").is_some());
+}
+
+#[test]
+fn setting_of_a_resource_is_offered_only_if_every_architecture_has_it() {
+    let plan = "\
+- [ ] t0: Build part 0 in `src/f2.rs` (time: 4m)
+- [ ] t1: Build part 1 in `src/f5.rs` (time: 11m)
+- [ ] t2: Build part 2 in `src/f5.rs` (time: 20m)
+- [ ] t3: Build part 3 in `src/f2.rs` (after: t2) (time: 11m)
+- [ ] t4: Build part 4 in `src/f5.rs` (after: t3) (time: 18m)
+- [ ] t5: Build part 5 in `src/f1.rs` (after: t1) (time: 16m)
+- [ ] t6: Build part 6 in `src/f2.rs` (after: t1) (time: 20m)
+";
+    let folder = project(&[("plan.md", plan)]);
+    let screen = |flags: &str| brooks(&format!("sweep plan.md -n 1,2 -r 10 {flags}")).within(&folder).run().done();
+    let setting = "--set resources.merging.blocks=nobody";
+    assert!(screen("-a worktrees").contains(setting));
+
+    let with_rivals = screen("");
+    assert!(with_rivals.contains("wait idle for the resource") && !with_rivals.contains(setting), "{with_rivals}");
 }
 
 #[test]

@@ -109,6 +109,10 @@ impl ScenarioFile {
     /// Returns the option that can set a key. `--set` applies before the axes, so it cannot complete a section that only
     /// an axis creates, such as the rate limit of `--axis requests_per_minute=15,50`.
     fn option_for(&self, path: &str, value: &Node) -> Option<&'static str> {
+        if path.starts_with("resources.") && !self.suits_all_architectures(path, value) {
+            return None;
+        }
+
         let neighbours: Vec<_> = self.axes().iter().filter(|axis| section(&axis.path) == section(path)).collect();
         if neighbours.is_empty() || self.at(&[(path, value)]).is_ok() {
             return Some("--set");
@@ -118,6 +122,13 @@ impl ScenarioFile {
             .iter()
             .all(|axis| axis.values.iter().all(|swept| self.at(&[(axis.path.as_str(), swept), (path, value)]).is_ok()));
         suits_all_points.then_some("--axis")
+    }
+
+    /// Returns false if a swept architecture refuses the setting, because it lacks a resource that another one adds.
+    fn suits_all_architectures(&self, path: &str, value: &Node) -> bool {
+        let Some(axis) = self.axes().iter().find(|axis| axis.path == "architecture") else { return true };
+        let is_stated = self.root().get(section(path)).is_some();
+        is_stated || axis.values.iter().all(|swept| self.at(&[(axis.path.as_str(), swept), (path, value)]).is_ok())
     }
 
     /// Returns the shortest accepted path that still names the key's section: `latency.cv` rather than `cv`. The keys of
