@@ -11,7 +11,7 @@ use tempfile::TempDir;
 use crate::support::binary::{Ran, brooks};
 
 /// The folders of the releases, and their model versions.
-const RELEASES: [(&str, u32); 15] = [
+const RELEASES: [(&str, u32); 16] = [
     ("0.1.0-first", 1),
     ("0.1.0", 2),
     ("0.2.0", 3),
@@ -27,6 +27,7 @@ const RELEASES: [(&str, u32); 15] = [
     ("0.12.0", 13),
     ("0.13.0", 14),
     ("0.14.0", 15),
+    ("0.15.0", 16),
 ];
 
 fn copy(from: &Path, to: &Path) {

@@ -52,4 +52,4 @@ pub const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 /// Version of the simulation model. A release that changes the results of an unchanged scenario raises it. Stored
 /// results record it, so that results of two models are never mixed.
-pub const MODEL_VERSION: u32 = 16;
+pub const MODEL_VERSION: u32 = 17;
