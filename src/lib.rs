@@ -213,7 +213,6 @@
 pub mod cli;
 #[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod commands;
-mod compat;
 #[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod report;
 pub mod types;
@@ -266,21 +265,3 @@ pub use types::{
     Reference, ReplicationCount, Replications, RepoHistory, Resource, Shape, SharedFiles, Situation, Spend, Table,
     TaskGraph, TaskSchedule, TeamPrices, TimeBudget, TimeShares, Unexplorable, WorkBounds,
 };
-
-/// The README example of commit 3cb26da must keep compiling.
-///
-/// ```
-/// use brooks::experiment::{ScenarioFile, Sweep, library};
-///
-/// fn main() -> Result<(), brooks::experiment::Problems> {
-///     let scenario = ScenarioFile::open("hello", &library::no_files())?;
-///     let result = Sweep::new(&scenario, 50).run(&|_| ())?;
-///     for row in &result.rows {
-///         let speedup = row.speedup.map_or(f64::NAN, |speedup| speedup.estimate);
-///         println!("{} agents, {}: {speedup:.2}", row.agents, row.architecture);
-///     }
-///     Ok(())
-/// }
-/// ```
-#[cfg(doctest)]
-struct ReleasedExample;

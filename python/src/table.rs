@@ -20,7 +20,6 @@ use brooks::report::parquet::{self, GROUP};
 use brooks::report::rows::{
     Series, Values, add_curve_columns, clear_unknown_costs, csv_head, csv_rows, is_curve_column, series,
 };
-use brooks::report::sweep_answer::SweepAnswer;
 use brooks::report::{PointTable, VERSION, overload_note};
 use pyo3::exceptions::{PyKeyError, PyOSError, PyValueError};
 use pyo3::prelude::*;
@@ -203,7 +202,7 @@ impl Table {
         if focus.has_open_sizes || !focus.limits.is_empty() {
             return Ok(self.answer()?.curves().and_then(|curves| curves.chart()));
         }
-        Ok(SweepAnswer::new(&self.result()?, &focus).chart())
+        Ok(brooks::Answer::from_stored(self.result()?, &focus, "").chart_of_rows())
     }
 
     /// Returns the answer to a table that has all rows of its sweep.
@@ -227,13 +226,11 @@ impl Table {
         let source = if is_complete { self.source.as_ref().map(Py::get) } else { None };
         let Some(source) = source else {
             let focus = Focus::from_text(&self.plan.focus).unwrap_or_default();
-            return Ok(SweepAnswer::new(&self.result()?, &focus).summary_json().to_string());
+            return Ok(brooks::Answer::from_stored(self.result()?, &focus, "").summary_json().to_string());
         };
 
         let answer = self.answer()?;
-        // The rows of a large sweep of teams would not fit into memory as JSON.
-        let mut summary =
-            answer.curves_of_rows().map_or_else(|| answer.to_json()["summary"].take(), |curves| curves.summary_json());
+        let mut summary = answer.summary_json();
         if let Some(measured) = answer.measured_json() {
             summary["measured"] = measured;
         }

@@ -42,9 +42,6 @@ pub use bindings::recorded_runs;
 pub use bindings::{mapped_runs, replayed};
 pub use planning::forecast::forecast_with;
 
-#[doc(hidden)]
-pub use crate::compat::paths::cli::*;
-
 /// Parses the command line, runs the command and returns the exit code.
 pub fn main() -> ExitCode {
     ExitCode::from(execute())

@@ -376,6 +376,22 @@ impl<'a> Answer<'a> {
         self.searched().map(|searched| searched.advice.answer()).or_else(|| self.curves_of_rows())
     }
 
+    /// Returns the key `summary` of the JSON document.
+    #[doc(hidden)]
+    pub fn summary_json(&self) -> Value {
+        match self.curves_of_rows() {
+            // The rows of a large sweep of teams would not fit into memory as JSON.
+            Some(curves) => curves.summary_json(),
+            None => self.to_json()["summary"].take(),
+        }
+    }
+
+    /// Draws the main chart of the rows as a self-contained SVG, without the teams that a search adds.
+    #[doc(hidden)]
+    pub fn chart_of_rows(&self) -> Option<String> {
+        self.advice.sweep()?.chart()
+    }
+
     /// Like `curves`, without the teams that a search adds.
     #[doc(hidden)]
     pub fn curves_of_rows(&self) -> Option<SweepAnswer<'_>> {

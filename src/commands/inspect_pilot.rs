@@ -32,8 +32,8 @@ impl InspectAnswers {
     }
 }
 
-/// Opens an Inspect log with several epochs as a pilot for [`sweep_pilot`](super::sweep_pilot), and returns `None` for
-/// any other file. `files` reads the files that later settings name.
+/// Opens an Inspect log with several epochs as a pilot, and returns `None` for any other file.
+/// `files` reads the files that later settings name.
 ///
 /// # Errors
 ///

@@ -34,6 +34,7 @@ mod searched;
 mod selection;
 mod selection_end;
 mod series;
+mod sweep_answer;
 pub(crate) mod timings_table;
 pub(crate) mod typed_counts;
 mod typed_spread;
@@ -81,5 +82,3 @@ pub(crate) use selection::{Selected, TriedSizes, default_variants};
 pub(crate) use selection_end::SelectionEnd;
 #[cfg(feature = "cli")]
 pub(crate) use series::SeriesQuestion;
-
-pub use crate::compat::answers::{sweep_pilot, workflow_answer};

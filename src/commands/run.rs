@@ -135,7 +135,8 @@ impl<'a> RunAnswer<'a> {
 
     /// Returns the report together with a diagnosis of the team's bottleneck. The diagnosis takes further runs.
     pub fn diagnosed(&self) -> DiagnosedRun<'_> {
-        let mut diagnosed = DiagnosedRun::new(&self.report, self.file);
+        let diagnosis = Subject::of(self.file, &[]).diagnose();
+        let mut diagnosed = DiagnosedRun::of(&self.report, diagnosis, Focus::new(self.file, None).time());
         diagnosed.setting = run_setting::describe(self.file, &self.scenario, &self.report);
         diagnosed.chart = self.lane_chart();
         diagnosed

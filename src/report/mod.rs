@@ -58,10 +58,6 @@ use crate::engine::Time;
 pub(crate) use crate::problem::listed;
 use crate::scaling::{Interval, Variances};
 
-#[doc(hidden)]
-pub use crate::compat::paths::report::*;
-pub use crate::compat::reports::{curve, run_page};
-
 /// Version of all JSON documents; incremented by breaking changes.
 pub const SCHEMA_VERSION: u32 = 1;
 

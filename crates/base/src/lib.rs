@@ -6,6 +6,5 @@
 
 #![cfg_attr(test, allow(clippy::disallowed_methods, reason = "tests compare with the standard library"))]
 
-mod compat;
 pub mod engine;
 pub mod problem;

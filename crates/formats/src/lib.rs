@@ -7,11 +7,10 @@
 #![cfg_attr(test, allow(clippy::disallowed_methods, reason = "tests compare with the standard library"))]
 #![cfg_attr(not(feature = "cli"), allow(dead_code, unused_imports, reason = "some items serve only the command line"))]
 
-mod compat;
 pub mod plan;
 pub mod table;
 pub mod trace;
 
 use brooks_base::{engine, problem};
 use brooks_laws::scaling;
-use brooks_sim::{architecture, record, simulation, team, workload};
+use brooks_sim::{record, simulation, team, workload};

@@ -6,7 +6,6 @@
 
 #![cfg_attr(test, allow(clippy::disallowed_methods, reason = "tests compare with the standard library"))]
 
-mod compat;
 pub mod scaling;
 
 use brooks_base::{engine, problem};

@@ -25,9 +25,6 @@ pub(super) use common::DecimalChoice;
 pub(super) use common::file_of;
 use common::{TypedCount, runs, threads};
 
-#[doc(hidden)]
-pub use crate::compat::paths::cli_args::*;
-
 /// Simulates teams of LLM agents: which team size and architecture, at what cost in time and tokens
 #[derive(Debug, Parser)]
 #[command(name = "brooks", version, max_term_width = 100, disable_help_subcommand = true)]

@@ -27,9 +27,6 @@ pub use crate::report::checks::metrics::shown;
 pub(crate) use crate::report::checks::scenario::first_few;
 pub use crate::report::checks::scenario::{CheckedScenario, claim_found, claim_name, difference, overall_of, reason};
 
-#[doc(hidden)]
-pub use crate::compat::paths::report_check::*;
-
 /// Builds a table with one row per figure of a point. Unless `all` is set, it lists only the figures that have changed
 /// or are inconclusive. If the gravest verdict is "equivalent", it lists the figure that moved most at each point.
 pub fn table(entries: &[CheckedScenario], all: bool) -> Table {

@@ -1,4 +1,4 @@
-//! A document as an [`AnswerPage`], for the playground and for released functions.
+//! A document as an [`AnswerPage`], for the playground.
 
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::blocks::{Block, Document, Markup, with_label};

@@ -11,7 +11,6 @@ use serde_json::{Value, json};
 use crate::experiment::advice::{Policy, RealRun, RunEvidence, TimeMetric};
 use crate::experiment::anchor::Anchor;
 use crate::experiment::doubts::sentences;
-use crate::experiment::sweep::Sweep;
 use crate::prediction::answer::Findings;
 use crate::prediction::what_if::{REAL_RUN_LOG_SD, Reproduction};
 use crate::problem::{Note, plural};
@@ -323,23 +322,5 @@ impl Report for SessionReport<'_> {
         let misses_recording = self.anchor.is_none() && self.reproduction.is_some_and(|result| result.misses());
         mark_unreliable(&mut document, misses_recording);
         document
-    }
-}
-
-impl WhatIfReport<'_> {
-    /// Wraps the predictions in a `SessionReport` that does not compare the simulation with the recording.
-    pub(crate) fn unchecked<'a>(&'a self, command: &'a str) -> SessionReport<'a> {
-        // This sweep with one replication only supplies the focus, and is never run.
-        let mut focus = Sweep::new(&self.what_if.file, 1).focus();
-        focus.subject = self.what_if.subject(None);
-        let findings = Findings::of_teams(&self.answer.result, &focus);
-        SessionReport {
-            teams: WhatIfReport { ..*self },
-            reproduction: None,
-            anchor: None,
-            ledger: None,
-            findings,
-            command,
-        }
     }
 }

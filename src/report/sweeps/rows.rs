@@ -18,7 +18,6 @@ use crate::report::render::table;
 use crate::report::sweeps::appended_columns::{self, APPENDED_COLUMNS, Source};
 use crate::scaling::{Interval, Summary};
 
-pub use crate::compat::answers::{json_with, to_json};
 pub use crate::report::sweeps::series::{Series, Values};
 
 /// Part of a metric's summary: its name in files and its accessor.
@@ -333,10 +332,16 @@ pub(crate) fn objects(sweep: &SweepResult, verdicts: &Verdicts) -> Value {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::report::answer::data;
+    use crate::report::sweeps::sweep_answer::SweepAnswer;
     use crate::report::tests::sweep;
 
+    fn to_json(sweep: &SweepResult, command: &str) -> Value {
+        data::teams(&SweepAnswer::without_diagnosis(sweep), command)
+    }
+
     #[test]
-    fn columns_of_earlier_releases_are_still_present_and_no_name_repeats() {
+    fn the_documented_columns_are_present_and_no_name_repeats() {
         let series = series(&sweep());
         let names: Vec<&str> = series.iter().map(|series| series.name.as_str()).collect();
         let start = ["architecture", "workload.kind", "agents", "runs", "completed", "stalled", "timed_out"];

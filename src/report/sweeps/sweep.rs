@@ -16,9 +16,6 @@ use crate::report::wording::advice::{above_amdahl, baseline_in_words};
 use crate::report::wording::conditions;
 use crate::report::{footer, runs::token_parts};
 
-#[allow(deprecated, reason = "released under this path")]
-pub use crate::compat::reports::{to_markdown, to_text};
-
 /// Unless it is `--wide`, the tables of the curves end before this line of a terminal. The limit leaves room for the
 /// plot and for notes, which are added later.
 const MAX_LINES: usize = 170;
@@ -151,15 +148,18 @@ fn curve_headline(answer: &SweepAnswer<'_>, curve: &Curve<'_>, is_scaled: bool) 
 }
 
 #[cfg(test)]
-#[expect(deprecated, reason = "the released functions are the shortest way to the document")]
 mod tests {
     use super::*;
     use crate::report::render::chart::tests::assert_in_frame;
     use crate::report::tests::sweep;
 
+    fn verbose_document(detail: Detail) -> Document {
+        document(&SweepAnswer::without_diagnosis(&sweep()), "brooks sweep try", detail.verbose(true))
+    }
+
     #[test]
     fn text_report_shows_the_advice_the_table_and_how_many_runs_completed() {
-        let text = to_text(&sweep(), "brooks sweep try", false, 110);
+        let text = verbose_document(Detail::terminal(110)).to_text(false, 110);
         assert!(text.starts_with("Use 2 agents with tasks assigned up front (preassigned): 1m 07s and $1.00.\n"));
         for part in [
             "  2  1m 07s [1m 05s, 1m 08s]   1.80x [1.76, 1.84]   1.82x          2.00x",
@@ -181,8 +181,8 @@ mod tests {
 
     #[test]
     fn markdown_has_one_table_per_curve() {
-        let markdown = to_markdown(&sweep(), "brooks sweep try");
+        let markdown = verbose_document(Detail::MARKDOWN).to_markdown();
         assert_eq!(markdown.matches("|   n |").count(), 2);
-        assert!(to_text(&sweep(), "", true, 110).contains("\x1b[32m"));
+        assert!(verbose_document(Detail::terminal(110)).to_text(true, 110).contains("\x1b[32m"));
     }
 }

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use brooks::commands::{open_inspect_pilot, sweep_pilot};
+use brooks::commands::open_inspect_pilot;
 use brooks::scaling::voting::majority_beta;
 use brooks::{ScenarioFile, no_files};
 use serde_json::{Value, json};
@@ -188,11 +188,15 @@ fn pilot_advises_much_cheaper_model_with_similar_accuracy() {
     assert_eq!(advice("0.40")["models"], json!(["large"]));
 }
 
+fn closed_form(file: ScenarioFile) -> Option<serde_json::Value> {
+    brooks::Job::from(file).answer_without_runs().expect("valid").map(|answer| answer.to_json())
+}
+
 #[test]
 fn pilot_advice_is_the_same_from_library_and_command() {
     let text = pilot("aa ab bb ac");
     let file = ScenarioFile::parse("a.csv", text.as_bytes(), &no_files()).expect("a pilot");
-    let answer = sweep_pilot(&file, "").expect("valid").expect("a closed form");
+    let answer = closed_form(file).expect("a closed form");
     assert_eq!(answer["advice"][0]["text"], sweep(&text, &[])["advice"][0]["text"]);
 }
 
@@ -200,7 +204,7 @@ fn pilot_advice_is_the_same_from_library_and_command() {
 fn pilot_file_is_recognised_when_its_folder_name_contains_a_dot() {
     for path in ["./answers", "pilots.v2/answers"] {
         let file = ScenarioFile::parse(path, pilot("aa ab bb ac").as_bytes(), &no_files()).expect(path);
-        assert!(sweep_pilot(&file, "").expect("valid").is_some(), "{path}");
+        assert!(closed_form(file).is_some(), "{path}");
     }
 }
 
@@ -268,7 +272,7 @@ fn inspect_ai_log_with_epochs_is_read_as_pilot() {
     assert_eq!(column(&of_log, "quality.mean"), column(&sweep(&pilot(tasks), &options), "quality.mean"));
     assert_eq!(column(&of_log, "tokens_per_task"), [100.0, 500.0]);
     let open = |text: &str| open_inspect_pilot("log.json", text.into(), &no_files()).expect("valid");
-    let answer = sweep_pilot(&open(&log).expect("a pilot"), "").expect("valid").expect("a pilot");
+    let answer = closed_form(open(&log).expect("a pilot")).expect("a pilot");
     assert_eq!(answer["fits"][0]["error_rate"], 0.5);
     assert!(open(&log.replace(r#""epoch":2"#, r#""epoch":1"#)).is_none());
 }

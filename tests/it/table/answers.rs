@@ -1,7 +1,6 @@
 //! Which columns of a table of graded answers are the task, the answer and the grade.
 
-use brooks::commands::sweep_pilot;
-use brooks::{ScenarioFile, no_files};
+use brooks::{Job, ScenarioFile, no_files};
 use serde_json::{Value, json};
 
 use crate::support::binary::brooks;
@@ -14,7 +13,7 @@ fn rows(row: impl Fn(u32, u32) -> String) -> String {
 
 fn read(name: &str, text: &str) -> Value {
     let file = ScenarioFile::parse(name, text.as_bytes(), &no_files()).unwrap_or_else(|error| panic!("{error}"));
-    sweep_pilot(&file, "").expect("valid").expect("a pilot")
+    Job::from(file).answer_without_runs().expect("valid").expect("a pilot").to_json()
 }
 
 fn csv(header: &str, row: impl Fn(u32, u32) -> String) -> Value {

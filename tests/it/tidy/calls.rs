@@ -8,15 +8,7 @@ use super::source::Source;
 pub(super) const SUBJECTS: [&str; 3] = [".workflow", ".pilot", ".question_to"];
 
 /// Ways to a sweep or to advice that bypass `commands::Job`.
-pub(super) const ADVICE: [&str; 7] = [
-    "Sweep::new",
-    "SweepAnswer::new",
-    "WorkflowSweep::new",
-    "PilotSweep::of",
-    "workflow_answer",
-    "sweep_pilot",
-    "json_with",
-];
+pub(super) const ADVICE: [&str; 4] = ["Sweep::new", "SweepAnswer::new", "WorkflowSweep::new", "PilotSweep::of"];
 
 /// The functions of an importer, which only `trace::read` calls.
 pub(super) const IMPORTER_FIELDS: [&str; 2] = ["(.sniff)", "(.read)"];

@@ -30,8 +30,7 @@ fn tree() -> &'static Tree {
     static TREE: OnceLock<Tree> = OnceLock::new();
     TREE.get_or_init(|| {
         let mut files = sources_and_tests(&["src", "crates"]);
-        // The deprecated aliases point across layers by their nature.
-        files.retain(|file| !file.path.starts_with("src/compat/") && file.path != "src/lib.rs");
+        files.retain(|file| file.path != "src/lib.rs");
 
         let modules: BTreeSet<&str> = files.iter().filter_map(|file| rules::module_of(&file.path)).collect();
         let declarations: Vec<String> = modules.iter().map(|module| format!("pub mod {module};")).collect();
@@ -111,10 +110,7 @@ fn front_ends_do_not_branch_on_input_kind() {
 
 #[test]
 fn front_ends_run_sweeps_only_through_the_job_type() {
-    let mut offences = calls::of(&sources(&["src/cli", "python/src", "web/src"]), &calls::ADVICE);
-    // A table from an earlier version's pickle has no job.
-    offences.retain(|line| !(line.starts_with("python/src/table.rs") && line.ends_with("SweepAnswer::new")));
-    assert_none(&offences);
+    assert_none(&calls::of(&sources(&["src/cli", "python/src", "web/src"]), &calls::ADVICE));
 }
 
 #[test]

@@ -37,9 +37,7 @@ impl Source {
         let path = file.strip_prefix(root()).expect("below the root").display().to_string().replace('\\', "/");
         let within_crate = path.strip_prefix("crates/").and_then(|rest| rest.split_once('/'));
 
-        // The deprecated aliases point across layers by their nature, so the rules on imports skip them like test code.
         let text = std::fs::read_to_string(file).expect("readable");
-        let text = text.replace("pub use crate::compat::", "#[cfg(test)] pub use crate::compat::");
         Self::new(within_crate.map_or(&path, |(_, inside)| inside), &text)
     }
 

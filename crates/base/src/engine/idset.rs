@@ -14,9 +14,6 @@ use std::marker::PhantomData;
 
 use crate::engine::{Id, InlineVec};
 
-#[doc(hidden)]
-pub use crate::compat::paths::engine_idset::*;
-
 /// Set of ids below a fixed capacity, iterated in ascending order.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct IdSet<K> {

@@ -44,9 +44,6 @@ pub use sorted::{SortedMap, SortedSet};
 pub use time::SECONDS_PER_HOUR;
 pub use time::Time;
 
-#[doc(hidden)]
-pub use crate::compat::paths::engine::*;
-
 /// Version of this crate. The same scenario, seed and version give the same bytes.
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");
 

@@ -13,9 +13,6 @@
 use rand::{Rng, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
-#[doc(hidden)]
-pub use crate::compat::paths::engine_rng::*;
-
 /// What a stream is used for. The discriminant is the index of the purpose's key in `Keys`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[repr(usize)]

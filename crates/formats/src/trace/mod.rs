@@ -93,6 +93,3 @@ pub use summary::TraceSummary;
 pub use usage::ServiceTier;
 pub use usage::TokenUsage;
 pub use work::{RecordedWork, work_of};
-
-#[doc(hidden)]
-pub use crate::compat::paths::trace::*;

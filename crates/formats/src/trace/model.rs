@@ -12,9 +12,6 @@ pub use crate::trace::names::{Extra, Name, Names};
 pub use crate::trace::vocabulary::{Class, Operation, Quality, TaskNoteKind};
 use crate::workload::TaskId;
 
-#[doc(hidden)]
-pub use crate::compat::paths::trace_model::*;
-
 /// A run, with interned names.
 #[derive(Clone, Debug, Default)]
 pub struct Trace {

@@ -3,9 +3,6 @@
 use crate::engine::Time;
 use crate::trace::model::{Operation, Trace, TraceStep};
 
-#[doc(hidden)]
-pub use crate::compat::paths::trace_summary::*;
-
 /// Counts of a trace.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct TraceSummary {

@@ -15,9 +15,6 @@ use crate::scaling::stats;
 use crate::scaling::tails::{normal_upper, t_quantile};
 use crate::scaling::{Fit, Point, Sample};
 
-#[doc(hidden)]
-pub use crate::compat::paths::scaling_bootstrap::*;
-
 /// Resampling method.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Resampling {

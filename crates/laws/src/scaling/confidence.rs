@@ -15,9 +15,6 @@ use crate::scaling::regression::near_bounds::{Neighbourhood, Points};
 use crate::scaling::tails::t_quantile;
 use crate::scaling::{Estimate, Fit, Interval, Point};
 
-#[doc(hidden)]
-pub use crate::compat::paths::scaling_confidence::*;
-
 /// The 95 % quantile of chi-square with one degree of freedom.
 const CHI_SQUARE_95: f64 = 3.841_458_820_694_124;
 

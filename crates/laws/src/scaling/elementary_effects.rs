@@ -14,9 +14,6 @@
 use crate::scaling::Welford;
 use crate::scaling::resample::{Ranged, ranged};
 
-#[doc(hidden)]
-pub use crate::compat::paths::scaling_elementary_effects::*;
-
 /// Change of one input, and the figure before and after.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct InputChange {

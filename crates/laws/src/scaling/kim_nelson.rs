@@ -28,9 +28,6 @@
 use crate::engine::math;
 use crate::scaling::Welford;
 
-#[doc(hidden)]
-pub use crate::compat::paths::scaling_kim_nelson::*;
-
 /// Configuration of a selection.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct SelectionConfig {

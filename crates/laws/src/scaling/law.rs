@@ -5,8 +5,6 @@ use crate::scaling::shapes::saturation::Saturation;
 use crate::scaling::{amdahl, gustafson, linear, usl};
 
 #[doc(hidden)]
-pub use crate::compat::paths::scaling_law::*;
-#[doc(hidden)]
 pub use crate::scaling::scaling_law::ScalingLaw;
 
 /// A row of the registry.

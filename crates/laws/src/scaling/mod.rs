@@ -87,6 +87,3 @@ pub use study::Study;
 pub use t_tests::{TTest, paired_t, tost_paired, welch};
 pub use variance_reduction::Variances;
 pub use verdict::{NoRegime, Verdict};
-
-#[doc(hidden)]
-pub use crate::compat::paths::scaling::*;

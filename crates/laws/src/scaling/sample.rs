@@ -6,9 +6,6 @@ use crate::engine::ROUNDING_ERROR;
 use crate::scaling::regression::variance_function::{Spread, VarianceFunction};
 use crate::scaling::{Point, PureError, Welford};
 
-#[doc(hidden)]
-pub use crate::compat::paths::scaling_sample::*;
-
 /// Kind of a measured number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MeasurementKind {

@@ -15,9 +15,6 @@ use crate::scaling::{
     FTest, Fit, FitError, Interval, LAWS, Law, MeasurementKind, NoRegime, Sample, Verdict, fit, karp_flatt,
 };
 
-#[doc(hidden)]
-pub use crate::compat::paths::scaling_study::*;
-
 /// Significance level of the F test of the USL against Amdahl's law.
 const SIGNIFICANCE: f64 = 0.05;
 /// A fitted law with the intervals of its parameters.

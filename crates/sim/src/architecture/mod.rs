@@ -74,9 +74,6 @@ use crate::team::{
     ReplicaLog, Reports, RunBy, View,
 };
 
-#[doc(hidden)]
-pub use crate::compat::paths::architecture::*;
-
 /// A coordination protocol.
 pub trait Architecture: Sync + Send {
     /// Returns the next action of `view.me()`, given the view. Pure: same view and draws, same action.

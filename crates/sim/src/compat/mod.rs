@@ -5,4 +5,3 @@
 
 pub(crate) mod extensions;
 mod habits;
-pub(crate) mod paths;

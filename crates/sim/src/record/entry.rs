@@ -9,9 +9,6 @@ use crate::record::incident::Incident;
 use crate::team::AgentId;
 use crate::workload::{ArtifactId, TaskId};
 
-#[doc(hidden)]
-pub use crate::compat::paths::record_entry::*;
-
 /// Purpose of a step.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum StepKind {

@@ -61,6 +61,3 @@ pub use transmission::{MessageStage, Transmission};
 pub use workflow_lanes::{LaneSubject, RequestEnding, TaskMeaning, WorkflowLanes};
 #[doc(hidden)]
 pub use workflow_totals::WorkflowTotals;
-
-#[doc(hidden)]
-pub use crate::compat::paths::record::*;

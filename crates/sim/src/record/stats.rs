@@ -20,9 +20,6 @@ use crate::record::workflow_totals::WorkflowTotals;
 use crate::team::{AgentId, BilledTokens, TeamPrices};
 use crate::workload::ArtifactId;
 
-#[doc(hidden)]
-pub use crate::compat::paths::record_stats::*;
-
 /// Prices are quoted per million tokens.
 const MILLIONS_PER_TOKEN: f64 = 1e-6;
 /// An observer that sums up a run; [`Stats::metrics`] gives the result.

@@ -2,9 +2,6 @@
 
 use crate::workload::TaskId;
 
-#[doc(hidden)]
-pub use crate::compat::paths::team_action::*;
-
 /// Next action of an agent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Action {

@@ -79,5 +79,3 @@ pub(crate) use view::SharedState;
 pub use view::{TaskList, View};
 
 pub use crate::compat::extensions::Extensions;
-#[doc(hidden)]
-pub use crate::compat::paths::team::*;

@@ -37,6 +37,3 @@ pub use script::{ExpectedRequest, ExpectedStep, Script, ScriptOrigin, ScriptSlot
 pub use shapes::{Direction, Free, drawn_size};
 pub use task::{ArtifactId, RecordedCost, Task, TaskId, TaskSpec};
 pub use unfolding::{BaseWork, Unfolding, UnfoldingWork};
-
-#[doc(hidden)]
-pub use crate::compat::paths::workload::*;

@@ -2,9 +2,6 @@
 
 use crate::engine::{Time, id};
 
-#[doc(hidden)]
-pub use crate::compat::paths::workload_task::*;
-
 id! {
     /// Index of a task in its graph: by priority, then in list order.
     TaskId

@@ -3,5 +3,3 @@
 #![allow(missing_docs, clippy::missing_errors_doc, reason = "each item names its replacement")]
 
 mod appended;
-mod methods;
-pub(crate) mod paths;

@@ -24,9 +24,6 @@ use crate::scaling::stats::{Interval, paired_difference};
 use crate::scenario::{Node, ScenarioFile};
 use crate::simulation::Scenario;
 
-#[doc(hidden)]
-pub use crate::compat::paths::experiment_compare::*;
-
 /// The results of all compared variants at one team size.
 #[derive(Clone, Debug)]
 pub struct Comparison {

@@ -19,8 +19,6 @@ use crate::simulation::Scenario;
 use std::ops::Range;
 
 #[doc(hidden)]
-pub use crate::compat::paths::experiment_crossover::*;
-#[doc(hidden)]
 pub use crate::experiment::advice::COMPLETING;
 
 /// The number of replications at the first look. A look is a test of the sign, after which more replications may

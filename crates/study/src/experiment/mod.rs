@@ -84,6 +84,3 @@ pub use time_shares::TimeShares;
 pub use value_names::value_names;
 pub use variant::Variant;
 pub use work_bounds::WorkBounds;
-
-#[doc(hidden)]
-pub use crate::compat::paths::experiment::*;

@@ -20,9 +20,6 @@ use crate::scaling::{amdahl, bounds, gustafson};
 use crate::simulation::Scenario;
 use crate::workload::Script;
 
-#[doc(hidden)]
-pub use crate::compat::paths::experiment_result::*;
-
 /// An axis is named by the last word of its path only if that word has at least this many characters.
 const SHORTEST_AXIS_NAME: usize = 4;
 /// Words that say too little to name an axis by themselves.

@@ -22,12 +22,6 @@ impl Layout {
         let others: Vec<usize> = (0..sweep.axes.len()).filter(|&index| separates_facets(sweep, along, index)).collect();
         Layout { along, facets: group_rows(sweep, &others), others }
     }
-
-    /// True if there are several facets with one point each, as in a Latin hypercube. Then no two teams can be compared
-    /// under equal conditions.
-    pub(crate) fn is_scattered(&self) -> bool {
-        self.facets.len() > 1 && self.facets.iter().all(|facet| facet.len() == 1)
-    }
 }
 
 /// Names a row's value on an axis, such as `error_rate 0.1`.

@@ -30,9 +30,6 @@ use crate::report::sweeps::sweep_summary;
 use crate::report::wording::findings::ToldFinding;
 use crate::report::wording::{assumptions, causes};
 
-#[doc(hidden)]
-pub use crate::compat::paths::report_sweep_page::*;
-
 /// Returns the style sheet of [`SweepReport::pictures`] and [`SweepReport::points`].
 pub fn style() -> String {
     html::style()

@@ -1,5 +1,3 @@
-#![expect(deprecated, reason = "the released methods are the shortest way to the page")]
-
 use super::*;
 use crate::experiment::Sweep;
 use crate::experiment::sweep::table_reader;
@@ -29,8 +27,9 @@ fn report(sweep: &SweepResult) -> SweepReport<'_> {
 /// script, but with the data of the explorer.
 #[track_caller]
 fn page(report: &SweepReport<'_>) -> String {
-    let whole = report.to_html();
-    assert!(whole == report.to_html(), "the same bytes every time");
+    let render = || report.page_of(&SweepAnswer::without_diagnosis(report.sweep), &[]).to_html();
+    let whole = render();
+    assert!(whole == render(), "the same bytes every time");
     let page =
         without_element(&without_element(&whole, "<style>", "</style>"), "<script type=\"module\">", "</script>");
     assert_well_formed(&page);
@@ -166,7 +165,7 @@ fn a_team_that_rarely_completes_is_not_the_best() {
         row.completed = row.completed.min(10);
         row.stalled = 40;
     }
-    let report = report(&sweep).verdict();
+    let report = report(&sweep).verdict_of(&SweepAnswer::without_diagnosis(&sweep));
     assert!(
         report[0].starts_with("No team completes 99 % of its runs, so none is advised")
             && report[1].contains("only 20 % of the runs complete"),
@@ -191,7 +190,8 @@ fn missing_points_are_reported_before_the_verdict() {
         page.contains("not kept in this folder")
             && page.contains(&format!("brooks 0.0.1; this page by brooks {VERSION}"))
     );
-    assert_eq!((report.to_json()["points"].as_u64(), report.to_json()["of_points"].as_u64()), (Some(6), Some(24)));
+    let json = report.json_of(&SweepAnswer::without_diagnosis(&sweep), &[]);
+    assert_eq!((json["points"].as_u64(), json["of_points"].as_u64()), (Some(6), Some(24)));
 }
 
 #[test]
@@ -228,7 +228,7 @@ fn page_has_every_condition_under_one_headline() {
         let markup = without_element(&page, DATA, "</script>");
         let prose: String = markup.split("<svg").filter_map(|part| part.rsplit("</svg>").next()).collect();
         assert_eq!(prose.matches("up front (preassigned)").count(), 1, "one headline covers all");
-        assert_eq!(report(&sweep).table().rows().len(), copies);
+        assert_eq!(report(&sweep).table_of(&SweepAnswer::without_diagnosis(&sweep)).rows().len(), copies);
     }
 }
 

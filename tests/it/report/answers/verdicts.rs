@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
+use brooks::Answer;
+use brooks::experiment::advice::Focus;
 use brooks::experiment::{Curve, Sweep};
-use brooks::report::rows;
 use brooks::scenario::ScenarioFile;
 use brooks::scenario::library::{PUBLISHED, SCENARIOS, no_files};
 use serde_json::Value;
@@ -100,8 +101,8 @@ fn check(files: impl Iterator<Item = ScenarioFile>) -> usize {
         };
         let mut short = long.clone();
         short.rows.retain(|row| row.agents <= 8);
-        let early = rows::to_json(&short, "");
-        let late = rows::to_json(&long, "");
+        let early = Answer::from_stored(short, &Focus::default(), "").to_json();
+        let late = Answer::from_stored(long.clone(), &Focus::default(), "").to_json();
         for (index, curve) in long.curves().iter().enumerate() {
             let fit = &early["fits"][index];
             let (top, last) = top_and_last(curve, 128);

@@ -43,8 +43,6 @@ pub(crate) use spans::usage::response_usage;
 pub(crate) use table::{ANY_TABLE, Draft, READ_AS_SPANS, WITHOUT_DURATIONS, lone_duration, read_spans_as_pool};
 
 #[doc(hidden)]
-pub use crate::compat::paths::trace_import::*;
-#[doc(hidden)]
 pub use crate::table::Head;
 
 use crate::table::ImportContext;

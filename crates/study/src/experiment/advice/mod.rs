@@ -16,8 +16,6 @@ mod rule;
 mod rule_inputs;
 mod ties;
 
-use crate::experiment::PointResult;
-
 pub(crate) use focus::Correction;
 pub use focus::Focus;
 #[doc(hidden)]
@@ -157,37 +155,6 @@ fn describe_larger_teams(
 
     let was_tried = tried.iter().any(|team| team.architecture == advised.architecture && team.agents > advised.agents);
     if was_tried { LargerTeams::Incomplete } else { LargerTeams::NotTried }
-}
-
-/// Advises a team among points that differ in team size and architecture only; `architectures` has the name of each.
-///
-/// The points of one sweep share their random numbers, so their means can be compared more precisely than their
-/// intervals suggest. The noise of the comparison is taken from the speedups, which are paired with the baseline.
-#[deprecated(since = "0.2.0", note = "ignores cost and quality; use `choose` with `Candidate::from_points`")]
-pub fn advise_points(rows: &[&PointResult], architectures: &[&str]) -> Option<TeamAdvice> {
-    let teams: Vec<TriedTeam<'_>> =
-        rows.iter().zip(architectures).map(|(row, name)| to_tried_team(row, name)).collect();
-    let best = teams.iter().filter(|team| team.is_eligible).filter_map(|team| team.value).reduce(f64::min)?;
-    advise(&teams, INDIFFERENCE * best)
-}
-
-fn to_tried_team<'a>(row: &PointResult, architecture: &'a str) -> TriedTeam<'a> {
-    let makespan = row.makespan();
-    let value = makespan.map(|makespan| makespan.mean);
-    let relative_margin = match row.speedup {
-        Some(speedup) => speedup.half_width / speedup.estimate,
-        None => makespan.map_or(0.0, |makespan| makespan.half_width / makespan.mean),
-    };
-    let half_width = value.unwrap_or_default() * relative_margin;
-
-    TriedTeam {
-        agents: row.agents,
-        architecture,
-        value,
-        // A single run has no interval.
-        half_width: if half_width.is_finite() { half_width } else { 0.0 },
-        is_eligible: is_reliable(row),
-    }
 }
 
 #[cfg(test)]

@@ -25,8 +25,6 @@ use crate::scenario::{RareStep, ScenarioFile};
 use crate::simulation::Scenario;
 
 #[doc(hidden)]
-pub use crate::compat::paths::experiment_baseline_check::*;
-#[doc(hidden)]
 pub use crate::experiment::baseline::outcome::{COMPLETED, Held, MetricOutcome, PointOutcome};
 
 /// The expected share of false alarms among the changes that a check reports.

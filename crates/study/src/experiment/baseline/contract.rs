@@ -26,8 +26,6 @@ use crate::scaling::{Interval, Summary};
 use crate::scenario::ScenarioFile;
 use crate::simulation::Scenario;
 
-#[doc(hidden)]
-pub use crate::compat::paths::experiment_baseline_contract::*;
 pub use crate::experiment::baseline::assertion::{AssertOutcome, BoundedFigure, Claim, ClaimKind, claims};
 #[doc(hidden)]
 pub use crate::experiment::baseline::assertion::{Assertion, assertions};

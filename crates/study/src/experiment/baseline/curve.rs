@@ -25,8 +25,6 @@ use crate::scenario::ScenarioFile;
 use crate::scenario::is_led;
 
 #[doc(hidden)]
-pub use crate::compat::paths::experiment_baseline_curve::*;
-#[doc(hidden)]
 pub use crate::experiment::baseline::recorded::RecordedCurve;
 
 /// Least relative change of a parameter that counts.

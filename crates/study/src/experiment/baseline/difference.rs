@@ -4,9 +4,6 @@ use crate::engine::ROUNDING_ERROR;
 use crate::scaling::Welford;
 use crate::scaling::tails::{t_quantile, t_upper};
 
-#[doc(hidden)]
-pub use crate::compat::paths::experiment_baseline_difference::*;
-
 /// The degrees of freedom of a difference without any error, where they have no effect.
 const PLACEHOLDER_DF: f64 = 1.0;
 /// Values of a figure by replication; `None` where the run did not complete.

@@ -15,9 +15,6 @@ use crate::problem::Problems;
 use crate::scenario::{Node, ScenarioFile};
 use crate::simulation::Scenario;
 
-#[doc(hidden)]
-pub use crate::compat::paths::experiment_baseline_grid::*;
-
 /// Every point of a scenario's sweep.
 pub struct Grid {
     /// Names of the axes: alphabetical, the team size last.

@@ -98,6 +98,3 @@ pub use terms::{ContractTerms, TermChange, stated_assertions};
 pub use time_change::{LostConcurrency, TimeChange, TimedPart};
 #[doc(hidden)]
 pub use {arrival_edit::ArrivalEdit, task_edit::TaskEdit, workflow_edit::WorkflowEdit};
-
-#[doc(hidden)]
-pub use crate::compat::paths::experiment_baseline::*;

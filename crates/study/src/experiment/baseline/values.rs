@@ -7,9 +7,6 @@
 use crate::experiment::Replications;
 use crate::scaling::Welford;
 
-#[doc(hidden)]
-pub use crate::compat::paths::experiment_baseline_values::*;
-
 /// The number of steps between the lowest and the highest level.
 const STEPS: u32 = 64 * 64 * 64 - 1;
 const ALPHABET: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";

@@ -57,8 +57,6 @@ pub use search::{OpenSelection, SearchedSelection, search};
 pub use steps::{Pays, SizeStep, stops};
 
 #[doc(hidden)]
-pub use crate::compat::paths::experiment_optimal::*;
-#[doc(hidden)]
 pub use crate::experiment::advice::COMPLETING;
 
 /// The number of replications in the first round of Kim and Nelson's procedure (their n0), which estimates variances.

@@ -46,6 +46,3 @@ pub(crate) use run_length::RunLength;
 pub use sample::RequestSample;
 pub use search::{ResponseGoal, ResponseSearch, SearchedSizes, SizeOutcome, TriedSize};
 pub(crate) use steady::{LongRuns, RunState, is_steady_metric};
-
-#[doc(hidden)]
-pub use crate::compat::paths::experiment_requests::*;

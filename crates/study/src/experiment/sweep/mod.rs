@@ -45,8 +45,5 @@ pub(crate) use stream::FurtherPoints;
 #[doc(hidden)]
 pub use watch::{SweepEffort, Watch};
 
-#[doc(hidden)]
-pub use crate::compat::paths::experiment_sweep::*;
-
 #[cfg(test)]
 mod tests;

@@ -28,6 +28,3 @@ pub use record::RunRecord;
 pub use series::{SeriesComparison, SizeComparison};
 pub use series_record::{SeriesRecord, SizeRecord};
 pub use table_settings::TableSettings;
-
-#[doc(hidden)]
-pub use crate::compat::paths::experiment_baseline_run::*;

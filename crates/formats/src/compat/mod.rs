@@ -1,6 +1,0 @@
-//! Names that exist only for released programs.
-
-#![allow(missing_docs, clippy::missing_errors_doc, reason = "each item names its replacement")]
-
-mod methods;
-pub(crate) mod paths;
