@@ -14,9 +14,9 @@ use crate::report::recordings::read_summary::ImportBlock;
 use crate::report::recordings::reproduction::{REPRODUCTION, reproduction_note};
 use crate::scenario::ScenarioFile;
 use crate::scenario::library::Files;
+use crate::trace::Trace;
 use crate::trace::ledger::ReadSummary;
 use crate::trace::read::{ImportCaller, ImportOutcome};
-use crate::trace::{ImportRules, Trace};
 
 /// The scenario of a recorded run, with what the user should know about it.
 pub(in crate::cli) struct Recording {
@@ -94,10 +94,9 @@ impl Recording {
         files: Files,
         asked: &Asked,
         mut runs: RunPicker,
-        rules: ImportRules,
         visit: &mut dyn FnMut(&mut Trace),
     ) -> Result<Recording, Failure> {
-        let outcome = traces::each_by_rules(&Console::silent(), args, rules, &mut |mut trace| {
+        let outcome = traces::each(&Console::silent(), args, |mut trace| {
             visit(&mut trace);
             runs.add(trace);
             Ok(())

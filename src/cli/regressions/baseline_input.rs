@@ -2,8 +2,7 @@
 //!
 //! To be comparable, the input must be read as it was when its baseline was recorded. The baseline therefore supplies
 //! the import options and built-in profiles. A baseline of brooks 0.5 lacks some kinds of cost, such as embeddings and
-//! audio. For such a baseline the recording is *reduced*: those costs are dropped from it. A baseline of brooks 0.8
-//! or earlier also needs the former [`ImportRules`].
+//! audio. For such a baseline the recording is *reduced*: those costs are dropped from it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -31,7 +30,7 @@ use crate::team::prices::ModelPrices;
 use crate::trace::ledger::Ledger;
 use crate::trace::read::ApplicationRuns;
 use crate::trace::workflow::RequestRecord;
-use crate::trace::{ImportDigest, ImportRules, Trace, native};
+use crate::trace::{Trace, native};
 
 /// The file name under which a scenario finds the reduced copy of its recording, which exists only in memory.
 const REDUCED_RECORDING: &str = "reduced.steps.jsonl";
@@ -57,24 +56,6 @@ pub(in crate::cli) struct BaselineInput {
     import: BTreeMap<String, String>,
     /// True if reducing the recording for an older baseline has dropped any costs.
     pub(in crate::cli) is_reduced: bool,
-    pub(in crate::cli) applied_rules: AppliedRules,
-}
-
-/// The rules by which the recording of an input was read.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(in crate::cli) enum AppliedRules {
-    /// Today's rules. This also stands for an input without a recording.
-    Current,
-    /// The rules of an older baseline, which give the same steps as today's.
-    Former,
-    /// The rules of an older baseline, which give other steps than today's.
-    FormerAndDifferent,
-}
-
-impl AppliedRules {
-    fn of_former(former: ImportDigest, current: Option<ImportDigest>) -> AppliedRules {
-        if current == Some(former) { AppliedRules::Former } else { AppliedRules::FormerAndDifferent }
-    }
 }
 
 /// A scenario that is ready to be recorded or checked.
@@ -191,24 +172,20 @@ impl BaselineInput {
         let built_ins = built_ins_of(stored)?;
         let recording_args = args_if_recording(name, &options, has_import_options);
 
-        let rules = stored.map_or(ImportRules::Current, |stored| ImportRules::for_model(stored.model()));
         let mut collector = RequestCollector::new(stored);
-        let (file, recording, applied_rules) = if let Some(mut args) = recording_args {
+        let (file, recording) = if let Some(mut args) = recording_args {
             if mapping.is_some() {
                 args.columns = mapping;
             } else if !has_import_options {
                 keep_reading_as_team(&mut args, stored);
             }
-            let applied_rules = choose_rules(&args, rules);
-            let rules = if applied_rules == AppliedRules::Current { ImportRules::Current } else { rules };
             let former = stored.and_then(|stored| stored.details.run.as_ref()?.reading.as_ref());
             let had_rates = former.is_some_and(|former| former.has_rates);
-            let picker = RunPicker::for_baseline(built_ins.clone(), rules).keeping_rates(had_rates);
-            let recording = read_recording(&args, prices, picker, rules, &mut collector)?;
-            (recording.scenario.with_sizes()?, Some(recording), applied_rules)
+            let picker = RunPicker::for_baseline(built_ins.clone()).keeping_rates(had_rates);
+            let recording = read_recording(&args, prices, picker, &mut collector)?;
+            (recording.scenario.with_sizes()?, Some(recording))
         } else {
-            let (file, applied_rules) = read_by_rules(name, Input::open(name, options)?.file, rules)?;
-            (collect_requests(file, &mut collector)?, None, applied_rules)
+            (collect_requests(Input::open(name, options)?.file, &mut collector)?, None)
         };
 
         let file = file.with_built_ins(&built_ins)?;
@@ -222,18 +199,8 @@ impl BaselineInput {
             _ => None,
         };
         let keeps_task_names = stored.is_some_and(|stored| stored.details.run.is_none());
-        let mut input = BaselineInput {
-            file,
-            recording,
-            requests,
-            run: None,
-            times,
-            keeps_task_names,
-            prices,
-            import,
-            is_reduced,
-            applied_rules,
-        };
+        let mut input =
+            BaselineInput { file, recording, requests, run: None, times, keeps_task_names, prices, import, is_reduced };
         input.add_run(stored);
         Ok(input)
     }
@@ -451,60 +418,17 @@ fn keep_reading_as_team(args: &mut TraceArgs, stored: Option<&StoredBaseline>) {
     }
 }
 
-/// Compares today's reading of a recording with that by `rules`. A recording that `rules` refuse cannot be the one of
-/// the baseline, and is read by today's rules.
-fn choose_rules(args: &TraceArgs, rules: ImportRules) -> AppliedRules {
-    let mark_by = |rules| {
-        let mut digest = ImportDigest::default();
-        let outcome = traces::each_by_rules(&Console::silent(), args, rules, &mut |trace| {
-            digest.add(&trace);
-            Ok(())
-        });
-        outcome.is_ok().then_some(digest)
-    };
-    if rules.is_current() {
-        return AppliedRules::Current;
-    }
-    match mark_by(rules) {
-        Some(former) => AppliedRules::of_former(former, mark_by(ImportRules::Current)),
-        None => AppliedRules::Current,
-    }
-}
-
-/// Like [`choose_rules`], for the recording that the scenario in the file `name` refers to. Also returns the scenario
-/// with that reading.
-fn read_by_rules(name: &str, file: ScenarioFile, rules: ImportRules) -> Result<(ScenarioFile, AppliedRules), Failure> {
-    let path = Path::new(name);
-    if rules.is_current() || !file.has_recorded_steps() || !path.is_file() {
-        return Ok((file, AppliedRules::Current));
-    }
-    let bytes = regular_file::open(path).and_then(regular_file::read_all);
-    let bytes = bytes.map_err(|error| Failure::Io { path: path.to_owned(), error })?;
-    let Ok(former) = file.read_again(&bytes, rules) else { return Ok((file, AppliedRules::Current)) };
-
-    let digest_of = |file: &ScenarioFile| {
-        let mut digest = ImportDigest::default();
-        for trace in recorded_traces(file) {
-            digest.add(trace);
-        }
-        digest
-    };
-    let applied_rules = AppliedRules::of_former(digest_of(&former), Some(digest_of(&file)));
-    Ok((former, applied_rules))
-}
-
 /// Reads an argument that is itself a recording, and passes its traces to `collector`.
 fn read_recording(
     args: &TraceArgs,
     prices: Option<&Path>,
     picker: RunPicker,
-    rules: ImportRules,
     collector: &mut RequestCollector,
 ) -> Result<Recording, Failure> {
     let prices = PriceArgs { prices: prices.map(Path::to_owned) };
     // There is no scenario file, so file names are relative to the working directory.
     let files = input::files(PathBuf::new(), "");
-    Recording::read_with(args, &prices, files, &Asked::default(), picker, rules, &mut |trace: &mut Trace| {
+    Recording::read_with(args, &prices, files, &Asked::default(), picker, &mut |trace: &mut Trace| {
         collector.add(trace);
     })
 }

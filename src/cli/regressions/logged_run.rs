@@ -9,7 +9,7 @@ use crate::prediction::what_if::{Purpose, RecordingKind};
 use crate::scenario::{Node, ScenarioFile};
 use crate::trace::ledger::ReadSummary;
 use crate::trace::pool::PoolLog;
-use crate::trace::{ImportRules, Trace, native};
+use crate::trace::{Trace, native};
 
 /// Returns the run in a recording. With `is_expected`, the baseline has a run, so requests count as its tasks.
 pub(super) fn in_recording(recording: &Recording, is_expected: bool, prices_of: PriceOf<'_>) -> Option<RunRecord> {
@@ -34,7 +34,7 @@ pub(super) fn in_recording(recording: &Recording, is_expected: bool, prices_of: 
 /// Like [`in_recording`], for the recording that a scenario names as its workflow.
 pub(super) fn in_scenario(file: &ScenarioFile, is_expected: bool, prices_of: PriceOf<'_>) -> Option<RunRecord> {
     let runs = file.recording()?;
-    let kind = RecordingKind::of(&runs.traces, Purpose::Baseline(ImportRules::Current));
+    let kind = RecordingKind::of(&runs.traces, Purpose::Baseline);
     of_workflow(file, &kind, runs.summary.as_ref(), is_expected, prices_of)
 }
 

@@ -16,9 +16,9 @@ use crate::experiment::baseline::run::SeriesRecord;
 use crate::prediction::series::MeasuredSeries;
 use crate::problem::{Note, Problem, Problems};
 use crate::scenario::UsedBuiltIns;
+use crate::trace::Trace;
 use crate::trace::read::Source as _;
 use crate::trace::series::Series;
-use crate::trace::{ImportRules, Trace};
 
 /// The first row of a recording is far shorter than this.
 const LONGEST_ROW_BYTES: u64 = 1 << 20;
@@ -51,9 +51,8 @@ impl SeriesInput {
         let mut import = stored.map(|stored| stored.details.import.clone()).unwrap_or_default();
         import.extend(flags.to_stored());
         let options = InputOptions { recording: Some(RecordingFlags::from_stored(&import)), ..InputOptions::default() };
-        let rules = stored.map_or(ImportRules::Current, |stored| ImportRules::for_model(stored.model()));
         let mut runs: Vec<Trace> = Vec::new();
-        let outcome = traces::each_by_rules(&Console::silent(), &options.trace_args(path), rules, &mut |run| {
+        let outcome = traces::each(&Console::silent(), &options.trace_args(path), |run| {
             runs.push(run);
             Ok(())
         })?;

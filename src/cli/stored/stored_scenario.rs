@@ -4,7 +4,6 @@
 use std::path::{Path, PathBuf};
 
 use crate::cli::input::Input;
-use crate::cli::input::regular_file;
 use crate::cli::stored::plan::PlanFile;
 use crate::cli::stored::searched_rows;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
@@ -14,7 +13,7 @@ use crate::experiment::{SweepResult, corrections};
 use crate::plan::ReadOptions;
 use crate::report::checks::terms::outdated_built_ins;
 use crate::scenario::{Node, ScenarioFile, UsedBuiltIns, to_yaml};
-use crate::trace::{ImportRules, native};
+use crate::trace::native;
 
 /// The oldest model version whose stored scenarios are opened. Older ones would give other results, and may not parse.
 const OLDEST_READABLE_MODEL: u32 = 7;
@@ -33,14 +32,7 @@ pub(in crate::cli) fn open(folder: &Path, plan: &PlanFile, command: &str) -> Res
         return Ok(None);
     }
 
-    let mut file = Input::open(&path.to_string_lossy(), ReadOptions::default())?.file;
-    // The rows of an older sweep come from the recording as its release read it.
-    let rules = ImportRules::for_model(plan.model_version);
-    if !rules.is_current() && file.has_recorded_steps() {
-        let bytes = regular_file::open(&path).and_then(regular_file::read_all);
-        file = file.read_again(&bytes.map_err(|error| Failure::Io { path, error })?, rules)?;
-    }
-
+    let file = Input::open(&path.to_string_lossy(), ReadOptions::default())?.file;
     let Some(built_ins) = plan.built_ins() else { return Ok(None) };
     let Some(file) = corrections::for_further_runs(plan.model_version, file) else { return Ok(None) };
     Ok(Some(Job::from(file.with_built_ins(&built_ins)?).repeated_by(command)))

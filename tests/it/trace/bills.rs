@@ -1,7 +1,7 @@
 //! The same usage, failures and figures come out of every format that can hold them.
 
+use brooks::trace::TraceStep;
 use brooks::trace::read::{Memory, runs_of_scenario};
-use brooks::trace::{ImportRules, TraceStep};
 use serde_json::{Value, json};
 
 use crate::support::binary::brooks;
@@ -35,9 +35,9 @@ fn span(trace: &str, name: &str, start: f64, attributes: &Value) -> Value {
 }
 
 /// Returns the input of each call, divided like [`INPUT`].
-fn inputs(rows: &[Value], rules: ImportRules) -> Vec<[u64; 4]> {
+fn inputs(rows: &[Value]) -> Vec<[u64; 4]> {
     let files = [file("log.jsonl", lines(rows))];
-    let runs = runs_of_scenario(&Memory::new(&files), "log.jsonl", None, rules).expect("a recording");
+    let runs = runs_of_scenario(&Memory::new(&files), "log.jsonl", None).expect("a recording");
     let calls = runs.traces.iter().flat_map(|trace| &trace.steps).filter_map(TraceStep::tokens);
     calls.map(|call| [call.fresh_input, call.cache_read, call.cache_write, call.cache_write_1h]).collect()
 }
@@ -60,28 +60,27 @@ fn usage_is_the_same_in_rows_spans_and_exports() {
                 }
                 row
             });
-            assert_eq!(inputs(&rows, ImportRules::Current), [INPUT; 3], "{}", rows[0]);
+            assert_eq!(inputs(&rows), [INPUT; 3], "{}", rows[0]);
         }
 
         let attributes = json!({ "openinference.span.kind": "LLM", "output.value": reply.to_string() });
         let run =
             json!({ "id": "a", "run_type": "llm", "start_time": START, "end_time": START + 3.0, "outputs": reply });
         for record in [span("t", "chat", 0.0, &attributes), run] {
-            assert_eq!(inputs(&[record], ImportRules::Current), [INPUT], "{key}");
+            assert_eq!(inputs(&[record]), [INPUT], "{key}");
         }
     }
 }
 
 #[test]
-fn each_row_follows_its_own_provider_except_for_older_baselines() {
+fn each_row_follows_its_own_provider() {
     let openai =
         json!({ "prompt_tokens": 900, "completion_tokens": 5, "prompt_tokens_details": { "cached_tokens": 800 } });
     let rows = [
         json!({ "start": START, "duration_s": 3, "model": CLAUDE, "usage": anthropic_usage() }),
         json!({ "start": START + 4.0, "duration_s": 3, "model": "gpt-6-sol", "usage": openai }),
     ];
-    assert_eq!(inputs(&rows, ImportRules::Current), [INPUT, [100, 800, 0, 0]]);
-    assert_eq!(inputs(&rows, ImportRules::Model14), [[5000, 2000, 1000, 0], [900, 0, 0, 0]]);
+    assert_eq!(inputs(&rows), [INPUT, [100, 800, 0, 0]]);
 }
 
 #[test]
@@ -94,7 +93,7 @@ fn spans_with_one_response_id_are_one_call() {
             "gen_ai.usage.input_tokens": 8000, "gen_ai.usage.output_tokens": 50,
         });
         let spans = [span("one", "ChatAnthropic", 0.0, &framework), span("two", "chat", 1.5, &client)];
-        let found = inputs(&spans, ImportRules::Current);
+        let found = inputs(&spans);
         assert_eq!((found.len(), found[0]), (calls, INPUT));
     }
 }

@@ -1,9 +1,9 @@
 //! Each provider's reply gives the same counts in a file of `brooks record` and in every importer that can hold it.
 
 use brooks::scenario::PriceFile;
+use brooks::trace::TraceStep;
 use brooks::trace::read::{Memory, runs_of_scenario};
 use brooks::trace::recorder::RecordedProgram;
-use brooks::trace::{ImportRules, TraceStep};
 use serde_json::{Value, json};
 
 use crate::support::files::file;
@@ -179,14 +179,14 @@ fn recordings(case: &Case) -> Vec<(&'static str, String)> {
     ]
 }
 
-fn only_call(text: &str, rules: ImportRules) -> Option<TraceStep> {
+fn only_call(text: &str) -> Option<TraceStep> {
     let files = [file("log.json", text)];
-    let runs = runs_of_scenario(&Memory::new(&files), "log.json", None, rules).ok()?;
+    let runs = runs_of_scenario(&Memory::new(&files), "log.json", None).ok()?;
     runs.traces.iter().flat_map(|trace| &trace.steps).find(|step| step.tokens().is_some()).cloned()
 }
 
-fn counts(text: &str, rules: ImportRules) -> Option<[u64; 4]> {
-    let tokens = only_call(text, rules)?.tokens()?;
+fn counts(text: &str) -> Option<[u64; 4]> {
+    let tokens = only_call(text)?.tokens()?;
     Some([tokens.input(), tokens.cache_read, tokens.cache_write + tokens.cache_write_1h, tokens.output])
 }
 
@@ -195,7 +195,7 @@ fn every_reader_counts_each_reply_right() {
     let mut wrong = Vec::new();
     for case in cases() {
         for (format, text) in recordings(&case) {
-            let found = counts(&text, ImportRules::Current);
+            let found = counts(&text);
             if found != Some(case.counts) {
                 wrong.push(format!("{}, in {format}: {found:?} instead of {:?}", case.name, case.counts));
             }
@@ -241,24 +241,11 @@ fn every_reader_bills_audio_tiers_and_long_caches() {
         let prices = table.find(case.model).expect("a price").prices;
         // mini-swe-agent stores the usage in LiteLLM's notation, which has none of these.
         for (format, text) in recordings(&case).into_iter().filter(|(format, _)| *format != MINI_SWE_AGENT) {
-            assert_eq!(counts(&text, ImportRules::Current), Some(case.counts), "{}, in {format}", case.name);
-            let tokens = only_call(&text, ImportRules::Current).and_then(|call| call.tokens()).expect("a call");
+            assert_eq!(counts(&text), Some(case.counts), "{}, in {format}", case.name);
+            let tokens = only_call(&text).and_then(|call| call.tokens()).expect("a call");
             let cost = tokens.cost(prices).expect("a cost") * 1e6;
             assert!((cost - expected).abs() < 1e-6, "{}, in {format}: {cost} instead of {expected}", case.name);
         }
-    }
-}
-
-#[test]
-fn older_baselines_keep_their_counts() {
-    for (case, format, former) in [
-        (claude_thinking(), MINI_SWE_AGENT, [1300, 300, 0, 3800]),
-        (claude_compaction(), "a table", [2200, 200, 0, 100]),
-        (claude_compaction(), "an export", [2200, 200, 0, 100]),
-        (gemini_tool_use(), "a span", [200, 100, 0, 50]),
-    ] {
-        let (_, text) = recordings(&case).into_iter().find(|(name, _)| *name == format).expect("a format");
-        assert_eq!(counts(&text, ImportRules::Model15), Some(former), "{}, in {format}", case.name);
     }
 }
 
@@ -280,7 +267,7 @@ fn a_refusal_belongs_to_the_model_behind_its_deployment() {
     ];
 
     let files = [file("run.jsonl", lines(&rows))];
-    let runs = runs_of_scenario(&Memory::new(&files), "run.jsonl", None, ImportRules::Current).expect("a recording");
+    let runs = runs_of_scenario(&Memory::new(&files), "run.jsonl", None).expect("a recording");
     let trace = &runs.traces[0];
     let models: Vec<&str> = trace.steps.iter().filter_map(|step| trace.model_of(step)).collect();
     assert_eq!(models, ["gpt-6-sol", "gpt-6-sol", "gpt-6-luna", "gpt-6-sol", "gpt-6-luna"]);

@@ -1,16 +1,16 @@
 //! Running totals of Claude Code's stream-json, placeholders for models, and the dates and columns of plain logs.
 
+use brooks::trace::Trace;
 use brooks::trace::read::{Memory, runs_of_scenario};
-use brooks::trace::{ImportRules, Trace};
 use serde_json::{Value, json};
 
 use crate::support::binary::brooks;
 use crate::support::files::{file, project, root};
 use crate::support::json::lines;
 
-fn read(name: &str, text: &str, rules: ImportRules) -> Vec<Trace> {
+fn read(name: &str, text: &str) -> Vec<Trace> {
     let files = [file(name, text)];
-    runs_of_scenario(&Memory::new(&files), name, None, rules).expect("a recording").traces
+    runs_of_scenario(&Memory::new(&files), name, None).expect("a recording").traces
 }
 
 fn sample(name: &str) -> String {
@@ -27,7 +27,7 @@ fn result(session: &str, own: u32, total: u32) -> Value {
 }
 
 fn output_by_turn(records: &[Value]) -> Vec<u32> {
-    let turns = read("stream.jsonl", &lines(records), ImportRules::Current);
+    let turns = read("stream.jsonl", &lines(records));
     turns.iter().map(|turn| turn.steps.iter().filter_map(|step| step.usage.output).sum()).collect()
 }
 
@@ -62,7 +62,7 @@ fn stream_replies_get_the_output_that_only_the_totals_count() {
         json!({ "type": "assistant", "session_id": "a", "parent_tool_use_id": null, "message": message })
     };
     let records = [reply("one"), reply("one"), reply("two"), result("a", 100, 100)];
-    let turns = read("stream.jsonl", &lines(&records), ImportRules::Current);
+    let turns = read("stream.jsonl", &lines(&records));
 
     let tokens: Vec<_> = turns[0].steps.iter().map(|step| (step.usage.input, step.usage.output)).collect();
     assert_eq!(tokens, [(Some(500), Some(50)); 2]);
@@ -70,16 +70,15 @@ fn stream_replies_get_the_output_that_only_the_totals_count() {
 }
 
 #[test]
-fn baselines_of_model_13_keep_their_reading_of_streams_and_models() {
-    let stream = sample("stream.jsonl");
-    assert_eq!(read("stream.jsonl", &stream, ImportRules::Current).len(), 3);
-    assert_eq!(read("stream.jsonl", &stream, ImportRules::Model13).len(), 1);
+fn a_stream_has_a_run_for_each_turn() {
+    assert_eq!(read("stream.jsonl", &sample("stream.jsonl")).len(), 3);
+}
 
-    for (rules, expected) in [(ImportRules::Current, "gpt-4o"), (ImportRules::Model13, "unknown")] {
-        let trace = read("spans.json", &sample("unknown.json"), rules).remove(0);
-        let call = trace.steps.iter().find(|step| step.is_call()).expect("a call");
-        assert_eq!(trace.model_of(call), Some(expected));
-    }
+#[test]
+fn a_named_model_is_preferred_to_one_called_unknown() {
+    let trace = read("spans.json", &sample("unknown.json")).remove(0);
+    let call = trace.steps.iter().find(|step| step.is_call()).expect("a call");
+    assert_eq!(trace.model_of(call), Some("gpt-4o"));
 }
 
 #[test]
@@ -94,7 +93,7 @@ fn dates_of_logs_give_the_same_instant() {
         "04/Mar/2026:10:00:00 +0100",
         "[04/Mar/2026:09:00:00 +0000]",
     ] {
-        let traces = read("log.csv", &format!("start,duration_s\n\"{date}\",5\n"), ImportRules::Current);
+        let traces = read("log.csv", &format!("start,duration_s\n\"{date}\",5\n"));
         assert_eq!(traces[0].header.origin, "2026-03-04T09:00:00Z", "{date}");
     }
 }
@@ -108,7 +107,7 @@ fn unknown_zone_is_named_with_the_date_as_written() {
 #[test]
 fn pairs_of_columns_are_read_as_start_and_end() {
     for header in ["t0,t1", "started,ended", "Started,Finished"] {
-        let traces = read("log.csv", &format!("agent,{header}\na,0,5\nb,1,7\na,5,9\n"), ImportRules::Current);
+        let traces = read("log.csv", &format!("agent,{header}\na,0,5\nb,1,7\na,5,9\n"));
         assert_eq!(traces[0].total("duration_us"), Some(9e6), "{header}");
     }
 }

@@ -46,7 +46,6 @@ pub mod recorder;
 pub mod rehearsal;
 mod rejection;
 pub mod replay;
-mod rules;
 mod run_classes;
 mod run_events;
 mod run_files;
@@ -82,8 +81,6 @@ pub use person_time::time_for_persons;
 pub use quota_sample::QuotaSample;
 #[doc(hidden)]
 pub use rejection::{Rejection, has_conflicts};
-#[doc(hidden)]
-pub use rules::{ImportDigest, ImportRules, ReadingRules};
 #[doc(hidden)]
 pub use run_start::SharedStart;
 #[doc(hidden)]

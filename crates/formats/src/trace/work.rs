@@ -307,7 +307,7 @@ impl WorkBuilder<'_> {
             // A step with several tasks does not show which task a file belongs to, so its own files are left out.
             let earlier_writes = std::mem::take(&mut segment.writes);
             segment.add_step(step_index, step, work_time, share);
-            segment.writes = if self.trace.header.has_former_rules() { SortedSet::new() } else { earlier_writes };
+            segment.writes = earlier_writes;
         }
     }
 

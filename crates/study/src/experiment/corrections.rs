@@ -147,7 +147,7 @@ static CORRECTIONS: &[Correction] = &[
         model: 10,
         text: "a recording's failed calls are billed, its repeated rows merged, and its coarse times repaired",
         reach: Reach::Runs,
-        concerns: |file, _| file.recording().is_some_and(|runs| !runs.has_former_rules()),
+        concerns: |file, _| file.recording().is_some(),
     },
     Correction {
         model: 10,

@@ -15,10 +15,10 @@ use crate::cli::terminal::progress::Progress;
 use crate::experiment::sweep::fingerprint::sha256;
 use crate::problem::Note;
 use crate::report::recordings::read_summary::ImportBlock;
+use crate::trace::Trace;
 use crate::trace::import::{self, IMPORTERS, Importer};
 use crate::trace::ledger::ReadSummary;
 use crate::trace::read::{self, Collector, DAMAGED_ROWS, ImportOptions, ImportOutcome, ReadError, TraceInput};
-use crate::trace::{ImportRules, Trace};
 
 pub(in crate::cli) use disk::Disk;
 pub(in crate::cli) use notes::{print as print_notes, print_import, print_import_of_scenario};
@@ -35,7 +35,6 @@ const NOTES_ON_MISSING_IDS: [&str; 2] = ["one-request-assumed", "unknown-agents"
 struct Needs {
     /// True if the traces must list their source files with checksums.
     checksums: bool,
-    rules: ImportRules,
     /// False if the caller prints the notes of the import itself.
     prints_notes: bool,
 }
@@ -51,17 +50,7 @@ pub(in crate::cli) fn each(
     args: &TraceArgs,
     mut take: impl FnMut(Trace) -> CommandResult,
 ) -> Result<ImportOutcome, Failure> {
-    each_by_rules(console, args, ImportRules::Current, &mut take)
-}
-
-/// Like [`each`], by the rules of a baseline.
-pub(in crate::cli) fn each_by_rules(
-    console: &Console,
-    args: &TraceArgs,
-    rules: ImportRules,
-    take: &mut dyn FnMut(Trace) -> CommandResult,
-) -> Result<ImportOutcome, Failure> {
-    read_selected(console, args, Needs { checksums: args.output.is_some(), rules, prints_notes: true }, take)
+    read_selected(console, args, Needs { checksums: args.output.is_some(), prints_notes: true }, &mut take)
 }
 
 /// Like [`each`], but the caller decides whether the traces list their source files with checksums.
@@ -71,12 +60,7 @@ pub(in crate::cli) fn read_all(
     with_checksums: bool,
     take: &mut dyn FnMut(Trace) -> CommandResult,
 ) -> Result<ImportOutcome, Failure> {
-    read_selected(
-        console,
-        args,
-        Needs { checksums: with_checksums, rules: ImportRules::Current, prints_notes: true },
-        take,
-    )
+    read_selected(console, args, Needs { checksums: with_checksums, prints_notes: true }, take)
 }
 
 /// Like [`read_all`], but the caller passes the result to [`print_outcome_of_replay`].
@@ -86,7 +70,7 @@ pub(in crate::cli) fn read_for_replay(
     with_checksums: bool,
     take: &mut dyn FnMut(Trace) -> CommandResult,
 ) -> Result<ImportOutcome, Failure> {
-    let needs = Needs { checksums: with_checksums, rules: ImportRules::Current, prints_notes: false };
+    let needs = Needs { checksums: with_checksums, prints_notes: false };
     read_selected(console, args, needs, take)
 }
 
@@ -131,7 +115,7 @@ pub(in crate::cli) fn each_without_notes(
     args: &TraceArgs,
     take: &mut dyn FnMut(Trace) -> CommandResult,
 ) -> Result<ImportOutcome, Failure> {
-    read_selected(console, args, Needs { checksums: false, rules: ImportRules::Current, prints_notes: false }, take)
+    read_selected(console, args, Needs { checksums: false, prints_notes: false }, take)
 }
 
 fn read_selected(
@@ -225,7 +209,6 @@ fn import_options(console: &Console, args: &TraceArgs, disk: &Disk, needs: Needs
         decimal: args.decimal.map(Into::into),
         checksum: needs.checksums.then_some(sha256 as fn(&[u8]) -> String),
         is_verbose: console.verbose,
-        rules: needs.rules,
     })
 }
 

@@ -10,7 +10,7 @@ use crate::cli::args::CheckArgs;
 use crate::cli::input::RecordingFlags;
 use crate::cli::regressions::baseline::files::read;
 use crate::cli::regressions::baseline::paths::pending_path;
-use crate::cli::regressions::baseline_input::{AppliedRules, BaselineInput};
+use crate::cli::regressions::baseline_input::BaselineInput;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, shell_word};
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::{
@@ -129,7 +129,7 @@ fn render_pending_baseline(
     }
 
     // If the input was read to match the old baseline, read it again, as later checks of the new baseline will.
-    let is_read_as_before = job.is_reduced || job.applied_rules != AppliedRules::Current;
+    let is_read_as_before = job.is_reduced;
     let unreduced = if is_read_as_before {
         let prices = job.now.details.prices.as_deref().map(Path::new);
         let flags = RecordingFlags::from_stored(&job.now.details.import);

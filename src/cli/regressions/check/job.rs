@@ -16,7 +16,7 @@ use crate::cli::args::{CheckArgs, PriceArgs};
 use crate::cli::input::RecordingFlags;
 use crate::cli::regressions::baseline::command_lines::{import_options, record_command};
 use crate::cli::regressions::baseline::paths::file_name;
-use crate::cli::regressions::baseline_input::{AppliedRules, Prepared};
+use crate::cli::regressions::baseline_input::Prepared;
 use crate::cli::regressions::unrecorded::Unrecorded;
 use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::RequestComparison;
@@ -86,7 +86,6 @@ pub(super) struct CheckJob {
     pub(super) missing_key_metrics: Vec<&'static str>,
     /// True if the recording was read without the costs that its baseline lacks.
     pub(super) is_reduced: bool,
-    pub(super) applied_rules: AppliedRules,
 }
 
 impl CheckJob {

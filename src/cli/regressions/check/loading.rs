@@ -26,7 +26,6 @@ use crate::experiment::baseline::{
 use crate::plan::ReadOptions;
 use crate::report::checks::result::Skipped;
 use crate::scenario::{TEAM_SIZE, library};
-use crate::trace::ImportRules;
 
 /// The keys that brooks derives from the tasks of a plan, and that the user therefore cannot have edited.
 const DERIVED_FROM_PLAN: [&str; 2] = [TEAM_SIZE, "sweep.agents"];
@@ -236,9 +235,9 @@ fn from_scenario(command: &CheckCommand, settings: &Settings, scenario: &str) ->
 }
 
 /// Returns true if an input that was read without its baseline can be compared with `stored`. If the baseline requires
-/// other rules, options, built-in profiles or prices, the input must be read again.
+/// other options, built-in profiles or prices, the input must be read again.
 fn can_reuse_input(command: &CheckCommand, stored: &StoredBaseline) -> Result<bool, Failure> {
-    if !ImportRules::for_model(stored.model()).is_since_model_13() || !stored.details.import.is_empty() {
+    if stored.older_model.is_some() || !stored.details.import.is_empty() {
         return Ok(false);
     }
     let has_current_built_ins = built_ins_of(Some(stored))?.is_present();
@@ -296,7 +295,6 @@ fn prepare_job(
             .map_err(|failure| blame_baseline(failure, baseline.as_ref()))?,
     };
     let is_reduced = input.is_reduced;
-    let applied_rules = input.applied_rules;
     // A random workload is generated from the baseline's seed, even if `--seed` gives the runs another one.
     let now = input.prepare(&source, stored.map(|stored| stored.recorded.seed), stored)?;
     let grid = Grid::new(&now.file)?;
@@ -324,7 +322,6 @@ fn prepare_job(
         skipped: Vec::new(),
         missing_key_metrics: Vec::new(),
         is_reduced,
-        applied_rules,
     };
 
     if job.baseline.is_some() {

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use super::job::{CheckCommand, CheckJob, stores_values};
-use crate::cli::regressions::baseline_input::{AppliedRules, compare, tolerances_of};
+use crate::cli::regressions::baseline_input::{compare, tolerances_of};
 use crate::cli::terminal::console::{Failure, shell_word};
 use crate::engine::SortedSet;
 use crate::experiment::baseline::file::StoredBaseline;
@@ -39,7 +39,6 @@ pub(super) fn reconcile_with_baseline(
         infer_cut_offs(&mut stored.details.requests, &job.now.details.requests);
     }
     note_reduced_billing(job);
-    note_former_rules(job);
     compare_recordings(settings, job);
     skip_quality(settings, job);
     require_same_kind_of_workload(job)?;
@@ -94,19 +93,6 @@ fn note_reduced_billing(job: &mut CheckJob) {
         job.notes.push(format!(
             "{name}: embeddings, service tiers, audio and one-hour cache writes are left out of the cost, as in the \
              baseline"
-        ));
-    }
-}
-
-/// Adds a note if the recording was read as for its baseline, and today's rules would read it differently.
-fn note_former_rules(job: &mut CheckJob) {
-    let Some((_, stored)) = &job.baseline else { return };
-    if job.applied_rules == AppliedRules::FormerAndDifferent {
-        let name = &stored.recorded.scenario;
-        let record = job.record_command(None);
-        job.notes.push(format!(
-            "{name}: the recording is read as it was for the baseline, without today's corrections of its rows and \
-             times. To use them, record it again: {record}"
         ));
     }
 }

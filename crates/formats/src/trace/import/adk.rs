@@ -12,7 +12,6 @@ use crate::trace::import::reported_usage::{ReportedUsage, sum};
 use crate::trace::import::spans::KeyShape;
 use crate::trace::import::spans::position::values;
 use crate::trace::model::{Quality, Trace, Usage};
-use crate::trace::rules::ImportRules;
 
 pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     let shape = KeyShape::new(head.start);
@@ -20,7 +19,7 @@ pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     (shape.has("events") && is_event).then_some("events with author and invocation, as in ADK")
 }
 
-pub(super) fn read(files: &[SourceFile], _: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
     files.iter().filter_map(|file| read_session(file, context)).collect()
 }
 

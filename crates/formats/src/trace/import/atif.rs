@@ -20,7 +20,6 @@ use crate::trace::import::importer::{ImportUnit, families, units_by_key};
 use crate::trace::import::spans::KeyShape;
 use crate::trace::import::{naming, order, prune};
 use crate::trace::model::{Operation, Quality, Trace, TraceStep, Usage};
-use crate::trace::rules::ImportRules;
 
 pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     let shape = KeyShape::new(head.start);
@@ -74,7 +73,7 @@ struct TrajectoryFile<'a> {
     is_continuation: bool,
 }
 
-pub(super) fn read(files: &[SourceFile], _: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
     let mut trajectory_files: Vec<TrajectoryFile<'_>> =
         files.iter().filter_map(|file| read_file(file, context)).collect();
     link_files(&mut trajectory_files, context);

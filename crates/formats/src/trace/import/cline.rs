@@ -19,7 +19,6 @@ use crate::trace::import::reported_usage::ReportedUsage;
 use crate::trace::import::spans::KeyShape;
 use crate::trace::import::spans::position::values;
 use crate::trace::model::{Quality, Trace, Usage};
-use crate::trace::rules::ImportRules;
 
 pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     let shape = KeyShape::new(head.start);
@@ -37,7 +36,7 @@ pub(super) fn marks(head: &Head<'_>) -> Vec<u64> {
     first_number(head.start, "ts").map(|ts| mark("task", ts)).into_iter().collect()
 }
 
-pub(super) fn read(files: &[SourceFile], _: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
     let traces = files.iter().filter_map(|file| read_task(file, context));
     // The logs do not record forks, so no run has a fork time.
     count_once(traces.map(|trace| (trace, None)).collect(), context)

@@ -17,7 +17,6 @@ use crate::trace::import::naming;
 use crate::trace::import::session::Ids;
 use crate::trace::import::spans::KeyShape;
 use crate::trace::model::{Quality, Trace, Usage};
-use crate::trace::rules::ImportRules;
 
 pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     let shape = KeyShape::new(head.start);
@@ -43,7 +42,7 @@ pub(super) fn marks(head: &Head<'_>) -> Vec<u64> {
     values(head.start, "sessionId").take(1).map(|id| mark("session", id)).collect()
 }
 
-pub(super) fn read(files: &[SourceFile], _: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
     // `count_once` takes each run with the time at which it was forked, which these logs do not record.
     let traces = files.iter().filter_map(|file| read_session(file, context));
     let runs = traces.map(|trace| (trace, None)).collect();

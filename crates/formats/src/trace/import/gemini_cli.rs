@@ -18,7 +18,6 @@ use crate::trace::import::session::folder;
 use crate::trace::import::spans::KeyShape;
 use crate::trace::import::spans::position::values;
 use crate::trace::model::{Quality, Trace, Usage};
-use crate::trace::rules::ImportRules;
 
 pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     KeyShape::new(head.start).has_all(&["sessionId", "projectHash"]).then_some("a session with a projectHash")
@@ -148,7 +147,7 @@ fn parent_of(child: &GeminiSession<'_>, sessions: &[GeminiSession<'_>]) -> Optio
     sessions.iter().position(|other| other.id != child.id && other.id.as_deref() == Some(id))
 }
 
-pub(super) fn read(files: &[SourceFile], _: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
     let mut sessions: Vec<GeminiSession<'_>> = Vec::new();
     for file in files {
         let session = GeminiSession::read(file, context);

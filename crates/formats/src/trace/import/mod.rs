@@ -45,28 +45,21 @@ pub(crate) use table::{ANY_TABLE, Draft, READ_AS_SPANS, WITHOUT_DURATIONS, lone_
 #[doc(hidden)]
 pub use crate::table::Head;
 
-use crate::table::ImportContext;
 use crate::trace::formats::{self, with_formats};
-use crate::trace::model::Trace;
-use crate::trace::rules::ImportRules;
 
 /// The name of the importer of tables, which follows any mapping.
 pub(crate) const TABLE_FORMAT: &str = formats::TABLE.name;
 /// The names of the importers of spans. The first follows a mapping that only names the keys of fields.
 pub(crate) const SPAN_FORMATS: [&str; 2] = [formats::OBSERVATIONS.name, formats::OTLP.name];
 
-type ReadByRules = fn(&[crate::table::SourceFile], ImportRules, &mut ImportContext) -> Vec<Trace>;
-
 macro_rules! importers {
     ($($(#[$condition:meta])? $id:ident, $read:path, { $($function:ident: $path:path),* $(,)? }, $facts:tt)*) => {
         /// All importers, by number of users, largest first. Detection takes the first match.
         pub static IMPORTERS: &[&Importer] = &[$($(#[$condition])? &Importer {
             $($function: $path,)*
-            read: |files, context| $read(files, ImportRules::Current, context),
+            read: $read,
             ..Importer::with_defaults(&formats::$id)
         }),*];
-
-        static READERS: &[(&str, ReadByRules)] = &[$($(#[$condition])? (formats::$id.name, $read)),*];
     };
 }
 with_formats!(importers);
@@ -92,18 +85,4 @@ pub fn companions(importer: &Importer, head: &Head<'_>) -> Vec<String> {
         paths.extend(gemini_cli::subagent_folder(head));
     }
     paths
-}
-
-/// Reads the files of a unit by the rules of some release.
-pub(crate) fn read_by_rules(
-    importer: &Importer,
-    files: &[crate::table::SourceFile],
-    rules: ImportRules,
-    context: &mut ImportContext,
-) -> Vec<Trace> {
-    match READERS.iter().find(|(name, _)| *name == importer.name) {
-        Some((_, read)) => read(files, rules, context),
-        // A program may bring an importer of its own.
-        None => (importer.read)(files, context),
-    }
 }

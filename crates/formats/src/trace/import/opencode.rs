@@ -18,7 +18,6 @@ use crate::trace::import::session::Ids;
 use crate::trace::import::spans::KeyShape;
 use crate::trace::import::spans::position as positions;
 use crate::trace::model::{Quality, Trace, Usage};
-use crate::trace::rules::ImportRules;
 
 /// The first version of opencode whose count of output tokens excludes reasoning: 1.4.
 const SEPARATE_REASONING_SINCE: &[u32] = &[1, 4];
@@ -75,7 +74,7 @@ fn progress(export: &Value) -> (usize, Option<Time>) {
     (list(export, "messages").len(), time(export, "info.time.updated"))
 }
 
-pub(super) fn read(files: &[SourceFile], _: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
     let exports = latest_exports(files, context);
 
     // A family is a main session, followed by the sessions of its subagents.

@@ -13,7 +13,6 @@ use crate::trace::import::copies::count_once;
 use crate::trace::import::importer::{mark, values};
 use crate::trace::import::spans::KeyShape;
 use crate::trace::model::{Quality, Trace, Usage};
-use crate::trace::rules::ImportRules;
 
 pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     let shape = KeyShape::new(head.start);
@@ -32,7 +31,7 @@ pub(super) fn marks(head: &Head<'_>) -> Vec<u64> {
     values(head.start, "timestamp").nth(1).map(|at| mark("entry", at)).into_iter().collect()
 }
 
-pub(super) fn read(files: &[SourceFile], _: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
     count_once(files.iter().filter_map(|file| read_session(file, context)).collect(), context)
 }
 

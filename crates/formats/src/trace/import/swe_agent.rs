@@ -13,7 +13,6 @@ use crate::trace::import::chat::{ChatCall, ChatRun, ChatTool, time};
 use crate::trace::import::spans::position::values;
 use crate::trace::import::spans::{KeyShape, usage};
 use crate::trace::model::{Quality, Trace};
-use crate::trace::rules::ImportRules;
 
 /// Upper limit of a valid duration of a tool, in seconds.
 const MAX_TOOL_SECONDS: f64 = 1e9;
@@ -30,17 +29,17 @@ pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     }
 }
 
-pub(super) fn read(files: &[SourceFile], rules: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
-    files.iter().filter_map(|file| read_file(file, rules, context)).collect()
+pub(super) fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
+    files.iter().filter_map(|file| read_file(file, context)).collect()
 }
 
 /// Reads a file of either program.
-fn read_file(file: &SourceFile, rules: ImportRules, context: &mut ImportContext) -> Option<Trace> {
+fn read_file(file: &SourceFile, context: &mut ImportContext) -> Option<Trace> {
     let mut document = Value::Null;
     values(file, context, |_, value, _| document = value);
     match at(&document, "trajectory").and_then(Value::as_array) {
         Some(steps) => read_swe_agent(&document, steps, file, context),
-        None => read_mini_swe_agent(&document, file, rules, context),
+        None => read_mini_swe_agent(&document, file, context),
     }
 }
 
@@ -62,15 +61,10 @@ fn read_swe_agent(document: &Value, steps: &[Value], file: &SourceFile, context:
     run.finish(file, Quality::Absent, context)
 }
 
-fn read_mini_swe_agent(
-    document: &Value,
-    file: &SourceFile,
-    rules: ImportRules,
-    context: &mut ImportContext,
-) -> Option<Trace> {
+fn read_mini_swe_agent(document: &Value, file: &SourceFile, context: &mut ImportContext) -> Option<Trace> {
     let messages = document.as_array().or_else(|| at(document, "messages")?.as_array());
     let mut run = ChatRun::new(SWE_AGENT.name, "mini-swe-agent", None, file);
-    let has_times = add_answers(&mut run, messages.map_or(&[], Vec::as_slice), rules);
+    let has_times = add_answers(&mut run, messages.map_or(&[], Vec::as_slice));
     if !has_times {
         context.remark("no-times", format!("{}: no times are recorded, only the order of calls", file.path));
     }
@@ -106,7 +100,7 @@ fn tool_name(command: &str) -> &str {
 }
 
 /// Adds a call for each answer. Returns true if messages have times.
-fn add_answers(run: &mut ChatRun, messages: &[Value], rules: ImportRules) -> bool {
+fn add_answers(run: &mut ChatRun, messages: &[Value]) -> bool {
     let agent = run.agent("main");
     let mut has_times = false;
     for message in messages {
@@ -122,7 +116,7 @@ fn add_answers(run: &mut ChatRun, messages: &[Value], rules: ImportRules) -> boo
         let model = text(message, "extra.response.model");
         let reported = at(message, "extra.response.usage");
         let (usage, billing) =
-            reported.map(|counts| usage::response_usage(counts, model.unwrap_or_default(), rules)).unwrap_or_default();
+            reported.map(|counts| usage::response_usage(counts, model.unwrap_or_default())).unwrap_or_default();
         let end = now.or(run.until(agent)).unwrap_or(Time::ZERO);
         run.call(agent, end, &ChatCall { model, usage, cache_write_1h: billing.cache_write_1h, ..ChatCall::default() });
         mark_order(run);

@@ -92,7 +92,7 @@ pub(super) fn stay_with_workers(tasks: &[PoolTask]) -> bool {
     (tasks.len() as f64) < MOST_TASKS_PER_ITEM * items.len() as f64
 }
 
-/// Tests for several slots that were busy without a break. This was the only test of brooks 0.12.
+/// Tests for several slots that were busy without a break.
 pub(super) fn as_busy_queue(spans: &[TaskSpan], slack: Time) -> Option<FormFit> {
     let stretches = unbroken_stretches(spans, ROUNDING);
     let longest_stretch = stretches.iter().map(ExactSizeIterator::len).max()?;

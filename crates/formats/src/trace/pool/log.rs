@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
+use super::migration;
 use super::stages::WorkerPool;
-use super::stored::{IdPlace, Joining, LabelSource, PoolDoubt, PoolShape, TableIds};
+use super::stored::{Joining, PoolDoubt, PoolShape};
 use crate::problem::Note;
 use crate::team::AgentId;
 use crate::trace::ledger::ReadSummary;
@@ -29,7 +30,10 @@ impl PoolLog {
         match first.header.table_pool() {
             Some(table) if table.doubt.is_some() => None,
             Some(table) => PoolLog::join(runs, table.joining, Some(&table.shape)),
-            None => PoolLog::by_former_rules(runs, &first.header.table_ids()?),
+            None => migration::joinings(runs)?.into_iter().find_map(|alternatives| {
+                let logs = alternatives.into_iter().filter_map(|joining| PoolLog::join(runs, joining, None));
+                logs.min_by_key(|log| log.pool.workers)
+            }),
         }
     }
 
@@ -38,34 +42,6 @@ impl PoolLog {
         let table = runs.first()?.header.table_pool()?;
         let doubt = table.doubt?;
         Some((PoolLog::join(runs, table.joining, Some(&table.shape))?, doubt))
-    }
-
-    /// Tests the runs as brooks 0.12 did, for its stored traces and baselines.
-    fn by_former_rules(runs: &[Trace], ids: &TableIds) -> Option<PoolLog> {
-        let (items, possible_workers) = match ids.place {
-            IdPlace::Requests => return None,
-            IdPlace::Agents => (LabelSource::Agents, vec![LabelSource::Absent]),
-            IdPlace::Runs => (LabelSource::Runs, vec![LabelSource::Agents]),
-            IdPlace::Tasks if runs.iter().flat_map(|run| &run.steps).any(|step| step.task.is_none()) => return None,
-            IdPlace::Tasks if ids.has_roles => (LabelSource::Tasks, vec![LabelSource::Agents, LabelSource::Absent]),
-            IdPlace::Tasks => (LabelSource::Tasks, vec![LabelSource::Agents]),
-        };
-
-        possible_workers.into_iter().find_map(|workers| {
-            let as_imported = Joining {
-                runs: ids.runs,
-                item_column: Some(ids.column.clone()),
-                worker_column: None,
-                items: items.clone(),
-                workers,
-                corrected_side: None,
-            };
-            let corrected =
-                ids.guessed_side.map(|side| Joining { corrected_side: Some(side.opposite()), ..as_imported.clone() });
-            let logs =
-                [as_imported].into_iter().chain(corrected).filter_map(|joining| PoolLog::join(runs, joining, None));
-            logs.min_by_key(|log| log.pool.workers)
-        })
     }
 
     fn join(runs: &[Trace], joining: Joining, shape: Option<&PoolShape>) -> Option<PoolLog> {

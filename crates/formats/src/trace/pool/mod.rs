@@ -15,6 +15,7 @@
 //! | the runs are joined into one trace | `joining`, for `log` |
 //! | that trace is divided into stages and slots | `stages` |
 //! | its calls may show a limit of the provider | `limit` |
+//! | an older trace lacks the decision | `migration` |
 //!
 //! A file of `brooks record` states its items and threads, so `recorded` takes the place of `decision`. Such a file also
 //! has `links` between its calls, `stated_limits`, and perhaps a `stated_size`.
@@ -27,6 +28,7 @@ mod labels;
 mod limit;
 mod links;
 mod log;
+mod migration;
 mod prompts;
 mod recorded;
 mod slots;
@@ -46,9 +48,7 @@ pub(in crate::trace) use recorded::{RecordedProgram, store_recorded_pool};
 pub use stages::{PoolStage, WorkerPool};
 pub use stated_limits::{LimitUnit, StatedLimit};
 pub use stated_size::SlotsPerWorker;
-pub(in crate::trace) use stored::{
-    IdPlace, Joining, LabelSource, RECORDER_FORMAT, StampSide, StatedKind, TableIds, TablePool,
-};
+pub(in crate::trace) use stored::{Joining, LabelSource, RECORDER_FORMAT, StampSide, StatedKind, TablePool};
 pub use stored::{PoolDoubt, PoolForm, RecordedFacts, TaskOrder};
 pub(in crate::trace) use tasks::{FEWEST_TASKS, is_independent_call};
 pub use tasks::{PoolCall, PoolTask, is_refusal};

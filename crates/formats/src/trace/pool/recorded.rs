@@ -12,7 +12,6 @@ use super::stated_limits::StatedLimit;
 use super::stored::{Joining, LabelSource, PoolForm, PoolShape, RecordedFacts, TablePool, TaskOrder};
 use super::tasks::{LabelledCalls, PoolCall, PoolTask, calls_of_workers, peak_of, spans_of};
 use crate::engine::Time;
-use crate::trace::ImportRules;
 use crate::trace::model::{Trace, TraceStep, TraceTask};
 use crate::workload::TaskId;
 
@@ -42,7 +41,6 @@ pub(in crate::trace) struct RecordedProgram {
     pub(in crate::trace) limits: Vec<StatedLimit>,
     /// True if the user has said that the tasks could run side by side from the start.
     pub(in crate::trace) is_forced: bool,
-    pub(in crate::trace) rules: ImportRules,
 }
 
 /// The way in which the calls share their slots.
@@ -55,7 +53,7 @@ struct Layout {
 
 /// Stores the pool of a recording in its header.
 pub(in crate::trace) fn store_recorded_pool(trace: &mut Trace, program: RecordedProgram) {
-    let RecordedProgram { threads, mut limits, is_forced, rules } = program;
+    let RecordedProgram { threads, mut limits, is_forced } = program;
     let has_side_embeddings = do_embeddings_raise_peak(trace);
     let calls = calls_of_workers(trace, has_side_embeddings);
     let slack = usual_slack(&calls);
@@ -83,12 +81,12 @@ pub(in crate::trace) fn store_recorded_pool(trace: &mut Trace, program: Recorded
         one_by_one(unnamed)
     } else {
         let kinds = kinds(&calls, &items, &links);
-        let has_spare_threads = rules.is_current() && count_parallel_threads(&calls, &threads, slack) > peak;
+        let has_spare_threads = count_parallel_threads(&calls, &threads, slack) > peak;
         let possible_workers = (!is_sequential && !has_spare_threads).then_some(&threads[..]);
         as_loop(unnamed, &kinds).or_else(|| find_layout(unnamed, possible_workers, &kinds, is_sequential))
     };
     let Some(Layout { mut fit, tasks, has_named_workers }) = layout else { return };
-    if rules.is_current() && !is_sequential && !fit.form.depends_on_size() {
+    if !is_sequential && !fit.form.depends_on_size() {
         fit.add_barriers(barriers::of_restarts(&spans_of(&tasks), slack));
     }
 
@@ -110,7 +108,7 @@ pub(in crate::trace) fn store_recorded_pool(trace: &mut Trace, program: Recorded
         workers: if has_named_workers { LabelSource::Listed(labels.collect()) } else { LabelSource::Absent },
         corrected_side: None,
     };
-    let size = if rules.is_current() { trace.header.launch().size } else { None };
+    let size = trace.header.launch().size;
     let outside_us = time_outside_calls(trace).map(|times| times.map(Time::as_us));
     let recorded = Some(RecordedFacts { order, limits, has_side_embeddings, size, outside_us });
     let shape = PoolShape { form: fit.form, slack_us: slack.as_us(), barriers: fit.barriers, is_assumed, recorded };

@@ -3,15 +3,15 @@
 use std::collections::BTreeMap;
 
 use super::barriers::unbroken_stretches;
-use super::forms;
 use super::limit::{self, FittedLimit};
 use super::links::{self, Links};
+use super::migration;
 use super::slots::{SLOT_SLACK, Slots, TaskSpan};
 use super::stated_limits::StatedLimit;
 use super::stated_size::SlotsPerWorker;
-use super::stored::{PoolForm, PoolShape, RecordedFacts, TaskOrder};
+use super::stored::{PoolForm, RecordedFacts, TaskOrder};
 use super::tasks::{
-    FEWEST_TASKS, LabelledCalls, PoolCall, PoolTask, calls_of_workers, is_independent_call, peak_of, spans_of, stations,
+    LabelledCalls, PoolCall, PoolTask, calls_of_workers, is_independent_call, peak_of, spans_of, stations,
 };
 use crate::engine::Time;
 use crate::scaling::stats::mean;
@@ -68,13 +68,12 @@ pub struct PoolStage {
 }
 
 impl WorkerPool {
-    /// Returns the pool of a joined trace. A trace of brooks 0.12 has no shape, and gets the test of that release.
+    /// Returns the pool of a joined trace.
     pub fn find(trace: &Trace) -> Option<WorkerPool> {
         if !trace.steps.iter().all(is_independent_call) || !trace.steps.iter().any(TraceStep::is_call) {
             return None;
         }
         let stored_shape = trace.header.pool_shape();
-        let has_current_rules = stored_shape.is_some();
         let form = stored_shape.as_ref().map_or(PoolForm::ItemQueue, |shape| shape.form);
         let slack = stored_shape.as_ref().map_or(SLOT_SLACK, |shape| Time::from_us(shape.slack_us));
 
@@ -84,7 +83,7 @@ impl WorkerPool {
         let tasks = tasks_of(trace, &calls, form, slack)?;
         let steps = calls.iter().map(|call| &trace.steps[call.step]);
         let last_calls: BTreeMap<_, _> = steps.map(|call| (call.task, call)).collect();
-        let shape = stored_shape.or_else(|| former_shape(&tasks, last_calls.len()))?;
+        let shape = stored_shape.or_else(|| migration::shape(&tasks, last_calls.len()))?;
 
         let mut stages = split(tasks, &shape.barriers);
         let mut slots_by_stage: Vec<_> = stages.iter_mut().map(|stage| stage.fill_slots(form, slack)).collect();
@@ -111,7 +110,7 @@ impl WorkerPool {
             links: if shape.recorded.is_some() { links::find(trace, &calls, slack) } else { Links::new() },
             recorded: shape.recorded,
         };
-        pool.fit_limits(trace, main, has_current_rules);
+        pool.fit_limits(trace, main);
         pool.remove_waits_for_replies(trace);
         if pool.side_embeddings > 0 {
             pool.duration = trace.steps.iter().map(|step| step.end).max()?;
@@ -192,7 +191,7 @@ impl WorkerPool {
     }
 
     /// Looks for a limit of the provider in one stage.
-    fn fit_limits(&mut self, trace: &Trace, stage: usize, has_current_rules: bool) {
+    fn fit_limits(&mut self, trace: &Trace, stage: usize) {
         if self.has_met_stated_limit() {
             return;
         }
@@ -200,9 +199,6 @@ impl WorkerPool {
         let admitted = stage.sorted_seconds(|call| (!call.is_refusal).then_some(call.start));
         let refused = stage.sorted_seconds(|call| call.is_refusal.then_some(call.start));
         self.limit = FittedLimit::fit(&admitted, &refused, self.workers);
-        if !has_current_rules {
-            return;
-        }
 
         let ends = stage.sorted_seconds(|call| (!call.is_refusal).then_some(call.end));
         self.cap = limit::find_cap(&admitted, &ends, &refused).filter(|&cap| cap < self.workers);
@@ -347,15 +343,6 @@ fn tasks_of(trace: &Trace, calls: &[PoolCall], form: PoolForm, slack: Time) -> O
     let agents: Vec<usize> = steps.iter().map(|step| step.agent.index()).collect();
     let workers = (trace.header.agents.len() > 1).then_some(&agents[..]);
     LabelledCalls { calls, items: &items, workers, slack }.tasks(form)
-}
-
-fn former_shape(tasks: &[PoolTask], item_count: usize) -> Option<PoolShape> {
-    if item_count < FEWEST_TASKS || !forms::stay_with_workers(tasks) {
-        return None;
-    }
-    let fit = forms::as_busy_queue(&spans_of(tasks), SLOT_SLACK)?;
-    let slack_us = SLOT_SLACK.as_us();
-    Some(PoolShape { form: fit.form, slack_us, barriers: fit.barriers, is_assumed: false, recorded: None })
 }
 
 fn split(tasks: Vec<PoolTask>, barriers: &[usize]) -> Vec<PoolStage> {

@@ -13,12 +13,12 @@ pub(in crate::trace) const RECORDER_FORMAT: &str = crate::trace::formats::RECORD
 
 /// Header key of the [`TablePool`], in the first run of a table.
 const TABLE_POOL: &str = "x.table_pool";
+/// Header key that older traces have instead. See `migration`.
+pub(super) const TABLE_IDS: &str = "x.table_ids";
 /// Header key of the value of `as=`, in the first run of a table.
 const STATED_KIND: &str = "x.stated_reading";
 /// Header key of the [`PoolShape`], in the joined trace of a pool.
 const POOL_SHAPE: &str = "x.pool_shape";
-/// Header key of the [`TableIds`], in the first run of a table.
-const TABLE_IDS: &str = "x.table_ids";
 /// Header key of the start of a run on its table's clock, if that clock does not count from 1970.
 const TABLE_START: &str = "x.table_start_us";
 /// Header key that marks the joined trace of a pool. Its value says how the importer had read the table.
@@ -177,35 +177,6 @@ pub(in crate::trace) enum LabelSource {
     Listed(Vec<Option<String>>),
 }
 
-/// The column of task ids, as brooks 0.12 stored it. That release tested for a pool whenever it opened the runs.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub(in crate::trace) struct TableIds {
-    pub(in crate::trace) column: String,
-    pub(in crate::trace) place: IdPlace,
-    /// The number of runs that the table was read as.
-    pub(in crate::trace) runs: usize,
-    /// How the only time stamp of a call was read, if neither its name nor a mapping says what it marks.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(in crate::trace) guessed_side: Option<StampSide>,
-    /// True if the agents come from a column such as `step`, and so need not be workers.
-    #[serde(default)]
-    pub(in crate::trace) has_roles: bool,
-}
-
-/// Where the importer has put the ids.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub(in crate::trace) enum IdPlace {
-    /// The task ids are the tasks of the steps.
-    Tasks,
-    /// The task ids were taken for roles, and are the agents of the steps.
-    Agents,
-    /// Each task became a run.
-    Runs,
-    /// Each id became a run, and the column is not named like a task. Such a table is never read as a pool.
-    Requests,
-}
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(in crate::trace) enum StampSide {
@@ -274,11 +245,6 @@ impl Header {
             || TaskOrder::deserialize(&pool["shape"]["recorded"]["order"]).is_ok_and(TaskOrder::is_sequential)
     }
 
-    /// Returns true for the first run of a pool whose calls are labelled with their workers.
-    pub(in crate::trace) fn has_named_pool_workers(&self) -> bool {
-        self.extra.get(TABLE_POOL).is_some_and(|pool| pool["joining"]["workers"].is_object())
-    }
-
     /// Returns true for a run that `brooks record` has written.
     #[doc(hidden)]
     pub fn is_from_recorder(&self) -> bool {
@@ -287,14 +253,6 @@ impl Header {
 
     pub(in crate::trace) fn set_stated_kind(&mut self, kind: StatedKind) {
         self.extra.set(STATED_KIND, kind.name());
-    }
-
-    pub(super) fn table_ids(&self) -> Option<TableIds> {
-        TableIds::deserialize(self.extra.get(TABLE_IDS)?).ok()
-    }
-
-    pub(in crate::trace) fn set_table_ids(&mut self, ids: &TableIds) {
-        self.extra.set(TABLE_IDS, serde_json::to_value(ids).unwrap_or_default());
     }
 
     /// Returns the start of the run on the clock of its table.
@@ -315,7 +273,7 @@ impl Header {
     pub fn may_begin_pool(&self) -> bool {
         self.begins_decided_pool()
             || self.is_pool()
-            || self.table_ids().is_some_and(|ids| ids.place != IdPlace::Requests)
+            || self.extra.get(TABLE_IDS).is_some_and(|ids| ids["place"] != "requests")
     }
 
     /// Returns true for the joined trace of a pool.

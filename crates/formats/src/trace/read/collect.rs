@@ -12,7 +12,6 @@ use crate::trace::read::discover::TraceInputs;
 use crate::trace::read::error::{ReadError, Refusal};
 use crate::trace::read::import::Imported;
 use crate::trace::read::split_requests::SplitRequests;
-use crate::trace::rules::ImportRules;
 use crate::trace::workflow::is_of_application;
 
 /// The code given to every warning that is read from the header of a trace, because a header stores no codes.
@@ -67,7 +66,6 @@ pub struct Collector {
     /// The runs so far, to find duplicates.
     seen: SortedSet<RunIdentity>,
     split_requests: SplitRequests,
-    rules: ImportRules,
     /// The number of rows that were skipped as invalid.
     damaged_rows: usize,
     /// True if a refused file has valid runs beside its invalid rows.
@@ -85,7 +83,6 @@ impl Collector {
             outcome,
             seen: SortedSet::new(),
             split_requests: SplitRequests::default(),
-            rules: inputs.rules,
             damaged_rows: 0,
             has_skippable_rows: false,
         }
@@ -167,10 +164,7 @@ impl Collector {
     }
 
     /// Adds the warnings of a valid run to the report.
-    fn register(&mut self, mut trace: Trace) -> Trace {
-        if !self.rules.repairs_recordings() {
-            trace.header.set_former_rules();
-        }
+    fn register(&mut self, trace: Trace) -> Trace {
         self.outcome.notes.extend(trace.header.warnings().map(|warning| Note::warning(STORED_WARNING, warning)));
 
         let end = trace.steps.iter().map(|step| step.end).max().unwrap_or_default();

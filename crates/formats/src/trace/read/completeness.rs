@@ -7,7 +7,6 @@ use crate::table::{ImportContext, SourceFile};
 use crate::trace::formats::{self, InputTokens};
 use crate::trace::import::{self, Importer, SPAN_FORMATS, TABLE_FORMAT};
 use crate::trace::model::{Trace, TraceStep};
-use crate::trace::rules::ImportRules;
 use crate::trace::stated::stated_cost;
 
 /// A model needs a noticeable time for this many output tokens.
@@ -27,14 +26,13 @@ pub(super) fn read_lookalike(
     importer: &Importer,
     files: &[SourceFile],
     traces: &[Trace],
-    rules: ImportRules,
 ) -> Option<(Vec<Trace>, ImportContext)> {
     if formats::named(importer.name).input_tokens == InputTokens::Unchecked || calls_with_input(traces) > 0 {
         return None;
     }
 
     let mut context = ImportContext::default();
-    let as_table = import::read_by_rules(import::find(TABLE_FORMAT)?, files, rules, &mut context);
+    let as_table = (import::find(TABLE_FORMAT)?.read)(files, &mut context);
     let table_calls_with_input = calls_with_input(&as_table);
     if !context.problems.is_empty() || table_calls_with_input == 0 {
         return None;

@@ -23,7 +23,6 @@ use crate::trace::read::hint::COLUMNS;
 use crate::trace::read::import::{ImportOptions, draft};
 use crate::trace::read::mapping_trial;
 use crate::trace::read::source::{Entry, Source};
-use crate::trace::rules::ImportRules;
 
 /// Maximum number of skipped files that a note lists by name.
 const MAX_NAMED: usize = 3;
@@ -62,7 +61,6 @@ pub struct TraceInputs {
     pub(super) formats: Vec<String>,
     /// Notes on the files that are not read.
     pub(super) notes: Vec<Note>,
-    pub(super) rules: ImportRules,
 }
 
 /// Finds the trace files of the given paths.
@@ -315,9 +313,6 @@ impl Search<'_> {
         let Some(index) = mapped_format.and_then(importer_index) else { return detected };
         // The mapping may be meant for other files, unless nothing else can read a file that is surely a recording.
         let has_alternative = detected.is_some() || !is_surely_meant;
-        if has_alternative && self.options.rules == ImportRules::Model8 {
-            return detected;
-        }
         if has_alternative
             && let Some(note) =
                 mapping_trial::misfit(self.source, name, IMPORTERS[index], detected_importer, self.options)
@@ -482,7 +477,7 @@ impl Search<'_> {
         }
 
         let formats = formats.into_iter().map(|line| line.text).collect();
-        TraceInputs { files, name, formats, notes, rules: self.options.rules }
+        TraceInputs { files, name, formats, notes }
     }
 }
 

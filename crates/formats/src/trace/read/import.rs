@@ -11,15 +11,13 @@ use crate::table::commas::DecimalMark;
 use crate::table::encoding::{ByteOrder, UTF8_MARK, Utf16Source, unmarked_file};
 use crate::table::{ColumnMap, ImportContext, SourceFile, TableFormat, json};
 use crate::trace::import::{
-    Draft, ImportUnit, Importer, Mapping, READ_AS_SPANS, SPAN_FORMATS, TABLE_FORMAT, decompress, read_by_rules,
-    read_spans_as_pool,
+    Draft, ImportUnit, Importer, Mapping, READ_AS_SPANS, SPAN_FORMATS, TABLE_FORMAT, decompress, read_spans_as_pool,
 };
 use crate::trace::ledger::{Removal, RemovedRows, TableColumns};
 use crate::trace::model::Trace;
 use crate::trace::read::error::ReadError;
 use crate::trace::read::source::Source;
 use crate::trace::read::{banner, completeness};
-use crate::trace::rules::ImportRules;
 use crate::trace::{check, native};
 
 /// Maximum bytes of a unit of files: importers read them whole.
@@ -45,7 +43,6 @@ pub struct ImportOptions {
     pub checksum: Option<fn(&[u8]) -> String>,
     /// True to name every file that is skipped.
     pub is_verbose: bool,
-    pub rules: ImportRules,
 }
 
 /// The checked traces of a unit of files, with its problems and notes.
@@ -214,18 +211,18 @@ fn read_files(
     context: &mut ImportContext,
 ) -> (Vec<Trace>, Option<String>) {
     let mut format = importer.name;
-    let mut traces = read_by_rules(importer, files, options.rules, context);
+    let mut traces = (importer.read)(files, context);
     let Some(main) = files.first() else { return (traces, None) };
 
     if options.importer.is_none()
-        && let Some((as_table, table_context)) = completeness::read_lookalike(importer, files, &traces, options.rules)
+        && let Some((as_table, table_context)) = completeness::read_lookalike(importer, files, &traces)
     {
         format = TABLE_FORMAT;
         traces = as_table;
         *context = table_context;
     }
     let mapping = Mapping::parse(&options.columns).unwrap_or_default();
-    if mapping.is_pool() && SPAN_FORMATS.contains(&format) && options.rules.is_since_model_15() && !traces.is_empty() {
+    if mapping.is_pool() && SPAN_FORMATS.contains(&format) && !traces.is_empty() {
         read_spans_as_pool(&main.path, &mut traces, context);
     }
     if let Some(model) = mapping.constant_model() {

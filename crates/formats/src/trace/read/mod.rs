@@ -62,7 +62,6 @@ pub use crate::trace::hints::RECORDER as RECORDER_HINT;
 use crate::problem::{Note, Problems};
 use crate::trace::ledger::ReadSummary;
 use crate::trace::model::Trace;
-use crate::trace::rules::ImportRules;
 
 /// The runs of a recording, with what the user should know about them.
 #[doc(hidden)]
@@ -92,21 +91,16 @@ pub fn runs_with_checksums(source: &dyn Source, name: &str, checksum: fn(&[u8]) 
 
 /// Reads the recording that a scenario names. `mapping` is the value of `workload.columns`.
 #[doc(hidden)]
-pub fn runs_of_scenario(
-    source: &dyn Source,
-    name: &str,
-    mapping: Option<&str>,
-    rules: ImportRules,
-) -> Result<Runs, Problems> {
-    read_mapped(source, name, mapping, rules).map_err(|error| error.into_problems_for(ImportCaller::Scenario, name))
+pub fn runs_of_scenario(source: &dyn Source, name: &str, mapping: Option<&str>) -> Result<Runs, Problems> {
+    read_mapped(source, name, mapping).map_err(|error| error.into_problems_for(ImportCaller::Scenario, name))
 }
 
-fn read_mapped(source: &dyn Source, name: &str, mapping: Option<&str>, rules: ImportRules) -> Result<Runs, ReadError> {
+fn read_mapped(source: &dyn Source, name: &str, mapping: Option<&str>) -> Result<Runs, ReadError> {
     let columns = match mapping {
         Some(value) => columns(source, value)?,
         None => crate::table::ColumnMap::default(),
     };
-    let options = ImportOptions { columns, rules, ..ImportOptions::default() };
+    let options = ImportOptions { columns, ..ImportOptions::default() };
     let inputs = discover(source, &[PathBuf::from(name)], &options)?;
     collect_runs(source, inputs, &options, ImportCaller::Scenario)
 }

@@ -6,7 +6,6 @@ use super::event::{CallEvent, ReplyMatch, Status};
 use super::limits::{self, OtherLimit, StatedLimits};
 use crate::trace::import::response_usage;
 use crate::trace::model::Usage;
-use crate::trace::rules::ImportRules;
 use crate::trace::usage::{BillingDetails, ServiceTier};
 
 /// The name of the model is the only text from the program, so its length is limited.
@@ -42,8 +41,7 @@ pub(super) struct Call {
 impl Call {
     pub(super) fn new(event: &CallEvent) -> Call {
         let response_model = event.response_model.as_deref().filter(|model| *model != event.model);
-        let (usage, billing) =
-            response_usage(&event.usage, response_model.unwrap_or(&event.model), ImportRules::Current);
+        let (usage, billing) = response_usage(&event.usage, response_model.unwrap_or(&event.model));
         Call {
             thread: (event.process, event.thread),
             job: event.job.map(|job| (event.process, job)),

@@ -2,7 +2,6 @@
 
 use serde_json::{Value, json};
 
-use crate::trace::ImportRules;
 use crate::trace::import::response_usage;
 use crate::trace::model::Usage;
 
@@ -130,7 +129,7 @@ fn has_content(error: &Value) -> bool {
 fn add_usage(event: &Value, total: &mut Usage) {
     let places = USAGE_PLACES.iter().filter(|place| !place.is_empty() || event.get("eval_count").is_some());
     if let Some(counts) = places.filter_map(|place| event.pointer(place)).find(|counts| counts.is_object()) {
-        let (usage, _) = response_usage(counts, event["model"].as_str().unwrap_or_default(), ImportRules::Current);
+        let (usage, _) = response_usage(counts, event["model"].as_str().unwrap_or_default());
         total.input = total.input.max(usage.input);
         total.output = total.output.max(usage.output);
         total.cache_read = total.cache_read.max(usage.cache_read);

@@ -572,7 +572,7 @@ impl TreeBuilder<'_> {
         if has_call && !recorded.is_side_call() {
             node.shape = self.shape_of_call(source, role);
             node.turn = Turn::of(&step);
-            if step.failed && !trace.header.has_former_rules() {
+            if step.failed {
                 node.failed_input = step.usage.input.filter(|&tokens| tokens > 0).map(u64::from);
             }
         }
@@ -591,7 +591,7 @@ impl TreeBuilder<'_> {
         let is_tool = recorded.operation == Operation::ExecuteTool;
         let tool = is_tool.then(|| recorded.more().tool.map_or("tool", |tool| trace.name(tool)));
         let has_tokens = recorded.usage.input.is_some_and(|tokens| tokens > 0);
-        let is_billed_attempt = recorded.is_failed_attempt() && has_tokens && !trace.header.has_former_rules();
+        let is_billed_attempt = recorded.is_failed_attempt() && has_tokens;
         let model = if is_call || is_billed_attempt { trace.model_of(recorded) } else { None };
 
         WorkflowStep {

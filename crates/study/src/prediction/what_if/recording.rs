@@ -21,7 +21,7 @@ use crate::trace::attempts::AttemptLog;
 use crate::trace::ledger::{Ledger, RemovedRows};
 use crate::trace::pool::{PoolLog, WorkerPool};
 use crate::trace::read::{RunCounts, RunKind, require_durations};
-use crate::trace::{ImportRules, Trace, TraceStep, native, work_of};
+use crate::trace::{Trace, TraceStep, native, work_of};
 
 /// The code of the notes on how a recording became a scenario.
 const NOTE_CODE: &str = "recording";
@@ -250,8 +250,8 @@ impl RunPicker {
     ///
     /// A baseline compares unscaled simulations, and stored ones must keep their run and their scenario. So the rules
     /// for real runs in rounds do not apply.
-    pub fn for_baseline(built_ins: BuiltIns, rules: ImportRules) -> RunPicker {
-        RunPicker { built_ins, purpose: Purpose::Baseline(rules), ..RunPicker::default() }
+    pub fn for_baseline(built_ins: BuiltIns) -> RunPicker {
+        RunPicker { built_ins, purpose: Purpose::Baseline, ..RunPicker::default() }
     }
 
     /// With `keeps_rates`, a table is read as attempts even without conflicts, as the rerun of such a baseline must be.
@@ -261,7 +261,7 @@ impl RunPicker {
     }
 
     fn is_for_baseline(&self) -> bool {
-        matches!(self.purpose, Purpose::Baseline(_))
+        self.purpose == Purpose::Baseline
     }
 
     pub fn add(&mut self, trace: Trace) {

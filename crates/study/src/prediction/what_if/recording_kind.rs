@@ -9,7 +9,7 @@ use crate::trace::attempts::{AttemptLog, NotAttempts};
 use crate::trace::ledger::ReadSummary;
 use crate::trace::pool::PoolLog;
 use crate::trace::read::RunKind;
-use crate::trace::{ImportRules, Trace, has_conflicts};
+use crate::trace::{Trace, has_conflicts};
 use crate::workload::MAX_TASKS;
 
 /// Why a recording is opened.
@@ -21,8 +21,8 @@ pub enum Purpose {
     Prediction,
     /// To show the recording or to learn a profile from it, without a scenario.
     Description,
-    /// To record or check a baseline, by the rules of the release that wrote it.
-    Baseline(ImportRules),
+    /// To record or check a baseline.
+    Baseline,
 }
 
 /// What the runs of a recording are taken for.
@@ -45,9 +45,7 @@ impl RecordingKind {
     /// Classifies runs that belong together: one session, or all runs of a table or an application.
     pub fn of(runs: &[Trace], purpose: Purpose) -> RecordingKind {
         let repeated = RecordingKind::without_rates(runs, purpose);
-        let has_former_rules = matches!(purpose, Purpose::Baseline(rules) if !rules.is_since_model_14());
         match runs {
-            _ if has_former_rules => repeated,
             [trace] if RecordingKind::may_list_attempts(trace) => {
                 AttemptLog::from_task_list(trace).map_or(repeated, |log| RecordingKind::Attempts(Arc::new(log)))
             }
@@ -122,9 +120,6 @@ impl RecordingKind {
     /// Returns the kind that repeats the recorded calls instead of learning rates from them.
     fn without_rates(runs: &[Trace], purpose: Purpose) -> RecordingKind {
         let imported = RecordingKind::as_imported(runs);
-        if matches!(purpose, Purpose::Baseline(rules) if !rules.is_since_model_13()) {
-            return imported;
-        }
 
         if purpose == Purpose::Prediction && runs.len() > 1 && !fits_one_run(runs) {
             return imported;
@@ -132,10 +127,7 @@ impl RecordingKind {
 
         let Some(log) = PoolLog::find(runs) else { return imported };
         match (purpose, imported) {
-            // Baselines of brooks 0.12 also kept a pool that was imported as a single request.
-            (Purpose::Baseline(rules), RecordingKind::Requests)
-                if !log.was_joined() && (runs.len() > 1 || !rules.is_since_model_14()) =>
-            {
+            (Purpose::Baseline, RecordingKind::Requests) if !log.was_joined() && runs.len() > 1 => {
                 RecordingKind::TasksAsRequests(Arc::new(log))
             }
             _ => RecordingKind::Pool(Arc::new(log)),

@@ -33,9 +33,7 @@ impl WorkSegments {
     /// Estimates the variation of the segments in `work`.
     pub(super) fn new(trace: &Trace, work: &RecordedWork) -> WorkSegments {
         let mut steps = distinct_steps(trace, work);
-        if !trace.header.has_former_rules() {
-            steps.retain(|step| !only_closes_tasks(step));
-        }
+        steps.retain(|step| !only_closes_tasks(step));
         let (calls, tools): (Vec<&TraceStep>, Vec<&TraceStep>) = steps.into_iter().partition(|step| step.is_call());
         let (call_residuals, call_sd) = residual_spread(trace, &calls);
         let (tool_residuals, tool_sd) = residual_spread(trace, &tools);

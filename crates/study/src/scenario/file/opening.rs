@@ -16,7 +16,6 @@ use crate::scenario::syntax::{read, shorthands};
 use crate::scenario::workflow::RecordedRuns;
 use crate::table::SourceFile;
 use crate::table::encoding::unmarked_file;
-use crate::trace::ImportRules;
 use crate::trace::import::decompress::{MAX_UNPACKED_BYTES, unpacked};
 
 impl ScenarioFile {
@@ -147,21 +146,6 @@ impl ScenarioFile {
         let set = root.set("workload.workflow", Node::from(runs.name.as_str()));
         debug_assert!(set.is_ok(), "the document is an empty map");
         ScenarioFile::from_tree(root, Inputs { recording: Some(runs), ..Inputs::new(file, files, Registry::default()) })
-    }
-
-    /// Parses `bytes`, the text of this scenario, again, and reads its recording by other rules.
-    ///
-    /// # Errors
-    ///
-    /// All errors of the recording and of the scenario.
-    #[doc(hidden)]
-    pub fn read_again(&self, bytes: &[u8], rules: ImportRules) -> Result<ScenarioFile, Problems> {
-        let Some(runs) = self.recording() else { return Ok(self.clone()) };
-        let runs = RecordedRuns::read(&runs.name, &self.root, &self.files, rules)?.map(Arc::new);
-        // The document has defaults from the first reading, so it cannot be reused.
-        let root = shorthands::expanded(read::read(&self.file, bytes)?);
-        let inputs = Inputs::new(&self.file, &self.files, self.registry.clone());
-        ScenarioFile::from_tree(root, Inputs { recording: runs.as_ref(), ..inputs })
     }
 
     /// Returns the scenario of a pilot, in which `profile` names one of its models.

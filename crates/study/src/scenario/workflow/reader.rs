@@ -24,7 +24,6 @@ use crate::scenario::workflow::names::StepNames;
 use crate::scenario::workflow::resolved::{DEFAULTS, MAX_LOAD_STEPS, ResolvedWorkflow, settings_as_text};
 use crate::scenario::workflow::runs::RecordedRuns;
 use crate::scenario::workflow::source::{Load, Runs, WorkflowSource};
-use crate::trace::ImportRules;
 use crate::trace::pool::TaskOrder;
 use crate::trace::workflow::{StepOrdering, Workflow};
 use crate::workload::{MAX_TASKS, ScriptSlots};
@@ -54,7 +53,7 @@ pub(in crate::scenario) fn known_runs(
     let name = root.get(WORKFLOW_PATH)?.text()?;
     let runs = match known {
         Some(runs) if runs.is_named(name, root) => Arc::clone(runs),
-        _ => Arc::new(RecordedRuns::read(name, root, files, ImportRules::Current).ok().flatten()?),
+        _ => Arc::new(RecordedRuns::read(name, root, files).ok().flatten()?),
     };
     let servers = if root.key("servers").is_some() { servers::read(root) } else { runs.sharing.fitted() };
     Some(runs.under_limit(fitted_limits::states_limit(root)).on_servers(servers))
@@ -227,7 +226,7 @@ impl Resolver<'_> {
         if let Some(known) = self.runs.filter(|runs| runs.is_named(name, self.root)) {
             return Some(Arc::clone(known));
         }
-        let runs = match RecordedRuns::read(name, self.root, self.files, ImportRules::Current) {
+        let runs = match RecordedRuns::read(name, self.root, self.files) {
             Ok(runs) => runs,
             Err(problems) => {
                 // If the file cannot be read, `read_file` reports that at the line of the scenario instead.

@@ -17,7 +17,7 @@ use crate::trace::ledger::{Ledger, ReadSummary};
 use crate::trace::pool::{FittedLimit, WorkerPool};
 use crate::trace::read::{self, CallerFiles};
 use crate::trace::workflow::{Handovers, StepOrdering, Workflow, WorkflowStep};
-use crate::trace::{BilledCalls, ImportRules, Trace};
+use crate::trace::{BilledCalls, Trace};
 
 /// A pool is an ordering of its own only if chains would take longer by more than this share.
 const NOTABLE_POOL_GAIN: f64 = 0.1;
@@ -151,15 +151,10 @@ fn read_as([likely, as_recorded, independent]: &RunOrderings, ordering: StepOrde
 
 impl RecordedRuns {
     /// Reads the recording that a scenario names. Returns `None` if no run has a model call.
-    pub(in crate::scenario) fn read(
-        name: &str,
-        root: &Node,
-        files: &Files,
-        rules: ImportRules,
-    ) -> Result<Option<RecordedRuns>, Problems> {
+    pub(in crate::scenario) fn read(name: &str, root: &Node, files: &Files) -> Result<Option<RecordedRuns>, Problems> {
         let columns = columns(root);
         let read::Runs { traces, notes, draft, summary } =
-            read::runs_of_scenario(&CallerFiles::new(&**files), name, columns, rules)?;
+            read::runs_of_scenario(&CallerFiles::new(&**files), name, columns)?;
         // If the calls lack their times, the error shows the draft of a column mapping for the user to complete.
         read::require_durations(name, &traces).map_err(|problems| {
             read::ImportCaller::Scenario.hint_problems(problems).with_details(draft.unwrap_or_default())
@@ -229,11 +224,6 @@ impl RecordedRuns {
             pool: None,
             omits_refusals: false,
         })
-    }
-
-    /// Returns true if the runs were read as an earlier release read them, for the sake of a baseline.
-    pub(crate) fn has_former_rules(&self) -> bool {
-        self.traces.iter().any(|trace| trace.header.has_former_rules())
     }
 
     /// Returns the runs for a scenario that states a rate limit, or does not. A limit replaces the refusals of a pool.

@@ -18,7 +18,6 @@ use crate::trace::import::importer::{ImportUnit, connected, mark, units_by_key, 
 use crate::trace::import::session::{folder, identifier, stem};
 use crate::trace::import::spans::KeyShape;
 use crate::trace::model::Trace;
-use crate::trace::rules::ImportRules;
 
 pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     if is_agent_metadata(head.path) && KeyShape::new(head.start).has("agentType") {
@@ -127,7 +126,7 @@ pub(super) fn units(paths: &[String]) -> Vec<ImportUnit> {
     units
 }
 
-pub(super) fn read(files: &[SourceFile], rules: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
     let (metadata_files, transcripts): (Vec<&SourceFile>, Vec<&SourceFile>) =
         files.iter().partition(|file| is_agent_metadata(&file.path));
     if transcripts.is_empty() {
@@ -136,7 +135,7 @@ pub(super) fn read(files: &[SourceFile], rules: ImportRules, context: &mut Impor
         }
     }
 
-    let transcripts = transcripts.into_iter().map(|file| Transcript::new(file, rules)).collect();
+    let transcripts = transcripts.into_iter().map(Transcript::new).collect();
     let sessions = join_related_sessions(group_by_session(transcripts));
     sessions.iter().filter_map(|session| read_session(&session.id, &session.files, &metadata_files, context)).collect()
 }
@@ -149,11 +148,11 @@ struct Transcript<'a> {
 }
 
 impl<'a> Transcript<'a> {
-    fn new(file: &'a SourceFile, rules: ImportRules) -> Transcript<'a> {
+    fn new(file: &'a SourceFile) -> Transcript<'a> {
         let lines = file.bytes.split(|&byte| byte == b'\n');
         let first = LineOwner::first_in(lines.clone());
         // A session can open with lines that still have the id of its predecessor.
-        let last = if rules.is_since_model_13() { LineOwner::first_in(lines.rev()) } else { LineOwner::default() };
+        let last = LineOwner::first_in(lines.rev());
 
         let kind = match file_kind(&file.path) {
             FileKind::Main if first.is_sidechain == Some(true) && last.is_sidechain == Some(true) => {

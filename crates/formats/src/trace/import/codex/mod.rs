@@ -22,7 +22,6 @@ use crate::trace::import::copies::counted_once;
 use crate::trace::import::importer::{mark, roots, values};
 use crate::trace::import::session::{self, Ids, Member};
 use crate::trace::model::{Quality, Trace, TraceStep};
-use crate::trace::rules::ImportRules;
 use crate::trace::usage::ServiceTier;
 
 fn first_line<'a>(head: &Head<'a>) -> &'a [u8] {
@@ -43,7 +42,7 @@ pub(super) fn marks(head: &Head<'_>) -> Vec<u64> {
     ids.map(|id| mark("thread", id)).collect()
 }
 
-pub(super) fn read(files: &[SourceFile], _: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
     let mut threads = read_threads(files, context);
     let paths: Vec<String> = threads.iter().map(|thread| thread.path.clone()).collect();
     let index_of: SortedMap<String, usize> =

@@ -40,19 +40,12 @@ pub(super) fn is_trace_key(parent: &str, key: &str) -> bool {
     match parent {
         "model_usage" => true,
         "metrics" => matches!(key, "accuracy" | "mean"),
-        _ => KEYS.contains(key),
-    }
-}
-
-/// Like [`is_trace_key`], and also keeps the service tier and the provider's own usage object.
-pub(super) fn is_trace_or_billing_key(parent: &str, key: &str) -> bool {
-    match parent {
         "call" => matches!(key, "request" | "response"),
         "config" => key == "extra_body",
         "request" | "model_args" | "extra_body" => key == "service_tier",
         "response" => matches!(key, "service_tier" | "usage"),
         "usage" | "cache_creation" => true,
-        _ => matches!(key, "call" | "config" | "model_args") || is_trace_key(parent, key),
+        _ => matches!(key, "call" | "config" | "model_args") || KEYS.contains(key),
     }
 }
 

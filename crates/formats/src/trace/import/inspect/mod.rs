@@ -14,7 +14,6 @@ use crate::table::json::{at, number, text};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::trace::import::{naming, order};
 use crate::trace::model::{Outcome, Quality, Trace};
-use crate::trace::rules::ImportRules;
 
 fn contains(bytes: &[u8], mark: &[u8]) -> bool {
     memchr::memmem::find(bytes, mark).is_some()
@@ -38,14 +37,13 @@ pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     (is_json && has_marks).then_some("the keys of an Inspect log")
 }
 
-pub(super) fn read(files: &[SourceFile], rules: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
-    files.iter().filter_map(|file| read_log(file, rules, context)).collect()
+pub(super) fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
+    files.iter().filter_map(|file| read_log(file, context)).collect()
 }
 
-fn read_log(file: &SourceFile, rules: ImportRules, context: &mut ImportContext) -> Option<Trace> {
+fn read_log(file: &SourceFile, context: &mut ImportContext) -> Option<Trace> {
     let mut samples = EvalSamples::new(&naming::stem(&file.path), &file.path);
-    let keep = if rules.is_since_model_15() { log::is_trace_or_billing_key } else { log::is_trace_key };
-    let EvalLog { header, samples: count } = log::read(file, keep, context, |entry, sample, context| {
+    let EvalLog { header, samples: count } = log::read(file, log::is_trace_key, context, |entry, sample, context| {
         samples.add(entry, sample, context);
     });
     samples.apply_default_tier(&header);

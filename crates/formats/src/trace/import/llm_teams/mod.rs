@@ -11,7 +11,6 @@ use crate::table::{Head, ImportContext, SourceFile};
 use crate::trace::import::importer::ImportUnit;
 use crate::trace::import::llm_teams::assemble::file_name;
 use crate::trace::model::Trace;
-use crate::trace::rules::ImportRules;
 
 /// The table with a row for each run.
 const RUNS: &str = "runs.parquet";
@@ -88,7 +87,7 @@ pub(super) fn units(all_paths: &[String]) -> Vec<ImportUnit> {
     grouped
 }
 
-pub(super) fn read(files: &[SourceFile], _: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
     let find = |name: &str| files.iter().find(|file| file_name(&file.path) == name);
     let graphs = task_files::read(files, context);
     if graphs.is_empty() {

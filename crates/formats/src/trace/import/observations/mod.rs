@@ -14,7 +14,6 @@ use super::spans::{self, KeyShape, Span};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::trace::formats::OBSERVATIONS;
 use crate::trace::model::Trace;
-use crate::trace::rules::ImportRules;
 
 /// Number of bytes at the start of a file from which its product is recognized.
 const HEAD_BYTES: usize = 1 << 16;
@@ -100,7 +99,7 @@ fn is_span_row(shape: &KeyShape) -> bool {
         || (shape.has("startTime") && shape.has_any(&["parentSpanId", "spanContext", "_spanContext"]))
 }
 
-pub(super) fn read(files: &[SourceFile], rules: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
     let start = files.first().map_or(&[][..], |file| &file.bytes);
     let start = start.get(..start.len().min(HEAD_BYTES)).unwrap_or_default();
     let producer = detect_product(&KeyShape::new(start)).map_or("spans", |(producer, _)| producer);
@@ -113,5 +112,5 @@ pub(super) fn read(files: &[SourceFile], rules: ImportRules, context: &mut Impor
         });
         spans.extend(rows.finish(context).into_iter().map(|span| Span { file: index, ..span }));
     }
-    spans::traces(OBSERVATIONS.name, producer, files, spans, rules, context)
+    spans::traces(OBSERVATIONS.name, producer, files, spans, context)
 }

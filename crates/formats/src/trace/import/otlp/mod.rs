@@ -12,7 +12,6 @@ use super::spans::{self, KeyShape, Span};
 use crate::table::{Head, ImportContext, SourceFile, json};
 use crate::trace::formats::OTLP;
 use crate::trace::model::Trace;
-use crate::trace::rules::ImportRules;
 
 pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     let shape = KeyShape::new(head.start);
@@ -44,7 +43,7 @@ fn is_protobuf(bytes: &[u8]) -> bool {
     memchr::memmem::find(start, b"\x0a\x0cservice.name\x12").is_some()
 }
 
-pub(super) fn read(files: &[SourceFile], rules: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
     let mut spans = Vec::new();
     let mut product = "opentelemetry";
     for (index, file) in files.iter().enumerate() {
@@ -66,7 +65,7 @@ pub(super) fn read(files: &[SourceFile], rules: ImportRules, context: &mut Impor
             span.file = index;
         }
     }
-    spans::traces(OTLP.name, product, files, spans, rules, context)
+    spans::traces(OTLP.name, product, files, spans, context)
 }
 
 /// Adds the spans of a document of OTLP, Tempo, `MLflow` or Jaeger, or of a list of such documents. Returns the product

@@ -19,12 +19,6 @@ pub(super) fn is_recording(start: &[u8]) -> bool {
     Value::deserialize(&mut parser).is_ok_and(|row| as_whole(&row["recorder"]).is_some())
 }
 
-/// Returns true if the file still has the form in which the recorder wrote it. brooks 0.14.0 read any other as a table.
-pub(super) fn is_as_written(file: &SourceFile) -> bool {
-    let first_line = file.bytes.trim_ascii_start().split(|&byte| byte == b'\n').next().unwrap_or_default();
-    serde_json::from_slice::<Value>(first_line).is_ok_and(|row| row["recorder"].is_u64())
-}
-
 /// Calls `each` for every row, with the number of its line, or else with its position in the array.
 pub(super) fn rows(
     file: &SourceFile,

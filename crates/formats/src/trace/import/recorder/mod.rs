@@ -12,11 +12,11 @@ use crate::engine::{SortedMap, SortedSet};
 use crate::problem::{first_few, plural};
 use crate::table::json::at;
 use crate::table::{Head, ImportContext, SourceFile};
+use crate::trace::Builder;
 use crate::trace::import::mapping::parts::Mapping;
-use crate::trace::import::{naming, session, table};
+use crate::trace::import::{naming, session};
 use crate::trace::model::{Quality, Trace, TraceStep};
 use crate::trace::pool::{LimitUnit, RECORDER_FORMAT, RecordedProgram, StatedKind, StatedLimit, store_recorded_pool};
-use crate::trace::{Builder, ImportRules};
 
 /// A note names at most this many unknown keys.
 const MAX_NAMED_KEYS: usize = 5;
@@ -28,28 +28,23 @@ pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
     container::is_recording(head.start).then_some("the key recorder")
 }
 
-pub(super) fn read(files: &[SourceFile], rules: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
-    if !rules.is_current() && !files.iter().all(container::is_as_written) {
-        return table::read(files, rules, context);
-    }
-    files.iter().flat_map(|file| read_file(file, rules, context)).collect()
+pub(super) fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
+    files.iter().flat_map(|file| read_file(file, context)).collect()
 }
 
-fn read_file(file: &SourceFile, rules: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
+fn read_file(file: &SourceFile, context: &mut ImportContext) -> Vec<Trace> {
     let Some(attempts) = read_attempts(file, context) else { return Vec::new() };
     warn_of_missing_tokens(&file.path, &attempts, context);
 
     let runs = runs::split(&naming::stem(&file.path), attempts);
-    runs.into_iter().map(|run| to_trace(&file.path, run, rules, context)).collect()
+    runs.into_iter().map(|run| to_trace(&file.path, run, context)).collect()
 }
 
-fn to_trace(path: &str, run: Run, rules: ImportRules, context: &mut ImportContext) -> Trace {
+fn to_trace(path: &str, run: Run, context: &mut ImportContext) -> Trace {
     let mut builder = Builder::new(&run.name, RECORDER_FORMAT, "brooks record");
     builder.header().set_launch(run.launch());
     let mut attempts = run.attempts;
-    if rules.is_current() {
-        continuations::follow_quotations(&mut attempts);
-    }
+    continuations::follow_quotations(&mut attempts);
     builder.header().set_application();
     builder.qualities(&[("start_us", Quality::Recorded), ("end_us", Quality::Recorded)]);
     for field in ["gen_ai.agent.name", "task.events", "files.write", "tests", "after"] {
@@ -62,7 +57,7 @@ fn to_trace(path: &str, run: Run, rules: ImportRules, context: &mut ImportContex
 
     for attempt in &attempts {
         let mut step = to_step(attempt, &mut builder);
-        if attempt.is_embedding && rules.is_current() {
+        if attempt.is_embedding {
             step.set_embedding_call();
         }
         builder.push(step);
@@ -79,7 +74,7 @@ fn to_trace(path: &str, run: Run, rules: ImportRules, context: &mut ImportContex
     if matches!(stated_kind, None | Some(StatedKind::Pool)) {
         let limits = stated_limits(path, &attempts, context);
         let threads = attempts.iter().map(|attempt| attempt.thread as usize).collect();
-        store_recorded_pool(&mut trace, RecordedProgram { threads, limits, is_forced: stated_kind.is_some(), rules });
+        store_recorded_pool(&mut trace, RecordedProgram { threads, limits, is_forced: stated_kind.is_some() });
     }
     trace
 }

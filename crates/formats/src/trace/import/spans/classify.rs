@@ -9,7 +9,6 @@ use super::{agents, cached, calls, claude_code, clocks, event_spans, instant_rep
 use crate::engine::SortedMap;
 use crate::table::{ImportContext, SourceFile};
 use crate::trace::ledger::Removal;
-use crate::trace::rules::ImportRules;
 
 /// The format, the producer and the files that spans were read from.
 pub(super) struct SpanSource<'a> {
@@ -18,7 +17,6 @@ pub(super) struct SpanSource<'a> {
     /// True if a service name in the spans takes the place of `producer`.
     pub(super) prefers_service_name: bool,
     pub(super) files: &'a [SourceFile],
-    pub(super) rules: ImportRules,
 }
 
 impl SpanSource<'_> {
@@ -51,7 +49,7 @@ pub(super) fn classify(
         context.bad(source.file(span), span.line, &path, "it contains itself", "parents without a cycle");
     });
 
-    if source.rules.repairs_recordings() && nested_calls::lift(&mut spans, &tree) {
+    if nested_calls::lift(&mut spans, &tree) {
         // Any cycles of parents were reported above.
         tree = Tree::new(&spans, |_| {});
     }

@@ -13,7 +13,6 @@ use super::kind::SpanKind;
 use crate::engine::SortedMap;
 use crate::table::json;
 use crate::trace::import::literal::literal;
-use crate::trace::import::provider_counts::ProviderCounts;
 use crate::trace::import::usage_details::UsageDetails;
 
 /// Number of elements that are kept from a list of words.
@@ -38,8 +37,6 @@ const USAGE_FIELDS: [SpanField; 10] = [
 pub(in crate::trace) struct SpanAttributes {
     fields: SortedMap<SpanField, (Rank, Value)>,
     pub(super) details: UsageDetails,
-    /// True if the tokens are counted as in brooks 0.14.0, for an older baseline.
-    pub(super) has_former_counts: bool,
 }
 
 /// The priority of a key. The lowest rank wins.
@@ -152,12 +149,6 @@ impl SpanAttributes {
         {
             self.fields.insert(field, (rank, value));
         }
-    }
-
-    /// Counts the tokens as brooks 0.14.0 did.
-    pub(super) fn use_former_counts(&mut self) {
-        self.has_former_counts = true;
-        self.details.provider = ProviderCounts::default();
     }
 
     /// Returns the value of a field.

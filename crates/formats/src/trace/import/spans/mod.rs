@@ -80,10 +80,8 @@ use crate::trace::import::mapping::parts::Mapping;
 use crate::trace::import::repeats;
 use crate::trace::import::session::folder;
 use crate::trace::import::times;
-use crate::trace::import::usage_details::UsageDetails;
 use crate::trace::ledger::RemovedRows;
 use crate::trace::model::{Trace, TraceStep};
-use crate::trace::rules::ImportRules;
 
 /// Returns hashes of the trace ids near the start and the end of a file. Files that share such a *mark* are read
 /// together, because the spans of a trace can be in several files: one for each service, page of an export, or hour.
@@ -114,13 +112,12 @@ pub(super) fn traces(
     producer: &str,
     files: &[SourceFile],
     spans: Vec<Span>,
-    rules: ImportRules,
     context: &mut ImportContext,
 ) -> Vec<Trace> {
     let mut removed = RemovedRows::default();
     removed.add_problems(context, 0);
 
-    let source = classify::SpanSource { format, producer, prefers_service_name: format == "otlp", files, rules };
+    let source = classify::SpanSource { format, producer, prefers_service_name: format == "otlp", files };
     let mut traces = if reused_ids::are_separate_recordings(&spans) {
         traces_of_each_file(&source, spans, &mut removed, context)
     } else {
@@ -142,16 +139,9 @@ fn traces_of_recording(
     assume_calls(file, &mut spans, context);
     assume_calls_in_leaves(file, &mut spans, context);
     for span in &mut spans {
-        if !source.rules.is_current() {
-            span.facts.use_former_counts();
-        }
-        if source.rules.is_since_model_15() {
-            span.read_stated_failure();
-        } else {
-            span.facts.details = UsageDetails::default();
-        }
+        span.read_stated_failure();
         agents::unnamed_as_call(span);
-        if source.rules.is_since_model_14() && span.infer_kind().is_call() {
+        if span.infer_kind().is_call() {
             span.facts.prefer_named_model();
         }
         span.take_model_from_name();
@@ -164,18 +154,12 @@ fn traces_of_recording(
 
     let mut counts = SpanCounts { spans: spans.len(), ..SpanCounts::default() };
     let mut runs = group_into_runs(source, spans, &mut counts, context);
-    let repairs = if source.rules.repairs_recordings() {
-        stamps::repair(&mut runs, source.rules)
-    } else {
-        vec![None; runs.len()]
-    };
+    let repairs = stamps::repair(&mut runs);
     if let Some(warning) = times::delay_warning(file, &repairs) {
         context.tell(warning);
     }
 
-    if source.rules.repairs_recordings() {
-        untimed::estimate(file, &mut runs, context);
-    }
+    untimed::estimate(file, &mut runs, context);
 
     let run_count = runs.len();
     let mut traces = Vec::new();
@@ -210,26 +194,18 @@ fn group_into_runs(
     counts: &mut SpanCounts,
     context: &mut ImportContext,
 ) -> Vec<group::SpanGroup> {
-    let mut by_trace = group_by_trace(spans);
-    if source.rules.repairs_recordings() {
-        by_trace = reused_ids::split_at_restarts(by_trace, source.files, context);
-    }
+    let by_trace = reused_ids::split_at_restarts(group_by_trace(spans), source.files, context);
 
     let mut groups = Vec::new();
     for trace_spans in by_trace {
         groups.push(classify::classify(source, trace_spans, counts, context));
     }
-    twins::merge(&mut groups, source.rules);
-    if source.rules.is_since_model_15() {
-        twins::merge_by_response_id(&mut groups);
-    }
-    if source.rules.repairs_recordings() {
-        frames::merge(&mut groups);
-    }
+    twins::merge(&mut groups);
+    twins::merge_by_response_id(&mut groups);
+    frames::merge(&mut groups);
 
     // Under `as=pool`, each trace is a task, and not a lost part of a request.
-    let is_pool =
-        source.rules.is_since_model_15() && Mapping::parse(&context.columns).is_ok_and(|mapping| mapping.is_pool());
+    let is_pool = Mapping::parse(&context.columns).is_ok_and(|mapping| mapping.is_pool());
     let has_only_calls = || groups.iter().flat_map(|group| &group.spans).all(|span| span.infer_kind().is_call());
     let mut runs = if is_pool && has_only_calls() { groups } else { joining::join_into_runs(groups) };
     requests::warn(&mut runs);

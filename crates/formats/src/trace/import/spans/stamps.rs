@@ -7,15 +7,14 @@ use super::usage;
 use crate::engine::Time;
 use crate::trace::import::times::{self, WrittenRequest, WrittenStep, role_key};
 use crate::trace::ledger::Stamps;
-use crate::trace::rules::ImportRules;
 
 /// Repairs the times of all runs, and returns for each run what its trace should store about them.
-pub(super) fn repair(runs: &mut [SpanGroup], rules: ImportRules) -> Vec<Option<Stamps>> {
+pub(super) fn repair(runs: &mut [SpanGroup]) -> Vec<Option<Stamps>> {
     let leaves: Vec<Vec<usize>> = runs.iter().map(innermost_work).collect();
     let mut requests: Vec<WrittenRequest> =
         runs.iter().zip(&leaves).map(|(run, leaves)| written(run, leaves)).collect();
     let has_both_stamps = true;
-    let results = times::repair(&mut requests, has_both_stamps, rules);
+    let results = times::repair(&mut requests, has_both_stamps);
 
     for (index, run) in runs.iter_mut().enumerate() {
         if let Some(stamps) = results[index] {

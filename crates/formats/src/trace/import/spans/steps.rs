@@ -263,7 +263,7 @@ impl Converter<'_> {
                 Some(name) => Some(builder.name(name)),
                 None => builder.steps().iter().filter(|step| step.agent == agent).find_map(|step| step.model),
             };
-            let is_remote = self.source.rules.is_since_model_13() && !parents.contains(&index);
+            let is_remote = !parents.contains(&index);
             let start = if is_remote { span.start.at.min(end) } else { end };
             let mut step = TraceStep { id, agent, start, end, model, usage, ..TraceStep::default() };
             step.more_mut().parent = Some(span.step_id().into());

@@ -11,7 +11,6 @@ use super::span::Span;
 use super::usage;
 use crate::engine::{OrderBy, SortedMap, Time};
 use crate::trace::ledger::Removal;
-use crate::trace::rules::ImportRules;
 
 /// Allowance for rounded times.
 const SLACK: Time = Time::from_us(2000);
@@ -84,7 +83,7 @@ fn is_failure_in_dialect(span: &Span, other: &Dialect) -> bool {
 }
 
 /// Keeps the most deeply nested span of each set of twins.
-pub(super) fn merge(groups: &mut [SpanGroup], rules: ImportRules) {
+pub(super) fn merge(groups: &mut [SpanGroup]) {
     let mut candidates: Vec<PossibleTwin> =
         groups.iter().enumerate().flat_map(|(index, group)| candidates_in(index, group)).collect();
     candidates.order_by_key(|candidate| (candidate.start, std::cmp::Reverse(candidate.end)));
@@ -94,7 +93,7 @@ pub(super) fn merge(groups: &mut [SpanGroup], rules: ImportRules) {
         if is_matched[index] {
             continue;
         }
-        let twins = match_twins(&candidates, index, &mut is_matched, groups, rules);
+        let twins = match_twins(&candidates, index, &mut is_matched, groups);
 
         // Among equally deep spans, `rev` makes the first one win.
         let kept = twins.iter().copied().rev().max_by_key(|twin| twin.depth).unwrap_or(first);
@@ -151,7 +150,6 @@ fn match_twins<'a>(
     first_index: usize,
     is_matched: &mut [bool],
     groups: &[SpanGroup],
-    rules: ImportRules,
 ) -> Vec<&'a PossibleTwin> {
     let first = &candidates[first_index];
     // Twins may differ at each end by a fifth of the duration, or by `MARGIN` if that is more.
@@ -166,7 +164,7 @@ fn match_twins<'a>(
             continue;
         }
         // Parallel calls can be alike in everything. Comparing with all twins admits only one from each library.
-        if twins.iter().all(|known| coincide(known, other, margin) && are_twins(known, other, groups, rules)) {
+        if twins.iter().all(|known| coincide(known, other, margin) && are_twins(known, other, groups)) {
             is_matched[index] = true;
             twins.push(other);
         }
@@ -204,11 +202,11 @@ fn coincide(first: &PossibleTwin, later: &PossibleTwin, margin: Time) -> bool {
 }
 
 /// Returns true if two spans that coincide in time record the same call or tool. `other` must not start before `one`.
-fn are_twins(one: &PossibleTwin, other: &PossibleTwin, groups: &[SpanGroup], rules: ImportRules) -> bool {
+fn are_twins(one: &PossibleTwin, other: &PossibleTwin, groups: &[SpanGroup]) -> bool {
     let one_span = one.span(groups);
     let other_span = other.span(groups);
-    let is_same_library = rules.is_current()
-        && (is_failure_in_dialect(one_span, &other.dialect) || is_failure_in_dialect(other_span, &one.dialect));
+    let is_same_library =
+        is_failure_in_dialect(one_span, &other.dialect) || is_failure_in_dialect(other_span, &one.dialect);
     let dialects_differ = one.dialect != other.dialect && !is_same_library;
     if !one_span.kind.is_call() || !other_span.kind.is_call() {
         return dialects_differ && one_span.tool().is_some() && one_span.tool() == other_span.tool();

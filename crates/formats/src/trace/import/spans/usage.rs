@@ -14,7 +14,6 @@ use super::tree::Tree;
 use crate::engine::SortedSet;
 use crate::trace::import::reported_usage::{ReportedUsage, sum};
 use crate::trace::model::Usage;
-use crate::trace::rules::ImportRules;
 use crate::trace::stated::StatedUsage;
 use crate::trace::usage::BillingDetails;
 
@@ -39,8 +38,7 @@ pub(super) fn tokens(facts: &SpanAttributes) -> Usage {
     }
 
     let excludes_cache = facts.get(SpanField::Disjoint).is_some();
-    let excludes_reasoning =
-        if facts.has_former_counts { excludes_cache } else { facts.get(SpanField::DisjointReasoning).is_some() };
+    let excludes_reasoning = facts.get(SpanField::DisjointReasoning).is_some();
     let reasoning = facts.tokens(SpanField::Reasoning);
     let total = facts.tokens(SpanField::Total);
     // Other input tokens are added, unless the stated total shows that the input count is already complete.
@@ -52,18 +50,13 @@ pub(super) fn tokens(facts: &SpanAttributes) -> Usage {
 }
 
 /// Returns the tokens in the `usage` object of a response of `model`, and the parts that have their own prices.
-pub(crate) fn response_usage(usage: &Value, model: &str, rules: ImportRules) -> (Usage, BillingDetails) {
+pub(crate) fn response_usage(usage: &Value, model: &str) -> (Usage, BillingDetails) {
     let mut facts = SpanAttributes::default();
     reply::read(&json!({ "usage": usage }), &mut facts);
     facts.discover(std::iter::once(("usage", usage)));
-    if !rules.is_current() {
-        facts.use_former_counts();
-    }
 
     let mut counts = tokens(&facts);
-    if rules.is_current() {
-        stated(&facts).add_thinking(&mut counts, model);
-    }
+    stated(&facts).add_thinking(&mut counts, model);
 
     let mut billing = facts.details.billing();
     billing.audio_input = facts.tokens(SpanField::AudioInput).unwrap_or(billing.audio_input);

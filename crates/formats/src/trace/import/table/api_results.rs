@@ -5,7 +5,6 @@ use super::statuses;
 use crate::engine::SortedMap;
 use crate::table::DataTable;
 use crate::trace::import::naming;
-use crate::trace::rules::ImportRules;
 
 /// Both providers label each request of a batch with this key.
 pub(super) const CUSTOM_ID: &str = "custom_id";
@@ -20,18 +19,18 @@ const BODY_ERROR: &str = "error.type";
 const BODY_MARKS: [&str; 2] = ["object", "stop_reason"];
 
 /// Returns true if `names` are the columns of a batch's results.
-pub(super) fn is_batch(names: &[String], rules: ImportRules) -> bool {
+pub(super) fn is_batch(names: &[String]) -> bool {
     let has = |wanted: &str| names.iter().any(|name| name == wanted);
-    rules.is_since_model_15() && has(CUSTOM_ID) && (has(OPENAI_STATUS) || has(ANTHROPIC_RESULT))
+    has(CUSTOM_ID) && (has(OPENAI_STATUS) || has(ANTHROPIC_RESULT))
 }
 
 /// Returns those of the columns `names` that state the outcome of a request.
-pub(super) fn outcome_columns(names: &[String], rules: ImportRules) -> Vec<&str> {
+pub(super) fn outcome_columns(names: &[String]) -> Vec<&str> {
     let all = names.iter().map(String::as_str);
-    if is_batch(names, rules) {
+    if is_batch(names) {
         all.filter(|name| [OPENAI_STATUS, OPENAI_ERROR, ANTHROPIC_RESULT].contains(name)).collect()
     } else {
-        all.filter(|name| rules.is_since_model_15() && is_error_of_body(name, names)).collect()
+        all.filter(|name| is_error_of_body(name, names)).collect()
     }
 }
 
@@ -55,7 +54,7 @@ impl ApiFailures {
         for (index, name) in names.iter().enumerate().filter(|(_, name)| outcomes.contains(&name.as_str())) {
             for (row, cell) in table.column(index).iter().enumerate().filter(|(_, cell)| !cell.is_word_for_nothing()) {
                 let error = match name.as_str() {
-                    OPENAI_STATUS => statuses::error_in(cell, ImportRules::Current),
+                    OPENAI_STATUS => statuses::error_in(cell),
                     ANTHROPIC_RESULT => cell.text().filter(|result| ANTHROPIC_FAILURES.contains(&result.as_str())),
                     _ => cell.text().map(|code| naming::error_type(&code)),
                 };

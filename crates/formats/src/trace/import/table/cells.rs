@@ -21,7 +21,6 @@ use crate::trace::import::observations::durations::{agree, agree_in_any_unit, co
 use crate::trace::import::reported_usage::ReportedUsage;
 use crate::trace::ledger::{Removal, RemovedRows};
 use crate::trace::model::Usage;
-use crate::trace::rules::ImportRules;
 use crate::trace::stated::StatedUsage;
 
 /// Message for a time that is negative or beyond [`LATEST`].
@@ -42,7 +41,6 @@ pub(super) struct MappedTable<'a> {
     pub(super) preset: Option<&'a TablePreset>,
     /// True for the log of an application, and false for that of a team.
     pub(super) is_application: bool,
-    pub(super) rules: ImportRules,
     /// The rows of `table` that do not become steps.
     pub(super) removed: RefCell<RemovedRows>,
 }
@@ -81,14 +79,9 @@ impl MappedTable<'_> {
         self.map.contains_key(&field)
     }
 
-    /// Returns true if imperfections of the log are repaired, which only those of an application's log are.
-    pub(super) fn is_repaired(&self) -> bool {
-        self.is_application && self.rules.repairs_recordings()
-    }
-
     /// Returns true if a call without a duration gets an estimate, instead of being refused.
     pub(super) fn estimates_durations(&self) -> bool {
-        self.is_repaired() || (self.rules.is_since_model_13() && self.has(StepField::Task))
+        self.is_application || self.has(StepField::Task)
     }
 
     /// Records that a row does not become a step.
@@ -122,7 +115,7 @@ impl MappedTable<'_> {
         let is_unsuccessful =
             self.text(row, StepField::Success).is_some_and(|text| text == "0" || text.eq_ignore_ascii_case("false"));
         error_in_cell(self.cell(row, StepField::Error))
-            .or_else(|| statuses::error_in(self.cell(row, StepField::Status), self.rules))
+            .or_else(|| statuses::error_in(self.cell(row, StepField::Status)))
             .or_else(|| self.api_failures.error(row).map(str::to_owned))
             .or_else(|| (is_unsuccessful || self.is_named_as_failure(row)).then(|| "error".to_owned()))
     }
@@ -130,7 +123,7 @@ impl MappedTable<'_> {
     /// Returns true if the event name of a row states that a step failed, as `llm_call_failed` does.
     fn is_named_as_failure(&self, row: usize) -> bool {
         let CellValue::Text(name) = self.cell(row, StepField::Kind) else { return false };
-        self.rules.is_since_model_11() && EventName::states_failure(name)
+        EventName::states_failure(name)
     }
 
     pub(super) fn cell(&self, row: usize, field: StepField) -> &CellValue {
@@ -392,7 +385,7 @@ impl MappedTable<'_> {
         let has_only_starts = !self.has_ends();
         let has_no_times = has_only_starts && !self.has(StepField::Start);
         match (start, end, duration) {
-            (Some(start), Some(end), Some(duration)) if self.is_repaired() && refines(duration, start, end) => {
+            (Some(start), Some(end), Some(duration)) if self.is_application && refines(duration, start, end) => {
                 Some((start, start + duration))
             }
             (Some(start), Some(end), _) => Some((start, end)),
@@ -407,7 +400,7 @@ impl MappedTable<'_> {
 
     /// Returns true if the duration of a row is -1, which loggers write for an unknown value.
     pub(super) fn has_unknown_duration(&self, row: usize) -> bool {
-        self.is_repaired() && self.cell(row, StepField::Duration).number() == Some(-1.0)
+        self.is_application && self.cell(row, StepField::Duration).number() == Some(-1.0)
     }
 
     /// Returns the only stamp of a row as its start and its end, if the row has a bill, an error or a task.
@@ -423,9 +416,9 @@ impl MappedTable<'_> {
         amounts.into_iter().any(|field| is_filled(self.cell(row, field)))
     }
 
-    /// Returns true for a row with an error and nothing to bill. Older baselines leave it out unless it took time.
+    /// Returns true for a row with an error and nothing to bill.
     pub(super) fn is_bare_failure(&self, row: usize) -> bool {
-        self.rules.is_since_model_11() && !self.has_amount(row) && self.error(row).is_some()
+        !self.has_amount(row) && self.error(row).is_some()
     }
 
     /// Explains why the times of a row do not give a start and an end.
@@ -499,9 +492,6 @@ impl MappedTable<'_> {
             cache_read: self.tokens(row, StepField::CachedTokens, context),
             cache_write: self.tokens(row, StepField::CacheWriteTokens, context),
         };
-        if !self.is_application && !self.rules.is_since_model_15() {
-            return usage;
-        }
 
         let reasoning = self.tokens(row, StepField::ReasoningTokens, context);
         let total = self.tokens(row, StepField::TotalTokens, context);

@@ -22,7 +22,6 @@ use crate::trace::import::mapping::survey::{self, KeySummary, KeySurvey, Sample}
 use crate::trace::import::mapping::text::STAMP_KEY;
 use crate::trace::import::mapping::{path, records};
 use crate::trace::model::{Quality, Trace, TraceStep};
-use crate::trace::rules::ImportRules;
 
 /// Number of rows from which the mapping is guessed.
 const MAX_ROWS: usize = 2000;
@@ -98,16 +97,10 @@ impl Draft {
         let lines = selection.to_lines(&file.path, &mapping);
         let names = table::names(&lines, ignored)?;
         // The results of a batch have no durations that a mapping could name.
-        if !traces.is_empty() && api_results::is_batch(&names, ImportRules::Current) {
+        if !traces.is_empty() && api_results::is_batch(&names) {
             return None;
         }
-        let flat = FlatRows {
-            file: &lines,
-            names: &names,
-            is_reshaped: true,
-            rules: ImportRules::Current,
-            task_implies_team: true,
-        };
+        let flat = FlatRows { file: &lines, names: &names, is_reshaped: true, task_implies_team: true };
         let mut layout = Layout::new(&flat, &mapping, ignored);
         if !is_spans && is_stamped_at_end(&layout, traces, is_text) {
             move_start_to_end(&mut layout);

@@ -160,7 +160,7 @@ impl<'a> EventLog<'a> {
 
     /// Returns the fields that give a row a duration. Without a start, the end is only the stamp that every row has.
     fn duration_fields(&self) -> &'static [StepField] {
-        let is_stamped_at_end = self.source.rules.is_since_model_11() && !self.source.has(StepField::Start);
+        let is_stamped_at_end = !self.source.has(StepField::Start);
         if is_stamped_at_end { &[StepField::Duration] } else { &[StepField::End, StepField::Duration] }
     }
 
@@ -301,7 +301,7 @@ impl<'a> EventLog<'a> {
         let Event { row, kind, .. } = event;
         let has_tokens = self.has_tokens(row);
         if self.has_event_names() || self.has_failed(row) {
-            return match (has_tokens, self.source.is_repaired()) {
+            return match (has_tokens, self.source.is_application) {
                 (true, true) => RowUse::Step(event),
                 (true, false) => RowUse::CallWithoutDuration,
                 (false, _) => RowUse::Ignored,

@@ -69,7 +69,7 @@ fn unused_columns(source: &MappedTable<'_>, mapping: &Mapping, merged: &[String]
     let mut used: SortedSet<&str> = source.map.values().map(|column| column.name.as_str()).collect();
     used.extend(merged.iter().map(String::as_str));
     used.extend(source.usage_columns.names());
-    used.extend(api_results::outcome_columns(source.names, source.rules));
+    used.extend(api_results::outcome_columns(source.names));
     used.extend([PAIR, FIRST, COUNTER, PAIR_END]);
     for path in mapping.paths() {
         used.insert(path);

@@ -17,12 +17,9 @@ use crate::trace::import::mapping::parts::Mapping;
 use crate::trace::import::usage_details::parent_path;
 use crate::trace::ledger::{Removal, RemovedRows};
 use crate::trace::pool::StatedKind;
-use crate::trace::rules::ImportRules;
 
 /// Column for the time of the last row of a call that has several.
 pub(super) const PAIR_END: &str = "(end of pair)";
-/// Up to brooks 0.13, a usage object was read only to this depth.
-const FORMER_NESTING: usize = 4;
 
 /// A file whose rows are flat, with the names of its columns.
 pub(super) struct FlatRows<'a> {
@@ -30,7 +27,6 @@ pub(super) struct FlatRows<'a> {
     pub(super) names: &'a [String],
     /// True if the rows were produced by applying a mapping, and not read directly from the file.
     pub(super) is_reshaped: bool,
-    pub(super) rules: ImportRules,
     /// True if `task=` makes the table the log of a team, instead of only naming the items of a pool.
     pub(super) task_implies_team: bool,
 }
@@ -57,7 +53,7 @@ impl Layout {
     pub(super) fn new(rows: &FlatRows<'_>, mapping: &Mapping, context: &mut ImportContext) -> Layout {
         let preset = TablePreset::find(rows.names);
         let (mut map, mut guesses) = map_columns(rows, preset, mapping);
-        if preset.is_none() && rows.rules.is_since_model_14() {
+        if preset.is_none() {
             outcomes::map_columns(rows.file, rows.names, mapping, &mut map, &mut guesses);
         }
 
@@ -71,18 +67,15 @@ impl Layout {
             // `reshape` and `pairs` fill these extra columns, which are not in the user's file.
             wanted.extend([PAIR, FIRST, COUNTER, PAIR_END].map(str::to_owned));
         }
-        let should_find_call_ids = rows.rules.repairs_recordings() && !mapping.pairs_rows();
+        let should_find_call_ids = !mapping.pairs_rows();
         if should_find_call_ids {
             wanted.extend(rows.names.iter().filter(|name| is_response_id(name)).cloned());
         }
-        let stamp_pair = if may_guess_stamps(rows, mapping) { map::stamp_pair(rows.names) } else { None };
+        let stamp_pair = if may_guess_stamps(mapping) { map::stamp_pair(rows.names) } else { None };
         wanted.extend(stamp_pair.iter().flatten().map(|column| column.name.clone()));
-        if rows.rules.is_since_model_15() {
-            wanted
-                .extend(rows.names.iter().filter(|name| usage_columns::is_wanted(name, mapping, rows.rules)).cloned());
-        }
-        wanted.extend(api_results::outcome_columns(rows.names, rows.rules).into_iter().map(str::to_owned));
-        let is_batch = api_results::is_batch(rows.names, rows.rules);
+        wanted.extend(rows.names.iter().filter(|name| usage_columns::is_wanted(name, mapping)).cloned());
+        wanted.extend(api_results::outcome_columns(rows.names).into_iter().map(str::to_owned));
+        let is_batch = api_results::is_batch(rows.names);
         if is_batch {
             wanted.push(api_results::CUSTOM_ID.to_owned());
         }
@@ -101,9 +94,7 @@ impl Layout {
             usage_columns: UsageColumns::default(),
             guesses,
         };
-        if rows.rules.repairs_recordings() {
-            layout.drop_repeated_headers(&rows.file.path, context);
-        }
+        layout.drop_repeated_headers(&rows.file.path, context);
         layout.unmap_unusable_total();
         if let Some(pair) = stamp_pair {
             layout.map_stamp_pair(pair);
@@ -124,18 +115,15 @@ impl Layout {
             }
             layout.unmap_needless_event_names(mapping);
         } else if preset.is_none()
-            && rows.rules.is_since_model_13()
             && let Some(column) = layout.guesses.choose_cost(&layout.table, &layout.wanted)
         {
             layout.map.insert(StepField::Cost, column);
         }
-        if rows.rules.is_since_model_15() {
-            layout.choose_usage_columns(mapping, rows.rules);
-        }
+        layout.choose_usage_columns(mapping);
         layout
     }
 
-    fn choose_usage_columns(&mut self, mapping: &Mapping, rules: ImportRules) {
+    fn choose_usage_columns(&mut self, mapping: &Mapping) {
         if self.is_team && !self.map.contains_key(&StepField::InputTokens) {
             self.map_usage_object();
         }
@@ -143,7 +131,7 @@ impl Layout {
         let candidates = self.guesses.of(StepField::InputTokens).iter();
         let merged = candidates.filter(|column| self.merged.contains(&column.name));
         let inputs: Vec<&str> = merged.chain([input]).flat_map(|column| column.name.split(['|', '+'])).collect();
-        self.usage_columns = UsageColumns::new(&self.wanted, &inputs, mapping, rules);
+        self.usage_columns = UsageColumns::new(&self.wanted, &inputs, mapping);
     }
 
     /// Maps the counts in a provider's usage object, and the model. A team's log gets no other guessed columns.
@@ -405,10 +393,9 @@ impl Layout {
     }
 }
 
-fn may_guess_stamps(rows: &FlatRows<'_>, mapping: &Mapping) -> bool {
+fn may_guess_stamps(mapping: &Mapping) -> bool {
     let mut mapped = mapping.fields.iter().filter_map(map::field_of);
-    rows.rules.is_since_model_14()
-        && !mapped.any(|(field, _)| matches!(field, StepField::Start | StepField::End | StepField::Duration))
+    !mapped.any(|(field, _)| matches!(field, StepField::Start | StepField::End | StepField::Duration))
 }
 
 /// Returns true if a column has several values, of which some repeat.
@@ -429,20 +416,8 @@ fn map_columns(rows: &FlatRows<'_>, preset: Option<&TablePreset>, mapping: &Mapp
     let mut map = preset.map_or_else(|| map::match_names(names), |preset| preset.map(names));
     let is_fixed = preset.is_some() || mapping.is_team();
     let mut guesses = if is_fixed { Guesses::default() } else { Guesses::new(names, &map) };
-    if rows.rules.is_since_model_11() {
-        guesses.exclude_false_ends();
-    }
-    if rows.rules.is_since_model_12() {
-        guesses.exclude_times_between_tokens();
-    }
-    if !rows.rules.is_since_model_15() {
-        for name in names.iter().filter(|name| name.split('.').count() > FORMER_NESTING && name.contains("usage")) {
-            // The dots of an attribute are part of one key.
-            if !name.contains("gen_ai.") {
-                guesses.exclude(name);
-            }
-        }
-    }
+    guesses.exclude_false_ends();
+    guesses.exclude_times_between_tokens();
 
     for part in &mapping.fields {
         let Some((field, mut unit)) = map::field_of(part) else { continue };
@@ -457,15 +432,15 @@ fn map_columns(rows: &FlatRows<'_>, preset: Option<&TablePreset>, mapping: &Mapp
         if field != StepField::Run {
             guesses.exclude(&name);
             map.retain(|_, other| other.name != name || other.is_explicit);
-        } else if rows.rules.is_since_model_11() {
+        } else {
             map.retain(|field, other| *field != StepField::Id || other.name != name || other.is_explicit);
         }
-        if field == StepField::Duration && unit == TimeNotation::Unknown && rows.rules.is_since_model_12() {
+        if field == StepField::Duration && unit == TimeNotation::Unknown {
             unit = unit_of_duration(&name, names);
         }
         map.insert(field, MappedColumn { name, unit, is_explicit: true });
     }
-    if rows.rules.is_since_model_13() && preset.is_none() {
+    if preset.is_none() {
         map_lone_total(names, &guesses, mapping, &mut map);
     }
     (map, guesses)

@@ -47,7 +47,7 @@ pub(super) fn settle(
 ) -> StampMeaning {
     let Some(stamp) = column(source).filter(|stamp| !names_start(&stamp.name)) else { return StampMeaning::default() };
     let SideFinding { are_ends, doubt, is_noticeable } = find_side(source, groups);
-    let are_ends = are_ends.unwrap_or_else(|| requests::are_stamped_at_end(groups, are_rounded, source.rules));
+    let are_ends = are_ends.unwrap_or_else(|| requests::are_stamped_at_end(groups, are_rounded));
 
     let file = source.file;
     let name = &stamp.name;
@@ -61,7 +61,7 @@ pub(super) fn settle(
         return StampMeaning::default();
     }
 
-    if source.is_repaired() {
+    if source.is_application {
         suspects::warn_of_shared_stamps(source, groups, context);
     }
     if is_noticeable {
@@ -91,7 +91,7 @@ pub(super) fn settle(
 /// Warns if the stamps of a team's log, which are always read as starts, fit better as ends.
 pub(super) fn warn_of_ends(source: &MappedTable<'_>, groups: &[Vec<TimedRow>], context: &mut ImportContext) {
     let are_rounded = requests::have_rounded_starts(groups);
-    if !is_side_open(source) || !requests::are_stamped_at_end(groups, are_rounded, source.rules) {
+    if !is_side_open(source) || !requests::are_stamped_at_end(groups, are_rounded) {
         return;
     }
     context.tell(ends_warning(source));
@@ -103,11 +103,11 @@ pub(super) fn ends_warning(source: &MappedTable<'_>) -> Note {
     Note::warning("stamps-fit-as-ends", message).with_key("--columns")
 }
 
-/// Judges by the names of the events, or else by the times. The rules of older baselines leave the side open here.
+/// Judges by the names of the events, or else by the times.
 fn find_side(source: &MappedTable<'_>, groups: &[Vec<TimedRow>]) -> SideFinding {
     let calls = groups.iter().flatten().filter(|row| row.event.kind == RowKind::Call);
     let are_named_ends = 2 * calls.clone().filter(|row| row.event.is_end).count() > calls.count();
-    if are_named_ends || !source.is_repaired() {
+    if are_named_ends || !source.is_application {
         return SideFinding { are_ends: are_named_ends.then_some(true), doubt: Time::ZERO, is_noticeable: false };
     }
 

@@ -81,7 +81,6 @@ use crate::trace::import::usage_details::UsageKey;
 use crate::trace::ledger::{Removal, RemovedRows};
 use crate::trace::model::Trace;
 use crate::trace::pool::StatedKind;
-use crate::trace::rules::ImportRules;
 
 pub(crate) use draft::Draft;
 pub(super) use evidence::sniff;
@@ -95,19 +94,18 @@ pub(crate) const READ_AS_SPANS: &str = "rows-read-as-spans";
 const NEEDED_COLUMNS: &str = "a start and an end or a duration: --columns start=ts,end=te or start=ts,duration=seconds (or start \
                       alone, for costs or arrivals); unit as in start:ms=ts";
 
-pub(super) fn read(files: &[SourceFile], rules: ImportRules, context: &mut ImportContext) -> Vec<Trace> {
+pub(super) fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
     let Some(mapping) = checked_mapping(context) else { return Vec::new() };
 
     let maps_task = mapping.fields.iter().any(|part| part.name == StepField::Task.name() && part.column().is_some());
-    let may_name_items =
-        maps_task && rules.is_since_model_14() && matches!(mapping.stated_kind, None | Some(StatedKind::Pool));
+    let may_name_items = maps_task && matches!(mapping.stated_kind, None | Some(StatedKind::Pool));
 
     let mut traces = Vec::new();
     for file in files {
         if may_name_items {
-            traces.extend(read_with_stated_tasks(file, &mapping, rules, context));
+            traces.extend(read_with_stated_tasks(file, &mapping, context));
         } else {
-            traces.extend(read_file(file, &mapping, rules, true, context));
+            traces.extend(read_file(file, &mapping, true, context));
         }
     }
     traces
@@ -115,16 +113,11 @@ pub(super) fn read(files: &[SourceFile], rules: ImportRules, context: &mut Impor
 
 /// Reads a table under `task=`, which makes it the log of a team. Such a log gets no guessed columns, merged rows or
 /// repaired times. If a pool needs any of those, `task=` only names its items.
-fn read_with_stated_tasks(
-    file: &SourceFile,
-    mapping: &Mapping,
-    rules: ImportRules,
-    context: &mut ImportContext,
-) -> Vec<Trace> {
+fn read_with_stated_tasks(file: &SourceFile, mapping: &Mapping, context: &mut ImportContext) -> Vec<Trace> {
     let [as_team, as_items] = [true, false].map(|task_implies_team| {
         let mut pending =
             ImportContext { columns: context.columns.clone(), decimal: context.decimal, ..ImportContext::default() };
-        (read_file(file, mapping, rules, task_implies_team, &mut pending), pending)
+        (read_file(file, mapping, task_implies_team, &mut pending), pending)
     });
 
     let (traces, mut pending) = if pools::is_better_pool(&as_items.0, &as_team.0) { as_items } else { as_team };
@@ -133,24 +126,15 @@ fn read_with_stated_tasks(
     traces
 }
 
-fn read_file(
-    file: &SourceFile,
-    mapping: &Mapping,
-    rules: ImportRules,
-    task_implies_team: bool,
-    context: &mut ImportContext,
-) -> Vec<Trace> {
+fn read_file(file: &SourceFile, mapping: &Mapping, task_implies_team: bool, context: &mut ImportContext) -> Vec<Trace> {
     let earlier_problems = context.problem_count();
-    let mut import =
-        FileImport { mapping, rules, task_implies_team, removed: RemovedRows::default(), earlier_problems };
-    let complete_lines =
-        if rules.repairs_recordings() { torn_line::cut_off(file, &mut import.removed, context) } else { None };
+    let mut import = FileImport { mapping, task_implies_team, removed: RemovedRows::default(), earlier_problems };
+    let complete_lines = torn_line::cut_off(file, &mut import.removed, context);
     let file = complete_lines.as_ref().unwrap_or(file);
 
     let mut traces = if kv_cache::is_session(&file.bytes) && !mapping.describes_log() {
         kv_cache::read(file, context).into_iter().collect()
-    } else if rules.is_since_model_14()
-        && !mapping.describes_log()
+    } else if !mapping.describes_log()
         && claude_stream::may_be_stream(&file.bytes)
         && let Some(turns) = claude_stream::read(file, &mut import.removed, context)
     {
@@ -167,7 +151,6 @@ fn read_file(
 /// How one file is read, and which of its rows are gone so far.
 struct FileImport<'a> {
     mapping: &'a Mapping,
-    rules: ImportRules,
     task_implies_team: bool,
     removed: RemovedRows,
     /// The number of problems that were reported before the file was opened.
@@ -218,7 +201,7 @@ fn read_detected(file: &SourceFile, import: &mut FileImport<'_>, context: &mut I
         report_pending(pending, context);
         context.remark(READ_AS_SPANS, format!("{}: rows are read as spans, with their kinds in {kind:?}", file.path));
         import.removed.add_all(&other_lines);
-        return Some(observations::read(&[spans], import.rules, context));
+        return Some(observations::read(&[spans], context));
     }
 
     if !mapping.is_team()
@@ -234,13 +217,7 @@ fn read_detected(file: &SourceFile, import: &mut FileImport<'_>, context: &mut I
 
     report_pending(pending, context);
     import.removed.add_all(&other_lines);
-    let flat = FlatRows {
-        file: &file,
-        names: &names,
-        is_reshaped: false,
-        rules: import.rules,
-        task_implies_team: import.task_implies_team,
-    };
+    let flat = FlatRows { file: &file, names: &names, is_reshaped: false, task_implies_team: import.task_implies_team };
     let layout = Layout::new(&flat, mapping, context);
     import.removed.add_problems(context, import.earlier_problems);
     Some(read_table(&flat, layout, import, context))
@@ -271,13 +248,7 @@ fn read_reshaped(file: &SourceFile, import: &mut FileImport<'_>, context: &mut I
 
     let lines = selection.to_lines(&file.path, mapping);
     let Some(names) = table::names(&lines, context) else { return Vec::new() };
-    let flat = FlatRows {
-        file: &lines,
-        names: &names,
-        is_reshaped: true,
-        rules: import.rules,
-        task_implies_team: import.task_implies_team,
-    };
+    let flat = FlatRows { file: &lines, names: &names, is_reshaped: true, task_implies_team: import.task_implies_team };
     let mut layout = Layout::new(&flat, mapping, context);
     import.removed.add_problems(context, import.earlier_problems);
     layout.table.separator = records.separator;
@@ -384,7 +355,7 @@ fn read_table(
         running_totals::subtract(file, &mut layout, mapping, context);
     }
 
-    let outcome_columns = api_results::outcome_columns(names, flat.rules);
+    let outcome_columns = api_results::outcome_columns(names);
     let api_failures = ApiFailures::find(&layout.table, &layout.wanted, &outcome_columns);
     let source = mapped_table(flat, &layout, columns, &api_failures);
     let (mut traces, times) = rows::read(&source, context);
@@ -421,7 +392,6 @@ fn mapped_table<'a>(
         api_failures,
         preset: layout.preset,
         is_application: !layout.is_team && describes_calls(&layout.map),
-        rules: flat.rules,
         removed: RefCell::default(),
     }
 }

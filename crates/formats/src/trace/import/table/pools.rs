@@ -14,8 +14,8 @@ use crate::trace::import::naming;
 use crate::trace::import::spans::key_words::words;
 use crate::trace::model::{Trace, TraceStep, TraceTask};
 use crate::trace::pool::{
-    CallTable, Decision, FEWEST_TASKS, IdPlace, Joining, LabelColumn, LabelSource, LabelUse, PoolCall, StampSide,
-    StatedKind, TableIds, TablePool, is_independent_call, may_hold_labels,
+    CallTable, Decision, FEWEST_TASKS, Joining, LabelColumn, LabelSource, LabelUse, PoolCall, StampSide, StatedKind,
+    TablePool, is_independent_call, may_hold_labels,
 };
 use crate::trace::rejection::has_conflicts;
 use crate::workload::TaskId;
@@ -42,7 +42,7 @@ pub(super) struct RunRows {
 /// Returns true for the log of a single team with enough timed tasks for a pool.
 pub(super) fn has_team_tasks(source: &MappedTable<'_>) -> bool {
     let has_tasks = !source.is_application && source.has(StepField::Task) && !source.has(StepField::Run);
-    has_tasks && source.rules.is_since_model_13() && source.table.rows() >= FEWEST_TASKS && has_columns_of_pool(source)
+    has_tasks && source.table.rows() >= FEWEST_TASKS && has_columns_of_pool(source)
 }
 
 fn has_columns_of_pool(source: &MappedTable<'_>) -> bool {
@@ -136,10 +136,6 @@ pub(super) fn store_reading(
         }
     }
 
-    if !source.rules.is_since_model_14() && !is_forced {
-        return store_former_ids(source, guessed_side(source, has_only_ends), first);
-    }
-
     // The calls in a log of start and end events have durations too, but form a pool only if the user says so.
     if !is_forced && !source.has_ends() {
         return;
@@ -217,20 +213,6 @@ fn call_table(source: &MappedTable<'_>, runs: &[RunRows], has_only_ends: bool, t
         columns: label_columns(source, runs),
         guessed_side: guessed_side(source, has_only_ends),
         is_forced: false,
-    }
-}
-
-/// Marks the task ids of a team's log for a baseline of brooks 0.12. Its baselines of other tables compare requests.
-fn store_former_ids(source: &MappedTable<'_>, guessed_side: Option<StampSide>, trace: &mut Trace) {
-    if has_team_tasks(source) {
-        let column = source.column(StepField::Task).to_owned();
-        trace.header.set_table_ids(&TableIds {
-            column,
-            place: IdPlace::Tasks,
-            runs: 1,
-            guessed_side,
-            has_roles: false,
-        });
     }
 }
 

@@ -15,7 +15,6 @@ use crate::engine::{OrderBy, Time, math};
 use crate::table::timestamp::LATEST;
 use crate::trace::import::times::{LONGEST_PAUSE, WrittenStep, role_key};
 use crate::trace::ledger::Removal;
-use crate::trace::rules::ImportRules;
 
 /// Times that differ by less than this count as equal.
 pub(super) const SLACK: Time = Time::from_us(20_000);
@@ -115,7 +114,7 @@ pub(super) fn have_rounded_ends(groups: &[Vec<TimedRow>]) -> bool {
 
 /// Returns true if the time stamps, which have been read as starts so far, are really ends. Most programs write a row
 /// after the call. Under the right reading, a call starts when another call ends or starts.
-pub(super) fn are_stamped_at_end(groups: &[Vec<TimedRow>], are_rounded: bool, rules: ImportRules) -> bool {
+pub(super) fn are_stamped_at_end(groups: &[Vec<TimedRow>], are_rounded: bool) -> bool {
     let slack = if are_rounded { SECOND } else { SLACK };
     let as_starts = Misfit::measure(groups, slack, |row| row);
     let as_ends = Misfit::measure(groups, slack, TimedRow::ending_at_stamp);
@@ -125,8 +124,7 @@ pub(super) fn are_stamped_at_end(groups: &[Vec<TimedRow>], are_rounded: bool, ru
     let has_shorter_pauses =
         as_starts.log_pauses - as_ends.log_pauses > LOG_PAUSE_MARGIN + MIN_LOG_PAUSE_GAIN * pairs as f64;
     // Rounded starts of short calls all seem to come together with another start, which hides their overlaps.
-    let only_ends_form_chains =
-        are_rounded && rules.repairs_recordings() && as_ends.concurrent == 0 && as_starts.concurrent > 0;
+    let only_ends_form_chains = are_rounded && as_ends.concurrent == 0 && as_starts.concurrent > 0;
     has_far_fewer_overlaps || only_ends_form_chains || (as_ends.overlaps <= as_starts.overlaps && has_shorter_pauses)
 }
 
@@ -168,20 +166,6 @@ impl Misfit {
             }
         }
         misfit
-    }
-}
-
-/// Delays steps that overlap only because their stamps were rounded, so that they run one after another. This is
-/// the repair of brooks 0.8.0, which its baselines need.
-pub(super) fn undo_rounding(rows: &mut [TimedRow]) {
-    let mut busy_until = Time::ZERO;
-    for row in rows {
-        let overlap = busy_until - row.start;
-        if overlap < SECOND {
-            row.start += overlap;
-            row.end += overlap;
-        }
-        busy_until = busy_until.max(row.end);
     }
 }
 

@@ -94,7 +94,7 @@ pub(super) fn read(source: &MappedTable<'_>, context: &mut ImportContext) -> (Ve
     };
     let StampMeaning { are_ends, has_only_ends, doubt } = steps.stamps;
     let mut requests = source.split_runs(steps, context);
-    if source.is_repaired() && source.has_timed_stamps(&requests) {
+    if source.is_application && source.has_timed_stamps(&requests) {
         source.repair_times(&mut requests, has_only_ends, &clock, context);
     }
     if doubt > Time::ZERO {
@@ -127,15 +127,15 @@ impl MappedTable<'_> {
         let unfinished_calls = self.removed.borrow().count(Removal::Unfinished);
         self.drop_announcements(&mut events, context);
         let mut steps = self.group_by_run(events, clock, context);
-        let has_warned_of_repeats = self.is_repaired() && repeated::merge(self, &mut steps.groups, context);
+        let has_warned_of_repeats = self.is_application && repeated::merge(self, &mut steps.groups, context);
         self.drop_cached(&mut steps.groups, context);
 
         self.check_totals(&steps.groups, context);
-        if self.is_repaired() {
+        if self.is_application {
             clock_changes::undo(self, &mut steps.groups, context);
         }
         steps.stamps = self.settle_times(&mut steps.groups, context);
-        if self.is_repaired() {
+        if self.is_application {
             let calls = suspects::answered_calls(self, &steps.groups);
             suspects::warn_of_fast_replies(self, &calls, context);
             suspects::warn_of_slow_replies(self, &calls, context);
@@ -201,10 +201,10 @@ impl MappedTable<'_> {
         let has_opening_rows = requests.iter().flat_map(|request| &request.rows).any(|row| row.event.opening.is_some());
         let has_both_columns = self.has(StepField::Start) && self.has(StepField::End);
         let has_both_stamps = has_both_columns || (has_opening_rows && !self.has_ends());
-        let results = times::repair(&mut written, has_both_stamps, self.rules);
+        let results = times::repair(&mut written, has_both_stamps);
         if let Some(warning) = times::delay_warning(self.file, &results) {
             // Workers that pause between their tasks look like fewer workers with late stamps.
-            if self.rules.is_since_model_14() && self.is_steady_pool(requests, has_only_ends, clock) {
+            if self.is_steady_pool(requests, has_only_ends, clock) {
                 return;
             }
             context.tell(warning);
@@ -258,7 +258,7 @@ impl MappedTable<'_> {
     fn is_conflict(&self, row: usize) -> bool {
         let cells = [StepField::Status, StepField::Error].map(|field| self.cell(row, field));
         let is_flagged = outcomes::flags_conflict(self.column(StepField::Status), cells[0]);
-        self.rules.is_since_model_14() && (is_flagged || cells.into_iter().any(statuses::is_conflict))
+        is_flagged || cells.into_iter().any(statuses::is_conflict)
     }
 
     /// Marks a step of a table with conflicts. Its row decides which of two attempts that end together came first.
@@ -348,7 +348,7 @@ impl MappedTable<'_> {
         }
         // Without durations, the pauses have no effect on any figure.
         let has_durations = rows.iter().any(|row| row.end > row.start);
-        if self.is_repaired() && has_durations {
+        if self.is_application && has_durations {
             self.split_reused_id(id_column, rows, parts, context)
         } else {
             Vec::new()
@@ -420,7 +420,7 @@ impl MappedTable<'_> {
         context: &mut ImportContext,
     ) -> Option<(Time, Time)> {
         // In a log of events, the only column of stamps times the opening rows too, even if it is mapped to the end.
-        let is_stamped_at_end = self.rules.is_since_model_14() && !self.has(StepField::Start);
+        let is_stamped_at_end = !self.has(StepField::Start);
         let stamp = if is_stamped_at_end { StepField::End } else { StepField::Start };
         let timing: &[StepField] =
             if is_stamped_at_end { &[StepField::Duration] } else { &[StepField::End, StepField::Duration] };
@@ -446,7 +446,7 @@ impl MappedTable<'_> {
         let (start, end) = self.times(closing, clock, context)?;
         let is_closed_later = opened_at < closed_at;
         // A logger may write both rows after the call.
-        let is_written_at_once = self.rules.is_since_model_14() && opened_at == closed_at && end - start <= closed_at;
+        let is_written_at_once = opened_at == closed_at && end - start <= closed_at;
         if (is_closed_later || is_written_at_once) && !self.has(StepField::End) {
             // The closing row has a duration, and its stamp is the end of the step.
             return Some((closed_at - (end - start), closed_at));
@@ -572,9 +572,6 @@ impl MappedTable<'_> {
         for rows in groups {
             requests::drop_wrappers(self, rows, are_rounded, |row| self.total_tokens(row.event.row));
             wrappers::remove(self, rows);
-            if are_rounded && !self.rules.repairs_recordings() {
-                requests::undo_rounding(rows);
-            }
         }
         meaning
     }
@@ -669,7 +666,7 @@ impl MappedTable<'_> {
         // Streaming clients write zeros if the provider sends no usage. A reply from a cache is quicker.
         let took_time = !is_untimed && end - start >= SLOWEST_CACHE;
         let has_zeros = usage.input == Some(0) && usage.output == Some(0) && self.total_tokens(row) == 0;
-        if has_zeros && took_time && event.kind == RowKind::Call && self.is_repaired() && self.error(row).is_none() {
+        if has_zeros && took_time && event.kind == RowKind::Call && self.is_application && self.error(row).is_none() {
             usage = Usage::default();
         }
         let mut step = TraceStep { id, agent, start, end, usage, ..TraceStep::default() };
@@ -751,7 +748,7 @@ impl MappedTable<'_> {
         let line = self.table.positions.get(row).copied().unwrap_or_default();
         let stated_id = self.text(row, StepField::Id).map(|id| naming::id(&id));
         // The events of one span share an id, and in an application the rows of one call are merged by now.
-        let replaces_repeated_ids = self.has(StepField::Kind) || self.is_repaired();
+        let replaces_repeated_ids = self.has(StepField::Kind) || self.is_application;
         let usable_id = stated_id.filter(|id| !replaces_repeated_ids || !run.ids.contains_key(id.as_str()));
         let id: CompactString = usable_id.unwrap_or_else(|| format!("row-{line}")).into();
 

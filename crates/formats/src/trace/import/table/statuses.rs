@@ -6,14 +6,11 @@ use crate::table::name_words::words;
 use crate::table::{CellValue, DataTable, ImportContext};
 use crate::trace::import::mapping::parts::Mapping;
 use crate::trace::import::naming;
-use crate::trace::rules::ImportRules;
 
 /// A status that contains one of these is a failure.
 const FAILURES: [&str; 8] = ["error", "fail", "timeout", "timed", "exception", "throttl", "ratelimit", "429"];
 /// A status that begins with one of these words is a success, whatever follows.
 const SUCCESSES: [&str; 4] = ["no", "noerror", "ok", "success"];
-/// For older baselines, a status is a failure only if it starts with one of these.
-const FORMER_FAILURES: [&str; 4] = ["error", "fail", "timeout", "timed"];
 /// Further statuses that need no warning, without separators. The last ones are the reasons why a model stops.
 const OTHER_SUCCESSES: &str = "done complete completed finished pass passed merged accepted committed clean true unset \
     cached cachehit stop endturn stopsequence toolcalls tooluse length maxtokens";
@@ -24,18 +21,12 @@ const CONFLICT: &[u8] = b"conflict";
 const MAX_LISTED: usize = 5;
 
 /// Returns the error type in a status: an HTTP status from 400 to 599, or a word for a failure, such as `timeout`.
-pub(super) fn error_in(cell: &CellValue, rules: ImportRules) -> Option<String> {
+pub(super) fn error_in(cell: &CellValue) -> Option<String> {
     let Some(status) = as_words(cell) else {
         return cell.number().filter(|number| (400.0..600.0).contains(number)).map(|number| number.to_string());
     };
 
-    let has_failed = if rules.is_since_model_12() {
-        names_failure(status)
-    } else {
-        let status = status.to_lowercase();
-        FORMER_FAILURES.iter().any(|failure| status.starts_with(failure))
-    };
-    has_failed.then(|| naming::error_type(status))
+    names_failure(status).then(|| naming::error_type(status))
 }
 
 /// Returns true for a status such as `merge_conflict`, but not for `no conflict`.

@@ -18,7 +18,7 @@ const SECOND_US: u64 = 1_000_000;
 /// Marks the calls that have only the row of their end, in a log whose other calls last from one row to another.
 fn mark_lost_starts(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>]) {
     let is_paired_call = |row: &TimedRow| row.event.kind == RowKind::Call && row.event.opening.is_some();
-    if !source.is_repaired() || source.has_ends() || !groups.iter().flatten().any(is_paired_call) {
+    if !source.is_application || source.has_ends() || !groups.iter().flatten().any(is_paired_call) {
         return;
     }
     for call in groups.iter_mut().flatten().filter(|row| row.event.kind == RowKind::Call) {
@@ -33,7 +33,7 @@ fn mark_lost_starts(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>]) {
 fn mark_instant_replies(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>]) {
     let has_fractions = groups.iter().flatten().any(|row| !(row.end - row.start).as_us().is_multiple_of(SECOND_US));
     let has_two_stamps = source.has(StepField::Start) && source.has(StepField::End);
-    if !source.is_repaired() || !source.has(StepField::Duration) || has_two_stamps || !has_fractions {
+    if !source.is_application || !source.has(StepField::Duration) || has_two_stamps || !has_fractions {
         return;
     }
     for call in groups.iter_mut().flatten().filter(|row| row.event.kind == RowKind::Call && row.start == row.end) {

@@ -5,7 +5,6 @@ use crate::table::{CellValue, DataTable};
 use crate::trace::import::mapping::parts::Mapping;
 use crate::trace::import::provider_counts::ProviderKey;
 use crate::trace::import::usage_details::{UsageDetails, UsageKey, parent_path};
-use crate::trace::rules::ImportRules;
 
 /// The column of the ids in the results of a batch.
 const ROW_ID: &str = "id";
@@ -18,11 +17,10 @@ pub(super) struct UsageColumns {
 }
 
 /// Returns true for a column that may hold a detail, unless the mapping gives its field a constant or no value.
-pub(super) fn is_wanted(name: &str, mapping: &Mapping, rules: ImportRules) -> bool {
+pub(super) fn is_wanted(name: &str, mapping: &Mapping) -> bool {
     let field = match UsageKey::from_path(name) {
         None if name == ROW_ID => StepField::Tier,
         None => return false,
-        Some(UsageKey::Provider(_)) if !rules.is_current() => return false,
         Some(key) if key.states_tier() => StepField::Tier,
         Some(_) if mapping.has_running_totals() => return false,
         Some(UsageKey::Provider(ProviderKey::GeminiOutput | ProviderKey::GeminiThoughts)) => StepField::OutputTokens,
@@ -39,9 +37,9 @@ pub(super) fn is_wanted(name: &str, mapping: &Mapping, rules: ImportRules) -> bo
 impl UsageColumns {
     /// Chooses among the `names` of the columns that were read. A count must be in the same object as one of the
     /// `inputs`, because a row may also hold the usage of a judge, or a total.
-    pub(super) fn new(names: &[String], inputs: &[&str], mapping: &Mapping, rules: ImportRules) -> UsageColumns {
+    pub(super) fn new(names: &[String], inputs: &[&str], mapping: &Mapping) -> UsageColumns {
         let mut columns = UsageColumns::default();
-        for (index, name) in names.iter().enumerate().filter(|(_, name)| is_wanted(name, mapping, rules)) {
+        for (index, name) in names.iter().enumerate().filter(|(_, name)| is_wanted(name, mapping)) {
             let Some(key) = UsageKey::from_path(name) else {
                 columns.row_id = Some(index);
                 continue;

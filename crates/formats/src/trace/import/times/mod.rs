@@ -35,18 +35,13 @@ pub(super) use self::step::{WrittenRequest, WrittenStep, role_key};
 use crate::engine::{OrderBy, Time};
 use crate::problem::Note;
 use crate::trace::ledger::Stamps;
-use crate::trace::rules::ImportRules;
 
 /// Repairs the times of all requests of a log, and returns for each request what its trace should store about them.
 ///
 /// `has_both_stamps` is true if the log writes the start and the end of each step, and not one stamp and a duration.
-pub(super) fn repair(
-    requests: &mut [WrittenRequest],
-    has_both_stamps: bool,
-    rules: ImportRules,
-) -> Vec<Option<Stamps>> {
+pub(super) fn repair(requests: &mut [WrittenRequest], has_both_stamps: bool) -> Vec<Option<Stamps>> {
     let mut stamps = evidence::precision(requests);
-    if rules.is_since_model_14() && has_both_stamps && stamps.is_coarse() && evidence::has_exact_handovers(requests) {
+    if has_both_stamps && stamps.is_coarse() && evidence::has_exact_handovers(requests) {
         stamps.resolution_us = stamps.resolution_us.min(stamps.duration_resolution_us);
     }
     // Round times may be exact, and two stamps that are rounded alike keep their order.
