@@ -6,6 +6,8 @@ import json
 import socket
 import ssl
 import subprocess
+import textwrap
+import time
 from pathlib import Path
 from typing import Any
 
@@ -22,6 +24,22 @@ def make_certificate(folder: Path) -> Path:
     command = ["openssl", *request.split(), "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", "-"]
     path.write_bytes(subprocess.run(command, capture_output=True, check=True).stdout)
     return path
+
+
+def wait_for(path: Path) -> None:
+    deadline = time.monotonic() + TIMEOUT_S
+    while not (path.exists() and path.read_text()):
+        assert time.monotonic() < deadline
+        time.sleep(0.02)
+
+
+def is_running(id_file: Path) -> bool:
+    """Returns true if the process whose id is in this file has not ended."""
+    try:
+        return "zombie" not in Path("/proc", str(int(id_file.read_text())), "status").read_text()
+    except (FileNotFoundError, ProcessLookupError):
+        assert id_file.exists()
+        return False
 
 
 class WatchedServer(ModelServer):
@@ -50,6 +68,8 @@ class Rehearser(Recorder):
         super().__init__(folder, server)
         self.provider = server
         self.proxy = proxy
+        # A rehearsed program runs in a copy, and can report to the test through this folder.
+        self.environment["REAL_FOLDER"] = str(folder)
         for name in ("SSL_CERT_FILE", "REQUESTS_CA_BUNDLE", "NODE_EXTRA_CA_CERTS"):
             self.environment[name] = str(certificate)
 
@@ -77,6 +97,11 @@ class Rehearser(Recorder):
         assert result.code == 0 and "warning" not in result.stderr.lower(), result.stderr
         assert SECRET not in self.output.read_text()
         return result
+
+    def record_one_call(self, source: str = "") -> list[str]:
+        """Records a single call, and returns a program that makes it and then runs `source`."""
+        self.record(self.python("ask()"))
+        return self.python("ask()\n" + textwrap.dedent(source))
 
     def start_rehearsal(self, command: list[str], *options: str, sizes: str = "1") -> subprocess.Popen[str]:
         """Starts it with a proxy in every variable, and with no exception for this machine."""

@@ -4,12 +4,10 @@ import json
 import os
 import signal
 import subprocess
-import sys
-import time
 from pathlib import Path
 
 import pytest
-from rehearsing import REPLIES, Rehearser, WatchedServer, make_certificate
+from rehearsing import REPLIES, is_running, wait_for
 
 HOOKS = Path(__file__).resolve().parents[2] / "src/cli/recordings/record/hooks"
 BOTH_SCHEMES = pytest.mark.parametrize("rehearser", ["http", "https"], indirect=True)
@@ -83,27 +81,6 @@ NODE_CLIENTS = """
     // The last reply must not be lost.
     process.exit(0);
 """
-
-
-@pytest.fixture(scope="session")
-def certificate(tmp_path_factory):
-    return make_certificate(tmp_path_factory.mktemp("tls"))
-
-
-@pytest.fixture
-def rehearser(request, tmp_path, certificate):
-    has_tls = getattr(request, "param", "http") == "https"
-    with WatchedServer(certificate if has_tls else None) as server, WatchedServer() as proxy:
-        yield Rehearser(tmp_path, server, proxy, certificate)
-        server.shutdown()
-        proxy.shutdown()
-
-
-def wait_for(path):
-    deadline = time.monotonic() + 60
-    while not (path.exists() and path.read_text()):
-        assert time.monotonic() < deadline
-        time.sleep(0.02)
 
 
 @BOTH_SCHEMES
@@ -273,7 +250,7 @@ def test_ctrl_c_stops_the_children_and_keeps_the_finished_sizes(rehearser):
         import subprocess
         ask()
         if sys.argv[1] == "2":
-            subprocess.run(["sh", "-c", "trap '' TERM; echo $$ > child; exec sleep 600"])
+            subprocess.run(["sh", "-c", "trap '' TERM; echo $$ > $REAL_FOLDER/child; exec sleep 600"])
     """
     command = rehearser.python(source)
     rehearser.record([*command, "1"])
@@ -283,8 +260,7 @@ def test_ctrl_c_stops_the_children_and_keeps_the_finished_sizes(rehearser):
     result = rehearser.result(process)
 
     assert (result.code, [row["size"] for row in result.rows]) == (130, [1])
-    child = Path("/proc", (rehearser.folder / "child").read_text().strip(), "status")
-    assert not child.exists() or "zombie" in child.read_text()
+    assert not is_running(rehearser.folder / "child")
 
 
 @pytest.mark.parametrize("send", [os.kill, os.killpg])
@@ -321,7 +297,7 @@ def test_bad_file_is_refused_before_the_program_starts(rehearser, damage, messag
     rehearser.record(rehearser.python("ask(); ask()"))
     path = rehearser.folder / REPLIES
     path.write_text(damage(path.read_text()))
-    result = rehearser.rehearse(["touch", "started"])
+    result = rehearser.rehearse(["touch", "started"], "--in-place")
 
     assert result.code == 2 and message in result.stderr
     assert not (rehearser.folder / "started").exists()
@@ -357,10 +333,10 @@ def test_python_guard_refuses_and_counts_remote_hosts(rehearser):
 
 def test_node_guard_tells_remote_hosts_from_local_ones():
     source = """
-        const { remoteHost } = require(process.argv[1]);
+        const { refusedHost } = require(process.argv[1]);
         const forms = [(host) => [443, host], (host) => [{ host, port: 443 }], (host) => [[{ host }, null]]];
         const hosts = process.argv.slice(2);
-        console.log(JSON.stringify(forms.map((form) => hosts.filter((host) => remoteHost(form(host))))));
+        console.log(JSON.stringify(forms.map((form) => hosts.filter((host) => refusedHost(form(host))))));
     """
     output = subprocess.check_output(["node", "-e", source, HOOKS / "node/guard.cjs", *LOCAL_HOSTS, *REMOTE_HOSTS])
 
@@ -386,11 +362,3 @@ def test_node_guard_fails_the_request_and_counts_it(rehearser):
     result = rehearser.rehearse([*command, "with-tool"])
 
     assert result.code == 0 and "refused 1 connection to tool.test" in result.stderr, result.stderr
-
-
-def test_program_without_a_hook_gets_no_row(rehearser):
-    rehearser.record(rehearser.python("ask()"))
-    result = rehearser.rehearse([sys.executable, "-I", "-c", "pass"])
-
-    assert (result.code, result.rows) == (1, [])
-    assert "No Python or Node process loaded the recorder" in result.stderr

@@ -3,7 +3,7 @@
 
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Mutex, MutexGuard, Once, PoisonError};
+use std::sync::{Arc, LazyLock, Mutex, MutexGuard, Once, PoisonError};
 
 use crate::cli::input::regular_file;
 use crate::engine::SortedSet;
@@ -14,14 +14,16 @@ pub(in crate::cli) const EXIT_CODE: u8 = 130;
 /// True if the command polls `is_requested`, and so can stop by itself.
 static IS_POLLED: AtomicBool = AtomicBool::new(false);
 /// True once a signal has asked the command to stop.
-static REQUESTED: AtomicBool = AtomicBool::new(false);
+static REQUESTED: LazyLock<Arc<AtomicBool>> = LazyLock::new(Arc::default);
+/// True while no number of signals may end the process.
+static IS_DEFERRED: AtomicBool = AtomicBool::new(false);
 /// The temporary files that are being written.
 static UNFINISHED: Mutex<SortedSet<PathBuf>> = Mutex::new(SortedSet::new());
 
 fn handle_signal() {
     if IS_POLLED.load(Ordering::Relaxed) {
         let was_requested_before = REQUESTED.swap(true, Ordering::Relaxed);
-        if !was_requested_before {
+        if !was_requested_before || IS_DEFERRED.load(Ordering::Relaxed) {
             return;
         }
     }
@@ -37,6 +39,20 @@ fn handle_signal() {
 pub(in crate::cli) fn listen() {
     IS_POLLED.store(true, Ordering::Relaxed);
     install_handler();
+}
+
+/// Like [`listen`], for work that must clean up after itself. Until it returns, a repeated signal does not end the
+/// process either. SIGQUIT also becomes a request to stop.
+pub(in crate::cli) fn deferred<R>(work: impl FnOnce() -> R) -> R {
+    IS_DEFERRED.store(true, Ordering::Relaxed);
+    listen();
+    // This fails only for an invalid signal.
+    #[cfg(unix)]
+    let _ = signal_hook::flag::register(signal_hook::consts::SIGQUIT, Arc::clone(&REQUESTED));
+
+    let result = work();
+    IS_DEFERRED.store(false, Ordering::Relaxed);
+    result
 }
 
 /// Under `nohup`, blocks SIGHUP, which the handler would otherwise catch. Call this before any thread starts, so that all

@@ -25,6 +25,7 @@ const HOOKS: &[(&str, &str)] = &[
     ("python/_brooks_record/stand_in.py", include_str!("hooks/python/_brooks_record/stand_in.py")),
     ("python/_brooks_record/taps.py", include_str!("hooks/python/_brooks_record/taps.py")),
     ("python/_brooks_record/wire.py", include_str!("hooks/python/_brooks_record/wire.py")),
+    ("python/_brooks_record/working_copy.py", include_str!("hooks/python/_brooks_record/working_copy.py")),
     ("node/preload.cjs", include_str!("hooks/node/preload.cjs")),
     ("node/calls.cjs", include_str!("hooks/node/calls.cjs")),
     ("node/content.cjs", include_str!("hooks/node/content.cjs")),

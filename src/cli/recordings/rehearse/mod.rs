@@ -2,49 +2,53 @@
 //!
 //! The hooks of `brooks record` send each call to the server in `stand_in`, and record it as usual. The result is a
 //! series, which is printed as `brooks sweep` prints it.
+//!
+//! | job | module |
+//! |---|---|
+//! | one run, and whether it counts | `run`, `distrust` |
+//! | protect the user's files | `working_copy`, `output` |
+//! | keep the program from the provider | `environment`, `proxy`, `providers` |
+//! | read its output, and end its processes | `process`, `process_tree` |
+//! | answer its calls | `stand_in`, `wire` |
 
 mod distrust;
-mod http;
+mod environment;
+mod output;
 mod process;
+mod process_tree;
+mod providers;
+mod proxy;
+mod run;
 mod stand_in;
+mod wire;
+mod working_copy;
 
-use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::io::BufReader;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 use std::sync::{Arc, Mutex};
 
-use self::distrust::Distrust;
-use self::process::Process;
-use self::stand_in::{Replies, StandIn};
+use self::output::Output;
+use self::providers::ProviderHosts;
+use self::proxy::{NetworkPolicy, Routes};
+use self::run::{Outcome, Rehearsal};
+use self::stand_in::Replies;
+use self::working_copy::{CopyError, CopyPlan};
 use crate::cli::args::{PageArgs, PriceArgs, file_of};
-use crate::cli::atomic_file;
 use crate::cli::input::prices::Billing;
 use crate::cli::input::regular_file;
-use crate::cli::recordings::record::hook_folder::HookFolder;
-use crate::cli::recordings::record::launch::{self, RunClock, Sizes};
-use crate::cli::recordings::record::output::{self, shown};
-use crate::cli::recordings::record::replies::KEY_VARIABLES;
-use crate::cli::recordings::record::summary;
+use crate::cli::recordings::record::launch::Sizes;
+use crate::cli::recordings::record::output::{shown, what_is_kept};
 use crate::cli::scaling::sweep::series::{self, SeriesFiles};
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::interrupt;
 use crate::cli::terminal::progress::Progress;
 use crate::experiment::scenario_notes::NO_EFFECT;
-use crate::problem::{Note, first_few, one_line, plural};
-use crate::report::render::number;
+use crate::problem::{Note, first_few};
 use crate::scenario::MinuteLimits;
-use crate::trace::recorder::RecordedProgram;
 use crate::trace::rehearsal::{ReplyFile, ReplyFileError, TypedLimits};
 
-const DUMMY_KEY: &str = "brooks-rehearsal";
-/// Clients read these in either case.
-const PROXY_VARIABLES: [&str; 3] = ["http_proxy", "https_proxy", "all_proxy"];
-const MAX_NAMED_HOSTS: usize = 3;
-/// Replies are late if they take this share longer than planned, and this many seconds longer on average.
-const LATE_SHARE: f64 = 0.15;
-const LATE_SECONDS: f64 = 0.1;
+const MAX_NAMED_FOLDERS: usize = 10;
 
 #[derive(Debug, clap::Args)]
 #[command(override_usage = "brooks rehearse FILE -n SIZES [OPTIONS] -- COMMAND...", after_help = EXAMPLE)]
@@ -55,7 +59,7 @@ pub(in crate::cli) struct RehearseCommand {
     /// Run the command once for each size, such as 2,4,8
     #[arg(short = 'n', long = "agents", value_name = "SIZES")]
     sizes: Sizes,
-    /// File for the calls; only an earlier recording is replaced
+    /// File for the calls; only an earlier rehearsal is replaced
     #[arg(short, long, value_name = "FILE", default_value = "rehearsal.jsonl")]
     output: PathBuf,
     /// Run this shell command before each size, for example to clear a cache
@@ -64,9 +68,12 @@ pub(in crate::cli) struct RehearseCommand {
     /// Replace the provider's stated limits: 50 for requests a minute, requests=50,tokens=450k, or none
     #[arg(long, value_name = "LIMITS", value_parser = parse_limits)]
     rate_limit: Option<TypedLimits>,
-    /// Let the program's tools connect to other machines
+    /// Let the program's tools connect to other machines, except model providers
     #[arg(long)]
     allow_network: bool,
+    /// Run in the working folder itself, instead of a fresh copy for each size
+    #[arg(long)]
+    in_place: bool,
     /// Print only what the screen shows, with --format csv or json
     #[arg(long)]
     brief: bool,
@@ -89,9 +96,8 @@ Example:
   brooks rehearse team.replies -n 2,4,8 -- python team.py {n\x1b[0m}
 
 The program really runs, in real time, and its tools act. -v shows its output.
-Its model calls are redirected, and other connections beyond this machine are
-refused. This cannot stop curl, other languages or python -I. A gateway on this
-machine, or --allow-network, lets through unrecorded calls, such as for images.";
+It runs in a copy of the working folder, with dummy keys. Its model calls are
+redirected, and other connections beyond this machine are refused.";
 
 fn parse_limits(text: &str) -> Result<TypedLimits, String> {
     let mut limits = TypedLimits::default();
@@ -106,19 +112,71 @@ fn parse_limits(text: &str) -> Result<TypedLimits, String> {
 }
 
 pub(in crate::cli) fn rehearse(console: &Console, args: &RehearseCommand) -> CommandResult {
+    let output = Output::claim(&args.output)?;
+    let result = rehearse_to(console, args, &output);
+    if let Some(path) = output.earlier_rehearsal() {
+        console.status(&format!("The earlier rehearsal was moved to {}, so that no check reads it.", shown(path)));
+    }
+    result
+}
+
+fn rehearse_to(console: &Console, args: &RehearseCommand, output: &Output<'_>) -> CommandResult {
     args.sizes.check_placeholder(&args.words)?;
     let replies = Arc::new(open_replies(&args.replies)?);
-    atomic_file::refuse_input(&args.output)?;
-    output::check(&args.output)?;
     // A bad file of prices should not be found only after the runs.
     Billing::new(&args.prices)?;
+    let routes = args.allow_network.then(Routes::from_environment).transpose();
+    let routes = routes.map_err(|error| Failure::Usage(error.to_string()))?;
 
-    interrupt::listen();
-    console.status(
-        "The program really runs: its tools act, and its files and caches get replies that may belong to other prompts.",
-    );
-    let progress = Progress::by_sizes(console, args.sizes.0.len());
-    let rehearsal = Rehearsal { console, args, replies, progress };
+    let rehearsal = Rehearsal {
+        console,
+        copy_plan: plan_copy(console, args)?,
+        progress: Progress::by_sizes(console, args.sizes.0.len()),
+        words: &args.words,
+        prepare: args.prepare.as_deref(),
+        replies,
+        limits: args.rate_limit.clone(),
+        network: Arc::new(NetworkPolicy { providers: Arc::new(ProviderHosts::from_environment()), routes }),
+    };
+    let result = interrupt::deferred(|| run_sizes(&rehearsal, args, output));
+    rehearsal.progress.finish();
+
+    let (finished_runs, mut failures) = result?;
+    if finished_runs == 0 {
+        failures.push(what_is_kept(&args.output, 0));
+    } else {
+        print_series(console, args)?;
+    }
+    if failures.is_empty() { Ok(()) } else { Err(Failure::Finding(failures.join("\n"))) }
+}
+
+/// Says where the program will run, and plans the copy unless that is the working folder itself.
+fn plan_copy(console: &Console, args: &RehearseCommand) -> Result<Option<CopyPlan>, Failure> {
+    if args.in_place {
+        console.status(
+            "The program really runs: its tools act, and its files and caches get replies that may belong to other \
+             prompts.",
+        );
+        return Ok(None);
+    }
+
+    let plan =
+        CopyPlan::for_current_folder().map_err(|error| run::cannot_copy(CopyError { path: ".".into(), error }))?;
+    console.status("The program really runs, and its tools act. Each size gets a fresh copy of this folder.");
+    let large = first_few(plan.large_folders().into_iter().map(shown), MAX_NAMED_FOLDERS).join(", ");
+    if !large.is_empty() {
+        let text = format!("large folders are linked instead of copied, so the program can change them: {large}");
+        console.tell(Note::new("rehearsal", text));
+    }
+    Ok(Some(plan))
+}
+
+/// Saves the runs as they finish. Returns their number, and the reason for each size that has no result.
+fn run_sizes(
+    rehearsal: &Rehearsal<'_>,
+    args: &RehearseCommand,
+    output: &Output<'_>,
+) -> Result<(usize, Vec<String>), Failure> {
     let mut runs = Vec::new();
     let mut failures = Vec::new();
     for (done, &size) in args.sizes.0.iter().enumerate() {
@@ -126,26 +184,21 @@ pub(in crate::cli) fn rehearse(console: &Console, args: &RehearseCommand) -> Com
         match rehearsal.run(size)? {
             Outcome::Finished(calls) => {
                 runs.push(*calls);
-                output::save(&args.output, &runs)?;
+                output.save(&runs)?;
             }
-            Outcome::Distrusted(reason) => failures.push(reason.describe(size, &rehearsal.replies.index)),
+            Outcome::Distrusted(reason) => {
+                failures.push(reason.describe(size, &rehearsal.replies.index));
+                if reason.may_have_reached_provider() {
+                    break;
+                }
+            }
             Outcome::Interrupted => {
-                rehearsal.progress.finish();
-                failures
-                    .push(format!("Interrupted at size {size}. {}", output::what_is_kept(&args.output, runs.len())));
+                failures.push(format!("Interrupted at size {size}. {}", what_is_kept(&args.output, runs.len())));
                 return Err(Failure::Interrupted(failures.join("\n")));
             }
         }
     }
-    rehearsal.progress.finish();
-
-    if runs.is_empty() {
-        failures.push(output::what_is_kept(&args.output, 0));
-    } else {
-        drop(runs);
-        print_series(console, args)?;
-    }
-    if failures.is_empty() { Ok(()) } else { Err(Failure::Finding(failures.join("\n"))) }
+    Ok((runs.len(), failures))
 }
 
 fn print_series(console: &Console, args: &RehearseCommand) -> CommandResult {
@@ -176,145 +229,5 @@ fn open_replies(path: &Path) -> Result<Replies, Failure> {
             "{}: {error}. To record the replies: brooks record --replies FILE -- COMMAND",
             shown(path)
         ))),
-    }
-}
-
-enum Outcome {
-    Finished(Box<RecordedProgram>),
-    Distrusted(Distrust),
-    Interrupted,
-}
-
-struct Rehearsal<'a> {
-    console: &'a Console,
-    args: &'a RehearseCommand,
-    replies: Arc<Replies>,
-    progress: Progress,
-}
-
-impl Rehearsal<'_> {
-    fn run(&self, size: u32) -> Result<Outcome, Failure> {
-        if let Some(line) = &self.args.prepare {
-            let (code, process) = self.run_to_end(process::in_shell(&launch::with_size(line, size)), &|| false)?;
-            let last_lines = process.into_last_lines();
-            if let Some(code) = code.filter(|&code| code != 0) {
-                return Ok(Outcome::Distrusted(Distrust::PreparationFailed { code, last_lines }));
-            }
-        }
-        if interrupt::is_requested() {
-            return Ok(Outcome::Interrupted);
-        }
-
-        let folder = HookFolder::create()?;
-        let stand_in = StandIn::start(&self.replies, size, self.args.rate_limit.clone())
-            .map_err(|error| Failure::Io { path: "127.0.0.1".into(), error })?;
-        let mut command = launch::command_at(&self.args.words, Some(size));
-        folder.add_hooks_to(&mut command)?;
-        self.isolate(&mut command, &stand_in);
-
-        let clock = RunClock::start();
-        let (code, process) = self.run_to_end(command, &|| {
-            self.progress.count_calls(size, stand_in.answered());
-            stand_in.fault().is_some()
-        })?;
-        let mut label = clock.stop(Some(size));
-        label.recorded_peak = self.replies.index.peak_of_other_sizes(size);
-        let last_lines = process.into_last_lines();
-
-        let mut calls = folder.read()?;
-        calls.label = Some(label);
-        for note in
-            summary::notes_on_hooks(&calls.hooks).into_iter().chain(note_on_refusals(size, &calls.hooks.refused))
-        {
-            self.console.tell(note);
-        }
-
-        let seconds = [stand_in.planned_seconds(), calls.rehearsed_seconds()];
-        if let Some(note) = note_on_late_replies(size, stand_in.answered(), seconds) {
-            self.console.tell(note);
-        }
-
-        let distrust = match (code, stand_in.fault()) {
-            (_, Some(fault)) => Some(Distrust::Stopped(fault)),
-            (None, None) => return Ok(Outcome::Interrupted),
-            (Some(0), None) => Distrust::of_calls(&calls, stand_in.answered(), &self.replies.index, size),
-            (Some(code), None) => {
-                Some(Distrust::ProgramFailed { code, last_lines, rate_limited: calls.rate_limited() })
-            }
-        };
-        Ok(distrust.map_or_else(|| Outcome::Finished(Box::new(calls)), Outcome::Distrusted))
-    }
-
-    /// Returns the exit code, unless the command was stopped by `must_stop` or by Ctrl-C.
-    fn run_to_end(
-        &self,
-        command: Command,
-        must_stop: &dyn Fn() -> bool,
-    ) -> Result<(Option<i32>, Process<'_>), Failure> {
-        let program = PathBuf::from(command.get_program());
-        let mut process =
-            Process::start(self.console, command).map_err(|error| launch::cannot_start(&program, &error))?;
-        let code = process.wait(&|| must_stop() || interrupt::is_requested());
-        Ok((code.map_err(|error| Failure::Io { path: program, error })?, process))
-    }
-
-    /// Tells the hooks where the stand-in is, and takes the keys and the proxies away.
-    fn isolate(&self, command: &mut Command, stand_in: &StandIn) {
-        command.env("BROOKS_STAND_IN", stand_in.server.variable());
-        if !self.args.allow_network {
-            command.env("BROOKS_OFFLINE", "1");
-        }
-
-        // A program may choose its provider by the keys that it finds.
-        for name in KEY_VARIABLES {
-            if self.replies.index.had_variable(name) {
-                command.env(name, DUMMY_KEY);
-            } else {
-                command.env_remove(name);
-            }
-        }
-        for (name, _) in std::env::vars_os() {
-            if PROXY_VARIABLES.iter().any(|proxy| name.eq_ignore_ascii_case(proxy)) {
-                command.env_remove(name);
-            }
-        }
-    }
-}
-
-/// Compares the summed times of the calls with those that the stand-in had planned.
-fn note_on_late_replies(size: u32, calls: usize, [planned, measured]: [f64; 2]) -> Option<Note> {
-    let delay = measured - planned;
-    if calls == 0 || delay <= (LATE_SHARE * planned).max(LATE_SECONDS * calls as f64) {
-        return None;
-    }
-    let [planned, measured] = [planned, measured].map(|seconds| number::seconds(seconds / calls as f64));
-    let text = format!(
-        "at size {size}, a call took {measured} instead of the recorded {planned}. The machine may have been busy, so \
-         that this size seems too slow"
-    );
-    Some(Note::warning("rehearsal", text))
-}
-
-fn note_on_refusals(size: u32, refused: &BTreeMap<String, usize>) -> Option<Note> {
-    if refused.is_empty() {
-        return None;
-    }
-    let connections = plural(refused.values().sum::<usize>(), "connection");
-    let hosts = first_few(refused.keys().map(|host| one_line(host).into_owned()), MAX_NAMED_HOSTS).join(", ");
-    let text = format!(
-        "at size {size}, refused {connections} to {hosts}. If the program's tools need the network, add --allow-network"
-    );
-    Some(Note::warning("rehearsal", text))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::note_on_late_replies;
-
-    #[test]
-    fn replies_are_late_only_beyond_both_limits() {
-        for (seconds, is_late) in [([10.0, 12.0], true), ([10.0, 11.2], false), ([1.0, 1.9], false)] {
-            assert_eq!(note_on_late_replies(8, 10, seconds).is_some(), is_late, "{seconds:?}");
-        }
     }
 }

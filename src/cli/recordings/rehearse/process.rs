@@ -1,18 +1,16 @@
-//! Runs a command without a terminal and in a process group of its own, so that it can be stopped with its children.
+//! Runs a command without a terminal, and keeps the last lines of its output.
 
 use std::collections::VecDeque;
 use std::io::{BufRead, BufReader, PipeReader, Read, Result as IoResult};
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, sync_channel};
 use std::time::{Duration, Instant};
 
+use super::process_tree::ProcessTree;
 use crate::cli::recordings::record::launch::exit_code;
 use crate::cli::terminal::console::Console;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
-/// A stopped program has this long to clean up.
-#[cfg(unix)]
-const TIME_TO_END: Duration = Duration::from_secs(1);
 /// The rest of the output is awaited for this long, because a process that outlives the command may hold the pipe.
 const TIME_TO_DRAIN: Duration = Duration::from_millis(300);
 const KEPT_LINES: usize = 12;
@@ -22,29 +20,26 @@ const MAX_WAITING_LINES: usize = 4096;
 
 pub(super) struct Process<'a> {
     console: &'a Console,
-    child: Child,
     lines: Receiver<String>,
     last_lines: VecDeque<String>,
 }
 
-impl Process<'_> {
-    pub(super) fn start(console: &Console, mut command: Command) -> IoResult<Process<'_>> {
+impl<'a> Process<'a> {
+    pub(super) fn start(console: &'a Console, mut command: Command, tree: &mut ProcessTree) -> IoResult<Process<'a>> {
         let (reader, writer) = std::io::pipe()?;
         let (sender, lines) = sync_channel(MAX_WAITING_LINES);
         std::thread::Builder::new().spawn(move || send_lines(reader, &sender))?;
 
         command.stdin(Stdio::null()).stdout(writer.try_clone()?).stderr(writer);
-        #[cfg(unix)]
-        std::os::unix::process::CommandExt::process_group(&mut command, 0);
-        Ok(Process { console, child: command.spawn()?, lines, last_lines: VecDeque::new() })
+        tree.spawn(&mut command)?;
+        Ok(Process { console, lines, last_lines: VecDeque::new() })
     }
 
-    /// Waits for the end and returns the exit code, or stops the program and returns `None` once `must_stop` is true.
-    pub(super) fn wait(&mut self, must_stop: &dyn Fn() -> bool) -> IoResult<Option<i32>> {
+    /// Waits for the end and returns the exit code, or returns `None` once `must_stop` is true.
+    pub(super) fn wait(&mut self, tree: &mut ProcessTree, must_stop: &dyn Fn() -> bool) -> IoResult<Option<i32>> {
         loop {
-            let status = self.child.try_wait()?;
+            let status = tree.try_wait()?;
             if must_stop() {
-                self.stop()?;
                 return Ok(None);
             }
             if let Some(status) = status {
@@ -79,32 +74,6 @@ impl Process<'_> {
             }
         }
         true
-    }
-
-    #[cfg(unix)]
-    fn stop(&mut self) -> IoResult<()> {
-        use nix::sys::signal::{Signal, killpg};
-
-        // The id of a group is not reused while the group has a member.
-        let group = nix::unistd::Pid::from_raw(self.child.id() as i32);
-        let _ = killpg(group, Signal::SIGTERM);
-        let started = Instant::now();
-        while self.child.try_wait()?.is_none() || killpg(group, None).is_ok() {
-            if started.elapsed() > TIME_TO_END {
-                let _ = killpg(group, Signal::SIGKILL);
-                break;
-            }
-            std::thread::sleep(POLL_INTERVAL);
-        }
-        self.child.wait().map(drop)
-    }
-
-    #[cfg(not(unix))]
-    fn stop(&mut self) -> IoResult<()> {
-        // Only this tool ends the children too.
-        let _ = Command::new("taskkill").args(["/T", "/F", "/PID", &self.child.id().to_string()]).output();
-        let _ = self.child.kill();
-        self.child.wait().map(drop)
     }
 }
 

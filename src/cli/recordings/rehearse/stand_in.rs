@@ -9,7 +9,8 @@ use std::time::{Duration, Instant};
 
 use serde_json::json;
 
-use super::http::{self, Response};
+use super::providers::ProviderHosts;
+use super::wire::{self, Response};
 use crate::cli::recordings::record::local_server::{LocalServer, Session};
 use crate::trace::rehearsal::{Decision, Provider, ReplyFile, Request, TypedLimits};
 
@@ -49,15 +50,23 @@ pub(super) struct StandIn {
 struct State {
     replies: Arc<Replies>,
     provider: Mutex<Provider>,
+    /// It learns the hosts that the calls were meant for.
+    hosts: Arc<ProviderHosts>,
     started: Instant,
     first_fault: OnceLock<Fault>,
 }
 
 impl StandIn {
-    pub(super) fn start(replies: &Arc<Replies>, size: u32, limits: Option<TypedLimits>) -> IoResult<StandIn> {
+    pub(super) fn start(
+        replies: &Arc<Replies>,
+        size: u32,
+        limits: Option<TypedLimits>,
+        hosts: &Arc<ProviderHosts>,
+    ) -> IoResult<StandIn> {
         let state = Arc::new(State {
             replies: Arc::clone(replies),
             provider: Mutex::new(Provider::new(&replies.index, size, limits)),
+            hosts: Arc::clone(hosts),
             started: Instant::now(),
             first_fault: OnceLock::new(),
         });
@@ -87,16 +96,20 @@ impl State {
     /// Answers the requests of one connection until it ends.
     fn serve(&self, mut stream: &TcpStream, session: &Session) {
         let _ = stream.set_nodelay(true);
-        let prefix = format!("/{}", session.secret);
+        let prefix = format!("/{}/@", session.secret);
         let mut reader = BufReader::new(stream);
-        while let Some(head) = http::read_head(&mut reader) {
+        while let Some(head) = wire::read_head(&mut reader) {
             let arrived = Instant::now();
-            let Some(path) = head.path.strip_prefix(&prefix).filter(|_| !session.is_over()) else {
+            let Some(address) = head.path().strip_prefix(&prefix).filter(|_| !session.is_over()) else {
                 let _ = refusal(403, "This server answers only the program that it rehearses.").send(&mut stream);
                 return;
             };
-            let Some(body) = http::read_body(&mut reader, &head) else { return };
-            if self.answer(path, &body, arrived, &mut stream).is_err() || head.is_last {
+            // The hook has put the original host before the path, if the call was meant for HTTPS.
+            let (host, path) = address.split_at(address.find('/').unwrap_or(0));
+            self.hosts.add(&format!("https://{host}"));
+
+            let Some(body) = wire::read_body(&mut reader, &head) else { return };
+            if self.answer(path, &body, arrived, &mut stream).is_err() || head.is_last() {
                 return;
             }
         }

@@ -6,18 +6,32 @@ const { report } = require("./calls.cjs");
 
 // A connection to an unspecified address stays on this machine.
 const LOCAL_HOST = /^((.+\.)?localhost\.?|(::ffff:)?127(\.\d+)+|::1?|0\.0\.0\.0)$/i;
-const MAX_NAME_CHARACTERS = 100;
+const MAX_NAME_CHARACTERS = 253;
+// Each may have one `*`. Under --allow-network, they are only the hosts of model providers.
+const REFUSED_HOSTS = (process.env.BROOKS_REFUSED_HOSTS ?? "*").split(",");
 
 /**
- * Returns the host in the arguments of `Socket.connect`, unless it is this machine.
+ * @param {string} host
+ * @param {string} pattern
+ */
+function matches(host, pattern) {
+  const [start, end] = pattern.split("*");
+  return end === undefined ? host === start : host.startsWith(start) && host.slice(start.length).endsWith(end);
+}
+
+/**
+ * Returns the host in the arguments of `Socket.connect`, if it must be refused.
  * @param {any[]} args
  * @returns {string | undefined}
  */
-function remoteHost(args) {
+function refusedHost(args) {
   // `net.connect` passes its arguments as one array.
   const [first, second] = Array.isArray(args[0]) ? args[0] : args;
   const { host, path } = typeof first === "object" && first !== null ? first : { host: second, path: undefined };
-  return !path && typeof host === "string" && host !== "" && !LOCAL_HOST.test(host) ? host : undefined;
+  if (path || typeof host !== "string" || host === "" || LOCAL_HOST.test(host)) return undefined;
+
+  const name = host.toLowerCase().replace(/\.$/, "");
+  return REFUSED_HOSTS.some((pattern) => matches(name, pattern)) ? name : undefined;
 }
 
 function guardSockets() {
@@ -28,12 +42,12 @@ function guardSockets() {
    * @param {any[]} args
    */
   function guarded(...args) {
-    const host = remoteHost(args);
+    const host = refusedHost(args);
     if (host === undefined) return Reflect.apply(connect, this, args);
 
     const name = host.slice(0, MAX_NAME_CHARACTERS);
     report("refused", name);
-    const error = new Error(`brooks rehearse refused a connection to ${name}; --allow-network permits it`);
+    const error = new Error(`brooks rehearse refused a connection to ${name}`);
     // Writes wait while a socket connects, and the caller has yet to add its listeners.
     Object.assign(this, { connecting: true });
     setImmediate(() => this.destroy(Object.assign(error, { code: "ECONNREFUSED" })));
@@ -42,4 +56,4 @@ function guardSockets() {
   Socket.prototype.connect = guarded;
 }
 
-module.exports = { guardSockets, remoteHost };
+module.exports = { guardSockets, refusedHost };

@@ -257,6 +257,6 @@ if (IS_REHEARSAL) {
   redirectFetch();
   redirectHttp();
 }
-if (process.env.BROOKS_OFFLINE) require("./guard.cjs").guardSockets();
+if (process.env.BROOKS_REFUSED_HOSTS) require("./guard.cjs").guardSockets();
 process.on("exit", finishOpenCalls);
 report("loaded", "node");

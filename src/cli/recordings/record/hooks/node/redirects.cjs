@@ -62,7 +62,8 @@ function redirectHttp() {
       const hasUrl = typeof args[0] === "string" || args[0] instanceof URL;
       const given = args.slice(hasUrl ? 1 : 0).find((arg) => typeof arg === "object");
       const options = { ...(hasUrl ? urlToHttpOptions(new URL(args[0])) : {}), ...given };
-      const path = movedPath(options.method ?? "GET", options.path ?? "/");
+      const server = `${library === https ? "https" : "http"}://${options.hostname ?? options.host}`;
+      const path = movedPath(options.method ?? "GET", options.path ?? "/", undefined, server);
       if (!path) return Reflect.apply(send, library, args);
 
       const address = { protocol: "http:", host: HOST, hostname: HOST, port: PORT, path, socketPath: undefined };

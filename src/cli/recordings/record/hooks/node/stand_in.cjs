@@ -9,6 +9,8 @@ const [PORT, TOKEN] = (process.env.BROOKS_STAND_IN ?? "").split("/");
 const ORIGIN = `http://${HOST}:${PORT}`;
 // The stand-in answers only paths that start with this secret.
 const PREFIX = `/${TOKEN}/`;
+// The path also names the host that the call was meant for, to which brooks then refuses other requests.
+const HTTPS_HOST = /^https:\/\/(?:[^/@]*@)?([\w.-]+)/;
 
 /**
  * MCP servers and chat services have the same paths as models, but their requests have no model and no prompt.
@@ -26,11 +28,13 @@ function isForOtherService(path, body) {
  * @param {string} method
  * @param {string} url it may be only a path
  * @param {unknown} [body] if it is known
+ * @param {string} [server] its URL, if `url` is only a path
  */
-function movedPath(method, url, body) {
+function movedPath(method, url, body, server = "") {
   const [path] = url.replace(/^\w+:\/\/[^/]*/, "").split(/[?#]/);
   if (!PORT || path.startsWith(PREFIX) || !isModelCall(method, path) || isForOtherService(path, body)) return undefined;
-  return PREFIX + path.replace(/^\/+/, "");
+  const provider = (url.startsWith("/") ? server : url).match(HTTPS_HOST)?.[1] ?? "";
+  return `${PREFIX}@${provider}/${path.replace(/^\/+/, "")}`;
 }
 
 module.exports = { HOST, ORIGIN, PORT, movedPath };

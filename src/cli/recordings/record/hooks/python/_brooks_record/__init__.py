@@ -113,10 +113,14 @@ class Finder:
 
 
 def install() -> None:
-    if os.environ.get("BROOKS_OFFLINE"):
+    if os.environ.get("BROOKS_REFUSED_HOSTS"):
         from . import guard
 
         sys.addaudithook(guard.audit)
+    if os.environ.get("BROOKS_COPY"):
+        from . import working_copy
+
+        working_copy.redirect_imports()
 
     sys.meta_path.insert(0, Finder())
     for name in LIBRARIES:

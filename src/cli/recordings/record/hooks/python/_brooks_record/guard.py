@@ -1,9 +1,12 @@
 """Refuses connections beyond this machine during `brooks rehearse`. guard.cjs does the same for Node.
 
-It sees only Python's own sockets, and not those of uvloop, gRPC or another library in C or Rust.
+It sees only Python's own sockets, and not those of uvloop, gRPC or another library in C or Rust. Those
+are left to the proxy variables.
 """
 
 from __future__ import annotations
+
+import os
 
 from .events import report
 
@@ -13,15 +16,21 @@ if TYPE_CHECKING:
 
 # A server listens on the unspecified addresses, and a connection to them stays on this machine.
 LOCAL_NAMES = {"", "localhost", "::1", "::", "0.0.0.0"}
-MAX_NAME_CHARACTERS = 100
+MAX_NAME_CHARACTERS = 253
+# Each may have one `*`. Under --allow-network, they are only the hosts of model providers.
+REFUSED_HOSTS = os.environ.get("BROOKS_REFUSED_HOSTS", "*").split(",")
 
 
 def is_local(host: str) -> bool:
-    host = host.lower().rstrip(".")
     if host in LOCAL_NAMES or host.endswith(".localhost"):
         return True
     numbers = host.replace("::ffff:", "", 1).split(".")
     return numbers[0] == "127" and all(number.isdigit() for number in numbers)
+
+
+def matches(host: str, pattern: str) -> bool:
+    start, star, end = pattern.partition("*")
+    return host.startswith(start) and host[len(start) :].endswith(end) if star else host == pattern
 
 
 def host_of(event: str, args: tuple[Any, ...]) -> object:
@@ -40,9 +49,12 @@ def audit(event: str, args: tuple[Any, ...]) -> None:
     host = host_of(event, args)
     if isinstance(host, (bytes, bytearray)):
         host = host.decode(errors="replace")
-    if not isinstance(host, str) or is_local(host):
+    if not isinstance(host, str):
+        return
+    host = host.lower().rstrip(".")
+    if is_local(host) or not any(matches(host, pattern) for pattern in REFUSED_HOSTS):
         return
 
     name = "".join(letter for letter in host[:MAX_NAME_CHARACTERS] if letter.isalnum() or letter in ".:-_")
     report("refused", name)
-    raise ConnectionRefusedError(f"brooks rehearse refused a connection to {name}; --allow-network permits it")
+    raise ConnectionRefusedError(f"brooks rehearse refused a connection to {name}")

@@ -42,6 +42,26 @@ def bypass_proxies(client_class: Any) -> None:
     client_class._transport_for_url = wrapper
 
 
+def share_certificates(httpx: Any) -> None:
+    """Each client loads the certificates again for each proxy variable, which would make the rehearsal too slow."""
+    default_context = functools.lru_cache(httpx.create_ssl_context)
+
+    def share(transport_class: Any) -> None:
+        create = transport_class.__init__
+
+        @functools.wraps(create)
+        def wrapper(transport: Any, *args: Any, **options: Any) -> None:
+            has_defaults = not args and options.get("verify", True) is True and not options.get("cert")
+            if has_defaults and options.get("proxy") is not None:
+                options["verify"] = default_context(trust_env=options.get("trust_env", True))
+            create(transport, *args, **options)
+
+        transport_class.__init__ = wrapper
+
+    share(httpx.HTTPTransport)
+    share(httpx.AsyncHTTPTransport)
+
+
 def redirect_httpx(httpx: Any) -> None:
     send = httpx.Client._send_single_request
     send_async = httpx.AsyncClient._send_single_request
@@ -60,6 +80,7 @@ def redirect_httpx(httpx: Any) -> None:
     httpx.AsyncClient._send_single_request = async_wrapper
     bypass_proxies(httpx.Client)
     bypass_proxies(httpx.AsyncClient)
+    share_certificates(httpx)
 
 
 def redirect_aiohttp(aiohttp: Any) -> None:
@@ -68,7 +89,7 @@ def redirect_aiohttp(aiohttp: Any) -> None:
     @functools.wraps(send)
     async def wrapper(session: Any, method: str, str_or_url: object, **options: Any) -> Any:
         body = options.get("data") if options.get("json") is None else json.dumps(options["json"], default=str)
-        path = moved_path(method, str_or_url, body)
+        path = moved_path(method, str_or_url, body, getattr(session, "_base_url", ""))
         if path is not None:
             str_or_url = ORIGIN + path
         if is_moved(str_or_url):
@@ -116,7 +137,7 @@ def redirect_urllib3(pools: Any) -> None:
 
     @functools.wraps(send)
     def wrapper(pool: Any, method: str, url: str, *args: Any, **options: Any) -> Any:
-        path = moved_path(method, url, options.get("body"))
+        path = moved_path(method, url, options.get("body"), f"{pool.scheme}://{pool.host}")
         if path is None:
             return send(pool, method, url, *args, **options)
         return send(twin_of(pool), method, path, *args, **options)
@@ -131,7 +152,8 @@ def redirect_http_client(client: Any) -> None:
 
     @functools.wraps(putrequest)
     def wrapper(connection: Any, method: str, url: str, *args: Any, **options: Any) -> Any:
-        path = moved_path(method, url)
+        scheme = "https" if connection.default_port == client.HTTPS_PORT else "http"
+        path = moved_path(method, url, server=f"{scheme}://{connection._tunnel_host or connection.host}")
         changes_server = (path is not None) != (connection in moved_connections)
         if changes_server and connection.sock is not None:
             connection.sock.close()

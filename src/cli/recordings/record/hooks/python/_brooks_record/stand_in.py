@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 
 from .content import parse
 from .endpoints import has_prompt, is_model_call, split_url
@@ -13,6 +14,8 @@ PORT = int(_port or 0)
 ORIGIN = f"http://{HOST}:{PORT}"
 # The stand-in answers only paths that start with this secret.
 PREFIX = f"/{_token}/"
+# The path also names the host that the call was meant for, to which brooks then refuses other requests.
+HTTPS_HOST = re.compile(r"https://(?:[^/@]*@)?([\w.-]+)", re.ASCII)
 
 
 def is_moved(url: object) -> bool:
@@ -27,13 +30,14 @@ def is_for_other_service(path: str, body: object) -> bool:
     return any(not has_prompt(path, request) for request in parse(text))
 
 
-def moved_path(method: str, url: object, body: object = None) -> str | None:
+def moved_path(method: str, url: object, body: object = None, server: object = "") -> str | None:
     """Returns the path at `ORIGIN` to which a request must go instead, without TLS or a proxy.
 
     It returns None outside a rehearsal, for a request that is not a model call, and for one that was moved already.
-    `url` may be only a path. Pass the body if it is known.
+    `url` may be only a path. Then pass the URL of its `server`. Pass the body if it is known.
     """
-    path = split_url(url)[1]
+    host, path = split_url(url)
     if not PORT or is_moved(url) or not is_model_call(method, path) or is_for_other_service(path, body):
         return None
-    return PREFIX + path.lstrip("/")
+    provider = HTTPS_HOST.match(str(url if host else server))
+    return f"{PREFIX}@{provider[1] if provider else ''}/{path.lstrip('/')}"

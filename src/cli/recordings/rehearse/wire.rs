@@ -12,12 +12,27 @@ const MAX_BODY_BYTES: u64 = 1 << 28;
 
 /// The part of a request before its body.
 pub(super) struct Head {
-    /// Without the query.
-    pub(super) path: String,
-    /// `None` for a body in chunks.
-    length: Option<u64>,
-    /// True if the client wants the connection to be closed after the response.
-    pub(super) is_last: bool,
+    pub(super) method: String,
+    /// A path with its query. In a request to a proxy, it includes the host.
+    pub(super) target: String,
+    /// The names are in lower case.
+    pub(super) headers: Vec<(String, Vec<u8>)>,
+}
+
+impl Head {
+    /// Returns the target without the query.
+    pub(super) fn path(&self) -> &str {
+        self.target.split('?').next().unwrap_or_default()
+    }
+
+    pub(super) fn header(&self, name: &str) -> Option<&[u8]> {
+        self.headers.iter().find(|(other, _)| other == name).map(|(_, value)| value.as_slice())
+    }
+
+    /// Returns true if the client wants the connection to be closed after the response.
+    pub(super) fn is_last(&self) -> bool {
+        self.header("connection").is_some_and(|value| value.eq_ignore_ascii_case(b"close"))
+    }
 }
 
 /// Returns `None` if the connection has ended, or the request is invalid.
@@ -31,23 +46,16 @@ pub(super) fn read_head(reader: &mut dyn BufRead) -> Option<Head> {
     let mut request = httparse::Request::new(&mut headers);
     request.parse(&bytes).ok().filter(Status::is_complete)?;
 
-    let mut head = Head { path: request.path?.split('?').next()?.to_owned(), length: Some(0), is_last: false };
-    for header in request.headers {
-        let value = header.value.trim_ascii();
-        match header.name.to_ascii_lowercase().as_str() {
-            "content-length" if head.length.is_some() => head.length = Some(str::from_utf8(value).ok()?.parse().ok()?),
-            "transfer-encoding" => head.length = None,
-            "connection" => head.is_last = value.eq_ignore_ascii_case(b"close"),
-            _ => {}
-        }
-    }
-    Some(head)
+    let headers =
+        request.headers.iter().map(|header| (header.name.to_ascii_lowercase(), header.value.trim_ascii().to_vec()));
+    Some(Head { method: request.method?.to_owned(), target: request.path?.to_owned(), headers: headers.collect() })
 }
 
 pub(super) fn read_body(reader: &mut dyn BufRead, head: &Head) -> Option<Vec<u8>> {
     let mut reader = reader.take(MAX_BODY_BYTES);
     let mut body = Vec::new();
-    if let Some(length) = head.length {
+    if head.header("transfer-encoding").is_none() {
+        let length = str::from_utf8(head.header("content-length").unwrap_or(b"0")).ok()?.parse().ok()?;
         return append(&mut reader, length, &mut body).map(|()| body);
     }
 

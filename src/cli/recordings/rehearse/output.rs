@@ -1,0 +1,99 @@
+//! The file of a rehearsal. It replaces only a rehearsal, and an earlier one is never taken for the current one.
+
+use std::fs::File;
+use std::io::{BufRead, BufReader, ErrorKind, Result as IoResult};
+use std::path::{Path, PathBuf};
+
+use serde_json::Value;
+
+use crate::cli::atomic_file::{self, AtomicFile};
+use crate::cli::recordings::record::output::shown;
+use crate::cli::terminal::console::{CommandResult, Failure};
+use crate::trace::recorder::{RecordedProgram, starts_recording};
+
+pub(super) struct Output<'a> {
+    path: &'a Path,
+    /// Where the earlier rehearsal is kept until this one has a result.
+    stale: PathBuf,
+}
+
+impl Output<'_> {
+    /// Moves an earlier rehearsal aside. However this one ends, `check` cannot then pass on the earlier file.
+    pub(super) fn claim(path: &Path) -> Result<Output<'_>, Failure> {
+        if path == Path::new("-") {
+            return Err(Failure::Usage("-o -: this cannot go to standard output; name a file".to_owned()));
+        }
+        refuse_other_file(path)?;
+        // Find out now whether the folder can be written, and not after the first run.
+        drop(AtomicFile::create(path.to_owned())?);
+
+        // A link stays, and its target is moved.
+        let io_failure = |error| Failure::Io { path: path.to_owned(), error };
+        let earlier = if path.is_symlink() { dunce::canonicalize(path).ok() } else { None };
+        let earlier = earlier.as_deref().unwrap_or(path);
+        let stale = earlier.with_added_extension("stale");
+        if path.metadata().is_ok_and(|metadata| metadata.len() > 0) {
+            refuse_other_file(&stale)?;
+            atomic_file::rename(earlier, &stale).map_err(io_failure)?;
+        }
+        Ok(Output { path, stale })
+    }
+
+    pub(super) fn save(&self, runs: &[RecordedProgram]) -> CommandResult {
+        // The program may have written a file of this name.
+        refuse_other_file(self.path)?;
+        let mut file = AtomicFile::create(self.path.to_owned())?;
+        for run in runs {
+            run.write(&mut file).map_err(|error| Failure::Io { path: self.path.to_owned(), error })?;
+        }
+        file.keep()?;
+
+        if let Some(stale) = self.earlier_rehearsal() {
+            std::fs::remove_file(stale).map_err(|error| Failure::Io { path: stale.to_owned(), error })?;
+        }
+        Ok(())
+    }
+
+    /// Returns the earlier rehearsal, if no result has replaced it.
+    pub(super) fn earlier_rehearsal(&self) -> Option<&Path> {
+        let is_kept = self.stale.exists() && is_replaceable(&self.stale).unwrap_or(false);
+        is_kept.then_some(&self.stale)
+    }
+}
+
+fn refuse_other_file(path: &Path) -> CommandResult {
+    if is_replaceable(path).map_err(|error| Failure::Io { path: path.to_owned(), error })? {
+        return Ok(());
+    }
+    Err(Failure::Usage(format!("{} exists and is not a rehearsal; choose another file with -o", shown(path))))
+}
+
+/// Returns true if the file is missing, empty, or a rehearsal.
+fn is_replaceable(path: &Path) -> IoResult<bool> {
+    match path.metadata() {
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(true),
+        Err(error) => Err(error),
+        Ok(metadata) if !metadata.is_file() => Ok(false),
+        Ok(metadata) if metadata.len() == 0 => Ok(true),
+        Ok(_) => is_rehearsal(BufReader::new(File::open(path)?)),
+    }
+}
+
+/// Reads all rows, because a refused call is not marked as rehearsed, and a user may have appended a real run.
+fn is_rehearsal(mut reader: BufReader<File>) -> IoResult<bool> {
+    if !starts_recording(reader.fill_buf()?) {
+        return Ok(false);
+    }
+
+    let mut has_rehearsed_call = false;
+    for line in reader.split(b'\n') {
+        let row: Value = serde_json::from_slice(&line?).unwrap_or_default();
+        let is_rehearsed = row["rehearsed"].is_string();
+        let is_success = matches!(row["status"].as_u64(), Some(200..300));
+        if is_success && !is_rehearsed {
+            return Ok(false);
+        }
+        has_rehearsed_call |= is_rehearsed;
+    }
+    Ok(has_rehearsed_call)
+}
