@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use crate::engine::Time;
-use crate::trace::import::claude_code::lazy_json::Json;
+use crate::trace::import::claude_code::json::Json;
 use crate::trace::import::reported_usage::sum;
 use crate::trace::import::session::{fingerprint, identifier, path, runs_tests};
 use crate::trace::model::Usage;
@@ -313,17 +313,16 @@ fn prompt_source(line: Json<'_>, content: &str) -> PromptSource {
 }
 
 fn parse_tool_result(line: Json<'_>, block: Json<'_>) -> ToolResult {
-    let content = block.raw_text("content").or_else(|| block.list("content").find_map(|part| part.raw_text("text")));
+    let content = block.text("content").or_else(|| block.list("content").find_map(|part| part.text("text")));
     let content = content.unwrap_or_default();
-    // The content still has its escapes, so a backslash begins the `\n` after the code.
-    let exit = content.strip_prefix("Exit code ").and_then(|rest| rest.split([' ', '\\']).next());
+    let exit = content.strip_prefix("Exit code ").and_then(|rest| rest.split_whitespace().next());
 
     // A result without the id of its tool may name the line that requested the tool. `add_block` gives the id `UUID.0`
     // to the first tool of that line, if the tool has no id of its own.
     let id = identifier_at(block, "tool_use_id")
         .or_else(|| identifier_at(line, "sourceToolAssistantUUID").map(|uuid| format!("{uuid}.0")));
     let is_denied = line.text("toolDenialKind") == Some("user-rejected")
-        || line.raw_text("toolUseResult").is_some_and(|result| result.starts_with("User rejected tool use"))
+        || line.text("toolUseResult").is_some_and(|result| result.starts_with("User rejected tool use"))
         || content.starts_with("The user doesn't want to proceed with this tool use");
 
     ToolResult {

@@ -10,14 +10,14 @@ use serde_json::{Value, json};
 
 use crate::engine::{OrderBy, Time};
 use crate::problem::plural;
-use crate::table::json::{text, value_of};
+use crate::table::json::text;
 use crate::table::name_words::is_listed;
 use crate::table::timestamp;
 use crate::table::{ImportContext, SourceFile};
 use crate::team::AgentId;
 use crate::trace::builder::Builder;
 use crate::trace::import::claude_code::agent::{SessionFacts, StepBuilder};
-use crate::trace::import::claude_code::lazy_json::Json;
+use crate::trace::import::claude_code::json::Json;
 use crate::trace::import::claude_code::line::{self, AgentTotals, Event, EventKind, PromptSource, SharedTask};
 use crate::trace::import::drift::Drift;
 use crate::trace::import::session::{self, Ids, Member, identifier};
@@ -183,9 +183,9 @@ impl Session {
 
     /// Skips a line. An unknown kind of line is recorded, because it may show that the format has changed.
     fn skip(&mut self, kind: &str, line: Json<'_>) {
-        // Irrelevant lines are frequent and can be long, so only unknown ones are decoded.
+        // Irrelevant lines are frequent and can be long, so only unknown ones are copied.
         if !is_listed(kind, IRRELEVANT) {
-            self.drift.skip(kind, &value_of(line.source().as_bytes()).unwrap_or_default(), "");
+            self.drift.skip(kind, &serde_json::to_value(line.0).unwrap_or_default(), "");
         }
     }
 

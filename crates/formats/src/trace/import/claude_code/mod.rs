@@ -5,14 +5,14 @@
 //! its block was complete. A call therefore starts with the input it answers and ends with its last block.
 
 mod agent;
-mod lazy_json;
+mod json;
 mod line;
 mod log;
 
 use crate::engine::{OrderBy, SortedMap, SortedSet};
-use crate::table::json::{parse_lines, text_of};
+use crate::table::json::{parse_lines, repair, text_of};
 use crate::table::{Head, ImportContext, SourceFile};
-use crate::trace::import::claude_code::lazy_json::Index;
+use crate::trace::import::claude_code::json::Json;
 use crate::trace::import::claude_code::log::Session;
 use crate::trace::import::importer::{ImportUnit, connected, mark, units_by_key, values};
 use crate::trace::import::session::{folder, identifier, stem};
@@ -179,9 +179,9 @@ impl LineOwner {
         const LINES_SEARCHED: usize = 100;
         let mut owner = LineOwner::default();
         for line in lines.take(LINES_SEARCHED) {
-            let line = String::from_utf8_lossy(line);
-            let mut index = Index::default();
-            let Some(json) = index.parse(&line) else { continue };
+            let line = repair(line);
+            let Ok(value) = serde_json::from_str(&line) else { continue };
+            let json = Json(&value);
             owner.session_id =
                 owner.session_id.or_else(|| json.text("sessionId").and_then(identifier).map(str::to_owned));
             owner.is_sidechain = owner.is_sidechain.or(json.flag("isSidechain"));
@@ -279,11 +279,10 @@ fn read_session(
         let subagent = if *kind == FileKind::Main { None } else { subagent_name(&file.path) };
         session.begin_file();
         let text = text_of(file, context);
-        let mut index = Index::default();
         // The closure returns whether the line is valid JSON.
         parse_lines(&file.path, &text, context, &mut |number, line, context| {
-            let Some(json) = index.parse(line) else { return false };
-            session.add_line(file, subagent, number, json, context);
+            let Ok(value) = serde_json::from_str(line) else { return false };
+            session.add_line(file, subagent, number, Json(&value), context);
             true
         });
         std::mem::take(&mut session.drift).report(&file.path, context);
