@@ -60,8 +60,8 @@ fn parser_rejects_binary_empty_oversized_and_deeply_nested_input() {
     let mut garbage = vec![0xfe; 4_000_001];
     assert_eq!(told(&garbage), format!("f.yaml: 4000001 bytes; the limit is {MAX_BYTES}"));
     garbage.truncate(1_000);
-    assert_eq!(told(&garbage), "f.yaml:1: byte 0 is not UTF-8 text");
-    assert_eq!(told(b"name: x\nabout: \xff\n"), "f.yaml:2: byte 15 is not UTF-8 text");
+    assert_eq!(told(&garbage), "f.yaml:1: byte 0 is not UTF-8 text; save the file as UTF-8");
+    assert_eq!(told(b"name: x\nabout: \xff\n"), "f.yaml:2: byte 15 is not UTF-8 text; save the file as UTF-8");
     assert_eq!(told(b""), "f.yaml: the document is empty");
     let deep = |n: usize| format!("workload: {}{}", "[".repeat(n), "]".repeat(n));
     assert_eq!(

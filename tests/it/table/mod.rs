@@ -4,5 +4,6 @@ mod answers;
 mod benchmarks;
 mod load_test;
 mod measurements;
+mod parquet_files;
 mod spreadsheets;
 mod units;

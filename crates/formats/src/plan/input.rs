@@ -39,6 +39,7 @@ pub(super) struct PlanInput<'a> {
 impl<'a> PlanInput<'a> {
     pub(super) fn of_file(path: &'a str, bytes: &[u8], read_relative: ReadFile<'a>) -> Result<PlanInput<'a>, Problems> {
         limits::check_bytes(path, bytes.len())?;
+        table::check_encoding(path, bytes)?;
         let mut warnings = Vec::new();
         let content = parse(decode(path, bytes), bytes, &mut warnings)?;
         let input = PlanInput { path, content, warnings, read_relative };
@@ -60,6 +61,7 @@ impl<'a> PlanInput<'a> {
             let bytes = bytes_of(&name, read)?;
             size += bytes.len();
             limits::check_bytes(path, size)?;
+            table::check_encoding(&name, &bytes)?;
             files.push(decode(&name, &bytes));
         }
         Ok(PlanInput { path, content: PlanContent::Folder(files), warnings: Vec::new(), read_relative })

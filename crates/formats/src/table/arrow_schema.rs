@@ -9,13 +9,13 @@ use base64::engine::general_purpose::STANDARD_PAD_INDIFFERENT;
 use crate::problem::TimeUnit;
 
 /// The key of the schema among the metadata of the file.
-pub(super) const KEY: &[u8] = b"ARROW:schema";
+pub(super) const KEY: &str = "ARROW:schema";
 /// The bytes before the length of a message. Old writers omit them.
 const CONTINUATION: [u8; 4] = [0xff; 4];
 /// At most this many fields are visited, because the offsets of a damaged schema may repeat them.
 const MAX_FIELDS: usize = 20_000;
 /// The longest name of a column, in bytes.
-pub(super) const MAX_NAME: usize = 1000;
+const MAX_NAME: usize = 1000;
 
 // The positions of fields in the tables of Message.fbs and Schema.fbs.
 const MESSAGE_HEADER: usize = 2;

@@ -40,10 +40,10 @@ pub(super) fn table_in<'a>(
         TableFormat::Parquet => None,
         // A Markdown page that begins with a link looks like JSON.
         TableFormat::Json => table_in_json(file, wanted_titles, context)
-            .or_else(|| table_in_markdown(&text::decoded(&file.bytes), wanted_titles, context)),
+            .or_else(|| table_in_markdown(&String::from_utf8_lossy(&file.bytes), wanted_titles, context)),
         TableFormat::Csv => format::as_csv(file, context).and_then(|csv| {
             let bytes = text::with_line_feeds(&csv.bytes);
-            let text = text::decoded(&bytes);
+            let text = String::from_utf8_lossy(&bytes);
             table_in_markdown(&text, wanted_titles, context).or_else(|| table_in_text(&text, wanted_titles, context))
         }),
     };

@@ -1,25 +1,27 @@
-//! Text in UTF-16, and byte order marks, which programs on Windows write.
+//! Turns the bytes of a file into UTF-8. A file is UTF-8, or UTF-16 with a byte order mark. Nothing else is guessed.
 
 use std::borrow::Cow;
-use std::io::{self, Read};
+use std::io::{self, Cursor, Read};
+
+use crate::problem::{Problem, Problems};
 
 /// Byte order mark of UTF-8.
 pub(crate) const UTF8_MARK: &[u8] = b"\xef\xbb\xbf";
+/// What to do about a file in another encoding.
+pub(crate) const SAVE_AS_UTF8: &str = "save the file as UTF-8";
 /// Bytes of UTF-16 that are converted at a time.
 const CHUNK: u64 = 64 << 10;
 
 /// Order of the two bytes of a unit of UTF-16.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ByteOrder {
-    /// The low byte first, as on Windows.
+pub(crate) enum ByteOrder {
     Little,
-    /// The high byte first.
     Big,
 }
 
 impl ByteOrder {
     /// Returns the byte order of text that begins with the mark of UTF-16, or `None` for any other text.
-    pub fn marked(text: &[u8]) -> Option<ByteOrder> {
+    pub(crate) fn marked(text: &[u8]) -> Option<ByteOrder> {
         match text {
             [0xff, 0xfe, ..] => Some(ByteOrder::Little),
             [0xfe, 0xff, ..] => Some(ByteOrder::Big),
@@ -27,19 +29,23 @@ impl ByteOrder {
         }
     }
 
+    fn unit(self, bytes: [u8; 2]) -> u16 {
+        match self {
+            ByteOrder::Little => u16::from_le_bytes(bytes),
+            ByteOrder::Big => u16::from_be_bytes(bytes),
+        }
+    }
+
     /// Converts UTF-16 to UTF-8 without a mark.
-    pub fn to_utf8(self, text: &[u8]) -> Vec<u8> {
-        let unit = match self {
-            ByteOrder::Little => u16::from_le_bytes,
-            ByteOrder::Big => u16::from_be_bytes,
-        };
-        let units = text.chunks_exact(2).filter_map(|pair| Some(unit([*pair.first()?, *pair.get(1)?])));
-        let text = char::decode_utf16(units).map(|c| c.unwrap_or(char::REPLACEMENT_CHARACTER));
-        text.skip_while(|&c| c == '\u{feff}').collect::<String>().into_bytes()
+    pub(crate) fn to_utf8(self, text: &[u8]) -> Vec<u8> {
+        let (pairs, _) = text.as_chunks();
+        let units: Vec<u16> = pairs.iter().map(|pair| self.unit(*pair)).collect();
+        String::from_utf16_lossy(units.strip_prefix(&[0xfeff]).unwrap_or(&units)).into_bytes()
     }
 }
 
-/// Returns text in UTF-8 without a mark; text is copied only if it is UTF-16 with its mark.
+/// Removes the byte order mark of a file, and converts UTF-16. A file without a mark stays as it is, so it may be
+/// binary.
 pub fn unmarked(text: &[u8]) -> Cow<'_, [u8]> {
     match ByteOrder::marked(text) {
         Some(order) => Cow::Owned(order.to_utf8(text)),
@@ -48,65 +54,62 @@ pub fn unmarked(text: &[u8]) -> Cow<'_, [u8]> {
 }
 
 /// Returns the content of a file as [`unmarked`] does, without a copy if it has no mark.
-pub fn unmarked_file(mut bytes: Vec<u8>) -> Vec<u8> {
-    if let Some(order) = ByteOrder::marked(&bytes) {
-        return order.to_utf8(&bytes);
+pub fn unmarked_file(bytes: Vec<u8>) -> Vec<u8> {
+    match unmarked(&bytes) {
+        Cow::Borrowed(text) if text.len() == bytes.len() => bytes,
+        text => text.into_owned(),
     }
-    if bytes.starts_with(UTF8_MARK) {
-        bytes.drain(..UTF8_MARK.len());
-    }
-    bytes
+}
+
+/// Returns the text of a file. If the file was cut off inside its last character, that character is replaced.
+///
+/// # Errors
+///
+/// The file is neither UTF-8 nor marked UTF-16. The problem has the line of the first invalid byte.
+pub fn decode<'a>(path: &str, bytes: &'a [u8]) -> Result<Cow<'a, str>, Problems> {
+    let bytes = match unmarked(bytes) {
+        Cow::Borrowed(bytes) => bytes,
+        Cow::Owned(converted) => return Ok(Cow::Owned(String::from_utf8_lossy(&converted).into_owned())),
+    };
+
+    // UTF-16 without a mark is often valid UTF-8, in which every other byte is zero.
+    let offset = match (bytes.iter().take(2).position(|byte| *byte == 0), str::from_utf8(bytes)) {
+        (Some(zero), _) => zero,
+        (None, Ok(text)) => return Ok(Cow::Borrowed(text)),
+        (None, Err(error)) if error.error_len().is_none() => return Ok(String::from_utf8_lossy(bytes)),
+        (None, Err(error)) => error.valid_up_to(),
+    };
+    let line = 1 + memchr::memchr_iter(b'\n', &bytes[..offset]).count() as u32;
+    let message = format!("byte {offset} is not UTF-8 text; {SAVE_AS_UTF8}");
+    Err(Problems::one(Problem::new("not-utf8", path, line, "", message, "")))
 }
 
 /// Source of UTF-16 that is read as UTF-8, a part at a time.
-pub struct Utf16Source<R> {
+pub(crate) struct Utf16Source<R> {
     source: R,
     order: ByteOrder,
-    /// Bytes of a character that is not complete yet.
-    rest: Vec<u8>,
     /// The converted text of the current part.
-    text: Vec<u8>,
-    /// The number of bytes of `text` that have been read.
-    position: usize,
+    text: Cursor<Vec<u8>>,
 }
 
 impl<R: Read> Utf16Source<R> {
-    /// Wraps a source of UTF-16.
-    pub fn new(source: R, order: ByteOrder) -> Utf16Source<R> {
-        Utf16Source { source, order, rest: Vec::new(), text: Vec::new(), position: 0 }
-    }
-
-    /// Converts the next part. Returns false at the end.
-    fn convert(&mut self) -> io::Result<bool> {
-        let mut part = std::mem::take(&mut self.rest);
-        let is_end = self.source.by_ref().take(CHUNK).read_to_end(&mut part)? == 0;
-        if !is_end {
-            let even_len = part.len() / 2 * 2;
-            let high = part.get(even_len.saturating_sub(2)..even_len).and_then(|unit| match self.order {
-                ByteOrder::Little => unit.last(),
-                ByteOrder::Big => unit.first(),
-            });
-            // A unit from 0xd800 to 0xdbff is the first half of a surrogate pair. It is kept for the next part, which
-            // has the second half.
-            let ends_in_high_surrogate = high.is_some_and(|high| (0xd8..0xdc).contains(high));
-            self.rest = part.split_off(if ends_in_high_surrogate { even_len - 2 } else { even_len });
-        }
-
-        self.text = self.order.to_utf8(&part);
-        self.position = 0;
-        Ok(!is_end)
+    pub(crate) fn new(source: R, order: ByteOrder) -> Utf16Source<R> {
+        Utf16Source { source, order, text: Cursor::default() }
     }
 }
 
 impl<R: Read> Read for Utf16Source<R> {
     fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
-        let mut has_more = true;
-        while has_more && self.position >= self.text.len() {
-            has_more = self.convert()?;
+        if self.text.position() == self.text.get_ref().len() as u64 {
+            let mut part = Vec::new();
+            self.source.by_ref().take(CHUNK).read_to_end(&mut part)?;
+            // A part must not end in the first half of a surrogate pair.
+            if part.last_chunk().is_some_and(|last| (0xd800..0xdc00).contains(&self.order.unit(*last))) {
+                self.source.by_ref().take(2).read_to_end(&mut part)?;
+            }
+            self.text = Cursor::new(self.order.to_utf8(&part));
         }
-        let read = self.text.get(self.position..).unwrap_or_default().read(into)?;
-        self.position += read;
-        Ok(read)
+        self.text.read(into)
     }
 }
 

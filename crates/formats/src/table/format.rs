@@ -2,7 +2,9 @@
 
 use std::borrow::Cow;
 
+use crate::problem::Problems;
 use crate::table::cells::{DataTable, PARQUET};
+use crate::table::encoding::{self, UTF8_MARK};
 #[cfg(feature = "parquet")]
 use crate::table::parquet_table;
 use crate::table::source::{Head, ImportContext, SourceFile};
@@ -33,7 +35,7 @@ impl TableFormat {
         if start.starts_with(PARQUET) {
             return TableFormat::Parquet;
         }
-        let without_byte_order_mark = start.strip_prefix(b"\xef\xbb\xbf").unwrap_or(start);
+        let without_byte_order_mark = start.strip_prefix(UTF8_MARK).unwrap_or(start);
         match without_byte_order_mark.trim_ascii_start().first() {
             Some(b'{' | b'[') => TableFormat::Json,
             _ => TableFormat::Csv,
@@ -50,7 +52,7 @@ pub fn names_of(head: &Head<'_>) -> Vec<String> {
         TableFormat::Csv => text::csv_names(head.start).unwrap_or_default(),
         TableFormat::Json => text::json_names_of_head(head.start),
         #[cfg(feature = "parquet")]
-        TableFormat::Parquet => parquet_table::names_of_tail(head.end).unwrap_or_default(),
+        TableFormat::Parquet => parquet_table::names(head.end).unwrap_or_default(),
         #[cfg(not(feature = "parquet"))]
         TableFormat::Parquet => Vec::new(),
     }
@@ -110,8 +112,17 @@ pub(crate) fn is_large_workbook(head: &Head<'_>) -> bool {
         && memchr::memmem::find(head.end, b"xl/workbook.xml").is_some()
 }
 
-/// Converts a workbook to CSV, and returns any other file as it is.
+/// Fails for a file of text that is not in UTF-8 or marked UTF-16. Workbooks and Parquet files pass.
+pub(crate) fn check_encoding(path: &str, bytes: &[u8]) -> Result<(), Problems> {
+    if ![ZIP, COMPOUND_FILE, PARQUET].iter().any(|magic| bytes.starts_with(magic)) {
+        encoding::decode(path, bytes)?;
+    }
+    Ok(())
+}
+
+/// Converts a workbook to CSV, and returns any other file as it is. Returns `None` after reporting a problem.
 pub(super) fn as_csv<'a>(file: &'a SourceFile, context: &mut ImportContext) -> Option<Cow<'a, SourceFile>> {
+    check_encoding(&file.path, &file.bytes).map_err(|problems| context.problems.append(problems)).ok()?;
     let sheet = match &file.bytes {
         bytes if bytes.starts_with(ZIP) => first_sheet(bytes),
         bytes if bytes.starts_with(COMPOUND_FILE) => Err("an .xls or password-protected workbook".to_owned()),

@@ -6,6 +6,7 @@ use memchr::{memchr_iter, memmem};
 use serde::de::IgnoredAny;
 use serde_json::Value;
 
+use crate::table::encoding::SAVE_AS_UTF8;
 use crate::table::json_tokens::{JsonToken, json_tokens};
 use crate::table::source::{ImportContext, SourceFile};
 
@@ -71,8 +72,9 @@ fn note_incomplete_line(path: &str, line: usize, context: &mut ImportContext) {
 pub(crate) fn text_of<'a>(file: &'a SourceFile, context: &mut ImportContext) -> Cow<'a, str> {
     let text = repair(&file.bytes);
     if matches!(text, Cow::Owned(_)) {
-        context
-            .remark("broken-characters", format!("{}: replaced broken characters, such as half an emoji", file.path));
+        let advice = format!("if the text is in another encoding, {SAVE_AS_UTF8}");
+        let message = format!("{}: replaced broken characters, such as half an emoji; {advice}", file.path);
+        context.remark("broken-characters", message);
     }
     text
 }

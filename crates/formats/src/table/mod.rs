@@ -1,7 +1,6 @@
 //! Tables of any origin (CSV, Excel, JSON, Parquet), their source files, and measurements of scaling in them.
 //!
-//! Only the requested columns are kept, at most [`MAX_CELLS`] cells. Parquet files of unknown origin are read by this
-//! module, as the crate `parquet` panics on damaged files (docs/reference/DESIGN.md).
+//! Only the requested columns are kept, at most [`MAX_CELLS`] cells.
 
 #[doc(hidden)]
 pub mod answers;
@@ -33,9 +32,9 @@ mod measurement_plan;
 pub mod measurements;
 pub(crate) mod name_words;
 #[cfg(feature = "parquet")]
-mod parquet_guard;
+mod parquet_cells;
 #[cfg(feature = "parquet")]
-mod parquet_pages;
+mod parquet_guard;
 #[cfg(feature = "parquet")]
 mod parquet_table;
 #[doc(hidden)]
@@ -50,8 +49,6 @@ pub mod summary_figures;
 mod survey;
 pub(crate) mod team_runs;
 mod text;
-#[cfg(feature = "parquet")]
-mod thrift;
 pub mod timestamp;
 pub mod totals;
 mod unit_column;
@@ -63,12 +60,12 @@ mod workbook;
 
 pub use cells::{CellValue, DataTable, MAX_CELL_TEXT, MAX_CELLS, MAX_COLUMNS, MAX_TEXT};
 pub use format::{TableFormat, names, names_of, read};
-pub(crate) use format::{is_large_workbook, read_comparable, text_rows};
+pub(crate) use format::{check_encoding, is_large_workbook, read_comparable, text_rows};
 pub(crate) use row_subject::RowSubject;
 pub(crate) use source::extension;
 #[doc(hidden)]
 pub use source::inner_extension;
 pub use source::{ColumnMap, Head, ImportContext, SourceFile};
 
-#[cfg(all(test, feature = "parquet"))]
+#[cfg(test)]
 mod tests;

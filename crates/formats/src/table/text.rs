@@ -1,5 +1,5 @@
-//! Reads tables in CSV and JSON as people and programs write them: with comments or a title above the header, in UTF-16
-//! or Latin-1, or with Python's `NaN`.
+//! Reads tables in CSV and JSON as people and programs write them: with comments or a title above the header, or
+//! with Python's `NaN`.
 
 use std::borrow::Cow;
 use std::fmt;
@@ -9,7 +9,7 @@ use serde_json::{Map, Value};
 
 use super::cells::{CellValue, DataTable, MAX_COLUMNS};
 use crate::engine::{SortedMap, SortedSet};
-use crate::table::encoding::{ByteOrder, UTF8_MARK, unmarked};
+use crate::table::encoding::{SAVE_AS_UTF8, UTF8_MARK, unmarked};
 use crate::table::json::{MAX_LINE, first_whole_line, message_of, value_of, without_nan};
 use crate::table::source::{ImportContext, SourceFile};
 use crate::table::totals::{self, TotalRow};
@@ -38,7 +38,7 @@ pub(super) fn csv_names(bytes: &[u8]) -> Result<Vec<String>, String> {
     if names.iter().all(<[u8]>::is_empty) {
         return Err("the file is empty".to_owned());
     }
-    Ok(names.iter().map(|name| decoded(name).trim().to_owned()).collect())
+    Ok(names.iter().map(|name| String::from_utf8_lossy(name).trim().to_owned()).collect())
 }
 
 /// CSV text in UTF-8, with the position of its header (the line with the names of the columns).
@@ -100,7 +100,7 @@ fn first_nonblank_line(text: &[u8], start: usize) -> &[u8] {
 
 /// Returns text in UTF-8 whose lines end in line feeds.
 pub(super) fn with_line_feeds(bytes: &[u8]) -> Cow<'_, [u8]> {
-    let mut text = as_utf8(bytes);
+    let mut text = unmarked(bytes);
     if !text.contains(&b'\n') && text.contains(&b'\r') {
         // Old Macintosh programs end their lines with a carriage return alone.
         for byte in text.to_mut().iter_mut().filter(|byte| **byte == b'\r') {
@@ -178,15 +178,6 @@ pub(super) fn separator_of(line: &[u8]) -> u8 {
     [b'\t', b';', b','].into_iter().max_by_key(|&separator| count_separators(line, separator)).unwrap_or(b',')
 }
 
-/// Returns text in UTF-8, converted from UTF-16 if it has a byte order mark or every other byte is zero.
-fn as_utf8(bytes: &[u8]) -> Cow<'_, [u8]> {
-    match bytes {
-        [1..=127, 0, 1..=127, 0, ..] => Cow::Owned(ByteOrder::Little.to_utf8(bytes)),
-        [0, 1..=127, 0, 1..=127, ..] => Cow::Owned(ByteOrder::Big.to_utf8(bytes)),
-        _ => unmarked(bytes),
-    }
-}
-
 /// Reads columns of a CSV file. Reports rows with a wrong number of values and skips them.
 pub(super) fn read_csv(file: &SourceFile, wanted: &[String], context: &mut ImportContext) -> DataTable {
     let mut table = DataTable::new(wanted.len());
@@ -228,7 +219,7 @@ pub(super) fn read_csv(file: &SourceFile, wanted: &[String], context: &mut Impor
             table.totals.push(TotalRow { line: line as u32, label });
         }
         let cells = columns.iter().map(|column| match column.and_then(|column| row.get(column)) {
-            Some(cell) => CellValue::from_any_text(&decoded(cell)),
+            Some(cell) => CellValue::from_any_text(&String::from_utf8_lossy(cell)),
             None => CellValue::Nothing,
         });
         if let Err(message) = table.push_row(line, cells) {
@@ -253,7 +244,7 @@ pub(super) fn csv_rows(file: &SourceFile, width: usize, context: &mut ImportCont
             break;
         }
 
-        let mut cells: Vec<String> = row.iter().map(|cell| decoded(cell).trim().to_owned()).collect();
+        let mut cells: Vec<String> = row.iter().map(|cell| String::from_utf8_lossy(cell).trim().to_owned()).collect();
         // Short rows are valid here, so a comment needs a space after the `#`. A row that starts with `#12` is data.
         let is_comment = row.len() != width && row.as_slice().starts_with(b"# ");
         if is_comment || row.as_slice() == CODE_FENCE || cells.iter().all(String::is_empty) {
@@ -274,14 +265,6 @@ pub(super) fn csv_rows(file: &SourceFile, width: usize, context: &mut ImportCont
         context.remark("total-rows", format!("{}: {}", file.path, totals::left_out(&[line])));
     }
     rows
-}
-
-/// Decodes a cell as UTF-8, or else as Latin-1, which covers the letters that Excel writes on western Windows.
-pub(super) fn decoded(cell: &[u8]) -> Cow<'_, str> {
-    match std::str::from_utf8(cell) {
-        Ok(text) => Cow::Borrowed(text),
-        Err(_) => cell.iter().copied().map(char::from).collect(),
-    }
 }
 
 /// Returns the names of the columns of a JSON file, in the order of the first rows.
@@ -438,6 +421,12 @@ fn each_row(bytes: &[u8], each: &mut dyn FnMut(usize, Result<Value, String>) -> 
     }
 }
 
+/// Adds advice to the message of the JSON parser if the text is in another encoding.
+fn advised(message: String, text: &[u8]) -> String {
+    let is_other_encoding = str::from_utf8(text).is_err_and(|error| error.error_len().is_some());
+    if is_other_encoding { format!("{message}; {SAVE_AS_UTF8}") } else { message }
+}
+
 /// Returns true if each line is a record, or if there is only one line. Otherwise, objects may span several lines.
 fn is_json_lines(bytes: &[u8]) -> bool {
     let mut lines = bytes.split(|&byte| byte == b'\n').filter(|line| !line.trim_ascii().is_empty());
@@ -453,7 +442,7 @@ fn each_line(bytes: &[u8], each: &mut dyn FnMut(usize, Result<Value, String>) ->
         let row = if line.len() > MAX_LINE {
             Err("a line longer than 64 MiB, which is the limit".to_owned())
         } else {
-            value_of(line).map_err(|error| message_of(&error))
+            value_of(line).map_err(|error| advised(message_of(&error), line))
         };
         if !each(index + 1, row) {
             return;
@@ -464,7 +453,7 @@ fn each_line(bytes: &[u8], each: &mut dyn FnMut(usize, Result<Value, String>) ->
 /// Calls `each` for the values of a sequence in which line breaks have no meaning.
 fn each_multiline_value(bytes: &[u8], each: &mut dyn FnMut(usize, Result<Value, String>) -> bool) {
     for (index, row) in serde_json::Deserializer::from_slice(bytes).into_iter::<Value>().enumerate() {
-        if !each(index + 1, row.map_err(|error| format!("{error}"))) {
+        if !each(index + 1, row.map_err(|error| advised(error.to_string(), bytes))) {
             return;
         }
     }
@@ -485,7 +474,7 @@ fn each_element(bytes: &[u8], each: &mut dyn FnMut(usize, Result<Value, String>)
     if let Err(error) = read
         && !has_stopped
     {
-        each(count + 1, Err(format!("not JSON: {error}")));
+        each(count + 1, Err(advised(format!("not JSON: {error}"), bytes)));
     }
 }
 

@@ -1,4 +1,4 @@
-//! Recordings that a program on Windows has saved: with the mark of UTF-8, or in UTF-16.
+//! Recordings that a program on Windows has saved: with the mark of UTF-8, in UTF-16, or in Windows-1252.
 
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -58,5 +58,25 @@ fn measurements_in_json_are_read_in_every_encoding() {
     assert_eq!(plain.as_array().map(Vec::len), Some(4));
     for bytes in saved(rows) {
         assert_eq!(output("fit", "t.json", &bytes)["points"], plain, "{:x?}", &bytes[..4]);
+    }
+}
+
+#[test]
+fn text_in_another_encoding_is_refused_with_advice() {
+    // The byte 0x92 is an apostrophe in Windows-1252.
+    let cases: [(&str, &str, &[u8], &str); 7] = [
+        ("fit", "t.csv", b"system,n,seconds\nBob\x92s,1,9\nBob\x92s,2,5\n", "t.csv:2: "),
+        ("fit", "t.json", b"[\n{\"system\": \"Bob\x92s\", \"n\": 1, \"seconds\": 9}]", "t.json:2: "),
+        ("fit", "t.csv", b"n\0,\0t\0\n\0", "t.csv:1: "),
+        ("replay", "t.csv", b"agent,start,end\na,0,5\nBob\x92s,1,7\n", "t.csv:3: "),
+        ("replay", "t.csv", b"e\0n\0d\0,\0t\0\n\0", "t.csv"),
+        ("plan", "t.csv", b"id,title\n1,Bob\x92s task\n", "t.csv:2: "),
+        ("plan", "t.md", b"- [ ] a task\n- [ ] Bob\x92s task\n", "t.md:2: "),
+    ];
+    for (command, name, bytes, place) in cases {
+        let folder = TempDir::new().expect("a folder");
+        std::fs::write(folder.path().join(name), bytes).expect("written");
+        let ran = brooks(&format!("{command} {name}")).within(&folder).run().fails(2, place);
+        assert_eq!(ran.stderr.matches("UTF-8").count(), 2, "the cause and the advice, once each: {}", ran.stderr);
     }
 }

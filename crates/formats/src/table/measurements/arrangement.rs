@@ -88,6 +88,9 @@ impl<'a> ArrangedTable<'a> {
         scope: ColumnScope,
         import: &mut ImportContext,
     ) -> Option<ArrangedTable<'a>> {
+        format::check_encoding(&original.path, &original.bytes)
+            .map_err(|problems| import.problems.append(problems))
+            .ok()?;
         let keeps_failures = scope == ColumnScope::Checked;
         let ExtractedTable { file, fixed_by } = extract_table(original, wanted, keeps_failures, import);
         if !import.problems.is_empty() {

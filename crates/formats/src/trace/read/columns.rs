@@ -1,11 +1,12 @@
 //! The value of `--columns`: the parts of a mapping, or the name of a file that has them.
 
+use std::borrow::Cow;
 use std::io::Read;
 use std::path::Path;
 
 use crate::problem::{Problem, Problems};
 use crate::table::ColumnMap;
-use crate::table::encoding::unmarked_file;
+use crate::table::encoding;
 use crate::trace::import::Mapping;
 use crate::trace::import::mapping::parts;
 use crate::trace::read::error::ReadError;
@@ -42,7 +43,7 @@ fn file_text(source: &dyn Source, name: &str) -> Result<String, ReadError> {
 
     let why = match read {
         Ok(length) if length as u64 <= MAX_BYTES => {
-            return Ok(String::from_utf8_lossy(&unmarked_file(bytes)).into_owned());
+            return encoding::decode(name, &bytes).map(Cow::into_owned).map_err(ReadError::Invalid);
         }
         Ok(_) => "more than 64 KiB".to_owned(),
         Err(error) => error.to_string(),

@@ -4,7 +4,7 @@ use std::io::{self, BufRead, Read};
 use std::path::Path;
 
 use crate::engine::SortedSet;
-use crate::table::encoding::ByteOrder;
+use crate::table::encoding::{ByteOrder, SAVE_AS_UTF8};
 use crate::table::json::MAX_LINE;
 use crate::table::{self, Head, ImportContext, RowSubject, SourceFile, TableFormat, names_of, team_runs};
 use crate::trace::export::chrome;
@@ -208,6 +208,10 @@ impl FileEnds {
     /// The text has the form `the closest match is FORMAT: the file has KEYS, but it lacks KEYS`. For a delimited
     /// table, the text says instead that the header or the time columns are missing.
     pub(super) fn describe_closest_format(&self) -> Option<String> {
+        let is_text = self.is_delimited() || self.start.starts_with(b"{\0");
+        if is_text && table::check_encoding("", &self.start).is_err() {
+            return Some(format!("it is not UTF-8 text; if it is a table or a log, {SAVE_AS_UTF8}"));
+        }
         if self.is_delimited() {
             if self.lacks_header() {
                 let advice = "describe the columns with --columns, or add a line that names them, such as \

@@ -4,6 +4,7 @@ use crate::engine::{Dist, math};
 use crate::problem::quantity::{self, Unit};
 use crate::problem::suggest::suggestion;
 use crate::scenario::syntax::node::{Node, NodeKind};
+use crate::table::encoding;
 
 /// Most values of an empirical distribution.
 pub const MAX_OBSERVED: usize = 1_000_000;
@@ -240,7 +241,7 @@ fn rounded(value: f64) -> f64 {
 ///
 /// The first invalid number, no values, or too many.
 pub(in crate::scenario) fn observed(bytes: &[u8]) -> Result<Dist, String> {
-    let text = std::str::from_utf8(bytes).map_err(|_| "is not UTF-8 text".to_owned())?;
+    let text = encoding::decode("", bytes).map_err(|_| "is not UTF-8 text; save the file as UTF-8")?;
     let mut values = Vec::new();
     for (line, row) in text.lines().enumerate() {
         for cell in row.split(',').map(str::trim).filter(|cell| !cell.is_empty()) {

@@ -30,17 +30,12 @@ pub(in crate::scenario) fn read(file: &str, bytes: &[u8]) -> Result<Node, Proble
         return Err(fail(("too-large", 0, message)));
     }
 
-    let bytes = encoding::unmarked(bytes);
-    let text = std::str::from_utf8(&bytes).map_err(|error| {
-        let offset = error.valid_up_to();
-        let line = bytes[..offset].split(|&byte| byte == b'\n').count() as u32;
-        fail(("not-utf8", line, format!("byte {offset} is not UTF-8 text")))
-    })?;
+    let text = encoding::decode(file, bytes)?;
 
     // Text that does not parse gets a second chance without the marks that copying and pasting leaves.
-    let mut root = match build(text) {
+    let mut root = match build(&text) {
         Ok(root) => root,
-        Err(error) => match without_paste_marks(text) {
+        Err(error) => match without_paste_marks(&text) {
             Some(cleaned) => build(&cleaned).map_err(fail)?,
             None => return Err(fail(error)),
         },

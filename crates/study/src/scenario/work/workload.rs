@@ -22,6 +22,7 @@ use crate::scenario::work::unfolding::{is_dynamic, names};
 use crate::scenario::workflow::ResolvedWorkflow;
 use crate::scenario::workflow::known_graph::KnownGraph;
 use crate::simulation::GraphSource;
+use crate::table::encoding;
 use crate::team::tool_loop::Efforts;
 use crate::workload::{
     BaseWork, CompiledGenerator, Direction, Discovery, DrawnWork, Free, Generator, GeneratorError, GraphError,
@@ -549,13 +550,14 @@ impl Resolver<'_> {
     fn task_file(&mut self, node: &Node, size: &Dist, seed: u64) -> Option<Tasks> {
         let name = node.text()?;
         let bytes = self.read_file(name, node.line, "workload.file")?;
-        let Ok(text) = str::from_utf8(&bytes) else {
-            self.report("task-file", node.line, "workload.file", format!("{name} is not UTF-8 text"), "");
+        let Ok(text) = encoding::decode(name, &bytes) else {
+            let message = format!("{name} is not UTF-8 text; save the file as UTF-8");
+            self.report("task-file", node.line, "workload.file", message, "");
             return None;
         };
         // Every task first gets this size, which is then replaced by a drawn size.
         let placeholder_size = 1.0;
-        match paper_file::parse(text, placeholder_size) {
+        match paper_file::parse(&text, placeholder_size) {
             Ok(mut file) => {
                 let keys = Keys::new(seed, 0);
                 let size = SizeDistribution::new(size);
