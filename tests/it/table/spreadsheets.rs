@@ -26,7 +26,9 @@ fn spans(trace: &Trace) -> Vec<(f64, f64)> {
 #[test]
 fn local_date_formats_parse_to_same_instant() {
     let dates = "03/14/2026 9:00 PM|14/03/2026 21:00:00|14.03.26 21:00|2026/3/14 21:00|14-Mar-2026 21:00|2026-03-14 21:00:00 UTC|\
-                 March 14th, 2026 at 9:00 p.m.|Sat, 14 Mar 2026 22:00:00 +0100|3/15/2026 12:00 AM GMT+3";
+                 March 14th, 2026 at 9:00 p.m.|Sat, 14 Mar 2026 22:00:00 +0100|3/15/2026 12:00 AM GMT+3|\
+                 14 MARCH 26 21:00:00,000|Mar. 15, 2026 2:30:00 am GMT+5:30|2026.03.14 16:00 -05:00|\
+                 3/15/2026 0:00 AM +03|Sat Mar 14 2026 22:00:00 GMT+0100 (Central European Standard Time)";
     for date in dates.split('|') {
         let trace = calls(format!("start;duration\n{date};40s"), None).expect(date);
         assert_eq!(trace.header.origin, "2026-03-14T21:00:00Z", "{date}");

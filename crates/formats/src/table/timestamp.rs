@@ -55,7 +55,7 @@ pub fn parse(text: &str) -> Option<Instant> {
 }
 
 /// Rounds to the nearest microsecond; most sources have more digits than precision.
-fn micros(at: Timestamp) -> Option<Time> {
+pub(super) fn micros(at: Timestamp) -> Option<Time> {
     let nanos = u128::try_from(at.as_nanosecond()).ok()?;
     u64::try_from((nanos + 500) / 1000).ok().map(Time::from_us).filter(|at| *at <= LATEST)
 }

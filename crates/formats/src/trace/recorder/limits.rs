@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use super::event::Server;
+use crate::problem::quantity;
 
 const MINUTE_S: f64 = 60.0;
 const DAY_S: f64 = 86_400.0;
@@ -191,20 +192,5 @@ fn count(headers: &Headers, name: &str) -> Option<u64> {
 
 /// Reads a duration such as `120ms` or `2m59.56s`. A bare number is in seconds.
 fn seconds(text: &str) -> Option<f64> {
-    let mut total = 0.0;
-    let mut rest = text;
-    while !rest.is_empty() {
-        let (amount, tail) = rest.split_at(rest.find(char::is_alphabetic).unwrap_or(rest.len()));
-        let (unit, tail) = tail.split_at(tail.find(|c: char| !c.is_alphabetic()).unwrap_or(tail.len()));
-        let unit_s = match unit {
-            "h" => 3600.0,
-            "m" => MINUTE_S,
-            "s" | "" => 1.0,
-            "ms" => 0.001,
-            _ => return None,
-        };
-        total += amount.parse::<f64>().ok()? * unit_s;
-        rest = tail;
-    }
-    Some(total)
+    text.parse().ok().or_else(|| quantity::duration(text).ok())
 }

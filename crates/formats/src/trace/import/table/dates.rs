@@ -317,7 +317,7 @@ fn local_text(cell: &CellValue) -> Option<&str> {
 /// Returns the seconds since midnight for a cell with a time of day, after subtracting the offset of its zone.
 fn seconds_of_day(cell: &CellValue) -> Option<f64> {
     let CellValue::Text(text) = cell else { return None };
-    local_time::time_of_day(text).map(|(seconds, offset)| (seconds - offset.unwrap_or(0.0)).rem_euclid(DAY))
+    local_time::seconds_of_day(text)
 }
 
 /// Returns the median of the positive values.
