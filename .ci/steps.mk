@@ -1,6 +1,6 @@
 # The steps of .ci/run and .ci/release, and what each waits for. A step is a script in this folder and also runs alone.
-run := readme install-tools semver test python playground book web lint small-scores outside-data langgraph record baselines acceptance
-release := optimised slow-cases full-scores samples small-module fuzz-briefly install instructions library semver-planted frameworks record-frameworks mutants released-tests rehearsals
+run := readme install-tools exported-types test python playground book web lint small-scores outside-data langgraph record baselines acceptance
+release := optimised slow-cases full-scores samples small-module fuzz-briefly install instructions library frameworks record-frameworks mutants rehearsals
 # .ci/run exports BROOKS_DATA wherever it finds other people's data.
 left-out := $(if $(BROOKS_DATA),,outside-data)
 
@@ -24,14 +24,12 @@ install: samples mutants
 # Only for speed: two chains of long steps, and then the short ones wherever a core is free.
 test: readme
 python: test
-playground book: semver
+playground book: exported-types
 langgraph record baselines: web
 # The Python tests leave a core free, and often both.
 lint small-scores outside-data: web test
 fuzz-briefly: small-module
 instructions library: fuzz-briefly
-semver-planted: library
-released-tests: semver-planted
 
 SHELL := bash
 # Without MAKEFLAGS, cargo uses every core that the other step leaves idle.

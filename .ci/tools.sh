@@ -68,17 +68,6 @@ need_web() {
     [ web/node_modules -nt web/package-lock.json ] || npm ci --prefix web --no-audit --no-fund
 }
 
-need_semver_checks() {
-    [ "$(cargo semver-checks --version 2>/dev/null)" = 'cargo-semver-checks 0.51.0' ] && return
-    # Optimising the tool takes longer than running it unoptimised. Its debug checks and unwinding only add to the build,
-    # and with the hint, the unused parts of its dependencies get no machine code.
-    RUSTC_BOOTSTRAP=1 RUSTFLAGS='-Zhint-mostly-unused -Zub-checks=no' \
-        cargo install --quiet --locked --debug --root "$tools" cargo-semver-checks@0.51.0 \
-        --config 'profile.dev.package."*".opt-level=0' --config 'profile.dev.package."*".debug-assertions=false' \
-        --config 'profile.dev.package."*".overflow-checks=false' --config profile.dev.debug-assertions=false \
-        --config profile.dev.debug=false --config 'profile.dev.panic="abort"'
-}
-
 # The compiled dependencies are kept between runs, so that a new clone compiles only brooks. Cargo still checks each of
 # them against the lock file and the compiler. Nothing that was compiled from the checkout is kept.
 dependencies="$tools/dependencies.tar"
