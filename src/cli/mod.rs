@@ -26,7 +26,7 @@ use std::process::ExitCode;
 use clap::{ArgMatches, FromArgMatches};
 
 use crate::cli::choosing::{compare, diff, optimal};
-use crate::cli::command_line::{AnyCommand, CommandLine};
+use crate::cli::command_line::{Command, CommandLine};
 use crate::cli::input::agent_flags;
 use crate::cli::planning::{forecast, plan};
 use crate::cli::recordings::{analyze, calibrate, import, record, rehearse, replay, validate};
@@ -77,11 +77,11 @@ fn execute() -> u8 {
     console.tell_later(notes);
     let result = match &cli.command {
         None => {
-            print_choices(&console, &matches);
+            console.print(&help::short());
             Ok(())
         }
         // It has the exit code of the recorded program, and must start before the threads do.
-        Some(AnyCommand::Record(args)) => return record::record(&console, args),
+        Some(Command::Record(args)) => return record::record(&console, args),
         Some(command) => {
             threads::on_threads(threads::requested(&matches), || dispatch_with_status(&console, command, &matches))
                 .map_err(|failure| accepted::explain(agent_flags::blame(failure), &matches))
@@ -104,8 +104,8 @@ fn execute() -> u8 {
 }
 
 /// Runs a command, and shows that it is working.
-fn dispatch_with_status(console: &Console, command: &AnyCommand, matches: &ArgMatches) -> CommandResult {
-    let may_prompt = matches!(command, AnyCommand::Lesson(_)) || arguments::all().any(|word| word == "--step");
+fn dispatch_with_status(console: &Console, command: &Command, matches: &ArgMatches) -> CommandResult {
+    let may_prompt = matches!(command, Command::Lesson(_)) || arguments::all().any(|word| word == "--step");
     if may_prompt || !console.progress {
         return dispatch(console, command, matches);
     }
@@ -113,34 +113,13 @@ fn dispatch_with_status(console: &Console, command: &AnyCommand, matches: &ArgMa
     console.status_line.show_during(reads_stdin, || dispatch(console, command, matches))
 }
 
-/// Parses the arguments. `brooks list` and `brooks new` without an argument yield no command; the caller then prints
-/// the choices.
 fn parse() -> Result<(CommandLine, ArgMatches, Vec<Note>), clap::Error> {
     let mut definition = command_line::definition();
     if !arguments::all().any(|word| word == "--help") {
         definition = short_help::apply(definition.override_help(help::short()));
     }
     let (matches, notes) = agent_flags::parse(definition, arguments::all().collect())?;
-
-    let lacks_choice = match matches.subcommand() {
-        Some(("list", given)) => !given.contains_id("table"),
-        Some(("new", given)) => !given.contains_id("path"),
-        _ => false,
-    };
-    let cli = if lacks_choice {
-        CommandLine { global: args::Global::from_arg_matches(&matches)?, command: None }
-    } else {
-        CommandLine::from_arg_matches(&matches)?
-    };
-    Ok((cli, matches, notes))
-}
-
-fn print_choices(console: &Console, matches: &ArgMatches) {
-    match matches.subcommand_name() {
-        Some("list") => list::tables(console),
-        Some("new") => new::starters(console),
-        _ => console.print(&help::short()),
-    }
+    Ok((CommandLine::from_arg_matches(&matches)?, matches, notes))
 }
 
 /// Runs a command of a lesson, program name first, and returns what it prints.
@@ -158,36 +137,40 @@ fn output_of(words: &[&str]) -> Result<String, Failure> {
     }
 }
 
-fn dispatch(console: &Console, command: &AnyCommand, matches: &ArgMatches) -> CommandResult {
+fn dispatch(console: &Console, command: &Command, matches: &ArgMatches) -> CommandResult {
     match command {
-        AnyCommand::Forecast(args) => forecast::forecast(console, args),
-        AnyCommand::Run(args) => run::run(console, args),
-        AnyCommand::Sweep(args) => sweep::sweep(console, args),
-        AnyCommand::Merge(args) => merge::merge(console, args),
-        AnyCommand::Report(args) => report::report(console, args),
-        AnyCommand::Compare(args) => compare::compare(console, args),
-        AnyCommand::Diff(args) => diff::diff(console, args),
-        AnyCommand::Optimal(args) => optimal::optimal(console, args),
-        AnyCommand::Plan(args) => plan::plan(console, args),
-        AnyCommand::Explore(args) => explore::explore(console, args),
-        AnyCommand::Import(args) => import::import(console, args),
-        AnyCommand::Record(_) => unreachable!("`execute` runs it, and no lesson does"),
-        AnyCommand::Rehearse(args) => rehearse::rehearse(console, args),
-        AnyCommand::Replay(args) => replay::replay(console, args),
-        AnyCommand::Analyze(args) => analyze::analyze(console, args),
-        AnyCommand::Anomalies(args) => anomalies::anomalies(console, args),
-        AnyCommand::Validate(args) => validate::validate(console, args),
-        AnyCommand::Calibrate(args) => calibrate::calibrate(console, args, matches),
-        AnyCommand::Fit(args) => fit::fit(console, args),
-        AnyCommand::InferP(args) => infer_p::infer_p(console, args),
-        AnyCommand::Check(args) => check::check(console, args),
-        AnyCommand::Baseline { command } => baseline::baseline(console, command),
-        AnyCommand::Lesson(args) => lesson::lesson(console, args, output_of),
-        AnyCommand::List { table } => list::list(console, *table),
-        AnyCommand::Explain { word } => explain::explain(console, &word.join(" ")),
-        AnyCommand::Schema => pages::schema(console),
-        AnyCommand::New { path, from } => new::new(console, path, from, matches),
-        AnyCommand::Completions { shell } => pages::completions(console, *shell),
-        AnyCommand::Man { output } => pages::man(console, output),
+        Command::Forecast(args) => forecast::forecast(console, args),
+        Command::Run(args) => run::run(console, args),
+        Command::Sweep(args) => sweep::sweep(console, args),
+        Command::Merge(args) => merge::merge(console, args),
+        Command::Report(args) => report::report(console, args),
+        Command::Compare(args) => compare::compare(console, args),
+        Command::Diff(args) => diff::diff(console, args),
+        Command::Optimal(args) => optimal::optimal(console, args),
+        Command::Plan(args) => plan::plan(console, args),
+        Command::Explore(args) => explore::explore(console, args),
+        Command::Import(args) => import::import(console, args),
+        Command::Record(_) => unreachable!("`execute` runs it, and no lesson does"),
+        Command::Rehearse(args) => rehearse::rehearse(console, args),
+        Command::Replay(args) => replay::replay(console, args),
+        Command::Analyze(args) => analyze::analyze(console, args),
+        Command::Anomalies(args) => anomalies::anomalies(console, args),
+        Command::Validate(args) => validate::validate(console, args),
+        Command::Calibrate(args) => calibrate::calibrate(console, args, matches),
+        Command::Fit(args) => fit::fit(console, args),
+        Command::InferP(args) => infer_p::infer_p(console, args),
+        Command::Check(args) => check::check(console, args),
+        Command::Baseline { command } => baseline::baseline(console, command),
+        Command::Lesson(args) => lesson::lesson(console, args, output_of),
+        Command::List { table: Some(table) } => list::list(console, *table),
+        Command::List { table: None } => {
+            list::tables(console);
+            Ok(())
+        }
+        Command::Explain { word } => explain::explain(console, &word.join(" ")),
+        Command::Schema => pages::schema(console),
+        Command::New(args) => new::new(console, args),
+        Command::Completions { shell } => pages::completions(console, *shell),
+        Command::Man { output } => pages::man(console, output),
     }
 }

@@ -89,7 +89,7 @@ pub struct ScenarioArgs {
 
 /// Wraps a parser of whole numbers so that it also reads `10k` and `1_000`.
 #[derive(Clone)]
-pub(super) struct TypedCount<P>(pub(super) P);
+pub(in crate::cli) struct TypedCount<P>(pub(in crate::cli) P);
 
 impl<P: TypedValueParser> TypedValueParser for TypedCount<P> {
     type Value = P::Value;
@@ -107,14 +107,14 @@ impl<P: TypedValueParser> TypedValueParser for TypedCount<P> {
 }
 
 /// Returns a parser for `--reps`, which has the maximum of the key `replications`.
-pub(super) fn runs(least: u64) -> impl TypedValueParser<Value = u64> {
+pub(in crate::cli) fn runs(least: u64) -> impl TypedValueParser<Value = u64> {
     TypedCount(clap::value_parser!(u64).range(least..).try_map(|runs| {
         if runs <= MAX_REPLICATIONS { Ok(runs) } else { Err(format!("expected at most {MAX_REPLICATIONS}")) }
     }))
 }
 
 /// Parses the value of `--threads`.
-pub(super) fn threads(text: &str) -> Result<usize, String> {
+pub(in crate::cli) fn threads(text: &str) -> Result<usize, String> {
     let threads = text.parse().ok().filter(|threads| (1..=MAX_THREADS).contains(threads));
     threads.ok_or_else(|| format!("expected a whole number from 1 to {MAX_THREADS}"))
 }

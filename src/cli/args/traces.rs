@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 
-use crate::cli::args::common::{DecimalChoice, PageArgs, PriceArgs, TypedCount, file_of, runs, threads};
+use crate::cli::args::common::{DecimalChoice, PageArgs, PriceArgs, TypedCount, runs, threads};
 
 /// Recorded runs.
 #[derive(Clone, Debug, Default, Args)]
@@ -64,29 +64,6 @@ impl ImportArgs {
             output: self.output.clone(),
         }
     }
-}
-
-#[derive(Debug, Args)]
-pub struct ReplayArgs {
-    #[command(flatten)]
-    pub traces: TraceArgs,
-    #[command(flatten)]
-    pub prices: PriceArgs,
-    /// Predict how a team of this size would do the recorded work: 4, 1..8, 1,2,4
-    #[arg(short = 'n', long)]
-    pub agents: Option<String>,
-    /// Predict how one or more other architectures would do the recorded work
-    #[arg(short, long, alias = "architectures")]
-    pub architecture: Option<String>,
-    /// Write a timeline chart of the replayed run with one row per agent
-    #[arg(long, value_name = "FILE.svg", value_parser = file_of(&["svg"]))]
-    pub timeline: Option<PathBuf>,
-    #[command(flatten)]
-    pub page: PageArgs,
-    /// Write the replayed run as a trace: .steps.jsonl (brooks), .trace.json (Chrome, Perfetto) or .otlp.jsonl
-    /// (OpenTelemetry)
-    #[arg(long, value_name = "FILE")]
-    pub trace_out: Option<PathBuf>,
 }
 
 #[derive(Debug, Args)]
@@ -201,6 +178,8 @@ pub enum CalibrateMethod {
     Parametric,
     /// Recorded calls, chosen by the observation of the agent; the profile contains them as an anonymous table
     Resampled,
+    /// A coding agent with a growing context, even from the requests of an application
+    ToolLoop,
 }
 
 #[derive(Debug, Args)]

@@ -1,11 +1,12 @@
 //! `brooks compare`: architectures, or any settings, with common random numbers.
 
-use crate::cli::args::{CompareArgs, PriceArgs, ScenarioArgs};
+use crate::cli::args::ScenarioArgs;
+use crate::cli::choosing::compare_args::CompareArgs;
 use crate::cli::choosing::compare_designs;
-use crate::cli::choosing::compare_timeline::{TimelineOption, entrants};
+use crate::cli::choosing::compare_timeline::entrants;
 use crate::cli::input::idle_settings;
-use crate::cli::input::job_flags::{JobCommand, JobFlags};
-use crate::cli::input::{self, InputFlags};
+use crate::cli::input::job_flags::JobCommand;
+use crate::cli::input::{self};
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::progress::Progress;
 use crate::cli::threads;
@@ -15,28 +16,11 @@ use crate::experiment::result::is_agents;
 use crate::experiment::scenario_notes::AskedPoints;
 use crate::scenario::{Node, TEAM_SIZE};
 
-#[derive(Debug, clap::Args)]
-pub(in crate::cli) struct CompareCommand {
-    #[command(flatten)]
-    args: CompareArgs,
-    /// More scenario files or recordings, to compare with the first in one table
-    #[arg(value_name = "OTHER")]
-    others: Vec<String>,
-    #[command(flatten)]
-    job_flags: JobFlags,
-    #[command(flatten)]
-    input_flags: InputFlags,
-    #[command(flatten)]
-    prices: PriceArgs,
-    #[command(flatten)]
-    timeline: TimelineOption,
-}
-
-pub(in crate::cli) fn compare(console: &Console, command: &CompareCommand) -> CommandResult {
-    let CompareCommand { args, others, job_flags, input_flags, prices, timeline } = command;
-    if !others.is_empty() {
+pub(in crate::cli) fn compare(console: &Console, args: &CompareArgs) -> CommandResult {
+    let CompareArgs { job_flags, input_flags, prices, timeline, .. } = args;
+    if !args.others.is_empty() {
         job_flags.refuse_beside_inputs()?;
-        return compare_designs::compare(console, args, others, input_flags, prices, timeline);
+        return compare_designs::compare(console, args);
     }
 
     let options = input_flags.options().asking(&args.scenario.set, None, args.between.as_deref());

@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
-use crate::cli::args::{CompareArgs, PriceArgs, ScenarioArgs};
-use crate::cli::choosing::compare_timeline::{self, TimelineOption};
-use crate::cli::input::{self, Input, InputFlags};
+use crate::cli::args::{PriceArgs, ScenarioArgs};
+use crate::cli::choosing::compare_args::CompareArgs;
+use crate::cli::choosing::compare_timeline::{self};
+use crate::cli::input::{self, Input};
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::commands::{design_assumptions, design_notes};
 use crate::prediction::designs::{Contender, DesignComparison};
@@ -23,19 +24,12 @@ struct Design<'a> {
     session: Option<Arc<RecordedSession>>,
 }
 
-/// Compares the scenario of `args` with the `others`.
-pub(in crate::cli) fn compare(
-    console: &Console,
-    args: &CompareArgs,
-    others: &[String],
-    plan: &InputFlags,
-    prices: &PriceArgs,
-    timeline: &TimelineOption,
-) -> CommandResult {
+/// Compares the first scenario with the others.
+pub(in crate::cli) fn compare(console: &Console, args: &CompareArgs) -> CommandResult {
     refuse_unsupported_flags(args)?;
     // With `--set` or `-n`, a recording is simulated rather than shown as recorded.
     let is_changed = !args.scenario.set.is_empty() || args.scenario.agents.is_some();
-    let opened = open_designs(console, args, others, plan, prices, is_changed)?;
+    let opened = open_designs(console, args, is_changed)?;
 
     let contenders: Vec<Contender<'_>> = opened.iter().map(|design| contender(design, &opened, is_changed)).collect();
     for (contender, design) in contenders.iter().zip(&opened) {
@@ -46,9 +40,9 @@ pub(in crate::cli) fn compare(
 
     let comparison = DesignComparison::new(&contenders, args.reps)?;
     let replications = args.reps.unwrap_or_else(|| opened[0].file.replications());
-    timeline.write(console, "Designs", || compare_timeline::designs(&contenders), replications)?;
+    args.timeline.write(console, "Designs", || compare_timeline::designs(&contenders), replications)?;
     if opened.iter().any(|design| design.input.recording.is_some()) {
-        timeline.tell_simulated(console);
+        args.timeline.tell_simulated(console);
     }
 
     let assumed = design_assumptions(&contenders);
@@ -56,16 +50,10 @@ pub(in crate::cli) fn compare(
     console.emit_assuming(&report, assumed.as_deref(), Some(comparison.seed), args.page.html.as_deref())
 }
 
-/// Opens the scenario of `args` and the `others`, in that order.
-fn open_designs<'a>(
-    console: &Console,
-    args: &'a CompareArgs,
-    others: &'a [String],
-    plan: &InputFlags,
-    prices: &PriceArgs,
-    is_changed: bool,
-) -> Result<Vec<Design<'a>>, Failure> {
-    let arguments: Vec<&str> = std::iter::once(&args.scenario.scenario).chain(others).map(String::as_str).collect();
+/// Opens the scenarios in the order of the command line.
+fn open_designs<'a>(console: &Console, args: &'a CompareArgs, is_changed: bool) -> Result<Vec<Design<'a>>, Failure> {
+    let arguments: Vec<&str> =
+        std::iter::once(&args.scenario.scenario).chain(&args.others).map(String::as_str).collect();
     let has_recording = arguments.iter().any(|argument| input::is_recording(argument));
 
     let mut designs = Vec::new();
@@ -73,8 +61,8 @@ fn open_designs<'a>(
         // `--prices` applies only to the recordings. If no argument is a recording, pass it on anyway, so that opening
         // a scenario reports the error.
         let is_priced = !has_recording || input::is_recording(argument);
-        let own_prices = if is_priced { prices.clone() } else { PriceArgs::default() };
-        let options = plan.options().asking(&args.scenario.set, None, None);
+        let own_prices = if is_priced { args.prices.clone() } else { PriceArgs::default() };
+        let options = args.input_flags.options().asking(&args.scenario.set, None, None);
         let mut input = Input::open_priced(argument, &options, &own_prices)?;
 
         // Taking the session out of the input suppresses the note on how well a simulation reproduces it. A session

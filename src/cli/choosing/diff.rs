@@ -1,8 +1,8 @@
 //! `brooks diff`: why one team, or one recording of an application, takes longer than another.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use crate::cli::args::{DiffArgs, Format, PriceArgs, ScenarioArgs, TraceArgs};
+use crate::cli::args::{Format, PageArgs, PriceArgs, ScenarioArgs, TraceArgs, TypedCount};
 use crate::cli::input::idle_settings;
 use crate::cli::input::job_flags::{JobCommand, JobFlags};
 use crate::cli::input::prices;
@@ -78,9 +78,24 @@ impl RecordedRequests {
 }
 
 #[derive(Debug, clap::Args)]
-pub(in crate::cli) struct DiffCommand {
+pub(in crate::cli) struct DiffArgs {
+    /// Give two, or one with --between
+    #[arg(required = true, num_args = 1..=2, value_name = "A B")]
+    sides: Vec<PathBuf>,
+    /// Two architectures or settings of the scenario: consistency=lock,consistency=optimistic
+    #[arg(long, value_name = "A,B")]
+    between: Option<String>,
+    /// Team size of the scenarios
+    #[arg(short = 'n', long)]
+    agents: Option<String>,
+    /// Set a scenario key, repeatable: --set team.profile.error_rate=0.2
+    #[arg(long = "set", value_name = "PATH=VALUE")]
+    set: Vec<String>,
     #[command(flatten)]
-    args: DiffArgs,
+    page: PageArgs,
+    /// Runs of a scenario [default: the number in the scenario]
+    #[arg(short, long, value_parser = TypedCount(clap::value_parser!(u64).range(1..=1_000_000)))]
+    reps: Option<u64>,
     #[command(flatten)]
     job_flags: JobFlags,
     #[command(flatten)]
@@ -89,24 +104,23 @@ pub(in crate::cli) struct DiffCommand {
     prices: PriceArgs,
 }
 
-pub(in crate::cli) fn diff(console: &Console, command: &DiffCommand) -> CommandResult {
-    let args = &command.args;
+pub(in crate::cli) fn diff(console: &Console, args: &DiffArgs) -> CommandResult {
     if args.sides.is_empty() {
-        return diff_job(console, command);
+        return diff_job(console, args);
     }
 
     let mut scenarios = Vec::new();
     for path in &args.sides {
-        scenarios.push(open_scenario(console, command, path)?);
+        scenarios.push(open_scenario(console, args, path)?);
     }
     match scenarios.as_slice() {
-        [Some(scenario)] => command.job_flags.refuse_beside(&scenario.input.file)?,
-        _ => command.job_flags.refuse_beside_inputs()?,
+        [Some(scenario)] => args.job_flags.refuse_beside(&scenario.input.file)?,
+        _ => args.job_flags.refuse_beside_inputs()?,
     }
 
     match (scenarios.as_slice(), &args.between) {
-        ([Some(scenario)], Some(between)) => diff_variants(console, command, scenario, between),
-        ([first, second], None) => diff_inputs(console, command, first.as_ref(), second.as_ref()),
+        ([Some(scenario)], Some(between)) => diff_variants(console, args, scenario, between),
+        ([first, second], None) => diff_inputs(console, args, first.as_ref(), second.as_ref()),
         _ => {
             let expected = "expected two runs or scenarios, or one scenario with --between A,B";
             Err(Failure::Usage(format!("{}: {expected}", side_names(args))))
@@ -115,16 +129,15 @@ pub(in crate::cli) fn diff(console: &Console, command: &DiffCommand) -> CommandR
 }
 
 /// Compares two variants of the job that the flags describe.
-fn diff_job(console: &Console, command: &DiffCommand) -> CommandResult {
-    let DiffCommand { args, job_flags, input_flags, prices } = command;
-    let input = job_flags.open(JobCommand::DIFF, "", &input_flags.options(), prices)?;
+fn diff_job(console: &Console, args: &DiffArgs) -> CommandResult {
+    let input = args.job_flags.open(JobCommand::DIFF, "", &args.input_flags.options(), &args.prices)?;
     let Some(between) = &args.between else {
         let message = "--tasks needs two teams to compare, such as --between self_claim,lead_dynamic";
         return Err(Failure::Usage(message.to_owned()));
     };
 
     let file = input.point_between(console, &scenario_args(args, Path::new("")), Some(between))?;
-    diff_variants(console, command, &OpenedScenario { input, file }, between)
+    diff_variants(console, args, &OpenedScenario { input, file }, between)
 }
 
 /// An argument that names a scenario rather than a recording.
@@ -135,35 +148,34 @@ struct OpenedScenario {
 }
 
 /// Opens the scenario at `path`. Returns `None` if `path` is a recording.
-fn open_scenario(console: &Console, command: &DiffCommand, path: &Path) -> Result<Option<OpenedScenario>, Failure> {
-    let Some(input) = Input::open_unless_recorded(path, command.input_flags.options())? else { return Ok(None) };
-    let file = input.point_between(console, &scenario_args(&command.args, path), command.args.between.as_deref())?;
+fn open_scenario(console: &Console, args: &DiffArgs, path: &Path) -> Result<Option<OpenedScenario>, Failure> {
+    let Some(input) = Input::open_unless_recorded(path, args.input_flags.options())? else { return Ok(None) };
+    let file = input.point_between(console, &scenario_args(args, path), args.between.as_deref())?;
     Ok(Some(OpenedScenario { input, file }))
 }
 
 /// Compares the two variants of one scenario that `--between` names.
-fn diff_variants(console: &Console, command: &DiffCommand, scenario: &OpenedScenario, between: &str) -> CommandResult {
-    let args = &command.args;
+fn diff_variants(console: &Console, args: &DiffArgs, scenario: &OpenedScenario, between: &str) -> CommandResult {
     let OpenedScenario { input, file } = scenario;
     let [first, second] = &parse_two_variants(file, between)?;
     console.tell_later(file.unused_measurements("brooks diff"));
     console.tell_later(scenario_notes(console, args, input));
 
     let sides = [simulate_side(args, file, first)?, simulate_side(args, file, second)?];
-    refuse_prices(&command.prices)?;
+    refuse_prices(&args.prices)?;
     print_difference(console, args, &sides, Some(file.seed()))
 }
 
 /// Compares the two inputs of the command line. An input without a scenario is a recording.
 fn diff_inputs(
     console: &Console,
-    command: &DiffCommand,
+    args: &DiffArgs,
     first_scenario: Option<&OpenedScenario>,
     second_scenario: Option<&OpenedScenario>,
 ) -> CommandResult {
-    let DiffCommand { args, prices, .. } = command;
-    let (first, first_runs) = load_side(console, command, &args.sides[0], first_scenario)?;
-    let (second, second_runs) = load_side(console, command, &args.sides[1], second_scenario)?;
+    let prices = &args.prices;
+    let (first, first_runs) = load_side(console, args, &args.sides[0], first_scenario)?;
+    let (second, second_runs) = load_side(console, args, &args.sides[1], second_scenario)?;
 
     let first_requests = RecordedRequests::collect(first_runs);
     let second_requests = RecordedRequests::collect(second_runs);
@@ -365,17 +377,17 @@ fn scenario_args(args: &DiffArgs, side: &Path) -> ScenarioArgs {
 /// for a comparison of requests; a simulated side has none.
 fn load_side(
     console: &Console,
-    command: &DiffCommand,
+    args: &DiffArgs,
     path: &Path,
     scenario: Option<&OpenedScenario>,
 ) -> Result<(Side, ApplicationRuns), Failure> {
     let label = path.display().to_string();
     let Some(scenario) = scenario else {
-        let billing = prices::Billing::new(&command.prices)?;
-        return replay_side(console, &command.input_flags.options().trace_args(path), billing, label);
+        let billing = prices::Billing::new(&args.prices)?;
+        return replay_side(console, &args.input_flags.options().trace_args(path), billing, label);
     };
     let unchanged = Variant { label, settings: Vec::new(), mix: None };
-    Ok((simulate_side(&command.args, &scenario.file, &unchanged)?, ApplicationRuns::default()))
+    Ok((simulate_side(args, &scenario.file, &unchanged)?, ApplicationRuns::default()))
 }
 
 /// Replays every run of a recording. Also returns the runs for a comparison of requests.

@@ -1,10 +1,10 @@
 //! `brooks optimal`: searches for the best team, and reports the probability that the choice is right.
 
-use crate::cli::args::{Goal, OptimalArgs, PriceArgs, ScenarioArgs};
-use crate::cli::choosing::load::{self, WithLoad};
-use crate::cli::choosing::optimal_job::JobOptions;
+use crate::cli::args::ScenarioArgs;
+use crate::cli::choosing::optimal_args::{Goal, OptimalArgs, unused_by_load_search, unused_by_response_search};
 use crate::cli::input::idle_settings;
-use crate::cli::input::{self, Input, InputFlags};
+use crate::cli::input::job_flags::JobCommand;
+use crate::cli::input::{self, Input};
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::progress::Progress;
 use crate::commands::limits::{self, Parser};
@@ -28,29 +28,17 @@ const DEFAULT_MAX_AGENTS: u32 = 8;
 /// The lowest value that `--confidence` accepts.
 const MIN_CONFIDENCE: f64 = 0.5;
 
-#[derive(Debug, clap::Args)]
-pub(in crate::cli) struct OptimalCommand {
-    #[command(flatten)]
-    args: WithLoad,
-    /// Maximum time from the arrival of a request, or of a stream's task, to its answer, for the share --on-time of them
-    #[arg(long, value_name = "TIME", conflicts_with_all = ["deadline", "value_of_time"])]
-    response_time: Option<String>,
-    #[command(flatten)]
-    input_flags: InputFlags,
-    #[command(flatten)]
-    prices: PriceArgs,
-    #[command(flatten)]
-    job: JobOptions,
-}
-
-pub(in crate::cli) fn optimal(console: &Console, command: &OptimalCommand) -> CommandResult {
-    let OptimalCommand { args: WithLoad { args, is_load }, response_time, input_flags, prices, job } = command;
-    let mut options = input_flags.options().asking(&args.scenario.set, None, args.between.as_deref());
-    let not_for_pools =
-        [(*is_load, "--objective load"), (response_time.is_some(), "--response-time"), (args.mix.is_some(), "--mix")];
+pub(in crate::cli) fn optimal(console: &Console, args: &OptimalArgs) -> CommandResult {
+    let is_load = args.objective == Goal::Load;
+    let mut options = args.input_flags.options().asking(&args.scenario.set, None, args.between.as_deref());
+    let not_for_pools = [
+        (is_load, "--objective load"),
+        (args.response_time.is_some(), "--response-time"),
+        (args.mix.is_some(), "--mix"),
+    ];
     options.asked.option = not_for_pools.into_iter().find_map(|(is_given, option)| is_given.then_some(option));
-    let (input, args) = job.open(console, args, &options, prices)?;
-    let args = &args;
+    let input = args.job_flags.open(JobCommand::OPTIMAL, &args.scenario.scenario, &options, &args.prices)?;
+    let args = &with_default_architecture(console, &input, args)?;
 
     let file = input.scenario_among(console, &args.scenario, &args.architectures, args.between.as_deref())?;
     let job = input.job(file);
@@ -58,8 +46,9 @@ pub(in crate::cli) fn optimal(console: &Console, command: &OptimalCommand) -> Co
     job.refuse_pilot("optimal")?;
 
     // `--response-time` is validated for every objective, although the search for a load does not use it.
-    let response_limit = response_time.as_deref().map(|text| parse_response_limit(job.scenario(), text)).transpose()?;
-    if *is_load {
+    let response_limit =
+        args.response_time.as_deref().map(|text| parse_response_limit(job.scenario(), text)).transpose()?;
+    if is_load {
         search_capacity(console, &input, args)
     } else if let Some(seconds) = response_limit
         && let Some(kind) = ResponseSearch::kind_of(job.scenario())
@@ -68,6 +57,17 @@ pub(in crate::cli) fn optimal(console: &Console, command: &OptimalCommand) -> Co
     } else {
         search_team(console, &input, &job, args, response_limit)
     }
+}
+
+/// Limits a job with `agents: auto` to its own architecture, unless the user or an axis names others.
+fn with_default_architecture(console: &Console, input: &Input, args: &OptimalArgs) -> Result<OptimalArgs, Failure> {
+    let mut args = args.clone();
+    let sweeps_architectures = input.file.axes().iter().any(|axis| axis.path == "architecture");
+    if input.file.has_auto_sizes() && !sweeps_architectures && args.architectures.is_empty() && args.between.is_none() {
+        let team = input.scenario(console, &args.scenario)?.scenario()?;
+        args.architectures.push(team.architecture_name);
+    }
+    Ok(args)
 }
 
 /// Searches for the best team, and prints the answer. `response_limit` is the value of `--response-time` in seconds.
@@ -126,7 +126,7 @@ fn search_response_time(
     seconds: f64,
 ) -> CommandResult {
     let file = job.scenario();
-    if let Some(flag) = load::unused_by_response_search(args, kind) {
+    if let Some(flag) = unused_by_response_search(args, kind) {
         let subject = if kind == ArrivalKind::Load { "a workflow" } else { "a stream without workload.stream.tasks" };
         return Err(Failure::Usage(format!("{flag} does not apply to --response-time for {subject}")));
     }
@@ -187,7 +187,7 @@ fn check_team_chosen(end: SelectionEnd, args: &OptimalArgs) -> CommandResult {
 
 /// Searches for the highest load that a workflow carries.
 fn search_capacity(console: &Console, input: &Input, args: &OptimalArgs) -> CommandResult {
-    if let Some(flag) = load::unused_flag(args) {
+    if let Some(flag) = unused_by_load_search(args) {
         return Err(Failure::Usage(format!("{flag} does not apply to --objective load")));
     }
     let file = input.scenario(console, &args.scenario)?;
@@ -266,6 +266,7 @@ fn build_question(file: &ScenarioFile, args: &OptimalArgs) -> Result<OptimalQues
         Goal::Time => Objective::Time,
         Goal::Cost => Objective::Cost,
         Goal::Quality => Objective::Quality,
+        Goal::Load => unreachable!("`search_capacity` answers this objective"),
     };
 
     Ok(OptimalQuestion {

@@ -13,7 +13,7 @@ use crate::commands::opener::Asked;
 use crate::plan::ReadOptions;
 use crate::scenario::ScenarioFile;
 
-#[derive(Debug, Args)]
+#[derive(Clone, Debug, Args)]
 pub(in crate::cli) struct InputFlags {
     #[command(flatten)]
     plan: PlanFlags,

@@ -4,7 +4,7 @@ use std::fmt::Display;
 
 use clap::Command;
 
-use crate::cli::args::{PriceArgs, SweepArgs};
+use crate::cli::args::PriceArgs;
 use crate::cli::input::{Input, InputOptions, agent_flags};
 use crate::cli::terminal::console::{Failure, shell_word};
 use crate::commands::changes::{PARALLEL_KEY, SERIAL_KEY};
@@ -13,7 +13,7 @@ use crate::commands::{DefaultTeams, EqualTasks, typed_counts};
 use crate::problem::one_line;
 use crate::scenario::{ScenarioFile, argument_values, has_several_values};
 
-#[derive(Debug, clap::Args)]
+#[derive(Clone, Debug, clap::Args)]
 pub(in crate::cli) struct JobFlags {
     /// Number of equal tasks, instead of a scenario
     #[arg(long, value_name = "N", help_heading = "Job without a scenario", allow_negative_numbers = true)]
@@ -52,7 +52,7 @@ impl JobCommand {
         JobCommand { name, teams, example }
     }
 
-    /// Makes the input optional. The released arguments require a scenario, so it defaults to an empty name.
+    /// Makes the input optional. Other commands require `ScenarioArgs::scenario`, so it defaults to an empty name.
     fn declare(self, command: Command) -> Command {
         let name = self.name;
         let inputs = match name {
@@ -92,11 +92,6 @@ impl JobCommand {
 /// Lets `--tasks` take the place of the scenario in every command that has both.
 pub(in crate::cli) fn declare(root: Command) -> Command {
     JobCommand::ALL.into_iter().fold(root, |root, job| root.mut_subcommand(job.name, |command| job.declare(command)))
-}
-
-/// Returns true if the command line names no scenario, so that these flags must describe the job.
-pub(in crate::cli) fn replace_scenario(args: &SweepArgs) -> bool {
-    args.scenario.scenario.is_empty()
 }
 
 impl JobFlags {

@@ -31,7 +31,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Once;
 
 use crate::architecture::Registry;
-use crate::cli::args::{PriceArgs, ScenarioArgs, SweepArgs, TraceArgs};
+use crate::cli::args::{PriceArgs, Questions, ScenarioArgs, TraceArgs};
 use crate::cli::input::recording::Recording;
 use crate::cli::terminal::console::{Console, Failure, repeat_without};
 pub(super) use crate::commands::InputKind;
@@ -153,10 +153,10 @@ impl Input {
         &self,
         console: &Console,
         args: &ScenarioArgs,
-        sweep: &SweepArgs,
+        sweep: SweepOptions<'_>,
     ) -> Result<ScenarioFile, Failure> {
         agent_flags::check_not_overridden(&self.file, self.file.axes())?;
-        let changes = with_seed(axes(&args.set, args.agents.as_deref(), sweep.architecture.as_deref())?, console.seed);
+        let changes = with_seed(axes(&args.set, args.agents.as_deref(), sweep.architecture)?, console.seed);
         let with_all_axes = with_axis_options(changes.clone(), &sweep.questions.axis)?;
         let base = self.file.clone();
         let file = if let Some(between) = &sweep.questions.between {
@@ -230,7 +230,7 @@ impl Input {
     }
 
     /// Prints the notes on the plan, the settings, the recording and the prices.
-    fn describe(&self, console: &Console, file: &ScenarioFile, set: &[String], sweep: Option<&SweepArgs>) {
+    fn describe(&self, console: &Console, file: &ScenarioFile, set: &[String], sweep: Option<SweepOptions<'_>>) {
         describe_plan(console, file);
         let settings: Vec<_> = set.iter().filter_map(|setting| setting.split_once('=')).collect();
         for note in self.file.setting_notes(&settings) {
@@ -238,7 +238,7 @@ impl Input {
         }
         match &self.recording {
             Some(recording) => {
-                if sweep.is_some_and(prints_answer) {
+                if sweep.is_some_and(|sweep| sweep.prints_answer) {
                     recording.print_import_before_answer(console);
                 } else {
                     recording.print_import(console, None);
@@ -265,10 +265,13 @@ impl Input {
     }
 }
 
-/// Returns true if a sweep with these options ends in the regular answer.
-fn prints_answer(sweep: &SweepArgs) -> bool {
-    let asks_other_question = sweep.questions.find.is_some() || sweep.questions.sensitivity.is_some();
-    !(asks_other_question || sweep.dry_run || sweep.job_script.is_some() || sweep.shard.is_some())
+/// The options of a sweep that affect its scenario, or the notes on its input.
+#[derive(Clone, Copy)]
+pub(super) struct SweepOptions<'a> {
+    pub(super) architecture: Option<&'a str>,
+    pub(super) questions: &'a Questions,
+    /// True if the sweep ends in the regular answer.
+    pub(super) prints_answer: bool,
 }
 
 /// Returns the values of `--agents` and `--architecture` for a single team.

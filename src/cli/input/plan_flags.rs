@@ -11,7 +11,7 @@ use crate::scenario::ScenarioFile;
 /// The most warnings about a plan without `--verbose`.
 const MAX_WARNINGS: usize = 5;
 
-#[derive(Debug, Args)]
+#[derive(Clone, Debug, Args)]
 pub(in crate::cli) struct PlanFlags {
     /// Include tasks that the plan marks as finished
     #[arg(long)]

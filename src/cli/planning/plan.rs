@@ -2,7 +2,7 @@
 
 use clap::Args;
 
-use crate::cli::args::{PageArgs, PlanArgs};
+use crate::cli::args::{PageArgs, ScenarioArgs};
 use crate::cli::input::{self, Input, InputFlags};
 use crate::cli::terminal::console::{CommandResult, Console, Failure, repeat};
 use crate::report::plans::{PlanReport, PlanTaskList};
@@ -12,9 +12,12 @@ use crate::scenario::{Node, ScenarioFile};
 const SIZES: [u32; 8] = [1, 2, 3, 4, 5, 8, 16, 32];
 
 #[derive(Debug, Args)]
-pub(in crate::cli) struct PlanCommand {
+pub(in crate::cli) struct PlanArgs {
     #[command(flatten)]
-    args: PlanArgs,
+    scenario: ScenarioArgs,
+    /// Exit with code 1 if tasks may overwrite each other's artifacts
+    #[arg(long)]
+    lint: bool,
     #[command(flatten)]
     flags: InputFlags,
     #[command(flatten)]
@@ -24,11 +27,11 @@ pub(in crate::cli) struct PlanCommand {
     tasks: bool,
 }
 
-pub(in crate::cli) fn plan(console: &Console, PlanCommand { args, flags, page, tasks }: &PlanCommand) -> CommandResult {
-    let input = Input::open(&args.scenario.scenario, flags.options().asking(&args.scenario.set, None, None))?;
+pub(in crate::cli) fn plan(console: &Console, args: &PlanArgs) -> CommandResult {
+    let input = Input::open(&args.scenario.scenario, args.flags.options().asking(&args.scenario.set, None, None))?;
     let file = input.scenario(console, &args.scenario)?;
     input.job(file.clone()).refuse_pilot("plan")?;
-    if *tasks {
+    if args.tasks {
         let plan =
             file.plan().ok_or_else(|| Failure::Usage("--tasks applies only to plans; leave it out".to_owned()))?;
         return console.emit(&PlanTaskList { plan, command: repeat(file.seed()) }, None);
@@ -48,7 +51,7 @@ pub(in crate::cli) fn plan(console: &Console, PlanCommand { args, flags, page, t
         report = report.with_scaled_work(teams);
     }
 
-    console.emit_with_footer(&report, Some(scenario.seed), page.html.as_deref())?;
+    console.emit_with_footer(&report, Some(scenario.seed), args.page.html.as_deref())?;
     match report.conflicts() {
         Some(conflicts) if args.lint => Err(Failure::Finding(conflicts)),
         _ => Ok(()),

@@ -3,7 +3,6 @@
 
 mod attempts;
 mod calls;
-pub(in crate::cli) mod method;
 pub(in crate::cli) mod sessions;
 
 use std::path::Path;
@@ -13,7 +12,6 @@ use clap::parser::ValueSource;
 
 use crate::cli::args::{CalibrateArgs, CalibrateMethod, TraceArgs};
 use crate::cli::input::traces;
-use crate::cli::recordings::calibrate::method::Method;
 use crate::cli::recordings::{calibrate_summary, lone_durations};
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command};
 use crate::engine::Time;
@@ -33,6 +31,12 @@ use crate::trace::{BilledCalls, Trace, has_conflicts};
 
 /// The team sizes that are learned from without `--agents`.
 const DEFAULT_SIZES: std::ops::RangeInclusive<u32> = 1..=1;
+
+/// Returns true if the user gave this option, which has a default.
+fn is_typed(matches: &ArgMatches, option: &str) -> bool {
+    matches.subcommand().and_then(|(_, arguments)| arguments.value_source(option)) == Some(ValueSource::CommandLine)
+}
+
 pub(in crate::cli) fn calibrate(console: &Console, args: &CalibrateArgs, matches: &ArgMatches) -> CommandResult {
     if args.summary {
         return calibrate_summary::calibrate(console, args);
@@ -41,20 +45,19 @@ pub(in crate::cli) fn calibrate(console: &Console, args: &CalibrateArgs, matches
     let options = calibration_options(args)?;
     let name = args.output.file_stem().map_or("calibrated".into(), |name| name.to_string_lossy());
     let origin = describe_origin(args);
-    let method = Method::given(matches);
-    let has_method = method.is_some_and(|method| method != Method::ToolLoop);
+    let method = is_typed(matches, "method").then_some(args.method);
+    let has_method = method.is_some_and(|method| method != CalibrateMethod::ToolLoop);
     let mut recordings = read_with_lone_durations(console, args, has_method)?;
     let has_team_options = options.agents != Some(DEFAULT_SIZES) || args.no_correction;
 
     let kinds = recordings.read_jobs();
     if method.is_none() && recordings.are_attempts(&kinds, args.model.as_deref()) {
-        let source = matches.subcommand().and_then(|(_, arguments)| arguments.value_source("agents"));
-        let sizes = if source == Some(ValueSource::CommandLine) { options.agents.as_ref() } else { None };
+        let sizes = if is_typed(matches, "agents") { options.agents.as_ref() } else { None };
         let logs = attempts::select(console, &kinds, recordings.outcome, sizes)?;
         return attempts::write(console, args, &logs, &name, &origin);
     }
 
-    if method == Some(Method::ToolLoop) {
+    if method == Some(CalibrateMethod::ToolLoop) {
         if recordings.logs.count() == 0 {
             return Err(Failure::Usage("--method tool-loop: no recording uses tools; leave the option out".to_owned()));
         }
@@ -77,7 +80,7 @@ pub(in crate::cli) fn calibrate(console: &Console, args: &CalibrateArgs, matches
 
     // A profile describes one kind of agent, so the more frequent kind of recording decides.
     let usable_cases = cases.iter().filter(|case| case.demonstration.is_ok()).count();
-    if logs.count() > 0 && (logs.count() >= usable_cases || method == Some(Method::ToolLoop)) {
+    if logs.count() > 0 && (logs.count() >= usable_cases || method == Some(CalibrateMethod::ToolLoop)) {
         if has_team_options {
             console.note("--agents and --no-correction do not apply to the logs of coding agents");
         }
@@ -122,7 +125,8 @@ fn calibration_options(args: &CalibrateArgs) -> Result<Options, Failure> {
     Ok(Options {
         method: match args.method {
             CalibrateMethod::Parametric => SamplingMethod::Parametric,
-            CalibrateMethod::Resampled => SamplingMethod::Resampled,
+            // A tool loop samples no calls.
+            CalibrateMethod::Resampled | CalibrateMethod::ToolLoop => SamplingMethod::Resampled,
         },
         agents: Some(parse_size_range(&args.agents)?),
         model: args.model.clone(),

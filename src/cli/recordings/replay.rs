@@ -2,18 +2,18 @@
 //!
 //! For a what-if, the recorded runs are grouped into *questions*. Each question gets one prediction.
 
+pub(in crate::cli) mod args;
 mod as_recorded;
 pub(in crate::cli) mod series;
 
 use std::path::{Path, PathBuf};
 
-use clap::Args;
-
-use crate::cli::args::{Format, ReplayArgs};
+use crate::cli::args::Format;
 use crate::cli::input;
 use crate::cli::input::agent_flags;
 use crate::cli::input::recording::Recording;
 use crate::cli::input::traces;
+use crate::cli::recordings::replay::args::ReplayArgs;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, repeat, shell_word};
 use crate::commands::{Answer, Changes, Job, Question, Questions, Studies};
 use crate::prediction::what_if::{Purpose, RecordingKind, SavedScenario};
@@ -23,62 +23,44 @@ use crate::report::render::table::joined_csv;
 use crate::report::sweeps::sweep_page::Provenance;
 use crate::scenario::ScenarioFile;
 
-#[derive(Debug, Args)]
-pub(in crate::cli) struct ReplayCommand {
-    #[command(flatten)]
-    args: ReplayArgs,
-    /// Predict the recorded work with a scenario key changed, repeatable: --set team.profile.error_rate=0.2
-    #[arg(long = "set", value_name = "PATH=VALUE")]
-    set: Vec<String>,
-    /// Predict the recorded work for several values of a key, repeatable: --axis team.profile.error_rate=0,0.1,0.2
-    #[arg(long, value_name = "PATH=VALUES")]
-    axis: Vec<String>,
-    /// Write the recorded work as a scenario for sweep, run, compare or check, instead of replaying it
-    #[arg(long, value_name = "FILE.yaml", conflicts_with_all = ["timeline", "trace_out", "html"])]
-    save: Option<PathBuf>,
-}
-
-pub(in crate::cli) fn replay(console: &Console, options: &ReplayCommand) -> CommandResult {
-    let args = &options.args;
-    if let Some(path) = &options.save {
-        return save(console, options, path);
+pub(in crate::cli) fn replay(console: &Console, args: &ReplayArgs) -> CommandResult {
+    if let Some(path) = &args.save {
+        return save(console, args, path);
     }
     let is_what_if =
-        args.agents.is_some() || args.architecture.is_some() || !options.set.is_empty() || !options.axis.is_empty();
+        args.agents.is_some() || args.architecture.is_some() || !args.set.is_empty() || !args.axis.is_empty();
     if is_what_if {
-        return what_if(console, options);
+        return what_if(console, args);
     }
     as_recorded::replay(console, args)
 }
 
 /// Applies `--set`, `--seed`, `--agents`, `--architecture` and `--axis`.
-fn apply_overrides(console: &Console, file: ScenarioFile, options: &ReplayCommand) -> Result<ScenarioFile, Failure> {
+fn apply_overrides(console: &Console, file: ScenarioFile, args: &ReplayArgs) -> Result<ScenarioFile, Failure> {
     agent_flags::check_not_overridden(&file, &[])?;
-    Ok(overrides(console, options)?.apply(file)?)
+    Ok(overrides(console, args)?.apply(file)?)
 }
 
-fn overrides(console: &Console, options: &ReplayCommand) -> Result<Changes, Failure> {
-    let args = &options.args;
-    let changes = input::axes(&options.set, args.agents.as_deref(), args.architecture.as_deref())?;
-    input::with_axis_options(input::with_seed(changes, console.seed), &options.axis)
+fn overrides(console: &Console, args: &ReplayArgs) -> Result<Changes, Failure> {
+    let changes = input::axes(&args.set, args.agents.as_deref(), args.architecture.as_deref())?;
+    input::with_axis_options(input::with_seed(changes, console.seed), &args.axis)
 }
 
 /// Writes the scenario that `brooks sweep` makes of the recording, with the changes of the command line.
-fn save(console: &Console, options: &ReplayCommand, path: &Path) -> CommandResult {
-    let args = &options.args;
+fn save(console: &Console, args: &ReplayArgs, path: &Path) -> CommandResult {
     if !path.extension().is_some_and(|extension| extension == "yaml" || extension == "yml") {
         return Err(Failure::Usage(format!("--save {}: expected a file name ending in .yaml", path.display())));
     }
 
     // The saved scenario looks for the files that it names in its own folder.
     let files = input::files(path.parent().unwrap_or(Path::new("")).to_owned(), "");
-    let recording = Recording::read(&args.traces, &args.prices, files, &overrides(console, options)?.into())?;
+    let recording = Recording::read(&args.traces, &args.prices, files, &overrides(console, args)?.into())?;
     let stem = path.file_stem().unwrap_or_default().to_string_lossy();
     let file = recording.scenario.with_sizes()?;
     // A setting is parsed as YAML, so a name such as `2027` needs quotes to remain text.
     let quoted_name = yaml::quoted(&stem);
     let renamed = file.with(&[("name".to_owned(), quoted_name)])?;
-    let saved = SavedScenario::new(&apply_overrides(console, renamed, options)?, &stem)?;
+    let saved = SavedScenario::new(&apply_overrides(console, renamed, args)?, &stem)?;
 
     recording.print_notes(console);
     if recording.scenario.session.as_ref().is_some_and(|session| session.real_run.is_some()) {
@@ -101,8 +83,7 @@ fn save(console: &Console, options: &ReplayCommand, path: &Path) -> CommandResul
 }
 
 /// Predicts the recorded work for other teams, with a sweep of the scenario inferred from it.
-fn what_if(console: &Console, options: &ReplayCommand) -> CommandResult {
-    let args = &options.args;
+fn what_if(console: &Console, args: &ReplayArgs) -> CommandResult {
     if args.timeline.is_some() || args.trace_out.is_some() {
         let message = "--timeline and --trace-out show the recorded team; expected neither --agents nor --architecture, \
                        --set or --axis";
@@ -117,27 +98,26 @@ fn what_if(console: &Console, options: &ReplayCommand) -> CommandResult {
     if agent_flags::has_model() && console.is_prose() {
         console.note("--model changes only the prices; a real change of model also changes times and tokens");
     }
-    print_predictions(console, options, questions, total_runs)
+    print_predictions(console, args, questions, total_runs)
 }
 
 /// Makes and prints a prediction for each question. Several predictions are joined into one JSON list or CSV table.
 fn print_predictions(
     console: &Console,
-    options: &ReplayCommand,
+    args: &ReplayArgs,
     questions: Vec<Question>,
     total_runs: usize,
 ) -> CommandResult {
-    let args = &options.args;
     let has_several_predictions = questions.len() > 1;
     // The JSON of several runs is a list, even if they share one prediction.
     let is_json_list = has_several_predictions || questions.iter().any(|question| question.runs.picked().len() > 1);
 
-    let asked = overrides(console, options)?.into();
+    let asked = overrides(console, args)?.into();
     let mut json_documents = Vec::new();
     let mut csv_tables = Vec::new();
     for (index, Question { number, name, runs }) in questions.into_iter().enumerate() {
         let recording = Recording::of(&name, runs, &args.prices, input::files(PathBuf::new(), ""), &asked)?;
-        let job = prediction_job(console, options, &recording)?;
+        let job = prediction_job(console, args, &recording)?;
         let answer = job.sweep()?;
         recording.print_import(console, None);
         recording.print_scenario_notes(console, job.scenario(), true);
@@ -180,9 +160,9 @@ fn print_prediction(console: &Console, job: &Job, answer: &Answer<'_>, page: Opt
 }
 
 /// Returns the job that simulates the recorded work with the changes of the command line.
-fn prediction_job(console: &Console, options: &ReplayCommand, recording: &Recording) -> Result<Job, Failure> {
+fn prediction_job(console: &Console, args: &ReplayArgs, recording: &Recording) -> Result<Job, Failure> {
     let scenario = &recording.scenario;
-    let file = apply_overrides(console, scenario.file.clone(), options)?;
+    let file = apply_overrides(console, scenario.file.clone(), args)?;
     let command = repeat(file.seed());
     Ok(Job::new(file, scenario.session.clone()).repeated_by(&command))
 }

@@ -3,9 +3,8 @@
 use std::path::Path;
 
 use brooks_scenarios::{STARTERS, Starter};
-use clap::ArgMatches;
 
-use crate::cli::scaling::new_job;
+use crate::cli::scaling::new_job::{self, NewArgs};
 use crate::cli::terminal::console::{CommandResult, Console, Failure, shell_word};
 use crate::problem::yaml;
 use crate::report::render::table::{Cell, Column, Table};
@@ -36,7 +35,7 @@ const OPTIONAL_KEYS: &str = r#"
 "#;
 
 /// Lists the starters by their question.
-pub(in crate::cli) fn starters(console: &Console) {
+fn starters(console: &Console) {
     let mut table = Table::new(vec![Column::text("question", "question"), Column::text("name", "starter")]);
     for starter in STARTERS {
         table.push(vec![Cell::text(starter.question), Cell::text(starter.name)]);
@@ -48,8 +47,12 @@ pub(in crate::cli) fn starters(console: &Console) {
     }
 }
 
-pub(in crate::cli) fn new(console: &Console, path: &Path, from: &str, matches: &ArgMatches) -> CommandResult {
-    let Some(text) = new_job::scenario_text(console, path, matches)? else { return copy(console, path, from) };
+pub(in crate::cli) fn new(console: &Console, args: &NewArgs) -> CommandResult {
+    let Some(path) = &args.path else {
+        starters(console);
+        return Ok(());
+    };
+    let Some(text) = new_job::scenario_text(console, path, args)? else { return copy(console, path, &args.from) };
     if path == Path::new("-") {
         console.print(&text);
         return Ok(());

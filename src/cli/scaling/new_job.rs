@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use clap::{ArgMatches, Args, Command, FromArgMatches};
+use clap::{Args, Command};
 
 use crate::cli::input::job_flags::JobFlags;
 use crate::cli::input::{self, agent_flags, profile_flag};
@@ -48,7 +48,12 @@ const COMMENTS: [(&str, &str); 20] = [
 ];
 
 #[derive(Debug, Args)]
-struct NewJob {
+pub(in crate::cli) struct NewArgs {
+    /// Scenario file to write; `-` for stdout [default: list the starters]
+    pub(super) path: Option<PathBuf>,
+    /// Starter (see `brooks new`) or built-in scenario to copy
+    #[arg(long, default_value = "tasks")]
+    pub(super) from: String,
     #[command(flatten)]
     flags: JobFlags,
     /// Team sizes to sweep: 1,2,4 or 1..8 [default: auto]
@@ -73,9 +78,9 @@ struct NewJob {
     budget: Option<String>,
 }
 
-/// Adds the options to `brooks new`, whose released arguments are frozen.
+/// Adds the flags of agents to `brooks new`, and the rules for combining its options.
 pub(in crate::cli) fn declare(new: Command) -> Command {
-    let new = agent_flags::declare(NewJob::augment_args(new)).mut_arg("tasks", |tasks| tasks.conflicts_with("from"));
+    let new = agent_flags::declare(new).mut_arg("tasks", |tasks| tasks.conflicts_with("from"));
     // Without a path, the command only lists the starters.
     new.mut_args(|argument| if argument.is_positional() { argument } else { argument.requires("path") })
 }
@@ -85,10 +90,8 @@ pub(in crate::cli) fn declare(new: Command) -> Command {
 pub(in crate::cli) fn scenario_text(
     console: &Console,
     path: &Path,
-    matches: &ArgMatches,
+    options: &NewArgs,
 ) -> Result<Option<String>, Failure> {
-    let Some(given) = matches.subcommand_matches("new") else { return Ok(None) };
-    let options = NewJob::from_arg_matches(given).map_err(|error| Failure::Usage(error.to_string()))?;
     options.refuse_limits(path)?;
     if options.is_empty() {
         return Ok(None);
@@ -108,7 +111,7 @@ pub(in crate::cli) fn scenario_text(
     Ok(Some(lines.join("\n") + "\n"))
 }
 
-impl NewJob {
+impl NewArgs {
     fn refuse_limits(&self, path: &Path) -> Result<(), Failure> {
         let mut flags = Vec::new();
         let mut command = format!("brooks sweep {}", shell_word(&path.to_string_lossy()));

@@ -3,7 +3,7 @@
 //! `Total` holds what every report needs, also the report of `brooks merge`. `SweepTotals` wraps a `Total`, and adds
 //! what the options `--precision` and `--verify` of `brooks sweep` need.
 
-use crate::cli::args::SweepArgs;
+use crate::cli::scaling::sweep::args::SweepArgs;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::commands::SelectionEnd;
 use crate::engine::Digest;

@@ -2,7 +2,7 @@
 //!
 //! If the scenario is too large or uses features that the explorer lacks, the command suggests a reduced version.
 
-use crate::cli::args::{ExploreArgs, Format};
+use crate::cli::args::{Format, ScenarioArgs, TypedCount};
 use crate::cli::input::{Input, InputOptions};
 use crate::cli::teaching::diagram::DiagramOptions;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, repeat, shell_word};
@@ -14,10 +14,12 @@ use crate::report::{GuidedReport, SpaceTime, narrate};
 use crate::scenario::{Node, ScenarioFile};
 use crate::simulation::Scenario;
 use crate::simulation::explorer::{
-    self, Exploration, ExplorationBounds, GuidedRun, MessageFaults, UncoveredKey, Unexplorable,
+    self, Exploration, ExplorationBounds, GuidedRun, MessageFaults, Property, UncoveredKey, Unexplorable,
 };
 use crate::spec::Spec;
 
+/// The largest number of faults of one kind that can be injected.
+const MAX_FAULTS: i64 = 100;
 /// The task counts to try when suggesting a reduced scenario.
 const FEW_TASKS: [&str; 4] = ["3", "4", "6", "8"];
 /// Number of states of a short search, such as the one that shows whether decisions are random.
@@ -25,15 +27,47 @@ const SHORT_SEARCH_STATES: usize = 1_000;
 
 /// The path of a scenario key and its value, as in `--set PATH=VALUE`.
 type Setting = (String, String);
+
 #[derive(Debug, clap::Args)]
-pub(in crate::cli) struct ExploreCommand {
+pub(in crate::cli) struct ExploreArgs {
     #[command(flatten)]
-    args: ExploreArgs,
+    scenario: ScenarioArgs,
+    /// Architecture [default: the one in the scenario]
+    #[arg(short, long, alias = "architectures")]
+    architecture: Option<String>,
+    /// Maximum wrong replies to inject [default: 1 if the scenario has an error_rate, else 0]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=MAX_FAULTS))]
+    wrong: Option<u32>,
+    /// Maximum crashes to inject: during a call, or at any time for members of a protocol [default: 1 if the scenario
+    /// has a crash_rate, else 0]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=MAX_FAULTS))]
+    crashes: Option<u32>,
+    /// Maximum replies in which an agent forgets its claims [default: 1 if the scenario has an orphan_rate, else 0]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=MAX_FAULTS))]
+    forgotten: Option<u32>,
+    /// Maximum messages to drop; requires `delivery: at_most_once` [default: 1 if the network can lose messages, else
+    /// 0]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=MAX_FAULTS))]
+    lost: Option<u32>,
+    /// Maximum time-outs that fire early, while other events are still possible [default: 1 for elections and for a
+    /// detector run by agents, else 0]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=MAX_FAULTS))]
+    time_outs: Option<u32>,
+    /// Maximum number of states
+    #[arg(long, value_name = "N", default_value_t = 10_000_000)]
+    #[arg(value_parser = TypedCount(clap::value_parser!(u32).range(1..)))]
+    states: u32,
+    /// Maximum memory for the states: 500MB, 2GB
+    #[arg(long, value_name = "SIZE", default_value = "1GB", value_parser = bytes)]
+    memory: usize,
+    /// Violation to look for, such as lost-update [default: all that the consistency policy should prevent]
+    #[arg(long, value_name = "NAME", value_parser = property)]
+    property: Option<Property>,
     /// Maximum messages to deliver twice [default: 1 if the network can duplicate one, else 0]
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=100))]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=MAX_FAULTS))]
     duplicates: Option<u32>,
     /// Maximum messages that agents with `equivocation` may falsify [default: 1 if there is such an agent, else 0]
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=100))]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=MAX_FAULTS))]
     lies: Option<u32>,
     /// Instead of searching, play these events (such as fire-2,deliver-1) and list the possible next ones. Pass '' to
     /// list the possible first events
@@ -45,33 +79,55 @@ pub(in crate::cli) struct ExploreCommand {
     diagram: DiagramOptions,
 }
 
-pub(in crate::cli) fn explore(console: &Console, options: &ExploreCommand) -> CommandResult {
-    let has_timeline = false;
-    options.diagram.check_title(has_timeline)?;
+/// Parses a size of memory.
+fn bytes(text: &str) -> Result<usize, String> {
+    let text = text.trim();
+    let digits_end = text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len());
+    let (digits, unit) = text.split_at(digits_end);
+    let factor = match unit.trim().to_ascii_lowercase().as_str() {
+        "kb" => 1_000,
+        "mb" => 1_000_000,
+        "gb" => 1_000_000_000,
+        // An unknown unit gives a size of 0, which is refused below.
+        _ => 0,
+    };
+    let size = digits.parse().ok().and_then(|size: usize| size.checked_mul(factor));
+    size.filter(|&size| size > 0).ok_or_else(|| "expected a size such as 500MB or 2GB".to_owned())
+}
 
-    let args = &options.args;
+fn property(text: &str) -> Result<Property, String> {
+    Property::from_name(text).ok_or_else(|| {
+        let names = Property::ALL.map(|property| property.name().replace(' ', "-"));
+        format!("expected one of {}", names.join(", "))
+    })
+}
+
+pub(in crate::cli) fn explore(console: &Console, args: &ExploreArgs) -> CommandResult {
+    let has_timeline = false;
+    args.diagram.check_title(has_timeline)?;
+
     let input_options = InputOptions::default().asking(&args.scenario.set, args.architecture.as_deref(), None);
     let input = Input::open(&args.scenario.scenario, input_options)?;
     let file = input.point(console, &args.scenario, args.architecture.as_deref())?;
     let scenario = file.scenario()?;
     let bounds = search_bounds(&scenario, args);
 
-    if let Some(events) = &options.events {
+    if let Some(events) = &args.events {
         let refused = explorer::refusals(&scenario);
         if !refused.is_empty() {
             return Err(refusal_error(console, &file, args, refused));
         }
-        return play(console, &scenario, events, &bounds, &options.diagram);
+        return play(console, &scenario, events, &bounds, &args.diagram);
     }
 
     let default_faults = MessageFaults::of(&scenario);
     let message_faults = default_faults
-        .with_duplicates(options.duplicates.unwrap_or(default_faults.duplicates))
-        .with_lies(options.lies.unwrap_or(default_faults.lies));
+        .with_duplicates(args.duplicates.unwrap_or(default_faults.duplicates))
+        .with_lies(args.lies.unwrap_or(default_faults.lies));
     let exploration = search(console, &scenario, &bounds, message_faults)
         .map_err(|refused| refusal_error(console, &file, args, refused.refusals()))?;
 
-    let answer = print_exploration(console, &scenario, &bounds, message_faults, &exploration, &options.diagram)?;
+    let answer = print_exploration(console, &scenario, &bounds, message_faults, &exploration, &args.diagram)?;
 
     let hit_limit = exploration.bound.is_some();
     let has_passed = exploration.violation.is_none() && !hit_limit;

@@ -8,7 +8,7 @@ use std::io::{BufRead, IsTerminal, Write};
 use clap::Args;
 use serde_json::Value;
 
-use crate::cli::args::{Format, LessonArgs};
+use crate::cli::args::{Format};
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::problem::Note;
 use crate::report::narrative::lesson::{Lesson, shell_words, wrap_command, wrap_line};
@@ -20,9 +20,12 @@ const LINES: usize = 23;
 const LETTERS: [&str; 3] = ["a", "b", "c"];
 
 #[derive(Debug, Args)]
-pub(in crate::cli) struct LessonCommand {
-    #[command(flatten)]
-    args: LessonArgs,
+pub(in crate::cli) struct LessonArgs {
+    /// Name of a lesson [default: list them]
+    name: Option<String>,
+    /// List the lessons
+    #[arg(long)]
+    list: bool,
     /// Answer the lesson's question without being asked
     #[arg(long, value_parser = LETTERS, requires = "name", conflicts_with = "list")]
     guess: Option<String>,
@@ -34,8 +37,7 @@ pub(in crate::cli) struct LessonCommand {
 /// Runs a command line and returns what it prints.
 type Runner = fn(&[&str]) -> Result<String, Failure>;
 
-pub(in crate::cli) fn lesson(console: &Console, command: &LessonCommand, run: Runner) -> CommandResult {
-    let LessonCommand { args, guess, answer } = command;
+pub(in crate::cli) fn lesson(console: &Console, args: &LessonArgs, run: Runner) -> CommandResult {
     let name = match args.name.as_deref() {
         Some(name) if !args.list => name,
         _ => {
@@ -49,7 +51,7 @@ pub(in crate::cli) fn lesson(console: &Console, command: &LessonCommand, run: Ru
         return Err(Failure::Usage(format!("{name}: unknown lesson; expected one of {}", names.join(", "))));
     };
 
-    if *answer {
+    if args.answer {
         print_answer(console, lesson);
         return Ok(());
     }
@@ -70,7 +72,7 @@ pub(in crate::cli) fn lesson(console: &Console, command: &LessonCommand, run: Ru
     let is_interactive = console.is_terminal && std::io::stdin().is_terminal() && !console.quiet;
     let [question, answers, explanation] = lesson.parts();
     console.print(&render_blocks(question, console.seed).concat());
-    let guess = if guess.is_none() && is_interactive { ask_for_guess() } else { guess.clone() };
+    let guess = if args.guess.is_none() && is_interactive { ask_for_guess() } else { args.guess.clone() };
 
     let explanation = with_live_runs(explanation, console.seed, run)? + &closing(lesson);
     let reply = reply_to_guess(answers, guess.as_deref());

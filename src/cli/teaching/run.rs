@@ -1,9 +1,10 @@
 //! `brooks run`: one run, with narrative, timeline and trace, or step by step.
 
+use std::path::PathBuf;
 use std::slice::from_ref;
 
 use crate::architecture::TeachingProtocol;
-use crate::cli::args::{Format, PriceArgs, RunArgs, ScenarioArgs};
+use crate::cli::args::{Format, PageArgs, PriceArgs, ScenarioArgs, file_of};
 use crate::cli::input::idle_settings;
 use crate::cli::input::job_flags::{JobCommand, JobFlags};
 use crate::cli::input::{Input, InputFlags};
@@ -32,9 +33,33 @@ const MAX_ENTRIES: usize = 100_000;
 const MAX_CALLS: u32 = 10_000;
 
 #[derive(Debug, clap::Args)]
-pub(in crate::cli) struct RunCommand {
+pub(in crate::cli) struct RunArgs {
     #[command(flatten)]
-    args: RunArgs,
+    scenario: ScenarioArgs,
+    /// Architecture [default: the one in the scenario]
+    #[arg(short, long, alias = "architectures")]
+    architecture: Option<String>,
+    /// Number of the run, counting from 0; each one uses different random numbers
+    #[arg(long, default_value_t = 0)]
+    replication: u64,
+    /// Print the events of the run in order, one per line
+    #[arg(long)]
+    narrate: bool,
+    /// Step forwards and backwards through the run. Commands such as `n n w 2` can be piped in; if stdin is empty, all
+    /// steps are listed
+    #[arg(long, conflicts_with_all = ["narrate", "timeline", "html", "trace_out", "require_complete"])]
+    step: bool,
+    /// Write a timeline chart with one row per agent
+    #[arg(long, value_name = "FILE.svg", value_parser = file_of(&["svg"]))]
+    timeline: Option<PathBuf>,
+    #[command(flatten)]
+    page: PageArgs,
+    /// Write the run as a trace: .steps.jsonl (brooks), .trace.json (Chrome, Perfetto) or .otlp.jsonl (OpenTelemetry)
+    #[arg(long, value_name = "FILE")]
+    trace_out: Option<PathBuf>,
+    /// Exit with code 1 if the run does not complete
+    #[arg(long)]
+    require_complete: bool,
     #[command(flatten)]
     job_flags: JobFlags,
     #[command(flatten)]
@@ -45,10 +70,8 @@ pub(in crate::cli) struct RunCommand {
     diagram: DiagramOptions,
 }
 
-pub(in crate::cli) fn run(
-    console: &Console,
-    RunCommand { args, job_flags, input_flags, prices, diagram }: &RunCommand,
-) -> CommandResult {
+pub(in crate::cli) fn run(console: &Console, args: &RunArgs) -> CommandResult {
+    let RunArgs { job_flags, input_flags, prices, diagram, .. } = args;
     diagram.check_title(args.timeline.is_some() || args.page.html.is_some())?;
     // An unknown format of `--trace-out` is reported before the run, not after it.
     let format = args.trace_out.as_deref().map(TraceFormat::from_path).transpose()?;

@@ -1,10 +1,11 @@
 //! Replays a recording exactly. Screens and pictures show a worker pool as one job, while JSON, CSV and exported traces
 //! keep the runs that the log was imported as.
 
-use crate::cli::args::{DecimalChoice, ReplayArgs, TraceArgs};
+use crate::cli::args::{DecimalChoice, TraceArgs};
 use crate::cli::input::prices::Billing;
 use crate::cli::input::traces;
 use crate::cli::recordings::lone_durations;
+use crate::cli::recordings::replay::args::ReplayArgs;
 use crate::cli::recordings::replay::series;
 use crate::cli::recordings::trace_format::TraceFormat;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, shell_word};

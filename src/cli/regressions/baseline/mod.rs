@@ -4,6 +4,7 @@
 //! `brooks check` writes the new results beside it, as a *pending* baseline (`hello.json.new`). `review` compares the
 //! two files, and `accept` replaces the old one with the new one.
 
+mod args;
 pub(super) mod command_lines;
 pub(super) mod files;
 mod new_baseline;
@@ -14,24 +15,13 @@ mod record_series;
 mod record_timings;
 mod review;
 
-use crate::cli::args::{PendingArgs, PriceArgs, RecordArgs};
-use crate::cli::input::RecordingFlags;
-use crate::cli::regressions::timings_input::TableFlags;
+use crate::cli::regressions::baseline::args::{PendingArgs, RecordArgs};
 use crate::cli::terminal::console::{CommandResult, Console};
 
 #[derive(Debug, clap::Subcommand)]
 pub(in crate::cli) enum BaselineAction {
     /// Write the sweep of a scenario, or a table of measured timings, as a baseline file, to be committed
-    Record {
-        #[command(flatten)]
-        args: RecordArgs,
-        #[command(flatten)]
-        prices: PriceArgs,
-        #[command(flatten)]
-        flags: RecordingFlags,
-        #[command(flatten)]
-        table: Box<TableFlags>,
-    },
+    Record(Box<RecordArgs>),
     /// Show the differences between baselines and the results of failed checks
     Review(PendingArgs),
     /// Replace baselines with the results of failed checks
@@ -40,9 +30,7 @@ pub(in crate::cli) enum BaselineAction {
 
 pub(in crate::cli) fn baseline(console: &Console, action: &BaselineAction) -> CommandResult {
     match action {
-        BaselineAction::Record { args, prices, flags, table } => {
-            record::record(console, args, prices.prices.as_deref(), flags, table)
-        }
+        BaselineAction::Record(args) => record::record(console, args),
         BaselineAction::Review(args) => review::review(console, args),
         BaselineAction::Accept(args) => review::accept(console, args),
     }

@@ -8,15 +8,15 @@ use super::new_baseline::NewBaseline;
 use super::paths::default_path;
 use super::record_series::SeriesBaseline;
 use super::record_timings::TimingsBaseline;
-use crate::cli::args::RecordArgs;
 use crate::cli::atomic_file;
-use crate::cli::input::{RecordingFlags, regular_file};
+use crate::cli::input::regular_file;
+use crate::cli::regressions::baseline::args::RecordArgs;
 use crate::cli::regressions::baseline_input::{BaselineInput, Prepared};
 use crate::cli::regressions::series_input::SeriesInput;
 use crate::cli::regressions::timings_detection::{
     is_stamped_table, is_table, is_table_of_numbers, is_timings, note_on_other_reading, with_hint_on_columns,
 };
-use crate::cli::regressions::timings_input::{TableFlags, TableOptions};
+use crate::cli::regressions::timings_input::TableOptions;
 use crate::cli::regressions::unrecorded::Unrecorded;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::progress::Progress;
@@ -33,13 +33,9 @@ use crate::scenario::library::is_former_version;
 pub(in crate::cli) const ONLY_FOR_RECORDINGS: &str =
     "--prices applies to a recording; any other input takes its prices from the key prices in its scenario";
 
-pub(super) fn record(
-    console: &Console,
-    args: &RecordArgs,
-    prices: Option<&Path>,
-    flags: &RecordingFlags,
-    table: &TableFlags,
-) -> CommandResult {
+pub(super) fn record(console: &Console, args: &RecordArgs) -> CommandResult {
+    let RecordArgs { flags, table, .. } = args;
+    let prices = args.prices.prices.as_deref();
     let source = ScenarioSource {
         scenario: args.scenario.scenario.clone(),
         agents: args.scenario.agents.clone(),

@@ -6,7 +6,8 @@ use serde_json::json;
 
 use super::new_baseline::compared_amounts;
 use super::record_timings::without_points;
-use crate::cli::args::{Format, RecordArgs};
+use crate::cli::args::Format;
+use crate::cli::regressions::baseline::args::RecordArgs;
 use crate::cli::regressions::series_input::SeriesInput;
 use crate::cli::regressions::timings_detection::name_of;
 use crate::cli::terminal::console::{Console, Failure, command};

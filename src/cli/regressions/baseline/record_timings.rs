@@ -5,8 +5,9 @@ use std::path::Path;
 
 use serde_json::json;
 
-use crate::cli::args::{Format, RecordArgs};
+use crate::cli::args::Format;
 use crate::cli::input::RecordingFlags;
+use crate::cli::regressions::baseline::args::RecordArgs;
 use crate::cli::regressions::timings_detection::{folder_error, may_be_table, name_of};
 use crate::cli::regressions::timings_input::{DECIMAL, TableOptions, TimingsInput, read_new};
 use crate::cli::terminal::console::{Console, Failure, command};

@@ -5,8 +5,7 @@
 
 use std::path::Path;
 
-use super::job::CheckJob;
-use crate::cli::args::CheckArgs;
+use super::job::{CheckCommand, CheckJob};
 use crate::cli::input::RecordingFlags;
 use crate::cli::regressions::baseline::files::read;
 use crate::cli::regressions::baseline::paths::pending_path;
@@ -34,7 +33,7 @@ fn is_ci() -> bool {
 /// Adds advice on how to accept the change.
 pub(super) fn update_pending(
     console: &Console,
-    args: &CheckArgs,
+    args: &CheckCommand,
     job: &CheckJob,
     result: &mut CheckResult,
 ) -> CommandResult {

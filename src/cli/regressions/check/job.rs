@@ -12,7 +12,7 @@
 use std::path::{Path, PathBuf};
 
 use super::claims::Claims;
-use crate::cli::args::{CheckArgs, PriceArgs};
+use crate::cli::args::{PriceArgs, TypedCount, threads};
 use crate::cli::input::RecordingFlags;
 use crate::cli::regressions::baseline::command_lines::{import_options, record_command};
 use crate::cli::regressions::baseline::paths::file_name;
@@ -28,9 +28,40 @@ use crate::report::checks::result::Skipped;
 use crate::scenario::ScenarioFile;
 
 #[derive(Debug, clap::Args)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag of its own")]
 pub(in crate::cli) struct CheckCommand {
-    #[command(flatten)]
-    pub(super) args: CheckArgs,
+    /// Several may be given [default: every baseline in --baselines]
+    #[arg(value_name = "BASELINE|SCENARIO")]
+    pub(super) targets: Vec<String>,
+    /// Folder of the baselines
+    #[arg(long, value_name = "DIR", default_value = "baselines")]
+    pub(super) baselines: PathBuf,
+    /// Allowed relative change in time, or in a named metric: 5%, cost=10%, request_p95_s=10%, completed=0; for measured
+    /// timings and logged runs also speedup=10%
+    #[arg(long, value_name = "[METRIC=]PERCENT")]
+    pub(super) tolerance: Vec<String>,
+    /// Maximum runs per point before the check ends as inconclusive [default: 10 times the runs in the baseline,
+    /// or more for an edit that is quick to simulate]
+    #[arg(long, value_name = "RUNS", value_parser = TypedCount(clap::value_parser!(u64)))]
+    pub(super) max_reps: Option<u64>,
+    /// Accept only identical results
+    #[arg(long)]
+    pub(super) strict: bool,
+    /// Compare an edited scenario also with a baseline of brooks 0.5.0
+    #[arg(long)]
+    pub(super) despite_changes: bool,
+    /// Write the results as JUnit XML
+    #[arg(long, value_name = "FILE")]
+    pub(super) junit: Option<PathBuf>,
+    /// Write the results as Markdown, for a pull request comment
+    #[arg(long, value_name = "FILE")]
+    pub(super) markdown: Option<PathBuf>,
+    /// Print GitHub annotations, and append the results to the job summary
+    #[arg(long)]
+    pub(super) github: bool,
+    /// Number of threads [default: all cores]
+    #[arg(short, long, value_parser = threads)]
+    pub(super) threads: Option<usize>,
     /// Exit with code 2 if the scenario has been edited since its baseline, instead of comparing
     #[arg(long, conflicts_with = "despite_changes")]
     pub(super) refuse_changes: bool,

@@ -48,13 +48,12 @@ impl Target {
 
 /// Loads the scenarios and tables to check. Returns a job for each one that loads, and an error for each of the others.
 pub(super) fn load(command: &CheckCommand, settings: &Settings) -> Result<(Vec<Target>, Vec<Failure>), Failure> {
-    let args = &command.args;
-    let mut targets = args.targets.clone();
+    let mut targets = command.targets.clone();
     if targets.is_empty() {
-        targets = list_folder(&args.baselines, ".json")?.iter().map(|path| path.display().to_string()).collect();
+        targets = list_folder(&command.baselines, ".json")?.iter().map(|path| path.display().to_string()).collect();
     }
     if targets.is_empty() {
-        let folder = args.baselines.display();
+        let folder = command.baselines.display();
         let message = format!("{folder}: no baselines; record one: brooks baseline record SCENARIO");
         return Err(Failure::Incomplete(message));
     }
@@ -62,7 +61,7 @@ pub(super) fn load(command: &CheckCommand, settings: &Settings) -> Result<(Vec<T
     let mut jobs = Vec::new();
     let mut failures = Vec::new();
     for target in &targets {
-        let job = if args.targets.is_empty() || is_baseline_file(command, target) {
+        let job = if command.targets.is_empty() || is_baseline_file(command, target) {
             from_baseline_file(command, settings, Path::new(target))
         } else {
             from_input(command, settings, target)
@@ -162,14 +161,14 @@ fn baseline_of_file(command: &CheckCommand, input: &str) -> Option<(PathBuf, Sto
     if !may_be_table(input) {
         return None;
     }
-    let path = command.args.baselines.join(file_name(&name_of(input)));
+    let path = command.baselines.join(file_name(&name_of(input)));
     let stored = parse(&path, &read(&path).ok()??).ok()?;
     Some((path, stored))
 }
 
 /// Returns the reason why a table of timings or a series has no baseline.
 fn without_measured_baseline(command: &CheckCommand, table: &str) -> Failure {
-    let path = command.args.baselines.join(file_name(&name_of(table)));
+    let path = command.baselines.join(file_name(&name_of(table)));
     let source = ScenarioSource { scenario: table.to_owned(), ..ScenarioSource::default() };
     let record = record_command(&source, None, None, None) + &import_options(&command.flags.to_stored());
     match read(&path).and_then(|bytes| bytes.map(|bytes| parse(&path, &bytes)).transpose()) {
@@ -213,7 +212,7 @@ fn from_scenario(command: &CheckCommand, settings: &Settings, scenario: &str) ->
         }
         input => input.map_err(|failure| with_advice_on_table(scenario, failure))?,
     };
-    let path = command.args.baselines.join(file_name(input.name()));
+    let path = command.baselines.join(file_name(input.name()));
     match read(&path)? {
         Some(bytes) => {
             let stored = parse(&path, &bytes)?;
@@ -256,7 +255,7 @@ fn read_input(command: &CheckCommand, scenario: &str) -> Result<BaselineInput, F
 
     // A table may be readable only with the options stored in its baseline, which is named after the file.
     let name = Path::new(scenario).file_stem().unwrap_or_default().to_string_lossy();
-    let path = command.args.baselines.join(file_name(&name));
+    let path = command.baselines.join(file_name(&name));
     match read(&path).ok().flatten().and_then(|bytes| parse(&path, &bytes).ok()) {
         Some(stored) if !stored.details.import.is_empty() => {
             BaselineInput::read(scenario, prices, &command.flags, Some(&stored))

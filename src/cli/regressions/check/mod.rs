@@ -31,7 +31,7 @@ pub(in crate::cli) use self::job::CheckCommand;
 use self::job::CheckJob;
 use self::loading::{Target, load, unchecked_folders};
 use self::repository::path_from_root;
-use crate::cli::args::{CheckArgs, Format};
+use crate::cli::args::Format;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command};
 use crate::cli::terminal::progress::Progress;
 use crate::experiment::advice::Focus;
@@ -59,7 +59,6 @@ const MAX_RUNS_FACTOR: u64 = 10;
 const JUNIT_START: &str = "<";
 
 pub(in crate::cli) fn check(console: &Console, command: &CheckCommand) -> CommandResult {
-    let args = &command.args;
     let mut failures = Vec::new();
     let results = match check_all(console, command, &mut failures) {
         Ok(results) => results,
@@ -72,9 +71,9 @@ pub(in crate::cli) fn check(console: &Console, command: &CheckCommand) -> Comman
 
     let problems: Vec<LocatedProblem> = failures.iter().flat_map(errors::locate_problems).collect();
     if !results.is_empty() {
-        print_results(console, args, &results, &problems);
+        print_results(console, command, &results, &problems);
     }
-    let write_outcome = write_reports(console, args, &results, &problems);
+    let write_outcome = write_reports(console, command, &results, &problems);
 
     let (failure, others) = errors::split_off_decisive(failures);
     // With JSON, stderr must hold a single document of errors. The results list the other failures.
@@ -94,7 +93,7 @@ pub(in crate::cli) fn check(console: &Console, command: &CheckCommand) -> Comman
 /// only noted.
 fn write_reports(
     console: &Console,
-    args: &CheckArgs,
+    args: &CheckCommand,
     results: &[CheckResult],
     problems: &[LocatedProblem],
 ) -> CommandResult {
@@ -180,11 +179,10 @@ fn check_all(
     command: &CheckCommand,
     failures: &mut Vec<Failure>,
 ) -> Result<Vec<CheckResult>, Failure> {
-    let args = &command.args;
     let settings = Settings {
         seed: console.seed,
-        tolerances: args.tolerance.iter().map(|given| parse_tolerance(given)).collect::<Result<_, _>>()?,
-        max_replications: args.max_reps,
+        tolerances: command.tolerance.iter().map(|given| parse_tolerance(given)).collect::<Result<_, _>>()?,
+        max_replications: command.max_reps,
     };
     let (targets, load_failures) = load(command, &settings)?;
     failures.extend(load_failures);
@@ -217,10 +215,10 @@ fn check_all(
         }
     }
 
-    if args.targets.is_empty()
+    if command.targets.is_empty()
         && let Some(last) = results.last_mut()
     {
-        warn_of_subfolders(&args.baselines, last);
+        warn_of_subfolders(&command.baselines, last);
     }
     Ok(results)
 }
@@ -257,7 +255,7 @@ fn check_simulated(
         result.add_input_warnings(&notes);
         result.allowed = Allowed { better: command.allow_better, inconclusive: command.allow_inconclusive };
         rerun::advise(job, &mut result);
-        if let Err(failure) = update_pending(console, &command.args, job, &mut result) {
+        if let Err(failure) = update_pending(console, command, job, &mut result) {
             failures.push(failure);
         }
         edit_doubts::explain_undecided(&mut result);
@@ -282,9 +280,8 @@ fn warn_of_subfolders(baselines: &Path, result: &mut CheckResult) {
 
 /// Returns the failure that sets the exit code, or `Ok` if the results pass.
 fn verdict(command: &CheckCommand, results: &[CheckResult]) -> CommandResult {
-    let args = &command.args;
-    let worst = results.iter().map(|result| result.overall(args.strict)).max().unwrap_or(Overall::Pass);
-    let worst_results = results.iter().filter(|result| result.overall(args.strict) == worst);
+    let worst = results.iter().map(|result| result.overall(command.strict)).max().unwrap_or(Overall::Pass);
+    let worst_results = results.iter().filter(|result| result.overall(command.strict) == worst);
     let names = worst_results.map(|result| result.scenario.as_str()).collect::<Vec<_>>().join(", ");
 
     match worst {
@@ -445,7 +442,7 @@ fn add_changes_since_baseline(
 }
 
 /// Prints the results in the requested format.
-fn print_results(console: &Console, args: &CheckArgs, results: &[CheckResult], problems: &[LocatedProblem]) {
+fn print_results(console: &Console, args: &CheckCommand, results: &[CheckResult], problems: &[LocatedProblem]) {
     let strict = args.strict;
     match console.format {
         Format::Table => {

@@ -297,7 +297,7 @@ fn refuses_change(command: &CheckCommand, job: &CheckJob, stored: &StoredBaselin
     }
 
     // brooks 0.5.0 refused an edited scenario, and its baselines keep that exit code.
-    command.refuse_changes || (stored.is_up_to_0_5() && !command.args.despite_changes)
+    command.refuse_changes || (stored.is_up_to_0_5() && !command.despite_changes)
 }
 
 /// How a scenario differs from the one that its baseline was recorded with.

@@ -2,9 +2,10 @@
 
 use std::path::Path;
 
-use crate::cli::args::{ScenarioArgs, SweepArgs};
+use crate::cli::args::ScenarioArgs;
 use crate::cli::input::idle_settings;
 use crate::cli::input::{self, Input};
+use crate::cli::scaling::sweep::args::SweepArgs;
 use crate::cli::scaling::sweep::sensitivity::metric;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::interrupt;
@@ -64,7 +65,7 @@ fn with_team_size(args: &SweepArgs, file: &ScenarioFile, asked: &CrossoverQuesti
 fn scenario_notes(console: &Console, args: &SweepArgs, input: &Input, answer: &Crossovers) -> Vec<Note> {
     // `ask` builds the same question for any settings, so that settings without an effect can be found.
     let ask = |given: &ScenarioArgs| {
-        let file = input.scenario_under(console, given, args)?;
+        let file = input.scenario_under(console, given, args.sweep_options())?;
         let asked = build_question(args, &file)?;
         Ok(AskedPoints::of_crossovers(&with_team_size(args, &file, &asked)?, &asked.between, answer))
     };

@@ -3,7 +3,6 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use crate::cli::input::job_flags;
 use crate::cli::scaling::sweep::answer::answer;
 use crate::cli::scaling::sweep::stream::PlannedSweep;
 use crate::cli::stored::assemble::assemble;
@@ -48,7 +47,7 @@ pub(super) fn run(planned: PlannedSweep<'_>, output: &Path) -> Result<Option<Swe
     if job.needs_scenario() && sweep.points() <= SHOWN {
         stored_scenario::write(console, job.scenario(), output, folder.plan())?;
     }
-    if job_flags::replace_scenario(args) {
+    if args.describes_job() {
         store_job(planned, output, folder.plan())?;
     }
     let points = run_missing(planned, shard, &mut folder)?;

@@ -1,7 +1,7 @@
 //! `brooks sweep` without `-o`: rows are kept for the table, or printed as CSV when their points finish.
 
-use crate::cli::args::SweepArgs;
 use crate::cli::scaling::sweep::answer::answer;
+use crate::cli::scaling::sweep::args::SweepArgs;
 use crate::cli::scaling::sweep::stream::PlannedSweep;
 use crate::cli::stored::plan::repeatable_command;
 use crate::cli::stored::totals::{

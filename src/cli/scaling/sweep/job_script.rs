@@ -6,7 +6,8 @@
 use std::ffi::OsStr;
 use std::path::Path;
 
-use crate::cli::args::{Engine, SweepArgs};
+use crate::cli::args::Engine;
+use crate::cli::scaling::sweep::args::SweepArgs;
 use crate::cli::terminal::console::{CommandResult, Console, shell_os_word, shell_word, words_without};
 use crate::experiment::Sweep;
 use crate::problem::yaml;

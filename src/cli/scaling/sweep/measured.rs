@@ -2,9 +2,10 @@
 
 use std::path::Path;
 
-use crate::cli::args::{Format, PriceArgs, SweepArgs};
+use crate::cli::args::{Format, PriceArgs};
 use crate::cli::input;
 use crate::cli::input::{recorded_sizes, regular_file};
+use crate::cli::scaling::sweep::args::SweepArgs;
 use crate::cli::stored::totals::SHOWN;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::commands::Job;

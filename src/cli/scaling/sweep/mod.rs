@@ -4,6 +4,7 @@
 //! `pilot`, `series`, `crossover`, `sensitivity`, `job_script`, `dry_run`, `in_memory` and `in_folder`.
 
 mod answer;
+pub(in crate::cli) mod args;
 mod crossover;
 mod dry_run;
 mod in_folder;
@@ -20,14 +21,15 @@ mod show;
 mod stream;
 mod verify;
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-use crate::cli::args::{Format, PriceArgs, ScenarioArgs, SweepArgs, file_of};
+use crate::cli::args::{Format, ScenarioArgs};
 use crate::cli::input::agent_flags;
 use crate::cli::input::idle_settings;
-use crate::cli::input::job_flags::{self, JobCommand, JobFlags};
+use crate::cli::input::job_flags::JobCommand;
 use crate::cli::input::traces::pilot::asks_for_votes;
-use crate::cli::input::{self, Input, InputFlags, InputOptions, profile_flag};
+use crate::cli::input::{self, Input, InputOptions, profile_flag};
+use crate::cli::scaling::sweep::args::SweepArgs;
 use crate::cli::scaling::sweep::overridden::TypedOption;
 use crate::cli::scaling::sweep::stream::PlannedSweep;
 use crate::cli::stored::totals;
@@ -41,124 +43,85 @@ use crate::scenario::ScenarioFile;
 pub(in crate::cli) use answer::{PAGE, check_limits_met, stored_origin};
 pub(in crate::cli) use show::{show, show_totals, write_findings};
 
-/// The options under which a sweep advises no team.
-const WITHOUT_ANSWER: [&str; 4] = ["question", "shard", "job_script", "dry_run"];
-
-#[derive(Debug, clap::Args)]
-pub(in crate::cli) struct SweepCommand {
-    #[command(flatten)]
-    args: SweepArgs,
-    /// More files of `brooks record`: other sizes of the same program, or repeats
-    #[arg(value_name = "MORE_RUNS")]
-    others: Vec<PathBuf>,
-    #[command(flatten)]
-    job_flags: JobFlags,
-    /// Add runs where the advice is close, until it is settled; --reps is then the number that every point starts with
-    #[arg(long, group = "until", conflicts_with = "sensitivity")]
-    adaptive: bool,
-    /// Compare with a table of measurements, with a row for each run or each mean, or with recorded runs
-    #[arg(long, value_name = "FILE", conflicts_with = "question")]
-    measured: Option<String>,
-    /// Choose the cheapest team that finishes within this time in 95% of the runs: 45s, 19m. Exits with 1 if none does
-    #[arg(long, value_name = "TIME", conflicts_with = "question")]
-    deadline: Option<String>,
-    /// Choose among the teams whose mean cost of a run is at most this: 0.50usd, or without prices 200ktokens
-    #[arg(long, value_name = "COST", conflicts_with = "question")]
-    budget: Option<String>,
-    /// Print only what the screen shows, with --format csv or json: a short table that marks the advised teams
-    #[arg(long, conflicts_with_all = WITHOUT_ANSWER)]
-    brief: bool,
-    /// Write a chart of the speedups and the scaling laws
-    #[arg(long, value_name = "FILE.svg", value_parser = file_of(&["svg"]), conflicts_with_all = WITHOUT_ANSWER)]
-    svg: Option<PathBuf>,
-    #[command(flatten)]
-    input_flags: InputFlags,
-    #[command(flatten)]
-    prices: PriceArgs,
+/// Returns the arguments with `--adaptive` and `--profile` expanded into the equivalent settings.
+fn expanded(typed: &SweepArgs) -> Result<SweepArgs, Failure> {
+    let mut args = typed.clone();
+    if typed.adaptive {
+        args.scenario.set.push("adaptive=true".to_owned());
+        if let Some(initial_reps) = args.reps.take() {
+            args.scenario.set.push(format!("replications={initial_reps}"));
+        }
+    }
+    if let Some(profile) = &typed.job_flags.profile {
+        let setting = profile_flag::setting(profile, &[Path::new(&args.scenario.scenario)]).map_err(Failure::Usage)?;
+        if !profile_flag::is_list(profile) {
+            args.scenario.set.insert(0, setting);
+        } else if args.questions.find.is_some() {
+            return Err(Failure::Usage("--profile takes one value with --find; --between compares two".to_owned()));
+        } else {
+            args.questions.axis.insert(0, setting);
+        }
+    }
+    Ok(args)
 }
 
-impl SweepCommand {
-    /// Returns the arguments with `--adaptive` and `--profile` expanded into the equivalent settings.
-    fn expanded_args(&self) -> Result<SweepArgs, Failure> {
-        let mut args = self.args.clone();
-        if self.adaptive {
-            args.scenario.set.push("adaptive=true".to_owned());
-            if let Some(initial_reps) = args.reps.take() {
-                args.scenario.set.push(format!("replications={initial_reps}"));
-            }
-        }
-        if let Some(profile) = &self.job_flags.profile {
-            let setting =
-                profile_flag::setting(profile, &[Path::new(&args.scenario.scenario)]).map_err(Failure::Usage)?;
-            if !profile_flag::is_list(profile) {
-                args.scenario.set.insert(0, setting);
-            } else if args.questions.find.is_some() {
-                return Err(Failure::Usage("--profile takes one value with --find; --between compares two".to_owned()));
-            } else {
-                args.questions.axis.insert(0, setting);
-            }
-        }
-        Ok(args)
+/// Returns one of the given options whose effect only a simulation can show. `args` are the expanded arguments.
+fn simulating_option(args: &SweepArgs) -> Option<String> {
+    let options = [
+        (args.adaptive, "--adaptive"),
+        (args.job_flags.profile.is_some(), "--profile"),
+        (args.architecture.is_some(), "--architecture"),
+        (args.deadline.is_some(), "--deadline"),
+        (args.budget.is_some(), "--budget"),
+        (args.measured.is_some(), "--measured"),
+    ];
+    let given = options.into_iter().find_map(|(is_given, option)| is_given.then_some(option));
+    if let Some(option) = given.or(pilot::simulating_flag(args)) {
+        return Some(option.to_owned());
     }
 
-    /// Returns one of the given options whose effect only a simulation can show. `args` are the expanded arguments.
-    fn simulating_option(&self, args: &SweepArgs) -> Option<String> {
-        let options = [
-            (self.adaptive, "--adaptive"),
-            (self.job_flags.profile.is_some(), "--profile"),
-            (args.architecture.is_some(), "--architecture"),
-            (self.deadline.is_some(), "--deadline"),
-            (self.budget.is_some(), "--budget"),
-            (self.measured.is_some(), "--measured"),
-        ];
-        let given = options.into_iter().find_map(|(is_given, option)| is_given.then_some(option));
-        if let Some(option) = given.or(pilot::simulating_flag(args)) {
-            return Some(option.to_owned());
-        }
-
-        let settings = args.scenario.set.iter().map(|setting| ("--set", setting));
-        let (option, setting) = settings.chain(args.questions.axis.iter().map(|axis| ("--axis", axis))).next()?;
-        Some(agent_flags::as_typed(setting).unwrap_or_else(|| option.to_owned()))
-    }
-
-    fn with_limits(&self, mut job: Job) -> Result<Job, Failure> {
-        if let Some(time) = &self.deadline {
-            job = job.with_deadline(time)?;
-        }
-        if let Some(cost) = &self.budget {
-            job = job.with_budget(cost)?;
-        }
-        Ok(job)
-    }
-
-    fn notes_on_overridden_options(&self, file: &ScenarioFile) -> Vec<Note> {
-        let flags = self.job_flags.typed().into_iter().map(|(flag, value, key)| TypedOption::new(flag, value, key));
-        overridden::notes(file, &self.args, flags.collect())
-    }
+    let settings = args.scenario.set.iter().map(|setting| ("--set", setting));
+    let (option, setting) = settings.chain(args.questions.axis.iter().map(|axis| ("--axis", axis))).next()?;
+    Some(agent_flags::as_typed(setting).unwrap_or_else(|| option.to_owned()))
 }
 
-pub(in crate::cli) fn sweep(console: &Console, command: &SweepCommand) -> CommandResult {
-    let args = &command.expanded_args()?;
-    let figure = command.svg.as_deref();
-    if command.brief {
+fn with_limits(mut job: Job, args: &SweepArgs) -> Result<Job, Failure> {
+    if let Some(time) = &args.deadline {
+        job = job.with_deadline(time)?;
+    }
+    if let Some(cost) = &args.budget {
+        job = job.with_budget(cost)?;
+    }
+    Ok(job)
+}
+
+fn notes_on_overridden_options(file: &ScenarioFile, typed: &SweepArgs) -> Vec<Note> {
+    let flags = typed.job_flags.typed().into_iter().map(|(flag, value, key)| TypedOption::new(flag, value, key));
+    overridden::notes(file, typed, flags.collect())
+}
+
+pub(in crate::cli) fn sweep(console: &Console, typed: &SweepArgs) -> CommandResult {
+    let args = &expanded(typed)?;
+    let figure = args.svg.as_deref();
+    if args.brief {
         console.make_brief();
         if console.is_prose() {
             console.tell_later([Note::new(NO_EFFECT, "--brief has no effect without --format csv or --format json")]);
         }
     }
-    let input = open_input(command, args)?;
-    if series::answer(console, args, &command.others, &input, command.simulating_option(args).as_deref(), figure)? {
+    let input = open_input(args)?;
+    if series::answer(console, args, &args.others, &input, simulating_option(args).as_deref(), figure)? {
         return Ok(());
     }
-    let file = input.scenario_under(console, &args.scenario, args)?;
-    let decimal = command.input_flags.options().recording.and_then(|flags| flags.decimal);
-    let has_table = input.recording.is_some() || command.measured.is_some() || file.measured_name().is_some();
+    let file = input.scenario_under(console, &args.scenario, args.sweep_options())?;
+    let decimal = args.input_flags.options().recording.and_then(|flags| flags.decimal);
+    let has_table = input.recording.is_some() || args.measured.is_some() || file.measured_name().is_some();
     if decimal.is_some() && !has_table {
         return Err(Failure::Usage("--decimal applies only to a recording or to measurements".to_owned()));
     }
     let base_job = input.job(file.with_measured_decimal(decimal.map(Into::into)));
 
-    if command.args.reps.is_some() || args.precision.is_some() {
+    if typed.reps.is_some() || args.precision.is_some() {
         console.tell_later(base_job.short_runs_note(if args.precision.is_some() { "--precision" } else { "--reps" }));
     }
 
@@ -171,9 +134,9 @@ pub(in crate::cli) fn sweep(console: &Console, command: &SweepCommand) -> Comman
     }
 
     let job = prepare::with_axes(&base_job, args)?;
-    let job = measured::with_table(console, job, command.measured.as_deref(), &command.prices)?;
-    let job = command.with_limits(job)?;
-    for note in job.scenario().axis_notes().into_iter().chain(command.notes_on_overridden_options(job.scenario())) {
+    let job = measured::with_table(console, job, args.measured.as_deref(), &args.prices)?;
+    let job = with_limits(job, args)?;
+    for note in job.scenario().axis_notes().into_iter().chain(notes_on_overridden_options(job.scenario(), typed)) {
         console.tell(note);
     }
     let is_answered = pilot::answer(console, args, &job, figure)?;
@@ -220,10 +183,10 @@ fn check_and_run(planned: PlannedSweep<'_>) -> CommandResult {
 
 /// Opens the scenario or recording, or else the job that the flags describe. If the command line sets or varies the
 /// votes, the input is read as a pilot.
-fn open_input(command: &SweepCommand, args: &SweepArgs) -> Result<Input, Failure> {
-    let options = InputOptions { may_have_measurements: true, ..command.input_flags.options() };
+fn open_input(args: &SweepArgs) -> Result<Input, Failure> {
+    let options = InputOptions { may_have_measurements: true, ..args.input_flags.options() };
     let mut options = options.asking(&[], None, args.questions.between.as_deref());
-    options.more_files.clone_from(&command.others);
+    options.more_files.clone_from(&args.others);
     options.asked.takes_series = true;
     options.asked.changes =
         input::axes(&args.scenario.set, args.scenario.agents.as_deref(), args.architecture.as_deref())
@@ -231,12 +194,12 @@ fn open_input(command: &SweepCommand, args: &SweepArgs) -> Result<Input, Failure
             .unwrap_or_default();
 
     let is_about_votes = asks_for_votes(args.scenario.set.iter().chain(&args.questions.axis));
-    if job_flags::replace_scenario(args) || !is_about_votes {
-        return command.job_flags.open(JobCommand::SWEEP, &args.scenario.scenario, &options, &command.prices);
+    if args.describes_job() || !is_about_votes {
+        return args.job_flags.open(JobCommand::SWEEP, &args.scenario.scenario, &options, &args.prices);
     }
 
-    let input = Input::open_as_pilot(&args.scenario.scenario, &options, &command.prices)?;
-    command.job_flags.refuse_beside(&input.file)?;
+    let input = Input::open_as_pilot(&args.scenario.scenario, &options, &args.prices)?;
+    args.job_flags.refuse_beside(&input.file)?;
     Ok(input)
 }
 
@@ -276,7 +239,7 @@ fn scenario_notes(console: &Console, input: &Input, args: &SweepArgs) -> Vec<Not
     // The same sweep is built again with other settings, so that settings without an effect can be found.
     let build_question = |settings: &ScenarioArgs| {
         let args = SweepArgs { scenario: settings.clone(), ..args.clone() };
-        let file = input.scenario_under(console, settings, &args)?;
+        let file = input.scenario_under(console, settings, args.sweep_options())?;
         let job = prepare::with_axes(&input.job(file.clone()), &args)?;
         let sweep = prepare::with_design(prepare::sweep(&job, &args)?, job.scenario(), &args)?;
         // The answer to a file without sizes shows a whole curve, but its CSV has only the one row.

@@ -3,8 +3,8 @@
 //! An axis beats a single value, and a later axis beats an earlier one. The lists of the agent flags, such as
 //! `--latency`, count as the last axes, and those of all other flags as the first.
 
-use crate::cli::args::SweepArgs;
 use crate::cli::input::agent_flags;
+use crate::cli::scaling::sweep::args::SweepArgs;
 use crate::commands::scenario_key;
 use crate::experiment::scenario_notes::NO_EFFECT;
 use crate::problem::{Note, one_line};

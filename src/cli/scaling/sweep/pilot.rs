@@ -3,8 +3,8 @@
 
 use std::path::Path;
 
-use crate::cli::args::SweepArgs;
 use crate::cli::input::traces;
+use crate::cli::scaling::sweep::args::SweepArgs;
 use crate::cli::scaling::sweep::dry_run;
 use crate::cli::scaling::sweep::show::{BRIEF_TABLE, write_figure};
 use crate::cli::stored::plan::PlanFile;

@@ -1,7 +1,7 @@
 //! The sweep that the command line describes: axes, replications and design.
 
-use crate::cli::args::SweepArgs;
 use crate::cli::input;
+use crate::cli::scaling::sweep::args::SweepArgs;
 use crate::cli::scaling::sweep::resumed_sizes::with_resumed_sizes;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::threads::precision;

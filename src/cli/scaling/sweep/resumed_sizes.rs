@@ -1,7 +1,6 @@
 //! A resumed sweep from flags keeps the sizes that were stated when it started.
 
-use crate::cli::args::SweepArgs;
-use crate::cli::input::job_flags;
+use crate::cli::scaling::sweep::args::SweepArgs;
 use crate::cli::stored::plan::PlanFile;
 use crate::cli::stored::shard;
 use crate::cli::terminal::console::Failure;
@@ -10,7 +9,7 @@ use crate::commands::{Changes, Job};
 use crate::scenario::{ScenarioFile, TEAM_SIZE};
 
 pub(super) fn with_resumed_sizes(job: Job, args: &SweepArgs) -> Result<Job, Failure> {
-    if !job_flags::replace_scenario(args) || args.scenario.agents.is_some() || !job.scenario().has_auto_sizes() {
+    if !args.describes_job() || args.scenario.agents.is_some() || !job.scenario().has_auto_sizes() {
         return Ok(job);
     }
 

@@ -4,7 +4,8 @@ use std::path::Path;
 
 use serde_json::json;
 
-use crate::cli::args::{Format, SweepArgs};
+use crate::cli::args::Format;
+use crate::cli::scaling::sweep::args::SweepArgs;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, repeat};
 use crate::cli::terminal::interrupt;
 use crate::cli::terminal::progress::Progress;

@@ -2,9 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::cli::args::{PriceArgs, SweepArgs};
+use crate::cli::args::PriceArgs;
 use crate::cli::input::{self, Input, InputOptions};
 use crate::cli::scaling::sweep::answer::PAGE;
+use crate::cli::scaling::sweep::args::SweepArgs;
 use crate::cli::scaling::sweep::show::{BRIEF_TABLE, write_figure};
 use crate::cli::stored::plan::PlanFile;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, shell_os_word};

@@ -4,8 +4,9 @@
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
-use crate::cli::args::{Format, SweepArgs};
+use crate::cli::args::Format;
 use crate::cli::input::Input;
+use crate::cli::scaling::sweep::args::SweepArgs;
 use crate::cli::stored::totals::SHOWN;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::interrupt;
