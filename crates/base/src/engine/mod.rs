@@ -1,9 +1,11 @@
-//! Time, the event queue, keyed random streams, distributions and formats of numbers. Independent of agents and tasks.
+//! Time, the event queue, keyed random streams, distributions, cycles in graphs, and formats of numbers.
+//! Independent of agents and tasks.
 //!
 //! "L0" marks the lowest layer of the project's modules.
 
 #![expect(clippy::inline_always, reason = "the bitset operations run many times in every step of a simulation")]
 
+pub mod cycles;
 pub mod digest;
 pub mod dist;
 pub mod id;

@@ -7,6 +7,7 @@
 //! A dependency is *stated* if the plan writes it down. It is *assumed* if it follows from the `Reading`, which is the
 //! option that says how to order the tasks, for example one after another.
 
+use crate::engine::cycles::dependency_order;
 use crate::engine::{SortedMap, SortedSet};
 use crate::plan::draft::{Draft, EntryState, MAX_DEPENDENCIES, PlanEntry, problem};
 use crate::plan::fields::split_list;
@@ -593,34 +594,9 @@ fn first_stated_edge(edges: &Edges, cycle: &[usize]) -> Option<StatedEdge> {
 
 /// Sorts tasks so that each follows its dependencies. The error is a cycle that ends with its first task.
 fn topological_order(edges: &Edges, tasks: &[usize]) -> Result<Vec<usize>, Vec<usize>> {
-    let mut is_visited = vec![false; edges.len()];
-    let mut is_in_order = vec![false; edges.len()];
-    let mut order = Vec::with_capacity(tasks.len());
-
-    for &root in tasks {
-        if is_in_order[root] {
-            continue;
-        }
-
-        // Depth-first search. Each step of the path has a task and its dependencies that are still to be visited.
-        let mut path = vec![(root, edges[root].keys())];
-        while let Some((task, rest)) = path.last_mut() {
-            is_visited[*task] = true;
-            match rest.find(|&&next| !is_in_order[next]) {
-                Some(&next) if is_visited[next] => {
-                    let cycle = path.iter().map(|&(task, _)| task).skip_while(|&task| task != next);
-                    return Err(cycle.chain([next]).collect());
-                }
-                Some(&next) => path.push((next, edges[next].keys())),
-                None => {
-                    is_in_order[*task] = true;
-                    order.push(*task);
-                    path.pop();
-                }
-            }
-        }
-    }
-    Ok(order)
+    let dependencies = |task: usize| edges[task].keys().copied();
+    dependency_order(edges.len(), tasks.iter().copied(), dependencies)
+        .map_err(|cycle| [&cycle[..], &cycle[..1]].concat())
 }
 
 fn cycle_error(draft: &Draft, edges: &Edges, cycle: &[usize]) -> Problem {

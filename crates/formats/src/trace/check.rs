@@ -1,5 +1,6 @@
 //! Consistency checks of a whole trace: unique ids, valid references, no cycles, correct totals.
 
+use crate::engine::cycles::first_cycle;
 use crate::engine::{OrderBy, SortedMap, Time};
 use crate::problem::Problem;
 use crate::trace::model::{Trace, TraceStep};
@@ -39,7 +40,8 @@ pub fn check(trace: &Trace, mut report: impl FnMut(Fault)) {
         }
     }
 
-    if let Some(cycle) = find_cycle(trace, &index) {
+    let dependencies = |step: usize| trace.steps[step].after.iter().filter_map(|id| index.find(id));
+    if let Some(cycle) = first_cycle(trace.steps.len(), dependencies) {
         let ids: Vec<&str> = cycle.iter().chain(cycle.first()).map(|&step| &*trace.steps[step].id).collect();
         fault(
             cycle.first().copied(),
@@ -93,90 +95,24 @@ impl StepIndex<'_> {
     }
 }
 
-/// The dependencies among steps or tasks, which are identified by their indices.
-struct DependencyGraph {
-    /// For each node, the number of nodes that it depends on.
-    dependency_counts: Vec<usize>,
-    /// For each node, the nodes that depend on it.
-    dependents: Vec<Vec<usize>>,
-}
-
-impl DependencyGraph {
-    fn new(node_count: usize) -> DependencyGraph {
-        DependencyGraph { dependency_counts: vec![0; node_count], dependents: vec![Vec::new(); node_count] }
-    }
-
-    fn add_dependency(&mut self, node: usize, depends_on: usize) {
-        self.dependents[depends_on].push(node);
-        self.dependency_counts[node] += 1;
-    }
-
-    /// Returns for each node whether it is blocked, which means that it lies on a cycle or depends on one. This is
-    /// Kahn's algorithm: the nodes that wait for no other node are removed until only blocked nodes remain.
-    fn into_blocked(self) -> Vec<bool> {
-        let mut waiting_for = self.dependency_counts;
-        let mut ready: Vec<usize> = (0..waiting_for.len()).filter(|&node| waiting_for[node] == 0).collect();
-        while let Some(node) = ready.pop() {
-            for &dependent in &self.dependents[node] {
-                waiting_for[dependent] -= 1;
-                if waiting_for[dependent] == 0 {
-                    ready.push(dependent);
-                }
-            }
-        }
-        waiting_for.iter().map(|&count| count > 0).collect()
-    }
-}
-
-/// Returns the indices of steps that form a cycle of dependencies, if there is one.
-fn find_cycle(trace: &Trace, index: &StepIndex<'_>) -> Option<Vec<usize>> {
-    let steps = &trace.steps;
-    let dependencies = |position: usize| steps[position].after.iter().filter_map(|id| index.find(id));
-    let all_point_back = (0..steps.len()).all(|position| dependencies(position).all(|other| other < position));
-    if all_point_back {
-        // All dependencies lead to earlier lines: no cycle, and no search is needed.
-        return None;
-    }
-
-    let mut graph = DependencyGraph::new(steps.len());
-    for position in 0..steps.len() {
-        for dependency in dependencies(position) {
-            graph.add_dependency(position, dependency);
-        }
-    }
-    let is_blocked = graph.into_blocked();
-
-    // Every blocked step depends on a blocked step, so a walk along such dependencies leads into a cycle.
-    let mut position = is_blocked.iter().position(|&blocked| blocked)?;
-    let mut trail: Vec<usize> = Vec::new();
-    let mut seen = vec![false; steps.len()];
-    while !seen[position] {
-        seen[position] = true;
-        trail.push(position);
-        position = dependencies(position).find(|&dependency| is_blocked[dependency])?;
-    }
-    let cycle_start = trail.iter().position(|&step| step == position)?;
-    Some(trail.split_off(cycle_start))
-}
-
 /// Checks that the tasks of the header form an acyclic graph. The error has the index of a task and a message.
 fn check_task_graph(trace: &Trace) -> Result<(), (usize, String)> {
     let tasks = &trace.header.tasks;
     let index_of: SortedMap<&str, usize> =
         tasks.iter().enumerate().map(|(position, task)| (task.id.as_str(), position)).collect();
 
-    let mut graph = DependencyGraph::new(tasks.len());
+    let mut dependencies = vec![Vec::new(); tasks.len()];
     for (position, task) in tasks.iter().enumerate() {
         for id in &task.depends_on {
             let Some(&dependency) = index_of.get(id.as_str()) else {
                 return Err((position, format!("there is no task {id:?}")));
             };
-            graph.add_dependency(position, dependency);
+            dependencies[position].push(dependency);
         }
     }
 
-    match graph.into_blocked().iter().position(|&blocked| blocked) {
-        Some(position) => Err((position, format!("{:?} depends on itself", tasks[position].id))),
+    match first_cycle(tasks.len(), |task| dependencies[task].iter().copied()) {
+        Some(cycle) => Err((cycle[0], format!("{:?} depends on itself", tasks[cycle[0]].id))),
         None => Ok(()),
     }
 }

@@ -1,6 +1,7 @@
 //! Histories of reads and writes, and the consistency models that they can satisfy.
 
 use crate::engine::SortedSet;
+use crate::engine::cycles::first_cycle;
 use crate::team::agent::AgentId;
 
 /// The reads and writes of one shared value, as a single observer saw them begin and end.
@@ -142,7 +143,7 @@ impl History {
             }
         }
 
-        !has_cycle(constraints)
+        !has_cycle(&constraints)
     }
 
     /// Returns the operations in the order of their beginnings.
@@ -226,16 +227,8 @@ impl History {
 }
 
 /// Returns true if a directed graph has a cycle. Each edge is a pair `(from, to)`.
-fn has_cycle(mut edges: Vec<(usize, usize)>) -> bool {
-    // A node without incoming edges is on no cycle, so its edges can go. Edges remain only if there is a cycle.
-    while let Some(source) = find_source(&edges) {
-        edges.retain(|&(from, _)| from != source);
-    }
-    !edges.is_empty()
-}
-
-/// Returns a node that has an outgoing edge and no incoming edge.
-fn find_source(edges: &[(usize, usize)]) -> Option<usize> {
-    let has_incoming_edge = |node: usize| edges.iter().any(|&(_, to)| to == node);
-    edges.iter().map(|&(from, _)| from).find(|&node| !has_incoming_edge(node))
+fn has_cycle(edges: &[(usize, usize)]) -> bool {
+    let count = edges.iter().map(|&(from, to)| from.max(to) + 1).max().unwrap_or(0);
+    let successors = |node: usize| edges.iter().filter(move |edge| edge.0 == node).map(|edge| edge.1);
+    first_cycle(count, successors).is_some()
 }

@@ -11,6 +11,7 @@ use std::sync::Arc;
 
 use thiserror::Error;
 
+use crate::engine::cycles::first_cycle;
 use crate::engine::{Time, key_of};
 use crate::workload::script::Script;
 use crate::workload::{ArtifactId, Task, TaskId, TaskSpec};
@@ -424,27 +425,11 @@ fn topological_order(tasks: &[Task]) -> Result<Vec<TaskId>, Vec<TaskId>> {
         }
     }
 
-    if order.len() == tasks.len() { Ok(order) } else { Err(find_cycle(tasks, &open_dependencies)) }
-}
-
-/// Returns a cycle among the blocked tasks, which Kahn's algorithm has left with open dependencies.
-fn find_cycle(tasks: &[Task], open_dependencies: &[usize]) -> Vec<TaskId> {
-    let is_blocked = |id: &TaskId| open_dependencies[id.index()] > 0;
-    let mut current = TaskId::all(tasks.len()).find(is_blocked).unwrap_or_default();
-    let mut path = vec![current];
-    let mut position_in_path = vec![None; tasks.len()];
-    position_in_path[current.index()] = Some(0);
-
-    // Every blocked task depends on a blocked task, so follow dependencies until a task repeats.
-    while let Some(next) = tasks[current.index()].depends_on.iter().copied().find(is_blocked) {
-        path.push(next);
-        if let Some(cycle_start) = position_in_path[next.index()] {
-            return path.split_off(cycle_start);
-        }
-        position_in_path[next.index()] = Some(path.len() - 1);
-        current = next;
+    if order.len() == tasks.len() {
+        return Ok(order);
     }
-    path
+    let cycle = first_cycle(tasks.len(), |task| tasks[task].depends_on.iter().map(|id| id.index())).unwrap_or_default();
+    Err(cycle.iter().chain(cycle.first()).map(|&task| TaskId::new(task as u32)).collect())
 }
 
 #[cfg(test)]

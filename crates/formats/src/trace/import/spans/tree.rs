@@ -2,6 +2,7 @@
 
 use super::span::Span;
 use crate::engine::SortedMap;
+use crate::engine::cycles::parent_cycles;
 
 /// The spans of a trace as a forest.
 pub(super) struct Tree {
@@ -32,21 +33,9 @@ impl Tree {
         }
 
         // The parents of every remaining span lead to a cycle. Cutting the cycle places all spans below it.
-        let mut walked_from = vec![usize::MAX; spans.len()];
-        for start in 0..spans.len() {
-            if is_placed[start] {
-                continue;
-            }
-
-            // Walk upwards until a span repeats.
-            let mut index = start;
-            while walked_from[index] != start {
-                walked_from[index] = start;
-                let Some(up) = parent[index] else { break };
-                index = up;
-            }
-
-            let earliest = earliest_in_cycle(spans, &parent, index);
+        for cycle in parent_cycles(spans.len(), |index| parent[index]) {
+            let earliest = cycle.into_iter().min_by_key(|&index| (spans[index].start.at, &spans[index].id));
+            let Some(earliest) = earliest else { continue };
             report(&spans[earliest]);
             parent[earliest] = None;
             place_subtree(earliest, &children, &mut order, &mut is_placed);
@@ -81,19 +70,4 @@ fn place_subtree(root: usize, children: &[Vec<usize>], order: &mut Vec<usize>, i
             }
         }
     }
-}
-
-/// Returns the span that starts first in the cycle of parents through `member`.
-fn earliest_in_cycle(spans: &[Span], parent: &[Option<usize>], member: usize) -> usize {
-    let mut earliest = member;
-    let mut next = parent[member];
-    while let Some(other) = next
-        && other != member
-    {
-        if (spans[other].start.at, &spans[other].id) < (spans[earliest].start.at, &spans[earliest].id) {
-            earliest = other;
-        }
-        next = parent[other];
-    }
-    earliest
 }

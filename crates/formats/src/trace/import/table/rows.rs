@@ -17,6 +17,7 @@ use super::map::{MappedColumn, StepField};
 use super::pools::RunRows;
 use super::requests::{self, CutGroup, TimedRow};
 use super::{clock_changes, outcomes, pools, repeated, statuses, suspects, untimed, wrappers};
+use crate::engine::cycles::parent_cycles;
 use crate::engine::{SortedMap, Time};
 use crate::problem::{Note, plural};
 use crate::table::ImportContext;
@@ -921,23 +922,5 @@ fn make_tool_step(step: &mut TraceStep, tool: &str, builder: &mut Builder) {
 fn steps_in_cycles(steps: &[TraceStep]) -> Vec<usize> {
     let index_of: SortedMap<&str, usize> = steps.iter().enumerate().map(|(index, step)| (&*step.id, index)).collect();
     let parent = |index: usize| steps.get(index)?.more().parent.as_deref().and_then(|id| index_of.get(id).copied());
-
-    // For each step, the start of the walk that visited it. A walk that meets itself has found a cycle.
-    let mut visited_by: Vec<Option<usize>> = vec![None; steps.len()];
-    let mut steps_in_cycles = Vec::new();
-
-    for start in 0..steps.len() {
-        let mut next = Some(start);
-        while let Some(current) = next {
-            if let Some(walk) = visited_by[current] {
-                if walk == start {
-                    steps_in_cycles.push(current);
-                }
-                break;
-            }
-            visited_by[current] = Some(start);
-            next = parent(current);
-        }
-    }
-    steps_in_cycles
+    parent_cycles(steps.len(), parent).iter().map(|cycle| cycle[0]).collect()
 }
