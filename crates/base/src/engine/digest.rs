@@ -6,6 +6,12 @@ use std::fmt;
 const INITIAL_STATE: u64 = 0xcbf2_9ce4_8422_2325;
 /// 2^64 divided by the golden ratio: an odd number with well-mixed bits.
 const MULTIPLIER: u64 = 0x9e37_79b9_7f4a_7c15;
+
+/// Adds a key to a running hash of keys. Stored profiles contain these hashes, so the formula cannot change.
+pub const fn mix_key(hash: u64, key: u64) -> u64 {
+    (hash.rotate_left(5) ^ key).wrapping_mul(MULTIPLIER)
+}
+
 /// Running 64-bit digest of a sequence of numbers; their order matters.
 ///
 /// Like FNV-1a, each step is an XOR and a multiplication. Unlike FNV-1a, a step takes a whole word, uses another
@@ -23,6 +29,15 @@ impl Digest {
     /// Returns the digest with this value, as read from a file.
     pub const fn from_value(value: u64) -> Digest {
         Digest(value)
+    }
+
+    /// Returns the digest of a sequence of texts.
+    pub fn of_texts(texts: &[&str]) -> Digest {
+        let mut digest = Digest::default();
+        for text in texts {
+            digest.add_text(text);
+        }
+        digest
     }
 
     /// Adds one number.

@@ -4,6 +4,7 @@
 //! observed on the board, and the tasks that it then wrote, claimed and finished. Tasks are identified by class
 //! ([`TaskClass`]), not by name. A recorded call therefore fits other boards, and teams with smaller shares of work.
 
+use crate::engine::digest::mix_key;
 use crate::workload::{ArtifactId, TaskGraph};
 
 /// Number of classes of tasks that are not done.
@@ -145,11 +146,6 @@ pub struct WorkKey {
     pub files: u64,
 }
 
-/// Adds a key to a running hash. The multiplier is 2^64 divided by the golden ratio.
-fn mix(hash: u64, key: u64) -> u64 {
-    (hash.rotate_left(5) ^ key).wrapping_mul(0x9e37_79b9_7f4a_7c15)
-}
-
 /// Returns the hash of an artifact's name.
 fn file_key(graph: &TaskGraph, artifact: ArtifactId) -> u64 {
     crate::engine::key_of(&graph.artifacts()[artifact.index()])
@@ -161,15 +157,15 @@ impl WorkKey {
         let mut shape = graph.len() as u64;
         let mut files: Vec<u64> = Vec::new();
         for task in graph.tasks() {
-            shape = mix(shape, task.key);
+            shape = mix_key(shape, task.key);
             for &dependency in &task.depends_on {
-                shape = mix(shape, u64::from(dependency) + 1);
+                shape = mix_key(shape, u64::from(dependency) + 1);
             }
             files.extend(task.writes.iter().map(|&artifact| file_key(graph, artifact)));
         }
 
         files.sort_unstable();
-        WorkKey { shape, files: files.into_iter().fold(0, mix) }
+        WorkKey { shape, files: files.into_iter().fold(0, mix_key) }
     }
 }
 

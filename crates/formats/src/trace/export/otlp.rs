@@ -73,7 +73,7 @@ impl<'a> OtlpWriter<'a> {
         let mut used_ids = SortedSet::new();
         // An id is never 0, and a collision takes the next free number.
         let mut new_id = |kind: &str, name_in_trace: &str| {
-            let mut id = hash(&[kind, name, name_in_trace]).max(1);
+            let mut id = Digest::of_texts(&[kind, name, name_in_trace]).value().max(1);
             while !used_ids.insert(id) {
                 id = id.wrapping_add(1).max(1);
             }
@@ -98,7 +98,11 @@ impl<'a> OtlpWriter<'a> {
         let root = has_root.then(|| new_id("trace", ""));
 
         // A trace id has 128 bits, so it is made of two different hashes.
-        let trace_id = format!("{:016x}{:016x}", hash(&["trace", name]).max(1), hash(&["trace again", name]));
+        let trace_id = format!(
+            "{:016x}{:016x}",
+            Digest::of_texts(&["trace", name]).value().max(1),
+            Digest::of_texts(&["trace again", name]).value()
+        );
         let origin_us = timestamp::parse(&trace.header.origin).map_or(0, |instant| instant.at.as_us());
         OtlpWriter { trace, trace_id, steps, agents, root, origin_us, incidents: trace.incidents() }
     }
@@ -347,15 +351,6 @@ fn kind_for_phoenix(operation: Operation) -> &'static str {
         Operation::InvokeAgent => "AGENT",
         _ => "CHAIN",
     }
-}
-
-/// Hash of a sequence of texts, 64 bits.
-fn hash(texts: &[&str]) -> u64 {
-    let mut digest = Digest::default();
-    for text in texts {
-        digest.add_text(text);
-    }
-    digest.value()
 }
 
 /// Attributes in OTLP: keys with typed values.

@@ -1,5 +1,6 @@
 //! Files of tasks: the task that each recorded file belongs to.
 
+use crate::engine::digest::mix_key;
 use crate::engine::{SortedMap, key_of};
 use crate::trace::{Trace, TraceStep};
 use crate::workload::{TaskGraph, TaskId};
@@ -53,5 +54,5 @@ pub(super) fn name_of(path: &str) -> &str {
 pub(super) fn key_of_files(mut names: Vec<&str>) -> u64 {
     names.sort_unstable();
     names.dedup();
-    names.iter().fold(0, |sum: u64, name| (sum.rotate_left(5) ^ key_of(name)).wrapping_mul(0x9e37_79b9_7f4a_7c15))
+    names.into_iter().map(key_of).fold(0, mix_key)
 }

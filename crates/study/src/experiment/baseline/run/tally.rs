@@ -206,7 +206,5 @@ fn is_reply(step: &TraceStep) -> bool {
 }
 
 fn hash(id: &str) -> u64 {
-    let mut digest = Digest::default();
-    digest.add_text(id);
-    digest.value() >> (u64::BITS - HASH_BITS)
+    Digest::of_texts(&[id]).value() >> (u64::BITS - HASH_BITS)
 }
