@@ -8,10 +8,10 @@ use std::io::{BufRead, IsTerminal, Write};
 use clap::Args;
 use serde_json::Value;
 
-use crate::cli::args::{Format};
+use crate::cli::args::Format;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::problem::Note;
-use crate::report::narrative::lesson::{Lesson, shell_words, wrap_command, wrap_line};
+use crate::report::narrative::lesson::{Lesson, wrap_command, wrap_line};
 use crate::report::narrative::transcript::{Transcript, lanes, with_seed};
 use crate::report::render::table::{Cell, Column, TERMINAL_WIDTH, Table};
 
@@ -135,9 +135,8 @@ fn with_live_runs(markdown: &str, seed: Option<u64>, run: Runner) -> Result<Stri
 }
 
 fn run_line(command: &str, run: Runner) -> Result<String, Failure> {
-    // The command is run without a shell, so its quotes must be removed here.
-    let words: Vec<&str> = shell_words(command).map(|word| word.trim_matches('\'')).collect();
-    run(&words)
+    let words = shlex::split(command).ok_or_else(|| Failure::Usage(format!("{command}: a quote is not closed")))?;
+    run(&words.iter().map(String::as_str).collect::<Vec<_>>())
 }
 
 /// Replaces each stored transcript with the output of its command.

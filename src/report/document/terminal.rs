@@ -7,6 +7,7 @@ use crate::report::document::report::Detail;
 use crate::report::render::fold::folded;
 use crate::report::render::split;
 use crate::report::render::table::{TERMINAL_WIDTH, Table, broken, with_units};
+use crate::report::render::wrap::fill;
 
 /// The maximum number of lines on a default screen.
 const SCREEN_LINES: usize = 24;
@@ -144,15 +145,10 @@ fn push_lines(out: &mut String, lines: impl IntoIterator<Item: AsRef<str>>) {
 fn push_list(out: &mut String, label: &str, items: &[String], width: usize) {
     let indent = if label.is_empty() { 0 } else { label.width() + 1 };
     for (index, item) in items.iter().enumerate() {
-        let mut line = format!("{:indent$}", if index == 0 { label } else { "" });
-        for word in with_units(item.split_whitespace()) {
-            if line.width() + word.width() > width && !line.trim().is_empty() {
-                push_lines(out, [line.trim_end()]);
-                line = " ".repeat(indent + 2);
-            }
-            line.extend([word.as_str(), " "]);
-        }
-        push_lines(out, [line.trim_end()]);
+        let room = width.saturating_sub(indent);
+        let lines = fill(with_units(item.split_whitespace()), room, room.saturating_sub(2));
+        let text = lines.join(&format!("\n{:indent$}  ", ""));
+        push_lines(out, [format!("{:indent$}{text}", if index == 0 { label } else { "" }).trim_end()]);
     }
 }
 

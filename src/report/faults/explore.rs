@@ -9,8 +9,6 @@
 //! - A *situation* is a circumstance in which a violation can occur. Reaching it shows that the search was a real test.
 //! - A *protocol* is an architecture whose agents react to messages and timers through handlers.
 
-use std::fmt::Write as _;
-
 use serde_json::{Value, json};
 
 use crate::architecture::TeachingProtocol;
@@ -22,6 +20,7 @@ use crate::report::faults::stall::leftovers;
 use crate::report::narrative::agent_status;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
+use crate::report::render::wrap::fill;
 use crate::report::runs::witness::Witness;
 use crate::report::{footer, listed, with_header};
 use crate::simulation::Scenario;
@@ -598,24 +597,12 @@ fn reply_name(reply: ReplyContent) -> &'static str {
 fn wrap_list(title: &str, names: &[&str]) -> String {
     const WIDTH: usize = 100;
     const TITLE_WIDTH: usize = 11;
-    /// The indentation of further lines. It equals the title with two spaces before it and one space after it.
-    const INDENT: usize = TITLE_WIDTH + 3;
+    /// The title has two spaces on each side.
+    const INDENT: usize = TITLE_WIDTH + 4;
 
-    let mut text = format!("  {title:<TITLE_WIDTH$} ");
-    let mut line_length = text.len();
-    for (index, name) in names.iter().enumerate() {
-        let item_length = " ".len() + name.len() + ",".len();
-        if line_length + item_length > WIDTH {
-            text.push('\n');
-            text.push_str(&" ".repeat(INDENT));
-            line_length = INDENT;
-        }
-        let comma = if index + 1 < names.len() { "," } else { "" };
-        let _ = write!(text, " {name}{comma}");
-        line_length += item_length;
-    }
-    text.push('\n');
-    text
+    let lines = fill(names.iter().map(|name| format!("{name},")), WIDTH - INDENT, WIDTH - INDENT);
+    let list = lines.join(&format!("\n{:INDENT$}", ""));
+    format!("  {title:<TITLE_WIDTH$}  {}\n", list.trim_end_matches(','))
 }
 
 /// Returns the name of a consistency policy in scenario files.

@@ -5,6 +5,9 @@
 
 use unicode_width::UnicodeWidthStr;
 
+use crate::report::render::shell::quoted_words;
+use crate::report::render::wrap::fill;
+
 /// The width of a lesson in a terminal.
 const COLUMNS: usize = 80;
 /// A table whose rows hold the names of lessons and the answer to their exercises.
@@ -205,7 +208,7 @@ impl LessonVersion {
         self,
         read: impl Fn(&str, &'static str) -> Option<(&'static str, &'static str)>,
     ) -> Vec<(String, String)> {
-        let words: Vec<&str> = shell_words(self.command).map(|word| word.trim_matches('\'')).collect();
+        let words: Vec<&str> = quoted_words(self.command).into_iter().map(|word| word.trim_matches('\'')).collect();
         let options = words.windows(2).filter_map(|pair| read(pair[0], pair[1]));
         options.map(|(path, value)| (path.to_owned(), value.to_owned())).collect()
     }
@@ -215,20 +218,12 @@ impl LessonVersion {
     }
 }
 
-/// Splits a command of a lesson at the spaces outside single quotes. The words keep their quotes.
-pub(crate) fn shell_words(command: &str) -> impl Iterator<Item = &str> {
-    let mut is_quoted = false;
-    command.split(move |c| {
-        is_quoted ^= c == '\'';
-        c == ' ' && !is_quoted
-    })
-}
-
 /// Wraps a line to the width of a lesson. Each line but the first starts with `indent`.
 pub(crate) fn wrap_line(line: &str, indent: &str) -> String {
     // A percent sign stays on the line of its number.
     let joined = line.replace(" %", "\u{a0}%");
-    fill_lines(joined.split(' '), COLUMNS, "\n", indent).replace("\u{a0}%", " %")
+    let lines = fill(joined.split(' '), COLUMNS, COLUMNS - indent.width());
+    lines.join(&format!("\n{indent}")).replace("\u{a0}%", " %") + "\n"
 }
 
 /// Breaks a command outside its quotes, so that it can still be pasted into a shell.
@@ -239,7 +234,7 @@ pub(crate) fn wrap_command(line: &str) -> String {
 
     // An option stays with its value if they fit on one line.
     let mut groups = Vec::new();
-    let mut words = shell_words(line).peekable();
+    let mut words = quoted_words(line).into_iter().peekable();
     while let Some(word) = words.next() {
         let room = width.saturating_sub(indent.len() + word.width() + 1);
         match words.next_if(|next| word.starts_with('-') && !next.starts_with('-') && next.width() <= room) {
@@ -247,21 +242,5 @@ pub(crate) fn wrap_command(line: &str) -> String {
             None => groups.push(word.to_owned()),
         }
     }
-    fill_lines(groups.iter().map(String::as_str), width, " \\\n", indent)
-}
-
-/// Joins words into lines of at most `width` columns. Each line but the first starts with `indent`.
-fn fill_lines<'a>(mut words: impl Iterator<Item = &'a str>, width: usize, line_break: &str, indent: &str) -> String {
-    let mut lines = Vec::new();
-    let mut line = words.next().unwrap_or_default().to_owned();
-    for word in words {
-        if line.width() + 1 + word.width() > width {
-            lines.push(std::mem::replace(&mut line, indent.to_owned()));
-        } else {
-            line.push(' ');
-        }
-        line.push_str(word);
-    }
-    lines.push(line + "\n");
-    lines.join(line_break)
+    fill(groups, width, width - indent.len()).join(&format!(" \\\n{indent}")) + "\n"
 }

@@ -1,9 +1,12 @@
 //! The grid of characters on which terminal plots are drawn.
 
+use anstyle::AnsiColor;
+
 /// The marks that curves take in turn. They can be told apart without colour.
 pub(super) const MARKS: [char; 6] = ['●', '○', '▲', '△', '■', '□'];
 /// ANSI colours of the curves, in turn.
-pub(super) const COLORS: [&str; 6] = ["\x1b[34m", "\x1b[33m", "\x1b[32m", "\x1b[35m", "\x1b[36m", "\x1b[31m"];
+pub(super) const COLORS: [AnsiColor; 6] =
+    [AnsiColor::Blue, AnsiColor::Yellow, AnsiColor::Green, AnsiColor::Magenta, AnsiColor::Cyan, AnsiColor::Red];
 
 /// A grid of characters. Rows count from the top.
 pub(super) struct Canvas {
@@ -37,7 +40,7 @@ impl Canvas {
 /// Returns a mark as text, with its ANSI colour if `color`.
 pub(super) fn painted(mark: char, tint: Option<usize>, color: bool) -> String {
     match tint {
-        Some(tint) if color => format!("{}{mark}\x1b[0m", COLORS[tint]),
+        Some(tint) if color => format!("{style}{mark}{style:#}", style = COLORS[tint].on_default()),
         _ => mark.to_string(),
     }
 }

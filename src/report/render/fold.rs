@@ -2,16 +2,13 @@
 
 use unicode_width::UnicodeWidthStr;
 
+use crate::report::render::shell::{QUOTES, quoted_words};
+use crate::report::render::wrap::{Piece, fill_pieces};
+
 /// The further lines of a folded line are indented by this much more than the first.
 const HANGING_INDENT: &str = "  ";
 /// Two or more spaces separate the phrases of a line, as in `useful  42 %`.
 const PHRASE_GAP: &str = "  ";
-
-/// A part of a line that is never broken, with the spaces before it.
-struct Piece<'a> {
-    gap: &'a str,
-    text: String,
-}
 
 /// Folds each line of a text that is wider than `columns`. Lines with colours belong to plots, and stay as they are.
 ///
@@ -23,44 +20,34 @@ pub(crate) fn folded(text: &str, columns: usize) -> String {
         if line.width() <= columns || line.contains('\x1b') {
             lines.push(line.to_owned());
         } else {
-            lines.extend(fold_line(line, columns));
+            lines.push(fold_line(line, columns));
         }
     }
     lines.join("\n")
 }
 
-fn fold_line(line: &str, columns: usize) -> Vec<String> {
+fn fold_line(line: &str, columns: usize) -> String {
     let text = line.trim_start_matches(' ');
     let indent = &line[..line.len() - text.len()];
-    let hanging = format!("{indent}{HANGING_INDENT}");
+    let first_room = columns.saturating_sub(indent.len());
+    let room = first_room.saturating_sub(HANGING_INDENT.len());
 
-    let mut lines = Vec::new();
-    let mut current = indent.to_owned();
-    for Piece { gap, text } in pieces(text.trim_end(), columns.saturating_sub(hanging.len())) {
-        if current.trim().is_empty() || current.width() + gap.len() + text.width() <= columns {
-            current.push_str(gap);
-        } else {
-            lines.push(std::mem::replace(&mut current, hanging.clone()));
-        }
-        current.push_str(&text);
-    }
-    lines.push(current);
-    lines
+    let lines = fill_pieces(&pieces(text.trim_end(), room), first_room, room);
+    indent.to_owned() + &lines.join(&format!("\n{indent}{HANGING_INDENT}"))
 }
 
 /// Cuts a text into its phrases, and the phrases that are wider than `room` into words.
-fn pieces(text: &str, room: usize) -> Vec<Piece<'_>> {
+fn pieces(text: &str, room: usize) -> Vec<Piece> {
     let mut pieces = Vec::new();
     let mut rest = text;
     while !rest.is_empty() {
-        let (gap, unindented) = rest.split_at(rest.len() - rest.trim_start_matches(' ').len());
-        let (phrase, after) = unindented.split_at(unindented.find(PHRASE_GAP).unwrap_or(unindented.len()));
-        rest = after;
+        let (phrase, after) = rest.split_at(rest.find(PHRASE_GAP).unwrap_or(rest.len()));
+        rest = after.trim_start_matches(' ');
 
-        let parts = if phrase.width() <= room { vec![phrase.to_owned()] } else { word_groups(phrase, room) };
-        for (index, text) in parts.into_iter().enumerate() {
-            pieces.push(Piece { gap: if index == 0 { gap } else { " " }, text });
-        }
+        let mut parts = if phrase.width() <= room { vec![phrase.to_owned()] } else { word_groups(phrase, room) };
+        let last = parts.pop().unwrap_or_default();
+        pieces.extend(parts.into_iter().map(|text| Piece { text, gap: 1 }));
+        pieces.push(Piece { text: last, gap: after.len() - rest.len() });
     }
     pieces
 }
@@ -96,9 +83,8 @@ fn command_length(words: &[&str], room: usize) -> Option<usize> {
 /// its unit.
 fn group_length(words: &[&str]) -> usize {
     match words {
-        [option, value, ..] if is_option(option) && value.starts_with('\'') => {
-            let is_closing = |word: &&str| word.trim_end_matches([',', '.', ':', ';', ')']).ends_with('\'');
-            words.iter().position(is_closing).map_or(2, |last| last + 1)
+        [option, value, ..] if is_option(option) && value.starts_with(QUOTES) => {
+            1 + quoted_words(&words[1..].join(" "))[0].split(' ').count()
         }
         [first, second, ..] if is_option(first) || second.starts_with('%') || is_duration(first, second) => 2,
         _ => 1,
@@ -139,6 +125,7 @@ mod tests {
             folded("Then try --set 'size=9 tokens': faster", 26),
             "Then try\n  --set 'size=9 tokens':\n  faster"
         );
+        assert_eq!(folded(r#"Then try --set "name=it's a b" too"#, 20), "Then try\n  --set \"name=it's a b\"\n  too");
         assert_eq!(folded("repeat: brooks sweep hello --seed 42", 20), "repeat:\n  brooks sweep hello --seed 42");
     }
 }

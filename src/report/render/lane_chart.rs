@@ -1,5 +1,6 @@
 //! A timeline in characters: one row for each agent, a time axis, and a legend with the shares of time.
 
+use anstyle::{AnsiColor, Style};
 use unicode_width::UnicodeWidthStr;
 
 use crate::engine::Time;
@@ -32,16 +33,16 @@ pub(crate) enum LaneSymbol {
 impl LaneSymbol {
     fn repeated(self, count: usize, color: bool) -> String {
         let (character, style) = match self {
-            LaneSymbol::Useful => ("█", "34"),
-            LaneSymbol::Shaded => ("▓", "34"),
-            LaneSymbol::Wasted => ("x", "31"),
-            LaneSymbol::Coordination => ("c", "33"),
-            LaneSymbol::Service => ("s", "36"),
-            LaneSymbol::Waiting => ("·", "2"),
+            LaneSymbol::Useful => ("█", AnsiColor::Blue.on_default()),
+            LaneSymbol::Shaded => ("▓", AnsiColor::Blue.on_default()),
+            LaneSymbol::Wasted => ("x", AnsiColor::Red.on_default()),
+            LaneSymbol::Coordination => ("c", AnsiColor::Yellow.on_default()),
+            LaneSymbol::Service => ("s", AnsiColor::Cyan.on_default()),
+            LaneSymbol::Waiting => ("·", Style::new().dimmed()),
             LaneSymbol::Absent => return " ".repeat(count),
         };
         let text = character.repeat(count);
-        if color { format!("\x1b[{style}m{text}\x1b[0m") } else { text }
+        if color { format!("{style}{text}{style:#}") } else { text }
     }
 }
 

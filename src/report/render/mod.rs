@@ -11,6 +11,7 @@ pub(crate) mod split;
 pub mod table;
 pub mod terminal_plot;
 pub(crate) mod waterfall;
+pub(crate) mod wrap;
 pub(crate) mod xml;
 
 pub use crate::engine::number;

@@ -1,10 +1,9 @@
 //! Splits a table that is wider than the terminal into narrower ones, without losing a row or a column.
 
-use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
-
 use crate::engine::SortedSet;
 use crate::report::render::fold::{folded, is_option};
 use crate::report::render::table::{Cell, Table};
+use crate::report::render::wrap::{Piece, fill_pieces};
 
 /// The spaces before each column.
 const COLUMN_GAP: usize = 2;
@@ -52,16 +51,8 @@ fn with_narrow_labels(table: &Table, width: usize) -> Table {
 
 /// Cuts a line that has no blank to break at, such as a path, into pieces of at most `width`.
 fn chopped(line: &str, width: usize) -> Vec<String> {
-    let mut pieces = Vec::new();
-    let mut piece = String::new();
-    for character in line.chars() {
-        if piece.width() + character.width().unwrap_or(0) > width {
-            pieces.push(std::mem::take(&mut piece));
-        }
-        piece.push(character);
-    }
-    pieces.push(piece);
-    pieces
+    let characters: Vec<Piece> = line.chars().map(|character| Piece { text: character.into(), gap: 0 }).collect();
+    fill_pieces(&characters, width, width)
 }
 
 fn split(table: &Table, limit: usize) -> Vec<Table> {

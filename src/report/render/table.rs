@@ -3,6 +3,7 @@
 //! A column has a title for people and a key for programs. Likewise, a cell has a `shown` text for the terminal and
 //! Markdown, and an unrounded `raw` text for CSV and JSON.
 
+use anstyle::{AnsiColor, Style};
 use serde_json::Value;
 use unicode_width::UnicodeWidthStr;
 
@@ -11,6 +12,8 @@ use crate::problem::one_line;
 use crate::report::json_number;
 use crate::report::render::fold::{is_duration, is_option};
 use crate::report::render::number;
+use crate::report::render::shell::{QUOTES, has_open_quote};
+use crate::report::render::wrap::fill;
 use crate::scaling::Interval;
 use crate::table::csv_cell;
 
@@ -356,29 +359,28 @@ impl Table {
     pub fn to_text(&self, color: bool) -> String {
         let widths = self.widths();
         let mut text = String::new();
-        // The ANSI code prints the titles in bold.
-        let head = self.columns.iter().map(|column| (column.title.as_str(), "\x1b[1m"));
+        let head = self.columns.iter().map(|column| (column.title.as_str(), Style::new().bold()));
         self.write_line(&mut text, &widths, head, color);
         for row in &self.rows {
-            let cells = row.iter().map(|cell| (cell.shown.as_str(), ansi_code(cell.tint)));
+            let cells = row.iter().map(|cell| (cell.shown.as_str(), terminal_style(cell.tint)));
             self.write_line(&mut text, &widths, cells, color);
         }
         text
     }
 
-    /// Appends one line of the table to `text`. Each cell comes with its ANSI code.
+    /// Appends one line of the table to `text`. Each cell comes with its style.
     fn write_line<'a>(
         &self,
         text: &mut String,
         widths: &[usize],
-        cells: impl Iterator<Item = (&'a str, &'static str)>,
+        cells: impl Iterator<Item = (&'a str, Style)>,
         color: bool,
     ) {
         let start = text.len();
-        for ((cell, code), (column, width)) in cells.zip(self.columns.iter().zip(widths)) {
+        for ((cell, style), (column, width)) in cells.zip(self.columns.iter().zip(widths)) {
             let cell = one_line(cell);
             let blank = " ".repeat(width - cell.width());
-            let painted = if color && !code.is_empty() { format!("{code}{cell}\x1b[0m") } else { cell.into_owned() };
+            let painted = if color { format!("{style}{cell}{style:#}") } else { cell.into_owned() };
             text.push_str("  ");
             match column.align {
                 Align::Left => text.extend([painted, blank]),
@@ -491,10 +493,10 @@ pub(crate) fn with_units<'a>(words: impl Iterator<Item = &'a str>) -> impl Itera
         let word = words.next()?;
         if let Some(value) = words.next_if(|next| is_option(word) && next.contains('=')) {
             let mut setting = format!("{word} {value}");
-            let mut is_in_quotes = value.starts_with('\'') && value.matches('\'').count() == 1;
+            let mut is_in_quotes = value.starts_with(QUOTES) && has_open_quote(value);
             while is_in_quotes && let Some(next) = words.next() {
                 setting.extend([" ", next]);
-                is_in_quotes = !next.contains('\'');
+                is_in_quotes = !next.contains(QUOTES) || has_open_quote(&setting);
             }
             return Some(setting);
         }
@@ -508,16 +510,7 @@ pub(crate) fn with_units<'a>(words: impl Iterator<Item = &'a str>) -> impl Itera
 
 /// Breaks a text at blanks into lines of at most `room` characters; longer words stay whole, and so does `10 %`.
 pub(crate) fn broken(text: &str, room: usize) -> Vec<String> {
-    let mut lines = vec![String::new()];
-    for word in with_units(text.split(' ')) {
-        let word = word.as_str();
-        match lines.last_mut() {
-            Some(line) if line.is_empty() => line.push_str(word),
-            Some(line) if line.width() + 1 + word.width() <= room => line.extend([" ", word]),
-            _ => lines.push(word.to_owned()),
-        }
-    }
-    lines
+    fill(with_units(text.trim_start_matches(' ').split(' ')), room, room)
 }
 
 /// Returns lines of CSV.
@@ -625,12 +618,12 @@ fn github_markup_at(text: &str, start: usize) -> Option<&str> {
     has_markup.then_some(word)
 }
 
-fn ansi_code(tint: Tint) -> &'static str {
+fn terminal_style(tint: Tint) -> Style {
     match tint {
-        Tint::Plain => "",
-        Tint::Good => "\x1b[32m",
-        Tint::Bad => "\x1b[33m",
-        Tint::Faint => "\x1b[2m",
+        Tint::Plain => Style::new(),
+        Tint::Good => AnsiColor::Green.on_default(),
+        Tint::Bad => AnsiColor::Yellow.on_default(),
+        Tint::Faint => Style::new().dimmed(),
     }
 }
 

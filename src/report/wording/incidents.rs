@@ -12,6 +12,7 @@ use crate::record::{
 use crate::report::json_number;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column};
+use crate::report::render::wrap::fill;
 
 /// Width at which a list of incidents continues on a new line.
 const MAX_WIDTH: usize = 100;
@@ -54,17 +55,11 @@ pub fn of_run(counts: &IncidentCounts) -> Option<String> {
         return None;
     }
 
-    let mut lines = vec!["incidents:".to_owned()];
-    for phrase in phrases {
-        let item = format!(" {phrase},");
-        match lines.last_mut() {
-            Some(line) if line.len() + item.len() <= MAX_WIDTH => line.push_str(&item),
-            _ => lines.push(format!("  {item}")),
-        }
-    }
+    let items = phrases.iter().map(|phrase| format!("{phrase},"));
+    let lines = fill(std::iter::once("incidents:".to_owned()).chain(items), MAX_WIDTH, MAX_WIDTH - 3);
 
     // The last item needs no comma.
-    lines.join("\n  ").strip_suffix(',').map(str::to_owned)
+    lines.join("\n     ").strip_suffix(',').map(str::to_owned)
 }
 
 /// Returns a phrase for everything in `counts` that occurred, except the `omitted` kinds.

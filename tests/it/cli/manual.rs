@@ -29,18 +29,7 @@ fn split_command(text: &str) -> (&str, &str) {
 
 /// Divides a command line as a shell does: words in quotes may contain spaces.
 fn words(command: &str) -> Vec<String> {
-    let mut words = vec![String::new()];
-    let mut quote = None;
-    for character in command.replace("\\\n", "").chars() {
-        match (quote, character) {
-            (None, ' ') => words.push(String::new()),
-            (None, '"' | '\'') => quote = Some(character),
-            (Some(open), _) if character == open => quote = None,
-            _ => words.last_mut().expect("a word").push(character),
-        }
-    }
-    words.retain(|word| !word.is_empty());
-    words
+    shlex::split(&command.replace("\\\n", "")).expect("closed quotes")
 }
 
 fn read(page: &str) -> String {

@@ -5,7 +5,7 @@
 
 use crate::experiment::sweep::label;
 use crate::problem::yaml;
-use crate::report::render::shell::shell_word;
+use crate::report::render::shell::{quoted_words, shell_word};
 use crate::report::sweeps::sweep_answer::explorer::data::Rerun;
 use crate::report::sweeps::sweep_answer::explorer::grid::Grid;
 use crate::report::sweeps::sweep_answer::view::SweepView;
@@ -30,7 +30,7 @@ pub(super) struct RerunCommand {
 impl RerunCommand {
     /// Returns `None` if `command` is not `brooks sweep`, or if some value cannot be written as an option.
     pub(super) fn new(view: &SweepView<'_>, grid: &Grid, command: &str) -> Option<RerunCommand> {
-        let words = shell_words(command);
+        let words = quoted_words(command);
         if words.first() != Some(&"brooks") || !words.contains(&"sweep") {
             return None;
         }
@@ -68,18 +68,6 @@ impl RerunCommand {
     }
 }
 
-/// Splits a command into its words, which keep the quotes that `shell_word` has given them.
-fn shell_words(command: &str) -> Vec<&str> {
-    let mut is_quoted = false;
-    let mut is_escaped = false;
-    let is_separator = |c: char| {
-        let was_escaped = std::mem::replace(&mut is_escaped, c == '\\' && !is_quoted);
-        is_quoted ^= c == '\'' && !was_escaped;
-        c == ' ' && !is_quoted
-    };
-    command.split(is_separator).collect()
-}
-
 /// Removes the options that make an axis over one of the `paths`.
 fn without_axes<'a>(words: &[&'a str], paths: &[&str]) -> Vec<&'a str> {
     let mut kept = Vec::new();
@@ -106,7 +94,7 @@ fn without_axes<'a>(words: &[&'a str], paths: &[&str]) -> Vec<&'a str> {
 
 /// Splits a word at its first equals sign, and drops an opening quote.
 fn split_at_equals(word: &str) -> (&str, Option<&str>) {
-    let word = word.trim_start_matches(['$', '\'']);
+    let word = word.trim_start_matches(['$', '\'', '"']);
     word.split_once('=').map_or((word, None), |(name, value)| (name, Some(value)))
 }
 
