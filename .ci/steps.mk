@@ -1,5 +1,5 @@
 # The steps of .ci/run and .ci/release, and what each waits for. A step is a script in this folder and also runs alone.
-run := readme install-tools exported-types test python playground book web lint small-scores outside-data langgraph record baselines acceptance
+run := readme install-tools exported-types test python playground book web lint small-scores outside-data langgraph record promise baselines acceptance
 release := optimised slow-cases full-scores samples small-module fuzz-briefly install instructions library frameworks record-frameworks mutants rehearsals
 # .ci/run exports BROOKS_DATA wherever it finds other people's data.
 left-out := $(if $(BROOKS_DATA),,outside-data)
@@ -11,10 +11,12 @@ release: $(release)
 test playground lint python book web outside-data record acceptance: install-tools
 python web small-scores outside-data acceptance langgraph record baselines: readme
 web: playground book
+# It uses the package and the clients that these two install.
+promise: python record
 # Ray gives up if its nodes start slowly, as they can beside a browser.
 python: web
 # The cases have a time limit, so they run alone.
-acceptance: $(filter-out $(left-out),python small-scores outside-data lint langgraph record baselines)
+acceptance: $(filter-out $(left-out),python small-scores outside-data lint langgraph record promise baselines)
 small-module install instructions frameworks record-frameworks full-scores slow-cases: optimised
 # Rehearsals run in real time, so they run alone.
 rehearsals: $(filter-out rehearsals,$(release))
