@@ -66,6 +66,7 @@ fn a_warmed_up_simulator_with_a_learned_policy_does_not_allocate() {
         models: vec![String::new()],
         names: vec![Vec::new()],
         shared: 0.5,
+        ..LearnedPolicy::default()
     };
     let specs = Generator::bench(Dist::Constant(100.0)).generate(1);
     let profile =

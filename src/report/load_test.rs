@@ -12,7 +12,7 @@ use crate::report::render::table::{Cell, Column, Table};
 use crate::report::sweeps::point_grid::with_bars;
 use crate::report::{footer_without_seed, with_header};
 use crate::scenario::servers_text;
-use crate::spec::ServerSpec;
+use crate::team::ServerSpec;
 
 /// The maximum number of runs on a screen.
 const MOST_ROWS: usize = 16;

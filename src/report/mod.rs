@@ -179,6 +179,10 @@ pub(crate) mod tests {
                 over_one_agent: true,
                 laws: Laws::new(&work, agents),
                 digest,
+                is_extrapolated: None,
+                batch_means: None,
+                load: None,
+                steadiness: None,
             }
         };
         SweepResult {

@@ -8,7 +8,6 @@
 #![cfg_attr(test, allow(clippy::disallowed_methods, reason = "tests compare with the standard library"))]
 
 pub mod architecture;
-mod compat;
 pub mod record;
 pub mod simulation;
 #[doc(hidden)]

@@ -18,7 +18,6 @@
 #![cfg_attr(test, allow(clippy::disallowed_methods, reason = "tests compare with the standard library"))]
 #![cfg_attr(not(feature = "cli"), allow(dead_code, unused_imports, reason = "some items serve only the command line"))]
 
-mod compat;
 pub mod corpus;
 pub mod experiment;
 pub mod prediction;

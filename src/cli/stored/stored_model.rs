@@ -2,8 +2,9 @@
 //! labelled with that version, and has only the columns that the version recorded.
 
 use crate::cli::stored::plan::PlanFile;
-use crate::experiment::requests::LOAD_COLUMNS;
-use crate::experiment::sweep::{QueueNames, model1, model1_part};
+use crate::experiment::requests::{LOAD_COLUMNS, STEADY_COLUMN};
+use crate::experiment::sweep::table_reader::EXTRAPOLATED_COLUMN;
+use crate::experiment::sweep::{QueueNames, model1};
 use crate::experiment::{PointResult, SweepResult};
 use crate::record::Metrics;
 use crate::report::parquet;
@@ -12,6 +13,18 @@ use crate::report::sweeps::appended_columns;
 
 /// The first model version whose rows have the columns of their curve's verdict.
 pub(in crate::cli) const FIRST_WITH_VERDICTS: u32 = 10;
+
+/// The model versions that appended columns to the tables, each with the first of its columns. An earlier model has
+/// neither that column nor any after it. A metric that is newer than all of these has empty cells in a stored sweep
+/// that did not record it.
+const FIRST_APPENDED_COLUMNS: [(u32, &str); 6] = [
+    (4, "quota_wait_s"),
+    (5, "request_p50_s"),
+    (8, "response_p95_s"),
+    (10, "request_mean_s"),
+    (11, STEADY_COLUMN),
+    (12, EXTRAPOLATED_COLUMN),
+];
 
 /// Returns the columns of the table of points.
 pub(in crate::cli) fn series(sweep: &SweepResult, queues: &QueueNames, model: u32) -> Vec<Series> {
@@ -26,7 +39,7 @@ pub(in crate::cli) fn run_series(head: &SweepResult, points: &[(&PointResult, &[
         && let Some(digests) = columns.iter_mut().find(|series| series.name == "digest")
     {
         let runs = points.iter().flat_map(|(_, runs)| *runs);
-        digests.values = rows::Values::Text(runs.map(|run| model1_part::run_digest(run).to_string()).collect());
+        digests.values = rows::Values::Text(runs.map(|run| model1::run_digest(run).to_string()).collect());
     }
     columns
 }
@@ -56,8 +69,12 @@ fn is_recorded(column: &str, head: &SweepResult, model: u32) -> bool {
 
 /// Returns true if the column was introduced after this model version.
 fn model_predates_column(model: u32, column: &str) -> bool {
-    (model == 1 && model1::lacks(column))
-        || appended_columns::find(column).is_some_and(|entry| model < entry.since_model)
+    if model == 1 && model1::lacks(column) {
+        return true;
+    }
+    let first_unrecorded = FIRST_APPENDED_COLUMNS.iter().find(|(since_model, _)| model < *since_model);
+    let Some((_, first_unrecorded)) = first_unrecorded else { return false };
+    appended_columns::position(column) >= appended_columns::position(first_unrecorded)
 }
 
 /// Returns the metadata of the Parquet files.

@@ -16,7 +16,6 @@ use crate::simulation::Scenario;
 use crate::simulation::explorer::{
     self, Exploration, ExplorationBounds, GuidedRun, MessageFaults, Property, UncoveredKey, Unexplorable,
 };
-use crate::spec::Spec;
 
 /// The largest number of faults of one kind that can be injected.
 const MAX_FAULTS: i64 = 100;
@@ -183,7 +182,7 @@ fn search(
 /// the crash, which hides the faults in that reaction.
 fn fails_with_early_time_out(scenario: &Scenario, bounds: &ExplorationBounds, message_faults: MessageFaults) -> bool {
     let is_protocol = scenario.architecture.spec().handlers.is_some();
-    let has_crashes = bounds.faults.crashes > 0 || !Spec::of(scenario).rules.failure.crashes.is_empty();
+    let has_crashes = bounds.faults.crashes > 0 || !scenario.mechanisms.crashes.is_empty();
     if !is_protocol || !has_crashes || bounds.faults.early_time_outs > 0 {
         return false;
     }

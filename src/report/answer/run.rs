@@ -98,7 +98,7 @@ impl Advice for RunAdvice<'_> {
         if runs > 1 && !is_fixed_pool && audience == Audience::People {
             let ending = self.report.ending_in_words();
             let time = self.report.run.makespan;
-            notes.push(match row.steadiness() {
+            notes.push(match row.steadiness {
                 Some(_) => format!("--timeline and JSON show a single short run: {ending} after {time}"),
                 None => {
                     format!("these are means of {runs} runs; the run of --timeline and JSON: {ending} after {time}")

@@ -8,7 +8,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::engine::{OrderBy, Time};
-use crate::record::{AddedIncident, Ending, Entry, Facts, Incident, IncidentKind, Log, Step, StepKind};
+use crate::record::{Ending, Entry, Facts, Incident, IncidentKind, Log, Step, StepKind};
 use crate::record::{TaskEventKind, WaitCause};
 use crate::team::AgentId;
 use crate::workload::TaskId;
@@ -189,7 +189,7 @@ fn outside_events(facts: &Facts, log: &Log) -> BTreeSet<Time> {
 
     moments.extend(log.entries.iter().filter_map(|entry| match entry {
         Entry::Service(service) if !service.is_held => Some(service.end),
-        Entry::Wait(wait) if matches!(wait.cause, WaitCause::Backoff | WaitCause::Down) => Some(wait.end),
+        Entry::Wait(wait) if wait.cause.is_backoff() || wait.cause == WaitCause::Down => Some(wait.end),
         Entry::Task(event) if event.kind == TaskEventKind::Reclaimed => Some(event.at),
         Entry::Incident(incident) if is_outside_event(incident) => Some(incident.at),
         _ => None,
@@ -199,9 +199,6 @@ fn outside_events(facts: &Facts, log: &Log) -> BTreeSet<Time> {
 
 /// Returns true for an incident that comes from a timer or from the provider.
 fn is_outside_event(incident: &Incident) -> bool {
-    if let Some(added) = AddedIncident::of(incident) {
-        return added == AddedIncident::StepTimedOut;
-    }
     matches!(
         incident.kind,
         IncidentKind::Suspicion
@@ -213,5 +210,6 @@ fn is_outside_event(incident: &Incident) -> bool {
             | IncidentKind::LeaseExpired
             | IncidentKind::CallFailed
             | IncidentKind::RetriesExhausted
+            | IncidentKind::StepTimedOut
     )
 }

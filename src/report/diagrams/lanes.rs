@@ -3,7 +3,7 @@
 //! Each agent has a horizontal lane, in which a bar shows each span of its time.
 
 use crate::engine::Time;
-use crate::record::{Entry, Facts, Log, QuotaStalls, RunLanes, RunSpan, SpanClass, Step, StepKind, Wait, WaitCause};
+use crate::record::{Entry, Facts, Log, RunLanes, RunSpan, SpanClass, Step, StepKind, WaitCause};
 use crate::report::diagrams::lane_paint::{Paint, Palette, bar};
 use crate::report::diagrams::step_tasks::{BarTasks, MixedBatches};
 use crate::report::render::chart::axis::{AxisScale, ChartAxis};
@@ -36,7 +36,6 @@ pub(super) struct DrawnRun<'a> {
     pub(super) facts: &'a Facts,
     pub(super) log: &'a Log,
     pub(super) lanes: RunLanes,
-    stalls: QuotaStalls,
     batches: MixedBatches,
 }
 
@@ -50,7 +49,7 @@ impl<'a> DrawnRun<'a> {
                 lane.retain(|span| span.class != SpanClass::Waiting || span.cause.is_some());
             }
         }
-        DrawnRun { facts, log, lanes, stalls: QuotaStalls::of(&log.entries), batches: MixedBatches::new(log) }
+        DrawnRun { facts, log, lanes, batches: MixedBatches::new(log) }
     }
 
     /// Returns true if the lanes are the roles or the requests of a workflow.
@@ -67,12 +66,6 @@ impl<'a> DrawnRun<'a> {
             span.cause = None;
         }
         self
-    }
-
-    /// Returns true if the span is a wait that the provider's quota has caused.
-    pub(super) fn is_for_quota(&self, span: &RunSpan) -> bool {
-        let Some(cause) = span.cause else { return false };
-        self.stalls.hold_up(&Wait { agent: AgentId::default(), cause, start: span.start, end: span.end })
     }
 
     /// Returns the services that run beside the other work of an agent.
@@ -121,7 +114,7 @@ impl<'a> DrawnRun<'a> {
             };
         }
 
-        let label = if self.is_for_quota(span) { QUOTA.to_owned() } else { paint.label() };
+        let label = if span.cause == Some(WaitCause::Quota) { QUOTA.to_owned() } else { paint.label() };
         if let Some(slot) = span.cause.and_then(awaited_slot) {
             return format!("waiting {slot}: {times}");
         }

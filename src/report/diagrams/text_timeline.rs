@@ -225,11 +225,11 @@ fn label<'a>(run: &DrawnRun<'a>, span: &RunSpan, is_inferred: bool) -> SpanLabel
             let cause = if resource.is_some() { "at the shared resource" } else { "at a shared resource" };
             SpanLabel { resource, ..SpanLabel::new(LaneSymbol::Service, name, cause) }
         }
-        SpanClass::Waiting => waiting_label(run, span, resource),
+        SpanClass::Waiting => waiting_label(span, resource),
     }
 }
 
-fn waiting_label<'a>(run: &DrawnRun<'_>, span: &RunSpan, resource: Option<&'a str>) -> SpanLabel<'a> {
+fn waiting_label<'a>(span: &RunSpan, resource: Option<&'a str>) -> SpanLabel<'a> {
     let Some(cause) = span.cause else { return SpanLabel::waiting(UNRECORDED_CAUSE) };
     SpanLabel::waiting(match cause {
         WaitCause::Down => return SpanLabel::new(LaneSymbol::Absent, "offline", "after a crash"),
@@ -242,7 +242,7 @@ fn waiting_label<'a>(run: &DrawnRun<'_>, span: &RunSpan, resource: Option<&'a st
         WaitCause::Lock => "for a lock",
         WaitCause::Barrier => "for the slowest agent of a round",
         WaitCause::Messages => "for messages",
-        WaitCause::Backoff if run.is_for_quota(span) => "for the quota",
+        WaitCause::Quota => "for the quota",
         WaitCause::Backoff => "for a rate limit or a retry",
         WaitCause::Nothing => "for lack of tasks",
     })

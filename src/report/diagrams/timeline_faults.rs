@@ -1,7 +1,7 @@
 //! Marks the crashes of agents and the outages of the provider on a timeline.
 
 use crate::engine::Time;
-use crate::record::{AddedIncident, Entry, IncidentKind, Log, WaitCause};
+use crate::record::{Entry, IncidentKind, Log, WaitCause};
 use crate::report::diagrams::lanes::{DrawnRun, LaneArea};
 use crate::report::render::chart::svg::Svg;
 use crate::team::AgentId;
@@ -27,10 +27,8 @@ pub(super) fn crashes(run: &DrawnRun<'_>) -> Vec<(AgentId, Time)> {
 pub(super) fn provider_outages(log: &Log) -> Vec<Time> {
     let mut starts = Vec::new();
     for entry in &log.entries {
-        // A used-up quota is recorded with the same kind.
         if let Entry::Incident(incident) = entry
             && incident.kind == IncidentKind::Outage
-            && AddedIncident::of(incident).is_none()
         {
             starts.push(incident.at);
         }

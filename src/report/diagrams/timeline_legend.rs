@@ -47,9 +47,9 @@ impl Meaning {
         }
 
         let mut meanings: Vec<Meaning> = paints.into_iter().map(Meaning::Fill).collect();
-        if has_backoff(runs, BackoffCause::Quota) {
+        if has_wait(runs, WaitCause::Quota) {
             // Waits for a quota have the fill of back-offs, so their entry replaces the entry for back-offs.
-            let quota = Meaning::Quota { has_other_backoffs: has_backoff(runs, BackoffCause::Other) };
+            let quota = Meaning::Quota { has_other_backoffs: has_wait(runs, WaitCause::Backoff) };
             for meaning in &mut meanings {
                 if *meaning == Meaning::Fill(backoff()) {
                     *meaning = quota;
@@ -108,19 +108,9 @@ fn backoff() -> Paint {
     Paint::Use(of_cause(WaitCause::Backoff))
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum BackoffCause {
-    Quota,
-    Other,
-}
-
-/// Returns true if any of the runs has a back-off with this cause.
-fn has_backoff(runs: &[&DrawnRun<'_>], cause: BackoffCause) -> bool {
-    let wants_quota = cause == BackoffCause::Quota;
-    runs.iter().any(|run| {
-        let mut spans = run.lanes.lanes.iter().flatten();
-        spans.any(|span| span.cause == Some(WaitCause::Backoff) && run.is_for_quota(span) == wants_quota)
-    })
+/// Returns true if any of the runs has a wait with this cause.
+fn has_wait(runs: &[&DrawnRun<'_>], cause: WaitCause) -> bool {
+    runs.iter().any(|run| run.lanes.lanes.iter().flatten().any(|span| span.cause == Some(cause)))
 }
 
 /// An entry of the legend, with its position.

@@ -5,7 +5,7 @@
 use std::fmt::Write as _;
 
 use crate::engine::{SortedMap, Time};
-use crate::record::{AddedIncident, Entry, Facts, Flight, Incident, IncidentKind, Log, Message};
+use crate::record::{Entry, Facts, Flight, Incident, IncidentKind, Log, Message};
 use crate::report::render::chart::svg::Svg;
 use crate::report::render::xml::escaped;
 use crate::report::wording::incidents;
@@ -84,9 +84,6 @@ pub(super) fn incident_name(log: &Log) -> &'static str {
 }
 
 fn family_name(incident: &Incident) -> &'static str {
-    if AddedIncident::of(incident).is_some() {
-        return ANY_INCIDENT;
-    }
     match incident.kind {
         IncidentKind::Suspicion | IncidentKind::FalseSuspicion | IncidentKind::Reassignment => {
             "agent suspected or task reassigned"

@@ -28,7 +28,6 @@ use crate::simulation::explorer::{
     Bound, Choice, Disturbance, Exploration, ExplorationBounds, FaultBudget, MessageFaults, Property, ReplyContent,
     Situation, Violation, has_letters, loses_messages,
 };
-use crate::spec::Spec;
 use crate::team::{AgentId, Consistency, Delivery, ProtocolMessage, RandomDraw};
 
 /// The result of an exploration, ready to be reported.
@@ -197,7 +196,7 @@ impl FullExplorationReport<'_> {
     fn fault_allowances(&self) -> Vec<FaultAllowance> {
         let FaultBudget { wrong_replies, crashes, forgotten_claims, lost_messages, early_time_outs } =
             self.bounds.faults;
-        let rules = Spec::of(self.scenario).rules;
+        let rules = &self.scenario.mechanisms;
         let network = &rules.network;
 
         let losses = if loses_messages(self.scenario) { lost_messages } else { 0 };
@@ -212,9 +211,9 @@ impl FullExplorationReport<'_> {
             FaultAllowance::new(duplicates, "duplicated message", "duplicated messages"),
             FaultAllowance::new(lies, "lie", "lies"),
             FaultAllowance::new(early_time_outs, "early time-out", "early time-outs"),
-            FaultAllowance::new(rules.failure.crashes.len() as u32, "scripted crash", "scripted crashes"),
-            FaultAllowance::new(network.partitions().count() as u32, "partition", "partitions"),
-            FaultAllowance::new(network.cuts().count() as u32, "cut link", "cut links"),
+            FaultAllowance::new(rules.crashes.len() as u32, "scripted crash", "scripted crashes"),
+            FaultAllowance::new(network.partitions.len() as u32, "partition", "partitions"),
+            FaultAllowance::new(network.cuts.len() as u32, "cut link", "cut links"),
         ]
     }
 
@@ -406,11 +405,10 @@ impl FullExplorationReport<'_> {
                 let topic = format!("{topic:?}").to_lowercase();
                 json!({ "event": event, "agent": name(to), "from": name(from), "topic": topic, "task": task.map(task_id) })
             }
-            // The explorer also encodes disturbances and random draws as time-outs.
+            Choice::Disturb { disturbance, .. } => self.disturbance_json(disturbance),
+            // The outcome of a random draw reaches an agent like a reminder.
             Choice::TimeOut { message, .. } => {
-                if let Some(disturbance) = choice.disturbance() {
-                    self.disturbance_json(disturbance)
-                } else if let Some(draw) = RandomDraw::of(&message) {
+                if let Some(draw) = RandomDraw::of(&message) {
                     json!({ "event": "draw", "agent": name(message.from), "outcome": draw.outcome })
                 } else {
                     json!({ "event": "time_out", "agent": name(message.from) })
@@ -506,7 +504,7 @@ impl FullExplorationReport<'_> {
     }
 
     fn can_messages_arrive_twice(&self) -> bool {
-        let may_repeat = Spec::of(self.scenario).rules.network.delivery != Delivery::ExactlyOnce;
+        let may_repeat = self.scenario.mechanisms.network.delivery != Delivery::ExactlyOnce;
         // The explorer does not duplicate the messages of a protocol that reads a whole round at once.
         let reads_whole_rounds = self.scenario.architecture.spec().reads_together;
         self.has_message_events() && may_repeat && !reads_whole_rounds

@@ -57,7 +57,7 @@ pub(super) fn premises(scenario: &Scenario, faults: FaultBudget) -> Vec<Premise>
         premises.push(Premise::new("--time-outs", "no time-out fires while an agent works or a message travels"));
     }
     if heals(scenario) {
-        let key = if network.partitions().next().is_some() { "network.partitions" } else { "network.cuts" };
+        let key = if network.partitions.is_empty() { "network.cuts" } else { "network.partitions" };
         premises.push(Premise::new(key, "the network heals"));
     }
     if leases_expire(scenario, faults) {
@@ -123,7 +123,9 @@ pub(super) fn describe_fault_durations(scenario: &Scenario, faults: FaultBudget)
 
 /// Returns true if at least one disruption of the network ends.
 fn heals(scenario: &Scenario) -> bool {
-    Spec::of(scenario).rules.network.disruptions.iter().any(|disruption| disruption.to < Time::MAX)
+    let network = &scenario.mechanisms.network;
+    network.partitions.iter().any(|partition| partition.to < Time::MAX)
+        || network.cuts.iter().any(|cut| cut.to < Time::MAX)
 }
 
 /// Returns true if agents may forget claims in this search, and at least one agent's claims have a lease.
@@ -151,7 +153,7 @@ impl<'a> Crashes<'a> {
         for (number, agent) in (0..).zip(scenario.team.iter()) {
             let mut can_crash = faults.crashes > 0;
             let mut can_crash_for_good = can_crash && !recovers(agent);
-            for scripted in spec.rules.failure.crashes.iter().filter(|crash| crash.agent == number) {
+            for scripted in spec.rules.crashes.iter().filter(|crash| crash.agent == number) {
                 can_crash = true;
                 can_crash_for_good |= match scripted.recovery {
                     Some(downtime) => downtime >= Time::MAX,

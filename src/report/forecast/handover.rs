@@ -9,7 +9,7 @@ use crate::engine::{OrderBy, SortedMap};
 use crate::plan::{Plan, PlanTask, Reading};
 use crate::prediction::forecast::{Forecast, ScheduledTask};
 use crate::problem::one_line;
-use crate::record::{Entry, WaitCause};
+use crate::record::Entry;
 use crate::report::forecast::words::{advice, rough_time};
 use crate::report::plans::size_cells;
 use crate::report::render::table::markdown;
@@ -172,7 +172,7 @@ fn stalls(forecast: &Forecast) -> Vec<Stall> {
     let mut waits = Vec::new();
     for entry in &forecast.handover.run.log.entries {
         if let Entry::Wait(wait) = entry
-            && wait.cause == WaitCause::Backoff
+            && wait.cause.is_backoff()
         {
             waits.push(Stall { start_s: wait.start.as_secs(), end_s: wait.end.as_secs() });
         }

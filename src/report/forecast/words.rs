@@ -12,7 +12,6 @@ use crate::report::render::chart::svg::cut;
 use crate::report::render::number;
 use crate::report::wording::team_names;
 use crate::scenario::SharedFiles;
-use crate::spec::Spec;
 use crate::workload::contention::contested;
 
 /// A team that exceeds the budget by at most this share is mentioned, provided that it saves enough time.
@@ -255,7 +254,7 @@ fn team_cost(forecast: &Forecast) -> Option<String> {
     let solo_cost = forecast.teams()[0].cost?;
     // The remark is only for agents that work in tool loops.
     let simulated_scenario = forecast.scenario().scenario().ok()?;
-    let has_tool_loops = Spec::of(&simulated_scenario).rules.agent_model.tool_loops().is_some();
+    let has_tool_loops = simulated_scenario.mechanisms.agent_model.tool_loops().is_some();
     if !has_tool_loops {
         return None;
     }

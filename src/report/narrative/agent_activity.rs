@@ -4,9 +4,7 @@
 use std::fmt::Write as _;
 
 use crate::engine::Time;
-use crate::record::{
-    Entry, Facts, Log, QuotaStalls, Snapshot, Start, StepKind, TaskEventKind, TaskStage, Wait, WaitCause,
-};
+use crate::record::{Entry, Facts, Log, Snapshot, Start, StepKind, TaskEventKind, TaskStage, Wait, WaitCause};
 use crate::report::narrative::narrate::excerpt;
 use crate::report::narrative::phrases::{activity, cause_of_wait};
 use crate::team::AgentId;
@@ -23,7 +21,7 @@ pub(in crate::report) fn activity_at(
     agent: AgentId,
 ) -> (String, Option<Time>) {
     if let Some((_, wait)) = log.wait_at(agent, state.at) {
-        return (describe_wait(facts, log, wait), Some(wait.start));
+        return (describe_wait(facts, wait), Some(wait.start));
     }
     let step = state.agents.get(agent.index()).and_then(|agent| agent.step);
     match step {
@@ -39,11 +37,11 @@ fn describe_work(facts: &Facts, start: &Start) -> String {
     }
 }
 
-fn describe_wait(facts: &Facts, log: &Log, wait: &Wait) -> String {
+fn describe_wait(facts: &Facts, wait: &Wait) -> String {
     match wait.cause {
         WaitCause::Down => "is offline after a crash".to_owned(),
         WaitCause::Nothing => "has nothing to do".to_owned(),
-        _ => format!("waits {}", cause_of_wait(facts, wait, &QuotaStalls::of(&log.entries))),
+        _ => format!("waits {}", cause_of_wait(facts, wait)),
     }
 }
 
@@ -58,7 +56,7 @@ pub(in crate::report) fn explain_wait(facts: &Facts, log: &Log, state: &Snapshot
 
     let duration = wait.end - wait.start;
     let mut text =
-        format!("{name} {} from {} to {}, for {duration}\n", describe_wait(facts, log, wait), wait.start, wait.end);
+        format!("{name} {} from {} to {}, for {duration}\n", describe_wait(facts, wait), wait.start, wait.end);
     for cause in causes(facts, state, wait, next_task(log, index, agent)) {
         let _ = writeln!(text, "  {cause}");
     }
@@ -170,7 +168,7 @@ fn end_of_wait<'l>(log: &'l Log, index: usize, wait: &Wait) -> Option<&'l Entry>
     // A wait is logged when it ends, so the entry that ends it comes before it.
     let mut earlier_entries = log.entries[..index].iter().rev();
     match wait.cause {
-        WaitCause::Down | WaitCause::Backoff | WaitCause::Barrier => None,
+        WaitCause::Down | WaitCause::Backoff | WaitCause::Quota | WaitCause::Barrier => None,
         WaitCause::Messages => earlier_entries.find(|entry| is_message_to(entry, wait.agent)),
         WaitCause::Queue(resource) => earlier_entries.find(|entry| match entry {
             Entry::Service(service) => service.resource == resource && service.end == wait.end,

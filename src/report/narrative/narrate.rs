@@ -12,8 +12,8 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::engine::Time;
 use crate::record::{
-    AddedIncident, Ending, Entry, Facts, Incident, IncidentKind, Log, Message, QuotaStalls, Round, Service, Start,
-    Step, StepKind, TaskEvent, TaskEventKind, Wait, WaitCause, Write,
+    Ending, Entry, Facts, Incident, IncidentKind, Log, Message, Round, Service, Start, Step, StepKind, TaskEvent,
+    TaskEventKind, Wait, WaitCause, Write,
 };
 use crate::report::narrative::message_lines::{MessageLine, message_lines};
 use crate::report::narrative::phrases::{activity, cause_of_wait, format_moment};
@@ -90,7 +90,6 @@ fn narrate_entries(facts: &Facts, log: &Log, is_excerpt: bool) -> Vec<Line> {
         last_time: Time::ZERO,
         is_excerpt,
         split_view: SplitView::new(log),
-        stalls: QuotaStalls::of(&log.entries),
         action: None,
         lines: Vec::new(),
     };
@@ -151,7 +150,6 @@ struct Narrator<'a> {
     is_excerpt: bool,
     /// Tracks what the sides of a network partition know about the task board.
     split_view: SplitView<'a>,
-    stalls: QuotaStalls,
     /// The agent and the action of the line that is being written.
     action: Option<(AgentId, String)>,
     lines: Vec<Line>,
@@ -257,7 +255,7 @@ impl Narrator<'_> {
     }
 
     fn narrate_incident(&mut self, incident: &Incident) {
-        if AddedIncident::of(incident) == Some(AddedIncident::ChangeDiscarded)
+        if incident.kind == IncidentKind::ChangeDiscarded
             && let Some(has_discarded) = self.has_discarded.get_mut(incident.agent.index())
         {
             *has_discarded = true;
@@ -548,9 +546,9 @@ impl Narrator<'_> {
             WaitCause::Nothing => format!("has had nothing to do for {time}"),
             // A wait within a step is logged when the step ends, so its line can come after the wait.
             WaitCause::Lock if wait.end < self.last_time => {
-                format!("waited {time} {} until {}", cause_of_wait(self.facts, wait, &self.stalls), wait.end)
+                format!("waited {time} {} until {}", cause_of_wait(self.facts, wait), wait.end)
             }
-            _ => format!("has waited {time} {}", cause_of_wait(self.facts, wait, &self.stalls)),
+            _ => format!("has waited {time} {}", cause_of_wait(self.facts, wait)),
         };
         self.write_action(wait.end, wait.agent, &phrase);
     }

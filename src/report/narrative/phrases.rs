@@ -1,7 +1,7 @@
 //! Phrases for what an agent does or waits for, as parts of a sentence about that agent.
 
 use crate::engine::Time;
-use crate::record::{Facts, Log, QuotaStalls, Start, StepKind, Wait, WaitCause};
+use crate::record::{Facts, Log, Start, StepKind, Wait, WaitCause};
 use crate::report::wording::time_uses::{awaited_slot, queue_name};
 
 /// Returns the activity that begins with a step, after the name of its agent.
@@ -26,7 +26,7 @@ pub(in crate::report) fn activity(facts: &Facts, start: &Start) -> String {
 }
 
 /// Returns the cause of a wait, after the verb.
-pub(in crate::report) fn cause_of_wait(facts: &Facts, wait: &Wait, stalls: &QuotaStalls) -> String {
+pub(in crate::report) fn cause_of_wait(facts: &Facts, wait: &Wait) -> String {
     if let Some(slot) = awaited_slot(wait.cause) {
         return slot.to_owned();
     }
@@ -40,7 +40,7 @@ pub(in crate::report) fn cause_of_wait(facts: &Facts, wait: &Wait, stalls: &Quot
         }
         WaitCause::Barrier => "for the end of the round".to_owned(),
         WaitCause::Messages => "for a message".to_owned(),
-        WaitCause::Backoff if stalls.hold_up(wait) => "for the quota to reset".to_owned(),
+        WaitCause::Quota => "for the quota to reset".to_owned(),
         WaitCause::Backoff => "for a rate limit or a retry".to_owned(),
         WaitCause::Down => "after a crash".to_owned(),
         WaitCause::Nothing => "with nothing to do".to_owned(),

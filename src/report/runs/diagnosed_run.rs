@@ -125,7 +125,7 @@ impl<'a> DiagnosedRun<'a> {
             lines.push(line);
             explained.extend([IncidentKind::CallRefused, IncidentKind::CallRetried, IncidentKind::RetriesExhausted]);
         }
-        lines.extend(counts::incidents(&events, incidents::phrases(&run.incidents, &explained)));
+        lines.extend(counts::incidents(&events, incidents::phrases(run, &explained)));
         lines
     }
 

@@ -158,8 +158,8 @@ impl Opening<'_> {
 
 /// Returns the times of a stream whose tasks keep coming, if long runs have measured them.
 fn steady_state(point: &PointResult) -> Option<String> {
-    point.steadiness()?;
-    let is_overloaded = point.load().is_some_and(|load| load.is_overloaded);
+    point.steadiness?;
+    let is_overloaded = point.load.is_some_and(|load| load.is_overloaded);
     let times = RequestRow { tokens: None, is_overloaded, ..RequestRow::new(point, RequestMetric::Mean) };
     Some(format!("If tasks keep coming: {}.", request_sentences::figures(&times, "task")))
 }

@@ -356,7 +356,7 @@ fn standard_cells(
         time_share("lost"),
         time_share("waiting"),
         Cell::number(row.completed as f64, format!("{}/{}", row.completed, row.runs)),
-        Cell::shown(row.load().and_then(|load| load.utilisation), number::whole_percent),
+        Cell::shown(row.load.and_then(|load| load.utilisation), number::whole_percent),
     ]
 }
 

@@ -145,7 +145,7 @@ impl ResponseSearchReport {
             table.push(vec![
                 if names_variants { Cell::text(&self.search.variants[tried.variant].label) } else { Cell::none() },
                 tried.size.map_or(no_limit, |size| Cell::count(size.into())),
-                Cell::shown(tried.row.load().and_then(|load| load.utilisation), number::whole_percent),
+                Cell::shown(tried.row.load.and_then(|load| load.utilisation), number::whole_percent),
                 Cell::shown(mean.map(|mean| mean.value), seconds),
                 Cell::shown(time.map(|time| time.value), seconds),
                 Cell::shown(interval.map(|time| time.low), number::seconds),

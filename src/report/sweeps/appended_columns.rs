@@ -1,4 +1,4 @@
-//! The columns that were added to the tables of a sweep after the first releases, in their order.
+//! The last columns of the tables of a sweep, in their order.
 //!
 //! Programs rely on the positions of columns, so the list only grows at its end. Every format takes its order from here.
 
@@ -6,43 +6,43 @@ use crate::experiment::PointResult;
 use crate::experiment::requests::{LOAD_COLUMNS, Load, STEADY_COLUMN};
 use crate::experiment::summary::verdict::RowVerdict;
 use crate::experiment::sweep::table_reader::{EXTRAPOLATED_COLUMN, NO_BATCH_MEANS, PAIRING_COLUMNS};
+use crate::record::is_appended;
 use crate::report::sweeps::series::Values;
 use crate::scenario::MODEL_AXIS;
 
-/// Add a new column at the end.
+/// A metric needs no entry: the metrics without one follow all listed columns. To add another kind of column, first
+/// list those metrics, so that they keep their positions.
 pub(crate) static APPENDED_COLUMNS: &[AppendedColumn] = &[
-    metric("quota_wait_s", 4),
-    metric("person_tasks", 4),
-    metric("escalated_tasks", 4),
-    metric("request_p50_s", 5),
-    metric("request_p95_s", 5),
-    metric("request_cost", 5),
-    metric("failed_requests", 5),
-    column(PAIRING_COLUMNS[0], 5, Source::Rows(dropped_flags), InPoints::Never),
-    column(PAIRING_COLUMNS[1], 5, Source::Rows(batch_means), InPoints::Never),
-    metric("response_p95_s", 8),
-    column(MODEL_AXIS, 8, Source::Axis, InPoints::Never),
-    metric("request_mean_s", 10),
-    metric("request_p99_s", 10),
-    metric("request_calls", 10),
-    metric("request_tokens", 10),
-    metric("request_success", 10),
-    column(LOAD_COLUMNS[0], 10, Source::Loads(utilisations), InPoints::WithRequests),
-    column(LOAD_COLUMNS[1], 10, Source::Loads(sustained_rates), InPoints::WithRequests),
-    column(LOAD_COLUMNS[2], 10, Source::Loads(overload_flags), InPoints::WithRequests),
-    column("curve_id", 10, Source::Curves(curve_ids), InPoints::Always),
-    column("ceiling", 10, Source::Curves(|rows| Values::real(rows, |row| row.ceiling)), InPoints::Always),
-    column("gunther_predicted", 10, Source::Curves(gunther_predictions), InPoints::Always),
-    column("gunther_fitted", 10, Source::Curves(|rows| Values::real(rows, |row| row.gunther_fitted)), InPoints::Always),
-    column(STEADY_COLUMN, 11, Source::Rows(steady_flags), InPoints::WithRequests),
-    column(EXTRAPOLATED_COLUMN, 12, Source::Rows(extrapolation_flags), InPoints::Never),
+    metric("quota_wait_s"),
+    metric("person_tasks"),
+    metric("escalated_tasks"),
+    metric("request_p50_s"),
+    metric("request_p95_s"),
+    metric("request_cost"),
+    metric("failed_requests"),
+    column(PAIRING_COLUMNS[0], Source::Rows(dropped_flags), InPoints::Never),
+    column(PAIRING_COLUMNS[1], Source::Rows(batch_means), InPoints::Never),
+    metric("response_p95_s"),
+    column(MODEL_AXIS, Source::Axis, InPoints::Never),
+    metric("request_mean_s"),
+    metric("request_p99_s"),
+    metric("request_calls"),
+    metric("request_tokens"),
+    metric("request_success"),
+    column(LOAD_COLUMNS[0], Source::Loads(utilisations), InPoints::WithRequests),
+    column(LOAD_COLUMNS[1], Source::Loads(sustained_rates), InPoints::WithRequests),
+    column(LOAD_COLUMNS[2], Source::Loads(overload_flags), InPoints::WithRequests),
+    column("curve_id", Source::Curves(curve_ids), InPoints::Always),
+    column("ceiling", Source::Curves(|rows| Values::real(rows, |row| row.ceiling)), InPoints::Always),
+    column("gunther_predicted", Source::Curves(gunther_predictions), InPoints::Always),
+    column("gunther_fitted", Source::Curves(|rows| Values::real(rows, |row| row.gunther_fitted)), InPoints::Always),
+    column(STEADY_COLUMN, Source::Rows(steady_flags), InPoints::WithRequests),
+    column(EXTRAPOLATED_COLUMN, Source::Rows(extrapolation_flags), InPoints::Never),
 ];
 
 /// An entry of [`APPENDED_COLUMNS`].
 pub(crate) struct AppendedColumn {
     pub(crate) name: &'static str,
-    /// The first model version that recorded it. The tables of older stored sweeps leave it out.
-    pub(crate) since_model: u32,
     pub(crate) source: Source,
     pub(crate) in_points: InPoints,
 }
@@ -72,35 +72,40 @@ pub(crate) enum InPoints {
     Always,
 }
 
-const fn column(name: &'static str, since_model: u32, source: Source, in_points: InPoints) -> AppendedColumn {
-    AppendedColumn { name, since_model, source, in_points }
+const fn column(name: &'static str, source: Source, in_points: InPoints) -> AppendedColumn {
+    AppendedColumn { name, source, in_points }
 }
 
-const fn metric(name: &'static str, since_model: u32) -> AppendedColumn {
-    column(name, since_model, Source::Metric, InPoints::Never)
+const fn metric(name: &'static str) -> AppendedColumn {
+    column(name, Source::Metric, InPoints::Never)
 }
 
 /// Returns the index of the entry that a column belongs to. `request_cost.mean` belongs to the metric `request_cost`.
-pub(crate) fn position(column: &str) -> Option<usize> {
+fn index(column: &str) -> Option<usize> {
     APPENDED_COLUMNS.iter().position(|entry| match entry.source {
         Source::Metric => column.split('.').next() == Some(entry.name),
         _ => column == entry.name,
     })
 }
 
-/// Returns the entry that a column belongs to, or `None` for one of the original columns.
+/// Returns the key by which the appended columns are sorted, or `None` for a column that stands before them all.
+pub(crate) fn position(column: &str) -> Option<usize> {
+    index(column).or_else(|| is_appended(column).then_some(APPENDED_COLUMNS.len()))
+}
+
+/// Returns the entry that a column belongs to, if it has one.
 pub(crate) fn find(column: &str) -> Option<&'static AppendedColumn> {
-    position(column).map(|index| &APPENDED_COLUMNS[index])
+    index(column).map(|index| &APPENDED_COLUMNS[index])
 }
 
 /// Marks the points that an adaptive sweep stopped early.
 fn dropped_flags(rows: &[PointResult]) -> Values {
-    Values::Whole(rows.iter().map(|row| row.batch_means().is_some_and(|batch| batch.is_dropped).into()).collect())
+    Values::Whole(rows.iter().map(|row| row.batch_means.is_some_and(|batch| batch.is_dropped).into()).collect())
 }
 
 /// Returns the means of the batches into which each point's runs are divided, for paired comparisons.
 fn batch_means(rows: &[PointResult]) -> Values {
-    let batches = rows.iter().map(PointResult::batch_means);
+    let batches = rows.iter().map(|row| row.batch_means);
     Values::Text(batches.map(|batch| batch.map_or(NO_BATCH_MEANS.to_owned(), |batch| batch.to_string())).collect())
 }
 
@@ -118,13 +123,13 @@ fn overload_flags(loads: &[Option<Load>]) -> Values {
 
 /// Returns `true` or `false` for the rows whose requests keep coming, and nothing for the others.
 fn steady_flags(rows: &[PointResult]) -> Values {
-    let flags = rows.iter().map(|row| row.steadiness().map_or(String::new(), |found| found.is_steady.to_string()));
+    let flags = rows.iter().map(|row| row.steadiness.map_or(String::new(), |found| found.is_steady.to_string()));
     Values::Text(flags.collect())
 }
 
 /// Returns `true` or `false` for the rows whose profile knows the load of its log, and nothing for the others.
 fn extrapolation_flags(rows: &[PointResult]) -> Values {
-    Values::Text(rows.iter().map(|row| row.is_extrapolated().map_or(String::new(), |flag| flag.to_string())).collect())
+    Values::Text(rows.iter().map(|row| row.is_extrapolated.map_or(String::new(), |flag| flag.to_string())).collect())
 }
 
 fn curve_ids(rows: &[RowVerdict]) -> Values {
@@ -141,15 +146,10 @@ mod tests {
     use crate::record::{INNER_METRICS, METRICS};
 
     #[test]
-    fn every_appended_metric_has_an_entry() {
+    fn listed_metrics_are_the_first_appended_metrics() {
         let entries = APPENDED_COLUMNS.iter().filter(|entry| matches!(entry.source, Source::Metric));
         let listed: Vec<&str> = entries.map(|entry| entry.name).collect();
         let appended: Vec<&str> = METRICS[INNER_METRICS..].iter().map(|metric| metric.name).collect();
-        assert_eq!(listed, appended);
-    }
-
-    #[test]
-    fn a_newer_column_never_precedes_an_older_one() {
-        assert!(APPENDED_COLUMNS.is_sorted_by_key(|entry| entry.since_model));
+        assert_eq!(listed, appended[..listed.len()]);
     }
 }

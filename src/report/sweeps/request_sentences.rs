@@ -115,7 +115,7 @@ pub(crate) fn describe_overload(
 /// Warns of the points whose requests keep coming, and whose times the runs could not pin down. `name` names a row by
 /// its index, as in " with 11 workers", and may return nothing if there is only one.
 pub(crate) fn describe_unsettled(points: &[PointResult], name: &dyn Fn(usize) -> String) -> Option<Note> {
-    let utilisation = |row: usize| points[row].load().and_then(|load| load.utilisation);
+    let utilisation = |row: usize| points[row].load.and_then(|load| load.utilisation);
     let unsettled: Vec<usize> = (0..points.len()).filter(|&row| points[row].is_unsettled()).collect();
     // The least busy point is the one that a reader is most likely to trust.
     let row = unsettled
@@ -137,7 +137,7 @@ pub(crate) fn describe_unsettled(points: &[PointResult], name: &dyn Fn(usize) ->
 /// out, because they are precise or have a warning of their own.
 pub(crate) fn describe_noise<'a>(points: impl Iterator<Item = &'a PointResult>) -> Option<String> {
     let mut estimates = Vec::new();
-    for point in points.filter(|point| point.steadiness().is_none()) {
+    for point in points.filter(|point| point.steadiness.is_none()) {
         for (metric, name) in [(RequestMetric::Mean, "a mean time"), (RequestMetric::P95, "a p95")] {
             if let Some(time) = point.request_metric(metric).filter(|time| time.high.is_finite()) {
                 estimates.push((time, name, point.runs));

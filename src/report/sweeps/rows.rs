@@ -52,7 +52,7 @@ pub(crate) fn series_with_queues(sweep: &SweepResult, queues: &QueueNames) -> Ve
     let rows = || sweep.rows.iter();
     let mut columns = axis_columns(sweep);
     columns.extend(run_count_columns(sweep));
-    // Only the older metrics, the first `INNER_METRICS`, stand here. The newer metrics are appended below.
+    // Only the first `INNER_METRICS` metrics stand here. The others are appended below.
     columns.extend((0..INNER_METRICS).flat_map(|index| summary_columns(sweep, index)));
     for (kind, incident) in INCIDENTS.iter().enumerate() {
         columns.push(Series::real(format!("{}.mean", incident.name), rows().map(move |row| row.incident(kind))));
@@ -70,7 +70,7 @@ pub(crate) fn series_with_queues(sweep: &SweepResult, queues: &QueueNames) -> Ve
 
     // Programs rely on the positions of the columns above, so a new column is an entry of `APPENDED_COLUMNS`.
     columns.extend((INNER_METRICS..METRICS.len()).flat_map(|index| summary_columns(sweep, index)));
-    columns.extend(load_columns(&rows().map(PointResult::load).collect::<Vec<_>>()));
+    columns.extend(load_columns(&rows().map(|row| row.load).collect::<Vec<_>>()));
     for entry in APPENDED_COLUMNS {
         if let Source::Rows(values) = entry.source {
             columns.push(Series { name: entry.name.to_owned(), values: values(&sweep.rows) });
@@ -236,8 +236,18 @@ fn point_column(name: &str, points: &[(&PointResult, &[Metrics])], read: impl Fn
     Series::text(name, points.iter().flat_map(|(row, runs)| std::iter::repeat_n(read(row), runs.len())))
 }
 
+/// Returns the value of a metric in every run. The cells are empty for a stored point that did not record the metric.
+fn run_column(metric: &Metric, points: &[(&PointResult, &[Metrics])]) -> Series {
+    let values = points.iter().flat_map(|(row, runs)| {
+        // A point without a completed run has no summary of any metric.
+        let is_recorded = row.completed == 0 || row.metric(metric.name).is_some();
+        runs.iter().map(move |run| is_recorded.then(|| (metric.of)(run)))
+    });
+    Series::real(metric.name.to_owned(), values)
+}
+
 /// Returns the columns of single runs in the order of the files: axes, architecture, agents, replication, ending,
-/// older metrics, incidents, digest, model version, and the metrics that were appended later.
+/// inner metrics, incidents, digest, model version, and the appended metrics.
 pub fn run_series(sweep: &SweepResult, points: &[(&PointResult, &[Metrics])]) -> Vec<Series> {
     let mut columns = Vec::new();
     for (index, path) in sweep.axes.iter().enumerate().filter(|(_, path)| !is_agents(path)) {
@@ -254,8 +264,7 @@ pub fn run_series(sweep: &SweepResult, points: &[(&PointResult, &[Metrics])]) ->
     columns.push(Series::whole("replication", points.iter().flat_map(|(_, runs)| 0..runs.len())));
     columns.push(Series::text("ending", runs().map(|run| run.ending.name().to_owned())));
 
-    let column = |metric: &Metric| Series::real(metric.name.to_owned(), runs().map(|run| Some((metric.of)(run))));
-    columns.extend(METRICS[..INNER_METRICS].iter().map(column));
+    columns.extend(METRICS[..INNER_METRICS].iter().map(|metric| run_column(metric, points)));
     for incident in INCIDENTS {
         let counts = runs().map(|run| run.incidents.of(incident.kind) as usize);
         columns.push(Series::whole(incident.name, counts));
@@ -263,7 +272,7 @@ pub fn run_series(sweep: &SweepResult, points: &[(&PointResult, &[Metrics])]) ->
 
     columns.push(Series::text("digest", runs().map(|run| run.digest().to_string())));
     columns.push(Series::whole("model_version", runs().map(|_| MODEL_VERSION as usize)));
-    columns.extend(METRICS[INNER_METRICS..].iter().map(column));
+    columns.extend(METRICS[INNER_METRICS..].iter().map(|metric| run_column(metric, points)));
     sort_appended_columns(&mut columns);
     columns
 }

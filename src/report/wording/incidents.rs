@@ -3,12 +3,10 @@
 
 use serde_json::{Map, Value};
 
-use crate::engine::OrderBy;
+use crate::engine::{OrderBy, Time};
 use crate::experiment::PointResult;
 use crate::problem::plural;
-use crate::record::{
-    AddedIncident, AddedMetric, Facts, INCIDENTS, Incident, IncidentCounts, IncidentKind, IncidentRow,
-};
+use crate::record::{Facts, INCIDENTS, Incident, IncidentCounts, IncidentKind, IncidentRow, Metrics};
 use crate::report::json_number;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column};
@@ -41,7 +39,7 @@ pub fn singular_name(row: &IncidentRow) -> String {
 /// Fills in the sentence that narrates an incident. In a narrative, the sentence follows the name of the agent.
 pub(in crate::report) fn told(facts: &Facts, incident: &Incident) -> String {
     let task = incident.task.map_or(String::new(), |task| format!("\"{}\"", facts.task(task)));
-    let story = AddedIncident::of(incident).map_or_else(|| incident.kind.row().story.to_owned(), AddedIncident::story);
+    let story = incident.kind.row().story.replace("{seconds}", &Time::from_secs(incident.number.into()).to_string());
     let story = story.replace("{task}", &task);
     let story = story.replace("{other}", incident.other.map_or("", |id| facts.agent(id)));
     story.replace("{number}", &incident.number.to_string())
@@ -49,8 +47,8 @@ pub(in crate::report) fn told(facts: &Facts, incident: &Incident) -> String {
 
 /// Returns the incidents of a run, such as `3 messages lost, 1 failover`, in lines of limited width; `None` without
 /// any.
-pub fn of_run(counts: &IncidentCounts) -> Option<String> {
-    let phrases = phrases(counts, &[]);
+pub fn of_run(run: &Metrics) -> Option<String> {
+    let phrases = phrases(run, &[]);
     if phrases.is_empty() {
         return None;
     }
@@ -62,9 +60,9 @@ pub fn of_run(counts: &IncidentCounts) -> Option<String> {
     lines.join("\n     ").strip_suffix(',').map(str::to_owned)
 }
 
-/// Returns a phrase for everything in `counts` that occurred, except the `omitted` kinds.
-pub(in crate::report) fn phrases(counts: &IncidentCounts, omitted: &[IncidentKind]) -> Vec<String> {
-    [added_metric_phrases(counts), count_phrases(counts, omitted)].concat()
+/// Returns a phrase for everything that occurred in a run, except the `omitted` kinds.
+pub(in crate::report) fn phrases(run: &Metrics, omitted: &[IncidentKind]) -> Vec<String> {
+    [escalation_and_quota_phrases(run), count_phrases(&run.incidents, omitted)].concat()
 }
 
 /// Returns a phrase such as `3 messages lost` for each kind of incident that occurred.
@@ -80,10 +78,9 @@ fn count_phrases(counts: &IncidentCounts, omitted: &[IncidentKind]) -> Vec<Strin
 }
 
 /// Returns phrases on the figures that are not in `INCIDENTS`: escalations, and the time spent waiting for quota.
-fn added_metric_phrases(counts: &IncidentCounts) -> Vec<String> {
-    let escalated_tasks = counts.added(AddedMetric::EscalatedTasks);
-    let person_tasks = counts.added(AddedMetric::PersonTasks);
-    let quota_wait_s = counts.added(AddedMetric::QuotaWaitSeconds);
+fn escalation_and_quota_phrases(run: &Metrics) -> Vec<String> {
+    let escalated_tasks = run.incidents.of(IncidentKind::Escalation);
+    let person_tasks = run.incidents.of(IncidentKind::PersonStep);
 
     let mut phrases = Vec::new();
     if escalated_tasks > 0 {
@@ -92,8 +89,8 @@ fn added_metric_phrases(counts: &IncidentCounts) -> Vec<String> {
     if person_tasks > 0 {
         phrases.push(format!("{person_tasks} done by a person"));
     }
-    if quota_wait_s > 0 {
-        phrases.push(format!("{} without quota", number::seconds(quota_wait_s.into())));
+    if run.quota_wait_s > 0 {
+        phrases.push(format!("{} without quota", number::seconds(run.quota_wait_s.into())));
     }
     phrases
 }
@@ -156,19 +153,19 @@ mod tests {
 
     #[test]
     fn incident_counts_are_listed_and_wrapped_to_the_line_width() {
-        let mut counts = IncidentCounts::default();
-        assert_eq!(of_run(&counts), None);
+        let mut run = Metrics::default();
+        assert_eq!(of_run(&run), None);
 
         for _ in 0..3 {
-            counts.add(IncidentKind::MessageLost);
+            run.incidents.add(IncidentKind::MessageLost);
         }
-        counts.add(IncidentKind::Failover);
-        assert_eq!(of_run(&counts).as_deref(), Some("incidents: 3 messages lost, 1 failover"));
+        run.incidents.add(IncidentKind::Failover);
+        assert_eq!(of_run(&run).as_deref(), Some("incidents: 3 messages lost, 1 failover"));
 
         for row in INCIDENTS {
-            counts.add(row.kind);
+            run.incidents.add(row.kind);
         }
-        let all = of_run(&counts).expect("some");
+        let all = of_run(&run).expect("some");
         assert!(all.lines().count() > 1 && all.lines().all(|line| line.len() <= MAX_WIDTH + 2), "{all}");
     }
 }

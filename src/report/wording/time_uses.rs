@@ -6,7 +6,7 @@
 
 use crate::engine::{OrderBy, ROUNDING_ERROR, Time};
 use crate::experiment::TimeShares;
-use crate::record::{AddedMetric, Ending, IncidentKind, Metrics, WaitCause};
+use crate::record::{Ending, IncidentKind, Metrics, WaitCause};
 use crate::report::render::number;
 
 /// A smaller share of the team's time is not named.
@@ -123,7 +123,7 @@ pub(in crate::report) fn of_cause(cause: WaitCause) -> usize {
         WaitCause::Queue(_) => QUEUE,
         WaitCause::Barrier => BARRIER,
         WaitCause::Messages => MESSAGES,
-        WaitCause::Backoff => BACKOFF,
+        WaitCause::Backoff | WaitCause::Quota => BACKOFF,
         WaitCause::Down => OFFLINE,
         WaitCause::Nothing => NO_TASK,
     }
@@ -218,7 +218,7 @@ pub(in crate::report) fn queue_name(resource: &str) -> String {
 /// Returns the `limits` of a run. The entry for lost steps is renamed after its main cause, such as duplicated work.
 pub(in crate::report) fn limits_of_run(run: &Metrics, queues: &[String]) -> Vec<Limit> {
     let mut limits = limits(&TimeShares::new(&run.budget, queues));
-    name_quota_waits(&mut limits, run.incidents.added(AddedMetric::QuotaWaitSeconds) > 0);
+    name_quota_waits(&mut limits, run.quota_wait_s > 0);
 
     if let Some(name) = lost_steps_name(run) {
         for limit in limits.iter_mut().filter(|limit| limit.short == USES[LOST].short) {

@@ -86,7 +86,6 @@ fn scenario_identity_is_unchanged_by_equivalent_spellings() {
     assert!(team.work == before.work && team.rules == before.rules && team.team != before.team);
 }
 
-/// The code of the identity names none of these settings. `releases` checks the baselines stored before they existed.
 #[test]
 fn quotas_escalation_and_error_correlation_change_scenario_identity_only_when_set() {
     let identity = |setting: &str| grid(&open(&format!("{ONE}{setting}"))).identity();

@@ -208,10 +208,8 @@ fn slow_an_agent_with_a_learned_profile_redoes_rejected_tasks() {
 #[test]
 fn sweep_api_collects_data_for_detecting_ties_only_on_request() {
     let file = brooks::ScenarioFile::open("hello", &brooks::no_files()).unwrap().with_axis("agents", "2,4").unwrap();
-    let longest = |sweep: brooks::Sweep<'_>| {
-        sweep.run(&|_| ()).unwrap().rows.iter().map(|row| row.incidents.len()).max().unwrap()
-    };
-    let kinds = brooks::record::INCIDENTS.len();
-    assert!(longest(brooks::Sweep::new(&file, 5)) <= kinds);
-    assert!(longest(brooks::Sweep::new(&file, 5).with_ties()) > kinds);
+    let plain = brooks::Sweep::new(&file, 5).run(&|_| ()).unwrap();
+    assert!(plain.rows.iter().all(|row| row.batch_means.is_none()));
+    let with_ties = brooks::Sweep::new(&file, 5).with_ties().run(&|_| ()).unwrap();
+    assert!(with_ties.rows.iter().all(|row| row.batch_means.is_some()));
 }

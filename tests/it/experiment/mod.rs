@@ -28,6 +28,7 @@ mod sensitivity_and_crossover;
 mod serial_share;
 mod stacks;
 mod steady_state;
+mod stored_hashes;
 mod streams;
 mod sweeps;
 mod team_gap;

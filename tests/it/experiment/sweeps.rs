@@ -435,3 +435,19 @@ fn axis_over_an_architecture_parameter_applies_to_the_architecture_given_by_flag
     let time = |row: usize| rows.lines().nth(row).unwrap().split(',').nth(column).unwrap().parse::<f64>().unwrap();
     assert!(time(2) < 0.7 * time(1), "random picks lose fewer claims: {rows}");
 }
+
+#[test]
+fn table_of_runs_has_empty_cells_for_a_metric_that_a_stored_point_lacks() {
+    let file = brooks::ScenarioFile::open("hello", &brooks::no_files()).unwrap().with_axis("agents", "2").unwrap();
+    let mut sweep = brooks::Sweep::new(&file, 1).run(&|_| ()).unwrap();
+    sweep.rows[0].metrics.pop();
+    let runs = [brooks::simulate(&file.scenario().unwrap(), 0)];
+
+    let columns = brooks::report::rows::run_series(&sweep, &[(&sweep.rows[0], &runs)]);
+    let is_empty = |name: &str| {
+        let column = columns.iter().find(|column| column.name == name).expect("a column");
+        matches!(&column.values, brooks::report::rows::Values::Real(cells) if cells[0].is_none())
+    };
+    assert!(is_empty(brooks::record::METRICS.last().unwrap().name));
+    assert!(!is_empty("makespan_s"));
+}

@@ -388,6 +388,7 @@ retry: { attempts: 5, backoff: \"exponential(500ms, 8s)\", jitter: equal, budget
             jitter: Jitter::Equal,
             budget: 0.1,
         },
+        ..Provider::default()
     };
     assert_eq!(provider, expected);
     let default = parsed("api_errors: { rate: 0 }").unwrap_or_else(|problems| panic!("{problems}"));

@@ -1,7 +1,8 @@
 //! The scenario key `quotas` against closed forms, and the size of a window from Codex logs.
 
-use brooks::record::{Ending, METRICS, Metrics};
+use brooks::record::{Ending, Entry, IncidentKind, METRICS, Metrics, WaitCause};
 use brooks::simulation::simulate;
+use brooks::{LoggedRun, Time};
 use serde_json::json;
 
 use crate::support::binary::brooks;
@@ -40,6 +41,33 @@ fn calls_wait_until_exhausted_quota_resets() {
     assert_eq!(figures(CALLS, "[{every: 5h, cost: 10}, {every: 7d, cost: 20}]")[0], 7 * 1440 + 3);
     // Each window expires before it is empty.
     assert_eq!(figures(CALLS, "[{every: 3m, cost: 9}]"), [10, 0, 3000]);
+}
+
+#[test]
+fn assigning_an_architecture_keeps_the_quota() {
+    let mut limited = scenario(&format!("{CALLS}quotas: [{{every: 5h, cost: 10}}]"));
+    limited.architecture = scenario(&format!("{CALLS}architecture: preassigned")).architecture;
+    assert_eq!(simulate(&limited, 0).quota_wait_s, 592 * 60);
+}
+
+#[test]
+fn log_has_a_quota_stall_and_a_quota_wait_for_each_empty_window() {
+    let limited = scenario(&format!("{CALLS}quotas: [{{every: 5h, cost: 10}}]"));
+    let mut incidents = Vec::new();
+    let mut waits = Vec::new();
+    for entry in LoggedRun::simulate(&limited, 0).log.entries {
+        match entry {
+            Entry::Incident(incident) => incidents.push((incident.kind, incident.number)),
+            Entry::Wait(wait) if wait.cause.is_backoff() => waits.push(wait.cause),
+            _ => {}
+        }
+    }
+
+    assert_eq!(incidents, [(IncidentKind::QuotaStall, 296 * 60); 2]);
+    assert_eq!(waits, [WaitCause::Quota; 2]);
+    let run = simulate(&limited, 0);
+    assert_eq!(run.incidents.of(IncidentKind::Outage), 0);
+    assert_eq!(run.budget.waiting_by_cause.backoff, Time::from_secs(592.0 * 60.0));
 }
 
 #[test]

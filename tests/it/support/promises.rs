@@ -198,6 +198,7 @@ fn waits_have_their_causes(scenario: &Scenario, log: &Log, world: &str) {
             // At the end, replicas are exchanged until they agree.
             WaitCause::Messages => is_lead || reads_messages || is_replicated || has_late_messages,
             WaitCause::Backoff => mechanisms.failure.breaker.is_some() || mechanisms.provider.can_fail(),
+            WaitCause::Quota => !mechanisms.provider.quotas.is_empty(),
             // A learned policy waits for the tests of others, which are no resource of the scenario.
             WaitCause::Queue(index) => (index as usize) < scenario.resources.len() || is_learned(scenario, wait.agent),
             _ => true,

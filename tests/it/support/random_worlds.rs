@@ -331,6 +331,7 @@ fn provider(draws: &Draws) -> Provider {
             jitter: draws.pick("jitter", &[Jitter::Full, Jitter::Equal, Jitter::None]),
             budget: draws.pick("budget", &[1.0, 0.1]),
         },
+        ..Provider::default()
     }
 }
 
@@ -453,7 +454,7 @@ fn mechanisms(draws: &Draws, spec: &ProtocolSpec, pacing: Pacing, members: &[Age
             failover: draws.happens("failover", 0.5),
             hedge: draws.pick("hedge", &[None, Some(1.5)]),
             checkpoint: draws.pick("checkpoint", &[None, Some(Time::from_secs(3.0))]),
-            breaker: None,
+            ..FailureHandling::default()
         };
     }
     if spec.handlers.is_none() {

@@ -63,15 +63,7 @@ pub(super) struct Facts {
 }
 
 impl Facts {
-    pub(super) fn new(path: &str, mut file: syn::File) -> Self {
-        for item in &mut file.items {
-            // `settings!` declares the struct that it is given.
-            if let syn::Item::Macro(call) = item
-                && call.mac.path.is_ident("settings")
-            {
-                *item = call.mac.parse_body().unwrap_or_else(|error| panic!("{path}: {error}"));
-            }
-        }
+    pub(super) fn new(file: syn::File) -> Self {
         let mut reader = Reader::default();
         reader.scoped(&file.items.iter().collect::<Vec<_>>(), false, |reader| visit::visit_file(reader, &file));
         reader.facts

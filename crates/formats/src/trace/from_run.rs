@@ -6,7 +6,7 @@ use serde_json::{Map, Value};
 
 use crate::engine::{Digest, Time};
 use crate::record::{
-    AddedIncident, Ending, Entry, Facts, Log, Step, StepKind, TaskEvent, TaskEventKind, TimeSplit, step_outcomes,
+    Ending, Entry, Facts, IncidentKind, Log, Step, StepKind, TaskEvent, TaskEventKind, TimeSplit, step_outcomes,
 };
 use crate::simulation::{Pacing, Scenario};
 use crate::team::Prices;
@@ -351,7 +351,7 @@ impl RunStep {
 
     fn operation(&self, trace: &mut Trace) -> Operation {
         let mut incidents = self.own.happened.incidents.iter();
-        if incidents.any(|incident| matches!(AddedIncident::of(incident), Some(AddedIncident::PersonStep))) {
+        if incidents.any(|incident| incident.kind == IncidentKind::PersonStep) {
             Operation::of(model::PERSON_TASK, &mut trace.names)
         } else if self.step.kind == StepKind::Tool {
             Operation::ExecuteTool

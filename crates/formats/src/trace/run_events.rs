@@ -7,7 +7,7 @@
 use serde_json::{Map, Value};
 
 use crate::engine::{OrderBy, Time};
-use crate::record::{AddedIncident, Entry, Facts, INCIDENTS, Incident, Message, Observer};
+use crate::record::{ALL_INCIDENTS, Entry, Facts, Incident, IncidentKind, Message, Observer};
 use crate::team::AgentId;
 use crate::trace::model::{Extra, Header, Trace};
 use crate::workload::TaskId;
@@ -88,9 +88,7 @@ impl EventWriter<'_> {
 
     fn incident(&self, incident: &Incident) -> Value {
         let mut object = self.common_keys(incident.agent, incident.at);
-        // Some incidents, such as an escalation, have no `IncidentKind` of their own. `AddedIncident` names them.
-        let added = AddedIncident::of(incident);
-        object.insert("incident".to_owned(), added.map_or(incident.kind.row().name, AddedIncident::name).into());
+        object.insert("incident".to_owned(), incident.kind.row().name.into());
 
         if let Some(task) = incident.task {
             object.insert("task".to_owned(), self.facts.task(task).into());
@@ -98,10 +96,8 @@ impl EventWriter<'_> {
         if let Some(other) = incident.other {
             object.insert("other".to_owned(), self.member(other));
         }
-        if let Some(AddedIncident::QuotaStall { seconds }) = added {
-            object.insert("seconds".to_owned(), seconds.into());
-        } else if added.is_none() && incident.number > 0 {
-            object.insert("number".to_owned(), incident.number.into());
+        if incident.number > 0 {
+            object.insert(number_key(incident.kind).to_owned(), incident.number.into());
         }
         Value::from(object)
     }
@@ -150,13 +146,15 @@ fn parse_incident(incident: &Value, owner: Option<AgentId>, header: &Header) -> 
     let agent = named_agent.or(owner)?;
     let at = Time::from_us(incident.get("at_us")?.as_u64()?);
 
-    let parsed = if let Some(added) = AddedIncident::named(name, parse_optional_number(incident, "seconds")?) {
-        added.incident(agent, task, at)
-    } else {
-        let kind = INCIDENTS.iter().find(|row| row.name == name)?.kind;
-        Incident { task, number: parse_optional_number(incident, "number")?, ..Incident::new(kind, agent, at) }
-    };
-    Some(Incident { other: parse_member(incident, "other", header)?, ..parsed })
+    let kind = ALL_INCIDENTS.iter().find(|row| row.name == name)?.kind;
+    let other = parse_member(incident, "other", header)?;
+    let number = parse_optional_number(incident, number_key(kind))?;
+    Some(Incident { kind, agent, at, task, other, number })
+}
+
+/// Returns the key under which the number of an incident is stored.
+fn number_key(kind: IncidentKind) -> &'static str {
+    if kind == IncidentKind::QuotaStall { "seconds" } else { "number" }
 }
 
 /// Looks up a task by its id. Returns `None` if the header has no such task.
@@ -257,7 +255,7 @@ mod tests {
         let ann = AgentId::new(0);
         let harness = AgentId::new(2);
         let us = Time::from_us;
-        let incidents = INCIDENTS.iter().flat_map(|row| {
+        let incidents = ALL_INCIDENTS.iter().flat_map(|row| {
             let plain = Incident::new(row.kind, ann, us(3));
             [plain, Incident { task: Some(TaskId::new(0)), other: Some(harness), number: 7, agent: harness, ..plain }]
         });

@@ -8,9 +8,7 @@
 //! another step meanwhile.
 
 use crate::engine::{SortedSet, Time};
-use crate::record::{
-    Entry, Facts, Log, Message, QuotaStalls, Round, Start, Step, TaskEvent, TaskEventKind, TestRun, Write,
-};
+use crate::record::{Entry, Facts, Log, Message, Round, Start, Step, TaskEvent, TaskEventKind, TestRun, Write};
 use crate::team::AgentId;
 use crate::trace::run_events::RunEvents;
 use crate::trace::run_times::RunTimes;
@@ -49,7 +47,6 @@ pub(super) fn gather(facts: &Facts, log: &Log) -> (Vec<RunStep>, Vec<MemberEntri
         steps: Vec::new(),
         unassigned_events: Vec::new(),
         granted_claims: vec![Vec::new(); log.agents() + 1],
-        stalls: QuotaStalls::of(&log.entries),
         // The harness is the last member.
         members: vec![MemberEntries::default(); log.agents() + 1],
         counts: vec![StepCount::default(); log.agents() + 1],
@@ -73,7 +70,6 @@ struct Gatherer<'a> {
     /// By agent, the claims that were granted at the start of each open step. An agent has several open steps if it
     /// moves on while a reviewer or a person has its task.
     granted_claims: Vec<Vec<StepClaims>>,
-    stalls: QuotaStalls,
     members: Vec<MemberEntries>,
     counts: Vec<StepCount>,
     /// For each task, the id and the end of the step that completed it.
@@ -99,11 +95,7 @@ impl Gatherer<'_> {
             Entry::Test(test) => self.entries_of(test.agent).tests.push(*test),
             Entry::Message(message) => self.entries_of(message.from).happened.messages.push(*message),
             Entry::Incident(incident) => self.entries_of(incident.agent).happened.incidents.push(*incident),
-            Entry::Wait(wait) => {
-                // The stalls are needed to name the cause of the wait. The clone shares their data.
-                self.entries_of(wait.agent).times.stalls = self.stalls.clone();
-                self.entries_of(wait.agent).times.waits.push(*wait);
-            }
+            Entry::Wait(wait) => self.entries_of(wait.agent).times.waits.push(*wait),
             Entry::Service(service) => self.entries_of(service.agent).times.services.push(*service),
             Entry::Input(agent, parts) => self.entries_of(*agent).times.parts = *parts,
             Entry::Start(start) => self.start(start),

@@ -8,7 +8,7 @@
 use serde_json::{Map, Value, json};
 
 use crate::engine::Time;
-use crate::record::{Facts, InputParts, QuotaStalls, Service, Wait, WaitCause};
+use crate::record::{Facts, InputParts, Service, Wait, WaitCause};
 use crate::team::AgentId;
 use crate::trace::model::{Extra, Trace};
 
@@ -29,18 +29,18 @@ pub(super) const INPUT_PARTS: &str = "x.input_tokens";
 pub(super) const SERVICE_US: &str = "x.service_us";
 
 /// Causes of waiting by name, apart from queues.
-const CAUSES: [(&str, WaitCause); 8] = [
+const CAUSES: [(&str, WaitCause); 9] = [
     ("dependencies", WaitCause::Dependencies),
     ("lead", WaitCause::Lead),
     ("lock", WaitCause::Lock),
     ("barrier", WaitCause::Barrier),
     ("messages", WaitCause::Messages),
     ("backoff", WaitCause::Backoff),
+    ("quota", WaitCause::Quota),
     ("down", WaitCause::Down),
     ("none", WaitCause::Nothing),
 ];
 const QUEUE: &str = "queue";
-const QUOTA: &str = "quota";
 
 /// Expected form of [`WAITS`], for errors.
 const WAITS_FORM: &str = "a list of waits, each with cause, start_us and end_us, and in a queue its resource";
@@ -51,11 +51,7 @@ const LISTED_AGENT: &str = "one of the header's agents. If brooks 0.8.0 or earli
                             overlapping requests, the trace is incomplete; export the run again";
 
 /// Returns the name under which the cause of a wait is stored.
-pub(super) fn cause_name(wait: &Wait, stalls: &QuotaStalls) -> &'static str {
-    let is_caused_by_quota = stalls.hold_up(wait);
-    if is_caused_by_quota {
-        return QUOTA;
-    }
+pub(super) fn cause_name(wait: &Wait) -> &'static str {
     CAUSES.iter().find(|(_, cause)| *cause == wait.cause).map_or(QUEUE, |(name, _)| name)
 }
 
@@ -65,15 +61,13 @@ pub(super) struct RunTimes {
     pub(super) waits: Vec<Wait>,
     pub(super) services: Vec<Service>,
     pub(super) parts: InputParts,
-    /// The quota stalls of the whole run.
-    pub(super) stalls: QuotaStalls,
 }
 
 impl RunTimes {
     /// Writes the keys of a step.
     pub(super) fn write(&self, facts: &Facts, extra: &mut Map<String, Value>) {
         if !self.waits.is_empty() {
-            let waits = self.waits.iter().map(|wait| wait_json(wait, &self.stalls, facts));
+            let waits = self.waits.iter().map(|wait| wait_json(wait, facts));
             extra.insert(WAITS.to_owned(), waits.collect());
         }
         if !self.services.is_empty() {
@@ -107,8 +101,8 @@ const PARTS: [(&str, PartGetter); 4] = [
     ("history", |parts| parts.history),
 ];
 
-fn wait_json(wait: &Wait, stalls: &QuotaStalls, facts: &Facts) -> Value {
-    let mut document = json!({ "cause": cause_name(wait, stalls) });
+fn wait_json(wait: &Wait, facts: &Facts) -> Value {
+    let mut document = json!({ "cause": cause_name(wait) });
     if let WaitCause::Queue(resource) = wait.cause {
         document["resource"] = resource_json(resource, facts);
     }
@@ -142,7 +136,7 @@ pub(super) fn header(facts: &Facts, final_times: &[RunTimes]) -> Extra {
     let mut services = Vec::new();
     for times in final_times {
         for wait in &times.waits {
-            waits.push(with_agent(wait_json(wait, &times.stalls, facts), wait.agent, facts));
+            waits.push(with_agent(wait_json(wait, facts), wait.agent, facts));
         }
         for service in &times.services {
             services.push(with_agent(service_json(service, facts), service.agent, facts));
@@ -243,7 +237,6 @@ fn parse_wait(wait: &Value, agent: &AgentOf<'_>, resources: &[String]) -> Option
     let name = wait.get("cause")?.as_str()?;
     let cause = match CAUSES.iter().find(|(known, _)| *known == name) {
         Some((_, cause)) => *cause,
-        None if name == QUOTA => WaitCause::Backoff,
         None if name == QUEUE => WaitCause::Queue(resource(wait, resources)?),
         None => return None,
     };
@@ -306,7 +299,6 @@ mod tests {
             waits: causes.zip(1..).map(|(cause, at)| Wait { agent, cause, start: us(at), end: us(at + 1) }).collect(),
             services: vec![Service { agent, resource: 0, start: us(3), end: us(9), is_held: false }],
             parts: InputParts { reading: 4, history: 5, cache_write: 6, ..InputParts::default() },
-            stalls: QuotaStalls::default(),
         };
 
         let mut extra = Map::new();

@@ -66,12 +66,10 @@ pub use teaching::{TEACHING_PROTOCOLS, TeachingParameter, TeachingProtocol, WAIT
 pub use waves::Waves;
 pub use work_stealing::WorkStealing;
 
-use std::sync::Arc;
-
 use crate::engine::Stream;
 use crate::team::{
-    Action, AssignmentRule, Claims, Extensions, History, LocalState, Outbox, ProtocolEvent, ProtocolMessage,
-    ReplicaLog, Reports, RunBy, View,
+    Action, AssignmentRule, Claims, History, LocalState, Outbox, ProtocolEvent, ProtocolMessage, ReplicaLog, Reports,
+    RunBy, View,
 };
 
 /// A coordination protocol.
@@ -154,13 +152,6 @@ pub trait Architecture: Sync + Send {
     #[doc(hidden)]
     fn is_indifferent_to_order(&self) -> bool {
         false
-    }
-
-    /// Unwraps a protocol to which a scenario has attached its `Extensions`: returns those settings and the inner
-    /// protocol. Only the scenario's wrapper overrides this method; an ordinary protocol returns `None`.
-    #[doc(hidden)]
-    fn attached(&self) -> Option<(&Extensions, &Arc<dyn Architecture>)> {
-        None
     }
 }
 

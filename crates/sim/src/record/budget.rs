@@ -44,7 +44,7 @@ pub struct WaitingByCause {
     pub barrier: Time,
     /// Waiting for messages.
     pub messages: Time,
-    /// Pauses before retries.
+    /// Pauses before retries, and waits for rate limits and quotas.
     pub backoff: Time,
     /// Time offline after a crash.
     pub down: Time,
@@ -72,7 +72,7 @@ impl WaitingByCause {
             }
             WaitCause::Barrier => self.barrier += time,
             WaitCause::Messages => self.messages += time,
-            WaitCause::Backoff => self.backoff += time,
+            WaitCause::Backoff | WaitCause::Quota => self.backoff += time,
             WaitCause::Down => self.down += time,
             WaitCause::Nothing => self.none += time,
         }

@@ -7,7 +7,6 @@
 //! no free slot is added as a wait.
 
 use crate::engine::{OrderBy, SortedSet, Time};
-use crate::record::added_incident::AddedIncident;
 use crate::record::entry::{Entry, Start, TaskEvent, TaskEventKind, Wait, WaitCause, Write};
 use crate::record::facts::{AgentFacts, Facts};
 use crate::record::incident::{Incident, IncidentKind};
@@ -170,18 +169,17 @@ impl<'a> Layout<'a> {
     fn read_incident(&mut self, incident: &Incident) {
         let Some(task) = incident.task else { return };
         let request = self.request_of(task);
-        let added = AddedIncident::of(incident);
         let is_out_of_retries = incident.kind == IncidentKind::RetriesExhausted;
 
-        if (is_out_of_retries || added == Some(AddedIncident::StepCancelled))
+        if (is_out_of_retries || incident.kind == IncidentKind::StepCancelled)
             && let Some(&Some(index)) = self.running.get(incident.agent.index())
         {
             self.attempts[index].is_abandoned = true;
         }
-        if added == Some(AddedIncident::RequestFailed) || (is_out_of_retries && !self.script.has_scopes()) {
+        if incident.kind == IncidentKind::RequestFailed || (is_out_of_retries && !self.script.has_scopes()) {
             self.failures[request].get_or_insert(incident.at);
         }
-        if added == Some(AddedIncident::LoopCapped) {
+        if incident.kind == IncidentKind::LoopCapped {
             self.capped[request] |= self.script.controls[task.index()].action == StepAction::CutOff;
         }
     }

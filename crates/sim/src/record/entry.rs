@@ -231,6 +231,8 @@ pub enum WaitCause {
     Messages,
     /// The agent is held back by a rate limit, a pause before a retry, or an open circuit breaker.
     Backoff,
+    /// The agent waits until a quota resets. The time budget counts this as a back-off.
+    Quota,
     /// The agent itself is offline after a crash.
     Down,
     /// Nothing is left that the agent could do.
@@ -238,6 +240,12 @@ pub enum WaitCause {
 }
 
 impl WaitCause {
+    /// Returns true for the causes that the time budget counts as `backoff`.
+    #[inline]
+    pub fn is_backoff(self) -> bool {
+        matches!(self, WaitCause::Backoff | WaitCause::Quota)
+    }
+
     /// The agent waits for a free slot on a model server, or is delayed by other calls on that server. The index is
     /// reserved: no shared resource has it.
     #[doc(hidden)]

@@ -1,7 +1,8 @@
 //! Incidents: notable events in a distributed team, such as a lost message, a retry or an election. Changes to the
 //! state of a task are not incidents; they are recorded as a `TaskEvent`.
 //!
-//! The table [`INCIDENTS`] holds the name, narration and definition of each kind of incident.
+//! The table [`ALL_INCIDENTS`] holds the name, narration and definition of each kind of incident. Output tables have a
+//! column for each kind in [`INCIDENTS`].
 
 use crate::engine::Time;
 use crate::team::AgentId;
@@ -30,9 +31,14 @@ impl Incident {
     pub fn new(kind: IncidentKind, agent: AgentId, at: Time) -> Incident {
         Incident { kind, agent, at, task: None, other: None, number: 0 }
     }
+
+    /// Returns the incident with the task that it concerns.
+    pub(crate) fn about(self, task: Option<TaskId>) -> Incident {
+        Incident { task, ..self }
+    }
 }
 
-/// Kinds of incidents, in the order of [`INCIDENTS`].
+/// Kinds of incidents.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum IncidentKind {
     /// A message is lost on its way.
@@ -105,6 +111,26 @@ pub enum IncidentKind {
     MessageOmitted,
     /// A faulty agent sends different values to different recipients.
     MessageFalsified,
+    /// A task leaves the ordinary agents for the first time.
+    Escalation,
+    /// The step that ends next used the stronger agent profile, and is charged at that profile's prices.
+    StrongerStep,
+    /// The step that ends next was done by a person, and made no call.
+    PersonStep,
+    /// A call is the first to find a quota used up. The number of the incident is the seconds until the quota resets.
+    QuotaStall,
+    /// The timeout of a workflow's step cuts an attempt off. It is also counted as a failed call.
+    StepTimedOut,
+    /// A running step is cancelled, because its race is lost or another step of its scope has failed.
+    StepCancelled,
+    /// A loop inside a race or a fallback reaches its cap.
+    LoopCapped,
+    /// A request with races or fallbacks has no alternative left. The task is any of the request's.
+    RequestFailed,
+    /// An entry of a workflow has failed, and its fallback takes over. It is also counted as a failover.
+    FallbackStarted,
+    /// A worker aborts its part of an atomic commit. Its tasks then roll its change back.
+    ChangeDiscarded,
 }
 
 /// Row of the table of incidents.
@@ -113,14 +139,21 @@ pub struct IncidentRow {
     pub kind: IncidentKind,
     /// Name in files and tables.
     pub name: &'static str,
-    /// The narration, a sentence that follows the agent's name. `{task}`, `{other}` and `{number}` are placeholders.
+    /// The narration, a sentence that follows the agent's name. `{task}`, `{other}` and `{number}` are placeholders,
+    /// and so is `{seconds}`, which shows the number as a duration.
     pub story: &'static str,
     /// The definition that the help shows.
     pub about: &'static str,
 }
 
-/// All kinds of incidents.
-pub static INCIDENTS: &[IncidentRow] = &[
+/// The kinds of incidents that have a column in output tables. The later kinds appear in narratives and traces.
+pub static INCIDENTS: &[IncidentRow] = ALL_INCIDENTS.split_at(TABULATED_KINDS).0;
+
+const TABULATED_KINDS: usize = IncidentKind::Escalation as usize;
+const KINDS: usize = ALL_INCIDENTS.len();
+
+/// All kinds of incidents, in the order of [`IncidentKind`].
+pub const ALL_INCIDENTS: &[IncidentRow] = &[
     IncidentRow {
         kind: IncidentKind::MessageLost,
         name: "messages_lost",
@@ -325,58 +358,72 @@ pub static INCIDENTS: &[IncidentRow] = &[
         story: "lies to {other} about its value",
         about: "messages whose value differed between recipients (equivocation)",
     },
+    IncidentRow {
+        kind: IncidentKind::Escalation,
+        name: "escalation",
+        story: "escalates {task} after too many failed attempts",
+        about: "tasks that went to a stronger profile or to a person",
+    },
+    IncidentRow {
+        kind: IncidentKind::StrongerStep,
+        name: "stronger_step",
+        story: "has used the stronger profile for {task}",
+        about: "steps that used the stronger profile",
+    },
+    IncidentRow {
+        kind: IncidentKind::PersonStep,
+        name: "person_step",
+        story: "had {task} done by a person",
+        about: "times that a person did an escalated task",
+    },
+    IncidentRow {
+        kind: IncidentKind::QuotaStall,
+        name: "quota_stall",
+        story: "finds the quota used up; it resets in {seconds}",
+        about: "times that a quota was used up",
+    },
+    IncidentRow {
+        kind: IncidentKind::StepTimedOut,
+        name: "step_timed_out",
+        story: "stops {task} at its timeout",
+        about: "attempts that reached the timeout of their step",
+    },
+    IncidentRow {
+        kind: IncidentKind::StepCancelled,
+        name: "step_cancelled",
+        story: "cancels {task}, which is no longer needed",
+        about: "running steps that were cancelled",
+    },
+    IncidentRow {
+        kind: IncidentKind::LoopCapped,
+        name: "loop_capped",
+        story: "reaches the cap of a loop",
+        about: "loops in a race or a fallback that reached their cap",
+    },
+    IncidentRow {
+        kind: IncidentKind::RequestFailed,
+        name: "request_failed",
+        story: "has no retry or alternative left",
+        about: "requests that had no alternative left",
+    },
+    IncidentRow {
+        kind: IncidentKind::FallbackStarted,
+        name: "fallback_started",
+        story: "hands over to its fallback",
+        about: "fallbacks that ran",
+    },
+    IncidentRow {
+        kind: IncidentKind::ChangeDiscarded,
+        name: "change_discarded",
+        story: "discards its change",
+        about: "changes that were discarded in an atomic commit",
+    },
 ];
-
-/// The largest number of kinds that [`IncidentCounts`] can hold.
-pub const MAX_INCIDENTS: usize = 64;
-
-/// Metrics that are newer than `Metrics`. That struct is public and cannot gain a field, so these metrics are stored in
-/// the unused slots at the end of its [`IncidentCounts`].
-#[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
-pub enum AddedMetric {
-    /// The number of tasks that went to a stronger profile or to a person.
-    EscalatedTasks,
-    /// The number of times that a person did an escalated task.
-    PersonTasks,
-    /// The total time for which a quota was used up.
-    QuotaWaitSeconds,
-    /// The time at which a quota was first used up.
-    FirstStallSeconds,
-    /// The number of requests to a workflow.
-    Requests,
-    /// The number of requests to a workflow that failed.
-    FailedRequests,
-    /// The median duration of a workflow's requests.
-    RequestP50Ms,
-    /// The 95th percentile of the duration of a workflow's requests.
-    RequestP95Ms,
-    /// The 95th percentile of the response times of the tasks.
-    ResponseP95Ms,
-    /// The mean duration of a workflow's requests.
-    RequestMeanMs,
-    /// The 99th percentile of the duration of a workflow's requests, or of the response times of a stream's tasks.
-    RequestP99Ms,
-    /// The number of requests to a workflow that were answered correctly.
-    SuccessfulRequests,
-    /// The number of tasks of a completed stream.
-    StreamTasks,
-    /// The median response time of the tasks of a stream.
-    StreamP50Ms,
-}
-
-impl AddedMetric {
-    /// Returns the metric's index in `IncidentCounts`. The first metric has the last slot, and so on backwards.
-    #[inline]
-    fn slot(self) -> usize {
-        MAX_INCIDENTS - 1 - self as usize
-    }
-}
 
 impl IncidentKind {
     /// Returns the row of the kind.
     pub fn row(self) -> &'static IncidentRow {
-        &INCIDENTS[self as usize]
+        &ALL_INCIDENTS[self as usize]
     }
 }
 
@@ -384,11 +431,11 @@ impl IncidentKind {
 /// long.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, serde::Serialize, serde::Deserialize)]
 #[serde(from = "Vec<u32>", into = "Vec<u32>")]
-pub struct IncidentCounts([u32; MAX_INCIDENTS]);
+pub struct IncidentCounts([u32; KINDS]);
 
 impl Default for IncidentCounts {
     fn default() -> IncidentCounts {
-        IncidentCounts([0; MAX_INCIDENTS])
+        IncidentCounts([0; KINDS])
     }
 }
 
@@ -404,9 +451,7 @@ impl From<Vec<u32>> for IncidentCounts {
 
 impl From<IncidentCounts> for Vec<u32> {
     fn from(counts: IncidentCounts) -> Vec<u32> {
-        // The slots after the incidents are left out if they are all zero.
-        let has_added_metrics = counts.rest().iter().any(|&count| count > 0);
-        if has_added_metrics { counts.0.to_vec() } else { counts.all().to_vec() }
+        counts.0.to_vec()
     }
 }
 
@@ -421,32 +466,16 @@ impl IncidentCounts {
         self.0[kind as usize]
     }
 
-    /// Returns the count of each kind, in the order of [`INCIDENTS`]. The added metrics are not included.
+    /// Returns the count of each kind that has a column in output tables, in the order of those columns.
     pub fn all(&self) -> &[u32] {
-        &self.0[..INCIDENTS.len()]
+        &self.0[..TABULATED_KINDS]
     }
 
-    /// Returns true if there was an incident of any kind. The added metrics do not count.
+    /// Returns true if there was an incident of any kind in [`INCIDENTS`].
     #[doc(hidden)]
     pub fn has_any(&self) -> bool {
         // Combining the bits checks all counts without a branch.
         self.all().iter().fold(0, |bits, count| bits | count) != 0
-    }
-
-    /// Returns the slots after the incident counts. They hold the [`AddedMetric`]s, from the last slot backwards.
-    pub(super) fn rest(&self) -> &[u32] {
-        &self.0[INCIDENTS.len()..]
-    }
-
-    /// Returns the value of an added metric.
-    #[doc(hidden)]
-    pub fn added(&self, metric: AddedMetric) -> u32 {
-        self.0[metric.slot()]
-    }
-
-    /// Increases an added metric, saturating at `u32::MAX`.
-    pub(super) fn increase(&mut self, metric: AddedMetric, by: u32) {
-        self.0[metric.slot()] = self.added(metric).saturating_add(by);
     }
 }
 
@@ -456,8 +485,7 @@ mod tests {
 
     #[test]
     fn table_rows_are_in_the_order_of_the_kinds() {
-        assert!(INCIDENTS.len() + (AddedMetric::StreamP50Ms as usize) < MAX_INCIDENTS);
-        for (index, row) in INCIDENTS.iter().enumerate() {
+        for (index, row) in ALL_INCIDENTS.iter().enumerate() {
             assert_eq!(row.kind as usize, index, "{}", row.name);
         }
     }

@@ -10,7 +10,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::engine::Time;
 use crate::problem::one_line;
-use crate::record::added_incident::AddedIncident;
 use crate::record::entry::{
     Ending, Entry, InputParts, Message, Round, Service, Start, Step, TaskEvent, TestRun, Wait, Write,
 };
@@ -222,7 +221,7 @@ impl Log {
     pub fn has_discarded_change(&self) -> bool {
         self.entries.iter().any(|entry| {
             let Entry::Incident(incident) = entry else { return false };
-            AddedIncident::of(incident) == Some(AddedIncident::ChangeDiscarded)
+            incident.kind == IncidentKind::ChangeDiscarded
         })
     }
 

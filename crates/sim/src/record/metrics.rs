@@ -2,14 +2,16 @@
 //! definition. Help, docs, output files and tests all iterate over that table.
 
 use crate::engine::{Digest, Time};
+use crate::record::bits::Bits;
 use crate::record::entry::Ending;
-use crate::record::incident::{AddedMetric, INCIDENTS, IncidentCounts, IncidentKind};
+use crate::record::incident::{INCIDENTS, IncidentCounts, IncidentKind};
 
 #[doc(hidden)]
 pub use crate::record::budget::TimeBudget;
 
 /// Every metric of one run. Definitions: [`METRICS`]. Serialises with serde; times are microseconds.
 #[derive(Clone, Copy, PartialEq, Debug, Default, serde::Serialize, serde::Deserialize)]
+#[serde(default)]
 #[expect(missing_docs, reason = "METRICS says what each is")]
 pub struct Metrics {
     pub ending: Ending,
@@ -22,7 +24,6 @@ pub struct Metrics {
     pub lost_claims: u32,
     pub temporal_violations: u32,
     /// Steps on tasks that the end of the run has cut off.
-    #[serde(default)]
     pub cut_steps: u32,
     pub conflicts: u32,
     pub conflicts_noticed: u32,
@@ -53,6 +54,53 @@ pub struct Metrics {
     pub response_s: f64,
     pub budget: TimeBudget,
     pub incidents: IncidentCounts,
+    /// The total time for which a quota was used up, in seconds.
+    pub quota_wait_s: u32,
+    /// The time at which a quota was first used up, in seconds.
+    pub first_stall_s: u32,
+    /// The number of requests to a workflow.
+    pub requests: u32,
+    /// The number of requests to a workflow that failed.
+    pub failed_requests: u32,
+    /// The number of requests to a workflow that were answered correctly.
+    pub successful_requests: u32,
+    /// The mean duration of a workflow's requests, in milliseconds.
+    pub request_mean_ms: u32,
+    /// The median duration of a workflow's requests, in milliseconds.
+    pub request_p50_ms: u32,
+    /// The 95th percentile of the duration of a workflow's requests, in milliseconds.
+    pub request_p95_ms: u32,
+    /// The 99th percentile of the duration of a workflow's requests, or of a stream's tasks, in milliseconds.
+    pub request_p99_ms: u32,
+    /// The 95th percentile of the response times of the tasks, in milliseconds.
+    pub response_p95_ms: u32,
+    /// The number of tasks of a completed stream.
+    pub stream_tasks: u32,
+    /// The median response time of the tasks of a stream, in milliseconds.
+    pub stream_p50_ms: u32,
+}
+
+/// Defines [`Metrics::numbers_mut`]. It does not compile if a field is missing from the list.
+macro_rules! named_numbers {
+    ($($field:ident,)*) => {
+        impl Metrics {
+            /// Returns each field that holds a single number, with the name under which the parts of a sweep store it.
+            #[doc(hidden)]
+            pub fn numbers_mut(&mut self) -> impl Iterator<Item = (&'static str, &mut dyn Bits)> {
+                let Metrics { ending: _, budget: _, incidents: _, $($field),* } = self;
+                [$((stringify!($field), $field as &mut dyn Bits)),*].into_iter()
+            }
+        }
+    };
+}
+
+named_numbers! {
+    agents, makespan, rounds, idle_rounds, llm_calls, attempts, lost_claims, temporal_violations, cut_steps, conflicts,
+    conflicts_noticed, messages_sent, deliveries, concurrent_writes, rewrites_any, rewrites_cross_agent, failed_tests,
+    straggler_gap_s, barrier_waste, input_tokens, cached_tokens, output_tokens, reading_tokens, briefing_tokens,
+    message_tokens, history_tokens, cache_write_tokens, cost, quality, staleness_s, convergence_s, response_s,
+    quota_wait_s, first_stall_s, requests, failed_requests, successful_requests, request_mean_ms, request_p50_ms,
+    request_p95_ms, request_p99_ms, response_p95_ms, stream_tasks, stream_p50_ms,
 }
 
 /// One metric of a run: a row of [`METRICS`].
@@ -338,31 +386,31 @@ metrics![
         name: "quota_wait_s",
         unit: "s",
         about: "time from the first call that finds a quota used up until its reset, summed over all such stalls",
-        of: |m| f64::from(m.incidents.added(AddedMetric::QuotaWaitSeconds)),
+        of: |m| f64::from(m.quota_wait_s),
     },
     Metric {
         name: "person_tasks",
         unit: "",
         about: "times that a person did an escalated task",
-        of: |m| f64::from(m.incidents.added(AddedMetric::PersonTasks)),
+        of: |m| f64::from(m.incidents.of(IncidentKind::PersonStep)),
     },
     Metric {
         name: "escalated_tasks",
         unit: "",
         about: "tasks that went to a stronger profile or to a person after too many failed attempts",
-        of: |m| f64::from(m.incidents.added(AddedMetric::EscalatedTasks)),
+        of: |m| f64::from(m.incidents.of(IncidentKind::Escalation)),
     },
     Metric {
         name: "request_p50_s",
         unit: "s",
         about: "median time from the arrival of a request, or of a stream's task, to its answer or failure; the mean of a point is the median of all its requests",
-        of: |m| m.added_seconds(if m.is_stream() { AddedMetric::StreamP50Ms } else { AddedMetric::RequestP50Ms }),
+        of: |m| seconds(if m.is_stream() { m.stream_p50_ms } else { m.request_p50_ms }),
     },
     Metric {
         name: "request_p95_s",
         unit: "s",
         about: "95th percentile of the times of requests; the mean of a point is the percentile of all its requests",
-        of: |m| m.added_seconds(if m.is_stream() { AddedMetric::ResponseP95Ms } else { AddedMetric::RequestP95Ms }),
+        of: |m| seconds(if m.is_stream() { m.response_p95_ms } else { m.request_p95_ms }),
     },
     Metric {
         name: "request_cost",
@@ -374,7 +422,7 @@ metrics![
         name: "failed_requests",
         unit: "",
         about: "requests of a workflow in which a call ran out of retries",
-        of: |m| f64::from(m.incidents.added(AddedMetric::FailedRequests)),
+        of: |m| f64::from(m.failed_requests),
     },
     Metric {
         name: "response_p95_s",
@@ -386,13 +434,13 @@ metrics![
         name: "request_mean_s",
         unit: "s",
         about: "mean time from the arrival of a request, or of a stream's task, to its answer or failure",
-        of: |m| if m.is_stream() { m.response_s } else { m.added_seconds(AddedMetric::RequestMeanMs) },
+        of: |m| if m.is_stream() { m.response_s } else { seconds(m.request_mean_ms) },
     },
     Metric {
         name: "request_p99_s",
         unit: "s",
         about: "99th percentile of the times of requests; the mean of a point is the percentile of all its requests",
-        of: |m| m.added_seconds(AddedMetric::RequestP99Ms),
+        of: |m| seconds(m.request_p99_ms),
     },
     Metric {
         name: "request_calls",
@@ -414,23 +462,19 @@ metrics![
     },
 ];
 
-/// The number of leading [`METRICS`] whose columns stand together inside an output table. Programs rely
-/// on the positions of columns, so the columns of the later, newer metrics are appended at the end of the table.
+/// The number of leading [`METRICS`] whose columns stand together inside an output table. Programs rely on the
+/// positions of columns, so the columns of all further metrics are appended at the end of the table.
 #[doc(hidden)]
 pub const INNER_METRICS: usize = 49;
 
-/// Returns true for a column of an appended metric, such as `escalated_tasks.mean`. Versions of the simulation model
-/// before 4 did not record these metrics.
+/// Returns true for a column of an appended metric, such as `escalated_tasks.mean`.
 #[doc(hidden)]
 pub fn is_appended(column: &str) -> bool {
     METRICS[INNER_METRICS..].iter().any(|metric| column.split('.').next() == Some(metric.name))
 }
 
-/// Returns true if a column belongs to `response_p95_s`, the tail latency of a stream of arriving tasks. Model versions
-/// before 8 did not record this metric.
-#[doc(hidden)]
-pub fn is_of_stream_tail(column: &str) -> bool {
-    column.split('.').next() == Some("response_p95_s")
+fn seconds(milliseconds: u32) -> f64 {
+    f64::from(milliseconds) / 1e3
 }
 
 /// Packs two counts into one word of a digest.
@@ -442,7 +486,7 @@ fn pack_counts(high: u32, low: u32) -> u64 {
 impl Metrics {
     /// Returns the 95th percentile of the response times of the tasks, in seconds; 0 unless the run is completed.
     pub fn response_p95_s(&self) -> f64 {
-        self.added_seconds(AddedMetric::ResponseP95Ms)
+        seconds(self.response_p95_ms)
     }
 
     /// Appends this run to one column for each of [`METRICS`], after `earlier_runs` others. A column stays empty until
@@ -463,19 +507,14 @@ impl Metrics {
         }
     }
 
-    /// Returns a metric that is stored in milliseconds.
-    fn added_seconds(&self, metric: AddedMetric) -> f64 {
-        f64::from(self.incidents.added(metric)) / 1e3
-    }
-
     /// Returns true for a completed run in which most tasks arrived after the start. Each of its tasks is a request.
     fn is_stream(&self) -> bool {
-        self.incidents.added(AddedMetric::StreamTasks) > 0
+        self.stream_tasks > 0
     }
 
     /// Divides a total by the number of requests. Returns 0 for a job without requests.
     fn per_request(&self, total: f64) -> f64 {
-        let requests = self.incidents.added(AddedMetric::Requests) + self.incidents.added(AddedMetric::StreamTasks);
+        let requests = self.requests + self.stream_tasks;
         if requests == 0 { 0.0 } else { total / f64::from(requests) }
     }
 
@@ -485,7 +524,7 @@ impl Metrics {
         if self.is_stream() {
             return self.quality;
         }
-        self.per_request(f64::from(self.incidents.added(AddedMetric::SuccessfulRequests)))
+        self.per_request(f64::from(self.successful_requests))
     }
 
     /// Returns the number of wrong final outputs per output in which an error originated. If no final output is the
@@ -496,9 +535,8 @@ impl Metrics {
         if made > 0.0 { (made + inherited) / made } else { 1.0 + inherited }
     }
 
-    /// Returns a fingerprint of the metrics: equal runs have equal digests on every platform. `cut_steps` is left out.
-    /// So are response times and the later metrics of requests, because stored baselines contain digests from before
-    /// these were measured.
+    /// Returns a fingerprint of the metrics: equal runs have equal digests on every platform. Baselines store it, so it
+    /// covers a fixed set of metrics. That set leaves out `cut_steps`, response times and some metrics of requests.
     pub fn digest(&self) -> Digest {
         let mut digest = Digest::default();
         let budget = &self.budget;
@@ -533,7 +571,7 @@ impl Metrics {
         if self.incidents.has_any() {
             self.add_incidents(&mut digest);
         }
-        self.add_early_metrics(&mut digest);
+        self.add_sparse_metrics(&mut digest);
 
         if self.staleness_s > 0.0 || self.convergence_s > 0.0 {
             digest.add_all([self.staleness_s.to_bits(), self.convergence_s.to_bits()]);
@@ -552,13 +590,21 @@ impl Metrics {
         }
     }
 
-    /// Adds the added metrics that stored digests cover to `digest`, except those that are zero.
-    fn add_early_metrics(&self, digest: &mut Digest) {
-        // The added metrics are numbered from the end of the array.
-        let covered = 0..AddedMetric::ResponseP95Ms as u32;
-        for (metric_number, &value) in covered.zip(self.incidents.rest().iter().rev()) {
+    /// Adds the metrics of escalation, quotas and requests to `digest`, except those that are zero.
+    fn add_sparse_metrics(&self, digest: &mut Digest) {
+        let values = [
+            self.incidents.of(IncidentKind::Escalation),
+            self.incidents.of(IncidentKind::PersonStep),
+            self.quota_wait_s,
+            self.first_stall_s,
+            self.requests,
+            self.failed_requests,
+            self.request_p50_ms,
+            self.request_p95_ms,
+        ];
+        for (position, value) in (0..).zip(values) {
             if value > 0 {
-                digest.add(pack_counts(metric_number, value));
+                digest.add(pack_counts(position, value));
             }
         }
     }

@@ -1,6 +1,6 @@
 //! Layer 3: the record of one run, simulated or real: its entries, their observers, and the figures computed from them.
 
-mod added_incident;
+mod bits;
 pub mod budget;
 mod by_request;
 pub mod entry;
@@ -14,7 +14,6 @@ pub mod log;
 pub mod metrics;
 pub mod observer;
 mod outage;
-mod quota_stalls;
 mod response_times;
 mod sink;
 pub mod snapshot;
@@ -25,8 +24,7 @@ mod transmission;
 mod workflow_lanes;
 mod workflow_totals;
 
-#[doc(hidden)]
-pub use added_incident::AddedIncident;
+pub use bits::Bits;
 pub use budget::{NAMED_QUEUES, TimeBudget, WaitingByCause};
 #[doc(hidden)]
 pub use by_request::by_request;
@@ -39,17 +37,13 @@ pub use flight::Flight;
 pub(crate) use flight::described_label;
 #[doc(hidden)]
 pub use flight::message_label;
-#[doc(hidden)]
-pub use incident::AddedMetric;
-pub use incident::{INCIDENTS, Incident, IncidentCounts, IncidentKind, IncidentRow};
+pub use incident::{ALL_INCIDENTS, INCIDENTS, Incident, IncidentCounts, IncidentKind, IncidentRow};
 pub use log::Log;
 #[doc(hidden)]
-pub use metrics::{INNER_METRICS, MAKESPAN_KEY, is_appended, is_of_stream_tail};
+pub use metrics::{INNER_METRICS, MAKESPAN_KEY, is_appended};
 pub use metrics::{METRICS, Metric, Metrics};
 pub use observer::Observer;
 pub use outage::NetworkOutage;
-#[doc(hidden)]
-pub use quota_stalls::QuotaStalls;
 pub(crate) use sink::Sink;
 pub use snapshot::{AgentSnapshot, Snapshot, TaskSnapshot, TaskStage};
 #[doc(hidden)]

@@ -7,12 +7,11 @@
 use std::hint::cold_path;
 
 use crate::engine::{InlineVec, Time};
-use crate::record::added_incident::AddedIncident;
 use crate::record::budget::{TimeBudget, WaitingByCause};
 use crate::record::entry::{
     Ending, InputParts, Message, Round, Step, StepKind, TaskEvent, TaskEventKind, TestRun, TimeSplit, Wait, Write,
 };
-use crate::record::incident::{AddedMetric, Incident, IncidentKind};
+use crate::record::incident::{Incident, IncidentKind};
 use crate::record::metrics::Metrics;
 use crate::record::observer::Observer;
 use crate::record::response_times::ResponseTimes;
@@ -201,10 +200,9 @@ impl Stats {
     /// Adds the figures of a completed stream, whose tasks count as requests.
     #[cold]
     fn count_stream(&mut self) {
-        let counts = &mut self.metrics.incidents;
-        counts.increase(AddedMetric::StreamTasks, self.tasks);
-        counts.increase(AddedMetric::StreamP50Ms, milliseconds(self.responses.percentile(50)));
-        counts.increase(AddedMetric::RequestP99Ms, milliseconds(self.responses.percentile(99)));
+        self.metrics.stream_tasks = self.tasks;
+        self.metrics.stream_p50_ms = milliseconds(self.responses.percentile(50));
+        self.metrics.request_p99_ms = milliseconds(self.responses.percentile(99));
     }
 
     /// Returns the share of tasks whose output is right, reduced by the share of requests that were cut off.
@@ -298,33 +296,6 @@ impl Stats {
         artifact.last_round = write.round;
         artifact.last_writer = write.agent;
     }
-
-    /// Updates the figures for an incident that has no `IncidentKind` of its own.
-    fn count_added_incident(&mut self, incident: AddedIncident, at: Time) {
-        let counts = &mut self.metrics.incidents;
-        match incident {
-            AddedIncident::Escalation => counts.increase(AddedMetric::EscalatedTasks, 1),
-            AddedIncident::StrongerStep => self.is_stronger = true,
-            AddedIncident::PersonStep => {
-                counts.increase(AddedMetric::PersonTasks, 1);
-                // `step` will count the step that follows as a call, but a person makes no call.
-                self.metrics.llm_calls = self.metrics.llm_calls.saturating_sub(1);
-            }
-            AddedIncident::QuotaStall { seconds } => {
-                let is_first_stall = counts.added(AddedMetric::QuotaWaitSeconds) == 0;
-                if is_first_stall {
-                    counts.increase(AddedMetric::FirstStallSeconds, at.as_secs() as u32);
-                }
-                counts.increase(AddedMetric::QuotaWaitSeconds, seconds);
-            }
-            AddedIncident::StepTimedOut => counts.add(IncidentKind::CallFailed),
-            AddedIncident::FallbackStarted => counts.add(IncidentKind::Failover),
-            AddedIncident::StepCancelled
-            | AddedIncident::LoopCapped
-            | AddedIncident::RequestFailed
-            | AddedIncident::ChangeDiscarded => {}
-        }
-    }
 }
 
 impl Observer for Stats {
@@ -412,10 +383,6 @@ impl Observer for Stats {
     }
 
     fn incident(&mut self, incident: &Incident) {
-        if let Some(added) = AddedIncident::of(incident) {
-            return self.count_added_incident(added, incident.at);
-        }
-
         self.metrics.incidents.add(incident.kind);
         match incident.kind {
             // The incident's `number` is the update's age in milliseconds.
@@ -426,6 +393,18 @@ impl Observer for Stats {
                 self.metrics.conflicts_noticed = self.metrics.conflicts_noticed.saturating_add(incident.number);
             }
             IncidentKind::ReplicasAgree => self.metrics.convergence_s = f64::from(incident.number) / 1e3,
+            IncidentKind::StrongerStep => self.is_stronger = true,
+            // `step` will count the step that follows as a call, but a person makes no call.
+            IncidentKind::PersonStep => self.metrics.llm_calls = self.metrics.llm_calls.saturating_sub(1),
+            // The incident's `number` is the seconds until the quota resets.
+            IncidentKind::QuotaStall => {
+                if self.metrics.incidents.of(IncidentKind::QuotaStall) == 1 {
+                    self.metrics.first_stall_s = incident.at.as_secs() as u32;
+                }
+                self.metrics.quota_wait_s = self.metrics.quota_wait_s.saturating_add(incident.number);
+            }
+            IncidentKind::StepTimedOut => self.metrics.incidents.add(IncidentKind::CallFailed),
+            IncidentKind::FallbackStarted => self.metrics.incidents.add(IncidentKind::Failover),
             _ => {}
         }
     }
@@ -523,14 +502,13 @@ impl Observer for Stats {
         self.unjudged = totals.unjudged;
         self.cut_off_share = f64::from(totals.cut_off) / f64::from(totals.requests.max(1));
 
-        let counts = &mut self.metrics.incidents;
-        counts.increase(AddedMetric::Requests, totals.requests);
-        counts.increase(AddedMetric::FailedRequests, totals.failed);
-        counts.increase(AddedMetric::RequestP50Ms, milliseconds(totals.p50));
-        counts.increase(AddedMetric::RequestP95Ms, milliseconds(totals.p95));
-        counts.increase(AddedMetric::RequestP99Ms, milliseconds(totals.p99));
-        counts.increase(AddedMetric::RequestMeanMs, milliseconds(totals.mean));
-        counts.increase(AddedMetric::SuccessfulRequests, totals.successful);
+        self.metrics.requests = totals.requests;
+        self.metrics.failed_requests = totals.failed;
+        self.metrics.request_p50_ms = milliseconds(totals.p50);
+        self.metrics.request_p95_ms = milliseconds(totals.p95);
+        self.metrics.request_p99_ms = milliseconds(totals.p99);
+        self.metrics.request_mean_ms = milliseconds(totals.mean);
+        self.metrics.successful_requests = totals.successful;
     }
 
     fn request_times(&mut self, times: &[Time]) {
@@ -544,7 +522,7 @@ impl Observer for Stats {
         if ending == Ending::Completed
             && let Some(p95) = self.responses.finish()
         {
-            self.metrics.incidents.increase(AddedMetric::ResponseP95Ms, milliseconds(p95));
+            self.metrics.response_p95_ms = milliseconds(p95);
             if self.responses.is_stream() && !self.is_workflow() {
                 self.count_stream();
             }

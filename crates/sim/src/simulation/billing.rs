@@ -4,7 +4,7 @@
 use std::hint::cold_path;
 
 use crate::engine::Time;
-use crate::record::{AddedIncident, InputParts, Service, Step, TimeSplit};
+use crate::record::{Incident, IncidentKind, InputParts, Service, Step, TimeSplit};
 use crate::simulation::attempt::{Attempt, AttemptBill, Stage, WorkedBy};
 use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
@@ -52,9 +52,11 @@ pub(super) fn record(
 
     // These incidents tell the observer how to count the step. A person's task counts only if it was not cut off.
     match attempt.worked_by {
-        WorkedBy::Stronger => cx.observer.incident(&AddedIncident::StrongerStep.incident(agent, attempt.work(), now)),
+        WorkedBy::Stronger => {
+            cx.observer.incident(&Incident::new(IncidentKind::StrongerStep, agent, now).about(attempt.work()))
+        }
         WorkedBy::Person if !is_cut => {
-            cx.observer.incident(&AddedIncident::PersonStep.incident(agent, attempt.work(), now));
+            cx.observer.incident(&Incident::new(IncidentKind::PersonStep, agent, now).about(attempt.work()));
         }
         WorkedBy::Agent | WorkedBy::Person | WorkedBy::Program => {}
     }

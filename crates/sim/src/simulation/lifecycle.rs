@@ -35,7 +35,7 @@ fn fire_other(cx: &mut Context<'_>, mechanisms: &mut Mechanisms, event: Event) {
     match event {
         Event::Begin => {}
         Event::Fault(index) => {
-            let script = cx.model.rules().failure.crashes[index as usize];
+            let script = cx.model.rules().crashes[index as usize];
             crash(cx, mechanisms, AgentId::new(script.agent), None, script.recovery);
         }
         Event::Attempt(id, timer) => {

@@ -11,7 +11,6 @@ mod api;
 mod attempt;
 mod billing;
 mod commit;
-mod compat;
 mod compiled_profile;
 mod context;
 mod difficulty;

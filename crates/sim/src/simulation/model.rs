@@ -10,8 +10,8 @@ use crate::engine::{IdVec, Samplers};
 use crate::simulation::attempt::{Attempt, WorkedBy};
 use crate::simulation::compiled_profile::{AttemptFaults, CompiledProfile};
 use crate::simulation::packed_tasks::PackedTasks;
-use crate::spec::{DependencyCheck, Limits, Pacing, Rules, Spec};
-use crate::team::{Agent, AgentId, AssignmentRule, Claims, Fallibility, Prices, Profile, Reports, RunBy};
+use crate::spec::{DependencyCheck, Limits, Pacing, Spec};
+use crate::team::{Agent, AgentId, AssignmentRule, Claims, Fallibility, Mechanisms, Prices, Profile, Reports, RunBy};
 use crate::workload::{TaskGraph, TaskId};
 
 /// The part of a simulation that is constant during a run.
@@ -191,8 +191,8 @@ impl<'s> Model<'s> {
     }
 
     /// The settings of the optional mechanisms.
-    pub(crate) fn rules(&self) -> &Rules {
-        &self.scenario.rules
+    pub(crate) fn rules(&self) -> &Mechanisms {
+        self.scenario.rules
     }
 
     #[inline(always)]
@@ -251,8 +251,8 @@ impl<'s> Model<'s> {
             (Some(workflow), _) if stronger.is_none_or(|profile| profile.prices.is_none()) => {
                 workflow.steps[attempt.task.index()].cache_min_tokens
             }
-            (_, Some(_)) => hard_tasks.stronger_cache_min_tokens,
-            (_, None) => self.rules().extras_of(attempt.agent).cache_min_tokens,
+            (_, Some(stronger)) => stronger.cache_min_tokens,
+            (_, None) => self.source(attempt.agent).cache_min_tokens,
         }
     }
 

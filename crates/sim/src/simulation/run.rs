@@ -90,15 +90,9 @@ impl<'s> Simulator<'s> {
 
     /// Runs one replication and sends its entries to `observer`. A replication gives the same entries whatever ran
     /// before it. `architecture` must have the same specification as the scenario's.
-    pub fn run<A: Architecture + ?Sized, O: Observer>(
-        &mut self,
-        architecture: &A,
-        replication: u64,
-        observer: &mut O,
-    ) -> Ending {
-        let architecture = super::compat::Borrowed(architecture);
+    pub fn run<O: Observer>(&mut self, architecture: &dyn Architecture, replication: u64, observer: &mut O) -> Ending {
         let never_stop = || false;
-        let (ending, _events) = self.run_to_end(&architecture, replication, Sink::Other(observer), &never_stop);
+        let (ending, _events) = self.run_to_end(architecture, replication, Sink::Other(observer), &never_stop);
         ending
     }
 

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use crate::architecture::Architecture;
 use crate::record::{AgentFacts, Facts};
+use crate::spec::Spec;
 use crate::team::{Agent, Consistency, Mechanisms, Prices, Resource, TeamPrices};
 use crate::workload::TaskGraph;
 
@@ -25,9 +26,6 @@ pub struct Scenario {
     /// The team; at least one agent, a lead first.
     pub team: Vec<Agent>,
     /// The coordination protocol.
-    ///
-    /// This field also carries the settings that have no public field, such as tool loops, servers and scripted faults.
-    /// Assigning to it drops those settings, so use [`Scenario::with_architecture`] to change the protocol.
     pub architecture: Arc<dyn Architecture>,
     /// Name of the architecture in the registry.
     pub architecture_name: String,
@@ -39,7 +37,7 @@ pub struct Scenario {
     pub dependency_check: DependencyCheck,
     /// Shared resources, used in this order.
     pub resources: Vec<Resource>,
-    /// Network, knowledge, failures, provider, quality and agreement.
+    /// The settings of the optional mechanisms, such as the network, failures and the provider.
     pub mechanisms: Mechanisms,
     /// Limits at which a run is cut off.
     pub limits: Limits,
@@ -50,12 +48,14 @@ pub struct Scenario {
 }
 
 impl Scenario {
+    /// Returns the scenario under another protocol, which reports call `name`.
+    pub fn with_architecture(self, name: impl Into<String>, architecture: Arc<dyn Architecture>) -> Scenario {
+        Scenario { architecture, architecture_name: name.into(), ..self }
+    }
+
     /// Returns the prices of each agent, followed by the prices of `escalation.profile`.
     pub fn team_prices(&self) -> TeamPrices {
-        match self.architecture.attached() {
-            Some((extensions, _)) => extensions.rest.team_prices(self.prices, &self.team),
-            None => TeamPrices::new(self.prices, self.team.iter().map(|agent| agent.profile.prices)),
-        }
+        self.mechanisms.team_prices(self.prices, &self.team)
     }
 
     /// Returns the names that the log of a run on `graph` refers to.
@@ -63,11 +63,11 @@ impl Scenario {
     pub fn facts(&self, graph: &TaskGraph) -> Facts {
         let mut facts = Facts::new(&self.team, graph, &self.resources);
         // Under load and in a race, a pool of equal agents takes the place of the team.
-        if let Some(pool) = self.architecture.attached().and_then(|(extensions, _)| extensions.rest.pool()) {
+        if let Some(pool) = self.mechanisms.pool() {
             let names = (1..=pool.agents.len()).map(|number| format!("agent {number}"));
             facts.agents = names.map(|name| AgentFacts::new(&name, false)).collect();
         }
-        if self.architecture.attached().is_some_and(|(extensions, _)| extensions.rest.hard_tasks.person.is_some()) {
+        if self.mechanisms.hard_tasks.person.is_some() {
             let is_taken = facts.resources.iter().any(|name| name == "person");
             facts.resources.push(if is_taken { "person (escalation)" } else { "person" }.to_owned());
         }
@@ -84,6 +84,33 @@ impl Scenario {
         match &self.graphs {
             None => Cow::Borrowed(self),
             Some(source) => Cow::Owned(Scenario { graph: source.graph(self.seed, replication), ..self.clone() }),
+        }
+    }
+}
+
+impl<'s> Spec<'s> {
+    /// Borrows the parts of a scenario.
+    pub fn of(scenario: &'s Scenario) -> Spec<'s> {
+        let team = match scenario.mechanisms.pool() {
+            Some(pool) => &pool.agents[..],
+            None => &scenario.team[..],
+        };
+
+        Spec {
+            graph: &scenario.graph,
+            graphs: scenario.graphs.as_deref(),
+            parallel_fraction: scenario.parallel_fraction,
+            team,
+            architecture: &*scenario.architecture,
+            architecture_name: &scenario.architecture_name,
+            pacing: scenario.pacing,
+            consistency: scenario.consistency,
+            dependency_check: scenario.dependency_check,
+            resources: &scenario.resources,
+            rules: &scenario.mechanisms,
+            limits: scenario.limits,
+            prices: scenario.prices,
+            seed: scenario.seed,
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Public settings of a run that both the spec and `Scenario` hold.
+//! Settings of a run that both the spec and `Scenario` hold.
 
 use std::sync::Arc;
 

@@ -18,6 +18,8 @@ pub struct FailureHandling {
     pub hedge: Option<f64>,
     /// Time between two checkpoints of a step. A later attempt continues from the last one.
     pub checkpoint: Option<Time>,
+    /// Time that it takes to write a checkpoint.
+    pub checkpoint_cost: Time,
     /// Pause of an agent that fails again and again.
     pub breaker: Option<CircuitBreaker>,
 }
@@ -40,4 +42,14 @@ pub struct CircuitBreaker {
     pub failures: u32,
     /// Time for which the agent gets no work.
     pub pause: Time,
+}
+
+/// A crash at a fixed time.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[doc(hidden)]
+pub struct ScriptedCrash {
+    pub agent: u32,
+    pub at: Time,
+    /// How long the agent stays offline. With `None`, the recovery time of the agent's profile applies.
+    pub recovery: Option<Time>,
 }

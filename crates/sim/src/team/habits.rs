@@ -1,13 +1,23 @@
 //! Habits: the few dozen numbers from which the replies of an agent are drawn, and their names in files.
 
-use crate::team::learned_policy::CallModel;
+use crate::team::CallModel;
 
-/// How an agent works at a task board. By default it completes one task with each reply.
+/// How the agents of one model work at a task board.
+#[derive(Clone, Copy, PartialEq, Debug, Default)]
+#[doc(hidden)]
+pub struct Habits {
+    /// What a reply does.
+    pub reply: ReplyHabits,
+    /// Time and tokens of a call.
+    pub call: CallModel,
+}
+
+/// What the replies of an agent do. By default, each reply completes one task.
 ///
 /// The fields are named after the keys of the section `habits` (see `scenario/keys/habits.rs`).
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 #[doc(hidden)]
-pub struct Habits {
+pub struct ReplyHabits {
     /// The probability that a reply that writes files also runs the tests.
     pub tested: f64,
     /// The seconds of a test run, unless the scenario has a resource named `tests`.
@@ -24,7 +34,7 @@ pub struct Habits {
     pub unfinished: f64,
     /// The probability that an agent that works alone forgets its unfinished claims.
     pub orphan: f64,
-    /// How much a team raises the probability `orphan`: see `forgets`.
+    /// How much a team raises the probability `orphan`: see `Habits::forgets`.
     pub confusion: f64,
     /// The probability per call that an agent remembers its forgotten claims.
     pub recall: f64,
@@ -40,33 +50,29 @@ pub struct Habits {
     pub ahead: f64,
     /// The number of extra files for each task with open dependencies, in a team whose tasks are assigned.
     pub helpers: f64,
-    /// Time and tokens of a call.
-    pub call: CallModel,
 }
 
 impl Habits {
     /// Returns the values with their keys in scenario files. Of the call model, only the times, their spreads and the
     /// output speed are included.
-    ///
-    /// Stored baselines identify a value by its position in this list, so new values must go last.
     pub fn values_mut(&mut self) -> [(&'static str, &mut f64); 24] {
         [
-            ("tested", &mut self.tested),
-            ("test_s", &mut self.test_s),
-            ("test_fails", &mut self.test_fails),
-            ("fixes", &mut self.fixes),
-            ("fix_share", &mut self.fix_share),
-            ("fix_only", &mut self.fix_only),
-            ("unfinished", &mut self.unfinished),
-            ("orphan", &mut self.orphan),
-            ("confusion", &mut self.confusion),
-            ("recall", &mut self.recall),
-            ("micro", &mut self.micro),
-            ("batch_assigned", &mut self.batch_assigned),
-            ("batch_claiming", &mut self.batch_claiming),
-            ("widens", &mut self.widens),
-            ("ahead", &mut self.ahead),
-            ("helpers", &mut self.helpers),
+            ("tested", &mut self.reply.tested),
+            ("test_s", &mut self.reply.test_s),
+            ("test_fails", &mut self.reply.test_fails),
+            ("fixes", &mut self.reply.fixes),
+            ("fix_share", &mut self.reply.fix_share),
+            ("fix_only", &mut self.reply.fix_only),
+            ("unfinished", &mut self.reply.unfinished),
+            ("orphan", &mut self.reply.orphan),
+            ("confusion", &mut self.reply.confusion),
+            ("recall", &mut self.reply.recall),
+            ("micro", &mut self.reply.micro),
+            ("batch_assigned", &mut self.reply.batch_assigned),
+            ("batch_claiming", &mut self.reply.batch_claiming),
+            ("widens", &mut self.reply.widens),
+            ("ahead", &mut self.reply.ahead),
+            ("helpers", &mut self.reply.helpers),
             ("cap_s", &mut self.call.longest_s),
             ("idle_s", &mut self.call.idle_s),
             ("base_s", &mut self.call.base_s),
@@ -83,7 +89,12 @@ impl Habits {
     /// The effect of `confusion` grows with the team: none for one worker, half for two, and nearly all for many.
     pub fn forgets(&self, workers: usize) -> f64 {
         let share_of_others = 1.0 - 1.0 / workers as f64;
-        self.orphan + self.confusion * share_of_others
+        self.reply.orphan + self.reply.confusion * share_of_others
+    }
+
+    /// Returns the call model, with the number of files that fit into a reply.
+    pub(super) fn call_model(&self) -> CallModel {
+        CallModel { files_a_reply: self.files_per_reply(), ..self.call }
     }
 
     /// Returns how many files of mean size fit into a reply.

@@ -4,7 +4,10 @@
 //! observed on the board, and the tasks that it then wrote, claimed and finished. Tasks are identified by class
 //! ([`TaskClass`]), not by name. A recorded call therefore fits other boards, and teams with smaller shares of work.
 
+use std::collections::BTreeMap;
+
 use crate::engine::digest::mix_key;
+use crate::team::{CallModel, Habits, ReplyHabits};
 use crate::workload::{ArtifactId, TaskGraph};
 
 /// Number of classes of tasks that are not done.
@@ -169,76 +172,6 @@ impl WorkKey {
     }
 }
 
-/// Earlier messages that are sent along with a call, as input.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ContextWindow {
-    /// The latest messages, up to this number: boards, replies and test results.
-    Messages(u16),
-    /// All earlier messages of the agent.
-    WholeHistory,
-    /// No message is counted: the prompt represents the mean input of the recorded calls.
-    Mean,
-}
-
-impl ContextWindow {
-    /// The most messages in a limited window. A longer window is treated as the whole history.
-    pub const MAX_MESSAGES: u16 = 120;
-}
-
-impl Default for ContextWindow {
-    fn default() -> ContextWindow {
-        ContextWindow::Messages(0)
-    }
-}
-
-/// The time and tokens of calls. The trajectories of one kind of agent on one kind of work share a call model.
-///
-/// A residual is the logarithm of a call's latency over the typical latency of such calls.
-#[derive(Clone, Copy, PartialEq, Debug, Default)]
-pub struct CallModel {
-    /// Seconds of a call that writes nothing, above 0.
-    pub idle_s: f64,
-    /// Seconds of a call that writes, before the first file, above 0.
-    pub base_s: f64,
-    /// Additional seconds for each file.
-    pub per_file_s: f64,
-    /// Standard deviation of log residuals of calls on one file or none.
-    pub spread_small: f64,
-    /// Standard deviation of log residuals of calls on several files.
-    pub spread_large: f64,
-    /// Standard deviation of a simulated run's effect around the `run_effect` of the trajectory that the run follows.
-    pub run_effect_sd: f64,
-    /// Correlation between the residuals of a team's agents at one step. At 1 all agents are equally slow; at 0 their
-    /// draws are independent.
-    pub common: f64,
-    /// Upper limit of a latency in seconds, as replies are limited in length; 0 if it is not known.
-    pub longest_s: f64,
-    /// Number of files that fit into one reply, by the limit on output; infinite if no limit is known.
-    pub files_a_reply: f64,
-    /// Output tokens per second.
-    pub tokens_per_second: f64,
-    /// Input tokens of the prompt.
-    pub prompt_tokens: f64,
-    /// Input tokens of the board, each time it is shown.
-    pub board_tokens: f64,
-    /// Input tokens of the result of a test run.
-    pub test_tokens: f64,
-    /// Earlier messages (the board, a reply, a test result) that are sent again as context.
-    pub window: ContextWindow,
-}
-
-impl CallModel {
-    /// Returns the expected seconds of a call that writes this number of files.
-    pub fn typical_s(&self, files: f64) -> f64 {
-        if files > 0.0 { self.base_s + self.per_file_s * files } else { self.idle_s }
-    }
-
-    /// Caps a latency at `longest_s`, if that is known.
-    pub fn possible_s(&self, seconds: f64) -> f64 {
-        if self.longest_s > 0.0 { seconds.min(self.longest_s) } else { seconds }
-    }
-}
-
 /// The recorded calls of one kind of agent, grouped into trajectories.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct LearnedPolicy {
@@ -250,15 +183,49 @@ pub struct LearnedPolicy {
     pub call_models: Vec<CallModel>,
     /// Name of the language model of each call model, empty where it is not known.
     pub models: Vec<String>,
-    /// For each call model, the sorted keys of the files of its work: see [`file_keys`]. A policy that has habits
-    /// instead of trajectories stores its habits here.
+    /// For each call model, the sorted keys of the files of its work: see [`file_keys`].
     pub names: Vec<Vec<u32>>,
     /// Probability that an agent follows the trajectory that was drawn for its whole team. Otherwise the agent draws a
     /// similar trajectory for itself.
     pub shared: f64,
+    /// The habits of the call models that have no trajectories, by the index of the call model.
+    #[doc(hidden)]
+    pub reply_habits: BTreeMap<usize, ReplyHabits>,
 }
 
 impl LearnedPolicy {
+    /// Returns the policy of one model with these habits.
+    #[doc(hidden)]
+    pub fn of_habits(model: &str, habits: &Habits) -> LearnedPolicy {
+        LearnedPolicy {
+            call_models: vec![habits.call_model()],
+            models: vec![model.to_owned()],
+            names: vec![Vec::new()],
+            reply_habits: BTreeMap::from([(0, habits.reply)]),
+            ..LearnedPolicy::default()
+        }
+    }
+
+    /// Returns the habits of each model. The iterator is empty if the policy only follows trajectories.
+    #[doc(hidden)]
+    pub fn habits(&self) -> impl Iterator<Item = Habits> {
+        (0..self.call_models.len()).filter_map(|index| self.habits_at(index))
+    }
+
+    /// Returns the habits that belong to the call model with this index, if it has any.
+    fn habits_at(&self, index: usize) -> Option<Habits> {
+        Some(Habits { reply: *self.reply_habits.get(&index)?, call: *self.call_models.get(index)? })
+    }
+
+    pub(super) fn edit_habits(&mut self, edit: impl Fn(&mut Habits)) {
+        for index in 0..self.call_models.len() {
+            let Some(mut habits) = self.habits_at(index) else { continue };
+            edit(&mut habits);
+            self.call_models[index] = habits.call_model();
+            self.reply_habits.insert(index, habits.reply);
+        }
+    }
+
     /// Returns the policy with this residual correlation in every call model.
     pub fn with_residual_correlation(mut self, common: f64) -> LearnedPolicy {
         for call_model in &mut self.call_models {
@@ -277,8 +244,8 @@ impl LearnedPolicy {
     /// Keeps only the trajectories of one language model. Keeps all if none is known to come from that model.
     pub fn only(mut self, model: &str) -> LearnedPolicy {
         // A policy of habits has no trajectories, so it is reduced to the habits of that model.
-        let habits = self.habits().zip(&self.models).find(|(_, name)| *name == model);
-        if let Some((habits, _)) = habits {
+        let index = self.models.iter().position(|name| name == model);
+        if let Some(habits) = index.and_then(|index| self.habits_at(index)) {
             return LearnedPolicy::of_habits(model, &habits);
         }
 

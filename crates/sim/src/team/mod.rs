@@ -3,14 +3,17 @@
 
 pub mod action;
 pub mod agent;
+mod agent_model;
 pub mod agreement;
 pub mod board;
+mod call_model;
 pub mod consistency;
 mod draw;
 pub mod envelope;
 mod expected_times;
 pub mod failure;
 mod habits;
+mod hard_tasks;
 mod history;
 pub mod knowledge;
 pub mod learned_policy;
@@ -28,10 +31,10 @@ pub(crate) mod protocol_memory;
 pub mod provider;
 pub mod quality;
 mod replica_log;
+mod request_pool;
 pub mod resource;
 pub(crate) mod retry;
-#[doc(hidden)]
-pub mod settings;
+mod servers;
 pub mod task_entry;
 #[doc(hidden)]
 pub mod tool_loop;
@@ -40,42 +43,44 @@ pub mod view;
 
 pub use action::{Action, ArrivalRule, AssignmentRule, Claims, Reports, WaitFor};
 pub use agent::{Agent, AgentId, Role, common_files};
+pub use agent_model::AgentModel;
 pub use agreement::{Agreement, CorrelatedBy, Difficulty, ErrorCorrelation, VoteRule};
 pub use board::{Board, TaskCell};
+pub use call_model::{CallModel, ContextWindow};
 pub use consistency::{Consistency, LockHeld, LockOrder, Locking, MergeConflict, WhenLocked};
 #[doc(hidden)]
 pub use draw::RandomDraw;
 pub use envelope::{Accuracy, Envelope, Learned};
 pub(crate) use expected_times::ExpectedTimes;
-pub use failure::FailureHandling;
+pub use failure::{FailureHandling, ScriptedCrash};
 #[doc(hidden)]
-pub use habits::Habits;
+pub use habits::{Habits, ReplyHabits};
+pub use hard_tasks::HardTaskSpec;
 pub use history::History;
 #[doc(hidden)]
 pub use history::Operation;
 pub use knowledge::Knowledge;
 pub use learned_policy::{
-    CallModel, ContextWindow, LearnedPolicy, Observation, RecordedCall, TASK_CLASSES, TaskClass, Trajectory, WorkKey,
-    file_keys,
+    LearnedPolicy, Observation, RecordedCall, TASK_CLASSES, TaskClass, Trajectory, WorkKey, file_keys,
 };
 pub use local_state::LocalState;
 pub use mail::Mail;
 pub use mechanisms::Mechanisms;
 pub use message::{ProtocolMessage, RunBy, Topic};
-pub use network::{Delivery, MessageOrder, Network, Partition, Topology};
+pub use network::{BoardPlacement, Delivery, LinkCut, MessageOrder, Network, Partition, Topology};
 pub use outbox::{Outbox, ProtocolCommand, ProtocolEvent};
 pub use prices::{BilledTokens, Prices, TeamPrices};
 pub use profile::{BatchSize, Batching, Fallibility, Latency, Profile, ReadingSpeed, SpreadOf, Tokens, Variation};
 pub use provider::{
-    Allowed, ApiErrors, Backoff, CountedUse, Jitter, LimitScope, Outage, Provider, RateLimit, Renewal, RetryPolicy,
-    WhenLimited,
+    Allowed, ApiErrors, Backoff, CountedUse, Jitter, LimitScope, Outage, Provider, QuotaSpec, RateLimit, Renewal,
+    RetryPolicy, WhenLimited,
 };
 pub use quality::{QualityControl, Verification, VerifiedAt, Verifier};
 #[doc(hidden)]
 pub use replica_log::{ReplicaEntry, ReplicaLog};
+pub use request_pool::RequestPool;
 pub use resource::{Blocks, MERGE_QUEUE, Resource};
+pub use servers::ServerSpec;
 pub use task_entry::{ClaimOutcome, Status};
 pub(crate) use view::SharedState;
 pub use view::{TaskList, View};
-
-pub use crate::compat::extensions::Extensions;

@@ -25,6 +25,12 @@ pub struct Network {
     pub relays: bool,
     /// Time after which a message without a receipt is sent again.
     pub resend: Time,
+    /// Times at which the link between two agents is down.
+    #[doc(hidden)]
+    pub cuts: Vec<LinkCut>,
+    /// Where the task board is in the network.
+    #[doc(hidden)]
+    pub board: BoardPlacement,
 }
 
 impl Default for Network {
@@ -40,6 +46,8 @@ impl Default for Network {
             partitions: Vec::new(),
             relays: true,
             resend: Time::from_us(2_000_000),
+            cuts: Vec::new(),
+            board: BoardPlacement::Everywhere,
         }
     }
 }
@@ -50,12 +58,26 @@ impl Network {
     /// A network with a total order never counts as perfect. Its messages pass through a sequencer, which changes the
     /// outcome: a lying agent can no longer send different values to different recipients.
     pub fn is_perfect(&self) -> bool {
-        if self.order == MessageOrder::Total {
-            return false;
-        }
-        // These three settings make no difference on a network that neither delays nor loses messages.
-        let perfect = Network { delivery: self.delivery, order: self.order, resend: self.resend, ..Network::default() };
-        *self == perfect
+        self.has_perfect_links() && !self.is_disrupted()
+    }
+
+    /// Returns true if every message arrives without delay, except during a partition or a cut.
+    pub(crate) fn has_perfect_links(&self) -> bool {
+        self.order != MessageOrder::Total
+            && self.topology == Topology::Mesh
+            && self.relays
+            && self.delay == Dist::Constant(0.0)
+            && [self.loss, self.duplicate, self.reorder].iter().all(|&rate| rate == 0.0)
+    }
+
+    /// Returns true if the network has a partition or a cut link at some time.
+    pub fn is_disrupted(&self) -> bool {
+        !self.partitions.is_empty() || !self.cuts.is_empty()
+    }
+
+    /// Returns true if any setting other than the placement of the board differs from the default.
+    pub fn is_described(&self) -> bool {
+        *self != Network { board: self.board, ..Network::default() }
     }
 }
 
@@ -124,8 +146,34 @@ pub enum MessageOrder {
 pub struct Partition {
     /// The time at which the partition begins.
     pub from: Time,
-    /// The time at which the partition ends.
+    /// The time at which the partition ends; [`Time::MAX`] if it never ends.
     pub to: Time,
     /// Groups of agents, counted from 0.
     pub groups: Vec<Vec<u32>>,
+}
+
+/// A period during which the link between two agents is down, in both directions. Nobody relays around it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct LinkCut {
+    /// The two agents, counted from 0.
+    pub between: [u32; 2],
+    /// The time at which the link goes down.
+    pub from: Time,
+    /// The time at which the link is back; [`Time::MAX`] if it never is.
+    pub to: Time,
+}
+
+/// Where the task board is in the network.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
+#[doc(hidden)]
+pub enum BoardPlacement {
+    /// Every agent reaches the board at once, even during a partition.
+    #[default]
+    Everywhere,
+    /// The board is on the machine of the agent with this index.
+    With(u32),
+    /// Every agent has a replica, and a change needs a majority of them.
+    Quorum,
+    /// Every agent has a replica, and each side of a partition goes on with its own.
+    Available,
 }

@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use crate::engine::{Dist, Time};
-use crate::team::{Learned, LearnedPolicy, Prices};
+use crate::team::{Habits, Learned, LearnedPolicy, Prices};
 use crate::workload::{Task, TaskGraph};
 
 /// A kind of agent.
@@ -31,8 +31,12 @@ pub struct Profile {
     pub batching: Batching,
     /// Faults and their rates.
     pub fallibility: Fallibility,
+    /// The time in which the agent resolves a detected conflict. With `None`, it repeats the whole task.
+    pub conflict_cost: Option<Time>,
     /// Prices of its tokens, if they differ from those of the scenario.
     pub prices: Option<Prices>,
+    /// The shortest prompt that the agent's model caches. A tool loop and a workflow's step have their own.
+    pub cache_min_tokens: u32,
     /// The policy learned from recorded runs, if any. With a policy, the calls, times and tokens of workers come from
     /// the policy, and the other fields here only describe a lead.
     pub learned_policy: Option<Arc<LearnedPolicy>>,
@@ -310,6 +314,22 @@ impl Profile {
         outputs.map(|output| input + u64::from(output)).min()
     }
 
+    /// Returns true if the profile's agents draw their replies from habits.
+    pub fn has_habits(&self) -> bool {
+        self.learned_policy.as_ref().is_some_and(|policy| !policy.reply_habits.is_empty())
+    }
+
+    /// Edits the habits of each of its models, if it has any.
+    #[doc(hidden)]
+    pub fn edit_habits(&mut self, edit: impl Fn(&mut Habits)) {
+        // A policy without habits stays shared with the other profiles that have it.
+        if self.has_habits()
+            && let Some(policy) = &mut self.learned_policy
+        {
+            Arc::make_mut(policy).edit_habits(edit);
+        }
+    }
+
     /// Returns a profile that takes `latency` seconds per task and has no faults.
     pub fn with_latency(name: impl Into<String>, latency: Dist) -> Profile {
         Profile {
@@ -322,7 +342,9 @@ impl Profile {
             tokens: Tokens::default(),
             batching: Batching::default(),
             fallibility: Fallibility::default(),
+            conflict_cost: None,
             prices: None,
+            cache_min_tokens: 0,
             learned_policy: None,
             learned: None,
         }

@@ -1,7 +1,5 @@
 //! Provider of the models as a scenario describes it: errors, rate limits, retries.
 
-use std::fmt;
-
 use crate::engine::{Dist, Time};
 use crate::team::model_name;
 use crate::workload::{Script, ScriptStep};
@@ -9,19 +7,54 @@ use crate::workload::{Script, ScriptStep};
 /// Rules of the provider. The default never fails and has no limit.
 #[derive(Clone, Debug, PartialEq, Default)]
 pub struct Provider {
-    /// Rate limits and quotas, in the order of the scenario. A call must pass all that apply to its agent.
+    /// Rate limits, in the order of the scenario. A call must pass all that apply to its agent.
     pub limits: Vec<RateLimit>,
     /// Failures of calls.
     pub errors: ApiErrors,
     /// Reaction of the clients to a failure.
     pub retry: RetryPolicy,
+    /// The tokens that each of the limits counts.
+    #[doc(hidden)]
+    pub counting: TokenCounting,
+    /// The usage windows of a subscription.
+    #[doc(hidden)]
+    pub quotas: Vec<QuotaSpec>,
+    /// The profile, or the model of a workflow, whose calls `errors` hit. With `None`, they hit all calls.
+    pub failing_model: Option<String>,
+    /// After a refusal by a rate limit, the client pauses until the limits would admit the call, instead of backing
+    /// off. The reader of scenarios leaves this off if no limit refuses calls.
+    pub obeys_retry_after: bool,
 }
 
 impl Provider {
-    /// Returns true if a call can fail or be held up.
+    /// The longest `Retry-After` that a client obeys. The Python package of OpenAI (3.77) accepts up to two minutes, and
+    /// that of Anthropic (2.25) any pause.
+    pub const LONGEST_RETRY_AFTER: Time = Time::from_us(120_000_000);
+
+    /// Returns true if a rate limit refuses the calls that exceed it, instead of holding them back.
+    pub fn refuses_calls(&self) -> bool {
+        self.limits.iter().any(|limit| limit.when_limited == WhenLimited::Error)
+    }
+
+    /// Returns true if a call can fail or be held up by a rate limit. Quotas are not considered.
     pub fn can_fail(&self) -> bool {
         !self.limits.is_empty() || self.errors != ApiErrors::default()
     }
+}
+
+/// A usage window of a subscription.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[doc(hidden)]
+pub struct QuotaSpec {
+    /// The length of a window.
+    pub every: Time,
+    /// The use that a window allows, at the scenario's prices.
+    pub cost: f64,
+    /// The share of the current window that is spent at the start.
+    pub used: f64,
+    /// The end of the current window. With `None`, a partly used window has only just opened, and an unused window
+    /// opens with the first call.
+    pub resets: Option<Time>,
 }
 
 /// Limit on the calls of a team, or of each agent.
@@ -90,7 +123,7 @@ pub enum CountedUse {
 }
 
 /// The tokens of a call that a limit counts.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 #[doc(hidden)]
 pub struct CountedTokens {
@@ -102,19 +135,6 @@ pub struct CountedTokens {
     pub output: bool,
     /// A call counts as at least its `max_tokens`.
     pub max_tokens: bool,
-}
-
-/// Omits `max_tokens` unless it is set. Saved results (baselines) identify a scenario by a hash of its `Debug` text, so
-/// the text of existing scenarios must not change.
-impl fmt::Debug for CountedTokens {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut text = formatter.debug_struct("CountedTokens");
-        text.field("input", &self.input).field("cached", &self.cached).field("output", &self.output);
-        if self.max_tokens {
-            text.field("max_tokens", &true);
-        }
-        text.finish()
-    }
 }
 
 impl CountedTokens {
@@ -154,6 +174,11 @@ impl TokenCounting {
         if counted != CountedTokens::DEFAULT {
             self.0.push(((limit, allowance), counted));
         }
+    }
+
+    /// Returns the allowances that differ from the default, each with its key.
+    pub fn entries(&self) -> &[((usize, usize), CountedTokens)] {
+        &self.0
     }
 
     /// Returns which tokens an allowance counts. `limit` and `allowance` are indices.

@@ -12,7 +12,7 @@ use crate::experiment::refused::{self, RefusedTeam, SearchedTeams};
 use crate::experiment::replication::precise;
 use crate::experiment::replication::runner;
 use crate::experiment::requests::{LongRunBudget, RequestMetric, RequestPoint};
-use crate::experiment::result::{Appended, PointResult};
+use crate::experiment::result::PointResult;
 use crate::experiment::sweep::{baseline_settings, with};
 use crate::experiment::variant::Variant;
 use crate::experiment::work_bounds::WorkBounds;
@@ -178,7 +178,7 @@ pub fn compare_by(
         runner::map_mut(&mut results, |(team, row, sample)| {
             let mut sums = BatchSums::default();
             RuleMetrics::new(focus, team.scenario.has_prices()).add(sample, &mut sums);
-            row.set_appended(Appended { batches: Some(sums.batch_means()), ..Appended::default() });
+            row.batch_means = Some(sums.batch_means());
             if sample.requests().has_requests() {
                 let settings = &variants[team.variant].at(&[("team.agents", &sizes[team.size])]);
                 RequestPoint { file, settings, scenario: &team.scenario }.add_load(row);
@@ -239,7 +239,7 @@ fn rank_teams(
     let mut ranked: Vec<&ComparedTeam> = points.iter().collect();
     // Teams that complete too rarely come last, because their means lack the longest runs.
     // So does an overloaded team, whose time depends on the length of the run.
-    let is_sound = |row: &PointResult| is_reliable(row) && row.load().is_none_or(|load| !load.is_overloaded);
+    let is_sound = |row: &PointResult| is_reliable(row) && row.load.is_none_or(|load| !load.is_overloaded);
     ranked.order_by(|ComparedTeam { row: a, .. }, ComparedTeam { row: b, .. }| {
         let reliable_first = is_sound(b).cmp(&is_sound(a));
         reliable_first.then(mean_time(a).total_cmp(&mean_time(b)))
@@ -258,7 +258,7 @@ fn rank_teams(
             let mut slower_by = excess_over(timed, fastest_timed, time);
             // A p95 is that of all requests, and two teams may differ in their numbers of long runs. The pairs of runs
             // then only tell how noisy the difference is.
-            if (metric == TimeMetric::RequestP95 || row.steadiness().is_some())
+            if (metric == TimeMetric::RequestP95 || row.steadiness.is_some())
                 && let Some(difference) = &mut slower_by
             {
                 difference.estimate = mean_time(row) - mean_time(&fastest.row);

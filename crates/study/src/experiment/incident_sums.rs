@@ -8,7 +8,7 @@ use crate::record::{INCIDENTS, IncidentCounts};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct IncidentSums {
     counts: Vec<u64>,
-    /// The requests of the same runs. They are kept here, because `Replications` cannot gain a field.
+    /// The requests of the same runs.
     pub(crate) requests: RequestSample,
     /// The events that all runs took from the queue, including the runs that did not complete.
     pub(crate) events: u64,

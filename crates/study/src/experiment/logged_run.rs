@@ -113,15 +113,16 @@ impl LoggedRun {
 }
 
 fn outages(scenario: &Scenario) -> Vec<NetworkOutage> {
-    let rules = Spec::of(scenario).rules;
+    let network = &scenario.mechanisms.network;
     let mut outages = Vec::new();
-    for (period, groups) in rules.network.partitions() {
+    for partition in &network.partitions {
         let is_cut = false;
-        outages.push(outage(period.from, period.to, groups.to_vec(), is_cut));
+        outages.push(outage(partition.from, partition.to, partition.groups.clone(), is_cut));
     }
-    for (period, [a, b]) in rules.network.cuts() {
+    for cut in &network.cuts {
         let is_cut = true;
-        outages.push(outage(period.from, period.to, vec![vec![a], vec![b]], is_cut));
+        let sides = cut.between.iter().map(|&agent| vec![agent]).collect();
+        outages.push(outage(cut.from, cut.to, sides, is_cut));
     }
     outages
 }
@@ -170,10 +171,10 @@ fn add_network_faults(spec: &Spec<'_>, log: &mut Log, end: Time) {
     if network.topology != Topology::Mesh && !is_connected(spec, agents) {
         log.add_circumstance("some agents have no route to the others");
     }
-    if network.partitions().any(|(period, _)| period.covers(end)) {
+    if network.partitions.iter().any(|partition| (partition.from..partition.to).contains(&end)) {
         log.add_circumstance("the network is still partitioned");
     }
-    if network.cuts().any(|(period, _)| period.covers(end)) {
+    if network.cuts.iter().any(|cut| (cut.from..cut.to).contains(&end)) {
         log.add_circumstance("a link is still cut");
     }
 }

@@ -14,7 +14,7 @@ use crate::experiment::sweep::accumulator::{PointAccumulator, Reference};
 use crate::experiment::time_shares::TimeShares;
 use crate::experiment::work_bounds::{SerialShare, WorkBounds};
 use crate::problem::quantity;
-use crate::record::{INCIDENTS, IncidentKind, MAKESPAN_KEY, METRICS};
+use crate::record::{IncidentKind, MAKESPAN_KEY, METRICS};
 use crate::scaling::stats::{Interval, Summary, paired_ratio};
 use crate::scaling::{amdahl, bounds, gustafson};
 use crate::simulation::Scenario;
@@ -46,8 +46,7 @@ pub struct PointResult {
     pub unfinished: Spend,
     /// Summary by metric, in the order of [`METRICS`]; `None` if no run completed.
     pub metrics: Vec<Option<Summary>>,
-    /// Mean numbers of incidents of a completed run, in the order of [`INCIDENTS`]. A sweep may store
-    /// further data after these numbers, so read only as many as that table has, or use [`PointResult::incident`].
+    /// Mean numbers of incidents of a completed run, in the order of [`INCIDENTS`](crate::record::INCIDENTS).
     pub incidents: Vec<f64>,
     /// Mean fractions of the team's time.
     pub shares: TimeShares,
@@ -61,6 +60,18 @@ pub struct PointResult {
     pub laws: Laws,
     /// Fingerprint of all runs of the point.
     pub digest: Digest,
+    /// Whether the team is larger than the load that its profile's log has seen. `None` if that load is unknown, or if
+    /// the scenario states its servers.
+    pub is_extrapolated: Option<bool>,
+    /// The batch means that a sweep keeps for paired comparisons.
+    #[doc(hidden)]
+    pub batch_means: Option<BatchMeans>,
+    /// The load on the tightest resource, which a sweep with ties stores.
+    #[doc(hidden)]
+    pub load: Option<Load>,
+    /// What the long runs have found. `None` unless work arrives without a stated count.
+    #[doc(hidden)]
+    pub steadiness: Option<Steadiness>,
 }
 
 /// Theoretical speedups of a team of this size on this work, over one agent of the same profile.
@@ -207,6 +218,10 @@ impl PointResult {
             over_one_agent: baseline.is_none_or(|baseline| baseline.runs.agents == 1),
             laws: Laws { gustafson, ..Laws::new(work, samples.agents) },
             digest: accumulator.digest(),
+            is_extrapolated: None,
+            batch_means: None,
+            load: None,
+            steadiness: None,
         }
     }
 
@@ -258,8 +273,8 @@ impl PointResult {
         self.metric("output_tokens")
     }
 
-    /// Returns true if the row has the figures of requests: its work is a workflow or a stream, a run completed, and it
-    /// was not stored by a model before 10.
+    /// Returns true if the row has the figures of requests: its work is a workflow or a stream, and a run completed. A
+    /// stored row may lack these figures.
     #[doc(hidden)]
     pub fn has_requests(&self) -> bool {
         self.metric(RequestMetric::Mean.name()).is_some_and(|time| time.mean > 0.0)
@@ -274,7 +289,7 @@ impl PointResult {
 
     /// Returns the mean number of incidents of a kind, by its index in the table; `None` if no run completed.
     pub fn incident(&self, kind: usize) -> Option<f64> {
-        if self.completed > 0 && kind < INCIDENTS.len() { self.incidents.get(kind).copied() } else { None }
+        if self.completed > 0 { self.incidents.get(kind).copied() } else { None }
     }
 
     /// Returns the mean number of calls in a run that use up their retries, or `None` if that hardly ever happens.
@@ -293,37 +308,19 @@ impl PointResult {
         Some((self.llm_calls()?.mean - abandoned).max(0.0))
     }
 
-    /// Returns the batch means that a sweep keeps for paired comparisons.
-    #[doc(hidden)]
-    pub fn batch_means(&self) -> Option<BatchMeans> {
-        self.appended().batches
-    }
-
-    /// Returns the load on the tightest resource, which a sweep with ties stores.
-    #[doc(hidden)]
-    pub fn load(&self) -> Option<Load> {
-        self.appended().load
-    }
-
-    /// Returns what the long runs have found. `None` unless work arrives without a stated count.
-    #[doc(hidden)]
-    pub fn steadiness(&self) -> Option<Steadiness> {
-        self.appended().steadiness
-    }
-
     /// Returns true if work keeps arriving and the team keeps up, but the runs could not pin down its times.
     #[doc(hidden)]
     pub fn is_unsettled(&self) -> bool {
-        let Appended { load, steadiness, .. } = self.appended();
-        let is_overloaded = load.is_some_and(|load| load.is_overloaded);
-        self.completed > 0 && !is_overloaded && steadiness.is_some_and(|found| !found.is_steady)
+        let is_overloaded = self.load.is_some_and(|load| load.is_overloaded);
+        self.completed > 0 && !is_overloaded && self.steadiness.is_some_and(|found| !found.is_steady)
     }
 
-    /// Returns whether the team is larger than the load that its profile's log has seen. `None` if that load is unknown,
-    /// or if the scenario states its servers.
-    #[doc(hidden)]
-    pub fn is_extrapolated(&self) -> Option<bool> {
-        self.appended().is_extrapolated
+    /// Replaces the batch means, the load, the steadiness and the mark of extrapolation by those of `other`.
+    pub(crate) fn copy_findings_from(&mut self, other: &PointResult) {
+        self.is_extrapolated = other.is_extrapolated;
+        self.batch_means = other.batch_means;
+        self.load = other.load;
+        self.steadiness = other.steadiness;
     }
 
     /// Returns true if requests fail only by the workflow's own timeouts, retries and fallbacks. Unlike refusals by a
@@ -335,7 +332,7 @@ impl PointResult {
 
     /// Returns the share of the requests in which a call ran out of retries, or whose run did not complete.
     pub(crate) fn failed_share(&self, requests_per_run: usize) -> f64 {
-        if let Some(share) = self.steadiness().and_then(|found| found.failed_share) {
+        if let Some(share) = self.steadiness.and_then(|found| found.failed_share) {
             return share;
         }
         let completed_share = self.completed as f64 / self.runs.max(1) as f64;
@@ -382,16 +379,6 @@ impl PointResult {
     pub fn amdahl_share(&self) -> Option<f64> {
         if self.over_one_agent { Some(self.speedup?.estimate / self.laws.amdahl) } else { None }
     }
-}
-
-/// The values of a row that have no field, because [`PointResult`] cannot gain one. `PointResult::appended` reads them,
-/// and `PointResult::set_appended` replaces them.
-#[derive(Clone, Copy, Default)]
-pub(crate) struct Appended {
-    pub(crate) batches: Option<BatchMeans>,
-    pub(crate) load: Option<Load>,
-    pub(crate) steadiness: Option<Steadiness>,
-    pub(crate) is_extrapolated: Option<bool>,
 }
 
 /// All rows of a sweep, with the data needed to interpret them.

@@ -17,7 +17,7 @@ const MIN_SIZES: usize = 3;
 
 /// Returns true if the rows time a whole job, and some of them differ only in team size often enough for a law.
 pub fn has_curves(sweep: &SweepResult) -> bool {
-    let is_under_load = sweep.rows.iter().any(|row| row.load().is_some_and(|load| load.utilisation.is_some()));
+    let is_under_load = sweep.rows.iter().any(|row| row.load.is_some_and(|load| load.utilisation.is_some()));
     !is_under_load && sweep.curves().iter().any(|curve| curve.rows.len() >= MIN_SIZES)
 }
 

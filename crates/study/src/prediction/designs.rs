@@ -16,7 +16,6 @@ use crate::scaling::proportion::MAJORITY;
 use crate::scaling::stats::{Welford, paired_difference, quantile};
 use crate::scenario::{RareStep, RecordedRuns, ScenarioFile, SharedSteps};
 use crate::simulation::Scenario;
-use crate::spec::Spec;
 use crate::trace::Trace;
 use crate::trace::replay::replay;
 
@@ -165,9 +164,9 @@ impl DesignRow {
         if let Some(long_runs) = point.settle(&mut row, budget, Some(shared)) {
             self.steady_times = long_runs.by_replication(RequestMetric::Mean.name());
             self.requests = RequestMetric::ALL.map(|metric| row.request_metric(metric));
-            self.included_failures = row.steadiness().and_then(|found| found.failed_share).unwrap_or(0.0);
+            self.included_failures = row.steadiness.and_then(|found| found.failed_share).unwrap_or(0.0);
         }
-        self.overload = Overload::of(row.load());
+        self.overload = Overload::of(row.load);
         self.is_unsettled = row.is_unsettled();
     }
 
@@ -441,7 +440,7 @@ fn design_row(
     shared: &mut SharedSteps,
 ) -> DesignRow {
     let workflow = contender.file.workflow();
-    let timed = if Spec::of(scenario).rules.requests.is_some() {
+    let timed = if scenario.mechanisms.requests.is_some() {
         Timed::RequestUnderLoad
     } else if is_stream(contender.file) {
         Timed::TaskOfStream

@@ -32,9 +32,11 @@ use crate::scenario::work::workload::{self, Workload};
 use crate::scenario::workflow::known_graph::KnownGraph;
 use crate::scenario::workflow::{RecordedRuns, ResolvedWorkflow};
 use crate::simulation::Scenario;
-use crate::spec::{AgentModel, DependencyCheck, GraphSource, Limits, Pacing, Rules, ServerSpec};
+use crate::spec::{DependencyCheck, GraphSource, Limits, Pacing};
 use crate::team::prices::ModelPrices;
-use crate::team::{Agent, Blocks, Consistency, Mechanisms, Prices, RateLimit, Resource, TeamPrices};
+use crate::team::{
+    Agent, AgentModel, Blocks, Consistency, Mechanisms, Prices, RateLimit, Resource, ServerSpec, TeamPrices,
+};
 use crate::trace::pool::WorkerPool;
 use crate::workload::TaskGraph;
 
@@ -52,7 +54,7 @@ pub(super) struct Parts {
     consistency: Consistency,
     dependency_check: DependencyCheck,
     resources: Vec<Resource>,
-    rules: Rules,
+    rules: Mechanisms,
     /// True if the document has the key `servers`, which replaces the servers of its profiles.
     has_stated_servers: bool,
     /// True if the document has the key `rate_limits`, which replaces the limits that were fitted to a log.
@@ -220,14 +222,15 @@ impl Resolver<'_> {
         }
     }
 
-    fn rules(&mut self, prices: &ScenarioPrices, task_size: f64, recording: Option<&RecordedRuns>) -> Rules {
-        Rules {
+    fn rules(&mut self, prices: &ScenarioPrices, task_size: f64, recording: Option<&RecordedRuns>) -> Mechanisms {
+        Mechanisms {
             has_warm_up: false,
             // A placeholder: the agent model depends on the team of each point.
             agent_model: AgentModel::default(),
             network: self.network(),
             knowledge: self.knowledge(),
             failure: self.failure(),
+            crashes: self.crashes(),
             provider: self.provider(recording),
             quality: self.quality_control(),
             agreement: self.agreement(),
@@ -237,8 +240,6 @@ impl Resolver<'_> {
             racers: None,
             servers: servers::read(self.root),
             panel_correlation: self.panel_correlation(),
-            // It depends on the size of the team.
-            profile_extras: Vec::new(),
         }
     }
 
@@ -386,7 +387,8 @@ impl Parts {
         }
         // A setting that cannot act must not change the identity of a baseline.
         rules.provider.obeys_retry_after &= rules.provider.refuses_calls();
-        Ok(scenario.with_rules(rules))
+        scenario.mechanisms = rules;
+        Ok(scenario)
     }
 
     /// Returns the rate limits that the profiles of a team of this size bring. A workflow does not use them.
@@ -456,10 +458,10 @@ impl Parts {
         scenario: &mut Scenario,
         size: u32,
         source: ScenarioDocument<'_>,
-    ) -> Result<Rules, Problems> {
+    ) -> Result<Mechanisms, Problems> {
         let loops = self.team.tool_loops(size);
         let agent_model = self.coding_team.apply(scenario, loops, &self.rules.hard_tasks, &self.workload, source)?;
-        let mut rules = Rules { agent_model, profile_extras: self.team.extras(size), ..self.rules.clone() };
+        let mut rules = Mechanisms { agent_model, ..self.rules.clone() };
         if let Some(workflow) = self.workflow() {
             workflow.add_pool(&mut rules, scenario, source)?;
         }
@@ -487,7 +489,7 @@ impl Parts {
         mechanism_checks::check(rules, (self.pacing, self.consistency), (team, graph), named_architecture, source)?;
         mechanism_checks::announcements(rules, (graph.len(), team.len()), named_architecture, source)?;
         architecture::check_team_size(named_architecture, team.len(), source)?;
-        failure::check_crashes(&rules.failure.crashes, team.len(), source)?;
+        failure::check_crashes(&rules.crashes, team.len(), source)?;
         mechanism_checks::network_members(&rules.network, team.len(), source)?;
         Ok(())
     }

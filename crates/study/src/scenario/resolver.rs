@@ -59,8 +59,6 @@ pub(super) struct Resolver<'a> {
     pub(super) tool_loop: Option<ToolLoop>,
     /// Likewise, the profile's key `prices` with its file and path.
     pub(super) profile_prices: Option<(String, String, Node)>,
-    /// Likewise, the profile's `conflict_cost`.
-    pub(super) conflict_cost: Option<Time>,
     /// Likewise, the profile's `tokens.output`.
     pub(super) task_output: Option<f64>,
     /// Likewise, the profile's `server` and `log`.
@@ -97,7 +95,6 @@ impl<'a> Resolver<'a> {
             lead_only_keys,
             tool_loop: None,
             profile_prices: None,
-            conflict_cost: None,
             task_output: None,
             logged_load: LoggedLoad::default(),
             stronger_log: LoggedLoad::default(),

@@ -121,7 +121,7 @@ pub(super) fn describe_capacity(answer: &WorkflowSweep) -> Option<String> {
     }
 
     // Rows that are overloaded or have not settled get warnings of their own.
-    if answer.result.rows.iter().any(|row| row.steadiness().is_some_and(|found| found.is_steady)) {
+    if answer.result.rows.iter().any(|row| row.steadiness.is_some_and(|found| found.is_steady)) {
         sentences.push("The times are those of the steady state.".to_owned());
     }
     (!sentences.is_empty()).then(|| sentences.join(" "))

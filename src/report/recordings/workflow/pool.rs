@@ -185,14 +185,14 @@ pub(super) fn advice_beyond_log(answer: &WorkflowSweep) -> Option<String> {
     }
     let workers = workers(answer.pool()?.workers);
     let advised = answer.advised().map(|row| &answer.result.rows[row]);
-    let largest = advised.filter(|row| row.is_extrapolated() == Some(true)).map(|row| row.agents).max()?;
+    let largest = advised.filter(|row| row.is_extrapolated == Some(true)).map(|row| row.agents).max()?;
     Some(format!("The log had {workers}, so this assumes that your provider keeps up with {largest}."))
 }
 
 /// Names the sizes beyond the log, for a table that cannot mark each of them.
 pub(super) fn sizes_beyond_log(answer: &WorkflowSweep) -> Option<String> {
     let workers = workers(answer.pool()?.workers);
-    let has_any = answer.result.rows.iter().any(|row| row.is_extrapolated() == Some(true));
+    let has_any = answer.result.rows.iter().any(|row| row.is_extrapolated == Some(true));
     has_any.then(|| format!("Pools of over {workers} are {BEYOND_THE_LOG}."))
 }
 

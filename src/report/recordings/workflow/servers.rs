@@ -11,7 +11,7 @@ use crate::report::recordings::workflow::{doubt, pool};
 use crate::report::render::shell::shell_word;
 use crate::report::wording::terms::Terms;
 use crate::scenario::{ModelSharing, servers_text};
-use crate::spec::ServerSpec;
+use crate::team::ServerSpec;
 
 /// The maximum number of fitted servers that are described.
 const MAX_SERVERS: usize = 3;

@@ -34,7 +34,7 @@ impl LoadPoint<'_> {
     }
 
     fn is_unsettled(&self) -> bool {
-        !self.requests.is_overloaded && self.row.steadiness().is_some_and(|found| !found.is_steady)
+        !self.requests.is_overloaded && self.row.steadiness.is_some_and(|found| !found.is_steady)
     }
 
     fn mark(&self, metric: RequestMetric) -> Option<ChartMark> {
@@ -117,7 +117,7 @@ pub(in crate::report) fn key(curves: &[LoadCurve<'_>], panel: &ChartPanel) -> Ca
     let stable = points(curves).filter(|point| !point.requests.is_overloaded);
     let runs =
         plural(number::count(stable.clone().map(|point| point.row.runs as u64).min().unwrap_or(0)), "simulated run");
-    let is_steady = stable.clone().any(|point| point.row.steadiness().is_some_and(|found| found.is_steady));
+    let is_steady = stable.clone().any(|point| point.row.steadiness.is_some_and(|found| found.is_steady));
 
     // The steady state has long runs of its own, whose number is not kept.
     let source =

@@ -336,8 +336,7 @@ impl GridData<'_> {
 
     /// Returns the column that marks the teams beyond the load of their profile's log, if there are any.
     fn beyond_log_column(&self, rows: &[Option<usize>]) -> Option<PlacedColumn> {
-        let is_beyond =
-            |row: &Option<usize>| row.is_some_and(|row| self.sweep.rows[row].is_extrapolated() == Some(true));
+        let is_beyond = |row: &Option<usize>| row.is_some_and(|row| self.sweep.rows[row].is_extrapolated == Some(true));
         if !rows.iter().any(is_beyond) {
             return None;
         }

@@ -21,7 +21,7 @@ fn largest_covered_team(view: &SweepView<'_>, advised: usize) -> Option<String> 
     }
     let rows = &view.sweep.rows;
     let curve = view.curves.iter().find(|curve| curve.contains(&advised))?;
-    let covered = curve.iter().copied().filter(|&row| rows[row].is_extrapolated() == Some(false));
+    let covered = curve.iter().copied().filter(|&row| rows[row].is_extrapolated == Some(false));
     let row = covered.max_by_key(|&row| rows[row].agents)?;
 
     let seconds = number::seconds(view.advice.outcomes[row]?.time.mean);

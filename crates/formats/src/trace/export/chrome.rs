@@ -9,8 +9,7 @@ use serde_json::{Map, Value, json};
 
 use crate::engine::Time;
 use crate::record::{
-    ClassTimes, Entry, Log, QuotaStalls, Round, Service, Step, StepKind, TaskEvent, TaskEventKind, Wait, WaitCause,
-    step_outcomes,
+    ClassTimes, Entry, Log, Round, Service, Step, StepKind, TaskEvent, TaskEventKind, Wait, WaitCause, step_outcomes,
 };
 use crate::trace::RunFacts;
 use crate::trace::export::chrome_events::{ChromeEvents, TEAM};
@@ -35,7 +34,6 @@ pub fn write(run: &RunFacts, log: &Log) -> String {
     let mut event_writer = ChromeEvents::new(run, log);
     events.extend(event_writer.harness_thread_metadata());
 
-    let stalls = QuotaStalls::of(&log.entries);
     // The outcomes of tasks are logged before their step, so they are collected until the step follows.
     let mut outcomes: Vec<&'static str> = Vec::new();
     // For each step, how its time divides into classes such as work and rework.
@@ -60,7 +58,7 @@ pub fn write(run: &RunFacts, log: &Log) -> String {
             })),
             // Events between two replies are not outcomes of the next reply.
             Entry::Start(_) => outcomes.clear(),
-            Entry::Wait(wait) => events.push(wait_bar(run, wait, &stalls)),
+            Entry::Wait(wait) => events.push(wait_bar(run, wait)),
             Entry::Service(service) => {
                 let unique_id = events.len();
                 events.extend(service_bars(run, service, unique_id));
@@ -164,8 +162,8 @@ fn round_bar(round: &Round) -> Value {
 }
 
 /// Bar of a wait, in the thread of its agent. A wait in a step lies inside the bar of the step.
-fn wait_bar(run: &RunFacts, wait: &Wait, stalls: &QuotaStalls) -> Value {
-    let cause = cause_name(wait, stalls);
+fn wait_bar(run: &RunFacts, wait: &Wait) -> Value {
+    let cause = cause_name(wait);
     let resource = if let WaitCause::Queue(resource) = wait.cause { run.facts.resource(resource) } else { None };
     let name = match resource {
         Some(resource) => format!("wait: {cause} {resource}"),

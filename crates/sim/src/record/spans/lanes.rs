@@ -156,7 +156,7 @@ fn lay_out_step(lane: &mut Vec<RunSpan>, step_index: usize, step: &Step, times: 
 
     // A back-off in the middle of a step follows a failed call, so the interrupted time comes first instead of last.
     let mut order = ORDER_IN_STEP;
-    if held_in_step.clone().any(|span| span.cause == Some(WaitCause::Backoff) && span.start > step.start) {
+    if held_in_step.clone().any(|span| span.cause.is_some_and(WaitCause::is_backoff) && span.start > step.start) {
         order.rotate_right(1);
     }
 

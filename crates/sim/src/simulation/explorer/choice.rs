@@ -5,7 +5,6 @@
 
 use crate::simulation::Scenario;
 pub use crate::simulation::world::ReplyContent;
-use crate::spec::Spec;
 use crate::team::{AgentId, Delivery, Fallibility, ProtocolMessage};
 use crate::workload::TaskId;
 
@@ -84,8 +83,6 @@ pub enum Choice {
         message: ProtocolMessage,
     },
     /// A reminder that a member has set for itself fires.
-    ///
-    /// This variant also encodes the events that have none of their own; see [`Choice::disturbance`].
     TimeOut {
         /// The message of the member to itself.
         message: ProtocolMessage,
@@ -93,9 +90,44 @@ pub enum Choice {
         /// the reminder renews itself.
         is_early: bool,
     },
+    /// The network changes, a scripted fault strikes, or a message is duplicated or falsified.
+    Disturb {
+        /// The event.
+        disturbance: Disturbance,
+        /// Tells apart the events of one kind: it numbers the scripted faults, or the messages in flight.
+        number: u32,
+    },
+}
+
+/// An event of [`Choice::Disturb`].
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[non_exhaustive]
+pub enum Disturbance {
+    /// The next partition or cut of the scenario begins or ends.
+    NetworkChange,
+    /// The next scripted fault of the scenario strikes.
+    ScriptedFault,
+    /// A copy of a message arrives, and the message stays in flight.
+    Duplicate {
+        /// The recipient.
+        to: AgentId,
+    },
+    /// A message of an agent that equivocates arrives with another value.
+    Lie {
+        /// The recipient.
+        to: AgentId,
+    },
 }
 
 impl Choice {
+    /// Returns the disturbance that happens, if one does.
+    pub fn disturbance(self) -> Option<Disturbance> {
+        match self {
+            Choice::Disturb { disturbance, .. } => Some(disturbance),
+            _ => None,
+        }
+    }
+
     /// Returns the commit of a correct reply.
     pub fn commit(agent: AgentId) -> Choice {
         Choice::Commit { agent, reply: ReplyContent::Right }
@@ -137,7 +169,7 @@ pub struct FaultBudget {
 impl FaultBudget {
     /// Allows one fault of each kind that has a positive rate in the scenario. The size of the rate does not matter.
     pub fn of(scenario: &Scenario) -> FaultBudget {
-        let network = &Spec::of(scenario).rules.network;
+        let network = &scenario.mechanisms.network;
         FaultBudget {
             wrong_replies: one_if_possible(scenario, |faults| faults.error_rate),
             crashes: one_if_possible(scenario, |faults| faults.crash_rate),
@@ -166,7 +198,7 @@ pub struct MessageFaults {
 impl MessageFaults {
     /// Returns one fault of each kind that can happen in a run of the scenario.
     pub fn of(scenario: &Scenario) -> MessageFaults {
-        let network = &Spec::of(scenario).rules.network;
+        let network = &scenario.mechanisms.network;
         let repeats = match network.delivery {
             Delivery::AtMostOnce => network.duplicate > 0.0,
             // Resending after a loss can also deliver a message twice.

@@ -7,7 +7,9 @@
 use crate::record::{Log, StepKind};
 use crate::simulation::event::{CoordinationEvent, Event};
 use crate::simulation::explorer::checks::{faults_of_event, faults_of_state};
-use crate::simulation::explorer::choice::{Allowance, Choice, Fault, FaultBudget, MessageFaults, ReplyContent};
+use crate::simulation::explorer::choice::{
+    Allowance, Choice, Disturbance, Fault, FaultBudget, MessageFaults, ReplyContent,
+};
 use crate::simulation::explorer::moves::Move;
 use crate::simulation::explorer::property::Property;
 use crate::simulation::explorer::refusal::refusals;
@@ -250,13 +252,11 @@ fn describe_move(world: &World<'_>, inspector: &Inspector<'_>, chosen: &Move) ->
         Choice::Unlock { agent, .. } => ("expire", Some(agent), "lease of its locks".to_owned()),
         Choice::Expire { task } => ("expire", None, format!("claim on {}", quoted(task))),
         Choice::Release { task } => ("release", None, format!("task {}", quoted(task))),
-        // The remaining moves have no variant of their own in `Choice`, so the event tells them apart.
-        _ => match chosen.event {
-            Event::Coordination(CoordinationEvent::NetworkChange) => {
-                ("switch", None, "start or end of a partition".to_owned())
-            }
-            _ => ("trigger", None, "next scripted fault".to_owned()),
-        },
+        Choice::Disturb { disturbance: Disturbance::NetworkChange, .. } => {
+            ("switch", None, "start or end of a partition".to_owned())
+        }
+        // The moves of messages have been described above, so only a scripted fault is left.
+        _ => ("trigger", None, "next scripted fault".to_owned()),
     };
     MoveDescription { verb, agent, sender: None, subject }
 }

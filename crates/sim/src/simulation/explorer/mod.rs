@@ -39,8 +39,7 @@ use crate::simulation::explorer::choice::Allowance;
 use crate::simulation::explorer::world::World;
 use crate::simulation::inspection::Inspector;
 
-pub use crate::simulation::compat::disturbance::Disturbance;
-pub use choice::{Choice, FaultBudget, MessageFaults, ReplyContent};
+pub use choice::{Choice, Disturbance, FaultBudget, MessageFaults, ReplyContent};
 pub use guided::{GuidedRun, NextEvent};
 pub use pending::{has_letters, loses_messages};
 pub use property::{Property, Situation};

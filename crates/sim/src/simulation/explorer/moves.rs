@@ -18,9 +18,8 @@
 
 use crate::record::StepKind;
 use crate::simulation::attempt::AttemptState;
-use crate::simulation::compat::disturbance::Disturbance;
 use crate::simulation::event::{CoordinationEvent, Event, Handle, Timer};
-use crate::simulation::explorer::choice::{Allowance, Choice, Fault, ReplyContent};
+use crate::simulation::explorer::choice::{Allowance, Choice, Disturbance, Fault, ReplyContent};
 use crate::simulation::explorer::pending::{Alarm, InFlight, Pending, Reply, is_crashed};
 use crate::simulation::mechanisms::coordination::LetterKind;
 use crate::simulation::model::Model;
@@ -264,13 +263,15 @@ impl Moves<'_> {
         let can_duplicate = delivery != Delivery::ExactlyOnce && !self.model.spec().reads_together;
         if can_duplicate {
             let event = Event::Coordination(CoordinationEvent::Duplication(slot));
-            self.add(Disturbance::Duplicate { to }.choice(number), event, None, Some(Fault::Duplicate));
+            let choice = Choice::Disturb { disturbance: Disturbance::Duplicate { to }, number };
+            self.add(choice, event, None, Some(Fault::Duplicate));
         }
 
         let sender = self.model.team().get(message.from.index());
         if sender.is_some_and(|sender| sender.profile.fallibility.equivocation > 0.0) {
             let event = Event::Coordination(CoordinationEvent::Lie(slot));
-            self.add(Disturbance::Lie { to }.choice(number), event, Some(handle), Some(Fault::Lie));
+            let choice = Choice::Disturb { disturbance: Disturbance::Lie { to }, number };
+            self.add(choice, event, Some(handle), Some(Fault::Lie));
         }
     }
 }

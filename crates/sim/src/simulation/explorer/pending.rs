@@ -6,9 +6,8 @@
 use std::hash::{Hash, Hasher};
 
 use crate::engine::Time;
-use crate::simulation::compat::disturbance::Disturbance;
 use crate::simulation::event::{AttemptId, CoordinationEvent, Event, Handle, LetterId, Timer};
-use crate::simulation::explorer::choice::Choice;
+use crate::simulation::explorer::choice::{Choice, Disturbance};
 use crate::simulation::mechanisms::coordination::LetterKind;
 use crate::simulation::model::Model;
 use crate::simulation::run::State;
@@ -26,7 +25,7 @@ pub fn has_letters(scenario: &Scenario) -> bool {
 /// Returns true if a message can be lost for good. Under the other delivery guarantees it is resent, so it is merely
 /// late.
 pub fn loses_messages(scenario: &Scenario) -> bool {
-    has_letters(scenario) && Spec::of(scenario).rules.network.delivery == Delivery::AtMostOnce
+    has_letters(scenario) && scenario.mechanisms.network.delivery == Delivery::AtMostOnce
 }
 
 /// A reply that is on its way: an attempt whose current stage can end.
@@ -117,11 +116,13 @@ impl Pending {
                     pending.merges.push(Reply::new(state, id, handle, is_queued.then_some(at)));
                 }
                 Event::Release(task) => add_alarm(Choice::Release { task }, Some(at)),
-                Event::Fault(index) => add_alarm(Disturbance::ScriptedFault.choice(index), Some(at)),
+                Event::Fault(index) => {
+                    add_alarm(Choice::Disturb { disturbance: Disturbance::ScriptedFault, number: index }, Some(at))
+                }
                 Event::Reclaim(task) => add_alarm(Choice::Expire { task }, None),
                 Event::Recover(agent) => add_alarm(Choice::Recover { agent }, None),
                 Event::Coordination(CoordinationEvent::NetworkChange) => {
-                    add_alarm(Disturbance::NetworkChange.choice(0), Some(at));
+                    add_alarm(Choice::Disturb { disturbance: Disturbance::NetworkChange, number: 0 }, Some(at));
                 }
                 Event::Coordination(CoordinationEvent::Delivery(slot)) => {
                     let Some(letter) = state.mechanisms.coordination.transport.letter(slot) else { continue };

@@ -4,10 +4,10 @@
 use std::fmt;
 
 use crate::simulation::Scenario;
-use crate::spec::{BoardPlacement, FailureSpec, Spec};
+use crate::spec::Spec;
 use crate::team::{
-    Agreement, ApiErrors, AssignmentRule, BatchSize, Consistency, Knowledge, LockHeld, LockOrder, Locking,
-    MessageOrder, Profile, QualityControl, Verification, VerifiedAt, VoteRule,
+    Agreement, ApiErrors, AssignmentRule, BatchSize, BoardPlacement, Consistency, FailureHandling, Knowledge, LockHeld,
+    LockOrder, Locking, MessageOrder, Profile, QualityControl, Verification, VerifiedAt, VoteRule,
 };
 
 /// The largest team that can be explored. With these limits, all pending events fit into the queue without a heap.
@@ -141,7 +141,7 @@ fn refuse_policy(policy: Consistency, refused: &mut Refusals) {
 
 /// Refuses the optional mechanisms that depend on time or chance.
 fn refuse_mechanisms(spec: &Spec<'_>, refused: &mut Refusals) {
-    let rules = &*spec.rules;
+    let rules = spec.rules;
     // These orders need the time of a message.
     match rules.network.order {
         MessageOrder::Causal => refused.add("network.order", "causal", "fifo or none", Some("fifo")),
@@ -174,8 +174,8 @@ fn refuse_mechanisms(spec: &Spec<'_>, refused: &mut Refusals) {
         refuse_mechanism("api_errors", Some("{}"));
     }
 
-    let FailureSpec { hedge, checkpoint, breaker, .. } = rules.failure;
-    if hedge.is_some() || checkpoint.every.is_some() || breaker.is_some() {
+    let FailureHandling { hedge, checkpoint, breaker, .. } = rules.failure;
+    if hedge.is_some() || checkpoint.is_some() || breaker.is_some() {
         refused.add("failure", "hedge, checkpoint or breaker", "detector, reassign and failover", Some("{}"));
     }
 

@@ -8,7 +8,6 @@ use crate::simulation::explorer::choice::{Allowance, Choice, FaultBudget};
 use crate::simulation::explorer::property::{Property, Situation, excluded_by};
 use crate::simulation::explorer::refusal::{UncoveredKey, refusals};
 use crate::simulation::explorer::world::World;
-use crate::spec::Spec;
 use crate::team::RunBy;
 use crate::workload::TaskId;
 
@@ -47,7 +46,7 @@ impl ExplorationBounds {
 /// Returns true if the scenario should be searched with an early time-out by default. That is so if agents send their
 /// own heartbeats, or if the protocol starts with a recurring timer, as an election does.
 fn relies_on_time_outs(scenario: &Scenario) -> bool {
-    if Spec::of(scenario).rules.failure.detector.is_some_and(|detector| detector.run_by == RunBy::Agents) {
+    if scenario.mechanisms.failure.detector.is_some_and(|detector| detector.run_by == RunBy::Agents) {
         return true;
     }
     if scenario.architecture.spec().handlers.is_none() || !refusals(scenario).is_empty() {

@@ -7,9 +7,7 @@
 use std::collections::BTreeSet;
 
 use crate::engine::Time;
-use crate::record::{
-    AddedIncident, Ending, Incident, IncidentKind, Observer, Sink, Start, TaskEvent, TaskEventKind, Wait, WaitCause,
-};
+use crate::record::{Ending, Incident, IncidentKind, Observer, Sink, Start, TaskEvent, TaskEventKind, Wait, WaitCause};
 use crate::simulation::event::{AttemptId, CoordinationEvent, Event, Timer};
 use crate::simulation::explorer::choice::{Allowance, Choice, Fault, ReplyContent};
 use crate::simulation::explorer::moves::{Move, Moves};
@@ -92,10 +90,7 @@ impl Observer for Transition {
 
     fn incident(&mut self, incident: &Incident) {
         self.incidents.push(*incident);
-        // An added incident only borrows its kind.
-        if AddedIncident::of(incident).is_none()
-            && let Some(situation) = Situation::of_incident(incident.kind)
-        {
+        if let Some(situation) = Situation::of_incident(incident.kind) {
             self.situations |= situation.bit();
         }
     }

@@ -7,7 +7,7 @@
 use std::num::NonZeroU32;
 
 use crate::engine::{IdSet, IdVec, Purpose, Sampler, Samplers, Time, key_of};
-use crate::record::{AddedIncident, Service};
+use crate::record::{Incident, IncidentKind, Service};
 use crate::simulation::api::{AttemptId, AttemptState, Context, Model, WorkedBy};
 use crate::workload::TaskId;
 
@@ -70,7 +70,8 @@ impl Escalations {
 
         if !self.escalated.contains(task) {
             self.escalated.insert(task);
-            cx.observer.incident(&AddedIncident::Escalation.incident(attempt.agent, Some(task), attempt.start));
+            cx.observer
+                .incident(&Incident::new(IncidentKind::Escalation, attempt.agent, attempt.start).about(Some(task)));
         }
         attempt.worked_by
     }

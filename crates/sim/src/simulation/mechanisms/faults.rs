@@ -65,7 +65,7 @@ fn draw_faults(cx: &mut Context<'_>, id: AttemptId, latency_us: f64) {
 
 /// Schedules the crashes that the scenario scripts.
 pub(crate) fn reset(cx: &mut Context<'_>) {
-    for (index, crash) in (0..).zip(&cx.model.rules().failure.crashes) {
+    for (index, crash) in (0..).zip(&cx.model.rules().crashes) {
         if (crash.agent as usize) < cx.model.agents() {
             cx.schedule_background(crash.at, Event::Fault(index));
         }

@@ -481,7 +481,10 @@ impl Mechanisms {
     /// Holds a reply while its agent resolves detected conflicts, if the agent's profile has a `conflict_cost`.
     #[inline(always)]
     fn resolve_conflicts(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
-        match cx.model.rules().extras_of(cx.world.attempts[id].agent).conflict_cost {
+        if self.history.is_none() {
+            return Continue(());
+        }
+        match cx.model.source(cx.world.attempts[id].agent).conflict_cost {
             Some(cost) => self.resolve_conflicts_at_cost(cx, id, cost),
             None => Continue(()),
         }

@@ -15,7 +15,7 @@ use crate::engine::{IdVec, Samplers, Time};
 use crate::record::WaitCause;
 use crate::scaling::shared_server::SharedServer;
 use crate::simulation::api::{AttemptId, Context, Gate, Hold, Model, Stage, WorkedBy};
-use crate::spec::ServerSpec;
+use crate::team::ServerSpec;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Phase {

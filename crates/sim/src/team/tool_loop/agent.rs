@@ -6,54 +6,51 @@
 use std::ops::AddAssign;
 
 use crate::engine::Dist;
-use crate::team::settings::settings;
 
-settings! {
-    /// Parameters of a coding agent. Numbers are means; times are in seconds and sizes in tokens.
-    #[derive(Clone, PartialEq)]
-    #[doc(hidden)]
-    pub struct ToolLoop {
-        /// Number of calls for a task whose duration and number of calls the scenario does not give.
-        pub calls: Dist,
-        /// Time of a call, apart from the time to write its output.
-        pub call_time: f64,
-        /// Speed at which the model writes output.
-        pub tokens_per_second: f64,
-        /// Output tokens of a call.
-        pub output: f64,
-        /// Tool time after a call.
-        pub tool_time: f64,
-        /// Variation of the time per call between tasks, as the sigma of a lognormal factor.
-        pub pace_spread: f64,
-        /// Variation of `calls` between runs, as the sigma of a lognormal factor that all tasks of a run share.
-        pub job_spread: f64,
-        /// Size of a fresh context, which is the input of the first call.
-        pub context: f64,
-        /// Tokens that each call adds to the context.
-        pub growth: f64,
-        /// Share of a fresh context that is already in the cache.
-        pub first_cached: f64,
-        /// Share of the previous input that a call does not find in the cache.
-        pub cache_miss: f64,
-        /// Share of the new input that is billed as plain input instead of a cache write.
-        pub uncached: f64,
-        /// Time from the sending of a call until its prompt expires from the cache.
-        pub cache_lifetime: f64,
-        /// Size above which a context is compacted. It is larger than `compact_to` and `context`.
-        pub compact_at: f64,
-        /// Size of a context after a compaction.
-        pub compact_to: f64,
-        /// Time of a compaction.
-        pub compact_time: f64,
-        /// Output tokens of a compaction.
-        pub compact_output: f64,
-        /// A context below this size is kept for the next task. Any other context is cleared.
-        pub keep_context: f64,
-        /// Extra calls that an agent with a fresh context needs to learn the state of a job that is under way.
-        pub orientation: f64,
-        /// The shortest prompt that the model caches; 0 if every context is long enough.
-        pub cache_min_tokens: f64,
-    }
+/// Parameters of a coding agent. Numbers are means; times are in seconds and sizes in tokens.
+#[derive(Clone, Debug, PartialEq)]
+#[doc(hidden)]
+pub struct ToolLoop {
+    /// Number of calls for a task whose duration and number of calls the scenario does not give.
+    pub calls: Dist,
+    /// Time of a call, apart from the time to write its output.
+    pub call_time: f64,
+    /// Speed at which the model writes output.
+    pub tokens_per_second: f64,
+    /// Output tokens of a call.
+    pub output: f64,
+    /// Tool time after a call.
+    pub tool_time: f64,
+    /// Variation of the time per call between tasks, as the sigma of a lognormal factor.
+    pub pace_spread: f64,
+    /// Variation of `calls` between runs, as the sigma of a lognormal factor that all tasks of a run share.
+    pub job_spread: f64,
+    /// Size of a fresh context, which is the input of the first call.
+    pub context: f64,
+    /// Tokens that each call adds to the context.
+    pub growth: f64,
+    /// Share of a fresh context that is already in the cache.
+    pub first_cached: f64,
+    /// Share of the previous input that a call does not find in the cache.
+    pub cache_miss: f64,
+    /// Share of the new input that is billed as plain input instead of a cache write.
+    pub uncached: f64,
+    /// Time from the sending of a call until its prompt expires from the cache.
+    pub cache_lifetime: f64,
+    /// Size above which a context is compacted. It is larger than `compact_to` and `context`.
+    pub compact_at: f64,
+    /// Size of a context after a compaction.
+    pub compact_to: f64,
+    /// Time of a compaction.
+    pub compact_time: f64,
+    /// Output tokens of a compaction.
+    pub compact_output: f64,
+    /// A context below this size is kept for the next task. Any other context is cleared.
+    pub keep_context: f64,
+    /// Extra calls that an agent with a fresh context needs to learn the state of a job that is under way.
+    pub orientation: f64,
+    /// The shortest prompt that the model caches; 0 if every context is long enough.
+    pub cache_min_tokens: f64,
 }
 
 impl Default for ToolLoop {

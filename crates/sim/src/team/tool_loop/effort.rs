@@ -5,22 +5,19 @@
 use std::collections::BTreeMap;
 
 use crate::engine::{Normals, Stream, math};
-use crate::team::settings::settings;
 use crate::team::tool_loop::agent::{LoopContext, ToolLoop};
 use crate::workload::{Task, TaskGraph};
 
-settings! {
-    /// The time or the number of calls that a task takes one agent that works alone.
-    #[derive(Clone, Copy, PartialEq)]
-    #[doc(hidden)]
-    pub struct Effort {
-        /// The stated time, if any.
-        pub seconds: Option<f64>,
-        /// The stated number of calls, if any.
-        pub calls: Option<f64>,
-        /// A factor on `seconds` and `calls`, or on the profile's calls if neither is stated.
-        pub scale: f64,
-    }
+/// The time or the number of calls that a task takes one agent that works alone.
+#[derive(Clone, Copy, Debug, PartialEq)]
+#[doc(hidden)]
+pub struct Effort {
+    /// The stated time, if any.
+    pub seconds: Option<f64>,
+    /// The stated number of calls, if any.
+    pub calls: Option<f64>,
+    /// A factor on `seconds` and `calls`, or on the profile's calls if neither is stated.
+    pub scale: f64,
 }
 
 impl Default for Effort {
@@ -65,20 +62,18 @@ impl Effort {
     }
 }
 
-settings! {
-    /// The efforts of the tasks of a workload.
-    #[derive(Clone, PartialEq)]
-    #[doc(hidden)]
-    pub struct Efforts {
-        /// The efforts of single tasks, by the key of the task. Empty unless some listed task states an effort.
-        pub listed: BTreeMap<u64, Effort>,
-        /// The effort of a task of mean size.
-        pub common: Effort,
-        /// Variation of stated efforts between runs, as the sigma of a lognormal factor that all tasks of a run share.
-        pub job_spread: f64,
-        /// Variation of each stated effort, as the sigma of a lognormal factor that is drawn for each task.
-        pub task_spread: f64,
-    }
+/// The efforts of the tasks of a workload.
+#[derive(Clone, Debug, PartialEq)]
+#[doc(hidden)]
+pub struct Efforts {
+    /// The efforts of single tasks, by the key of the task. Empty unless some listed task states an effort.
+    pub listed: BTreeMap<u64, Effort>,
+    /// The effort of a task of mean size.
+    pub common: Effort,
+    /// Variation of stated efforts between runs, as the sigma of a lognormal factor that all tasks of a run share.
+    pub job_spread: f64,
+    /// Variation of each stated effort, as the sigma of a lognormal factor that is drawn for each task.
+    pub task_spread: f64,
 }
 
 impl Default for Efforts {

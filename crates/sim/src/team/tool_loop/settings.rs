@@ -2,29 +2,26 @@
 
 use std::sync::Arc;
 
-use crate::team::settings::settings;
 use crate::team::tool_loop::agent::ToolLoop;
 use crate::team::tool_loop::effort::{Effort, Efforts};
 use crate::team::tool_loop::teamwork::{Setup, Teamwork};
 use crate::workload::{Task, TaskGraph};
 
-settings! {
-    /// The agents, the task efforts and the overheads of a team of coding agents.
-    #[derive(Clone, Default, PartialEq)]
-    #[doc(hidden)]
-    pub struct LoopSettings {
-        /// The parameters of each agent. There is at least one entry, and the last one also covers all further agents.
-        pub agents: Vec<Arc<ToolLoop>>,
-        /// The time or the number of calls that each task takes.
-        pub efforts: Arc<Efforts>,
-        /// How the agents work together. With `None`, the setup follows from whether the protocol has a lead.
-        pub setup: Option<Setup>,
-        /// The overheads of working together.
-        pub teamwork: Teamwork,
-        /// The seconds per call that stated task times assume. An agent with slower calls takes longer in proportion.
-        /// With `None`, the stated times hold for every agent.
-        pub pace: Option<f64>,
-    }
+/// The agents, the task efforts and the overheads of a team of coding agents.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[doc(hidden)]
+pub struct LoopSettings {
+    /// The parameters of each agent. There is at least one entry, and the last one also covers all further agents.
+    pub agents: Vec<Arc<ToolLoop>>,
+    /// The time or the number of calls that each task takes.
+    pub efforts: Arc<Efforts>,
+    /// How the agents work together. With `None`, the setup follows from whether the protocol has a lead.
+    pub setup: Option<Setup>,
+    /// The overheads of working together.
+    pub teamwork: Teamwork,
+    /// The seconds per call that stated task times assume. An agent with slower calls takes longer in proportion.
+    /// With `None`, the stated times hold for every agent.
+    pub pace: Option<f64>,
 }
 
 impl LoopSettings {

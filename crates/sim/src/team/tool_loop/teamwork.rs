@@ -4,7 +4,6 @@
 //! write sets are, from 0 for separate files to 1 for identical sets.
 
 use crate::engine::math;
-use crate::team::settings::settings;
 use crate::workload::{Task, TaskGraph};
 
 /// How several agents work together.
@@ -21,48 +20,46 @@ pub enum Setup {
     Teammates,
 }
 
-settings! {
-    /// The overheads of a team, as extra model calls and extra seconds. All setups use the same values.
-    #[derive(Clone, Copy, PartialEq)]
-    #[doc(hidden)]
-    pub struct Teamwork {
-        /// Calls to join a team, once for each agent.
-        pub join: f64,
-        /// Calls to talk about a concurrent task of another agent, at full overlap.
-        pub talk: f64,
-        /// Calls to integrate a concurrent task of another agent, as a share of that task's calls, at full overlap.
-        pub integrate: f64,
-        /// Calls to resolve one conflict.
-        pub resolve: f64,
-        /// Calls in which a lead studies and divides the job.
-        pub plan: f64,
-        /// Calls in which a teammate takes a task and reports on it.
-        pub report: f64,
-        /// True if workers integrate each other's tasks even under a lead.
-        pub all_integrate: bool,
-        /// Variation between runs of all the numbers of calls above, as the sigma of a lognormal factor.
-        pub spread: f64,
-        /// Seconds to start an agent in a worktree, including its first calls.
-        pub dispatch: f64,
-        /// Seconds that a lead needs to hand out the first task of a batch.
-        pub spawn: f64,
-        /// Seconds that a lead needs to hand out each further task of the batch.
-        pub spawn_next: f64,
-        /// Seconds for a lead to read the results of its subagents.
-        pub synthesis: f64,
-        /// The largest cached share of a subagent's first input. A subagent has a separate system prompt.
-        pub subagent_cached: f64,
-        /// The minimum share of the `talk` calls, which peers and teammates make even if their tasks do not overlap.
-        pub chatter: f64,
-        /// Conflict probability for each shared file.
-        pub file_conflict: f64,
-        /// Conflict probability of two tasks with identical write sets.
-        pub coupled_conflict: f64,
-        /// Conflict probability of two tasks if the write set of either is unknown.
-        pub unknown_conflict: f64,
-        /// Overlap of two tasks if the write set of either is unknown.
-        pub unknown_overlap: f64,
-    }
+/// The overheads of a team, as extra model calls and extra seconds. All setups use the same values.
+#[derive(Clone, Copy, Debug, PartialEq)]
+#[doc(hidden)]
+pub struct Teamwork {
+    /// Calls to join a team, once for each agent.
+    pub join: f64,
+    /// Calls to talk about a concurrent task of another agent, at full overlap.
+    pub talk: f64,
+    /// Calls to integrate a concurrent task of another agent, as a share of that task's calls, at full overlap.
+    pub integrate: f64,
+    /// Calls to resolve one conflict.
+    pub resolve: f64,
+    /// Calls in which a lead studies and divides the job.
+    pub plan: f64,
+    /// Calls in which a teammate takes a task and reports on it.
+    pub report: f64,
+    /// True if workers integrate each other's tasks even under a lead.
+    pub all_integrate: bool,
+    /// Variation between runs of all the numbers of calls above, as the sigma of a lognormal factor.
+    pub spread: f64,
+    /// Seconds to start an agent in a worktree, including its first calls.
+    pub dispatch: f64,
+    /// Seconds that a lead needs to hand out the first task of a batch.
+    pub spawn: f64,
+    /// Seconds that a lead needs to hand out each further task of the batch.
+    pub spawn_next: f64,
+    /// Seconds for a lead to read the results of its subagents.
+    pub synthesis: f64,
+    /// The largest cached share of a subagent's first input. A subagent has a separate system prompt.
+    pub subagent_cached: f64,
+    /// The minimum share of the `talk` calls, which peers and teammates make even if their tasks do not overlap.
+    pub chatter: f64,
+    /// Conflict probability for each shared file.
+    pub file_conflict: f64,
+    /// Conflict probability of two tasks with identical write sets.
+    pub coupled_conflict: f64,
+    /// Conflict probability of two tasks if the write set of either is unknown.
+    pub unknown_conflict: f64,
+    /// Overlap of two tasks if the write set of either is unknown.
+    pub unknown_overlap: f64,
 }
 
 impl Default for Teamwork {

@@ -166,7 +166,7 @@ impl Focus {
                 return None;
             }
             let runs_of_sweep = 0;
-            let load = row.load().or_else(|| {
+            let load = row.load.or_else(|| {
                 self.source.study((&sweep.axes, &row.axes), runs_of_sweep, |team| team.stream_load(&row.shares))
             });
             Some((row.digest.value(), load?))
@@ -179,7 +179,7 @@ impl Focus {
     pub fn with_all_overloads(&self, sweep: &SweepResult) -> Focus {
         let mut focus = self.with_overloads(sweep);
         if self.time() == TimeMetric::RequestP95 {
-            focus.loads.extend(sweep.rows.iter().filter_map(|row| Some((row.digest.value(), row.load()?))));
+            focus.loads.extend(sweep.rows.iter().filter_map(|row| Some((row.digest.value(), row.load?))));
         }
         focus
     }

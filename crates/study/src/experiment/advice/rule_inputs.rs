@@ -58,7 +58,7 @@ impl RuleInputs {
             money_cost: outcome.cost.map_or(0.0, |cost| cost.mean),
             quality_half_width: outcome.quality.half_width,
             named_metric,
-            batches: row.batch_means(),
+            batches: row.batch_means,
         }
     }
 

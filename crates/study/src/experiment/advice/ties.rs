@@ -168,7 +168,7 @@ impl TeamDecision {
 pub fn ties_in_time(row: &PointResult, fastest: &PointResult, time: TimeMetric) -> Option<bool> {
     let [team, fastest] = [row, fastest].map(|row| {
         let seconds = row.metric(time.name())?.mean;
-        Some(Contender::new(Candidate::new(row.agents, seconds, seconds, 0.0), Some(row.batch_means()?)))
+        Some(Contender::new(Candidate::new(row.agents, seconds, seconds, 0.0), Some(row.batch_means?)))
     });
     Some(!team?.is_surely_worse(&fastest?, Time, INDIFFERENCE))
 }

@@ -31,7 +31,7 @@ impl ArrivalRuns {
         };
         let needs_long_runs = bounded.iter().any(|&(metric, _)| is_steady_metric(metric) || metric == FAILED_REQUESTS);
         let long_runs = if needs_long_runs { point.settle_until(&mut row, budget, None, &is_decided) } else { None };
-        ArrivalRuns { load: row.load(), long_runs }
+        ArrivalRuns { load: row.load, long_runs }
     }
 
     /// Tests the bounds on a metric. Returns `None` if the usual runs of the point decide it.

@@ -96,7 +96,7 @@ impl<'a> ArrivalEdit<'a> {
             RequestPoint { file: self.file, settings, scenario },
         ];
         let rows = versions.map(RequestPoint::sampled_row);
-        let overload = compare_overload(rows.each_ref().map(PointResult::load));
+        let overload = compare_overload(rows.each_ref().map(|row| row.load));
         let [_, present] = versions;
         if overload.is_none() && !present.is_open_ended() {
             return None;

@@ -106,7 +106,7 @@ impl Grid {
         if !self.has_arrivals(file) {
             return 0;
         }
-        let loads = runner::map(&self.points, |point| self.inspect(file, point, |point| point.sampled_row().load())?);
+        let loads = runner::map(&self.points, |point| self.inspect(file, point, |point| point.sampled_row().load)?);
         loads.into_iter().flatten().filter(|load| load.is_overloaded).count()
     }
 

@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use crate::engine::{Digest, Dist, Time};
-use crate::experiment::baseline::settings_text::settings_texts;
+use crate::experiment::baseline::hashed_text::{policy_text, settings_texts};
 use crate::simulation::Scenario;
 use crate::spec::{DependencyCheck, GraphSource, Limits, Pacing, Spec};
 use crate::team::profile::{Batching, Fallibility, ReadingSpeed, SpreadOf, Tokens, Variation};
@@ -75,9 +75,10 @@ impl Identifier {
             consistency,
             dependency_check,
             resources,
-            rules: settings,
             limits,
             prices,
+            // Added by `settings_texts`.
+            rules: _,
             // Contained in `protocol`.
             architecture: _,
             architecture_name: _,
@@ -100,7 +101,7 @@ impl Identifier {
         for resource in resources {
             rules.resource(resource);
         }
-        for text in settings_texts(&settings) {
+        for text in settings_texts(scenario) {
             rules.text(&text);
         }
 
@@ -303,9 +304,12 @@ impl FingerprintBuilder {
             prices,
             learned_policy,
             learned: _,
+            // Added by `settings_texts`.
+            conflict_cost: _,
+            cache_min_tokens: _,
         } = profile;
 
-        // Added only if set, so that baselines from before this key existed keep their identity.
+        // Added only if set, so that the default does not affect the fingerprint.
         if let Some(Prices { input, cache_write, cached_input, output }) = *prices {
             self.reals([input, cache_write, cached_input, output]);
         }
@@ -337,9 +341,8 @@ impl FingerprintBuilder {
         self.real(*ahead);
         self.fallibility(fallibility);
 
-        // Debug output contains every figure of these tables to its last digit.
         if let Some(learned_policy) = learned_policy {
-            self.text(&format!("{learned_policy:?}"));
+            self.text(&policy_text(learned_policy));
         }
     }
 
@@ -364,7 +367,7 @@ impl FingerprintBuilder {
         self.number(u64::from(reads_dependencies));
         self.time(cache_lifetime);
         self.reals([verbosity, cached_share]);
-        // Added only if set, so that baselines from before this key existed keep their identity.
+        // Added only if set, so that the default does not affect the fingerprint.
         if per_artifact > 0 {
             self.text("per_artifact");
             self.number(u64::from(per_artifact));
@@ -415,7 +418,7 @@ impl FingerprintBuilder {
         if *half_crash > 0.0 || *duplicate_spawn > 0.0 {
             self.reals([*half_crash, *duplicate_spawn]);
         }
-        // Added only if set, so that baselines from before these keys existed keep their identity.
+        // Added only if set, so that the defaults of these keys do not affect the fingerprint.
         if *omission > 0.0 || *equivocation > 0.0 {
             self.reals([*omission, *equivocation]);
         }
@@ -444,7 +447,7 @@ impl FingerprintBuilder {
         });
 
         let Limits { rounds, time, tokens, cost, calls } = *limits;
-        // Existing baselines have `u64::MAX` here for a run without a time limit.
+        // `u64::MAX` stands for a run without a time limit.
         let time = if time < Time::LONGEST { time.as_us() } else { u64::MAX };
         for limit in [u64::from(rounds), time, tokens, calls] {
             self.number(limit);

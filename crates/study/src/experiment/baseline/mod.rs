@@ -29,6 +29,7 @@ mod earlier;
 pub mod file;
 mod file_references;
 pub mod grid;
+mod hashed_text;
 pub mod identity;
 mod law_claims;
 mod named_files;
@@ -44,7 +45,6 @@ mod rows;
 #[doc(hidden)]
 pub mod run;
 mod setting_edits;
-mod settings_text;
 mod successors;
 mod task_edit;
 mod terms;

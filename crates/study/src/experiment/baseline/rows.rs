@@ -103,6 +103,10 @@ impl TeamRuns {
             over_one_agent: false,
             laws: present.map_or(unknown_laws, |row| row.laws),
             digest: point.digest,
+            is_extrapolated: present.and_then(|row| row.is_extrapolated),
+            batch_means: present.and_then(|row| row.batch_means),
+            load: present.and_then(|row| row.load),
+            steadiness: present.and_then(|row| row.steadiness),
         };
 
         // With the present working times, an old baseline gets the present result of the test for a kappa.

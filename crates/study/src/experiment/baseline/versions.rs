@@ -15,7 +15,6 @@ use crate::record::{Ending, MAKESPAN_KEY};
 use crate::scaling::Welford;
 use crate::scenario::{RareStep, SampleSize};
 use crate::simulation::Scenario;
-use crate::spec::Spec;
 use crate::workload::{ExpectedStep, Script};
 
 /// By default, an undecided point gets at most this many times the runs that its rarest step needs.
@@ -304,7 +303,7 @@ impl Versions {
 }
 
 fn has_arrivals(scenario: &Scenario) -> bool {
-    Spec::of(scenario).rules.requests.as_ref().is_some_and(|load| load.interarrival > 0.0)
+    scenario.mechanisms.requests.as_ref().is_some_and(|load| load.interarrival > 0.0)
 }
 
 fn steps_of(script: &Script) -> &[ExpectedStep] {

@@ -113,7 +113,7 @@ fn common_prices(team: &Trial) -> Option<Prices> {
 /// Returns the latency of a worker's calls, unless a tool loop or a learned policy decides the time of a task instead.
 fn deciding_latency(team: &Trial, worker: usize) -> Option<&Latency> {
     let profile = &team.scenario.team[worker].profile;
-    let is_plain = profile.learned_policy.is_none() && team.rules.agent_model.tool_loops().is_none();
+    let is_plain = profile.learned_policy.is_none() && team.scenario.mechanisms.agent_model.tool_loops().is_none();
     is_plain.then_some(&profile.latency)
 }
 

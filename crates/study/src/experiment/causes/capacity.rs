@@ -10,9 +10,8 @@ use crate::experiment::causes::switches::Cause;
 use crate::experiment::causes::trial::Trial;
 use crate::scaling::shared_server::SharedServer;
 use crate::scaling::stats;
-use crate::spec::ServerSpec;
 use crate::team::provider::CountedTokens;
-use crate::team::{Allowed, Blocks, CountedUse, LimitScope, RateLimit, Renewal, Resource};
+use crate::team::{Allowed, Blocks, CountedUse, LimitScope, RateLimit, Renewal, Resource, ServerSpec};
 use crate::workload::ScriptStep;
 
 /// The most random jobs over which the shares of a workflow's steps are averaged.
@@ -171,7 +170,7 @@ impl Trial {
         let mut capacities = servers(self);
         capacities.extend(tool_slots(self));
         capacities.extend(self.scenario.resources.iter().filter_map(|resource| of_resource(self, resource)));
-        for (index, limit) in self.rules.provider.limits.iter().enumerate() {
+        for (index, limit) in self.scenario.mechanisms.provider.limits.iter().enumerate() {
             capacities.extend(allowances(self, index, limit));
         }
         capacities
@@ -183,7 +182,7 @@ fn slots(count: u32) -> SharedServer {
 }
 
 fn servers(team: &Trial) -> Vec<Capacity> {
-    let specs = &team.rules.servers;
+    let specs = &team.scenario.mechanisms.servers;
     let mut capacities = Vec::new();
     for (index, spec) in specs.iter().enumerate() {
         let serves = |model: Option<&str>| ServerSpec::serving(specs, model) == Some(index);
@@ -245,7 +244,7 @@ pub(super) fn allowances(team: &Trial, index: usize, limit: &RateLimit) -> Vec<C
     let last_call_s = shortest_call_seconds(team);
     let mut capacities = Vec::new();
     for (place, &Allowed { counts, amount, renewal }) in limit.allows.iter().enumerate() {
-        let counted = team.rules.provider.counting.get(index, place);
+        let counted = team.scenario.mechanisms.provider.counting.get(index, place);
         // A row does not say how much of its input was cached.
         let input = counted.input && (counted.cached || !may_cache(team));
         let tokens = (counts == CountedUse::Tokens).then_some(CountedTokens { input, ..counted });
@@ -271,7 +270,7 @@ fn may_cache(team: &Trial) -> bool {
 /// Returns true if a task is one model call and perhaps a tool, both of a known expected time.
 pub(super) fn has_plain_tasks(team: &Trial) -> bool {
     let is_learned = team.scenario.team.iter().any(|agent| agent.profile.learned_policy.is_some());
-    !is_learned && !team.is_workflow() && team.rules.agent_model.tool_loops().is_none()
+    !is_learned && !team.is_workflow() && team.scenario.mechanisms.agent_model.tool_loops().is_none()
 }
 
 fn mean_task_seconds(team: &Trial) -> Option<f64> {

@@ -198,7 +198,7 @@ impl Subject<'_> {
     /// loses to each cause, the largest first. The losses do not add up. A load of requests is not studied.
     pub(crate) fn gap_to_law(self, measured: f64, predicted: f64) -> Option<Vec<(Cause, f64)>> {
         let team = self.with(&[])?;
-        if team.rules.requests.is_some() {
+        if team.scenario.mechanisms.requests.is_some() {
             return None;
         }
         let is_stream = team.has_arrivals;

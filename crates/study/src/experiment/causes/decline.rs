@@ -104,7 +104,7 @@ impl Subject<'_> {
             Some(stated) => STATED_RUNS_FACTOR * stated,
             None => budget.take(self.spare_runs(events), variants, events)?,
         };
-        let has_person = sides[0].rules.hard_tasks.person.is_some();
+        let has_person = sides[0].scenario.mechanisms.hard_tasks.person.is_some();
         let mut study = DeclineStudy { sides, runs, samplers, log_decline: math::ln(ratio), unchanged: Vec::new() };
         study.unchanged = study.slowdowns_without(&[]);
         Some(DeclineCauses { causes: study.find_causes(causes), has_person })

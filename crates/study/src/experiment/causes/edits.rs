@@ -29,7 +29,7 @@ fn edit_teamwork(trial: &mut Trial, edit: impl FnOnce(&mut Teamwork)) {
 
 /// Returns true for coding agents that message each other whether or not their tasks overlap.
 fn always_sends_messages(trial: &Trial) -> bool {
-    match trial.rules.agent_model.tool_loops().and_then(|settings| settings.setup) {
+    match trial.scenario.mechanisms.agent_model.tool_loops().and_then(|settings| settings.setup) {
         Some(setup) => matches!(setup, Setup::Peers | Setup::Teammates),
         None => trial.has_lead(),
     }
@@ -81,14 +81,14 @@ pub(super) fn remove_conflicts(trial: &mut Trial) {
 
 pub(super) fn remove_crashes(trial: &mut Trial) {
     trial.edit_profiles(|profile| profile.fallibility.crash_rate = 0.0);
-    trial.rules.failure.crashes.clear();
+    trial.scenario.mechanisms.crashes.clear();
 }
 
 pub(super) fn remove_forgotten_claims(trial: &mut Trial) {
     trial.edit_profiles(|profile| profile.fallibility.orphan_rate = 0.0);
     edit_claiming_habits(trial, |habits| {
-        habits.orphan = 0.0;
-        habits.confusion = 0.0;
+        habits.reply.orphan = 0.0;
+        habits.reply.confusion = 0.0;
     });
 }
 
@@ -99,12 +99,12 @@ pub(super) fn remove_wasted_calls(trial: &mut Trial) {
         profile.fallibility.duplicate_spawn = 0.0;
     });
     trial.edit_profiles(|profile| profile.batching.ahead = 0.0);
-    edit_claiming_habits(trial, |habits| habits.ahead = 0.0);
+    edit_claiming_habits(trial, |habits| habits.reply.ahead = 0.0);
 }
 
 pub(super) fn remove_quotas(trial: &mut Trial) {
     remove_limits(trial, LimitKind::Windowed);
-    trial.rules.provider.quotas.clear();
+    trial.scenario.mechanisms.provider.quotas.clear();
 }
 
 pub(super) fn remove_cache_expiry(trial: &mut Trial) {
@@ -131,7 +131,7 @@ pub(super) fn remove_reading(trial: &mut Trial) {
 }
 
 pub(super) fn make_verification_instant(trial: &mut Trial) {
-    let Some(verification) = &mut trial.rules.quality.verification else { return };
+    let Some(verification) = &mut trial.scenario.mechanisms.quality.verification else { return };
     verification.cost = 0.0;
     // Waiting for a reviewer takes time too. Any single reviewer finds as many errors, so the author takes over.
     if !matches!(verification.by, Verifier::Panel(_)) {
@@ -140,7 +140,8 @@ pub(super) fn make_verification_instant(trial: &mut Trial) {
 }
 
 pub(super) fn remove_voting(trial: &mut Trial) {
-    trial.rules.agreement = Agreement { of: 1, vote: VoteRule::Majority, ..trial.rules.agreement };
+    trial.scenario.mechanisms.agreement =
+        Agreement { of: 1, vote: VoteRule::Majority, ..trial.scenario.mechanisms.agreement };
 }
 
 pub(super) fn remove_consensus(trial: &mut Trial) {
@@ -150,8 +151,8 @@ pub(super) fn remove_consensus(trial: &mut Trial) {
 }
 
 pub(super) fn remove_message_loss(trial: &mut Trial) {
-    trial.rules.network.loss = 0.0;
-    trial.rules.network.duplicate = 0.0;
+    trial.scenario.mechanisms.network.loss = 0.0;
+    trial.scenario.mechanisms.network.duplicate = 0.0;
     trial.edit_profiles(|profile| profile.fallibility.omission = 0.0);
 }
 
@@ -159,9 +160,9 @@ pub(super) fn remove_message_loss(trial: &mut Trial) {
 pub(super) fn remove_batching(trial: &mut Trial) {
     trial.edit_profiles(|profile| profile.batching = Batching { ahead: profile.batching.ahead, ..Batching::default() });
     trial.edit_habits(|habits| {
-        habits.batch_assigned = 0.0;
-        habits.batch_claiming = 0.0;
-        habits.widens = 0.0;
+        habits.reply.batch_assigned = 0.0;
+        habits.reply.batch_claiming = 0.0;
+        habits.reply.widens = 0.0;
     });
 }
 
@@ -178,12 +179,12 @@ pub(super) fn start_agents_at_once(trial: &mut Trial) {
 
 /// Makes the failure detector so patient that it does not suspect working agents.
 pub(super) fn remove_false_suspicions(trial: &mut Trial) {
-    let Some(detector) = &mut trial.rules.failure.detector else { return };
+    let Some(detector) = &mut trial.scenario.mechanisms.failure.detector else { return };
     detector.run_by = RunBy::Harness;
     let longest_interval = Time::from_secs(detector.timeout.as_secs() / HEARTBEATS_PER_TIMEOUT);
     detector.heartbeat = detector.heartbeat.min(longest_interval);
     // A slow network delays heartbeats too.
-    detector.timeout += Time::from_secs(TOLERATED_DELAYS * trial.rules.network.delay.mean());
+    detector.timeout += Time::from_secs(TOLERATED_DELAYS * trial.scenario.mechanisms.network.delay.mean());
 }
 
 pub(super) fn remove_specialisation(trial: &mut Trial) {
@@ -197,7 +198,7 @@ pub(super) fn remove_errors(trial: &mut Trial) {
         profile.fallibility.error_rate = 0.0;
         profile.fallibility.premature_completion = 0.0;
     });
-    trial.rules.agreement.difficulty = None;
+    trial.scenario.mechanisms.agreement.difficulty = None;
 }
 
 /// Edits habits that act only where agents claim tasks, so that they are not a cause in an assigned team.
@@ -213,10 +214,10 @@ pub(super) fn finish_remembered_claims(trial: &mut Trial) {
     let workers = trial.workers().len();
     edit_claiming_habits(trial, |habits| {
         // Keep only the unfinished claims that would be forgotten, and then make the agents forget all of those.
-        habits.unfinished *= habits.forgets(workers).min(1.0);
-        if habits.unfinished > 0.0 {
-            habits.orphan = 1.0;
-            habits.confusion = 0.0;
+        habits.reply.unfinished *= habits.forgets(workers).min(1.0);
+        if habits.reply.unfinished > 0.0 {
+            habits.reply.orphan = 1.0;
+            habits.reply.confusion = 0.0;
         }
     });
 }
@@ -226,9 +227,10 @@ pub(super) fn finish_remembered_claims(trial: &mut Trial) {
 pub(super) fn make_escalation_free(trial: &mut Trial) {
     let worker = trial.workers().start;
     let reference = Arc::clone(&trial.scenario.team[worker].profile);
-    let reference_loop = trial.rules.agent_model.tool_loops().map(|settings| Arc::new(settings.agent(worker).clone()));
+    let reference_loop =
+        trial.scenario.mechanisms.agent_model.tool_loops().map(|settings| Arc::new(settings.agent(worker).clone()));
 
-    let rules = &mut trial.rules.hard_tasks;
+    let rules = &mut trial.scenario.mechanisms.hard_tasks;
     if let Some(answer_time) = &mut rules.person {
         *answer_time = Dist::Constant(0.0);
     }
@@ -253,7 +255,7 @@ pub(super) enum LimitKind {
 
 /// Removes the limits of one kind. The rules for counting tokens refer to limits by index, so they are renumbered.
 pub(super) fn remove_limits(trial: &mut Trial, removed: LimitKind) {
-    let provider = &mut trial.rules.provider;
+    let provider = &mut trial.scenario.mechanisms.provider;
     let limits = std::mem::take(&mut provider.limits);
     let counting = &provider.counting;
     let mut renumbered = TokenCounting::default();
@@ -300,12 +302,13 @@ pub(super) fn make_lead_instant(trial: &mut Trial) {
 
 pub(super) fn make_messages_instant(trial: &mut Trial) {
     // Without delays, a protocol would finish before a scripted fault, and its messages would get the fault's blame.
-    let has_scripted_fault = !trial.rules.failure.crashes.is_empty() || !trial.rules.network.disruptions.is_empty();
+    let has_scripted_fault =
+        !trial.scenario.mechanisms.crashes.is_empty() || trial.scenario.mechanisms.network.is_disrupted();
     if has_scripted_fault && trial.scenario.architecture.spec().handlers.is_some() {
         return;
     }
 
-    trial.rules.network.delay = Dist::Constant(0.0);
+    trial.scenario.mechanisms.network.delay = Dist::Constant(0.0);
     if always_sends_messages(trial) {
         edit_teamwork(trial, |teamwork| {
             teamwork.report = 0.0;
@@ -331,9 +334,9 @@ pub(super) fn remove_fixed_assignment(trial: &mut Trial) {
     claim_freely(trial);
     // The faults of claiming would hide what the assignment costs.
     trial.edit_habits(|habits| {
-        habits.unfinished = 0.0;
-        habits.ahead = 0.0;
-        habits.batch_claiming = habits.batch_assigned;
+        habits.reply.unfinished = 0.0;
+        habits.reply.ahead = 0.0;
+        habits.reply.batch_claiming = habits.reply.batch_assigned;
     });
 }
 
@@ -341,8 +344,8 @@ pub(super) fn remove_fixed_assignment(trial: &mut Trial) {
 fn claim_freely(trial: &mut Trial) {
     let protocol = SelfClaim { pick: Pick::First, claims: Claims::AtDecision, reports: Reports::Nobody };
     trial.scenario.architecture = Arc::new(protocol);
-    if trial.rules.knowledge == Knowledge::MessagesOnly {
-        trial.rules.knowledge = Knowledge::Shared;
+    if trial.scenario.mechanisms.knowledge == Knowledge::MessagesOnly {
+        trial.scenario.mechanisms.knowledge = Knowledge::Shared;
     }
 }
 
@@ -370,11 +373,12 @@ pub(super) fn grant_claims_early(trial: &mut Trial) {
 
 pub(super) fn remove_rounds(trial: &mut Trial) {
     trial.scenario.pacing = Pacing::Async;
-    if trial.rules.knowledge == Knowledge::Round {
-        trial.rules.knowledge = Knowledge::Shared;
+    if trial.scenario.mechanisms.knowledge == Knowledge::Round {
+        trial.scenario.mechanisms.knowledge = Knowledge::Shared;
     }
     // A lead of subagents waits for all of them before it starts more.
-    let has_subagents = trial.rules.agent_model.tool_loops().is_some_and(|loops| loops.setup == Some(Setup::Subagents));
+    let has_subagents =
+        trial.scenario.mechanisms.agent_model.tool_loops().is_some_and(|loops| loops.setup == Some(Setup::Subagents));
     if trial.has_lead() && has_subagents {
         trial.scenario.architecture = Arc::new(LeadDynamic { deal: AssignmentRule::ToFree });
     }

@@ -33,7 +33,7 @@ pub struct LimitAmount {
 
 /// Returns the limits of a team. Lifted limits are left out.
 pub(super) fn of_team(team: &Trial) -> Vec<LimitOutline> {
-    let provider = &team.rules.provider;
+    let provider = &team.scenario.mechanisms.provider;
     let mut outlines = Vec::new();
     for (index, limit) in provider.limits.iter().enumerate() {
         for (place, &allowed) in limit.allows.iter().enumerate() {

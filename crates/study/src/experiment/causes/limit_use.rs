@@ -41,7 +41,7 @@ impl Subject<'_> {
     pub(crate) fn pacing(&self, row: &PointResult) -> Option<Pacing> {
         let team = self.with(&[])?;
         let mut pacing = Pacing { settings: Vec::new(), least_seconds: 0.0 };
-        for (index, limit) in team.rules.provider.limits.iter().enumerate() {
+        for (index, limit) in team.scenario.mechanisms.provider.limits.iter().enumerate() {
             pacing.add_limit(&team, index, limit, row);
         }
         (!pacing.settings.is_empty()).then_some(pacing)

@@ -37,7 +37,7 @@ const TASKS_PER_LONG_TIMEOUT: f64 = 4.0;
 
 /// Returns the key that sets when the team's prompt cache expires.
 fn cache_lifetime_key(team: &Trial) -> &'static str {
-    if team.rules.agent_model.tool_loops().is_some() {
+    if team.scenario.mechanisms.agent_model.tool_loops().is_some() {
         "team.profile.tool_loop.cache_lifetime"
     } else if team.is_workflow() && team.scenario.team[0].profile.tokens.cache_lifetime.is_none() {
         "workload.cache_lifetime"
@@ -68,7 +68,7 @@ pub(super) fn against(cause: &Cause, team: &Trial, goal: RemedyGoal) -> Vec<Stri
 /// Completes a candidate that changes the back-off, so that it does not also make the client ignore `Retry-After`.
 fn with_same_client(candidate: String, team: &Trial) -> String {
     let mut keys = candidate.split('+').filter_map(|setting| Some(setting.split_once('=')?.0));
-    match keys.find_map(|key| keeping_retry_after(key, &team.rules.provider)) {
+    match keys.find_map(|key| keeping_retry_after(key, &team.scenario.mechanisms.provider)) {
         Some((key, value)) => format!("{candidate}+{key}={value}"),
         None => candidate,
     }
@@ -80,7 +80,7 @@ fn never_shares_a_file(team: &Trial) -> bool {
     let scenario = &team.scenario;
     let tasks = scenario.graph.tasks();
     let are_files_known = scenario.graphs.is_none()
-        && team.rules.agent_model.tool_loops().is_none()
+        && team.scenario.mechanisms.agent_model.tool_loops().is_none()
         && scenario.team.iter().all(|agent| agent.profile.learned.is_none())
         && !tasks.iter().any(Task::unfolds);
     if !are_files_known || !team.has_exclusive_tasks() || scenario.consistency != Consistency::LastWriterWins {
@@ -116,14 +116,14 @@ fn usual_candidates(cause: &Cause, team: &Trial, goal: RemedyGoal) -> Vec<String
 
     let seconds = team.task_seconds(team.workers().start);
     let mean_task = seconds.iter().sum::<f64>() / seconds.len() as f64;
-    let has_loops = team.rules.agent_model.tool_loops().is_some();
+    let has_loops = team.scenario.mechanisms.agent_model.tool_loops().is_some();
     let leaderless = if has_loops { "architecture=worktrees" } else { "architecture=self_claim" };
 
     // Intervals and time-outs are scaled to the mean duration of a task.
     let checkpoint = format!("failure.checkpoint={}", round_time(mean_task / CHECKPOINTS_PER_TASK));
     let heartbeat = round_time(mean_task / HEARTBEATS_PER_TASK);
     let timeout = round_time(mean_task / TIMEOUTS_PER_TASK);
-    let enable_reassign = if team.rules.failure.reassign { "" } else { "+failure.reassign=true" };
+    let enable_reassign = if team.scenario.mechanisms.failure.reassign { "" } else { "+failure.reassign=true" };
     let reassign =
         format!("failure.detector.heartbeat={heartbeat}+failure.detector.timeout={timeout}{enable_reassign}");
     let lease = format!("team.profile.lease={}", round_time(TASKS_PER_LEASE * mean_task));
@@ -160,7 +160,7 @@ fn usual_candidates(cause: &Cause, team: &Trial, goal: RemedyGoal) -> Vec<String
         ("verification", _) => to_strings(&["verification.by=self", "verification.at=end"]),
         ("voting", _) => to_strings(&["agreement.of=1"]),
         ("escalation", _) => {
-            let rules = &team.rules.hard_tasks;
+            let rules = &team.scenario.mechanisms.hard_tasks;
             vec![format!("escalation.after={}", rules.after + 1), format!("escalation.people={}", rules.people + 1)]
         }
         ("partition", _) => to_strings(&[&reassign, "network.board=available"]),
@@ -184,7 +184,7 @@ fn usual_candidates(cause: &Cause, team: &Trial, goal: RemedyGoal) -> Vec<String
 }
 
 fn doubled_quotas(team: &Trial) -> Vec<String> {
-    let quotas = team.rules.provider.quotas.iter().enumerate();
+    let quotas = team.scenario.mechanisms.provider.quotas.iter().enumerate();
     quotas.map(|(index, quota)| format!("quotas[{index}].cost={}", 2.0 * quota.cost)).collect()
 }
 
@@ -192,7 +192,7 @@ fn doubled_quotas(team: &Trial) -> Vec<String> {
 /// another item states gives a candidate that is invalid or does not help.
 fn doubled_windows(team: &Trial) -> Vec<String> {
     let mut candidates = Vec::new();
-    for allowed in team.rules.provider.limits.iter().flat_map(|limit| &limit.allows) {
+    for allowed in team.scenario.mechanisms.provider.limits.iter().flat_map(|limit| &limit.allows) {
         for (key, counts, every) in WINDOW_KEYS {
             if allowed.counts == counts && allowed.renewal == (Renewal::Window { every }) {
                 candidates.push(format!("rate_limits[0].{key}={}", allowed.amount.saturating_mul(2)));
@@ -204,7 +204,7 @@ fn doubled_windows(team: &Trial) -> Vec<String> {
 
 fn doubled_server_slots(team: &Trial) -> Vec<String> {
     let mut candidates = Vec::new();
-    for (index, shared) in team.rules.servers.iter().enumerate() {
+    for (index, shared) in team.scenario.mechanisms.servers.iter().enumerate() {
         if let Some(slots) = shared.server.slots {
             candidates.push(format!("servers[{index}].slots={}", 2 * slots));
         }
@@ -275,13 +275,13 @@ fn shorter_timeout(team: &Trial) -> Option<String> {
     // Round up to a multiple of five seconds.
     let seconds = (slowest / 5.0).ceil() * 5.0;
 
-    let errors = &team.rules.provider.errors;
+    let errors = &team.scenario.mechanisms.provider.errors;
     (errors.timeout_rate > 0.0 && seconds < errors.timeout.as_secs()).then(|| format!("api_errors.timeout={seconds}s"))
 }
 
 /// Estimates the duration of an agent's slowest model calls.
 fn slow_call_seconds(team: &Trial, agent: usize) -> f64 {
-    if team.rules.agent_model.tool_loops().is_some() {
+    if team.scenario.mechanisms.agent_model.tool_loops().is_some() {
         return SLOW_LOOP_CALL;
     }
 
@@ -294,7 +294,8 @@ fn slow_call_seconds(team: &Trial, agent: usize) -> f64 {
 
 /// Returns other team sizes, which are tried if nothing else helps.
 pub(super) fn team_sizes(team: &Trial, root: &Node) -> Vec<String> {
-    let agents = team.rules.requests.as_ref().map_or(team.scenario.team.len(), |pool| pool.slots as usize);
+    let agents =
+        team.scenario.mechanisms.requests.as_ref().map_or(team.scenario.team.len(), |pool| pool.slots as usize);
     let mut sizes = vec![agents.div_ceil(2)];
     if !lacks_profile_for_more_agents(root) {
         sizes.push(agents + agents.div_ceil(2));
@@ -338,14 +339,14 @@ fn for_resource(cause: &Cause, team: &Trial) -> Vec<String> {
 
 /// Returns the candidates against rate limits: first waiting instead of retrying, then doubling each limit.
 fn for_rate_limits(team: &Trial) -> Vec<String> {
-    let limits = &team.rules.provider.limits;
+    let limits = &team.scenario.mechanisms.provider.limits;
     let mut candidates: Vec<String> =
         (0..limits.len()).map(|index| format!("rate_limits[{index}].when_limited=wait")).collect();
 
     for (index, limit) in limits.iter().enumerate() {
         for (place, allowed) in limit.allows.iter().enumerate() {
             let Allowed { counts, amount, renewal: Renewal::Bucket { .. } } = allowed else { continue };
-            let counted = team.rules.provider.counting.get(index, place);
+            let counted = team.scenario.mechanisms.provider.counting.get(index, place);
             let key = match counts {
                 CountedUse::Requests => "requests",
                 CountedUse::Tokens if counted.input && counted.output => "tokens",

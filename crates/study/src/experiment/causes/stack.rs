@@ -324,7 +324,7 @@ impl StackStudy {
     /// Sets up the study, and returns it with the variants of the largest team.
     fn new(largest: Subject<'_>) -> Option<(StackStudy, TeamVariants)> {
         let team = largest.with(&[])?;
-        let serves_requests = team.rules.requests.is_some();
+        let serves_requests = team.scenario.mechanisms.requests.is_some();
         if serves_requests || !largest.can_afford(&team, MIN_AFFORDABLE_RUNS) {
             return None;
         }

@@ -74,7 +74,7 @@ fn shortest_stream(team: &Trial) -> usize {
 /// Returns the tasks per minute that a team sustains if nothing but the time of its workers limits it. `shares` says how
 /// it spent its time. Returns `None` if it did anything but work and wait for tasks, or if it shares a resource.
 fn capacity_of_workers(team: &Trial, shares: &TimeShares) -> Option<f64> {
-    let rules = &team.rules;
+    let rules = &team.scenario.mechanisms;
     let only_works = shares.part("work") + shares.cause("none") > 1.0 - ROUNDING;
     let has_limits = !rules.provider.limits.is_empty() || !rules.provider.quotas.is_empty();
     let shares_resources = has_limits || !rules.servers.is_empty() || !team.scenario.resources.is_empty();

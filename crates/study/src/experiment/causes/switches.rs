@@ -61,23 +61,27 @@ static KINDS: &[CauseKind] = &[
     }),
     kind("forgotten_claims", "forgotten claims", "without them", remove_forgotten_claims),
     kind("unfinished_claims", "claims that wait for the next reply", "without them", finish_remembered_claims),
-    kind("fixes", "fixes after failed tests", "without them", |trial| trial.edit_habits(|habits| habits.fixes = 0.0)),
+    kind("fixes", "fixes after failed tests", "without them", |trial| {
+        trial.edit_habits(|habits| habits.reply.fixes = 0.0)
+    }),
     // In some runs, claiming, writing and completing a task each take a call of their own.
     kind("small_steps", "three calls per task", "without such small steps", |trial| {
-        trial.edit_habits(|habits| habits.micro = 0.0);
+        trial.edit_habits(|habits| habits.reply.micro = 0.0);
     }),
     kind_with_article!("reply_limit", "limit on a reply", "without it", |trial| {
         trial.edit_habits(|habits| habits.call.longest_s = 0.0);
     }),
-    kind("helper_files", "helper files", "without them", |trial| trial.edit_habits(|habits| habits.helpers = 0.0)),
+    kind("helper_files", "helper files", "without them", |trial| {
+        trial.edit_habits(|habits| habits.reply.helpers = 0.0)
+    }),
     kind("wasted_calls", "calls without effect", "without them", remove_wasted_calls),
     kind("provider_errors", "provider errors", "without them", |trial| {
-        trial.rules.provider.errors = ApiErrors::default();
+        trial.scenario.mechanisms.provider.errors = ApiErrors::default();
     }),
     kind_with_article!("rate_limit", "rate limit", "without it", |trial| remove_limits(trial, LimitKind::Rate)),
     kind_with_article!("quota", "quota", "without it", remove_quotas),
     kind_with_article!("model_server", "shared model server", "if every call had the server to itself", |trial| {
-        trial.rules.servers.clear();
+        trial.scenario.mechanisms.servers.clear();
     }),
     kind("tool_slots", "waiting for a slot of a tool", "with enough slots", work::lift_tool_slots),
     kind("request_slots", "waiting for a free worker", "with enough workers", work::lift_request_slots),
@@ -87,7 +91,10 @@ static KINDS: &[CauseKind] = &[
     kind("verification", "verification", "if verification took no time", make_verification_instant),
     kind("voting", "voting", "with one answer per task", remove_voting),
     kind("consensus", "reaching consensus", "if agents claimed tasks without it", remove_consensus),
-    kind_with_article!("partition", "network partition", "without it", |trial| trial.rules.network.disruptions.clear()),
+    kind_with_article!("partition", "network partition", "without it", |trial| {
+        trial.scenario.mechanisms.network.partitions.clear();
+        trial.scenario.mechanisms.network.cuts.clear();
+    }),
     kind("message_loss", "lost and repeated messages", "without them", remove_message_loss),
     kind("liars", "lying agents", "without them", |trial| {
         trial.edit_profiles(|profile| profile.fallibility.equivocation = 0.0);
@@ -95,7 +102,7 @@ static KINDS: &[CauseKind] = &[
     kind_with_article!("lead", "lead", "if the lead's calls took no time", make_lead_instant),
     kind("messages", "messages", "if they cost nothing", make_messages_instant),
     kind("stale_board", "stale copies of the board", "with a current board", |trial| {
-        trial.rules.knowledge = Knowledge::Shared;
+        trial.scenario.mechanisms.knowledge = Knowledge::Shared;
     }),
     kind("late_claims", "agents that pick the same task", "if claims were granted at once", grant_claims_early),
     kind_with_article!(
@@ -108,12 +115,12 @@ static KINDS: &[CauseKind] = &[
     kind("batching", "several tasks per call", "with one task per call", remove_batching),
     kind("dispatch", "starting agents", "if they started at once", start_agents_at_once),
     kind("checkpoints", "checkpoints", "if they took no time", |trial| {
-        trial.rules.failure.checkpoint.cost = Time::ZERO;
+        trial.scenario.mechanisms.failure.checkpoint_cost = Time::ZERO;
     }),
     kind_with_article!("circuit_breaker", "circuit breaker", "without its pauses", |trial| {
-        trial.rules.failure.breaker = None;
+        trial.scenario.mechanisms.failure.breaker = None;
     }),
-    kind("hedging", "second attempts", "without hedging", |trial| trial.rules.failure.hedge = None),
+    kind("hedging", "second attempts", "without hedging", |trial| trial.scenario.mechanisms.failure.hedge = None),
     kind("false_suspicions", "false suspicions", "if working agents were never suspected", remove_false_suspicions),
     kind("slow_member", "slow team members", "at the speed of the faster ones", speed_up_slow_members),
     kind("fast_member", "faster team members", "at the speed of the baseline", slow_down_fast_members),

@@ -251,7 +251,7 @@ impl Subject<'_> {
     /// slower, if too few runs finish, or if the job is too large or a load of requests.
     pub fn divide_gap(self, other: Subject<'_>, runs: u64) -> Option<TeamGap> {
         let sides = [self.with(&[])?, other.with(&[])?];
-        if sides.iter().any(|side| side.rules.requests.is_some()) {
+        if sides.iter().any(|side| side.scenario.mechanisms.requests.is_some()) {
             return None;
         }
         let is_plain_job = sides.iter().all(|side| !side.has_arrivals && !side.is_workflow());

@@ -33,19 +33,20 @@ impl Subject<'_> {
         Some(JobRoom {
             width,
             has_serial_tasks: width < team.scenario.graph.len() as u64,
-            needs_one_agent_per_task: team.has_exclusive_tasks() && team.rules.quality.verification.is_none(),
+            needs_one_agent_per_task: team.has_exclusive_tasks()
+                && team.scenario.mechanisms.quality.verification.is_none(),
         })
     }
 
     /// Returns `None` if the team already has a rate limit, or if a task is not one call.
     pub(crate) fn provider_use(&self) -> Option<ProviderUse> {
         let team = self.with(&[])?;
-        if !has_plain_tasks(&team) || !team.rules.provider.limits.is_empty() {
+        if !has_plain_tasks(&team) || !team.scenario.mechanisms.provider.limits.is_empty() {
             return None;
         }
         Some(ProviderUse {
             has_growing_histories: team.scenario.team.iter().any(|agent| agent.profile.tokens.history_limit > 0),
-            shares_server: !team.rules.servers.is_empty(),
+            shares_server: !team.scenario.mechanisms.servers.is_empty(),
         })
     }
 
@@ -53,7 +54,7 @@ impl Subject<'_> {
     /// calls, or if an axis decides that.
     pub fn waiting_client(&self) -> Option<Vec<String>> {
         let team = self.with(&[])?;
-        let limits = team.rules.provider.limits.iter().enumerate();
+        let limits = team.scenario.mechanisms.provider.limits.iter().enumerate();
         let refusing = limits.filter(|(_, limit)| limit.when_limited == WhenLimited::Error);
         let paths: Vec<String> = refusing.map(|(index, _)| format!("rate_limits[{index}].when_limited")).collect();
 

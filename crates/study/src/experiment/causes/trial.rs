@@ -9,14 +9,14 @@ use std::sync::Arc;
 use crate::engine::{Samplers, Time};
 use crate::experiment::WorkBounds;
 use crate::experiment::replication::{measure_each_run, runner};
-use crate::record::{AddedMetric, Ending, IncidentKind, Metrics};
+use crate::record::{Ending, IncidentKind, Metrics};
 use crate::scaling::Interval;
 use crate::scaling::stats::{mean, paired_difference, paired_ratio};
 use crate::scenario::{Node, ScenarioFile, is_within};
 use crate::simulation::Scenario;
-use crate::spec::{AgentModel, BoardPlacement, GraphSource, Rules, Spec};
+use crate::spec::{GraphSource, Spec};
 use crate::team::tool_loop::{LoopSettings, ToolLoop};
-use crate::team::{Agent, Claims, Habits, Profile};
+use crate::team::{Agent, AgentModel, BoardPlacement, Claims, Habits, Profile};
 use crate::workload::TaskGraph;
 
 /// A variant may make this many calls for each event of the longest typical run, plus `MAX_CALLS_PER_TASK`.
@@ -28,11 +28,10 @@ const EVENTS_PER_ATTEMPT: u32 = 3;
 /// A row is repeated with at most this many runs. More would not change a figure that a report shows.
 pub(super) const MOST_RUNS: u64 = 10_000;
 
-/// A scenario with its rules in editable form.
+/// A scenario that the search for causes edits and runs.
 #[derive(Clone)]
 pub(crate) struct Trial {
     pub(crate) scenario: Scenario,
-    pub(crate) rules: Rules,
     /// True if requests, or most of the tasks, arrive during the run. Runs are then compared by their response time.
     pub(super) has_arrivals: bool,
     /// The index of the member that a speedup is measured against. Other members count as slow or fast relative to it.
@@ -98,14 +97,13 @@ impl Trial {
     }
 
     pub(crate) fn new(scenario: Scenario) -> Trial {
-        let rules = Arc::unwrap_or_clone(Spec::of(&scenario).rules);
         let tasks = scenario.graph.tasks();
         let late_tasks = tasks.iter().filter(|task| task.release > Time::ZERO).count();
         // The workload counts as a stream if most tasks arrive after the start.
         let is_stream = 2 * late_tasks > tasks.len();
         let is_workflow = scenario.graph.script().is_some();
-        let has_arrivals = if is_workflow { rules.requests.is_some() } else { is_stream };
-        Trial { scenario, rules, has_arrivals, baseline_member: None }
+        let has_arrivals = if is_workflow { scenario.mechanisms.requests.is_some() } else { is_stream };
+        Trial { scenario, has_arrivals, baseline_member: None }
     }
 
     /// Prepares the team for a comparison of its speedup over `baseline` with a scaling law.
@@ -140,7 +138,7 @@ impl Trial {
             && edited.pacing == former.pacing
             && edited.consistency == former.consistency
             && edited.resources == former.resources
-            && self.rules == original.rules;
+            && edited.mechanisms == former.mechanisms;
         !is_unchanged
     }
 
@@ -157,7 +155,7 @@ impl Trial {
             && ours.consistency == theirs.consistency
             && ours.dependency_check == theirs.dependency_check
             && ours.resources == theirs.resources
-            && self.rules == other.rules
+            && ours.mechanisms == theirs.mechanisms
     }
 
     pub(super) fn is_workflow(&self) -> bool {
@@ -178,15 +176,16 @@ impl Trial {
         let protocol = self.scenario.architecture.spec();
         let has_one_owner = protocol.claims == Claims::AtDecision || protocol.assigned.is_some() || protocol.has_lead;
 
-        let failure = &self.rules.failure;
-        let has_second_attempts = self.rules.agreement.of > 1 || failure.hedge.is_some() || failure.reassign;
+        let failure = &self.scenario.mechanisms.failure;
+        let has_second_attempts =
+            self.scenario.mechanisms.agreement.of > 1 || failure.hedge.is_some() || failure.reassign;
         let mut profiles = self.scenario.team.iter().map(|agent| &agent.profile);
         let has_unruly_agents =
             profiles.any(|profile| profile.learned_policy.is_some() || profile.fallibility.duplicate_spawn > 0.0);
 
         // Each side of a split network grants its own claims.
-        let network = &self.rules.network;
-        let has_split_board = network.board == BoardPlacement::Available && !network.disruptions.is_empty();
+        let network = &self.scenario.mechanisms.network;
+        let has_split_board = network.board == BoardPlacement::Available && network.is_disrupted();
         has_one_owner && !has_second_attempts && !has_unruly_agents && !has_split_board
     }
 
@@ -201,7 +200,7 @@ impl Trial {
     pub(super) fn task_seconds(&self, agent: usize) -> Vec<f64> {
         let graph = &self.scenario.graph;
         let expected = self.scenario.team[agent].profile.expected_seconds_of(graph.reference_size());
-        let seconds = graph.tasks().iter().map(|task| match self.rules.agent_model.tool_loops() {
+        let seconds = graph.tasks().iter().map(|task| match self.scenario.mechanisms.agent_model.tool_loops() {
             Some(loops) => loops.effort(task, graph, loops.agent(agent)).mean_seconds(loops.agent(agent)),
             None => expected(task),
         });
@@ -210,7 +209,10 @@ impl Trial {
 
     /// Edits all profiles, including that of escalated tasks.
     pub(super) fn edit_profiles(&mut self, edit: impl Fn(&mut Profile)) {
-        edit_shared(self.scenario.team.iter_mut().map(profile_of).chain(&mut self.rules.hard_tasks.stronger), edit);
+        edit_shared(
+            self.scenario.team.iter_mut().map(profile_of).chain(&mut self.scenario.mechanisms.hard_tasks.stronger),
+            edit,
+        );
     }
 
     /// Keeps the tokens of the board as they were before the job got `factor` times as many tasks. A longer board would
@@ -231,7 +233,7 @@ impl Trial {
 
     /// Edits the settings of coding agents, if the team has them.
     pub(super) fn edit_loop_settings(&mut self, edit: impl FnOnce(&mut LoopSettings)) {
-        if let AgentModel::ToolLoop(settings) = &mut self.rules.agent_model {
+        if let AgentModel::ToolLoop(settings) = &mut self.scenario.mechanisms.agent_model {
             edit(Arc::make_mut(settings));
         }
     }
@@ -239,7 +241,7 @@ impl Trial {
     /// Edits the tool loop of each coding agent, including the agent that takes escalated tasks.
     pub(super) fn edit_loops(&mut self, edit: impl Fn(&mut ToolLoop)) {
         self.edit_loop_settings(|settings| edit_shared(settings.agents.iter_mut(), &edit));
-        edit_shared(self.rules.hard_tasks.stronger_loop.iter_mut(), &edit);
+        edit_shared(self.scenario.mechanisms.hard_tasks.stronger_loop.iter_mut(), &edit);
     }
 
     /// Edits the work of every replication.
@@ -254,7 +256,7 @@ impl Trial {
     /// Cuts off runs that are far longer than the `typical_runs`, because a variant whose calls take no time can spin
     /// forever. Does nothing for coding agents.
     pub(super) fn limit_calls(&mut self, typical_runs: &[TrialRun]) {
-        if self.rules.agent_model.tool_loops().is_some() {
+        if self.scenario.mechanisms.agent_model.tool_loops().is_some() {
             return;
         }
 
@@ -287,10 +289,10 @@ impl Trial {
         read: impl Fn(&Metrics) -> T + Sync,
     ) -> Vec<T> {
         let edited_pool;
-        let mut spec = Spec { rules: Arc::new(self.rules.clone()), ..Spec::of(&self.scenario) };
+        let mut spec = Spec::of(&self.scenario);
         // A workflow's pool consists of copies of the first agent, so it must follow an edit of that agent.
         let first_agent = &self.scenario.team[0];
-        if self.rules.pool().is_some() && !Arc::ptr_eq(&first_agent.profile, &spec.team[0].profile) {
+        if self.scenario.mechanisms.pool().is_some() && !Arc::ptr_eq(&first_agent.profile, &spec.team[0].profile) {
             edited_pool = vec![first_agent.clone(); spec.team.len()];
             spec.team = &edited_pool;
         }
@@ -310,8 +312,8 @@ impl Trial {
     /// Returns the time by which runs are compared: the 95th percentile of the times of requests, the response time of
     /// a stream, or else the makespan.
     fn compared_seconds(&self, run: &Metrics) -> f64 {
-        if self.rules.requests.is_some() {
-            f64::from(run.incidents.added(AddedMetric::RequestP95Ms)) / 1e3
+        if self.scenario.mechanisms.requests.is_some() {
+            f64::from(run.request_p95_ms) / 1e3
         } else if self.has_arrivals {
             run.response_s
         } else {
@@ -321,15 +323,15 @@ impl Trial {
 
     fn summarize_run(&self, run: &Metrics, has_prices: bool) -> TrialRun {
         // The calls of a coding agent are computed in bulk, so its attempts measure the work of the simulator better.
-        let steps = if self.rules.agent_model.tool_loops().is_some() {
+        let steps = if self.scenario.mechanisms.agent_model.tool_loops().is_some() {
             EVENTS_PER_ATTEMPT * run.attempts
         } else {
             run.llm_calls
         };
         let tokens = (run.input_tokens + run.output_tokens) as f64;
         let is_complete = run.ending == Ending::Completed;
-        let requests = f64::from(run.incidents.added(AddedMetric::Requests)).max(1.0);
-        let answered_share = 1.0 - f64::from(run.incidents.added(AddedMetric::FailedRequests)) / requests;
+        let requests = f64::from(run.requests).max(1.0);
+        let answered_share = 1.0 - f64::from(run.failed_requests) / requests;
         TrialRun {
             is_complete,
             finished: if is_complete { answered_share } else { 0.0 },

@@ -25,14 +25,14 @@ fn has_tuned_value(kind: &str, profile: &Profile) -> bool {
 /// Returns the values of the habits that the switch of a cause turns off.
 fn values_behind(kind: &str, habits: &Habits) -> Vec<f64> {
     match kind {
-        "batching" => vec![habits.batch_assigned, habits.batch_claiming, habits.widens],
-        "fixes" => vec![habits.fixes],
-        "forgotten_claims" => vec![habits.orphan, habits.confusion],
-        "helper_files" => vec![habits.helpers],
+        "batching" => vec![habits.reply.batch_assigned, habits.reply.batch_claiming, habits.reply.widens],
+        "fixes" => vec![habits.reply.fixes],
+        "forgotten_claims" => vec![habits.reply.orphan, habits.reply.confusion],
+        "helper_files" => vec![habits.reply.helpers],
         "reply_limit" => vec![habits.call.longest_s],
-        "small_steps" => vec![habits.micro],
-        "unfinished_claims" => vec![habits.unfinished],
-        "wasted_calls" => vec![habits.ahead],
+        "small_steps" => vec![habits.reply.micro],
+        "unfinished_claims" => vec![habits.reply.unfinished],
+        "wasted_calls" => vec![habits.reply.ahead],
         _ => Vec::new(),
     }
 }

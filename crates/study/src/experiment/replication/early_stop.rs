@@ -15,8 +15,8 @@ use crate::scaling::Welford;
 use crate::scaling::stats::t95;
 use crate::scenario::ScenarioFile;
 use crate::simulation::Scenario;
-use crate::spec::{Limits, Rules, Spec};
-use crate::team::{ApiErrors, Batching, Fallibility, Profile, Renewal};
+use crate::spec::{Limits, Spec};
+use crate::team::{ApiErrors, Batching, Fallibility, Mechanisms, Profile, Renewal};
 
 /// The 95 % intervals of the mean time and cost must be within this share of the means.
 pub const PRECISION: f64 = 0.01;
@@ -153,20 +153,22 @@ fn has_no_rare_events(spec: &Spec<'_>) -> bool {
     !(repeats_calls && has_window)
         && has_only_caps
         && has_only_errors_and_conflicts(&agent.profile)
-        && has_only_provider_limits(&spec.rules)
+        && has_only_provider_limits(spec.rules)
         && spec.limits == Limits::generous(spec.graph.len())
         && is_plain_batch(spec)
 }
 
 fn has_only_errors_and_conflicts(profile: &Profile) -> bool {
     let other_faults = Fallibility { error_rate: 0.0, conflict_probability: 0.0, ..profile.fallibility.clone() };
-    other_faults == Fallibility::default() && profile.batching == Batching::default() && profile.learned.is_none()
+    other_faults == Fallibility::default()
+        && profile.batching == Batching::default()
+        && profile.learned_policy.is_none()
+        && profile.learned.is_none()
 }
 
 /// Returns true if the only rules are the provider's limits, and how the client deals with them.
-fn has_only_provider_limits(rules: &Rules) -> bool {
-    let of_provider =
-        Rules { provider: rules.provider.clone(), profile_extras: rules.profile_extras.clone(), ..Rules::default() };
+fn has_only_provider_limits(rules: &Mechanisms) -> bool {
+    let of_provider = Mechanisms { provider: rules.provider.clone(), ..Mechanisms::default() };
     *rules == of_provider && rules.provider.errors == ApiErrors::default() && rules.provider.quotas.is_empty()
 }
 

@@ -7,9 +7,10 @@
 use crate::engine::Time;
 use crate::record::{Ending, IncidentKind, Metrics};
 use crate::simulation::{DependencyCheck, Pacing};
-use crate::spec::{Rules, Spec};
+use crate::spec::Spec;
 use crate::team::{
-    Agent, Batching, Consistency, Fallibility, Latency, LimitScope, Profile, Role, Tokens, Variation, WhenLimited,
+    Agent, Batching, Consistency, Fallibility, Latency, LimitScope, Mechanisms, Profile, Role, Tokens, Variation,
+    WhenLimited,
 };
 use crate::workload::{Task, TaskGraph};
 
@@ -40,7 +41,7 @@ pub(super) fn has_identical_runs(spec: &Spec<'_>) -> bool {
 /// Returns true if all runs are the same, provided that one of them completes without a refused call.
 fn has_identical_runs_unless_refused(spec: &Spec<'_>) -> bool {
     let has_constant_agents = spec.team.first().is_some_and(|agent| is_constant(&agent.profile));
-    has_constant_agents && spec.resources.is_empty() && has_only_refusing_limits(&spec.rules) && is_plain_batch(spec)
+    has_constant_agents && spec.resources.is_empty() && has_only_refusing_limits(spec.rules) && is_plain_batch(spec)
 }
 
 /// Returns true for equal agents that work on equal tasks without any coordination. Rules and resources are not examined.
@@ -57,8 +58,8 @@ pub(super) fn is_plain_batch(spec: &Spec<'_>) -> bool {
 
 /// Returns true if the only rules, if any, are rate limits that the whole team shares and that refuse calls. Such a
 /// limit sees the same calls in any order of the agents, and does nothing until it refuses one.
-fn has_only_refusing_limits(rules: &Rules) -> bool {
-    let mut limits_alone = Rules::default();
+fn has_only_refusing_limits(rules: &Mechanisms) -> bool {
+    let mut limits_alone = Mechanisms::default();
     limits_alone.provider.limits.clone_from(&rules.provider.limits);
     limits_alone.provider.counting.clone_from(&rules.provider.counting);
     limits_alone.provider.obeys_retry_after = rules.provider.obeys_retry_after;
@@ -86,7 +87,9 @@ fn is_constant(profile: &Profile) -> bool {
         tokens,
         batching,
         fallibility,
+        conflict_cost,
         prices: _,
+        cache_min_tokens,
         learned_policy,
         learned,
     } = profile;
@@ -99,6 +102,8 @@ fn is_constant(profile: &Profile) -> bool {
         && has_constant_prompt(tokens)
         && *batching == Batching::default()
         && *fallibility == Fallibility::default()
+        && conflict_cost.is_none()
+        && *cache_min_tokens == 0
         && learned_policy.is_none()
         && learned.is_none()
 }

@@ -15,9 +15,9 @@ use crate::experiment::requests::step_use::{StepUse, simulated_uses, written_use
 use crate::record::{Observer, WorkflowTotals};
 use crate::scaling::stats::Welford;
 use crate::simulation::{Scenario, Simulator};
-use crate::spec::{Rules, ServerSpec, Spec};
+use crate::spec::Spec;
 use crate::team::provider::{CountedTokens, LimitedModels};
-use crate::team::{CountedUse, LimitScope, RateLimit, Renewal, WhenLimited};
+use crate::team::{CountedUse, LimitScope, RateLimit, Renewal, ServerSpec, WhenLimited};
 use crate::workload::{ExpectedRequest, Script, ScriptOrigin, ScriptSlots, TaskGraph};
 
 pub(super) const POOL_KEY: &str = "workload.requests.slots";
@@ -417,10 +417,10 @@ impl Meter<'_> {
     /// Refusals also start fallbacks, however, so such a workflow is simulated both ways and the larger amount counts.
     fn simulated_amount(&self, weight: Weight<'_>) -> Amount {
         let unlimited_runs = self.unlimited.get_or_init(|| {
-            let mut rules = Rules::clone(&self.spec.rules);
+            let mut rules = self.spec.rules.clone();
             rules.provider.limits.clear();
             rules.provider.quotas.clear();
-            self.simulate(&Spec { rules: Arc::new(rules), ..self.spec.clone() })
+            self.simulate(&Spec { rules: &rules, ..self.spec.clone() })
         });
         let unlimited = self.mean_amount(unlimited_runs, weight);
         if !self.spec.rules.provider.limits.iter().any(|limit| self.diverts_calls(limit)) {

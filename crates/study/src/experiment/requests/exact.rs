@@ -6,8 +6,8 @@
 use crate::experiment::requests::metric::RequestMetric;
 use crate::scenario::{RareStep, SampleSize};
 use crate::simulation::Scenario;
-use crate::spec::{Pacing, ProviderSpec, Rules, Spec};
-use crate::team::{Fallibility, Latency, Profile, ReadingSpeed, Tokens, Variation, WhenLimited};
+use crate::spec::{Pacing, Spec};
+use crate::team::{Fallibility, Latency, Mechanisms, Profile, Provider, ReadingSpeed, Tokens, Variation, WhenLimited};
 use crate::workload::{ExpectedRequest, Script};
 
 /// Returns a metric of a scenario's requests, or `None` if it must be sampled.
@@ -52,7 +52,7 @@ pub(super) fn has_equal_runs(spec: &Spec<'_>) -> bool {
 
 /// Returns true if the time of a request that has started is the sum of its steps: they neither overlap nor wait.
 pub(super) fn takes_its_work(spec: &Spec<'_>, expected: &ExpectedRequest) -> bool {
-    let rules = &spec.rules;
+    let rules = spec.rules;
     let concurrency = rules.requests.as_ref().map_or(spec.team.len(), |pool| pool.slots as usize);
     let is_serial = concurrency.min(expected.widest) <= 1;
     is_serial && is_serial_time_its_work(spec)
@@ -70,7 +70,7 @@ pub(crate) fn exact_work(spec: &Spec<'_>) -> Option<f64> {
 
 /// Returns true if a request that runs one step at a time takes the sum of its steps.
 fn is_serial_time_its_work(spec: &Spec<'_>) -> bool {
-    let rules = &spec.rules;
+    let rules = spec.rules;
     // One step at a time never waits for a slot, unless there are other requests.
     let has_tool_slots = spec.graph.script().is_some_and(|script| !script.slots.tools.is_empty());
     let waits_for_slots = rules.requests.is_some() && (has_tool_slots || !rules.servers.is_empty());
@@ -81,13 +81,13 @@ fn is_serial_time_its_work(spec: &Spec<'_>) -> bool {
 
 /// Returns true if every step succeeds at its first attempt, with the tokens that the workflow gives it.
 fn runs_each_step_once(spec: &Spec<'_>) -> bool {
-    let rules = &*spec.rules;
-    let harmless = Rules {
+    let rules = spec.rules;
+    let harmless = Mechanisms {
         requests: rules.requests.clone(),
         servers: rules.servers.clone(),
         has_warm_up: rules.has_warm_up,
-        provider: ProviderSpec { errors: ProviderSpec::default().errors, ..rules.provider.clone() },
-        ..Rules::default()
+        provider: Provider { errors: Provider::default().errors, ..rules.provider.clone() },
+        ..Mechanisms::default()
     };
     let refuses_calls = rules.provider.limits.iter().any(|limit| limit.when_limited != WhenLimited::Wait);
     let is_plain_team = spec.architecture_name == "self_claim" && spec.pacing == Pacing::Async;
@@ -97,7 +97,11 @@ fn runs_each_step_once(spec: &Spec<'_>) -> bool {
         && !refuses_calls
         && is_plain_team
         && all_profiles(spec, |profile| {
-            profile.fallibility == Fallibility::default() && profile.tokens == Tokens::default()
+            profile.fallibility == Fallibility::default()
+                && profile.tokens == Tokens::default()
+                && profile.conflict_cost.is_none()
+                && profile.cache_min_tokens == 0
+                && profile.learned_policy.is_none()
         })
 }
 

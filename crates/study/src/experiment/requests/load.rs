@@ -3,9 +3,9 @@
 use crate::experiment::requests::demand::{Demand, PoolTime};
 use crate::simulation::Scenario;
 
-/// The columns of a [`Load`], in the order of its fields. Model versions before 10 did not write them.
+/// The columns of a [`Load`], in the order of its fields.
 pub const LOAD_COLUMNS: [&str; 3] = ["utilisation", "sustained_requests_per_minute", "overloaded"];
-/// The column of [`Steadiness::is_steady`]. Model versions before 11 did not write it.
+/// The column of [`Steadiness::is_steady`].
 pub const STEADY_COLUMN: &str = "steady";
 /// If a larger share of the requests fails, the 95th percentile would be a failed request.
 pub const MAX_FAILED_SHARE: f64 = 0.05;
@@ -13,7 +13,7 @@ pub const MAX_FAILED_SHARE: f64 = 0.05;
 pub(crate) const CLEAR_EXCESS: f64 = 0.03;
 
 /// The load on the resource that sustains the fewest requests.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, PartialEq, serde::Serialize, serde::Deserialize)]
 pub struct Load {
     /// The arrival rate divided by `sustained`. `None` unless requests arrive over time.
     pub utilisation: Option<f64>,
@@ -47,7 +47,7 @@ impl Load {
 }
 
 /// What the long runs of a point have found. Only work that arrives without a stated count has them.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, PartialEq, serde::Serialize, serde::Deserialize)]
 pub struct Steadiness {
     /// True if the runs were long enough, and their mean and p95 are precise.
     pub is_steady: bool,

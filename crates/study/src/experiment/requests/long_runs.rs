@@ -1,7 +1,6 @@
 //! The long runs that measure requests in the steady state: their budget, and how many are made.
 
 use std::ops::Range;
-use std::sync::Arc;
 
 use crate::engine::{Digest, Samplers};
 use crate::experiment::Replications;
@@ -9,7 +8,6 @@ use crate::experiment::replication::runner;
 use crate::experiment::requests::histogram::BATCHES;
 use crate::record::Ending;
 use crate::simulation::Scenario;
-use crate::spec::{Rules, Spec};
 
 /// The number of long runs that a point gets first. Each is one batch of the interval of a percentile.
 pub const FIRST_LONG_RUNS: u64 = BATCHES as u64;
@@ -96,7 +94,7 @@ impl LongRunBudget<'_> {
 }
 
 /// Makes the figures of a scenario leave out the first tenth of its requests.
-pub(crate) fn with_warm_up(scenario: Scenario) -> Scenario {
-    let rules = Rules { has_warm_up: true, ..Arc::unwrap_or_clone(Spec::of(&scenario).rules) };
-    scenario.with_rules(rules)
+pub(crate) fn with_warm_up(mut scenario: Scenario) -> Scenario {
+    scenario.mechanisms.has_warm_up = true;
+    scenario
 }

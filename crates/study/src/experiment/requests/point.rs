@@ -6,10 +6,10 @@ use crate::engine::{Samplers, Time};
 use crate::experiment::Replications;
 use crate::experiment::causes::{Subject, Trial};
 use crate::experiment::requests::load::{Load, MAX_FAILED_SHARE};
-use crate::experiment::result::{Appended, PointResult};
+use crate::experiment::result::PointResult;
 use crate::scenario::{ArrivalKind, Node, ScenarioFile, SharedSteps, StatedArrivals};
 use crate::simulation::Scenario;
-use crate::spec::{Limits, Spec};
+use crate::spec::Limits;
 
 /// The number of runs that show the load of a point, if the caller has no runs of its own.
 const SAMPLED_RUNS: u64 = 20;
@@ -57,7 +57,7 @@ impl RequestPoint<'_> {
         let stated = self.file.arrivals_at(self.settings)?;
         let graph = &self.scenario.graph;
         if let Some(script) = graph.script() {
-            let gap = Spec::of(self.scenario).rules.requests.as_ref()?.interarrival;
+            let gap = self.scenario.mechanisms.requests.as_ref()?.interarrival;
             return Some(Arrivals { stated, count: script.requests.len(), gap });
         }
 
@@ -93,8 +93,7 @@ impl RequestPoint<'_> {
 
     /// Stores the [load](Self::load) in the row.
     pub(crate) fn add_load(self, row: &mut PointResult) {
-        let load = self.load(row);
-        row.set_appended(Appended { load, ..row.appended() });
+        row.load = self.load(row);
     }
 
     /// Makes a few runs, and returns their row with its load.
@@ -132,7 +131,7 @@ impl RequestPoint<'_> {
         if arrivals.stated.kind == ArrivalKind::Stream {
             let mut trial = Trial::new(scenario);
             trial.keep_size_of_board(factor);
-            scenario = trial.scenario.with_rules(trial.rules);
+            scenario = trial.scenario;
         }
         Some(scenario)
     }

@@ -16,8 +16,8 @@ use crate::experiment::requests::point::{Arrivals, RequestPoint};
 use crate::experiment::result::PointResult;
 use crate::scenario::SHORT_RUN;
 use crate::simulation::Scenario;
-use crate::spec::{Rules, Spec};
-use crate::team::Renewal;
+use crate::spec::Spec;
+use crate::team::{Mechanisms, Renewal};
 
 /// How exact the times of a point should be. Both values are shares of the time.
 #[derive(Clone, Copy)]
@@ -74,7 +74,7 @@ impl RunLength {
     pub(crate) fn of(point: RequestPoint<'_>, row: &PointResult) -> Option<RunLength> {
         let arrivals = point.arrivals().filter(|arrivals| arrivals.gap > 0.0)?;
         let Arrivals { count, gap, .. } = arrivals;
-        let load = row.load();
+        let load = row.load;
         if load.is_some_and(|load| load.is_overloaded) {
             return None;
         }
@@ -91,7 +91,7 @@ impl RunLength {
         let for_tightest = USUAL_VARIABILITY / (idle_share * idle_share) + mean_time / gap;
         let for_uneven = uneven.iter().map(|settling| settling.slots + settling.queue).fold(0.0, f64::max);
         let to_settle = for_tightest.max(for_uneven) / precision.bias;
-        let for_cycles = CYCLES * longest_cycle(&Spec::of(point.scenario).rules) / gap;
+        let for_cycles = CYCLES * longest_cycle(&point.scenario.mechanisms) / gap;
 
         let steps_per_request = point.scenario.graph.len() as f64 / count as f64;
         // Behind such a quota the queue never settles. Every waiting call tries again in every window, so the work of a
@@ -209,7 +209,7 @@ fn served_by_exceeded_quota(scenario: &Scenario, row: &PointResult, arrivals: Ar
 }
 
 /// Returns the seconds of the longest cycle of an outage or a quota, or 0 if there is none.
-pub(super) fn longest_cycle(rules: &Rules) -> f64 {
+pub(super) fn longest_cycle(rules: &Mechanisms) -> f64 {
     let provider = &rules.provider;
     let outages = provider.errors.outage.iter().map(|outage| outage.every.mean() + outage.lasts.mean());
     let quotas = provider.quotas.iter().map(|quota| quota.every.as_secs());

@@ -9,7 +9,7 @@ use crate::experiment::requests::histogram::{BATCHES, RankedTimes, TimeHistogram
 use crate::experiment::requests::known_work::KnownWork;
 use crate::experiment::requests::metric::{Estimate, RequestMetric};
 use crate::experiment::work_bounds::WorkBounds;
-use crate::record::{AddedMetric, Ending, Metrics};
+use crate::record::{Ending, Metrics};
 use crate::scaling::stats::{Welford, t95};
 use crate::scaling::tails::t_quantile;
 use crate::scaling::{Proportion, Summary};
@@ -123,7 +123,7 @@ impl RequestSample {
             self.total_us += u128::from(time.as_us());
         }
         self.count += durations.len() as u64;
-        self.failed += u64::from(run.incidents.added(AddedMetric::FailedRequests));
+        self.failed += u64::from(run.failed_requests);
         let success = if self.is_of_stream() { run.quality } else { run.request_success() };
         self.successes += (success * durations.len() as f64).round() as u64;
     }

@@ -176,7 +176,7 @@ impl Searcher<'_> {
 
         // The utilisation of a single worker is the number of workers that the load keeps busy.
         let alone = self.tried.last().filter(|tried| tried.size == Some(1) && tried.variant == variant);
-        let busy = alone.and_then(|tried| tried.row.load()?.utilisation).unwrap_or(1.0).min(MAX_TASKS as f64) as u32;
+        let busy = alone.and_then(|tried| tried.row.load?.utilisation).unwrap_or(1.0).min(MAX_TASKS as f64) as u32;
         let largest = match self.kind {
             ArrivalKind::Load => MAX_TASKS as u32,
             ArrivalKind::Stream => MAX_TEAM_FACTOR * busy + SPARE_AGENTS,
@@ -207,7 +207,7 @@ impl Searcher<'_> {
         let (runs, is_lower_bound) = self.measure(point, &mut row);
         let time = runs.as_ref().and_then(|runs| self.goal_time(runs));
         let outcome = match time {
-            _ if row.load().is_some_and(|load| load.is_overloaded) => SizeOutcome::Overloaded,
+            _ if row.load.is_some_and(|load| load.is_overloaded) => SizeOutcome::Overloaded,
             None => SizeOutcome::Failing,
             Some(time) if time.low > self.goal.seconds => SizeOutcome::Late,
             Some(time) if time.high <= self.goal.seconds && !is_lower_bound => SizeOutcome::InTime,
@@ -220,7 +220,7 @@ impl Searcher<'_> {
     /// Makes runs until they decide, and puts their figures into `row`. Also returns true if they are too short for the
     /// steady state. An overloaded size gets no runs.
     fn measure(&self, point: RequestPoint<'_>, row: &mut PointResult) -> (Option<Replications>, bool) {
-        if row.load().is_some_and(|load| load.is_overloaded) {
+        if row.load.is_some_and(|load| load.is_overloaded) {
             return (None, false);
         }
         if !point.is_open_ended() {
@@ -253,9 +253,9 @@ impl Searcher<'_> {
         let is_enough = |runs: &Replications| self.is_ruled_out(runs) || (self.is_met(runs) && is_precise(runs));
         let runs = self.budget.run_until(scenario, scenario.graph.len() as f64, &is_enough);
 
-        let appended = row.appended();
-        *row = PointResult::from_sample(Vec::new(), "", &runs, None, &runs.work_of(scenario));
-        row.set_appended(appended);
+        let mut long_row = PointResult::from_sample(Vec::new(), "", &runs, None, &runs.work_of(scenario));
+        long_row.copy_findings_from(row);
+        *row = long_row;
         runs
     }
 

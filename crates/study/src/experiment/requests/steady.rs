@@ -11,11 +11,10 @@ use crate::experiment::requests::long_runs::{FIRST_LONG_RUNS, LongRunBudget, wit
 use crate::experiment::requests::metric::RequestMetric;
 use crate::experiment::requests::point::RequestPoint;
 use crate::experiment::requests::run_length::{RunLength, longest_cycle, scatter_widely};
-use crate::experiment::result::{Appended, PointResult};
+use crate::experiment::result::PointResult;
 use crate::problem::{Note, plural};
 use crate::record::{Ending, METRICS};
 use crate::scenario::{ArrivalKind, SharedSteps};
-use crate::spec::Spec;
 
 /// The metrics that long runs supply.
 const STEADY_METRICS: [&str; 7] = [
@@ -86,10 +85,10 @@ impl RequestPoint<'_> {
         if !self.is_open_ended() {
             return None;
         }
-        if row.load().is_none() {
+        if row.load.is_none() {
             self.add_load(row);
         }
-        row.set_appended(Appended { steadiness: Some(Steadiness::UNMEASURED), ..row.appended() });
+        row.steadiness = Some(Steadiness::UNMEASURED);
 
         // The first runs are repeated at a greater length for as long as their scatter calls for it.
         let mut length = RunLength::of(self, row)?;
@@ -140,16 +139,17 @@ impl RequestPoint<'_> {
 
         // A rate limit starts with a full bucket, so only the long runs may show that it turns requests away.
         let failed_share = Some(long_row.failed_share(requests));
-        let load = row.load().map(|load| self.with_failures(load, long_row, requests));
+        let load = row.load.map(|load| self.with_failures(load, long_row, requests));
 
         let is_steady = has_settled && load.is_none_or(|load| !load.is_overloaded);
-        row.set_appended(Appended { load, steadiness: Some(Steadiness { is_steady, failed_share }), ..row.appended() });
+        row.load = load;
+        row.steadiness = Some(Steadiness { is_steady, failed_share });
     }
 
     /// Takes the noise of the time by which teams are compared from the long runs. An adaptive sweep may have dropped
     /// the team for its short runs, but the long runs overrule that.
     fn adopt_batches(self, row: &mut PointResult, runs: &Replications) {
-        let Some(batches) = row.batch_means() else { return };
+        let Some(batches) = row.batch_means else { return };
         let batches = if self.scenario.graph.script().is_some() {
             batches.with_times(&runs.by_replication(TimeMetric::RequestP95.name()))
         } else if self.is_judged_by_makespan() {
@@ -157,7 +157,7 @@ impl RequestPoint<'_> {
         } else {
             batches.with_times(&runs.by_replication(TimeMetric::Response.name())).dropped(false)
         };
-        row.set_appended(Appended { batches: Some(batches), ..row.appended() });
+        row.batch_means = Some(batches);
     }
 
     fn is_judged_by_makespan(self) -> bool {
@@ -219,8 +219,8 @@ impl RequestPoint<'_> {
     /// Returns false if the requests share nothing, so that none is slower for those before it.
     fn can_queue(self, row: &PointResult) -> bool {
         let is_stream = self.scenario.graph.script().is_none();
-        let has_cycles = longest_cycle(&Spec::of(self.scenario).rules) > 0.0;
-        is_stream || row.load().is_some() || has_cycles || !self.scenario.resources.is_empty()
+        let has_cycles = longest_cycle(&self.scenario.mechanisms) > 0.0;
+        is_stream || row.load.is_some() || has_cycles || !self.scenario.resources.is_empty()
     }
 }
 

@@ -312,7 +312,8 @@ impl<'a> TrialRuns<'a> {
     /// the `largest` team of the grid does not reach.
     fn beyond_grid(&self, largest: &ComparedPoint<'_>) -> Option<AskedPoints> {
         let file = &self.question.file;
-        let Trial { scenario, rules, .. } = largest.original;
+        let scenario = &largest.original.scenario;
+        let rules = &scenario.mechanisms;
         let has_capacity = !rules.provider.limits.is_empty() || !rules.servers.is_empty();
         let has_refusals = largest.events() > scenario.graph.len();
         if !has_capacity || has_refusals || !file.has_auto_sizes() {

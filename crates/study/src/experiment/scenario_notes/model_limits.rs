@@ -14,8 +14,8 @@ use crate::problem::listed;
 use crate::record::IncidentKind;
 use crate::scenario::{Mentions, ScenarioFile, is_given};
 use crate::simulation::Scenario;
-use crate::spec::{BoardPlacement, Spec};
-use crate::team::{Agreement, Consistency, Knowledge};
+use crate::spec::Spec;
+use crate::team::{Agreement, BoardPlacement, Consistency, Knowledge};
 
 const NOT_MODELLED: &str = "not-modelled";
 /// The note on a call's last attempt is attached to the first of these keys that the file states.
@@ -82,9 +82,8 @@ pub(super) fn notes(question: &AskedPoints) -> Vec<Note> {
 
 /// Returns a note if a scenario gives an atomic commit a reason to abort, because the figures do not show an abort.
 fn aborted_commit_note(file: &ScenarioFile, specs: &[Spec<'_>]) -> Option<Note> {
-    let rules = &specs.iter().find(|spec| spec.architecture_name == "atomic_commit")?.rules;
-    let has_faults =
-        !rules.failure.crashes.is_empty() || !rules.network.disruptions.is_empty() || rules.network.loss > 0.0;
+    let rules = specs.iter().find(|spec| spec.architecture_name == "atomic_commit")?.rules;
+    let has_faults = !rules.crashes.is_empty() || rules.network.is_disrupted() || rules.network.loss > 0.0;
     if !has_faults && !Mentions::new(file).has_any(&["failing"]) {
         return None;
     }
@@ -116,14 +115,14 @@ pub fn unmodelled_effect(architecture: &str) -> Option<&'static str> {
 fn unused_recovery_notes(specs: &[Spec<'_>]) -> Vec<Note> {
     let mut notes = Vec::new();
 
-    let has_checkpoints = specs.iter().any(|spec| spec.rules.failure.checkpoint.every.is_some());
+    let has_checkpoints = specs.iter().any(|spec| spec.rules.failure.checkpoint.is_some());
     if has_checkpoints && !specs.iter().any(Spec::can_crash) {
         let remark = "saves nothing, because no agent crashes; set crash_rate in the profile";
         notes.push(Note::about(NO_EFFECT, "failure.checkpoint", remark));
     }
 
     let has_agents_for_crashes =
-        |spec: &Spec<'_>| spec.is_team() || spec.rules.failure.crashes.iter().all(|crash| crash.agent == 0);
+        |spec: &Spec<'_>| spec.is_team() || spec.rules.crashes.iter().all(|crash| crash.agent == 0);
     if !specs.is_empty() && !specs.iter().any(has_agents_for_crashes) {
         notes.push(Note::about(NO_EFFECT, "failure.crashes", "only those of agent 0 apply, because it works alone"));
     }
@@ -201,8 +200,7 @@ fn unused_network_note(specs: &[Spec<'_>]) -> Option<Note> {
         }
 
         // A board with the placement `Available` is replicated, so only partitions affect it.
-        let affects_board =
-            has_board && (!network.disruptions.is_empty() || network.board != BoardPlacement::Available);
+        let affects_board = has_board && (network.is_disrupted() || network.board != BoardPlacement::Available);
         if !spec.is_team() {
             continue;
         }
@@ -242,7 +240,7 @@ fn message_notes(spec: &Spec<'_>) -> Vec<Note> {
     }
 
     let network = &spec.rules.network;
-    let is_disrupted = !network.disruptions.is_empty();
+    let is_disrupted = network.is_disrupted();
     // The network delays or loses messages, but no agent needs a message to start a task.
     let is_bypassed = !network.is_perfect() && has_messages(spec) && !waits_for_messages(spec);
     // Under a teaching protocol, agents learn nothing from the task board.
@@ -270,7 +268,7 @@ fn has_placed_board(spec: &Spec<'_>) -> bool {
 
 /// Returns true if the architecture or any other mechanism makes agents send messages.
 fn has_messages(spec: &Spec<'_>) -> bool {
-    let rules = &spec.rules;
+    let rules = spec.rules;
     spec.architecture.spec().sends_messages()
         || rules.failure.detector.is_some()
         || rules.quality.verification.is_some()

@@ -11,7 +11,7 @@ use crate::experiment::replication::runner::{self, PIECE};
 use crate::experiment::requests::RequestMetric;
 use crate::experiment::spend::Spend;
 use crate::experiment::work_bounds::WorkBounds;
-use crate::record::{Ending, METRICS, TimeBudget, is_of_stream_tail};
+use crate::record::{Ending, METRICS, TimeBudget};
 use crate::scaling::log_histogram::LogHistogram;
 use crate::scaling::stats::{Summary, Welford, t95};
 
@@ -235,7 +235,7 @@ impl PointAccumulator {
             {
                 estimate.store(kind, summary);
             } else if requests.is_of_stream()
-                && is_of_stream_tail(metric.name)
+                && metric.name == "response_p95_s"
                 && let Some(p95) = requests.estimate(RequestMetric::P95, summary, makespans, works)
             {
                 summary.mean = p95.value;

@@ -173,7 +173,7 @@ impl<'a> AdaptiveRuns<'a> {
             && let Some((number, point)) = self.waiting.pop_last()
         {
             held -= weight(&point);
-            let is_dropped = point.row.batch_means().is_some_and(|batches| batches.is_dropped);
+            let is_dropped = point.row.batch_means.is_some_and(|batches| batches.is_dropped);
             self.outcomes.insert(number, RaceOutcome { runs: point.row.runs as u64, is_dropped });
         }
     }

@@ -189,7 +189,7 @@ impl CurveVerdict {
         let sizes: Vec<SizeSpeedup> =
             rows.iter().filter_map(|row| Some((row.agents, row.speedup?.estimate, TimeScatter::new(row)))).collect();
         let noise = |one: usize, other: usize| {
-            let teams = [rows[one], rows[other]].map(|row| (TimeScatter::new(row), row.batch_means()));
+            let teams = [rows[one], rows[other]].map(|row| (TimeScatter::new(row), row.batch_means));
             ratio_noise(teams, AdviceMetric::Time)
         };
         let (sample, judgement) = judge(&sizes, CurveKind { may_grow: scaled, has_lead }, &noise);

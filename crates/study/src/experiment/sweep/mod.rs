@@ -16,9 +16,6 @@ mod job;
 pub mod law_fits;
 #[doc(hidden)]
 pub mod model1;
-#[cfg(feature = "cli")]
-#[doc(hidden)]
-pub mod model1_part;
 mod open_sizes;
 #[cfg(feature = "cli")]
 pub mod part;

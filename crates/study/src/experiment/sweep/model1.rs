@@ -1,7 +1,8 @@
 //! The columns of sweeps of model 1, which recorded fewer figures than later models.
 
+use crate::engine::Digest;
 use crate::experiment::time_shares::TimeShares;
-use crate::record::{INCIDENTS, METRICS, TimeBudget};
+use crate::record::{INCIDENTS, METRICS, Metrics, TimeBudget, WaitingByCause};
 
 /// Metrics of model 1, in stored order.
 pub(super) const METRIC_NAMES: [&str; 25] = [
@@ -55,4 +56,13 @@ pub(super) fn set_causes(shares: &mut TimeShares, barrier: f64, queue: f64) {
         "unknown" => unknown,
         _ => 0.0,
     });
+}
+
+/// Returns the digest that model 1 gave a run. It hashed barrier and queue time in the positions that now hold
+/// dependency and barrier time.
+#[doc(hidden)]
+pub fn run_digest(run: &Metrics) -> Digest {
+    let WaitingByCause { barrier, queue, .. } = run.budget.waiting_by_cause;
+    let waiting_by_cause = WaitingByCause { dependencies: barrier, barrier: queue, ..WaitingByCause::default() };
+    Metrics { budget: TimeBudget { waiting_by_cause, ..run.budget }, ..*run }.digest()
 }

@@ -14,7 +14,7 @@ use crate::experiment::batches::BatchSums;
 use crate::experiment::replication::early_stop::EarlyStop;
 use crate::experiment::replication::runner;
 use crate::experiment::requests::{LongRunBudget, RequestPoint, RequestSample};
-use crate::experiment::result::{Appended, PointResult, SweepResult};
+use crate::experiment::result::{PointResult, SweepResult};
 use crate::experiment::sweep::accumulator::PointAccumulator;
 use crate::experiment::sweep::adaptive::{AdaptiveRuns, BlockPlan, RaceScale};
 use crate::experiment::sweep::baselines::{Baselines, SharedBaseline};
@@ -338,7 +338,7 @@ impl Sweep<'_> {
                     budget,
                     None,
                 );
-                if point.row.steadiness().is_some() && stop() {
+                if point.row.steadiness.is_some() && stop() {
                     break;
                 }
             }
@@ -445,9 +445,8 @@ impl Sweep<'_> {
             None => row.with_serial_share(&job.scenario, self.is_scaled_at(point)),
         };
 
-        let batches = job.batches.as_ref().map(|(_, batches)| batches.batch_means().dropped(job.is_dropped));
-        let is_extrapolated = self.file.logged_team_at(point).and_then(|team| team.is_extrapolated());
-        row.set_appended(Appended { batches, is_extrapolated, ..Appended::default() });
+        row.batch_means = job.batches.as_ref().map(|(_, batches)| batches.batch_means().dropped(job.is_dropped));
+        row.is_extrapolated = self.file.logged_team_at(point).and_then(|team| team.is_extrapolated());
         if self.has_ties && sums.incidents.requests.has_requests() {
             RequestPoint { file: self.file, settings: point, scenario: &job.scenario }.add_load(&mut row);
         }

@@ -14,7 +14,6 @@ use crate::engine::Digest;
 use crate::engine::VERSION;
 use crate::experiment::batches::BatchMeans;
 use crate::experiment::requests::{Estimate, LOAD_COLUMNS, Load, RequestMetric, STEADY_COLUMN, Steadiness};
-use crate::experiment::result::Appended;
 use crate::experiment::result::is_agents;
 use crate::experiment::sweep::model1;
 use crate::experiment::time_shares::TimeShares;
@@ -29,10 +28,10 @@ const ABSENT: usize = usize::MAX;
 /// An error quotes at most this many characters of a cell.
 const MAX_QUOTED_CHARS: usize = 40;
 
-/// The columns for paired comparisons, which models before 5 did not write.
+/// The columns for paired comparisons.
 #[doc(hidden)]
 pub const PAIRING_COLUMNS: [&str; 2] = ["dropped", "batch_means"];
-/// The column of [`PointResult::is_extrapolated`]. Model versions before 12 did not write it.
+/// The column of [`PointResult::is_extrapolated`].
 #[doc(hidden)]
 pub const EXTRAPOLATED_COLUMN: &str = "extrapolated";
 /// The cell of a row without batch means.
@@ -199,6 +198,7 @@ impl ColumnIndex {
         }
         let speedup = self.read_speedup(&cells)?;
         let laws = self.read_laws(&cells)?;
+        let is_steady = cells.text(self.steady).parse().ok();
 
         let mut row = PointResult {
             axes: self.read_axes(&cells, agents),
@@ -218,14 +218,11 @@ impl ColumnIndex {
             over_one_agent: speedup.is_none() || cells.real(self.amdahl_share)?.is_some(),
             laws,
             digest: cells.digest(self.digest)?,
-        };
-        let is_steady = cells.text(self.steady).parse().ok();
-        row.set_appended(Appended {
-            batches: self.read_batch_means(&cells)?,
+            batch_means: self.read_batch_means(&cells)?,
             load: self.read_load(&cells)?,
             steadiness: is_steady.map(|is_steady| Steadiness { is_steady, failed_share: None }),
             is_extrapolated: cells.text(self.extrapolated).parse().ok(),
-        });
+        };
         if row.has_requests() {
             self.read_skewed_intervals(&cells, &mut row)?;
         }

@@ -15,7 +15,7 @@ use crate::experiment::baseline::{
 use crate::experiment::causes::SweepSource;
 use crate::experiment::replication::runner;
 use crate::experiment::requests::{Bottleneck, Demand, Load, LongRunBudget, PoolTime, RequestMetric, RequestPoint};
-use crate::experiment::result::{Appended, curve_of, is_agents, is_scaled_at};
+use crate::experiment::result::{curve_of, is_agents, is_scaled_at};
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::verdict::{CauseRanking, FEW_CURVES};
 use crate::experiment::sweep::label;
@@ -67,7 +67,7 @@ pub struct Capacity {
 
 impl Capacity {
     fn new(scenario: &Scenario, row: &PointResult) -> Option<Capacity> {
-        let load = row.load()?;
+        let load = row.load?;
         let rate = load.rate()?;
         let demands = Demand::all(scenario, PoolTime::UnderLoad);
         let tightest = Demand::tightest(&demands).map(|demand| demand.bottleneck.clone());
@@ -233,8 +233,10 @@ impl<'a> Comparison<'a> {
             if file.workflow().is_some() {
                 adopt_request_metrics(before, now, outcome, scenario);
             }
-            let load = if before.digest == now.digest { now.load() } else { recorded_load(outcome) };
-            before.set_appended(Appended { load, ..Appended::default() });
+            before.load = if before.digest == now.digest { now.load } else { recorded_load(outcome) };
+            before.batch_means = None;
+            before.steadiness = None;
+            before.is_extrapolated = None;
         }
 
         let mut focus = Sweep::new(file, recorded.replications).focus();
@@ -490,6 +492,7 @@ fn repeat(
     let settings = &borrowed(settings);
     let (scenario, mut row) = reproduce(earlier, settings, recorded)?;
     RequestPoint { file: earlier, settings, scenario: &scenario }.settle(&mut row, budget, None);
+    recorded.copy_findings_from(&row);
     recorded.metrics = row.metrics;
     recorded.incidents = row.incidents;
     Some(())

@@ -6,7 +6,7 @@ use crate::engine::{OrderBy, SortedMap, Time};
 use crate::experiment::LoggedRun;
 use crate::prediction::forecast::teams::TeamForecast;
 use crate::problem::Problems;
-use crate::record::{Entry, Step, StepKind, TaskEventKind, Wait, WaitCause};
+use crate::record::{Entry, Step, StepKind, TaskEventKind, Wait};
 use crate::scenario::{Node, NodeKind, ScenarioFile, TEAM_SIZE, median_share};
 use crate::simulation::Scenario;
 use crate::spec::Spec;
@@ -78,7 +78,7 @@ impl Handover {
 /// Returns the waits for rate limits and quotas.
 fn backoff_waits(run: &LoggedRun) -> Vec<Wait> {
     let waits = run.log.entries.iter().filter_map(|entry| match entry {
-        Entry::Wait(wait) if wait.cause == WaitCause::Backoff => Some(*wait),
+        Entry::Wait(wait) if wait.cause.is_backoff() => Some(*wait),
         _ => None,
     });
     waits.collect()

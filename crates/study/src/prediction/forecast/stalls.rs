@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use crate::engine::{Digest, Samplers};
 use crate::experiment::Replications;
-use crate::record::{AddedMetric, Ending};
+use crate::record::Ending;
 use crate::scaling::proportion::MAJORITY;
 use crate::scaling::stats::quantile_of;
 use crate::simulation::Scenario;
@@ -32,9 +32,9 @@ impl Stalls {
         let mut first_stall_times = Vec::new();
         let mut waits = Vec::new();
         let runs = Replications::run_on(scenario, 0..replications, &Samplers::default(), Digest::default(), |run| {
-            let waiting = run.incidents.added(AddedMetric::QuotaWaitSeconds);
+            let waiting = run.quota_wait_s;
             if waiting > 0 && run.ending == Ending::Completed {
-                first_stall_times.push(f64::from(run.incidents.added(AddedMetric::FirstStallSeconds)));
+                first_stall_times.push(f64::from(run.first_stall_s));
                 waits.push(f64::from(waiting));
             }
         });

@@ -7,10 +7,11 @@ use crate::architecture::{Architecture, ProtocolSpec};
 use crate::problem::Problems;
 use crate::scenario::resolver::ScenarioDocument;
 use crate::scenario::{sections::agreement, sections::quality};
-use crate::spec::{BoardPlacement, NetworkSpec, Pacing, Rules};
+use crate::spec::Pacing;
 use crate::team::quality::{VerifiedAt, Verifier};
 use crate::team::{
-    Agent, Consistency, Fallibility, Knowledge, LockHeld, Locking, Profile, Reports, RunBy, SpreadOf, Topology,
+    Agent, BoardPlacement, Consistency, Fallibility, Knowledge, LockHeld, Locking, Mechanisms, Network, Partition,
+    Profile, Reports, RunBy, SpreadOf, Topology,
 };
 use crate::workload::TaskGraph;
 
@@ -27,7 +28,7 @@ type Report<'a> = dyn FnMut(&str, String, &str) + 'a;
 /// Checks that there are not too many messages to simulate, if every agent is told about every task. `name` is the name
 /// of the architecture.
 pub(in crate::scenario) fn announcements(
-    rules: &Rules,
+    rules: &Mechanisms,
     (tasks, agents): (usize, usize),
     (architecture, name): (&dyn Architecture, &str),
     source: ScenarioDocument<'_>,
@@ -52,7 +53,7 @@ pub(in crate::scenario) fn announcements(
 /// Checks that link cuts and the placement of the board name agents of the team, and that a team with either is not too
 /// large. A single agent needs no network, so it may name any agent.
 pub(in crate::scenario) fn network_members(
-    network: &NetworkSpec,
+    network: &Network,
     agents: usize,
     source: ScenarioDocument<'_>,
 ) -> Result<(), Problems> {
@@ -68,7 +69,8 @@ pub(in crate::scenario) fn network_members(
         problems.push(source.problem("combination", &path, message, &expected));
     };
 
-    for (index, (_, [one, other])) in network.cuts().enumerate() {
+    for (index, cut) in network.cuts.iter().enumerate() {
+        let [one, other] = cut.between;
         check(format!("network.cuts[{index}].between"), one.max(other));
     }
     if let BoardPlacement::With(agent) = network.board {
@@ -79,7 +81,7 @@ pub(in crate::scenario) fn network_members(
 
 /// Checks all mechanisms against the team and the architecture, and reports every problem.
 pub(in crate::scenario) fn check(
-    rules: &Rules,
+    rules: &Mechanisms,
     pacing_and_consistency: (Pacing, Consistency),
     (team, graph): (&[Agent], &TaskGraph),
     (architecture, name): (&dyn Architecture, &str),
@@ -101,10 +103,10 @@ pub(in crate::scenario) fn check(
 }
 
 /// Checks the partitions, the links and the size of a network against the size of the team.
-fn check_network(network: &NetworkSpec, agents: usize, report: &mut Report<'_>) {
+fn check_network(network: &Network, agents: usize, report: &mut Report<'_>) {
     // One agent alone, such as the baseline of a speedup, needs no network.
     let is_member = |agent: u32| (agent as usize) < agents || agents == 1;
-    for (index, (_, groups)) in network.partitions().enumerate() {
+    for (index, Partition { groups, .. }) in network.partitions.iter().enumerate() {
         let path = format!("network.partitions[{index}].groups");
         if let Some(agent) = groups.iter().flatten().find(|&&agent| !is_member(agent)) {
             let message = format!("there is no agent {agent} in a team of {agents}");
@@ -130,7 +132,7 @@ fn check_network(network: &NetworkSpec, agents: usize, report: &mut Report<'_>) 
 
 /// Checks that the agents can work with what they know of the task board.
 fn check_knowledge(
-    rules: &Rules,
+    rules: &Mechanisms,
     team: &[Agent],
     (architecture, name): (&dyn Architecture, &str),
     report: &mut Report<'_>,
@@ -149,8 +151,8 @@ fn check_knowledge(
 }
 
 /// Checks that hedging, which starts a second attempt on a slow task, can ever finish that task sooner.
-fn check_hedging(rules: &Rules, team: &[Agent], graph: &TaskGraph, report: &mut Report<'_>) {
-    let attempts_differ = !rules.failure.crashes.is_empty() || team.iter().any(|agent| can_be_late(&agent.profile));
+fn check_hedging(rules: &Mechanisms, team: &[Agent], graph: &TaskGraph, report: &mut Report<'_>) {
+    let attempts_differ = !rules.crashes.is_empty() || team.iter().any(|agent| can_be_late(&agent.profile));
     if rules.failure.hedge.is_some() && !attempts_differ {
         let message =
             "a second attempt on a task takes as long as the first: the calls of this team have no noise".to_owned();
@@ -165,7 +167,7 @@ fn check_hedging(rules: &Rules, team: &[Agent], graph: &TaskGraph, report: &mut 
 }
 
 /// Checks that the pacing leaves an agent free for a second attempt, and that locks cannot block a review.
-fn check_calls(rules: &Rules, (pacing, consistency): (Pacing, Consistency), report: &mut Report<'_>) {
+fn check_calls(rules: &Mechanisms, (pacing, consistency): (Pacing, Consistency), report: &mut Report<'_>) {
     if rules.failure.hedge.is_some() && pacing != Pacing::Async {
         let message = "in rounds all calls begin together, and nobody is free for a second attempt".to_owned();
         report("failure.hedge", message, "pacing: async");
@@ -184,7 +186,7 @@ fn check_calls(rules: &Rules, (pacing, consistency): (Pacing, Consistency), repo
 /// Checks that message faults are set only where agents send messages, and that all members can take part in an
 /// agreement.
 fn check_messages(
-    rules: &Rules,
+    rules: &Mechanisms,
     team: &[Agent],
     (architecture, name): (&dyn Architecture, &str),
     report: &mut Report<'_>,

@@ -139,6 +139,9 @@ impl LearnedProfile {
             let call_model_offset = all.call_models.len() as u32;
             let run_offset = all.trajectories.len() as u32;
 
+            for (index, habits) in &part.learned_policy.reply_habits {
+                all.reply_habits.insert(all.call_models.len() + index, *habits);
+            }
             all.recorded_calls.extend(&part.learned_policy.recorded_calls);
             all.call_models.extend(&part.learned_policy.call_models);
             all.names.extend(part.learned_policy.names.iter().cloned());

@@ -5,8 +5,9 @@ use crate::architecture::Architecture;
 use crate::scenario::key::{Expects, Section, key, needed, section};
 use crate::scenario::resolver::Resolver;
 use crate::scenario::syntax::node::Node;
-use crate::spec::Rules;
-use crate::team::{Agent, Agreement, BatchSize, Claims, CorrelatedBy, Difficulty, ErrorCorrelation, VoteRule};
+use crate::team::{
+    Agent, Agreement, BatchSize, Claims, CorrelatedBy, Difficulty, ErrorCorrelation, Mechanisms, VoteRule,
+};
 
 /// Agreement of several answers to one task.
 pub(in crate::scenario) static AGREEMENT: Section = section(
@@ -155,7 +156,7 @@ impl Resolver<'_> {
 /// Checks agreement against the team and the architecture of a point. `report` takes a path, a message and the expected
 /// value.
 pub(in crate::scenario) fn check(
-    rules: &Rules,
+    rules: &Mechanisms,
     team: &[Agent],
     (architecture, name): (&dyn Architecture, &str),
     report: &mut impl FnMut(&str, String, &str),

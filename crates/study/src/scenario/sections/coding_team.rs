@@ -14,9 +14,8 @@ use crate::scenario::syntax::node::{Node, quoted};
 use crate::scenario::work::stated_times;
 use crate::scenario::work::workload::Workload;
 use crate::simulation::Scenario;
-use crate::spec::{AgentModel, HardTaskSpec};
 use crate::team::tool_loop::{Effort, Efforts, LoopSettings, Setup, Teamwork, ToolLoop};
-use crate::team::{Consistency, Profile};
+use crate::team::{AgentModel, Consistency, HardTaskSpec, Profile};
 
 /// Path of the key that sets the time of a merge.
 const MERGE_TIME: &str = "resources.merging.service";

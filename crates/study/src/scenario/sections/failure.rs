@@ -5,9 +5,8 @@ use crate::problem::Problems;
 use crate::scenario::key::{Expects, MAX_AGENTS, Section, key, needed, section};
 use crate::scenario::resolver::{Resolver, ScenarioDocument, duration, value_or_default};
 use crate::scenario::syntax::node::Node;
-use crate::spec::{Checkpointing, FailureSpec, ScriptedCrash};
-use crate::team::RunBy;
 use crate::team::failure::{CircuitBreaker, FailureDetector};
+use crate::team::{FailureHandling, RunBy, ScriptedCrash};
 
 /// Detection of failures, and the reactions to them.
 pub(in crate::scenario) static FAILURE: Section = section(
@@ -90,8 +89,8 @@ pub(in crate::scenario) fn check_crashes(
 
 impl Resolver<'_> {
     /// Resolves the rules for failures.
-    pub(in crate::scenario) fn failure(&mut self) -> FailureSpec {
-        let Some(node) = self.root.key("failure") else { return FailureSpec::default() };
+    pub(in crate::scenario) fn failure(&mut self) -> FailureHandling {
+        let Some(node) = self.root.key("failure") else { return FailureHandling::default() };
         let detector = node.key("detector").map(|node| self.detector(node));
         for key in ["reassign", "failover"] {
             if node.is_on(key) && detector.is_none() {
@@ -102,13 +101,13 @@ impl Resolver<'_> {
             }
         }
 
-        FailureSpec {
-            crashes: node.key("crashes").map_or(&[][..], Node::items).iter().map(crash).collect(),
+        FailureHandling {
             detector,
             reassign: node.is_on("reassign"),
             failover: node.is_on("failover"),
             hedge: node.key("hedge").and_then(Node::number),
-            checkpoint: self.checkpoint(node),
+            checkpoint: node.key("checkpoint").and_then(duration).filter(|&every| every > Time::ZERO),
+            checkpoint_cost: self.checkpoint_cost(node),
             breaker: node.key("breaker").map(|node| CircuitBreaker {
                 failures: node.key("failures").and_then(Node::whole).map_or(1, |count| count as u32),
                 pause: node.key("pause").and_then(duration).unwrap_or_default(),
@@ -116,9 +115,12 @@ impl Resolver<'_> {
         }
     }
 
-    fn checkpoint(&mut self, failure: &Node) -> Checkpointing {
-        let every = failure.key("checkpoint");
-        if every.is_none()
+    pub(in crate::scenario) fn crashes(&self) -> Vec<ScriptedCrash> {
+        self.root.get("failure.crashes").map_or(&[][..], Node::items).iter().map(crash).collect()
+    }
+
+    fn checkpoint_cost(&mut self, failure: &Node) -> Time {
+        if failure.key("checkpoint").is_none()
             && let Some(cost) = failure.key("checkpoint_cost")
         {
             let message = "checkpoints have a cost, but no interval";
@@ -127,10 +129,7 @@ impl Resolver<'_> {
         }
 
         let cost = value_or_default(&FAILURE, failure, "checkpoint_cost");
-        Checkpointing {
-            every: every.and_then(duration).filter(|&every| every > Time::ZERO),
-            cost: cost.as_ref().and_then(duration).unwrap_or_default(),
-        }
+        cost.as_ref().and_then(duration).unwrap_or_default()
     }
 
     fn detector(&mut self, node: &Node) -> FailureDetector {

@@ -11,8 +11,8 @@ use crate::scenario::keys::profile::ESCALATION;
 use crate::scenario::resolver::{Resolver, ScenarioDocument, value_or_default};
 use crate::scenario::sections::profile::ScenarioPrices;
 use crate::scenario::syntax::node::Node;
-use crate::spec::{HardTaskSpec, Rules, Spec};
-use crate::team::{Agent, Batching, CorrelatedBy, Latency, Profile};
+use crate::spec::Spec;
+use crate::team::{Agent, Batching, CorrelatedBy, HardTaskSpec, Latency, Mechanisms, Profile};
 
 impl Resolver<'_> {
     /// Resolves `error_correlation` and `escalation`.
@@ -47,7 +47,6 @@ impl Resolver<'_> {
             correlation,
             after: count("after").unwrap_or_default(),
             stronger_loop: stronger.as_ref().and_then(|resolved| resolved.tool_loop.clone()),
-            stronger_cache_min_tokens: stronger.as_ref().map_or(0, |resolved| resolved.extras.cache_min_tokens),
             stronger: stronger.map(|resolved| resolved.profile),
             person,
             people: count("people").unwrap_or_default(),
@@ -57,7 +56,11 @@ impl Resolver<'_> {
 }
 
 /// Rejects the settings that cannot be combined with `error_correlation` or `escalation`.
-pub(in crate::scenario) fn check(rules: &Rules, team: &[Agent], source: ScenarioDocument<'_>) -> Result<(), Problems> {
+pub(in crate::scenario) fn check(
+    rules: &Mechanisms,
+    team: &[Agent],
+    source: ScenarioDocument<'_>,
+) -> Result<(), Problems> {
     let hard = &rules.hard_tasks;
     let mut problems = Problems::default();
     let mut reject = |path: &str, message: &str, expected: &str| {
@@ -95,7 +98,7 @@ pub(in crate::scenario) fn check(rules: &Rules, team: &[Agent], source: Scenario
 }
 
 /// Returns the settings in the section `agreement` that give each task its own error rate.
-fn agreement_keys_that_vary_error_rates(rules: &Rules) -> Vec<&'static str> {
+fn agreement_keys_that_vary_error_rates(rules: &Mechanisms) -> Vec<&'static str> {
     let mut keys = Vec::new();
     if rules.agreement.difficulty.is_some() {
         keys.push("difficulty");

@@ -6,8 +6,7 @@ use crate::problem::quantity::Unit;
 use crate::scenario::key::{Expects, MAX_AGENTS, Section, key, needed, section};
 use crate::scenario::resolver::{Resolver, duration};
 use crate::scenario::syntax::node::{Node, NodeKind};
-use crate::spec::{BoardPlacement, Disruption, NetworkSpec, Severed};
-use crate::team::{Delivery, Knowledge, MessageOrder, Topology};
+use crate::team::{BoardPlacement, Delivery, Knowledge, LinkCut, MessageOrder, Network, Partition, Topology};
 
 const AGENT: Expects = Expects::Count(0, MAX_AGENTS);
 const AGENTS_OF_GROUP: Expects = Expects::ListOf(&AGENT);
@@ -148,14 +147,14 @@ static GOSSIP: Section = section(
 );
 
 impl Resolver<'_> {
-    pub(in crate::scenario) fn network(&mut self) -> NetworkSpec {
-        let perfect_network = NetworkSpec::default();
+    pub(in crate::scenario) fn network(&mut self) -> Network {
+        let perfect_network = Network::default();
         let Some(node) = self.root.key("network") else { return perfect_network };
         let partitions = items_under(node, "partitions").iter().enumerate();
-        let mut disruptions: Vec<Disruption> = partitions.map(|(index, node)| self.partition(index, node)).collect();
-        disruptions.extend(self.cuts());
+        let partitions = partitions.map(|(index, node)| self.partition(index, node)).collect();
+        let cuts = self.cuts();
 
-        NetworkSpec {
+        Network {
             topology: node.key("topology").map_or(Topology::Mesh, |node| self.checked_topology(node)),
             delay: match node.key("delay") {
                 Some(delay) => self.dist(delay, Unit::Seconds, "network.delay"),
@@ -177,7 +176,8 @@ impl Resolver<'_> {
             },
             relays: node.key("relays").is_none_or(|node| node.kind == NodeKind::Bool(true)),
             resend: node.key("resend").and_then(duration).unwrap_or(perfect_network.resend),
-            disruptions,
+            partitions,
+            cuts,
             board: self.board(),
         }
     }
@@ -201,7 +201,7 @@ impl Resolver<'_> {
     }
 
     /// Reads the item at `index` of `network.partitions`.
-    fn partition(&mut self, index: usize, node: &Node) -> Disruption {
+    fn partition(&mut self, index: usize, node: &Node) -> Partition {
         let (from, to) = interval(node);
         let groups: Vec<Vec<u32>> =
             items_under(node, "groups").iter().map(|group| agent_indices(group.items())).collect();
@@ -222,11 +222,11 @@ impl Resolver<'_> {
             self.report("out-of-range", node.line, &format!("{path}.groups"), message, "groups such as [[0, 1], [2]]");
         }
 
-        Disruption { from, to, severs: Severed::Groups(groups) }
+        Partition { from, to, groups }
     }
 
     /// Resolves `network.cuts`.
-    fn cuts(&mut self) -> Vec<Disruption> {
+    fn cuts(&mut self) -> Vec<LinkCut> {
         let mut cuts = Vec::new();
         for (index, node) in self.root.get("network.cuts").map_or(&[][..], Node::items).iter().enumerate() {
             let path = |key: &str| format!("network.cuts[{index}].{key}");
@@ -238,7 +238,7 @@ impl Resolver<'_> {
 
             let ends = agent_indices(items_under(node, "between"));
             match ends[..] {
-                [one, other] if one != other => cuts.push(Disruption { from, to, severs: Severed::Link([one, other]) }),
+                [one, other] if one != other => cuts.push(LinkCut { between: [one, other], from, to }),
                 _ => {
                     let message = format!("{ends:?} is not a link");
                     let expected = "two agents, such as [0, 1]";

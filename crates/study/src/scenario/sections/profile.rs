@@ -22,7 +22,6 @@ use crate::scenario::resolver::{GivenKey, Resolver, stem};
 use crate::scenario::sections::prices::StatedPrices;
 use crate::scenario::syntax::distribution::{with_cv, with_mean};
 use crate::scenario::syntax::node::{Node, NodeKind, quoted};
-use crate::spec::ProfileExtras;
 use crate::team::tool_loop::ToolLoop;
 use crate::team::{BatchSize, Fallibility, Latency, LearnedPolicy, Prices, Profile, ReadingSpeed, SpreadOf, Tokens};
 
@@ -58,7 +57,6 @@ pub(in crate::scenario) struct ResolvedProfile {
     /// The given keys that apply only to a lead. Empty unless the profile has a learned policy.
     pub(in crate::scenario) lead_only_keys: Arc<[GivenKey]>,
     pub(in crate::scenario) tool_loop: Option<Arc<ToolLoop>>,
-    pub(in crate::scenario) extras: ProfileExtras,
     /// The profile's own key `prices`.
     pub(in crate::scenario) prices: Option<StatedPrices>,
     /// The key `tokens.output`, which becomes a verbosity once the size of the tasks is known.
@@ -121,8 +119,8 @@ impl ResolvedProfile {
             if tool_loop.context.min(tool_loop.compact_to) < f64::from(min_tokens) {
                 Arc::make_mut(tool_loop).cache_min_tokens = f64::from(min_tokens);
             }
-        } else if scenario.workflow_cache_seconds.or(self.cache_seconds()).is_some() {
-            priced.extras.cache_min_tokens = min_tokens;
+        } else if min_tokens > 0 && scenario.workflow_cache_seconds.or(self.cache_seconds()).is_some() {
+            Arc::make_mut(&mut priced.profile).cache_min_tokens = min_tokens;
         }
         priced
     }
@@ -155,7 +153,6 @@ impl Resolver<'_> {
             tool_loop.cache_lifetime = self.billed_cache_lifetime(node).unwrap_or(tool_loop.cache_lifetime);
         }
 
-        let extras = ProfileExtras { conflict_cost: self.conflict_cost.take(), ..ProfileExtras::default() };
         let prices = self.profile_prices.take().map(|(file, path, node)| {
             let outer_file = std::mem::replace(&mut self.file, file);
             let prices = self.prices(&node, &path);
@@ -166,7 +163,6 @@ impl Resolver<'_> {
             profile,
             lead_only_keys,
             tool_loop: tool_loop.map(Arc::new),
-            extras,
             prices,
             task_output: self.task_output.take(),
             log: std::mem::take(&mut self.logged_load),
@@ -296,7 +292,7 @@ impl Resolver<'_> {
         }
         if let Some(cost) = node.key("conflict_cost") {
             // The word `redo` is no duration, and so removes the cost that a base has.
-            self.conflict_cost = cost.seconds().map(Time::from_secs);
+            profile.conflict_cost = cost.seconds().map(Time::from_secs);
         }
 
         self.overlay_learned_behaviour(profile, node, path);

@@ -13,10 +13,9 @@ use crate::scenario::sections::stated_limits::{
 use crate::scenario::syntax::backoff;
 use crate::scenario::syntax::node::{Node, NodeKind, quoted};
 use crate::scenario::workflow::RecordedRuns;
-use crate::spec::ProviderSpec;
 use crate::team::model_name;
 use crate::team::provider::CountedTokens;
-use crate::team::{Agent, ApiErrors, CountedUse, Jitter, Outage, RateLimit, RetryPolicy};
+use crate::team::{Agent, ApiErrors, CountedUse, Jitter, Outage, Provider, RateLimit, RetryPolicy};
 use crate::workload::TaskGraph;
 
 /// The keys that state a client's own pauses. With one of them, it ignores `Retry-After` by default.
@@ -137,7 +136,7 @@ const DEFAULT_TIMEOUT: Time = Time::from_us(60_000_000);
 
 impl Resolver<'_> {
     /// Resolves the provider of the models.
-    pub(in crate::scenario) fn provider(&mut self, recording: Option<&RecordedRuns>) -> ProviderSpec {
+    pub(in crate::scenario) fn provider(&mut self, recording: Option<&RecordedRuns>) -> Provider {
         let root = self.root;
         let errors = root.key("api_errors");
         let retry = root.key("retry");
@@ -146,7 +145,7 @@ impl Resolver<'_> {
             self.check_limit_keys(index, item);
         }
         let limits = stated_limits(root);
-        ProviderSpec {
+        Provider {
             limits: limits.iter().map(StatedLimit::to_rate_limit).collect(),
             counting: self.token_counting(&limits, recording),
             errors: errors.map_or_else(ApiErrors::default, |node| self.api_errors(node)),
@@ -281,7 +280,7 @@ impl Resolver<'_> {
 }
 
 /// Returns the setting that keeps a client obeying `Retry-After`, if a setting of `key` would otherwise end that.
-pub(crate) fn keeping_retry_after(key: &str, provider: &ProviderSpec) -> Option<(&'static str, Node)> {
+pub(crate) fn keeping_retry_after(key: &str, provider: &Provider) -> Option<(&'static str, Node)> {
     let would_end = provider.obeys_retry_after && PAUSE_KEYS.contains(&key);
     would_end.then(|| (RETRY_AFTER_KEY, Node::new(NodeKind::Bool(true))))
 }
@@ -307,7 +306,7 @@ fn least_tokens(agent: &Agent, graph: &TaskGraph, counted: CountedTokens) -> Opt
 /// Checks that the errors and each limit of the provider apply to some agent, and that a limit lets the smallest call
 /// of those agents pass.
 pub(in crate::scenario) fn check(
-    provider: &ProviderSpec,
+    provider: &Provider,
     team: &[Agent],
     graph: &TaskGraph,
     recording: Option<&RecordedRuns>,

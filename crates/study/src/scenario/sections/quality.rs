@@ -5,8 +5,7 @@ use crate::architecture::Architecture;
 use crate::scenario::key::{Expects, Section, key, needed, section};
 use crate::scenario::resolver::Resolver;
 use crate::scenario::syntax::node::Node;
-use crate::spec::Rules;
-use crate::team::{Agent, QualityControl, Verification, VerifiedAt, Verifier};
+use crate::team::{Agent, Mechanisms, QualityControl, Verification, VerifiedAt, Verifier};
 
 /// Verification of the outputs of tasks.
 pub(in crate::scenario) static VERIFICATION: Section = section(
@@ -99,7 +98,7 @@ impl Resolver<'_> {
 /// Checks verification against the team and the architecture of a point. `report` takes a path, a message and the
 /// expected value.
 pub(in crate::scenario) fn check(
-    rules: &Rules,
+    rules: &Mechanisms,
     team: &[Agent],
     (architecture, name): (&dyn Architecture, &str),
     report: &mut impl FnMut(&str, String, &str),

@@ -5,8 +5,7 @@ use crate::problem::Problems;
 use crate::scenario::key::{Expects, Section, key, needed, section};
 use crate::scenario::resolver::{Resolver, ScenarioDocument, duration};
 use crate::scenario::syntax::node::Node;
-use crate::spec::QuotaSpec;
-use crate::team::TeamPrices;
+use crate::team::{QuotaSpec, TeamPrices};
 
 pub(in crate::scenario) const QUOTAS: Expects = Expects::ListOf(&Expects::Section(&WINDOW));
 

@@ -9,8 +9,7 @@ use crate::scenario::resolver::ScenarioDocument;
 use crate::scenario::syntax::node::{Node, quoted};
 use crate::scenario::workflow::runs::RecordedRuns;
 use crate::simulation::Scenario;
-use crate::spec::{Rules, ServerSpec};
-use crate::team::{Consistency, LockHeld};
+use crate::team::{Consistency, LockHeld, Mechanisms, ServerSpec};
 
 /// The largest number of model or profile names that an error message lists.
 const MAX_LISTED_NAMES: usize = 12;
@@ -76,7 +75,7 @@ pub(in crate::scenario) fn of_profiles(profiles: &[(&str, Option<SharedServer>)]
 
 /// Checks that the calls of this scenario can go through the servers that its profiles bring.
 pub(in crate::scenario) fn check_of_profiles(
-    rules: &Rules,
+    rules: &Mechanisms,
     scenario: &Scenario,
     source: ScenarioDocument<'_>,
 ) -> Result<(), Problems> {
@@ -92,7 +91,7 @@ pub(in crate::scenario) fn check_of_profiles(
 
 /// Checks that each server has a model of its own, and that the calls of this scenario can go through it.
 pub(in crate::scenario) fn check(
-    rules: &Rules,
+    rules: &Mechanisms,
     scenario: &Scenario,
     recorded: Option<&RecordedRuns>,
     source: ScenarioDocument<'_>,
@@ -130,7 +129,7 @@ pub(in crate::scenario) fn check(
 
 /// Returns the names that the `model` of a server may have: the models of a workflow, or else the team's profiles.
 fn servable_names<'a>(
-    rules: &'a Rules,
+    rules: &'a Mechanisms,
     scenario: &'a Scenario,
     recorded: Option<&'a RecordedRuns>,
 ) -> SortedSet<&'a str> {
@@ -144,7 +143,7 @@ fn servable_names<'a>(
 }
 
 /// Returns a part of the scenario that splits a call or needs its duration in advance, and what to use instead.
-fn find_unsupported_feature(rules: &Rules, scenario: &Scenario) -> Option<(&'static str, &'static str)> {
+fn find_unsupported_feature(rules: &Mechanisms, scenario: &Scenario) -> Option<(&'static str, &'static str)> {
     if rules.agent_model.tool_loops().is_some() {
         return Some(("coding agents, whose calls are not simulated one by one", "a profile without tool_loop"));
     }
@@ -155,7 +154,7 @@ fn find_unsupported_feature(rules: &Rules, scenario: &Scenario) -> Option<(&'sta
         return Some(("a resource that limits concurrent calls", "the slots of the server in its place"));
     }
 
-    if rules.profile_extras.iter().any(|extras| extras.conflict_cost.is_some()) {
+    if scenario.team.iter().any(|agent| agent.profile.conflict_cost.is_some()) {
         return Some(("repairs of a call", "a profile without conflict_cost"));
     }
 

@@ -11,7 +11,6 @@ use crate::scenario::logged_load::LoggedLoad;
 use crate::scenario::resolver::{GivenKey, Resolver};
 use crate::scenario::sections::profile::{ResolvedProfile, ScenarioPrices};
 use crate::scenario::syntax::node::Node;
-use crate::spec::ProfileExtras;
 use crate::team::tool_loop::ToolLoop;
 use crate::team::{Agent, Role};
 
@@ -81,18 +80,6 @@ impl TeamTemplate {
     /// entry holds the tool loop that they all share.
     pub(in crate::scenario) fn tool_loops(&self, size: u32) -> Vec<Option<Arc<ToolLoop>>> {
         self.profiles(size).map(|profile| profile.tool_loop.clone()).collect()
-    }
-
-    /// Returns the further keys of the profiles in a team of this size, as `Rules::profile_extras` holds them.
-    pub(in crate::scenario) fn extras(&self, size: u32) -> Vec<ProfileExtras> {
-        if self.profiles(size).all(|profile| profile.extras == ProfileExtras::default()) {
-            return Vec::new();
-        }
-        let mut extras: Vec<ProfileExtras> = self.profiles(size).map(|profile| profile.extras).collect();
-        while extras.len() > 1 && extras[extras.len() - 2] == extras[extras.len() - 1] {
-            extras.pop();
-        }
-        extras
     }
 
     /// Returns the profile of each listed member in a team of this size, and then that of all further agents.

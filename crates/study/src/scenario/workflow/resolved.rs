@@ -20,8 +20,8 @@ use crate::scenario::workflow::source::{Runs, WorkflowGraphs, WorkflowSource};
 use crate::scenario::workflow::totals::StepTotals;
 use crate::scenario::workflow::{roles, slots};
 use crate::simulation::{GraphSource, Scenario};
-use crate::spec::{DependencyCheck, Pacing, RequestPool, Rules, Spec};
-use crate::team::{Batching, Claims, Latency, Prices, Profile};
+use crate::spec::{DependencyCheck, Pacing, Spec};
+use crate::team::{Batching, Claims, Latency, Mechanisms, Prices, Profile, RequestPool};
 use crate::trace::pool::WorkerPool;
 use crate::trace::workflow::{StepClass, Workflow, WorkflowStep};
 use crate::workload::TaskGraph;
@@ -317,7 +317,7 @@ impl ResolvedWorkflow {
     /// requests or races.
     pub(in crate::scenario) fn add_pool(
         &self,
-        rules: &mut Rules,
+        rules: &mut Mechanisms,
         scenario: &Scenario,
         document: ScenarioDocument<'_>,
     ) -> Result<(), Problems> {

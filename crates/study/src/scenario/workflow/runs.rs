@@ -12,7 +12,7 @@ use crate::problem::{Note, Problems};
 use crate::scenario::library::Files;
 use crate::scenario::syntax::node::Node;
 use crate::scenario::workflow::sharing::RecordedSharing;
-use crate::spec::ServerSpec;
+use crate::team::ServerSpec;
 use crate::trace::ledger::{Ledger, ReadSummary};
 use crate::trace::pool::{FittedLimit, WorkerPool};
 use crate::trace::read::{self, CallerFiles};

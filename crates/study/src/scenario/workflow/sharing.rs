@@ -10,7 +10,7 @@ use std::sync::Arc;
 use crate::engine::{OrderBy, SortedMap, SortedSet, Time, key_of};
 use crate::scaling::shared_server::SharedServer;
 use crate::scaling::sharing::{Sharing, SharingFit, TimedCall, own_work};
-use crate::spec::ServerSpec;
+use crate::team::ServerSpec;
 use crate::team::model_name;
 use crate::trace::workflow::{Workflow, WorkflowStep, role_stem};
 

@@ -193,9 +193,7 @@ impl Builder<'_> {
             rows: rows.iter().map(|row| row.map(|row| self.cells(row, laws)).unwrap_or_default()).collect(),
             unfinished: (0..rows.len()).filter(has_failed_runs).collect(),
             beyond: (0..rows.len())
-                .filter(|&step| {
-                    rows[step].is_some_and(|row| self.view().sweep.rows[row].is_extrapolated() == Some(true))
-                })
+                .filter(|&step| rows[step].is_some_and(|row| self.view().sweep.rows[row].is_extrapolated == Some(true)))
                 .collect(),
             guides,
             verdicts: self.verdict_cells(verdict),

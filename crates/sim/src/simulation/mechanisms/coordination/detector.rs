@@ -13,13 +13,12 @@
 //! and otherwise on the largest side.
 
 use crate::engine::{IdVec, Purpose, Time, key_of};
-use crate::record::{Incident, IncidentKind, TaskEventKind, WaitCause};
+use crate::record::{Incident, IncidentKind, TaskEventKind};
 use crate::simulation::api::{Context, CoordinationEvent, Event, KernelEffect, Model};
 use crate::simulation::mechanisms::coordination::routes::Routes;
 use crate::simulation::mechanisms::coordination::transport::expect_repair;
-use crate::spec::BoardPlacement;
 use crate::team::failure::FailureDetector;
-use crate::team::{AgentId, Delivery, RunBy};
+use crate::team::{AgentId, BoardPlacement, Delivery, RunBy};
 use crate::workload::TaskId;
 
 /// The number of links between an agent and the detector.
@@ -77,7 +76,7 @@ impl Detector {
     pub(super) fn may_miss_heartbeats(&self, model: &Model<'_>) -> bool {
         self.rules.run_by == RunBy::Agents
             || self.rules.timeout <= self.rules.heartbeat
-            || !model.rules().failure.crashes.is_empty()
+            || !model.rules().crashes.is_empty()
             || model.has_fault(|faults| faults.crash_rate)
     }
 
@@ -191,7 +190,7 @@ impl Detector {
             Some(id) => {
                 // The agent fell silent when its call started, or when its latest wait before a retry ended.
                 let attempt = &cx.world.attempts[id];
-                let last_backoff = attempt.waits.iter().rfind(|wait| wait.cause == WaitCause::Backoff);
+                let last_backoff = attempt.waits.iter().rfind(|wait| wait.cause.is_backoff());
                 let backoff_end = last_backoff.map_or(Time::ZERO, |wait| wait.end.min(alive_until));
                 attempt.call_start(alive_until).max(backoff_end)
             }

@@ -6,9 +6,7 @@
 
 use std::ops::ControlFlow::{Break, Continue};
 
-use crate::record::{
-    AddedIncident, Incident, IncidentKind, Message, MessageStage, StepKind, TaskEventKind, Transmission,
-};
+use crate::record::{Incident, IncidentKind, Message, MessageStage, StepKind, TaskEventKind, Transmission};
 use crate::simulation::api::{AttemptId, Context, Gate, Hold, KernelEffect};
 use crate::simulation::mechanisms::coordination::Coordination;
 use crate::simulation::mechanisms::coordination::detector::revoke;
@@ -355,7 +353,7 @@ impl Coordination {
                 }
                 ProtocolCommand::Close(task, is_right) => close_task(cx, from, task, is_right),
                 ProtocolCommand::Decide(DISCARDED) => {
-                    cx.observer.incident(&AddedIncident::ChangeDiscarded.incident(from, None, now));
+                    cx.observer.incident(&Incident::new(IncidentKind::ChangeDiscarded, from, now));
                 }
                 ProtocolCommand::Decide(value) => {
                     cx.observer.incident(&incident_of_sender(IncidentKind::Decided, value as u32));

@@ -44,8 +44,7 @@ use crate::record::StepKind;
 use crate::simulation::api::{
     AttemptId, AttemptVerdict, Context, CoordinationEvent, Gate, Hold, KernelEffect, Model, Outcome, PlannedTask, World,
 };
-use crate::spec::BoardPlacement;
-use crate::team::{Action, AgentId, Knowledge, ProtocolCommand, ProtocolEvent, Status, View, WaitFor};
+use crate::team::{Action, AgentId, BoardPlacement, Knowledge, ProtocolCommand, ProtocolEvent, Status, View, WaitFor};
 use crate::workload::TaskId;
 use boards::Boards;
 use detector::Detector;

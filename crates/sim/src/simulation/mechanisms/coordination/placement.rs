@@ -6,8 +6,7 @@
 
 use crate::simulation::api::Model;
 use crate::simulation::mechanisms::coordination::transport::Transport;
-use crate::spec::BoardPlacement;
-use crate::team::AgentId;
+use crate::team::{AgentId, BoardPlacement};
 
 /// For each agent, the agent that it has to reach to use the board. Empty if the board is everywhere.
 #[derive(Clone, Debug, Default)]

@@ -7,7 +7,6 @@
 use crate::engine::rng::Bernoulli;
 use crate::engine::{Dist, Sampler, Samplers, Stream, Time};
 use crate::simulation::api::Model;
-use crate::spec::{Disruption, Severed};
 use crate::team::topology::Links;
 use crate::team::{AgentId, Delivery};
 
@@ -40,17 +39,23 @@ enum Damage {
 }
 
 impl CompiledDisruption {
-    /// Returns `None` for a cut link in a team of one agent.
-    fn new(model: &Model<'_>, disruption: &Disruption) -> Option<CompiledDisruption> {
-        let topology = &model.rules().network.topology;
-        let damage = match &disruption.severs {
-            Severed::Groups(groups) => {
-                Damage::Partition(Links::within(topology, model.agents(), model.scenario().seed, groups))
+    /// Compiles the partitions, and then the cut links. A team of one agent has no link to cut.
+    fn all(model: &Model<'_>) -> Vec<CompiledDisruption> {
+        let network = &model.rules().network;
+        let mut disruptions = Vec::new();
+        for partition in &network.partitions {
+            let links = Links::within(&network.topology, model.agents(), model.scenario().seed, &partition.groups);
+            let damage = Damage::Partition(links);
+            disruptions.push(CompiledDisruption { from: partition.from, to: partition.to, damage });
+        }
+
+        if model.agents() > 1 {
+            for cut in &network.cuts {
+                let damage = Damage::Cut(cut.between.map(AgentId::new));
+                disruptions.push(CompiledDisruption { from: cut.from, to: cut.to, damage });
             }
-            Severed::Link(_) if model.agents() == 1 => return None,
-            Severed::Link(between) => Damage::Cut(between.map(AgentId::new)),
-        };
-        Some(CompiledDisruption { from: disruption.from, to: disruption.to, damage })
+        }
+        disruptions
     }
 
     fn separates(&self, one: AgentId, other: AgentId) -> bool {
@@ -90,8 +95,7 @@ impl Routes {
         let seed = model.scenario().seed;
         let agents = model.agents();
         let has_faults = network.loss > 0.0 || network.duplicate > 0.0 || network.reorder > 0.0;
-        let disruptions: Vec<CompiledDisruption> =
-            network.disruptions.iter().filter_map(|disruption| CompiledDisruption::new(model, disruption)).collect();
+        let disruptions = CompiledDisruption::all(model);
         let first_disruption = disruptions.iter().map(|disruption| disruption.from).min().unwrap_or(Time::MAX);
 
         Routes {

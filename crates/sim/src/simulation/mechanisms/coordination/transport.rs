@@ -17,8 +17,7 @@ use crate::simulation::api::Slab;
 use crate::simulation::api::{Context, CoordinationEvent, Event, LetterId, Model};
 use crate::simulation::mechanisms::coordination::letter::{Cargo, Letter, LetterKind};
 use crate::simulation::mechanisms::coordination::routes::Routes;
-use crate::spec::BoardPlacement;
-use crate::team::{AgentId, MessageOrder, ProtocolMessage};
+use crate::team::{AgentId, BoardPlacement, MessageOrder, ProtocolMessage};
 
 /// A fault of the sender of a message. The value is the index of the fault's random draw.
 #[derive(Clone, Copy)]

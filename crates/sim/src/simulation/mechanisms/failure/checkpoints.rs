@@ -57,10 +57,10 @@ pub(crate) struct Checkpoints {
 
 impl Checkpoints {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
-        let rules = model.rules().failure.checkpoint;
+        let rules = model.rules().failure;
         Some(Checkpoints {
-            every: rules.every?,
-            cost: rules.cost,
+            every: rules.checkpoint?,
+            cost: rules.checkpoint_cost,
             saved: IdVec::new(model.graph().len()),
             full: IdVec::new(model.graph().len()),
             versions: IdVec::new(model.graph().len()),

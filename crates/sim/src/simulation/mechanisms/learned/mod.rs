@@ -22,7 +22,6 @@ use crate::record::{StepKind, TaskEventKind, TestRun, TimeSplit, WaitCause};
 use crate::simulation::api::{
     AttemptId, AttemptVerdict, Conflict, Context, Gate, Hold, Intent, Model, Outcome, PlannedTask,
 };
-use crate::spec::AgentModel;
 use crate::team::{AgentId, CallModel, Habits, Observation, RecordedCall, Status, TASK_CLASSES, TaskClass};
 use crate::workload::{ArtifactId, TaskId};
 use habits::HabitAgent;
@@ -99,7 +98,7 @@ struct CallPlan {
 
 impl LearnedAgents {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
-        if model.rules().agent_model == AgentModel::Call {
+        if model.sources().all(|profile| profile.learned_policy.is_none()) {
             return None;
         }
 

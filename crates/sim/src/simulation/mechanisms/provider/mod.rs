@@ -24,11 +24,10 @@ use std::ops::ControlFlow::{Break, Continue};
 
 use crate::engine::rng::{Bernoulli, unit};
 use crate::engine::{IdVec, Purpose, Samplers, Stream, Time, key_of};
-use crate::record::{AddedIncident, Incident, IncidentKind, WaitCause};
+use crate::record::{Incident, IncidentKind, WaitCause};
 use crate::simulation::api::{Attempt, AttemptBill, AttemptId, Context, Gate, Hold, Model, Outcome};
-use crate::spec::ProviderSpec;
 use crate::team::provider::LimitedModels;
-use crate::team::{ApiErrors, BilledTokens, Jitter, WhenLimited};
+use crate::team::{ApiErrors, BilledTokens, Jitter, Provider, WhenLimited};
 use crate::workload::Script;
 use limits::{LimitSet, Request};
 use outages::Outages;
@@ -194,7 +193,7 @@ impl Call {
         let now = cx.now();
         self.phase = Phase::Held;
         cx.set_wait(id, None);
-        cx.world.attempts[id].wait(WaitCause::Backoff, now, until);
+        cx.world.attempts[id].wait(WaitCause::Quota, now, until);
         Break(Hold::Until(until))
     }
 
@@ -319,7 +318,7 @@ impl ProviderState {
     pub(crate) fn on_timeout(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Option<Time> {
         let Attempt { agent, task, .. } = cx.world.attempts[id];
         let now = cx.now();
-        cx.observer.incident(&AddedIncident::StepTimedOut.incident(agent, Some(task), now));
+        cx.observer.incident(&Incident::new(IncidentKind::StepTimedOut, agent, now).about(Some(task)));
 
         // A tool is not sent to the provider, so its try has not been counted.
         let call = &mut self.calls[id];
@@ -610,7 +609,7 @@ impl ProviderState {
 
         let admitted_at = self.enforced.as_ref()?.blocks_until(cx, request)?;
         let pause = Time::from_us((admitted_at - cx.now()).as_us().next_multiple_of(MICROSECONDS_PER_SECOND));
-        (pause <= ProviderSpec::LONGEST_RETRY_AFTER).then_some(pause)
+        (pause <= Provider::LONGEST_RETRY_AFTER).then_some(pause)
     }
 
     /// Counts a failed request and the input that it has wasted, and reports the failure.

@@ -3,9 +3,9 @@
 //! For example, a window of $10 every 5 h lets four calls of $3 pass. The fifth waits until 5 h after the first.
 
 use crate::engine::Time;
-use crate::record::AddedIncident;
+use crate::record::{Incident, IncidentKind};
 use crate::simulation::api::{AttemptId, Context, Model};
-use crate::spec::QuotaSpec;
+use crate::team::QuotaSpec;
 
 /// Converts a cost to billionths, so that sums are exact.
 pub(super) fn units(cost: f64) -> u64 {
@@ -67,7 +67,8 @@ impl QuotaWindows {
         if until > self.stalled_until {
             let seconds = (until - now.max(self.stalled_until)).as_secs().ceil() as u32;
             let attempt = &cx.world.attempts[id];
-            cx.observer.incident(&AddedIncident::QuotaStall { seconds }.incident(attempt.agent, attempt.work(), now));
+            let stall = Incident::new(IncidentKind::QuotaStall, attempt.agent, now);
+            cx.observer.incident(&Incident { task: attempt.work(), number: seconds, ..stall });
             self.stalled_until = until;
         }
         Some(until)

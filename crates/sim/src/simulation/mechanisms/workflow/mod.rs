@@ -20,7 +20,7 @@ use self::scopes::Scopes;
 use self::timeouts::Timeouts;
 use self::tool_queues::ToolQueues;
 use crate::engine::{Samplers, Time};
-use crate::record::{AddedIncident, StepKind, TimeSplit, WorkflowTotals};
+use crate::record::{Incident, IncidentKind, StepKind, TimeSplit, WorkflowTotals};
 use crate::simulation::api::{Attempt, AttemptId, Context, Gate, Hold, Model, Outcome, Size, Stage, WorkedBy};
 use crate::team::{BilledTokens, Status};
 use crate::workload::{Script, ScriptRequest, ScriptStep, TaskId};
@@ -325,14 +325,16 @@ impl WorkflowSteps {
         let mut has_request_failed = has_step_failed;
         if let Some(scopes) = &mut self.scopes {
             if is_stopped && outcome == Outcome::Cancelled {
-                cx.observer.incident(&AddedIncident::StepCancelled.incident(agent, Some(task), cx.world.team.now));
+                cx.observer
+                    .incident(&Incident::new(IncidentKind::StepCancelled, agent, cx.world.team.now).about(Some(task)));
             }
             scopes.on_finish(cx, script, task, agent, has_step_failed);
             has_request_failed = scopes.is_stopped(script, last_task);
         }
         if has_request_failed && !self.requests[index].has_failed {
             if script.has_scopes() {
-                cx.observer.incident(&AddedIncident::RequestFailed.incident(agent, Some(task), cx.world.team.now));
+                cx.observer
+                    .incident(&Incident::new(IncidentKind::RequestFailed, agent, cx.world.team.now).about(Some(task)));
             }
             self.fail_request(cx, script, index);
         }

@@ -7,7 +7,7 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use crate::record::{AddedIncident, IncidentKind, TaskEventKind};
+use crate::record::{Incident, IncidentKind, TaskEventKind};
 use crate::simulation::api::{Context, Event, KernelEffect};
 use crate::team::{AgentId, Status};
 use crate::workload::{Script, StepAction, TaskId};
@@ -179,11 +179,11 @@ impl Scopes {
                 }
             }
             StepAction::FailAtCap => {
-                self.report(cx, AddedIncident::LoopCapped, task);
+                self.report(cx, IncidentKind::LoopCapped, task);
                 self.fail(cx, script, scope);
             }
             StepAction::CutOff => {
-                self.report(cx, AddedIncident::LoopCapped, task);
+                self.report(cx, IncidentKind::LoopCapped, task);
                 self.cut_off[request] = true;
             }
         }
@@ -229,7 +229,7 @@ impl Scopes {
                 // Unlike a racer, a fallback comes after its entry and has the same lanes.
                 if other > scope && script.scopes[other].lanes as usize != other {
                     let first_task = TaskId::new(script.scopes[other].tasks.start);
-                    self.report(cx, AddedIncident::FallbackStarted, first_task);
+                    self.report(cx, IncidentKind::FallbackStarted, first_task);
                 }
                 return;
             }
@@ -288,7 +288,7 @@ impl Scopes {
         self.completed.push(task);
     }
 
-    fn report(&self, cx: &mut Context<'_>, incident: AddedIncident, task: TaskId) {
-        cx.observer.incident(&incident.incident(self.agent, Some(task), cx.world.team.now));
+    fn report(&self, cx: &mut Context<'_>, kind: IncidentKind, task: TaskId) {
+        cx.observer.incident(&Incident::new(kind, self.agent, cx.world.team.now).about(Some(task)));
     }
 }

@@ -33,12 +33,13 @@ pub(super) fn count(habits: &mut Habits, runs: &[&Demonstration]) {
         }
     }
 
-    habits.unfinished = counts.unfinished.share();
-    habits.orphan = counts.forgotten_alone.share();
+    habits.reply.unfinished = counts.unfinished.share();
+    habits.reply.orphan = counts.forgotten_alone.share();
     // In a team of n agents, a claim is forgotten with the probability `orphan + confusion * (1 - 1/n)`.
-    let forgotten_beyond_orphan = counts.forgotten_in_teams.part - habits.orphan * counts.forgotten_in_teams.whole;
-    habits.confusion = Tally { part: forgotten_beyond_orphan, whole: counts.crowding }.share();
-    habits.recall = counts.recalled.share();
+    let forgotten_beyond_orphan =
+        counts.forgotten_in_teams.part - habits.reply.orphan * counts.forgotten_in_teams.whole;
+    habits.reply.confusion = Tally { part: forgotten_beyond_orphan, whole: counts.crowding }.share();
+    habits.reply.recall = counts.recalled.share();
 }
 
 impl Counts {

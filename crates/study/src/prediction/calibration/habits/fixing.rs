@@ -19,9 +19,9 @@ pub(super) fn count_tests(habits: &mut Habits, runs: &[&Demonstration]) {
         }
     }
 
-    habits.tested = tested.share();
-    habits.test_fails = failed.share();
-    habits.test_s = seconds.ratio().unwrap_or(0.0);
+    habits.reply.tested = tested.share();
+    habits.reply.test_fails = failed.share();
+    habits.reply.test_s = seconds.ratio().unwrap_or(0.0);
 }
 
 /// Sets how often a failed test is followed by a fix, which share of the agent's tasks a fix rewrites, and how often a
@@ -51,9 +51,9 @@ pub(super) fn count_fixes(habits: &mut Habits, runs: &[&Demonstration]) {
         }
     }
 
-    habits.fixes = fixes.share();
-    habits.fix_share = rewritten_share.share();
-    habits.fix_only = does_nothing_else.share();
+    habits.reply.fixes = fixes.share();
+    habits.reply.fix_share = rewritten_share.share();
+    habits.reply.fix_only = does_nothing_else.share();
 }
 
 /// Returns each of an agent's calls that directly follows a call with a failed test.

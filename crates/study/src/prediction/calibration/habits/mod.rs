@@ -17,7 +17,7 @@ pub(super) fn count(runs: &[&Demonstration]) -> Habits {
     // In the "micro" style, an agent uses separate calls to claim, write and complete each task. The habits of fixing,
     // forgetting and batching do not apply to that style, so they are learned from the other runs.
     let ordinary_runs: Vec<&Demonstration> = runs.iter().copied().filter(|run| !styles::is_micro(run)).collect();
-    habits.micro = 1.0 - ordinary_runs.len() as f64 / runs.len().max(1) as f64;
+    habits.reply.micro = 1.0 - ordinary_runs.len() as f64 / runs.len().max(1) as f64;
     fixing::count_fixes(&mut habits, &ordinary_runs);
     claims::count(&mut habits, &ordinary_runs);
     styles::count(&mut habits, &ordinary_runs);

@@ -49,11 +49,11 @@ pub(super) fn count(habits: &mut Habits, runs: &[&Demonstration]) {
     }
 
     // If only one way of dividing the work was recorded, the other is assumed to be like it.
-    habits.batch_assigned = assigned_batch.ratio().unwrap_or(claimed_batch.share());
-    habits.batch_claiming = claimed_batch.ratio().unwrap_or(assigned_batch.share());
-    habits.widens = switches_to_batch.share();
-    habits.ahead = works_ahead.share();
-    habits.helpers = helper_files(runs).clamp(0.0, MAX_HELPER_FILES);
+    habits.reply.batch_assigned = assigned_batch.ratio().unwrap_or(claimed_batch.share());
+    habits.reply.batch_claiming = claimed_batch.ratio().unwrap_or(assigned_batch.share());
+    habits.reply.widens = switches_to_batch.share();
+    habits.reply.ahead = works_ahead.share();
+    habits.reply.helpers = helper_files(runs).clamp(0.0, MAX_HELPER_FILES);
 }
 
 /// Returns the number of new tasks that a reply takes on. A claim that another agent won is not recorded, but the files

@@ -7,7 +7,6 @@ use crate::prediction::calibration::tool_loop::fit::task_spread;
 use crate::scenario::ScenarioFile;
 use crate::scenario::library::Files;
 use crate::simulation::Scenario;
-use crate::spec::Spec;
 use crate::team::tool_loop::ToolLoop;
 
 /// Returns the learned keys other than `calls`, each with its value and unit.
@@ -61,7 +60,7 @@ pub(super) fn one_task(profile: String) -> Result<Scenario, String> {
 /// Returns the agent of the built-in profile.
 pub(super) fn built_in() -> Result<ToolLoop, String> {
     let scenario = one_task("base: coding-agent".to_owned())?;
-    let rules = Spec::of(&scenario).rules;
+    let rules = &scenario.mechanisms;
     let settings = rules.agent_model.tool_loops().ok_or("the profile coding-agent has no tool loop")?;
     Ok(settings.agent(0).clone())
 }

@@ -15,11 +15,12 @@ use crate::prediction::what_if::workflow::recorded::RecordedWorkflow;
 use crate::prediction::what_if::workflow::sampling::{CapacityInterval, FEWEST_FOR_INTERVAL};
 use crate::prediction::what_if::workflow::servers;
 use crate::problem::{Problem, Problems};
-use crate::record::{AddedIncident, Ending, Incident, IncidentKind, Observer, Step, WorkflowTotals};
+use crate::record::{Ending, Incident, IncidentKind, Observer, Step, WorkflowTotals};
 use crate::scaling::tails::betainc;
 use crate::scenario::{ModelSharing, Node, ScenarioFile, TEAM_SIZE};
 use crate::simulation::{Scenario, Simulator};
-use crate::spec::{ServerSpec, Spec};
+use crate::spec::Spec;
+use crate::team::ServerSpec;
 use crate::workload::Script;
 
 /// The share of the requests that may fail because of a rate limit.
@@ -157,7 +158,7 @@ impl Capacity {
         let (requests, base_scenario) = choose_trial_size(file)?;
         let bounds = LoadBounds::find(file, &base_scenario, deadline)?;
 
-        let rules = Spec::of(&base_scenario).rules;
+        let rules = &base_scenario.mechanisms;
         let recorded = workflow.recording().map(|runs| RecordedWorkflow::new(file.name(), runs, runs.likely().len()));
         let mut capacity = Capacity {
             name: file.name().to_owned(),
@@ -541,17 +542,16 @@ impl Observer for LimitObserver<'_> {
     }
 
     fn incident(&mut self, incident: &Incident) {
-        let added = AddedIncident::of(incident);
         if incident.kind == IncidentKind::CallRefused {
             self.was_refused = true;
-        } else if incident.kind == IncidentKind::CallFailed || added == Some(AddedIncident::StepTimedOut) {
+        } else if matches!(incident.kind, IncidentKind::CallFailed | IncidentKind::StepTimedOut) {
             self.was_refused = false;
         }
 
         let (Some(task), Some(script)) = (incident.task, self.script) else { return };
         let request = script.steps[task.index()].request as usize;
         self.was_turned_away[request] |= incident.kind == IncidentKind::RetriesExhausted && self.was_refused;
-        if !script.has_scopes() || added == Some(AddedIncident::RequestFailed) {
+        if !script.has_scopes() || incident.kind == IncidentKind::RequestFailed {
             self.has_failed[request] |= self.was_turned_away[request];
         }
     }

@@ -243,9 +243,7 @@ impl WorkflowSweep {
     fn mark_larger_pools(&mut self, question: Question<'_>) {
         for (number, row) in self.result.rows.iter_mut().enumerate() {
             let Some(team) = question.file.logged_team_at(&question.sweep.point(number)) else { continue };
-            let mut appended = row.appended();
-            appended.is_extrapolated = team.is_extrapolated();
-            row.set_appended(appended);
+            row.is_extrapolated = team.is_extrapolated();
         }
     }
 
@@ -387,7 +385,7 @@ pub(crate) fn advise_rows(file: &ScenarioFile, sweep: &Sweep<'_>, result: &Sweep
     let question = Question { file, sweep };
     let mut rows = interpret_rows(question, result, recording.map(Arc::as_ref)).ok()?;
     for (row, point) in rows.iter_mut().zip(&result.rows) {
-        let is_overloaded = point.load().is_some_and(|load| load.is_overloaded);
+        let is_overloaded = point.load.is_some_and(|load| load.is_overloaded);
         for demand in &mut row.demands {
             demand.is_overloaded = is_overloaded;
         }

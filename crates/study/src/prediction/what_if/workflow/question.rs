@@ -59,7 +59,7 @@ impl<'a> Question<'a> {
     fn recorded_in_turn(self, scenario: &Scenario) -> u64 {
         let recording = self.file.workflow().and_then(|workflow| workflow.recording());
         match recording {
-            Some(runs) if Spec::of(scenario).rules.requests.is_none() => runs.likely().len() as u64,
+            Some(runs) if scenario.mechanisms.requests.is_none() => runs.likely().len() as u64,
             _ => 1,
         }
     }

@@ -12,7 +12,6 @@ use crate::problem::Problems;
 use crate::record::IncidentKind;
 use crate::scenario::{RareStep, RecordedRuns};
 use crate::simulation::Scenario;
-use crate::spec::Spec;
 use crate::team::Fallibility;
 use crate::workload::Script;
 
@@ -67,7 +66,7 @@ impl WorkflowRow {
     ) -> Result<WorkflowRow, Problems> {
         let point = question.sweep.point(number);
         let scenario = question.file.at(&point)?;
-        let rate = Spec::of(&scenario).rules.requests.as_ref().map(|load| 60.0 / load.interarrival);
+        let rate = scenario.mechanisms.requests.as_ref().map(|load| 60.0 / load.interarrival);
         let requests = requests_in(&scenario);
         let recorded_requests = runs.map_or(1, |runs| runs.likely().len());
         let has_drawn_paths = question.has_drawn_paths();
@@ -86,8 +85,8 @@ impl WorkflowRow {
         };
 
         let script = scenario.graph.script();
-        let has_long_runs = row.steadiness().is_some_and(|found| found.failed_share.is_some());
-        let is_shed_in_long_runs = has_long_runs && row.load().is_some_and(|load| load.is_overloaded);
+        let has_long_runs = row.steadiness.is_some_and(|found| found.failed_share.is_some());
+        let is_shed_in_long_runs = has_long_runs && row.load.is_some_and(|load| load.is_overloaded);
         let failovers = row.incident(IncidentKind::Failover as usize).unwrap_or(0.0);
         let mut workflow_row = WorkflowRow {
             stats,
@@ -100,8 +99,8 @@ impl WorkflowRow {
             stamp_ranges: TimeRanges::default(),
             rate,
             demands: Demand::all(&scenario, PoolTime::UnderLoad),
-            rare_step: undersampled_step(&scenario, row.runs as u64).filter(|_| row.steadiness().is_none()),
-            attempts: Spec::of(&scenario).rules.provider.retry.attempts,
+            rare_step: undersampled_step(&scenario, row.runs as u64).filter(|_| row.steadiness.is_none()),
+            attempts: scenario.mechanisms.provider.retry.attempts,
             widest: Question::widest(&point),
             cut_off_share,
             handles_failures: script.is_some_and(Script::handles_failures),

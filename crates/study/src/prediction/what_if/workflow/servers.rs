@@ -11,7 +11,7 @@ use crate::prediction::what_if::workflow::ranges::TimeRanges;
 use crate::prediction::what_if::workflow::row::{WorkflowRow, main_time};
 use crate::scaling::sharing::Sharing;
 use crate::scenario::{ModelSharing, RecordedRuns, ScenarioFile, servers_text};
-use crate::spec::{ServerSpec, Spec};
+use crate::team::ServerSpec;
 
 /// The model servers of a scenario, and what the recording says about them.
 #[derive(Default)]
@@ -43,7 +43,7 @@ impl ServerFindings {
     /// sharing that the recording cannot rule out.
     pub(super) fn new(question: Question<'_>, runs: Option<&RecordedRuns>, rows: &mut [WorkflowRow]) -> ServerFindings {
         let servers = match question.file.scenario() {
-            Ok(scenario) => Spec::of(&scenario).rules.servers.clone(),
+            Ok(scenario) => scenario.mechanisms.servers.clone(),
             Err(_) => Vec::new(),
         };
         let mut findings = ServerFindings {

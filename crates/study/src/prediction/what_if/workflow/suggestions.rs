@@ -212,7 +212,7 @@ impl SampleSize {
     /// Returns the size of the paired runs for a row in the steady state. They are as long as the budget allows.
     /// Returns `None` for any other row, and if there is no room for even the shortest of them.
     fn of_long_runs(point: RequestPoint<'_>, row: &PointResult, change_count: usize) -> Option<SampleSize> {
-        row.steadiness()?;
+        row.steadiness?;
         let length = RunLength::of(point, row)?;
         // The unchanged workflow is simulated too.
         let steps = MAX_LONG_STEPS / (change_count + 1) as f64;

@@ -8,9 +8,9 @@ use crate::scenario::sections::prices::CACHE_LIFETIME_PATHS;
 use crate::scenario::syntax::node::Node;
 use crate::scenario::workflow::changes::role_key;
 use crate::scenario::workflow::design::tree::{Design, History, Step};
-use crate::spec::{ServerSpec, Spec};
-use crate::team::ApiErrors;
+use crate::spec::Spec;
 use crate::team::prices::ModelPrices;
+use crate::team::{ApiErrors, ServerSpec};
 
 /// Calls outlast `api_errors.timeout` notably if at least this share of them takes longer.
 const NOTABLE_LATE_SHARE: f64 = 0.01;

@@ -87,11 +87,11 @@ impl HabitAgent {
         let mut habits = *habit_sets.get(set_index)?;
         habits.call.per_file_s *= Draw::Size.factor(team, habits.call.run_effect_sd);
         if cx.model.scenario().resources.iter().any(Resource::is_test_runner) {
-            habits.test_s = 0.0;
+            habits.reply.test_s = 0.0;
         }
 
-        let batch = if cx.model.assigns_tasks() { habits.batch_assigned } else { habits.batch_claiming };
-        let style = if Draw::Micro.happens(team, habits.micro) {
+        let batch = if cx.model.assigns_tasks() { habits.reply.batch_assigned } else { habits.reply.batch_claiming };
+        let style = if Draw::Micro.happens(team, habits.reply.micro) {
             Style::Micro
         } else if Draw::Batch.happens(individual, batch) {
             Style::Batch
@@ -135,7 +135,7 @@ impl HabitAgent {
     /// Records the test result of a committed reply, and may change the style.
     pub(crate) fn after_reply(&mut self, call: &PlannedCall, draws: Stream) {
         self.has_failed = call.has_failed;
-        if self.style == Style::One && Draw::Widens.happens(draws, self.habits.widens) {
+        if self.style == Style::One && Draw::Widens.happens(draws, self.habits.reply.widens) {
             self.style = Style::Batch;
         }
     }

@@ -70,8 +70,8 @@ struct Reply<'r, 'c> {
 impl Reply<'_, '_> {
     /// Finishes held tasks and takes new ones. After a failure the agent may also, or only, fix its files.
     fn work_and_fix(&mut self, agent: &HabitAgent) {
-        let fixes = agent.has_failed && Draw::Fixes.happens(self.draws, self.habits.fixes);
-        let only_fixes = fixes && Draw::FixOnly.happens(self.draws, self.habits.fix_only);
+        let fixes = agent.has_failed && Draw::Fixes.happens(self.draws, self.habits.reply.fixes);
+        let only_fixes = fixes && Draw::FixOnly.happens(self.draws, self.habits.reply.fix_only);
         if !only_fixes {
             self.finish_held_tasks();
             self.take_new_tasks(agent.style);
@@ -83,7 +83,7 @@ impl Reply<'_, '_> {
 
     /// Plans a reply in the `Micro` style: writes or completes a task that the agent seems to hold, or else claims one.
     fn take_small_step(&mut self) {
-        if self.may_yet_recall() && Draw::Recalls.happens(self.draws, self.habits.recall) {
+        if self.may_yet_recall() && Draw::Recalls.happens(self.draws, self.habits.reply.recall) {
             return self.finish_held_tasks();
         }
 
@@ -107,7 +107,7 @@ impl Reply<'_, '_> {
 
     /// Completes the claims of earlier replies, and the forgotten ones if the agent remembers them.
     fn finish_held_tasks(&mut self) {
-        let recalls = Draw::Recalls.happens(self.draws, self.habits.recall);
+        let recalls = Draw::Recalls.happens(self.draws, self.habits.reply.recall);
         for &task in self.cx.graph().topological() {
             let status = self.board.status(task);
             let is_recalled = recalls && status == Status::Orphaned(self.agent);
@@ -121,10 +121,10 @@ impl Reply<'_, '_> {
     fn take_new_tasks(&mut self, style: Style) {
         let Some(first_task) = self.first_ready() else { return };
         let is_assigned = self.cx.model.assigns_tasks();
-        let completes = is_assigned || !Draw::Unfinished.happens(self.draws, self.habits.unfinished);
+        let completes = is_assigned || !Draw::Unfinished.happens(self.draws, self.habits.reply.unfinished);
         // One draw decides both whether the claims stay unfinished and whether they are forgotten. A scenario can then
         // switch off the unfinished claims that are remembered, without changing which claims are forgotten.
-        let p_forgotten = self.habits.unfinished * self.habits.forgets(self.worker_count());
+        let p_forgotten = self.habits.reply.unfinished * self.habits.forgets(self.worker_count());
         self.call.forgets = !completes && Draw::Unfinished.happens(self.draws, p_forgotten);
 
         if style == Style::One {
@@ -132,7 +132,7 @@ impl Reply<'_, '_> {
             return;
         }
 
-        let looks_ahead = Draw::Ahead.happens(self.draws, self.habits.ahead);
+        let looks_ahead = Draw::Ahead.happens(self.draws, self.habits.reply.ahead);
         for &task in self.cx.graph().topological() {
             if !self.is_open(task) {
                 continue;
@@ -151,7 +151,7 @@ impl Reply<'_, '_> {
 
     /// Rewrites a share of the agent's files. All agents go through them in one order, so their fixes collide.
     fn fix_files(&mut self) {
-        let share = self.habits.fix_share * self.memory.begun.len() as f64;
+        let share = self.habits.reply.fix_share * self.memory.begun.len() as f64;
         // Adding a uniform number before truncating rounds the share up or down at random.
         let count = (share + Draw::FixedFiles.uniform(self.draws)) as usize;
         for task in self.memory.begun.iter().take(count.max(1)) {
@@ -163,10 +163,10 @@ impl Reply<'_, '_> {
 
     /// Draws whether a reply that writes files also runs the tests, and whether the tests fail.
     fn run_tests(&mut self) {
-        if self.call.files > 0.0 && Draw::Tested.happens(self.draws, self.habits.tested) {
+        if self.call.files > 0.0 && Draw::Tested.happens(self.draws, self.habits.reply.tested) {
             self.call.is_tested = true;
-            self.call.tests = Time::from_secs(self.habits.test_s);
-            self.call.has_failed = Draw::TestFails.happens(self.draws, self.habits.test_fails);
+            self.call.tests = Time::from_secs(self.habits.reply.test_s);
+            self.call.has_failed = Draw::TestFails.happens(self.draws, self.habits.reply.test_fails);
         }
     }
 
@@ -207,7 +207,7 @@ impl Reply<'_, '_> {
         let is_ahead_of_team =
             self.cx.model.assigns_tasks() && self.worker_count() > 1 && !self.board.is_startable(task);
         if is_ahead_of_team {
-            files += self.habits.helpers;
+            files += self.habits.reply.helpers;
         }
 
         let is_first_write = self.call.files <= 0.0;
@@ -252,7 +252,7 @@ impl Reply<'_, '_> {
 
     /// Returns true if the agent has forgotten a claim and can still remember it.
     fn may_yet_recall(&self) -> bool {
-        self.habits.recall > 0.0
+        self.habits.reply.recall > 0.0
             && self.memory.asked.iter().any(|task| self.board.status(task) == Status::Orphaned(self.agent))
     }
 }

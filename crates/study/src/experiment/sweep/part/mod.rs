@@ -1,28 +1,23 @@
 //! Format of part files: finished points of an unfinished sweep, exact, compressed and with a checksum.
 //!
-//! A part has seven magic bytes, a format number, and one zstd frame of postcard data:
+//! A part has seven magic bytes, a format number, and one zstd frame of postcard data. The data are the plan hash,
+//! which identifies the sweep, the numbers of the first and last point, the names of all figures, and the points.
 //!
-//! | format | contents |
-//! |---|---|
-//! | 1 | plan hash, points in the layout of model 1 |
-//! | 2 | plan hash, numbers of the first and last point, points |
-//! | 3 | as 2, with the model version and the names of all metrics and incidents before the points |
-//!
-//! The plan hash identifies the sweep that a part belongs to. The model is the version of the simulation that produced
-//! the figures. Figures are matched by name, so adding a column does not invalidate stored parts.
+//! `stored.rs` has the types that are written, and `migration.rs` converts the earlier formats to those types. Figures
+//! are matched by name, so a new metric or incident changes neither file.
+
+mod migration;
+mod stored;
 
 use std::io::{Read, Write};
 
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 
-use crate::engine::MODEL_VERSION;
-use crate::experiment::PointResult;
-use crate::experiment::sweep::model1_part::{StoredRow, StoredRun};
-use crate::experiment::sweep::{Finished, model1};
-use crate::record::{INCIDENTS, METRICS, Metrics};
+use crate::experiment::sweep::Finished;
+use stored::{Layout, StoredPoint};
 
 /// First bytes of every new part. The last one is the format number.
-const MAGIC: &[u8; 8] = b"brooks\x00\x03";
+const MAGIC: &[u8; 8] = b"brooks\x00\x04";
 /// The position of the format number in `MAGIC`.
 const FORMAT_POSITION: usize = MAGIC.len() - 1;
 /// The format that this version writes.
@@ -36,52 +31,6 @@ const HEAD_BYTES: u64 = 256;
 
 /// The plan hash of a part, the number of its first point, and the number of its last point.
 pub type PartHead = (String, usize, usize);
-/// A point in a part: its number, its row and its single runs.
-type StoredPoint = (usize, PointResult, Vec<Metrics>);
-
-/// Model and column names of the points in a part.
-#[derive(Serialize, Deserialize)]
-struct PartLayout<'a> {
-    model: u32,
-    #[serde(borrow)]
-    metrics: Vec<&'a str>,
-    #[serde(borrow)]
-    incidents: Vec<&'a str>,
-}
-
-impl PartLayout<'_> {
-    fn current() -> Self {
-        PartLayout {
-            model: MODEL_VERSION,
-            metrics: METRICS.iter().map(|metric| metric.name).collect(),
-            incidents: INCIDENTS.iter().map(|row| row.name).collect(),
-        }
-    }
-
-    /// Puts the figures of stored points into the order of `METRICS` and `INCIDENTS`. A figure that was not stored is
-    /// unknown.
-    fn arrange(&self, points: Vec<StoredPoint>) -> Vec<Finished> {
-        // For each current metric and incident, its position in a stored row.
-        let metric_positions: Vec<Option<usize>> =
-            METRICS.iter().map(|metric| self.metrics.iter().position(|name| *name == metric.name)).collect();
-        // `INCIDENTS` only grows at its end, so all incidents after the first missing one are missing too.
-        let incident_positions: Vec<usize> =
-            INCIDENTS.iter().map_while(|row| self.incidents.iter().position(|name| *name == row.name)).collect();
-
-        let mut arranged = Vec::with_capacity(points.len());
-        for (number, mut row, runs) in points {
-            let stored_metric = |position: usize| row.metrics.get(position).copied().flatten();
-            row.metrics = metric_positions.iter().map(|position| position.and_then(stored_metric)).collect();
-            // A row stores further data after its incidents.
-            let appended = row.appended_after(self.incidents.len());
-            row.incidents =
-                incident_positions.iter().map_while(|&position| row.incidents.get(position).copied()).collect();
-            row.set_appended(appended);
-            arranged.push(Finished { number, row, runs });
-        }
-        arranged
-    }
-}
 
 /// Encodes points.
 ///
@@ -92,8 +41,8 @@ pub fn encode(plan_hash: &str, points: Vec<Finished>) -> Result<Vec<u8>, String>
     let first = points.first().map_or(0, |point| point.number);
     let last = points.last().map_or(0, |point| point.number);
     let head = (plan_hash, first, last);
-    let points: Vec<StoredPoint> = points.into_iter().map(|point| (point.number, point.row, point.runs)).collect();
-    let plain = postcard::to_allocvec(&(head, PartLayout::current(), points)).map_err(|error| error.to_string())?;
+    let points: Vec<StoredPoint> = points.into_iter().map(StoredPoint::new).collect();
+    let plain = postcard::to_allocvec(&(head, Layout::current(), points)).map_err(|error| error.to_string())?;
     pack(&plain).map_err(|error| error.to_string())
 }
 
@@ -116,12 +65,9 @@ pub fn pack(plain: &[u8]) -> std::io::Result<Vec<u8>> {
 /// Fails if the bytes are not a part.
 pub fn head(packed: impl Read) -> Result<PartHead, String> {
     let (format, frame) = open(packed)?;
-    if format == 1 {
-        // Format 1 does not store the numbers in its head, so all points must be read.
-        let (plan, points) = parse_model1(&unpack(frame, MAX_BYTES)?)?;
-        let first = points.first().map_or(0, |(number, ..)| *number);
-        let last = points.last().map_or(0, |(number, ..)| *number);
-        return Ok((plan, first, last));
+    if !migration::starts_with_head(format) {
+        let (head, ..) = migration::upgrade(format, &unpack(frame, MAX_BYTES)?).map_err(|error| error.to_string())?;
+        return Ok(head);
     }
     parse(&unpack(frame, HEAD_BYTES)?)
 }
@@ -151,28 +97,12 @@ pub fn decode_with_model(plan: &str, packed: impl Read) -> Result<(u32, Vec<Fini
         return Err("it unpacks to more than 1 GiB".to_owned());
     }
 
-    let (layout, points) = parse_points(format, &plain)?;
-    Ok((layout.model, layout.arrange(points)))
-}
-
-/// Parses the unpacked bytes of a part. The older formats store no layout, so theirs is supplied here.
-fn parse_points(format: u8, plain: &[u8]) -> Result<(PartLayout<'_>, Vec<StoredPoint>), String> {
-    match format {
-        1 => {
-            let (_plan, points) = parse_model1(plain)?;
-            let layout = PartLayout { model: 1, metrics: model1::METRIC_NAMES.to_vec(), incidents: Vec::new() };
-            Ok((layout, points))
-        }
-        2 => {
-            let (_head, points): (PartHead, _) = parse(plain)?;
-            // The metrics and incidents of model 2 are prefixes of the current lists.
-            Ok((PartLayout { model: 2, ..PartLayout::current() }, points))
-        }
-        _ => {
-            let (_head, layout, points): (PartHead, _, _) = parse(plain)?;
-            Ok((layout, points))
-        }
-    }
+    let (_head, layout, points): (PartHead, Layout, Vec<StoredPoint>) = if format == CURRENT_FORMAT {
+        parse(&plain)?
+    } else {
+        migration::upgrade(format, &plain).map_err(|error| error.to_string())?
+    };
+    Ok((layout.model, layout.restore(points)))
 }
 
 /// Returns true if the bytes start a part in a format of a later version.
@@ -209,23 +139,12 @@ fn parse<'a, T: Deserialize<'a>>(plain: &'a [u8]) -> Result<T, String> {
     postcard::from_bytes(plain).map_err(|error| error.to_string())
 }
 
-/// Parses the unpacked bytes of a part of format 1. Returns its plan hash, and its points in the current types.
-fn parse_model1(plain: &[u8]) -> Result<(String, Vec<StoredPoint>), String> {
-    type Model1Point = (usize, StoredRow, Vec<StoredRun>);
-
-    let (plan_hash, points): (String, Vec<Model1Point>) = parse(plain)?;
-    let mut upgraded = Vec::with_capacity(points.len());
-    for (number, row, runs) in points {
-        upgraded.push((number, row.upgrade(), runs.into_iter().map(StoredRun::upgrade).collect()));
-    }
-    Ok((plan_hash, upgraded))
-}
-
 #[cfg(test)]
 mod tests {
-    use super::{PartLayout, decode, encode, pack};
+    use super::{Layout, StoredPoint, decode, encode, pack};
     use crate::experiment::Sweep;
     use crate::experiment::sweep::{Control, Finished};
+    use crate::record::Metrics;
     use crate::scenario::ScenarioFile;
     use crate::scenario::library;
 
@@ -252,18 +171,26 @@ mod tests {
 
     #[test]
     fn decoding_matches_stored_metrics_by_name_rather_than_position() {
-        let original = points().remove(0).row;
-        let mut row = original.clone();
-        row.metrics = vec![original.cost().copied(), original.metrics[1], original.metrics[0]];
+        let original = points().remove(0);
+        let mut point = StoredPoint::new(original.clone());
+        let mut layout = Layout::current();
+        for name in layout.metrics.iter_mut().chain(&mut layout.run_numbers).filter(|name| *name == "llm_calls") {
+            "added_later".clone_into(name);
+        }
+        layout.metrics.reverse();
+        point.row.metrics.reverse();
+        layout.run_numbers.reverse();
+        point.runs[0].numbers.reverse();
 
-        let layout = PartLayout { metrics: vec!["cost", "added_later", "makespan_s"], ..PartLayout::current() };
-        let stored = (("plan", 0_usize, 0_usize), layout, vec![(0_usize, row, Vec::<()>::new())]);
+        let stored = (("plan", 0_usize, 0_usize), layout, vec![point]);
         let bytes = pack(&postcard::to_allocvec(&stored).unwrap()).unwrap();
-        let row = decode("plan", &bytes[..]).unwrap().remove(0).row;
+        let Finished { row, runs, .. } = decode("plan", &bytes[..]).unwrap().remove(0);
 
-        assert_eq!(row.cost(), original.cost());
-        assert_eq!(row.makespan(), original.makespan());
-        assert_eq!(row.metric("rounds"), None);
+        assert_eq!(row.cost(), original.row.cost());
+        assert_eq!(row.makespan(), original.row.makespan());
+        assert_eq!(row.llm_calls(), None);
+        assert!(original.runs[0].llm_calls > 0);
+        assert_eq!(runs, [Metrics { llm_calls: 0, ..original.runs[0] }]);
     }
 
     #[test]

@@ -1,6 +1,5 @@
 //! Requests that run a workflow side by side.
 
-use std::fmt;
 use std::sync::Arc;
 
 use crate::team::Agent;
@@ -9,7 +8,7 @@ use crate::team::Agent;
 ///
 /// The scenario's team is the team of one request. The kernel gets enough agents for all requests, and wakes an agent
 /// only when the others are busy.
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 #[doc(hidden)]
 pub struct RequestPool {
     /// The number of agents that one request may use at a time.
@@ -23,11 +22,5 @@ pub struct RequestPool {
 impl PartialEq for RequestPool {
     fn eq(&self, other: &RequestPool) -> bool {
         (self.slots, self.agents.len()) == (other.slots, other.agents.len())
-    }
-}
-
-impl fmt::Debug for RequestPool {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "{} of {}", self.slots, self.agents.len())
     }
 }
