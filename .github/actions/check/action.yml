@@ -47,7 +47,8 @@ runs:
       env:
         ACTION_REPOSITORY: ${{ github.action_repository }}
         ACTION_REF: ${{ github.action_ref }}
-      run: bash "$GITHUB_ACTION_PATH/download.sh"
+      run: |
+        "$BASH" "$GITHUB_ACTION_PATH/download.sh"
     # hashFiles sees only the workspace, and the action is unpacked outside it.
     - name: Fingerprint the sources
       id: sources
@@ -78,6 +79,7 @@ runs:
       with:
         path: ${{ runner.temp }}/brooks
         key: ${{ steps.sources.outputs.key }}
+    # $BASH is the full path. On Windows, brooks would find the stub of WSL under the bare name.
     - name: Record the program
       if: inputs.record != ''
       shell: bash
@@ -85,7 +87,7 @@ runs:
       env:
         COMMAND: ${{ inputs.record }}
       run: |
-        "$RUNNER_TEMP/brooks/bin/brooks" record -- bash -ec "$COMMAND"
+        "$RUNNER_TEMP/brooks/bin/brooks" record -- "$BASH" -ec "$COMMAND"
     - name: Rehearse the program
       if: inputs.rehearse != '' || inputs.replies != '' || inputs.sizes != '' || inputs.rehearse-arguments != ''
       shell: bash
@@ -104,7 +106,7 @@ runs:
         while read -r argument; do
           [[ -z "$argument" ]] || arguments+=("$argument")
         done <<<"${ARGUMENTS//$'\r'/}"
-        "$RUNNER_TEMP/brooks/bin/brooks" rehearse "${arguments[@]}" -- bash -ec "$COMMAND"
+        "$RUNNER_TEMP/brooks/bin/brooks" rehearse "${arguments[@]}" -- "$BASH" -ec "$COMMAND"
     - name: Check the baselines
       shell: bash
       working-directory: ${{ inputs.working-directory }}

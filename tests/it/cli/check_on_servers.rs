@@ -112,7 +112,11 @@ fn run_step(name: &str, variables: &[(&str, &str)]) -> (Option<i32>, String) {
 #[test]
 fn action_passes_its_inputs_to_record_and_rehearse_unchanged() {
     let command = ("COMMAND", "python team.py {n} '$(x)'");
-    let tail = "[--][bash][-ec][python team.py {n} '$(x)']";
+    // On Windows, the bare name would start the stub of WSL.
+    let bash = std::process::Command::new("bash").args(["-c", "printf %s \"$BASH\""]).output().unwrap().stdout;
+    let bash = String::from_utf8(bash).unwrap();
+    assert!(bash.starts_with('/'), "{bash}");
+    let tail = format!("[--][{bash}][-ec][python team.py {{n}} '$(x)']");
     assert_eq!(run_step("Record", &[command]), (Some(0), format!("[record]{tail}")));
 
     let arguments = ("ARGUMENTS", "--prepare=rm -rf cache\r\n\n--allow-network\n");
