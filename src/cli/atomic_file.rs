@@ -8,6 +8,8 @@ use std::fs::File;
 use std::io::{BufWriter, Error, ErrorKind, Result as IoResult, Write};
 use std::path::{Path, PathBuf};
 
+use tempfile::TempPath;
+
 use crate::cli::input::regular_file;
 use crate::cli::terminal::interrupt;
 
@@ -45,8 +47,18 @@ enum Readers {
 }
 
 struct PendingRename {
-    temporary: PathBuf,
+    temporary: TempPath,
     target: PathBuf,
+    _removal: RemovalOnSignal,
+}
+
+/// A signal ends the process without dropping anything, so its handler removes this file until this is dropped.
+struct RemovalOnSignal(PathBuf);
+
+impl Drop for RemovalOnSignal {
+    fn drop(&mut self) {
+        interrupt::unfinished_files().remove(&self.0);
+    }
 }
 
 impl AtomicFile {
@@ -85,31 +97,12 @@ impl AtomicFile {
     /// Flushes the buffer. A temporary file is then synced to the disk and renamed.
     fn commit(&mut self) -> IoResult<()> {
         self.file.flush()?;
-        if let Some(pending) = &mut self.pending {
+        if let Some(pending) = self.pending.take() {
             self.file.get_ref().sync_all()?;
-            pending.finish()?;
+            pending.temporary.persist(&pending.target)?;
+            sync_folder_of(&pending.target)?;
         }
         Ok(())
-    }
-}
-
-impl PendingRename {
-    fn finish(&mut self) -> IoResult<()> {
-        rename(&self.temporary, &self.target)?;
-        interrupt::unfinished_files().remove(&self.temporary);
-        // An empty path tells `drop` that there is no temporary file left to remove.
-        self.temporary.clear();
-        Ok(())
-    }
-}
-
-impl Drop for PendingRename {
-    fn drop(&mut self) {
-        if !self.temporary.as_os_str().is_empty() {
-            // The error that led here is the one to report.
-            let _ = std::fs::remove_file(&self.temporary);
-            interrupt::unfinished_files().remove(&self.temporary);
-        }
     }
 }
 
@@ -147,14 +140,14 @@ fn open(path: &Path, readers: Readers) -> IoResult<(Option<PendingRename>, File)
         Some(target) if !is_special => target,
         _ => return Ok((None, File::options().append(true).open(path)?)),
     };
-    let (temporary, file) = create_temporary(&target, readers)?;
+    let (pending, file) = create_temporary(target, readers)?;
     if readers == Readers::Usual
         && let Some(metadata) = existing.filter(std::fs::Metadata::is_file)
     {
         // Some file systems have no permissions.
         let _ = file.set_permissions(metadata.permissions());
     }
-    Ok((Some(PendingRename { temporary, target }), file))
+    Ok((Some(pending), file))
 }
 
 /// Returns the end of a chain of links, which need not exist, or `None` if the chain leads to an open descriptor.
@@ -172,23 +165,30 @@ fn follow_links(path: &Path) -> IoResult<Option<PathBuf>> {
     Err(Error::new(ErrorKind::InvalidInput, "too many levels of symbolic links"))
 }
 
-/// Renames a complete file and flushes its folder, without which a crash may undo the rename.
+/// Renames a complete file.
 pub(super) fn rename(from: &Path, to: &Path) -> IoResult<()> {
     std::fs::rename(from, to)?;
-    // On systems other than Unix, a folder cannot be opened as a file, and the system flushes it by itself.
-    if cfg!(unix) { File::open(folder(to))?.sync_all() } else { Ok(()) }
+    sync_folder_of(to)
 }
 
-fn folder(path: &Path) -> &Path {
+/// Flushes the folder of a renamed file, without which a crash may undo the rename.
+fn sync_folder_of(path: &Path) -> IoResult<()> {
+    // On systems other than Unix, a folder cannot be opened as a file, and the system flushes it by itself.
+    if cfg!(unix) { File::open(folder(path))?.sync_all() } else { Ok(()) }
+}
+
+pub(super) fn folder(path: &Path) -> &Path {
     path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }
 
-/// Creates a file of an unused name beside `path`. Other processes may write the same target, also from other machines
-/// with the same process id.
-fn create_temporary(path: &Path, readers: Readers) -> IoResult<(PathBuf, File)> {
-    let Some(name) = path.file_name() else { return Err(Error::new(ErrorKind::InvalidInput, "it names no file")) };
-    std::fs::create_dir_all(folder(path))?;
+/// Creates a file of an unused name beside `target`.
+fn create_temporary(target: PathBuf, readers: Readers) -> IoResult<(PendingRename, File)> {
+    let Some(name) = target.file_name() else { return Err(Error::new(ErrorKind::InvalidInput, "it names no file")) };
+    let mut prefix = name.to_owned();
+    prefix.push(UNFINISHED);
+    std::fs::create_dir_all(folder(&target))?;
 
+    // Without these options, tempfile would make every file private.
     let mut options = File::options();
     options.read(true).write(true).create_new(true);
     if readers == Readers::Owner {
@@ -197,20 +197,11 @@ fn create_temporary(path: &Path, readers: Readers) -> IoResult<(PathBuf, File)> 
     }
 
     let mut unfinished = interrupt::unfinished_files();
-    let mut number = 0_u32;
-    loop {
-        let mut name = name.to_owned();
-        name.push(format!("{UNFINISHED}{}-{number}", std::process::id()));
-        let temporary = path.with_file_name(name);
-        match options.open(&temporary) {
-            Ok(file) => {
-                unfinished.insert(temporary.clone());
-                return Ok((temporary, file));
-            }
-            Err(error) if error.kind() == ErrorKind::AlreadyExists => number += 1,
-            Err(error) => return Err(error),
-        }
-    }
+    let created = tempfile::Builder::new().prefix(&prefix).make_in(folder(&target), |path| options.open(path))?;
+    let (file, temporary) = created.into_parts();
+    unfinished.insert(temporary.to_path_buf());
+    let removal = RemovalOnSignal(temporary.to_path_buf());
+    Ok((PendingRename { temporary, target, _removal: removal }, file))
 }
 
 #[cfg(test)]

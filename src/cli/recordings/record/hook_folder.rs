@@ -1,11 +1,12 @@
 //! The private temporary folder that holds the hooks, and to which they append their events.
 
 use std::ffi::OsString;
-use std::fs::{DirBuilder, File};
-use std::hash::{BuildHasher, RandomState};
+use std::fs::File;
 use std::io::{BufRead, BufReader, Error, Read, Result as IoResult};
 use std::path::{Path, PathBuf};
 use std::process::Command;
+
+use tempfile::TempDir;
 
 use crate::cli::terminal::console::{CommandResult, Failure};
 use crate::scenario::PriceFile;
@@ -42,14 +43,14 @@ const INTACT: &str = "intact";
 
 /// The folder is deleted when this is dropped.
 pub(in crate::cli) struct HookFolder {
-    path: PathBuf,
+    folder: TempDir,
 }
 
 impl HookFolder {
     pub(in crate::cli) fn create() -> Result<HookFolder, Failure> {
         let parent = std::env::temp_dir();
-        let created = create_private_folder(&parent).and_then(|path| {
-            let folder = HookFolder { path };
+        let created = create_private_folder(&parent).and_then(|folder| {
+            let folder = HookFolder { folder };
             folder.write_hooks()?;
             Ok(folder)
         });
@@ -57,28 +58,28 @@ impl HookFolder {
     }
 
     pub(super) fn path(&self) -> &Path {
-        &self.path
+        self.folder.path()
     }
 
     fn write_hooks(&self) -> IoResult<()> {
         for (name, source) in HOOKS {
-            let path = self.path.join(name);
-            std::fs::create_dir_all(path.parent().unwrap_or(&self.path))?;
+            let path = self.path().join(name);
+            std::fs::create_dir_all(path.parent().unwrap_or(self.path()))?;
             std::fs::write(path, source)?;
         }
-        std::fs::write(self.path.join(INTACT), "")
+        std::fs::write(self.path().join(INTACT), "")
     }
 
     /// Makes every Python and Node process of a command load its hook. The user's own settings follow ours.
     pub(in crate::cli) fn add_hooks_to(&self, command: &mut Command) -> CommandResult {
-        let mut python_folders = vec![self.path.join("python")];
+        let mut python_folders = vec![self.path().join("python")];
         if let Some(existing) = nonempty_variable("PYTHONPATH") {
             python_folders.extend(std::env::split_paths(&existing));
         }
         let python_path = std::env::join_paths(python_folders).map_err(|error| self.failure(Error::other(error)))?;
 
         // Within double quotes, Node reads a backslash as an escape.
-        let preload = self.path.join("node").join("preload.cjs");
+        let preload = self.path().join("node").join("preload.cjs");
         let preload = preload.to_str().ok_or_else(|| self.failure(Error::other("the path is not valid Unicode")))?;
         let preload = preload.replace('\\', r"\\").replace('"', r#"\""#);
         let mut node_options = OsString::from(format!(r#"--require "{preload}""#));
@@ -107,7 +108,7 @@ impl HookFolder {
 
     /// Returns why events are missing, if a hook has renamed or deleted the file [`INTACT`].
     fn loss(&self) -> Option<LossCause> {
-        let has_any = |names: &[&str]| names.iter().any(|name| self.path.join(name).exists());
+        let has_any = |names: &[&str]| names.iter().any(|name| self.path().join(name).exists());
         if has_any(&[INTACT]) {
             None
         } else if has_any(&["lost-ENOSPC", "lost-EDQUOT"]) {
@@ -122,7 +123,7 @@ impl HookFolder {
     /// Returns the files of events with their sizes. A process that outlives the command may still append to them.
     fn event_files(&self) -> IoResult<Vec<(PathBuf, u64)>> {
         let mut files = Vec::new();
-        for entry in std::fs::read_dir(&self.path)? {
+        for entry in std::fs::read_dir(self.path())? {
             let path = entry?.path();
             if path.extension().is_some_and(|extension| extension == "jsonl") {
                 let size = path.metadata()?.len();
@@ -134,14 +135,14 @@ impl HookFolder {
     }
 
     fn failure(&self, error: Error) -> Failure {
-        Failure::Io { path: self.path.clone(), error }
+        Failure::Io { path: self.path().to_owned(), error }
     }
 }
 
 impl Drop for HookFolder {
     fn drop(&mut self) {
-        // A process that is still running may add a file while the others are deleted.
-        let _ = std::fs::remove_dir_all(&self.path).or_else(|_| std::fs::remove_dir_all(&self.path));
+        // `TempDir` tries again, in case a process that is still running adds a file meanwhile.
+        let _ = std::fs::remove_dir_all(self.path());
     }
 }
 
@@ -152,31 +153,18 @@ fn has_own_price(answered: &str, requested: &str) -> bool {
     answered.is_some_and(|answered| requested.is_none_or(|requested| requested.prices != answered.prices))
 }
 
-fn create_private_folder(parent: &Path) -> IoResult<PathBuf> {
-    // The program may change its working directory.
-    let path = std::path::absolute(parent)?.join(format!("brooks-record-{}", random_name()));
-    private_builder().create(&path)?;
-    Ok(path)
+/// On Windows, the temporary folder of each user is private already.
+fn create_private_folder(parent: &Path) -> IoResult<TempDir> {
+    let mut builder = tempfile::Builder::new();
+    builder.prefix("brooks-record-");
+    #[cfg(unix)]
+    builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o700));
+    builder.tempdir_in(parent)
 }
 
-#[cfg(unix)]
-fn private_builder() -> DirBuilder {
-    use std::os::unix::fs::DirBuilderExt;
-
-    let mut builder = DirBuilder::new();
-    builder.mode(0o700);
-    builder
-}
-
-/// On Windows, each user has a private temporary folder.
-#[cfg(not(unix))]
-fn private_builder() -> DirBuilder {
-    DirBuilder::new()
-}
-
-/// Returns 16 unpredictable characters. The standard library seeds its hashers from the operating system.
+/// Returns 16 unpredictable characters.
 pub(super) fn random_name() -> String {
-    format!("{:016x}", RandomState::new().hash_one(0))
+    format!("{:016x}", getrandom::u64().expect("the operating system has random numbers"))
 }
 
 fn nonempty_variable(name: &str) -> Option<OsString> {
