@@ -34,7 +34,7 @@ impl AnswerPage {
         }
 
         if lines(&self.method).next().is_some() {
-            page.heading("Method").details(&self.method);
+            page.heading("Method").details(self.method.iter().flat_map(|text| text.lines()));
         }
         page.footer(&self.footer).to_html()
     }

@@ -117,7 +117,7 @@ fn print_as_text(console: &Console, entries: &[&Entry]) {
     let mut document = Document::default();
     for entry in entries {
         let text = entry.text.replace('\n', "\n  ");
-        document.headline([format!("{} ({})\n  {text}", entry.name, entry.kind)]);
+        document.headline(format!("{} ({})\n  {text}", entry.name, entry.kind).lines());
         if entry.kind == WORD
             && let Some(word) = glossary::find(&entry.name)
             && !word.see.is_empty()

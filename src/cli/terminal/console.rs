@@ -211,13 +211,27 @@ impl Console {
     pub(in crate::cli) fn print(&self, text: &str) {
         // Piped CSV is data for a program, so it is not escaped for a terminal.
         let is_data = self.format == Format::Csv && !self.is_terminal;
-        let text = if is_data { text.into() } else { safe_output::for_terminal(text) };
-        self.print_unescaped(&text);
+        if is_data { self.print_unescaped(text) } else { self.print_unescaped(&safe_output::plain(text)) }
+    }
+
+    /// Like [`print`](Self::print), for the output of a renderer, which may have colours.
+    pub(in crate::cli) fn print_rendered(&self, text: &str) {
+        self.print_with_workflow_commands(&safe_output::without_workflow_commands(text));
+    }
+
+    /// Like [`print_rendered`](Self::print_rendered), for text with commands that GitHub Actions is meant to obey.
+    pub(in crate::cli) fn print_with_workflow_commands(&self, text: &str) {
+        self.print_unescaped(&safe_output::for_terminal(text));
     }
 
     /// Like [`print`](Self::print), for text whose lines may be broken to fit the terminal.
     pub(in crate::cli) fn print_prose(&self, text: &str) {
         self.print(&folded(text, self.columns));
+    }
+
+    /// Like [`print_prose`](Self::print_prose), for a plot, which may have colours.
+    pub(in crate::cli) fn print_plot(&self, text: &str) {
+        self.print_rendered(&folded(text, self.columns));
     }
 
     /// Prints text to stdout without escaping it, and ends it with a newline if it lacks one.
@@ -420,7 +434,7 @@ impl Console {
     /// Prints a document as Markdown if that is the format, and otherwise as text.
     pub(in crate::cli) fn show(&self, document: &Document) {
         if self.detail().is_terminal() {
-            self.print(&document.to_fitted_text(self.color, self.detail()));
+            self.print_rendered(&document.to_fitted_text(self.color, self.detail()));
         } else {
             self.print(&document.clone().notes(&self.notes.take_for_markdown()).to_markdown());
         }
@@ -454,7 +468,7 @@ impl Console {
     /// Prints a message to stderr, unless `--quiet`.
     pub(in crate::cli) fn status(&self, text: &str) {
         if !self.quiet {
-            let text = folded(&safe_output::for_terminal(text), columns_of(terminal_size_of(std::io::stderr())));
+            let text = folded(&safe_output::plain(text), columns_of(terminal_size_of(std::io::stderr())));
             let _ = self.status_line.suspend(|| writeln!(std::io::stderr(), "{text}"));
         }
     }
@@ -531,7 +545,7 @@ impl Console {
             Failure::Interrupted(text) => self.format_message("interrupted", "", text),
         };
         let text =
-            if self.format == Format::Json { safe_output::json(&text) } else { safe_output::for_terminal(&text) };
+            if self.format == Format::Json { safe_output::json(&text) } else { safe_output::plain(&text).into() };
         let _ = self.status_line.suspend(|| writeln!(std::io::stderr(), "{}", text.trim_end()));
     }
 
@@ -562,7 +576,7 @@ impl Console {
     /// Writes a file atomically and reports it.
     pub(in crate::cli) fn write(&self, path: &Path, bytes: &[u8]) -> CommandResult {
         atomic_file::write(path.to_owned(), bytes)?;
-        self.status(&format!("wrote {}", path.display()));
+        self.status(&format!("wrote {}", one_line(&path.display().to_string())));
         Ok(())
     }
 }
@@ -619,7 +633,7 @@ pub(in crate::cli) fn usage(error: &clap::Error) -> CommandResult {
         let _ = writeln!(std::io::stderr(), "{}", safe_output::json(&text));
     } else if has_control_characters(&text) && words.iter().any(|word| has_control_characters(word)) {
         // The error may quote an argument with control characters, which the terminal must not interpret.
-        let _ = write!(std::io::stderr(), "{}", safe_output::for_terminal(&text));
+        let _ = write!(std::io::stderr(), "{}", safe_output::plain(&text));
     } else {
         let _ = error.print();
     }

@@ -1,7 +1,7 @@
 //! Removes control characters from output, so that text from an input file cannot send commands to the terminal.
 //!
-//! Single names are already cleaned by [`one_line`](crate::problem::one_line). This module is the last guard for whole
-//! reports, whose own line breaks and colours must be kept.
+//! The renderers of a document clean each of its texts, and only they add colours. Everything else that is printed
+//! loses all its escape sequences here.
 
 use std::borrow::Cow;
 use std::fmt::Write as _;
@@ -10,6 +10,21 @@ use crate::problem::is_obeyed;
 
 /// Parameters of the colours and weights that reports use.
 const STYLES: [&str; 9] = ["0", "1", "2", "31", "32", "33", "34", "35", "36"];
+
+/// Returns text that neither a terminal nor a CI server obeys. It keeps its line breaks and tabs.
+pub(in crate::cli) fn plain(text: &str) -> String {
+    without_workflow_commands(&text.replace(is_unsafe_in_text, " "))
+}
+
+/// Puts a backslash before the `::` with which a line would be a command to GitHub Actions.
+pub(in crate::cli) fn without_workflow_commands(text: &str) -> String {
+    let mut safe = String::with_capacity(text.len());
+    for line in text.split_inclusive('\n') {
+        let (indent, rest) = line.split_at(line.len() - line.trim_start().len());
+        safe.extend([indent, if rest.starts_with("::") { "\\" } else { "" }, rest]);
+    }
+    safe
+}
 
 /// Replaces characters that a terminal obeys by spaces, except line breaks, tabs and the colours of reports.
 pub(in crate::cli) fn for_terminal(text: &str) -> Cow<'_, str> {

@@ -3,11 +3,15 @@
 //! A document is rendered as terminal text, as Markdown or as a "page", which is an HTML file. The "answer" is the
 //! opening text of a report, which states its main result.
 
+use crate::problem::one_line;
 use crate::report::render::lane_chart::LaneChart;
 use crate::report::render::script::PageScript;
 use crate::report::render::table::Table;
 
 /// A report as a sequence of blocks. All text in it is plain: the renderers escape, wrap and colour it.
+///
+/// Each text is one line or paragraph. The renderers show a line break in it as a space, because it may come from a
+/// user's name for something.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Document {
     /// Title of the page; terminals and Markdown start with the answer instead.
@@ -52,7 +56,7 @@ pub(super) enum Block {
     Figure(Markup),
     /// A timeline in characters. A page has a picture instead, and shows only the shares of time.
     Lanes(LaneChart),
-    /// Lines whose spacing matters.
+    /// Lines whose spacing matters. A terminal gets them as they are.
     Verbatim(String),
     /// An empty line on a terminal.
     Gap,
@@ -146,7 +150,7 @@ impl Document {
         self
     }
 
-    /// Adds a block for each line of the texts. The first line has the tone `first_tone`, and the others are plain.
+    /// Adds a block for each text that is not empty. The first has the tone `first_tone`, and the others are plain.
     fn texts(
         &mut self,
         texts: impl IntoIterator<Item: AsRef<str>>,
@@ -155,12 +159,8 @@ impl Document {
     ) -> &mut Document {
         let mut tone = first_tone;
         for text in texts {
-            for line in text.as_ref().lines() {
-                self.push(if line.is_empty() {
-                    Block::Gap
-                } else {
-                    Block::Text { text: line.to_owned(), tone, is_wrapped }
-                });
+            if !text.as_ref().is_empty() {
+                self.push(Block::Text { text: text.as_ref().to_owned(), tone, is_wrapped });
                 tone = Tone::Plain;
             }
         }
@@ -282,10 +282,7 @@ impl Document {
 
     /// Adds a list with an item for each line. A terminal keeps their indentation and columns.
     pub(crate) fn details(&mut self, lines: impl IntoIterator<Item: AsRef<str>>) -> &mut Document {
-        let mut items = Vec::new();
-        for text in lines {
-            items.extend(text.as_ref().lines().map(str::to_owned));
-        }
+        let items = lines.into_iter().map(|line| line.as_ref().to_owned()).filter(|line| !line.is_empty()).collect();
         self.push(Block::List { items, style: ListStyle::Lines })
     }
 
@@ -296,6 +293,21 @@ impl Document {
 
     /// Adds texts with a label before each, such as `Bottleneck`.
     pub(crate) fn labelled_lines(&mut self, lines: Vec<(&'static str, String)>) -> &mut Document {
+        self.labelled_groups(lines.into_iter().map(|(label, text)| (label, vec![text])).collect(), "")
+    }
+
+    /// Like [`labelled_lines`](Self::labelled_lines), with several texts for each label. Only `separator` can start a
+    /// new line.
+    pub(crate) fn labelled_groups(
+        &mut self,
+        groups: Vec<(&'static str, Vec<String>)>,
+        separator: &str,
+    ) -> &mut Document {
+        let mut lines = Vec::new();
+        for (label, texts) in groups {
+            let texts: Vec<_> = texts.iter().map(|text| one_line(text)).collect();
+            lines.push((label, texts.join(separator)));
+        }
         self.push(Block::Labelled(lines))
     }
 
@@ -377,7 +389,9 @@ impl Document {
 
     /// Adds text in a fixed-width font: a character plot, a transcript or a file.
     pub(crate) fn verbatim(&mut self, text: impl Into<String>) -> &mut Document {
-        self.push(Block::Verbatim(text.into()))
+        let text: String = text.into();
+        let lines: Vec<_> = text.split('\n').map(one_line).collect();
+        self.push(Block::Verbatim(lines.join("\n")))
     }
 
     /// Sets the last line, from [`footer`](crate::report::footer). It stays last when more blocks are added.

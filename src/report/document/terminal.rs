@@ -2,6 +2,7 @@
 
 use unicode_width::UnicodeWidthStr;
 
+use crate::problem::one_line;
 use crate::report::document::blocks::{Block, Document, ListStyle, TableFit};
 use crate::report::document::report::Detail;
 use crate::report::render::fold::folded;
@@ -73,7 +74,7 @@ impl Document {
         let mut out = String::new();
         for block in &self.blocks {
             match block {
-                Block::Text { text, is_wrapped: true, .. } => push_lines(&mut out, broken(text, width)),
+                Block::Text { text, is_wrapped: true, .. } => push_lines(&mut out, broken(&one_line(text), width)),
                 Block::Heading(text) | Block::Text { text, .. } => push_lines(&mut out, [text]),
                 Block::List { items, style: ListStyle::Lines } => push_lines(&mut out, items),
                 Block::List { items, style: ListStyle::Labelled(label) } => push_list(&mut out, label, items, width),
@@ -85,13 +86,13 @@ impl Document {
                 Block::Labelled(lines) => push_labelled(&mut out, lines, width),
                 Block::Table { table, caption, fit } => {
                     if !caption.is_empty() {
-                        push_lines(&mut out, broken(caption, width));
+                        push_lines(&mut out, broken(&one_line(caption), width));
                     }
                     out.push_str(&table_text(table, fit, color, table_width, detail.columns));
                 }
                 Block::Lanes(chart) => out.push_str(&chart.to_text(color, width)),
                 Block::Figure(_) => {}
-                Block::Verbatim(text) => push_lines(&mut out, text.lines()),
+                Block::Verbatim(text) => out.extend(text.lines().flat_map(|line| [line, "\n"])),
                 Block::Gap => out.push('\n'),
             }
         }
@@ -135,9 +136,11 @@ fn word_count(text: &str) -> usize {
     text.split_whitespace().count()
 }
 
+/// Adds lines of plain text, in which no character has an effect on the terminal.
 fn push_lines(out: &mut String, lines: impl IntoIterator<Item: AsRef<str>>) {
     for line in lines {
-        out.extend([line.as_ref(), "\n"]);
+        out.push_str(&one_line(line.as_ref()));
+        out.push('\n');
     }
 }
 
@@ -148,7 +151,7 @@ fn push_list(out: &mut String, label: &str, items: &[String], width: usize) {
         let room = width.saturating_sub(indent);
         let lines = fill(with_units(item.split_whitespace()), room, room.saturating_sub(2));
         let text = lines.join(&format!("\n{:indent$}  ", ""));
-        push_lines(out, [format!("{:indent$}{text}", if index == 0 { label } else { "" }).trim_end()]);
+        push_lines(out, format!("{:indent$}{text}", if index == 0 { label } else { "" }).trim_end().split('\n'));
     }
 }
 

@@ -633,7 +633,7 @@ impl Report for FullExplorationReport<'_> {
             document.paragraphs(self.describe_unsought_properties());
         } else {
             if detail.is_terminal() {
-                document.line(self.coverage());
+                document.lines(self.coverage().lines());
             } else {
                 document.table(self.property_table(), TableFit::Whole).table(self.situation_table(), TableFit::Whole);
             }

@@ -317,9 +317,7 @@ impl PrintedFit<'_> {
         let separator = if detail.is_terminal() { "\n" } else { " " };
         let laws = fit_law_lines::lines(curve, &self.fit.words());
         if !laws.is_empty() {
-            document
-                .labelled_lines(laws.into_iter().map(|(label, text)| (label, text.join(separator))).collect())
-                .gap();
+            document.labelled_groups(laws, separator).gap();
         }
 
         document.paragraphs(curve.warnings(&self.fit.x).iter().map(|text| Note::warning("fit", text).line()));

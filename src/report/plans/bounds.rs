@@ -120,7 +120,7 @@ impl Report for PlanReport<'_> {
         let baseline = baseline_name(scenario);
 
         let mut document = Document::titled(format!("Plan: {}", scenario.name));
-        document.headline([verdict(scenario, work)]).details([measures(scenario, work)]).gap();
+        document.headline(verdict(scenario, work).lines()).gap().details(measures(scenario, work).lines()).gap();
         if detail.is_page() {
             let graph = task_graph::to_html(&TaskSchedule::new(scenario, *plan));
             document.figure(&format!("Task graph{}", replication_note(scenario)), &graph);
@@ -373,7 +373,7 @@ fn graph_verdict(scenario: &Scenario, work: &WorkSummary, replication: &str) -> 
     } else {
         format!(", and no {noun} is more than {max_speedup} as fast as {baseline}")
     };
-    format!("{advice}{limit}.\nBottleneck: the critical path, {path}{replication}\n\n")
+    format!("{advice}{limit}.\nBottleneck: the critical path, {path}{replication}")
 }
 
 /// Says how many agents, tasks or steps can be active at once.
@@ -414,7 +414,7 @@ fn arrivals_verdict(expected: &WorkBounds, last: Time) -> String {
     let work = Time::from_secs(expected.work);
     format!(
         "Use at least {agents} to keep up: {work} of work arrives within {last}.\n\
-         Bottleneck: the arrival of tasks. On average {} agents are busy.\n\n",
+         Bottleneck: the arrival of tasks. On average {} agents are busy.",
         number::significant(load)
     )
 }

@@ -106,7 +106,7 @@ impl CalibrateReport<'_> {
             .collect();
         format!(
             "Speedups are corrected with the recorded teams of {groups} groups (by model and workload; each group is scored \
-             without its own teams): {}\n",
+             without its own teams): {}",
             corrections.join(", ")
         )
     }
@@ -310,7 +310,7 @@ impl Report for CalibrateReport<'_> {
         document
             .headline([learned])
             .line(self.explained_variance())
-            .line(self.validation_errors())
+            .lines(self.validation_errors().lines())
             .line(self.describe_corrections())
             .gap();
         document.table(self.table(), TableFit::Whole).gap();

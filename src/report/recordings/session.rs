@@ -258,7 +258,7 @@ impl SessionReport<'_> {
         if detail.is_page() {
             document.heading(assumptions::HEADING);
         }
-        document.paragraphs([self.teams.describe_learning()]).list("Assumed:", &self.assumptions());
+        document.paragraphs(self.teams.describe_learning().lines()).list("Assumed:", &self.assumptions());
     }
 
     /// Lists up to `MAX_ASSUMPTIONS` assumptions, and says how many more there are.

@@ -437,7 +437,7 @@ impl Report for ValidateReport<'_> {
     fn document(&self, detail: Detail) -> Document {
         let mut document = Document::default();
         let table = self.shown();
-        document.headline([self.verdict()]).gap();
+        document.headline(self.verdict().lines()).gap();
         if !table.rows().is_empty() {
             document.table(table, TableFit::Whole).gap();
         }

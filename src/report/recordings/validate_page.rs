@@ -24,7 +24,7 @@ pub fn to_html(report: &ValidateReport<'_>, footer: &str) -> String {
 
 pub(crate) fn page(report: &ValidateReport<'_>, footer: &str) -> Document {
     let mut page = Document::titled("Simulated teams against recorded ones");
-    page.headline([report.verdict()])
+    page.headline(report.verdict().lines())
         .captioned_table("Figures", report.shown(), TableFit::Whole)
         .list("", &report.notes());
 

@@ -7,6 +7,7 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::experiment::sweep::law_fits::predicted_speedup;
 use crate::experiment::{Curve, SweepResult};
+use crate::problem::one_line;
 use crate::report::render::canvas::{COLORS, Canvas, MARKS, painted};
 use crate::report::wording::advice::baseline_in_words;
 
@@ -68,7 +69,7 @@ fn legend(sweep: &SweepResult, curves: &[Curve<'_>], color: bool) -> String {
         let label = curve.name();
         let (symbol, color_index) = curve_style(index);
         let mark = painted(symbol, Some(color_index), color);
-        let _ = write!(text, "  {mark} {label}");
+        let _ = write!(text, "  {mark} {}", one_line(&label));
         if (index + 1) % LEGEND_ENTRIES_PER_LINE == 0 {
             text.push('\n');
         }

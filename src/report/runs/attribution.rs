@@ -133,7 +133,7 @@ pub fn method(answer: &TimeAttribution) -> Vec<String> {
     let mut method = Vec::new();
     if has_long_names(answer) {
         let [first_label, second_label] = &answer.labels;
-        method.push(format!("A: {first_label}\nB: {second_label}"));
+        method.extend([format!("A: {first_label}"), format!("B: {second_label}")]);
     }
     method.push("The rows split an agent's mean time by activity, and add up to the job's time.".to_owned());
     method.push(format!("They are based on {runs}."));

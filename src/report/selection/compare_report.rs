@@ -188,7 +188,10 @@ impl CompareReport {
         let mut table = self.table(shown, terms, None);
         table.retain(|column, _| states_tokens || column.key != "tokens.mean");
         document.table(table, TableFit::Drop(compare::important(&self.comparisons))).gap();
-        document.paragraphs(ranked.iter().map(|comparison| compare::verdict_in_terms(comparison, terms))).end_section();
+        for comparison in ranked {
+            document.paragraphs(compare::verdict_in_terms(comparison, terms).lines());
+        }
+        document.end_section();
 
         let figure = if terms.time == TimeMetric::RequestP95 { "p95" } else { "mean" };
         let mut notes = vec![format!("Brackets are 95 % confidence intervals of the {figure}, for comparing teams.")];

@@ -217,11 +217,11 @@ pub fn method(answer: &Sensitivity) -> Vec<String> {
     }
 
     if matches!(answer.found, Some(SensitivityResult::Effects(_))) {
-        lines.push(
-            "\"size\" is the mean absolute effect over the axis's range (mu*), and \"mean\" keeps the sign (mu).\n\
-             A \"spread\" (sigma) as large as the size means that the effect depends on the other axes."
-                .to_owned(),
-        );
+        let legend = [
+            "\"size\" is the mean absolute effect over the axis's range (mu*), and \"mean\" keeps the sign (mu).",
+            "A \"spread\" (sigma) as large as the size means that the effect depends on the other axes.",
+        ];
+        lines.extend(legend.map(str::to_owned));
     }
     if answer.has_wide_intervals() {
         lines.push("The intervals are wide; four times as many samples would halve them.".to_owned());

@@ -162,6 +162,53 @@ fn slow_hostile_names_stay_text_in_a_check_of_a_scenario_or_a_workflow() {
     }
 }
 
+/// Writes files in which everything has this name, and returns what each command prints.
+fn outputs_with_name(name: &str, lines: &[&str]) -> Vec<String> {
+    let folder = TempDir::new().expect("a folder");
+    let cell = format!("\"{name}\"");
+    let curves = rows(&format!("{cell},"), perfect) + &rows("plain,", halved);
+    let text = serde_json::json!(name);
+    let files = [
+        ("curves.csv", format!("system,agents,seconds\n{curves}")),
+        ("tasks.csv", format!("id,time\n{cell},2m\nb,3m\n")),
+        (
+            "job.yaml",
+            format!("name: {text}\nworkload: {{ tasks: [{{ id: {text} }}, {{ id: b }}] }}\ndiagnosis: {{ runs: 0 }}"),
+        ),
+    ];
+    for (file, content) in files {
+        std::fs::write(folder.path().join(file), content).expect("an input");
+    }
+    lines.iter().map(|line| brooks(*line).within(folder.path()).run().done()).collect()
+}
+
+#[test]
+fn slow_control_characters_in_a_name_are_shown_as_spaces() {
+    let lines = [
+        "fit curves.csv",
+        "fit curves.csv -v",
+        "fit curves.csv -v --color always",
+        "fit curves.csv -v --format markdown",
+        "plan tasks.csv -v",
+        "forecast tasks.csv -v -r 10",
+        "run job.yaml -v --narrate --color always",
+        "sweep job.yaml -v -n 1,2 -r 2",
+    ];
+    let hostile = outputs_with_name("a\x1b[31mred\n::error::b", &lines);
+    let plain = outputs_with_name("a [31mred ::error::b", &lines);
+    for (line, (hostile, plain)) in lines.iter().zip(hostile.iter().zip(&plain)) {
+        assert_eq!(hostile, plain, "{line}");
+    }
+}
+
+#[test]
+fn message_cannot_become_a_workflow_command() {
+    let ran = brooks(&["fit", "a\x1b[31m\n::error::b.csv"]).run();
+    assert_harmless(&ran.stderr, "a missing file");
+    let curves = format!("system,agents,seconds\n{}{}", rows("::error::a,", perfect), rows("plain,", halved));
+    assert_harmless(&brooks("fit - -v").stdin(curves.as_bytes()).run().done(), "a name that starts a line");
+}
+
 #[test]
 fn csv_escapes_cells_that_look_like_formulas() {
     let folder = TempDir::new().expect("a folder");

@@ -75,9 +75,9 @@ impl NewBaseline<'_> {
         if !self.unrecorded.is_empty() {
             let _ = writeln!(text, "Not recorded, and so not checked: {}.", self.unrecorded.describe());
         }
-        let _ = writeln!(text, "Commit the file, and run {} in CI.\n", check_command(self.path));
+        let _ = writeln!(text, "Commit the file, and run {} in CI.", check_command(self.path));
         let seed = self.results.seed;
-        console.show(Document::default().line(text).footer(&crate::report::footer(seed, &repeat(seed))));
+        console.show(Document::default().lines(text.lines()).gap().footer(&crate::report::footer(seed, &repeat(seed))));
     }
 
     /// Returns the number of recorded sizes, if they are too few for a curve that the user would expect.

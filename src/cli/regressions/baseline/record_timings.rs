@@ -62,8 +62,10 @@ impl TimingsBaseline {
         if let Some(advice) = self.advice_on_runs() {
             let _ = writeln!(text, "{advice}");
         }
-        let _ = writeln!(text, "Commit the file. In CI, measure again and run {check}.\n");
-        console.show(Document::default().line(text).footer(&crate::report::footer_without_seed(&command())));
+        let _ = writeln!(text, "Commit the file. In CI, measure again and run {check}.");
+        console.show(
+            Document::default().lines(text.lines()).gap().footer(&crate::report::footer_without_seed(&command())),
+        );
     }
 
     fn to_json(&self, path: &Path) -> serde_json::Value {

@@ -167,7 +167,7 @@ fn annotate(console: &Console, annotations: &str) {
         return;
     }
     if console.format == Format::Table {
-        console.print(annotations);
+        console.print_with_workflow_commands(annotations);
     } else {
         let _ = console.status_line.suspend(|| write!(std::io::stderr(), "{annotations}"));
     }
@@ -452,7 +452,11 @@ fn print_results(console: &Console, args: &CheckCommand, results: &[CheckResult]
                 .gap()
                 .footer(&footer(results))
                 .to_fitted_text(console.color, detail);
-            console.print(&if args.github { github::without_commands(&text) } else { text });
+            if args.github {
+                console.print_with_workflow_commands(&github::without_commands(&text));
+            } else {
+                console.print_rendered(&text);
+            }
         }
         Format::Markdown => console.print(&summary(results, problems, strict, COMMENT_BYTES)),
         Format::Csv => {

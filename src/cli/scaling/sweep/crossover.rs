@@ -192,7 +192,7 @@ fn parse_end(text: &str) -> Option<f64> {
 }
 
 fn print(console: &Console, file: &ScenarioFile, answer: &Crossovers, page: Option<&Path>) -> CommandResult {
-    let verdict = report::crossover::verdict(answer);
+    let verdict = report::crossover::verdict(answer).iter().flat_map(|text| text.lines()).map(str::to_owned).collect();
     let mut method = report::crossover::method(answer);
     method.extend(input::fixed_axes(file, &answer.question.between, &answer.question.path));
     let table = Some(report::crossover::short(answer));

@@ -34,7 +34,7 @@ pub(in crate::cli) fn show(console: &Console, answer: &Answer<'_>) -> CommandRes
         && let Some(result) = answer.curves().map(|curves| curves.sweep())
         && can_plot(result)
     {
-        console.print_prose(&(terminal_plot::to_text(result, console.color) + "\n"));
+        console.print_plot(&(terminal_plot::to_text(result, console.color) + "\n"));
     }
     console.tell_later(answer.notes_on_advice());
     // In prose, the answer itself has these warnings.

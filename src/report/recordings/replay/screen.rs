@@ -21,8 +21,10 @@ use crate::trace::ledger::Ledger;
 const MAX_ROWS: usize = 12;
 /// The answer mentions duplicated work from this share of the agents' time.
 const NOTABLE_SHARE: f64 = 0.1;
-const TIME_METHOD: &str = "Wall-clock time counts as model time while any agent is in a model call, and as waiting only \
-    while no agent works.\nMost logs do not record permission prompts, so their time is part of the tool's.";
+const TIME_METHOD: [&str; 2] = [
+    "Wall-clock time counts as model time while any agent is in a model call, and as waiting only while no agent works.",
+    "Most logs do not record permission prompts, so their time is part of the tool's.",
+];
 const COST_METHOD: &str =
     "Cost is the recorded tokens at API list prices, or at those of --prices; a subscription is billed differently.";
 
@@ -341,7 +343,7 @@ impl ReplayScreen<'_> {
             self.add_agents_or_runs(page);
         }
         let assumption = if self.draws_graph() { workflow::assumption(&self.workflows) } else { None };
-        let time_method = self.pool.is_none().then_some(TIME_METHOD);
+        let time_method = self.pool.is_none().then_some(TIME_METHOD).into_iter().flatten();
         page.heading("Method").details(assumption.into_iter().chain(time_method).chain([COST_METHOD]));
     }
 }
