@@ -9,12 +9,13 @@ use crate::cli::args::{Format, MergeArgs};
 use crate::cli::atomic_file;
 use crate::cli::scaling::sweep;
 use crate::cli::stored::assemble::{Assembled, assemble};
+use crate::cli::stored::earlier_sweep::EarlierSweep;
 use crate::cli::stored::editable_scenario;
-use crate::cli::stored::folder;
 use crate::cli::stored::folder_lock::FolderLock;
+use crate::cli::stored::own_files::PAGE;
 use crate::cli::stored::plan::PlanFile;
 use crate::cli::stored::shard::{Shard, ranges};
-use crate::cli::stored::{stored_model, stored_scenario};
+use crate::cli::stored::{listing, stored_model, stored_scenario};
 use crate::cli::terminal::console::{CommandResult, Console, Failure, repeat};
 use crate::commands::{Job, Studies};
 use crate::report::document::Report as _;
@@ -34,6 +35,8 @@ pub(in crate::cli) fn merge(console: &Console, args: &MergeArgs) -> CommandResul
     check_all_finished(&shards, &plan)?;
 
     let _lock = FolderLock::take(&args.output)?;
+    // A refusal should not have to wait for the assembly.
+    EarlierSweep::find(&args.output, Some(&plan))?;
     // An unfinished copy of a finished shard is not needed.
     let folders: Vec<PathBuf> = shards.into_iter().filter(|(_, plan)| plan.complete).map(|(path, _)| path).collect();
     let assembled = assemble(console, &plan, &folders, &args.output, &mut |_, _| ())?;
@@ -43,9 +46,9 @@ pub(in crate::cli) fn merge(console: &Console, args: &MergeArgs) -> CommandResul
     save_plan(plan.clone(), &args.output)?;
     editable_scenario::carry_over(console, &scenario_folders(args), &args.output, &plan)?;
 
-    let Assembled { result, total, .. } = assembled;
+    let Assembled { result, total, list: _list, .. } = assembled;
     let command = repeat(plan.seed);
-    let page = args.output.join(sweep::PAGE);
+    let page = args.output.join(PAGE);
     if result.rows.is_empty() {
         sweep::show_totals(console, &result, &total, Some(&args.output), &command, Some(&page))?;
         return total.check_complete(args.require_complete);
@@ -94,7 +97,7 @@ fn refuse_output_among_inputs(output: &Path, shards: &[(PathBuf, PlanFile)]) -> 
 fn read_shards(folders: &[PathBuf]) -> Result<Vec<(PathBuf, PlanFile)>, Failure> {
     let mut shards = Vec::new();
     for folder in folders {
-        let paths = folder::shards(folder)?;
+        let paths = listing::shards(folder)?;
         if paths.is_empty() {
             let folder = folder.display();
             return Err(Failure::Usage(format!(

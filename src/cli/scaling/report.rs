@@ -8,8 +8,9 @@ use serde_json::Value;
 
 use crate::cli::args::{Format, ReportArgs};
 use crate::cli::atomic_file;
-use crate::cli::scaling::sweep::{self, stored_origin};
+use crate::cli::scaling::sweep::stored_origin;
 use crate::cli::stored::gather::gather;
+use crate::cli::stored::own_files::{self, PAGE};
 use crate::cli::stored::plan::PlanFile;
 use crate::cli::stored::shard::ranges;
 use crate::cli::stored::{stored_notes, stored_scenario};
@@ -22,12 +23,16 @@ use crate::report::sweep_page::{Provenance, SweepReport, endings, missing as mis
 
 pub(in crate::cli) fn report(console: &Console, args: &ReportArgs) -> CommandResult {
     let is_stdout = args.output.as_deref() == Some(Path::new("-"));
-    let output = args.output.clone().unwrap_or_else(|| args.folder.join(sweep::PAGE));
+    let output = args.output.clone().unwrap_or_else(|| args.folder.join(PAGE));
     if !is_stdout {
         check_name(&output)?;
     }
 
     let gathered = gather(&args.folder)?;
+    if args.output.is_none() && output.exists() && !own_files::is_page(&output) {
+        let page = output.display();
+        return Err(Failure::Usage(format!("{page} exists, and brooks did not write it; name the page with -o")));
+    }
     let plan = gathered.plan;
     if let Some(note) = plan.model_note() {
         console.note(&note);

@@ -8,10 +8,11 @@ use std::path::{Path, PathBuf};
 
 use crate::cli::args::{Format, PerRun};
 use crate::cli::stored::merged_points::MergedPoints;
+use crate::cli::stored::own_files::ResultList;
 use crate::cli::stored::plan::PlanFile;
 use crate::cli::stored::row_file::{RowFile, RunFile};
 use crate::cli::stored::totals::{HELD, SHOWN as MAX_SHOWN_POINTS, SUMMARISED, Total};
-use crate::cli::stored::{searched_rows, stored_model};
+use crate::cli::stored::{earlier_sweep, stored_model};
 use crate::cli::terminal::console::{Console, Failure};
 use crate::experiment::advice::Focus;
 use crate::experiment::summary::SummaryBuilder;
@@ -29,6 +30,8 @@ pub(in crate::cli) struct Assembled {
     pub(in crate::cli) total: Total,
     /// Points that were in more than one part.
     pub(in crate::cli) duplicates: usize,
+    /// Keep this until the other results of the sweep are written.
+    pub(in crate::cli) list: ResultList,
 }
 
 /// Writes the points saved in `folders` to result files in `output`. Also passes every row to `on_row`, and prints the
@@ -56,9 +59,10 @@ pub(in crate::cli) fn assemble(
         let all = plan.points;
         return Err(Failure::Incomplete(format!("{missing} of {all} points are missing; {}", plan.how_to_finish())));
     }
-    searched_rows::remove(output)?;
+    // The earlier results stay until now, because the parts of a merge may be damaged or gone.
+    let list = earlier_sweep::make_room(output, Some(plan))?;
     let (result, total) = assembly.finish()?;
-    Ok(Assembled { result, total, duplicates: points.duplicates })
+    Ok(Assembled { result, total, duplicates: points.duplicates, list })
 }
 
 /// What the rows need to know about the whole sweep. It is read in a first pass over the saved points.

@@ -36,13 +36,24 @@ pub(in crate::cli) fn write(
     let mut path = folder.join(NAME);
     if path.exists() && unedited_sweep(&path).is_none() {
         console.status(&format!("note: {} has your edits, so it is kept", path.display()));
-        path = folder.join(format!("scenario-{}.yaml", plan.plan));
+        path = second_path(folder, plan);
         // An earlier run of this same sweep has written that file.
         if path.exists() {
             return Ok(());
         }
     }
     console.write(&path, text.as_bytes())
+}
+
+fn second_path(folder: &Path, plan: &PlanFile) -> PathBuf {
+    folder.join(format!("scenario-{}.yaml", plan.plan))
+}
+
+/// Returns the scenarios that the sweep `plan` has stored in a folder, unless they were changed since.
+pub(super) fn unedited_files(folder: &Path, plan: &PlanFile) -> Vec<PathBuf> {
+    let mut files = vec![folder.join(NAME), second_path(folder, plan)];
+    files.retain(|path| unedited_sweep(path).is_some_and(|sweep| sweep == plan.plan));
+    files
 }
 
 /// Copies the scenario of the sweep `plan` from one of the `sources` to `folder`, unless it is there or was not stored.

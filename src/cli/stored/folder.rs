@@ -8,12 +8,13 @@ use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use crate::cli::atomic_file::{self, UNFINISHED};
+use crate::cli::atomic_file;
+use crate::cli::stored::earlier_sweep::EarlierSweep;
 use crate::cli::stored::folder_lock::FolderLock;
-use crate::cli::stored::part;
+use crate::cli::stored::listing::{check_no_work_is_lost, entries, parts};
+use crate::cli::stored::own_files;
 use crate::cli::stored::plan::PlanFile;
 use crate::cli::terminal::console::Failure;
-use crate::engine::OrderBy;
 use crate::experiment::sweep::Finished;
 use crate::experiment::sweep::part::encode;
 
@@ -69,10 +70,11 @@ impl Folder {
             if resume {
                 folder.check_same_sweep(saved)?;
             } else {
-                folder.check_no_work_is_lost(saved, &parts)?;
+                check_no_work_is_lost(&folder.path, saved, &parts)?;
             }
         }
 
+        let earlier = EarlierSweep::find(&folder.path, Some(&folder.plan))?;
         if resume && saved.is_some() {
             folder.covered = parts.into_iter().map(|(range, _)| range).collect();
         } else {
@@ -81,6 +83,7 @@ impl Folder {
                 std::fs::remove_file(&part).map_err(|error| Failure::Io { path: part, error })?;
             }
         }
+        earlier.remove()?;
 
         folder.save_plan(false)?;
         Ok(folder)
@@ -113,30 +116,11 @@ impl Folder {
         )))
     }
 
-    /// Fails if starting afresh would delete the parts of an unfinished sweep.
-    fn check_no_work_is_lost(
-        &self,
-        saved: &PlanFile,
-        parts: &[(RangeInclusive<usize>, PathBuf)],
-    ) -> Result<(), Failure> {
-        if saved.complete || parts.is_empty() {
-            return Ok(());
-        }
-
-        let points: usize = parts.iter().map(|(range, _)| range.end() - range.start() + 1).sum();
-        Err(Failure::Usage(format!(
-            "{} contains up to {points} points of an unfinished sweep of {}; expected --resume to continue it, or \
-             another folder",
-            self.path.display(),
-            saved.scenario
-        )))
-    }
-
     /// Removes temporary files that a killed process left.
     fn remove_unfinished(&self) -> Result<(), Failure> {
         for folder in [self.path.clone(), self.path.join("parts")] {
             for path in entries(&folder)? {
-                if path.file_name().is_some_and(|name| name.to_string_lossy().contains(UNFINISHED)) {
+                if own_files::is_unfinished(&path) {
                     std::fs::remove_file(&path).map_err(|error| Failure::Io { path, error })?;
                 }
             }
@@ -223,55 +207,8 @@ pub(in crate::cli) fn has(covered: &[RangeInclusive<usize>], number: usize) -> b
     after > 0 && covered.get(after - 1).is_some_and(|range| range.contains(&number))
 }
 
-/// Lists a folder in sorted order. A missing folder counts as empty.
-fn entries(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
-    let fail = |error| Failure::Io { path: folder.to_owned(), error };
-    match std::fs::read_dir(folder) {
-        Ok(entries) => {
-            let paths: Result<Vec<PathBuf>, _> = entries.map(|entry| entry.map(|entry| entry.path())).collect();
-            let mut paths = paths.map_err(fail)?;
-            paths.sort();
-            Ok(paths)
-        }
-        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(Vec::new()),
-        Err(error) => Err(fail(error)),
-    }
-}
-
 /// Returns true if a folder contains the assembled result of this sweep and no parts.
 pub(in crate::cli) fn is_finished(plan: &PlanFile, folder: &Path) -> Result<bool, Failure> {
     let is_complete = PlanFile::read(folder)?.is_some_and(|saved| saved.complete && plan.differs(&saved).is_none());
     Ok(is_complete && folder.join("sweep.csv").is_file() && parts(folder)?.is_empty())
-}
-
-/// Returns the parts of a folder in order of their points.
-///
-/// # Errors
-///
-/// An unreadable part.
-pub(in crate::cli) fn parts(folder: &Path) -> Result<Vec<(RangeInclusive<usize>, PathBuf)>, Failure> {
-    let mut parts = Vec::new();
-    for path in entries(&folder.join("parts"))? {
-        if path.extension().is_some_and(|ending| ending == "part") {
-            parts.push((part::range(&path)?, path));
-        }
-    }
-    parts.order_by_key(|(range, _)| *range.start());
-    Ok(parts)
-}
-
-/// Returns the `shard-*` subfolders of a folder. If there are none, returns the folder itself, provided that it has a
-/// plan.
-pub(in crate::cli) fn shards(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
-    let mut shards: Vec<PathBuf> = Vec::new();
-    for path in entries(folder)? {
-        let is_shard = path.file_name().is_some_and(|name| name.to_string_lossy().starts_with("shard-"));
-        if is_shard && path.join("plan.json").is_file() {
-            shards.push(path);
-        }
-    }
-    if shards.is_empty() && folder.join("plan.json").is_file() {
-        shards.push(folder.to_owned());
-    }
-    Ok(shards)
 }

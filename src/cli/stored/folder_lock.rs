@@ -1,7 +1,7 @@
 //! Lock of an output folder: one process at a time writes a sweep there.
 
 use std::fs::{File, OpenOptions, TryLockError};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use crate::cli::terminal::console::Failure;
 
@@ -31,9 +31,21 @@ impl FolderLock {
             Ok(()) | Err(TryLockError::Error(_)) => Ok(FolderLock { _file: file }),
         }
     }
+
+    /// Like [`take`](Self::take), but waits until no other process writes there.
+    pub(super) fn wait(folder: &Path) -> Result<FolderLock, Failure> {
+        let file = open_lock_file(folder).map_err(|error| Failure::Io { path: folder.to_owned(), error })?;
+        // Some network file systems have no locks.
+        let _ = file.lock();
+        Ok(FolderLock { _file: file })
+    }
+
+    pub(super) fn path(folder: &Path) -> PathBuf {
+        folder.join(NAME)
+    }
 }
 
 fn open_lock_file(folder: &Path) -> std::io::Result<File> {
     std::fs::create_dir_all(folder)?;
-    OpenOptions::new().create(true).truncate(false).write(true).open(folder.join(NAME))
+    OpenOptions::new().create(true).truncate(false).write(true).open(FolderLock::path(folder))
 }

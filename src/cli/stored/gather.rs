@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 
 use crate::cli::input::regular_file;
-use crate::cli::stored::folder::shards;
+use crate::cli::stored::listing::shards;
 use crate::cli::stored::merged_points::MergedPoints;
 use crate::cli::stored::plan::PlanFile;
 use crate::cli::stored::shard::Shard;

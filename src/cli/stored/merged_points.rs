@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::path::{Path, PathBuf};
 
 use crate::cli::stored::plan::PlanFile;
-use crate::cli::stored::{folder, part};
+use crate::cli::stored::{listing, part};
 use crate::cli::terminal::console::Failure;
 use crate::experiment::sweep::Finished;
 
@@ -20,7 +20,7 @@ struct FolderPoints {
 
 impl FolderPoints {
     fn new(folder: &Path, plan: &PlanFile) -> Result<FolderPoints, Failure> {
-        let parts = folder::parts(folder)?.into_iter().map(|(_, path)| path).collect();
+        let parts = listing::parts(folder)?.into_iter().map(|(_, path)| path).collect();
         Ok(FolderPoints { plan: plan.clone(), parts, pending: VecDeque::new(), skip_below: 0 })
     }
 

@@ -1,11 +1,14 @@
 //! The stored format of a sweep: its folder, plan, parts and result files.
 
 pub(super) mod assemble;
+pub(super) mod earlier_sweep;
 pub(super) mod editable_scenario;
 pub(super) mod folder;
 pub(super) mod folder_lock;
 pub(super) mod gather;
+pub(super) mod listing;
 pub(super) mod merged_points;
+pub(super) mod own_files;
 pub(super) mod part;
 pub(super) mod plan;
 pub(super) mod row_file;

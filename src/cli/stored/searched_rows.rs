@@ -1,6 +1,5 @@
 //! `searched.csv` in the folder of a sweep: the teams that the search for the best size has added to the table.
 
-use std::io::ErrorKind;
 use std::path::Path;
 
 use crate::cli::atomic_file;
@@ -20,15 +19,6 @@ pub(in crate::cli) fn write(answer: &Answer<'_>, folder: &Path) -> CommandResult
     let Some(added) = answer.searched_teams() else { return Ok(()) };
     let series = rows::series(&added);
     Ok(atomic_file::write(folder.join(FILE), (rows::csv_head(&series) + &rows::csv_rows(&series)).as_bytes())?)
-}
-
-/// Removes the teams of an earlier sweep in the same folder.
-pub(super) fn remove(folder: &Path) -> CommandResult {
-    let path = folder.join(FILE);
-    match std::fs::remove_file(&path) {
-        Err(error) if error.kind() != ErrorKind::NotFound => Err(Failure::Io { path, error }),
-        _ => Ok(()),
-    }
 }
 
 /// Gives an answer its stored teams. Without them, it searches when an output needs the chosen team.

@@ -22,6 +22,13 @@ fn path(folder: &Path, plan: &PlanFile) -> PathBuf {
     folder.join(format!("workflow-{}.yaml", plan.plan))
 }
 
+/// Returns the paths of the scenario and of its recording.
+pub(super) fn files(folder: &Path, plan: &PlanFile) -> [PathBuf; 2] {
+    let scenario = path(folder, plan);
+    let recording = scenario.with_extension("steps.jsonl");
+    [scenario, recording]
+}
+
 /// Opens the scenario that a sweep has stored in `folder`, if there is one.
 ///
 /// An answer makes a few more runs of this scenario, and those must match the stored rows. So this returns `None` if
@@ -112,11 +119,10 @@ pub(in crate::cli) fn answer<'a>(
 /// Stores a scenario beside the rows of its sweep, so that `report` and `merge` can give the same answer.
 pub(in crate::cli) fn write(console: &Console, file: &ScenarioFile, folder: &Path, plan: &PlanFile) -> CommandResult {
     const KEY: &str = "workload.workflow";
-    let path = path(folder, plan);
+    let [path, copy] = files(folder, plan);
     let mut root = file.root().clone();
     if let Some(runs) = file.recording() {
         // The recording is copied in the native format, because the original spans can contain prompts.
-        let copy = path.with_extension("steps.jsonl");
         console.write(&copy, runs.traces.iter().map(native::write).collect::<String>().as_bytes())?;
 
         // Point the stored scenario at the copy, which needs no column mapping.

@@ -29,6 +29,11 @@ th,td{padding:.2em .25em;white-space:normal}td.n{white-space:nowrap}}a{color:inh
 /// The header, the cards and the type of a whole page.
 const FRAME: &str = include_str!("page.css");
 
+/// Every page starts with this text, which ends inside its security policy.
+pub(crate) const PAGE_START: &str = "<!DOCTYPE html>\n<html lang=\"en\">\n<head><meta charset=\"utf-8\"/>\
+    <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"/>\
+    <meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'";
+
 /// Returns the style sheet of pages, tables and charts.
 pub(crate) fn style() -> String {
     format!("{STYLE}{CHART}")
@@ -40,9 +45,7 @@ pub(crate) fn page(title: &str, body: &str, script: Option<&PageScript>) -> Stri
     let (policy, further_style, scripts) =
         script.map_or(("", "", ""), |script| (script.policy.as_str(), script.style, script.elements.as_str()));
     format!(
-        "<!DOCTYPE html>\n<html lang=\"en\">\n<head><meta charset=\"utf-8\"/>\
-         <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"/>\
-         <meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'{policy}\"/>\
+        "{PAGE_START}{policy}\"/>\
          <title>{title}</title><style>{}{FRAME}{further_style}</style></head>\n<body>\n{body}{scripts}</body>\n</html>\n",
         style()
     )

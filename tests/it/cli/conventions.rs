@@ -363,6 +363,7 @@ fn sweep_output_is_identical_across_thread_counts() {
     assert_eq!(
         left,
         [
+            ".brooks-files",
             ".lock",
             "brief.csv",
             "curve.svg",

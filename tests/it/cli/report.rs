@@ -187,9 +187,10 @@ fn report_rejects_wrong_or_damaged_folders() {
     assert_eq!(told["errors"][0]["code"], "table");
     assert!(told["errors"][0]["line"].as_u64().is_some_and(|line| line > 1));
     // A page that is there stays as it was.
-    std::fs::write(at.join("out/report.html"), "before").expect("written");
+    let before = read(at.join("out/report.html")) + "before";
+    std::fs::write(at.join("out/report.html"), &before).expect("written");
     fails(at, "report out", 2, "cells under");
-    assert_eq!(read(at.join("out/report.html")), "before");
+    assert_eq!(read(at.join("out/report.html")), before);
     // Other versions: both their tables and their parts are read.
     with(&plan.replace(concat!("\"brooks\": \"", env!("CARGO_PKG_VERSION")), "\"brooks\": \"0.0.1"), &csv);
     done(at, "report out");

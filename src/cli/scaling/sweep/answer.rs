@@ -6,6 +6,7 @@ use std::path::Path;
 use crate::cli::args::Format;
 use crate::cli::scaling::sweep::show::{show, show_totals, write_figure, write_findings};
 use crate::cli::scaling::sweep::stream::PlannedSweep;
+use crate::cli::stored::own_files::PAGE;
 use crate::cli::stored::plan::PlanFile;
 use crate::cli::stored::shard::Shard;
 use crate::cli::stored::totals::{SHOWN as MAX_SHOWN_POINTS, SUMMARISED as MAX_PAGE_POINTS, Total};
@@ -16,9 +17,6 @@ use crate::problem::Note;
 use crate::report::corrected_speedups;
 use crate::report::render::number;
 use crate::report::sweep_page::Provenance;
-
-/// The name of the page in the folder of a sweep.
-pub(in crate::cli) const PAGE: &str = "report.html";
 
 /// Returns the provenance that the page shows for a sweep that is stored in a folder.
 pub(in crate::cli) fn stored_origin(plan: &PlanFile) -> Provenance {

@@ -6,12 +6,11 @@ use std::time::Duration;
 use crate::cli::scaling::sweep::answer::answer;
 use crate::cli::scaling::sweep::stream::PlannedSweep;
 use crate::cli::stored::assemble::assemble;
-use crate::cli::stored::editable_scenario;
 use crate::cli::stored::folder::{self, Folder};
 use crate::cli::stored::plan::PlanFile;
 use crate::cli::stored::shard::{self, Shard};
-use crate::cli::stored::stored_scenario;
 use crate::cli::stored::totals::{SHOWN, SweepTotals};
+use crate::cli::stored::{earlier_sweep, editable_scenario, stored_scenario};
 use crate::cli::terminal::console::Failure;
 use crate::cli::terminal::interrupt;
 use crate::problem::quantity::duration;
@@ -42,6 +41,10 @@ pub(super) fn run(planned: PlannedSweep<'_>, output: &Path) -> Result<Option<Swe
         return Ok(None);
     }
 
+    let resumes_saved_points = args.resume && PlanFile::read(&path)?.is_some();
+    if args.shard.is_some() && !resumes_saved_points {
+        earlier_sweep::remove_for_shard(output, &plan)?;
+    }
     let mut folder = Folder::open(path, plan, args.resume, Duration::from_secs_f64(save_interval_s))?;
     // Only an answer from the rows needs the scenario. A larger sweep gets just a summary.
     if job.needs_scenario() && sweep.points() <= SHOWN {

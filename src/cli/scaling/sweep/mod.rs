@@ -40,7 +40,7 @@ use crate::experiment::scenario_notes::{AskedPoints, NO_EFFECT};
 use crate::problem::Note;
 use crate::scenario::ScenarioFile;
 
-pub(in crate::cli) use answer::{PAGE, check_limits_met, stored_origin};
+pub(in crate::cli) use answer::{check_limits_met, stored_origin};
 pub(in crate::cli) use show::{show, show_totals, write_findings};
 
 /// Returns the arguments with `--adaptive` and `--profile` expanded into the equivalent settings.

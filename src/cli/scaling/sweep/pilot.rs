@@ -7,7 +7,7 @@ use crate::cli::input::traces;
 use crate::cli::scaling::sweep::args::SweepArgs;
 use crate::cli::scaling::sweep::dry_run;
 use crate::cli::scaling::sweep::show::{BRIEF_TABLE, write_figure};
-use crate::cli::stored::plan::PlanFile;
+use crate::cli::stored::earlier_sweep;
 use crate::cli::terminal::console::{Console, Failure};
 use crate::commands::{Job, Studies};
 
@@ -25,10 +25,7 @@ pub(super) fn answer(console: &Console, args: &SweepArgs, job: &Job, figure: Opt
     }
 
     if let Some(folder) = &args.output {
-        if PlanFile::read(folder)?.is_some() {
-            let folder = folder.display();
-            return Err(Failure::Usage(format!("-o {folder}: it holds another sweep; nothing was written")));
-        }
+        let _room = earlier_sweep::make_room_without_plan(folder)?;
         console.write(&folder.join("sweep.csv"), answer.to_csv().as_bytes())?;
         console.write(&folder.join(BRIEF_TABLE), answer.brief_csv().as_bytes())?;
         console

@@ -4,10 +4,10 @@ use std::path::{Path, PathBuf};
 
 use crate::cli::args::PriceArgs;
 use crate::cli::input::{self, Input, InputOptions};
-use crate::cli::scaling::sweep::answer::PAGE;
 use crate::cli::scaling::sweep::args::SweepArgs;
 use crate::cli::scaling::sweep::show::{BRIEF_TABLE, write_figure};
-use crate::cli::stored::plan::PlanFile;
+use crate::cli::stored::earlier_sweep;
+use crate::cli::stored::own_files::PAGE;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, shell_os_word};
 use crate::commands::{Answer, SeriesQuestion, Studies};
 use crate::prediction::series::SeriesSweep;
@@ -85,17 +85,13 @@ fn emit(
     recordings: &[&Path],
     files: SeriesFiles<'_>,
 ) -> CommandResult {
-    if let Some(folder) = files.folder
-        && PlanFile::read(folder)?.is_some()
-    {
-        return Err(Failure::Usage(format!("-o {}: it holds another sweep; nothing was written", folder.display())));
-    }
     if let Some(recording) = &input.recording {
         recording.print_import_of_series(console);
     }
 
     let mut advice = question.advice(pool, &command())?;
     advice.files = recordings.iter().map(|path| shell_os_word(path.as_os_str())).collect::<Vec<_>>().join(" ");
+    let _room = files.folder.map(earlier_sweep::make_room_without_plan).transpose()?;
     if let Some(folder) = files.folder {
         write_tables(console, &advice.sweep, folder)?;
     }
