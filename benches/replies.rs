@@ -10,6 +10,7 @@ use std::time::Instant;
 
 use brooks::trace::recorder::RecordedProgram;
 use brooks::trace::rehearsal::{Exchange, Provider, ReplyCollector, ReplyFile, Request};
+use brooks::trace::secrets::Secrets;
 use serde_json::json;
 
 const PATH: &str = "/v1/chat/completions";
@@ -34,14 +35,16 @@ fn file(replies: usize, words: (usize, usize)) -> ReplyFile {
     let exchanges = (0..replies).map(|number| {
         let message = json!({
             "start": number, "duration_s": 1, "first_byte_s": 1, "status": 200, "path": PATH, "content_type": "",
-            "request": request(number, words, "Monday"), "reply": "{}", "variables": [],
+            "request": request(number, words, "Monday"), "reply": "{}", "environment": {},
         });
         Exchange::parse(SALT, message.to_string().as_bytes()).expect("a valid message")
     });
     let totals = RecordedProgram::from_events(&mut |_| Ok(())).expect("no events").totals();
-    let mut collector = ReplyCollector::new(SALT.to_owned());
+    let mut collector = ReplyCollector::new(SALT.to_owned(), &[], Secrets::default());
     collector.add_run(None, &totals, exchanges.collect());
-    collector.finish(&[])
+    let mut bytes = Vec::new();
+    collector.write(&mut bytes).expect("memory takes it");
+    ReplyFile::read(&mut bytes.as_slice()).expect("a valid file")
 }
 
 /// Returns the median.

@@ -15,6 +15,7 @@ mod planning;
 mod recordings;
 mod regressions;
 mod scaling;
+mod secrets;
 mod short_help;
 mod stored;
 mod teaching;

@@ -13,6 +13,7 @@ use crate::cli::input::recording::Recording;
 use crate::cli::input::{self, Input, InputKind, InputOptions, RecordingFlags};
 use crate::cli::input::{agent_flags, prices, regular_file, traces};
 use crate::cli::regressions::logged_run;
+use crate::cli::secrets;
 use crate::cli::terminal::console::{Console, Failure, shell_word};
 use crate::commands::Changes;
 use crate::commands::accepted::Kind;
@@ -109,7 +110,8 @@ impl RequestCollector {
     }
 
     fn into_requests(self) -> Vec<RequestRecord> {
-        let (_, requests) = self.runs.finish().unwrap_or_default();
+        let (_, mut requests) = self.runs.finish().unwrap_or_default();
+        secrets::mask_requests(&mut requests);
         requests
     }
 }

@@ -9,6 +9,7 @@ use clap::ValueEnum as _;
 
 use crate::cli::args::FitKind;
 use crate::cli::input::{RecordingFlags, table_file};
+use crate::cli::secrets;
 use crate::cli::terminal::console::Failure;
 use crate::experiment::baseline::timings::{Incomparable, MatchedTable, TimingTable};
 use crate::problem::{Note, Problem, Problems, plural};
@@ -82,7 +83,8 @@ pub(super) fn read_new(path: &str, options: &TableOptions) -> Result<TimingsInpu
         return Err(refusal(&file, message, "--kind time, to check it like a time"));
     }
 
-    let table = TimingTable::new(&runs);
+    let mut table = TimingTable::new(&runs);
+    table.mask_secrets(&secrets::in_environment());
     let failed = plural(table.failed_runs, "failed run");
     if table.curves.iter().all(|curve| curve.sizes.len() < 2) {
         let mut message = "no curve has finished runs at two or more sizes".to_owned();
@@ -121,7 +123,7 @@ pub(super) fn read_like(
     let grouped = Columns { by: columns.by.clone(), ..with_kind.clone() };
 
     if recorded.is_from_0_11()
-        && let Ok(runs) = RunTable::read(&file, &with_kind, Titles::Given).map(|runs| recorded.count_rows_alike(runs))
+        && let Ok(runs) = RunTable::read(&file, &with_kind, Titles::Given).map(|runs| in_recorded_terms(runs, recorded))
         && recorded.was_recorded_from(&runs)
     {
         return Ok(TimingsInput { table: MatchedTable::unchanged(recorded), notes: notes_on(&runs) });
@@ -132,7 +134,7 @@ pub(super) fn read_like(
     let mut failure = refusal(&file, format!("the table does not give {} by {}", columns.y, columns.x), &expected);
     for wanted in [inferred, named, with_kind, grouped] {
         let mut runs =
-            match RunTable::read(&file, &wanted, Titles::Recorded).map(|runs| recorded.count_rows_alike(runs)) {
+            match RunTable::read(&file, &wanted, Titles::Recorded).map(|runs| in_recorded_terms(runs, recorded)) {
                 Ok(runs) if recorded.has_columns_of(&runs) && !runs.is_amount => runs,
                 Ok(runs) => {
                     with_other_columns = Some(runs);
@@ -170,6 +172,10 @@ pub(super) fn read_like(
         incomplete.get_or_insert(input);
     }
     incomplete.ok_or(failure)
+}
+
+fn in_recorded_terms(runs: RunTable, recorded: &TimingTable) -> RunTable {
+    recorded.count_rows_alike(recorded.mask_alike(runs, &secrets::in_environment()))
 }
 
 fn describe(reason: Incomparable) -> String {

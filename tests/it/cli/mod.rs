@@ -50,11 +50,13 @@ mod recorder_files;
 mod releases;
 mod report;
 mod schedules;
+mod secrets;
 mod series;
 mod short_help;
 mod size_search;
 mod starters;
 mod step;
+mod sweep_folder;
 mod sweep_limits;
 #[cfg(target_os = "linux")]
 mod terminal_width;

@@ -45,6 +45,69 @@ fn commands_overwrite_their_earlier_output_next_to_inputs() {
     }
 }
 
+const RECORD: &str = "baseline record hello -n 1 -a solo --reps 30";
+
+#[test]
+fn baseline_replaces_only_a_baseline() {
+    let folder = TempDir::new().unwrap();
+    let at = |name: &str| folder.path().join(name);
+    brooks("sweep hello -n 1 -r 2 --set diagnosis.runs=0 -o out").within(&folder).run().done();
+    fs::create_dir(at("baselines")).unwrap();
+    fs::write(at("baselines/hello.json"), "my notes").unwrap();
+    fs::write(at("package.json"), r#"{"source": {"scenario": "hello"}}"#).unwrap();
+
+    for (options, name) in [
+        ("", "baselines/hello.json"),
+        ("-o package.json", "package.json"),
+        ("-o package.json --replace", "package.json"),
+        ("-o out/plan.json", "out/plan.json"),
+    ] {
+        let before = fs::read(at(name)).unwrap();
+        brooks(&format!("{RECORD} {options}")).within(&folder).run().fails(2, "is not a baseline");
+        assert_eq!(fs::read(at(name)).unwrap(), before, "{options}");
+    }
+}
+
+#[test]
+fn damaged_baseline_can_be_recorded_again() {
+    let folder = TempDir::new().unwrap();
+    let path = folder.path().join("baselines/hello.json");
+    brooks(RECORD).within(&folder).run().done();
+    let whole = fs::read_to_string(&path).unwrap();
+    let reformatted = format!("{:#}", serde_json::from_str::<serde_json::Value>(&whole).unwrap());
+
+    for damaged in ["", &whole[..80], &format!("<<<<<<< HEAD\n{reformatted}\n=======\n")] {
+        fs::write(&path, damaged).unwrap();
+        brooks(RECORD).within(&folder).run().done();
+        assert_eq!(fs::read_to_string(&path).unwrap(), whole);
+    }
+}
+
+#[test]
+fn check_and_accept_keep_files_that_are_not_baselines() {
+    let folder = TempDir::new().unwrap();
+    let at = |name: &str| folder.path().join(name);
+    let run = |line: &str| brooks(line).within(&folder).env("CI", "").run();
+    let write_job = |time: &str| {
+        let job = format!("name: job\nworkload: {{ tasks: 2, time: {time} }}\nsweep: {{ agents: [1] }}\n");
+        fs::write(at("job.yaml"), job).unwrap();
+    };
+    write_job("1s");
+    run("baseline record job.yaml --reps 30").done();
+
+    fs::write(at("baselines/job.json.new"), "mine").unwrap();
+    run("check").done();
+    write_job("9s");
+    run("check --despite-changes").exits(1);
+    assert_eq!(fs::read_to_string(at("baselines/job.json.new")).unwrap(), "mine");
+
+    fs::remove_file(at("baselines/job.json.new")).unwrap();
+    run("check --despite-changes").exits(1);
+    fs::write(at("baselines/job.json"), "mine").unwrap();
+    run("baseline accept job").fails(2, "is not a baseline");
+    assert_eq!(fs::read_to_string(at("baselines/job.json")).unwrap(), "mine");
+}
+
 #[cfg(unix)]
 mod unix {
     use std::os::unix::fs::{FileTypeExt, PermissionsExt, symlink};
@@ -71,6 +134,13 @@ mod unix {
         brooks("plan plan.md --html input.html").within(&folder).run().fails(2, "would overwrite an input");
         brooks("plan plan.md --html loop.html").within(&folder).run().fails(5, "symbolic links");
         assert!(at("loop.html").is_symlink());
+    }
+
+    #[test]
+    fn new_output_file_has_the_permissions_of_any_new_file() {
+        let folder = project();
+        let mode = |name: &str| fs::metadata(folder.path().join(name)).unwrap().permissions().mode();
+        assert_eq!(mode("run.steps.jsonl"), mode("plan.md"));
     }
 
     #[test]

@@ -304,7 +304,21 @@ fn every_output_has_the_answer_of_the_screen() {
     assert!(read("figure.svg").contains("Hollow symbols are estimates"));
     assert_eq!(read("out/brief.csv"), run(&folder, "sweep run.jsonl -n 8 --format csv --brief").done());
     let files = ["brief.csv", "curve.svg", "points.csv", "report.html", "sweep.csv", "sweep.parquet", "verdicts.csv"];
-    assert_eq!(names(&folder.path().join("out")), files);
+    assert_eq!(names(&folder.path().join("out")), [&[".brooks-files", ".lock"], &files[..]].concat());
+}
+
+#[test]
+fn replaced_recording_is_read_only_if_it_is_named() {
+    let folder = recorded(&[pool(2, 99), pool(4, 99)]);
+    let current = run(&folder, "sweep . --format csv").done();
+
+    let earlier = recorded(&[debate(3), debate(8)]);
+    std::fs::copy(earlier.path().join("run.jsonl"), folder.path().join("run.jsonl.1")).unwrap();
+    assert_eq!(run(&folder, "sweep . --format csv").done(), current);
+    assert_eq!(
+        run(&folder, "sweep run.jsonl.1 --format csv").done(),
+        run(&earlier, "sweep run.jsonl --format csv").done()
+    );
 }
 
 #[test]

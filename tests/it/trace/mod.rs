@@ -20,5 +20,6 @@ mod readers;
 mod replay;
 mod round_trip;
 mod screens;
+mod secrets;
 mod spans;
 mod workflow;

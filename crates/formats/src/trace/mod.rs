@@ -53,6 +53,8 @@ mod run_start;
 mod run_steps;
 mod run_times;
 #[doc(hidden)]
+pub mod secrets;
+#[doc(hidden)]
 pub mod series;
 mod span_tree;
 mod stated;

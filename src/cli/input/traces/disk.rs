@@ -1,11 +1,12 @@
 //! Lets the trace reader find and read recordings on the local disk.
 
-use std::io::{self, Read, Seek, SeekFrom};
+use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom};
 use std::path::{Path, PathBuf};
 
 use crate::cli::atomic_file::UNFINISHED;
 use crate::cli::input::{examples, regular_file};
 use crate::trace::read::{Entry, Source};
+use crate::trace::recorder::starts_recording;
 
 /// The files of this machine, and the built-in examples.
 #[derive(Default)]
@@ -54,7 +55,7 @@ impl Source for Disk {
         let mut listed = Vec::new();
         for entry in std::fs::read_dir(folder)?.flatten() {
             let is_being_written = entry.file_name().to_string_lossy().contains(UNFINISHED);
-            if is_being_written {
+            if is_being_written || is_replaced_recording(&entry.path()) {
                 continue;
             }
 
@@ -97,4 +98,20 @@ impl Source for Disk {
         let is_trace = file.file_name().is_some_and(|name| name.to_string_lossy().contains(".steps.jsonl"));
         is_trace && file.parent() == Some(&output.path)
     }
+}
+
+/// Returns true for a file such as `run.jsonl.1`, which `brooks record` has kept when it replaced `run.jsonl`. It may be
+/// from another version of the program, so it is read only if it is named.
+fn is_replaced_recording(path: &Path) -> bool {
+    /// The first row of a recording is much shorter.
+    const MAX_ROW_BYTES: u64 = 4096;
+
+    let is_numbered = path.extension().and_then(|ending| ending.to_str()?.parse::<u64>().ok()).is_some();
+    if !is_numbered || !path.with_extension("").exists() {
+        return false;
+    }
+    let mut row = Vec::new();
+    let read =
+        regular_file::peek(path).and_then(|file| BufReader::new(file.take(MAX_ROW_BYTES)).read_until(b'\n', &mut row));
+    read.is_ok() && starts_recording(&row)
 }

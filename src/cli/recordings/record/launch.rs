@@ -9,7 +9,7 @@ use std::time::{Instant, SystemTime};
 
 use crate::cli::terminal::console::{CommandResult, Failure};
 use crate::scenario::argument_values;
-use crate::trace::recorder::RunLabel;
+use crate::trace::recorder::{MAX_SIZE, RunLabel};
 
 /// What stands for the size in a command.
 const PLACEHOLDER: &str = "{n}";
@@ -23,10 +23,11 @@ impl FromStr for Sizes {
 
     fn from_str(text: &str) -> Result<Sizes, String> {
         let values = argument_values(text)?;
-        let sizes: Option<Vec<u32>> = values.iter().map(|value| value.parse().ok().filter(|&size| size > 0)).collect();
+        let parse = |value: &String| value.parse().ok().filter(|size| (1..=MAX_SIZE).contains(size));
+        let sizes: Option<Vec<u32>> = values.iter().map(parse).collect();
         match sizes {
             Some(sizes) if !sizes.is_empty() => Ok(Sizes(sizes)),
-            _ => Err("expected whole numbers from 1, such as 4, 2,4,8 or 1..4".to_owned()),
+            _ => Err("expected whole numbers from 1 to 1,000,000, such as 4, 2,4,8 or 1..4".to_owned()),
         }
     }
 }

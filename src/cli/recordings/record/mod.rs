@@ -9,21 +9,23 @@ pub(super) mod launch;
 pub(super) mod local_server;
 pub(super) mod output;
 pub(super) mod replies;
+mod reply_files;
 pub(super) mod summary;
 
 use std::ffi::OsString;
-use std::io::ErrorKind;
+use std::io::{Error, ErrorKind};
 use std::path::{Path, PathBuf};
 
 use self::child::Launcher;
-use self::hook_folder::{HookFolder, random_name};
+use self::hook_folder::HookFolder;
 use self::launch::{RunClock, Sizes};
-use self::output::shown;
-use self::replies::{KEY_VARIABLES, ReplyReceiver};
+use self::output::{CALLS, OutputFile, shown};
+use self::replies::ReplyReceiver;
+use self::reply_files::ReplyFiles;
 use crate::cli::exit_code;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::trace::recorder::{RecordedProgram, RecordedTotals};
-use crate::trace::rehearsal::{Exchange, ReplyCollector};
+use crate::trace::rehearsal::Exchange;
 
 /// The exit codes with which a shell reports a command that it cannot run, or cannot find.
 const CANNOT_RUN: u8 = 126;
@@ -35,7 +37,7 @@ pub(in crate::cli) struct RecordCommand {
     /// Run the command once for each size, such as 2,4; see the example
     #[arg(short = 'n', long = "agents", value_name = "SIZES")]
     sizes: Option<Sizes>,
-    /// File to write; only an earlier recording is replaced
+    /// File to write; an earlier recording is kept as FILE.1
     #[arg(short, long, value_name = "FILE", default_value = "run.jsonl")]
     output: PathBuf,
     /// Also keep the model's replies in this file, as text, for `brooks rehearse`
@@ -77,19 +79,12 @@ fn run_and_save(console: &Console, args: &RecordCommand, program_code: &mut i32)
     if let Some(sizes) = &args.sizes {
         sizes.check_placeholder(&args.words)?;
     }
-    output::check(&args.output)?;
-    if let Some(path) = &args.replies {
-        output::check_replies(path, &args.output)?;
-    }
+    let file = OutputFile::new(args.output.clone(), &CALLS);
+    file.check()?;
+    let replies = args.replies.as_ref().map(|path| ReplyFiles::new(path, &args.output)).transpose()?;
 
-    let mut recording = Recording {
-        console,
-        args,
-        launcher: Launcher::start(),
-        runs: Vec::new(),
-        replies: args.replies.as_ref().map(|_| ReplyCollector::new(random_name() + &random_name())),
-        program_code,
-    };
+    let mut recording =
+        Recording { console, args, launcher: Launcher::start(), runs: Vec::new(), file, replies, program_code };
     let result = match args.sizes.as_ref().map(|sizes| sizes.0.as_slice()) {
         None => recording.record_alone(None),
         Some(&[size]) => recording.record_alone(Some(size)),
@@ -102,9 +97,10 @@ fn run_and_save(console: &Console, args: &RecordCommand, program_code: &mut i32)
 /// One run of the command.
 struct Run {
     calls: RecordedProgram,
-    exchanges: Vec<Exchange>,
     /// True if the program failed or was interrupted.
     is_cut: bool,
+    /// The result of saving the replies. After a failure, the calls must still be saved.
+    saved_replies: CommandResult,
 }
 
 struct Recording<'a> {
@@ -113,7 +109,8 @@ struct Recording<'a> {
     launcher: Launcher,
     /// The runs that go to the output.
     runs: Vec<RecordedProgram>,
-    replies: Option<ReplyCollector>,
+    file: OutputFile,
+    replies: Option<ReplyFiles>,
     /// The exit code of the latest run.
     program_code: &'a mut i32,
 }
@@ -123,6 +120,7 @@ impl Recording<'_> {
     fn record_alone(&mut self, size: Option<u32>) -> CommandResult {
         let run = self.run(size)?;
         if run.calls.is_empty() {
+            run.saved_replies?;
             return Err(Failure::Usage(summary::nothing_recorded(&self.args.output, &run.calls.hooks)));
         }
         if run.is_cut && size.is_some() {
@@ -138,9 +136,10 @@ impl Recording<'_> {
             }
             let run = self.run(Some(size))?;
             if run.is_cut {
-                return Err(self.end_at_cut_run(size, run.calls)?);
+                return Err(self.end_at_cut_run(size, run)?);
             }
             if run.calls.is_empty() {
+                run.saved_replies?;
                 let cause = summary::cause_of_no_calls(&run.calls.hooks);
                 let kept = self.what_is_kept();
                 return Err(Failure::Usage(format!("no model calls were recorded at size {size}. {kept}\n{cause}")));
@@ -152,17 +151,20 @@ impl Recording<'_> {
     }
 
     /// Saves the calls of a cut run beside the series, and returns the failure to end with.
-    fn end_at_cut_run(&self, size: u32, calls: RecordedProgram) -> Result<Failure, Failure> {
+    fn end_at_cut_run(&self, size: u32, run: Run) -> Result<Failure, Failure> {
         let mut message = if child::is_interrupted() {
             format!("Interrupted at size {size}. {}", self.what_is_kept())
         } else {
             format!("The program failed at size {size}, with exit code {}. {}", self.program_code, self.what_is_kept())
         };
-        if !calls.is_empty() {
-            let path = output::cut_path(&self.args.output);
-            output::save(&path, &[calls])?;
-            message = format!("{message} The calls of the unfinished run are in {}.", shown(&path));
+        let mut saved_calls = Ok(());
+        if !run.calls.is_empty() {
+            let mut file = OutputFile::new(output::cut_path(&self.args.output, &CALLS), &CALLS);
+            saved_calls = file.save(&|out| run.calls.write(out));
+            summary::print_earlier_files(self.console, &file);
+            message = format!("{message} The calls of the unfinished run are in {}.", shown(&file.path));
         }
+        both(saved_calls, run.saved_replies)?;
         Ok(if child::is_interrupted() { Failure::Interrupted(message) } else { Failure::Finding(message) })
     }
 
@@ -192,30 +194,46 @@ impl Recording<'_> {
         let label = clock.stop(if is_cut { None } else { size });
 
         let exchanges = receiver.map(ReplyReceiver::finish).unwrap_or_default();
-        let mut calls = folder.read()?;
+        let mut calls = match folder.read() {
+            Ok(calls) => calls,
+            Err(failure) => {
+                let is_cut = true;
+                self.save_replies(None, &RecordedTotals::default(), exchanges, is_cut)?;
+                return Err(failure);
+            }
+        };
         calls.label = Some(label);
         for note in summary::notes_on_hooks(&calls.hooks) {
             self.console.tell(note);
         }
-        Ok(Run { calls, exchanges, is_cut })
+        let saved_replies = self.save_replies(label.size, &calls.totals(), exchanges, is_cut);
+        Ok(Run { calls, is_cut, saved_replies })
+    }
+
+    fn save_replies(
+        &mut self,
+        size: Option<u32>,
+        totals: &RecordedTotals,
+        exchanges: Vec<Exchange>,
+        is_cut: bool,
+    ) -> CommandResult {
+        let Some(replies) = &mut self.replies else { return Ok(()) };
+        let received = exchanges.iter().filter(|exchange| exchange.is_success()).count();
+        let missing = (totals.calls - totals.failed).saturating_sub(received);
+        if missing > 0 {
+            self.console.tell(summary::note_on_missing_replies(missing));
+        }
+        replies.add_run(size, totals, exchanges, is_cut)
     }
 
     /// Saves the output after each run, because the next one may crash the machine.
     fn keep(&mut self, run: Run) -> CommandResult {
-        if let Some(replies) = &mut self.replies {
-            let totals = run.calls.totals();
-            let received = run.exchanges.iter().filter(|exchange| exchange.is_success()).count();
-            let missing = (totals.calls - totals.failed).saturating_sub(received);
-            if missing > 0 {
-                self.console.tell(summary::note_on_missing_replies(missing));
-            }
-            replies.add_run(run.calls.label.and_then(|label| label.size), &totals, run.exchanges);
-        }
         self.runs.push(run.calls);
-        output::save(&self.args.output, &self.runs).inspect_err(|_| self.runs.clear())
+        let saved_calls = self.file.save(&|out| self.runs.iter().try_for_each(|calls| calls.write(out)));
+        both(saved_calls, run.saved_replies)
     }
 
-    /// Prints the summary of the runs that were kept, and saves their replies.
+    /// Prints the summary of the runs that were kept, and says where all files are.
     fn finish(self, is_complete: bool) -> CommandResult {
         let totals: Vec<RecordedTotals> = self.runs.iter().map(RecordedProgram::totals).collect();
         // The summary reads the file again, which should not add to the memory in use.
@@ -223,14 +241,23 @@ impl Recording<'_> {
         if is_complete {
             summary::print(self.console, &self.args.output, totals);
         }
+        summary::print_earlier_files(self.console, &self.file);
+        self.replies.map_or(Ok(()), |replies| replies.finish(self.console))
+    }
+}
 
-        let (Some(path), Some(replies)) = (&self.args.replies, self.replies) else { return Ok(()) };
-        let file = replies.finish(&KEY_VARIABLES);
-        if file.replies().is_empty() {
-            return Err(Failure::Usage(format!("no reply could be kept. {}", output::what_is_kept(path, 0))));
+/// Joins the results of saving the calls and the replies, so that the error names every file that was rescued.
+fn both(calls: CommandResult, replies: CommandResult) -> CommandResult {
+    let second = match &replies {
+        Err(Failure::Io { path, error }) => format!("{}: {error}", shown(path)),
+        Err(Failure::Usage(message)) => message.clone(),
+        _ => return calls.and(replies),
+    };
+    match calls {
+        Err(Failure::Io { path, error }) => {
+            Err(Failure::Io { path, error: Error::new(error.kind(), format!("{error}\n{second}")) })
         }
-        output::save_replies(path, &file)?;
-        summary::print_kept_replies(self.console, path, file.replies().len());
-        Ok(())
+        Err(Failure::Usage(message)) => Err(Failure::Usage(format!("{message}\n{second}"))),
+        calls => calls.and(replies),
     }
 }

@@ -1,29 +1,185 @@
-//! The output files. Each replaces only an earlier file of its kind.
+//! The output files. Calls and replies have cost money, so saving them destroys nothing: an earlier file of the same
+//! kind is kept under a number, and any other file stays where it is.
 
 use std::fs::File;
-use std::io::{Error, ErrorKind, Read, Result as IoResult};
+use std::io::{BufReader, Error, ErrorKind, Read, Result as IoResult, Write};
 use std::path::{Path, PathBuf};
+use std::time::SystemTime;
 
 use super::hook_folder::random_name;
-use crate::cli::atomic_file::{AtomicFile, UNFINISHED};
+use crate::cli::atomic_file::{self, AtomicFile, UNFINISHED};
 use crate::cli::terminal::console::{CommandResult, Failure};
 use crate::problem::{one_line, plural};
-use crate::trace::recorder::{RecordedProgram, starts_recording};
+use crate::trace::recorder::starts_recording;
 use crate::trace::rehearsal::{ReplyFile, starts_replies};
 
 /// The first row of a recording quotes no other, so it is much shorter than this.
 const HEAD_BYTES: u64 = 4096;
 
-/// Refuses an output that could not be saved, before the program spends time and money.
-pub(in crate::cli) fn check(path: &Path) -> CommandResult {
-    check_file(path, "-o", "a recording", starts_recording)
+/// What a file holds.
+pub(super) struct Kind {
+    flag: &'static str,
+    content: &'static str,
+    description: &'static str,
+    extension: &'static str,
+    has_head: fn(&[u8]) -> bool,
+    /// True if only the owner may read the file.
+    is_private: bool,
 }
 
-/// Like [`check`], for the file of replies.
-pub(super) fn check_replies(path: &Path, recording: &Path) -> CommandResult {
-    check_file(path, "--replies", "a file of replies", starts_replies)?;
-    if [recording, &cut_path(recording)].iter().any(|other| resolved(other) == resolved(path)) {
-        let name = shown(path);
+pub(super) const CALLS: Kind = Kind {
+    flag: "-o",
+    content: "calls",
+    description: "a recording",
+    extension: "jsonl",
+    has_head: starts_recording,
+    is_private: false,
+};
+pub(super) const REPLIES: Kind = Kind {
+    flag: "--replies",
+    content: "replies",
+    description: "a file of replies",
+    extension: "replies",
+    has_head: starts_replies,
+    is_private: true,
+};
+
+/// Writes the whole content of a file.
+type Content<'a> = &'a dyn Fn(&mut dyn Write) -> IoResult<()>;
+
+/// A file that a command saves once, or again after each run.
+pub(super) struct OutputFile {
+    pub(super) path: PathBuf,
+    kind: &'static Kind,
+    /// The size and the time of the version that this command has saved last. Only that version is overwritten.
+    saved: Option<(u64, Option<SystemTime>)>,
+    /// The new names of the files that were at this path.
+    pub(super) earlier: Vec<PathBuf>,
+}
+
+impl OutputFile {
+    pub(super) fn new(path: PathBuf, kind: &'static Kind) -> OutputFile {
+        OutputFile { path, kind, saved: None, earlier: Vec::new() }
+    }
+
+    /// Refuses a file that could not be saved, before the program spends time and money.
+    pub(super) fn check(&self) -> CommandResult {
+        let Kind { flag, description, .. } = self.kind;
+        if self.path == Path::new("-") {
+            return Err(Failure::Usage(format!("{flag} -: this cannot go to standard output; name a file")));
+        }
+        if !self.is_replaceable().map_err(|error| self.failure(error))? {
+            let name = shown(&self.path);
+            return Err(Failure::Usage(format!(
+                "{name} exists and is not {description}; choose another file with {flag}"
+            )));
+        }
+
+        // An `AtomicFile` would install a handler of signals, which must not start before the program.
+        let folder = atomic_file::folder(&self.path);
+        let prefix = format!("{}{UNFINISHED}", self.path.file_name().unwrap_or_default().display());
+        let probe = std::fs::create_dir_all(folder)
+            .and_then(|()| tempfile::Builder::new().prefix(&prefix).make_in(folder, |path| File::create_new(path)));
+        probe.map(drop).map_err(|error| self.failure(error))
+    }
+
+    /// Saves the file. If that fails, the content is saved elsewhere, and the failure says where.
+    pub(super) fn save(&mut self, content: Content<'_>) -> CommandResult {
+        let error = match self.is_replaceable() {
+            Ok(true) => match self.replace(content) {
+                Ok(()) => return Ok(()),
+                Err(error) => error,
+            },
+            Ok(false) => {
+                return Err(Failure::Usage(format!(
+                    "{} exists and is not {}, so {}",
+                    shown(&self.path),
+                    self.kind.description,
+                    self.rescue(content)
+                )));
+            }
+            Err(error) => error,
+        };
+        Err(self.failure(Error::new(error.kind(), format!("{error}; {}", self.rescue(content)))))
+    }
+
+    fn replace(&mut self, content: Content<'_>) -> IoResult<()> {
+        let file = self.write(&self.path, content)?;
+        let present = version(&self.path);
+        if present != self.saved && present.is_some_and(|(size, _)| size > 0) {
+            self.earlier.push(move_to_free_number(&self.path)?);
+        }
+        file.keep().map_err(|failure| failure.error)?;
+        self.saved = version(&self.path);
+        Ok(())
+    }
+
+    /// Writes the content to a temporary file, which becomes `path` when it is kept.
+    fn write(&self, path: &Path, content: Content<'_>) -> IoResult<AtomicFile> {
+        let create = if self.kind.is_private { AtomicFile::create_private } else { AtomicFile::create };
+        let mut file = create(path.to_owned()).map_err(|failure| failure.error)?;
+        content(&mut file)?;
+        file.flush()?;
+        Ok(file)
+    }
+
+    /// Saves the content under a new name in the first folder that takes it, and says where.
+    fn rescue(&self, content: Content<'_>) -> String {
+        let mut name = self.path.file_stem().unwrap_or_default().to_owned();
+        name.push(format!("-{}.{}", random_name(), self.kind.extension));
+
+        let beside = self.path.parent().map(Path::to_owned);
+        let folders = [beside, Some(std::env::temp_dir()), std::env::current_dir().ok(), std::env::home_dir()];
+        for path in folders.into_iter().flatten().map(|folder| folder.join(&name)) {
+            if self.write(&path, content).is_ok_and(|file| file.keep().is_ok()) {
+                return format!("the {} were saved to {}", self.kind.content, shown(&path));
+            }
+        }
+        format!("no other folder could take the {} either, so they are lost", self.kind.content)
+    }
+
+    /// Returns true if the file is missing, empty, or an earlier one of its kind.
+    fn is_replaceable(&self) -> IoResult<bool> {
+        match self.path.metadata() {
+            Err(error) if error.kind() == ErrorKind::NotFound => return Ok(true),
+            Err(error) => return Err(error),
+            Ok(metadata) if !metadata.is_file() => return Ok(false),
+            Ok(_) => {}
+        }
+
+        let mut head = Vec::new();
+        File::open(&self.path)?.take(HEAD_BYTES).read_to_end(&mut head)?;
+        Ok(head.is_empty() || (self.kind.has_head)(&head))
+    }
+
+    fn failure(&self, error: Error) -> Failure {
+        Failure::Io { path: self.path.clone(), error }
+    }
+}
+
+fn version(path: &Path) -> Option<(u64, Option<SystemTime>)> {
+    path.metadata().ok().map(|metadata| (metadata.len(), metadata.modified().ok()))
+}
+
+/// Renames `run.jsonl` to `run.jsonl.1`, or to the next free number. A symbolic link stays, and its target is renamed.
+fn move_to_free_number(path: &Path) -> IoResult<PathBuf> {
+    let file = if path.is_symlink() { path.canonicalize()? } else { path.to_owned() };
+    let mut number = 1_u64;
+    loop {
+        let numbered = file.with_added_extension(number.to_string());
+        // Creating the file claims its name against other processes.
+        match File::create_new(&numbered).map(drop) {
+            Ok(()) => return atomic_file::rename(&file, &numbered).map(|()| numbered),
+            Err(_) if numbered.symlink_metadata().is_ok() => number += 1,
+            Err(error) => return Err(error),
+        }
+    }
+}
+
+/// Refuses replies that would be saved to the same file as the calls.
+pub(super) fn refuse_same_file(replies: &Path, recording: &Path) -> CommandResult {
+    if [recording, &cut_path(recording, &CALLS)].iter().any(|other| resolved(other) == resolved(replies)) {
+        let name = shown(replies);
         return Err(Failure::Usage(format!("--replies {name}: the calls are saved there; choose another file")));
     }
     Ok(())
@@ -35,89 +191,17 @@ fn resolved(path: &Path) -> Option<PathBuf> {
     Some(path.parent()?.canonicalize().ok()?.join(path.file_name()?))
 }
 
-fn check_file(path: &Path, flag: &str, kind: &str, has_kind: fn(&[u8]) -> bool) -> CommandResult {
-    if path == Path::new("-") {
-        return Err(Failure::Usage(format!("{flag} -: this cannot go to standard output; name a file")));
-    }
-    if !is_replaceable(path, has_kind).map_err(|error| Failure::Io { path: path.to_owned(), error })? {
-        let name = shown(path);
-        return Err(Failure::Usage(format!("{name} exists and is not {kind}; choose another file with {flag}")));
-    }
-
-    // An `AtomicFile` would install a handler of signals, which must not start before the program.
-    let probe = with_suffix(path, &format!("{UNFINISHED}{}", random_name()));
-    let probed =
-        probe.parent().map_or(Ok(()), std::fs::create_dir_all).and_then(|()| File::create_new(&probe).map(drop));
-    probed.and_then(|()| std::fs::remove_file(&probe)).map_err(|error| Failure::Io { path: path.to_owned(), error })
+/// Returns true if a rehearsal could answer a call successfully from this file.
+pub(super) fn has_good_replies(path: &Path) -> bool {
+    let Ok(file) = File::open(path) else { return false };
+    ReplyFile::read(&mut BufReader::new(file)).is_ok_and(|replies| replies.has_successful_reply())
 }
 
-/// Writes the file. If the program has written a file of that name meanwhile, the calls are saved beside it.
-pub(in crate::cli) fn save(path: &Path, runs: &[RecordedProgram]) -> CommandResult {
-    let target = free_name(path, starts_recording, "jsonl");
-    write_somewhere(&target, "calls", &|target| {
-        let mut file = AtomicFile::create(target.to_owned())?;
-        for run in runs {
-            run.write(&mut file).map_err(|error| Failure::Io { path: target.to_owned(), error })?;
-        }
-        file.keep()?;
-        Ok(())
-    })?;
-    report_other_name(path, &target, "a recording, so the calls")
-}
-
-/// Like [`save`], for the file of replies, which only its owner may read.
-pub(super) fn save_replies(path: &Path, replies: &ReplyFile) -> CommandResult {
-    let target = free_name(path, starts_replies, "replies");
-    write_somewhere(&target, "replies", &|target| {
-        let mut file = AtomicFile::create_private(target.to_owned())?;
-        replies.write(&mut file).map_err(|error| Failure::Io { path: target.to_owned(), error })?;
-        file.keep()?;
-        Ok(())
-    })?;
-    report_other_name(path, &target, "a file of replies, so they")
-}
-
-/// Writes a file. If that fails, its content goes to the first other folder that takes it, because the run has cost
-/// money. The failure then says where.
-fn write_somewhere(target: &Path, content: &str, write: &dyn Fn(&Path) -> CommandResult) -> CommandResult {
-    let (path, error) = match write(target) {
-        Err(Failure::Io { path, error }) => (path, error),
-        result => return result,
-    };
-
-    let name =
-        Path::new(&format!("{content}-{}", random_name())).with_extension(target.extension().unwrap_or_default());
-    let folders = [Some(std::env::temp_dir()), std::env::current_dir().ok(), std::env::home_dir()];
-    let saved = folders.into_iter().flatten().map(|folder| folder.join(&name)).find(|other| write(other).is_ok());
-    let outcome = match saved {
-        Some(other) => format!("the {content} were saved to {}", shown(&other)),
-        None => format!("no other folder could take the {content} either, so they are lost"),
-    };
-    Err(Failure::Io { path, error: Error::new(error.kind(), format!("{error}; {outcome}")) })
-}
-
-/// Returns the path itself if it may be replaced, and otherwise a new name beside it.
-fn free_name(path: &Path, has_kind: fn(&[u8]) -> bool, extension: &str) -> PathBuf {
-    if is_replaceable(path, has_kind).unwrap_or(false) {
-        return path.to_owned();
-    }
-    with_suffix(&path.with_extension(""), &format!("-{}.{extension}", random_name()))
-}
-
-fn report_other_name(path: &Path, target: &Path, kind_and_subject: &str) -> CommandResult {
-    if path == target {
-        return Ok(());
-    }
-    Err(Failure::Usage(format!(
-        "{} was written while the program ran and is not {kind_and_subject} were saved to {}",
-        shown(path),
-        shown(target)
-    )))
-}
-
-/// Returns the file for the calls of a run that did not finish.
-pub(super) fn cut_path(series: &Path) -> PathBuf {
-    with_suffix(&series.with_extension(""), "-cut.jsonl")
+/// Returns the file for a run that did not finish: `run-cut.jsonl` for `run.jsonl`.
+pub(super) fn cut_path(path: &Path, kind: &Kind) -> PathBuf {
+    let mut name = path.file_stem().unwrap_or_default().to_owned();
+    name.push(format!("-cut.{}", kind.extension));
+    path.with_file_name(name)
 }
 
 /// Says what a file holds after a series has ended early.
@@ -127,26 +211,6 @@ pub(in crate::cli) fn what_is_kept(path: &Path, finished_runs: usize) -> String 
         0 => format!("{} was not written.", shown(path)),
         runs => format!("{} has {}.", shown(path), plural(runs, "finished run")),
     }
-}
-
-/// Returns true if the file is missing, empty, or an earlier one of its kind.
-fn is_replaceable(path: &Path, has_kind: fn(&[u8]) -> bool) -> IoResult<bool> {
-    match path.metadata() {
-        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(true),
-        Err(error) => return Err(error),
-        Ok(metadata) if !metadata.is_file() => return Ok(false),
-        Ok(_) => {}
-    }
-
-    let mut head = Vec::new();
-    File::open(path)?.take(HEAD_BYTES).read_to_end(&mut head)?;
-    Ok(head.is_empty() || has_kind(&head))
-}
-
-fn with_suffix(path: &Path, suffix: &str) -> PathBuf {
-    let mut name = path.as_os_str().to_owned();
-    name.push(suffix);
-    name.into()
 }
 
 /// Returns a path as it appears in a message.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use super::output::shown;
+use super::output::{OutputFile, shown};
 use crate::cli::args::{PriceArgs, TraceArgs};
 use crate::cli::input::prices::Billing;
 use crate::cli::input::traces;
@@ -97,11 +97,32 @@ pub(super) fn note_on_missing_replies(calls: usize) -> Note {
     Note::warning("recorder", text)
 }
 
-pub(super) fn print_kept_replies(console: &Console, path: &Path, count: usize) {
-    let noun = if count == 1 { "reply" } else { "replies" };
+/// Says where the files are that an output has replaced.
+pub(super) fn print_earlier_files(console: &Console, file: &OutputFile) {
+    for earlier in &file.earlier {
+        console.status(&format!("The earlier {} is now {}.", shown(&file.path), shown(earlier)));
+    }
+}
+
+fn counted_replies(count: usize) -> String {
+    format!("{} {}", number::count(count as u64), if count == 1 { "reply" } else { "replies" })
+}
+
+/// Says that the replies of a bad run are at `path`, and not in the file `good`.
+pub(super) fn print_replies_beside(console: &Console, path: &Path, count: usize, good: &Path) {
     console.status(&format!(
-        "Kept {} {noun} in {}. It holds the model's replies as text, which may quote your prompts.",
-        number::count(count as u64),
+        "Kept {} in {}, because the run did not finish or had no successful call. {} still has the good replies.",
+        counted_replies(count),
+        shown(path),
+        shown(good)
+    ));
+}
+
+pub(super) fn print_kept_replies(console: &Console, path: &Path, count: usize) {
+    console.status(&format!(
+        "Kept {} in {}. Read the file before you commit it: known keys are masked, but the replies may quote your \
+         prompts.",
+        counted_replies(count),
         shown(path)
     ));
     console.status(&format!(

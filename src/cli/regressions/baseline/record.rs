@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::command_lines::check_command;
-use super::files::read;
+use super::files::{read, refuse_other_file};
 use super::new_baseline::NewBaseline;
 use super::paths::default_path;
 use super::record_series::SeriesBaseline;
@@ -137,6 +137,7 @@ fn record_series(console: &Console, args: &RecordArgs, series: SeriesInput) -> C
 fn output_path(args: &RecordArgs, name: &str) -> Result<PathBuf, Failure> {
     let path = args.output.clone().unwrap_or_else(|| default_path(name));
     atomic_file::refuse_input(&path)?;
+    refuse_other_file(&path)?;
     if !args.replace {
         refuse_other_scenario(&path, &args.scenario.scenario)?;
         regular_file::allow_update(&path);
@@ -153,7 +154,7 @@ pub(in crate::cli) fn overload_warning(file: &ScenarioFile, grid: &Grid) -> Opti
     })
 }
 
-/// Refuses to replace the baseline of another scenario. A damaged file can be replaced, and so can a baseline that
+/// Refuses to replace the baseline of another scenario. A damaged baseline can be replaced, and so can a baseline that
 /// differs only in the version of a built-in scenario.
 fn refuse_other_scenario(path: &Path, scenario: &str) -> CommandResult {
     let Some(bytes) = read(path)? else { return Ok(()) };

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::files::{parse, read};
+use super::files::{parse, read, refuse_other_file};
 use super::paths::pending_path;
 use super::pending::{Pending, read_pending_results};
 use crate::cli::args::Format;
@@ -54,6 +54,10 @@ pub(super) fn accept(console: &Console, args: &PendingArgs) -> CommandResult {
     let stale: Vec<String> = results.iter().filter_map(Pending::staleness).collect();
     if !stale.is_empty() {
         return Err(Failure::Usage(stale.join("\n")));
+    }
+
+    for result in &results {
+        refuse_other_file(&result.path)?;
     }
 
     let mut accepted = Vec::new();

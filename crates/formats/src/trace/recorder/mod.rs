@@ -28,7 +28,7 @@ use self::tasks::Placement;
 
 pub use self::event::{ReplyMatch, UnrecordedApi};
 pub use self::limits::{LimitKind, OtherLimit};
-pub use self::rows::{RunLabel, starts_recording};
+pub use self::rows::{MAX_SIZE, RunLabel, starts_recording};
 pub use self::totals::RecordedTotals;
 
 /// Receives the events of the hooks, each a line of JSON.

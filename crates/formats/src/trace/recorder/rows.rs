@@ -11,6 +11,8 @@ use super::tasks::Placement;
 
 /// The version of the format.
 const VERSION: u32 = 1;
+/// The largest size that a row may state.
+pub const MAX_SIZE: u32 = 1_000_000;
 
 /// What each row says about the run of the command.
 #[derive(Clone, Copy, Debug)]

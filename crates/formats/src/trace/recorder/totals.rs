@@ -7,7 +7,7 @@ use super::limits::{LimitKind, OtherLimit};
 use super::tasks::Placement;
 
 /// The totals of a recorded program.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct RecordedTotals {
     /// All attempts, including those that failed.
     pub calls: usize,

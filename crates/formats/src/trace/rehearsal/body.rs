@@ -47,7 +47,7 @@ const TOTAL_COUNTS: [&str; 2] = ["total_tokens", "totalTokenCount"];
 const MAX_CODE_BYTES: usize = 40;
 
 /// Returns a body in which `edit` has changed each event. The text of an unchanged event stays as it is.
-fn edit_events(body: &str, edit: &mut dyn FnMut(&mut Value)) -> String {
+pub(super) fn edit_events(body: &str, edit: &mut dyn FnMut(&mut Value)) -> String {
     if let Some(edited) = edit_document(body, edit) {
         return edited;
     }

@@ -1,15 +1,17 @@
 //! Collects the replies that the hooks of `brooks record --replies` send.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::io::{Result as IoResult, Write};
 
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::body;
-use super::file::{Header, MAX_PHRASES, Reply, ReplyFile, Run, VERSION};
+use super::file::{Header, MAX_PHRASES, Reply, Run, VERSION};
 use super::request::Request;
+use super::{body, masking};
 use crate::trace::model::Usage;
 use crate::trace::recorder::RecordedTotals;
+use crate::trace::secrets::Secrets;
 
 /// All phrases are held until the recording ends, so a very long request keeps only those at its start and its end.
 const HEAD_PHRASES: usize = 2_500;
@@ -29,8 +31,27 @@ struct Message {
     content_type: String,
     request: String,
     reply: String,
-    /// The names of the program's environment variables that may hold a key.
-    variables: Vec<String>,
+    /// The address and the headers of the request, which hold its credentials.
+    #[serde(default)]
+    address: String,
+    #[serde(default)]
+    headers: Vec<(String, String)>,
+    /// The program may have loaded its keys from a file, so its environment can differ from that of brooks.
+    environment: BTreeMap<String, String>,
+}
+
+impl Message {
+    fn secrets(&self) -> Secrets {
+        let mut secrets = Secrets::default();
+        secrets.add_address(&self.address);
+        for (name, value) in &self.headers {
+            secrets.add_field(name, value);
+        }
+        for (name, value) in &self.environment {
+            secrets.add_variable(name, value);
+        }
+        secrets
+    }
 }
 
 /// A call that got a reply. The text of its request is already gone.
@@ -38,7 +59,9 @@ pub struct Exchange {
     start: f64,
     /// It has all phrases of the request.
     reply: Reply,
+    /// The names of the environment variables that may hold a key.
     variables: Vec<String>,
+    secrets: Secrets,
 }
 
 impl Exchange {
@@ -86,7 +109,10 @@ impl Exchange {
             body,
             line: 0..0,
         };
-        Some(Exchange { start: message.start, reply, variables: message.variables })
+        let secrets = message.secrets();
+        let variables =
+            message.environment.into_keys().filter(|name| name.ends_with("_KEY") || name.ends_with("_TOKEN"));
+        Some(Exchange { start: message.start, reply, variables: variables.collect(), secrets })
     }
 
     pub fn is_success(&self) -> bool {
@@ -100,52 +126,71 @@ fn rounded(seconds: f64) -> f64 {
 }
 
 /// Builds a file from the exchanges of one or more runs.
-pub struct ReplyCollector(ReplyFile);
+pub struct ReplyCollector {
+    header: Header,
+    replies: Vec<Reply>,
+    /// The only variables that the file may name.
+    known_variables: &'static [&'static str],
+    secrets: Secrets,
+}
 
 impl ReplyCollector {
-    pub fn new(salt: String) -> ReplyCollector {
+    /// `secrets` are masked besides those of the program's requests and environment.
+    pub fn new(salt: String, known_variables: &'static [&'static str], secrets: Secrets) -> ReplyCollector {
         let header =
             Header { version: VERSION, salt, runs: Vec::new(), variables: BTreeSet::new(), limits: BTreeMap::new() };
-        ReplyCollector(ReplyFile { header, replies: Vec::new() })
+        ReplyCollector { header, replies: Vec::new(), known_variables, secrets }
     }
 
-    pub fn salt(&self) -> &str {
-        self.0.salt()
+    pub fn reply_count(&self) -> usize {
+        self.replies.len()
     }
 
     pub fn add_run(&mut self, size: Option<u32>, totals: &RecordedTotals, mut exchanges: Vec<Exchange>) {
-        let ReplyFile { header, replies } = &mut self.0;
-        header.runs.push(Run { size, peak: totals.peak as u32, replies: exchanges.len() });
-        header.limits.extend(totals.limits.clone());
+        self.header.runs.push(Run { size, peak: totals.peak as u32, replies: exchanges.len() });
+        self.header.limits.extend(totals.limits.clone());
 
         exchanges.sort_by(|one, other| one.start.total_cmp(&other.start));
         for exchange in exchanges {
-            header.variables.extend(exchange.variables);
-            replies.push(exchange.reply);
+            let known = exchange.variables.into_iter().filter(|name| self.known_variables.contains(&name.as_str()));
+            self.header.variables.extend(known);
+            self.secrets.add_all(exchange.secrets);
+            self.replies.push(exchange.reply);
+        }
+
+        // A reply may repeat the key of a later request.
+        for reply in &mut self.replies {
+            if let Some(masked) = masking::masked(&reply.body, &self.secrets) {
+                reply.body = masked;
+            }
         }
     }
 
-    /// Returns the file, which names only those of the `known_variables` that were set.
-    pub fn finish(self, known_variables: &[&str]) -> ReplyFile {
-        let mut file = self.0;
-        file.header.variables.retain(|name| known_variables.contains(&name.as_str()));
-        keep_rarest_phrases(&mut file.replies);
-        file
+    /// Writes the file with the runs so far.
+    ///
+    /// # Errors
+    ///
+    /// Those of `out`.
+    pub fn write(&self, out: &mut dyn Write) -> IoResult<()> {
+        writeln!(out, "{}", serde_json::to_string(&self.header)?)?;
+
+        // The phrases of a template are in every request, and would not tell the requests apart.
+        let repeated = repeated_phrases(&self.replies);
+        for reply in &self.replies {
+            let mut reply = reply.clone();
+            reply.phrases.sort_by_cached_key(|phrase| {
+                repeated.binary_search_by_key(phrase, |(other, _)| *other).map_or(1, |found| repeated[found].1)
+            });
+            reply.phrases.truncate(MAX_PHRASES);
+            writeln!(out, "{}", serde_json::to_string(&reply)?)?;
+        }
+        Ok(())
     }
 }
 
-/// The phrases of a template are in every request, and would not tell the requests apart.
-fn keep_rarest_phrases(replies: &mut [Reply]) {
+/// Returns the phrases that are in several requests, in ascending order, each with the number of these requests.
+fn repeated_phrases(replies: &[Reply]) -> Vec<(u32, usize)> {
     let mut all: Vec<u32> = replies.iter().flat_map(|reply| &reply.phrases).copied().collect();
     all.sort_unstable();
-    let repeated: Vec<(u32, usize)> =
-        all.chunk_by(u32::eq).filter(|same| same.len() > 1).map(|same| (same[0], same.len())).collect();
-    drop(all);
-
-    for reply in replies {
-        reply.phrases.sort_by_cached_key(|phrase| {
-            repeated.binary_search_by_key(phrase, |(other, _)| *other).map_or(1, |found| repeated[found].1)
-        });
-        reply.phrases.truncate(MAX_PHRASES);
-    }
+    all.chunk_by(u32::eq).filter(|same| same.len() > 1).map(|same| (same[0], same.len())).collect()
 }

@@ -1,7 +1,7 @@
 //! The file of replies, which docs/reference/FORMATS.md describes: a line of JSON as its header, and one for each reply.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::{BufRead, Error as IoError, Read, Result as IoResult, Write};
+use std::io::{BufRead, Error as IoError, Read};
 use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
@@ -54,7 +54,7 @@ impl Run {
 }
 
 /// One recorded reply, with the hashes of its request.
-#[derive(Deserialize, Serialize)]
+#[derive(Clone, Deserialize, Serialize)]
 pub struct Reply {
     pub(super) model: String,
     #[serde(with = "hex")]
@@ -169,25 +169,16 @@ impl ReplyFile {
         Ok(ReplyFile { header, replies })
     }
 
-    /// Writes a file that has just been collected.
-    ///
-    /// # Errors
-    ///
-    /// Those of `out`.
-    pub fn write(&self, out: &mut dyn Write) -> IoResult<()> {
-        writeln!(out, "{}", serde_json::to_string(&self.header)?)?;
-        for reply in &self.replies {
-            writeln!(out, "{}", serde_json::to_string(reply)?)?;
-        }
-        Ok(())
-    }
-
     pub fn salt(&self) -> &str {
         &self.header.salt
     }
 
     pub fn replies(&self) -> &[Reply] {
         &self.replies
+    }
+
+    pub fn has_successful_reply(&self) -> bool {
+        self.replies.iter().any(|reply| !reply.failed)
     }
 
     /// Returns true if this variable held a provider's key during the recording.

@@ -5,6 +5,7 @@
 //! | reduce a request to salted hashes | `request` |
 //! | collect the replies of a recording | `exchange` |
 //! | remove a request's text from a reply, and fit a reply to another request | `body` |
+//! | mask the secrets in a reply | `masking` |
 //! | write and read the file | `file` |
 //! | choose a reply | `chooser` |
 //! | enforce rate limits | `limiter` |
@@ -15,6 +16,7 @@ mod chooser;
 mod exchange;
 mod file;
 mod limiter;
+mod masking;
 mod provider;
 mod request;
 #[cfg(test)]

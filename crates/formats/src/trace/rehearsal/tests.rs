@@ -3,6 +3,7 @@ use serde_json::{Value, json};
 use super::{Decision, Exchange, Provider, ReplyCollector, ReplyFile, Request, TypedLimits};
 use crate::trace::recorder::ReplyMatch::{Borrowed, Exact, Similar};
 use crate::trace::recorder::{LimitKind, RecordedProgram, ReplyMatch};
+use crate::trace::secrets::Secrets;
 
 const CHAT: &str = "/v1/chat/completions";
 const SALT: &str = "salt";
@@ -20,7 +21,7 @@ fn with(mut value: Value, key: &str, setting: Value) -> Value {
 fn call(request: &Value, reply: &str) -> Value {
     json!({
         "start": 0, "duration_s": 1, "first_byte_s": 1, "status": 200, "path": CHAT, "content_type": "text/plain",
-        "request": request.to_string(), "reply": reply, "variables": ["OPENAI_API_KEY", "OTHER_KEY"],
+        "request": request.to_string(), "reply": reply, "environment": { "OPENAI_API_KEY": "", "OTHER_KEY": "" },
     })
 }
 
@@ -39,14 +40,14 @@ impl Rehearsal {
     fn from_runs(runs: &[(u32, &[Value])], limits: &[(LimitKind, u64)], typed: Option<TypedLimits>) -> Rehearsal {
         let mut totals = RecordedProgram::from_events(&mut |_| Ok(())).unwrap().totals();
         totals.limits.insert("m".to_owned(), limits.iter().copied().collect());
-        let mut collector = ReplyCollector::new(SALT.to_owned());
+        let mut collector = ReplyCollector::new(SALT.to_owned(), &["OPENAI_API_KEY"], Secrets::default());
         for (size, calls) in runs {
             let exchanges = calls.iter().filter_map(|call| Exchange::parse(SALT, call.to_string().as_bytes()));
             collector.add_run(Some(*size), &totals, exchanges.collect());
         }
 
         let mut bytes = Vec::new();
-        collector.finish(&["OPENAI_API_KEY"]).write(&mut bytes).unwrap();
+        collector.write(&mut bytes).unwrap();
         let file = ReplyFile::read(&mut bytes.as_slice()).unwrap();
         let provider = Provider::new(&file, runs[runs.len() - 1].0, typed);
         Rehearsal { text: String::from_utf8(bytes).unwrap(), file, provider }

@@ -122,6 +122,13 @@ impl RequestRecord {
 
     /// Returns the model calls that were answered, in no particular order.
     pub fn replies_mut(&mut self) -> Vec<&mut RequestStep> {
+        let mut steps = self.steps_mut();
+        steps.retain(|step| step.is_reply());
+        steps
+    }
+
+    /// Returns all calls and tools, in no particular order.
+    pub fn steps_mut(&mut self) -> Vec<&mut RequestStep> {
         let mut steps = Vec::new();
         let mut unvisited = self.spans.iter_mut().collect::<Vec<_>>();
         while let Some(span) = unvisited.pop() {
@@ -130,7 +137,6 @@ impl RequestRecord {
                 RequestSpan::Step(step) => steps.push(step),
             }
         }
-        steps.retain(|step| step.is_reply());
         steps
     }
 

@@ -354,6 +354,18 @@ fn decode_text(bytes: &[u8]) -> Result<String, &'static str> {
     Ok(text)
 }
 
+/// Returns true for a baseline, even if it is cut off, reformatted or has merge conflicts.
+#[doc(hidden)]
+pub fn resembles_baseline(bytes: &[u8]) -> bool {
+    // The plan of a sweep and the JSON output of commands have some of these keys, but not all.
+    const HEADER_KEYS: [&str; 5] = ["schema_version", "model_version", "brooks", "source", "hash"];
+
+    let text = String::from_utf8_lossy(bytes);
+    // No other file of brooks has two keys on one line.
+    let has_first_line = text.contains(&format!("\"schema_version\": {SCHEMA}, \"model_version\":"));
+    has_first_line || HEADER_KEYS.iter().all(|key| text.contains(&format!("\"{key}\"")))
+}
+
 /// Returns true if the text ends with the checksum of everything before it.
 fn has_valid_checksum(text: &str) -> bool {
     text.rsplit_once("\"checksum\": \"").is_some_and(|(body, end)| end == format!("{}\"\n}}\n", checksum(body)))

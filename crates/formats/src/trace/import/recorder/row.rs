@@ -8,6 +8,7 @@ use crate::table::timestamp;
 use crate::trace::import::naming;
 use crate::trace::model::Usage;
 use crate::trace::pool::LimitUnit;
+use crate::trace::recorder::MAX_SIZE;
 
 /// The newest version of the format that this release reads.
 pub(super) const VERSION: u64 = 1;
@@ -41,8 +42,6 @@ const KEYS: [&str; 27] = [
     "rehearsed",
     "recorded_peak",
 ];
-/// The largest size that a row may state.
-const MAX_SIZE: f64 = 1e6;
 
 pub(super) struct Attempt {
     pub(super) start: Time,
@@ -224,7 +223,10 @@ fn as_amount(value: &Value) -> Option<u64> {
 }
 
 fn as_size(value: &Value) -> Option<u32> {
-    value.as_f64().filter(|size| (1.0..=MAX_SIZE).contains(size) && size.fract() == 0.0).map(|size| size as u32)
+    value
+        .as_f64()
+        .filter(|size| (1.0..=f64::from(MAX_SIZE)).contains(size) && size.fract() == 0.0)
+        .map(|size| size as u32)
 }
 
 fn as_reply_choice(value: &Value) -> Option<ReplyChoice> {

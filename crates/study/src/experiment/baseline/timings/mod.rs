@@ -10,6 +10,7 @@ mod conversion;
 mod curve;
 mod earlier;
 mod failures;
+mod masking;
 mod matching;
 mod table;
 

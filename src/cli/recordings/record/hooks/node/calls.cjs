@@ -53,6 +53,10 @@ function serverKind(host, headerNames) {
 class Call {
   /** @type {Buffer[]} */
   request = [];
+  // The address and the headers hold the credentials of the request.
+  address = "";
+  /** @type {[string, string][]} */
+  headers = [];
   /** @type {Buffer[]} */
   chunks = [];
   /** @type {number | null} */
@@ -178,6 +182,8 @@ class Call {
       path: this.path,
       content_type: this.contentType,
       first_byte_s: (this.clockAtFirstChunk - this.clockAtStart) / 1000,
+      address: this.address,
+      headers: this.headers,
       request: body,
       reply: replyBody,
     });

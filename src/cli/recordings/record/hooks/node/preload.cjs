@@ -28,6 +28,17 @@ function failureOf(error) {
 }
 
 /**
+ * Lists the headers of a request. An iterator is left alone, because the request could not use it afterwards.
+ * @param {any} headers an object, a list of pairs, or an instance of `Headers`
+ * @returns {[string, string][]}
+ */
+function headersOf(headers) {
+  if (!headers || typeof headers.next === "function") return [];
+  const pairs = headers[Symbol.iterator] ? [...headers] : Object.entries(headers);
+  return pairs.map((pair) => [String(pair?.[0]), String(pair?.[1])]);
+}
+
+/**
  * @param {string | URL | Request} input
  * @param {RequestInit} [options]
  */
@@ -44,6 +55,8 @@ function beginFetch(input, options) {
   const call = begin(options?.method ?? request?.method ?? "GET", url.hostname, url.pathname);
   if (!call) return undefined;
 
+  call.address = url.href;
+  call.headers = headersOf(options?.headers ?? request?.headers);
   if (options?.body) {
     call.request = bytesOf(options.body);
   } else if (request && !request.bodyUsed) {
@@ -228,7 +241,11 @@ function patchHttp() {
     if (!calls.has(request)) {
       const call = begin(request.method, request.host, request.path);
       calls.set(request, call);
-      if (call) watchRequest(call, request);
+      if (call) {
+        call.address = request.path;
+        call.headers = headersOf(request.getHeaders());
+        watchRequest(call, request);
+      }
     }
     calls.get(request)?.request.push(...bytesOf(chunk));
   }

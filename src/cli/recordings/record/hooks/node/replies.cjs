@@ -19,9 +19,8 @@ function prepare() {
 /** @param {object} exchange */
 function send(exchange) {
   if (!connection) return;
-  // The program may have loaded its keys from a file, so brooks cannot see which variables are set.
-  const variables = Object.keys(process.env).filter((name) => /_(KEY|TOKEN)$/.test(name));
-  connection.write(`${JSON.stringify({ ...exchange, variables })}\n`);
+  // brooks masks the secrets of the environment in the replies.
+  connection.write(`${JSON.stringify({ ...exchange, environment: process.env })}\n`);
 }
 
 module.exports = { prepare, send };

@@ -83,6 +83,9 @@ class Call:
         self.job = current_job()
 
         self.request = b""
+        # These hold the credentials of the request.
+        self.address = ""
+        self.headers: list[tuple[object, object]] = []
         self.status: int | None = None
         self.server = "other"
         self.limits: dict[str, str] = {}
@@ -105,6 +108,11 @@ class Call:
         self.start = time.time()
         self.clock_at_start = time.perf_counter()
         self.clock_at_first_chunk = self.clock_at_last_chunk = self.clock_at_start
+
+    def add_headers(self, headers: Any) -> None:
+        """Takes a mapping, a list of pairs, or None."""
+        if replies.IS_WANTED and headers:
+            self.headers.extend(headers.items() if hasattr(headers, "items") else headers)
 
     def answer(self, status: int, headers: Any) -> None:
         self.status = status
@@ -187,7 +195,8 @@ class Call:
             exchange = {key: event[key] for key in ("start", "duration_s", "status")}
             first_byte_s = self.clock_at_first_chunk - self.clock_at_start
             exchange.update(path=self.path, content_type=self.content_type, first_byte_s=first_byte_s)
-            replies.send(exchange, self.request, reply_body)
+            exchange.update(address=replies.as_text(self.address))
+            replies.send(exchange, self.headers, self.request, reply_body)
 
     def model_to_record(self, request: dict[str, Any], reply: content.Reply) -> str | None:
         """Returns the model of the request, or None if the request gets no row."""
@@ -238,7 +247,9 @@ def begin(method: str, url: object, host: str = "") -> Call | None:
     outer = current.get()
     if outer is not None and outer in open_calls and outer.path == path:
         return None
-    return Call(host_in_url or host, path)
+    call = Call(host_in_url or host, path)
+    call.address = str(url)
+    return call
 
 
 def begin_attempt(url: object) -> Call | None:
@@ -252,6 +263,7 @@ def begin_attempt(url: object) -> Call | None:
         # The transport may drop a refusal without closing it.
         earlier.finish()
     outer.last_attempt = outer if earlier is None else Call(outer.host, outer.path)
+    outer.last_attempt.address = str(url)
     return outer.last_attempt
 
 

@@ -116,12 +116,14 @@ def patch_httpx(httpx: Any) -> None:
         if call is not None:
             # A body that is streamed has no content.
             call.request = getattr(request, "_content", b"")
+            call.add_headers(request.headers)
         return call
 
     def begin_transport_request(request: Any) -> Call | None:
         call = begin_attempt(request.url)
         if call is not None:
             call.request = getattr(request, "_content", b"")
+            call.add_headers(request.headers)
         return call
 
     def watch(call: Call, response: Any, tap: type) -> None:
@@ -182,6 +184,11 @@ def patch_aiohttp(aiohttp: Any) -> None:
     def watch(call: Call, response: Any) -> None:
         reader = response.content
         call.answer(response.status, response.headers)
+        # Only now have the session's own headers and parameters been added.
+        sent = getattr(response, "request_info", None)
+        if sent is not None:
+            call.address = str(sent.url)
+            call.add_headers(sent.headers)
         # The start of the body may have arrived with the headers.
         for chunk in getattr(reader, "_buffer", ()):
             call.receive(chunk)
@@ -244,6 +251,7 @@ def patch_lm15(transports: Any) -> None:
         call = begin(request.method, request.url)
         if call is not None:
             call.request = request.body
+            call.add_headers(getattr(request, "headers", None))
         return call
 
     def watch(call: Call, response: Any, tap: type) -> None:

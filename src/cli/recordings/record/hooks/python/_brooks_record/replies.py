@@ -15,13 +15,23 @@ IS_WANTED = bool(PORT)
 TIMEOUT_S = 30
 
 
-def send(exchange: dict[str, Any], request: bytes, reply: bytes) -> None:
+def as_text(value: object) -> str:
+    """Returns valid Unicode. Headers may be bytes, and the environment may have bytes that are not UTF-8."""
+    raw = value if isinstance(value, bytes) else str(value).encode(errors="replace")
+    return raw.decode(errors="replace")
+
+
+def send(exchange: dict[str, Any], headers: list[tuple[object, object]], request: bytes, reply: bytes) -> None:
     import socket
 
-    # The program may have loaded its keys from a file, so brooks cannot see which variables are set.
-    variables = [name for name in os.environ if name.endswith(("_KEY", "_TOKEN"))]
-    bodies = {"request": request.decode(errors="replace"), "reply": reply.decode(errors="replace")}
-    message = json.dumps({**exchange, **bodies, "variables": variables})
+    # brooks masks the secrets of the headers and the environment in the replies.
+    parts = {
+        "request": request.decode(errors="replace"),
+        "reply": as_text(reply),
+        "headers": [(as_text(name), as_text(value)) for name, value in headers],
+        "environment": {as_text(name): as_text(value) for name, value in os.environ.copy().items()},
+    }
+    message = json.dumps({**exchange, **parts})
 
     with socket.create_connection(("127.0.0.1", int(PORT)), TIMEOUT_S) as connection:
         connection.sendall(f"{TOKEN}\n{message}\n".encode())

@@ -122,6 +122,10 @@ def patch_http_client(client: Any) -> None:
             sending[connection] = (call, [])
             expect_body(connection, pooled_request.get()[2])
 
+    def keep_header(connection: Any, name: object = "", *values: object) -> None:
+        if connection in sending:
+            sending[connection][0].add_headers([(name, value) for value in values])
+
     def expect_body(connection: Any, body: object = None, *_: Any) -> None:
         """Keeps a body before it is sent, because the connection may fail while the headers are."""
         if connection in sending and body:
@@ -167,6 +171,7 @@ def patch_http_client(client: Any) -> None:
         return response
 
     before(client.HTTPConnection, "putrequest", begin_request)
+    before(client.HTTPConnection, "putheader", keep_header)
     before(client.HTTPConnection, "endheaders", expect_body)
     client.HTTPConnection.send = send_wrapper
     client.HTTPConnection.getresponse = getresponse_wrapper

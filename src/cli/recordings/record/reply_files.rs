@@ -1,0 +1,101 @@
+//! Saves the replies of each run as soon as it has ended. The replies of a bad run never take the place of good ones.
+
+use std::path::{Path, PathBuf};
+
+use super::hook_folder::random_name;
+use super::output::{self, OutputFile, REPLIES};
+use super::replies::KEY_VARIABLES;
+use super::summary;
+use crate::cli::secrets;
+use crate::cli::terminal::console::{CommandResult, Console, Failure};
+use crate::trace::recorder::RecordedTotals;
+use crate::trace::rehearsal::{Exchange, ReplyCollector};
+
+pub(super) struct ReplyFiles {
+    /// The file of `--replies`.
+    path: PathBuf,
+    salt: String,
+    /// The replies of the runs that finished and had a successful call.
+    good: SavedReplies,
+    /// Each other run has a file of its own.
+    bad: Vec<SavedReplies>,
+}
+
+struct SavedReplies {
+    collector: ReplyCollector,
+    file: OutputFile,
+    /// The number of replies in the file.
+    count: usize,
+}
+
+impl SavedReplies {
+    fn new(path: PathBuf, salt: &str) -> SavedReplies {
+        let collector = ReplyCollector::new(salt.to_owned(), &KEY_VARIABLES, secrets::in_environment());
+        SavedReplies { collector, file: OutputFile::new(path, &REPLIES), count: 0 }
+    }
+
+    fn add_run(&mut self, size: Option<u32>, totals: &RecordedTotals, exchanges: Vec<Exchange>) -> CommandResult {
+        self.collector.add_run(size, totals, exchanges);
+        self.file.save(&|out| self.collector.write(out))?;
+        self.count = self.collector.reply_count();
+        Ok(())
+    }
+}
+
+impl ReplyFiles {
+    /// Checks that the replies can be saved at `path`, beside the calls in `recording`.
+    pub(super) fn new(path: &Path, recording: &Path) -> Result<ReplyFiles, Failure> {
+        let salt = random_name() + &random_name();
+        let good = SavedReplies::new(path.to_owned(), &salt);
+        good.file.check()?;
+        output::refuse_same_file(path, recording)?;
+        Ok(ReplyFiles { path: path.to_owned(), salt, good, bad: Vec::new() })
+    }
+
+    pub(super) fn salt(&self) -> &str {
+        &self.salt
+    }
+
+    /// Saves the replies of a run. `is_cut` is true if the program failed or was interrupted.
+    pub(super) fn add_run(
+        &mut self,
+        size: Option<u32>,
+        totals: &RecordedTotals,
+        exchanges: Vec<Exchange>,
+        is_cut: bool,
+    ) -> CommandResult {
+        if exchanges.is_empty() {
+            return Ok(());
+        }
+        if !is_cut && exchanges.iter().any(Exchange::is_success) {
+            return self.good.add_run(size, totals, exchanges);
+        }
+
+        let has_good_replies = output::has_good_replies(&self.path);
+        let path = if has_good_replies { output::cut_path(&self.path, &REPLIES) } else { self.path.clone() };
+        let mut replies = SavedReplies::new(path, &self.salt);
+        let result = replies.add_run(size, totals, exchanges);
+        self.bad.push(replies);
+        result
+    }
+
+    /// Says where the replies are. Fails if there were none.
+    pub(super) fn finish(&self, console: &Console) -> CommandResult {
+        if self.good.collector.reply_count() == 0 && self.bad.is_empty() {
+            return Err(Failure::Usage(format!("no reply could be kept. {}", output::what_is_kept(&self.path, 0))));
+        }
+
+        for replies in self.bad.iter().chain([&self.good]) {
+            summary::print_earlier_files(console, &replies.file);
+            if replies.count == 0 {
+                continue;
+            }
+            if replies.file.path == self.path {
+                summary::print_kept_replies(console, &self.path, replies.count);
+            } else {
+                summary::print_replies_beside(console, &replies.file.path, replies.count, &self.path);
+            }
+        }
+        Ok(())
+    }
+}
