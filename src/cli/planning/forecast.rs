@@ -160,7 +160,19 @@ pub(in crate::cli) fn forecast(console: &Console, args: &ForecastArgs) -> Comman
         }
     }
     console.verbose(report::footer(seed, &repeat(seed)).trim_end());
-    write_files(console, args, &forecast, &repeat(seed))
+    write_files(console, args, &forecast, &repeat(seed))?;
+    check_limits_met(&forecast)
+}
+
+/// Fails as `brooks optimal` does if no team meets the deadline and the budget.
+fn check_limits_met(forecast: &Forecast) -> CommandResult {
+    let limits = match (forecast.choice.misses_deadline, forecast.choice.misses_budget) {
+        (false, false) => return Ok(()),
+        (true, false) if forecast.goal.budget.is_none() => "the deadline",
+        (true, _) => "both the deadline and the budget",
+        (false, true) => "the budget",
+    };
+    Err(Failure::Finding(format!("no team meets {limits}")))
 }
 
 /// Runs `brooks forecast` with these arguments without printing, for language bindings. `text` is the content of a plan

@@ -53,8 +53,18 @@ fn forecast_advice_respects_deadline_budget_and_value_of_time() {
     let hurried = forecast(APART, "--value-of-time 1000usd/h");
     assert!(mean(advised(&thrifty), "time_s") > mean(advised(&hurried), "time_s"));
     assert_eq!(thrifty["meets_deadline"], true);
-    assert_eq!(forecast(APART, "--deadline 1m")["meets_deadline"], false);
-    assert_eq!(forecast(APART, "--budget 0.1usd")["meets_budget"], false);
+}
+
+#[test]
+fn forecast_exits_with_1_after_its_answer_if_no_team_meets_the_limits() {
+    for (limit, key) in [("--deadline 1m", "meets_deadline"), ("--budget 0.1usd", "meets_budget")] {
+        let folder = project(&[("p.csv", APART)]);
+
+        let ran = brooks(&format!("forecast p.csv -r 10 --format json --save s.yaml {limit}")).within(&folder).run();
+
+        assert_eq!(ran.json_with_code(1)[key], false);
+        assert!(folder.path().join("s.yaml").exists());
+    }
 }
 
 #[test]

@@ -237,12 +237,16 @@ fn forecast_prices_a_named_model_with_the_cache_lifetime_of_the_profile() {
 
 #[test]
 fn forecast_verdict_quotes_the_figures_behind_its_advice() {
-    let run = |option: &str| forecast(&[("p.csv", APART)], &format!("p.csv -r 10 --max-agents 2 {option}"));
-    assert_says(&run(""), "verdict", "With a mean of ");
-    assert_says(&run("--deadline 1m"), "verdict", "(p90 ");
-    let teams = run("")["teams"].as_array().expect("teams").clone();
+    let folder = project(&[("p.csv", APART)]);
+    let run = |option: &str, code: i32| {
+        let line = format!("forecast p.csv -r 10 --max-agents 2 --format json {option}");
+        brooks(&line).within(&folder).run().json_with_code(code)
+    };
+    assert_says(&run("", 0), "verdict", "With a mean of ");
+    assert_says(&run("--deadline 1m", 1), "verdict", "(p90 ");
+    let teams = run("", 0)["teams"].as_array().expect("teams").clone();
     let cheapest = teams.iter().filter_map(|team| team["cost"]["mean"].as_f64()).fold(f64::INFINITY, f64::min);
-    let missed = run(&format!("--budget {}", cheapest - 0.5));
+    let missed = run(&format!("--budget {}", cheapest - 0.5), 1);
     let mean =
         teams.iter().find(|team| ["agents", "architecture"].iter().all(|&key| team[key] == missed["advice"][key]));
     let mean = mean.and_then(|team| team["cost"]["mean"].as_f64()).expect("a cost");
