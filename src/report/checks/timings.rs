@@ -159,6 +159,10 @@ impl<'a> CurveWords<'a> {
                 let sizes = curve.missing_sizes.iter().map(|size| self.size_name(*size));
                 format!("the table has no finished run at {}", short_list(sizes))
             }
+            TimingFinding::MuchSlower => {
+                let level = curve.level.map(|level| describe_level(curve.kind, level)).unwrap_or_default();
+                format!("every size is over twice as slow: {level}")
+            }
             TimingFinding::UnknownNoise => "there are too few runs to tell a change from noise".to_owned(),
             TimingFinding::UnrepeatedAt(index) => {
                 let ComparedSize { size, means: [before, now], .. } = curve.sizes[index];

@@ -66,6 +66,18 @@ fn clear_loss_within_the_tolerance_is_not_called_no_change() {
 }
 
 #[test]
+fn times_that_double_at_every_size_are_inconclusive() {
+    for (factor, options, code) in [(1.9, "", 0), (2.1, "", 4), (5.0, "--allow-better", 4), (5.0, "--tolerance 10%", 1)]
+    {
+        let folder = rewritten("timings.csv", &table(perfect), &table(|size| factor * perfect(size)));
+
+        let text = run(&folder, &format!("check {options}")).exits(code).stdout;
+
+        assert_eq!(text.contains("every size is over twice as slow"), code == 4, "{text}");
+    }
+}
+
+#[test]
 fn halved_speedup_fails_with_the_interval_of_the_weighted_line() {
     let folder = rewritten("timings.csv", &table(perfect), &table(halved));
 
@@ -215,7 +227,7 @@ fn allow_better_follows_the_times_if_all_sizes_agree() {
     let slower = rewritten("t.csv", &table(halved), &table(|size| 3.0 * perfect(size)));
     assert!(run(&slower, "check --allow-better").exits(1).stdout.contains("every size is slower"));
 
-    let slower_machine = rewritten("t.csv", &table(perfect), &table(|size| 3.0 * perfect(size)));
+    let slower_machine = rewritten("t.csv", &table(perfect), &table(|size| 1.8 * perfect(size)));
     run(&slower_machine, "check --allow-better").done();
 }
 

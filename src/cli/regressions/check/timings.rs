@@ -193,6 +193,13 @@ impl TimingsJob {
             return format!("measure everything that was recorded, or record the baseline again: {record}");
         }
 
+        if comparison.curves.iter().any(|curve| curve.findings.contains(&TimingFinding::MuchSlower)) {
+            return format!(
+                "the program or the machine is slower. To decide, measure the old and the new program on one machine; \
+                 to accept the times: {record}"
+            );
+        }
+
         let runs = comparison.runs_needed();
         if self.recorded.fewest_runs() >= runs || comparison.curves.iter().any(CurveTimings::needs_repeats) {
             return format!("to decide, run each size {runs} times");

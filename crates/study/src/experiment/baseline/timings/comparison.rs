@@ -21,7 +21,7 @@ const STRICT_LEVEL: f64 = 0.01;
 #[derive(Clone, Copy, Debug, Default)]
 pub struct TimingTolerances {
     pub speedup: Option<f64>,
-    /// Without this tolerance, the level does not count.
+    /// Without this tolerance, the level counts only if every size takes over twice as long.
     pub time: Option<f64>,
 }
 
@@ -232,6 +232,11 @@ fn add_changed_sizes(curves: &mut [CurveTimings], tolerance: f64) {
 fn add_doubts(curve: &mut CurveTimings, tolerances: TimingTolerances) {
     if !curve.missing_sizes.is_empty() {
         curve.findings.push(TimingFinding::MissingRuns);
+    }
+
+    let has_doubled_times = curve.level.is_some() && curve.sizes.iter().all(|size| size.slowdown.estimate > HALVED);
+    if has_doubled_times && tolerances.time.is_none() {
+        curve.findings.push(TimingFinding::MuchSlower);
     }
 
     let judged_level = curve.level.zip(tolerances.of_level());

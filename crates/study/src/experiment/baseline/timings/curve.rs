@@ -20,6 +20,8 @@ pub enum TimingFinding {
     Faster,
     /// A recorded size has no finished run.
     MissingRuns,
+    /// Every size takes over twice as long, and no tolerance of the time says whether that is acceptable.
+    MuchSlower,
     UnknownNoise,
     /// One size stands out, and without repeats that may be a straggler.
     UnrepeatedAt(usize),
