@@ -64,8 +64,9 @@ fn sizes_of(file: &ScenarioFile) -> Vec<u32> {
     sizes.into_iter().filter_map(Node::whole).map(|size| size as u32).collect()
 }
 
-/// Returns the mean time of a pool at each of the sizes.
+/// Returns the mean span of a pool's calls at each of the sizes.
 fn simulate(pool: &ScenarioFile, sizes: &[u32]) -> Result<Vec<Option<f64>>, Problems> {
+    let pool = pool.clone().without_time_outside_calls()?;
     let file = pool.with_axis("agents", &sizes.iter().map(u32::to_string).collect::<Vec<_>>().join(","))?;
     let result = Sweep::new(&file, file.replications()).stopping_early().run(&|_| ())?;
     let time_at = |size: &u32| Some(result.rows.iter().find(|row| row.agents == *size)?.makespan()?.mean);

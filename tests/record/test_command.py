@@ -45,6 +45,8 @@ def test_failing_program_keeps_its_exit_code_and_its_calls(recorder, ending, cod
     result = recorder.run(recorder.python(f"ask(); {ending}"))
 
     assert (result.code, len(result.rows)) == (code, 1)
+    assert (result.rows[0]["exit_code"], result.rows[0]["run_rows"]) == (code, 1)
+    assert "interrupted" not in result.rows[0]
     assert_complete(result.rows)
 
 
@@ -56,6 +58,7 @@ def test_ctrl_c_saves_the_calls_so_far(recorder):
 
     assert result.code == 130
     assert [row["status"] for row in result.rows] == [200, "error_cancelled"]
+    assert all(row["interrupted"] for row in result.rows)
 
 
 @pytest.mark.parametrize("send", [os.kill, os.killpg])

@@ -278,6 +278,8 @@ impl BaselineInput {
             base = imported.with_sizes()?.with_built_ins(base.built_ins())?;
             recording.scenario = imported;
         }
+        // A program's start-up is too noisy for the simulated points. The comparison of the runs judges it.
+        let base = base.without_time_outside_calls()?;
         let mut file = changes.apply_axes(input::with_seed(changes.clone(), seed).apply_settings(base)?)?;
         if self.recording.is_none() && needs_default_sizes(&file, stored) {
             file = file.with_auto_sizes()?;

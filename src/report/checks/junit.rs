@@ -96,7 +96,8 @@ fn run_cases(entry: &CheckResult, class: &str, words: RunWords<'_>, strict: bool
     let mut cases = Vec::new();
     for metric in &words.run.metrics {
         let name = metric.figure.key();
-        let text = format!("{}: {}", words.finding(metric), shown_change(metric));
+        let change = metric.known_change().map(|_| format!(": {}", shown_change(metric)));
+        let text = words.finding(metric) + &change.unwrap_or_default();
         cases.push(match metric.verdict {
             Some(verdict) => case(entry, class, name, entry.overall_of_figure(verdict, strict), verdict.name(), &text),
             None => skipped(entry, class, name, &format!("not judged: {text}")),

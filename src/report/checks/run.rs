@@ -8,6 +8,7 @@ use crate::problem::{one_line, plural};
 use crate::report::checks::{recorded_time, timing_tables};
 use crate::report::listed;
 use crate::report::render::number;
+use crate::report::wording::ending;
 
 /// A comparison of two runs, with what its wording depends on.
 #[derive(Clone, Copy)]
@@ -51,9 +52,13 @@ impl RunWords<'_> {
         let [before, now] = self.run.tasks;
         match metric.doubt {
             None => self.change(metric),
+            Some(RunDoubt::UnknownEnding) => self.describe_endings(),
             Some(RunDoubt::OtherIds) => "only one of the two logs has task ids".to_owned(),
             Some(RunDoubt::OtherSize) => {
                 format!("the log has {} instead of {}", plural(now, self.unit()), number::count(before as u64))
+            }
+            Some(RunDoubt::LostTasks) => {
+                format!("the log has only {now} of {}, so it may be incomplete", plural(before, self.unit()))
             }
             Some(RunDoubt::LostTokens) if metric.figure == RunMetricKind::Cost && metric.known_change().is_none() => {
                 "the new log has no token counts".to_owned()
@@ -84,6 +89,7 @@ impl RunWords<'_> {
         let unit = self.unit();
         let subject = if self.run.is_rehearsal { "the run".to_owned() } else { format!("a {unit}") };
         match metric.figure {
+            RunMetricKind::Ending => self.describe_endings(),
             RunMetricKind::Completed => {
                 let [before, now] = self.run.failed.map(|failed| number::count(failed as u64));
                 format!("{now} of {} failed instead of {before}", plural(self.run.tasks[1], unit))
@@ -107,17 +113,28 @@ impl RunWords<'_> {
             RunMetricKind::Time if self.run.is_rehearsal => format!("the run takes {now} instead of {before}"),
             RunMetricKind::Time => format!("the run takes {now} per {unit} instead of {before}"),
             RunMetricKind::CallTime => format!("a call takes {now} instead of {before}"),
+            RunMetricKind::OutsideCalls => {
+                format!("the program takes {now} before the first call and after the last, instead of {before}")
+            }
+        }
+    }
+
+    fn describe_endings(&self) -> String {
+        let [before, now] = self.run.endings.map(|known| known.map(ending::describe));
+        let now = now.unwrap_or_default();
+        match before {
+            Some(before) => format!("the program {now}, but for the baseline it {before}"),
+            None => format!("the program {now}, and the baseline does not say how its run ended"),
         }
     }
 
     /// Returns the lines below the verdict.
     pub(super) fn explanation(&self) -> Vec<String> {
         let run = self.run;
-        let stated = self.stated_metric();
         let mut lines = if run.is_rehearsal { self.causes_in_rehearsal() } else { self.causes() };
 
-        if stated.is_none() && !run.is_rehearsal {
-            lines.push(self.bounds());
+        if run.decisive(self.allows_better).is_none() {
+            lines.push(if run.is_rehearsal { self.bounds_of_rehearsal() } else { self.bounds() });
         } else if run.verdict(self.allows_better) == CheckVerdict::Better && run.decisive(true).is_none() {
             lines.push("the baseline is out of date; --allow-better lets an improvement pass".to_owned());
         }
@@ -202,6 +219,7 @@ impl RunWords<'_> {
         let mut losses = Vec::new();
         let mut unharmed = Vec::new();
         for metric in &self.run.metrics {
+            losses.extend(allowed_time_outside_calls(metric));
             let has_no_failures = metric.figure == RunMetricKind::Completed && self.run.failed[1] == 0;
             if metric.verdict.is_none() || metric.interval.is_none() || has_no_failures {
                 continue;
@@ -222,17 +240,41 @@ impl RunWords<'_> {
         parts.join("; ")
     }
 
+    /// Says what the pass of a rehearsal has ruled out. Its totals have no intervals, so these are the tolerances.
+    fn bounds_of_rehearsal(&self) -> String {
+        let mut losses = Vec::new();
+        for metric in &self.run.metrics {
+            let Some(tolerance) = metric.tolerance else { continue };
+            losses.extend(match metric.figure {
+                RunMetricKind::Completed => None,
+                RunMetricKind::OutsideCalls => allowed_time_outside_calls(metric),
+                RunMetricKind::Time => {
+                    let slack = RunComparison::REHEARSAL_SLACK_S / metric.values[0];
+                    self.describe_loss(metric.figure, tolerance.max(slack))
+                }
+                figure => self.describe_loss(figure, tolerance),
+            });
+        }
+        format!("this allows at most {}", listed(&losses))
+    }
+
     /// Formats the worse end of a figure's interval, unless even that is no loss.
     fn largest_loss(&self, metric: &RunMetric) -> Option<String> {
         let [low, high] = metric.interval?;
-        let (loss, direction) = match metric.figure {
-            RunMetricKind::Concurrency => (-low, "% less"),
-            RunMetricKind::Completed => (-low, "percentage points more"),
-            RunMetricKind::Cost if self.has_prices() => (high, "% higher"),
-            _ => (high, "% more"),
+        let is_fall = matches!(metric.figure, RunMetricKind::Concurrency | RunMetricKind::Completed);
+        self.describe_loss(metric.figure, if is_fall { -low } else { high })
+    }
+
+    /// Formats `4 % more calls`, unless the loss rounds to nothing.
+    fn describe_loss(&self, kind: RunMetricKind, loss: f64) -> Option<String> {
+        let direction = match kind {
+            RunMetricKind::Concurrency => "% less",
+            RunMetricKind::Completed => "percentage points more",
+            RunMetricKind::Cost if self.has_prices() => "% higher",
+            _ => "% more",
         };
         let percent = (100.0 * loss).round();
-        (percent > 0.0).then(|| format!("{} {direction} {}", number::plain(percent), self.noun(metric.figure)))
+        (percent > 0.0).then(|| format!("{} {direction} {}", number::plain(percent), self.noun(kind)))
     }
 
     /// Says how to settle an inconclusive comparison.
@@ -241,6 +283,9 @@ impl RunWords<'_> {
         let doubt = metric.doubt?;
         let is_from_recorder = self.run.is_from_recorder;
         let advice = match doubt {
+            RunDoubt::UnknownEnding => {
+                return Some("fix the program, or record the baseline again if it should end like this".to_owned());
+            }
             RunDoubt::OtherIds if is_from_recorder => "log both runs in the same way".to_owned(),
             RunDoubt::LostTokens | RunDoubt::OtherCounts if is_from_recorder => {
                 "request the usage of every call; OpenAI's streams need include_usage".to_owned()
@@ -252,7 +297,9 @@ impl RunWords<'_> {
                 let remedy = if has_gaps { "log the tokens of both runs" } else { "give both runs --prices FILE" };
                 format!("{remedy}, or record the baseline again to accept the change")
             }
-            RunDoubt::OtherSize => "run the same tasks as for the baseline, or record it again".to_owned(),
+            RunDoubt::OtherSize | RunDoubt::LostTasks => {
+                "run the same tasks as for the baseline, or record it again".to_owned()
+            }
             RunDoubt::FewTasks => {
                 format!("log {} or more {}s, and record the baseline again", RunRecord::FEWEST_TASKS, self.unit())
             }
@@ -276,6 +323,7 @@ impl RunWords<'_> {
             RunMetricKind::Calls if self.run.counts_all_calls => "calls".to_owned(),
             RunMetricKind::Concurrency => "mean concurrency".to_owned(),
             RunMetricKind::CallTime => "time of a call".to_owned(),
+            RunMetricKind::Ending | RunMetricKind::OutsideCalls => self.noun(kind).to_owned(),
             RunMetricKind::Cost if self.run.omits_unpriced_calls && self.run.is_rehearsal => {
                 "cost of priced calls".to_owned()
             }
@@ -288,6 +336,7 @@ impl RunWords<'_> {
 
     pub(super) fn value(&self, kind: RunMetricKind, value: f64) -> String {
         match kind {
+            RunMetricKind::Ending => value.to_string(),
             RunMetricKind::Completed => number::percent_of(value),
             RunMetricKind::Calls if self.run.counts_all_calls => number::count(value.round() as u64),
             RunMetricKind::Calls => number::significant(value),
@@ -295,12 +344,16 @@ impl RunWords<'_> {
             // Two digits could hide a change beyond the tolerance.
             RunMetricKind::Cost if self.has_prices() => format!("${}", number::significant(value)),
             RunMetricKind::Cost | RunMetricKind::InputTokens | RunMetricKind::OutputTokens => number::mean_count(value),
-            RunMetricKind::Time | RunMetricKind::CallTime => timing_tables::duration(value),
+            RunMetricKind::Time | RunMetricKind::CallTime | RunMetricKind::OutsideCalls => {
+                timing_tables::duration(value)
+            }
         }
     }
 
     fn noun(&self, kind: RunMetricKind) -> &'static str {
         match kind {
+            RunMetricKind::Ending => "exit code",
+            RunMetricKind::OutsideCalls => "time outside the calls",
             RunMetricKind::Completed => "failures",
             RunMetricKind::Calls => "calls",
             RunMetricKind::Concurrency => "concurrency",
@@ -323,6 +376,12 @@ impl RunWords<'_> {
     fn has_prices(&self) -> bool {
         self.run.cost_basis != CostBasis::Tokens
     }
+}
+
+/// Formats the rise in the time outside the calls that would have passed. Any other metric gives `None`.
+fn allowed_time_outside_calls(metric: &RunMetric) -> Option<String> {
+    let seconds = number::seconds(metric.tolerance? * metric.values[0]);
+    (metric.figure == RunMetricKind::OutsideCalls).then(|| format!("{seconds} more outside the calls"))
 }
 
 /// Formats `the model changed from a to b`, or names the models that are new or gone.

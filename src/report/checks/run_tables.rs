@@ -24,7 +24,9 @@ pub(super) fn table(words: RunWords<'_>) -> Table {
     ]);
 
     for metric in &words.run.metrics {
-        if metric.figure == RunMetricKind::Completed && words.run.failed == [0, 0] {
+        // An ending is not a figure, and the verdict has described it.
+        let is_ending = metric.figure == RunMetricKind::Ending;
+        if is_ending || (metric.figure == RunMetricKind::Completed && words.run.failed == [0, 0]) {
             continue;
         }
         let [before, now] = metric.known_values().map(|value| match value {
@@ -70,7 +72,8 @@ fn verdict_name(metric: &RunMetric) -> &'static str {
 pub(super) fn csv_rows(scenario: &str, point: &str, run: &RunComparison) -> Vec<Vec<Cell>> {
     let mut rows = Vec::new();
     for metric in &run.metrics {
-        let is_paired = run.partners > 0 && metric.figure != RunMetricKind::Completed;
+        let is_paired = run.partners > 0
+            && !matches!(metric.figure, RunMetricKind::Completed | RunMetricKind::Ending | RunMetricKind::OutsideCalls);
         let method = if is_paired { DifferenceMethod::Paired } else { DifferenceMethod::Unpaired };
         let is_tokens = metric.figure == RunMetricKind::Cost && run.cost_basis == CostBasis::Tokens;
         let row = CsvRow {

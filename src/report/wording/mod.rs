@@ -8,6 +8,7 @@ pub(crate) mod bill_check;
 pub(crate) mod causes;
 pub(in crate::report) mod conditions;
 pub(in crate::report) mod early_stop;
+pub(crate) mod ending;
 pub(crate) mod explanations;
 pub(crate) mod findings;
 pub mod incidents;

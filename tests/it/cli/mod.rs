@@ -11,6 +11,7 @@ mod check_edited_sweeps;
 mod check_edited_workflows;
 mod check_files;
 mod check_gates;
+mod check_input_tokens;
 mod check_on_servers;
 mod check_recordings;
 mod check_repository;
@@ -61,3 +62,4 @@ mod sweep_limits;
 #[cfg(target_os = "linux")]
 mod terminal_width;
 mod typed_values;
+mod whole_runs;

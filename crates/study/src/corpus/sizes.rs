@@ -49,7 +49,9 @@ pub struct SizedRuns {
 
 impl SizeCollector {
     /// Adds a run. Its trace must have the checksums of its files.
-    pub fn add(&mut self, trace: &Trace, run: RecordedRun) {
+    pub fn add(&mut self, trace: &Trace, mut run: RecordedRun) {
+        run.wall_clock_s += trace.seconds_outside_calls().unwrap_or(0.0);
+
         let states_size = SIZES.iter().any(|name| trace.label(name).is_some());
         // A size that a label states takes precedence. Otherwise, a request gets its size from its graph of tasks.
         if !states_size

@@ -280,13 +280,36 @@ impl ScenarioFile {
 
     /// Returns a copy with another document, which is checked and resolved anew.
     pub(crate) fn with_root(&self, root: Node) -> Result<ScenarioFile, Problems> {
+        self.rebuilt(root, self.recording())
+    }
+
+    /// Returns the scenario of a recorded program from its first call to the end of its last. Any other is unchanged.
+    ///
+    /// # Errors
+    ///
+    /// All errors of the scenario.
+    #[doc(hidden)]
+    pub fn without_time_outside_calls(self) -> Result<ScenarioFile, Problems> {
+        match self.recording().and_then(|runs| runs.without_time_outside_calls()) {
+            Some(runs) => self.rebuilt(self.root.clone(), Some(&Arc::new(runs))),
+            None => Ok(self),
+        }
+    }
+
+    /// Returns the seconds that a recorded program spends before its first call and after its last, at every size.
+    #[doc(hidden)]
+    pub fn seconds_outside_calls(&self) -> f64 {
+        self.workflow().map_or(0.0, ResolvedWorkflow::seconds_outside_calls)
+    }
+
+    fn rebuilt(&self, root: Node, recording: Option<&Arc<RecordedRuns>>) -> Result<ScenarioFile, Problems> {
         let inputs = Inputs {
             file: &self.file,
             files: &self.files,
             built_ins: self.built_ins.clone(),
             registry: self.registry.clone(),
             plan_options: self.plan_options,
-            recording: self.recording(),
+            recording,
             pilot: self.pilot.clone(),
             original: Some(&self.parts),
         };

@@ -96,6 +96,7 @@ impl RunClock {
 
     pub(in crate::cli) fn stop(self, size: Option<u32>) -> RunLabel {
         let start = self.date.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default().as_secs_f64();
-        RunLabel { start, seconds: self.started.elapsed().as_secs_f64(), size, recorded_peak: None }
+        let seconds = self.started.elapsed().as_secs_f64();
+        RunLabel { start, seconds, exit_code: 0, is_interrupted: false, size, recorded_peak: None }
     }
 }

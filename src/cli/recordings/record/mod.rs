@@ -191,7 +191,9 @@ impl Recording<'_> {
         }
         // A cut run gets no size, so that it never counts as a fast run.
         let is_cut = *self.program_code != 0 || child::is_interrupted();
-        let label = clock.stop(if is_cut { None } else { size });
+        let mut label = clock.stop(if is_cut { None } else { size });
+        label.exit_code = *self.program_code;
+        label.is_interrupted = child::is_interrupted();
 
         let exchanges = receiver.map(ReplyReceiver::finish).unwrap_or_default();
         let mut calls = match folder.read() {

@@ -17,6 +17,8 @@ use crate::problem::{one_line, plural};
 use crate::report::checks::metrics::metric_names;
 use crate::report::document::Document;
 use crate::report::render::number;
+use crate::report::wording::ending;
+use crate::trace::series::ProgramEnding;
 
 /// A check of fewer requests than this rarely passes, so `record` advises recording well above this number.
 const FEW_REQUESTS: usize = 30;
@@ -161,6 +163,9 @@ impl NewBaseline<'_> {
             self.bytes.div_ceil(1000)
         );
 
+        if let Some(unfinished) = run.ending.filter(|ending| *ending != ProgramEnding::SUCCESS) {
+            let _ = writeln!(text, "The program {}, and a check expects the same.", ending::describe(unfinished));
+        }
         if self.details.requests.len() > 1 {
             text += "It also compares the tasks step by step, as requests.\n";
         }

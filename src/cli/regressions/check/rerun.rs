@@ -3,7 +3,7 @@
 use super::job::CheckJob;
 use crate::cli::regressions::baseline_input::tolerances_of;
 use crate::experiment::baseline::file::StoredBaseline;
-use crate::experiment::baseline::run::{CostBasis, RunComparison, RunMetricKind, RunRecord};
+use crate::experiment::baseline::run::{CostBasis, RunComparison, RunDoubt, RunMetricKind, RunRecord};
 use crate::experiment::baseline::timings::TimingTolerances;
 use crate::experiment::baseline::{Overall, Settings, TimeChange};
 use crate::problem::plural;
@@ -151,8 +151,16 @@ pub(super) fn note_gaps(run: &RunComparison, result: &mut CheckResult) {
             .push(format!("{name}: the cost leaves out calls without token counts: {before} before, {now} now"));
     }
 
+    if run.lacks_earlier_outside_time {
+        result.skip("the time outside the calls", "not in the baseline");
+        result
+            .notes
+            .push(format!("{name}: the baseline lacks the time outside the calls; record it again to check that"));
+    }
+
     let [before, now] = run.tasks;
-    if run.has_ids == [true; 2] && now < before && !run.is_rehearsal {
+    let is_verdict = run.metrics.iter().any(|metric| metric.doubt == Some(RunDoubt::LostTasks));
+    if run.has_ids == [true; 2] && now < before && !run.is_rehearsal && !is_verdict {
         let missing = plural(before - now, "task");
         result.annotate(format!("{name}: the new log lacks {missing}; the run may have stopped early"));
     }

@@ -9,8 +9,9 @@ use super::spending::{Spending, Times};
 use crate::report::diagrams::text_timeline::{SpanLabel, TextTimeline, UNRECORDED_CAUSE};
 use crate::report::json_seconds;
 use crate::report::recordings::workflow::pool::{describe_embeddings, describe_form, describe_job};
-use crate::report::recordings::workflow::pool_caveats::{describe_stated_size, describe_time_outside_calls};
+use crate::report::recordings::workflow::pool_caveats::{describe_stated_size, time_outside_calls};
 use crate::report::render::lane_chart::{LaneChart, LaneSymbol};
+use crate::report::render::number;
 use crate::report::wording::ledger::counted;
 use crate::trace::pool::{PoolCall, PoolForm, WorkerPool};
 use crate::trace::{AgentActivity, Rejection, Trace};
@@ -30,7 +31,10 @@ impl ReplayedPool {
     pub(super) fn new(pool: &WorkerPool, sweep_command: String) -> ReplayedPool {
         let mut remarks = Vec::from_iter(describe_form(pool));
         remarks.extend(describe_embeddings(pool));
-        remarks.extend(describe_time_outside_calls(pool, None));
+        if let Some(outside) = time_outside_calls(pool) {
+            let whole = number::seconds((pool.duration + pool.outside_calls()).as_secs());
+            remarks.push(format!("The times leave out {outside}; with those, the program took {whole}."));
+        }
         remarks.extend(describe_stated_size(pool));
         if pool.failed_tasks > 0 {
             remarks.push(format!("{} ended in an error.", counted(pool.failed_tasks, "task")));

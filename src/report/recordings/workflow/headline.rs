@@ -80,6 +80,12 @@ impl WorkflowWording<'_> {
 
     /// Returns the sentences of the headline, divided by their place on the screen.
     pub(super) fn parts(&self) -> HeadlineParts {
+        let mut parts = self.parts_about_calls();
+        parts.opening.splice(..0, pool_caveats::unfinished_warning(self.answer));
+        parts
+    }
+
+    fn parts_about_calls(&self) -> HeadlineParts {
         let answer = self.answer;
         let alarms = remarks::alarms(answer);
         let caveats = remarks::caveats(answer);
@@ -123,16 +129,12 @@ impl WorkflowWording<'_> {
         HeadlineParts { opening, current_state, caveats }
     }
 
-    /// Returns what the recording of a pool leaves out, and what it assumes.
+    /// Returns what the times of a pool include, and what they assume.
     fn pool_caveats(&self) -> Vec<String> {
         let answer = self.answer;
         let Some(pool) = answer.pool() else { return Vec::new() };
-        let advised = match answer.curves[..] {
-            [(_, Some(row))] if !answer.is_unreproduced() => Some((self.point(row).agents, self.seconds(row))),
-            _ => None,
-        };
         let sentences = [
-            pool_caveats::describe_time_outside_calls(pool, advised),
+            pool_caveats::describe_time_outside_calls(answer),
             pool_caveats::describe_stated_size(pool),
             pool_caveats::fixed_work_assumption(answer),
         ];

@@ -113,6 +113,7 @@ impl WorkflowReport {
             .map(|if_clause| format!("{if_clause}, these figures hold; that is a guess."));
         // Each function returns the sentence for its kind of doubt, or `None` if that doubt does not apply.
         let candidates = [
+            ("unfinished_program", pool_caveats::unfinished_warning(answer)),
             ("unreproduced", doubt::unreproduced_sentence(answer)),
             ("growing_work", pool_caveats::growing_work_warning(answer)),
             ("shared_server", servers::unknown_sharing_sentence(answer)),

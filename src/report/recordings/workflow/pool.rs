@@ -227,6 +227,7 @@ pub(super) fn to_json(answer: &WorkflowSweep) -> Value {
         "concurrency_cap": pool.cap,
         "stated_limits": stated_limits,
         "serial_threads": serial_threads,
+        "span_s": pool.duration.as_secs(),
         "before_calls_s": outside_calls.map(|[before, _]| before.as_secs()),
         "after_calls_s": outside_calls.map(|[_, after]| after.as_secs()),
     })

@@ -1,8 +1,8 @@
 //! What one recording of a pool assumes, and what it leaves out.
 
-use crate::engine::Time;
 use crate::prediction::what_if::WorkflowSweep;
 use crate::report::render::number;
+use crate::report::wording::ending;
 use crate::trace::pool::{SlotsPerWorker, WorkerPool};
 
 const REMEDY: &str = "measure other sizes with brooks rehearse or brooks record -n";
@@ -32,23 +32,22 @@ fn has_other_sizes(answer: &WorkflowSweep) -> bool {
     answer.pool().is_some_and(|pool| answer.result.rows.iter().any(|row| row.agents as usize != pool.workers))
 }
 
-/// States the time before the first call and after the last, if it is notable. It also gives the time of the whole
-/// program for the `advised` number of workers.
-pub(in crate::report) fn describe_time_outside_calls(pool: &WorkerPool, advised: Option<(u32, f64)>) -> Option<String> {
-    let [before, after] = pool.notable_time_outside_calls()?.map(Time::as_secs);
-    let recorded = number::seconds(before + pool.duration.as_secs() + after);
-    let predicted = advised.map(|(workers, seconds)| (workers as usize, number::seconds(before + seconds + after)));
-    let total = match predicted {
-        Some((workers, time)) if workers != pool.workers && time != recorded => {
-            format!("would take {time} instead of {recorded} as recorded")
-        }
-        _ => format!("took {recorded}"),
-    };
-    Some(format!(
-        "The times leave out {} before the first call and {} after the last; with those, the program {total}.",
-        number::seconds(before),
-        number::seconds(after)
-    ))
+/// Warns that the recorded program did not finish.
+pub(super) fn unfinished_warning(answer: &WorkflowSweep) -> Option<String> {
+    let ending = ending::describe(answer.unfinished_ending()?);
+    Some(format!("The recorded program {ending}, so its calls may not be the whole job."))
+}
+
+/// Formats the time before the first call and after the last, if it is notable.
+pub(in crate::report) fn time_outside_calls(pool: &WorkerPool) -> Option<String> {
+    let [before, after] = pool.notable_time_outside_calls()?.map(|time| number::seconds(time.as_secs()));
+    Some(format!("{before} before the first call and {after} after the last"))
+}
+
+/// States the part of every row that no call fills, if it is notable.
+pub(super) fn describe_time_outside_calls(answer: &WorkflowSweep) -> Option<String> {
+    let outside = time_outside_calls(answer.pool()?)?;
+    Some(format!("The times include {outside}, which are assumed to be the same at every size."))
 }
 
 /// Compares the size that the user stated with the calls that ran at once, if they differ.

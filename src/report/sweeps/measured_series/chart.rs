@@ -17,7 +17,7 @@ const SEGMENTS: u32 = 40;
 type Figure = fn(&SeriesRow) -> Option<f64>;
 
 pub(super) fn chart(sweep: &SeriesSweep) -> PanelChart {
-    let mut time = panel(sweep, "Time", ChartAxis::time("time"), |row| Some(row.figures.seconds));
+    let mut time = panel(sweep, "Time", ChartAxis::time("time"), |row| Some(row.figures.seconds()));
     mark_runs_and_advice(sweep, &mut time);
     time.lines.splice(0..0, law_line(sweep));
 

@@ -19,7 +19,7 @@ pub(crate) fn columns(sweep: &SeriesSweep) -> Vec<Series> {
         Series::whole("runs", rows.iter().map(run_count)),
         // `brooks fit` leaves out the rows without a completed run, and so the estimates.
         Series::whole("completed", rows.iter().map(run_count)),
-        figure(rows, "makespan_s.mean", |row| Some(row.figures.seconds)),
+        figure(rows, "makespan_s.mean", |row| Some(row.figures.seconds())),
         figure(rows, "speedup.mean", |row| sweep.speedup(row)),
         figure(rows, "cost.mean", |row| row.figures.cost),
         figure(rows, "llm_calls.mean", |row| Some(row.figures.calls)),
@@ -31,6 +31,7 @@ pub(crate) fn columns(sweep: &SeriesSweep) -> Vec<Series> {
         measured(rows, "peak_concurrency", |size| size.peak_concurrency().into()),
         measured(rows, "borrowed_replies", |size| size.replies.borrowed as f64),
         Series::text("source", rows.iter().map(|row| source_key(row.source).to_owned())),
+        figure(rows, "span_s.mean", |row| Some(row.figures.span_seconds)),
     ]
 }
 
@@ -94,7 +95,7 @@ pub(super) fn chosen(sweep: &SeriesSweep) -> Value {
         let row = &sweep.rows[index];
         json!({
             "row": index, "agents": row.size, "architecture": null, "axes": { "agents": row.size.to_string() },
-            "time_s": { "mean": row.figures.seconds, "p10": null, "p90": null }, "tied_rows": [],
+            "time_s": { "mean": row.figures.seconds(), "p10": null, "p90": null }, "tied_rows": [],
             "settled": sweep.doubts.is_empty(), "demand": null, "open": row.size == sweep.series.largest().size,
         })
     });

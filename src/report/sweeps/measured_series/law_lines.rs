@@ -81,7 +81,7 @@ fn peak(sweep: &SeriesSweep) -> Option<String> {
 
 fn calls_per_second(sweep: &SeriesSweep) -> String {
     let [small, large] = [sweep.series.smallest(), sweep.series.largest()];
-    let [from, to] = [small, large].map(|size| number::significant(size.figures.calls / size.figures.seconds));
+    let [from, to] = [small, large].map(|size| number::significant(size.figures.calls / size.figures.seconds()));
     format!(
         "The calls per second go from {from} at {} to {to} at {}.",
         Noun::new(sweep).counted(small.size),

@@ -11,6 +11,7 @@ pub(super) fn table(sweep: &SeriesSweep, shows_details: bool) -> Table {
     let mut table = Table::new(vec![
         Column::number("agents", Noun::new(sweep).plural()),
         Column::number("time", "time"),
+        Column::number("span", "span of calls"),
         Column::number("speedup", "speedup"),
         Column::number("cost", "cost"),
         Column::number("calls", "calls"),
@@ -28,7 +29,8 @@ pub(super) fn table(sweep: &SeriesSweep, shows_details: bool) -> Table {
         let figures = row.figures;
         let mut cells = vec![
             Cell::count(row.size.into()),
-            Cell::number(figures.seconds, words::time(row)),
+            Cell::number(figures.seconds(), words::time(row)),
+            Cell::shown(Some(rounded(row, figures.span_seconds)), number::seconds),
             Cell::shown(sweep.speedup(row).map(|speedup| rounded(row, speedup)), show_speedup),
             Cell::shown(figures.cost.map(|cost| rounded(row, cost)), number::money),
             Cell::number(figures.calls, calls(row)),
@@ -45,6 +47,7 @@ pub(super) fn table(sweep: &SeriesSweep, shows_details: bool) -> Table {
 
     let sizes = sweep.series.sizes();
     table.retain(|column, cells| match column.key.as_str() {
+        "span" => shows_details && sweep.series.outside_range().1 > 0.0,
         "failed" => sizes.iter().any(|size| size.failed_calls() > 0.0),
         "runs" => sizes.iter().any(|size| size.runs.len() > 1),
         "time_range" => shows_details && sizes.iter().any(|size| size.runs.len() > 1),

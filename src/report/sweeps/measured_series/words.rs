@@ -41,7 +41,7 @@ pub(super) fn rounded(row: &SeriesRow, value: f64) -> f64 {
 }
 
 pub(super) fn time(row: &SeriesRow) -> String {
-    let seconds = rounded(row, row.figures.seconds);
+    let seconds = rounded(row, row.figures.seconds());
     if row.source == RowSource::Estimated && WHOLE_SECONDS.contains(&seconds) {
         return format!("{seconds:.0} s");
     }
@@ -120,12 +120,17 @@ fn advice(sweep: &SeriesSweep, advised: &SeriesRow, fastest: &SeriesRow) -> Vec<
     let first = format!("Use {}: {}{cost}{gain}.", noun.counted(advised.size), time(advised));
 
     let tolerance = number::percent(sweep.time_tolerance);
+    let subject = if sweep.series.has_notable_time_outside_calls() {
+        "Apart from the time that all sizes share, it"
+    } else {
+        "It"
+    };
     let mut second = if advised.size == largest {
         "It is the largest size that was measured, so more workers may be faster.".to_owned()
     } else if advised.size == fastest.size {
-        "It is the fastest of the measured sizes.".to_owned()
+        format!("{subject} is the fastest of the measured sizes.")
     } else {
-        format!("It is the smallest measured size within {tolerance} of the fastest.")
+        format!("{subject} is the smallest measured size within {tolerance} of the fastest.")
     };
     if let Some(cap) = sweep.series.concurrency_cap()
         && advised.size < largest
@@ -198,7 +203,9 @@ pub(super) fn unestimated(sweep: &SeriesSweep) -> Option<String> {
 
 /// Returns the lines below the laws. `files` names the recording on a command line.
 pub(super) fn remarks(sweep: &SeriesSweep, detail: Detail, files: &str) -> Vec<String> {
-    let mut lines: Vec<String> = borrowed_replies(sweep).into_iter().chain(unestimated(sweep)).collect();
+    let mut lines = Vec::from_iter(time_outside_calls(sweep));
+    lines.extend(borrowed_replies(sweep));
+    lines.extend(unestimated(sweep));
     lines.extend(guessed_shape(sweep));
     let is_open_to_estimates = !sweep.has_estimates() && sweep.unestimated.is_empty() && sweep.doubts.is_empty();
     let largest = sweep.series.largest().size;
@@ -208,6 +215,16 @@ pub(super) fn remarks(sweep: &SeriesSweep, detail: Detail, files: &str) -> Vec<S
         lines.push(format!("To estimate larger sizes: brooks sweep {files} -n {sizes}"));
     }
     lines
+}
+
+/// States the time before the first call and after the last, if it is notable at any size.
+fn time_outside_calls(sweep: &SeriesSweep) -> Option<String> {
+    if !sweep.series.has_notable_time_outside_calls() {
+        return None;
+    }
+    let [shortest, longest] = <[f64; 2]>::from(sweep.series.outside_range()).map(number::seconds);
+    let range = if shortest == longest { shortest } else { format!("{shortest} to {longest}") };
+    Some(format!("The times include {range} before the first call and after the last."))
 }
 
 fn guessed_shape(sweep: &SeriesSweep) -> Option<String> {
@@ -247,8 +264,8 @@ fn borrowed_replies(sweep: &SeriesSweep) -> Option<String> {
 pub(super) fn method(sweep: &SeriesSweep) -> Vec<String> {
     let series = &sweep.series;
     let mut lines = vec![
-        "A time runs from the start of the first call to the end of the last. Runs of one size are averaged, and only \
-         successful calls are counted."
+        "A time is that of the whole program, and the span runs from its first call to the end of its last. Runs of \
+         one size are averaged, and only successful calls are counted."
             .to_owned(),
     ];
     if series.is_rehearsed {

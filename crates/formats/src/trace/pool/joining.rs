@@ -24,6 +24,7 @@ impl Joining {
         let mut builder = Builder::new(if runs.len() == 1 { &first.trace } else { "pool" }, "", "");
         builder.header().source = first.source.clone();
         builder.header().set_pool(first);
+        builder.header().set_launch(first.launch());
 
         // A clock that does not count from 1970 is moved, so that a corrected start cannot fall before zero.
         let is_dated = timestamp::parse(&first.origin).is_some();

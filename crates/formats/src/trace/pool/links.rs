@@ -21,7 +21,9 @@ impl TraceStep {
         }
     }
 
-    fn quoted_tasks(&self) -> impl Iterator<Item = &str> {
+    /// Returns the ids of the other tasks whose replies a recorded request quotes.
+    #[doc(hidden)]
+    pub fn quoted_tasks(&self) -> impl Iterator<Item = &str> {
         self.more().extra.get(QUOTED_TASKS).and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str)
     }
 }

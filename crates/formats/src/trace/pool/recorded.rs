@@ -109,7 +109,7 @@ pub(in crate::trace) fn store_recorded_pool(trace: &mut Trace, program: Recorded
         corrected_side: None,
     };
     let size = trace.header.launch().size;
-    let outside_us = time_outside_calls(trace).map(|times| times.map(Time::as_us));
+    let outside_us = trace.time_outside_calls().map(|times| times.map(Time::as_us));
     let recorded = Some(RecordedFacts { order, limits, has_side_embeddings, size, outside_us });
     let shape = PoolShape { form: fit.form, slack_us: slack.as_us(), barriers: fit.barriers, is_assumed, recorded };
     trace.header.set_table_pool(&TablePool { joining, shape, doubt: None });
@@ -124,14 +124,6 @@ fn do_embeddings_raise_peak(trace: &Trace) -> bool {
     let slack = usual_slack(&others);
     let answers = others.iter().filter(|call| !call.has_failed).count();
     answers > MOST_CALLS_AROUND_EMBEDDINGS && peak_of(&calls_of_workers(trace, false), slack) > peak_of(&others, slack)
-}
-
-/// Returns the time for which the program ran before its first call, and after its last.
-fn time_outside_calls(trace: &Trace) -> Option<[Time; 2]> {
-    let launch = trace.header.launch();
-    let before = launch.before_calls()?;
-    let last_end = trace.steps.iter().map(|step| step.end).max()?;
-    Some([before, launch.duration()? - (before + last_end)])
 }
 
 /// Counts the threads that made a call while another call ran. A main thread that only plans and reports does not count.

@@ -16,11 +16,10 @@ use super::tasks::{
 use crate::engine::Time;
 use crate::scaling::stats::mean;
 use crate::trace::model::{Trace, TraceStep};
+use crate::trace::series::is_notable_outside;
 
 /// Shorter pauses cannot move a prediction by more than the tolerance of the advice, whatever caused them.
 const NOTABLE_PAUSE_SHARE: f64 = 0.1;
-/// The same holds for the time before the first call and after the last.
-const NOTABLE_OUTSIDE_SHARE: f64 = 0.1;
 
 /// The structure of a pool's run.
 #[derive(Clone, Debug)]
@@ -146,9 +145,22 @@ impl WorkerPool {
 
     /// Like [`Self::time_outside_calls`], if that time is a notable share of the run.
     pub fn notable_time_outside_calls(&self) -> Option<[Time; 2]> {
-        let [before, after] = self.time_outside_calls()?;
-        let outside = before.as_secs() + after.as_secs();
-        (outside > NOTABLE_OUTSIDE_SHARE * (outside + self.duration.as_secs())).then_some([before, after])
+        let is_notable = is_notable_outside(self.outside_calls().as_secs(), self.duration.as_secs());
+        if is_notable { self.time_outside_calls() } else { None }
+    }
+
+    /// Returns the sum of [`Self::time_outside_calls`], which every number of workers shares.
+    pub fn outside_calls(&self) -> Time {
+        self.time_outside_calls().map_or(Time::ZERO, |[before, after]| before + after)
+    }
+
+    /// Returns the pool as if its program had started with the first call, and ended with the last.
+    #[must_use]
+    pub fn without_time_outside_calls(mut self) -> WorkerPool {
+        if let Some(recorded) = &mut self.recorded {
+            recorded.outside_us = None;
+        }
+        self
     }
 
     /// Shortens each pause in which a worker waited for the reply to another task, because that wait is simulated.

@@ -20,6 +20,9 @@ pub struct RunLabel {
     /// Seconds since 1970.
     pub start: f64,
     pub seconds: f64,
+    pub exit_code: i32,
+    /// True if brooks was asked to stop while the command ran.
+    pub is_interrupted: bool,
     pub size: Option<u32>,
     /// In a rehearsal of a size that was not recorded, the most calls that ran at once in the recording.
     pub recorded_peak: Option<u32>,
@@ -41,12 +44,18 @@ pub(super) fn write(
     for (call, placement) in calls.iter().zip(placements) {
         let next_number = thread_numbers.len() + 1;
         let thread = *thread_numbers.entry(call.thread).or_insert(next_number);
-        writeln!(out, "{}", Value::Object(row(call, placement, thread, run)))?;
+        writeln!(out, "{}", Value::Object(row(call, placement, thread, run, calls.len())))?;
     }
     Ok(())
 }
 
-fn row(call: &Call, placement: &Placement, thread: usize, run: Option<RunLabel>) -> Map<String, Value> {
+fn row(
+    call: &Call,
+    placement: &Placement,
+    thread: usize,
+    run: Option<RunLabel>,
+    run_rows: usize,
+) -> Map<String, Value> {
     let after: Vec<String> = placement.after.iter().copied().map(task_name).collect();
     // An embedding has no output, though some servers report zero.
     let output = if call.is_embedding { None } else { call.usage.output };
@@ -75,6 +84,9 @@ fn row(call: &Call, placement: &Placement, thread: usize, run: Option<RunLabel>)
         ("retry_after_s", json!(call.retry_after_s)),
         ("run", json!(run.map(|run| rounded(run.start)))),
         ("run_s", json!(run.map(|run| rounded(run.seconds)))),
+        ("run_rows", json!(run.map(|_| run_rows))),
+        ("exit_code", json!(run.map(|run| run.exit_code))),
+        ("interrupted", json!(run.and_then(|run| run.is_interrupted.then_some(true)))),
         ("size", json!(run.and_then(|run| run.size))),
         ("rehearsed", json!(call.rehearsed.map(ReplyMatch::name))),
         ("recorded_peak", json!(run.and_then(|run| run.recorded_peak))),

@@ -3,10 +3,12 @@
 use serde::{Deserialize, Serialize};
 
 use crate::engine::Time;
-use crate::trace::model::Header;
+use crate::trace::model::{Header, Trace};
 
 /// Header key of the [`Launch`].
 const LAUNCH: &str = "x.launch";
+/// The exit codes of a program that SIGINT or SIGTERM has ended.
+const STOPPED_EXIT_CODES: [i32; 2] = [130, 143];
 
 /// One run of a recorded command. All fields are empty for the files of brooks 0.14.0.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,6 +22,9 @@ pub struct Launch {
     pub(in crate::trace) before_calls_us: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::trace) duration_us: Option<u64>,
+    /// `None` if the file does not say.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ending: Option<ProgramEnding>,
     /// Set if the replies came from a file.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rehearsed: Option<ReplyCounts>,
@@ -40,6 +45,36 @@ impl Launch {
     /// Returns how long the command ran.
     pub fn duration(&self) -> Option<Time> {
         self.duration_us.map(Time::from_us)
+    }
+}
+
+/// How a recorded program ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[doc(hidden)]
+pub enum ProgramEnding {
+    /// It ended by itself, with this exit code.
+    Exited(i32),
+    /// It was asked to stop, as a server is with Ctrl-C.
+    Stopped,
+}
+
+impl ProgramEnding {
+    pub const SUCCESS: ProgramEnding = ProgramEnding::Exited(0);
+
+    pub fn new(exit_code: i32, is_interrupted: bool) -> ProgramEnding {
+        if is_interrupted || STOPPED_EXIT_CODES.contains(&exit_code) {
+            ProgramEnding::Stopped
+        } else {
+            ProgramEnding::Exited(exit_code)
+        }
+    }
+
+    pub fn exit_code(self) -> Option<i32> {
+        match self {
+            ProgramEnding::Exited(code) => Some(code),
+            ProgramEnding::Stopped => None,
+        }
     }
 }
 
@@ -64,6 +99,28 @@ impl ReplyCounts {
         self.exact = self.exact.saturating_add(other.exact);
         self.similar = self.similar.saturating_add(other.similar);
         self.borrowed = self.borrowed.saturating_add(other.borrowed);
+    }
+}
+
+impl Trace {
+    /// Returns the time for which a recorded program ran before its first call, and after its last. A program that was
+    /// stopped has none, because it may have been idle for any time.
+    #[doc(hidden)]
+    pub fn time_outside_calls(&self) -> Option<[Time; 2]> {
+        let launch = self.header.launch();
+        if launch.ending == Some(ProgramEnding::Stopped) {
+            return None;
+        }
+        let last_end = self.steps.iter().map(|step| step.end).max()?;
+        let outside = launch.duration()? - last_end;
+        let before = launch.before_calls()?.min(outside);
+        Some([before, outside - before])
+    }
+
+    /// Returns the sum of [`Trace::time_outside_calls`].
+    #[doc(hidden)]
+    pub fn seconds_outside_calls(&self) -> Option<f64> {
+        self.time_outside_calls().map(|[before, after]| (before + after).as_secs())
     }
 }
 

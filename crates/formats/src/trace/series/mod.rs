@@ -5,8 +5,8 @@
 mod launch;
 mod totals;
 
-pub use launch::{Launch, ReplyCounts};
-pub use totals::{RunTotals, stretch};
+pub use launch::{Launch, ProgramEnding, ReplyCounts};
+pub use totals::{RunTotals, is_notable_outside, noise_outside_calls, stretch};
 
 use crate::engine::SortedMap;
 use crate::problem::{Problem, Problems, one_line};

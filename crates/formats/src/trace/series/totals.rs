@@ -5,12 +5,32 @@ use crate::trace::model::{Trace, TraceStep};
 
 /// Calls that overlap by less than this did not run at once. The recorder rounds its times.
 const ROUNDING: Time = Time::from_us(1000);
+/// The time outside the calls is stated if it is over this share of a run.
+const NOTABLE_OUTSIDE_SHARE: f64 = 0.1;
+/// The time outside the calls is mostly start-up, which depends on the machine's load and caches. It may differ by
+/// these seconds plus this share without any change to the program.
+const OUTSIDE_NOISE_S: f64 = 0.5;
+const OUTSIDE_NOISE_SHARE: f64 = 0.5;
+
+/// Returns true if the seconds before the first call and after the last are a notable share of a run.
+#[doc(hidden)]
+pub fn is_notable_outside(outside_seconds: f64, span_seconds: f64) -> bool {
+    outside_seconds > NOTABLE_OUTSIDE_SHARE * (outside_seconds + span_seconds)
+}
+
+/// Returns by how many seconds this time outside the calls can be longer in another run of the same program.
+#[doc(hidden)]
+pub fn noise_outside_calls(outside_seconds: f64) -> f64 {
+    OUTSIDE_NOISE_S + OUTSIDE_NOISE_SHARE * outside_seconds
+}
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[doc(hidden)]
 pub struct RunTotals {
     /// From the start of the first call to the end of the last.
-    pub seconds: f64,
+    pub span_seconds: f64,
+    /// Before the first call and after the last; zero if that is unknown.
+    pub outside_seconds: f64,
     /// The successful calls.
     pub calls: usize,
     pub failed_calls: usize,
@@ -31,7 +51,8 @@ impl RunTotals {
         let start = run.steps.iter().map(|step| step.start).min().unwrap_or_default();
         let end = run.steps.iter().map(|step| step.end).max().unwrap_or_default();
         RunTotals {
-            seconds: (end - start).as_secs(),
+            span_seconds: (end - start).as_secs(),
+            outside_seconds: run.seconds_outside_calls().unwrap_or(0.0),
             calls: answered.len(),
             failed_calls: failed.len(),
             input_tokens: sum_tokens(run, |step| step.usage.input),
@@ -41,9 +62,14 @@ impl RunTotals {
         }
     }
 
-    /// Returns the position of the run whose time is nearest to the mean.
+    /// Returns the time of the whole run.
+    pub fn seconds(&self) -> f64 {
+        self.span_seconds + self.outside_seconds
+    }
+
+    /// Returns the position of the run whose span is nearest to the mean.
     pub fn most_typical(runs: &[Trace]) -> Option<usize> {
-        let times: Vec<f64> = runs.iter().map(|run| RunTotals::new(run).seconds).collect();
+        let times: Vec<f64> = runs.iter().map(|run| RunTotals::new(run).span_seconds).collect();
         let mean = times.iter().sum::<f64>() / times.len() as f64;
         (0..times.len()).min_by(|&a, &b| (times[a] - mean).abs().total_cmp(&(times[b] - mean).abs()))
     }
@@ -52,7 +78,7 @@ impl RunTotals {
 /// Scales all times of a run, so that its calls span `seconds`. The time before and after the calls stays.
 #[doc(hidden)]
 pub fn stretch(run: &mut Trace, seconds: f64) {
-    let recorded = RunTotals::new(run).seconds;
+    let recorded = RunTotals::new(run).span_seconds;
     if recorded <= 0.0 {
         return;
     }

@@ -143,6 +143,9 @@ fn run_object(run: &RunRecord) -> String {
         uncounted_calls,
         models,
         refusals,
+        ending,
+        outside_us,
+        quoted_tokens,
         tasks,
         runs: _,
     } = run;
@@ -161,6 +164,9 @@ fn run_object(run: &RunRecord) -> String {
         fields.push(format!("\"models\": {}", json!(models)));
     }
     fields.push(format!("\"refusals\": {refusals}"));
+    fields.extend(ending.map(|ending| format!("\"ending\": {}", json!(ending))));
+    fields.extend(outside_us.map(|time| format!("\"outside_us\": {time}")));
+    fields.extend(quoted_tokens.map(|tokens| format!("\"quoted_tokens\": {tokens}")));
     fields.push(list_field("tasks", tasks.iter().map(|task| json!(task))));
     format!("{{{}}}", fields.join(", "))
 }

@@ -36,16 +36,18 @@ pub(super) fn growing_work(series: &MeasuredSeries, size: u32) -> Option<SizeFig
     if size > largest.size.saturating_mul(MAX_ESTIMATED_FACTOR) {
         return None;
     }
+    let outside_seconds = series.estimate_outside_seconds(size);
     if size > largest.size {
         let smaller = series.sizes().iter().rev().nth(2);
-        return Some(Extrapolation { smaller, small: second, large: largest, size: size.into() }.figures());
+        let extrapolation = Extrapolation { smaller, small: second, large: largest, size: size.into() };
+        return Some(extrapolation.figures(outside_seconds));
     }
     let neighbours = series.sizes().windows(2).find(|pair| size < pair[1].size)?;
-    Some(along_power(&neighbours[0], &neighbours[1], size))
+    Some(along_power(&neighbours[0], &neighbours[1], size, outside_seconds))
 }
 
 /// Follows the power of the size that passes through two measured sizes, between them or below them.
-fn along_power(small: &MeasuredSize, large: &MeasuredSize, size: u32) -> SizeFigures {
+fn along_power(small: &MeasuredSize, large: &MeasuredSize, size: u32, outside_seconds: f64) -> SizeFigures {
     let position = ln(f64::from(size) / f64::from(small.size)) / ln(f64::from(large.size) / f64::from(small.size));
     let at_size = |from: f64, to: f64| if from > 0.0 && to > 0.0 { from * pow(to / from, position) } else { from };
     let if_known = |from: Option<f64>, to: Option<f64>| Some(at_size(from?, to?));
@@ -53,7 +55,8 @@ fn along_power(small: &MeasuredSize, large: &MeasuredSize, size: u32) -> SizeFig
     let from = small.figures;
     let to = large.figures;
     SizeFigures {
-        seconds: at_size(from.seconds, to.seconds),
+        span_seconds: at_size(from.span_seconds, to.span_seconds),
+        outside_seconds,
         calls: at_size(from.calls, to.calls),
         input_tokens: if_known(from.input_tokens, to.input_tokens),
         output_tokens: if_known(from.output_tokens, to.output_tokens),
@@ -71,7 +74,7 @@ struct Extrapolation<'a> {
 }
 
 impl Extrapolation<'_> {
-    fn figures(&self) -> SizeFigures {
+    fn figures(&self, outside_seconds: f64) -> SizeFigures {
         let small = self.small.figures;
         let large = self.large.figures;
         let is_line = self.call_shape() == Some(CallShape::Line);
@@ -88,7 +91,8 @@ impl Extrapolation<'_> {
         let output_cost = self.large.output_cost;
         let cost = large.cost.zip(input_growth);
         SizeFigures {
-            seconds: self.seconds(call_growth),
+            span_seconds: self.span_seconds(call_growth),
+            outside_seconds,
             calls: large.calls * call_growth,
             input_tokens: large.input_tokens.zip(input_growth).map(|(tokens, growth)| tokens * growth),
             output_tokens: large.output_tokens.map(|tokens| tokens * call_growth),
@@ -116,8 +120,8 @@ impl Extrapolation<'_> {
         (to / large_size > FASTER_THAN_LINEAR * from / small_size).then_some(CallShape::Parabola)
     }
 
-    fn seconds(&self, call_growth: f64) -> f64 {
-        let seconds = self.large.figures.seconds;
+    fn span_seconds(&self, call_growth: f64) -> f64 {
+        let seconds = self.large.figures.span_seconds;
         if self.large.peak_concurrency() <= self.small.peak_concurrency() {
             // The agents take turns, so the time follows the calls.
             return seconds * call_growth;
@@ -126,7 +130,7 @@ impl Extrapolation<'_> {
         // Each doubling adds the same time, because the slowest of more agents is slower. The provider may have been
         // faster in one of the runs, so the smaller run is first brought to the speed of the larger one.
         let speed_ratio = self.large.mean_call_seconds() / self.small.mean_call_seconds();
-        let step = (seconds - self.small.figures.seconds * speed_ratio).max(0.0);
+        let step = (seconds - self.small.figures.span_seconds * speed_ratio).max(0.0);
         let large_size = f64::from(self.large.size);
         let by_doublings = seconds + step * ln(self.size / large_size) / ln(large_size / f64::from(self.small.size));
 

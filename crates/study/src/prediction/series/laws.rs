@@ -6,7 +6,7 @@
 use crate::engine::math::ln;
 use crate::experiment::measured_curves::scale_from_smallest_team;
 use crate::experiment::summary::law_test::{LawOutcome, LawTest};
-use crate::prediction::series::measured::{MeasuredSeries, MeasuredSize, WorkKind};
+use crate::prediction::series::measured::{MeasuredSeries, MeasuredSize, SizeFigures, WorkKind};
 use crate::scaling::shapes::power_law::PowerLaw;
 use crate::scaling::study::StudyOptions;
 use crate::scaling::{Fit, Interval, LAWS, MeasurementKind, Sample, Study};
@@ -14,6 +14,8 @@ use crate::scaling::{Fit, Interval, LAWS, MeasurementKind, Sample, Study};
 /// How far the time of one run is taken to be from its true mean, as a share. Rehearsals repeat much more closely.
 const RECORDED_NOISE: f64 = 0.05;
 const REHEARSED_NOISE: f64 = 0.02;
+/// The same for the time outside the calls, which depends on the machine.
+const OUTSIDE_NOISE: f64 = 0.1;
 /// The defaults of `brooks fit`.
 const SEED: u64 = 42;
 const RESAMPLES: u32 = 1000;
@@ -78,7 +80,8 @@ fn fit_laws(series: &MeasuredSeries) -> Option<Study> {
     let is_fixed = series.work() == WorkKind::Fixed;
     let mut rows = Vec::new();
     for size in series.sizes() {
-        let values = size.runs.iter().map(|run| if is_fixed { run.seconds } else { run.calls as f64 / run.seconds });
+        let values =
+            size.runs.iter().map(|run| if is_fixed { run.seconds() } else { run.calls as f64 / run.seconds() });
         rows.extend(values.map(|value| (f64::from(size.size), value)));
     }
 
@@ -94,7 +97,7 @@ fn fit_laws(series: &MeasuredSeries) -> Option<Study> {
 /// Returns the jobs per second of fixed work, and the calls per second of growing work.
 fn rate(series: &MeasuredSeries, size: &MeasuredSize) -> f64 {
     let work = if series.work() == WorkKind::Fixed { 1.0 } else { size.figures.calls };
-    work / size.figures.seconds
+    work / size.figures.seconds()
 }
 
 fn test_law(series: &MeasuredSeries, fit: &Fit) -> Option<LawTest> {
@@ -102,7 +105,9 @@ fn test_law(series: &MeasuredSeries, fit: &Fit) -> Option<LawTest> {
     LawTest::new(series.sizes().iter().map(|size| {
         let estimate = rate(series, size);
         let (fastest, slowest) = size.time_range();
-        let seen_noise = (slowest - fastest) / 2.0 / size.figures.seconds;
+        let seen_noise = (slowest - fastest) / 2.0 / size.figures.seconds();
+        let SizeFigures { span_seconds, outside_seconds, .. } = size.figures;
+        let noise = (noise * span_seconds + OUTSIDE_NOISE * outside_seconds) / size.figures.seconds();
         let half_width = estimate * noise.max(seen_noise) / (size.runs.len() as f64).sqrt();
         (size.size, Interval { estimate, half_width }, fit.throughput(size.size.into()))
     }))

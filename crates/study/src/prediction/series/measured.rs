@@ -4,7 +4,9 @@ use crate::engine::math::pow;
 use crate::problem::{Note, Problem, Problems, one_line};
 use crate::scenario::PriceFile;
 use crate::trace::Trace;
-use crate::trace::series::{Launch, ReplyCounts, RunTotals, RunsAtSize, Series};
+use crate::trace::series::{
+    Launch, ReplyCounts, RunTotals, RunsAtSize, Series, is_notable_outside, noise_outside_calls,
+};
 
 /// The work grows if the calls rise by at least this factor, which is the cube root of one doubling.
 const MIN_GROWTH: f64 = 1.26;
@@ -12,6 +14,9 @@ const MIN_GROWTH: f64 = 1.26;
 const MIN_GROWTH_EXPONENT: f64 = 1.0 / 3.0;
 /// Runs whose numbers of calls differ by less than this factor may have done the same work.
 const SIMILAR_CALLS: f64 = 1.25;
+/// The runs of a series follow each other on one machine, so their time outside the calls has only this share of the
+/// noise that a check allows.
+const SHARE_OF_NOISE: f64 = 0.5;
 /// The position of the output tokens in `Bill::parts`.
 const OUTPUT_PART: usize = 3;
 
@@ -26,7 +31,10 @@ pub enum WorkKind {
 /// The means of one size. Tokens and costs are `None` if a call lacks its tokens or its price.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct SizeFigures {
-    pub seconds: f64,
+    /// From the start of the first call to the end of the last.
+    pub span_seconds: f64,
+    /// Before the first call and after the last.
+    pub outside_seconds: f64,
     /// The successful calls.
     pub calls: f64,
     pub input_tokens: Option<f64>,
@@ -35,6 +43,11 @@ pub struct SizeFigures {
 }
 
 impl SizeFigures {
+    /// Returns the time of the whole run.
+    pub fn seconds(&self) -> f64 {
+        self.span_seconds + self.outside_seconds
+    }
+
     pub fn tokens(&self) -> Option<f64> {
         Some(self.input_tokens? + self.output_tokens?)
     }
@@ -65,7 +78,8 @@ impl MeasuredSize {
         // A bill leaves out the calls without tokens, so it would be too low.
         let cost: Option<f64> = input_tokens.and(output_tokens).and(costs.into_iter().sum());
         let figures = SizeFigures {
-            seconds: runs.iter().map(|run| run.seconds).sum::<f64>() / count,
+            span_seconds: runs.iter().map(|run| run.span_seconds).sum::<f64>() / count,
+            outside_seconds: runs.iter().map(|run| run.outside_seconds).sum::<f64>() / count,
             calls: runs.iter().map(|run| run.calls as f64).sum::<f64>() / count,
             input_tokens: input_tokens.map(|tokens| tokens as f64 / count),
             output_tokens: output_tokens.map(|tokens| tokens as f64 / count),
@@ -88,7 +102,7 @@ impl MeasuredSize {
 
     /// Returns the times of the fastest and of the slowest run.
     pub fn time_range(&self) -> (f64, f64) {
-        let times = self.runs.iter().map(|run| run.seconds);
+        let times = self.runs.iter().map(RunTotals::seconds);
         (times.clone().fold(f64::INFINITY, f64::min), times.fold(0.0, f64::max))
     }
 
@@ -141,6 +155,37 @@ impl MeasuredSeries {
     pub(super) fn two_largest(&self) -> Option<(&MeasuredSize, &MeasuredSize)> {
         let [.., second, largest] = &self.sizes[..] else { return None };
         Some((second, largest))
+    }
+
+    /// Returns the shortest and the longest time outside the calls. All sizes share the shortest.
+    pub fn outside_range(&self) -> (f64, f64) {
+        let times = self.sizes.iter().map(|size| size.figures.outside_seconds);
+        (times.clone().fold(f64::INFINITY, f64::min), times.fold(0.0, f64::max))
+    }
+
+    pub fn has_notable_time_outside_calls(&self) -> bool {
+        self.sizes.iter().any(|size| is_notable_outside(size.figures.outside_seconds, size.figures.span_seconds))
+    }
+
+    /// Returns the time by which sizes are compared: the span of the calls, and the time outside them that clearly
+    /// exceeds what all sizes share.
+    pub(super) fn compared_seconds(&self, figures: &SizeFigures) -> f64 {
+        let (shared, _) = self.outside_range();
+        figures.span_seconds + clear_rise(shared, figures.outside_seconds)
+    }
+
+    /// Estimates the time outside the calls at a size that was not measured. It follows a straight line between two
+    /// measured sizes, and beyond the largest only if it has clearly risen.
+    pub(super) fn estimate_outside_seconds(&self, size: u32) -> f64 {
+        let neighbours = self.sizes.windows(2).find(|pair| size < pair[1].size).map(|pair| (&pair[0], &pair[1]));
+        let Some((small, large)) = neighbours.or(self.two_largest()).filter(|(small, _)| small.size < size) else {
+            return self.smallest().figures.outside_seconds;
+        };
+
+        let from = small.figures.outside_seconds;
+        let to = large.figures.outside_seconds;
+        let rise = if size < large.size { to - from } else { clear_rise(from, to) };
+        to + rise * (f64::from(size) - f64::from(large.size)) / f64::from(large.size - small.size)
     }
 
     pub fn work(&self) -> WorkKind {
@@ -204,6 +249,11 @@ impl MeasuredSeries {
         let expected = "`brooks sweep FILE`, which shows the measured sizes and takes -n, or FILE#N for a single run";
         Err(Problems::one(Problem::new("series", &self.name, 0, "", message, expected)))
     }
+}
+
+/// Returns the rise in a time outside the calls, or zero if it may be noise.
+fn clear_rise(from: f64, to: f64) -> f64 {
+    if to - from > SHARE_OF_NOISE * noise_outside_calls(from) { to - from } else { 0.0 }
 }
 
 pub(super) fn have_similar_calls(calls: f64, other: f64) -> bool {

@@ -91,11 +91,12 @@ impl SortedRuns {
     /// Picks the most typical of several repeats, and stretches it to their mean time.
     fn add_repeats(&mut self, mut runs: Vec<Trace>) {
         let Some(position) = RunTotals::most_typical(&runs) else { return };
-        let times: Vec<f64> = runs.iter().map(|run| RunTotals::new(run).seconds).collect();
+        let times: Vec<f64> = runs.iter().map(|run| RunTotals::new(run).span_seconds).collect();
         let mut typical = runs.remove(position);
         if !runs.is_empty() {
             let mean = times.iter().sum::<f64>() / times.len() as f64;
             stretch(&mut typical, mean);
+            let mean = RunTotals::new(&typical).seconds();
             let text = format!(
                 "{} runs repeat one job, so run {} is used, scaled to their mean time of {}; pass FILE#N for one run",
                 times.len(),
@@ -120,6 +121,10 @@ fn describe_difference(runs: &[Trace]) -> Option<String> {
     let [first, others @ ..] = runs else { return None };
     if others.is_empty() {
         return None;
+    }
+    let mut endings = runs.iter().filter_map(|run| run.header.launch().ending);
+    if endings.next().is_some_and(|ending| endings.any(|other| other != ending)) {
+        return Some("the program did not end in the same way in all runs".to_owned());
     }
     let workers = workers_of(first);
     if let Some(other) = others.iter().map(workers_of).find(|other| *other != workers) {

@@ -12,7 +12,7 @@ use crate::problem::Problems;
 /// A size with failed attempts has lost calls if it made less than this share of the most successful calls.
 const MIN_SHARE_OF_CALLS: f64 = 0.95;
 
-/// Simulates the largest run as a pool, and returns its time in seconds with each of these numbers of workers.
+/// Simulates the largest run as a pool, and returns the span of its calls in seconds at each of these sizes.
 pub type PoolTimes<'a> = &'a dyn Fn(&[u32]) -> Result<Vec<Option<f64>>, Problems>;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -105,7 +105,7 @@ impl SeriesSweep {
         Ok(sweep)
     }
 
-    /// Chooses the smallest measured size that is nearly the fastest.
+    /// Chooses the smallest measured size that is nearly the fastest, apart from the time that all sizes share.
     fn advise(&mut self) {
         let series = &self.series;
         if series.work() == WorkKind::Grows || series.sizes().len() == 1 || series.may_repeat_recorded_team() {
@@ -115,18 +115,19 @@ impl SeriesSweep {
         let lossy_sizes = sizes_with_lost_calls(series);
         let candidates = self.rows.iter().enumerate();
         let mut candidates = candidates.filter(|(_, row)| row.measured.is_some() && !lossy_sizes.contains(&row.size));
-        let fastest = candidates.clone().min_by(|(_, a), (_, b)| a.figures.seconds.total_cmp(&b.figures.seconds));
+        let seconds = |row: &SeriesRow| series.compared_seconds(&row.figures);
+        let fastest = candidates.clone().min_by(|(_, a), (_, b)| seconds(a).total_cmp(&seconds(b)));
         let Some((fastest_index, fastest)) = fastest else { return };
 
-        let longest_time = fastest.figures.seconds * (1.0 + self.time_tolerance);
-        self.advised = candidates.find(|(_, row)| row.figures.seconds <= longest_time).map(|(index, _)| index);
+        let longest_time = seconds(fastest) * (1.0 + self.time_tolerance);
+        self.advised = candidates.find(|(_, row)| seconds(row) <= longest_time).map(|(index, _)| index);
         self.fastest = Some(fastest_index);
     }
 
     /// Returns how many times as fast as the smallest measured size a row is. Growing work has no speedup.
     pub fn speedup(&self, row: &SeriesRow) -> Option<f64> {
         let is_comparable = self.series.work() == WorkKind::Fixed && self.rows.len() > 1;
-        is_comparable.then(|| self.series.smallest().figures.seconds / row.figures.seconds)
+        is_comparable.then(|| self.series.smallest().figures.seconds() / row.figures.seconds())
     }
 
     /// Returns the shape of the calls that the estimates of larger sizes assume, if a third size would decide it.
@@ -159,17 +160,17 @@ fn predict_as_pool(
 
     let predictions = sizes.iter().map(|&size| {
         let anchor = nearest(series, size);
-        let scaled = anchor.figures.seconds * simulated(size)? / simulated(anchor.size)?;
-        let seconds = match series.sizes().windows(2).find(|pair| (pair[0].size..pair[1].size).contains(&size)) {
+        let scaled = anchor.figures.span_seconds * simulated(size)? / simulated(anchor.size)?;
+        let span_seconds = match series.sizes().windows(2).find(|pair| (pair[0].size..pair[1].size).contains(&size)) {
             Some([below, above]) => {
-                let times = [below.figures.seconds, above.figures.seconds];
+                let times = [below.figures.span_seconds, above.figures.span_seconds];
                 scaled.clamp(times[0].min(times[1]), times[0].max(times[1]))
             }
             // Workers beyond a cap would only wait.
-            _ if size > anchor.size && series.concurrency_cap().is_some() => anchor.figures.seconds,
+            _ if size > anchor.size && series.concurrency_cap().is_some() => anchor.figures.span_seconds,
             _ => scaled,
         };
-        Some(SizeFigures { seconds, ..anchor.figures })
+        Some(SizeFigures { span_seconds, outside_seconds: series.estimate_outside_seconds(size), ..anchor.figures })
     });
     Ok(predictions.collect())
 }

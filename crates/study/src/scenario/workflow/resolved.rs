@@ -96,6 +96,11 @@ impl ResolvedWorkflow {
         self.recording()?.pool.as_deref()
     }
 
+    /// Returns the seconds that a recorded program spends before its first call and after its last, at every size.
+    pub fn seconds_outside_calls(&self) -> f64 {
+        self.pool().map_or(0.0, |pool| pool.outside_calls().as_secs())
+    }
+
     /// Returns the workflow for this number of workers, or `None` if its graph is the same for any number.
     pub(in crate::scenario) fn for_workers(&self, workers: u32) -> Option<ResolvedWorkflow> {
         if !self.pool()?.depends_on_size() {

@@ -128,11 +128,15 @@ fn orderings(trace: &Trace) -> Option<RunOrderings> {
 
 /// Returns the run of a pool. Its task ids settle the order of its calls, so all orderings are the same.
 fn pool_orderings(trace: &Trace, pool: &WorkerPool, omits_refusals: bool) -> RunOrderings {
-    let run = if omits_refusals {
+    let mut run = if omits_refusals {
         Workflow::of_pool(trace, pool, &pool.stages_without_refusals())
     } else {
         Workflow::of_pool(trace, pool, &pool.stages)
     };
+    // No call runs in the program's start-up or after its last call, so it does not matter where that time passes.
+    run.tail += pool.outside_calls();
+    run.recorded += pool.outside_calls();
+
     let run = Arc::new(run);
     [Arc::clone(&run), Arc::clone(&run), run]
 }
@@ -246,6 +250,15 @@ impl RecordedRuns {
         }
         let sharing = self.sharing.for_servers(&self.runs.iter().chain(&self.failed_runs).collect::<Vec<_>>(), servers);
         Arc::new(RecordedRuns { sharing, ..Arc::unwrap_or_clone(self) })
+    }
+
+    /// Returns the runs without the time before the first call and after the last, or `None` if they have no such time.
+    pub(in crate::scenario) fn without_time_outside_calls(&self) -> Option<RecordedRuns> {
+        let pool = self.pool.as_deref().filter(|pool| pool.time_outside_calls().is_some())?;
+        let pool = pool.clone().without_time_outside_calls();
+        let run = pool_orderings(&self.traces[0], &pool, self.omits_refusals);
+        let sharing = self.sharing.for_servers(&[&run], self.sharing.servers.clone());
+        Some(RecordedRuns { runs: vec![run], sharing, pool: Some(Arc::new(pool)), ..self.clone() })
     }
 
     /// Returns the logged rate of a pool whose calls slowed down, unless a fitted server explains that.

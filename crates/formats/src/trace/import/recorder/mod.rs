@@ -33,11 +33,27 @@ pub(super) fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Tra
 }
 
 fn read_file(file: &SourceFile, context: &mut ImportContext) -> Vec<Trace> {
+    let earlier_problems = context.problem_count();
     let Some(attempts) = read_attempts(file, context) else { return Vec::new() };
     warn_of_missing_tokens(&file.path, &attempts, context);
 
     let runs = runs::split(&naming::stem(&file.path), attempts);
+    // An invalid row is missing from its run too, but has been reported already.
+    if context.problem_count() == earlier_problems {
+        refuse_lost_rows(&file.path, &runs, context);
+    }
     runs.into_iter().map(|run| to_trace(&file.path, run, context)).collect()
+}
+
+/// A run that has lost rows would look faster and cheaper than it was.
+fn refuse_lost_rows(path: &str, runs: &[Run], context: &mut ImportContext) {
+    for run in runs {
+        let Some(written) = run.rows_before_loss() else { continue };
+        let found = run.attempts.len();
+        let message = format!("the file is incomplete: it has {found} of the {written} rows of the run {}", run.name);
+        let expected = "the whole recording. To read only these rows, remove the keys run_rows and run_s from them";
+        context.bad(path, 0, "", message, expected);
+    }
 }
 
 fn to_trace(path: &str, run: Run, context: &mut ImportContext) -> Trace {

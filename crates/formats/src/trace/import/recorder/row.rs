@@ -9,11 +9,12 @@ use crate::trace::import::naming;
 use crate::trace::model::Usage;
 use crate::trace::pool::LimitUnit;
 use crate::trace::recorder::MAX_SIZE;
+use crate::trace::series::ProgramEnding;
 
 /// The newest version of the format that this release reads.
 pub(super) const VERSION: u64 = 1;
 /// The keys of that version, apart from those of the limits.
-const KEYS: [&str; 27] = [
+const KEYS: [&str; 30] = [
     "recorder",
     "start",
     "duration_s",
@@ -38,6 +39,9 @@ const KEYS: [&str; 27] = [
     "retry_after_s",
     "run",
     "run_s",
+    "run_rows",
+    "exit_code",
+    "interrupted",
     "size",
     "rehearsed",
     "recorded_peak",
@@ -68,6 +72,9 @@ pub(super) struct Attempt {
     /// When the recorded command started. This tells the runs of a file apart.
     pub(super) run_start: Option<Time>,
     pub(super) run_duration: Option<Time>,
+    /// The number of rows that were written for the run.
+    pub(super) run_rows: Option<u32>,
+    pub(super) ending: Option<ProgramEnding>,
     pub(super) size: Option<u32>,
     pub(super) rehearsed: Option<ReplyChoice>,
     pub(super) recorded_peak: Option<u32>,
@@ -114,6 +121,8 @@ impl Attempt {
             limits.extend(amount.filter(|amount| *amount > 0).map(|amount| (unit, amount)));
         }
 
+        let exit_code = optional(row, "exit_code", "a whole number", as_exit_code)?;
+        let is_interrupted = optional(row, "interrupted", "true or false", as_flag)?.unwrap_or(false);
         let requested_model = text(row, "model")?;
         Ok(Attempt {
             start,
@@ -139,6 +148,8 @@ impl Attempt {
             limits,
             run_start: optional(row, "run", "seconds since 1970", as_time)?,
             run_duration: optional(row, "run_s", "seconds, zero or more", as_time)?,
+            run_rows: count(row, "run_rows")?,
+            ending: exit_code.map(|code| ProgramEnding::new(code, is_interrupted)),
             size: optional(row, "size", "a whole number from 1 to 1,000,000", as_size)?,
             rehearsed: optional(row, "rehearsed", "exact, similar or borrowed", as_reply_choice)?,
             recorded_peak: count(row, "recorded_peak")?,
@@ -227,6 +238,16 @@ fn as_size(value: &Value) -> Option<u32> {
         .as_f64()
         .filter(|size| (1.0..=f64::from(MAX_SIZE)).contains(size) && size.fract() == 0.0)
         .map(|size| size as u32)
+}
+
+/// Windows has negative exit codes.
+fn as_exit_code(value: &Value) -> Option<i32> {
+    value.as_f64().filter(|code| code.fract() == 0.0).map(|code| code as i32)
+}
+
+/// Accepts `1.0` too, which pandas writes for a column with gaps.
+fn as_flag(value: &Value) -> Option<bool> {
+    value.as_bool().or_else(|| as_whole(value).map(|number| number > 0))
 }
 
 fn as_reply_choice(value: &Value) -> Option<ReplyChoice> {

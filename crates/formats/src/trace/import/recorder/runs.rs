@@ -51,6 +51,12 @@ impl Run {
         is_copy && first.thread == attempt.thread && attempt.run_start.is_some()
     }
 
+    /// Returns the number of rows that were written for this run, if the file has fewer.
+    pub(super) fn rows_before_loss(&self) -> Option<usize> {
+        let written = self.attempts.iter().find_map(|attempt| attempt.run_rows)? as usize;
+        (self.attempts.len() < written).then_some(written)
+    }
+
     pub(super) fn launch(&self) -> Launch {
         let mut rehearsed: Option<ReplyCounts> = None;
         for choice in self.attempts.iter().filter_map(|attempt| attempt.rehearsed) {
@@ -67,6 +73,7 @@ impl Run {
             size: first.size,
             before_calls_us: first.run_start.map(|start| first.start.as_us().saturating_sub(start.as_us())),
             duration_us: self.attempts.iter().find_map(|attempt| attempt.run_duration).map(Time::as_us),
+            ending: first.ending,
             rehearsed,
             recorded_peak: first.recorded_peak,
             starts_with_new_request: matches!(first.rehearsed, Some(ReplyChoice::Similar | ReplyChoice::Borrowed)),

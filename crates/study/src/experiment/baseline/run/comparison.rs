@@ -5,10 +5,13 @@ use crate::engine::math;
 use crate::experiment::baseline::outcome::{COMPLETED, CheckVerdict, Overall};
 use crate::experiment::baseline::timings::TimingTolerances;
 use crate::team::model_name;
+use crate::trace::series::ProgramEnding;
 
 /// A metric of a run. Calls, cost, tokens and time are per task, except in a rehearsal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RunMetricKind {
+    /// The exit code of the program.
+    Ending,
     Completed,
     Calls,
     Concurrency,
@@ -17,10 +20,12 @@ pub enum RunMetricKind {
     OutputTokens,
     Time,
     CallTime,
+    /// The time of a run before its first call and after its last.
+    OutsideCalls,
 }
 
 impl RunMetricKind {
-    /// All metrics. A change in one can cause changes in later ones, so a report names the first.
+    /// All metrics of the tasks. A change in one can cause changes in later ones, so a report names the first.
     pub const ALL: [RunMetricKind; 8] = [
         RunMetricKind::Completed,
         RunMetricKind::Calls,
@@ -35,6 +40,7 @@ impl RunMetricKind {
     /// Returns the name in files and in `--tolerance`.
     pub fn key(self) -> &'static str {
         match self {
+            RunMetricKind::Ending => "exit_code",
             RunMetricKind::Completed => COMPLETED,
             RunMetricKind::Calls => "llm_calls",
             RunMetricKind::Concurrency => TimingTolerances::SPEEDUP,
@@ -43,6 +49,7 @@ impl RunMetricKind {
             RunMetricKind::OutputTokens => "output_tokens",
             RunMetricKind::Time => TimingTolerances::TIME,
             RunMetricKind::CallTime => "call_s",
+            RunMetricKind::OutsideCalls => "outside_calls_s",
         }
     }
 }
@@ -60,9 +67,13 @@ pub enum CostBasis {
 /// Why a metric or a run is inconclusive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum RunDoubt {
+    /// The program did not succeed, and the baseline does not say whether its own run did.
+    UnknownEnding,
     /// Only one of the logs has task ids.
     OtherIds,
     OtherSize,
+    /// The new log lacks tasks, and nothing shows that it is complete.
+    LostTasks,
     /// The new log has no token counts.
     LostTokens,
     /// The share of calls without token counts has changed.
@@ -99,7 +110,7 @@ impl RunMetric {
     }
 
     pub fn known_change(&self) -> Option<f64> {
-        (self.is_known == [true; 2]).then_some(self.change)
+        (self.is_known == [true; 2] && self.figure != RunMetricKind::Ending).then_some(self.change)
     }
 }
 
@@ -117,28 +128,31 @@ impl ModelChange {
         if before.models.is_empty() || now.models.is_empty() {
             return None;
         }
-        let mut has_unknown_cost = false;
-        let [removed, added] = [(before, now), (now, before)].map(|(run, other)| {
-            let mut names = Vec::new();
-            for (model, is_billed) in &run.models {
-                if !other.models.keys().any(|name| model_name::undated(name) == model_name::undated(model)) {
-                    has_unknown_cost |= !is_billed;
-                    names.push(model.clone());
-                }
-            }
-            names
-        });
+        let removed = models_only_in(before, now);
+        let added = models_only_in(now, before);
+        let has_unknown_cost =
+            removed.iter().any(|model| !before.models[model]) || added.iter().any(|model| !now.models[model]);
         has_unknown_cost.then_some(ModelChange { removed, added })
     }
+}
+
+/// Returns the models of a run that the other run does not use.
+pub(super) fn models_only_in(run: &RunRecord, other: &RunRecord) -> Vec<String> {
+    let is_shared =
+        |model: &str| other.models.keys().any(|name| model_name::undated(name) == model_name::undated(model));
+    run.models.keys().filter(|model| !is_shared(model)).cloned().collect()
 }
 
 /// The comparison of two runs.
 #[derive(Clone, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct RunComparison {
-    /// In the order of [`RunMetricKind::ALL`], without the metrics that the baseline lacks, except for the
-    /// cost after a `model_change`.
+    /// In the order of [`RunMetricKind`], without the metrics that the baseline lacks, except for the cost after a
+    /// `model_change`. The ending is present only if it does not pass.
     pub metrics: Vec<RunMetric>,
+    pub endings: [Option<ProgramEnding>; 2],
+    /// True if only the new log has the time outside its calls.
+    pub lacks_earlier_outside_time: bool,
     /// The tasks of one run. Like `failed` and `refusals`, this is a mean if a size of a series was repeated.
     pub tasks: [usize; 2],
     /// The number of tasks that are in both runs.

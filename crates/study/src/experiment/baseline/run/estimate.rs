@@ -2,6 +2,7 @@
 
 use std::cmp::Ordering;
 
+use super::pairing;
 use super::record::{RunRecord, TaskRecord};
 use crate::engine::math;
 use crate::experiment::baseline::requests::{Shift, have_scatter, scatter_exceeds};
@@ -25,15 +26,19 @@ pub(super) struct PairedTasks<'a> {
 
 impl<'a> PairedTasks<'a> {
     pub(super) fn new(runs: [&'a RunRecord; 2]) -> PairedTasks<'a> {
-        let times = times_of_same_replies(runs);
+        let tasks = runs.map(RunRecord::tasks_by_tokens);
+        let times = times_of_same_replies(&tasks);
         let is_mock = times.as_ref().is_some_and(|times| !have_scatter(times));
         let has_jitter = times.is_some_and(|times| scatter_exceeds(&times, JITTER));
-        let [mut before, mut now] = runs.map(|run| run.tasks.iter().peekable());
+
+        // The replies of a mock identify even the calls without an id.
+        let by_inputs = if is_mock { None } else { pairing::by_inputs(runs) };
+        let is_in_paired_order = is_mock || by_inputs.is_some();
+        let [mut before, mut now] = by_inputs.unwrap_or(tasks).map(|tasks| tasks.into_iter().peekable());
         let mut pairs = Vec::new();
         while let (Some(old), Some(new)) = (before.peek(), now.peek()) {
             pairs.push(match old.id.cmp(&new.id) {
-                // The replies of a mock identify even the calls without an id.
-                Ordering::Equal if old.id.is_some() || is_mock => [before.next(), now.next()],
+                Ordering::Equal if old.id.is_some() || is_in_paired_order => [before.next(), now.next()],
                 Ordering::Equal | Ordering::Less => [before.next(), None],
                 Ordering::Greater => [None, now.next()],
             });
@@ -99,14 +104,14 @@ impl<'a> PairedTasks<'a> {
 }
 
 /// Returns the seconds of each task in both runs, if all got the same replies.
-fn times_of_same_replies([before, now]: [&RunRecord; 2]) -> Option<Vec<[f64; 2]>> {
-    if !before.tasks.iter().map(replies).eq(now.tasks.iter().map(replies)) {
+fn times_of_same_replies([before, now]: &[Vec<&TaskRecord>; 2]) -> Option<Vec<[f64; 2]>> {
+    if !before.iter().copied().map(replies).eq(now.iter().copied().map(replies)) {
         return None;
     }
-    let pairs = before.tasks.iter().zip(&now.tasks);
-    let lacks_counts = before.tasks.iter().all(|task| task.output_tokens == 0);
+    let pairs = before.iter().zip(now);
+    let lacks_counts = before.iter().all(|task| task.output_tokens == 0);
     let has_other_times = pairs.clone().any(|(old, new)| old.work_us != new.work_us);
-    if lacks_counts && has_other_times && before.tasks.len() < FEWEST_TASKS_TO_SHOW_MOCK {
+    if lacks_counts && has_other_times && before.len() < FEWEST_TASKS_TO_SHOW_MOCK {
         return None;
     }
     Some(pairs.map(|(old, new)| [old, new].map(|task| task.work_us as f64 / 1e6)).collect())

@@ -1,12 +1,14 @@
 //! Gives a verdict on each metric of two runs. Arrays of two values are `[before, now]`.
 
-use super::comparison::{CostBasis, ModelChange, RunComparison, RunDoubt, RunMetric, RunMetricKind};
+use super::comparison::{CostBasis, ModelChange, RunComparison, RunDoubt, RunMetric, RunMetricKind, models_only_in};
 use super::estimate::{Amount, PairedTasks};
 use super::record::{NANODOLLARS_PER_DOLLAR, RunRecord};
+use super::{outside_calls, quotes};
 use crate::engine::math;
 use crate::experiment::baseline::outcome::{CheckVerdict, DEFAULT_TOLERANCE, FAILING_SLOWDOWN};
 use crate::experiment::baseline::requests::{Shift, Tolerances, shift_of_share};
 use crate::experiment::baseline::timings::TimingTolerances;
+use crate::trace::series::ProgramEnding;
 
 /// The one-sided levels of a clear loss, a clear gain and a suspected loss. With these, under 1 % of the harmless pairs
 /// of tests/accuracy/reruns fail.
@@ -39,7 +41,13 @@ impl RunComparison {
         let is_rehearsal = false;
         let comparison = RunComparison::between(runs, tolerances, is_rehearsal);
         // A simulation has no cost if any call lacks a price, so it would miss a rise in the other calls.
-        let needs_comparison = comparison.omits_unpriced_calls || comparison.model_change.is_some();
+        let misses_cost = comparison.omits_unpriced_calls || comparison.model_change.is_some();
+        // It also knows nothing but the calls.
+        let has_longer_outside_time = comparison
+            .metric(RunMetricKind::OutsideCalls)
+            .is_some_and(|time| time.verdict == Some(CheckVerdict::Worse));
+        let needs_comparison =
+            misses_cost || has_longer_outside_time || comparison.metric(RunMetricKind::Ending).is_some();
         (!before.has_same_tasks(now) || needs_comparison).then_some(comparison)
     }
 
@@ -57,6 +65,8 @@ impl RunComparison {
 
         let facts = RunComparison {
             metrics: Vec::new(),
+            endings: runs.map(|run| run.ending),
+            lacks_earlier_outside_time: before.outside_us.is_none() && now.outside_us.is_some(),
             tasks,
             partners: pairs.partners(),
             failed: runs.map(|run| run.failed_tasks().div_ceil(run.runs)),
@@ -109,7 +119,10 @@ struct Judge<'a> {
 impl Judge<'_> {
     fn finish(mut self) -> RunComparison {
         self.prefer_risen_cost_to_tokens();
-        self.comparison.metrics = RunMetricKind::ALL.into_iter().filter_map(|kind| self.compare(kind)).collect();
+        let mut metrics = Vec::from_iter(outside_calls::compare_endings(self.runs));
+        metrics.extend(RunMetricKind::ALL.into_iter().filter_map(|kind| self.compare(kind)));
+        metrics.extend(outside_calls::compare_times(self.runs, self.tolerances));
+        self.comparison.metrics = metrics;
         self.comparison
     }
 
@@ -215,9 +228,22 @@ impl Judge<'_> {
             RunMetricKind::Completed | RunMetricKind::Calls | RunMetricKind::Cost => Some(DEFAULT_TOLERANCE),
             RunMetricKind::Time if is_rehearsal => Some(RunComparison::REHEARSAL_TOLERANCE),
             RunMetricKind::Time => is_mock.then_some(DEFAULT_TOLERANCE),
-            RunMetricKind::InputTokens | RunMetricKind::OutputTokens | RunMetricKind::CallTime => None,
+            RunMetricKind::InputTokens => self.default_tolerance_of_input(),
+            _ => None,
         };
         self.tolerances.user_tolerance(kind.key()).or(default)
+    }
+
+    /// The input hardly varies by chance, so it shows a rise that the noise of the replies hides in the cost. It has
+    /// the tolerance of the cost. A rehearsal has no such noise, and another model counts its tokens differently.
+    fn default_tolerance_of_input(&self) -> Option<f64> {
+        let [before, now] = self.runs;
+        let has_other_model = !before.models.is_empty() && !models_only_in(now, before).is_empty();
+        if self.comparison.is_rehearsal || has_other_model {
+            return None;
+        }
+        let of_cost = self.tolerance(RunMetricKind::Cost)?;
+        Some(if self.comparison.is_mock { of_cost } else { of_cost + quotes::explained_share(self.runs) })
     }
 
     /// Returns the values of a metric, and the shift of the share or of the logarithm.
@@ -242,6 +268,7 @@ impl Judge<'_> {
             RunMetricKind::OutputTokens => (|task| task.output_tokens, 1.0),
             RunMetricKind::Time => (|task| task.clock_us, SECONDS_PER_MICROSECOND),
             RunMetricKind::CallTime => (|task| task.work_us, SECONDS_PER_MICROSECOND),
+            RunMetricKind::Ending | RunMetricKind::OutsideCalls => unreachable!("these are not metrics of the tasks"),
         };
 
         let (values, shift) = match kind {
@@ -264,7 +291,8 @@ impl Judge<'_> {
         let limit = limit + ROUNDING;
         let is_mock = self.comparison.is_mock;
         let is_small = self.fewer_tasks() < RunRecord::FEWEST_TASKS && !is_mock;
-        let p = if is_small && self.is_beyond_chance(loss) {
+        // The input of a conversation grows with the square of its length, so chance can explain a large factor.
+        let p = if is_small && kind != RunMetricKind::InputTokens && self.is_beyond_chance(loss) {
             0.0
         } else if self.shows_noise() || is_mock {
             shift.p() / 2.0
@@ -286,6 +314,8 @@ impl Judge<'_> {
             kind == RunMetricKind::Concurrency && self.shows_noise() && self.is_much_longer_with_same_calls();
         if is_loss && (p < WORSE_P || is_evident) {
             Ok(CheckVerdict::Worse)
+        } else if self.may_have_lost_tasks() {
+            Err(RunDoubt::LostTasks)
         } else if has_other_counts {
             Err(RunDoubt::OtherCounts)
         } else if kind == RunMetricKind::Cost && self.comparison.model_change.is_some() {
@@ -318,6 +348,17 @@ impl Judge<'_> {
         let is_regrouped = has_ids && counts_all_calls;
         let depends_on_size = is_regrouped || matches!(kind, RunMetricKind::Concurrency | RunMetricKind::Time);
         if depends_on_size && are_other_sizes(tasks) { Err(RunDoubt::OtherSize) } else { Ok(()) }
+    }
+
+    /// Returns true if the new log may be a run that crashed, or a file that lost its last rows. It then has fewer
+    /// tasks and calls, no new id, and no record of a successful end.
+    fn may_have_lost_tasks(&self) -> bool {
+        let RunComparison { tasks: [tasks_before, tasks_now], has_ids, partners, is_rehearsal, .. } = self.comparison;
+        let now = self.runs[1];
+        let [calls_before, calls_now] = self.runs.map(|run| run.per_run(|task| task.calls));
+        let has_new_ids = !now.numbered && partners < now.task_count();
+        let may_be_cut = !is_rehearsal && now.ending != Some(ProgramEnding::SUCCESS);
+        has_ids == [true; 2] && tasks_now < tasks_before && calls_now < calls_before && !has_new_ids && may_be_cut
     }
 
     /// Returns true if a change, given as a logarithm, is clear even though too few tasks show the noise. That takes a

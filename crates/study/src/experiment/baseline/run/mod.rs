@@ -8,14 +8,20 @@
 //! | decide whether a log without ids is one run | `bare_log` |
 //! | read a table as that of the baseline was read | `table_settings` |
 //! | sum up the calls of each task | `tally`, into the types of `record` |
+//! | count the input that repeats the replies of other tasks | `quotes` |
+//! | pair the tasks that have no ids | `pairing` |
 //! | estimate the change in each metric, and its noise | `estimate` |
 //! | give each metric a verdict | `judge`, into the types of `comparison` |
+//! | judge how a program ended, and its time before and after the calls | `outside_calls` |
 //! | do so for each size of a series | `series_record`, `series` |
 
 mod bare_log;
 mod comparison;
 mod estimate;
 mod judge;
+mod outside_calls;
+mod pairing;
+mod quotes;
 mod record;
 mod series;
 mod series_record;

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::table_settings::TableSettings;
 use crate::engine::OrderBy;
+use crate::trace::series::ProgramEnding;
 
 pub(super) const NANODOLLARS_PER_DOLLAR: f64 = 1e9;
 
@@ -34,7 +35,16 @@ pub struct RunRecord {
     pub(in crate::experiment::baseline) models: BTreeMap<String, bool>,
     /// All refusals, including those without a task id.
     pub(in crate::experiment::baseline) refusals: u64,
-    /// Sorted by id. Tasks without an id come first, sorted by their tokens.
+    /// How the program ended, if the log says so.
+    #[serde(default)]
+    pub ending: Option<ProgramEnding>,
+    /// The time before the first call and after the last, if the log has it.
+    #[serde(default)]
+    pub(in crate::experiment::baseline) outside_us: Option<u64>,
+    /// The input tokens that repeat the replies of other tasks, if they were counted.
+    #[serde(default)]
+    pub(in crate::experiment::baseline) quoted_tokens: Option<u64>,
+    /// Sorted by id. Tasks without an id come first, in the order of the log.
     pub(in crate::experiment::baseline) tasks: Vec<TaskRecord>,
     /// The number of runs that the tasks come from. A baseline stores each run separately.
     #[serde(skip, default = "single_run")]
@@ -167,7 +177,27 @@ impl RunRecord {
 
     /// Returns true if both runs have the same tasks. Costs are ignored, because they also depend on the prices.
     pub fn has_same_tasks(&self, other: &RunRecord) -> bool {
-        self.tasks.iter().map(without_cost).eq(other.tasks.iter().map(without_cost))
+        let [own, others] = [self, other].map(|run| run.tasks_by_tokens().into_iter().map(without_cost));
+        own.eq(others)
+    }
+
+    /// Returns true if `now` has the same tasks and costs, and agrees with all other facts that this record holds.
+    pub(super) fn is_repeated_by(&self, now: &RunRecord) -> bool {
+        let held = RunRecord {
+            ending: self.ending.and(now.ending),
+            outside_us: self.outside_us.and(now.outside_us),
+            quoted_tokens: self.quoted_tokens.and(now.quoted_tokens),
+            tasks: self.tasks.clone(),
+            ..now.clone()
+        };
+        *self == held && self.tasks_by_tokens() == now.tasks_by_tokens()
+    }
+
+    /// Returns the tasks in an order that does not depend on when they ran.
+    pub(super) fn tasks_by_tokens(&self) -> Vec<&TaskRecord> {
+        let mut tasks: Vec<&TaskRecord> = self.tasks.iter().collect();
+        tasks.order_by_key(|task| (task.id, task.output_tokens, task.input_tokens));
+        tasks
     }
 
     pub(super) fn sum(&self, amount: fn(&TaskRecord) -> u64) -> f64 {
@@ -179,7 +209,7 @@ impl RunRecord {
     }
 
     pub(super) fn sort_tasks(&mut self) {
-        self.tasks.order_by_key(|task| (task.id, task.output_tokens, task.input_tokens));
+        self.tasks.order_by_key(|task| task.id);
     }
 
     /// Returns the cost of a run in dollars, unless a call lacks a price or a token count.

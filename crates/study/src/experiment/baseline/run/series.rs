@@ -59,7 +59,7 @@ impl SeriesComparison {
                 seconds: runs.map(RunRecord::seconds),
                 calls: runs.map(|run| run.per_run(|task| task.calls)),
                 cost: runs.map(RunRecord::complete_cost),
-                is_identical: old == new,
+                is_identical: old.is_repeated_by(new),
                 run: RunComparison::between(runs, &with_defaults([old, new], tolerances), is_rehearsal),
             });
         }

@@ -65,13 +65,21 @@ impl SizeRecord {
         self.runs.iter().map(RunRecord::task_count).sum()
     }
 
-    /// Returns one record with the tasks of all runs.
+    pub(super) fn is_repeated_by(&self, now: &SizeRecord) -> bool {
+        self.borrowed == now.borrowed
+            && self.runs.len() == now.runs.len()
+            && self.runs.iter().zip(&now.runs).all(|(old, new)| old.is_repeated_by(new))
+    }
+
+    /// Returns one record with the tasks and the sums of all runs.
     pub(super) fn joined(&self) -> RunRecord {
         let mut joined = self.runs[0].clone();
         for run in &self.runs[1..] {
             joined.priced &= run.priced;
             joined.unpriced_tokens = joined.unpriced_tokens.saturating_add(run.unpriced_tokens);
-            joined.uncounted_calls = joined.uncounted_calls.zip(run.uncounted_calls).map(|(a, b)| a.saturating_add(b));
+            joined.uncounted_calls = sum_if_known(joined.uncounted_calls, run.uncounted_calls);
+            joined.outside_us = sum_if_known(joined.outside_us, run.outside_us);
+            joined.quoted_tokens = sum_if_known(joined.quoted_tokens, run.quoted_tokens);
             for (model, is_billed) in &run.models {
                 *joined.models.entry(model.clone()).or_default() |= is_billed;
             }
@@ -82,4 +90,8 @@ impl SizeRecord {
         joined.sort_tasks();
         joined
     }
+}
+
+fn sum_if_known(one: Option<u64>, other: Option<u64>) -> Option<u64> {
+    Some(one?.saturating_add(other?))
 }

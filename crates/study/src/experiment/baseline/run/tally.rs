@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::quotes::quoted_tokens;
 use super::record::{NANODOLLARS_PER_DOLLAR, RunRecord, TaskRecord};
 use crate::engine::{Digest, Time};
 use crate::experiment::baseline::requests::PriceOf;
@@ -49,9 +50,17 @@ impl RunRecord {
             uncounted_calls: Some(uncounted_calls),
             models: models.into_iter().map(|(model, is_billed)| (model.to_owned(), is_billed)).collect(),
             refusals,
+            ending: None,
+            outside_us: None,
+            quoted_tokens: Some(0),
             tasks,
             runs: 1,
         };
+        if let [trace] = traces {
+            run.ending = trace.header.launch().ending;
+            run.outside_us = trace.time_outside_calls().map(|[before, after]| (before + after).as_us());
+            run.quoted_tokens = Some(quoted_tokens(trace));
+        }
         run.sort_tasks();
         run.is_valid().then_some(run)
     }

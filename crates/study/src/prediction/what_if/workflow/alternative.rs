@@ -28,8 +28,8 @@ impl AlternativeAnswer {
             return None;
         }
         if let Some(pool) = &runs.pool {
-            let as_recorded =
-                AlternativeAnswer { doubt: None, workers: pool.workers as u32, seconds: pool.duration.as_secs() };
+            let seconds = (pool.duration + pool.outside_calls()).as_secs();
+            let as_recorded = AlternativeAnswer { doubt: None, workers: pool.workers as u32, seconds };
             return pool.is_assumed.then_some(as_recorded);
         }
 

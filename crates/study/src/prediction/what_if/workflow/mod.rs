@@ -59,12 +59,14 @@ use crate::experiment::causes::Diagnosis;
 use crate::experiment::replication::runner;
 use crate::experiment::result::is_agents;
 use crate::experiment::{PointResult, Sweep, SweepResult};
+use crate::prediction::what_if::Reproduction;
 use crate::problem::Problems;
 use crate::scaling::proportion::MAJORITY;
 use crate::scenario::{Baseline, Node, RecordedRuns, ResolvedWorkflow, ScenarioFile, StepTotals, TEAM_SIZE};
 use crate::trace::BillCheck;
 use crate::trace::ledger::Ledger;
 use crate::trace::pool::{FittedLimit, WorkerPool};
+use crate::trace::series::ProgramEnding;
 use crate::trace::workflow::Workflow;
 use std::sync::Arc;
 
@@ -357,13 +359,27 @@ impl WorkflowSweep {
 
     /// Returns true if the simulation misses the recorded time at the recorded concurrency.
     pub fn is_unreliable(&self) -> bool {
-        self.recorded.as_ref().is_some_and(|recorded| recorded.reproduction.misses())
+        self.reproduction_of_calls().is_some_and(|reproduction| reproduction.misses())
+    }
+
+    /// Compares the recording with its simulation, without the time outside the calls, which is copied and never wrong.
+    fn reproduction_of_calls(&self) -> Option<Reproduction> {
+        let whole = &self.recorded.as_ref()?.reproduction;
+        let outside = self.workflow.seconds_outside_calls();
+        let (recorded, simulated) = whole.seconds;
+        Some(Reproduction { seconds: (recorded - outside, simulated - outside), ..*whole })
+    }
+
+    /// Returns how a recorded program ended, unless it succeeded.
+    pub fn unfinished_ending(&self) -> Option<ProgramEnding> {
+        let traces = self.workflow.recording()?.traces.iter();
+        traces.filter_map(|trace| trace.header.launch().ending).find(|ending| *ending != ProgramEnding::SUCCESS)
     }
 
     /// Returns true if people get no advice, because the simulation misses the recorded time. The limit for a pool is
     /// stricter than that of [`Self::is_unreliable`], which also removes the advice from the released data formats.
     pub fn is_unreproduced(&self) -> bool {
-        let Some((recorded, simulated)) = self.recorded.as_ref().map(|recorded| recorded.reproduction.seconds) else {
+        let Some((recorded, simulated)) = self.reproduction_of_calls().map(|reproduction| reproduction.seconds) else {
             return false;
         };
         self.is_unreliable() || (self.pool().is_some() && (simulated - recorded).abs() > MAX_POOL_ERROR * recorded)
@@ -430,12 +446,14 @@ fn choose_rows(question: Question<'_>, result: &SweepResult, rows: &[WorkflowRow
     let recorded_concurrency = question.file.recording().map_or(1, |runs| runs.width());
     let largest_advised = if hidden_limit(question).is_some() { recorded_concurrency } else { u32::MAX };
 
+    let shared_seconds = question.file.seconds_outside_calls();
+
     let mut curves = Vec::new();
     let mut best = Vec::new();
     for curve in result.curves() {
         let indices: Vec<usize> = curve.rows.into_iter().filter_map(|row| index_of(result, row)).collect();
         let allowed = indices.iter().skip(1).take_while(|&&row| result.rows[row].agents <= largest_advised).count() + 1;
-        let best_of_curve = best_row(&indices[..allowed.min(indices.len())], rows, |row| {
+        let best_of_curve = best_row(&indices[..allowed.min(indices.len())], rows, shared_seconds, |row| {
             result.rows[row].agents >= recorded_concurrency
         });
         let advised =
@@ -494,14 +512,22 @@ pub fn is_same(one: f64, other: f64) -> bool {
 /// - It is nearly as fast as the fastest candidate.
 /// - It is no slower than the candidate that stands for the recording. That is the first candidate for which
 ///   `reaches_recorded` holds, or else the last candidate.
-fn best_row(curve: &[usize], rows: &[WorkflowRow], reaches_recorded: impl Fn(usize) -> bool) -> Option<usize> {
+///
+/// The `shared_seconds` are part of every row's time, and do not count.
+fn best_row(
+    curve: &[usize],
+    rows: &[WorkflowRow],
+    shared_seconds: f64,
+    reaches_recorded: impl Fn(usize) -> bool,
+) -> Option<usize> {
     let candidates = most_reliable_rows(curve, rows)?;
     let recorded_row = *candidates.iter().find(|&&row| reaches_recorded(row)).or(candidates.last())?;
 
     // The 95th percentile can belong to a path without parallel steps, so without load the mean time must be fast
     // enough too.
-    let by_judged_time = first_fast_enough(&candidates, rows, recorded_row, |row| row.seconds);
-    let by_mean = first_fast_enough(&candidates, rows, recorded_row, mean_without_load);
+    let by_judged_time = first_fast_enough(&candidates, rows, recorded_row, |row| Some(row.seconds? - shared_seconds));
+    let by_mean =
+        first_fast_enough(&candidates, rows, recorded_row, |row| Some(mean_without_load(row)? - shared_seconds));
 
     // The later position is the higher concurrency, and `None` is less than any position.
     let position = by_judged_time.max(by_mean)?;
@@ -528,7 +554,7 @@ fn first_fast_enough(
     candidates: &[usize],
     rows: &[WorkflowRow],
     recorded_row: usize,
-    time: fn(&WorkflowRow) -> Option<f64>,
+    time: impl Fn(&WorkflowRow) -> Option<f64>,
 ) -> Option<usize> {
     let fastest = candidates.iter().filter_map(|&row| time(&rows[row])).reduce(f64::min)?;
     let near_fastest = fastest * (1.0 + AdviceGoal::default().time_tolerance);

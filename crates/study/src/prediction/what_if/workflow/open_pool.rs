@@ -28,7 +28,8 @@ impl WorkflowSweep {
             return None;
         }
         let half = *curve.iter().rfind(|&&row| 2 * points[row].agents <= largest)?;
-        if self.rows[*advised].seconds? > (1.0 - OPEN_SAVING) * self.rows[half].seconds? {
+        let outside = self.workflow.seconds_outside_calls();
+        if self.rows[*advised].seconds? - outside > (1.0 - OPEN_SAVING) * (self.rows[half].seconds? - outside) {
             return None;
         }
 
@@ -36,7 +37,7 @@ impl WorkflowSweep {
         let teams: Vec<ShownSize> =
             shown.filter_map(|&row| Some(ShownSize::new(&points[row], self.rows[row].seconds?))).collect();
         let has_limit = pool.limit.is_some() || !pool.stated_limits().is_empty() || self.states_limits;
-        let demand = if has_limit { None } else { demand_of_worker(&teams[0]) };
+        let demand = if has_limit { None } else { demand_of_worker(&teams[0], outside) };
         Some(TradeOff {
             teams,
             doubled_size: largest,
@@ -50,8 +51,8 @@ impl WorkflowSweep {
 }
 
 /// Returns the mean demand of one worker in a pool that is small enough to keep all its workers busy.
-fn demand_of_worker(pool: &ShownSize) -> Option<AgentDemand> {
-    let worker_minutes = f64::from(pool.row.agents) * pool.seconds / SECONDS_PER_MINUTE;
+fn demand_of_worker(pool: &ShownSize, seconds_outside_calls: f64) -> Option<AgentDemand> {
+    let worker_minutes = f64::from(pool.row.agents) * (pool.seconds - seconds_outside_calls) / SECONDS_PER_MINUTE;
     let calls = Some(pool.row.llm_calls()?.mean).filter(|calls| *calls > 0.0)?;
     let tokens = pool.row.input_tokens()?.mean + pool.row.output_tokens()?.mean;
     Some(AgentDemand {
