@@ -1,0 +1,23 @@
+"""The replies that an earlier release stored can still be rehearsed."""
+
+import json
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+from recording import BROOKS, TIMEOUT_S
+
+RELEASE = Path(__file__).resolve().parents[1] / "releases/0.15.0"
+
+
+def test_replies_of_0_15_give_the_calls_of_their_rehearsal(tmp_path: Path) -> None:
+    for name in ("team.py", "team.replies"):
+        shutil.copy(RELEASE / name, tmp_path)
+    command = [*BROOKS, "rehearse", "team.replies", "-n", "2,4", "--format", "json", "--", sys.executable, "team.py"]
+
+    output = subprocess.check_output([*command, "{n}"], cwd=tmp_path, timeout=TIMEOUT_S)
+
+    rows = json.loads(output)["rows"]
+    assert [row["llm_calls.mean"] for row in rows] == [5, 9]
+    assert all(row["makespan_s.mean"] > row["span_s.mean"] > 0 for row in rows)
