@@ -95,11 +95,8 @@ pub static LESSON_SCENARIOS: &[BuiltIn] = &[
     built_in!("lessons/stack"),
 ];
 
-/// Former versions of scenarios, for the baselines that were recorded of them.
-pub static FORMER: &[BuiltIn] = &[built_in!("teams-0.4"), built_in!("teams-0.5"), built_in!("paper-0.6")];
-/// For each of them, the scenario that it was, and the last model version in which it had that name.
-pub const REPLACED: [(&str, &str, u64); 3] =
-    [("teams-0.4", "teams", 5), ("teams-0.5", "teams", 6), ("paper-0.6", "paper", 7)];
+/// Scenarios that no list shows, but that stored baselines can name as their source.
+pub static UNLISTED: &[BuiltIn] = &[built_in!("teams-0.4"), built_in!("teams-0.5"), built_in!("paper-0.6")];
 
 /// Profiles.
 pub static PROFILES: &[BuiltIn] = &[
@@ -113,28 +110,6 @@ pub static PROFILES: &[BuiltIn] = &[
     built_in!("profiles/", "gpt-5.2"),
     built_in!("profiles/", "gemini-3-flash"),
     built_in!("profiles/", "coding-agent"),
-];
-
-/// Former versions of profiles, oldest first: the name, the last model version that had this text, and the text.
-pub static FORMER_PROFILES: &[(&str, u32, &str)] = &[
-    ("plain", 1, include_str!("profiles/former/plain-model-1.yaml")),
-    ("sonnet-like", 1, include_str!("profiles/former/sonnet-like-model-1.yaml")),
-    ("gpt-like", 1, include_str!("profiles/former/gpt-like-model-1.yaml")),
-    ("gemini-like", 1, include_str!("profiles/former/gemini-like-model-1.yaml")),
-    ("claude-sonnet-4.6", 7, include_str!("profiles/former/claude-sonnet-4.6-0.6.yaml")),
-    ("gpt-5.2", 7, include_str!("profiles/former/gpt-5.2-0.6.yaml")),
-    ("gemini-3-flash", 7, include_str!("profiles/former/gemini-3-flash-0.6.yaml")),
-];
-
-/// Former price tables, oldest first: the last model version that had the table, and its differences from the next one.
-pub static FORMER_PRICES: &[(u32, &str)] = &[
-    (3, include_str!("prices/former/0.2.yaml")),
-    (4, include_str!("prices/former/0.3.yaml")),
-    (6, include_str!("prices/former/0.5.yaml")),
-    (8, include_str!("prices/former/0.7.yaml")),
-    (10, include_str!("prices/former/0.9.yaml")),
-    (11, include_str!("prices/former/0.10.yaml")),
-    (14, include_str!("prices/former/0.13.yaml")),
 ];
 
 /// Means of all 1,413 runs of arXiv 2603.12229: over the finished runs of each task suite, and then over the suites.

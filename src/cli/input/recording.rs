@@ -94,10 +94,10 @@ impl Recording {
         files: Files,
         asked: &Asked,
         mut runs: RunPicker,
-        visit: &mut dyn FnMut(&mut Trace),
+        visit: &mut dyn FnMut(&Trace),
     ) -> Result<Recording, Failure> {
-        let outcome = traces::each(&Console::silent(), args, |mut trace| {
-            visit(&mut trace);
+        let outcome = traces::each(&Console::silent(), args, |trace| {
+            visit(&trace);
             runs.add(trace);
             Ok(())
         })?;

@@ -1,12 +1,10 @@
 //! Reads the input of `baseline record` and `check`: a scenario, a plan, or a recording of real runs.
 //!
-//! To be comparable, the input must be read as it was when its baseline was recorded. The baseline therefore supplies
-//! the import options and built-in profiles. A baseline of brooks 0.5 lacks some kinds of cost, such as embeddings and
-//! audio. For such a baseline the recording is *reduced*: those costs are dropped from it.
+//! To be comparable, the input must be read with the settings that its baseline was recorded with. The baseline therefore
+//! supplies the import options, and the built-in profiles and prices.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
 use crate::cli::args::{PriceArgs, TraceArgs};
 use crate::cli::input::recording::Recording;
@@ -18,23 +16,20 @@ use crate::cli::terminal::console::{Console, Failure, shell_word};
 use crate::commands::Changes;
 use crate::commands::accepted::Kind;
 use crate::commands::opener::{Asked, reopen};
-use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::{RequestComparison, Tolerances, compare_resent};
 use crate::experiment::baseline::run::{RunComparison, RunRecord};
 use crate::experiment::baseline::{
-    BackToBack, BaselineDetails, BaselineKind, Overall, RunTimes, ScenarioSource, needs_default_sizes,
+    BackToBack, InputDetails, Overall, RecordedBaseline, RunTimes, ScenarioSource, needs_default_sizes,
 };
-use crate::prediction::what_if::RunPicker;
+use crate::prediction::what_if::{LearnedRates, RunPicker};
 use crate::problem::{Note, yaml};
 use crate::scenario::{BuiltIns, PriceFile, ScenarioFile, UsedBuiltIns};
 use crate::team::prices::ModelPrices;
+use crate::trace::Trace;
 use crate::trace::ledger::Ledger;
 use crate::trace::read::ApplicationRuns;
 use crate::trace::workflow::RequestRecord;
-use crate::trace::{Trace, native};
 
-/// The file name under which a scenario finds the reduced copy of its recording, which exists only in memory.
-const REDUCED_RECORDING: &str = "reduced.steps.jsonl";
 /// A request takes about 150 bytes of a baseline for each call, so a larger run is stored only by its tasks.
 const MOST_TASKS_AS_REQUESTS: usize = 20_000;
 
@@ -55,8 +50,6 @@ pub(in crate::cli) struct BaselineInput {
     prices: Option<(PathBuf, PriceFile)>,
     /// The options of the importers that were used.
     import: BTreeMap<String, String>,
-    /// True if reducing the recording for an older baseline has dropped any costs.
-    pub(in crate::cli) is_reduced: bool,
 }
 
 /// A scenario that is ready to be recorded or checked.
@@ -66,7 +59,7 @@ pub(in crate::cli) struct Prepared {
     /// The scenario as written in its file, without `-a`, `-n` and `--set`. It is `None` if none of these options was
     /// given, or if the input is a recording.
     pub(in crate::cli) written: Option<ScenarioFile>,
-    pub(in crate::cli) details: BaselineDetails,
+    pub(in crate::cli) details: InputDetails,
     /// The seed that a new baseline gets without `--seed`.
     pub(in crate::cli) default_seed: u64,
     pub(in crate::cli) is_pool_log: bool,
@@ -78,33 +71,14 @@ pub(in crate::cli) struct Prepared {
 }
 
 /// Collects the requests and the times of a recording from its traces.
+#[derive(Default)]
 struct RequestCollector {
     runs: ApplicationRuns,
     times: RunTimes,
-    /// True if each trace must be reduced to match an older baseline.
-    must_reduce: bool,
-    /// True if reducing a trace has dropped any costs.
-    has_dropped_costs: bool,
 }
 
 impl RequestCollector {
-    /// Returns an empty collector for a comparison with `stored`, or for a new baseline.
-    fn new(stored: Option<&StoredBaseline>) -> RequestCollector {
-        let must_reduce = stored.is_some_and(StoredBaseline::is_up_to_0_5);
-        RequestCollector {
-            runs: ApplicationRuns::default(),
-            times: RunTimes::default(),
-            must_reduce,
-            has_dropped_costs: false,
-        }
-    }
-
-    /// Adds a trace, after reducing it in place if necessary.
-    fn add(&mut self, trace: &mut Trace) {
-        if self.must_reduce {
-            let had_newer_costs = RequestRecord::drop_newer_billing(trace);
-            self.has_dropped_costs |= had_newer_costs;
-        }
+    fn add(&mut self, trace: &Trace) {
         self.runs.add(trace);
         self.times.add(trace);
     }
@@ -122,11 +96,12 @@ impl BaselineInput {
         name: &str,
         prices: Option<&Path>,
         flags: &RecordingFlags,
-        stored: Option<&StoredBaseline>,
+        stored: Option<&RecordedBaseline>,
     ) -> Result<BaselineInput, Failure> {
+        let name = stored.map_or(name, |stored| stored.input_name(name));
         let input = BaselineInput::read_with(name, prices, flags, stored, None)?;
         let Some(mapping) = stored.and_then(|stored| input.mapping_for(stored)) else { return Ok(input) };
-        // If a column has been renamed, the former mapping fails, and the log is compared as it was read.
+        // If a column has been renamed, the recorded mapping fails, and the log is compared as it was read.
         let Ok(mut again) = BaselineInput::read_with(name, prices, flags, stored, Some(mapping)) else {
             return Ok(input);
         };
@@ -143,7 +118,7 @@ impl BaselineInput {
     }
 
     /// Returns the mapping with which a log must be read again to be comparable with the run in `stored`.
-    fn mapping_for(&self, stored: &StoredBaseline) -> Option<String> {
+    fn mapping_for(&self, stored: &RecordedBaseline) -> Option<String> {
         // The user's own options win.
         if self.import != stored.details.import {
             return None;
@@ -153,7 +128,7 @@ impl BaselineInput {
     }
 
     /// Returns true if an input that was read without `stored` has the run or the requests that it is compared by.
-    pub(in crate::cli) fn suits(&self, stored: &StoredBaseline) -> bool {
+    pub(in crate::cli) fn suits(&self, stored: &RecordedBaseline) -> bool {
         self.run.is_some() == stored.details.run.is_some()
             && self.requests.is_empty() == stored.details.requests.is_empty()
             && self.mapping_for(stored).is_none()
@@ -164,7 +139,7 @@ impl BaselineInput {
         name: &str,
         prices: Option<&Path>,
         flags: &RecordingFlags,
-        stored: Option<&StoredBaseline>,
+        stored: Option<&RecordedBaseline>,
         mapping: Option<String>,
     ) -> Result<BaselineInput, Failure> {
         let mut import = stored.map(|stored| stored.details.import.clone()).unwrap_or_default();
@@ -174,24 +149,25 @@ impl BaselineInput {
         let built_ins = built_ins_of(stored)?;
         let recording_args = args_if_recording(name, &options, has_import_options);
 
-        let mut collector = RequestCollector::new(stored);
+        let mut collector = RequestCollector::default();
         let (file, recording) = if let Some(mut args) = recording_args {
             if mapping.is_some() {
                 args.columns = mapping;
             } else if !has_import_options {
                 keep_reading_as_team(&mut args, stored);
             }
-            let former = stored.and_then(|stored| stored.details.run.as_ref()?.reading.as_ref());
-            let had_rates = former.is_some_and(|former| former.has_rates);
-            let picker = RunPicker::for_baseline(built_ins.clone()).keeping_rates(had_rates);
+            let picker = RunPicker::for_baseline(built_ins.clone()).learning(stored.map(rates_of).unwrap_or_default());
             let recording = read_recording(&args, prices, picker, &mut collector)?;
             (recording.scenario.with_sizes()?, Some(recording))
         } else {
-            (collect_requests(Input::open(name, options)?.file, &mut collector)?, None)
+            let file = Input::open(name, options)?.file;
+            for trace in recorded_traces(&file) {
+                collector.add(trace);
+            }
+            (file, None)
         };
 
         let file = file.with_built_ins(&built_ins)?;
-        let is_reduced = collector.has_dropped_costs;
         let times = std::mem::take(&mut collector.times);
         // Only the recording of an application, whose steps are in the scenario, is compared request by request.
         let requests = if file.has_recorded_steps() { collector.into_requests() } else { Vec::new() };
@@ -201,14 +177,13 @@ impl BaselineInput {
             _ => None,
         };
         let keeps_task_names = stored.is_some_and(|stored| stored.details.run.is_none());
-        let mut input =
-            BaselineInput { file, recording, requests, run: None, times, keeps_task_names, prices, import, is_reduced };
+        let mut input = BaselineInput { file, recording, requests, run: None, times, keeps_task_names, prices, import };
         input.add_run(stored);
         Ok(input)
     }
 
     /// Sums up the run of a pool or a team, and drops the requests that it replaces.
-    fn add_run(&mut self, stored: Option<&StoredBaseline>) {
+    fn add_run(&mut self, stored: Option<&RecordedBaseline>) {
         let named_trace = if self.recording.is_none() { logged_run::named_trace(&self.file) } else { None };
         if self.recording.is_none() && named_trace.is_none() && !self.file.has_recorded_steps() {
             return;
@@ -255,7 +230,7 @@ impl BaselineInput {
         mut self,
         source: &ScenarioSource,
         seed: Option<u64>,
-        stored: Option<&StoredBaseline>,
+        stored: Option<&RecordedBaseline>,
     ) -> Result<Prepared, Failure> {
         let ScenarioSource { agents, architecture, set, .. } = source;
         let default_seed = self.file.seed();
@@ -286,7 +261,7 @@ impl BaselineInput {
         }
 
         let (prices_path, price_table) = self.prices.unzip();
-        let mut details = BaselineDetails::new(&file, self.requests);
+        let mut details = InputDetails::new(&file, self.requests);
         let back_to_back = self.times.back_to_back();
         (details.recorded_s, details.several_runs) = self.times.finish();
         if let Some(run) = self.run {
@@ -411,14 +386,21 @@ fn with_prices_of_called_models(file: &ScenarioFile, table: &PriceFile) -> Resul
 }
 
 /// Makes the importer read a table of requests as the log of a team, if the baseline was recorded that way.
-///
-/// Up to brooks 0.5, every table was read as the log of a team. Such a baseline is recognized by having neither
-/// requests nor a run.
-fn keep_reading_as_team(args: &mut TraceArgs, stored: Option<&StoredBaseline>) {
-    let baseline_lacks_requests =
-        stored.is_some_and(|stored| stored.details.kind() != BaselineKind::Requests && stored.details.run.is_none());
-    if baseline_lacks_requests && is_read_as_application(args) {
+fn keep_reading_as_team(args: &mut TraceArgs, stored: Option<&RecordedBaseline>) {
+    if stored.is_some_and(RecordedBaseline::has_only_simulated_team) && is_read_as_application(args) {
         args.columns = Some("as=team".to_owned());
+    }
+}
+
+/// Returns when rates must be learned from a log, so that it is simulated as the log of the baseline was.
+fn rates_of(stored: &RecordedBaseline) -> LearnedRates {
+    let reading = stored.details.run.as_ref().and_then(|run| run.reading.as_ref());
+    if stored.repeats_attempts() {
+        LearnedRates::Never
+    } else if reading.is_some_and(|reading| reading.has_rates) {
+        LearnedRates::Always
+    } else {
+        LearnedRates::IfConflicts
     }
 }
 
@@ -432,27 +414,9 @@ fn read_recording(
     let prices = PriceArgs { prices: prices.map(Path::to_owned) };
     // There is no scenario file, so file names are relative to the working directory.
     let files = input::files(PathBuf::new(), "");
-    Recording::read_with(args, &prices, files, &Asked::default(), picker, &mut |trace: &mut Trace| {
+    Recording::read_with(args, &prices, files, &Asked::default(), picker, &mut |trace| {
         collector.add(trace);
     })
-}
-
-/// If a scenario names a recording as its workflow, passes the traces to `collector`, which may reduce them.
-fn collect_requests(file: ScenarioFile, collector: &mut RequestCollector) -> Result<ScenarioFile, Failure> {
-    let mut traces = recorded_traces(&file).to_vec();
-    for trace in &mut traces {
-        collector.add(trace);
-    }
-    if collector.has_dropped_costs { with_reduced_traces(&file, &traces) } else { Ok(file) }
-}
-
-/// Makes a scenario use `traces` as its workflow, instead of the recording on disk.
-fn with_reduced_traces(file: &ScenarioFile, traces: &[Trace]) -> Result<ScenarioFile, Failure> {
-    let bytes: Vec<u8> = traces.iter().map(native::write).collect::<String>().into_bytes();
-    let read_file =
-        move |name: &str| if name == REDUCED_RECORDING { Ok(bytes.clone()) } else { Err("no such file".to_owned()) };
-    let file = file.with_more_files(Arc::new(read_file));
-    Ok(file.with(&[("workload.workflow".to_owned(), REDUCED_RECORDING.to_owned())])?)
 }
 
 /// If the recording is a session (of a coding agent or a task board, rather than an application's requests), adds the
@@ -470,9 +434,9 @@ fn add_session_models(used: &mut UsedBuiltIns, recording: &Recording, file: &Sce
 }
 
 /// Returns the built-in profiles and prices that `stored` was recorded with. Without a baseline, returns today's.
-pub(in crate::cli) fn built_ins_of(stored: Option<&StoredBaseline>) -> Result<BuiltIns, Failure> {
+pub(in crate::cli) fn built_ins_of(stored: Option<&RecordedBaseline>) -> Result<BuiltIns, Failure> {
     match stored {
-        Some(stored) => Ok(stored.details.built_in.restored(stored.model())?),
+        Some(stored) => Ok(stored.details.built_in.restored()?),
         None => Ok(BuiltIns::default()),
     }
 }
@@ -507,7 +471,7 @@ pub(in crate::cli) fn tolerances_of(scenario: Option<&Prepared>, overrides: &[(S
 /// at the prices of the `scenario`, if it is known.
 pub(in crate::cli) fn compare(
     scenario: Option<&Prepared>,
-    [before, now]: [&BaselineDetails; 2],
+    [before, now]: [&InputDetails; 2],
     tolerances: &Tolerances,
 ) -> (Option<RequestComparison>, Option<RunComparison>) {
     let runs = before.run.as_ref().zip(now.run.as_ref());

@@ -10,8 +10,8 @@ use crate::cli::input::traces::{self, Disk};
 use crate::cli::input::{InputOptions, RecordingFlags};
 use crate::cli::regressions::baseline_input::{built_ins_of, prices_in};
 use crate::cli::terminal::console::{Console, Failure};
-use crate::experiment::baseline::BaselineDetails;
-use crate::experiment::baseline::file::StoredBaseline;
+use crate::experiment::baseline::InputDetails;
+use crate::experiment::baseline::RecordedBaseline;
 use crate::experiment::baseline::run::SeriesRecord;
 use crate::prediction::series::MeasuredSeries;
 use crate::problem::{Note, Problem, Problems};
@@ -42,7 +42,7 @@ impl SeriesInput {
         path: &str,
         prices: Option<&Path>,
         flags: &RecordingFlags,
-        stored: Option<&StoredBaseline>,
+        stored: Option<&RecordedBaseline>,
     ) -> Result<Option<SeriesInput>, Failure> {
         if !starts_with_size(path) {
             return Ok(None);
@@ -91,13 +91,13 @@ impl SeriesInput {
     }
 
     /// Returns the sections of the series' baseline.
-    pub(super) fn details(&self) -> BaselineDetails {
-        BaselineDetails {
+    pub(super) fn details(&self) -> InputDetails {
+        InputDetails {
             series: Some(self.record.clone()),
             import: self.import.clone(),
             prices: self.prices.clone(),
             built_in: self.built_in.clone(),
-            ..BaselineDetails::default()
+            ..InputDetails::default()
         }
     }
 }

@@ -122,7 +122,7 @@ pub(super) fn read_like(
     let with_kind = Columns { kind: recorded.curves.first().map(|curve| curve.kind), ..named.clone() };
     let grouped = Columns { by: columns.by.clone(), ..with_kind.clone() };
 
-    if recorded.is_from_0_11()
+    if recorded.lacks_labels()
         && let Ok(runs) = RunTable::read(&file, &with_kind, Titles::Given).map(|runs| in_recorded_terms(runs, recorded))
         && recorded.was_recorded_from(&runs)
     {
@@ -165,8 +165,8 @@ pub(super) fn read_like(
         if input.table.is_complete() || !input.table.unrecorded_columns.is_empty() {
             return Ok(input);
         }
-        // Labels that contradict the recorded ones are final. Those of brooks 0.11.0 may come from other columns.
-        if !recorded.is_from_0_11() && runs.curves.iter().all(|curve| curve.name_by(&columns.by).is_some()) {
+        // Labels that contradict the recorded ones are final. A baseline without labels may have used other columns.
+        if !recorded.lacks_labels() && runs.curves.iter().all(|curve| curve.name_by(&columns.by).is_some()) {
             return Ok(input);
         }
         incomplete.get_or_insert(input);

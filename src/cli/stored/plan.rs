@@ -145,7 +145,7 @@ impl PlanFile {
 
     /// Returns the built-in profiles and prices of the rows; `None` if the stored ones are damaged.
     pub(in crate::cli) fn built_ins(&self) -> Option<BuiltIns> {
-        self.built_in.restored(self.model_version).ok()
+        self.built_in.restored().ok()
     }
 
     /// Returns the result without rows.

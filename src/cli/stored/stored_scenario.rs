@@ -9,13 +9,13 @@ use crate::cli::stored::searched_rows;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::commands::{Answer, Job};
 use crate::engine::MODEL_VERSION;
-use crate::experiment::{SweepResult, corrections};
+use crate::experiment::SweepResult;
 use crate::plan::ReadOptions;
 use crate::report::checks::terms::outdated_built_ins;
 use crate::scenario::{Node, ScenarioFile, UsedBuiltIns, to_yaml};
 use crate::trace::native;
 
-/// The oldest model version whose stored scenarios are opened. Older ones would give other results, and may not parse.
+/// The oldest model version whose stored scenarios are opened. Older ones may not parse.
 const OLDEST_READABLE_MODEL: u32 = 7;
 
 fn path(folder: &Path, plan: &PlanFile) -> PathBuf {
@@ -30,9 +30,6 @@ pub(super) fn files(folder: &Path, plan: &PlanFile) -> [PathBuf; 2] {
 }
 
 /// Opens the scenario that a sweep has stored in `folder`, if there is one.
-///
-/// An answer makes a few more runs of this scenario, and those must match the stored rows. So this returns `None` if
-/// the current model simulates the scenario differently from the model that ran the sweep.
 pub(in crate::cli) fn open(folder: &Path, plan: &PlanFile, command: &str) -> Result<Option<Job>, Failure> {
     let path = path(folder, plan);
     if !path.is_file() || !(OLDEST_READABLE_MODEL..=MODEL_VERSION).contains(&plan.model_version) {
@@ -41,18 +38,22 @@ pub(in crate::cli) fn open(folder: &Path, plan: &PlanFile, command: &str) -> Res
 
     let file = Input::open(&path.to_string_lossy(), ReadOptions::default())?.file;
     let Some(built_ins) = plan.built_ins() else { return Ok(None) };
-    let Some(file) = corrections::for_further_runs(plan.model_version, file) else { return Ok(None) };
     Ok(Some(Job::from(file.with_built_ins(&built_ins)?).repeated_by(command)))
 }
 
 /// Prints a note if the answer to a stored sweep is incomplete, because this version cannot repeat the sweep's runs. If
-/// the runs can be repeated, prints a note on any outdated built-in values that they use, and on corrected bills.
+/// the runs can be repeated, prints a note on any outdated built-in values that they use, and on a newer model.
 pub(in crate::cli) fn note_missing_runs(console: &Console, job: Option<&Job>, plan: &PlanFile) {
     // The scenario is stored either as a file of its own (`job`), or inside the plan.
     match job.map(Job::scenario).or(plan.focus.source.scenario()) {
         Some(file) => {
             note_outdated_built_ins(console, file);
-            note_corrections(console, file, plan.model_version);
+            if plan.model_version != MODEL_VERSION {
+                console.note(
+                    "the table shows the stored results, but causes, suggestions and tests of the advice come from \
+                     new runs, which may differ from them; run the sweep again to get both from one model",
+                );
+            }
         }
         None if plan.model_version != MODEL_VERSION => console.note(
             "causes, tests of the advice and checks for overload are left out: they need more runs of this scenario, \
@@ -62,34 +63,11 @@ pub(in crate::cli) fn note_missing_runs(console: &Console, job: Option<&Job>, pl
     }
 }
 
-/// Prints a note if the scenario uses built-in profiles or prices for which this release has newer values.
+/// Prints a note if the scenario uses built-in profiles or prices for which brooks has newer values.
 fn note_outdated_built_ins(console: &Console, file: &ScenarioFile) {
     if let Some(outdated) = outdated_built_ins(&UsedBuiltIns::new(file)) {
         console.note(&format!(
-            "these results and their causes use {outdated}; this release has newer values, which a new sweep uses"
-        ));
-    }
-    if let Some(terms) = file.former_model_terms() {
-        console.note(&format!("these results were simulated with {terms}; a new sweep corrects that"));
-    }
-}
-
-/// Prints a note if the runs that explain the stored rows may be billed differently from them, and another if a new
-/// sweep would measure their times differently.
-fn note_corrections(console: &Console, file: &ScenarioFile, model: u32) {
-    let mut rules = Vec::new();
-    for correction in corrections::since(model, file) {
-        if correction.is_of_steady_times() {
-            console.note(&format!("the table shows the stored times; in a new sweep, {}", correction.text));
-        } else {
-            rules.push(correction.text);
-        }
-    }
-    if !rules.is_empty() {
-        console.note(&format!(
-            "the table shows the stored results, but causes and suggestions come from new runs, which may cost more or \
-             less under these corrections: {}",
-            rules.join("; ")
+            "these results and their causes use {outdated}; brooks has newer values, which a new sweep uses"
         ));
     }
 }

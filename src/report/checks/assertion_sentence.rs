@@ -1,7 +1,7 @@
 //! Words an assertion for people. JSON and `JUnit` identify it by `claim_name` instead.
 
 use crate::experiment::baseline::AssertOutcome;
-use crate::experiment::baseline::contract::{BoundedFigure, ClaimKind};
+use crate::experiment::baseline::contract::{BoundedFigure, ClaimKind, FigureUnit};
 use crate::problem::plural;
 use crate::report::render::number;
 
@@ -9,13 +9,13 @@ use crate::report::render::number;
 pub(super) fn sentence(outcome: &AssertOutcome) -> String {
     let claim = &outcome.claim;
     let mut parts = vec![match claim.kind {
+        ClaimKind::Follows(_) => "the speedup follows the expected law".to_owned(),
         ClaimKind::PeakBetween(low, high) if low == high => format!("the best team has {}", plural(low, "agent")),
         ClaimKind::PeakBetween(low, high) => format!("the best team has {low} to {high} agents"),
         ClaimKind::WithinAmdahl => "the speedup stays within Amdahl's law".to_owned(),
         ClaimKind::Within(figure, at_least, at_most) => {
-            let key = outcome.load_key().unwrap_or(figure.name());
-            let [at_least, at_most] = [at_least, at_most].map(|bound| bound.map(|bound| with_unit(figure, key, bound)));
-            about_figure(figure, key, &range(at_least, at_most))
+            let [at_least, at_most] = [at_least, at_most].map(|bound| bound.map(|bound| with_unit(figure, bound)));
+            about_figure(figure, &range(at_least, at_most))
         }
     }];
 
@@ -24,27 +24,25 @@ pub(super) fn sentence(outcome: &AssertOutcome) -> String {
     parts.join(" ")
 }
 
-/// `key` is the key in `assert`. For most keys, `figure` only gives the unit.
-fn about_figure(figure: BoundedFigure, key: &str, range: &str) -> String {
-    match (key, figure) {
-        ("follows", _) => "the speedup follows the expected law".to_owned(),
-        ("sigma", _) => format!("contention σ is {range}"),
-        ("kappa", _) => format!("coherency κ is {range}"),
-        ("response", _) => format!("the mean response time is {range}"),
-        ("request_mean", _) => format!("the mean time of a request is {range}"),
-        ("request_p50", _) => format!("the median time of a request is {range}"),
-        ("request_p95", _) => format!("the p95 time of a request is {range}"),
-        ("request_p99", _) => format!("the p99 time of a request is {range}"),
-        ("request_cost", _) => format!("a request costs {range}"),
-        ("request_calls", _) => format!("the number of calls per request is {range}"),
-        ("request_tokens", _) => format!("a request uses {range} tokens"),
-        ("request_success", _) => format!("{range} of requests succeed"),
-        ("failed_requests", _) => format!("{range} of requests fail"),
-        (_, BoundedFigure::Speedup) => format!("the speedup is {range}"),
-        (_, BoundedFigure::Makespan) => format!("the job takes {range}"),
-        (_, BoundedFigure::Cost) => format!("the job costs {range}"),
-        (_, BoundedFigure::Quality) => format!("{range} of tasks are correct"),
-        (_, BoundedFigure::Completion) => format!("{range} of runs finish"),
+fn about_figure(figure: BoundedFigure, range: &str) -> String {
+    match figure {
+        BoundedFigure::Sigma => format!("contention σ is {range}"),
+        BoundedFigure::Kappa => format!("coherency κ is {range}"),
+        BoundedFigure::Response => format!("the mean response time is {range}"),
+        BoundedFigure::RequestMean => format!("the mean time of a request is {range}"),
+        BoundedFigure::RequestP50 => format!("the median time of a request is {range}"),
+        BoundedFigure::RequestP95 => format!("the p95 time of a request is {range}"),
+        BoundedFigure::RequestP99 => format!("the p99 time of a request is {range}"),
+        BoundedFigure::RequestCost => format!("a request costs {range}"),
+        BoundedFigure::RequestCalls => format!("the number of calls per request is {range}"),
+        BoundedFigure::RequestTokens => format!("a request uses {range} tokens"),
+        BoundedFigure::RequestSuccess => format!("{range} of requests succeed"),
+        BoundedFigure::FailedRequests => format!("{range} of requests fail"),
+        BoundedFigure::Speedup => format!("the speedup is {range}"),
+        BoundedFigure::Makespan => format!("the job takes {range}"),
+        BoundedFigure::Cost => format!("the job costs {range}"),
+        BoundedFigure::Quality => format!("{range} of tasks are correct"),
+        BoundedFigure::Completion => format!("{range} of runs finish"),
     }
 }
 
@@ -58,12 +56,12 @@ fn range(at_least: Option<String>, at_most: Option<String>) -> String {
     }
 }
 
-fn with_unit(figure: BoundedFigure, key: &str, value: f64) -> String {
-    match figure {
-        BoundedFigure::Speedup if key == figure.name() => format!("{}x", number::plain(value)),
-        BoundedFigure::Speedup => number::plain(value),
-        BoundedFigure::Makespan => number::seconds(value),
-        BoundedFigure::Cost => number::money(value),
-        BoundedFigure::Quality | BoundedFigure::Completion => number::percent_of(value),
+fn with_unit(figure: BoundedFigure, value: f64) -> String {
+    match figure.unit() {
+        FigureUnit::Factor => format!("{}x", number::plain(value)),
+        FigureUnit::Number => number::plain(value),
+        FigureUnit::Seconds => number::seconds(value),
+        FigureUnit::Money => number::money(value),
+        FigureUnit::Share => number::percent_of(value),
     }
 }

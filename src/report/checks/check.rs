@@ -2,8 +2,7 @@
 //! the baseline, and the advice.
 //!
 //! Each *entry* is the result of one scenario. A *point* is one team size and setting of its sweep, and a *figure* is a
-//! metric measured at a point. Most public functions convert a `CheckedScenario` to the richer `CheckResult` that the
-//! rest of the crate uses.
+//! metric measured at a point.
 
 use serde_json::{Value, json};
 
@@ -13,11 +12,9 @@ use crate::problem::{one_line, plural};
 use crate::record::MAKESPAN_KEY;
 use crate::report::checks::check_curves::MOST_CURVES;
 use crate::report::checks::result::CheckResult;
-use crate::report::checks::summary::{COMMENT_BYTES, summary};
 use crate::report::checks::tables::{MOST_ROWS, claims, differences, rules};
 use crate::report::checks::{run_tables, series, series_tables, steps, timing_tables, timings};
 use crate::report::document::{Detail, Document, Report, TableFit};
-use crate::report::render::table::{TERMINAL_WIDTH, Table};
 use crate::report::wording::ledger;
 
 pub(crate) use crate::report::checks::tables::points;
@@ -25,36 +22,15 @@ pub(crate) use crate::report::checks::tables::points;
 pub use crate::report::checks::metrics::shown;
 #[cfg(feature = "cli")]
 pub(crate) use crate::report::checks::scenario::first_few;
-pub use crate::report::checks::scenario::{CheckedScenario, claim_found, claim_name, difference, overall_of, reason};
-
-/// Builds a table with one row per figure of a point. Unless `all` is set, it lists only the figures that have changed
-/// or are inconclusive. If the gravest verdict is "equivalent", it lists the figure that moved most at each point.
-pub fn table(entries: &[CheckedScenario], all: bool) -> Table {
-    points(&CheckResult::all(entries), all)
-}
-
-/// Returns the gravest verdict of all scenarios.
-pub fn overall(entries: &[CheckedScenario], strict: bool) -> Overall {
-    gravest_verdict(&CheckResult::all(entries), strict)
-}
+pub use crate::report::checks::scenario::{claim_found, claim_name, difference, overall_of};
 
 fn gravest_verdict(entries: &[CheckResult], strict: bool) -> Overall {
     entries.iter().map(|entry| entry.overall(strict)).max().unwrap_or(Overall::Pass)
 }
 
-/// Returns text for a terminal: one line per scenario, tables of differences, advice.
-pub fn to_text(entries: &[CheckedScenario], strict: bool, color: bool) -> String {
-    screen(&CheckResult::all(entries), strict, Length::Screen).to_text(color, TERMINAL_WIDTH)
-}
-
 pub(crate) fn screen(entries: &[CheckResult], strict: bool, length: Length) -> Document {
     let verdicts: Vec<String> = entries.iter().flat_map(|entry| entry.headline(strict)).collect();
     document(entries, &verdicts, length)
-}
-
-/// Returns the text of a review, without verdicts.
-pub fn to_review(entries: &[CheckedScenario], color: bool) -> String {
-    Review(&CheckResult::all(entries)).document(Detail::terminal(TERMINAL_WIDTH)).to_text(color, TERMINAL_WIDTH)
 }
 
 /// The differences of pending baselines.
@@ -232,16 +208,6 @@ fn add_point_table(document: &mut Document, entries: &[CheckResult], length: Len
     document.lines(omission);
 }
 
-/// Returns Markdown that fits a comment on GitHub.
-pub fn to_markdown(entries: &[CheckedScenario], strict: bool) -> String {
-    summary(&CheckResult::all(entries), &[], strict, COMMENT_BYTES)
-}
-
-/// Returns the results as JSON, without the header that every document has.
-pub fn to_json(entries: &[CheckedScenario], strict: bool) -> Value {
-    json(&CheckResult::all(entries), strict)
-}
-
 /// Like [`json`], with the `problems` of the scenarios that have no result. A problem is a file, a line and a text. A
 /// check with problems has not passed.
 #[cfg(feature = "cli")]
@@ -285,9 +251,6 @@ fn scenario_json(entry: &CheckResult, strict: bool) -> Value {
     if let Some(ledger) = &entry.ledger {
         json["ledger"] = ledger::to_json(ledger);
     }
-    if entry.is_excused() {
-        json["undecided"] = true.into();
-    }
     if let Some(comparison) = &entry.steps {
         steps::extend_json(&mut json, comparison);
     }
@@ -320,7 +283,7 @@ fn point_json(entry: &CheckResult, point: &PointOutcome) -> Value {
     };
 
     let axes: serde_json::Map<String, Value> =
-        entry.axes.iter().zip(&point.axes).map(|(name, value)| (name.clone(), value.as_str().into())).collect();
+        entry.axes().iter().zip(&point.axes).map(|(name, value)| (name.clone(), value.as_str().into())).collect();
     json!({
         "scenario": entry.scenario, "agents": point.agents, "architecture": point.architecture, "axes": axes,
         "verdict": entry.reported_verdict_name(point.verdict), "runs": point.runs,
@@ -340,7 +303,7 @@ fn metric_json(entry: &CheckResult, metric: &MetricOutcome) -> Value {
     })
 }
 
-fn rule_json(entry: &CheckedScenario, rule: &RuleOutcome) -> Value {
+fn rule_json(entry: &CheckResult, rule: &RuleOutcome) -> Value {
     let verdict = if rule.verdict.is_change() { "changed" } else { rule.verdict.name() };
     json!({
         "scenario": entry.scenario, "curve": rule.curve, "rule": rule.rule, "recorded": rule.recorded,
@@ -348,7 +311,7 @@ fn rule_json(entry: &CheckedScenario, rule: &RuleOutcome) -> Value {
     })
 }
 
-fn claim_json(entry: &CheckedScenario, claim: &AssertOutcome) -> Value {
+fn claim_json(entry: &CheckResult, claim: &AssertOutcome) -> Value {
     json!({
         "scenario": entry.scenario, "claim": claim_name(claim), "verdict": claim.status.name(), "at": claim.witness,
         "found": claim.found.map(|value| value.estimate),

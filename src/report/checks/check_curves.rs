@@ -12,7 +12,6 @@ use crate::experiment::baseline::{CheckVerdict, Checked, MetricOutcome, PointOut
 use crate::experiment::result::{axis_name, axis_number, curve_of};
 use crate::problem::plural;
 use crate::record::MAKESPAN_KEY;
-use crate::report::checks::curve_change::shown_reason;
 use crate::report::checks::mermaid::{BeforeAndNow, ChartPoint};
 use crate::report::checks::metrics::{metric_name, shown, total_behind};
 use crate::report::checks::result::CheckResult;
@@ -60,9 +59,9 @@ impl<'a> Along<'a> {
         let varies = |index: &usize| points.iter().any(|point| point.axes[*index] != points[0].axes[*index]);
         // `none` lifts a limit.
         let is_numeric = |value: &str| value == "none" || numeric_value(value).is_some();
-        let varying = (0..result.axes.len()).filter(varies);
+        let varying = (0..result.axes().len()).filter(varies);
         let index = varying.max_by_key(|&index| points.iter().all(|point| is_numeric(&point.axes[index])))?;
-        Some(Along::Axis { index, name: axis_name(&result.axes, index) })
+        Some(Along::Axis { index, name: axis_name(result.axes(), index) })
     }
 
     fn title(self) -> &'a str {
@@ -102,7 +101,7 @@ pub(super) fn to_markdown(result: &CheckResult, max_rows: usize) -> (Vec<String>
     }
 
     let (Some(checked), Some(along)) = (&result.checked, Along::new(result)) else { return (Vec::new(), 0) };
-    let curves = changed_curves(&result.axes, along, checked);
+    let curves = changed_curves(result.axes(), along, checked);
     let shown = curves.iter().take(MOST_CURVES);
     let sections = shown.map(|(name, points)| section(result, name, points, along, max_rows)).collect();
     (sections, curves.len())
@@ -170,7 +169,7 @@ fn law_rule<'a>(rules: &'a [RuleOutcome], curve: &str) -> Option<&'a RuleOutcome
 
 fn law_paragraph(result: &CheckResult, rule: &RuleOutcome) -> String {
     if rule.verdict.is_change() {
-        format!("**The shape changed:** {}.\n\n", shown_reason(result, rule))
+        format!("**The shape changed:** {}.\n\n", result.shown_reason(rule))
     } else {
         String::new()
     }

@@ -7,7 +7,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use crate::experiment::baseline::curve::GUSTAFSON_PARAMETER;
-use crate::experiment::baseline::{MetricOutcome, PointOutcome, RuleOutcome, StoredChoice, UTILISATION};
+use crate::experiment::baseline::{Checked, MetricOutcome, PointOutcome, RuleOutcome, StoredChoice, UTILISATION};
 use crate::experiment::requests::Bottleneck;
 use crate::experiment::result::curve_of;
 use crate::prediction::answer::{BestTeam, CapacityChange, CurveStudy};
@@ -15,7 +15,7 @@ use crate::problem::{one_line, plural};
 use crate::report::checks::chosen_team;
 use crate::report::checks::metrics::{metric_name, per_request, shown};
 use crate::report::checks::point_names::{PointNames, ValueNames};
-use crate::report::checks::scenario::{CheckedScenario, LONGEST_CURVE_NAME};
+use crate::report::checks::scenario::LONGEST_CURVE_NAME;
 use crate::report::listed;
 use crate::report::recordings::workflow::{bottleneck_name, name_slots};
 use crate::report::render::number;
@@ -42,7 +42,7 @@ pub(crate) struct CurveChange {
 }
 
 /// Returns the lines that say how the curves of a result have changed. The advice comes first.
-pub(super) fn lines(change: &CurveChange, result: &CheckedScenario, names: PointNames) -> Vec<String> {
+pub(super) fn lines(change: &CurveChange, checked: &Checked, names: PointNames) -> Vec<String> {
     let mut lines = chosen_team::lines(&change.chosen_before, &change.chosen_now);
     if lines.is_empty()
         && let Some(advice) = describe_advice(change)
@@ -51,19 +51,19 @@ pub(super) fn lines(change: &CurveChange, result: &CheckedScenario, names: Point
         let scope = if has_other_teams { "among the recorded points, " } else { "" };
         lines.push(format!("{scope}{advice}"));
     }
-    if let [point] = result.points() {
+    if let [point] = checked.points.as_slice() {
         lines.extend(describe_figures(&change.per_request(point)));
     }
-    lines.extend(describe_shape(change, result));
+    lines.extend(describe_shape(change, checked));
 
     // What limits the speed does not explain a change of the cost alone.
-    let has_new_time = result.points().iter().any(|point| {
+    let has_new_time = checked.points.iter().any(|point| {
         let mut times = change.time_of(point).into_iter().chain(point.metric(UTILISATION));
         times.any(|time| time.verdict.is_change())
     });
     if has_new_time {
         if let Some(capacity) = &change.study.capacity {
-            let point = names.shown(&change.values.shorten(&result.place(&capacity.point)));
+            let point = names.shown(&change.values.shorten(&checked.place(&capacity.point)));
             lines.push(describe_capacity(change, capacity, &point));
             lines.extend(describe_tightest_resource(capacity));
         }
@@ -242,17 +242,17 @@ fn name_limit(owner: &Bottleneck, slots: Option<u32>) -> String {
 }
 
 /// Describes the new shape of one curve: that of the advised team if it has changed, or else the first that has.
-fn describe_shape(change: &CurveChange, result: &CheckedScenario) -> Option<String> {
-    let changed: Vec<&RuleOutcome> = result.rules().iter().filter(|rule| rule.verdict.is_change()).collect();
-    let advised = change.study.advice.first().map(|team| curve_of(&result.axes, &team.now.axes));
+fn describe_shape(change: &CurveChange, checked: &Checked) -> Option<String> {
+    let changed: Vec<&RuleOutcome> = checked.rules.iter().filter(|rule| rule.verdict.is_change()).collect();
+    let advised = change.study.advice.first().map(|team| curve_of(&checked.axes, &team.now.axes));
     let of_advised = changed.iter().find(|rule| advised.as_ref() == Some(&rule.curve));
     let curve = &of_advised.or(changed.first())?.curve;
 
-    let law = changed.iter().find(|rule| rule.curve == *curve && rule.rule == "law" && !hides_loss(result, rule));
+    let law = changed.iter().find(|rule| rule.curve == *curve && rule.rule == "law" && !hides_loss(checked, rule));
     // A search can find the plateau that begins between the last two sizes of the grid.
     let has_plateau = matches!(&change.chosen_now[..], [team] if team.cut_off_at.is_none());
     let law = law.filter(|rule| !(has_plateau && is_now_rising(rule)));
-    let text = match (law, describe_speedup(change, result, curve)) {
+    let text = match (law, describe_speedup(change, checked, curve)) {
         (Some(law), Some((_, figures))) => format!("{} ({figures})", law.reason),
         (Some(law), None) => law.reason.clone(),
         (None, Some((sentence, _))) => sentence,
@@ -261,7 +261,7 @@ fn describe_shape(change: &CurveChange, result: &CheckedScenario) -> Option<Stri
     };
 
     let short_name = change.values.shorten(curve);
-    let name = if result.rules().iter().all(|rule| rule.curve == *curve) {
+    let name = if checked.rules.iter().all(|rule| rule.curve == *curve) {
         "the curve".to_owned()
     } else if short_name.len() <= LONGEST_CURVE_NAME {
         format!("the curve of {}", one_line(&short_name))
@@ -272,15 +272,15 @@ fn describe_shape(change: &CurveChange, result: &CheckedScenario) -> Option<Stri
 }
 
 /// Returns why a rule has its verdict, for people to read.
-pub(super) fn shown_reason<'a>(result: &CheckedScenario, rule: &'a RuleOutcome) -> &'a str {
-    if hides_loss(result, rule) { "the largest team has lost speedup" } else { &rule.reason }
+pub(super) fn shown_reason<'a>(checked: &Checked, rule: &'a RuleOutcome) -> &'a str {
+    if hides_loss(checked, rule) { "the largest team has lost speedup" } else { &rule.reason }
 }
 
 /// Returns true if a curve has changed to a rising shape, although its largest team has lost speedup. A lower curve can
 /// lose its plateau, and saying that it keeps rising would then read as good news.
-fn hides_loss(result: &CheckedScenario, rule: &RuleOutcome) -> bool {
+fn hides_loss(checked: &Checked, rule: &RuleOutcome) -> bool {
     is_now_rising(rule)
-        && ends_of_curve(result, &rule.curve)
+        && ends_of_curve(checked, &rule.curve)
             .is_some_and(|[(_, small), (_, large)]| small[1] / large[1] < small[0] / large[0])
 }
 
@@ -289,19 +289,19 @@ fn is_now_rising(rule: &RuleOutcome) -> bool {
 }
 
 /// Returns the size of the smallest and of the largest team of a curve, each with its time before and now.
-fn ends_of_curve(result: &CheckedScenario, curve: &str) -> Option<[(u32, [f64; 2]); 2]> {
-    let points = result.points().iter().filter(|point| curve_of(&result.axes, &point.axes) == curve);
+fn ends_of_curve(checked: &Checked, curve: &str) -> Option<[(u32, [f64; 2]); 2]> {
+    let points = checked.points.iter().filter(|point| curve_of(&checked.axes, &point.axes) == curve);
     let timed = points.filter_map(|point| Some((point.agents, makespans(point)?)));
     Some([timed.clone().min_by_key(|(size, _)| *size)?, timed.max_by_key(|(size, _)| *size)?])
 }
 
 /// Compares the largest team of a curve with the smallest. Returns a sentence, such as `the speedup of 16 agents went
 /// from 16x to 4.0x`, and its short form, `16 agents: 16x -> 4.0x`.
-fn describe_speedup(change: &CurveChange, result: &CheckedScenario, curve: &str) -> Option<(String, String)> {
-    let [(smallest, small_times), (largest, large_times)] = ends_of_curve(result, curve)?;
+fn describe_speedup(change: &CurveChange, checked: &Checked, curve: &str) -> Option<(String, String)> {
+    let [(smallest, small_times), (largest, large_times)] = ends_of_curve(checked, curve)?;
 
     // If the work grows with the team, a ratio of times is not a speedup.
-    let does_work_grow = result.rules().iter().any(|rule| rule.curve == curve && rule.rule == GUSTAFSON_PARAMETER);
+    let does_work_grow = checked.rules.iter().any(|rule| rule.curve == curve && rule.rule == GUSTAFSON_PARAMETER);
     let [before, now] = [0, 1].map(|side| {
         let speedup = small_times[side] / large_times[side];
         number::factor(if does_work_grow { 1.0 / speedup } else { speedup })

@@ -8,7 +8,7 @@ use crate::problem::{first_few, one_line};
 use crate::report::checks::assertion_sentence;
 use crate::report::checks::findings;
 use crate::report::checks::result::CheckResult;
-use crate::report::checks::scenario::{CheckedScenario, claim_found_with};
+use crate::report::checks::scenario::claim_found_with;
 
 /// The maximum number of annotations for the results of a check. GitHub shows only ten per step.
 const MAX_ANNOTATIONS: usize = 10;
@@ -19,12 +19,7 @@ const FIRST_LINE: u32 = 1;
 /// A line break within the message of a workflow command.
 const LINE_BREAK: &str = "%0A";
 
-/// Returns workflow commands, one per line: `::error file=..,line=..,title=..::..`.
-pub fn annotations(entries: &[CheckedScenario], strict: bool) -> String {
-    of_results(&CheckResult::all(entries), &[], strict)
-}
-
-/// Like [`annotations`], but takes full results, and the `problems` of the scenarios that have no result.
+/// Returns workflow commands, one per line, for the results and for the `problems` of the scenarios that have none.
 pub(crate) fn of_results(entries: &[CheckResult], problems: &[(String, u32, String)], strict: bool) -> String {
     let mut errors: Vec<String> = problems.iter().map(problem_annotation).collect();
     let mut warnings = Vec::new();
@@ -59,7 +54,7 @@ fn message(entry: &CheckResult, strict: bool) -> Vec<String> {
     let outcome = entry.outcome(strict);
     // The level of an error already says that the check has failed.
     let has_failed = entry.overall(strict) == Overall::Fail;
-    let mut lines = vec![if has_failed { outcome } else { format!("{}: {outcome}", entry.verdict_word(strict)) }];
+    let mut lines = vec![if has_failed { outcome } else { format!("{}: {outcome}", entry.overall(strict).name()) }];
     lines.extend(entry.explanation());
 
     if let Some(steps) = &entry.steps {

@@ -10,19 +10,13 @@ use crate::report::checks::recorded_time;
 use crate::report::checks::result::{CheckResult, Skipped, StepCase};
 use crate::report::checks::run::RunWords;
 use crate::report::checks::run_tables::shown_change;
-use crate::report::checks::scenario::{
-    CheckedScenario, claim_found_with, claim_name, difference, overall_of, reason_with,
-};
+use crate::report::checks::scenario::{claim_found_with, claim_name, difference, overall_of, reason};
 use crate::report::checks::series::SeriesWords;
 use crate::report::checks::series_tables::point_name;
 use crate::report::checks::timings::{CurveWords, describe_failures};
 
-/// Returns `JUnit` XML; the same results give the same bytes.
-pub fn to_xml(entries: &[CheckedScenario], strict: bool) -> String {
-    of_results(&CheckResult::all(entries), &[], strict)
-}
-
-/// Like [`to_xml`], with the `problems` of the scenarios that have no result. A problem is a file, a line and a text.
+/// Returns `JUnit` XML for the results, and for the `problems` of the scenarios that have no result. A problem is
+/// a file, a line and a text.
 pub(crate) fn of_results(entries: &[CheckResult], problems: &[(String, u32, String)], strict: bool) -> String {
     let mut report = Report::new("brooks check");
     if !problems.is_empty() {
@@ -145,11 +139,12 @@ fn timing_cases(entry: &CheckResult, comparison: &TimingComparison, strict: bool
 
 fn point_case(entry: &CheckResult, point: &PointOutcome, strict: bool) -> TestCase {
     let overall = entry.overall_of_point(point, strict);
+    let name = entry.names.shown(&entry.place(point));
     let text = match overall {
         Overall::Pass if point.verdict < CheckVerdict::Inconclusive => describe_unchanged(point),
         // The point differs, but the check lets it pass, so the text has to name its verdict.
-        Overall::Pass => format!("{}: {}", entry.point_verdict_name(point), reason_with(entry, point, entry.names)),
-        _ => reason_with(entry, point, entry.names),
+        Overall::Pass => format!("{}: {}", point.verdict.name(), reason(&name, point)),
+        _ => reason(&name, point),
     };
     case(entry, "points", &entry.place(point), overall, point.verdict.name(), &text)
 }

@@ -17,26 +17,26 @@
 //! better and worse. Each part contributes an `Overall` (pass, inconclusive or fail) to the check, and the gravest
 //! contribution decides. With `strict`, only identical results pass.
 //!
-//! Up to brooks 0.4.0, an inconclusive point passed after a change of the workload if its differences could be noise.
-//! Baselines of those releases keep that rule. Such a point is *excused*, and reports call it "undecided".
+//! If only the model of brooks has changed since the baseline, the points and rules keep their verdicts, but pass.
 
-use std::ops::{Deref, DerefMut};
+use std::path::Path;
 
 use crate::experiment::baseline::requests::{Certainty, RequestComparison, StepMetric};
 use crate::experiment::baseline::run::{RunComparison, SeriesComparison};
 use crate::experiment::baseline::timings::TimingComparison;
 use crate::experiment::baseline::{
-    CheckVerdict, Checked, EditDoubt, LostConcurrency, MetricOutcome, Overall, PointOutcome, RuleOutcome, TimeChange,
-    TimedPart,
+    AssertOutcome, CheckVerdict, Checked, EditDoubt, LostConcurrency, MetricOutcome, Overall, PointOutcome,
+    RuleOutcome, TimeChange, TimedPart,
 };
 use crate::problem::Note;
 use crate::report::checks::curve_change::{self, CurveChange};
 use crate::report::checks::metrics::{metric_name, metric_names, shown};
 use crate::report::checks::point_names::{PointNames, ValueNames};
 use crate::report::checks::run::RunWords;
-use crate::report::checks::scenario::{CheckedScenario, overall_of, verdict_of_claims};
+use crate::report::checks::scenario::{overall_of, summary_of_curve, verdict_of_claims};
 use crate::report::checks::series::SeriesWords;
 use crate::report::checks::{findings, recorded_time, steps, timings};
+use crate::scenario::library::{self, SCENARIOS};
 use crate::trace::ledger::Ledger;
 
 /// The value of `strict` for a check without `--strict`.
@@ -72,10 +72,24 @@ pub(crate) struct Allowed {
 }
 
 /// Everything that the check of one scenario has found.
-///
-/// It extends [`CheckedScenario`], which is public and cannot gain fields.
+#[derive(Default)]
 pub(crate) struct CheckResult {
-    base: CheckedScenario,
+    /// The name of the scenario.
+    pub(crate) scenario: String,
+    /// The path of the scenario file, or the name of a built-in scenario.
+    pub(crate) source: String,
+    /// The path of the baseline, if there is one.
+    pub(crate) baseline: Option<String>,
+    /// The runs per point in the baseline.
+    pub(crate) replications: u64,
+    pub(crate) seed: u64,
+    /// The outcomes of the points and the curves.
+    pub(crate) checked: Option<Checked>,
+    pub(crate) claims: Vec<AssertOutcome>,
+    /// Facts about the comparison, for example that another version recorded the baseline.
+    pub(crate) notes: Vec<String>,
+    /// The next steps for the user.
+    pub(crate) advice: Vec<String>,
     /// The comparison of two recordings. It replaces the verdicts of the points, unless the new recording
     /// repeats the old one.
     pub(crate) steps: Option<RequestComparison>,
@@ -93,8 +107,8 @@ pub(crate) struct CheckResult {
     pub(crate) timings: Option<TimingComparison>,
     /// The comparison of a program's runs at several sizes.
     pub(crate) series: Option<SeriesComparison>,
-    /// True if inconclusive points that may be noise are excused, which lets them pass.
-    pub(crate) excuses_noise: bool,
+    /// True if an older model recorded the baseline, and no change of its inputs was found.
+    pub(crate) is_only_model_new: bool,
     /// True if the scenario was edited along with its recording. The steps do not show the effect of that edit, so the
     /// check is at best inconclusive.
     pub(crate) has_unjudged_settings: bool,
@@ -120,8 +134,6 @@ pub(crate) struct CheckResult {
     pub(crate) edited_file: Option<String>,
     /// The first line of the annotated file that has been edited, if that is known.
     pub(crate) edited_line: Option<u32>,
-    /// Corrections to brooks since the baseline was recorded, which may explain why the check does not pass.
-    pub(crate) corrections: Vec<String>,
     /// The names of the recorded points that have left the sweep.
     pub(crate) dropped_points: Vec<String>,
     /// The ledger of the recording, if the scenario has one.
@@ -132,71 +144,71 @@ pub(crate) struct CheckResult {
     pub(super) input_warnings: Vec<String>,
 }
 
-impl Deref for CheckResult {
-    type Target = CheckedScenario;
-
-    fn deref(&self) -> &CheckedScenario {
-        &self.base
-    }
-}
-
-impl DerefMut for CheckResult {
-    fn deref_mut(&mut self) -> &mut CheckedScenario {
-        &mut self.base
-    }
-}
-
 impl CheckResult {
-    pub(crate) fn new(mut scenario: CheckedScenario, steps: Option<RequestComparison>) -> CheckResult {
-        let mut omissions = Vec::new();
-        let mut skipped = Vec::new();
+    /// Returns a result in which nothing has been compared yet.
+    pub(crate) fn new(scenario: &str, source: &str, baseline: Option<&Path>, replications: u64) -> CheckResult {
+        CheckResult {
+            scenario: scenario.to_owned(),
+            source: source.to_owned(),
+            baseline: baseline.map(|path| path.display().to_string()),
+            replications,
+            ..CheckResult::default()
+        }
+    }
+
+    /// Adds the comparison of the simulated curve, and that of the `steps` if the recording has changed.
+    pub(crate) fn set_curve(&mut self, mut curve: Checked, steps: Option<RequestComparison>) {
         if let Some(steps) = &steps {
             // This needs the simulated verdicts, so it comes before `defer_to_steps` overwrites them.
-            if let Some(text) = describe_overload(&scenario, steps) {
-                omissions.push((Overall::Inconclusive, text));
+            if let Some(text) = describe_overload(&curve, steps) {
+                self.omissions.push((Overall::Inconclusive, text));
             }
-            if !steps.is_repeat
-                && let Some(curve) = &mut scenario.checked
-            {
-                defer_to_steps(curve, steps);
+            if !steps.is_repeat {
+                defer_to_steps(&mut curve, steps);
             }
 
-            let name = &scenario.scenario;
             for note in findings::notes(steps) {
-                scenario.notes.push(format!("{name}: {note}"));
+                self.notes.push(format!("{}: {note}", self.scenario));
             }
             for (part, reason) in findings::not_compared(steps) {
-                skipped.push(Skipped::new(&part, reason));
+                self.skip(&part, reason);
             }
         }
 
-        CheckResult {
-            skipped,
-            allowed: Allowed::default(),
-            names: PointNames::default(),
-            change: CurveChange { values: ValueNames::new(scenario.points()), ..CurveChange::default() },
-            base: scenario,
-            steps,
-            run: None,
-            run_replaces_points: false,
-            time: None,
-            lost_concurrency: None,
-            doubts: Vec::new(),
-            timings: None,
-            series: None,
-            excuses_noise: false,
-            has_unjudged_settings: false,
-            unwatched: Vec::new(),
-            omissions,
-            repository_path: None,
-            edits: Vec::new(),
-            edited_file: None,
-            edited_line: None,
-            corrections: Vec::new(),
-            dropped_points: Vec::new(),
-            ledger: None,
-            warnings: Vec::new(),
-            input_warnings: Vec::new(),
+        self.change.values = ValueNames::new(&curve.points);
+        self.checked = Some(curve);
+        self.steps = steps;
+    }
+
+    pub(crate) fn points(&self) -> &[PointOutcome] {
+        self.checked.as_ref().map_or(&[], |checked| &checked.points)
+    }
+
+    /// Returns the rules of the curves.
+    pub(crate) fn rules(&self) -> &[RuleOutcome] {
+        self.checked.as_ref().map_or(&[], |checked| &checked.rules)
+    }
+
+    /// Returns the names of the axes of the compared points.
+    pub(crate) fn axes(&self) -> &[String] {
+        self.checked.as_ref().map_or(&[], |checked| &checked.axes)
+    }
+
+    /// Returns the label of a point in files: `preassigned, 4 agents`.
+    pub(crate) fn place(&self, point: &PointOutcome) -> String {
+        self.checked.as_ref().map(|checked| checked.place(point)).unwrap_or_default()
+    }
+
+    /// Returns the reason for the verdict of a rule, as reports for people show it.
+    pub(super) fn shown_reason<'a>(&self, rule: &'a RuleOutcome) -> &'a str {
+        self.checked.as_ref().map_or(rule.reason.as_str(), |checked| curve_change::shown_reason(checked, rule))
+    }
+
+    /// Returns the file to which a finding belongs: the scenario's, or the baseline of a built-in scenario.
+    pub(crate) fn file(&self) -> &str {
+        match &self.baseline {
+            Some(baseline) if library::find(SCENARIOS, &self.source).is_some() => baseline,
+            _ => &self.source,
         }
     }
 
@@ -210,7 +222,7 @@ impl CheckResult {
         self.run_replaces_points = verdict == CheckVerdict::Worse || !keeps_points;
 
         if self.run_replaces_points
-            && let Some(curve) = &mut self.base.checked
+            && let Some(curve) = &mut self.checked
         {
             defer_to(curve, verdict.is_change().then_some(verdict));
         }
@@ -281,11 +293,6 @@ impl CheckResult {
         if self.hides_simulation() { &[] } else { self.judged_points() }
     }
 
-    /// Converts all `scenarios` to results. None of the results has a comparison of steps.
-    pub(super) fn all(scenarios: &[CheckedScenario]) -> Vec<CheckResult> {
-        scenarios.iter().map(|scenario| CheckResult::new(scenario.clone(), None)).collect()
-    }
-
     /// Adds a piece of advice (a next step for the user), which `--github` also reports as a warning.
     pub(crate) fn warn(&mut self, advice: String) {
         self.warnings.push(advice.clone());
@@ -301,7 +308,7 @@ impl CheckResult {
     /// Keeps the warnings among the notes on the input, for the reports that are read without the console.
     pub(crate) fn add_input_warnings(&mut self, notes: &[Note]) {
         for note in notes.iter().filter(|note| note.is_warning()) {
-            self.input_warnings.push(format!("{}: {}", self.base.scenario, note.line()));
+            self.input_warnings.push(format!("{}: {}", self.scenario, note.line()));
         }
     }
 
@@ -371,26 +378,12 @@ impl CheckResult {
         has_steps && self.of_baseline(NOT_STRICT) != Overall::Pass && !is_only_run && !self.lost_concurrency_leads()
     }
 
-    /// Returns true if the point is excused: it is inconclusive, but passes because its differences may be noise.
-    fn excuses(&self, point: &PointOutcome) -> bool {
-        if !self.excuses_noise || point.verdict != CheckVerdict::Inconclusive {
-            return false;
-        }
-        // `shared` is true if the check and the baseline share their random numbers.
-        let uses_baseline_seed = self.base.checked.as_ref().is_some_and(|checked| checked.shared);
-        let is_harmless = |metric: &MetricOutcome| metric.verdict < CheckVerdict::Inconclusive || metric.may_be_noise();
-        uses_baseline_seed && point.metrics.iter().all(is_harmless)
-    }
-
-    /// Returns true if the check passes without `--strict`, and at least one of its points is excused.
-    pub(crate) fn is_excused(&self) -> bool {
-        self.overall(NOT_STRICT) == Overall::Pass && self.points().iter().any(|point| self.excuses(point))
-    }
-
     /// Returns what a point contributes to the verdict of the check.
     pub(super) fn overall_of_point(&self, point: &PointOutcome, strict: bool) -> Overall {
-        let verdict = if self.excuses(point) { CheckVerdict::Equivalent } else { self.effective_verdict(point) };
-        Overall::new(verdict, strict)
+        if self.is_only_model_new && !strict {
+            return Overall::Pass;
+        }
+        Overall::new(self.effective_verdict(point), strict)
     }
 
     /// Returns the verdict of a point. If improvements are allowed, only the metrics that may be worse count, and a
@@ -406,7 +399,8 @@ impl CheckResult {
     /// Returns what a rule contributes to the verdict of the check. A new shape of the curve is neither better nor
     /// worse, so if improvements are allowed, the rule passes and the points decide.
     pub(super) fn overall_of_rule(&self, rule: &RuleOutcome, strict: bool) -> Overall {
-        if self.allowed.better { Overall::Pass } else { Overall::new(rule.verdict, strict) }
+        let is_allowed = self.allowed.better || (self.is_only_model_new && !strict);
+        if is_allowed { Overall::Pass } else { Overall::new(rule.verdict, strict) }
     }
 
     /// Returns the file at which an annotation points.
@@ -417,11 +411,6 @@ impl CheckResult {
     /// Returns the seed of the runs, unless they were measured.
     pub(crate) fn simulated_seed(&self) -> Option<u64> {
         (!self.is_measured()).then_some(self.seed)
-    }
-
-    /// Returns the word for a point's verdict.
-    pub(super) fn point_verdict_name(&self, point: &PointOutcome) -> &'static str {
-        if self.excuses(point) { "undecided" } else { point.verdict.name() }
     }
 
     /// Returns the verdict that the comparison of two recordings contributes to the check.
@@ -502,11 +491,14 @@ impl CheckResult {
 
     /// Describes the outcome of the points and the claims.
     fn summary_of_points(&self) -> String {
-        match self.longer_time() {
-            Some(time) if self.hides_simulation() => self.with_claims(recorded_time::with_points(time, self.points())),
-            Some(time) => format!("{}; {}", recorded_time::describe(time), self.base.summary_with(self.names)),
-            None => self.base.summary_with(self.names),
-        }
+        let Some(checked) = &self.checked else {
+            return if self.claims.is_empty() { String::new() } else { verdict_of_claims(&self.claims) };
+        };
+        self.with_claims(match self.longer_time() {
+            Some(time) if self.hides_simulation() => recorded_time::with_points(time, self.points()),
+            Some(time) => format!("{}; {}", recorded_time::describe(time), summary_of_curve(checked, self.names)),
+            None => summary_of_curve(checked, self.names),
+        })
     }
 
     fn with_claims(&self, summary: String) -> String {
@@ -515,12 +507,7 @@ impl CheckResult {
 
     /// Returns the outcome in one line, such as `pass: hello: all 9 points identical`.
     pub(super) fn verdict_line(&self, strict: bool) -> String {
-        format!("{}: {}: {}", self.verdict_word(strict), self.scenario, self.outcome(strict))
-    }
-
-    pub(super) fn verdict_word(&self, strict: bool) -> &'static str {
-        let overall = self.overall(strict);
-        if overall == Overall::Pass && self.is_excused() { "undecided" } else { overall.name() }
+        format!("{}: {}: {}", self.overall(strict).name(), self.scenario, self.outcome(strict))
     }
 
     /// Returns the summary, with the reservations that limit the verdict.
@@ -544,7 +531,13 @@ impl CheckResult {
                 omissions.push_str(text);
             }
         }
-        format!("{}{omissions}{missing_metrics}{strict_hint}", self.summary())
+        let has_moved = self.judged_points().iter().any(|point| point.verdict > CheckVerdict::Equivalent);
+        let cause = if self.is_only_model_new && has_moved && self.of_baseline(strict) == Overall::Pass {
+            "brooks's model has changed, and no change of the inputs was found; "
+        } else {
+            ""
+        };
+        format!("{cause}{}{omissions}{missing_metrics}{strict_hint}", self.summary())
     }
 
     /// Returns true if the simulated points fail the check, and would pass if improvements were allowed.
@@ -553,11 +546,15 @@ impl CheckResult {
         let is_no_worse = self.points().iter().flat_map(|point| &point.metrics).all(MetricOutcome::is_no_worse);
         let is_rest_clean = self.claims.iter().all(|claim| overall_of(claim.status) == Overall::Pass)
             && self.omissions.iter().all(|(overall, _)| *overall == Overall::Pass);
-        self.steps.is_none() && !self.allowed.better && has_improved && is_no_worse && is_rest_clean
+        self.steps.is_none()
+            && !self.allowed.better
+            && !self.is_only_model_new
+            && has_improved
+            && is_no_worse
+            && is_rest_clean
     }
 
-    /// Returns the lines below the verdict: how the curve has changed, and the corrections in brooks that may be the
-    /// cause.
+    /// Returns the lines below the verdict: how the curve has changed.
     pub(super) fn explanation(&self) -> Vec<String> {
         if let Some(comparison) = &self.timings {
             return timings::explanation(comparison, self.allowed.better);
@@ -579,15 +576,14 @@ impl CheckResult {
         {
             lines.extend(steps::request_time_line(comparison));
         }
-        if self.has_judged_points() && !self.hides_simulation() {
-            lines.extend(curve_change::lines(&self.change, &self.base, self.names));
+        if let Some(checked) = &self.checked
+            && self.has_judged_points()
+            && !self.hides_simulation()
+        {
+            lines.extend(curve_change::lines(&self.change, checked, self.names));
         }
         if self.fails_only_by_improving() && !self.hides_simulation() {
             lines.push("nothing got worse, but the baseline is out of date; --allow-better lets this pass".to_owned());
-        }
-        for correction in &self.corrections {
-            // A correction reads `corrected in model N: ...`, which completes this sentence.
-            lines.push(format!("possibly because of a result that was {correction}"));
         }
         lines
     }
@@ -659,7 +655,7 @@ fn defer_to(curve: &mut Checked, clear_verdict: Option<CheckVerdict>) {
 }
 
 /// Describes a worsening that only the simulated load shows, as when one more cheap call exceeds a rate limit.
-fn describe_overload(scenario: &CheckedScenario, steps: &RequestComparison) -> Option<String> {
+fn describe_overload(curve: &Checked, steps: &RequestComparison) -> Option<String> {
     let [p95_before, p95_now] = steps.p95_seconds?;
     // The points of a repeat are judged themselves, and steps that do not pass already report a problem.
     if steps.is_repeat || steps.overall_if_better_passes() != Overall::Pass {
@@ -667,7 +663,7 @@ fn describe_overload(scenario: &CheckedScenario, steps: &RequestComparison) -> O
     }
 
     let p95_growth = p95_now / p95_before;
-    let mut metrics = scenario.points().iter().flat_map(|point| &point.metrics);
+    let mut metrics = curve.points.iter().flat_map(|point| &point.metrics);
     let worsened =
         metrics.find(|metric| metric.verdict == CheckVerdict::Worse && metric.exceeds_load_margin(p95_growth))?;
     let name = worsened.held.metric;

@@ -5,10 +5,9 @@
 
 use std::fmt::Write as _;
 
-use crate::experiment::baseline::contract::{BoundedFigure, ClaimKind, point_name};
+use crate::experiment::baseline::contract::{BoundedFigure, ClaimKind, FigureUnit};
 use crate::experiment::baseline::{
-    AssertOutcome, CheckVerdict, Checked, ClaimStatus, Difference, MetricOutcome, Overall, PointOutcome, RuleOutcome,
-    UTILISATION,
+    AssertOutcome, CheckVerdict, Checked, ClaimStatus, Difference, MetricOutcome, Overall, PointOutcome, UTILISATION,
 };
 use crate::experiment::result::curve_of;
 use crate::problem::plural;
@@ -16,7 +15,6 @@ use crate::report::checks::assertion_sentence;
 use crate::report::checks::metrics::{metric_name, shown};
 use crate::report::checks::point_names::{PointNames, ValueNames};
 use crate::report::render::number;
-use crate::scenario::library::{self, SCENARIOS};
 
 /// A headline leaves out the name of a curve or a condition that has more bytes than this.
 pub(super) const LONGEST_CURVE_NAME: usize = 24;
@@ -25,106 +23,30 @@ const ROUNDING_ERROR: f64 = 1e-5;
 /// An interval that is narrower than this share is printed with two decimals instead of one.
 const NARROW_INTERVAL: f64 = 0.002;
 
-/// Outcome of the check of one scenario.
-#[derive(Clone, Debug)]
-pub struct CheckedScenario {
-    /// Scenario name.
-    pub scenario: String,
-    /// Path of the scenario file, or name of a built-in scenario.
-    pub source: String,
-    /// Path of the baseline, if there is one.
-    pub baseline: Option<String>,
-    /// Names of the axes.
-    pub axes: Vec<String>,
-    /// Replications in the baseline.
-    pub replications: u64,
-    /// The seed.
-    pub seed: u64,
-    /// Outcomes of points and curves.
-    pub checked: Option<Checked>,
-    /// Outcomes of claims.
-    pub claims: Vec<AssertOutcome>,
-    /// Notes, for example that another version recorded the baseline.
-    pub notes: Vec<String>,
-    /// Next steps.
-    pub advice: Vec<String>,
+/// Counts the points by their verdicts, and names the largest change.
+pub(super) fn summary_of_curve(checked: &Checked, names: PointNames) -> String {
+    let verdicts = verdict_of_points(checked);
+    match gravest_point(checked).and_then(|point| largest_change(checked, point, names)) {
+        Some(change) => format!("{verdicts}; {change}"),
+        None => verdicts,
+    }
 }
 
-impl CheckedScenario {
-    /// Returns the overall verdict; with `strict` an equivalent point counts as changed.
-    pub fn overall(&self, strict: bool) -> Overall {
-        let points = self.points().iter().map(|point| Overall::new(point.verdict, strict));
-        let rules = self.rules().iter().map(|rule| Overall::new(rule.verdict, strict));
-        let claims = self.claims.iter().map(|claim| overall_of(claim.status));
-        points.chain(rules).chain(claims).max().unwrap_or(Overall::Pass)
+/// Formats `largest change: time +42.4 % at 32 agents, self_claim`.
+fn largest_change(checked: &Checked, point: &PointOutcome, names: PointNames) -> Option<String> {
+    let metric = point.most_moved()?;
+    let name = metric_name(metric.held.metric);
+    let (size, _) = size_and_interval(metric)?;
+    let values = ValueNames::new(&checked.points);
+    let is_long = values.shorten(&curve_of(&checked.axes, &point.axes)).len() > LONGEST_CURVE_NAME;
+    let place = values.shorten(&checked.place(point));
+    let location = at(&if is_long { names.size(point.agents) } else { names.shown(&place) });
+    if crosses_capacity(metric) {
+        let change = if metric.verdict == CheckVerdict::Better { "no longer" } else { "now" };
+        let [recorded, now] = [metric.recorded?, metric.now?].map(number::percent);
+        return Some(format!("{change} overloaded: utilisation {recorded} -> {now}{location}"));
     }
-
-    /// Returns the points.
-    pub fn points(&self) -> &[PointOutcome] {
-        self.checked.as_ref().map_or(&[], |checked| &checked.points)
-    }
-
-    /// Returns the rules of the curves.
-    pub fn rules(&self) -> &[RuleOutcome] {
-        self.checked.as_ref().map_or(&[], |checked| &checked.rules)
-    }
-
-    /// Returns the file to which a finding belongs: the scenario's, or the baseline of a built-in scenario.
-    pub fn file(&self) -> &str {
-        match &self.baseline {
-            Some(baseline) if library::find(SCENARIOS, &self.source).is_some() => baseline,
-            _ => &self.source,
-        }
-    }
-
-    /// Returns the label of a point in files, which has its settings and its team size: `preassigned, 4 agents`.
-    pub fn place(&self, point: &PointOutcome) -> String {
-        point_name(&self.axes, &point.axes, point.agents)
-    }
-
-    /// Describes the outcome without the word for the verdict, as a review shows it.
-    pub fn summary(&self) -> String {
-        self.summary_with(PointNames::Teams)
-    }
-
-    pub(super) fn summary_with(&self, names: PointNames) -> String {
-        let mut parts = Vec::new();
-        if let Some(checked) = &self.checked {
-            parts.push(verdict_of_points(checked));
-            if let Some(change) = gravest_point(checked).and_then(|point| self.largest_change(point, names)) {
-                parts.push(change);
-            }
-        }
-        if !self.claims.is_empty() {
-            parts.push(verdict_of_claims(&self.claims));
-        }
-        parts.join("; ")
-    }
-
-    /// Formats `largest change: time +42.4 % at 32 agents, self_claim`.
-    fn largest_change(&self, point: &PointOutcome, names: PointNames) -> Option<String> {
-        let metric = point.most_moved()?;
-        let name = metric_name(metric.held.metric);
-        let (size, _) = size_and_interval(metric)?;
-        let values = ValueNames::new(self.points());
-        let is_long = values.shorten(&curve_of(&self.axes, &point.axes)).len() > LONGEST_CURVE_NAME;
-        let place = values.shorten(&self.place(point));
-        let location = at(&if is_long { names.size(point.agents) } else { names.shown(&place) });
-        if crosses_capacity(metric) {
-            let change = if metric.verdict == CheckVerdict::Better { "no longer" } else { "now" };
-            let [recorded, now] = [metric.recorded?, metric.now?].map(number::percent);
-            return Some(format!("{change} overloaded: utilisation {recorded} -> {now}{location}"));
-        }
-        Some(format!("largest change: {name} {size}{location}"))
-    }
-
-    /// Returns the outcome in one line.
-    pub fn verdict(&self, strict: bool) -> String {
-        let overall = self.overall(strict);
-        let fails_only_if_strict = strict && overall == Overall::Fail && self.overall(false) == Overall::Pass;
-        let strictly = if fails_only_if_strict { " (--strict: only identical passes)" } else { "" };
-        format!("{}: {}: {}{strictly}", overall.name(), self.scenario, self.summary())
-    }
+    Some(format!("largest change: {name} {size}{location}"))
 }
 
 /// Returns true for the utilisation of a point that is overloaded in exactly one version. It then has no tolerance.
@@ -239,6 +161,7 @@ pub fn claim_name(outcome: &AssertOutcome) -> String {
     let claim = &outcome.claim;
     let mut text = match &claim.kind {
         ClaimKind::PeakBetween(low, high) => format!("best team size between {low} and {high}"),
+        ClaimKind::Follows(_) => "follows".to_owned(),
         ClaimKind::WithinAmdahl => "within Amdahl's law".to_owned(),
         ClaimKind::Within(figure, at_least, at_most) => {
             let mut bounds = Vec::new();
@@ -247,7 +170,7 @@ pub fn claim_name(outcome: &AssertOutcome) -> String {
                     bounds.push(format!(" {word} {}", format_in_units(*figure, bound)));
                 }
             }
-            format!("{}{}", outcome.load_key().unwrap_or(figure.name()), bounds.join(" and"))
+            format!("{}{}", figure.name(), bounds.join(" and"))
         }
     };
 
@@ -261,11 +184,11 @@ pub fn claim_name(outcome: &AssertOutcome) -> String {
 }
 
 fn format_in_units(figure: BoundedFigure, value: f64) -> String {
-    match figure {
-        BoundedFigure::Speedup => number::significant(value),
-        BoundedFigure::Makespan => number::seconds(value),
-        BoundedFigure::Cost => number::money(value),
-        BoundedFigure::Quality | BoundedFigure::Completion => format!("{} %", number::significant(100.0 * value)),
+    match figure.unit() {
+        FigureUnit::Factor | FigureUnit::Number => number::significant(value),
+        FigureUnit::Seconds => number::seconds(value),
+        FigureUnit::Money => number::money(value),
+        FigureUnit::Share => format!("{} %", number::significant(100.0 * value)),
     }
 }
 
@@ -289,8 +212,10 @@ pub(super) fn claim_found_with(outcome: &AssertOutcome, names: PointNames) -> St
     if !value_and_place.is_empty() {
         parts.push(value_and_place.join(" "));
     }
-    // For a claim on response times or requests, `text` holds the metric's name, which `claim_name` already conveys.
-    let text_repeats_name = outcome.load_key().is_some() && outcome.found.is_some();
+    // For a load bound or a parameter of a law, `text` holds the figure's name, which `claim_name` already conveys.
+    let kind = &outcome.claim.kind;
+    let is_load_bound = matches!(kind, ClaimKind::Within(figure, ..) if figure.load_metric().is_some());
+    let text_repeats_name = (is_load_bound || kind.is_about_law()) && outcome.found.is_some();
     if !outcome.text.is_empty() && !text_repeats_name {
         parts.push(outcome.text.clone());
     }
@@ -301,20 +226,17 @@ pub(super) fn claim_found_with(outcome: &AssertOutcome, names: PointNames) -> St
 fn claim_interval(outcome: &AssertOutcome) -> Option<String> {
     let found = outcome.found?;
     let figure = match outcome.claim.kind {
-        ClaimKind::PeakBetween(..) => return None,
+        ClaimKind::PeakBetween(..) | ClaimKind::Follows(_) => return None,
         ClaimKind::WithinAmdahl => BoundedFigure::Speedup,
         ClaimKind::Within(figure, ..) => figure,
     };
 
-    Some(match figure {
-        // This figure also stands in for the plain numbers with keys of their own, such as sigma.
-        BoundedFigure::Speedup if outcome.load_key().is_none() => {
-            number::interval_speedup(found.estimate, found.half_width)
-        }
-        BoundedFigure::Speedup if !found.half_width.is_finite() => number::significant(found.estimate),
-        BoundedFigure::Makespan => number::interval_seconds(found.estimate, found.half_width),
+    Some(match figure.unit() {
+        FigureUnit::Factor => number::interval_speedup(found.estimate, found.half_width),
+        FigureUnit::Number if !found.half_width.is_finite() => number::significant(found.estimate),
+        FigureUnit::Seconds => number::interval_seconds(found.estimate, found.half_width),
         // The cost of a request is often exact. Two digits could hide on which side of its bound it lies.
-        BoundedFigure::Cost if outcome.load_key().is_some() && found.half_width <= 0.0 => {
+        FigureUnit::Money if figure == BoundedFigure::RequestCost && found.half_width <= 0.0 => {
             format!("${}", number::significant(found.estimate))
         }
         _ => {
@@ -366,18 +288,13 @@ fn signed_percentage(share: f64, decimals: usize) -> String {
     if rounds_to_zero { format!("{:.decimals$}", 0.0) } else { text }
 }
 
-/// Explains in one line the verdict of a `point` of the scenario `entry`, by the metric that has moved most.
-pub fn reason(entry: &CheckedScenario, point: &PointOutcome) -> String {
-    reason_with(entry, point, PointNames::Teams)
-}
-
-pub(super) fn reason_with(entry: &CheckedScenario, point: &PointOutcome, names: PointNames) -> String {
+/// Explains in one line the verdict of a `point`, by the metric that has moved most. `name` is the name of the point.
+pub(super) fn reason(name: &str, point: &PointOutcome) -> String {
     let Some(metric) = point.most_moved() else { return String::new() };
     let [recorded, now] = [metric.recorded, metric.now]
         .map(|value| value.map_or_else(|| number::NONE.to_owned(), |value| shown(metric.held.metric, value)));
     let found = difference(metric).unwrap_or_else(|| "too few runs completed to tell".to_owned());
     let tolerance = tolerance(metric.held.tolerance);
-    let name = names.shown(&entry.place(point));
     let separator = if name.is_empty() { "" } else { ": " };
     format!(
         "{name}{separator}{} {recorded} -> {now}, {found}, tolerance {tolerance}, {} runs",

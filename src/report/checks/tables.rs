@@ -10,7 +10,6 @@ use crate::experiment::baseline::{CheckVerdict, ClaimStatus, MetricOutcome, Poin
 use crate::problem::one_line;
 use crate::report::checks::assertion_sentence;
 use crate::report::checks::check_curves::compare_points;
-use crate::report::checks::curve_change::shown_reason;
 use crate::report::checks::metrics::{metric_name, shown};
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::scenario::{claim_found_with, gravest_point, short_difference, tolerance};
@@ -208,7 +207,7 @@ pub(super) fn rules(entries: &[CheckResult]) -> Table {
             let verdict = if rule.reason.is_empty() {
                 verdict.to_owned()
             } else {
-                format!("{verdict}: {}", shown_reason(entry, rule))
+                format!("{verdict}: {}", entry.shown_reason(rule))
             };
             let [name, recorded, now] = match rule.rule.as_str() {
                 "law" => ["shape", shape_name(&rule.recorded), shape_name(&rule.now)],

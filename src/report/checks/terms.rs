@@ -4,7 +4,7 @@
 //! replications, and the reference for speedups. This file also words edits that a check does not see, and built-in
 //! profiles and prices that have been replaced.
 
-use crate::experiment::baseline::{OverriddenEdits, RecordedBaseline, TermChange};
+use crate::experiment::baseline::{MODEL, OverriddenEdits, RecordedBaseline, TermChange};
 use crate::problem::one_line;
 use crate::report::checks::scenario::tolerance;
 use crate::report::listed;
@@ -61,7 +61,15 @@ pub(crate) fn unknown_terms(recorded: &RecordedBaseline) -> String {
     text
 }
 
-/// Names the profiles and prices of stored results that this release has replaced: `the former profile gpt-5.2`.
+/// Says that an older `model` recorded a baseline. `record` is the command that records it again.
+pub(crate) fn older_model(model: u32, record: &str) -> String {
+    format!(
+        "the model changed from version {model} to {MODEL} since this baseline, so differences may come from brooks \
+         itself. To record it again: {record}"
+    )
+}
+
+/// Names the profiles and prices of stored results for which brooks has newer values: `the former profile gpt-5.2`.
 pub(crate) fn outdated_built_ins(used: &UsedBuiltIns) -> Option<String> {
     let profiles = used.outdated_profiles();
     let prices = used.outdated_prices();

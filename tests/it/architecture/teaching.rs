@@ -1,8 +1,6 @@
 //! The protocols of the lessons on atomic commit, replicated logs and consistency, beyond what the lessons show.
 
 use brooks::architecture::Registry;
-use brooks::experiment::corrections::for_further_runs;
-use brooks::scenario::{ScenarioFile, library::no_files};
 
 use crate::docs::lessons::command;
 
@@ -36,20 +34,6 @@ fn two_phase_commit_with_a_live_coordinator_survives_lost_messages() {
 
     let line = "brooks sweep lessons/commit -n 4 -r 50 --format json --set network.loss=0.5";
     assert_eq!(command(line).run().json()["rows"][0]["completed"], 50);
-}
-
-#[test]
-fn stored_results_of_the_older_commit_protocol_count_as_changed() {
-    for (setting, is_unchanged) in [
-        ("architecture: atomic_commit", false),
-        ("architecture: { atomic_commit: { failing: 2 } }", false),
-        ("sweep: { architecture: [self_claim, atomic_commit] }", false),
-        ("architecture: replicated_log", true),
-    ] {
-        let text = format!("workload: {{ tasks: [{{ id: a }}] }}\nteam: {{ agents: 3 }}\n{setting}");
-        let file = ScenarioFile::parse("job.yaml", text.as_bytes(), &no_files()).expect("a scenario");
-        assert_eq!(for_further_runs(9, file).is_some(), is_unchanged, "{setting}");
-    }
 }
 
 #[test]

@@ -53,9 +53,9 @@ impl Job {
     /// Removes the stored workflow from the baseline, which leaves what brooks 0.8.0 recorded.
     fn forget_workflow(&self) {
         let bytes = std::fs::read(self.0.path().join("baselines/job.json")).unwrap();
-        let mut stored = file::read_stored("job.json", &bytes, "").unwrap();
+        let mut stored = file::read("job.json", &bytes, "").unwrap();
         assert!(stored.details.workflow.take().is_some());
-        self.write("baselines/job.json", &file::write_with(&stored.recorded, &stored.details));
+        self.write("baselines/job.json", &file::write(&stored));
     }
 }
 

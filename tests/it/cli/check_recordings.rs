@@ -811,22 +811,13 @@ fn check_passes_new_tool_that_adds_no_delay() {
 }
 
 #[test]
-fn check_ignores_embedding_cost_for_baseline_from_version_0_5() {
-    // brooks 0.5.0 stored such a tool without its tokens.
+fn check_fails_if_a_tool_starts_to_embed_tokens() {
     let folder = TempDir::new().unwrap();
     let app = App { requests: 5, embedded: 200_000, ..BASE };
     write_edited(&folder, app, &[(":200000}", ":0}")]);
     run(&folder, "baseline record app.jsonl -n 3").done();
     app.write(&folder, "app.jsonl");
     assert_verdict(&folder, 1, "embeds 200 k tokens");
-    let path = folder.path().join("baselines/app.json");
-    let text = std::fs::read_to_string(&path).unwrap();
-    let version = format!("\"model_version\": {}", brooks::engine::MODEL_VERSION);
-    let body = text.rsplit_once("\"checksum\"").unwrap().0.replace(&version, "\"model_version\": 6");
-    let mut checksum = brooks::engine::Digest::default();
-    checksum.add_text(&body);
-    std::fs::write(path, format!("{body}\"checksum\": \"{checksum}\"\n}}\n")).unwrap();
-    assert!(run(&folder, "check").done().contains("left out of the cost, as in the baseline"));
 }
 
 #[test]

@@ -127,8 +127,7 @@ fn check_notes_that_old_stream_baseline_lacks_response_time() {
     let text = run(&folder, "check --baselines streams").done();
     assert!(text.contains("the baseline lacks response time") && text.contains("Record it again"), "{text}");
     replace(&folder, "stream.yaml", "mean=12s", "mean=12.1s");
-    run(&folder, "check --baselines streams").fails(2, "the team of stream.yaml changed since brooks 0.5.0 recorded");
-    let text = run(&folder, "check --baselines streams --despite-changes").done();
+    let text = run(&folder, "check --baselines streams").done();
     assert!(first_line(&text).contains("the baseline is too old: response time"), "{text}");
 }
 
@@ -181,7 +180,7 @@ fn reformatted(value: &Value) -> Value {
 #[test]
 #[ignore = "left to CI: runs many commands"]
 fn baseline_checksum_allows_reformatting_but_not_edits() {
-    use brooks::experiment::baseline::file::read;
+    use brooks::experiment::baseline::file::{read, write};
     let folder = recorded(JOB);
     let mut paths = vec![folder.path().join("baselines/mine.json")];
     let inside = |path: &Path| fs::read_dir(path).into_iter().flatten().map(|entry| entry.unwrap().path());
@@ -193,9 +192,11 @@ fn baseline_checksum_allows_reformatting_but_not_edits() {
     for text in baselines {
         let mut document = reformatted(&serde_json::from_str(&text).unwrap());
         let opened = |document: &Value| read("b.json", format!("{document:#}").as_bytes(), "");
-        assert_eq!(opened(&document).unwrap(), read("b.json", text.as_bytes(), "").unwrap());
-        let time = if document["timings"].is_null() { "/points/0/mean" } else { "/timings/curves/0/sizes/0/runs/0" };
-        *document.pointer_mut(time).unwrap() = 1.5.into();
+        let original = read("b.json", text.as_bytes(), "").unwrap();
+        assert_eq!(write(&opened(&document).unwrap()), write(&original));
+        let figures = ["/points/0/mean", "/timings/curves/0/sizes/0/runs/0", "/series/sizes/0/runs/0/refusals"];
+        let figure = figures.into_iter().find(|path| document.pointer(path).is_some()).unwrap();
+        *document.pointer_mut(figure).unwrap() = 12_345.into();
         assert!(opened(&document).unwrap_err().to_string().contains("checksum does not match"));
     }
 }

@@ -51,26 +51,16 @@ fn renamed_task_stays_paired_with_baseline() {
 }
 
 #[test]
-fn inconclusive_check_exits_with_4_unless_baseline_is_old() {
+fn inconclusive_check_exits_with_4() {
     let folder = recorded();
     write(&folder, "renamed", ", { id: c, size: 1 }", 20);
     let text = run(&folder, "check --despite-changes --github").exits(4).stdout;
     assert!(text.contains("::warning") && text.contains("--max-reps 800"), "{text}");
-    backdate(&folder, "job.json");
-    write(&folder, "renamed", "", 30);
-    let text = run(&folder, "check --github --junit junit.xml").done();
-    assert!(text.starts_with("undecided: job") && text.contains("::undecided: the only point"), "{text}");
-    assert!(text.contains("Record it again") && !text.contains("equivalent"), "{text}");
-    let junit = fs::read_to_string(folder.path().join("junit.xml")).unwrap();
-    assert!(junit.contains("undecided") && junit.contains("errors=\"0\""), "{junit}");
-    let json = run(&folder, "check --format json").json();
-    assert_eq!([&json["verdict"], &json["points"][0]["verdict"]], ["pass", "inconclusive"]);
-    run(&folder, "check --strict").exits(1);
 }
 
 #[test]
 #[ignore = "left to CI: an older release"]
-fn an_old_baseline_of_the_teams_scenario_is_checked_against_its_former_version() {
+fn an_old_baseline_of_the_teams_scenario_is_checked_against_the_scenario_that_it_holds() {
     let folder = TempDir::new().unwrap();
     run(&folder, "baseline record teams-0.4 -n 2 --reps 2 -o baselines/teams.json").done();
     let path = folder.path().join("baselines/teams.json");
@@ -78,10 +68,9 @@ fn an_old_baseline_of_the_teams_scenario_is_checked_against_its_former_version()
     backdate(&folder, "teams.json");
     for line in ["check", "check teams"] {
         let text = run(&folder, line).done();
-        assert!(text.starts_with("pass: teams: ") && text.contains("identical"), "{text}");
-        assert!(text.contains("its former version teams-0.4 was checked"), "{text}");
+        assert!(text.starts_with("pass: teams-0.4: ") && text.contains("identical"), "{text}");
     }
     let text = run(&folder, "check").done();
     run(&folder, text.split("To record it again: brooks ").nth(1).unwrap().lines().next().unwrap()).done();
-    assert!(!run(&folder, "check").done().contains("former version"));
+    assert!(!run(&folder, "check").done().contains("teams-0.4"));
 }

@@ -1,16 +1,18 @@
-//! Baselines and sweep folders of earlier releases, whose built-in profiles, prices or results have changed since.
+//! Baselines and sweep folders of an older model, or with other built-in profiles and prices.
 
 use std::fs;
 
-use brooks::engine::Digest;
+use brooks::engine::{Digest, MODEL_VERSION};
 use serde_json::Value;
 use tempfile::TempDir;
 
 use super::check_contract::{JOB, recorded_with};
 use super::check_edited_sweeps::{recorded, write};
+use super::releases::fixtures;
 use crate::support::binary::run_outside_ci as run;
+use crate::support::files::{names, root};
 
-/// Replaces a text in the baseline, as if another release had written it.
+/// Replaces a text in the baseline, as if another version had written it.
 fn rewrite_baseline(folder: &TempDir, edit: impl Fn(&str) -> String) {
     let path = folder.path().join("baselines/job.json");
     let text = fs::read_to_string(&path).unwrap();
@@ -25,32 +27,155 @@ fn age_baseline(folder: &TempDir, model: u32) {
     rewrite_baseline(folder, |text| {
         let lines = text.lines().filter(|line| !line.starts_with("\"contract\"") && !line.starts_with("\"built_in\""));
         let text = lines.collect::<Vec<_>>().join("\n") + "\n";
-        text.replace(
-            &format!("\"model_version\": {}", brooks::engine::MODEL_VERSION),
-            &format!("\"model_version\": {model}"),
-        )
+        text.replace(&model_key(MODEL_VERSION), &model_key(model))
     });
 }
 
-#[test]
-fn check_uses_former_profile_for_baseline_of_model_version_7() {
-    let former = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/profiles/former/gpt-5.2-0.6.yaml");
-    let scenario = JOB.replace("{ latency: 30s }", "gpt-5.2").replace("2, 4, 8", "4");
+const NO_CHANGE_FOUND: &str = "no change of the inputs was found";
+
+/// Replaces a text in a file.
+fn edit(folder: &TempDir, name: &str, from: &str, to: &str) {
+    let path = folder.path().join(name);
+    let text = fs::read_to_string(&path).unwrap();
+    assert!(text.contains(from), "{name}: {from}");
+    fs::write(path, text.replace(from, to)).unwrap();
+}
+
+/// Returns a baseline of `files` whose results come from the model before the present one, in which all tasks took 20 s.
+fn recorded_by_faster_model(files: &[(&str, &str)]) -> TempDir {
     let folder = TempDir::new().unwrap();
-    fs::copy(former, folder.path().join("former.yaml")).unwrap();
-    write(&folder, &scenario.replace("gpt-5.2", "former.yaml"));
-    run(&folder, "baseline record job.yaml -t 1").done();
-    age_baseline(&folder, 7);
+    let mut texts = Vec::new();
+    for seconds in ["20s", "30s"] {
+        for (name, text) in files {
+            fs::write(folder.path().join(name), text.replace("30s", seconds)).unwrap();
+        }
+        run(&folder, "baseline record job.yaml -t 1").done();
+        texts.push(fs::read_to_string(folder.path().join("baselines/job.json")).unwrap());
+    }
 
-    write(&folder, &scenario);
-    let output = run(&folder, "check --strict --refuse-changes -t 1").done();
-    assert!(output.contains("the former profile gpt-5.2, as recorded; this release has newer"), "{output}");
+    // The fingerprints and the points come first, and the inputs follow the curves.
+    let (results, _) = texts[0].split_once("\n\"curves\"").unwrap();
+    let results = results.replace(&model_key(MODEL_VERSION), &model_key(MODEL_VERSION - 1));
+    rewrite_baseline(&folder, |text| format!("{results}{}", &text[text.find("\n\"curves\"").unwrap()..]));
+    folder
+}
 
-    // Accepting an edit does not bring in the newer profile unseen.
+fn model_key(model: u32) -> String {
+    format!("\"model_version\": {model}")
+}
+
+#[test]
+fn worse_results_of_unchanged_inputs_pass_and_say_to_record_again() {
+    let folder = recorded_by_faster_model(&[("job.yaml", JOB)]);
+
+    let output = run(&folder, "check --refuse-changes --junit junit.xml").done();
+
+    let headline = output.lines().next().unwrap();
+    assert!(headline.contains(NO_CHANGE_FOUND) && headline.contains("4 of 4 points worse"), "{output}");
+    assert!(output.contains("To record it again: brooks baseline record job.yaml"), "{output}");
+    assert!(!fs::read_to_string(folder.path().join("junit.xml")).unwrap().contains("<failure"));
+    run(&folder, "check --strict").exits(1);
+}
+
+#[test]
+fn the_same_differences_fail_against_a_baseline_of_the_present_model() {
+    let folder = recorded_by_faster_model(&[("job.yaml", JOB)]);
+    rewrite_baseline(&folder, |text| text.replace(&model_key(MODEL_VERSION - 1), &model_key(MODEL_VERSION)));
+
+    run(&folder, "check").exits(1);
+}
+
+#[test]
+fn an_assertion_that_the_newer_model_violates_still_fails() {
+    let scenario = format!("{JOB}assert: [{{ makespan: {{ agents: 8, at_most: 50s }} }}]");
+    let folder = recorded_by_faster_model(&[("job.yaml", &scenario)]);
+
+    assert!(run(&folder, "check").exits(1).stdout.contains("1 assertion violated"));
+}
+
+#[test]
+fn any_edit_of_the_inputs_is_judged_against_an_older_baseline() {
+    let scenario = "name: job\nworkload: { tasks: [{ id: a }, { id: b }, { id: c }] }\nteam: { profile: agent.yaml }\n\
+                    prices: { file: prices.yaml, model: mine }\nreplications: 10\nsweep: { agents: [1, 2] }";
+    let files = [
+        ("job.yaml", scenario),
+        ("agent.yaml", "{ latency: 30s, tokens: { system: 1000 } }"),
+        ("prices.yaml", "models: { mine: { input: 2, output: 8 } }"),
+    ];
+    let folder = recorded_by_faster_model(&files);
+    assert!(run(&folder, "check").done().contains(NO_CHANGE_FOUND));
+
+    for (name, from, to) in [
+        ("job.yaml", "{ id: c }", "{ id: c, depends_on: [a] }"),
+        ("job.yaml", "{ id: a }, { id: b }", "{ id: b }, { id: a }"),
+        ("agent.yaml", "1000", "1100"),
+        ("prices.yaml", "input: 2", "input: 3"),
+    ] {
+        edit(&folder, name, from, to);
+        let output = run(&folder, "check").exits(1).stdout;
+        assert!(!output.contains("no change of"), "{to}: {output}");
+        run(&folder, "check --refuse-changes").exits(2);
+        edit(&folder, name, to, from);
+    }
+}
+
+#[test]
+fn members_whose_order_the_baseline_lacks_are_not_called_unchanged() {
+    let members =
+        "team: { members: [{ name: ann, profile: { latency: 30s } }, { name: bo, profile: { latency: 30s } }] }";
+    let scenario = format!("name: job\nworkload: {{ tasks: 5 }}\n{members}\nreplications: 10");
+    let folder = recorded_by_faster_model(&[("job.yaml", &scenario)]);
+
+    let output = run(&folder, "check").exits(1).stdout;
+
+    assert!(output.contains("cannot always tell") && !output.contains("no change of"), "{output}");
+}
+
+#[test]
+fn regressions_fail_against_the_stored_baselines_of_releases() {
+    for (release, baseline, input, from, to) in [
+        ("0.2.0", "baselines/job", "mine.yaml", "service: 10s", "service: 40s"),
+        ("0.5.0", "baselines/job", "mine.yaml", "service: 10s", "service: 40s"),
+        ("0.15.0", "baselines/job", "mine.yaml", "service: 10s", "service: 40s"),
+        ("0.14.0", "coding/plan", "plan.md", "8 min", "30 min"),
+        // The next two keep all recorded times.
+        ("0.14.0", "tables/calls", "calls.csv", ",900,", ",9000,"),
+        ("0.14.0", "recorded/recorded", "recorded.jsonl", "\"output_tokens\":20,", "\"output_tokens\":200,"),
+        ("0.12.0", "workers/workers", "workers.csv", "gpt-4o-mini", "gpt-4o"),
+        ("0.14.0", "workers/workers", "workers.csv", "gpt-4o-mini", "gpt-4o"),
+        ("0.14.0", "timed/timings", "timings.csv", "\n2,", "\n2,1"),
+        ("0.15.0", "programs/series", "series.jsonl", "\"output_tokens\":", "\"output_tokens\":9"),
+    ] {
+        let folder = fixtures(release);
+        edit(&folder, input, from, to);
+
+        let ran = run(&folder, &format!("check {baseline}.json"));
+
+        assert!(ran.code == 1 && !ran.stdout.contains("no change of"), "{release}/{baseline}: {}", ran.stdout);
+    }
+}
+
+#[test]
+fn a_log_that_may_only_be_read_differently_passes_if_nothing_is_worse() {
+    let folder = fixtures("0.8.0");
+
+    let output = run(&folder, "check tables/calls.json").done();
+
+    assert!(output.contains("the recording has changed, or brooks now reads it differently"), "{output}");
+    assert!(output.contains("nothing got worse") && !output.contains("no change of"), "{output}");
+    run(&folder, "check tables/calls.json --strict").exits(1);
+}
+
+#[test]
+fn accepting_an_edit_keeps_the_stored_profile_until_the_baseline_is_recorded_again() {
+    let scenario = JOB.replace("{ latency: 30s }", "quick");
+    let folder = recorded(&scenario);
+    rewrite_baseline(&folder, |text| text.replace("system: 1500", "system: 3000"));
+
     write(&folder, &scenario.replace("tasks: 16", "tasks: 40"));
     run(&folder, "check -t 1").exits(1);
     run(&folder, "baseline accept").done();
-    assert!(run(&folder, "check --strict -t 1").done().contains("the former profile gpt-5.2"));
+    assert!(run(&folder, "check --strict -t 1").done().contains("the former profile plain"));
 
     run(&folder, "baseline record job.yaml -t 1").done();
     assert!(!run(&folder, "check -t 1").done().contains("former"));
@@ -138,32 +263,6 @@ fn report_uses_profiles_and_prices_stored_by_sweep() {
 }
 
 #[test]
-fn a_simulator_correction_is_mentioned_only_for_baselines_that_it_affects() {
-    let workflow = "\
-name: job
-workload: { workflow: [{ role: writer, time: 10s }] }
-replications: 10
-sweep: { agents: [1] }
-";
-    let reviewed = format!("{workflow}resources: {{ review: {{ capacity: 1, service: 60s }} }}\n");
-    for (scenario, is_concerned) in [(workflow, false), (reviewed.as_str(), true)] {
-        let folder = recorded(scenario);
-        age_baseline(&folder, 8);
-        assert!(!run(&folder, "check").done().contains("corrected"));
-
-        write(&folder, &scenario.replace("10s", "20s"));
-        let output = run(&folder, "check").exits(1).stdout;
-        assert_eq!(output.contains("corrected in model 9: a workflow's hidden steps"), is_concerned, "{output}");
-
-        run(&folder, "sweep job.yaml -o out -t 1").done();
-        let plan = folder.path().join("out/plan.json");
-        let present = format!("\"model_version\": {}", brooks::engine::MODEL_VERSION);
-        fs::write(&plan, fs::read_to_string(&plan).unwrap().replace(&present, "\"model_version\": 8")).unwrap();
-        assert_eq!(run(&folder, "report out").exits(0).stderr.contains("are left out"), is_concerned);
-    }
-}
-
-#[test]
 fn other_tasks_in_a_plan_may_come_from_a_new_reading_only_if_the_baseline_is_older() {
     const NEW_READING: &str = "or brooks now reads the plan differently";
     let folder = TempDir::new().unwrap();
@@ -185,24 +284,11 @@ fn other_tasks_in_a_plan_may_come_from_a_new_reading_only_if_the_baseline_is_old
 }
 
 #[test]
-fn check_names_the_correction_for_a_setting_that_the_baseline_ignored() {
-    let job = "name: job\nworkload: { tasks: 12 }\nteam: { profile: { latency: 10s } }\nreplications: 3\n\
-               sweep: { agents: [4], architecture: [self_claim, preassigned] }";
-    for (settings, effective, correction) in [
-        (r#""architecture.self_claim.claims=at_commit""#, "seed=1", "reaches every swept architecture"),
-        (r#""error_rate=0.5","team.profile=quick""#, "team.profile=quick", "keeps the keys that were set inside it"),
-    ] {
-        // Model 11 simulated only the `effective` setting, and stored all that were typed.
-        let folder = TempDir::new().unwrap();
-        write(&folder, job);
-        run(&folder, &format!("baseline record job.yaml --set {effective}")).done();
-        rewrite_baseline(&folder, |text| {
-            let model = format!("\"model_version\": {}", brooks::engine::MODEL_VERSION);
-            text.replace(&format!("\"{effective}\""), settings).replace(&model, "\"model_version\": 11")
-        });
-
-        let output = run(&folder, "check --refuse-changes").exits(1).stdout;
-        assert!(output.contains("corrected in model 12") && output.contains(correction), "{output}");
-        assert!(output.contains("settings are as recorded") && !output.contains("lacks"), "{output}");
+fn the_baselines_of_the_built_in_scenarios_are_of_the_present_model() {
+    // Those of an older model would pass whatever the simulator does.
+    let folder = root().join("baselines");
+    for name in names(&folder) {
+        let text = fs::read_to_string(folder.join(&name)).unwrap();
+        assert!(text.contains(&format!("{},", model_key(MODEL_VERSION))), "record baselines/{name} again");
     }
 }

@@ -77,13 +77,13 @@ fn commands_that_differ_only_in_a_secret_stay_two_curves() {
 fn baseline_that_was_stored_with_its_secret_still_matches() {
     let job = "./job --db postgres://bob:hunter@db";
     let folder = record(&[(job, 8), ("./old", 8)]);
-    let mut stored = file::read_stored(BASELINE, read(&folder, BASELINE).as_bytes(), "").unwrap();
+    let mut stored = file::read(BASELINE, read(&folder, BASELINE).as_bytes(), "").unwrap();
     for curve in &mut stored.details.timings.as_mut().unwrap().curves {
         for text in curve.labels.as_mut().unwrap().values_mut().chain([&mut curve.name]) {
             *text = text.replace("[masked]", "hunter");
         }
     }
-    fs::write(folder.path().join(BASELINE), file::write_with(&stored.recorded, &stored.details)).unwrap();
+    fs::write(folder.path().join(BASELINE), file::write(&stored)).unwrap();
     assert!(read(&folder, BASELINE).contains(job));
 
     check(&folder, &[(job, 8), ("./old", 8)]).exits(0);

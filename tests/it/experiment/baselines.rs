@@ -117,7 +117,8 @@ fn slow_the_check_command_finds_unchanged_scenarios_identical() {
         assert!(found.rules.iter().all(|rule| rule.verdict == CheckVerdict::Identical), "{}", built_in.name);
         assert_eq!(found.points.len(), scenario.axes().iter().map(|axis| axis.values.len()).product::<usize>());
         let text = file::write(&recorded);
-        assert_eq!(file::read("f.json", text.as_bytes(), "again").expect("whole"), recorded, "{}", built_in.name);
+        let read = file::read("f.json", text.as_bytes(), "again").expect("whole");
+        assert_eq!(format!("{read:?}"), format!("{recorded:?}"), "{}", built_in.name);
         assert!(text.lines().all(|line| line.len() < 2_000), "one line a point, and short");
     }
     // However the file is written: here in another order, with another seed of its own.
@@ -199,7 +200,10 @@ fn claims(text: &str, replications: u64, most: u64) -> Vec<ClaimStatus> {
     let grid = grid(&scenario);
     let (claims, problems) = contract::claims(&scenario, "f.yaml", &grid);
     assert!(problems.is_empty(), "{problems}");
-    contract::judge(&claims, &grid, 42, replications, most, &|_| {}).iter().map(|outcome| outcome.status).collect()
+    contract::judge(&claims, &scenario, &grid, 42, [replications, most], &|_| {})
+        .iter()
+        .map(|outcome| outcome.status)
+        .collect()
 }
 
 #[test]

@@ -47,8 +47,8 @@ const WAITS_FORM: &str = "a list of waits, each with cause, start_us and end_us,
 /// Expected form of [`SERVICES`], for errors.
 const SERVICES_FORM: &str = "a list of services, each with resource, start_us, end_us and held";
 /// What is expected of the agent of a wait or a service in the header, for errors.
-const LISTED_AGENT: &str = "one of the header's agents. If brooks 0.8.0 or earlier exported this run of a workflow with \
-                            overlapping requests, the trace is incomplete; export the run again";
+const LISTED_AGENT: &str = "one of the header's agents. An export of a workflow with overlapping requests \
+                            may be incomplete; export the run again";
 
 /// Returns the name under which the cause of a wait is stored.
 pub(super) fn cause_name(wait: &Wait) -> &'static str {

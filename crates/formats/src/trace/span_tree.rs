@@ -61,7 +61,7 @@ pub(super) fn parse(value: &Value) -> Option<Vec<StoredSpan>> {
 }
 
 impl Header {
-    /// Returns the stored spans; empty for other sources and for traces that brooks 0.3 or older imported.
+    /// Returns the stored spans; empty for other sources and for a trace that stores none.
     pub(super) fn spans(&self) -> Vec<StoredSpan> {
         self.extra.get(SPANS).and_then(parse).unwrap_or_default()
     }
@@ -73,7 +73,7 @@ impl Header {
         }
     }
 
-    /// Returns true for a request from a table of calls. Tables that brooks 0.5 or older imported lack this mark.
+    /// Returns true for a request from a table of calls. A stored trace may lack this mark.
     #[doc(hidden)]
     pub fn is_application(&self) -> bool {
         self.extra.get(APPLICATION) == Some(&Value::Bool(true))

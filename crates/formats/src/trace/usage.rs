@@ -7,9 +7,7 @@ use serde_json::Value;
 
 use crate::team::model_name;
 use crate::team::prices::{BilledTokens, ModelPrices, Prices};
-use crate::trace::embeddings::EMBEDDINGS;
 use crate::trace::model::{Trace, TraceStep, Usage};
-use crate::trace::names::Extra;
 
 /// Step key for the part of the cache write that has a lifetime of one hour.
 const CACHE_WRITE_1H: &str = "x.cache_write_1h_tokens";
@@ -227,12 +225,6 @@ fn mean_price_with_audio(text_price: f64, audio_price: Option<f64>, audio_share:
     text_price + audio_price.map_or(0.0, |audio_price| (audio_price - text_price) * audio_share)
 }
 
-/// Returns true for the key of a billing detail that brooks 0.5.0 did not price.
-fn is_unpriced_in_0_5(key: &str, is_workflow: bool) -> bool {
-    [EMBEDDINGS, CACHE_WRITE_12H, SERVICE_TIER, AUDIO_INPUT, AUDIO_OUTPUT, LOCAL].contains(&key)
-        || (is_workflow && [CACHE_WRITE_1H, FAST].contains(&key))
-}
-
 impl AddAssign for TokenUsage {
     fn add_assign(&mut self, other: TokenUsage) {
         self.fresh_input += other.fresh_input;
@@ -269,18 +261,6 @@ impl TraceStep {
             }
         }
         if is_local { BillingDetails { tier: ServiceTier::Local, ..details } } else { details }
-    }
-
-    /// Removes the billing details that brooks 0.5.0 did not price, and returns true if there were any. That version
-    /// priced one-hour writes and fast mode in sessions, but not in workflows.
-    pub(crate) fn drop_newer_billing(&mut self, is_workflow: bool) -> bool {
-        let has_any = self.more().extra.iter().any(|(key, _)| is_unpriced_in_0_5(key, is_workflow));
-        if has_any {
-            let kept = self.more().extra.iter().filter(|(key, _)| !is_unpriced_in_0_5(key, is_workflow));
-            let kept = kept.map(|(key, value)| (key.clone(), value.clone())).collect();
-            self.more_mut().extra = Extra::of(kept);
-        }
-        has_any
     }
 
     /// Records the service tier that answered a call to `model`.

@@ -28,8 +28,6 @@ pub(crate) mod batches;
 #[doc(hidden)]
 pub mod causes;
 pub mod compare;
-#[doc(hidden)]
-pub mod corrections;
 pub mod crossover;
 #[doc(hidden)]
 pub mod doubts;

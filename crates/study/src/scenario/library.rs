@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
+use brooks_scenarios::UNLISTED;
 pub use brooks_scenarios::{BuiltIn, LESSON_SCENARIOS, PROFILES, PUBLISHED, SCENARIOS};
-use brooks_scenarios::{FORMER, REPLACED};
 
 /// The name of the paper's scenario, and of its measurements.
 #[doc(hidden)]
@@ -18,27 +18,14 @@ pub fn find(table: &'static [BuiltIn], name: &str) -> Option<&'static BuiltIn> {
     table.iter().find(|built_in| built_in.name == name)
 }
 
-/// Returns the built-in scenario of this name. This includes published figures, lessons and former versions.
+/// Returns the built-in scenario of this name. This includes published figures, lessons and unlisted scenarios.
 pub fn find_scenario(name: &str) -> Option<&'static BuiltIn> {
-    [SCENARIOS, PUBLISHED, LESSON_SCENARIOS, FORMER].into_iter().find_map(|table| find(table, name))
+    [SCENARIOS, PUBLISHED, LESSON_SCENARIOS, UNLISTED].into_iter().find_map(|table| find(table, name))
 }
 
 /// Returns the built-in scenario that has this path in messages.
 pub(super) fn scenario_at(path: &str) -> Option<&'static BuiltIn> {
-    [SCENARIOS, PUBLISHED, LESSON_SCENARIOS, FORMER].into_iter().flatten().find(|built_in| built_in.path == path)
-}
-
-/// Returns the name under which a scenario is kept as it was in version `model` of the simulation model, if the
-/// scenario has been replaced since.
-#[doc(hidden)]
-pub fn former_version(name: &str, model: u64) -> Option<&'static str> {
-    REPLACED.iter().find(|(_, current, last)| *current == name && model <= *last).map(|(former, ..)| *former)
-}
-
-/// Returns true if `former` is an earlier version of the scenario `name`.
-#[doc(hidden)]
-pub fn is_former_version(former: &str, name: &str) -> bool {
-    REPLACED.iter().any(|(old, current, _)| (*old, *current) == (former, name))
+    [SCENARIOS, PUBLISHED, LESSON_SCENARIOS, UNLISTED].into_iter().flatten().find(|built_in| built_in.path == path)
 }
 
 /// Returns a reader that refuses all files.

@@ -92,7 +92,6 @@ pub use syntax::path::TEAM_SIZE;
 pub use syntax::read::{MAX_BYTES, MAX_NESTING, MAX_NODES};
 #[doc(hidden)]
 pub use syntax::write::to_yaml;
-pub(crate) use typed_setting::precedes_its_section;
 #[doc(hidden)]
 pub use used_built_ins::UsedBuiltIns;
 #[doc(hidden)]

@@ -17,7 +17,7 @@ pub(in crate::scenario) fn parse(file: &str, bytes: &[u8]) -> Result<Node, Probl
     if problems.is_empty() { Ok(root) } else { Err(problems) }
 }
 
-/// Returns the keys of a built-in profile of this release. It is parsed only once, since each point of a sweep reads it.
+/// Returns the keys of a built-in profile. It is parsed only once, since each point of a sweep reads it.
 pub(in crate::scenario) fn built_in(name: &str) -> Option<&'static Node> {
     static PARSED: LazyLock<Vec<OnceLock<Option<Node>>>> = LazyLock::new(|| vec![OnceLock::new(); PROFILES.len()]);
 

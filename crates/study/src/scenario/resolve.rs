@@ -9,7 +9,6 @@ use crate::architecture::{Architecture, Registry};
 use crate::engine::Time;
 use crate::problem::quantity::{self, Unit};
 use crate::problem::{Problem, Problems};
-use crate::scenario::built_ins::NAMED_MAKER_MODEL;
 use crate::scenario::checks::mechanism_checks;
 use crate::scenario::checks::team_checks;
 use crate::scenario::keys::MAX_RESOURCES;
@@ -211,7 +210,7 @@ impl Resolver<'_> {
         let stated = self.root.key("prices").map(|node| self.prices(node, "prices")).unwrap_or_default();
         let common_cache_seconds = team.common_cache_seconds();
         // The steps of a workflow are billed one by one.
-        let applies_tiers = workflow.is_none() && self.built_ins.has_terms_of(NAMED_MAKER_MODEL);
+        let applies_tiers = workflow.is_none();
         ScenarioPrices {
             common: stated.of_agent(team.common_profile().billed_prompt(applies_tiers), common_cache_seconds),
             common_cache_seconds,

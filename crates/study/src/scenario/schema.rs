@@ -86,7 +86,7 @@ fn value_schema(expects: &Expects) -> Value {
                 { "type": "array", "minItems": 1 },
             ],
         }),
-        // The outermost entries are written out, because released programs find the keys of a step there.
+        // The outermost entries are written out, because programs look for the keys of a step there.
         Expects::Section(section) if std::ptr::eq(&raw const ENTRY, *section) => entry_schema(),
         Expects::Section(section) if std::ptr::eq(&raw const NESTED_ENTRY, *section) => {
             json!({ "$ref": "#/definitions/entry" })

@@ -56,6 +56,6 @@ pub(super) fn sections_first<'a>(settings: impl IntoIterator<Item = &'a TypedSet
 }
 
 /// Returns true if one of the `later` settings replaces a section around `setting`.
-pub(crate) fn precedes_its_section(setting: &TypedSetting, later: &[TypedSetting]) -> bool {
+pub(super) fn precedes_its_section(setting: &TypedSetting, later: &[TypedSetting]) -> bool {
     later.iter().any(|section| setting.is_inside(&section.path))
 }

@@ -1,5 +1,5 @@
 //! The built-in profiles and prices that a scenario has resolved. Baselines and sweep folders store them, so that a
-//! later release compares like with like.
+//! new price list or profile is not taken for a change of the user's job.
 
 use std::collections::BTreeMap;
 
@@ -102,13 +102,13 @@ impl UsedBuiltIns {
     }
 
     /// Returns the built-ins that stored results were made with: the profiles and prices stored here, and for all other
-    /// names the built-ins of `model_version`.
+    /// names the present ones.
     ///
     /// # Errors
     ///
     /// Stored prices that are invalid.
-    pub fn restored(&self, model_version: u32) -> Result<BuiltIns, Problems> {
-        let mut built_ins = BuiltIns::of_model(model_version);
+    pub fn restored(&self) -> Result<BuiltIns, Problems> {
+        let mut built_ins = BuiltIns::default();
 
         for (name, text) in &self.profiles {
             if built_ins.profile(name) != Some(text) {
@@ -129,7 +129,7 @@ impl UsedBuiltIns {
         Ok(built_ins)
     }
 
-    /// Returns the profiles that this release has replaced.
+    /// Returns the profiles whose built-in version has other values.
     pub fn outdated_profiles(&self) -> Vec<&str> {
         let present = BuiltIns::default();
         let profiles = self.profiles.iter();
@@ -137,7 +137,7 @@ impl UsedBuiltIns {
         outdated.map(|(name, _)| name.as_str()).collect()
     }
 
-    /// Returns the models that have other prices in this release.
+    /// Returns the models that have other prices in the built-in table.
     pub fn outdated_prices(&self) -> Vec<&str> {
         let prices = self.prices.iter();
         let outdated = prices.filter(|(model, used)| is_repriced(used, &prices_of(PriceFile::built_in(), model)));
@@ -153,13 +153,12 @@ impl ScenarioFile {
     /// All errors of the scenario with these profiles and prices.
     #[doc(hidden)]
     pub fn with_built_ins(self, built_ins: &BuiltIns) -> Result<ScenarioFile, Problems> {
-        // `is_present` means that these are the unchanged built-ins of the present release.
         if built_ins.is_present() {
             return Ok(self);
         }
 
-        // The earlier release would have refused a model that its table lacks. Such a model was added to the scenario
-        // later, and gets the present prices.
+        // A scenario cannot name a model without a price. If the stored results had no price for it, the model was added
+        // to the scenario later, and gets the present prices.
         let mut built_ins = built_ins.clone();
         for model in &Mentions::new(&self).models {
             if let (None, Some(present)) = (built_ins.prices().find(model), PriceFile::built_in().find(model)) {
@@ -214,8 +213,7 @@ fn parameters(text: &str) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::MODEL_VERSION;
-    use crate::scenario::library::{PROFILES, no_files};
+    use crate::scenario::library::no_files;
 
     fn scenario(settings: &str) -> ScenarioFile {
         let text = format!("workload: {{ tasks: 2 }}\n{settings}");
@@ -229,7 +227,7 @@ mod tests {
         ));
         assert_eq!(used.profiles.keys().collect::<Vec<_>>(), ["plain", "strong"]);
         assert_eq!(used.prices.keys().collect::<Vec<_>>(), ["gpt-4o", "sonnet"]);
-        assert!(used.restored(MODEL_VERSION).unwrap().is_present());
+        assert!(used.restored().unwrap().is_present());
     }
 
     #[test]
@@ -240,27 +238,9 @@ mod tests {
         used.profiles.insert("plain".to_owned(), "tokens: { system: 77 }".to_owned());
         assert_eq!((used.outdated_profiles(), used.outdated_prices()), (vec!["plain"], vec!["sonnet"]));
 
-        let restored = file.with_built_ins(&used.restored(MODEL_VERSION).unwrap()).unwrap();
+        let restored = file.with_built_ins(&used.restored().unwrap()).unwrap();
         let point = restored.with(&[("team.agents".to_owned(), "2".to_owned())]).unwrap().scenario().unwrap();
         assert_eq!((point.prices.input, point.team[0].profile.tokens.system), (77.0, 77));
         assert_eq!(UsedBuiltIns::new(&restored), used);
-    }
-
-    #[test]
-    fn every_profile_loads_under_every_earlier_model_version() {
-        for model in 1..MODEL_VERSION {
-            let built_ins = BuiltIns::of_model(model);
-            for profile in PROFILES {
-                scenario(&format!("team: {{ profile: {} }}", profile.name)).with_built_ins(&built_ins).unwrap();
-            }
-        }
-    }
-
-    #[test]
-    fn an_old_price_table_lacks_later_entries_unless_the_scenario_names_them() {
-        let former = BuiltIns::of_model(6);
-        assert!(former.prices().find("claude-2.1").is_none());
-        let file = scenario("prices: { model: claude-2.1 }").with_built_ins(&former).unwrap();
-        assert!((file.scenario().unwrap().prices.input - 8.0).abs() < 1e-9);
     }
 }

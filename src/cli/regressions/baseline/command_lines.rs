@@ -6,8 +6,7 @@ use std::path::Path;
 
 use super::paths::default_path;
 use crate::cli::terminal::console::shell_word;
-use crate::experiment::baseline::file::{self, StoredBaseline};
-use crate::experiment::baseline::{BaselineKind, ScenarioSource};
+use crate::experiment::baseline::{BaselineKind, RecordedBaseline, ScenarioSource, file};
 
 /// Returns the `brooks baseline record` command for `source`. Pass `path` only if it is not the default.
 pub(in crate::cli) fn record_command(
@@ -34,23 +33,22 @@ pub(in crate::cli) fn record_command(
 }
 
 /// Returns the command that records the baseline at `path` again with its options, from the file `input`.
-pub(in crate::cli) fn repeat_record_command(stored: &StoredBaseline, path: &Path, input: &str) -> String {
-    let StoredBaseline { recorded, details, .. } = stored;
-    let source = ScenarioSource { scenario: input.to_owned(), ..recorded.source.clone() };
-    let custom_path = (path != default_path(&recorded.scenario)).then_some(path);
-    let (runs, seed) = match details.kind() {
-        BaselineKind::Sweep | BaselineKind::Workflow => (Some(recorded.replications), Some(recorded.seed)),
+pub(in crate::cli) fn repeat_record_command(stored: &RecordedBaseline, path: &Path, input: &str) -> String {
+    let source = ScenarioSource { scenario: input.to_owned(), ..stored.source.clone() };
+    let custom_path = (path != default_path(&stored.scenario)).then_some(path);
+    let (runs, seed) = match stored.details.kind() {
+        BaselineKind::Sweep | BaselineKind::Workflow => (Some(stored.replications), Some(stored.seed)),
         // The runs of a recording or a table follow from the input.
-        BaselineKind::Requests => (None, Some(recorded.seed)),
+        BaselineKind::Requests => (None, Some(stored.seed)),
         BaselineKind::Timings | BaselineKind::Series => (None, None),
     };
 
-    let mut command =
-        record_command(&source, custom_path, runs, details.prices.as_deref()) + &import_options(&details.import);
+    let mut command = record_command(&source, custom_path, runs, stored.details.prices.as_deref())
+        + &import_options(&stored.details.import);
     if let Some(seed) = seed {
         let _ = write!(command, " --seed {seed}");
     }
-    if input == recorded.source.scenario { command } else { command + " --replace" }
+    if input == stored.source.scenario { command } else { command + " --replace" }
 }
 
 /// Returns importer options as text to append to a command, such as ` --from csv --skip-bad`. A flag has an empty

@@ -7,7 +7,7 @@ use super::command_lines::guess_record_command;
 use crate::cli::input::regular_file;
 use crate::cli::secrets;
 use crate::cli::terminal::console::{CommandResult, Failure};
-use crate::experiment::baseline::file::{self, StoredBaseline};
+use crate::experiment::baseline::{RecordedBaseline, file};
 use crate::problem::one_line;
 
 /// Reads a file, or returns `None` if it does not exist.
@@ -53,9 +53,9 @@ pub(in crate::cli) fn refuse_other_file(path: &Path) -> CommandResult {
 }
 
 /// Parses a baseline; errors name the command that records it.
-pub(in crate::cli) fn parse(path: &Path, bytes: &[u8]) -> Result<StoredBaseline, Failure> {
+pub(in crate::cli) fn parse(path: &Path, bytes: &[u8]) -> Result<RecordedBaseline, Failure> {
     let name = path.display().to_string();
-    if let Ok(mut stored) = file::read_stored(&name, bytes, "") {
+    if let Ok(mut stored) = file::read(&name, bytes, "") {
         // A label that was stored with its secret must match the masked label of the present run.
         secrets::mask_requests(&mut stored.details.requests);
         if let Some(timings) = &mut stored.details.timings {
@@ -66,7 +66,7 @@ pub(in crate::cli) fn parse(path: &Path, bytes: &[u8]) -> Result<StoredBaseline,
 
     // The file is invalid. Work out how it was recorded, then read it again to get an error with that command.
     let record = guess_record_command(path, bytes);
-    Ok(file::read_stored(&name, bytes, &record)?)
+    Ok(file::read(&name, bytes, &record)?)
 }
 
 /// Returns the files and subfolders of a folder whose names have this ending, sorted by name.

@@ -12,7 +12,7 @@ use crate::cli::regressions::unrecorded::Unrecorded;
 use crate::cli::terminal::console::{Console, repeat};
 use crate::experiment::baseline::curve::FEWEST_SIZES;
 use crate::experiment::baseline::run::RunRecord;
-use crate::experiment::baseline::{BaselineDetails, BaselineKind, Held, RecordedBaseline};
+use crate::experiment::baseline::{BaselineKind, Held, InputDetails, RecordedBaseline};
 use crate::problem::{one_line, plural};
 use crate::report::checks::metrics::metric_names;
 use crate::report::document::Document;
@@ -38,7 +38,7 @@ pub(super) fn compared_amounts<'a>(mut runs: impl Iterator<Item = &'a RunRecord>
 pub(super) struct NewBaseline<'a> {
     pub(super) path: &'a Path,
     pub(super) results: &'a RecordedBaseline,
-    pub(super) details: &'a BaselineDetails,
+    pub(super) details: &'a InputDetails,
     /// The number of runs per point.
     pub(super) replications: u64,
     /// The size of the file.

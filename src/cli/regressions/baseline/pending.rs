@@ -9,8 +9,7 @@ use crate::cli::input::RecordingFlags;
 use crate::cli::regressions::baseline::args::PendingArgs;
 use crate::cli::regressions::baseline_input::{BaselineInput, Prepared};
 use crate::cli::terminal::console::Failure;
-use crate::experiment::baseline::file::StoredBaseline;
-use crate::experiment::baseline::{BaselineKind, Grid, OverriddenEdits};
+use crate::experiment::baseline::{BaselineKind, Grid, OverriddenEdits, RecordedBaseline};
 use crate::report::check::first_few;
 use crate::report::checks::terms;
 
@@ -19,34 +18,33 @@ pub(super) struct Pending {
     /// The path of the baseline that this result would replace.
     pub(super) path: PathBuf,
     /// The contents of the pending file.
-    pub(super) new: StoredBaseline,
+    pub(super) new: RecordedBaseline,
     /// The scenario that was checked, as it is now; `None` if it cannot be read.
     pub(super) scenario: Option<Prepared>,
 }
 
 impl Pending {
     pub(super) fn scenario_name(&self) -> &str {
-        self.new.details.checked.as_ref().unwrap_or(&self.new.recorded.source.scenario)
+        self.new.details.checked.as_ref().unwrap_or(&self.new.source.scenario)
     }
 
     fn open_scenario(&self) -> Result<Prepared, Failure> {
-        let StoredBaseline { recorded, details, .. } = &self.new;
-        let prices = details.prices.as_deref().map(Path::new);
+        let prices = self.new.details.prices.as_deref().map(Path::new);
         let input = BaselineInput::read(self.scenario_name(), prices, &RecordingFlags::default(), Some(&self.new))?;
-        input.prepare(&recorded.source, Some(recorded.seed), Some(&self.new))
+        input.prepare(&self.new.source, Some(self.new.seed), Some(&self.new))
     }
 
     /// Returns an error message if the scenario or its tolerances or assertions were edited after the check.
     pub(super) fn staleness(&self) -> Option<String> {
         let now = self.scenario.as_ref()?;
-        let StoredBaseline { recorded, details, .. } = &self.new;
         let grid = Grid::new(&now.file).ok();
-        let has_same_points = grid.as_ref().is_some_and(|grid| grid.identity() == recorded.identity);
-        let has_same_requests = details.kind() != BaselineKind::Requests || details.requests == now.details.requests;
-        let has_same_runs = has_same_points && has_same_requests && !details.has_other_run(&now.details);
+        let has_same_points = grid.as_ref().is_some_and(|grid| grid.identity() == self.new.identity);
+        let has_same_requests =
+            self.new.details.kind() != BaselineKind::Requests || self.new.details.requests == now.details.requests;
+        let has_same_runs = has_same_points && has_same_requests && !self.new.details.has_other_run(&now.details);
 
         let mut changes = self.edited_settings(now, grid.as_ref(), has_same_runs);
-        changes.extend(details.term_changes(&now.details).iter().map(terms::change));
+        changes.extend(self.new.details.term_changes(&now.details).iter().map(terms::change));
         if has_same_runs && changes.is_empty() {
             return None;
         }
@@ -95,7 +93,7 @@ pub(super) fn read_pending_results(args: &PendingArgs) -> Result<Vec<Pending>, F
             if let Some(stored) = read(&path)?.and_then(|bytes| parse(&path, &bytes).ok())
                 && matches!(stored.details.kind(), BaselineKind::Timings | BaselineKind::Series)
             {
-                let record = repeat_record_command(&stored, &path, &stored.recorded.source.scenario);
+                let record = repeat_record_command(&stored, &path, &stored.source.scenario);
                 let why = "holds measured timings, for which a check writes no results";
                 return Err(Failure::Usage(format!("{} {why}; to accept new timings: {record}", path.display())));
             }

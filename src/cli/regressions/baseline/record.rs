@@ -22,12 +22,11 @@ use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::progress::Progress;
 use crate::experiment::advice::Subject;
 use crate::experiment::baseline::{
-    self, BaselineDetails, Grid, Held, RecordedPoint, ScenarioSource, StoredChoice, file, usual_replications,
+    self, Grid, Held, InputDetails, RecordedPoint, ScenarioSource, StoredChoice, file, usual_replications,
 };
 use crate::problem::{Note, plural};
 use crate::report::VERSION;
 use crate::scenario::ScenarioFile;
-use crate::scenario::library::is_former_version;
 
 /// The error for `--prices` without a recording.
 pub(in crate::cli) const ONLY_FOR_RECORDINGS: &str =
@@ -90,12 +89,13 @@ pub(super) fn record(console: &Console, args: &RecordArgs) -> CommandResult {
         console.tell(Note::warning("overloaded", warning));
     }
     let progress = Progress::new(console, grid.points.len() as u64 * replications);
-    let recorded = baseline::record(scenario, &grid, source, replications, VERSION, &|runs| progress.add(runs));
+    let mut recorded = baseline::record(scenario, &grid, source, replications, VERSION, &|runs| progress.add(runs));
     let took = progress.finish();
     console.verbose(&format!("recorded in {:.2} s", took.as_secs_f64()));
 
-    let details = &BaselineDetails { chosen, ..details.clone() };
-    let contents = file::write_with(&recorded, details);
+    recorded.details = InputDetails { chosen, ..details.clone() };
+    let details = &recorded.details;
+    let contents = file::write(&recorded);
     console.write(&path, contents.as_bytes())?;
 
     let new_baseline = NewBaseline {
@@ -154,15 +154,14 @@ pub(in crate::cli) fn overload_warning(file: &ScenarioFile, grid: &Grid) -> Opti
     })
 }
 
-/// Refuses to replace the baseline of another scenario. A damaged baseline can be replaced, and so can a baseline that
-/// differs only in the version of a built-in scenario.
+/// Refuses to replace the baseline of another scenario. A damaged baseline can be replaced.
 fn refuse_other_scenario(path: &Path, scenario: &str) -> CommandResult {
     let Some(bytes) = read(path)? else { return Ok(()) };
     let recorded: serde_json::Value = serde_json::from_slice(&bytes).unwrap_or_default();
     let Some(other) = recorded["source"]["scenario"].as_str() else { return Ok(()) };
 
     let is_same_path = other.trim_start_matches("./") == scenario.trim_start_matches("./");
-    if is_same_path || is_former_version(scenario, other) {
+    if is_same_path {
         return Ok(());
     }
     Err(Failure::Usage(format!(

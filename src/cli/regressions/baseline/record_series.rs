@@ -42,7 +42,7 @@ impl SeriesBaseline {
         }
 
         let name = name_of(path);
-        let contents = file::write_with(&without_points(&name, path), &input.details());
+        let contents = file::write(&without_points(&name, path, input.details()));
         Ok(SeriesBaseline { name, contents, input })
     }
 

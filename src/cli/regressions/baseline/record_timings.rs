@@ -12,7 +12,7 @@ use crate::cli::regressions::timings_detection::{folder_error, may_be_table, nam
 use crate::cli::regressions::timings_input::{DECIMAL, TableOptions, TimingsInput, read_new};
 use crate::cli::terminal::console::{Console, Failure, command};
 use crate::experiment::baseline::timings::{FEWEST_TIMED_RUNS, TimingTable, TimingTolerances};
-use crate::experiment::baseline::{BaselineDetails, Identity, RecordedBaseline, ScenarioSource, file};
+use crate::experiment::baseline::{Identity, InputDetails, MODEL, RecordedBaseline, ScenarioSource, file};
 use crate::problem::{Note, one_line, plural};
 use crate::report::VERSION;
 use crate::report::document::Document;
@@ -43,9 +43,9 @@ impl TimingsBaseline {
         let TimingsInput { table, notes } = read_new(path, &options)?;
 
         let name = name_of(path);
-        let recorded = without_points(&name, path);
-        let details = BaselineDetails { import: options, timings: Some(table.clone()), ..BaselineDetails::default() };
-        Ok(TimingsBaseline { name, contents: file::write_with(&recorded, &details), table, notes })
+        let details = InputDetails { import: options, timings: Some(table.clone()), ..InputDetails::default() };
+        let contents = file::write(&without_points(&name, path, details));
+        Ok(TimingsBaseline { name, contents, table, notes })
     }
 
     /// Reports the baseline, which has been written to `path`. `check` is the command that checks it.
@@ -127,18 +127,20 @@ impl TimingsBaseline {
     }
 }
 
-/// Returns the head of a baseline of measurements. Nothing is simulated, so its seed and fingerprints are not used.
-pub(super) fn without_points(name: &str, path: &str) -> RecordedBaseline {
+/// Returns a baseline of measurements. Nothing is simulated, so its seed and fingerprints are not used.
+pub(super) fn without_points(name: &str, path: &str, details: InputDetails) -> RecordedBaseline {
     RecordedBaseline {
         scenario: name.to_owned(),
         source: ScenarioSource { scenario: path.to_owned(), ..ScenarioSource::default() },
         brooks: VERSION.to_owned(),
+        model: MODEL,
         identity: Identity::default(),
         seed: 0,
         replications: 1,
         axes: Vec::new(),
         points: Vec::new(),
         curves: Vec::new(),
+        details,
     }
 }
 

@@ -10,12 +10,10 @@ use crate::cli::atomic_file;
 use crate::cli::regressions::baseline::args::PendingArgs;
 use crate::cli::regressions::baseline_input::{Prepared, compare, tolerances_of};
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, shell_word};
-use crate::experiment::baseline::file::StoredBaseline;
-use crate::experiment::baseline::requests::infer_cut_offs;
 use crate::experiment::baseline::timings::TimingTolerances;
 use crate::experiment::baseline::traffic::for_other_arrivals;
 use crate::experiment::baseline::{self, Alignment, BaselineKind, Grid, RecordedBaseline, TimeChange};
-use crate::report::check::{self, CheckedScenario, first_few};
+use crate::report::check::{self, first_few};
 use crate::report::checks::point_names::PointNames;
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::terms;
@@ -92,13 +90,10 @@ fn compare_with_baseline(result: &Pending) -> Result<Option<CheckResult>, Failur
     let Pending { path, new: pending, scenario } = result;
     let Some(bytes) = read(path)? else { return Ok(None) };
     let mut stored = parse(path, &bytes)?;
-    // In an old baseline, the replies that were cut off have to be inferred from the new recording.
-    if stored.is_up_to_0_6() {
-        infer_cut_offs(&mut stored.details.requests, &pending.details.requests);
-    }
+    stored.complete_requests(&pending.details.requests);
 
-    let old = &stored.recorded;
-    let new = &pending.recorded;
+    let old = &stored;
+    let new = pending;
     let tolerances = tolerances_of(scenario.as_ref(), &[]);
     let (steps, run) = compare(scenario.as_ref(), [&stored.details, &pending.details], &tolerances);
 
@@ -124,19 +119,10 @@ fn compare_with_baseline(result: &Pending) -> Result<Option<CheckResult>, Failur
     let sizes = old.points.iter().map(|point| point.agents);
     let names = scenario.as_ref().map(|scenario| PointNames::new(&scenario.file, sizes)).unwrap_or_default();
     let back_to_back = scenario.as_ref().and_then(|scenario| scenario.back_to_back);
-    let scenario = CheckedScenario {
-        scenario: new.scenario.clone(),
-        source: new.source.scenario.clone(),
-        baseline: Some(path.display().to_string()),
-        axes: old.axes.clone(),
-        replications: old.replications,
-        seed: old.seed,
-        checked: Some(checked),
-        claims: Vec::new(),
-        notes,
-        advice: Vec::new(),
-    };
-    let mut review = CheckResult::new(scenario, steps);
+    let mut review = CheckResult::new(&new.scenario, &new.source.scenario, Some(path), old.replications);
+    review.seed = old.seed;
+    review.notes = notes;
+    review.set_curve(checked, steps);
     if let Some(run) = run {
         review.set_run(run);
     }
@@ -155,7 +141,7 @@ fn compare_with_baseline(result: &Pending) -> Result<Option<CheckResult>, Failur
 /// is the comparable part of `old`. Returns `None` for any other change, or if `new` is out of date.
 fn review_both_versions(
     scenario: &Prepared,
-    old: &StoredBaseline,
+    old: &RecordedBaseline,
     recorded: &RecordedBaseline,
     new: &RecordedBaseline,
     is_undecided: bool,
@@ -164,7 +150,7 @@ fn review_both_versions(
     let grid = Grid::new(file).ok().filter(|grid| grid.identity() == new.identity)?;
     let edits = baseline::Edits::find(old, file, &grid);
     // Only the check pairs renamed tasks with the recorded ones.
-    let needs_runs = is_undecided && edits.tasks.is_some() && file.with_former_names(&old.details.tasks).is_none();
+    let needs_runs = is_undecided && edits.tasks.is_some() && file.with_recorded_names(&old.details.tasks).is_none();
     if edits.workflow.is_none() && edits.arrivals.is_none() && !needs_runs {
         return None;
     }
@@ -176,15 +162,15 @@ fn review_both_versions(
 }
 
 /// Returns notes on the differences between two baselines other than their results.
-fn describe_edits(stored: &StoredBaseline, pending: &StoredBaseline, are_recordings: bool) -> Vec<String> {
-    let name = &pending.recorded.scenario;
+fn describe_edits(stored: &RecordedBaseline, pending: &RecordedBaseline, are_recordings: bool) -> Vec<String> {
+    let name = &pending.scenario;
     let mut notes = Vec::new();
 
     // A new recording changes the fingerprint by itself. That is expected, and does not count as an edit.
     let is_only_new_recording = are_recordings && stored.details.settings == pending.details.settings;
-    if let Some(model) = stored.older_model {
+    if let Some(model) = stored.older_model() {
         notes.push(format!("{name}: the old baseline is from model {model}; the model has changed since"));
-    } else if stored.recorded.identity != pending.recorded.identity && !is_only_new_recording {
+    } else if stored.identity != pending.identity && !is_only_new_recording {
         let changes = stored.details.changed_settings(&pending.details);
         let changes = if changes.is_empty() { String::new() } else { format!(": {}", first_few(&changes)) };
         notes.push(format!("{name}: the scenario itself changed too{changes}"));
@@ -195,8 +181,8 @@ fn describe_edits(stored: &StoredBaseline, pending: &StoredBaseline, are_recordi
         notes.push(format!("{name}: the contract changed too: {}", term_changes.join("; ")));
     }
 
-    let before = stored.recorded.points.len();
-    let after = pending.recorded.points.len();
+    let before = stored.points.len();
+    let after = pending.points.len();
     if before != after {
         notes.push(format!("{name}: {before} points before, {after} now"));
     }
@@ -205,8 +191,8 @@ fn describe_edits(stored: &StoredBaseline, pending: &StoredBaseline, are_recordi
 
 /// Returns `new` with its points labelled as in the old baseline, so that an edited sweep is matched as in the check.
 /// Returns `None` if the labels already match, or if `new` is out of date.
-fn relabel_points(scenario: &Prepared, old: &StoredBaseline, new: &RecordedBaseline) -> Option<RecordedBaseline> {
+fn relabel_points(scenario: &Prepared, old: &RecordedBaseline, new: &RecordedBaseline) -> Option<RecordedBaseline> {
     let grid = Grid::new(&scenario.file).ok()?;
-    let is_needed = grid.identity() == new.identity && Alignment::is_needed(&old.recorded, &grid);
+    let is_needed = grid.identity() == new.identity && Alignment::is_needed(old, &grid);
     is_needed.then(|| Alignment::new(&scenario.file, &grid, old).relabelled(new))
 }

@@ -6,21 +6,18 @@
 use std::path::Path;
 
 use super::job::{CheckCommand, CheckJob};
-use crate::cli::input::RecordingFlags;
 use crate::cli::regressions::baseline::files::is_other_file;
 use crate::cli::regressions::baseline::paths::pending_path;
-use crate::cli::regressions::baseline_input::BaselineInput;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, shell_word};
-use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::{
-    self, BaselineDetails, BaselineKind, CheckVerdict, Grid, Overall, StoredChoice, file, usual_replications,
+    self, BaselineKind, CheckVerdict, Grid, InputDetails, Overall, RecordedBaseline, StoredChoice, file,
+    usual_replications,
 };
 use crate::problem::plural;
 use crate::report::VERSION;
 use crate::report::checks::findings;
 use crate::report::checks::metrics::metric_names;
 use crate::report::checks::result::CheckResult;
-use crate::scenario::library::is_former_version;
 
 /// If a baseline has too few runs, the advice is to record at least this many times as many.
 const MIN_RUNS_GROWTH: u64 = 2;
@@ -42,15 +39,16 @@ pub(super) fn update_pending(
     let Some(checked) = &result.checked else { return Ok(()) };
 
     let advice = if overall == Overall::Fail {
-        Some(handle_failed_check(console, job, path, &stored.recorded, checked, &result.change.chosen_now)?)
+        Some(handle_failed_check(console, job, path, stored, checked, &result.change.chosen_now)?)
     } else {
         // The results supersede a pending file only if the check used the baseline's seed.
         let has_recorded_seed = checked.shared;
         if has_recorded_seed && !is_ci() {
             remove_pending(console, &pending_path(path))?;
         }
-        if overall == Overall::Pass && is_worth_updating(job, checked) {
-            let record = job.record_command(runs_to_record(job, &stored.recorded));
+        // The note on an older model has that advice already.
+        if overall == Overall::Pass && !result.is_only_model_new && is_worth_updating(job, checked) {
+            let record = job.record_command(runs_to_record(job, stored));
             Some(format!("to update the baseline: {record}"))
         } else {
             None
@@ -67,7 +65,7 @@ fn handle_failed_check(
     console: &Console,
     job: &CheckJob,
     path: &Path,
-    recorded: &baseline::RecordedBaseline,
+    recorded: &RecordedBaseline,
     checked: &baseline::Checked,
     chosen: &[StoredChoice],
 ) -> Result<String, Failure> {
@@ -94,7 +92,7 @@ fn handle_failed_check(
 
 /// Returns the runs per point of a new baseline: as many as before. For a recording it returns `None`, because the
 /// number of requests determines the number of runs.
-fn runs_to_record(job: &CheckJob, recorded: &baseline::RecordedBaseline) -> Option<u64> {
+fn runs_to_record(job: &CheckJob, recorded: &RecordedBaseline) -> Option<u64> {
     (job.now.details.kind() != BaselineKind::Requests).then_some(recorded.replications)
 }
 
@@ -117,27 +115,14 @@ fn is_worth_updating(job: &CheckJob, checked: &baseline::Checked) -> bool {
 /// for the teams that the check has `chosen`, if any.
 fn render_pending_baseline(
     job: &CheckJob,
-    recorded: &baseline::RecordedBaseline,
+    recorded: &RecordedBaseline,
     checked: &baseline::Checked,
     runs: Option<u64>,
     chosen: &[StoredChoice],
 ) -> Result<String, Failure> {
-    let mut source = recorded.source.clone();
-    if is_former_version(&job.source.scenario, &source.scenario) {
-        source.scenario.clone_from(&job.source.scenario);
-    }
+    let source = recorded.source.clone();
 
-    // If the input was read to match the old baseline, read it again, as later checks of the new baseline will.
-    let is_read_as_before = job.is_reduced;
-    let unreduced = if is_read_as_before {
-        let prices = job.now.details.prices.as_deref().map(Path::new);
-        let flags = RecordingFlags::from_stored(&job.now.details.import);
-        let input = BaselineInput::read(&job.source.scenario, prices, &flags, None)?;
-        Some(input.prepare(&job.source, Some(recorded.seed), None)?)
-    } else {
-        None
-    };
-    let now = unreduced.as_ref().unwrap_or(&job.now);
+    let now = &job.now;
 
     // If the check ran another file than the baseline's source, `review` and `accept` need to know which one.
     let checked_path = (source.scenario != job.source.scenario).then(|| job.source.scenario.clone());
@@ -146,15 +131,15 @@ fn render_pending_baseline(
     let scenario = baseline::with_chosen_size(&now.file, &chosen);
     let grid = Grid::new(&scenario)?;
 
-    let has_checked_points = job.counterparts.is_none() && !is_read_as_before && grid.identity() == job.grid.identity();
+    let has_checked_points = job.counterparts.is_none() && grid.identity() == job.grid.identity();
     let new_baseline = if has_checked_points && runs == recorded.replications {
         baseline::from_samples(&scenario, &grid, source, runs, VERSION, &checked.samples)
     } else {
         baseline::record(&scenario, &grid, source, runs, VERSION, &|_| ())
     };
 
-    let details = BaselineDetails { checked: checked_path, chosen, ..now.details.clone() };
-    Ok(file::write_with(&new_baseline, &details))
+    let details = InputDetails { checked: checked_path, chosen, ..now.details.clone() };
+    Ok(file::write(&RecordedBaseline { details, ..new_baseline }))
 }
 
 /// Removes the pending file of an earlier failed check, if there is one.
@@ -195,16 +180,8 @@ pub(super) fn advise_recording(job: &CheckJob, result: &mut CheckResult) {
 }
 
 /// If the comparison with the baseline was undecided, says what to record so that the next check can decide.
-fn advise_if_undecided(job: &CheckJob, stored: &StoredBaseline, result: &mut CheckResult) {
+fn advise_if_undecided(job: &CheckJob, stored: &RecordedBaseline, result: &mut CheckResult) {
     let name = result.scenario.clone();
-    if result.is_excused() {
-        let version = &stored.recorded.brooks;
-        result.warn(format!(
-            "{name}: undecided, but the exit code stays 0 for a baseline of brooks {version}. Record it again: {}",
-            job.record_command(None)
-        ));
-        return;
-    }
 
     let strict = false;
     let is_inconclusive = result.of_baseline(strict) == Overall::Inconclusive;
@@ -232,9 +209,9 @@ fn advise_if_undecided(job: &CheckJob, stored: &StoredBaseline, result: &mut Che
             job.record_command(None)
         ));
     } else if is_inconclusive {
-        let needed_runs = needed_runs.max(MIN_RUNS_GROWTH * stored.recorded.replications);
+        let needed_runs = needed_runs.max(MIN_RUNS_GROWTH * stored.replications);
         // A command to paste would record the edited scenario, and so hide the change.
-        let remedy = if job.grid.identity() == stored.recorded.identity {
+        let remedy = if job.grid.identity() == stored.identity {
             format!("record about {needed_runs}: {}", job.record_command(Some(needed_runs)))
         } else {
             format!(

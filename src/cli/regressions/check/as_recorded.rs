@@ -9,9 +9,10 @@ use std::collections::BTreeSet;
 use super::claims::{ClaimScope, Claims};
 use super::job::CheckJob;
 use crate::cli::input;
-use crate::experiment::baseline::contract::Assertion;
-use crate::experiment::baseline::file::StoredBaseline;
-use crate::experiment::baseline::{AssertOutcome, ClaimStatus, Grid, Overall, TermChange, stated_assertions};
+use crate::experiment::baseline::contract::Claim;
+use crate::experiment::baseline::{
+    AssertOutcome, ClaimStatus, Grid, Overall, RecordedBaseline, TermChange, stated_assertions,
+};
 use crate::problem::{one_line, plural};
 use crate::report::check::{claim_found, first_few};
 use crate::report::checks::result::CheckResult;
@@ -20,7 +21,7 @@ use crate::scenario::{ScenarioFile, TEAM_SIZE};
 
 /// An assertion that an edit may have evaded.
 struct Suspect {
-    assertion: Assertion,
+    assertion: Claim,
     /// The edit, in words.
     edit: String,
     /// True if the scenario still makes the assertion.
@@ -31,7 +32,7 @@ struct Suspect {
 /// names the edit that evaded it. `judge` runs the simulations that test assertions.
 pub(super) fn add_evaded_assertions(
     job: &CheckJob,
-    stored: &StoredBaseline,
+    stored: &RecordedBaseline,
     judge: &dyn Fn(&Claims) -> Vec<AssertOutcome>,
     result: &mut CheckResult,
 ) {
@@ -84,7 +85,7 @@ pub(super) fn add_evaded_assertions(
 }
 
 /// Returns the assertions that were removed or weakened, and those that remain but are affected by another edit.
-fn find_suspects(job: &CheckJob, stored: &StoredBaseline) -> Vec<Suspect> {
+fn find_suspects(job: &CheckJob, stored: &RecordedBaseline) -> Vec<Suspect> {
     let mut suspects = Vec::new();
     for change in &job.term_changes {
         if let Some(assertion) = change.lost_assertion() {
@@ -121,7 +122,7 @@ fn find_suspects(job: &CheckJob, stored: &StoredBaseline) -> Vec<Suspect> {
 
 /// Returns the scenario with two kinds of edit undone: the speedup is measured against the recorded reference team
 /// again, and the points dropped from the sweep are put back.
-fn undo_edits(file: &ScenarioFile, job: &CheckJob, stored: &StoredBaseline) -> Option<ScenarioFile> {
+fn undo_edits(file: &ScenarioFile, job: &CheckJob, stored: &RecordedBaseline) -> Option<ScenarioFile> {
     let mut restored = file.clone();
 
     if let Some(reference) = stored.details.contract.as_ref().and_then(|terms| terms.reference.as_deref()) {
@@ -152,7 +153,7 @@ fn restore_axes(
     mut restored: ScenarioFile,
     edited: &ScenarioFile,
     job: &CheckJob,
-    stored: &StoredBaseline,
+    stored: &RecordedBaseline,
 ) -> ScenarioFile {
     for axis in edited.axes().iter().filter(|axis| axis.path != TEAM_SIZE) {
         let is_replaced = job.edits.replaced.iter().any(|[replaced_axis, _old, _new]| *replaced_axis == axis.path);

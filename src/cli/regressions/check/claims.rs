@@ -6,7 +6,7 @@
 
 use crate::cli::input;
 use crate::engine::{OrderBy, SortedSet};
-use crate::experiment::baseline::contract::{self, Assertion};
+use crate::experiment::baseline::contract::{self, Claim};
 use crate::experiment::baseline::{AssertOutcome, Grid, ScenarioSource};
 use crate::problem::Problems;
 use crate::scenario::ScenarioFile;
@@ -17,7 +17,7 @@ const SWEEP_AND_ASSERT_KEYS: [&str; 2] = ["sweep", "assert"];
 /// Assertions, grouped by the sweep that tests them. One assertion may be in several groups.
 #[derive(Default)]
 pub(super) struct Claims {
-    groups: Vec<(ScenarioFile, Grid, Vec<Assertion>)>,
+    groups: Vec<(ScenarioFile, Grid, Vec<Claim>)>,
 }
 
 /// The scenario of a check, with the points of its baseline's command line.
@@ -34,7 +34,7 @@ pub(super) struct ClaimScope<'a> {
 
 impl ClaimScope<'_> {
     /// Assigns each assertion to the sweeps that can test it, and reports those that none can.
-    pub(super) fn assign(&self, assertions: Vec<Assertion>) -> (Claims, Problems) {
+    pub(super) fn assign(&self, assertions: Vec<Claim>) -> (Claims, Problems) {
         let mut claims = Claims::default();
         let mut problems = Problems::default();
         if assertions.is_empty() {
@@ -79,7 +79,7 @@ impl ClaimScope<'_> {
     }
 
     /// Returns true if the assertion can be tested on the points of `grid`.
-    fn fits(&self, assertion: &Assertion, file: &ScenarioFile, grid: &Grid) -> bool {
+    fn fits(&self, assertion: &Claim, file: &ScenarioFile, grid: &Grid) -> bool {
         assertion.problem(file, &self.source.scenario, grid).is_none()
     }
 
@@ -101,15 +101,14 @@ impl ClaimScope<'_> {
     }
 
     /// Returns the points that an assertion names, for a scenario whose sweep comes from the command line.
-    fn named_points(&self, assertion: &Assertion) -> Option<(ScenarioFile, Grid)> {
+    fn named_points(&self, claim: &Claim) -> Option<(ScenarioFile, Grid)> {
         if !self.source.has_overrides() {
             return None;
         }
-        let claim = assertion.claim();
         let agents = claim.agents.map(|agents| agents.to_string());
         let file = input::with_axes(self.file.clone(), &[], agents.as_deref(), claim.architecture.as_deref()).ok()?;
         let grid = Grid::new(&file).ok()?;
-        self.fits(assertion, &file, &grid).then_some((file, grid))
+        self.fits(claim, &file, &grid).then_some((file, grid))
     }
 }
 
@@ -125,7 +124,7 @@ impl Claims {
         let runs = [initial_runs, max_runs];
         let mut outcomes = Vec::new();
         for (file, grid, assertions) in &self.groups {
-            outcomes.extend(contract::judge_assertions(assertions, Some(file), grid, seed, runs, on_progress));
+            outcomes.extend(contract::judge(assertions, file, grid, seed, runs, on_progress));
         }
         // Sort the worst outcome of each assertion first, because `dedup_by_key` keeps the first.
         outcomes.order_by_key(|outcome| (outcome.claim.index, std::cmp::Reverse(outcome.status)));

@@ -6,8 +6,9 @@
 //! The *successor* of a recorded point is the point of the edited sweep that it is compared with.
 
 use super::job::CheckJob;
-use crate::experiment::baseline::file::StoredBaseline;
-use crate::experiment::baseline::{BaselineKind, CheckVerdict, Overall, SweepEdits, needs_default_sizes};
+use crate::experiment::baseline::{
+    BaselineKind, CheckVerdict, Overall, RecordedBaseline, SweepEdits, needs_default_sizes,
+};
 use crate::experiment::value_names;
 use crate::problem::plural;
 use crate::report::check::first_few;
@@ -15,7 +16,8 @@ use crate::report::checks::result::CheckResult;
 use crate::report::listed;
 
 /// Adds to the result every point and metric that was not compared, with the reason.
-pub(super) fn add_omissions(job: &CheckJob, stored: &StoredBaseline, result: &mut CheckResult) {
+pub(super) fn add_omissions(job: &CheckJob, stored: &RecordedBaseline, result: &mut CheckResult) {
+    let earlier_omissions = result.omissions.len();
     add_skipped_points(job, result);
     add_unrecorded_values(job, result);
     add_skipped_metrics(job, stored, result);
@@ -28,6 +30,13 @@ pub(super) fn add_omissions(job: &CheckJob, stored: &StoredBaseline, result: &mu
         add_removed_sizes(job, result);
     }
     add_missing_curve(job, result);
+
+    // Without an edit, a gap has nothing to hide.
+    if job.is_only_model_new() {
+        for (verdict, _) in &mut result.omissions[earlier_omissions..] {
+            *verdict = Overall::Pass;
+        }
+    }
 }
 
 /// Warns if a new baseline would have a whole curve, whereas this one has a single agent.
@@ -157,7 +166,7 @@ fn mention_removed_and_new_points(edits: &SweepEdits, result: &mut CheckResult) 
 ///
 /// Only points that passed as equivalent matter. An identical point needs no comparison, and any other verdict is
 /// reported anyway.
-fn add_skipped_metrics(job: &CheckJob, stored: &StoredBaseline, result: &mut CheckResult) {
+fn add_skipped_metrics(job: &CheckJob, stored: &RecordedBaseline, result: &mut CheckResult) {
     let mut incomplete_points = Vec::new();
     let mut lacks_cost = false;
     for point in result.points().iter().filter(|point| point.verdict == CheckVerdict::Equivalent) {
@@ -168,38 +177,31 @@ fn add_skipped_metrics(job: &CheckJob, stored: &StoredBaseline, result: &mut Che
         }
         lacks_cost |= point.cost().is_none();
     }
-    add_incomplete_points(&incomplete_points, stored, result);
+    add_incomplete_points(&incomplete_points, result);
 
     // A step-by-step comparison of two recordings covers the cost by itself.
-    let are_prices_gone = lacks_cost && job.steps.is_none() && stored.recorded.has("cost");
+    let are_prices_gone = lacks_cost && job.steps.is_none() && stored.has("cost");
     if are_prices_gone {
-        let verdict = verdict_without_metric(stored);
-        result.omissions.push((verdict, "cost is not compared, because the prices are gone".to_owned()));
+        result.omissions.push((Overall::Inconclusive, "cost is not compared, because the prices are gone".to_owned()));
         result.skip("cost", "the prices are gone");
     }
 }
 
 /// Reports the points, named by `places`, at which too few runs completed to compare time and cost.
-fn add_incomplete_points(places: &[String], stored: &StoredBaseline, result: &mut CheckResult) {
+fn add_incomplete_points(places: &[String], result: &mut CheckResult) {
     if places.is_empty() {
         return;
     }
 
     // The check can still pass if time and cost were compared at some other point.
     let are_all_incomplete = places.len() == result.points().len();
-    let verdict = if are_all_incomplete { verdict_without_metric(stored) } else { Overall::Pass };
+    let verdict = if are_all_incomplete { Overall::Inconclusive } else { Overall::Pass };
     let points = plural(places.len(), "point");
     let text = format!("time and cost are not compared at {points}, where too few runs complete");
     result.omissions.push((verdict, text));
     for place in places {
         result.skip(&format!("time and cost at {place}"), "too few runs complete");
     }
-}
-
-/// Returns the best verdict of a check that could not compare a metric. For a baseline of brooks 0.5 or earlier, a
-/// missing metric does not change the exit code.
-fn verdict_without_metric(stored: &StoredBaseline) -> Overall {
-    if stored.is_up_to_0_5() { Overall::Pass } else { Overall::Inconclusive }
 }
 
 /// Returns notes on how the recorded points were matched with the points of the edited sweep.

@@ -5,14 +5,13 @@ use std::path::Path;
 use super::job::CheckJob;
 use crate::cli::input::InputKind;
 use crate::experiment::advice::Subject;
-use crate::experiment::baseline::file::StoredBaseline;
-use crate::experiment::baseline::{Alignment, Overall, StoredChoice, TermChange};
+use crate::experiment::baseline::{Alignment, Overall, RecordedBaseline, StoredChoice, TermChange};
 use crate::prediction::answer::CurveStudy;
 use crate::report::checks::result::CheckResult;
 use crate::report::listed;
 
 /// Adds the best team and the limits before and after the change to the result.
-pub(super) fn explain(job: &CheckJob, stored: &StoredBaseline, result: &mut CheckResult) {
+pub(super) fn explain(job: &CheckJob, stored: &RecordedBaseline, result: &mut CheckResult) {
     let file = &job.now.file;
     let Some(checked) = &result.checked else { return };
 
@@ -21,7 +20,7 @@ pub(super) fn explain(job: &CheckJob, stored: &StoredBaseline, result: &mut Chec
     result.change.is_workflow = Subject::of(file).is_workflow();
     if !stored.details.chosen.is_empty() && !result.change.study.advice.is_empty() {
         result.change.chosen_before.clone_from(&stored.details.chosen);
-        result.change.chosen_now = StoredChoice::find_all(file, stored.recorded.replications);
+        result.change.chosen_now = StoredChoice::find_all(file, stored.replications);
     }
     if let Some(details) = result.change.details() {
         let note = format!("{}: {details}", result.scenario);
@@ -31,7 +30,7 @@ pub(super) fn explain(job: &CheckJob, stored: &StoredBaseline, result: &mut Chec
 
 /// Points the annotation at the first edit, which may be in a profile file. If the check does not pass, says which of
 /// the edited profiles were learned from a log.
-pub(super) fn locate_edits(job: &CheckJob, stored: &StoredBaseline, result: &mut CheckResult) {
+pub(super) fn locate_edits(job: &CheckJob, stored: &RecordedBaseline, result: &mut CheckResult) {
     result.edited_line = edited_line(job, stored, result);
     if job.changed_settings.is_empty() || job.now.is_recording() {
         return;
@@ -62,7 +61,7 @@ pub(super) fn locate_edits(job: &CheckJob, stored: &StoredBaseline, result: &mut
 
 /// Returns the first line of the scenario's file whose setting has been edited, or else that of its edited tolerances or
 /// assertions. The settings of a plan, a recording or a built-in scenario have no lines in the file that `result` names.
-fn edited_line(job: &CheckJob, stored: &StoredBaseline, result: &CheckResult) -> Option<u32> {
+fn edited_line(job: &CheckJob, stored: &RecordedBaseline, result: &CheckResult) -> Option<u32> {
     let path = &job.source.scenario;
     if result.file() != path.as_str() || job.now.is_recording() || InputKind::of(path) != InputKind::Scenario {
         return None;

@@ -18,11 +18,11 @@ use crate::cli::regressions::baseline::command_lines::{import_options, record_co
 use crate::cli::regressions::baseline::paths::file_name;
 use crate::cli::regressions::baseline_input::Prepared;
 use crate::cli::regressions::unrecorded::Unrecorded;
-use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::RequestComparison;
 use crate::experiment::baseline::run::RunComparison;
 use crate::experiment::baseline::{
-    self, BaselineKind, Grid, OverriddenEdits, ScenarioSource, SweepEdits, TermChange, usual_replications,
+    self, BaselineKind, Grid, InputChange, OverriddenEdits, RecordedBaseline, ScenarioSource, SweepEdits, TermChange,
+    usual_replications,
 };
 use crate::report::checks::result::Skipped;
 use crate::scenario::ScenarioFile;
@@ -47,8 +47,9 @@ pub(in crate::cli) struct CheckCommand {
     /// Accept only identical results
     #[arg(long)]
     pub(super) strict: bool,
-    /// Compare an edited scenario also with a baseline of brooks 0.5.0
+    /// Compare an edited scenario with its baseline (the default)
     #[arg(long)]
+    #[allow(dead_code, reason = "it only states the default, and so excludes --refuse-changes")]
     pub(super) despite_changes: bool,
     /// Write the results as JUnit XML
     #[arg(long, value_name = "FILE")]
@@ -79,7 +80,7 @@ pub(in crate::cli) struct CheckCommand {
 
 impl CheckCommand {
     /// Returns the file of `--prices`, or else the one that a baseline was recorded with.
-    pub(super) fn prices<'a>(&'a self, stored: Option<&'a StoredBaseline>) -> Option<&'a Path> {
+    pub(super) fn prices<'a>(&'a self, stored: Option<&'a RecordedBaseline>) -> Option<&'a Path> {
         self.prices.prices.as_deref().or_else(|| stored?.details.prices.as_deref().map(Path::new))
     }
 }
@@ -91,7 +92,7 @@ pub(super) struct CheckJob {
     pub(super) now: Prepared,
     pub(super) grid: Grid,
     pub(super) claims: Claims,
-    pub(super) baseline: Option<(PathBuf, StoredBaseline)>,
+    pub(super) baseline: Option<(PathBuf, RecordedBaseline)>,
     /// For each recorded point, the present point that it is compared with. It is set only if the sweep was edited or
     /// tasks were renamed, and these points are then simulated instead of `grid`.
     pub(super) counterparts: Option<Grid>,
@@ -115,8 +116,8 @@ pub(super) struct CheckJob {
     /// The most important metrics that the baseline lacks: waiting times and failure counts. The user is advised to
     /// record the baseline again.
     pub(super) missing_key_metrics: Vec<&'static str>,
-    /// True if the recording was read without the costs that its baseline lacks.
-    pub(super) is_reduced: bool,
+    /// What the baseline shows about a change of its inputs. It is set only if an older model recorded the baseline.
+    pub(super) inputs_since_older_model: Option<InputChange>,
 }
 
 impl CheckJob {
@@ -129,9 +130,9 @@ impl CheckJob {
             + &import_options(&self.now.details.import);
 
         if let Some((_, stored)) = &self.baseline
-            && stored.recorded.seed != self.now.default_seed
+            && stored.seed != self.now.default_seed
         {
-            let seed = stored.recorded.seed;
+            let seed = stored.seed;
             return format!("{command} --seed {seed}");
         }
         command
@@ -144,7 +145,7 @@ impl CheckJob {
         if self.now.details.kind() == BaselineKind::Requests {
             return None;
         }
-        let runs = stored.recorded.replications;
+        let runs = stored.replications;
         (runs != usual_replications(&self.now.file)).then_some(runs)
     }
 
@@ -181,6 +182,11 @@ impl CheckJob {
         self.now.file.has_auto_sizes() && self.baseline.as_ref().is_some_and(|(_, stored)| stored.has_auto_sizes())
     }
 
+    /// Returns true if an older model recorded the baseline, and none of its inputs has changed as far as it shows.
+    pub(super) fn is_only_model_new(&self) -> bool {
+        self.inputs_since_older_model == Some(InputChange::NotFound)
+    }
+
     /// Returns true if the requests or the tasks of the recording differ from those in the baseline.
     pub(super) fn has_new_recording(&self) -> bool {
         self.steps.is_some() || self.run.is_some()
@@ -203,8 +209,8 @@ impl CheckJob {
     }
 }
 
-/// Returns true if a baseline stores the values of the scenario's keys, as baselines do since brooks 0.6.0.
-pub(super) fn stores_values(details: &baseline::BaselineDetails) -> bool {
+/// Returns true if a baseline stores the values of the scenario's keys.
+pub(super) fn stores_values(details: &baseline::InputDetails) -> bool {
     !details.values.is_empty()
 }
 

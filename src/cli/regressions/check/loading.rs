@@ -19,13 +19,12 @@ use crate::cli::regressions::series_input::SeriesInput;
 use crate::cli::regressions::timings_detection::{is_table, is_timings, may_be_table, name_of, with_advice_on_table};
 use crate::cli::regressions::unrecorded::Unrecorded;
 use crate::cli::terminal::console::Failure;
-use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::{
-    BaselineKind, Grid, OverriddenEdits, ScenarioSource, Settings, SweepEdits, stated_assertions,
+    BaselineKind, Grid, OverriddenEdits, RecordedBaseline, ScenarioSource, Settings, SweepEdits, stated_assertions,
 };
 use crate::plan::ReadOptions;
 use crate::report::checks::result::Skipped;
-use crate::scenario::{TEAM_SIZE, library};
+use crate::scenario::TEAM_SIZE;
 
 /// The keys that brooks derives from the tasks of a plan, and that the user therefore cannot have edited.
 const DERIVED_FROM_PLAN: [&str; 2] = [TEAM_SIZE, "sweep.agents"];
@@ -131,7 +130,7 @@ fn from_baseline_file(command: &CheckCommand, settings: &Settings, path: &Path) 
         return Err(Failure::Incomplete(message));
     };
     let stored = parse(path, &bytes)?;
-    let source = stored.recorded.source.clone();
+    let source = stored.source.clone();
     if let Some(table) = &stored.details.timings {
         return Ok(Target::Measured(Box::new(TimingsJob::open(command, &source.scenario, path, &stored, table)?)));
     }
@@ -157,7 +156,7 @@ fn from_input(command: &CheckCommand, settings: &Settings, input: &str) -> Resul
 }
 
 /// Returns the baseline that has the name of the file `input`, as those of timings and of series do.
-fn baseline_of_file(command: &CheckCommand, input: &str) -> Option<(PathBuf, StoredBaseline)> {
+fn baseline_of_file(command: &CheckCommand, input: &str) -> Option<(PathBuf, RecordedBaseline)> {
     if !may_be_table(input) {
         return None;
     }
@@ -180,8 +179,8 @@ fn without_measured_baseline(command: &CheckCommand, table: &str) -> Failure {
 }
 
 /// Returns true if `input` is a table of timings, but its baseline holds the simulation of a plan.
-fn was_recorded_as_plan(command: &CheckCommand, stored: &StoredBaseline, input: &str) -> bool {
-    let has_same_format = Path::new(&stored.recorded.source.scenario).extension() == Path::new(input).extension();
+fn was_recorded_as_plan(command: &CheckCommand, stored: &RecordedBaseline, input: &str) -> bool {
+    let has_same_format = Path::new(&stored.source.scenario).extension() == Path::new(input).extension();
     let is_recording = stored.details.recorded_s.is_some() || !stored.details.import.is_empty();
     has_same_format && !is_recording && may_be_table(input) && is_timings(input, &command.flags)
 }
@@ -194,9 +193,8 @@ fn without_times(path: &Path, table: &str) -> Failure {
 }
 
 /// Returns the error for a table and a scenario that have the same name, if the baseline belongs to the other one.
-fn of_other_kind(path: &Path, stored: &StoredBaseline, input: &str) -> Failure {
-    let message =
-        format!("is the baseline of {}, which cannot be compared with {input}", stored.recorded.source.scenario);
+fn of_other_kind(path: &Path, stored: &RecordedBaseline, input: &str) -> Failure {
+    let message = format!("is the baseline of {}, which cannot be compared with {input}", stored.source.scenario);
     baseline_error("baseline-scenario", path, message, "different names for a table and a scenario".to_owned())
 }
 
@@ -219,7 +217,7 @@ fn from_scenario(command: &CheckCommand, settings: &Settings, scenario: &str) ->
             if matches!(stored.details.kind(), BaselineKind::Timings | BaselineKind::Series) {
                 return Err(of_other_kind(&path, &stored, scenario));
             }
-            let source = ScenarioSource { scenario: scenario.to_owned(), ..stored.recorded.source.clone() };
+            let source = ScenarioSource { scenario: scenario.to_owned(), ..stored.source.clone() };
             let reusable_input =
                 if can_reuse_input(command, &stored)? && input.suits(&stored) { Some(input) } else { None };
             prepare_job(command, settings, source, Some((path, stored)), reusable_input)
@@ -235,8 +233,8 @@ fn from_scenario(command: &CheckCommand, settings: &Settings, scenario: &str) ->
 
 /// Returns true if an input that was read without its baseline can be compared with `stored`. If the baseline requires
 /// other options, built-in profiles or prices, the input must be read again.
-fn can_reuse_input(command: &CheckCommand, stored: &StoredBaseline) -> Result<bool, Failure> {
-    if stored.older_model.is_some() || !stored.details.import.is_empty() {
+fn can_reuse_input(command: &CheckCommand, stored: &RecordedBaseline) -> Result<bool, Failure> {
+    if stored.older_model().is_some() || !stored.details.import.is_empty() {
         return Ok(false);
     }
     let has_current_built_ins = built_ins_of(Some(stored))?.is_present();
@@ -268,23 +266,14 @@ fn read_input(command: &CheckCommand, scenario: &str) -> Result<BaselineInput, F
 fn prepare_job(
     command: &CheckCommand,
     settings: &Settings,
-    mut source: ScenarioSource,
-    baseline: Option<(PathBuf, StoredBaseline)>,
-    mut input: Option<BaselineInput>,
+    source: ScenarioSource,
+    baseline: Option<(PathBuf, RecordedBaseline)>,
+    input: Option<BaselineInput>,
 ) -> Result<CheckJob, Failure> {
     if let Some((path, stored)) = &baseline
         && was_recorded_as_plan(command, stored, &source.scenario)
     {
         return Err(without_times(path, &source.scenario));
-    }
-
-    let mut notes = Vec::new();
-    if let Some((_, stored)) = &baseline
-        && let Some(former) = former_built_in(&source, stored)
-    {
-        notes.push(describe_replaced_built_in(&source.scenario, &former));
-        source.scenario = former;
-        input = None;
     }
 
     let stored = baseline.as_ref().map(|(_, stored)| stored);
@@ -293,9 +282,8 @@ fn prepare_job(
         None => BaselineInput::read(&source.scenario, command.prices(stored), &command.flags, stored)
             .map_err(|failure| blame_baseline(failure, baseline.as_ref()))?,
     };
-    let is_reduced = input.is_reduced;
     // A random workload is generated from the baseline's seed, even if `--seed` gives the runs another one.
-    let now = input.prepare(&source, stored.map(|stored| stored.recorded.seed), stored)?;
+    let now = input.prepare(&source, stored.map(|stored| stored.seed), stored)?;
     let grid = Grid::new(&now.file)?;
 
     let overridden = stored.map(|stored| find_overridden_edits(stored, &source, &now, &grid)).unwrap_or_default();
@@ -312,7 +300,7 @@ fn prepare_job(
         counterparts: None,
         steps: None,
         run: None,
-        notes,
+        notes: Vec::new(),
         edits: SweepEdits::default(),
         changed_settings: Vec::new(),
         overridden,
@@ -320,7 +308,7 @@ fn prepare_job(
         term_changes,
         skipped: Vec::new(),
         missing_key_metrics: Vec::new(),
-        is_reduced,
+        inputs_since_older_model: None,
     };
 
     if job.baseline.is_some() {
@@ -338,26 +326,9 @@ fn skip_curve(job: &mut CheckJob) {
     job.notes.push(format!("{}: only assertions checked; to check the curve too: {record}", job.now.file.name()));
 }
 
-/// Returns the name of the built-in scenario's former version, if it has been replaced since the baseline was recorded.
-fn former_built_in(source: &ScenarioSource, stored: &StoredBaseline) -> Option<String> {
-    if stored.recorded.source.scenario != source.scenario {
-        return None;
-    }
-    // Only a baseline of an older model can predate the replacement.
-    let older_model = stored.older_model?;
-    library::former_version(&source.scenario, older_model).map(str::to_owned)
-}
-
-fn describe_replaced_built_in(scenario: &str, former: &str) -> String {
-    format!(
-        "{scenario}: the built-in scenario has been replaced since this baseline, so its former version {former} was \
-         checked"
-    )
-}
-
 /// Finds the edits of the scenario file that the baseline's `-a`, `-n` or `--set` overrides.
 fn find_overridden_edits(
-    stored: &StoredBaseline,
+    stored: &RecordedBaseline,
     source: &ScenarioSource,
     now: &Prepared,
     grid: &Grid,
@@ -392,11 +363,11 @@ fn assign_claims(
 }
 
 /// Attributes a missing scenario to the baseline that names it.
-fn blame_baseline(failure: Failure, baseline: Option<&(PathBuf, StoredBaseline)>) -> Failure {
+fn blame_baseline(failure: Failure, baseline: Option<&(PathBuf, RecordedBaseline)>) -> Failure {
     let Some((path, stored)) = baseline else { return failure };
     let Failure::Problems(problems) = &failure else { return failure };
 
-    let scenario = &stored.recorded.source.scenario;
+    let scenario = &stored.source.scenario;
     // A problem without the path of a key concerns the file as a whole.
     let is_unreadable = problems.list().iter().any(|problem| problem.file == *scenario && problem.path.is_empty());
     if Path::new(scenario).exists() || !is_unreadable {

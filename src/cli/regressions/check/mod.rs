@@ -35,19 +35,19 @@ use crate::cli::args::Format;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command};
 use crate::cli::terminal::progress::Progress;
 use crate::experiment::advice::Focus;
-use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::timings::TimingTolerances;
-use crate::experiment::baseline::{self, AssertOutcome, EditDoubt, Edits, Held, Overall, Settings, usual_replications};
+use crate::experiment::baseline::{
+    self, AssertOutcome, EditDoubt, Edits, Held, Overall, RecordedBaseline, Settings, usual_replications,
+};
 use crate::problem::suggest::suggestion;
 use crate::record::MAKESPAN_KEY;
-use crate::report::check::{self as report, CheckedScenario, Length};
+use crate::report::check::{self as report, Length};
 use crate::report::checks::point_names::PointNames;
 use crate::report::checks::result::{Allowed, CheckResult};
 use crate::report::checks::summary::{COMMENT_BYTES, SUMMARY_START, summary};
 use crate::report::document::Detail;
 use crate::report::render::table::TERMINAL_WIDTH;
 use crate::report::{github, junit};
-use crate::scenario::library::is_former_version;
 
 /// GitHub drops a job summary of more than 1 MiB. The rest is left for other commands of the step.
 const SUMMARY_BYTES: u64 = 1_000_000;
@@ -254,6 +254,9 @@ fn check_simulated(
     for ((mut result, job), notes) in finished_jobs.into_iter().zip(input_notes) {
         result.add_input_warnings(&notes);
         result.allowed = Allowed { better: command.allow_better, inconclusive: command.allow_inconclusive };
+        if !command.strict {
+            upgrade::allow_unexplained_gains(job, &mut result);
+        }
         rerun::advise(job, &mut result);
         if let Err(failure) = update_pending(console, command, job, &mut result) {
             failures.push(failure);
@@ -294,7 +297,7 @@ fn verdict(command: &CheckCommand, results: &[CheckResult]) -> CommandResult {
 
 /// Returns the number of runs per point: as many as the baseline has, or the usual number if there is no baseline.
 fn runs_per_point(job: &CheckJob) -> u64 {
-    job.baseline.as_ref().map_or_else(|| usual_replications(&job.now.file), |(_, stored)| stored.recorded.replications)
+    job.baseline.as_ref().map_or_else(|| usual_replications(&job.now.file), |(_, stored)| stored.replications)
 }
 
 /// Parses `2%`, `0.02` or `cost=5%`.
@@ -332,25 +335,16 @@ fn run_job(job: &CheckJob, settings: &Settings, on_progress: &(dyn Fn(u64) + Syn
     let judge = |claims: &Claims| claims.judge(seed, replications, max_runs, on_progress);
     let claim_outcomes = judge(&job.claims);
 
+    let baseline = job.baseline.as_ref().map(|(path, _)| path.as_path());
+    let mut result = CheckResult::new(job.now.file.name(), &job.source.scenario, baseline, replications);
+    result.seed = seed;
+    result.claims = claim_outcomes;
+    result.notes.clone_from(&job.notes);
     let have_arrivals_changed = curve.arrivals_note.is_some();
-    let mut notes = job.notes.clone();
-    if let Some(note) = curve.arrivals_note {
-        notes.push(note);
+    result.notes.extend(curve.arrivals_note);
+    if let Some(checked) = curve.outcome {
+        result.set_curve(checked, job.steps.clone());
     }
-    let scenario = CheckedScenario {
-        scenario: reported_name(job).to_owned(),
-        source: job.source.scenario.clone(),
-        baseline: job.baseline.as_ref().map(|(path, _)| path.display().to_string()),
-        axes: stored.map_or(&job.grid.axes, |stored| &stored.recorded.axes).clone(),
-        replications,
-        seed,
-        checked: curve.outcome,
-        claims: claim_outcomes,
-        notes,
-        advice: Vec::new(),
-    };
-
-    let mut result = CheckResult::new(scenario, job.steps.clone());
     if let Some(run) = &job.run {
         result.set_run(run.clone());
     }
@@ -383,49 +377,37 @@ struct CurveComparison {
 /// Simulates the points of the baseline again, and compares the results with the recorded ones.
 fn compare_curve(
     job: &CheckJob,
-    stored: &StoredBaseline,
+    stored: &RecordedBaseline,
     settings: &Settings,
     on_progress: &(dyn Fn(u64) + Sync),
 ) -> CurveComparison {
     let mut settings = settings.clone();
-    if !job.does_curve_decide() && job.run.as_ref().is_none_or(|run| !run.has_exact_times()) {
+    let do_recordings_decide = !job.does_curve_decide() && job.run.as_ref().is_none_or(|run| !run.has_exact_times());
+    if do_recordings_decide || job.is_only_model_new() {
         // The curve is only shown, so an uncertain point needs no further runs.
         settings.max_replications = Some(0);
     }
 
     let grid = job.counterparts.as_ref().unwrap_or(&job.grid);
-    let edits = Edits::find(stored, &job.now.file, &job.grid);
+    let edits = if job.is_only_model_new() { Edits::default() } else { Edits::find(stored, &job.now.file, &job.grid) };
     // If the arrivals have changed, only a part of the baseline can still be compared.
     let (comparable_part, arrivals_note) = baseline::traffic::for_other_arrivals(stored, &job.now.details).unzip();
-    let recorded = comparable_part.as_ref().unwrap_or(&stored.recorded);
+    let recorded = comparable_part.as_ref().unwrap_or(stored);
 
     let (outcome, doubts) = baseline::check_edit(&job.now.file, recorded, grid, &settings, &edits, on_progress);
     CurveComparison { outcome: Some(outcome), arrivals_note, doubts }
-}
-
-/// Returns the scenario's name for the reports. If the former version of a built-in scenario is checked, the reports
-/// keep the name under which the baseline was recorded.
-fn reported_name(job: &CheckJob) -> &str {
-    if let Some((_, stored)) = &job.baseline
-        && is_former_version(&job.source.scenario, &stored.recorded.scenario)
-    {
-        return &stored.recorded.scenario;
-    }
-    job.now.file.name()
 }
 
 /// Adds to the result what has changed since the baseline, in the scenario or in brooks, and what could therefore not
 /// be compared. `judge` tests assertions.
 fn add_changes_since_baseline(
     job: &CheckJob,
-    stored: &StoredBaseline,
+    stored: &RecordedBaseline,
     settings: &Settings,
     judge: &dyn Fn(&Claims) -> Vec<AssertOutcome>,
     result: &mut CheckResult,
 ) {
-    // Up to brooks 0.4, a point passed if its difference might be noise. A baseline of that age keeps this rule if the
-    // workload has changed.
-    result.excuses_noise = stored.is_up_to_0_4() && stored.recorded.identity.work != job.grid.identity().work;
+    result.is_only_model_new = job.is_only_model_new();
     // A step-by-step comparison of two recordings does not show the effect of an edit of the scenario.
     result.has_unjudged_settings = !job.does_curve_decide() && job.has_edited_settings();
     result.unwatched.clone_from(&job.missing_key_metrics);
@@ -438,7 +420,7 @@ fn add_changes_since_baseline(
     result.edits.clone_from(&job.changed_settings);
     explanation::locate_edits(job, stored, result);
     terms::add_changes(job, stored, settings, judge, result);
-    upgrade::add_notes(job, stored, result);
+    upgrade::add_notes(job, result);
 }
 
 /// Prints the results in the requested format.

@@ -3,16 +3,15 @@
 use std::path::Path;
 
 use super::job::{CheckCommand, CheckJob, stores_values};
+use super::upgrade;
 use crate::cli::regressions::baseline_input::{compare, tolerances_of};
 use crate::cli::terminal::console::{Failure, shell_word};
 use crate::engine::SortedSet;
-use crate::experiment::baseline::file::StoredBaseline;
-use crate::experiment::baseline::requests::infer_cut_offs;
 use crate::experiment::baseline::run::RunMetricKind;
 use crate::experiment::baseline::{
-    self, Alignment, BaselineKind, COMPLETED, FAILED_REQUESTS, Grid, Held, Identity, Settings, WAITING_TIMES,
+    self, Alignment, BaselineKind, COMPLETED, FAILED_REQUESTS, Grid, Held, Identity, InputChange, RecordedBaseline,
+    Settings, WAITING_TIMES,
 };
-use crate::experiment::corrections;
 use crate::experiment::requests::RequestMetric;
 use crate::problem::{Problem, Problems, one_line};
 use crate::report::VERSION;
@@ -20,10 +19,7 @@ use crate::report::check::first_few;
 use crate::report::checks::metrics::metric_names;
 use crate::report::checks::result::Skipped;
 use crate::report::checks::terms;
-use crate::scenario::{ScenarioFile, library};
-
-/// Baselines of earlier models hold no fingerprints of the files that their scenario names.
-const FIRST_MODEL_WITH_NAMED_FILES: u32 = 10;
+use crate::scenario::ScenarioFile;
 
 /// Works out which parts of a job can be compared with its baseline, and adds notes on the other parts. Fails if the
 /// comparison is impossible or refused.
@@ -32,13 +28,11 @@ pub(super) fn reconcile_with_baseline(
     settings: &Settings,
     job: &mut CheckJob,
 ) -> Result<(), Failure> {
-    // In an old baseline, the replies that were cut off have to be inferred from the new recording.
-    if let Some((_, stored)) = &mut job.baseline
-        && stored.is_up_to_0_6()
-    {
-        infer_cut_offs(&mut stored.details.requests, &job.now.details.requests);
+    if let Some((_, stored)) = &mut job.baseline {
+        stored.complete_requests(&job.now.details.requests);
     }
-    note_reduced_billing(job);
+    job.inputs_since_older_model = job.baseline.as_ref().and_then(|(_, stored)| upgrade::input_change(job, stored));
+
     compare_recordings(settings, job);
     skip_quality(settings, job);
     require_same_kind_of_workload(job)?;
@@ -85,18 +79,6 @@ fn skip_quality(settings: &Settings, job: &mut CheckJob) {
     }
 }
 
-/// Adds a note if some costs were left out of the recording, because its baseline lacks them.
-fn note_reduced_billing(job: &mut CheckJob) {
-    let Some((_, stored)) = &job.baseline else { return };
-    if job.is_reduced {
-        let name = &stored.recorded.scenario;
-        job.notes.push(format!(
-            "{name}: embeddings, service tiers, audio and one-hour cache writes are left out of the cost, as in the \
-             baseline"
-        ));
-    }
-}
-
 /// Compares the requests step by step and the run by its tasks, if they differ from the baseline's.
 fn compare_recordings(settings: &Settings, job: &mut CheckJob) {
     let Some((_, stored)) = &job.baseline else { return };
@@ -113,7 +95,7 @@ fn compare_recordings(settings: &Settings, job: &mut CheckJob) {
 /// Adds a note for each tolerance that a comparison of recordings does not use.
 fn note_unused_tolerances(settings: &Settings, job: &mut CheckJob) {
     let Some((_, stored)) = &job.baseline else { return };
-    let name = &stored.recorded.scenario;
+    let name = &stored.scenario;
     let from_flags = settings.tolerances.iter().map(|(metric, _)| metric.as_str());
     let from_scenario = job.now.file.tolerances().map(|(metric, _)| metric);
     let metrics_with_tolerance: SortedSet<&str> = from_flags.chain(from_scenario).collect();
@@ -128,7 +110,7 @@ fn note_unused_tolerances(settings: &Settings, job: &mut CheckJob) {
 /// Adds a note on changed prices, which a step-by-step comparison does not count as a change.
 fn note_uncounted_prices(job: &mut CheckJob) {
     let Some((_, stored)) = &job.baseline else { return };
-    let name = &stored.recorded.scenario;
+    let name = &stored.scenario;
     let prices = stored.details.changed_prices(&job.now.details);
     if !prices.is_empty() && !job.has_edited_settings() {
         job.notes.push(format!(
@@ -139,7 +121,7 @@ fn note_uncounted_prices(job: &mut CheckJob) {
 }
 
 /// Returns true if the settings describe a load of many requests, rather than a single request.
-fn describes_load(details: &baseline::BaselineDetails) -> bool {
+fn describes_load(details: &baseline::InputDetails) -> bool {
     details.values.keys().any(|path| path.contains("workload.requests"))
 }
 
@@ -160,7 +142,7 @@ fn require_same_kind_of_workload(job: &CheckJob) -> Result<(), Failure> {
 /// Checks that the baseline contains every metric with an explicit tolerance. A missing metric that is only compared by
 /// default is skipped with a note.
 fn require_metrics(settings: &Settings, job: &mut CheckJob) -> Result<(), Failure> {
-    let Some((path, StoredBaseline { recorded, details, .. })) = &job.baseline else { return Ok(()) };
+    let Some((path, stored)) = &job.baseline else { return Ok(()) };
     // A step-by-step comparison has every metric, so only the curve can lack one.
     if !job.does_curve_decide() {
         return Ok(());
@@ -171,10 +153,10 @@ fn require_metrics(settings: &Settings, job: &mut CheckJob) -> Result<(), Failur
     // The fraction of completed runs is available in every baseline.
     // The p95 of a handwritten workflow is compared by simulating both versions.
     let is_simulated = |metric: &str| metric == RequestMetric::P95.name() && job.now.file.is_handwritten_workflow();
-    let has_tasks = details.run.is_some() && job.now.is_recording();
+    let has_tasks = stored.details.run.is_some() && job.now.is_recording();
     let is_in_baseline = |metric: &str| {
         let is_in_tasks = has_tasks && RunMetricKind::ALL.iter().any(|kind| kind.key() == metric);
-        metric == COMPLETED || recorded.has(metric) || is_simulated(metric) || is_in_tasks
+        metric == COMPLETED || stored.has(metric) || is_simulated(metric) || is_in_tasks
     };
     let missing_metrics = compared_metrics.iter().map(|held| held.metric).filter(|metric| !is_in_baseline(metric));
     let (required, optional): (Vec<&str>, Vec<&str>) =
@@ -199,7 +181,7 @@ fn skip_missing_metrics(job: &mut CheckJob, metrics: Vec<&'static str>, record: 
         metrics.into_iter().partition(|metric| WAITING_TIMES.contains(metric) || *metric == FAILED_REQUESTS);
     job.missing_key_metrics = key_metrics;
     if !other_metrics.is_empty() {
-        let name = &stored.recorded.scenario;
+        let name = &stored.scenario;
         let metrics = metric_names(&other_metrics);
         job.notes
             .push(format!("{name}: not compared, because the baseline lacks them: {metrics}. To add them: {record}"));
@@ -215,30 +197,25 @@ fn has_explicit_tolerance(metric: &str, settings: &Settings, file: &ScenarioFile
 fn account_for_changes(command: &CheckCommand, job: &mut CheckJob) -> Result<(), Failure> {
     note_older_model(job);
     account_for_scenario_change(command, job)?;
-    note_other_release(job);
+    note_other_version(job);
     Ok(())
 }
 
 /// Adds a note if the simulation model has changed since the baseline.
 fn note_older_model(job: &mut CheckJob) {
     let Some((_, stored)) = &job.baseline else { return };
-    let Some(model) = stored.older_model else { return };
-    let name = &stored.recorded.scenario;
+    let Some(model) = stored.older_model() else { return };
+    let name = &stored.scenario;
     let record = job.record_command(None);
-    job.notes.push(format!(
-        "{name}: the model changed from version {model} to {} since this baseline, so differences may come from \
-         brooks itself. To record it again: {record}",
-        baseline::MODEL
-    ));
+    job.notes.push(format!("{name}: {}", terms::older_model(model, &record)));
 }
 
-/// Adds a note if the baseline is from another release of brooks that has the same simulation model.
-fn note_other_release(job: &mut CheckJob) {
+/// Adds a note if the baseline is from another version of brooks that has the same simulation model.
+fn note_other_version(job: &mut CheckJob) {
     let Some((_, stored)) = &job.baseline else { return };
-    let recorded = &stored.recorded;
-    if recorded.brooks != VERSION && stored.older_model.is_none() {
-        let name = &recorded.scenario;
-        job.notes.push(format!("{name}: recorded by brooks {}, this is {VERSION}", recorded.brooks));
+    if stored.brooks != VERSION && stored.older_model().is_none() {
+        let name = &stored.scenario;
+        job.notes.push(format!("{name}: recorded by brooks {}, this is {VERSION}", stored.brooks));
     }
 }
 
@@ -246,18 +223,18 @@ fn note_other_release(job: &mut CheckJob) {
 fn account_for_scenario_change(command: &CheckCommand, job: &mut CheckJob) -> Result<(), Failure> {
     let Some((path, stored)) = &job.baseline else { return Ok(()) };
     let Some(change) = ScenarioChange::find(job, stored) else { return Ok(()) };
-    if refuses_change(command, job, stored) && !change.is_due_to_correction(job, stored) {
+    if refuses_change(command, job) {
         return Err(change.refusal(job, path, stored));
     }
 
-    let name = &stored.recorded.scenario;
+    let name = &stored.scenario;
     let renamed = RenamedTasks::find(job, stored);
     if let Some(renamed) = &renamed {
         job.notes.push(format!("{name}: compared as renamed tasks: {}", renamed.description));
     }
     // A comparison of two runs already shows that the recording is new.
     if job.run.is_none() || job.has_edited_settings() {
-        job.notes.push(format!("{name}: {}", change.describe(job, stored)));
+        job.notes.push(format!("{name}: {}", change.describe(job)));
     }
     job.changed_settings = change.edits;
     match_points(job, renamed);
@@ -271,7 +248,7 @@ fn match_points(job: &mut CheckJob, renamed: Option<RenamedTasks>) {
         Some(renamed) => (&renamed.grid, &renamed.file),
         None => (&job.grid, &job.now.file),
     };
-    if Alignment::is_needed(&stored.recorded, grid) {
+    if Alignment::is_needed(stored, grid) {
         let (counterparts, edits) = Alignment::new(file, grid, stored).counterparts();
         job.counterparts = Some(counterparts);
         job.edits = edits;
@@ -281,23 +258,11 @@ fn match_points(job: &mut CheckJob, renamed: Option<RenamedTasks>) {
 }
 
 /// Returns true if a changed scenario is an error, rather than something to compare with the baseline.
-fn refuses_change(command: &CheckCommand, job: &CheckJob, stored: &StoredBaseline) -> bool {
+fn refuses_change(command: &CheckCommand, job: &CheckJob) -> bool {
+    // Fingerprints include defaults, which change with the model.
+    let is_edited = job.inputs_since_older_model.is_none_or(|change| change == InputChange::Found);
     // The baseline of a recorded workflow exists to judge new recordings, so such a change is never refused.
-    if job.now.file.has_recorded_steps() {
-        return false;
-    }
-
-    // Fingerprints include defaults and built-in scenarios, which change with the model.
-    let is_old_built_in = stored.older_model.is_some() && library::find_scenario(&job.source.scenario).is_some();
-    // brooks derives the scenario from a recorded log, and 0.5.0 derived a different scenario from the same log.
-    let is_old_log = stored.is_up_to_0_5() && job.now.is_recording();
-    let may_be_due_to_upgrade = stored.is_up_to_0_4() || is_old_log || is_old_built_in;
-    if may_be_due_to_upgrade {
-        return false;
-    }
-
-    // brooks 0.5.0 refused an edited scenario, and its baselines keep that exit code.
-    command.refuse_changes || (stored.is_up_to_0_5() && !command.despite_changes)
+    command.refuse_changes && is_edited && !job.now.file.has_recorded_steps()
 }
 
 /// How a scenario differs from the one that its baseline was recorded with.
@@ -306,27 +271,33 @@ struct ScenarioChange {
     changed_part: String,
     /// Descriptions of the edited settings. Empty if they are unknown, or if only the recording changed.
     edits: Vec<String>,
-    /// True if the tasks come from a plan, which the older model of the baseline may have read differently.
-    may_be_new_reading: bool,
+    /// The plan or the recording, if the older model of the baseline may have read it differently.
+    read_input: Option<&'static str>,
 }
 
 impl ScenarioChange {
     /// Returns `None` if the scenario still has the recorded fingerprint.
-    fn find(job: &CheckJob, stored: &StoredBaseline) -> Option<ScenarioChange> {
-        let recorded = &stored.recorded;
+    fn find(job: &CheckJob, stored: &RecordedBaseline) -> Option<ScenarioChange> {
         let identity = job.grid.identity();
-        if identity == recorded.identity {
+        if identity == stored.identity {
             return None;
         }
 
         let has_new_recording = job.has_new_recording();
+        let read_input = if stored.older_model().is_none() {
+            None
+        } else if has_new_recording || job.now.is_recording() {
+            Some("recording")
+        } else {
+            (job.now.file.plan().is_some() && identity.work != stored.identity.work).then_some("plan")
+        };
         if has_new_recording && !job.has_edited_settings() {
             let changed_part = "the recording".to_owned();
-            return Some(ScenarioChange { changed_part, edits: Vec::new(), may_be_new_reading: false });
+            return Some(ScenarioChange { changed_part, edits: Vec::new(), read_input });
         }
 
         let edits = stored.details.changed_settings(&job.now.details);
-        let points_then = recorded.points.len();
+        let points_then = stored.points.len();
         let points_now = job.grid.points.len();
         let changed_part = if has_new_recording {
             "the recording and the scenario".to_owned()
@@ -335,85 +306,49 @@ impl ScenarioChange {
         } else if points_then != points_now {
             format!("the sweep ({points_then} points then, {points_now} now)")
         } else {
-            describe_changed_parts(&recorded.identity, &identity, &edits)
+            describe_changed_parts(&stored.identity, &identity, &edits)
         };
-        let has_other_tasks = job.now.file.plan().is_some() && identity.work != recorded.identity.work;
-        Some(ScenarioChange {
-            changed_part,
-            edits,
-            may_be_new_reading: has_other_tasks && stored.older_model.is_some(),
-        })
+        Some(ScenarioChange { changed_part, edits, read_input })
     }
 
     /// Returns the end of a sentence on the change: its other possible cause, and the first few edits, if there are any.
     fn edits_suffix(&self) -> String {
-        let other_cause = if self.may_be_new_reading { ", or brooks now reads the plan differently" } else { "" };
-        if self.edits.is_empty() {
-            other_cause.to_owned()
-        } else {
-            format!("{other_cause}: {}", first_few(&self.edits))
-        }
+        let other_cause =
+            self.read_input.map(|input| format!(", or brooks now reads the {input} differently")).unwrap_or_default();
+        if self.edits.is_empty() { other_cause } else { format!("{other_cause}: {}", first_few(&self.edits)) }
     }
 
     /// Describes the change, as in "the team changed since the baseline was recorded". For the baseline of an older
     /// model, the text allows for brooks itself being the cause.
-    fn describe(&self, job: &CheckJob, stored: &StoredBaseline) -> String {
-        if self.is_due_to_correction(job, stored) {
-            return "its settings are as recorded, but brooks has corrected how it resolves them".to_owned();
+    fn describe(&self, job: &CheckJob) -> String {
+        match job.inputs_since_older_model {
+            Some(InputChange::NotFound) => {
+                "no change of its inputs was found, but brooks now makes another scenario of them".to_owned()
+            }
+            Some(InputChange::Unknown) if job.has_new_recording() || job.now.is_recording() => {
+                "the recording has changed, or brooks now reads it differently".to_owned()
+            }
+            Some(InputChange::Unknown) => {
+                "the scenario or its defaults differ; points are matched by their axes".to_owned()
+            }
+            Some(InputChange::Found) | None => {
+                format!("{} changed since the baseline was recorded{}", self.changed_part, self.edits_suffix())
+            }
         }
-        if stored.older_model.is_some()
-            && let Some(text) = self.describe_uncertain_cause(job)
-        {
-            return text.to_owned();
-        }
-        format!("{} changed since the baseline was recorded{}", self.changed_part, self.edits_suffix())
-    }
-
-    /// Returns true if no setting was edited, and a corrected result, such as a price, explains the other fingerprint.
-    fn is_due_to_correction(&self, job: &CheckJob, stored: &StoredBaseline) -> bool {
-        let file = &job.now.file;
-        // A plan and a recording can change without any setting.
-        let knows_all_edits =
-            stored.model() >= FIRST_MODEL_WITH_NAMED_FILES && file.plan().is_none() && !job.now.is_recording();
-        // A `--set` that used to be ignored changes the simulated values, although the file is the same.
-        let is_newly_applied = corrections::may_have_ignored_setting(stored.model(), file)
-            && stored.details.is_written_like(&job.now.details);
-        knows_all_edits
-            && (self.edits.is_empty() || is_newly_applied)
-            && !job.has_new_recording()
-            && !corrections::since(stored.model(), file).is_empty()
-    }
-
-    /// Describes a change since the baseline of an older model, if brooks itself may have caused it. Returns `None` if
-    /// the user has evidently changed the input.
-    fn describe_uncertain_cause(&self, job: &CheckJob) -> Option<&'static str> {
-        if job.now.file.has_recorded_steps() {
-            let has_new_recording = job.has_new_recording();
-            return if has_new_recording { None } else { Some("the recording or its scenario may have changed") };
-        }
-        if job.now.is_recording() {
-            return Some("brooks now reads this log differently, or the log has changed");
-        }
-        if self.edits.is_empty() {
-            return Some("the scenario or its defaults differ; points are matched by their axes");
-        }
-        None
     }
 
     /// Returns the error that refuses to compare the changed scenario with the baseline at `path`.
-    fn refusal(&self, job: &CheckJob, path: &Path, stored: &StoredBaseline) -> Failure {
+    fn refusal(&self, job: &CheckJob, path: &Path, stored: &RecordedBaseline) -> Failure {
         let changed_part = &self.changed_part;
         let scenario = &job.source.scenario;
-        let version = &stored.recorded.brooks;
+        let version = &stored.brooks;
         let edits = self.edits_suffix();
         let message =
             format!("{changed_part} of {scenario} changed since brooks {version} recorded this baseline{edits}");
 
         let name = shell_word(&path.display().to_string());
         let record = job.record_command(None);
-        let expected = format!(
-            "the recorded scenario. To see the effect: brooks check {name} --despite-changes. To accept it: {record}"
-        );
+        let expected = format!("the recorded scenario. To see the effect: brooks check {name}. To accept it: {record}");
         baseline_error("baseline-scenario", path, message, expected)
     }
 }
@@ -428,13 +363,13 @@ struct RenamedTasks {
 
 impl RenamedTasks {
     /// Returns `None` if no task was renamed.
-    fn find(job: &CheckJob, stored: &StoredBaseline) -> Option<RenamedTasks> {
-        let (file, renames) = job.now.file.with_former_names(&stored.details.tasks)?;
+    fn find(job: &CheckJob, stored: &RecordedBaseline) -> Option<RenamedTasks> {
+        let (file, renames) = job.now.file.with_recorded_names(&stored.details.tasks)?;
         let grid = Grid::new(&file).ok()?;
 
-        let [former, present] = &renames[0];
+        let [recorded, present] = &renames[0];
         let others = if renames.len() > 1 { format!(", and {} more", renames.len() - 1) } else { String::new() };
-        let description = format!("{} to {}{others}", one_line(former), one_line(present));
+        let description = format!("{} to {}{others}", one_line(recorded), one_line(present));
         Some(RenamedTasks { file, grid, description })
     }
 }

@@ -2,10 +2,9 @@
 
 use super::job::CheckJob;
 use crate::cli::regressions::baseline_input::tolerances_of;
-use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::run::{CostBasis, RunComparison, RunDoubt, RunMetricKind, RunRecord};
 use crate::experiment::baseline::timings::TimingTolerances;
-use crate::experiment::baseline::{Overall, Settings, TimeChange};
+use crate::experiment::baseline::{Overall, RecordedBaseline, Settings, TimeChange};
 use crate::problem::plural;
 use crate::report::checks::recorded_time;
 use crate::report::checks::result::CheckResult;
@@ -13,7 +12,7 @@ use crate::report::render::number;
 use crate::scenario::TEAM_SIZE;
 
 /// Adds the recorded times, and the reasons why a comparison of runs cannot decide.
-pub(super) fn add_to_verdict(job: &CheckJob, stored: &StoredBaseline, settings: &Settings, result: &mut CheckResult) {
+pub(super) fn add_to_verdict(job: &CheckJob, stored: &RecordedBaseline, settings: &Settings, result: &mut CheckResult) {
     if stored.details.run.is_some() && job.now.details.run.is_none() && job.now.details.recorded_s.is_some() {
         let text = "the tasks were not compared, because the new recording is not one timed run".to_owned();
         result.omissions.push((Overall::Inconclusive, text));
@@ -32,7 +31,7 @@ pub(super) fn add_to_verdict(job: &CheckJob, stored: &StoredBaseline, settings: 
     let Some(time) = TimeChange::find(stored, &job.now.details) else { return };
     // The fingerprint of a workflow covers all its times, so an equal one rules out a longer recording. That of a team
     // omits retries and pauses.
-    let has_same_work = stored.recorded.identity.work == job.grid.identity().work;
+    let has_same_work = stored.identity.work == job.grid.identity().work;
     if time.is_simulated && has_same_work && job.now.file.has_recorded_steps() {
         return;
     }
@@ -53,7 +52,7 @@ pub(super) fn add_to_verdict(job: &CheckJob, stored: &StoredBaseline, settings: 
 }
 
 /// Returns true for the baseline of a pool that holds no tasks, but whose time is that of the recorded run.
-fn is_older_pool(job: &CheckJob, stored: &StoredBaseline) -> bool {
+fn is_older_pool(job: &CheckJob, stored: &RecordedBaseline) -> bool {
     let old = &stored.details;
     if old.recorded_s.is_some() {
         return false;
@@ -99,7 +98,7 @@ pub(super) fn advise(job: &CheckJob, result: &mut CheckResult) {
     }
 
     let is_older = stored.details.recorded_s.is_none() && job.now.details.recorded_s.is_some();
-    let has_other_work = stored.recorded.identity.work != job.grid.identity().work;
+    let has_other_work = stored.identity.work != job.grid.identity().work;
     if !is_older || !has_other_work {
         return;
     }

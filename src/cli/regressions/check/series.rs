@@ -9,15 +9,13 @@ use super::rerun::note_gaps;
 use crate::cli::regressions::baseline::command_lines::repeat_record_command;
 use crate::cli::regressions::series_input::SeriesInput;
 use crate::cli::terminal::console::{Console, Failure};
-use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::Tolerances;
 use crate::experiment::baseline::run::{RunDoubt, RunMetricKind, SeriesComparison, SeriesRecord};
-use crate::experiment::baseline::{FAILED_REQUESTS, Overall, Settings};
-use crate::report::check::CheckedScenario;
+use crate::experiment::baseline::{FAILED_REQUESTS, Overall, RecordedBaseline, Settings};
 use crate::report::checks::recorded_time;
 use crate::report::checks::result::{Allowed, CheckResult};
 use crate::report::checks::series::{SeriesWords, agents, time_of};
-use crate::report::checks::terms::outdated_built_ins;
+use crate::report::checks::terms::{older_model, outdated_built_ins};
 
 const NOT_STRICT: bool = false;
 
@@ -28,8 +26,10 @@ pub(super) struct SeriesJob {
     baseline: PathBuf,
     recorded: SeriesRecord,
     now: SeriesInput,
-    /// Names the built-in prices that this release has changed since the baseline.
+    /// Names the built-in prices that have changed since the baseline.
     outdated_prices: Option<String>,
+    /// The model that recorded the baseline, unless it is the present one.
+    older_model: Option<u32>,
     /// The command that records the baseline again.
     record: String,
 }
@@ -40,7 +40,7 @@ impl SeriesJob {
         command: &CheckCommand,
         source: &str,
         path: &Path,
-        stored: &StoredBaseline,
+        stored: &RecordedBaseline,
     ) -> Result<Option<SeriesJob>, Failure> {
         let record = repeat_record_command(stored, path, source);
         let recorded = stored.details.series.as_ref();
@@ -56,12 +56,13 @@ impl SeriesJob {
         match (recorded, SeriesInput::read(source, command.prices(Some(stored)), &command.flags, Some(stored))?) {
             (None, None) => Ok(None),
             (Some(recorded), Some(now)) if recorded.rehearsed == now.record.rehearsed => Ok(Some(SeriesJob {
-                name: stored.recorded.scenario.clone(),
+                name: stored.scenario.clone(),
                 source: source.to_owned(),
                 baseline: path.to_owned(),
                 recorded: recorded.clone(),
                 now,
                 outdated_prices: outdated_built_ins(&stored.details.built_in),
+                older_model: stored.older_model(),
                 record,
             })),
             (recorded, now) => {
@@ -78,22 +79,13 @@ impl SeriesJob {
             console.tell(warning.clone());
         }
 
-        let scenario = CheckedScenario {
-            scenario: self.name.clone(),
-            source: self.source.clone(),
-            baseline: Some(self.baseline.display().to_string()),
-            axes: Vec::new(),
-            replications: self.recorded.fewest_runs(),
-            seed: 0,
-            checked: None,
-            claims: Vec::new(),
-            notes: Vec::new(),
-            advice: Vec::new(),
-        };
-        let mut result = CheckResult::new(scenario, None);
+        let mut result = CheckResult::new(&self.name, &self.source, Some(&self.baseline), self.recorded.fewest_runs());
         result.allowed = Allowed { better: command.allow_better, inconclusive: command.allow_inconclusive };
         result.repository_path = path_from_root(&self.source);
         result.add_input_warnings(&self.now.notes);
+        if let Some(model) = self.older_model {
+            result.notes.push(format!("{}: {}", self.name, older_model(model, &self.record)));
+        }
 
         let series = self.compare(settings.tolerances.clone());
         let words = SeriesWords { series: &series, allows_better: command.allow_better };
@@ -131,7 +123,7 @@ impl SeriesJob {
         }
         if let Some(outdated) = &self.outdated_prices {
             result.notes.push(format!(
-                "{name}: checked with {outdated}, as recorded; this release has newer values. To use them: {}",
+                "{name}: checked with {outdated}, as recorded; brooks has newer values. To use them: {}",
                 self.record
             ));
         }

@@ -7,24 +7,22 @@ use super::as_recorded::add_evaded_assertions;
 use super::claims::Claims;
 use super::job::CheckJob;
 use crate::cli::regressions::baseline_input::compare;
-use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::requests::{RequestComparison, Tolerances};
 use crate::experiment::baseline::run::{RunComparison, RunMetricKind};
-use crate::experiment::baseline::{AssertOutcome, CheckVerdict, Held, MetricOutcome, Overall, Settings, TermChange};
+use crate::experiment::baseline::{
+    AssertOutcome, CheckVerdict, Held, MetricOutcome, Overall, RecordedBaseline, Settings, TermChange,
+};
 use crate::report::check::first_few;
 use crate::report::checks::metrics::metric_name;
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::terms as words;
 use crate::report::listed;
 
-/// The first model whose baselines hold their mapping, and fingerprints of the other files that they read.
-const FIRST_MODEL_WITH_FILES: u32 = 10;
-
 /// Adds the changed terms to a result. If the check passes only because of such a change, the result's summary line
 /// says so. `judge` tests assertions.
 pub(super) fn add_changes(
     job: &CheckJob,
-    stored: &StoredBaseline,
+    stored: &RecordedBaseline,
     settings: &Settings,
     judge: &dyn Fn(&Claims) -> Vec<AssertOutcome>,
     result: &mut CheckResult,
@@ -43,7 +41,7 @@ pub(super) fn add_changes(
         result.edits.extend(changes);
     }
     if stored.details.contract.is_none() {
-        let reason = words::unknown_terms(&stored.recorded);
+        let reason = words::unknown_terms(stored);
         result.skip("changes to tolerances and assertions", &reason);
         result.annotate(format!("{name}: {reason}"));
     }
@@ -66,14 +64,14 @@ pub(super) fn add_changes(
 }
 
 /// Adds a note if the input reads files, and its baseline is too old to hold their fingerprints.
-fn add_unknown_files(job: &CheckJob, stored: &StoredBaseline, result: &mut CheckResult) {
+fn add_unknown_files(job: &CheckJob, stored: &RecordedBaseline, result: &mut CheckResult) {
     let Some(terms) = &job.now.details.contract else { return };
     let names = terms.files.names();
-    if stored.model() < FIRST_MODEL_WITH_FILES && !names.is_empty() {
+    if !stored.has_file_fingerprints() && !names.is_empty() {
         let note = format!(
             "{}: this baseline of brooks {} has no fingerprint of {}, so an edit there may go unnoticed",
             result.scenario,
-            stored.recorded.brooks,
+            stored.brooks,
             first_few(&names)
         );
         result.notes.push(note);
@@ -102,7 +100,7 @@ fn add_overridden_edits(job: &CheckJob, result: &mut CheckResult) {
 
 /// Judges the results again under the recorded tolerances (or the defaults, if the baseline has none), and reports each
 /// tolerance that had to be widened for the check to pass.
-fn add_wider_tolerances(job: &CheckJob, stored: &StoredBaseline, settings: &Settings, result: &mut CheckResult) {
+fn add_wider_tolerances(job: &CheckJob, stored: &RecordedBaseline, settings: &Settings, result: &mut CheckResult) {
     let terms = stored.details.contract.as_ref();
     let recorded: Vec<(&str, f64)> = match terms {
         Some(terms) => terms.tolerances.iter().map(|(metric, share)| (metric.as_str(), *share)).collect(),
@@ -136,16 +134,16 @@ fn widenings_needed_by_curve(
 ) -> Vec<String> {
     let present_metrics = Held::for_scenario(&job.now.file, &settings.tolerances);
     let mut widenings = Vec::new();
-    for former in Held::with_tolerances(&job.now.file, recorded) {
-        let Some(present) = present_metrics.iter().find(|present| present.metric == former.metric) else {
-            add_removed_tolerance(former.metric, result);
+    for before in Held::with_tolerances(&job.now.file, recorded) {
+        let Some(present) = present_metrics.iter().find(|present| present.metric == before.metric) else {
+            add_removed_tolerance(before.metric, result);
             continue;
         };
 
-        let is_widened = present.tolerance > former.tolerance;
-        let mut outcomes = result.judged_points().iter().filter_map(|point| point.metric(former.metric));
-        if is_widened && outcomes.any(|outcome| needs_more_than(outcome, former.tolerance)) {
-            widenings.push(words::widening(former.metric, Some(former.tolerance), Some(present.tolerance)));
+        let is_widened = present.tolerance > before.tolerance;
+        let mut outcomes = result.judged_points().iter().filter_map(|point| point.metric(before.metric));
+        if is_widened && outcomes.any(|outcome| needs_more_than(outcome, before.tolerance)) {
+            widenings.push(words::widening(before.metric, Some(before.tolerance), Some(present.tolerance)));
         }
     }
     widenings
@@ -170,7 +168,7 @@ fn needs_more_than(outcome: &MetricOutcome, tolerance: f64) -> bool {
 /// Returns the changed tolerances if two recordings pass under them, but not under the `recorded` ones.
 fn widenings_needed_by_steps(
     job: &CheckJob,
-    stored: &StoredBaseline,
+    stored: &RecordedBaseline,
     recorded: &[(&str, f64)],
     settings: &Settings,
 ) -> Vec<String> {

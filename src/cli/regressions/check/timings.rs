@@ -8,13 +8,11 @@ use super::repository::path_from_root;
 use crate::cli::regressions::baseline::command_lines::repeat_record_command;
 use crate::cli::regressions::timings_input::{DECIMAL, TimingsInput, read_like};
 use crate::cli::terminal::console::{Console, Failure};
-use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::timings::{
     CurveTimings, MatchedTable, TimingComparison, TimingFinding, TimingTable, TimingTolerances,
 };
-use crate::experiment::baseline::{Overall, Settings};
+use crate::experiment::baseline::{Overall, RecordedBaseline, Settings};
 use crate::problem::{Note, one_line, plural};
-use crate::report::check::CheckedScenario;
 use crate::report::checks::result::{Allowed, CheckResult};
 use crate::report::checks::timings as words;
 use crate::report::listed;
@@ -36,7 +34,7 @@ impl TimingsJob {
         command: &CheckCommand,
         source: &str,
         path: &Path,
-        stored: &StoredBaseline,
+        stored: &RecordedBaseline,
         recorded: &TimingTable,
     ) -> Result<TimingsJob, Failure> {
         if !Path::new(source).exists() {
@@ -55,7 +53,7 @@ impl TimingsJob {
         let recorded = recorded.clone().upgraded(options.contains_key("--by"));
         let record = repeat_record_command(stored, path, source);
         Ok(TimingsJob {
-            name: stored.recorded.scenario.clone(),
+            name: stored.scenario.clone(),
             source: source.to_owned(),
             baseline: path.to_owned(),
             now: read_like(source, &options, &recorded, &record)?,
@@ -70,19 +68,7 @@ impl TimingsJob {
             console.tell(warning.clone());
         }
 
-        let scenario = CheckedScenario {
-            scenario: self.name.clone(),
-            source: self.source.clone(),
-            baseline: Some(self.baseline.display().to_string()),
-            axes: Vec::new(),
-            replications: self.recorded.fewest_runs(),
-            seed: 0,
-            checked: None,
-            claims: Vec::new(),
-            notes: Vec::new(),
-            advice: Vec::new(),
-        };
-        let mut result = CheckResult::new(scenario, None);
+        let mut result = CheckResult::new(&self.name, &self.source, Some(&self.baseline), self.recorded.fewest_runs());
         result.allowed = Allowed { better: command.allow_better, inconclusive: command.allow_inconclusive };
         result.repository_path = path_from_root(&self.source);
         result.add_input_warnings(&self.now.notes);

@@ -1,4 +1,4 @@
-//! A baseline of brooks 0.8.0 reads its recording as that release did. The files were written by that release.
+//! Older baselines of logs that brooks now reads differently. They cannot show that their logs are unchanged.
 
 use tempfile::TempDir;
 
@@ -6,7 +6,7 @@ use crate::support::binary::brooks;
 use crate::support::files::{project, root};
 
 const FIXTURES: &str = "tests/fixtures/model-9-logs";
-const NOTE: &str = "the recording is read as it was for the baseline";
+const NOTE: &str = "or brooks now reads it differently";
 
 /// Returns a folder with a log and its baseline.
 fn recorded(name: &str) -> TempDir {
@@ -18,27 +18,26 @@ fn recorded(name: &str) -> TempDir {
 
 #[test]
 #[ignore = "left to CI: takes more than a second"]
-fn an_older_baseline_passes_with_a_note_until_it_is_recorded_again() {
+fn a_worse_reading_fails_without_blaming_the_log_until_it_is_recorded_again() {
     for name in ["seconds", "failed", "frames"] {
         let folder = recorded(name);
-        let run = |line: &str| brooks(line).within(&folder).run().done();
-        for command in ["check --strict".to_owned(), format!("check {name}.csv --strict")] {
-            let screen = run(&command);
-            assert!(screen.contains(NOTE) && screen.contains("brooks baseline record"), "{screen}");
+        for command in ["check".to_owned(), format!("check {name}.csv")] {
+            let screen = brooks(&command).within(&folder).run().exits(1).stdout;
+            assert!(screen.contains(NOTE) && screen.contains("If you have changed nothing"), "{screen}");
         }
 
-        run(&format!("baseline record {name}.csv"));
-        assert!(!run("check --strict").contains(NOTE));
+        brooks(&format!("baseline record {name}.csv")).within(&folder).run().done();
+        assert!(!brooks("check --strict").within(&folder).run().done().contains(NOTE));
     }
 }
 
 #[test]
-fn the_recording_of_a_scenario_is_read_as_before_too() {
+fn the_recording_of_a_scenario_is_not_blamed_either() {
     let folder = recorded("seconds");
     let baseline = root().join(FIXTURES).join("scenario.json");
     std::fs::copy(baseline, folder.path().join("baselines/scenario.json")).expect("a copy");
     std::fs::write(folder.path().join("scenario.yaml"), "workload: { workflow: seconds.csv }\n").expect("a file");
 
-    let screen = brooks("check scenario.yaml --strict").within(&folder).run().done();
-    assert!(screen.contains(NOTE), "{screen}");
+    let screen = brooks("check scenario.yaml").within(&folder).run().exits(1).stdout;
+    assert!(screen.contains("or brooks now reads the recording differently"), "{screen}");
 }

@@ -72,7 +72,7 @@ pub(in crate::table) struct ArrangedTable<'a> {
     pub(super) is_sweep: bool,
     /// True for hyperfine and pytest-benchmark, whose times are in seconds unless a column states their unit.
     pub(super) is_from_timer: bool,
-    /// True for a sweep's `runs.csv` and `points.csv`. Released JSON has their pooled fit, like that of any table that
+    /// True for a sweep's `runs.csv` and `points.csv`. The JSON of `fit` has their pooled fit, like that of any table that
     /// was split into curves.
     pub(super) counts_as_split: bool,
     /// The number of problems with rows, which were skipped. Reading goes on despite them, to find all problems in one

@@ -10,7 +10,7 @@ const LAUNCH: &str = "x.launch";
 /// The exit codes of a program that SIGINT or SIGTERM has ended.
 const STOPPED_EXIT_CODES: [i32; 2] = [130, 143];
 
-/// One run of a recorded command. All fields are empty for the files of brooks 0.14.0.
+/// One run of a recorded command. A file may state none of these fields.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 #[doc(hidden)]

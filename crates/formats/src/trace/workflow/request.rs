@@ -2,7 +2,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::evidence::is_workflow;
 use super::node::SpanNode;
 use super::tree::SpanRun;
 use crate::engine::Time;
@@ -60,7 +59,7 @@ pub struct RequestStep {
     /// The models and tokens of the embeddings in a tool.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub embeddings: Vec<(String, u32)>,
-    /// True if the reply ended at its token limit. Since brooks 0.7.0.
+    /// True if the reply ended at its token limit.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub cut_off: bool,
 }
@@ -104,16 +103,6 @@ impl RequestRecord {
             time_us: run.as_ref().map_or(0, |run| run.end.as_us()),
             spans: run.map(|run| top_level_spans(trace, &run)).unwrap_or_default(),
         }
-    }
-
-    /// Removes from a trace the billing details that brooks 0.5.0 did not price. Returns true if the trace had any.
-    pub fn drop_newer_billing(trace: &mut Trace) -> bool {
-        let is_of_workflow = is_workflow(trace);
-        let mut has_any = false;
-        for step in &mut trace.steps {
-            has_any |= step.drop_newer_billing(is_of_workflow);
-        }
-        has_any
     }
 
     pub fn seconds(&self) -> f64 {

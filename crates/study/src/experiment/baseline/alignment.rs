@@ -12,7 +12,6 @@
 
 use crate::engine::{SortedMap, SortedSet};
 use crate::experiment::baseline::contract::point_name;
-use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::grid::{Grid, GridPoint};
 use crate::experiment::baseline::identity::{Identifier, Identity};
 use crate::experiment::baseline::recorded::{RecordedBaseline, RecordedPoint};
@@ -52,7 +51,7 @@ pub struct SweepEdits {
 pub struct Alignment<'a> {
     pub(crate) file: &'a ScenarioFile,
     grid: &'a Grid,
-    pub(crate) stored: &'a StoredBaseline,
+    pub(crate) stored: &'a RecordedBaseline,
     /// The axes of both sweeps without the team size, in the order of the file.
     axes: Vec<MatchedAxis>,
 }
@@ -89,9 +88,9 @@ impl MatchedAxis {
 
 impl<'a> Alignment<'a> {
     /// Matches the axes of the `stored` baseline with those of `file`. `grid` holds the points of `file`.
-    pub fn new(file: &'a ScenarioFile, grid: &'a Grid, stored: &'a StoredBaseline) -> Alignment<'a> {
+    pub fn new(file: &'a ScenarioFile, grid: &'a Grid, stored: &'a RecordedBaseline) -> Alignment<'a> {
         let mut paths: Vec<String> = file.axes().iter().map(|axis| axis.path.clone()).collect();
-        for name in &stored.recorded.axes {
+        for name in &stored.axes {
             let path = path_of(file, name);
             if !paths.contains(&path) {
                 paths.push(path);
@@ -113,7 +112,7 @@ impl<'a> Alignment<'a> {
 
     /// Returns the counterparts under the names of their recorded points, and the differences between the sweeps.
     pub fn counterparts(&self) -> (Grid, SweepEdits) {
-        let recorded = &self.stored.recorded;
+        let recorded = self.stored;
         let mut edits = self.edits_of_axes();
         let mut identifier = Identifier::default();
         let mut counterparts = Vec::new();
@@ -197,7 +196,7 @@ impl<'a> Alignment<'a> {
             return axis.values.first()?.whole().and_then(|size| u32::try_from(size).ok());
         }
 
-        let recorded_axis = self.stored.recorded.axes.iter().position(|name| is_agents(name));
+        let recorded_axis = self.stored.axes.iter().position(|name| is_agents(name));
         let is_swept_now = self.grid.axes.iter().any(|name| is_agents(name));
         let recorded_setting = if let Some(index) = recorded_axis {
             point.axes.get(index)
@@ -214,7 +213,7 @@ impl<'a> Alignment<'a> {
     /// Returns the recorded and the present size, if each sweep has only one and they differ. A single size describes
     /// the deployed team rather than a point on a curve, so the new size is compared with the old one.
     fn replaced_size(&self) -> Option<SizeChange> {
-        let recorded = only_size(self.stored.recorded.points.iter().map(|point| point.agents))?;
+        let recorded = only_size(self.stored.points.iter().map(|point| point.agents))?;
         let present = only_size(self.grid.points.iter().map(|point| point.agents))?;
         (recorded != present).then_some(SizeChange { recorded, present })
     }
@@ -235,7 +234,7 @@ impl<'a> Alignment<'a> {
         }
 
         let present = sizes(&self.grid.points);
-        let recorded: SortedSet<u32> = self.stored.recorded.points.iter().map(|point| point.agents).collect();
+        let recorded: SortedSet<u32> = self.stored.points.iter().map(|point| point.agents).collect();
         // A size that is new in the sweep may have taken the place of the point's size.
         let has_new_sizes = present.difference(&recorded).next().is_some();
         !present.contains(&point.agents) && !has_new_sizes
@@ -266,12 +265,12 @@ impl<'a> Alignment<'a> {
     /// Finds out what became of each recorded value of the axis at `path`.
     fn match_axis(&self, path: String) -> MatchedAxis {
         let index_in = |names: &[String]| names.iter().position(|name| path_of(self.file, name) == path);
-        let recorded_index = index_in(&self.stored.recorded.axes);
+        let recorded_index = index_in(&self.stored.axes);
         let present_index = index_in(&self.grid.axes);
 
         // The value of this setting at each recorded point, and at each present point.
         let recorded_values: Vec<String> =
-            self.stored.recorded.points.iter().map(|point| self.recorded_value(point, &path, recorded_index)).collect();
+            self.stored.points.iter().map(|point| self.recorded_value(point, &path, recorded_index)).collect();
         let present_values: Vec<String> =
             self.grid.points.iter().map(|point| self.present_value(point, &path, present_index)).collect();
         let equal_points = self.equal_points(&recorded_values, &present_values);
@@ -321,7 +320,7 @@ impl<'a> Alignment<'a> {
         }
 
         let mut equal = EqualPoints::new();
-        for (point, recorded_value) in self.stored.recorded.points.iter().zip(recorded_values) {
+        for (point, recorded_value) in self.stored.points.iter().zip(recorded_values) {
             for &present_value in present.get(&point.identity.value()).into_iter().flatten() {
                 *equal.entry((recorded_value.clone(), present_value.clone())).or_default() += 1;
             }

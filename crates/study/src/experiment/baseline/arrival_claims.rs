@@ -35,8 +35,6 @@ impl ArrivalRuns {
     }
 
     /// Tests the bounds on a metric. Returns `None` if the usual runs of the point decide it.
-    ///
-    /// The text of a finding starts with the metric, by which `AssertOutcome::load_key` recognises such an outcome.
     pub(super) fn test(&self, metric: &str, bounds: Bounds, witness: &str) -> Option<ClaimFinding> {
         let finding =
             |status, text, margin| ClaimFinding { status, witness: witness.to_owned(), found: None, text, margin };

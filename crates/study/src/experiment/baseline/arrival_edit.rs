@@ -6,11 +6,11 @@
 use crate::experiment::baseline::alignment::Alignment;
 use crate::experiment::baseline::difference::{Difference, Scale};
 use crate::experiment::baseline::earlier::restore;
-use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::grid::Grid;
 use crate::experiment::baseline::outcome::{
     CheckVerdict, DEFAULT_TOLERANCE, FAILED_REQUESTS, Held, MetricOutcome, UTILISATION, is_time,
 };
+use crate::experiment::baseline::recorded::RecordedBaseline;
 use crate::experiment::baseline::versions::Versions;
 use crate::experiment::replication::runner;
 use crate::experiment::requests::{Load, LongRunBudget, RequestPoint, RunLength, is_steady_metric, with_warm_up};
@@ -21,7 +21,7 @@ use crate::simulation::Scenario;
 /// A stream or a load whose scenario differs from that of its baseline.
 #[doc(hidden)]
 pub struct ArrivalEdit<'a> {
-    stored: &'a StoredBaseline,
+    stored: &'a RecordedBaseline,
     file: &'a ScenarioFile,
     grid: &'a Grid,
     earlier: ScenarioFile,
@@ -61,8 +61,8 @@ fn comes_from_long_runs(metric: &str) -> bool {
 impl<'a> ArrivalEdit<'a> {
     /// Returns `None` unless `file`, whose points are `grid`, has arriving work and has been edited, and its recorded
     /// version can be restored.
-    pub fn find(stored: &'a StoredBaseline, file: &'a ScenarioFile, grid: &'a Grid) -> Option<ArrivalEdit<'a>> {
-        if !grid.has_arrivals(file) || grid.identity() == stored.recorded.identity {
+    pub fn find(stored: &'a RecordedBaseline, file: &'a ScenarioFile, grid: &'a Grid) -> Option<ArrivalEdit<'a>> {
+        if !grid.has_arrivals(file) || grid.identity() == stored.identity {
             return None;
         }
         let (earlier, earlier_grid) = restore(stored, file)?;
@@ -78,7 +78,7 @@ impl<'a> ArrivalEdit<'a> {
         seed: u64,
         budget: LongRunBudget<'_>,
     ) -> Option<ArrivalOutcome> {
-        let recorded = &self.stored.recorded;
+        let recorded = self.stored;
         let point = &recorded.points[index];
         let occurrence = recorded.points[..index].iter().filter(|other| other.axes == point.axes).count();
         let earlier_alignment = Alignment::new(&self.earlier, &self.earlier_grid, self.stored);

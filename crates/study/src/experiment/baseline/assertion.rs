@@ -1,14 +1,12 @@
 //! The claims that a scenario makes in its `assert:` section, and whether its sweep can test them.
 //!
 //! A load bound limits a figure of a team that serves arriving work: the response time of its tasks, a figure of its
-//! requests, or the share of failed requests. The public type `Claim` cannot express load bounds, so the check works
-//! with `Assertion`, which wraps a `Claim` and adds them.
+//! requests, or the share of failed requests.
 
 use crate::engine::SortedSet;
 use crate::experiment::advice::{Focus, TimeMetric};
 use crate::experiment::baseline::claim_status::ClaimStatus;
 use crate::experiment::baseline::grid::{Grid, GridPoint};
-use crate::experiment::baseline::law_claims::{self, LawClaim};
 use crate::experiment::baseline::outcome::{FAILED_REQUESTS, WAITING_TIMES, has_prices};
 use crate::experiment::optimal::is_stream;
 use crate::experiment::requests::RequestMetric;
@@ -42,6 +40,8 @@ pub enum ClaimKind {
     Within(BoundedFigure, Option<f64>, Option<f64>),
     /// Amdahl's speedup as an upper bound.
     WithinAmdahl,
+    /// The names of the laws of which each curve must follow one.
+    Follows(Vec<String>),
 }
 
 /// A figure that can be bounded.
@@ -57,9 +57,68 @@ pub enum BoundedFigure {
     Quality,
     /// Fraction of completed runs.
     Completion,
+    /// Mean time from the arrival of a task to its completion, seconds.
+    Response,
+    /// Mean time of a request, seconds.
+    RequestMean,
+    /// Median time of a request, seconds.
+    RequestP50,
+    /// 95th percentile of the time of a request, seconds.
+    RequestP95,
+    /// 99th percentile of the time of a request, seconds.
+    RequestP99,
+    /// Mean cost of a request.
+    RequestCost,
+    /// Mean number of calls of a request.
+    RequestCalls,
+    /// Mean number of tokens of a request.
+    RequestTokens,
+    /// Fraction of requests that succeed.
+    RequestSuccess,
+    /// Fraction of requests that fail.
+    FailedRequests,
+    /// Contention in Gunther's law, for each curve.
+    Sigma,
+    /// Coherency in Gunther's law, for each curve.
+    Kappa,
+}
+
+/// The unit of a [`BoundedFigure`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FigureUnit {
+    /// A speedup.
+    Factor,
+    /// A number without a unit.
+    Number,
+    /// A time.
+    Seconds,
+    /// A cost.
+    Money,
+    /// A fraction from 0 to 1.
+    Share,
 }
 
 impl BoundedFigure {
+    const ALL: [BoundedFigure; 17] = [
+        BoundedFigure::Speedup,
+        BoundedFigure::Makespan,
+        BoundedFigure::Cost,
+        BoundedFigure::Quality,
+        BoundedFigure::Completion,
+        BoundedFigure::Response,
+        BoundedFigure::RequestMean,
+        BoundedFigure::RequestP50,
+        BoundedFigure::RequestP95,
+        BoundedFigure::RequestP99,
+        BoundedFigure::RequestCost,
+        BoundedFigure::RequestCalls,
+        BoundedFigure::RequestTokens,
+        BoundedFigure::RequestSuccess,
+        BoundedFigure::FailedRequests,
+        BoundedFigure::Sigma,
+        BoundedFigure::Kappa,
+    ];
+
     /// Name in scenarios.
     pub fn name(self) -> &'static str {
         match self {
@@ -68,7 +127,59 @@ impl BoundedFigure {
             BoundedFigure::Cost => "cost",
             BoundedFigure::Quality => "quality",
             BoundedFigure::Completion => "completion",
+            BoundedFigure::Response => "response",
+            BoundedFigure::RequestMean => "request_mean",
+            BoundedFigure::RequestP50 => "request_p50",
+            BoundedFigure::RequestP95 => "request_p95",
+            BoundedFigure::RequestP99 => "request_p99",
+            BoundedFigure::RequestCost => "request_cost",
+            BoundedFigure::RequestCalls => "request_calls",
+            BoundedFigure::RequestTokens => "request_tokens",
+            BoundedFigure::RequestSuccess => "request_success",
+            BoundedFigure::FailedRequests => "failed_requests",
+            BoundedFigure::Sigma => "sigma",
+            BoundedFigure::Kappa => "kappa",
         }
+    }
+
+    /// Returns the unit of the figure and of its bounds.
+    pub fn unit(self) -> FigureUnit {
+        match self {
+            Self::Speedup => FigureUnit::Factor,
+            Self::RequestCalls | Self::RequestTokens | Self::Sigma | Self::Kappa => FigureUnit::Number,
+            Self::Makespan
+            | Self::Response
+            | Self::RequestMean
+            | Self::RequestP50
+            | Self::RequestP95
+            | Self::RequestP99 => FigureUnit::Seconds,
+            Self::Cost | Self::RequestCost => FigureUnit::Money,
+            Self::Quality | Self::Completion | Self::RequestSuccess | Self::FailedRequests => FigureUnit::Share,
+        }
+    }
+
+    /// Returns the name of the metric, if a bound on this figure is a load bound.
+    pub fn load_metric(self) -> Option<&'static str> {
+        let metric = match self {
+            Self::Response => return Some(RESPONSE_TIME),
+            Self::FailedRequests => return Some(FAILED_REQUESTS),
+            Self::RequestMean => RequestMetric::Mean,
+            Self::RequestP50 => RequestMetric::P50,
+            Self::RequestP95 => RequestMetric::P95,
+            Self::RequestP99 => RequestMetric::P99,
+            Self::RequestCost => RequestMetric::Cost,
+            Self::RequestCalls => RequestMetric::Calls,
+            Self::RequestTokens => RequestMetric::Tokens,
+            Self::RequestSuccess => RequestMetric::Success,
+            Self::Speedup
+            | Self::Makespan
+            | Self::Cost
+            | Self::Quality
+            | Self::Completion
+            | Self::Sigma
+            | Self::Kappa => return None,
+        };
+        Some(metric.name())
     }
 }
 
@@ -93,107 +204,94 @@ pub struct AssertOutcome {
 /// The metric for the mean time from the arrival of a task to its completion.
 const RESPONSE_TIME: &str = WAITING_TIMES[0];
 
-/// A kind of load bound. [`BoundedFigure`] cannot name these figures, because that public enum cannot get new variants.
-struct LoadBound {
-    /// The key in `assert`.
-    key: &'static str,
-    metric: &'static str,
-    /// A figure with the same unit, which stands in for the metric in a `Claim`.
-    stand_in: BoundedFigure,
-}
+/// The team sizes that a curve needs to show which law it follows.
+const FEWEST_SIZES_FOR_LAW: usize = 3;
+/// The team sizes that a curve needs for the parameters of Gunther's law.
+const FEWEST_SIZES_FOR_FIT: usize = 4;
 
-static LOAD_BOUNDS: [LoadBound; 10] = [
-    LoadBound { key: "response", metric: RESPONSE_TIME, stand_in: BoundedFigure::Makespan },
-    LoadBound { key: "request_mean", metric: RequestMetric::Mean.name(), stand_in: BoundedFigure::Makespan },
-    LoadBound { key: "request_p50", metric: RequestMetric::P50.name(), stand_in: BoundedFigure::Makespan },
-    LoadBound { key: "request_p95", metric: RequestMetric::P95.name(), stand_in: BoundedFigure::Makespan },
-    LoadBound { key: "request_p99", metric: RequestMetric::P99.name(), stand_in: BoundedFigure::Makespan },
-    LoadBound { key: "request_cost", metric: RequestMetric::Cost.name(), stand_in: BoundedFigure::Cost },
-    LoadBound { key: "request_calls", metric: RequestMetric::Calls.name(), stand_in: BoundedFigure::Speedup },
-    LoadBound { key: "request_tokens", metric: RequestMetric::Tokens.name(), stand_in: BoundedFigure::Speedup },
-    LoadBound { key: "request_success", metric: RequestMetric::Success.name(), stand_in: BoundedFigure::Quality },
-    LoadBound { key: FAILED_REQUESTS, metric: FAILED_REQUESTS, stand_in: BoundedFigure::Quality },
-];
-
-fn find_load_bound(key: &str) -> Option<&'static LoadBound> {
-    LOAD_BOUNDS.iter().find(|bound| bound.key == key)
-}
-
-/// A claim as the scenario states it. If the claim is one of [`LOAD_BOUNDS`], `metric` replaces the claim's figure.
-#[derive(Clone)]
-#[doc(hidden)]
-pub struct Assertion {
-    pub(super) claim: Claim,
-    pub(super) metric: Option<&'static str>,
-    /// A claim on the verdict of each curve. It replaces the claim's figure too.
-    pub(super) law: Option<LawClaim>,
-    /// The key in `assert`, such as `speedup`.
-    pub(super) key: String,
-}
-
-impl AssertOutcome {
-    /// Returns the key in `assert` if this is the outcome of a load bound or a claim on a law. `AssertOutcome` has no
-    /// field for that key, so the key is recognised from `text`, which starts with the name of the metric.
-    #[doc(hidden)]
-    pub fn load_key(&self) -> Option<&'static str> {
-        let of_load = LOAD_BOUNDS.iter().map(|bound| (bound.metric, bound.key));
-        let mut keys = of_load.chain(law_claims::KEYS.map(|key| (key, key)));
-        keys.find(|(start, _)| self.text.starts_with(start)).map(|(_, key)| key)
-    }
-}
-
-/// Returns the claims of a scenario that its sweep can test, and a problem for each other claim. A [`Claim`] cannot
-/// bound response times or requests, so such bounds are reported as problems here; only `brooks check` tests them.
-/// `name` is the file's name in messages.
+/// Returns the claims of a scenario that its sweep can test, and a problem for each other claim. `name` is the file's
+/// name in messages.
 pub fn claims(file: &ScenarioFile, name: &str, grid: &Grid) -> (Vec<Claim>, Problems) {
-    let (assertions, mut problems) = assertions(file, name, grid);
-    let (plain_claims, load_bounds): (Vec<_>, Vec<_>) =
-        assertions.into_iter().partition(|assertion| assertion.metric.is_none() && assertion.law.is_none());
-    for Assertion { claim, .. } in load_bounds {
-        let path = format!("assert[{}]", claim.index);
-        let message = "is tested only by brooks check".to_owned();
-        problems.push(Problem::new("assert", name, claim.line, &path, message, ""));
-    }
-    (plain_claims.into_iter().map(|assertion| assertion.claim).collect(), problems)
-}
-
-/// Like [`claims`], but includes the bounds on response times and requests.
-#[doc(hidden)]
-pub fn assertions(file: &ScenarioFile, name: &str, grid: &Grid) -> (Vec<Assertion>, Problems) {
-    let mut assertions = Vec::new();
+    let mut claims = Vec::new();
     let mut problems = Problems::default();
-    for (index, (kind, node)) in file.asserts().enumerate() {
-        let Some(assertion) = Assertion::new(index, kind, node) else { continue };
-        match assertion.problem(file, name, grid) {
+    for (index, (key, node)) in file.asserts().enumerate() {
+        let Some(claim) = Claim::read(index, key, node) else { continue };
+        match claim.problem(file, name, grid) {
             Some(problem) => problems.push(problem),
-            None => assertions.push(assertion),
+            None => claims.push(claim),
         }
     }
-    (assertions, problems)
+    (claims, problems)
 }
 
-impl Assertion {
-    /// Reads an entry of `assert`. Returns `None` for one that is switched off.
-    pub fn new(index: usize, kind: &str, node: &Node) -> Option<Assertion> {
-        let claim = read_claim(index, kind, node)?;
-        let metric = find_load_bound(kind).map(|bound| bound.metric);
-        Some(Assertion { claim, metric, law: LawClaim::read(kind, node), key: kind.to_owned() })
+impl ClaimKind {
+    /// Reads the entry of `assert` with this key. Returns `None` if it is switched off or cannot be read.
+    fn read(key: &str, node: &Node) -> Option<ClaimKind> {
+        match key {
+            "peak_agents" => {
+                let [low, high] = node.key("between")?.items() else { return None };
+                Some(ClaimKind::PeakBetween(read_size(low)?, read_size(high)?))
+            }
+            "within_amdahl" => (node.to_string() == "true").then_some(ClaimKind::WithinAmdahl),
+            "follows" => Some(ClaimKind::Follows(node.key("one_of")?.items().iter().map(Node::to_string).collect())),
+            _ => {
+                let figure = BoundedFigure::ALL.into_iter().find(|figure| figure.name() == key)?;
+                Some(ClaimKind::Within(figure, read_bound(node, "at_least"), read_bound(node, "at_most")))
+            }
+        }
     }
 
-    pub fn claim(&self) -> &Claim {
-        &self.claim
+    /// Returns the key in `assert`, such as `speedup`.
+    fn key(&self) -> &'static str {
+        match self {
+            ClaimKind::PeakBetween(..) => "peak_agents",
+            ClaimKind::Within(figure, ..) => figure.name(),
+            ClaimKind::WithinAmdahl => "within_amdahl",
+            ClaimKind::Follows(_) => "follows",
+        }
+    }
+
+    /// Returns the name of the metric, if this is a load bound.
+    pub(super) fn load_metric(&self) -> Option<&'static str> {
+        match self {
+            ClaimKind::Within(figure, ..) => figure.load_metric(),
+            _ => None,
+        }
+    }
+
+    /// Returns the number of team sizes that a curve needs, if this is a claim on its law.
+    fn fewest_sizes(&self) -> Option<usize> {
+        match self {
+            ClaimKind::Follows(_) => Some(FEWEST_SIZES_FOR_LAW),
+            ClaimKind::Within(BoundedFigure::Sigma | BoundedFigure::Kappa, ..) => Some(FEWEST_SIZES_FOR_FIT),
+            _ => None,
+        }
+    }
+
+    /// Returns true for a claim on the law that a curve follows, or on a parameter of that law.
+    pub fn is_about_law(&self) -> bool {
+        self.fewest_sizes().is_some()
+    }
+}
+
+impl Claim {
+    /// Reads an entry of `assert`. Returns `None` if the entry is switched off or cannot be read.
+    pub(super) fn read(index: usize, key: &str, node: &Node) -> Option<Claim> {
+        let kind = ClaimKind::read(key, node)?;
+        let agents = node.key("agents").and_then(read_size);
+        Some(Claim { index, line: node.line, agents, architecture: node.key("architecture").map(label), kind })
     }
 
     /// Returns why the points of `grid` cannot test this assertion. `name` is the file's name in messages.
     pub fn problem(&self, file: &ScenarioFile, name: &str, grid: &Grid) -> Option<Problem> {
-        let Assertion { claim, key, .. } = self;
         let Untestable { message, expected } = self.check_points(grid).or_else(|| self.check_figure(file))?;
-        Some(Problem::new("assert", name, claim.line, &format!("assert[{}].{key}", claim.index), message, &expected))
+        let path = format!("assert[{}].{}", self.index, self.kind.key());
+        Some(Problem::new("assert", name, self.line, &path, message, &expected))
     }
 
     /// Reports if the sweep lacks the points that this assertion is about.
     fn check_points(&self, grid: &Grid) -> Option<Untestable> {
-        let covered_points: Vec<&GridPoint> = grid.points.iter().filter(|point| self.claim.is_about(point)).collect();
+        let covered_points: Vec<&GridPoint> = grid.points.iter().filter(|point| self.is_about(point)).collect();
         let distinct_sizes: SortedSet<u32> = grid.points.iter().map(|point| point.agents).collect();
         let sizes = distinct_sizes.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
 
@@ -203,13 +301,13 @@ impl Assertion {
                 &format!("a point of the sweep: team sizes {sizes}"),
             ));
         }
-        if let ClaimKind::PeakBetween(low, high) = self.claim.kind
+        if let ClaimKind::PeakBetween(low, high) = self.kind
             && !covered_points.iter().any(|point| (low..=high).contains(&point.agents))
         {
             let message = format!("no team size of the sweep is from {low} to {high}");
             return Some(Untestable::new(&message, &format!("some of {sizes}")));
         }
-        if let Some(fewest) = self.law.as_ref().map(LawClaim::fewest_sizes)
+        if let Some(fewest) = self.kind.fewest_sizes()
             && distinct_sizes.len() < fewest
         {
             let message = format!("is about a curve, but the sweep has only the team sizes {sizes}");
@@ -220,17 +318,19 @@ impl Assertion {
 
     /// Reports if the scenario does not produce the figure that this assertion bounds.
     fn check_figure(&self, file: &ScenarioFile) -> Option<Untestable> {
-        if matches!(self.claim.kind, ClaimKind::Within(BoundedFigure::Cost, ..)) && !has_prices(file) {
+        if matches!(self.kind, ClaimKind::Within(BoundedFigure::Cost | BoundedFigure::RequestCost, ..))
+            && !has_prices(file)
+        {
             return Some(Untestable::new("bounds a cost, but the scenario has no prices", "prices"));
         }
 
-        if self.law.is_some() && Focus::new(file, None).time() != TimeMetric::Makespan {
+        if self.kind.is_about_law() && Focus::new(file, None).time() != TimeMetric::Makespan {
             let message = "is about the speedup of a whole job, but the work arrives over time";
             return Some(Untestable::new(message, "a job without arrivals or load"));
         }
 
         // The remaining checks apply to load bounds only.
-        let load_metric = self.metric?;
+        let load_metric = self.kind.load_metric()?;
         let bounds_requests = load_metric != RESPONSE_TIME;
         let is_workflow = file.workflow().is_some();
         let bounds_tasks_of_stream = RequestMetric::named(load_metric).is_some() && is_stream(file);
@@ -249,23 +349,20 @@ impl Assertion {
 
     /// Returns true if the meaning of this assertion depends on the scenario's `baseline`.
     pub fn is_about_speedup(&self) -> bool {
-        self.metric.is_none()
-            && matches!(self.claim.kind, ClaimKind::WithinAmdahl | ClaimKind::Within(BoundedFigure::Speedup, ..))
+        self.kind.is_about_law()
+            || matches!(self.kind, ClaimKind::WithinAmdahl | ClaimKind::Within(BoundedFigure::Speedup, ..))
     }
 
     /// Returns true if this assertion holds wherever all of `others` do.
-    pub(super) fn follows_from(&self, others: &[Assertion]) -> bool {
-        let covering = others.iter().filter(|other| other.key == self.key && other.claim.covers(&self.claim));
-        if let Some(LawClaim::Follows(allowed)) = &self.law {
-            let mut laws = covering.filter_map(|other| other.law.as_ref());
-            return laws
-                .any(|law| matches!(law, LawClaim::Follows(own) if own.iter().all(|law| allowed.contains(law))));
-        }
+    pub(super) fn follows_from(&self, others: &[Claim]) -> bool {
+        let covering = others.iter().filter(|other| other.kind.key() == self.kind.key() && other.covers(self));
+        let kinds: Vec<&ClaimKind> = covering.map(|other| &other.kind).collect();
 
-        let kinds: Vec<&ClaimKind> = covering.map(|other| &other.claim.kind).collect();
-
-        match self.claim.kind {
+        match self.kind {
             ClaimKind::WithinAmdahl => !kinds.is_empty(),
+            ClaimKind::Follows(ref allowed) => kinds
+                .iter()
+                .any(|kind| matches!(kind, ClaimKind::Follows(laws) if laws.iter().all(|law| allowed.contains(law)))),
             ClaimKind::PeakBetween(low, high) => {
                 kinds.iter().any(|kind| matches!(kind, ClaimKind::PeakBetween(from, to) if *from >= low && *to <= high))
             }
@@ -283,8 +380,24 @@ impl Assertion {
     }
 
     /// Returns true if both assertions bound the same figure, and one of them covers all the points of the other.
-    pub(super) fn overlaps(&self, other: &Assertion) -> bool {
-        self.key == other.key && (self.claim.covers(&other.claim) || other.claim.covers(&self.claim))
+    pub(super) fn overlaps(&self, other: &Claim) -> bool {
+        self.kind.key() == other.kind.key() && (self.covers(other) || other.covers(self))
+    }
+
+    /// Returns true if this claim is about every point that `other` is about.
+    fn covers(&self, other: &Claim) -> bool {
+        (self.agents.is_none() || self.agents == other.agents)
+            && (self.architecture.is_none() || self.architecture == other.architecture)
+    }
+
+    /// Returns true if the claim applies to `point`. An architecture named without parameters matches any parameters.
+    pub(super) fn is_about(&self, point: &GridPoint) -> bool {
+        let has_size = self.agents.is_none_or(|agents| agents == point.agents);
+        let has_architecture = self
+            .architecture
+            .as_ref()
+            .is_none_or(|name| point.architecture == *name || point.scenario.architecture_name == *name);
+        has_size && has_architecture
     }
 }
 
@@ -308,43 +421,4 @@ fn read_bound(node: &Node, key: &str) -> Option<f64> {
 
 fn read_size(node: &Node) -> Option<u32> {
     node.whole().and_then(|size| u32::try_from(size).ok())
-}
-
-/// Reads an entry of `assert`. Returns `None` if the entry is switched off or cannot be read.
-fn read_claim(index: usize, key: &str, node: &Node) -> Option<Claim> {
-    let bounds_on = |figure| ClaimKind::Within(figure, read_bound(node, "at_least"), read_bound(node, "at_most"));
-    let kind = match key {
-        "peak_agents" => {
-            let [low, high] = node.key("between")?.items() else { return None };
-            ClaimKind::PeakBetween(read_size(low)?, read_size(high)?)
-        }
-        "speedup" | "follows" | "sigma" | "kappa" => bounds_on(BoundedFigure::Speedup),
-        "makespan" => bounds_on(BoundedFigure::Makespan),
-        "cost" => bounds_on(BoundedFigure::Cost),
-        "quality" => bounds_on(BoundedFigure::Quality),
-        "completion" => bounds_on(BoundedFigure::Completion),
-        "within_amdahl" if node.to_string() == "true" => ClaimKind::WithinAmdahl,
-        _ => bounds_on(find_load_bound(key)?.stand_in),
-    };
-
-    let agents = node.key("agents").and_then(read_size);
-    Some(Claim { index, line: node.line, agents, architecture: node.key("architecture").map(label), kind })
-}
-
-impl Claim {
-    /// Returns true if this claim is about every point that `other` is about.
-    fn covers(&self, other: &Claim) -> bool {
-        (self.agents.is_none() || self.agents == other.agents)
-            && (self.architecture.is_none() || self.architecture == other.architecture)
-    }
-
-    /// Returns true if the claim applies to `point`. An architecture named without parameters matches any parameters.
-    pub(super) fn is_about(&self, point: &GridPoint) -> bool {
-        let has_size = self.agents.is_none_or(|agents| agents == point.agents);
-        let has_architecture = self
-            .architecture
-            .as_ref()
-            .is_none_or(|name| point.architecture == *name || point.scenario.architecture_name == *name);
-        has_size && has_architecture
-    }
 }

@@ -8,9 +8,9 @@ use std::mem::discriminant;
 use crate::engine::{Digest, OrderBy, SortedMap};
 use crate::experiment::Replications;
 use crate::experiment::baseline::arrival_edit::{ArrivalEdit, ArrivalOutcome};
+use crate::experiment::baseline::contract::point_name;
 use crate::experiment::baseline::curve::{self, RuleOutcome};
 use crate::experiment::baseline::difference::{Difference, DifferenceMethod, Scale, difference};
-use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::grid::{self, Grid, GridPoint};
 use crate::experiment::baseline::outcome::{CAN_BE_HELD, CheckVerdict, DEFAULT_TOLERANCE, figure_of};
 use crate::experiment::baseline::recorded::{RecordedBaseline, RecordedPoint};
@@ -54,6 +54,8 @@ pub struct Checked {
     pub seed: u64,
     /// True if the check used the baseline's seed, so that both share their random numbers.
     pub shared: bool,
+    /// Names of the axes of the baseline.
+    pub axes: Vec<String>,
     /// Points in the order of the baseline.
     pub points: Vec<PointOutcome>,
     /// The outcomes of the checks on the shape of each curve.
@@ -106,7 +108,7 @@ pub struct Edits<'a> {
 
 impl<'a> Edits<'a> {
     /// `grid` has the points of `file`.
-    pub fn find(stored: &'a StoredBaseline, file: &'a ScenarioFile, grid: &'a Grid) -> Edits<'a> {
+    pub fn find(stored: &'a RecordedBaseline, file: &'a ScenarioFile, grid: &'a Grid) -> Edits<'a> {
         Edits {
             workflow: WorkflowEdit::find(stored, file, grid),
             arrivals: ArrivalEdit::find(stored, file, grid),
@@ -203,7 +205,7 @@ pub fn check_edit(
     if task_edit.is_some() {
         doubts.extend(doubt_about_tasks(&points));
     }
-    let mut checked = Checked::new(seed, shares_seed, &points);
+    let mut checked = Checked::new(seed, shares_seed, &recorded.axes, &points);
     checked.rules = curve::compare_with_grid(file, recorded, grid, &pairs, &samples, &checked.points, seed);
     // More recorded runs do not help a point that was judged by simulating both versions.
     let by_recorded_runs = points.iter().filter(|point| point.paired_runs.is_none());
@@ -369,7 +371,7 @@ pub fn review(older: &RecordedBaseline, newer: &RecordedBaseline) -> Checked {
     }
 
     judge(&mut points);
-    let mut checked = Checked::new(newer.seed, shares_seed, &points);
+    let mut checked = Checked::new(newer.seed, shares_seed, &older.axes, &points);
     checked.rules = curve::compare_baselines(older, newer, &checked.points);
     checked
 }
@@ -587,9 +589,14 @@ fn lacks_partners(difference: &Difference, old: &[Option<f64>], new: &[Option<f6
 }
 
 impl Checked {
-    fn new(seed: u64, shared: bool, points: &[TestedPoint<'_>]) -> Checked {
+    fn new(seed: u64, shared: bool, axes: &[String], points: &[TestedPoint<'_>]) -> Checked {
         let points = points.iter().map(TestedPoint::outcome).collect();
-        Checked { seed, shared, points, rules: Vec::new(), samples: Vec::new(), enough: None }
+        Checked { seed, shared, axes: axes.to_vec(), points, rules: Vec::new(), samples: Vec::new(), enough: None }
+    }
+
+    /// Returns the label of a point in files, which has its settings and its team size: `preassigned, 4 agents`.
+    pub fn place(&self, point: &PointOutcome) -> String {
+        point_name(&self.axes, &point.axes, point.agents)
     }
 
     /// Number of points with this verdict.

@@ -13,6 +13,7 @@ use crate::experiment::baseline::arrival_claims::{ArrivalRuns, status_of};
 use crate::experiment::baseline::claim_status::{Bounds, ClaimFinding};
 use crate::experiment::baseline::difference::{Scale, difference};
 use crate::experiment::baseline::grid::{self, Grid, GridPoint};
+use crate::experiment::baseline::law_claims;
 use crate::experiment::baseline::outcome::figure_of;
 use crate::experiment::requests::{
     Estimate, LongRunBudget, RequestMetric, RequestPoint, exact, needed_runs, undersampled_step,
@@ -26,60 +27,39 @@ use crate::scaling::{Interval, Summary};
 use crate::scenario::ScenarioFile;
 use crate::simulation::Scenario;
 
-pub use crate::experiment::baseline::assertion::{AssertOutcome, BoundedFigure, Claim, ClaimKind, claims};
-#[doc(hidden)]
-pub use crate::experiment::baseline::assertion::{Assertion, assertions};
+pub use crate::experiment::baseline::assertion::{AssertOutcome, BoundedFigure, Claim, ClaimKind, FigureUnit, claims};
 pub use crate::experiment::baseline::claim_status::ClaimStatus;
 
-/// Tests claims by simulation. Each point starts with `replications` runs, and gets at most `max_replications`.
-/// `done` receives progress reports.
+/// Tests claims by simulation, at the points `grid` of the scenario `file`. The array holds the initial and the greatest
+/// number of runs per point. `done` receives progress reports.
 pub fn judge(
     claims: &[Claim],
-    grid: &Grid,
-    seed: u64,
-    replications: u64,
-    max_replications: u64,
-    done: &(dyn Fn(u64) + Sync),
-) -> Vec<AssertOutcome> {
-    let assertions: Vec<Assertion> = claims
-        .iter()
-        .map(|claim| Assertion { claim: claim.clone(), metric: None, law: None, key: String::new() })
-        .collect();
-    judge_assertions(&assertions, None, grid, seed, [replications, max_replications], done)
-}
-
-/// Like [`judge`], but also tests load bounds, which need the `file` that `grid` was made from. The array holds the
-/// initial and the greatest number of runs per point.
-#[doc(hidden)]
-pub fn judge_assertions(
-    assertions: &[Assertion],
-    file: Option<&ScenarioFile>,
+    file: &ScenarioFile,
     grid: &Grid,
     seed: u64,
     [replications, max_replications]: [u64; 2],
     done: &(dyn Fn(u64) + Sync),
 ) -> Vec<AssertOutcome> {
-    if assertions.is_empty() {
+    if claims.is_empty() {
         return Vec::new();
     }
 
     // The figures of requests get as many runs as in a sweep, so that a rare step is not missed.
-    let bounds_requests = assertions.iter().any(|assertion| assertion.metric.and_then(RequestMetric::named).is_some());
+    let bounds_requests = claims.iter().any(|claim| claim.kind.load_metric().and_then(RequestMetric::named).is_some());
     let needed = grid.points.iter().filter_map(|point| needed_runs(&point.scenario)).max();
     let mut runs = match needed {
         Some(needed) if bounds_requests => needed.min(max_replications).max(replications),
         _ => replications,
     };
     let arrivals: Vec<Option<ArrivalRuns>> =
-        grid.points.iter().map(|point| run_arrivals(assertions, file?, grid, point, seed, done)).collect();
+        grid.points.iter().map(|point| run_arrivals(claims, file, grid, point, seed, done)).collect();
 
     let mut outcomes: Vec<AssertOutcome> = Vec::new();
     loop {
-        let open: Vec<&Assertion> =
-            assertions.iter().filter(|assertion| is_open(&assertion.claim, &outcomes)).collect();
+        let open: Vec<&Claim> = claims.iter().filter(|claim| is_open(claim, &outcomes)).collect();
         let (points, point_arrivals): (Vec<&GridPoint>, Vec<&Option<ArrivalRuns>>) =
             (grid.points.iter().zip(&arrivals))
-                .filter(|(point, _)| open.iter().any(|assertion| assertion.claim.is_about(point)))
+                .filter(|(point, _)| open.iter().any(|claim| claim.is_about(point)))
                 .unzip();
         let rows = grid::rows(&points, runs, seed, done);
         let mut measured = Vec::new();
@@ -87,8 +67,8 @@ pub fn judge_assertions(
             measured.push(MeasuredPoint { point, row, sample, arrivals: arrivals.as_ref() });
         }
 
-        for assertion in open {
-            record_outcome(&mut outcomes, test_assertion(assertion, grid, &measured, runs));
+        for claim in open {
+            record_outcome(&mut outcomes, test_claim(claim, grid, &measured, runs));
         }
 
         if runs >= max_replications || outcomes.iter().all(|outcome| outcome.status != ClaimStatus::Inconclusive) {
@@ -100,7 +80,7 @@ pub fn judge_assertions(
 
 /// Finds the load of a point, and its steady state, if an assertion bounds a figure of its requests.
 fn run_arrivals(
-    assertions: &[Assertion],
+    claims: &[Claim],
     file: &ScenarioFile,
     grid: &Grid,
     point: &GridPoint,
@@ -108,8 +88,8 @@ fn run_arrivals(
     done: &(dyn Fn(u64) + Sync),
 ) -> Option<ArrivalRuns> {
     let mut bounded = Vec::new();
-    for Assertion { claim, metric, .. } in assertions.iter().filter(|assertion| assertion.claim.is_about(point)) {
-        if let (Some(metric), ClaimKind::Within(_, at_least, at_most)) = (*metric, &claim.kind) {
+    for claim in claims.iter().filter(|claim| claim.is_about(point)) {
+        if let (Some(metric), ClaimKind::Within(_, at_least, at_most)) = (claim.kind.load_metric(), &claim.kind) {
             bounded.push((metric, Bounds { at_least: *at_least, at_most: *at_most }));
         }
     }
@@ -160,7 +140,7 @@ impl MeasuredPoint<'_> {
         makespan / self.sample.work_of(&self.point.scenario).amount
     }
 
-    /// Returns the interval of the mean of a metric from `LOAD_BOUNDS`.
+    /// Returns the interval of the mean of the metric of a load bound.
     fn load_interval(&self, metric: &str) -> Option<Interval> {
         let mut values: Vec<f64> = figure_of(self.sample, &self.point.scenario, metric).into_iter().flatten().collect();
         Summary::from_sample(&mut values).as_ref().map(Summary::interval)
@@ -168,13 +148,12 @@ impl MeasuredPoint<'_> {
 }
 
 /// Tests one assertion at every point or curve that it covers, and returns the worst result.
-fn test_assertion(assertion: &Assertion, grid: &Grid, measured: &[MeasuredPoint<'_>], runs: u64) -> AssertOutcome {
-    let claim = &assertion.claim;
+fn test_claim(claim: &Claim, grid: &Grid, measured: &[MeasuredPoint<'_>], runs: u64) -> AssertOutcome {
     let covered_points: Vec<&MeasuredPoint<'_>> =
         measured.iter().filter(|measured| claim.is_about(measured.point)).collect();
 
     // The witness is the finding with the worst status and, among those, the smallest margin. The first one wins a tie.
-    let mut findings = collect_findings(assertion, grid, &covered_points);
+    let mut findings = collect_findings(claim, grid, &covered_points);
     findings.order_by(|a, b| b.status.cmp(&a.status).then(a.margin.total_cmp(&b.margin)));
     match findings.into_iter().next() {
         Some(ClaimFinding { status, witness, found, text, .. }) => {
@@ -185,21 +164,23 @@ fn test_assertion(assertion: &Assertion, grid: &Grid, measured: &[MeasuredPoint<
 }
 
 /// Tests an assertion at each of `points` or, for a claim about the peak, at each curve of these points.
-fn collect_findings<'a>(assertion: &Assertion, grid: &Grid, points: &[&'a MeasuredPoint<'a>]) -> Vec<ClaimFinding> {
-    match assertion.claim.kind {
+fn collect_findings<'a>(claim: &Claim, grid: &Grid, points: &[&'a MeasuredPoint<'a>]) -> Vec<ClaimFinding> {
+    match claim.kind {
         ClaimKind::PeakBetween(low, high) => {
             let curves = group_by_curve(grid, points);
             curves.into_iter().map(|(label, members)| test_peak(&label, &members, low, high)).collect()
         }
+        ClaimKind::Follows(_) | ClaimKind::Within(BoundedFigure::Sigma | BoundedFigure::Kappa, ..) => {
+            let mut findings = Vec::new();
+            for (witness, members) in group_by_curve(grid, points) {
+                let finding = judge_curve(&members).and_then(|verdict| law_claims::test(&claim.kind, &verdict));
+                findings.extend(finding.map(|finding| ClaimFinding { witness, ..finding }));
+            }
+            findings
+        }
         ClaimKind::Within(figure, at_least, at_most) => {
             let bounds = Bounds { at_least, at_most };
-            if let Some(law) = &assertion.law {
-                let curves = group_by_curve(grid, points).into_iter();
-                return curves
-                    .filter_map(|(label, members)| Some(law.test(&judge_curve(&members)?, bounds, label)))
-                    .collect();
-            }
-            points.iter().map(|measured| test_bounds(grid, measured, figure, assertion.metric, bounds)).collect()
+            points.iter().map(|measured| test_bounds(grid, measured, figure, bounds)).collect()
         }
         ClaimKind::WithinAmdahl => {
             // Of teams that are equally close to the law, the largest is the best witness.
@@ -254,15 +235,10 @@ pub fn point_name(grid_axes: &[String], axes: &[String], agents: u32) -> String 
     if curve.is_empty() { team } else { format!("{curve}, {team}") }
 }
 
-/// Tests the bounds on a figure at one point. If there is a `load_metric`, that metric is tested instead of `figure`.
-fn test_bounds(
-    grid: &Grid,
-    measured: &MeasuredPoint<'_>,
-    figure: BoundedFigure,
-    load_metric: Option<&str>,
-    bounds: Bounds,
-) -> ClaimFinding {
+/// Tests the bounds on a figure at one point.
+fn test_bounds(grid: &Grid, measured: &MeasuredPoint<'_>, figure: BoundedFigure, bounds: Bounds) -> ClaimFinding {
     let MeasuredPoint { point, row, sample, arrivals } = measured;
+    let load_metric = figure.load_metric();
     let witness = point_name(&grid.axes, &point.axes, point.agents);
 
     if let (Some(metric), Some(arrivals)) = (load_metric, arrivals)
@@ -277,18 +253,15 @@ fn test_bounds(
     }
 
     let mean = |metric: &str| row.metric(metric).map(Summary::interval);
-    let found = match load_metric {
-        Some(metric) => measured.load_interval(metric),
-        None => match figure {
-            BoundedFigure::Speedup => row.speedup,
-            BoundedFigure::Makespan => mean(MAKESPAN_KEY),
-            BoundedFigure::Cost => mean("cost"),
-            BoundedFigure::Quality => mean("quality"),
-            BoundedFigure::Completion => return test_completion(sample, witness, bounds),
-        },
+    let found = match figure {
+        BoundedFigure::Speedup => row.speedup,
+        BoundedFigure::Makespan => mean(MAKESPAN_KEY),
+        BoundedFigure::Cost => mean("cost"),
+        BoundedFigure::Quality => mean("quality"),
+        BoundedFigure::Completion => return test_completion(sample, witness, bounds),
+        _ => load_metric.and_then(|metric| measured.load_interval(metric)),
     };
 
-    // The text starts with the load metric, by which `AssertOutcome::load_key` recognises such an outcome.
     let mut text_parts = Vec::from_iter(load_metric);
     let (status, margin) = if let Some(found) = found {
         (bounds.status(found), bounds.margin(found))
@@ -308,7 +281,6 @@ fn test_request_metric(
     bounds: Bounds,
 ) -> ClaimFinding {
     let scenario = &measured.point.scenario;
-    // The text starts with the metric, by which `AssertOutcome::load_key` recognises such an outcome.
     let metric = kind.name();
 
     let is_sampled = exact(scenario, kind).is_none();

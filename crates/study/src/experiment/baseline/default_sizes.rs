@@ -4,12 +4,12 @@
 //! has that size too, because a limit can slow that team and leave all smaller ones as they were.
 
 use crate::experiment::baseline::chosen::StoredChoice;
-use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::grid::Grid;
+use crate::experiment::baseline::recorded::RecordedBaseline;
 use crate::experiment::sweep::Sweep;
 use crate::scenario::{AUTO, ScenarioFile};
 
-impl StoredBaseline {
+impl RecordedBaseline {
     /// Returns true if brooks chose the sizes of the baseline.
     pub fn has_auto_sizes(&self) -> bool {
         self.details.value("sweep.agents") == Some(AUTO)
@@ -20,7 +20,7 @@ impl StoredBaseline {
         if !self.has_auto_sizes() {
             return file.clone();
         }
-        let sizes: Vec<u32> = self.recorded.points.iter().map(|point| point.agents).collect();
+        let sizes: Vec<u32> = self.points.iter().map(|point| point.agents).collect();
         file.with_sizes_beyond_grid(&sizes)
     }
 }
@@ -46,7 +46,7 @@ pub fn with_chosen_size(file: &ScenarioFile, chosen: &[StoredChoice]) -> Scenari
 /// Returns true if a scenario without sizes must get those that its sweep shows, either for a new baseline or for a
 /// comparison with `stored`.
 #[doc(hidden)]
-pub fn needs_default_sizes(file: &ScenarioFile, stored: Option<&StoredBaseline>) -> bool {
+pub fn needs_default_sizes(file: &ScenarioFile, stored: Option<&RecordedBaseline>) -> bool {
     match stored {
         // The sizes stay even if an edit has turned the tasks into a single chain.
         Some(stored) => stored.has_auto_sizes() && file.omits_team(),

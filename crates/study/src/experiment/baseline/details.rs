@@ -36,24 +36,25 @@ const MAX_ITEMS: usize = 50;
 /// Values as text, by their paths.
 pub(super) type Values = BTreeMap<String, String>;
 
-/// The parts of a baseline besides its points and curves. Baselines of brooks 0.4.0 and earlier have none.
+/// What a baseline holds of its input. A check collects the same of the present input, and compares the two. A stored
+/// baseline may lack any part; see `migration`.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
 #[doc(hidden)]
-pub struct BaselineDetails {
+pub struct InputDetails {
     /// The names of the listed tasks, in the order of the scenario.
     pub tasks: Vec<String>,
     /// Fingerprint of the scenario's settings, apart from the recording.
     pub settings: String,
     pub requests: Vec<RequestRecord>,
-    /// The tasks of a recorded pool or team. Since brooks 0.13.0, like the next two fields.
+    /// The tasks of a recorded pool or team.
     pub run: Option<RunRecord>,
     /// The time that the recording took.
     pub recorded_s: Option<f64>,
     pub several_runs: Option<SeveralRuns>,
-    /// The scenario's values by their paths, to name a change. Since brooks 0.6.0.
+    /// The scenario's values by their paths, to name a change.
     pub values: BTreeMap<String, String>,
-    /// The teams that a sweep chooses, if the sizes are `auto`. Since brooks 0.13.0.
+    /// The teams that a sweep chooses, if the sizes are `auto`.
     pub chosen: Vec<StoredChoice>,
     /// The file of `--prices`.
     pub prices: Option<String>,
@@ -61,15 +62,15 @@ pub struct BaselineDetails {
     pub import: BTreeMap<String, String>,
     /// The scenario that a failed check ran, if it is not the source of the baseline.
     pub checked: Option<String>,
-    /// The scenario's tolerances and assertions. Since brooks 0.8.0.
+    /// The scenario's tolerances and assertions.
     pub contract: Option<ContractTerms>,
-    /// The built-in profiles and prices that the scenario resolved. Since brooks 0.8.0.
+    /// The built-in profiles and prices that the scenario resolved.
     pub built_in: UsedBuiltIns,
-    /// The settings of a handwritten workflow as YAML, so that a check can simulate that version. Since brooks 0.9.0.
+    /// The settings of a handwritten workflow as YAML, so that a check can simulate that version.
     pub workflow: Option<String>,
-    /// The runs of a table of timings. Such a baseline has no points. Since brooks 0.11.0.
+    /// The runs of a table of timings. Such a baseline has no points.
     pub timings: Option<TimingTable>,
-    /// The runs of a program at several sizes. Such a baseline has no points either. Since brooks 0.15.0.
+    /// The runs of a program at several sizes. Such a baseline has no points either.
     pub series: Option<SeriesRecord>,
 }
 
@@ -89,7 +90,7 @@ pub enum BaselineKind {
     Series,
 }
 
-impl BaselineDetails {
+impl InputDetails {
     /// Returns the kind of the baseline. Its file does not name the kind, but has a section for each except a sweep.
     pub fn kind(&self) -> BaselineKind {
         if self.timings.is_some() {
@@ -106,11 +107,11 @@ impl BaselineDetails {
     }
 
     /// Collects the details of a scenario. `requests` are the requests of its recording, if it has one.
-    pub fn new(file: &ScenarioFile, requests: Vec<RequestRecord>) -> BaselineDetails {
+    pub fn new(file: &ScenarioFile, requests: Vec<RequestRecord>) -> InputDetails {
         let settings = if requests.is_empty() { String::new() } else { fingerprint_settings(file).to_string() };
         let values = values_of(file);
         let workflow = file.is_handwritten_workflow().then(|| to_yaml(&document_of(file)));
-        BaselineDetails { tasks: file.task_names(), settings, requests, values, workflow, ..BaselineDetails::default() }
+        InputDetails { tasks: file.task_names(), settings, requests, values, workflow, ..InputDetails::default() }
     }
 
     /// Adds the tasks of the run that the scenario `file` simulates.
@@ -143,7 +144,7 @@ impl BaselineDetails {
 
     /// Returns the changes to tolerances, assertions and the reading of a recording. The list is empty if the baseline
     /// is too old to hold them.
-    pub fn term_changes(&self, now: &BaselineDetails) -> Vec<TermChange> {
+    pub fn term_changes(&self, now: &InputDetails) -> Vec<TermChange> {
         let (Some(recorded), Some(present)) = (&self.contract, &now.contract) else { return Vec::new() };
         let mut changes = recorded.changes(present);
         // For any other input, an edited file changes the simulation, and is among the changed settings.
@@ -154,7 +155,7 @@ impl BaselineDetails {
     }
 
     /// Returns true if both have a run, and its tasks differ.
-    pub fn has_other_run(&self, now: &BaselineDetails) -> bool {
+    pub fn has_other_run(&self, now: &InputDetails) -> bool {
         matches!((&self.run, &now.run), (Some(before), Some(now)) if !before.has_same_tasks(now))
     }
 

@@ -1,6 +1,6 @@
 //! Restores the version of a scenario that a baseline was recorded with.
 //!
-//! Since brooks 0.9.0, a baseline holds a handwritten workflow as YAML. Otherwise it holds only the values by their paths,
+//! A baseline usually holds a handwritten workflow as YAML. Otherwise it holds only the values by their paths,
 //! in which a named item of a list has no position. Tasks are then put in their recorded order, and other items in their
 //! present order. That is a guess, so the caller must verify that the result reproduces the recorded runs.
 
@@ -10,9 +10,9 @@ use crate::engine::OrderBy;
 use crate::experiment::baseline::details::{
     Values, changed_paths, document_of, leaves_of, parse_yaml, roles_in, stored_text, values_of,
 };
-use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::grid::Grid;
 use crate::experiment::baseline::profile_files::with_recorded_profiles;
+use crate::experiment::baseline::recorded::RecordedBaseline;
 use crate::problem::quantity::duration;
 use crate::scenario::{Node, NodeKey, NodeKind, ScenarioFile, is_within};
 
@@ -20,12 +20,12 @@ use crate::scenario::{Node, NodeKey, NodeKind, ScenarioFile, is_within};
 const MOST_PLACES: usize = 50;
 
 /// Returns the scenario of a baseline with its points, or `None` if it cannot be restored. `file` is the present version.
-pub(crate) fn restore(stored: &StoredBaseline, file: &ScenarioFile) -> Option<(ScenarioFile, Grid)> {
+pub(crate) fn restore(stored: &RecordedBaseline, file: &ScenarioFile) -> Option<(ScenarioFile, Grid)> {
     let open = |mut root: Node| {
-        root.set("seed", Node::new(NodeKind::Int(stored.recorded.seed.into()))).ok()?;
+        root.set("seed", Node::new(NodeKind::Int(stored.seed.into()))).ok()?;
         let earlier = stored.with_recorded_sizes(&file.with_root(root).ok()?);
         let grid = Grid::new(&earlier).ok()?;
-        (grid.identity().work == stored.recorded.identity.work).then_some((earlier, grid))
+        (grid.identity().work == stored.identity.work).then_some((earlier, grid))
     };
     if let Some(yaml) = &stored.details.workflow {
         return open(parse_yaml(yaml)?);
@@ -41,7 +41,7 @@ pub(crate) fn restore(stored: &StoredBaseline, file: &ScenarioFile) -> Option<(S
 }
 
 /// Returns the recorded document of a job of tasks.
-fn document_of_tasks(tree: &PathTree, stored: &StoredBaseline, file: &ScenarioFile) -> Option<Node> {
+fn document_of_tasks(tree: &PathTree, stored: &RecordedBaseline, file: &ScenarioFile) -> Option<Node> {
     let present = document_of(file);
     let mut names = stored.details.tasks.clone();
     names.extend(names_in(&present));
@@ -67,7 +67,7 @@ fn names_in(node: &Node) -> Vec<String> {
 }
 
 /// Like [`restore`], and also undoes the edits of the profile files that the scenario names, as far as it can.
-pub(crate) fn restore_with_profiles(stored: &StoredBaseline, file: &ScenarioFile) -> Option<(ScenarioFile, Grid)> {
+pub(crate) fn restore_with_profiles(stored: &RecordedBaseline, file: &ScenarioFile) -> Option<(ScenarioFile, Grid)> {
     let (earlier, _) = restore(stored, file)?;
     let earlier = with_recorded_profiles(&earlier, &stored.details)?;
     let grid = Grid::new(&earlier).ok()?;

@@ -8,7 +8,7 @@ use serde::Deserialize as _;
 use serde_json::{Map, Value, json};
 
 use crate::engine::{Digest, OrderBy};
-use crate::experiment::baseline::details::BaselineDetails;
+use crate::experiment::baseline::details::InputDetails;
 use crate::experiment::baseline::identity::Identity;
 use crate::experiment::baseline::outcome::Held;
 use crate::experiment::baseline::recorded::{
@@ -26,32 +26,27 @@ pub const MAX_BYTES: usize = 256 << 20;
 /// Greatest number of replications of a baseline.
 pub const MAX_REPLICATIONS: u64 = 1_000_000;
 
-/// The version of the simulation model in brooks 0.4.0.
-const MODEL_OF_0_4: u64 = 5;
-/// The version of the simulation model in brooks 0.5.0.
-const MODEL_OF_0_5: u64 = 6;
-/// The version of the simulation model in brooks 0.6.0.
-const MODEL_OF_0_6: u64 = 7;
 /// A digest is written as this many hexadecimal digits.
 const DIGEST_DIGITS: usize = 16;
 /// The parameters of a curve, in the order in which they are written.
 const PARAMETERS: [&str; 4] = ["sigma", "kappa", "s", "peak_agents"];
 
-/// Writes a baseline as text.
+/// Writes a baseline as text. The layout of the file is the same for all models, so writing an older baseline reproduces
+/// its text.
 pub fn write(recorded: &RecordedBaseline) -> String {
-    write_with(recorded, &BaselineDetails::default())
-}
-
-/// Writes a baseline with its details.
-#[doc(hidden)]
-pub fn write_with(recorded: &RecordedBaseline, details: &BaselineDetails) -> String {
-    write_for_model(recorded, details, MODEL.into())
-}
-
-/// Writes a baseline under a given model version. The layout of the file is the same in all releases, so writing the
-/// contents of an older baseline reproduces its text.
-fn write_for_model(recorded: &RecordedBaseline, details: &BaselineDetails, model: u64) -> String {
-    let RecordedBaseline { scenario, source, brooks, identity, seed, replications, axes, points, curves } = recorded;
+    let RecordedBaseline {
+        scenario,
+        source,
+        brooks,
+        model,
+        identity,
+        seed,
+        replications,
+        axes,
+        points,
+        curves,
+        details,
+    } = recorded;
     let mut lines = vec![
         format!("\"schema_version\": {SCHEMA}, \"model_version\": {model}, \"brooks\": {}", text(brooks)),
         format!("\"scenario\": {}, \"source\": {}", text(scenario), source_json(source)),
@@ -68,7 +63,7 @@ fn write_for_model(recorded: &RecordedBaseline, details: &BaselineDetails, model
 }
 
 /// Formats a JSON field for each of the details that is present.
-fn detail_fields(details: &BaselineDetails) -> Vec<String> {
+fn detail_fields(details: &InputDetails) -> Vec<String> {
     let mut fields = Vec::new();
     if !details.tasks.is_empty() {
         fields.push(format!("\"tasks\": {}", json!(details.tasks)));
@@ -259,43 +254,6 @@ fn curve_json(curve: &RecordedCurve) -> Value {
 ///
 /// Reports damage, and a format or model that this version does not know.
 pub fn read(file: &str, bytes: &[u8], command: &str) -> Result<RecordedBaseline, Problems> {
-    read_stored(file, bytes, command).map(|stored| stored.recorded)
-}
-
-/// The complete contents of a baseline file.
-#[doc(hidden)]
-pub struct StoredBaseline {
-    pub recorded: RecordedBaseline,
-    pub details: BaselineDetails,
-    /// The version of the simulation model that recorded the baseline, if that is older than the current version.
-    pub older_model: Option<u64>,
-}
-
-impl StoredBaseline {
-    /// Returns the model version that recorded the baseline.
-    pub fn model(&self) -> u32 {
-        self.older_model.and_then(|model| u32::try_from(model).ok()).unwrap_or(MODEL)
-    }
-
-    /// Returns true if brooks 0.6.0 or an earlier release recorded the baseline.
-    pub fn is_up_to_0_6(&self) -> bool {
-        self.older_model.is_some_and(|model| model <= MODEL_OF_0_6)
-    }
-
-    /// Returns true if brooks 0.5.0 or an earlier release recorded the baseline.
-    pub fn is_up_to_0_5(&self) -> bool {
-        self.older_model.is_some_and(|model| model <= MODEL_OF_0_5)
-    }
-
-    /// Returns true if brooks 0.4.0 or an earlier release recorded the baseline.
-    pub fn is_up_to_0_4(&self) -> bool {
-        self.older_model.is_some_and(|model| model <= MODEL_OF_0_4)
-    }
-}
-
-/// Like [`read`], with the details.
-#[doc(hidden)]
-pub fn read_stored(file: &str, bytes: &[u8], command: &str) -> Result<StoredBaseline, Problems> {
     let fail = |code: &'static str, message: String, expected: String| {
         Problems::one(Problem::new(code, file, 0, "", message, &expected))
     };
@@ -319,11 +277,9 @@ pub fn read_stored(file: &str, bytes: &[u8], command: &str) -> Result<StoredBase
         return Err(fail("baseline-version", message, format!("the brooks that wrote it, or: {command}")));
     }
 
-    let contents = read_contents(&document);
-    let is_intact = has_valid_checksum(&text)
-        || contents
-            .as_ref()
-            .is_some_and(|(recorded, details)| is_only_reformatted(&document, recorded, details, model));
+    let contents = Reader::recorded(&document).filter(has_valid_details);
+    let is_intact =
+        has_valid_checksum(&text) || contents.as_ref().is_some_and(|recorded| is_only_reformatted(&document, recorded));
     if !is_intact {
         return Err(damaged("its checksum does not match its content"));
     }
@@ -333,18 +289,14 @@ pub fn read_stored(file: &str, bytes: &[u8], command: &str) -> Result<StoredBase
             format!("has figures of model version {model}, not comparable with version {MODEL} of this brooks");
         return Err(fail("baseline-version", message, format!("a baseline of this model version: {command}")));
     }
-    let (recorded, details) = contents.ok_or_else(|| damaged("a value is missing or out of range"))?;
-    Ok(StoredBaseline { recorded, details, older_model: (model < u64::from(MODEL)).then_some(model) })
+    contents.ok_or_else(|| damaged("a value is missing or out of range"))
 }
 
-/// Reads the baseline and its details. Returns `None` if a value is missing or invalid.
-fn read_contents(document: &Value) -> Option<(RecordedBaseline, BaselineDetails)> {
-    let recorded = Reader::recorded(document)?;
-    let details = BaselineDetails::deserialize(document).ok()?;
-    let is_valid = details.timings.as_ref().is_none_or(TimingTable::is_valid)
+fn has_valid_details(recorded: &RecordedBaseline) -> bool {
+    let details = &recorded.details;
+    details.timings.as_ref().is_none_or(TimingTable::is_valid)
         && details.run.as_ref().is_none_or(RunRecord::is_valid)
-        && details.series.as_ref().is_none_or(SeriesRecord::is_valid);
-    is_valid.then_some((recorded, details))
+        && details.series.as_ref().is_none_or(SeriesRecord::is_valid)
 }
 
 /// Returns the text of a file without a byte order mark and with Unix line ends, or the reason why it is no baseline.
@@ -379,9 +331,8 @@ fn has_valid_checksum(text: &str) -> bool {
 
 /// Returns true if `document` differs only in layout from the file that brooks wrote. Writing the contents again then
 /// reproduces the document, including its checksum.
-fn is_only_reformatted(document: &Value, recorded: &RecordedBaseline, details: &BaselineDetails, model: u64) -> bool {
-    serde_json::from_str(&write_for_model(recorded, details, model))
-        .is_ok_and(|rewritten| is_same_json(&rewritten, document))
+fn is_only_reformatted(document: &Value, recorded: &RecordedBaseline) -> bool {
+    serde_json::from_str(&write(recorded)).is_ok_and(|rewritten| is_same_json(&rewritten, document))
 }
 
 /// Returns the scenario that a baseline document names, even if the rest of it cannot be read.
@@ -409,6 +360,7 @@ impl Reader {
             scenario: Reader::text(document.get("scenario")?)?,
             source: Reader::source(document.get("source")?)?,
             brooks: Reader::text(document.get("brooks")?)?,
+            model: u32::try_from(document.get("model_version")?.as_u64()?).ok()?,
             identity: Identity {
                 work: Reader::digest(hash.get("work")?)?,
                 team: Reader::digest(hash.get("team")?)?,
@@ -419,6 +371,7 @@ impl Reader {
             axes,
             points,
             curves: document.get("curves")?.as_array()?.iter().map(Reader::curve).collect::<Option<_>>()?,
+            details: InputDetails::deserialize(document).ok()?,
         })
     }
 

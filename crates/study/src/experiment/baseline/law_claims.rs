@@ -1,46 +1,23 @@
 //! The claims of `assert:` about the verdict on a curve: the law that it follows, and Gunther's sigma and kappa.
 
 use crate::engine::number;
+use crate::experiment::baseline::assertion::{BoundedFigure, ClaimKind};
 use crate::experiment::baseline::claim_status::{Bounds, ClaimFinding, ClaimStatus};
 use crate::experiment::summary::verdict::{GuntherFit, GuntherParameter, LawVerdict};
 use crate::problem::alternatives;
 use crate::scaling::Interval;
-use crate::scenario::Node;
 
-/// The keys in `assert`. The text of each outcome starts with its key.
-pub(super) const KEYS: [&str; 3] = ["follows", "sigma", "kappa"];
-
-#[derive(Clone)]
-pub(super) enum LawClaim {
-    /// The curve follows one of these.
-    Follows(Vec<String>),
-    Sigma,
-    Kappa,
-}
-
-impl LawClaim {
-    pub(super) fn read(key: &str, node: &Node) -> Option<LawClaim> {
-        match key {
-            "follows" => Some(LawClaim::Follows(node.key("one_of")?.items().iter().map(Node::to_string).collect())),
-            "sigma" => Some(LawClaim::Sigma),
-            "kappa" => Some(LawClaim::Kappa),
-            _ => None,
+/// Tests a claim on the verdict of a curve. Returns `None` if the claim is not about a law.
+pub(super) fn test(claim: &ClaimKind, verdict: &LawVerdict) -> Option<ClaimFinding> {
+    match *claim {
+        ClaimKind::Follows(ref laws) => Some(test_follows(verdict, laws)),
+        ClaimKind::Within(BoundedFigure::Sigma, at_least, at_most) => {
+            Some(test_parameter(verdict, "sigma", |fit| fit.sigma, Bounds { at_least, at_most }))
         }
-    }
-
-    /// Returns the number of team sizes that a curve needs for this claim.
-    pub(super) fn fewest_sizes(&self) -> usize {
-        if matches!(self, LawClaim::Follows(_)) { 3 } else { 4 }
-    }
-
-    /// Tests the claim on the curve that is called `witness`. `bounds` are those of sigma or kappa.
-    pub(super) fn test(&self, verdict: &LawVerdict, bounds: Bounds, witness: String) -> ClaimFinding {
-        let finding = match self {
-            LawClaim::Follows(laws) => test_follows(verdict, laws),
-            LawClaim::Sigma => test_parameter(verdict, "sigma", |fit| fit.sigma, bounds),
-            LawClaim::Kappa => test_parameter(verdict, "kappa", |fit| fit.kappa, bounds),
-        };
-        ClaimFinding { witness, ..finding }
+        ClaimKind::Within(BoundedFigure::Kappa, at_least, at_most) => {
+            Some(test_parameter(verdict, "kappa", |fit| fit.kappa, Bounds { at_least, at_most }))
+        }
+        _ => None,
     }
 }
 

@@ -31,7 +31,9 @@ mod file_references;
 pub mod grid;
 mod hashed_text;
 pub mod identity;
+mod input_change;
 mod law_claims;
+mod migration;
 mod named_files;
 mod outcome;
 mod overrides;
@@ -71,11 +73,13 @@ pub use curve::RuleOutcome;
 #[doc(hidden)]
 pub use default_sizes::{needs_default_sizes, with_chosen_size};
 #[doc(hidden)]
-pub use details::{BaselineDetails, BaselineKind};
+pub use details::{BaselineKind, InputDetails};
 pub use difference::{Difference, DifferenceMethod};
 pub(crate) use earlier::{restore, restore_with_profiles};
 pub use grid::Grid;
 pub use identity::Identity;
+#[doc(hidden)]
+pub use input_change::{InputChange, SettingsOrigin};
 #[doc(hidden)]
 pub use named_files::NamedFiles;
 pub use outcome::{COMPLETED, CheckVerdict, Held, MetricOutcome, Overall, PointOutcome};

@@ -13,7 +13,7 @@ use crate::trace::read::{Source, columns};
 
 type Fingerprints = BTreeMap<String, String>;
 
-/// The fingerprints of the files of an input. Baselines have stored them since brooks 0.9.0.
+/// The fingerprints of the files of an input.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 #[doc(hidden)]

@@ -34,8 +34,6 @@ const REQUEST_SUCCESS: &str = RequestMetric::Success.name();
 const MIN_TOLERANCE: f64 = 1e-6;
 /// Two movements whose ratio is at most this are taken to differ only by rounding.
 const ROUNDING_RATIO: f64 = 1.001;
-/// A difference may be noise if its p-value is above this. Only baselines up to brooks 0.4.0 excuse such differences.
-const NOISE_P_VALUE: f64 = 0.005;
 /// Under load, the p95 of two recordings of the same application may differ by this share.
 const P95_MARGIN: f64 = 0.25;
 /// Under load, the shares of failed requests in two recordings may differ by this amount.
@@ -244,12 +242,6 @@ impl MetricOutcome {
         let Some(difference) = self.difference else { return false };
         let largest_worsening = if self.held.more_is_better() { -difference.low } else { difference.high };
         largest_worsening <= self.held.tolerance
-    }
-
-    /// Returns true if the difference from the baseline is not significant. The test is against a difference of 0.
-    #[doc(hidden)]
-    pub fn may_be_noise(&self) -> bool {
-        self.difference.is_some_and(|difference| difference.p_outside(0.0) > NOISE_P_VALUE)
     }
 
     /// Returns true if the share of failed requests or the p95 has risen by more than it usually varies between

@@ -5,12 +5,11 @@
 //! the check. Such an edit is called hidden. The scenario as it stands in the file is called "written", and the
 //! scenario after the options have been applied is called "simulated".
 
-use crate::experiment::baseline::details::{BaselineDetails, Values, changed_paths, describe_change, values_of};
-use crate::experiment::baseline::file::StoredBaseline;
+use crate::experiment::baseline::details::{InputDetails, Values, changed_paths, describe_change, values_of};
 use crate::experiment::baseline::grid::Grid;
 use crate::experiment::baseline::named_files::NamedFiles;
 use crate::experiment::baseline::profile_files::values_in_profile_files;
-use crate::experiment::baseline::recorded::ScenarioSource;
+use crate::experiment::baseline::recorded::{RecordedBaseline, ScenarioSource};
 use crate::experiment::baseline::terms::ContractTerms;
 use crate::experiment::result::is_agents;
 use crate::scenario::{ScenarioFile, TEAM_SIZE, is_within};
@@ -33,7 +32,7 @@ impl ScenarioSource {
     }
 }
 
-impl BaselineDetails {
+impl InputDetails {
     /// Stores the tolerances and assertions of `file`, the scenario whose values these details hold. `written` is that
     /// scenario before the command line changed it.
     pub fn add_terms(&mut self, file: &ScenarioFile, written: Option<&ScenarioFile>) {
@@ -59,7 +58,7 @@ impl BaselineDetails {
     }
 
     /// Returns true if both have the same values in their files, whatever the command line makes of them.
-    pub fn is_written_like(&self, other: &BaselineDetails) -> bool {
+    pub fn is_written_like(&self, other: &InputDetails) -> bool {
         self.contract.is_some() && self.written_values() == other.written_values()
     }
 
@@ -91,9 +90,9 @@ pub struct OverriddenEdits {
 impl OverriddenEdits {
     /// Compares a baseline with the scenario that has the details `now` and the points `grid`. The values at the paths
     /// `derived` were chosen by brooks, so a change to them does not count as an edit.
-    pub fn find(stored: &StoredBaseline, now: &BaselineDetails, grid: &Grid, derived: &[&str]) -> OverriddenEdits {
+    pub fn find(stored: &RecordedBaseline, now: &InputDetails, grid: &Grid, derived: &[&str]) -> OverriddenEdits {
         let before = &stored.details;
-        let source = &stored.recorded.source;
+        let source = &stored.source;
         // Older baselines hold no values, so their edits cannot be named.
         if !source.has_overrides() || before.values.is_empty() {
             return OverriddenEdits::default();
@@ -102,16 +101,16 @@ impl OverriddenEdits {
         let is_all_hidden = match compare_written_sweeps(stored, now) {
             WrittenSweep::Unchanged => return OverriddenEdits::default(),
             // If the file's own sweep has changed but the simulated points have not, every edit is hidden.
-            WrittenSweep::Changed => grid.identity() == stored.recorded.identity,
+            WrittenSweep::Changed => grid.identity() == stored.identity,
             WrittenSweep::Unknown => false,
         };
 
-        let [old, new] = [before, now].map(BaselineDetails::written_values);
+        let [old, new] = [before, now].map(InputDetails::written_values);
         let mut edited = changed_paths(&old, &new);
         edited.retain(|path| !derived.contains(&path.as_str()) && is_written_value_known(path, before, now));
 
         if !is_all_hidden {
-            let [old_simulated, new_simulated] = [before, now].map(BaselineDetails::all_values);
+            let [old_simulated, new_simulated] = [before, now].map(InputDetails::all_values);
             let simulated_changes = changed_paths(&old_simulated, &new_simulated);
             edited.retain(|path| is_hidden(path, &simulated_changes, source));
         }
@@ -135,13 +134,13 @@ impl OverriddenEdits {
 
 /// Returns true if the baseline `before` knows the value that the scenario file had at `path`. A baseline without
 /// contract terms holds only the command line's value wherever the command line overrides the file.
-fn is_written_value_known(path: &str, before: &BaselineDetails, now: &BaselineDetails) -> bool {
+fn is_written_value_known(path: &str, before: &InputDetails, now: &InputDetails) -> bool {
     let is_overridden = now.contract.as_ref().is_some_and(|terms| terms.overridden.contains_key(path));
     before.contract.is_some() || !is_overridden
 }
 
 /// Returns the fingerprint of the sweep as it is written in the scenario file, if the details hold one.
-fn written_fingerprint(details: &BaselineDetails) -> Option<&str> {
+fn written_fingerprint(details: &InputDetails) -> Option<&str> {
     details.contract.as_ref()?.written.as_deref()
 }
 
@@ -152,9 +151,9 @@ enum WrittenSweep {
     Unknown,
 }
 
-fn compare_written_sweeps(stored: &StoredBaseline, now: &BaselineDetails) -> WrittenSweep {
+fn compare_written_sweeps(stored: &RecordedBaseline, now: &InputDetails) -> WrittenSweep {
     // Fingerprints include defaults, which may change with the version of the simulation model.
-    if stored.older_model.is_some() {
+    if stored.older_model().is_some() {
         return WrittenSweep::Unknown;
     }
 

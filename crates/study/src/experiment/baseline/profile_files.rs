@@ -2,7 +2,7 @@
 //! itself. For example, the key `latency` of the file that `team.profile` names becomes `team.profile.latency`.
 
 use crate::experiment::baseline::details::{
-    BaselineDetails, Values, add_leaves, changed_paths, leaves_of, stored_text, values_of,
+    InputDetails, Values, add_leaves, changed_paths, leaves_of, stored_text, values_of,
 };
 use crate::scenario::{Node, ScenarioFile, is_within};
 
@@ -82,7 +82,7 @@ pub struct EditedProfile {
     pub is_learned: bool,
 }
 
-impl BaselineDetails {
+impl InputDetails {
     /// Returns the profile files of `file` whose values differ from the recorded ones.
     pub fn edited_profiles(&self, file: &ScenarioFile) -> Vec<EditedProfile> {
         let Some(terms) = &self.contract else { return Vec::new() };
@@ -114,7 +114,7 @@ impl BaselineDetails {
 }
 
 /// Returns `earlier` with the recorded values of its profile files, where those files have been edited since.
-pub(super) fn with_recorded_profiles(earlier: &ScenarioFile, details: &BaselineDetails) -> Option<ScenarioFile> {
+pub(super) fn with_recorded_profiles(earlier: &ScenarioFile, details: &InputDetails) -> Option<ScenarioFile> {
     let present = values_in_profile_files(earlier);
     let recorded = details.contract.iter().flat_map(|terms| &terms.profile_files);
     let edited = recorded.filter(|(path, value)| present.get(*path) != Some(*value));

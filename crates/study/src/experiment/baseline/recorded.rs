@@ -1,6 +1,7 @@
 //! Data of a baseline: the recorded points, their figures, and the curves fitted to them.
 
 use crate::engine::Digest;
+use crate::experiment::baseline::details::InputDetails;
 use crate::experiment::baseline::identity::Identity;
 use crate::experiment::baseline::values::MetricValues;
 use crate::record::MAKESPAN_KEY;
@@ -10,11 +11,11 @@ pub const SCHEMA: u32 = 1;
 /// Version of the simulation model that new baselines record.
 pub const MODEL: u32 = crate::engine::MODEL_VERSION;
 /// The name of the column with a point's mean working time: the seconds that all agents together spend on anything but
-/// waiting. It is never compared, and has no single values. Baselines have it since brooks 0.10.0.
+/// waiting. It is never compared, and has no single values. A baseline may lack it.
 pub(super) const WORKING_TIME: &str = "working_s";
 
 /// A baseline: the recorded points of a scenario.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug)]
 pub struct RecordedBaseline {
     /// Name of the scenario.
     pub scenario: String,
@@ -22,6 +23,8 @@ pub struct RecordedBaseline {
     pub source: ScenarioSource,
     /// Version of brooks that recorded it.
     pub brooks: String,
+    /// Version of the simulation model that recorded it.
+    pub model: u32,
     /// Fingerprints of the resolved scenario, all points together.
     pub identity: Identity,
     /// Seed.
@@ -34,9 +37,16 @@ pub struct RecordedBaseline {
     pub points: Vec<RecordedPoint>,
     /// Fits to the points that differ in team size only.
     pub curves: Vec<RecordedCurve>,
+    /// The settings, the recording or the measurements that it was recorded from.
+    pub details: InputDetails,
 }
 
 impl RecordedBaseline {
+    /// Returns the model that recorded the baseline, unless that is the present one.
+    pub fn older_model(&self) -> Option<u32> {
+        (self.model < MODEL).then_some(self.model)
+    }
+
     /// Returns true if every point has the values of this metric.
     #[doc(hidden)]
     pub fn has(&self, metric: &str) -> bool {

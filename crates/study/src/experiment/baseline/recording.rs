@@ -1,9 +1,10 @@
 //! Recording of a baseline: runs every point of a scenario and keeps its figures.
 
 use crate::experiment::baseline::curve;
+use crate::experiment::baseline::details::InputDetails;
 use crate::experiment::baseline::grid::{self, Grid};
 use crate::experiment::baseline::outcome::{COMPLETED, Held, figure_of};
-use crate::experiment::baseline::recorded::{RecordedBaseline, RecordedPoint, ScenarioSource, WORKING_TIME};
+use crate::experiment::baseline::recorded::{MODEL, RecordedBaseline, RecordedPoint, ScenarioSource, WORKING_TIME};
 use crate::experiment::baseline::rows::simulated_rows;
 use crate::experiment::baseline::values::MetricValues;
 use crate::experiment::{PointResult, Replications};
@@ -67,12 +68,14 @@ pub fn from_samples(
         scenario: file.name().to_owned(),
         source,
         brooks: brooks.to_owned(),
+        model: MODEL,
         identity: grid.identity(),
         seed: file.seed(),
         replications,
         axes: grid.axes.clone(),
         points: points.collect(),
         curves: curve::of_rows(&sweep, grid, samples, file.is_scaled(), file.seed()),
+        details: InputDetails::default(),
     }
 }
 

@@ -6,16 +6,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::experiment::baseline::details::{
-    BaselineDetails, NOT_SET, Values, changed_paths, describe_change, leaves_of, values_of,
+    InputDetails, NOT_SET, Values, changed_paths, describe_change, leaves_of, values_of,
 };
 use crate::problem::one_line;
 use crate::scenario::{DEFAULT_PROFILE, ScenarioFile, TEAM_PROFILE, is_within};
 
 const WORKFLOW: &str = "workload.workflow";
 
-impl BaselineDetails {
+impl InputDetails {
     /// Describes each setting that differs in `now`: `team.agents 4 -> 8`.
-    pub fn changed_settings(&self, now: &BaselineDetails) -> Vec<String> {
+    pub fn changed_settings(&self, now: &InputDetails) -> Vec<String> {
         if self.values.is_empty() {
             return Vec::new();
         }
@@ -46,7 +46,7 @@ impl BaselineDetails {
     }
 
     /// Returns the [changed settings](Self::changed_settings) that are prices, and are set both before and now.
-    pub fn changed_prices(&self, now: &BaselineDetails) -> Vec<String> {
+    pub fn changed_prices(&self, now: &InputDetails) -> Vec<String> {
         let mut changes = self.changed_settings(now);
         changes.retain(|change| change.starts_with("workload.prices.") && !change.contains(NOT_SET));
         changes

@@ -7,10 +7,9 @@
 use crate::experiment::Replications;
 use crate::experiment::baseline::details::values_of;
 use crate::experiment::baseline::earlier::restore_with_profiles;
-use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::grid::{self, Grid};
 use crate::experiment::baseline::outcome::{CheckVerdict, Held, MetricOutcome};
-use crate::experiment::baseline::recorded::RecordedPoint;
+use crate::experiment::baseline::recorded::{RecordedBaseline, RecordedPoint};
 use crate::experiment::baseline::versions::{Judged, Versions};
 use crate::scenario::ScenarioFile;
 use crate::simulation::Scenario;
@@ -32,7 +31,7 @@ const FEWEST_TASKS: u64 = 1_000;
 /// A job of tasks that differs from its baseline.
 #[doc(hidden)]
 pub struct TaskEdit<'a> {
-    stored: &'a StoredBaseline,
+    stored: &'a RecordedBaseline,
     file: &'a ScenarioFile,
     /// True if the file is as recorded, so that a newer brooks may be the only difference.
     may_be_upgrade: bool,
@@ -40,11 +39,11 @@ pub struct TaskEdit<'a> {
 
 impl<'a> TaskEdit<'a> {
     /// `grid` has the points of `file`.
-    pub(super) fn find(stored: &'a StoredBaseline, file: &'a ScenarioFile, grid: &Grid) -> Option<TaskEdit<'a>> {
-        if file.workflow().is_some() || grid.identity() == stored.recorded.identity {
+    pub(super) fn find(stored: &'a RecordedBaseline, file: &'a ScenarioFile, grid: &Grid) -> Option<TaskEdit<'a>> {
+        if file.workflow().is_some() || grid.identity() == stored.identity {
             return None;
         }
-        let may_be_upgrade = stored.older_model.is_some() && stored.details.values == values_of(file);
+        let may_be_upgrade = stored.older_model().is_some() && stored.details.values == values_of(file);
         Some(TaskEdit { stored, file, may_be_upgrade })
     }
 
@@ -65,7 +64,7 @@ impl<'a> TaskEdit<'a> {
         point: &RecordedPoint,
         done: &(dyn Fn(u64) + Sync),
     ) -> Option<(Scenario, Replications)> {
-        let recorded = &self.stored.recorded;
+        let recorded = self.stored;
         // After an edit of the arrivals, the point has scaled totals that no run would give.
         if !recorded.points.contains(point) {
             return None;
@@ -73,7 +72,7 @@ impl<'a> TaskEdit<'a> {
 
         // Equal runs alone could hide a wrong setting that acts rarely. Fingerprints may change with the model, though.
         let earlier = match rebuilt.points.iter().find(|earlier| earlier.identity.whole() == point.identity) {
-            None if self.stored.older_model.is_some() => rebuilt.points.iter().find(|other| other.axes == point.axes),
+            None if self.stored.older_model().is_some() => rebuilt.points.iter().find(|other| other.axes == point.axes),
             found => found,
         }?;
         let runs = grid::run(&[earlier], recorded.replications, recorded.seed, done).pop()?;

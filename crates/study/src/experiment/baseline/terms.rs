@@ -5,12 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use crate::experiment::baseline::contract::Assertion;
+use crate::experiment::baseline::contract::Claim;
 use crate::experiment::baseline::named_files::NamedFiles;
 use crate::experiment::baseline::outcome::{DEFAULT_TOLERANCE, Held};
 use crate::scenario::{Baseline, Node, NodeKind, ScenarioFile, TEAM_SIZE, to_yaml};
 
-/// What a check demands besides the curve. Baselines have stored these terms since brooks 0.8.0.
+/// What a check demands besides the curve.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 #[doc(hidden)]
@@ -92,7 +92,7 @@ impl TermChange {
     }
 
     /// Returns the recorded assertion that the present ones no longer imply.
-    pub fn lost_assertion(&self) -> Option<Assertion> {
+    pub fn lost_assertion(&self) -> Option<Claim> {
         match self {
             TermChange::AssertionRemoved(before) | TermChange::AssertionWeakened { before, .. } => {
                 parse_assertion(before)
@@ -145,7 +145,7 @@ impl ContractTerms {
     }
 
     /// Returns the recorded assertions that those of `now` still imply, with their YAML.
-    pub fn kept_assertions(&self, now: &ContractTerms) -> Vec<(String, Assertion)> {
+    pub fn kept_assertions(&self, now: &ContractTerms) -> Vec<(String, Claim)> {
         let present = now.assertions_without_yaml();
         let mut kept = self.parsed_assertions();
         kept.retain(|(_, assertion)| assertion.follows_from(&present));
@@ -181,11 +181,11 @@ impl ContractTerms {
         changes
     }
 
-    fn assertions_without_yaml(&self) -> Vec<Assertion> {
+    fn assertions_without_yaml(&self) -> Vec<Claim> {
         self.parsed_assertions().into_iter().map(|(_, assertion)| assertion).collect()
     }
 
-    fn parsed_assertions(&self) -> Vec<(String, Assertion)> {
+    fn parsed_assertions(&self) -> Vec<(String, Claim)> {
         self.assertions.iter().filter_map(|text| Some((text.clone(), parse_assertion(text)?))).collect()
     }
 }
@@ -221,14 +221,14 @@ fn is_compared_only_with_tolerance(metric: &str, file: &ScenarioFile) -> bool {
 /// Returns the assertions of a scenario with their YAML, followed by those that `--set` has taken out of the `written`
 /// one.
 #[doc(hidden)]
-pub fn stated_assertions(file: &ScenarioFile, written: &ScenarioFile) -> Vec<(String, Assertion)> {
+pub fn stated_assertions(file: &ScenarioFile, written: &ScenarioFile) -> Vec<(String, Claim)> {
     let effective = entries(file);
     let mut removed = entries(written);
     removed.retain(|entry| effective.iter().all(|known| known.yaml != entry.yaml));
 
     let numbered_entries = effective.into_iter().chain(removed).enumerate();
     numbered_entries
-        .filter_map(|(index, entry)| Some((entry.yaml, Assertion::new(index, entry.key, entry.value)?)))
+        .filter_map(|(index, entry)| Some((entry.yaml, Claim::read(index, entry.key, entry.value)?)))
         .collect()
 }
 
@@ -251,8 +251,8 @@ fn entries(file: &ScenarioFile) -> Vec<AssertEntry<'_>> {
     entries
 }
 
-fn parse_assertion(text: &str) -> Option<Assertion> {
+fn parse_assertion(text: &str) -> Option<Claim> {
     let (_, entry) = ScenarioFile::setting("assert", text).ok()?;
     let (key, node) = entry.entries().first()?;
-    Assertion::new(0, &key.name, node)
+    Claim::read(0, &key.name, node)
 }

@@ -1,10 +1,9 @@
 //! Compares the time of a recording with its baseline. A much longer time is reported whatever the verdict is.
 
 use crate::experiment::baseline::back_to_back::BackToBack;
-use crate::experiment::baseline::details::BaselineDetails;
-use crate::experiment::baseline::file::StoredBaseline;
+use crate::experiment::baseline::details::InputDetails;
 use crate::experiment::baseline::outcome::FAILING_SLOWDOWN;
-use crate::experiment::baseline::recorded::RecordedPoint;
+use crate::experiment::baseline::recorded::{RecordedBaseline, RecordedPoint};
 use crate::experiment::baseline::timings::TimingTolerances;
 use crate::scaling::stats::mean;
 use crate::scenario::TEAM_SIZE;
@@ -34,7 +33,7 @@ pub struct TimeChange {
 
 impl TimeChange {
     /// Measures a recording as its baseline was measured. Returns `None` if either has no time.
-    pub fn find(stored: &StoredBaseline, now: &BaselineDetails) -> Option<TimeChange> {
+    pub fn find(stored: &RecordedBaseline, now: &InputDetails) -> Option<TimeChange> {
         let old = &stored.details;
         let seconds_now = now.recorded_s?;
         let mean_now = now.several_runs.map_or(seconds_now, |runs| runs.mean_s);
@@ -70,7 +69,7 @@ impl TimeChange {
         TimeChange { seconds, part, is_simulated: false }
     }
 
-    fn from_requests(old: &BaselineDetails, now: &BaselineDetails) -> Option<TimeChange> {
+    fn from_requests(old: &InputDetails, now: &InputDetails) -> Option<TimeChange> {
         let [before, after] = [old, now].map(|details| mean(details.requests.iter().map(RequestRecord::seconds)));
         let is_one_job = old.requests.len() == 1 && now.run.is_some();
         let part = if is_one_job { TimedPart::WholeRun } else { TimedPart::MeanRequest };
@@ -79,9 +78,9 @@ impl TimeChange {
 
     /// Takes the earlier time from the simulation of the recorded team. If the baseline lacks that size, the next
     /// smaller team stands in, which is usually slower and so raises no false alarm.
-    fn from_points(stored: &StoredBaseline, now: &BaselineDetails, seconds_now: f64) -> Option<TimeChange> {
+    fn from_points(stored: &RecordedBaseline, now: &InputDetails, seconds_now: f64) -> Option<TimeChange> {
         let size: u32 = stored.details.value(TEAM_SIZE).or(now.value(TEAM_SIZE))?.parse().ok()?;
-        let points = &stored.recorded.points;
+        let points = &stored.points;
         let nearest = points.iter().map(|point| point.agents).filter(|agents| *agents <= size).max()?;
         let times = points.iter().filter(|point| point.agents == nearest).filter_map(RecordedPoint::makespan);
         let before = times.filter(|time| time.n > 0).map(|time| time.mean).reduce(f64::max)?;
@@ -101,7 +100,7 @@ pub struct LostConcurrency {
 
 impl BackToBack {
     /// Returns the loss since the baseline, unless more requests or slower ones explain the longer time.
-    pub fn loss_since(&self, baseline: &BaselineDetails, tolerances: &TimingTolerances) -> Option<LostConcurrency> {
+    pub fn loss_since(&self, baseline: &InputDetails, tolerances: &TimingTolerances) -> Option<LostConcurrency> {
         let recorded = baseline.several_runs?;
         let span = recorded.span_s?;
         let work = recorded.mean_s * baseline.requests.len() as f64;

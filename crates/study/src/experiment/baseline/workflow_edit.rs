@@ -4,9 +4,8 @@ use crate::engine::SortedMap;
 use crate::experiment::baseline::alignment::Alignment;
 use crate::experiment::baseline::details::{changed_paths, values_of};
 use crate::experiment::baseline::earlier::{have_same_settings, restore};
-use crate::experiment::baseline::file::StoredBaseline;
 use crate::experiment::baseline::grid::Grid;
-use crate::experiment::baseline::recorded::RecordedPoint;
+use crate::experiment::baseline::recorded::{RecordedBaseline, RecordedPoint};
 use crate::experiment::replication::runner;
 use crate::scenario::{Node, ScenarioFile, SharedSteps};
 use crate::simulation::Scenario;
@@ -14,7 +13,7 @@ use crate::simulation::Scenario;
 /// A handwritten workflow whose settings differ from those of its baseline.
 #[doc(hidden)]
 pub struct WorkflowEdit<'a> {
-    stored: &'a StoredBaseline,
+    stored: &'a RecordedBaseline,
     file: &'a ScenarioFile,
     grid: &'a Grid,
     /// The recorded version and its points, if it could be restored.
@@ -23,10 +22,10 @@ pub struct WorkflowEdit<'a> {
 
 impl<'a> WorkflowEdit<'a> {
     /// Returns `None` unless `file`, whose points are `grid`, is a handwritten workflow that has been edited.
-    pub fn find(stored: &'a StoredBaseline, file: &'a ScenarioFile, grid: &'a Grid) -> Option<WorkflowEdit<'a>> {
+    pub fn find(stored: &'a RecordedBaseline, file: &'a ScenarioFile, grid: &'a Grid) -> Option<WorkflowEdit<'a>> {
         // A baseline without values does not show whether its scenario or brooks has changed.
         let values = &stored.details.values;
-        if !file.is_handwritten_workflow() || values.is_empty() || grid.identity() == stored.recorded.identity {
+        if !file.is_handwritten_workflow() || values.is_empty() || grid.identity() == stored.identity {
             return None;
         }
 
@@ -47,7 +46,7 @@ impl<'a> WorkflowEdit<'a> {
         done: &(dyn Fn(u64) + Sync),
     ) -> SortedMap<usize, [Scenario; 2]> {
         let Some((earlier, earlier_grid)) = &self.earlier else { return SortedMap::new() };
-        let recorded = &self.stored.recorded;
+        let recorded = self.stored;
         let sides = [(earlier, earlier_grid), (self.file, self.grid)]
             .map(|(file, grid)| (file, Alignment::new(file, grid, self.stored)));
 

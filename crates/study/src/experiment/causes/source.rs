@@ -8,7 +8,6 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::engine::MODEL_VERSION;
 use crate::experiment::causes::subject::Subject;
-use crate::experiment::corrections;
 use crate::experiment::variant::settings_of_row;
 use crate::scenario::library::Files;
 use crate::scenario::{BuiltIns, RecordedRates, ScenarioFile, to_yaml};
@@ -16,8 +15,8 @@ use crate::scenario::{BuiltIns, RecordedRates, ScenarioFile, to_yaml};
 /// The longest scenario that is stored beside the rows.
 const MOST_BYTES: usize = 1 << 18;
 
-/// The scenario of a sweep, if it is available. It is not available for a stored sweep if the present model cannot
-/// repeat its runs, or if the scenario names other files than small profiles.
+/// The scenario of a sweep, if it is available. It is not available for a stored sweep if the scenario is no
+/// longer valid, or if it names other files than small profiles.
 ///
 /// `AssertUnwindSafe` keeps the types that contain a source usable with `catch_unwind`.
 #[derive(Clone, Default)]
@@ -57,7 +56,7 @@ impl StoredSource {
         })
     }
 
-    /// Parses the scenario, provided that the present model can repeat its runs.
+    /// Parses the scenario. Returns `None` if it is no longer valid, or names a file that is not stored.
     fn open(&self) -> Option<ScenarioFile> {
         let profiles = self.profiles.clone();
         let files: Files = Arc::new(move |name| match profiles.iter().find(|(stored, _)| stored == name) {
@@ -65,8 +64,7 @@ impl StoredSource {
             None => Err("it is not stored with the sweep".to_owned()),
         });
         let file = ScenarioFile::parse("sweep.yaml", self.scenario.as_bytes(), &files).ok()?;
-        let file = file.with_rates(self.rates.clone()).with_limit_flag(self.has_limit_flag);
-        corrections::for_further_runs(self.model_version, file)
+        Some(file.with_rates(self.rates.clone()).with_limit_flag(self.has_limit_flag))
     }
 }
 

@@ -73,7 +73,7 @@ pub(super) struct ColumnRoles<'a> {
 /// bounds, which need no remark. The axes come before them, and columns that the user has added come after them.
 fn sweep_results(table: &ResultTable) -> &[ResultColumn] {
     let position = |title: &str| table.columns.iter().position(|column| column.title == title);
-    // The tables of earlier releases end before that column.
+    // A stored table may end before that column.
     let end = position("extrapolated").map_or(table.columns.len(), |last| last + 1);
     match (position("runs"), position("makespan_s.ci95_low"), position("digest")) {
         (Some(first), Some(_), Some(_)) if first < end => &table.columns[first..end],

@@ -25,7 +25,7 @@ const TEAM_SIZES: &[u32] = &[2, 3, 4, 5];
 const LARGE_SIZES: &[u32] = &[4, 5];
 /// The number of points for each model: two architectures, three fractions and five sizes.
 const POINTS_PER_MODEL: usize = 30;
-/// The number of recorded runs of all models together. It stands in for the counts that sweeps of release 0.7 lack.
+/// The number of recorded runs of all models together. It stands in for the counts that a stored sweep may lack.
 const FITTED_RUNS: u64 = 982;
 /// A recorded ratio beyond this factor is a trend.
 const CLEAR_TREND: f64 = 1.2;
@@ -231,7 +231,7 @@ impl PaperReproduction {
         Some((low.parse().ok()?, high.parse().ok()?))
     }
 
-    /// Returns the number of recorded runs that are shown. For results of release 0.7, it is known only for all models
+    /// Returns the number of recorded runs that are shown. If a stored sweep lacks the counts, it is known only for all models
     /// together.
     pub fn recorded_runs(&self) -> Option<u64> {
         let has_all_measured_points = self.points.len() == self.measured.table.points.len();

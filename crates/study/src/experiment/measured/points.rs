@@ -41,7 +41,7 @@ pub struct MeasuredPoints {
     /// The scenario's own profile, if the measurements are the paper's.
     pub(super) profile: Option<String>,
     pub(super) points: Vec<PointMeans>,
-    /// The runs behind each of the `points`. Empty in sweeps stored by release 0.7.
+    /// The runs behind each of the `points`. A stored sweep may lack them.
     pub(super) runs: Vec<PointRuns>,
     /// The runs that are not averaged with the others.
     pub(super) apart: Vec<SetupMeans>,

@@ -199,7 +199,7 @@ type Settings = Vec<(String, Node)>;
 impl<'a> Comparison<'a> {
     fn new(alignment: &'a Alignment<'_>, grid: &'a Grid, checked: &'a Checked) -> Option<Comparison<'a>> {
         let file = alignment.file;
-        let recorded = &alignment.stored.recorded;
+        let recorded = alignment.stored;
         let pairs = pairs(recorded, grid);
         let mut rows = ComparedRows::of_check(recorded, grid, &checked.samples, &pairs);
 

@@ -30,7 +30,7 @@ pub use recorded_scenario::scenario;
 #[doc(hidden)]
 pub use recording::{ImportedRuns, RecordedSession, Recording, RunPicker};
 #[doc(hidden)]
-pub use recording_kind::{Purpose, RecordingKind};
+pub use recording_kind::{LearnedRates, Purpose, RecordingKind};
 pub use uncertainty::{BETWEEN_RUNS, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, WhatIfAnswer};
 #[doc(hidden)]
 pub use uncertainty::{REAL_RUN_LOG_SD, TEAMWORK_LOG_SD, range_of_real_run};

@@ -12,7 +12,7 @@ use crate::experiment::anchor::Anchor;
 use crate::prediction::rates;
 use crate::prediction::what_if::as_workload::error;
 use crate::prediction::what_if::recorded_scenario::{FILE, scenario_name};
-use crate::prediction::what_if::recording_kind::{Purpose, RecordingKind};
+use crate::prediction::what_if::recording_kind::{LearnedRates, Purpose, RecordingKind};
 use crate::prediction::what_if::{Reproduction, WhatIf, real_run};
 use crate::problem::{Note, Problem, Problems, one_line, plural, yaml};
 use crate::scenario::library::Files;
@@ -238,7 +238,7 @@ pub struct RunPicker {
     /// True if other files of `brooks record` were dropped in favour of that run.
     has_other_jobs: bool,
     purpose: Purpose,
-    keeps_rates: bool,
+    rates: LearnedRates,
     /// The rows of the runs that can no longer be picked.
     other_rows: Ledger,
     counts: RunCounts,
@@ -254,10 +254,10 @@ impl RunPicker {
         RunPicker { built_ins, purpose: Purpose::Baseline, ..RunPicker::default() }
     }
 
-    /// With `keeps_rates`, a table is read as attempts even without conflicts, as the rerun of such a baseline must be.
+    /// Sets when rates are learned from the attempts in a log. The rerun of a baseline must be read as the baseline was.
     #[must_use]
-    pub fn keeping_rates(self, keeps_rates: bool) -> RunPicker {
-        RunPicker { keeps_rates, ..self }
+    pub fn learning(self, rates: LearnedRates) -> RunPicker {
+        RunPicker { rates, ..self }
     }
 
     fn is_for_baseline(&self) -> bool {
@@ -358,10 +358,12 @@ impl RunPicker {
         self.counts.require_calls(name)?;
         require_durations(name, self.picked())?;
 
-        let mut kind = RecordingKind::of(self.picked(), self.purpose);
-        if self.keeps_rates {
-            kind = kind.keeping_rates(self.picked());
-        }
+        let runs = self.picked();
+        let kind = match self.rates {
+            LearnedRates::IfConflicts => RecordingKind::of(runs, self.purpose),
+            LearnedRates::Always => RecordingKind::of(runs, self.purpose).keeping_rates(runs),
+            LearnedRates::Never => RecordingKind::without_rates(runs, self.purpose),
+        };
         let note = kind.warning_on_conflicts(self.picked()).or_else(|| kind.note_on_unused_pool(self.picked()));
 
         // Inferring the order of so many steps takes long, so the limit is tested first. The pauses between the calls

@@ -25,6 +25,19 @@ pub enum Purpose {
     Baseline,
 }
 
+/// When a log is read as attempts, from which rates are learned.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum LearnedRates {
+    /// If it has conflicts, or lists the attempts of a team.
+    #[default]
+    IfConflicts,
+    /// Also for a table without conflicts.
+    Always,
+    /// Its calls are repeated instead.
+    Never,
+}
+
 /// What the runs of a recording are taken for.
 #[derive(Clone)]
 #[doc(hidden)]
@@ -118,7 +131,7 @@ impl RecordingKind {
     }
 
     /// Returns the kind that repeats the recorded calls instead of learning rates from them.
-    fn without_rates(runs: &[Trace], purpose: Purpose) -> RecordingKind {
+    pub(super) fn without_rates(runs: &[Trace], purpose: Purpose) -> RecordingKind {
         let imported = RecordingKind::as_imported(runs);
 
         if purpose == Purpose::Prediction && runs.len() > 1 && !fits_one_run(runs) {

@@ -3,7 +3,6 @@
 pub(super) mod axis_notes;
 pub(super) mod check;
 pub(super) mod concepts;
-mod former_terms;
 pub(super) mod given_keys;
 pub(super) mod hints;
 pub(super) mod idle_mechanisms;

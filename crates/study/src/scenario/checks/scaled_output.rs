@@ -1,6 +1,6 @@
 //! Notes a profile file whose verbosity meets tasks of another size than the default.
 //!
-//! Earlier releases of `brooks calibrate` stated the output of a task as a verbosity for the default size.
+//! A stored profile of `brooks calibrate` may state the output of a task as a verbosity for the default size.
 
 use crate::engine::number;
 use crate::problem::Note;

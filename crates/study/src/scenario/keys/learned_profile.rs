@@ -93,7 +93,7 @@ static MODEL_PART: Section = section(
             "Call models: latency and tokens of calls on one kind of work.",
         ),
         key("scripts", Expects::ListOf(&Expects::Section(&SCRIPT)), "[]", "Trajectory of each recorded agent."),
-        key("styles", Expects::ListOf(&Expects::Section(&STYLE)), "[]", "Work styles, as written up to 0.6.0."),
+        key("styles", Expects::ListOf(&Expects::Section(&STYLE)), "[]", "Work styles of a parametric profile."),
     ],
 );
 

@@ -93,7 +93,7 @@ pub struct ModelPart {
     pub envelope: Option<Envelope>,
     /// Fit of the latency model.
     pub fit: LatencyFit,
-    /// Work styles of a parametric profile that was written by 0.6.0 or earlier; else empty.
+    /// Work styles of a parametric profile; else empty.
     pub styles: Vec<WorkStyle>,
     /// Learned policy of the agents.
     pub learned_policy: LearnedPolicy,

@@ -1,4 +1,4 @@
-//! Support for the parametric profiles that brooks wrote up to version 0.6.0.
+//! Parametric profiles, which describe a model by a few work styles instead of recorded calls.
 //!
 //! A trajectory is the sequence of calls of one agent in one run. A parametric profile contains no recorded calls, so
 //! it can be published. It has the parameters of work styles instead, from which this module builds typical

@@ -61,16 +61,6 @@ impl PriceFile {
         &TABLE
     }
 
-    /// Returns the previous version of this table. `differences` is a table in the built-in format that holds the
-    /// previous row of each model that has changed since.
-    pub(super) fn with_former_rows(&self, differences: &str) -> PriceFile {
-        let mut models = self.models.clone();
-        for (name, prices) in built_in::rows(differences) {
-            replace_entry(&mut models, name, prices);
-        }
-        PriceFile { date: built_in::date(differences), ..PriceFile::new(models) }
-    }
-
     /// Returns a copy in which a model has these prices, or is removed if `prices` is `None`.
     pub(super) fn with_model(&self, model: &str, prices: Option<ModelPrices>) -> PriceFile {
         // New prices are stored under the given name. A removal drops the entry that the name resolves to, which may be

@@ -1,6 +1,5 @@
 //! Which tokens a rate limit counts. The default of `counts_cached` follows the maker of the scenario's models.
 
-use crate::scenario::built_ins::{NAMED_MAKER_MODEL, RECORDED_MAKER_MODEL};
 use crate::scenario::default_profile::team_profile;
 use crate::scenario::library::Files;
 use crate::scenario::price_file::Maker;
@@ -38,7 +37,7 @@ pub(in crate::scenario) fn maker_counting_cached(
 ) -> Option<&'static Maker> {
     let limits_input = allowances(item).iter().any(|allowance| allowance.tokens.is_some_and(|counted| counted.input));
     let is_left_to_maker = limits_input && item.key("every").is_none() && item.key("counts_cached").is_none();
-    if !is_left_to_maker || !source.built_ins.has_terms_of(NAMED_MAKER_MODEL) {
+    if !is_left_to_maker {
         return None;
     }
 
@@ -51,9 +50,6 @@ pub(in crate::scenario) fn maker_counting_cached(
 /// of the recording.
 fn limited_models(item: &Node, source: ScenarioDocument<'_>, recording: Option<&RecordedRuns>) -> Vec<String> {
     let mut models = priced_models(source.root, source.files);
-    if !source.built_ins.has_terms_of(RECORDED_MAKER_MODEL) {
-        return models;
-    }
 
     // The key may also name a profile, which says nothing about a maker.
     if let Some(model) = named_model(item).filter(|model| Maker::from_model(model).is_some()) {

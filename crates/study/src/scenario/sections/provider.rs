@@ -4,7 +4,6 @@ use crate::engine::{Dist, SortedSet, Time};
 use crate::problem::quantity::Unit;
 use crate::problem::suggest::suggestion;
 use crate::problem::{Problems, one_line};
-use crate::scenario::built_ins::RETRY_AFTER_MODEL;
 use crate::scenario::key::{Expects, Section, key, needed, section};
 use crate::scenario::resolver::{Resolver, ScenarioDocument, duration};
 use crate::scenario::sections::stated_limits::{
@@ -161,8 +160,7 @@ impl Resolver<'_> {
         if self.root.get(RETRY_AFTER_KEY).is_some() {
             return self.root.key("retry").is_some_and(|retry| retry.is_on("retry_after"));
         }
-        let states_pauses = PAUSE_KEYS.iter().any(|key| self.root.get(key).is_some());
-        !states_pauses && self.built_ins.has_terms_of(RETRY_AFTER_MODEL)
+        PAUSE_KEYS.iter().all(|key| self.root.get(key).is_none())
     }
 
     /// Reports `retry` in a scenario in which no call can fail, and settings of retries if there is only one attempt.

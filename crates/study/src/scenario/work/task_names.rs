@@ -17,24 +17,24 @@ impl ScenarioFile {
         self.listed_root().map(|root| names(&root)).unwrap_or_default()
     }
 
-    /// Returns the scenario with the `former` names of its tasks, and each change as former and present name. Names
+    /// Returns the scenario with the `recorded` names of its tasks, and each change as recorded and present name. Names
     /// that are gone are matched with new ones in order. Returns `None` if no task was renamed, or their number has
     /// changed.
     #[doc(hidden)]
-    pub fn with_former_names(&self, former: &[String]) -> Option<(ScenarioFile, Vec<[String; 2]>)> {
+    pub fn with_recorded_names(&self, recorded: &[String]) -> Option<(ScenarioFile, Vec<[String; 2]>)> {
         let mut root = self.listed_root()?;
         let present = names(&root);
 
-        let former_set: SortedSet<_> = former.iter().collect();
+        let recorded_set: SortedSet<_> = recorded.iter().collect();
         let present_set: SortedSet<_> = present.iter().collect();
-        let removed = former.iter().filter(|name| !present_set.contains(name));
-        let added = present.iter().filter(|name| !former_set.contains(name));
+        let removed = recorded.iter().filter(|name| !present_set.contains(name));
+        let added = present.iter().filter(|name| !recorded_set.contains(name));
         let renamed: Vec<[String; 2]> = removed.zip(added).map(|(old, new)| [old.clone(), new.clone()]).collect();
-        if renamed.is_empty() || former.len() != present.len() {
+        if renamed.is_empty() || recorded.len() != present.len() {
             return None;
         }
 
-        // The names are swapped, not replaced, so that an artifact is never merged with one that has the former name.
+        // The names are swapped, not replaced, so that an artifact is never merged with one that has the recorded name.
         let swaps = renamed
             .iter()
             .flat_map(|[old, new]| [(old.as_str(), new.as_str()), (new.as_str(), old.as_str())])

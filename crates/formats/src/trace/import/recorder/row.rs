@@ -11,7 +11,7 @@ use crate::trace::pool::LimitUnit;
 use crate::trace::recorder::MAX_SIZE;
 use crate::trace::series::ProgramEnding;
 
-/// The newest version of the format that this release reads.
+/// The newest version of the format that brooks reads.
 pub(super) const VERSION: u64 = 1;
 /// The keys of that version, apart from those of the limits.
 const KEYS: [&str; 30] = [
@@ -184,7 +184,7 @@ pub(super) fn name_models_of_failures(attempts: &mut [Attempt]) {
     }
 }
 
-/// Adds the keys of a row that this release does not know.
+/// Adds the keys of a row that brooks does not know.
 pub(super) fn add_unknown_keys(row: &Value, unknown: &mut SortedSet<String>) {
     for key in row.as_object().into_iter().flat_map(serde_json::Map::keys) {
         let is_limit = LimitUnit::ALL.iter().any(|unit| unit.key() == key) || key.starts_with("remaining_");

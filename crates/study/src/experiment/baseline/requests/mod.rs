@@ -16,14 +16,14 @@
 //! | decide whether the check passes | `comparison` |
 //!
 //! Two more files serve only `check`. `warm_cache` discounts additional hits in the provider's prompt cache, and
-//! `cut_offs` infers which replies of an old baseline were cut off at the token limit.
+//! `migration` infers which replies of an old baseline were cut off at the token limit.
 
 mod billing;
 mod comparison;
-mod cut_offs;
 mod doubts;
 mod failures;
 mod finding;
+mod migration;
 mod observed;
 mod pairing;
 mod permutation;
@@ -42,12 +42,12 @@ pub use billing::PriceOf;
 #[doc(hidden)]
 pub use comparison::{RequestComparison, StepRow};
 #[doc(hidden)]
-pub use cut_offs::infer_cut_offs;
-#[doc(hidden)]
 pub use doubts::advice_on_doubt;
 pub(super) use failures::{p_of_more_failures, shift_of_share};
 #[doc(hidden)]
 pub use finding::{Certainty, StepFinding, StepMetric};
+#[doc(hidden)]
+pub(super) use migration::infer_cut_offs;
 pub(super) use pairing::{have_scatter, scatter_exceeds};
 pub(super) use shift::Shift;
 #[doc(hidden)]

@@ -24,7 +24,7 @@ pub struct RunRecord {
     pub(in crate::experiment::baseline) numbered: bool,
     /// False if a call with tokens has no price.
     pub(in crate::experiment::baseline) priced: bool,
-    /// The tokens of the calls without a price. Baselines of brooks 0.14.0 lack this field and the next two.
+    /// The tokens of the calls without a price. A baseline may lack this field and the next two.
     #[serde(default)]
     pub(in crate::experiment::baseline) unpriced_tokens: u64,
     /// The number of calls that succeeded, but lack a token count.
@@ -74,7 +74,7 @@ pub(in crate::experiment::baseline) struct TaskRecord {
     pub(super) clock_us: u64,
     /// True if the last attempt failed.
     pub(super) failed: bool,
-    /// True if a call succeeded, but lacks a token count. Baselines of brooks 0.14.0 do not state this.
+    /// True if a call succeeded, but lacks a token count.
     pub(super) has_uncounted_call: bool,
 }
 

@@ -54,7 +54,7 @@ pub struct TimingFailures {
 impl TimingFailures {
     pub(super) fn new(before: &TimingTable, now: &MatchedTable) -> TimingFailures {
         // Failures whose sizes were not recorded may all belong to the point that is tested.
-        let unplaced = if before.is_from_0_11() { before.failed_runs } else { 0 };
+        let unplaced = if before.lacks_labels() { before.failed_runs } else { 0 };
         let point_level = LEVEL / before.sizes().count() as f64;
         let mut failed = [unplaced, 0];
         let mut finished_now = 0;

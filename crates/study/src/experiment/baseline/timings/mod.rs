@@ -8,10 +8,10 @@
 mod comparison;
 mod conversion;
 mod curve;
-mod earlier;
 mod failures;
 mod masking;
 mod matching;
+mod migration;
 mod table;
 
 pub use comparison::{TimingComparison, TimingTolerances};

@@ -50,7 +50,7 @@ pub struct TimedCurve {
     pub kind: MeasurementKind,
     /// The sizes in ascending order.
     pub sizes: Vec<TimedSize>,
-    /// The settings that all rows share. Baselines of brooks 0.11.0 lack this field and the following ones.
+    /// The settings that all rows share. A baseline may lack this field and the following ones.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub labels: Option<BTreeMap<String, String>>,
     /// The unit of a time, or the period of a rate, if the table states it.

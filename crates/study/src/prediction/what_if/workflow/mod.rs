@@ -377,7 +377,7 @@ impl WorkflowSweep {
     }
 
     /// Returns true if people get no advice, because the simulation misses the recorded time. The limit for a pool is
-    /// stricter than that of [`Self::is_unreliable`], which also removes the advice from the released data formats.
+    /// stricter than that of [`Self::is_unreliable`], which also removes the advice from JSON and CSV.
     pub fn is_unreproduced(&self) -> bool {
         let Some((recorded, simulated)) = self.reproduction_of_calls().map(|reproduction| reproduction.seconds) else {
             return false;

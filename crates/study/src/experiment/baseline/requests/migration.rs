@@ -6,8 +6,7 @@ use crate::trace::workflow::RequestRecord;
 
 /// Marks an old reply as cut off if its length is in the range of the replies of its role that are cut off now. This
 /// keeps a limit that already existed from looking new.
-#[doc(hidden)]
-pub fn infer_cut_offs(old: &mut [RequestRecord], new: &[RequestRecord]) {
+pub(in crate::experiment::baseline) fn infer_cut_offs(old: &mut [RequestRecord], new: &[RequestRecord]) {
     let mut unmarked = new.to_vec();
     let cut_off_lengths = find_cut_off_lengths(&mut unmarked);
     for reply in unmarked.iter_mut().flat_map(RequestRecord::replies_mut) {

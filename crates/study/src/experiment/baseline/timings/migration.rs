@@ -13,13 +13,13 @@ use crate::table::measurements::runs::RunTable;
 const MEANS_OF_RUNS: [&str; 2] = ["summary.time_wall_clock.mean", "stats.mean"];
 
 impl TimingTable {
-    pub fn is_from_0_11(&self) -> bool {
+    pub fn lacks_labels(&self) -> bool {
         self.curves.iter().all(|curve| curve.labels.is_none())
     }
 
     /// Returns true if the number in a name such as `test_perf[8]` was stored as the measurement.
     pub fn holds_names(&self) -> bool {
-        self.is_from_0_11()
+        self.lacks_labels()
             && self.columns.y.split(',').all(|title| matches!(title.trim(), "name" | "fullname" | "command"))
     }
 
@@ -31,7 +31,7 @@ impl TimingTable {
     /// Counts the rows of `now` as this table has counted its own. brooks 0.11.0 took a row of mostly failed requests
     /// for a finished run, so its baselines cannot show whether such a row is new.
     pub fn count_rows_alike(&self, mut now: RunTable) -> RunTable {
-        if !self.is_from_0_11() || now.curves.iter().all(|curve| curve.mostly_failed.is_empty()) {
+        if !self.lacks_labels() || now.curves.iter().all(|curve| curve.mostly_failed.is_empty()) {
             return now;
         }
 
@@ -61,7 +61,7 @@ impl TimingTable {
     /// Returns the table as a check needs it. A table of brooks 0.11.0 gains the units that are known, and its curves
     /// are joined if only their use of memory has separated them, unless `keeps_grouping`.
     pub fn upgraded(mut self, keeps_grouping: bool) -> TimingTable {
-        if !self.is_from_0_11() {
+        if !self.lacks_labels() {
             return self;
         }
 
