@@ -4,7 +4,6 @@
 pub mod files;
 pub mod plans;
 
-use brooks::commands::open_recording;
 use brooks::table::{Head, ImportContext, SourceFile};
 use brooks::trace::import::{self, Importer};
 use brooks::trace::{Trace, check, export, native as own, replay, work_of};
@@ -120,7 +119,8 @@ fn hold(trace: &Trace) {
     // Recordings of frameworks are also read as the graph of a workflow, and simulated.
     if matches!(trace.header.source.format.as_str(), "otlp" | "observations" | "adk") {
         files::run(
-            open_recording("t.steps.jsonl", text.clone().into_bytes(), brooks::no_files()).map(|(file, _)| file),
+            brooks::Job::from_recording("t.steps.jsonl", text.clone().into_bytes(), brooks::no_files())
+                .map(|job| job.scenario().clone()),
         );
     }
 }

@@ -72,7 +72,6 @@ pub use opener::open_traces;
 #[doc(hidden)]
 pub use race::{Entrant, RaceRuns};
 pub(crate) use recording::{Question, Questions};
-pub use recording::{RecordingAnswer, open_recording};
 #[cfg(feature = "cli")]
 pub(crate) use rendering::Rendering;
 #[cfg(feature = "cli")]

@@ -1,81 +1,8 @@
-//! Uses a recording instead of a scenario, for callers that hold the recorded runs in memory.
+//! Sorts the runs of a recording into the questions that they answer.
 
-use crate::commands::job::Job;
-use crate::commands::opener::open_traces;
-use crate::experiment::SweepResult;
 use crate::prediction::what_if::RunPicker;
-use crate::problem::{Note, Problems};
-use crate::report::answer_page::AnswerPage;
-use crate::scenario::ScenarioFile;
-use crate::scenario::library::Files;
 use crate::trace::Trace;
 use crate::trace::read::RunKind;
-
-/// Returns the scenario that `brooks sweep` makes of a recording in any format that `brooks import` reads, and notes on
-/// it. `files` reads the files that later settings name.
-///
-/// # Errors
-///
-/// If the file is invalid, or contains no work.
-pub fn open_recording(name: &str, bytes: Vec<u8>, files: Files) -> Result<(ScenarioFile, Vec<String>), Problems> {
-    let job = Job::from_recording(name, bytes, files)?;
-    Ok((job.scenario().clone(), job.notes().to_vec()))
-}
-
-/// What `brooks sweep` answers for a recording without further options.
-pub struct RecordingAnswer {
-    file: ScenarioFile,
-    result: SweepResult,
-    page: AnswerPage,
-    advised_size: Option<u32>,
-    notes: Vec<String>,
-}
-
-impl RecordingAnswer {
-    /// Simulates the recorded work with other team sizes.
-    ///
-    /// # Errors
-    ///
-    /// If the runs contain no work.
-    pub fn new(name: &str, traces: Vec<Trace>) -> Result<RecordingAnswer, Problems> {
-        let (recording, price_notes) = open_traces(name, traces, None)?;
-        let job = Job::new(recording.with_sizes()?, recording.session);
-
-        let sweep = job.plan(None, u64::MAX);
-        let result = sweep.run(&|_| ())?;
-        let answer = job.answer(&sweep, result.clone())?;
-
-        let page = answer.outline(false);
-        let advised_size = answer.advised_size();
-        Ok(RecordingAnswer {
-            file: job.scenario().clone(),
-            result,
-            page,
-            advised_size,
-            notes: price_notes.iter().chain(&recording.notes).map(Note::line).collect(),
-        })
-    }
-
-    /// Returns the scenario and the result of its sweep.
-    pub fn sweep(&self) -> (&ScenarioFile, &SweepResult) {
-        (&self.file, &self.result)
-    }
-
-    /// Returns the advice, its table and its assumptions.
-    pub fn page(&self) -> &AnswerPage {
-        &self.page
-    }
-
-    /// Returns the advised team size or concurrency, or `None` if the recording cannot tell.
-    pub fn advised_size(&self) -> Option<u32> {
-        self.advised_size
-    }
-
-    /// Returns the notes on prices, and on runs that were left out.
-    pub fn notes(&self) -> &[String] {
-        &self.notes
-    }
-}
 
 /// Sorts recorded runs into *questions*, which are groups of runs that get one answer each. Every session, and every
 /// file of `brooks record`, is a question of its own, and all requests of a workflow together form one.

@@ -9,6 +9,7 @@ mod corpus;
 mod docs;
 mod engine;
 mod experiment;
+mod oracles;
 mod plan;
 mod prediction;
 mod record;

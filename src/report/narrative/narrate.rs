@@ -29,20 +29,6 @@ pub fn narrate(facts: &Facts, log: &Log) -> String {
     lines(facts, log).into_iter().map(|line| line.text).collect()
 }
 
-/// Narrates a run in parts: the lines of each entry that has any, with the index of the entry.
-pub fn by_entry(facts: &Facts, log: &Log) -> Vec<(usize, String)> {
-    let mut parts: Vec<(usize, String)> = Vec::new();
-    for line in lines(facts, log) {
-        // A line about a message goes with the entry before it.
-        let index = line.entries.saturating_sub(1);
-        match parts.last_mut() {
-            Some((last, text)) if *last == index => text.push_str(&line.text),
-            _ => parts.push((index, line.text)),
-        }
-    }
-    parts
-}
-
 /// Narrates a run in parts, each with its time.
 pub fn timed(facts: &Facts, log: &Log) -> Vec<(Time, String)> {
     lines(facts, log).into_iter().map(|line| (line.at, line.text)).collect()

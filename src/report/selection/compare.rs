@@ -219,13 +219,6 @@ pub(super) fn differences_in_terms(
     (chart.bars.len() > 1).then_some(svg)
 }
 
-/// Builds [`table`] with a title that names the baseline of the speedups.
-pub fn table_over(baseline: &str, comparisons: &[Comparison], has_prices: bool) -> Table {
-    let mut table = table(comparisons, has_prices);
-    table.set_title("speedup.mean", sweep_table::speedup_title(baseline));
-    table
-}
-
 /// Returns a line on how much common random numbers reduce the noise in all comparisons together. Returns `None` if
 /// the runs do not vary.
 pub fn noise(comparisons: &[Comparison]) -> Option<String> {

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use brooks::engine::Dist;
 use brooks::record::{Log, Metrics, Stats, TaskEventKind};
-use brooks::scaling::queueing;
 use brooks::simulation::{Scenario, Simulator};
 use brooks::team::{AgentId, Profile};
 use brooks::workload::{Generator, TaskSpec};
 
+use crate::oracles::queueing;
 use crate::support::invariants::{self, task_events};
 use crate::support::worlds::{self, ASYNC, Variant, a_token_a_second};
 

@@ -3,10 +3,10 @@
 use std::fmt::Write as _;
 
 use brooks::commands::open_inspect_pilot;
-use brooks::scaling::voting::majority_beta;
 use brooks::{ScenarioFile, no_files};
 use serde_json::{Value, json};
 
+use crate::oracles::voting::majority_beta;
 use crate::support::binary::{Ran, brooks};
 use crate::support::json::{assert_near, column};
 use crate::support::notes::Notes;

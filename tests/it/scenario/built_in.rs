@@ -171,7 +171,7 @@ fn random_dispatch_has_longest_response_time() {
     let times = [of("random"), of("round_robin"), of("two_choices"), of("shortest_queue"), common];
     assert!(times.is_sorted_by(|a, b| a > b), "{times:?}");
     assert!(of("two_choices") < 0.6 * of("random") && of("least_work") < 1.1 * of("shortest_queue"), "{times:?}");
-    let steady = 20.0 + brooks::scaling::queueing::mmc_wait(8, 1.0 / 3.0, 20.0);
+    let steady = 20.0 + crate::oracles::queueing::mmc_wait(8, 1.0 / 3.0, 20.0);
     assert!(common < steady && common > 0.85 * steady, "{common} {steady}");
 }
 

@@ -3,11 +3,11 @@
 use std::path::Path;
 
 use brooks::record::Metrics;
-use brooks::scaling::error_propagation::share_right;
-use brooks::scaling::voting::{TwoDifficulties, majority_beta, majority_common_cause, majority_copying};
 use brooks::scenario::library::no_files;
 use brooks::scenario::{Node, ScenarioFile};
 
+use crate::oracles::error_propagation::share_right;
+use crate::oracles::voting::{TwoDifficulties, majority_beta, majority_common_cause, majority_copying};
 use crate::simulation::quality::{assert_is, mean};
 use crate::support::worlds::is_slow;
 

@@ -5,14 +5,14 @@ use std::collections::BTreeSet;
 use brooks::engine::{Dist, Time};
 use brooks::experiment::Sweep;
 use brooks::record::{Log, Metrics, Stats};
-use brooks::scaling::error_propagation::{last_is_right, share_right};
-use brooks::scaling::order_statistics::{expected_max, expected_quorum};
 use brooks::scenario::library::no_files;
 use brooks::scenario::{Node, ScenarioFile};
 use brooks::simulation::{Scenario, Simulator};
 use brooks::team::{AgentId, Profile};
 use brooks::workload::{TaskId, TaskSpec};
 
+use crate::oracles::error_propagation::{last_is_right, share_right};
+use crate::oracles::order_statistics::{expected_max, expected_quorum};
 use crate::scenario::published::Preset;
 use crate::simulation::quality;
 use crate::support::numbers::mean;

@@ -4,14 +4,14 @@ use std::sync::Arc;
 
 use brooks::engine::{Dist, Time};
 use brooks::record::{Ending, IncidentKind, Metrics, StepKind};
-use brooks::scaling::order_statistics::{expected_max, expected_quorum};
-use brooks::scaling::voting::{TwoDifficulties, majority, majority_beta, majority_common_cause, majority_copying};
 use brooks::scenario::ScenarioFile;
 use brooks::scenario::library::no_files;
 use brooks::simulation::{Pacing, Scenario, Simulator};
 use brooks::team::{Agreement, CorrelatedBy, Difficulty, ErrorCorrelation, Profile, SpreadOf, VoteRule};
 use brooks::workload::Generator;
 
+use crate::oracles::order_statistics::{expected_max, expected_quorum};
+use crate::oracles::voting::{TwoDifficulties, majority, majority_beta, majority_common_cause, majority_copying};
 use crate::simulation::quality::{assert_is, mean, refused};
 use crate::support::invariants::check;
 use crate::support::worlds::{

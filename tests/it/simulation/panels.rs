@@ -1,7 +1,6 @@
 //! Review panels whose members err together.
 
-use brooks::scaling::voting::majority_beta;
-
+use crate::oracles::voting::majority_beta;
 use crate::support::binary::brooks;
 
 #[test]

@@ -3,13 +3,13 @@
 use brooks::engine::Dist;
 use brooks::record::{Ending, IncidentKind, Metrics, StepKind};
 use brooks::scaling::Welford;
-use brooks::scaling::error_propagation::{last_is_right, left_by_verification, share_right};
 use brooks::scenario::ScenarioFile;
 use brooks::scenario::library::no_files;
 use brooks::simulation::{Scenario, Simulator};
 use brooks::team::{Profile, QualityControl, Verification, VerifiedAt, Verifier};
 use brooks::workload::{Generator, TaskSpec};
 
+use crate::oracles::error_propagation::{last_is_right, left_by_verification, share_right};
 use crate::support::invariants::check;
 use crate::support::worlds::{ASYNC, PACINGS, Variant, free_tasks as free, is_slow, replicate, scenario};
 

@@ -52,31 +52,6 @@ pub fn greedy_speedup(work: f64, span: f64, n: f64) -> f64 {
     work / greedy_makespan(work, span, n)
 }
 
-/// The fewest agents (a real number) with which a makespan is possible: T1/T, the inverse of [`least_makespan`]. `None`
-/// if the span alone is longer.
-///
-/// ```
-/// use brooks_laws::scaling::bounds;
-/// assert_eq!(bounds::least_agents_for(20.0, 10.0, 12.5), Some(1.6));
-/// assert_eq!(bounds::least_agents_for(20.0, 10.0, 9.0), None);
-/// ```
-pub fn least_agents_for(work: f64, span: f64, makespan: f64) -> Option<f64> {
-    (makespan >= span && makespan > 0.0).then(|| (work / makespan).max(1.0))
-}
-
-/// The number of agents (a real number) with which every greedy schedule meets a makespan: (T1 - Tinf) / (T - Tinf),
-/// the inverse of [`greedy_makespan`]. `None` if no number guarantees it.
-///
-/// ```
-/// assert_eq!(brooks_laws::scaling::bounds::greedy_agents_for(20.0, 10.0, 12.5), Some(4.0));
-/// ```
-pub fn greedy_agents_for(work: f64, span: f64, makespan: f64) -> Option<f64> {
-    if makespan >= work {
-        return Some(1.0);
-    }
-    (makespan > span).then(|| (work - span) / (makespan - span))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -89,14 +64,6 @@ mod tests {
             let least = least_makespan(1.0, span, n);
             let greedy = greedy_makespan(1.0, span, n);
             prop_assert!(least <= greedy * (1.0 + 1e-12) && greedy <= 2.0 * least);
-        }
-
-        #[test]
-        fn team_size_is_recovered_from_either_makespan_bound(span in 0.01..0.9_f64, n in 1.0..100.0_f64) {
-            let agents = greedy_agents_for(1.0, span, greedy_makespan(1.0, span, n)).expect("reached");
-            prop_assert!((agents / n - 1.0).abs() < 1e-9);
-            let least = least_agents_for(1.0, span, least_makespan(1.0, span, n)).expect("reached");
-            prop_assert!((least - n.min(1.0 / span)).abs() < 1e-9 * n);
         }
 
         #[test]

@@ -1,4 +1,4 @@
-//! Scaling theory: laws, bounds, queues, and the statistics that compare measurements with them.
+//! Scaling theory: laws, bounds, and the statistics that compare measurements with them.
 //!
 //! "L1" marks the layer of modules directly above the lowest layer, L0.
 //!
@@ -24,7 +24,6 @@ pub mod correlation;
 #[doc(hidden)]
 pub mod curve_features;
 pub mod elementary_effects;
-pub mod error_propagation;
 pub mod false_discovery;
 pub mod fit;
 pub mod gustafson;
@@ -35,12 +34,10 @@ pub mod law;
 pub mod law_evidence;
 pub mod linear;
 pub mod log_histogram;
-pub mod order_statistics;
 pub mod outliers;
 mod point;
 pub mod precision;
 pub mod proportion;
-pub mod queueing;
 pub mod ranks;
 pub mod recalibration;
 mod regression;
@@ -59,7 +56,6 @@ pub mod stats;
 pub mod stochastic_root;
 pub mod study;
 pub mod sun_ni;
-pub mod t_tests;
 pub mod tails;
 pub mod two_way;
 pub mod usl;
@@ -84,6 +80,5 @@ pub use scaling_law::{Parameter, ScalingLaw, Shape};
 pub use signed_ranks::{Alternative, Wilcoxon, wilcoxon};
 pub use stats::{Interval, Summary, Welford};
 pub use study::Study;
-pub use t_tests::{TTest, paired_t, tost_paired, welch};
 pub use variance_reduction::Variances;
 pub use verdict::{NoRegime, Verdict};

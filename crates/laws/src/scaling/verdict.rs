@@ -95,12 +95,6 @@ pub fn judge(points: &[Point], fits: &[Fit]) -> Verdict {
     decide(points, PureError::default(), fits, &[])
 }
 
-/// Judges points with a known 95 % half-width each. A law that rises where a team is significantly slower than the
-/// smallest is not a candidate.
-pub fn judge_known(points: &[Point], half_widths: &[f64], fits: &[Fit]) -> Verdict {
-    decide(points, PureError::default(), fits, &sorted_intervals(points, half_widths.iter().copied()))
-}
-
 /// Judges means of repeated measurements, whose scatter `pure` determines their intervals.
 pub fn judge_means(points: &[Point], pure: PureError, fits: &[Fit]) -> Verdict {
     if pure.df == 0 {
@@ -468,7 +462,8 @@ mod tests {
             .iter()
             .filter_map(|name| fit::fit(law(name).expect("registered"), &points).ok())
             .collect();
-        judge_known(&points, &vec![half_width; points.len()], &fits).to_string()
+        let intervals = sorted_intervals(&points, points.iter().map(|_| half_width));
+        decide(&points, PureError::default(), &fits, &intervals).to_string()
     }
 
     #[test]

@@ -299,12 +299,6 @@ fn sizes_and_values(rows: &[MeasuredRow]) -> Vec<(f64, f64)> {
     rows.iter().map(|row| (row.n, row.value)).collect()
 }
 
-/// If a table holds only the times of one agent and of one team size, returns the mean seconds of one agent, the mean
-/// seconds of the team, and the team size.
-pub fn two_times(file: &SourceFile, columns: &Columns) -> Option<(f64, f64, f64)> {
-    two_times_in(&Measurements::read(file, columns).ok()?)
-}
-
 /// Like [`two_times`], for a table that has been read.
 #[doc(hidden)]
 pub fn two_times_in(measured: &Measurements) -> Option<(f64, f64, f64)> {

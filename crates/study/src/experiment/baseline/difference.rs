@@ -207,8 +207,8 @@ fn paired(recorded: &Values, now: &Values, scale: Scale) -> Option<Difference> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::experiment::baseline::t_tests::{tost_paired, welch};
     use crate::scaling::stats::paired_ratio;
-    use crate::scaling::t_tests::{tost_paired, welch};
     use proptest::prelude::*;
 
     fn some(values: &[f64]) -> Vec<Option<f64>> {

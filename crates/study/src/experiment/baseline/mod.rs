@@ -48,6 +48,8 @@ mod rows;
 pub mod run;
 mod setting_edits;
 mod successors;
+#[cfg(test)]
+mod t_tests;
 mod task_edit;
 mod terms;
 mod time_change;

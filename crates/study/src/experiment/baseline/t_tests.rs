@@ -1,42 +1,24 @@
-//! Tests of means by Student's t: paired, of two samples with unequal variances (Welch), and of equivalence (TOST).
+//! Welch's test and the test of equivalence (TOST), against which `difference` is tested.
 
 use crate::scaling::Welford;
 use crate::scaling::tails::{t_two_sided, t_upper};
 
 /// Result of a t-test.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct TTest {
+pub(super) struct TTest {
     /// Difference of the means over its standard error; infinite if only the means differ.
-    pub t: f64,
+    pub(super) t: f64,
     /// Degrees of freedom; for Welch's test rarely a whole number.
-    pub df: f64,
+    pub(super) df: f64,
     /// The two-sided p-value.
-    pub p: f64,
-}
-
-/// Tests the mean of paired differences against 0. `None` for fewer than two, if one is not finite, or if all are 0.
-///
-/// Student, Biometrika 6(1), 1908; as `scipy.stats.ttest_rel`.
-///
-/// ```
-/// let found = brooks_laws::scaling::t_tests::paired_t(&[1.0, 2.0, 3.0]).expect("differences");
-/// assert!((found.t - 12.0_f64.sqrt()).abs() < 1e-12 && found.df == 2.0);
-/// ```
-pub fn paired_t(differences: &[f64]) -> Option<TTest> {
-    let moments = Moments::new(differences)?;
-    two_sided(moments.mean, moments.error_squared, moments.df)
+    pub(super) p: f64,
 }
 
 /// Tests two samples for equal means, with unequal variances. `None` if one has fewer than two values or one that is
 /// not finite, or if all values are equal.
 ///
 /// B. L. Welch, Biometrika 34(1-2), 1947; as `scipy.stats.ttest_ind` with `equal_var=False`.
-///
-/// ```
-/// let found = brooks_laws::scaling::t_tests::welch(&[1.0, 2.0, 3.0], &[2.0, 3.0, 4.0]).expect("two samples");
-/// assert!((found.t + 1.5_f64.sqrt()).abs() < 1e-12 && (found.df - 4.0).abs() < 1e-12);
-/// ```
-pub fn welch(a: &[f64], b: &[f64]) -> Option<TTest> {
+pub(super) fn welch(a: &[f64], b: &[f64]) -> Option<TTest> {
     let a = Moments::new(a)?;
     let b = Moments::new(b)?;
     let error_squared = a.error_squared + b.error_squared;
@@ -54,15 +36,7 @@ pub fn welch(a: &[f64], b: &[f64]) -> Option<TTest> {
 /// if all differences are equal and at a bound.
 ///
 /// D. J. Schuirmann, Journal of Pharmacokinetics and Biopharmaceutics 15(6), 1987.
-///
-/// ```
-/// use brooks_laws::scaling::t_tests::tost_paired;
-///
-/// let differences = [0.1, -0.2, 0.3, 0.0, -0.1];
-/// assert!(tost_paired(&differences, -1.0, 1.0).expect("differences") < 0.001);
-/// assert!(tost_paired(&differences, 0.5, 1.0).expect("differences") > 0.5);
-/// ```
-pub fn tost_paired(differences: &[f64], low: f64, high: f64) -> Option<f64> {
+pub(super) fn tost_paired(differences: &[f64], low: f64, high: f64) -> Option<f64> {
     let moments = Moments::new(differences)?;
     let error = moments.error_squared.sqrt();
     let above_low = t_upper((moments.mean - low) / error, moments.df);
@@ -95,7 +69,6 @@ fn two_sided(difference: f64, error_squared: f64, df: f64) -> Option<TTest> {
     (!t.is_nan()).then(|| TTest { t, df, p: t_two_sided(t, df) })
 }
 
-#[cfg(test)]
 mod tests {
     use super::*;
     use proptest::prelude::*;
@@ -114,9 +87,7 @@ mod tests {
 
     #[test]
     fn t_tests_match_scipy() {
-        // ttest_1samp(d, 0), which is ttest_rel
         let differences = [1.2, -0.3, 2.4, 0.8, -1.1, 3.0, 0.5, 1.9];
-        check(paired_t(&differences), 2.164_340_605_811_990_5, 7.0, 0.067_176_020_021_093_5);
 
         // ttest_ind(a, b, equal_var=False)
         let a = [3.1, 0.4, 7.7, 5.2, 9.9, 2.8];
@@ -143,14 +114,11 @@ mod tests {
     fn t_tests_cope_with_too_short_constant_and_non_finite_samples() {
         let nan = f64::NAN;
         for sample in [&[] as &[f64], &[1.0], &[1.0, nan], &[1.0, f64::INFINITY], &[1e300, -1e300]] {
-            assert_eq!(paired_t(sample), None);
             assert_eq!(welch(sample, &[1.0, 2.0]), None);
             assert_eq!(welch(&[1.0, 2.0], sample), None);
             assert_eq!(tost_paired(sample, -1.0, 1.0), None);
         }
 
-        assert_eq!(paired_t(&[0.0; 3]), None);
-        assert_eq!(paired_t(&[0.1; 3]), Some(TTest { t: f64::INFINITY, df: 2.0, p: 0.0 }));
         assert_eq!(welch(&[1.0; 2], &[1.0; 3]), None);
         assert_eq!(welch(&[1.0; 2], &[2.0; 3]), Some(TTest { t: f64::NEG_INFINITY, df: 1.0, p: 0.0 }));
         assert_eq!(tost_paired(&[0.5; 3], -1.0, 1.0), Some(0.0));

@@ -7,18 +7,11 @@
 //! H. A. David and H. N. Nagaraja, "Order Statistics", Wiley 2003; H. Takahasi and M. Mori, "Double exponential
 //! formulas for numerical integration", Publ. RIMS 9, 1974.
 
-use crate::engine::{Dist, math};
-use crate::scaling::queueing::harmonic;
+use crate::oracles::queueing::harmonic;
+use brooks::engine::{Dist, math};
 
 /// Expected maximum of `n` draws, `n` at least 1.
-///
-/// ```
-/// use brooks_base::engine::Dist;
-/// use brooks_laws::scaling::order_statistics::expected_max;
-/// assert_eq!(expected_max(&Dist::Exponential { mean: 6.0 }, 3), 11.0);
-/// assert_eq!(expected_max(&Dist::Uniform { low: 0.0, high: 1.0 }, 4), 0.8);
-/// ```
-pub fn expected_max(dist: &Dist, n: u32) -> f64 {
+pub(crate) fn expected_max(dist: &Dist, n: u32) -> f64 {
     let draws = f64::from(n.max(1));
     match dist {
         Dist::Constant(value) => *value,
@@ -35,14 +28,7 @@ pub fn expected_max(dist: &Dist, n: u32) -> f64 {
 ///
 /// E = integral of Q(u) f(u) du, where f is the density of the beta distribution with parameters `quorum` and
 /// `n - quorum + 1`.
-///
-/// ```
-/// use brooks_base::engine::Dist;
-/// use brooks_laws::scaling::order_statistics::expected_quorum;
-/// // The middle one of three uniform draws.
-/// assert!((expected_quorum(&Dist::Uniform { low: 0.0, high: 1.0 }, 2, 3) - 0.5).abs() < 1e-12);
-/// ```
-pub fn expected_quorum(dist: &Dist, quorum: u32, n: u32) -> f64 {
+pub(crate) fn expected_quorum(dist: &Dist, quorum: u32, n: u32) -> f64 {
     let ln_normaliser = ln_factorial(n) - ln_factorial(quorum - 1) - ln_factorial(n - quorum);
     let alpha = f64::from(quorum);
     let beta = f64::from(n - quorum + 1);
@@ -101,33 +87,6 @@ fn sinh_and_cosh(t: f64) -> (f64, f64) {
     ((rising - falling) / 2.0, rising.midpoint(falling))
 }
 
-/// Returns the greatest number of draws whose expected maximum is at most `length`. `None` if the mean of one draw is
-/// already longer, or if even a million draws are short enough.
-///
-/// ```
-/// use brooks_base::engine::Dist;
-/// use brooks_laws::scaling::order_statistics::largest_round;
-/// assert_eq!(largest_round(&Dist::Exponential { mean: 6.0 }, 11.5), Some(3));
-/// assert_eq!(largest_round(&Dist::Constant(2.0), 3.0), None);
-/// ```
-pub fn largest_round(dist: &Dist, length: f64) -> Option<u32> {
-    /// Greatest round size that is searched.
-    const MAX_DRAWS: u32 = 1_000_000;
-    let is_short_enough = |n: u32| expected_max(dist, n) <= length;
-    if !is_short_enough(1) || is_short_enough(MAX_DRAWS) {
-        return None;
-    }
-
-    // Bisection: a round of `low` draws is short enough, and a round of `high` draws is too long.
-    let mut low = 1;
-    let mut high = MAX_DRAWS;
-    while high - low > 1 {
-        let middle = u32::midpoint(low, high);
-        if is_short_enough(middle) { low = middle } else { high = middle }
-    }
-    Some(low)
-}
-
 /// Returns the expected maximum of draws from ascending observed values, between which the quantiles are linear.
 ///
 /// Integration by parts gives the last value minus the integral of Q'(u) u^n. The slope Q' is constant on each piece
@@ -166,7 +125,6 @@ fn integrate_max(dist: &Dist, draws: f64) -> f64 {
     sum * NODE_SPACING
 }
 
-#[cfg(test)]
 mod tests {
     use super::*;
 
@@ -242,13 +200,5 @@ mod tests {
             expected_max(&dist, n) / expected_quorum(&dist, n / 2 + 1, n)
         };
         assert!(gain(0.5, 5) < gain(1.0, 5) && gain(1.0, 5) < gain(1.0, 9) && gain(1.0, 9) < gain(1.5, 9));
-    }
-
-    #[test]
-    fn largest_round_is_the_largest_whose_expected_maximum_meets_the_deadline() {
-        let dist = Dist::lognormal_mean_cv(20.0, 0.6);
-        let n = largest_round(&dist, 45.0).expect("there is one");
-        assert!(expected_max(&dist, n) <= 45.0 && expected_max(&dist, n + 1) > 45.0, "{n}");
-        assert_eq!(largest_round(&dist, 19.0), None);
     }
 }
