@@ -4,10 +4,10 @@
 use std::fmt::Write as _;
 use std::hint::black_box;
 
-use brooks::experiment::advice::AdviceGoal;
-use brooks::plan::{Plan, ReadOptions};
-use brooks::prediction::forecast::Forecast;
-use brooks::scenario::PlanSettings;
+use brooks::internal::experiment::advice::AdviceGoal;
+use brooks::internal::plan::{Plan, ReadOptions};
+use brooks::internal::prediction::forecast::Forecast;
+use brooks::internal::scenario::PlanSettings;
 use criterion::{Criterion, SamplingMode, criterion_group, criterion_main};
 
 /// A plan that is wide enough for every team size to be tried, and whose tasks share files.

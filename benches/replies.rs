@@ -8,9 +8,9 @@ use std::hint::black_box;
 use std::process::ExitCode;
 use std::time::Instant;
 
-use brooks::trace::recorder::RecordedProgram;
-use brooks::trace::rehearsal::{Exchange, Provider, ReplyCollector, ReplyFile, Request};
-use brooks::trace::secrets::Secrets;
+use brooks::internal::trace::recorder::RecordedProgram;
+use brooks::internal::trace::rehearsal::{Exchange, Provider, ReplyCollector, ReplyFile, Request};
+use brooks::internal::trace::secrets::Secrets;
 use serde_json::json;
 
 const PATH: &str = "/v1/chat/completions";

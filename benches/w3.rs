@@ -14,10 +14,10 @@ use std::process::ExitCode;
 use std::sync::Arc;
 
 use bare::{Bare, ROUNDS, profile, scenario, self_claim};
-use brooks::record::{Log, Metrics, Stats};
-use brooks::simulation::{Pacing, Scenario, Simulator};
-use brooks::team::Prices;
-use brooks::trace::{RunFacts, Trace, native};
+use brooks::internal::record::{Log, Metrics, Stats};
+use brooks::internal::simulation::{Pacing, Scenario, Simulator};
+use brooks::internal::team::Prices;
+use brooks::internal::trace::{RunFacts, Trace, native};
 
 const ENGINES: [&str; 6] = ["bare", "silent", "stats", "dyn", "log", "trace"];
 

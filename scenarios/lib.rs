@@ -117,7 +117,6 @@ pub static PROFILES: &[BuiltIn] = &[
 /// From `github.com/emieczkowski/distributed-llm-teams`; MIT License, Copyright (c) 2026 Elizabeth Mieczkowski.
 pub static PAPER_RUNS: &str = include_str!("measured/paper.csv");
 /// The 95 % intervals of the speedups in [`PAPER_RUNS`], as `scripts/paper_intervals.py` computes them.
-#[doc(hidden)]
 pub static PAPER_INTERVALS: &str = include_str!("measured/paper_intervals.csv");
 /// The table of list prices.
 pub static PRICES: &str = include_str!("prices/built-in.yaml");

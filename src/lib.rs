@@ -193,12 +193,8 @@
 //!
 //! # Compatibility
 //!
-//! A program that compiles with one release compiles with every later one. This promise covers the items on this page,
-//! those in [`types`], and the public items of the internal modules, such as `brooks::simulation`. It does not cover an
-//! item that is itself marked `#[doc(hidden)]`, nor direct use of the crates named `brooks-*`.
-//!
-//! The internal modules are left out of these pages. To see them, run
-//! `RUSTDOCFLAGS='--cfg brooks_internals' cargo doc --open`.
+//! The items on this page and in [`types`] keep working in later versions, unless the changelog names a change and the
+//! step to take. That does not cover items that these pages hide, nor direct use of the crates named `brooks-*`.
 
 // Tests may compare results with the functions of the standard library.
 #![cfg_attr(test, allow(clippy::disallowed_methods))]
@@ -209,43 +205,60 @@
 #[expect(clippy::disallowed_methods, clippy::disallowed_types, reason = "this layer touches the world")]
 #[expect(clippy::doc_markdown, reason = "help texts are for the terminal, not for Markdown")]
 #[expect(clippy::unnecessary_wraps, reason = "every command has the same form")]
-#[cfg_attr(not(brooks_internals), doc(hidden))]
-pub mod cli;
-#[cfg_attr(not(brooks_internals), doc(hidden))]
-pub mod commands;
-#[cfg_attr(not(brooks_internals), doc(hidden))]
-pub mod report;
+mod cli;
+mod commands;
+mod report;
 pub mod types;
 
-/// The work: tasks, their graph, its measures, and generators.
-#[cfg_attr(not(brooks_internals), doc(hidden))]
-pub mod workload {
-    pub use brooks_formats::plan::paper_file::{self, PaperFile, PaperFileError};
-    pub use brooks_sim::workload::*;
+/// The trait for a new way to organise a team. The crate root has it too.
+pub mod architecture {
+    #[doc(no_inline)]
+    pub use brooks_sim::architecture::Protocol;
+    pub(crate) use brooks_sim::architecture::*;
 }
 
-use brooks_sim::spec;
-#[cfg_attr(not(brooks_internals), doc(hidden))]
-pub use {
-    brooks_base::{engine, problem},
-    brooks_formats::{plan, table, trace},
-    brooks_laws::scaling,
-    brooks_sim::{architecture, record, simulation, team},
-    brooks_study::{corpus, experiment, prediction, scenario},
-};
+/// What the command, the Python package, the playground and the tests need. It can change in any version.
+#[doc(hidden)]
+pub mod internal {
+    pub use brooks_base::{engine, problem};
+    pub use brooks_formats::{plan, table, trace};
+    pub use brooks_laws::scaling;
+    pub use brooks_sim::{architecture, record, simulation, team, workload};
+    pub use brooks_study::{corpus, experiment, prediction, scenario};
+
+    #[cfg(feature = "cli")]
+    pub mod cli {
+        pub use crate::cli::args::TraceArgs;
+        pub use crate::cli::{forecast_with, main, main_with, mapped_runs, replayed};
+    }
+
+    pub mod commands {
+        pub use crate::commands::*;
+    }
+
+    pub mod report {
+        pub use crate::report::*;
+    }
+}
+
+use brooks_base::{engine, problem};
+use brooks_formats::{plan, table, trace};
+use brooks_laws::scaling;
+use brooks_sim::{record, simulation, spec, team, workload};
+use brooks_study::{corpus, experiment, prediction, scenario};
 
 #[doc(inline)]
 pub use crate::{
-    architecture::{AgentContext, AgentEvent, Hosted, Parameters, Protocol, ProtocolResult, Registry},
     commands::{Answer, EqualTasks, Job},
     engine::{MODEL_VERSION, Time, VERSION},
     experiment::assumptions::{Assumption, AssumptionEffect, MovedFigure},
     experiment::{LoggedRun, PointResult, Sweep, SweepResult, advice::AdviceGoal},
+    internal::architecture::{AgentContext, AgentEvent, Hosted, Parameters, Protocol, ProtocolResult, Registry},
     plan::{Plan, PlanFormat, PlanTask, ReadOptions},
     prediction::forecast::{Forecast, Outlook, TeamForecast},
     problem::{Note, NoteLevel, Problem, Problems},
     record::{Ending, Metrics},
-    report::{forecast::headline, narrate::narrate, sweep_answer::SweepAnswer},
+    report::{forecast::headline, narrative::narrate::narrate, sweeps::sweep_answer::SweepAnswer},
     scaling::{Fit, Interval, Point, Summary, fit::fit as fit_law, law::law},
     scenario::library::{Files, no_files},
     scenario::{PlanSettings, ScenarioFile},

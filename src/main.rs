@@ -3,5 +3,5 @@
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
-    brooks::cli::main()
+    brooks::internal::cli::main()
 }

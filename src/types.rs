@@ -41,7 +41,7 @@ pub use crate::team::{
 // Architectures and protocols.
 #[doc(inline)]
 pub use crate::{
-    architecture::{AgentRandom, Architecture, ProtocolSpec},
+    internal::architecture::{AgentRandom, Architecture, ProtocolSpec},
     team::{
         Action, ArrivalRule, AssignmentRule, Claims, Knowledge, LocalState, Outbox, ProtocolCommand, ProtocolEvent,
         ProtocolMessage, Reports, RunBy, Status, TaskList, Topic, View, WaitFor,

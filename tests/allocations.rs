@@ -4,14 +4,14 @@
 
 use std::sync::Arc;
 
-use brooks::architecture::ARCHITECTURES;
-use brooks::engine::Dist;
-use brooks::record::{Ending, Stats};
-use brooks::simulation::Simulator;
-use brooks::team::{
+use brooks::internal::architecture::ARCHITECTURES;
+use brooks::internal::engine::Dist;
+use brooks::internal::record::{Ending, Stats};
+use brooks::internal::simulation::Simulator;
+use brooks::internal::team::{
     CallModel, ContextWindow, Fallibility, LearnedPolicy, Observation, Profile, RecordedCall, Trajectory, WorkKey,
 };
-use brooks::workload::Generator;
+use brooks::internal::workload::Generator;
 
 #[path = "it/support/worlds.rs"]
 #[expect(dead_code, reason = "most of it serves the other tests")]

@@ -7,12 +7,12 @@
 
 use std::sync::Arc;
 
-use brooks::architecture::{Architecture, Pick, SelfClaim};
-use brooks::engine::rng::{Bernoulli, KeySource};
-use brooks::engine::{Dist, Keys, Purpose, Sampler, key_of};
-use brooks::simulation::{DependencyCheck, Limits, Pacing, Scenario};
-use brooks::team::{Agent, Claims, Consistency, Mechanisms, Prices, Profile, Reports, Role, SpreadOf};
-use brooks::workload::{TaskGraph, TaskSpec};
+use brooks::internal::architecture::{Architecture, Pick, SelfClaim};
+use brooks::internal::engine::rng::{Bernoulli, KeySource};
+use brooks::internal::engine::{Dist, Keys, Purpose, Sampler, key_of};
+use brooks::internal::simulation::{DependencyCheck, Limits, Pacing, Scenario};
+use brooks::internal::team::{Agent, Claims, Consistency, Mechanisms, Prices, Profile, Reports, Role, SpreadOf};
+use brooks::internal::workload::{TaskGraph, TaskSpec};
 
 const TASKS: usize = 20;
 const ROOTS: usize = 5;

@@ -3,9 +3,9 @@
 use std::fs;
 use std::path::Path;
 
-use brooks::commands::open_inspect_pilot;
-use brooks::scenario::PriceFile;
-use brooks::trace::import::IMPORTERS;
+use brooks::internal::commands::open_inspect_pilot;
+use brooks::internal::scenario::PriceFile;
+use brooks::internal::trace::import::IMPORTERS;
 use brooks_fuzz::MARK;
 
 #[allow(dead_code)]

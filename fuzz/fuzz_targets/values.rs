@@ -2,7 +2,7 @@
 
 #![no_main]
 
-use brooks::problem::quantity::{self, MAX_SECONDS, MAX_TOKENS};
+use brooks::internal::problem::quantity::{self, MAX_SECONDS, MAX_TOKENS};
 
 type Parser = fn(&str) -> Result<f64, String>;
 

@@ -1,16 +1,16 @@
 //! Files that are no recordings: scenarios, tables of measurements, baselines, parts of sweeps, learned profiles. Whatever
 //! the bytes are, they are read, or refused with a message; and what is read and written again is the same.
 
-use brooks::commands::open_inspect_pilot;
-use brooks::experiment::baseline::file as baseline_file;
-use brooks::experiment::measured_curves;
-use brooks::experiment::sweep::part as sweep_part;
-use brooks::problem::Problems;
-use brooks::scaling::study::StudyOptions;
-use brooks::scenario::learned_profile::LearnedProfile;
-use brooks::scenario::{PriceFile, ScenarioFile, library};
-use brooks::simulation;
-use brooks::table::measurements::Columns;
+use brooks::internal::commands::open_inspect_pilot;
+use brooks::internal::experiment::baseline::file as baseline_file;
+use brooks::internal::experiment::measured_curves;
+use brooks::internal::experiment::sweep::part as sweep_part;
+use brooks::internal::problem::Problems;
+use brooks::internal::scaling::study::StudyOptions;
+use brooks::internal::scenario::learned_profile::LearnedProfile;
+use brooks::internal::scenario::{PriceFile, ScenarioFile, library};
+use brooks::internal::simulation;
+use brooks::internal::table::measurements::Columns;
 
 /// Largest team and workload that is simulated.
 const MOST: usize = 64;

@@ -4,10 +4,10 @@
 pub mod files;
 pub mod plans;
 
-use brooks::table::{Head, ImportContext, SourceFile};
-use brooks::trace::import::{self, Importer};
-use brooks::trace::{Trace, check, export, native as own, replay, work_of};
-use brooks::workload::TaskGraph;
+use brooks::internal::table::{Head, ImportContext, SourceFile};
+use brooks::internal::trace::import::{self, Importer};
+use brooks::internal::trace::{Trace, check, export, native as own, replay, work_of};
+use brooks::internal::workload::TaskGraph;
 
 /// A line of its own between the files of an input of several.
 pub const MARK: &str = "\n~~~\n";

@@ -1,9 +1,9 @@
 //! Plans: any bytes are rejected with a message, or give a valid task graph that survives the way through a scenario.
 
-use brooks::plan::{FinishedTasks, Plan, PlanTask, ReadOptions, Reading};
-use brooks::problem::Problems;
-use brooks::scenario::{ScenarioFile, library};
-use brooks::workload::{TaskGraph, TaskSpec};
+use brooks::internal::plan::{FinishedTasks, Plan, PlanTask, ReadOptions, Reading};
+use brooks::internal::problem::Problems;
+use brooks::internal::scenario::{ScenarioFile, library};
+use brooks::internal::workload::{TaskGraph, TaskSpec};
 
 /// The file names of a GSD, a Backlog.md, a Claude Code and a CCPM folder.
 const FOLDERS: [[&str; 2]; 4] =

@@ -1,6 +1,6 @@
 //! Problems of an input file as Python exceptions, with the text of the command line and a list of problems.
 
-use brooks::problem::{Problem, Problems};
+use brooks::internal::problem::{Problem, Problems};
 use pyo3::prelude::*;
 
 /// Kind of the input, which decides the exception.

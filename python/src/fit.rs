@@ -2,12 +2,13 @@
 
 use std::path::PathBuf;
 
-use brooks::experiment::measured_curves;
-use brooks::report::fit::table_json_and_notes;
-use brooks::scaling::MeasurementKind;
-use brooks::scaling::study::StudyOptions;
-use brooks::table::measurements::Columns;
-use brooks::{Note, report};
+use brooks::Note;
+use brooks::internal::experiment::measured_curves;
+use brooks::internal::report;
+use brooks::internal::report::laws::fit::table_json_and_notes;
+use brooks::internal::scaling::MeasurementKind;
+use brooks::internal::scaling::study::StudyOptions;
+use brooks::internal::table::measurements::Columns;
 use pyo3::exceptions::{PyOSError, PyValueError};
 use pyo3::prelude::*;
 

@@ -4,10 +4,10 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use brooks::architecture::{AgentContext, AgentEvent, Hosted, Protocol, ProtocolResult, Registry};
-use brooks::engine::Time;
-use brooks::team::AgentId;
-use brooks::workload::TaskId;
+use brooks::internal::architecture::{AgentContext, AgentEvent, Hosted, Protocol, ProtocolResult, Registry};
+use brooks::internal::engine::Time;
+use brooks::internal::team::AgentId;
+use brooks::internal::workload::TaskId;
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 

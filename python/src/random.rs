@@ -1,6 +1,6 @@
 //! The random numbers behind `ctx.random`.
 
-use brooks::architecture::AgentRandom;
+use brooks::internal::architecture::AgentRandom;
 use pyo3::prelude::*;
 
 /// An agent's random numbers while one of its handlers runs.

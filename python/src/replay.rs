@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use brooks::cli::args::TraceArgs;
+use brooks::internal::cli::TraceArgs;
 use pyo3::exceptions::PyOSError;
 use pyo3::prelude::*;
 
@@ -20,7 +20,7 @@ pub(crate) fn replay(
     command: &str,
 ) -> PyResult<String> {
     let args = TraceArgs { traces: vec![path], from: format, skip_bad, columns, ..TraceArgs::default() };
-    let document = py.detach(|| brooks::cli::replayed(&args, prices, command));
+    let document = py.detach(|| brooks::internal::cli::replayed(&args, prices, command));
 
     document.map(|document| document.to_string()).map_err(|problems| match problems.list() {
         [problem] if problem.code == "io" => PyOSError::new_err(problem.to_string()),

@@ -3,9 +3,11 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use brooks::commands::{Changes, ComparedJob, DefaultTeams, NoteScope, RunAnswer, compare_designs, with_agent_flag};
-use brooks::problem::{Note, Problem, Problems};
-use brooks::scenario::ScenarioFile;
+use brooks::internal::commands::{
+    Changes, ComparedJob, DefaultTeams, NoteScope, RunAnswer, compare_designs, with_agent_flag,
+};
+use brooks::internal::problem::{Note, Problem, Problems};
+use brooks::internal::scenario::ScenarioFile;
 use brooks::{EqualTasks, Job, Registry};
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
@@ -277,7 +279,7 @@ impl Scenario {
     /// Axes of the sweep by path, with their values as text; the last axis varies fastest.
     #[getter]
     fn axes(&self) -> Vec<(String, Vec<String>)> {
-        let values = |axis: &brooks::scenario::Axis| axis.values.iter().map(ToString::to_string).collect();
+        let values = |axis: &brooks::internal::scenario::Axis| axis.values.iter().map(ToString::to_string).collect();
         self.file().axes().iter().map(|axis| (axis.path.clone(), values(axis))).collect()
     }
 

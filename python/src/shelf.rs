@@ -6,9 +6,9 @@ use std::io::Read as _;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use brooks::experiment::sweep::fingerprint::sha256;
-use brooks::problem::{Note, Problems};
-use brooks::scenario::library::Files;
+use brooks::internal::experiment::sweep::fingerprint::sha256;
+use brooks::internal::problem::{Note, Problems};
+use brooks::internal::scenario::library::Files;
 
 /// Maximum bytes of a file. Task files and observations may be larger than scenarios.
 const MAX_BYTES: u64 = 64 << 20;
@@ -51,7 +51,7 @@ impl Shelf {
             return Ok(kept.get(RECORDING).map(|runs| (runs.clone(), Vec::new())));
         }
 
-        let recorded = brooks::cli::mapped_runs(&self.scenario, self.columns.as_deref())?;
+        let recorded = brooks::internal::cli::mapped_runs(&self.scenario, self.columns.as_deref())?;
         kept.extend(recorded.as_ref().map(|(runs, _)| (RECORDING.to_owned(), runs.clone())));
         Ok(recorded)
     }
@@ -85,7 +85,7 @@ impl Shelf {
     }
 }
 
-/// Lists a folder as `brooks::plan::ReadFile` describes, sorted so that the fingerprint of a sweep is stable.
+/// Lists a folder as `brooks::internal::plan::ReadFile` describes, sorted so that the fingerprint of a sweep is stable.
 fn listing(folder: &Path) -> std::io::Result<Vec<u8>> {
     let mut names = Vec::new();
     for entry in std::fs::read_dir(folder)? {

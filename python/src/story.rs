@@ -1,11 +1,12 @@
 //! Narrated runs and exploration.
 
-use brooks::experiment::LoggedRun;
-use brooks::record::{Ending, Entry};
-use brooks::report::explore::ExplorationReport;
-use brooks::report::witness;
-use brooks::report::{SpaceTime, narrate};
-use brooks::simulation::explorer::{self, ExplorationBounds, Property};
+use brooks::internal::experiment::LoggedRun;
+use brooks::internal::record::{Ending, Entry};
+use brooks::internal::report::SpaceTime;
+use brooks::internal::report::faults::explore::ExplorationReport;
+use brooks::internal::report::narrative::narrate;
+use brooks::internal::report::runs::witness;
+use brooks::internal::simulation::explorer::{self, ExplorationBounds, Property};
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 
@@ -16,7 +17,12 @@ type Story = (String, String, Option<String>, bool);
 /// Time in seconds, agent, and the named values of the agent's state.
 type AgentState = (f64, u32, Vec<(String, String)>);
 
-fn story(scenario: &brooks::simulation::Scenario, run: &LoggedRun, failure: Option<String>, clocks: bool) -> Story {
+fn story(
+    scenario: &brooks::internal::simulation::Scenario,
+    run: &LoggedRun,
+    failure: Option<String>,
+    clocks: bool,
+) -> Story {
     let diagram = SpaceTime::new(scenario, &run.facts, &run.log).with_clocks(clocks);
     let svg = failure.as_ref().map_or(diagram, |failure| diagram.with_verdict(failure)).to_svg();
     (narrate::narrate(&run.facts, &run.log), svg, failure, run.log.protocol_violation().is_some())

@@ -1,13 +1,13 @@
 //! A checked sweep and its shards, as `brooks sweep` runs them.
 
 use brooks::Job;
-use brooks::experiment::sweep::ReplicationCount;
-use brooks::experiment::sweep::design::Design;
-use brooks::experiment::{self, SweepResult};
-use brooks::problem::Problems;
-use brooks::scaling::Precision;
-use brooks::scaling::precision::{LEAST, share};
-use brooks::scenario::Node;
+use brooks::internal::experiment::sweep::ReplicationCount;
+use brooks::internal::experiment::sweep::design::Design;
+use brooks::internal::experiment::{self, SweepResult};
+use brooks::internal::problem::Problems;
+use brooks::internal::scaling::Precision;
+use brooks::internal::scaling::precision::{LEAST, share};
+use brooks::internal::scenario::Node;
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 use pyo3::types::PyTuple;

@@ -9,18 +9,18 @@ use std::sync::Arc;
 use arrow_array::ffi_stream::FFI_ArrowArrayStream;
 use arrow_array::{ArrayRef, Float64Array, Int64Array, RecordBatch, RecordBatchIterator, StringArray};
 use arrow_schema::{ArrowError, DataType, Field, Schema};
-use brooks::commands::NoteScope;
-use brooks::engine::Digest;
-use brooks::experiment::advice::Focus;
-use brooks::experiment::summary::verdict::Verdicts;
-use brooks::experiment::sweep::fingerprint::fingerprint;
-use brooks::experiment::sweep::table_reader;
-use brooks::experiment::{Sweep, SweepResult};
-use brooks::report::parquet::{self, GROUP};
-use brooks::report::rows::{
+use brooks::internal::commands::NoteScope;
+use brooks::internal::engine::Digest;
+use brooks::internal::experiment::advice::Focus;
+use brooks::internal::experiment::summary::verdict::Verdicts;
+use brooks::internal::experiment::sweep::fingerprint::fingerprint;
+use brooks::internal::experiment::sweep::table_reader;
+use brooks::internal::experiment::{Sweep, SweepResult};
+use brooks::internal::report::sweeps::parquet::{self, GROUP};
+use brooks::internal::report::sweeps::rows::{
     Series, Values, add_curve_columns, clear_unknown_costs, csv_head, csv_rows, is_curve_column, series,
 };
-use brooks::report::{PointTable, VERSION, overload_note};
+use brooks::internal::report::{PointTable, VERSION, overload_note};
 use pyo3::exceptions::{PyKeyError, PyOSError, PyValueError};
 use pyo3::prelude::*;
 use pyo3::types::{PyCapsule, PyTuple};

@@ -6,7 +6,7 @@ use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::thread;
 use std::time::Duration;
 
-use brooks::experiment::sweep::Control;
+use brooks::internal::experiment::sweep::Control;
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 

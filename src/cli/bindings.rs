@@ -14,49 +14,27 @@ use crate::commands::Job;
 use crate::prediction::what_if::{Purpose, RecordingKind};
 use crate::problem::{Note, Problems};
 use crate::report::document::Report;
-use crate::report::replay::ReplayReport;
+use crate::report::recordings::replay::ReplayReport;
 use crate::report::with_header;
 use crate::trace::read::{DAMAGED_ROWS, ImportCaller, lacks_durations, missing_durations};
 use crate::trace::{Trace, native, replay};
 
 /// Runs in the native format, and the notes of their importers.
-type ImportedRuns<N = String> = (Vec<u8>, Vec<N>);
+type ImportedRuns = (Vec<u8>, Vec<Note>);
 
-/// Imports a file or folder if `brooks sweep` would take it as a recording, and otherwise returns `None`.
-///
-/// # Errors
-///
-/// If it is a recording that cannot be read.
-pub fn recorded_runs(name: &str) -> Result<Option<ImportedRuns>, Problems> {
-    let imported = import_runs(name, None, input::is_recording, ImportCaller::WithoutOptions)?;
-    Ok(imported.map(|(runs, notes)| (runs, notes.iter().map(Note::line).collect())))
-}
-
-/// Like [`recorded_runs`], but for Python. `columns` has the value of `--columns`. If the importer guessed which column
-/// holds which field, the last note is a draft of that mapping for the user to edit.
+/// Imports a file or folder if `brooks sweep` would take it as a recording, and otherwise returns `None`. `columns` has
+/// the value of `--columns`. If the importer guessed the columns, the last note is a draft of that mapping.
 ///
 /// # Errors
 ///
 /// If it is a recording that cannot be read, or a table that may be one.
-#[doc(hidden)]
-pub fn mapped_runs(name: &str, columns: Option<&str>) -> Result<Option<ImportedRuns<Note>>, Problems> {
-    let is_recording = |name: &str| match InputKind::of(name) {
+pub fn mapped_runs(name: &str, columns: Option<&str>) -> Result<Option<ImportedRuns>, Problems> {
+    let is_recording = || match InputKind::of(name) {
         InputKind::Scenario | InputKind::Plan => false,
         _ => columns.is_some() || input::is_recording(name) || input::may_be_calls(name),
     };
-    import_runs(name, columns, is_recording, ImportCaller::Python)
-}
-
-/// Converts the recording at `name` to the native format, or returns `None` if `is_recording` rejects the name.
-/// `caller` selects how the hints in errors and notes spell an option.
-fn import_runs(
-    name: &str,
-    columns: Option<&str>,
-    is_recording: impl Fn(&str) -> bool,
-    caller: ImportCaller,
-) -> Result<Option<ImportedRuns<Note>>, Problems> {
     regular_file::scoped(|| {
-        if !is_recording(name) {
+        if !is_recording() {
             return Ok(None);
         }
 
@@ -69,13 +47,14 @@ fn import_runs(
             has_durations |= !lacks_durations(&trace);
             Ok(())
         });
-        let outcome = outcome.map_err(|failure| caller.hint_problems(failure.into_problems(name).grouped()))?;
+        let outcome =
+            outcome.map_err(|failure| ImportCaller::Python.hint_problems(failure.into_problems(name).grouped()))?;
 
         // Runs without durations would be refused later anyway. Refusing them here lets the error include the draft.
         if !has_durations && let Some(draft) = outcome.draft {
-            return Err(caller.hint_problems(missing_durations(name)).with_details(draft));
+            return Err(ImportCaller::Python.hint_problems(missing_durations(name)).with_details(draft));
         }
-        let mut notes: Vec<Note> = outcome.notes.into_iter().map(|note| caller.hint_note(note)).collect();
+        let mut notes: Vec<Note> = outcome.notes.into_iter().map(|note| ImportCaller::Python.hint_note(note)).collect();
         if let Some(draft) = outcome.draft {
             notes.push(Note::new("mapping-draft", draft));
         }
@@ -89,7 +68,6 @@ fn import_runs(
 /// # Errors
 ///
 /// All problems of the recording, the mapping and the prices.
-#[doc(hidden)]
 pub fn replayed(args: &TraceArgs, prices: Option<PathBuf>, command: &str) -> Result<Value, Problems> {
     let name = args.traces.first().map(|path| path.display().to_string()).unwrap_or_default();
     regular_file::scoped(|| replay_to_json(args, prices, command))

@@ -2,7 +2,7 @@
 //! that uses files, the environment, the clock and the terminal.
 
 mod accepted;
-pub mod args;
+pub(crate) mod args;
 mod atomic_file;
 mod bindings;
 mod choosing;
@@ -38,8 +38,6 @@ use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::{arguments, console, interrupt};
 use crate::problem::Note;
 
-pub use bindings::recorded_runs;
-#[doc(hidden)]
 pub use bindings::{mapped_runs, replayed};
 pub use planning::forecast::forecast_with;
 

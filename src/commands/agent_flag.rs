@@ -139,7 +139,6 @@ pub(crate) fn edits_rate_limit(path: &str) -> bool {
 /// # Errors
 ///
 /// An unknown name, or a value that the flag does not take.
-#[doc(hidden)]
 pub fn with_agent_flag(changes: Changes, name: &str, value: &str) -> Result<Changes, Problems> {
     let flag = AgentFlag::named(name)?;
     let allows_axis = true;

@@ -6,9 +6,10 @@ use serde_json::{Value, json};
 use crate::commands::answer::Answer;
 use crate::commands::reruns::Studies;
 use crate::report::sweeps::brief;
-use crate::report::sweeps::rows::Series;
 #[cfg(feature = "cli")]
-use crate::report::{rows, sweeps::sweep_summary, with_header};
+use crate::report::sweeps::rows;
+use crate::report::sweeps::rows::Series;
+use crate::report::{sweeps::sweep_summary, with_header};
 
 impl Answer<'_> {
     /// Returns the teams of the screen with the columns of `points.csv`, and a last column `advised`.

@@ -36,7 +36,6 @@ fn gap_with_one_agent(slower: Subject<'_>, faster: Subject<'_>, runs: u64) -> Op
 
 /// Divides the gap between two named teams, and returns its parts with their causes. Returns null if there is no clear
 /// gap.
-#[doc(hidden)]
 pub fn gap_json([first, second]: [Subject<'_>; 2], names: [&str; 2], runs: u64) -> Value {
     let Some(gap) = first.divide_gap(second, runs) else { return Value::Null };
     GapWords { gap: &gap, slower: names[gap.slower], faster: names[1 - gap.slower] }.to_json()

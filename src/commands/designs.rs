@@ -15,9 +15,10 @@ use crate::scenario::{ScenarioFile, TEAM_SIZE};
 use crate::spec::Spec;
 
 /// One of the scenarios or recordings that are compared.
-#[doc(hidden)]
 pub struct ComparedJob<'a> {
+    /// The name of the input in tables.
     pub label: String,
+    /// The opened input.
     pub job: &'a Job,
     /// True if the input is a recording, rather than a scenario that may name one.
     pub is_recording: bool,
@@ -30,7 +31,6 @@ pub struct ComparedJob<'a> {
 /// # Errors
 ///
 /// If a design is invalid, or is a pilot.
-#[doc(hidden)]
 pub fn compare_designs(jobs: &[ComparedJob<'_>], replications: Option<u64>, command: &str) -> Result<Value, Problems> {
     let mut contenders = Vec::new();
     let mut all_notes = Vec::new();

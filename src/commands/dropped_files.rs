@@ -20,7 +20,6 @@ pub struct SortedFiles {
     /// The notes of the import, one line each.
     pub notes: Vec<String>,
     /// The same notes as values.
-    #[doc(hidden)]
     pub note_values: Vec<Note>,
     /// The files that are not part of a recording, in their order.
     pub other_files: Vec<SourceFile>,
@@ -53,7 +52,6 @@ impl SortedFiles {
     }
 
     /// Returns true for a scenario file, as opposed to a plan or a recording. It may still be invalid.
-    #[doc(hidden)]
     pub fn is_scenario(file: &SourceFile) -> bool {
         let source = Memory::new(std::slice::from_ref(file));
         InputKind::in_source(&source, Path::new(&file.path)) == InputKind::Scenario

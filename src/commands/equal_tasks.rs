@@ -56,7 +56,6 @@ pub struct EqualTasks {
 
 /// The team sizes that a job of equal tasks has unless the user states some.
 #[derive(Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum DefaultTeams {
     /// The sizes of a scaling curve.
     Curve,

@@ -35,10 +35,10 @@ use crate::prediction::series::MeasuredSeries;
 use crate::prediction::what_if::{RecordedSession, Recording, Reproduction, WorkflowSweep};
 use crate::problem::{Note, Problem, Problems};
 use crate::report::answer::{SessionAdvice, TeamsAdvice, VotesAdvice, WorkflowAdvice};
+use crate::report::diagrams::task_graph;
 use crate::report::recordings::reproduction::{REPRODUCTION, reproduction_note};
 use crate::report::recordings::similar_job;
 use crate::report::recordings::workflow::{WorkflowReport, speed_doubt};
-use crate::report::task_graph;
 use crate::report::wording::terms::Terms;
 use crate::scenario::library::Files;
 use crate::scenario::{Node, ScenarioFile};
@@ -104,7 +104,6 @@ struct OpenedRecording {
 
 /// What the notes of a job cover. Each scope includes the one before it.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub enum NoteScope<'a, 'file> {
     /// The recording, if the input is one or names one.
     Recording,

@@ -39,10 +39,8 @@ pub(crate) mod timings_table;
 pub(crate) mod typed_counts;
 mod typed_spread;
 
-#[doc(hidden)]
 pub use agent_flag::with_agent_flag;
 pub use answer::Answer;
-#[doc(hidden)]
 pub use causes::gap_json;
 pub use changes::Changes;
 #[cfg(feature = "cli")]
@@ -50,12 +48,10 @@ pub(crate) use changes::LIMIT_FLAG;
 pub(crate) use changes::scenario_key;
 pub use chosen::ChosenTeam;
 pub use curve_laws::{CurveLaws, FollowedLaw};
-#[doc(hidden)]
 pub use designs::{ComparedJob, compare_designs};
 #[cfg(feature = "cli")]
 pub(crate) use designs::{design_assumptions, design_notes};
 pub use dropped_files::SortedFiles;
-#[doc(hidden)]
 pub use equal_tasks::DefaultTeams;
 pub use equal_tasks::EqualTasks;
 #[cfg(feature = "cli")]
@@ -65,11 +61,8 @@ pub(crate) use inspect_pilot::InspectAnswers;
 #[cfg(feature = "recordings")]
 pub use inspect_pilot::open_inspect_pilot;
 pub use job::Job;
-#[doc(hidden)]
 pub use job::NoteScope;
-#[doc(hidden)]
 pub use opener::open_traces;
-#[doc(hidden)]
 pub use race::{Entrant, RaceRuns};
 pub(crate) use recording::{Question, Questions};
 #[cfg(feature = "cli")]

@@ -11,17 +11,18 @@ use crate::simulation::{Scenario, Simulator, simulate};
 const CALL_BUDGET: u64 = 60_000;
 
 /// A team with its name.
-#[doc(hidden)]
 pub struct Entrant {
     label: String,
     scenario: Scenario,
 }
 
 impl Entrant {
+    /// Enters the team of a scenario under a name.
     pub fn new(label: impl Into<String>, scenario: Scenario) -> Entrant {
         Entrant { label: label.into(), scenario }
     }
 
+    /// Returns the scenario of the team.
     pub fn scenario(&self) -> &Scenario {
         &self.scenario
     }
@@ -57,7 +58,6 @@ impl Observer for MeanRequestTime {
 }
 
 /// The results of the first replications of each team in a race.
-#[doc(hidden)]
 pub struct RaceRuns {
     entrants: Vec<Entrant>,
     /// By team, then by replication.
@@ -86,6 +86,7 @@ impl RaceRuns {
         RaceRuns { entrants, runs }
     }
 
+    /// Returns each team with its runs.
     pub fn teams(&self) -> impl Iterator<Item = (&Entrant, &[Metrics])> {
         self.entrants.iter().zip(self.runs.iter().map(Vec::as_slice))
     }

@@ -68,7 +68,7 @@ impl<'a> RunAnswer<'a> {
         }
 
         let baseline_metrics = solo_baseline::metrics(file, &scenario, replication);
-        let mut report = RunReport::new(file, &scenario, stats.metrics(), baseline_metrics, command);
+        let mut report = RunReport::new(file, &scenario, &stats.metrics(), baseline_metrics.as_ref(), command);
         report.point = solo_baseline::point_of_run(file, &report.run);
         if report.run.ending != Ending::Completed {
             // The `witness` of a report explains why its run did not complete.
@@ -94,7 +94,6 @@ impl<'a> RunAnswer<'a> {
     }
 
     /// Takes Amdahl's p from the task list, as a sweep does, if `job` is that of a real run in rounds.
-    #[doc(hidden)]
     pub fn use_task_list_of(&mut self, job: &Job) {
         if let Some(fraction) = job.session().and_then(|session| session.listed_parallel_fraction(self.file)) {
             self.report.work.parallel_fraction = fraction;
@@ -110,7 +109,6 @@ impl<'a> RunAnswer<'a> {
     }
 
     /// Returns the run as it is narrated, drawn and exported.
-    #[doc(hidden)]
     pub fn drawn(&self) -> &LoggedRun {
         // By role, a pool would have a lane for each waiting task instead of each worker.
         if self.file.workflow().is_none() || self.is_pool {
@@ -121,7 +119,6 @@ impl<'a> RunAnswer<'a> {
 
     /// Returns a note if the run is that of an atomic commit that was aborted. Its figures alone would read like those
     /// of a success.
-    #[doc(hidden)]
     pub fn abort_note(&self) -> Option<Note> {
         let is_aborted = self.report.run.ending == Ending::Completed && self.logged.log.has_discarded_change();
         let text = "the commit was aborted and nothing was merged; the tasks of this run rolled the changes back";
@@ -181,7 +178,6 @@ impl<'a> RunAnswer<'a> {
     /// # Errors
     ///
     /// As for [`RunAnswer::to_json`].
-    #[doc(hidden)]
     pub fn to_json_with(&self, input_notes: Vec<Note>) -> Result<serde_json::Value, Problems> {
         let job = Job::from(self.file.clone());
         let has_timeline = false;

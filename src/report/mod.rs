@@ -4,50 +4,31 @@
 //! always give the same bytes.
 
 pub(crate) mod answer;
-pub mod answer_page;
+pub(crate) mod answer_page;
 pub(crate) mod checks;
-pub(crate) mod diagrams;
+pub mod diagrams;
 pub(crate) mod document;
-pub(crate) mod faults;
+pub mod faults;
 pub mod forecast;
-pub(crate) mod laws;
+pub mod laws;
 pub(crate) mod load_test;
 pub(crate) mod measured;
-pub(crate) mod narrative;
+pub mod narrative;
 pub(crate) mod pilot;
 pub(crate) mod plans;
-pub(crate) mod recordings;
-pub(crate) mod reference;
+pub mod recordings;
+pub mod reference;
 pub mod render;
-pub(crate) mod runs;
+pub mod runs;
 pub(crate) mod selection;
-pub(crate) mod sweeps;
-pub(crate) mod wording;
-
-// Released versions have these modules directly under `report`, so those paths must keep working.
-#[cfg(feature = "cli")]
-pub use checks::junit;
-pub use checks::{check, github};
-pub use diagrams::{task_graph, timeline};
-pub use faults::{anomalies, explore};
-pub use laws::{fit, fit_picture, infer_p};
-pub use narrative::{narrate, steps};
-pub use recordings::{analyze, calibrate, import, paper, replay, validate, validate_page, what_if};
-pub use reference::{compatibility, glossary};
-pub use runs::{attribution, run, witness};
-pub use selection::{compare, front_picture, optimal, optimal_table, refused};
-#[cfg(feature = "parquet")]
-pub use sweeps::parquet;
-pub use sweeps::{corrected_speedups, crossover, fits, rows, sensitivity, sweep, sweep_answer, sweep_page};
-pub use wording::{advice, incidents, time_uses};
+pub mod sweeps;
+pub mod wording;
 
 pub use diagrams::space_time::SpaceTime;
 pub use faults::guided::GuidedReport;
 pub use narrative::lesson::{Lesson, LessonVersion};
 pub use runs::diagnosed_run::DiagnosedRun;
-#[doc(hidden)]
 pub use sweeps::point_table::PointTable;
-#[doc(hidden)]
 pub use sweeps::request_table::overload_note;
 
 use serde_json::json;

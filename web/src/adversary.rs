@@ -1,11 +1,11 @@
 //! The Watch view with the user as the adversary: the explorer's choices, one at a time.
 
-use brooks::experiment::LoggedRun;
-use brooks::report::explore::ExplorationReport;
-use brooks::report::{GuidedReport, SpaceTime};
-use brooks::simulation::Scenario;
-use brooks::simulation::explorer::{ExplorationBounds, GuidedRun, NextEvent, explore};
-use brooks::team::AgentId;
+use brooks::internal::experiment::LoggedRun;
+use brooks::internal::report::faults::explore::ExplorationReport;
+use brooks::internal::report::{GuidedReport, SpaceTime};
+use brooks::internal::simulation::Scenario;
+use brooks::internal::simulation::explorer::{ExplorationBounds, GuidedRun, NextEvent, explore};
+use brooks::internal::team::AgentId;
 use serde_json::{Value, json};
 
 use crate::changes::Changes;

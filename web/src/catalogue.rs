@@ -1,9 +1,10 @@
 //! Scenarios to start from.
 
-use brooks::architecture::ARCHITECTURES;
-use brooks::report::{Lesson, LessonVersion, VERSION, sweep_page};
-use brooks::scenario::PriceFile;
-use brooks::scenario::library::{BuiltIn, LESSON_SCENARIOS, PUBLISHED, SCENARIOS};
+use brooks::internal::architecture::ARCHITECTURES;
+use brooks::internal::report::sweeps::sweep_page;
+use brooks::internal::report::{Lesson, LessonVersion, VERSION};
+use brooks::internal::scenario::PriceFile;
+use brooks::internal::scenario::library::{BuiltIn, LESSON_SCENARIOS, PUBLISHED, SCENARIOS};
 use brooks_scenarios::{PROFILES, STARTERS};
 use serde_json::{Value, json};
 

@@ -1,6 +1,6 @@
 //! The command that gives the same answer in a terminal.
 
-use brooks::report::render::shell::shell_word;
+use brooks::internal::report::render::shell::shell_word;
 
 use crate::changes::Changes;
 use crate::setup::Setup;

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use brooks::scenario::{AUTO, Axis, ScenarioFile};
-use brooks::simulation::Scenario;
-use brooks::team::Fallibility;
+use brooks::internal::scenario::{AUTO, Axis, ScenarioFile};
+use brooks::internal::simulation::Scenario;
+use brooks::internal::team::Fallibility;
 use serde_json::{Map, Value};
 
 use crate::changes::Changes;

@@ -1,11 +1,11 @@
 //! Answer about all points of a scenario: advice, pictures, table.
 
-use brooks::architecture::ARCHITECTURES;
-use brooks::experiment::sweep::{self, ReplicationCount};
-use brooks::report::VERSION;
-use brooks::report::sweep_answer::SweepAnswer;
-use brooks::report::sweep_page::{Provenance, SweepReport};
-use brooks::scenario::{Node, ScenarioFile};
+use brooks::internal::architecture::ARCHITECTURES;
+use brooks::internal::experiment::sweep::{self, ReplicationCount};
+use brooks::internal::report::VERSION;
+use brooks::internal::report::sweeps::sweep_answer::SweepAnswer;
+use brooks::internal::report::sweeps::sweep_page::{Provenance, SweepReport};
+use brooks::internal::scenario::{Node, ScenarioFile};
 use brooks::{Job, Note, Sweep};
 use serde_json::{Value, json};
 
@@ -147,7 +147,7 @@ pub(crate) fn answer(question: &CurveQuestion, parts: &[u8]) -> Result<Value, Fa
 /// Returns the sum of agents times tasks over all points.
 fn work_of_one_replication(file: &ScenarioFile, tasks: usize) -> u64 {
     let size = |value: &Node| value.whole().and_then(|size| u64::try_from(size).ok()).unwrap_or(1);
-    let axis_factor = |axis: &brooks::scenario::Axis| match axis.path.as_str() {
+    let axis_factor = |axis: &brooks::internal::scenario::Axis| match axis.path.as_str() {
         "team.agents" => axis.values.iter().map(size).fold(0, u64::saturating_add),
         _ => axis.values.len() as u64,
     };

@@ -2,9 +2,9 @@
 
 use std::sync::{Arc, Mutex};
 
-use brooks::commands::SortedFiles;
-use brooks::problem::Problems;
-use brooks::table::SourceFile;
+use brooks::internal::commands::SortedFiles;
+use brooks::internal::problem::Problems;
+use brooks::internal::table::SourceFile;
 use brooks::{Changes, Files, Job, ScenarioFile, no_files};
 use serde_json::{Value, json};
 

@@ -1,6 +1,6 @@
 //! Errors in the form that the page shows.
 
-use brooks::problem::Problems;
+use brooks::internal::problem::Problems;
 use serde_json::{Value, json};
 
 /// The errors that keep a question from being answered.

@@ -1,16 +1,16 @@
 //! The Forecast view: `brooks forecast` for a plan. Files without a plan go to [`crate::dropped`].
 
-use brooks::commands::SortedFiles;
-use brooks::experiment::advice::AdviceGoal;
-use brooks::plan::{Plan, ReadOptions};
-use brooks::prediction::calibration::tool_loop::{LoggedSession, calibrate};
-use brooks::prediction::forecast::{Forecast, TeamForecast};
-use brooks::problem::{Note, plural, quantity};
-use brooks::report::forecast::{findings, headline, short_table};
-use brooks::report::render::shell::shell_word;
-use brooks::report::task_graph;
-use brooks::scenario::{PlanSettings, PriceFile};
-use brooks::table::SourceFile;
+use brooks::internal::commands::SortedFiles;
+use brooks::internal::experiment::advice::AdviceGoal;
+use brooks::internal::plan::{Plan, ReadOptions};
+use brooks::internal::prediction::calibration::tool_loop::{LoggedSession, calibrate};
+use brooks::internal::prediction::forecast::{Forecast, TeamForecast};
+use brooks::internal::problem::{Note, plural, quantity};
+use brooks::internal::report::diagrams::task_graph;
+use brooks::internal::report::forecast::{findings, headline, short_table};
+use brooks::internal::report::render::shell::shell_word;
+use brooks::internal::scenario::{PlanSettings, PriceFile};
+use brooks::internal::table::SourceFile;
 use serde_json::{Value, json};
 
 use crate::command::path_argument;

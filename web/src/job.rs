@@ -1,9 +1,9 @@
 //! The Job view: `brooks sweep --tasks`. The fields of the page are its flags, and the library reads their values.
 
-use brooks::experiment::scenario_notes::{AskedPoints, NO_EFFECT, changes_runs};
-use brooks::problem::{Problem, Problems};
-use brooks::report::render::shell::shell_word;
-use brooks::report::sweep_page::{Provenance, SweepReport};
+use brooks::internal::experiment::scenario_notes::{AskedPoints, NO_EFFECT, changes_runs};
+use brooks::internal::problem::{Problem, Problems};
+use brooks::internal::report::render::shell::shell_word;
+use brooks::internal::report::sweeps::sweep_page::{Provenance, SweepReport};
 use brooks::{Changes, EqualTasks, Job, Note};
 use serde_json::Value;
 

@@ -1,9 +1,9 @@
 //! Latency of a task as two controls: its mean and its spread.
 
-use brooks::engine::{Dist, math};
-use brooks::scenario::ScenarioFile;
-use brooks::simulation::Scenario;
-use brooks::team::Latency;
+use brooks::internal::engine::{Dist, math};
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::simulation::Scenario;
+use brooks::internal::team::Latency;
 
 /// Number of quantiles used to estimate the spread of a distribution that has no formula for it.
 const QUANTILES: u32 = 1_000;

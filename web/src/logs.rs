@@ -1,11 +1,11 @@
 //! Reads the agent logs among the files that the user dropped.
 
-use brooks::commands::SortedFiles;
-use brooks::problem::{Note, Problems};
-use brooks::table::SourceFile;
-use brooks::table::encoding::unmarked_file;
-use brooks::trace::Trace;
-use brooks::trace::import::decompress::decompress;
+use brooks::internal::commands::SortedFiles;
+use brooks::internal::problem::{Note, Problems};
+use brooks::internal::table::SourceFile;
+use brooks::internal::table::encoding::unmarked_file;
+use brooks::internal::trace::Trace;
+use brooks::internal::trace::import::decompress::decompress;
 
 /// The largest file after decompression.
 const MAX_BYTES: usize = 256 << 20;

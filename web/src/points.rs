@@ -1,8 +1,8 @@
 //! Splits the points of a curve among workers. Each worker runs its part, and one of them draws the whole curve.
 
-use brooks::experiment::sweep::Control;
-use brooks::experiment::{PointResult, Sweep, SweepResult};
-use brooks::problem::Problems;
+use brooks::internal::experiment::sweep::Control;
+use brooks::internal::experiment::{PointResult, Sweep, SweepResult};
+use brooks::internal::problem::Problems;
 
 /// Number and result of each point.
 type Rows = Vec<(usize, PointResult)>;

@@ -2,7 +2,7 @@
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use brooks::problem::Problems;
+use brooks::internal::problem::Problems;
 use brooks::{Answer, Job};
 
 use crate::page;

@@ -1,7 +1,7 @@
 //! The control of the rate limit, in output tokens a minute. It can also add a limit, and switch one off.
 
-use brooks::experiment::result::axis_number;
-use brooks::scenario::{Node, ScenarioFile};
+use brooks::internal::experiment::result::axis_number;
+use brooks::internal::scenario::{Node, ScenarioFile};
 
 /// The value of the control if there is no limit.
 const OFF: &str = "none";

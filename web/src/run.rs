@@ -1,12 +1,14 @@
 //! The Watch view: one run with the user's scripted faults.
 
-use brooks::commands::RunAnswer;
-use brooks::experiment::LoggedRun;
-use brooks::experiment::scenario_notes::AskedPoints;
-use brooks::record::{Ending, Entry, StepKind, TaskEventKind};
-use brooks::report::{SpaceTime, timeline, witness};
-use brooks::scenario::{Node, ScenarioFile};
-use brooks::simulation::{Scenario, simulate};
+use brooks::internal::commands::RunAnswer;
+use brooks::internal::experiment::LoggedRun;
+use brooks::internal::experiment::scenario_notes::AskedPoints;
+use brooks::internal::record::{Ending, Entry, StepKind, TaskEventKind};
+use brooks::internal::report::SpaceTime;
+use brooks::internal::report::diagrams::timeline;
+use brooks::internal::report::runs::witness;
+use brooks::internal::scenario::{Node, ScenarioFile};
+use brooks::internal::simulation::{Scenario, simulate};
 use serde_json::{Value, json};
 
 use crate::adversary;

@@ -4,15 +4,15 @@
 use std::collections::BTreeSet;
 use std::fmt::Debug;
 
-use brooks::engine::Time;
-use brooks::experiment::LoggedRun;
-use brooks::record::{
+use brooks::internal::engine::Time;
+use brooks::internal::experiment::LoggedRun;
+use brooks::internal::record::{
     Entry, Flight, IncidentKind, Log, RunLanes, RunSpan, Snapshot, StatusChange, TaskEventKind, TaskSnapshot,
 };
-use brooks::report::narrate;
-use brooks::simulation::Scenario;
-use brooks::team::{AgentId, History, ReplicaLog};
-use brooks::workload::TaskId;
+use brooks::internal::report::narrative::narrate;
+use brooks::internal::simulation::Scenario;
+use brooks::internal::team::{AgentId, History, ReplicaLog};
+use brooks::internal::workload::TaskId;
 use serde_json::{Value, json};
 
 /// Converts a time of the log to one of the scene.

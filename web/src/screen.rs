@@ -1,7 +1,7 @@
 //! What `brooks sweep` prints, with its charts. A typed job and dropped files share it.
 
-use brooks::report::render::shell::shell_word;
-use brooks::report::sweep_answer::SweepAnswer;
+use brooks::internal::report::render::shell::shell_word;
+use brooks::internal::report::sweeps::sweep_answer::SweepAnswer;
 use brooks::{Answer, Changes, Note};
 use serde_json::Value;
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use brooks::problem::Problems;
-use brooks::scenario::{ScenarioFile, library};
+use brooks::internal::problem::Problems;
+use brooks::internal::scenario::{ScenarioFile, library};
 use brooks_scenarios::{STARTERS, Starter};
 use serde::Deserialize;
 
@@ -88,7 +88,7 @@ impl Setup {
             from_controls.splice(..0, kept);
         }
 
-        let mut all = brooks::commands::Changes::default();
+        let mut all = brooks::internal::commands::Changes::default();
         for (path, value) in &changes.settings {
             all = all.set(path, value);
         }

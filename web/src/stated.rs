@@ -1,6 +1,6 @@
 //! The values in a scenario file for the keys that the page overrides. The page compares them before and after an edit.
 
-use brooks::scenario::Node;
+use brooks::internal::scenario::Node;
 use serde_json::{Value, json};
 
 use crate::controls;

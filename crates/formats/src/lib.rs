@@ -2,8 +2,9 @@
 //!
 //! Start with [`table::DataTable`], [`plan::Plan`] or [`trace::Trace`]. Every format is read into one of these three.
 //!
-//! This crate is a part of `brooks`. Items that are hidden from these pages are not promised to stay compatible.
+//! This crate is a part of `brooks`. Only the items that `brooks` documents are promised to stay compatible.
 
+#![allow(missing_docs, clippy::missing_errors_doc, reason = "CI requires docs for the items that `brooks` exports")]
 #![cfg_attr(test, allow(clippy::disallowed_methods, reason = "tests compare with the standard library"))]
 #![cfg_attr(not(feature = "cli"), allow(dead_code, unused_imports, reason = "some items serve only the command line"))]
 

@@ -3,14 +3,14 @@
 //! Start with [`simulation::simulate`]; the event loop is in `simulation/run.rs`. `architecture/self_claim.rs` is a
 //! short protocol. This crate reads no file and writes no report.
 //!
-//! This crate is a part of `brooks`. Items that are hidden from these pages are not promised to stay compatible.
+//! This crate is a part of `brooks`. Only the items that `brooks` documents are promised to stay compatible.
 
+#![allow(missing_docs, clippy::missing_errors_doc, reason = "CI requires docs for the items that `brooks` exports")]
 #![cfg_attr(test, allow(clippy::disallowed_methods, reason = "tests compare with the standard library"))]
 
 pub mod architecture;
 pub mod record;
 pub mod simulation;
-#[doc(hidden)]
 pub mod spec;
 pub mod team;
 pub mod workload;

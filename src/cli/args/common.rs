@@ -16,7 +16,7 @@ const MAX_THREADS: usize = 1024;
 #[derive(Debug, Args)]
 #[command(next_help_heading = "Global options")]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag of its own")]
-pub struct Global {
+pub(crate) struct Global {
     /// Output format of results; sweep --brief gives the screen's rows as CSV or JSON
     #[arg(long, global = true, value_enum, default_value_t = Format::Table)]
     pub format: Format,
@@ -41,7 +41,7 @@ pub struct Global {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum Format {
+pub(crate) enum Format {
     Table,
     Json,
     Csv,
@@ -49,7 +49,7 @@ pub enum Format {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum Color {
+pub(crate) enum Color {
     Auto,
     Always,
     Never,
@@ -76,7 +76,7 @@ impl From<DecimalChoice> for DecimalMark {
 // The arguments that name a scenario and override its settings.
 /// Scenario and the changes to it.
 #[derive(Clone, Debug, Args)]
-pub struct ScenarioArgs {
+pub(crate) struct ScenarioArgs {
     /// `-` reads stdin, which cannot be a recording
     pub scenario: String,
     /// Team size, such as 4; some commands also accept a range (1..8) or a list (1,2,4)
@@ -122,7 +122,7 @@ pub(in crate::cli) fn threads(text: &str) -> Result<usize, String> {
 // The option that also writes a command's results as an HTML page.
 /// Page of the answer.
 #[derive(Clone, Debug, Default, Args)]
-pub struct PageArgs {
+pub(crate) struct PageArgs {
     /// Write the results as an HTML page with charts
     #[arg(long, value_name = "FILE.html", value_parser = file_of(&["html", "htm"]))]
     pub html: Option<PathBuf>,
@@ -141,7 +141,7 @@ pub(in crate::cli) fn file_of(extensions: &'static [&'static str]) -> impl Typed
 
 /// Prices of recorded calls.
 #[derive(Clone, Debug, Default, Args)]
-pub struct PriceArgs {
+pub(crate) struct PriceArgs {
     /// Price file: YAML, or the JSON of LiteLLM or models.dev [default: built-in list prices]
     #[arg(long, value_name = "FILE")]
     pub prices: Option<PathBuf>,

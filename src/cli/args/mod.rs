@@ -4,8 +4,8 @@ mod common;
 mod sweep;
 mod traces;
 
-pub use common::{Color, Format, Global, PageArgs, PriceArgs, ScenarioArgs};
-pub use sweep::*;
+pub(crate) use common::{Color, Format, Global, PageArgs, PriceArgs, ScenarioArgs};
+pub(crate) use sweep::*;
 pub use traces::*;
 
 use std::path::PathBuf;
@@ -16,7 +16,7 @@ pub(super) use common::{DecimalChoice, TypedCount, file_of, runs, threads};
 
 /// System that runs the tasks of a job script.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum Engine {
+pub(crate) enum Engine {
     /// Slurm job array (sbatch)
     Slurm,
     /// Kubernetes Indexed Job
@@ -31,7 +31,7 @@ pub enum Engine {
 
 /// Format of the table of single runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum PerRun {
+pub(crate) enum PerRun {
     Parquet,
     Csv,
     Jsonl,
@@ -39,7 +39,7 @@ pub enum PerRun {
 
 impl PerRun {
     /// Returns the name, which is also the file extension.
-    pub fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         match self {
             PerRun::Parquet => "parquet",
             PerRun::Csv => "csv",
@@ -48,13 +48,13 @@ impl PerRun {
     }
 
     /// Returns the format with this name.
-    pub fn from_name(name: &str) -> Option<PerRun> {
+    pub(crate) fn from_name(name: &str) -> Option<PerRun> {
         [PerRun::Parquet, PerRun::Csv, PerRun::Jsonl].into_iter().find(|format| format.name() == name)
     }
 }
 
 #[derive(Debug, Args)]
-pub struct MergeArgs {
+pub(crate) struct MergeArgs {
     /// Give the folders of its shards, or folders that contain them
     #[arg(required = true, value_name = "DIR")]
     pub folders: Vec<PathBuf>,
@@ -67,7 +67,7 @@ pub struct MergeArgs {
 }
 
 #[derive(Debug, Args)]
-pub struct ReportArgs {
+pub(crate) struct ReportArgs {
     /// If the sweep is unfinished, the page shows the finished points and the exit code is 3
     #[arg(value_name = "DIR")]
     pub folder: PathBuf,
@@ -77,7 +77,7 @@ pub struct ReportArgs {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum Listed {
+pub(crate) enum Listed {
     Architectures,
     Mechanisms,
     Scenarios,
@@ -90,7 +90,7 @@ pub enum Listed {
 }
 
 #[derive(Debug, Args)]
-pub struct FitArgs {
+pub(crate) struct FitArgs {
     /// `-` reads stdin
     #[arg(value_name = "TABLE")]
     pub table: PathBuf,
@@ -139,7 +139,7 @@ pub struct FitArgs {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum FitKind {
+pub(crate) enum FitKind {
     /// Time for a fixed amount of work
     Time,
     /// Work per unit of time
@@ -163,7 +163,7 @@ impl FitKind {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum FitErrorChoice {
+pub(crate) enum FitErrorChoice {
     /// Same standard deviation at every team size
     Same,
     /// Standard deviation proportional to the measurement
@@ -176,7 +176,7 @@ fn team_size(text: &str) -> Result<f64, String> {
 }
 
 #[derive(Debug, Args)]
-pub struct InferPArgs {
+pub(crate) struct InferPArgs {
     /// Time of one agent: 45m, 1h05m, 90s
     #[arg(long, value_name = "TIME")]
     pub t1: String,

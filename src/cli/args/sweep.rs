@@ -6,7 +6,7 @@ use crate::cli::args::common::TypedCount;
 
 // The options of `sweep` that add axes, measure the sensitivity to each axis, or search for a crossover.
 #[derive(Clone, Debug, Args)]
-pub struct Questions {
+pub(crate) struct Questions {
     /// Add or replace an axis, repeatable: error_rate=0,0.1,0.2 or 'latency.mean=10s..60s by 10s'; --design and
     /// --sensitivity need no step
     #[arg(long, value_name = "PATH=VALUES")]
@@ -45,7 +45,7 @@ pub struct Questions {
 
 /// Target of `--find`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum Find {
+pub(crate) enum Find {
     /// Axis value at which one architecture or setting overtakes another
     Crossover,
 }

@@ -31,7 +31,7 @@ pub struct TraceArgs {
 }
 
 #[derive(Debug, Args)]
-pub struct ImportArgs {
+pub(crate) struct ImportArgs {
     /// Format of the files (see `brooks list importers`), or auto to detect it
     #[arg(value_name = "FORMAT")]
     pub from: String,
@@ -54,7 +54,7 @@ pub struct ImportArgs {
 
 impl ImportArgs {
     /// Converts these arguments to `TraceArgs`, the form in which the other commands name their recordings.
-    pub fn trace_args(&self) -> TraceArgs {
+    pub(crate) fn trace_args(&self) -> TraceArgs {
         TraceArgs {
             traces: self.paths.clone(),
             from: Some(self.from.clone()),
@@ -67,7 +67,7 @@ impl ImportArgs {
 }
 
 #[derive(Debug, Args)]
-pub struct AnalyzeArgs {
+pub(crate) struct AnalyzeArgs {
     #[command(flatten)]
     pub traces: TraceArgs,
     #[command(flatten)]
@@ -88,13 +88,13 @@ pub struct AnalyzeArgs {
 
 /// Study with built-in definitions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum StudyPreset {
+pub(crate) enum StudyPreset {
     /// "Language Model Teams as Distributed Systems" (arXiv 2603.12229)
     Paper,
 }
 
 #[derive(Debug, Args)]
-pub struct ValidateArgs {
+pub(crate) struct ValidateArgs {
     /// Give a calibrated profile first, then files or folders; the profile is optional with --holdout
     #[arg(required = true, value_name = "PROFILE.yaml TRACE")]
     pub inputs: Vec<PathBuf>,
@@ -144,7 +144,7 @@ pub struct ValidateArgs {
 }
 
 #[derive(Debug, Args)]
-pub struct CalibrateArgs {
+pub(crate) struct CalibrateArgs {
     #[command(flatten)]
     pub traces: TraceArgs,
     /// Profile file to write, for `sweep --profile`, or for `team: { profile: PROFILE.yaml }` in a scenario
@@ -173,7 +173,7 @@ pub struct CalibrateArgs {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum CalibrateMethod {
+pub(crate) enum CalibrateMethod {
     /// Calls from fitted parameters (styles of work, latency, tokens); the profile contains no recorded call
     Parametric,
     /// Recorded calls, chosen by the observation of the agent; the profile contains them as an anonymous table
@@ -183,7 +183,7 @@ pub enum CalibrateMethod {
 }
 
 #[derive(Debug, Args)]
-pub struct AnomaliesArgs {
+pub(crate) struct AnomaliesArgs {
     /// Only recordings may be several; `-` reads stdin
     #[arg(required = true, value_name = "RUN")]
     pub runs: Vec<PathBuf>,

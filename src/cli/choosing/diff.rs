@@ -225,12 +225,12 @@ fn print_difference(console: &Console, args: &DiffArgs, sides: &[Side; 2], seed:
         return Err(Failure::Inconclusive(message));
     };
 
-    let mut verdict = report::attribution::verdict(&answer);
+    let mut verdict = report::runs::attribution::verdict(&answer);
     let omits_sizes = sides.iter().all(|side| side.team.as_ref().is_some_and(|team| team.file.omits_own_size()));
     if omits_sizes && answer.agents == [1, 1] {
         verdict.push("That is for one agent. To compare teams, add their size, as in -n 8.".to_owned());
     }
-    let mut json = report::attribution::to_json(&answer);
+    let mut json = report::runs::attribution::to_json(&answer);
 
     let difference = answer.makespan.difference;
     let (slower, faster) = if difference.estimate > 0.0 { (second, first) } else { (first, second) };
@@ -252,7 +252,7 @@ fn print_difference(console: &Console, args: &DiffArgs, sides: &[Side; 2], seed:
     json["causes"] = delay.map(|delay| delay.to_json()).into();
 
     let served = sides.each_ref().map(Side::with_served_calls);
-    let mut method = report::attribution::method(&answer);
+    let mut method = report::runs::attribution::method(&answer);
     if served.iter().zip(sides).any(|(served, side)| total_calls(served) < total_calls(&side.results)) {
         method.push("Refused and failed calls are not counted.".to_owned());
     }
@@ -261,11 +261,11 @@ fn print_difference(console: &Console, args: &DiffArgs, sides: &[Side; 2], seed:
     let output = TableReport {
         title: format!("{} against {}", first.results.label, second.results.label),
         subject: side_names(args),
-        picture: Some(("Where the difference comes from", report::attribution::chart(&answer).into_html())),
+        picture: Some(("Where the difference comes from", report::runs::attribution::chart(&answer).into_html())),
         verdict,
         method,
-        table: Some(report::attribution::table(&shown, true)),
-        full: report::attribution::table(&answer, false),
+        table: Some(report::runs::attribution::table(&shown, true)),
+        full: report::runs::attribution::table(&answer, false),
         json,
     };
     console.emit_assuming(

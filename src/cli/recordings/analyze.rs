@@ -5,7 +5,7 @@ use crate::cli::input::recorded_sizes::{self, Recordings};
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command};
 use crate::corpus::{CorpusBaseline, Grouping, RecordedRun, SizedRuns, findings, groups, paper};
 use crate::report;
-use crate::report::analyze::{Analysis, AnalyzeReport};
+use crate::report::recordings::analyze::{Analysis, AnalyzeReport};
 use crate::report::wording::terms::Terms;
 
 /// The label that holds a run's team size. For a request, it holds the number of concurrent requests.

@@ -22,7 +22,7 @@ use crate::prediction::what_if::{Purpose, RecordingKind};
 use crate::prediction::{cross_validation, self_check};
 use crate::problem::{Note, plural, quantity};
 use crate::report;
-use crate::report::calibrate::CalibrateReport;
+use crate::report::recordings::calibrate::CalibrateReport;
 use crate::scenario::learned_profile::SamplingMethod;
 use crate::scenario::{MAX_BYTES, PriceFile};
 use crate::table::timestamp;

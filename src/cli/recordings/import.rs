@@ -17,7 +17,7 @@ const MAX_NAME_CHARS: usize = 120;
 
 pub(in crate::cli) fn import(console: &Console, args: &ImportArgs) -> CommandResult {
     let mut out = args.output.as_deref().map(Output::new).transpose()?;
-    let mut report = report::import::ImportReport::default();
+    let mut report = report::recordings::import::ImportReport::default();
     let outcome = traces::each(console, &args.trace_args(), |trace| {
         for (agent, calls) in check::overlapping_calls(&trace) {
             report.overlap(&trace, agent, calls);

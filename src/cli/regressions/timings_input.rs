@@ -13,7 +13,7 @@ use crate::cli::secrets;
 use crate::cli::terminal::console::Failure;
 use crate::experiment::baseline::timings::{Incomparable, MatchedTable, TimingTable};
 use crate::problem::{Note, Problem, Problems, plural};
-use crate::report::fit::warnings_of;
+use crate::report::laws::fit::warnings_of;
 use crate::report::render::number;
 use crate::table::SourceFile;
 use crate::table::measurements::Columns;

@@ -17,7 +17,7 @@ use crate::experiment::{SweepResult, load_test, swept_curves};
 use crate::problem::{Note, plural};
 use crate::report;
 use crate::report::document::Report;
-use crate::report::fit::{FitReport, PrintedFit};
+use crate::report::laws::fit::{FitReport, PrintedFit};
 use crate::report::laws::fit_of_sweep::FitOfSweep;
 use crate::report::laws::growth::GrowthReport;
 use crate::report::laws::infer_p::{TwoSizes, TwoTimes};
@@ -268,7 +268,7 @@ fn print_two_times(console: &Console, args: &FitArgs, table: &MeasuredTable, tim
         console.tell(note.clone());
     }
     for context in &table.contexts {
-        for warning in report::fit::warnings_of(context, size_column) {
+        for warning in report::laws::fit::warnings_of(context, size_column) {
             console.tell(Note::warning("fit", warning));
         }
     }
@@ -297,11 +297,11 @@ fn write_picture_and_page(
         _ => "stdin".to_owned(),
     };
     let title = format!("{name}: {} over {}", answer.fit.y, answer.fit.x);
-    let figure = report::fit_picture::of_answer(answer, seed, is_in_seconds);
+    let figure = report::laws::fit_picture::of_answer(answer, seed, is_in_seconds);
     let picture = figure.as_ref().and_then(|figure| figure.to_svg(true));
 
     if let Some(path) = &args.page.html {
-        let mut page = report::fit::page(printed, &title, figure.map(|figure| figure.to_html()));
+        let mut page = report::laws::fit::page(printed, &title, figure.map(|figure| figure.to_html()));
         page.footer(&report::footer(seed, &repeat(seed)));
         console.write_html(path, page)?;
     }

@@ -3,7 +3,7 @@
 use crate::cli::args::InferPArgs;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::problem::quantity::duration;
-use crate::report::infer_p::TwoTimes;
+use crate::report::laws::infer_p::TwoTimes;
 
 pub(in crate::cli) fn infer_p(console: &Console, args: &InferPArgs) -> CommandResult {
     let one = time("--t1", &args.t1)?;

@@ -19,7 +19,7 @@ use crate::commands::{Answer, Rendering, Studies};
 use crate::problem::Note;
 use crate::report::document::{Report, TableReport, WithFooter};
 use crate::report::footer;
-use crate::report::sweep_page::{Provenance, SweepReport, endings, missing as missing_points_warning};
+use crate::report::sweeps::sweep_page::{Provenance, SweepReport, endings, missing as missing_points_warning};
 
 pub(in crate::cli) fn report(console: &Console, args: &ReportArgs) -> CommandResult {
     let is_stdout = args.output.as_deref() == Some(Path::new("-"));

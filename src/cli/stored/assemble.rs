@@ -19,9 +19,10 @@ use crate::experiment::summary::SummaryBuilder;
 use crate::experiment::summary::verdict::Verdicts;
 use crate::experiment::sweep::{Finished, QueueNames};
 use crate::experiment::{PointResult, SweepResult};
-use crate::report::parquet::GROUP as ROWS_PER_GROUP;
+use crate::report::PointTable;
 use crate::report::recordings::rates::data::fill_request_columns;
-use crate::report::{PointTable, rows};
+use crate::report::sweeps::parquet::GROUP as ROWS_PER_GROUP;
+use crate::report::sweeps::rows;
 
 /// Assembled sweep.
 pub(in crate::cli) struct Assembled {

@@ -11,9 +11,9 @@ use crate::cli::stored::shard::Shard;
 use crate::cli::terminal::console::Failure;
 use crate::experiment::sweep::table_reader;
 use crate::experiment::{PointResult, SweepResult};
-use crate::report::parquet::GROUP;
 use crate::report::render::number;
-use crate::report::rows;
+use crate::report::sweeps::parquet::GROUP;
+use crate::report::sweeps::rows;
 
 /// Maximum points in memory: about 600 MB.
 const MAX_POINTS: usize = 200_000;

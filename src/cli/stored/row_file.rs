@@ -9,8 +9,8 @@ use crate::cli::terminal::console::{Console, Failure};
 use crate::experiment::advice::Focus;
 use crate::experiment::{PointResult, SweepResult};
 use crate::record::Metrics;
-use crate::report::parquet;
-use crate::report::rows::{self, Series};
+use crate::report::sweeps::parquet;
+use crate::report::sweeps::rows::{self, Series};
 
 /// A row group is written once it holds this many single runs.
 const RUN_GROUP: usize = 1 << 16;

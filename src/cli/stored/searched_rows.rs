@@ -10,7 +10,7 @@ use crate::commands::Answer;
 use crate::experiment::SweepResult;
 use crate::experiment::size_search::SearchedSweep;
 use crate::experiment::sweep::table_reader;
-use crate::report::rows;
+use crate::report::sweeps::rows;
 
 const FILE: &str = "searched.csv";
 

@@ -7,9 +7,9 @@ use crate::experiment::sweep::table_reader::EXTRAPOLATED_COLUMN;
 use crate::experiment::sweep::{QueueNames, model1};
 use crate::experiment::{PointResult, SweepResult};
 use crate::record::Metrics;
-use crate::report::parquet;
-use crate::report::rows::{self, Series};
 use crate::report::sweeps::appended_columns;
+use crate::report::sweeps::parquet;
+use crate::report::sweeps::rows::{self, Series};
 
 /// The first model version whose rows have the columns of their curve's verdict.
 pub(in crate::cli) const FIRST_WITH_VERDICTS: u32 = 10;

@@ -10,7 +10,7 @@ use crate::cli::terminal::progress::Progress;
 use crate::corpus::anomalies::judge;
 use crate::plan::ReadOptions;
 use crate::record::Log;
-use crate::report::anomalies::AnomalyReport;
+use crate::report::faults::anomalies::AnomalyReport;
 use crate::simulation::Simulator;
 use crate::trace::{RunFacts, Trace};
 

@@ -9,8 +9,9 @@ use crate::cli::terminal::console::{CommandResult, Console, Failure, command, re
 use crate::cli::terminal::progress::Progress;
 use crate::experiment::LoggedRun;
 use crate::problem::{Problem, Problems};
-use crate::report::explore::ExplorationReport;
-use crate::report::{GuidedReport, SpaceTime, narrate};
+use crate::report::faults::explore::ExplorationReport;
+use crate::report::narrative::narrate;
+use crate::report::{GuidedReport, SpaceTime};
 use crate::scenario::{Node, ScenarioFile};
 use crate::simulation::Scenario;
 use crate::simulation::explorer::{

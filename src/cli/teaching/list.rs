@@ -95,10 +95,10 @@ fn architectures() -> Table {
 fn mechanisms(console: &Console) -> CommandResult {
     let combinations = compatibility::combinations()?;
     if console.is_prose() {
-        console.show(&report::compatibility::document(&combinations));
+        console.show(&report::reference::compatibility::document(&combinations));
         console.status("\nusage: --set knowledge=NAME --set consistency=NAME --architecture NAME");
     } else {
-        console.print_table("mechanisms", &report::compatibility::table(&combinations), json!({}));
+        console.print_table("mechanisms", &report::reference::compatibility::table(&combinations), json!({}));
     }
     Ok(())
 }

@@ -8,7 +8,7 @@ use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::engine::Time;
 use crate::problem::quantity::duration;
 use crate::record::{Facts, Log};
-use crate::report::steps::Steps;
+use crate::report::narrative::steps::Steps;
 use crate::simulation::Scenario;
 use crate::team::{AgentId, Consistency, LockHeld};
 

@@ -33,7 +33,7 @@ use crate::report::document::{Detail, Document, Listing, Report, WithFooter, not
 use crate::report::render::fold::folded;
 pub(in crate::cli) use crate::report::render::shell::{shell_os_word, shell_word};
 use crate::report::render::table::{TERMINAL_WIDTH, Table};
-use crate::report::sweep_page::Provenance;
+use crate::report::sweeps::sweep_page::Provenance;
 use crate::report::wording::assumptions::{WithAssumptions, assumed_notes};
 use crate::trace::read::{ImportCaller, ReadError, Refusal};
 

@@ -88,7 +88,7 @@ fn contest_json(answer: &SweepAnswer<'_>, (rows, advised): &Contest, text: Optio
     let added_team = added_advice.find(|(replaced, _)| rows.contains(replaced)).map(|(_, team)| team);
     let agents = added_team.map(|team| team.agents).or(decision.size(sweep, *advised));
     let architecture = added_team.or(advised.map(|row| &sweep.rows[row])).map(|team| sweep.architecture(team));
-    // `agents_least` has been equal to `agents` since brooks 0.2.0. It remains a key of the format.
+    // The format has the key `agents_least`, which always equals `agents`.
     json!({
         "for": curve_of(&paths, &values), "agents": agents, "agents_least": agents, "architecture": architecture,
         "text": text,

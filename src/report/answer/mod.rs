@@ -92,7 +92,7 @@ pub(crate) trait Advice: Report + Send + Sync {
         None
     }
 
-    /// Returns the sweep with the advice that people see, which may be less than the released data formats have.
+    /// Returns the sweep with the advice that people see, which may be less than the data formats have.
     fn shown_sweep(&self) -> Option<SweepAnswer<'_>> {
         self.sweep()
     }

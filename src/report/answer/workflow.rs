@@ -16,7 +16,7 @@ use crate::report::sweeps::sweep_answer::SweepAnswer;
 pub(crate) struct WorkflowAdvice {
     pub(crate) report: WorkflowReport,
     pub(crate) findings: Arc<Findings>,
-    /// What people see. It lacks the advice if the simulation of a pool misses the recorded time, while the released
+    /// What people see. It lacks the advice if the simulation of a pool misses the recorded time, while the
     /// data formats keep theirs.
     pub(crate) shown_findings: Arc<Findings>,
 }

@@ -19,10 +19,9 @@ use crate::report::wording::ledger;
 
 pub(crate) use crate::report::checks::tables::points;
 
-pub use crate::report::checks::metrics::shown;
 #[cfg(feature = "cli")]
 pub(crate) use crate::report::checks::scenario::first_few;
-pub use crate::report::checks::scenario::{claim_found, claim_name, difference, overall_of};
+pub(crate) use crate::report::checks::scenario::{claim_found, claim_name};
 
 fn gravest_verdict(entries: &[CheckResult], strict: bool) -> Overall {
     entries.iter().map(|entry| entry.overall(strict)).max().unwrap_or(Overall::Pass)

@@ -194,7 +194,7 @@ impl CurveChange {
             .iter()
             .map(|team| format!("{} ({})", self.format_old_and_new(team), self.values.shorten(&team.condition)))
             .collect();
-        Some(format!("{} went {}", self.subject(), crate::report::check::first_few(&moves)))
+        Some(format!("{} went {}", self.subject(), crate::report::checks::check::first_few(&moves)))
     }
 
     fn terms(&self) -> Terms {

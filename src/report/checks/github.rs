@@ -95,12 +95,6 @@ fn cautions(entry: &CheckResult) -> Vec<String> {
     cautions
 }
 
-/// Returns an error annotation for each problem that prevented a result. A problem is a file, a line and a text. The
-/// file is empty and the line is 0 if they are unknown.
-pub fn failures(problems: &[(String, u32, String)]) -> String {
-    join_limited(problems.iter().map(problem_annotation).collect())
-}
-
 fn problem_annotation((file, line, text): &(String, u32, String)) -> String {
     let file = if file.is_empty() { String::new() } else { format!("file={},", escape_property(file)) };
     let line = if *line > 0 { format!("line={line},") } else { String::new() };
@@ -119,7 +113,7 @@ fn join_limited(mut lines: Vec<String>) -> String {
 
 /// Returns `text` in a form in which GitHub finds no commands. A name can make a line look like a command. In that
 /// case, commands are turned off until the end of the text.
-pub fn without_commands(text: &str) -> String {
+pub(crate) fn without_commands(text: &str) -> String {
     if !text.lines().any(looks_like_command) {
         return text.to_owned();
     }

@@ -50,7 +50,7 @@ pub(crate) fn metric_names(metrics: &[&str]) -> String {
 }
 
 /// Formats a `value` of `metric` for people, in the metric's unit: a duration, money, a percentage or tokens.
-pub fn shown(metric: &str, value: f64) -> String {
+pub(crate) fn shown(metric: &str, value: f64) -> String {
     match total_behind(metric) {
         "makespan_s" | "response_s" | "request_mean_s" | "request_p95_s" => number::seconds(value),
         "cost" => number::money(value),

@@ -1,14 +1,14 @@
 //! Results of `brooks check`, for people and for CI servers.
 
 mod assertion_sentence;
-pub mod check;
+pub(crate) mod check;
 mod check_curves;
 mod chosen_team;
 mod curve_change;
 pub(crate) mod findings;
-pub mod github;
+pub(crate) mod github;
 #[cfg(feature = "cli")]
-pub mod junit;
+pub(crate) mod junit;
 mod mermaid;
 pub(crate) mod metrics;
 pub(crate) mod point_names;

@@ -84,7 +84,7 @@ pub(super) fn tolerance(share: f64) -> String {
 }
 
 /// Converts the status of a claim to an overall verdict.
-pub fn overall_of(status: ClaimStatus) -> Overall {
+pub(crate) fn overall_of(status: ClaimStatus) -> Overall {
     match status {
         ClaimStatus::Satisfied => Overall::Pass,
         ClaimStatus::Inconclusive => Overall::Inconclusive,
@@ -157,7 +157,7 @@ fn claims_with_status(claims: &[AssertOutcome], status: ClaimStatus) -> Option<(
 }
 
 /// Names a claim: `speedup at least 2.5 with 8 agents`.
-pub fn claim_name(outcome: &AssertOutcome) -> String {
+pub(crate) fn claim_name(outcome: &AssertOutcome) -> String {
     let claim = &outcome.claim;
     let mut text = match &claim.kind {
         ClaimKind::PeakBetween(low, high) => format!("best team size between {low} and {high}"),
@@ -193,7 +193,7 @@ fn format_in_units(figure: BoundedFigure, value: f64) -> String {
 }
 
 /// Returns the measured value of a claim: `2.31x [2.24, 2.38] at 8 agents, preassigned`.
-pub fn claim_found(outcome: &AssertOutcome) -> String {
+pub(crate) fn claim_found(outcome: &AssertOutcome) -> String {
     claim_found_with(outcome, PointNames::Teams)
 }
 
@@ -253,7 +253,7 @@ fn claim_interval(outcome: &AssertOutcome) -> Option<String> {
 }
 
 /// Formats a difference: `+3.0 % [+2.9, +3.1]`. The difference of two shares is in percentage points.
-pub fn difference(metric: &MetricOutcome) -> Option<String> {
+pub(crate) fn difference(metric: &MetricOutcome) -> Option<String> {
     let (size, interval) = size_and_interval(metric)?;
     Some(size + &interval)
 }

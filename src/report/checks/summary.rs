@@ -62,7 +62,7 @@ pub(crate) fn summary(
 /// Returns the title, the edits, the problems and the verdicts.
 fn opening(entries: &[&CheckResult], problems: &[(String, u32, String)], strict: bool, max_bytes: usize) -> String {
     let overall = entries.first().map_or(Overall::Pass, |entry| entry.overall(strict));
-    let title = if !problems.is_empty() { "error" } else { overall.name() };
+    let title = if problems.is_empty() { overall.name() } else { "error" };
     let mut text = format!("{SUMMARY_START}: {title}\n\n");
 
     // The edits and the problems get a quarter of the room each, so that the verdicts are never crowded out.

@@ -17,8 +17,7 @@ use crate::scaling::MeasurementKind;
 const MOST_NAMED: usize = 4;
 /// A column with a shorter name, such as `n` or `cs`, is not taken for a noun.
 const SHORTEST_NOUN: usize = 4;
-const NO_RECORDED_TIMES: &str =
-    "the baseline holds no times, because brooks 0.11.0 took the number in each test's name for its measurement";
+const NO_RECORDED_TIMES: &str = "the baseline holds no times, because the version that recorded it took the number in each test's name for its measurement";
 
 /// A relative change with its 90 % interval, as shares.
 #[derive(Clone, Copy)]

@@ -22,7 +22,7 @@ pub(crate) fn add_to_json(document: Value, notes: &[Note]) -> Value {
     match document {
         Value::Array(documents) => documents.into_iter().map(|document| add_to_json(document, notes)).collect(),
         Value::Object(mut keys) => {
-            // Some released documents have strings under `notes`, which programs may rely on.
+            // Some documents already have strings under `notes`.
             let key = if keys.contains_key("notes") { "note_details" } else { "notes" };
             keys.insert(key.to_owned(), notes.iter().map(Note::to_json).collect());
             Value::Object(keys)

@@ -20,7 +20,7 @@ const MAX_STORIES: usize = 3;
 
 /// Anomalies of one run or several.
 #[derive(Clone, Debug)]
-pub struct AnomalyReport {
+pub(crate) struct AnomalyReport {
     runs: u64,
     /// Number of runs that a limit has cut off.
     cut_off_runs: u64,
@@ -71,14 +71,14 @@ struct RankedStory<'a> {
 
 impl AnomalyReport {
     /// Returns an empty report. If `all` is true, it keeps a story for every occurrence instead of only the first few.
-    pub fn new(all: bool) -> AnomalyReport {
+    pub(crate) fn new(all: bool) -> AnomalyReport {
         let story_limit = if all { usize::MAX } else { MAX_STORIES };
         let sums = vec![AnomalySums::default(); ANOMALIES.len()];
         AnomalyReport { runs: 0, cut_off_runs: 0, story_limit, sums, fairness: None }
     }
 
     /// Adds a run.
-    pub fn add(&mut self, trace: &Trace, judgement: &Judgement) {
+    pub(crate) fn add(&mut self, trace: &Trace, judgement: &Judgement) {
         self.runs += 1;
         if judgement.ending == Some(Ending::OutOfTime) {
             self.cut_off_runs += 1;
@@ -100,12 +100,12 @@ impl AnomalyReport {
     }
 
     /// Returns true if an anomaly was found.
-    pub fn has_found(&self) -> bool {
+    pub(crate) fn has_found(&self) -> bool {
         self.found_anomalies().next().is_some()
     }
 
     /// Returns the number of runs that a limit has cut off.
-    pub fn cut_runs(&self) -> u64 {
+    pub(crate) fn cut_runs(&self) -> u64 {
         self.cut_off_runs
     }
 
@@ -115,12 +115,12 @@ impl AnomalyReport {
     }
 
     /// Returns the anomalies that were found, with their numbers: `7 lost updates and 1 deadlock`.
-    pub fn found_names(&self) -> String {
+    pub(crate) fn found_names(&self) -> String {
         listed(&self.found_anomalies().map(|(anomaly, sums)| count_and_name(anomaly, sums)).collect::<Vec<_>>())
     }
 
     /// Returns one line: the anomalies that were found, and the advice against the most severe one.
-    pub fn verdict(&self) -> String {
+    pub(crate) fn verdict(&self) -> String {
         let within = if self.runs == 1 { String::new() } else { format!(" in {} runs", number::count(self.runs)) };
         if let Some((most_severe, sums)) = self.found_anomalies().next() {
             let found = self.found_anomalies().count();
@@ -142,11 +142,6 @@ impl AnomalyReport {
     /// Returns true if no run could be checked for an anomaly.
     fn is_unchecked(&self, sums: &AnomalySums) -> bool {
         sums.unchecked_runs() == self.runs
-    }
-
-    /// Returns text for a terminal.
-    pub fn to_text(&self, color: bool) -> String {
-        self.document(Detail::terminal(usize::MAX)).to_text(color, usize::MAX)
     }
 
     /// Returns the stories to print, the most severe anomaly first. If they are limited, every anomaly gets one story
@@ -180,7 +175,7 @@ impl AnomalyReport {
     }
 
     /// Builds the full table, for programs.
-    pub fn full_table(&self) -> Table {
+    pub(crate) fn full_table(&self) -> Table {
         let mut table = Table::new(vec![
             Column::text("anomaly", "anomaly"),
             Column::number("found", "found"),
@@ -235,7 +230,7 @@ impl AnomalyReport {
     }
 
     /// Returns JSON for programs.
-    pub fn to_json(&self) -> Value {
+    pub(crate) fn to_json(&self) -> Value {
         let anomalies = ANOMALIES.iter().zip(&self.sums).map(|(anomaly, sums)| {
             let is_unchecked = self.is_unchecked(sums);
             let known = |count: u64| if is_unchecked { Value::Null } else { count.into() };

@@ -54,13 +54,11 @@ impl<'a> ExplorationReport<'a> {
 
     /// Like [`answer`](Self::answer), with details that only the replayed counterexample shows, such as a cycle of
     /// waits.
-    #[doc(hidden)]
     pub fn answer_with(&self, counterexample: Option<&'a LoggedRun>) -> String {
         FullExplorationReport { counterexample, ..self.with_default_message_faults() }.answer()
     }
 
     /// Returns the line that says what the search has left out, if it found no violation.
-    #[doc(hidden)]
     pub fn assumed_line(&self) -> Option<String> {
         self.with_default_message_faults().assumed_line()
     }

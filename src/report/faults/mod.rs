@@ -1,6 +1,6 @@
 //! Faults that `brooks explore` and `brooks anomalies` find.
 
-pub mod anomalies;
+pub(crate) mod anomalies;
 pub mod explore;
 pub(super) mod guided;
 mod premises;

@@ -180,7 +180,6 @@ pub fn table_json(table: FittedTable, predict: Vec<f64>) -> (Map<String, Value>,
 }
 
 /// Like [`table_json`], with the notes as values.
-#[doc(hidden)]
 pub fn table_json_and_notes(table: FittedTable, predict: Vec<f64>) -> (Map<String, Value>, Vec<Note>) {
     let MeasuredCurves { x, y, curves, .. } = table.measured;
     let answer = PrintedFit { fit: &FitReport { x, y, curves, predict }, layout: &table.layout };

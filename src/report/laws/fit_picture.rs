@@ -23,12 +23,6 @@ const MAX_DRAWN: usize = 12;
 /// If there are more than `MAX_DRAWN` curves, only this many are drawn, each in its own colour.
 const SAMPLED_CURVES: usize = 6;
 
-/// Returns an SVG of the curves, or of a sample of them. Returns `None` if there is no curve or a drawn one is empty.
-pub fn to_svg(report: &FitReport, title: &str) -> Option<String> {
-    let curves = report.curves.iter().map(|(label, study)| CurveView { label, study, context: None });
-    PanelChart { title: title.to_owned(), ..panel_chart(report, curves.collect(), false)? }.to_svg(true)
-}
-
 /// Builds a chart of the curves, under the names that their table gives them. Its title states the verdict.
 /// `is_in_seconds` says that the times were read as seconds, whichever unit the name of their column has.
 pub(crate) fn of_answer(answer: &PrintedFit<'_>, seed: u64, is_in_seconds: bool) -> Option<PanelChart> {

@@ -15,7 +15,7 @@ use crate::scaling::{amdahl, karp_flatt};
 
 /// Measured times of one agent and of a team.
 #[derive(Clone, Copy, Debug)]
-pub struct TwoTimes {
+pub(crate) struct TwoTimes {
     /// Makespan of one agent in seconds.
     pub one: f64,
     /// Makespan of the team in seconds.
@@ -33,17 +33,17 @@ const MIN_LARGEST_SIZE: f64 = 16.0;
 
 impl TwoTimes {
     /// Returns the speedup of the team.
-    pub fn speedup(&self) -> f64 {
+    pub(crate) fn speedup(&self) -> f64 {
         self.one / self.team
     }
 
     /// Returns the experimentally determined serial fraction (Karp and Flatt, 1990).
-    pub fn serial_fraction(&self) -> f64 {
+    pub(crate) fn serial_fraction(&self) -> f64 {
         karp_flatt::serial_fraction(self.speedup(), self.n)
     }
 
     /// Returns the reason why these times imply no parallel fraction, or `None` if they do imply one.
-    pub fn refusal(&self) -> Option<String> {
+    pub(crate) fn refusal(&self) -> Option<String> {
         let speedup = self.speedup();
         let n = self.n;
         if speedup < 1.0 {
@@ -65,11 +65,6 @@ impl TwoTimes {
         }
     }
 
-    /// Returns text for a terminal.
-    pub fn to_text(&self, color: bool) -> String {
-        self.document(Detail::terminal(usize::MAX)).to_text(color, usize::MAX)
-    }
-
     fn limit_in_words(&self) -> String {
         let e = self.serial_fraction();
         if e < ROUNDING_ERROR {
@@ -83,12 +78,12 @@ impl TwoTimes {
     }
 
     /// Returns the range of p for errors of 5 % in both times, clamped to 0 to 1.
-    pub fn range(&self) -> (f64, f64) {
+    pub(crate) fn range(&self) -> (f64, f64) {
         karp_flatt::parallel_fraction_range(self.speedup(), self.n)
     }
 
     /// Builds a table of predicted times by Amdahl's law, with one row per team size.
-    pub fn table(&self) -> Table {
+    pub(crate) fn table(&self) -> Table {
         let columns = vec![
             Column::number("agents", "n"),
             Column::number("makespan_s", "time"),
@@ -122,7 +117,7 @@ impl TwoTimes {
     }
 
     /// Returns JSON for programs.
-    pub fn to_json(&self) -> Value {
+    pub(crate) fn to_json(self) -> Value {
         let e = self.serial_fraction();
         let (low, high) = self.range();
         let limit = if e < ROUNDING_ERROR { Value::Null } else { (1.0 / e).into() };

@@ -98,7 +98,6 @@ impl Lesson {
     }
 
     /// Returns the answer to the lesson's exercise, as one paragraph of Markdown.
-    #[doc(hidden)]
     pub fn exercise_answer(self) -> &'static str {
         let name = format!("`{}`", self.name);
         let mut rows = ANSWERS.lines().filter_map(|line| line.strip_suffix(" |")?.split_once(" | "));

@@ -8,5 +8,5 @@ pub mod narrate;
 pub(super) mod phrases;
 mod request_lines;
 pub(super) mod split_view;
-pub mod steps;
+pub(crate) mod steps;
 pub(crate) mod transcript;

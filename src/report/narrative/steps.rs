@@ -44,7 +44,7 @@ enum Group {
 }
 
 /// Steps of a run.
-pub struct Steps<'a> {
+pub(crate) struct Steps<'a> {
     facts: &'a Facts,
     log: &'a Log,
     prices: TeamPrices,
@@ -58,7 +58,7 @@ pub struct Steps<'a> {
 
 impl<'a> Steps<'a> {
     /// Divides a run into steps.
-    pub fn new(facts: &'a Facts, log: &'a Log, prices: TeamPrices, has_locks: bool) -> Steps<'a> {
+    pub(crate) fn new(facts: &'a Facts, log: &'a Log, prices: TeamPrices, has_locks: bool) -> Steps<'a> {
         let mut lines = narrate::lines(facts, log);
         for index in 0..lines.len() {
             // Simultaneous entries without a line belong to the step before them.
@@ -77,12 +77,12 @@ impl<'a> Steps<'a> {
     }
 
     /// Returns the number of steps.
-    pub fn count(&self) -> usize {
+    pub(crate) fn count(&self) -> usize {
         self.lines.len()
     }
 
     /// Returns the number of the last step that is not later than a time, at least 1.
-    pub fn at(&self, time: Time) -> usize {
+    pub(crate) fn at(&self, time: Time) -> usize {
         self.lines.iter().position(|line| line.at > time).unwrap_or(self.count()).max(1)
     }
 
@@ -131,7 +131,7 @@ impl<'a> Steps<'a> {
     }
 
     /// Returns a step in full. The first one is number 1.
-    pub fn show(&self, number: usize) -> String {
+    pub(crate) fn show(&self, number: usize) -> String {
         let state = self.state(number);
         let lines = self.line(number).map_or("", |line| &line.text);
         let mut text = format!("step {number} of {}\n{}\n", self.count(), lines.trim_start_matches('\n'));
@@ -155,12 +155,12 @@ impl<'a> Steps<'a> {
     }
 
     /// Explains why an agent waits after a step.
-    pub fn why(&self, number: usize, agent: AgentId) -> String {
+    pub(crate) fn why(&self, number: usize, agent: AgentId) -> String {
         explain_wait(self.facts, self.log, &self.state(number), agent)
     }
 
     /// Returns all steps, one per line.
-    pub fn list(&self) -> String {
+    pub(crate) fn list(&self) -> String {
         let columns =
             [Column::number("step", "step"), Column::number("done", "done"), Column::number("work", "at work")];
         let mut table = Table::new(columns.into_iter().chain([Column::text("story", "event")]).collect());

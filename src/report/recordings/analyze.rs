@@ -19,7 +19,7 @@ use crate::scaling::Summary;
 
 /// Groups and findings of a corpus.
 #[derive(Clone, Debug)]
-pub struct AnalyzeReport {
+pub(crate) struct AnalyzeReport {
     /// Number of runs.
     pub runs: usize,
     /// Number of completed runs.
@@ -59,11 +59,6 @@ const COLUMN_PRIORITY: [&str; 7] =
 const MAX_BARS: usize = 40;
 
 impl AnalyzeReport {
-    /// Returns text for a terminal.
-    pub fn to_text(&self, color: bool, width: usize) -> String {
-        self.document(Detail::terminal(width), Terms::default()).to_text(color, width)
-    }
-
     /// Returns the verdict, and the number of runs behind it.
     fn answer(&self, terms: Terms) -> Vec<String> {
         vec![self.verdict(terms), self.describe_run_counts()]
@@ -145,7 +140,7 @@ impl AnalyzeReport {
 
     /// Builds a table with one row per group. A column that is empty or zero in every group is left out, except for the
     /// labels, the counts of runs and the mean length.
-    pub fn table(&self) -> Table {
+    pub(crate) fn table(&self) -> Table {
         let mut table = Table::new(self.group_columns());
         for group in &self.groups {
             table.push(group_row(group));
@@ -204,7 +199,7 @@ impl AnalyzeReport {
     }
 
     /// Returns JSON for programs, as a pair: the groups with all their figures, and the findings.
-    pub fn to_json(&self) -> (Value, Value) {
+    pub(crate) fn to_json(&self) -> (Value, Value) {
         let groups = self.groups.iter().map(|group| self.group_json(group)).collect();
         let findings = self.findings.iter().map(finding_json).collect();
         (groups, findings)

@@ -10,9 +10,9 @@ use crate::engine::{SortedMap, Time};
 use crate::problem::Problems;
 use crate::problem::{one_line, plural};
 use crate::report::document::{Detail, Document, Report, TableFit};
+use crate::report::json_seconds;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
-use crate::report::{footer_without_seed, json_seconds};
 use crate::trace::{Quality, Trace, TraceSummary};
 
 /// A terminal shows the table of runs only if there are at most this many.
@@ -22,7 +22,7 @@ const MAX_OVERLAPS: usize = 5;
 
 /// Imported traces.
 #[derive(Clone, Debug, Default)]
-pub struct ImportReport {
+pub(crate) struct ImportReport {
     rows: Vec<ImportRow>,
     /// For each field, the number of traces of each quality: recorded, inferred, estimated, absent.
     quality: SortedMap<String, [usize; 4]>,
@@ -104,7 +104,7 @@ impl ImportRow {
 
 impl ImportReport {
     /// Adds a trace.
-    pub fn add(&mut self, trace: &Trace) {
+    pub(crate) fn add(&mut self, trace: &Trace) {
         for (field, quality) in &trace.header.quality {
             self.quality.entry(field.clone()).or_default()[*quality as usize] += 1;
         }
@@ -123,17 +123,11 @@ impl ImportReport {
     }
 
     /// Adds a note on overlapping model calls of an agent.
-    pub fn overlap(&mut self, trace: &Trace, agent: &str, calls: usize) {
+    pub(crate) fn overlap(&mut self, trace: &Trace, agent: &str, calls: usize) {
         let begin = if calls == 1 { "begins" } else { "begin" };
         let calls = plural(calls, "call");
         let run = one_line(&trace.header.trace);
         self.overlaps.push(format!("{run}: {calls} {begin} while another of {agent:?} is under way"));
-    }
-
-    /// Returns text for a terminal.
-    pub fn to_text(&self, color: bool, command: &str) -> String {
-        let mut document = self.document(Detail::terminal(usize::MAX));
-        document.gap().footer(&footer_without_seed(command)).to_text(color, usize::MAX)
     }
 
     /// Sums a count over all runs.
@@ -174,7 +168,7 @@ impl ImportReport {
     }
 
     /// Builds a table with one row per run.
-    pub fn table(&self) -> Table {
+    pub(crate) fn table(&self) -> Table {
         let mut table = Table::new(vec![
             Column::text("trace", "run"),
             Column::text("format", "format"),
@@ -249,7 +243,7 @@ impl ImportReport {
     }
 
     /// Returns a JSON array with an object for each run.
-    pub fn to_json(&self) -> Value {
+    pub(crate) fn to_json(&self) -> Value {
         self.rows.iter().map(ImportRow::to_json).collect()
     }
 }

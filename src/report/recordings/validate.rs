@@ -27,7 +27,7 @@ const MAKESPAN: usize = 0;
 const DESCRIPTION_COLUMN: usize = 1;
 
 /// A validation and the origin of its model.
-pub struct ValidateReport<'a> {
+pub(crate) struct ValidateReport<'a> {
     /// The validation.
     pub validation: &'a Validation,
     /// Description of the model.
@@ -39,18 +39,8 @@ pub struct ValidateReport<'a> {
 }
 
 impl ValidateReport<'_> {
-    /// Returns text for a terminal.
-    pub fn to_text(&self, color: bool) -> String {
-        self.document(Detail::terminal(usize::MAX)).to_text(color, usize::MAX)
-    }
-
-    /// Returns Markdown for a page of documentation or a comment.
-    pub fn to_markdown(&self) -> String {
-        self.document(Detail::MARKDOWN).to_markdown()
-    }
-
     /// Builds the table that is shown to readers: `table` without its empty rows and its uninformative columns.
-    pub fn shown(&self) -> Table {
+    pub(crate) fn shown(&self) -> Table {
         let mut table = self.table_of_rows_with_values();
         remove_uninformative_columns(&mut table);
         table
@@ -82,7 +72,7 @@ impl ValidateReport<'_> {
     }
 
     /// Returns the errors of each architecture, followed by a line on the data.
-    pub fn verdict(&self) -> String {
+    pub(crate) fn verdict(&self) -> String {
         let mut text = String::new();
         for row in self.validation.rows.iter().filter(|row| row.figure.name == "makespan") {
             let _ = writeln!(text, "{}: {}", row.architecture, self.verdict_of(row));
@@ -128,7 +118,7 @@ impl ValidateReport<'_> {
     }
 
     /// Builds a table with one row per figure and architecture.
-    pub fn table(&self) -> Table {
+    pub(crate) fn table(&self) -> Table {
         let mut columns = vec![
             Column::text("figure", "figure"),
             Column::text("about", "what"),
@@ -169,7 +159,7 @@ impl ValidateReport<'_> {
     }
 
     /// Returns the assumptions behind the figures, then the runs and cells left out.
-    pub fn notes(&self) -> Vec<String> {
+    pub(crate) fn notes(&self) -> Vec<String> {
         let mut notes = vec![
             "errors compare the means of completed runs; a log bias above 0 means that predictions are too high".to_owned(),
             "the noise floor is the error that a perfect model would show against so few recorded runs".to_owned(),
@@ -271,7 +261,7 @@ impl ValidateReport<'_> {
     }
 
     /// Returns two JSON arrays: the figures and the cells.
-    pub fn to_json(&self) -> (Value, Value) {
+    pub(crate) fn to_json(&self) -> (Value, Value) {
         let figures = self.validation.rows.iter().map(figure_json).collect();
         let cells = (0..self.validation.cells.len()).map(|index| self.cell_json(index)).collect();
         (figures, cells)

@@ -17,11 +17,6 @@ const TOKENS: usize = 3;
 const SCATTER_KEY: &str = "On the dashed line, simulated and recorded means are the same; a bar spans the 80 % interval \
                            of a single simulated run.";
 
-/// Returns the page.
-pub fn to_html(report: &ValidateReport<'_>, footer: &str) -> String {
-    page(report, footer).to_html()
-}
-
 pub(crate) fn page(report: &ValidateReport<'_>, footer: &str) -> Document {
     let mut page = Document::titled("Simulated teams against recorded ones");
     page.headline(report.verdict().lines())
@@ -45,7 +40,7 @@ pub(crate) fn page(report: &ValidateReport<'_>, footer: &str) -> Document {
 }
 
 /// Builds a table with one row per scored cell.
-pub fn cells(validation: &Validation) -> Table {
+pub(crate) fn cells(validation: &Validation) -> Table {
     let mut columns = vec![Column::text("architecture", "architecture")];
     columns.extend(validation.plan.by.iter().map(|name| Column::text(name, name)));
     columns.extend(

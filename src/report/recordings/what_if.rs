@@ -55,7 +55,7 @@ pub(super) const LOST_CLAIMS_ASSUMPTION: &str = "all free agents claim the first
 const LEARNED_CLAIMS_ASSUMPTION: &str = "several agents may claim the same task, and only one gets it";
 
 /// A recorded run, and its work under other teams.
-pub struct WhatIfReport<'a> {
+pub(crate) struct WhatIfReport<'a> {
     /// The recording.
     pub trace: &'a Trace,
     /// Model of other teams, made from the recording.
@@ -363,7 +363,7 @@ impl WhatIfReport<'_> {
     }
 
     /// Returns the columns of the sweep as CSV, with prediction intervals.
-    pub fn to_csv(&self) -> String {
+    pub(crate) fn to_csv(&self) -> String {
         let mut series = rows::series(&self.answer.result);
         for column in &mut series {
             let name = column.name.clone();

@@ -3,14 +3,8 @@
 //! The table has a row per architecture and a column per knowledge setting. Each cell sums up the consistency policies.
 
 use crate::report::document::{Document, TableFit};
-use crate::report::render::table::{Cell, Column, TERMINAL_WIDTH, Table, Tint};
+use crate::report::render::table::{Cell, Column, Table, Tint};
 use crate::scenario::compatibility::Combination;
-
-/// Returns a table of architectures and knowledge settings, with the refused policies in its cells and the reasons
-/// below.
-pub fn to_text(combinations: &[Combination], color: bool) -> String {
-    document(combinations).to_text(color, TERMINAL_WIDTH)
-}
 
 /// Returns the distinct values of one field, in order of first occurrence.
 fn distinct(combinations: &[Combination], field: fn(&Combination) -> &'static str) -> Vec<&'static str> {
@@ -85,7 +79,7 @@ fn cell(policies: &[&Combination], reasons: &mut Vec<String>) -> Cell {
 }
 
 /// Returns a table with a row for each combination.
-pub fn table(combinations: &[Combination]) -> Table {
+pub(crate) fn table(combinations: &[Combination]) -> Table {
     let names = ["architecture", "knowledge", "consistency", "accepted", "reason"];
     let mut table = Table::new(names.map(|name| Column::text(name, name)).to_vec());
     for combination in combinations {

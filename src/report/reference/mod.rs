@@ -1,6 +1,6 @@
 //! Reference material: the glossary and the table of mechanisms.
 
-pub mod compatibility;
+pub(crate) mod compatibility;
 pub mod glossary;
 pub(super) mod glossary_advice;
 mod glossary_everyday;

@@ -9,7 +9,7 @@ pub(crate) mod script;
 pub mod shell;
 pub(crate) mod split;
 pub mod table;
-pub mod terminal_plot;
+pub(crate) mod terminal_plot;
 pub(crate) mod waterfall;
 pub(crate) mod wrap;
 pub(crate) mod xml;

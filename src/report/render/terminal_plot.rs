@@ -26,7 +26,7 @@ const SWEEP_HEADROOM: f64 = 1.25;
 const LABEL_CANDIDATES: u32 = 4096;
 
 /// Plots speedup over team size; empty with fewer than two sizes. Colours are ANSI codes, if `color`.
-pub fn to_text(sweep: &SweepResult, color: bool) -> String {
+pub(crate) fn to_text(sweep: &SweepResult, color: bool) -> String {
     let curves = sweep.curves();
     let sizes = curves.iter().flat_map(|curve| curve.rows.iter().map(|row| row.agents));
     let (Some(smallest), Some(largest)) = (sizes.clone().min(), sizes.max()) else { return String::new() };
@@ -69,7 +69,7 @@ fn legend(sweep: &SweepResult, curves: &[Curve<'_>], color: bool) -> String {
         let label = curve.name();
         let (symbol, color_index) = curve_style(index);
         let mark = painted(symbol, Some(color_index), color);
-        let _ = write!(text, "  {mark} {}", one_line(&label));
+        let _ = write!(text, "  {mark} {}", one_line(label));
         if (index + 1) % LEGEND_ENTRIES_PER_LINE == 0 {
             text.push('\n');
         }

@@ -30,7 +30,7 @@ struct Cause {
 }
 
 /// Returns lines that state the difference between the teams, and the uses of time that make up most of it.
-pub fn verdict(answer: &TimeAttribution) -> Vec<String> {
+pub(crate) fn verdict(answer: &TimeAttribution) -> Vec<String> {
     let [first, second] = &answer.labels;
     // The difference is the second team's makespan minus the first team's.
     let difference = answer.makespan.difference;
@@ -122,7 +122,7 @@ fn main_causes(answer: &TimeAttribution) -> Vec<Cause> {
 }
 
 /// Returns lines that say what is compared, and which runs are left out.
-pub fn method(answer: &TimeAttribution) -> Vec<String> {
+pub(crate) fn method(answer: &TimeAttribution) -> Vec<String> {
     let [first, second] = answer.completed;
     let runs = if answer.is_paired {
         format!("{} of each on the same random numbers", plural(answer.runs[0], "run"))
@@ -159,7 +159,7 @@ fn has_long_names(answer: &TimeAttribution) -> bool {
 
 /// Builds the table of the uses of time, their sum, and further metrics. If `is_short`, the table has readable names,
 /// and leaves out the uses that take a negligible time in both teams.
-pub fn table(answer: &TimeAttribution, is_short: bool) -> Table {
+pub(crate) fn table(answer: &TimeAttribution, is_short: bool) -> Table {
     let [first, second] =
         if has_long_names(answer) { ["A", "B"] } else { answer.labels.each_ref().map(String::as_str) };
     let mut table = Table::new(vec![
@@ -213,12 +213,7 @@ fn time_row(name: String, contribution: &Contribution) -> Vec<Cell> {
     row(name, contribution, number::seconds, difference)
 }
 
-/// Draws a waterfall from the first makespan to the second as an SVG, with a bar for each use of time that differs.
-pub fn picture(answer: &TimeAttribution) -> String {
-    chart(answer).to_svg(false).unwrap_or_default()
-}
-
-/// Builds the chart of [`picture`].
+/// Builds a waterfall from the first makespan to the second, with a bar for each use of time that differs.
 pub(crate) fn chart(answer: &TimeAttribution) -> BarChart {
     let mut parts = Vec::new();
     for (index, contribution) in answer.uses.iter().enumerate() {
@@ -233,7 +228,7 @@ pub(crate) fn chart(answer: &TimeAttribution) -> BarChart {
 }
 
 /// Returns JSON for programs.
-pub fn to_json(answer: &TimeAttribution) -> Value {
+pub(crate) fn to_json(answer: &TimeAttribution) -> Value {
     let uses = TIME_USES.iter().zip(&answer.uses).map(|(name, contribution)| contribution_json(name, contribution));
     let further = answer.further.iter().map(|(metric, contribution)| contribution_json(metric.name, contribution));
     json!({

@@ -69,14 +69,12 @@ impl<'a> DiagnosedRun<'a> {
     }
 
     /// Returns the lines of the answer.
-    #[doc(hidden)]
     pub fn opening(&self) -> Vec<String> {
         Opening { report: self.report, setting: &self.setting, time: self.time, is_overloaded: self.is_overloaded() }
             .lines()
     }
 
     /// Returns the line on the team's scaling law, with the name of the law, for a front end with its own layout.
-    #[doc(hidden)]
     pub fn law_line(&self) -> Option<(&'static str, String)> {
         self.law().map(|law| law.line())
     }

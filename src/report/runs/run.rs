@@ -75,10 +75,12 @@ impl RunReport {
     pub fn new(
         file: &ScenarioFile,
         scenario: &Scenario,
-        run: Metrics,
-        alone: Option<Metrics>,
+        run: &Metrics,
+        alone: Option<&Metrics>,
         command: String,
     ) -> RunReport {
+        let run = *run;
+        let alone = alone.copied();
         RunReport {
             scenario: scenario.name.clone(),
             architecture: scenario.architecture_name.clone(),

@@ -42,7 +42,7 @@ const AFTER_MAKESPAN: usize = 3;
 const NO_INTERVAL: f64 = f64::INFINITY;
 
 /// Returns the columns by importance, for tables that have to be narrow. The quality comes early if some work is wrong.
-pub fn important(comparisons: &[Comparison]) -> Vec<&'static str> {
+pub(crate) fn important(comparisons: &[Comparison]) -> Vec<&'static str> {
     let mut columns = IMPORTANT.to_vec();
     let rows = comparisons.iter().flat_map(|comparison| &comparison.entries).map(|entry| &entry.row);
     let mut qualities = rows.filter_map(PointResult::quality);
@@ -53,11 +53,6 @@ pub fn important(comparisons: &[Comparison]) -> Vec<&'static str> {
         columns.insert(AFTER_MAKESPAN, "quality.mean");
     }
     columns
-}
-
-/// Returns a line on the fastest architecture, and a line that compares its tokens with those of one agent.
-pub fn verdict(comparison: &Comparison) -> String {
-    verdict_in_terms(comparison, Terms::default())
 }
 
 /// Returns the `verdict` in the vocabulary of `terms`, which may describe a team or a workflow.
@@ -185,11 +180,6 @@ fn format_extra_time(entry: &ArchitectureResult) -> String {
     entry.slower_by.map_or("?".to_owned(), |by| number::difference_seconds(by.estimate, NO_INTERVAL))
 }
 
-/// Draws how much longer each team takes than the fastest of its size; `None` if there is nothing to compare.
-pub fn differences(comparison: &Comparison, advised: Option<&PointResult>) -> Option<String> {
-    differences_in_terms(comparison, advised, Terms::default())
-}
-
 /// Draws the `differences` in the vocabulary and time metric of `terms`.
 pub(super) fn differences_in_terms(
     comparison: &Comparison,
@@ -221,14 +211,9 @@ pub(super) fn differences_in_terms(
 
 /// Returns a line on how much common random numbers reduce the noise in all comparisons together. Returns `None` if
 /// the runs do not vary.
-pub fn noise(comparisons: &[Comparison]) -> Option<String> {
+pub(crate) fn noise(comparisons: &[Comparison]) -> Option<String> {
     let noise: Variances = comparisons.iter().map(|comparison| comparison.noise).sum();
     common_noise(&noise)
-}
-
-/// Builds a table with one row per architecture and team size.
-pub fn table(comparisons: &[Comparison], has_prices: bool) -> Table {
-    table_in_terms(comparisons, has_prices, Terms::default(), None, &|_| false)
 }
 
 /// Returns true if the table describes single requests, or single tasks of a stream, as the table of a sweep does.
@@ -250,7 +235,7 @@ fn time_cell(row: &PointResult, time: TimeMetric) -> Cell {
     Cell::interval(row.metric(time.name()).map(Summary::interval), number::interval_seconds)
 }
 
-/// Builds [`table`] with the time metric of `terms`. If `extra_metric` is given, a final column shows that metric too.
+/// Builds a table with one row per architecture and team size. If `extra_metric` is given, a final column shows it.
 /// An overloaded team gets no times.
 pub(super) fn table_in_terms(
     comparisons: &[Comparison],
@@ -358,7 +343,7 @@ fn request_cell(row: &PointResult, metric: RequestMetric, show: fn(f64) -> Strin
 }
 
 /// Returns the comparisons as a sweep over team size and architecture, for pictures.
-pub fn as_sweep(scenario: &str, seed: u64, baseline: &str, comparisons: &[Comparison]) -> SweepResult {
+pub(crate) fn as_sweep(scenario: &str, seed: u64, baseline: &str, comparisons: &[Comparison]) -> SweepResult {
     let entries = comparisons.iter().flat_map(|comparison| &comparison.entries);
     let rows = entries.map(|entry| {
         let row = entry.row.clone();
@@ -376,12 +361,7 @@ pub fn as_sweep(scenario: &str, seed: u64, baseline: &str, comparisons: &[Compar
     }
 }
 
-/// Returns JSON for programs: means with intervals, and paired differences from the fastest.
-pub fn to_json(comparisons: &[Comparison]) -> Value {
-    json_for_metric(comparisons, TimeMetric::Makespan)
-}
-
-/// Like [`to_json`], for comparisons whose differences are measured in `time`.
+/// Returns JSON for programs: means with intervals, and paired differences in `time` from the fastest.
 pub(super) fn json_for_metric(comparisons: &[Comparison], time: TimeMetric) -> Value {
     comparisons.iter().map(|comparison| comparison_json(comparison, time)).collect()
 }

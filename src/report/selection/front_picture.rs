@@ -1,6 +1,6 @@
 //! The chart of `optimal`, with its title and its caption.
 
-use crate::experiment::optimal::{OptimalResult, TeamStanding};
+use crate::experiment::optimal::TeamStanding;
 use crate::problem::{one_line, plural};
 use crate::report::render::chart::caption::{Caption, CaptionPriority};
 use crate::report::render::chart::panel_chart::PanelChart;
@@ -8,15 +8,6 @@ use crate::report::render::number;
 use crate::report::selection::front_panel::FrontPanel;
 use crate::report::sweeps::charts::caption;
 use crate::report::wording::outcome::between;
-use crate::report::wording::terms::Terms;
-
-/// Returns an SVG; `None` if no team completes.
-pub fn to_svg(scenario: &str, answer: &OptimalResult) -> Option<String> {
-    let advised = answer.advised().map(|(_, team)| team);
-    let terms = Terms { time: answer.time(), ..Terms::default() };
-    let panel = FrontPanel::new(answer, advised, terms, true);
-    FrontPicture { panel, reason: None, has_fixed_times: false }.draw(scenario, &[], None).to_svg(true)
-}
 
 pub(super) struct FrontPicture<'a> {
     pub(super) panel: FrontPanel<'a>,

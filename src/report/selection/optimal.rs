@@ -9,27 +9,13 @@ use crate::engine::ROUNDING_ERROR;
 use crate::experiment::optimal::{CandidateTeam, Objective, OptimalResult, Pays, SizeStep, TeamStanding, stops};
 use crate::problem::plural;
 use crate::report::render::number;
-pub use crate::report::selection::optimal_answer::runs_to_be_sure;
-use crate::report::selection::optimal_answer::{AskedBy, OptimalWords, response_goal};
+pub(crate) use crate::report::selection::optimal_answer::runs_to_be_sure;
+use crate::report::selection::optimal_answer::{OptimalWords, response_goal};
 use crate::report::selection::optimal_table::{cost, score};
 use crate::report::wording::conditions::sentence;
 use crate::report::{listed, selection::refused};
 use crate::scaling::kim_nelson::End;
 use crate::scaling::{Interval, Variances};
-
-/// Returns the answer, followed by the teams within the limits and the value of one more agent.
-pub fn verdict(answer: &OptimalResult) -> Vec<String> {
-    let larger_teams = answer.larger_teams(None);
-    let words = OptimalWords {
-        result: answer,
-        larger_teams,
-        asked_by: AskedBy::Optimal { team_of_sweep: None, lists_sizes: false },
-        is_searched: false,
-        quotes_spending: true,
-        omits_architecture: false,
-    };
-    [words.answer(), details(words)].concat()
-}
 
 /// Describes the teams within the limits, and the value of one more agent.
 pub(super) fn details(words: OptimalWords<'_>) -> Vec<String> {
@@ -52,7 +38,7 @@ fn left_out(answer: &OptimalResult) -> Vec<String> {
 }
 
 /// Returns the lines below the table: the procedure, and the teams left out.
-pub fn method(answer: &OptimalResult) -> Vec<String> {
+pub(crate) fn method(answer: &OptimalResult) -> Vec<String> {
     let mut lines = vec![sentence(&procedure_line(answer))];
     lines.extend(common_noise(&answer.noise));
     lines.push("Brackets are 95 % confidence intervals of the mean.".to_owned());
@@ -103,7 +89,7 @@ fn run_count_line(answer: &OptimalResult) -> String {
 }
 
 /// Returns a line on the variance reduction by common random numbers; `None` if the runs do not vary.
-pub fn common_noise(noise: &Variances) -> Option<String> {
+pub(crate) fn common_noise(noise: &Variances) -> Option<String> {
     let reduction = noise.reduction()?;
     // Independent runs would need this many times more replications for the same precision.
     let equivalent_run_factor = noise.worth()?;
@@ -300,7 +286,7 @@ fn teams_with(answer: &OptimalResult, has_standing: impl Fn(TeamStanding) -> boo
 }
 
 /// Names a team: `preassigned with 6 agents`.
-pub fn name(team: &CandidateTeam) -> String {
+pub(crate) fn name(team: &CandidateTeam) -> String {
     format!("{} with {}", team.organisation(), plural(team.agents, "agent"))
 }
 

@@ -351,7 +351,7 @@ fn missed_goal(result: &OptimalResult, what: &str) -> String {
 /// Estimates how many replications would show that a team is within the limits, rounded up to a thousand.
 ///
 /// Returns `None` if a team is already shown to be within the limits, or if the estimates of every team miss them.
-pub fn runs_to_be_sure(answer: &OptimalResult) -> Option<u64> {
+pub(crate) fn runs_to_be_sure(answer: &OptimalResult) -> Option<u64> {
     if answer.best.is_some() {
         return None;
     }

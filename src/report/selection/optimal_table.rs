@@ -21,7 +21,7 @@ use crate::scaling::kim_nelson::End;
 use crate::scaling::{Interval, Proportion, Summary};
 
 /// Columns by importance, for tables that have to be narrow.
-pub const IMPORTANT: [&str; 9] = [
+pub(crate) const IMPORTANT: [&str; 9] = [
     "agents",
     "architecture",
     "makespan_s.mean",
@@ -68,12 +68,6 @@ fn standing(team: &CandidateTeam) -> &'static str {
     }
 }
 
-/// Builds the table of the best team, the teams that are as good, the advised team and the front, with the best first.
-/// Also returns the number of teams that are not shown.
-pub fn short(answer: &OptimalResult) -> (Table, usize) {
-    short_with(answer, answer.advised().map(|(_, team)| team))
-}
-
 /// Builds the `short` table, given the advised team.
 pub(super) fn short_with(answer: &OptimalResult, advised: Option<&CandidateTeam>) -> (Table, usize) {
     let mut shown = ranked_teams(answer);
@@ -93,14 +87,6 @@ pub(in crate::report) fn short_organisation(answer: &OptimalResult, team: &Candi
     } else {
         team_names::short_name(&team.architecture, &labels).to_owned()
     }
-}
-
-/// Builds the default table. It shows the advised team, a few smaller and larger ones, the
-/// fastest team, and the best team of each other architecture.
-pub fn summary(answer: &OptimalResult) -> Table {
-    let states_tokens = true;
-    let advised = answer.advised().map(|(advice, _)| advice.team);
-    summary_with(answer, &answer.notable_teams(advised), advised, Terms::default(), states_tokens)
 }
 
 /// Builds the `summary` table for the teams at the indices `shown`. Calls replace tokens that nobody stated.
@@ -198,11 +184,6 @@ fn standing_cell(answer: &OptimalResult, team: &CandidateTeam) -> Cell {
         _ => standing(team),
     };
     Cell { shown: shown.to_owned(), ..Cell::text(standing(team)) }
-}
-
-/// Builds the table of all teams.
-pub fn full(answer: &OptimalResult) -> Table {
-    full_with(answer, answer.advised().map(|(_, team)| team))
 }
 
 /// Builds the `full` table, given the advised team.
@@ -338,11 +319,6 @@ fn format_difference(by: Interval, answer: &OptimalResult) -> String {
         }
         Objective::Cost | Objective::CostWithTime => signed(by.estimate),
     }
-}
-
-/// Returns JSON for programs.
-pub fn to_json(answer: &OptimalResult) -> Value {
-    json_with(answer, answer.advised().map(|(_, team)| team))
 }
 
 /// Returns the JSON of `to_json`, given the advised team.

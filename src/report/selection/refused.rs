@@ -7,7 +7,7 @@ use crate::problem::plural;
 use crate::report::listed;
 
 /// Returns one line per group of teams that share an architecture and are refused for the same reasons.
-pub fn lines(refused: &[RefusedTeam]) -> Vec<String> {
+pub(crate) fn lines(refused: &[RefusedTeam]) -> Vec<String> {
     let mut groups: Vec<(&RefusedTeam, Vec<String>)> = Vec::new();
     for team in refused {
         let reasons = messages(team);

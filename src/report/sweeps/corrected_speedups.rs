@@ -14,7 +14,7 @@ const MOST_NAMED: usize = 8;
 
 /// Returns a note with the simulated and the corrected speedup of each team; `None` without a correction. Only speedups
 /// over one agent can be corrected.
-pub fn of_points(learned: &Learned, points: &[PointResult]) -> Option<String> {
+pub(crate) fn of_points(learned: &Learned, points: &[PointResult]) -> Option<String> {
     let corrections: Vec<CorrectedPoint> = points.iter().filter_map(|point| correct(learned, point)).collect();
     let groups = corrections.iter().map(|point| point.groups).max()?;
 

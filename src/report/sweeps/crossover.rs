@@ -18,7 +18,7 @@ use crate::report::{json_interval, json_noise, json_number};
 use crate::scaling::stochastic_root::{ALPHA, Change, Sign};
 
 /// Returns the lines above the table, the verdict first.
-pub fn verdict(answer: &Crossovers) -> Vec<String> {
+pub(crate) fn verdict(answer: &Crossovers) -> Vec<String> {
     let [first, second] = answer.question.names();
     let mut lines = Vec::new();
     match answer.changes.len() {
@@ -40,12 +40,12 @@ pub fn verdict(answer: &Crossovers) -> Vec<String> {
 
 /// Returns true if the question remains open: the search found no crossing, but could not tell the winner at some
 /// values.
-pub fn is_open(answer: &Crossovers) -> bool {
+pub(crate) fn is_open(answer: &Crossovers) -> bool {
     answer.changes.is_empty() && !undecided_values(answer).is_empty()
 }
 
 /// Returns the reason why the question is open.
-pub fn why_open(answer: &Crossovers) -> String {
+pub(crate) fn why_open(answer: &Crossovers) -> String {
     if let Some(why) = failure_reason(answer) {
         return format!("undecided: {why}");
     }
@@ -192,7 +192,7 @@ fn gap_at(answer: &Crossovers, at: f64) -> Option<String> {
 }
 
 /// Returns the lines below the table.
-pub fn method(answer: &Crossovers) -> Vec<String> {
+pub(crate) fn method(answer: &Crossovers) -> Vec<String> {
     let question = &answer.question;
     let [runs, max_runs] = [answer.runs(), question.most].map(number::count);
     let sure = number::percent_of(1.0 - ALPHA);
@@ -224,7 +224,7 @@ pub fn method(answer: &Crossovers) -> Vec<String> {
 }
 
 /// Builds a table with one row per probed value.
-pub fn table(answer: &Crossovers) -> Table {
+pub(crate) fn table(answer: &Crossovers) -> Table {
     let names = answer.question.names();
     let figure = answer.question.of;
     let mut table = Table::new(vec![
@@ -273,7 +273,7 @@ fn standing_cell(names: &[String], standing: AxisStanding) -> Cell {
     match standing {
         AxisStanding::Less(which) => Cell::text(names[which].clone()),
         AxisStanding::Same => Cell::text("the same"),
-        // CSV files keep the wording of earlier releases; only the displayed text is "undecided".
+        // Programs read the word in CSV files; only the displayed text is "undecided".
         AxisStanding::Unknown => Cell { shown: "undecided".to_owned(), ..Cell::text("can't be told") },
         AxisStanding::Incomplete(which) => Cell::text(format!("{} does not complete", names[which])),
     }
@@ -281,7 +281,7 @@ fn standing_cell(names: &[String], standing: AxisStanding) -> Cell {
 
 /// Builds the short form of `table` for printing. It has no separate columns for the ends of the intervals, and no
 /// counts of completed runs if all runs completed.
-pub fn short(answer: &Crossovers) -> Table {
+pub(crate) fn short(answer: &Crossovers) -> Table {
     let mut table = table(answer);
     let is_complete = answer.probes.iter().all(|probe| probe.completed == [probe.runs; 2]);
     table.retain(|column, _| {
@@ -293,7 +293,7 @@ pub fn short(answer: &Crossovers) -> Table {
 }
 
 /// Returns JSON for programs.
-pub fn to_json(answer: &Crossovers) -> Value {
+pub(crate) fn to_json(answer: &Crossovers) -> Value {
     let names = answer.question.names();
     json!({
         "between": names,

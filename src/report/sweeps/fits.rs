@@ -16,20 +16,10 @@ use crate::scaling::shapes::judgement::CurveShape;
 use crate::scaling::shapes::trend::{DECLINE, Trend};
 use crate::scaling::{Estimate, Fit, NoRegime, Verdict};
 
-#[doc(hidden)]
-pub use crate::experiment::sweep::law_fits::Fits;
+pub(crate) use crate::experiment::sweep::law_fits::Fits;
 
 /// A fitted scale factor (lambda) that is further than this from 1 is mentioned.
 const NOTABLE_SCALE: f64 = 0.1;
-
-/// Returns one line: the law of the curve with its parameters, or the reason why there is none.
-pub fn to_text(fits: &Fits) -> String {
-    let Verdict::Regime { law } = fits.verdict else { return fits.verdict.to_string() };
-    let Some(fit) = fits.fits.iter().find(|fit| fit.law.name == law) else { return fits.verdict.to_string() };
-    let peak = fit.peak().filter(|peak| peak.agents < u64::from(fits.largest));
-    let peak = peak.map_or(String::new(), |peak| format!(", peak at {} agents", number::count(peak.agents)));
-    format!("follows {law}: {}{peak}", parameters(fit, true))
-}
 
 /// Lists the fitted parameters, except for the scale factor lambda.
 fn parameters(fit: &Fit, with_intervals: bool) -> String {
@@ -211,7 +201,7 @@ pub(super) fn trend_key(trend: Trend) -> (&'static str, Option<u64>) {
 }
 
 /// Returns JSON for programs, with the keys of `brooks fit`.
-pub fn to_json(fits: &Fits) -> Value {
+pub(crate) fn to_json(fits: &Fits) -> Value {
     let laws: Map<String, Value> = fits.fits.iter().map(|fit| (fit.law.name.to_owned(), law_json(fit))).collect();
     let law = if let Verdict::Regime { law } = fits.verdict { Some(law) } else { None };
     json!({

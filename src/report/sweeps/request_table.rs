@@ -180,7 +180,6 @@ pub(super) fn capacity_key(row: &RequestRow) -> Option<(String, String)> {
 }
 
 /// Returns a warning for programs that read these columns of a sweep, if any row is overloaded.
-#[doc(hidden)]
 pub fn overload_note(columns: &[Series]) -> Option<Note> {
     let [.., name] = LOAD_COLUMNS;
     let Values::Whole(flags) = &columns.iter().find(|series| series.name == name)?.values else { return None };

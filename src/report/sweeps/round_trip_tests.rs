@@ -3,7 +3,7 @@
 use crate::experiment::sweep::table_reader::read;
 use crate::experiment::{PointResult, SweepResult};
 use crate::problem::Problems;
-use crate::report::rows::to_csv;
+use crate::report::sweeps::rows::to_csv;
 use crate::report::tests::sweep;
 
 fn read_back(csv: &str) -> Result<Vec<PointResult>, Problems> {

@@ -86,7 +86,6 @@ pub(crate) fn is_cost(column: &str) -> bool {
 }
 
 /// Empties the costs in the `columns` of a sweep wherever a model has no price.
-#[doc(hidden)]
 pub fn clear_unknown_costs(columns: &mut [Series], sweep: &SweepResult, focus: &Focus) {
     let is_unknown: Vec<bool> = sweep.rows.iter().map(|row| focus.lacks_cost(&sweep.axes, row)).collect();
     clear_costs(columns, &is_unknown);
@@ -179,7 +178,6 @@ pub(crate) fn load_columns(loads: &[Option<Load>]) -> Vec<Series> {
 }
 
 /// Adds the columns that some rows take from the verdicts on their curves. A sweep without verdicts gets none.
-#[doc(hidden)]
 pub fn add_curve_columns(columns: &mut Vec<Series>, verdicts: &Verdicts, rows: Range<usize>) {
     if let Some(rows) = rows.map(|row| verdicts.row(row)).collect::<Option<Vec<_>>>() {
         add_verdict_columns(columns, &rows);
@@ -196,7 +194,6 @@ pub(super) fn add_verdict_columns(columns: &mut Vec<Series>, rows: &[RowVerdict]
 }
 
 /// Returns true for a column that [`add_curve_columns`] adds.
-#[doc(hidden)]
 pub fn is_curve_column(column: &str) -> bool {
     appended_columns::find(column).is_some_and(|entry| matches!(entry.source, Source::Curves(_)))
 }

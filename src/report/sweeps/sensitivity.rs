@@ -20,7 +20,7 @@ use crate::scaling::resample::Ranged;
 use crate::scaling::sobol_indices::Indices;
 
 /// Returns the lines above the table, the verdict first.
-pub fn verdict(answer: &Sensitivity) -> Vec<String> {
+pub(crate) fn verdict(answer: &Sensitivity) -> Vec<String> {
     let figure = title(answer.question.of.name);
     // `barren` counts the points at which no run completes, and names the first such point.
     if let Some((count, first)) = &answer.barren {
@@ -192,7 +192,7 @@ fn format_signed(answer: &Sensitivity, value: f64) -> String {
 }
 
 /// Returns the lines below the table: the method of sampling, the numbers of runs, and warnings.
-pub fn method(answer: &Sensitivity) -> Vec<String> {
+pub(crate) fn method(answer: &Sensitivity) -> Vec<String> {
     let runs = answer.runs;
     let evaluations = number::count(answer.evaluations as u64);
     let points = number::count(answer.points as u64);
@@ -252,7 +252,7 @@ fn variation_sentence(answer: &Sensitivity) -> String {
 }
 
 /// Builds a table with one row per axis, the largest effect first.
-pub fn table(answer: &Sensitivity) -> Table {
+pub(crate) fn table(answer: &Sensitivity) -> Table {
     let mut columns = vec![Column::text("axis", "axis"), Column::text("range", "range")];
     columns.extend(match answer.question.method {
         SensitivityMethod::Sobol(_) => {
@@ -303,7 +303,7 @@ fn add_pair_rows(table: &mut Table, answer: &Sensitivity, indices: &Indices) {
 }
 
 /// Builds the table for files: one row per axis, with unrounded numbers and separate columns for the intervals.
-pub fn full(answer: &Sensitivity) -> Table {
+pub(crate) fn full(answer: &Sensitivity) -> Table {
     let names: &[&str] = match answer.question.method {
         SensitivityMethod::Sobol(_) => &["first", "total"],
         SensitivityMethod::Morris(_) => &["size", "mean"],
@@ -368,7 +368,7 @@ fn axis_json(answer: &Sensitivity, index: usize, axis: &VariedAxis) -> Value {
 }
 
 /// Returns JSON for programs.
-pub fn to_json(answer: &Sensitivity) -> Value {
+pub(crate) fn to_json(answer: &Sensitivity) -> Value {
     let axes: Vec<Value> = answer.axes.iter().enumerate().map(|(index, axis)| axis_json(answer, index, axis)).collect();
     let name = |index: usize| answer.axes.get(index).map(|axis| axis.label.clone());
 

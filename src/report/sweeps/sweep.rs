@@ -9,7 +9,6 @@ use crate::problem::one_line;
 use crate::report::document::{Detail, Document, TableFit};
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
-pub use crate::report::sweeps::sweep_table::table;
 use crate::report::sweeps::sweep_table::{narrow_table, speedup_title, wide_table};
 use crate::report::sweeps::{sweep_page, sweep_summary};
 use crate::report::wording::advice::{above_amdahl, baseline_in_words};

@@ -60,7 +60,7 @@ fn lowest_row<'a>(curve: &Curve<'a>, figure: impl Fn(&PointResult) -> Option<f64
 
 /// Builds a table with one row per team size, without quantiles and without columns that hold no information. `scaled`
 /// is true if the work grows with the team.
-pub fn table(curve: &Curve<'_>, scaled: bool) -> Table {
+pub(crate) fn table(curve: &Curve<'_>, scaled: bool) -> Table {
     narrow_table(curve, scaled, &Focus::default())
 }
 

@@ -25,5 +25,5 @@ pub(crate) mod streams;
 pub(crate) mod team_gap;
 pub(super) mod team_names;
 pub(crate) mod terms;
-pub mod time_uses;
+pub(crate) mod time_uses;
 pub(in crate::report) mod trade_off;

@@ -75,7 +75,7 @@ pub(in crate::report) static USES: [TimeUse; COUNT] = [
 
 /// Returns the label in a table, the name in a sentence, and an empty string, for each use of time and for two specific
 /// kinds of lost steps. The empty string exists only for compatibility.
-pub fn words() -> impl Iterator<Item = (&'static str, &'static str, &'static str)> {
+pub(crate) fn words() -> impl Iterator<Item = (&'static str, &'static str, &'static str)> {
     USES.iter()
         .map(|time_use| (time_use.short, time_use.name, ""))
         .chain([DUPLICATED_WORK_NAME, BLOCKED_CLAIMS_NAME].map(|name| (name, name, "")))

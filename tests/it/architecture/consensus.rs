@@ -3,19 +3,21 @@
 
 use std::sync::Arc;
 
-use brooks::architecture::agreement::{Participant, election, oral_messages};
-use brooks::architecture::{Architecture, ProtocolSpec};
-use brooks::engine::{Dist, Stream, Time};
-use brooks::record::{Ending, Entry, Facts, Incident, IncidentKind, Log, Metrics, Start, Stats, Step, StepKind};
-use brooks::report::witness::Witness;
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
-use brooks::simulation::{Scenario, Simulator};
-use brooks::team::{
+use brooks::internal::architecture::agreement::{Participant, election, oral_messages};
+use brooks::internal::architecture::{Architecture, ProtocolSpec};
+use brooks::internal::engine::{Dist, Stream, Time};
+use brooks::internal::record::{
+    Ending, Entry, Facts, Incident, IncidentKind, Log, Metrics, Start, Stats, Step, StepKind,
+};
+use brooks::internal::report::runs::witness::Witness;
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::simulation::{Scenario, Simulator};
+use brooks::internal::team::{
     Action, AgentId, Delivery, Latency, LocalState, Mechanisms, MessageOrder, Network, Outbox, Profile, ProtocolEvent,
     RunBy, Tokens, View, WaitFor,
 };
-use brooks::workload::TaskSpec;
+use brooks::internal::workload::TaskSpec;
 
 use crate::support::worlds::{self, ASYNC, Variant};
 

@@ -4,11 +4,11 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-use brooks::architecture::agreement::election::{self, Quorum};
-use brooks::architecture::agreement::participant::decision;
-use brooks::architecture::agreement::{Participant, paxos, two_phase_commit};
-use brooks::engine::{Keys, Purpose, Stream, Time};
-use brooks::team::{AgentId, LocalState, Outbox, ProtocolCommand, ProtocolEvent, ProtocolMessage};
+use brooks::internal::architecture::agreement::election::{self, Quorum};
+use brooks::internal::architecture::agreement::participant::decision;
+use brooks::internal::architecture::agreement::{Participant, paxos, two_phase_commit};
+use brooks::internal::engine::{Keys, Purpose, Stream, Time};
+use brooks::internal::team::{AgentId, LocalState, Outbox, ProtocolCommand, ProtocolEvent, ProtocolMessage};
 
 use crate::support::worlds;
 

@@ -2,9 +2,9 @@
 
 use std::fmt::Write;
 
-use brooks::engine::Dist;
-use brooks::team::Profile;
-use brooks::workload::{Free, Generator, TaskSpec};
+use brooks::internal::engine::Dist;
+use brooks::internal::team::Profile;
+use brooks::internal::workload::{Free, Generator, TaskSpec};
 
 use crate::support::golden;
 use crate::support::worlds::{self, PACINGS, Variant};
@@ -60,7 +60,7 @@ fn table(row: &str) -> String {
 
 #[test]
 fn speedup_curves_match_golden_files() {
-    for row in brooks::architecture::ARCHITECTURES {
+    for row in brooks::internal::architecture::ARCHITECTURES {
         golden::check(&format!("{}.txt", row.name), &table(row.name));
     }
 }

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use brooks::engine::Dist;
-use brooks::record::{Log, Metrics, Stats, TaskEventKind};
-use brooks::simulation::{Scenario, Simulator};
-use brooks::team::{AgentId, Profile};
-use brooks::workload::{Generator, TaskSpec};
+use brooks::internal::engine::Dist;
+use brooks::internal::record::{Log, Metrics, Stats, TaskEventKind};
+use brooks::internal::simulation::{Scenario, Simulator};
+use brooks::internal::team::{AgentId, Profile};
+use brooks::internal::workload::{Generator, TaskSpec};
 
 use crate::oracles::queueing;
 use crate::support::invariants::{self, task_events};

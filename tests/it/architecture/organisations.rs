@@ -1,12 +1,12 @@
 //! Organisations: a name for an architecture together with settings.
 
-use brooks::architecture::ORGANISATIONS;
-use brooks::engine::Time;
-use brooks::record::{Ending, Metrics};
-use brooks::scenario::library::no_files;
-use brooks::scenario::{Node, ScenarioFile};
-use brooks::simulation::explorer::{ExplorationBounds, FaultBudget, Situation, explore};
-use brooks::simulation::{Scenario, simulate};
+use brooks::internal::architecture::ORGANISATIONS;
+use brooks::internal::engine::Time;
+use brooks::internal::record::{Ending, Metrics};
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::scenario::{Node, ScenarioFile};
+use brooks::internal::simulation::explorer::{ExplorationBounds, FaultBudget, Situation, explore};
+use brooks::internal::simulation::{Scenario, simulate};
 
 use crate::support::scenarios;
 

@@ -1,13 +1,14 @@
 //! Protocols from another crate, and the messages in narration, diagrams and traces.
 
-use brooks::architecture::{AgentContext, AgentEvent, Hosted, Protocol, ProtocolResult, Registry};
-use brooks::engine::Time;
-use brooks::experiment::{LoggedRun, Sweep};
-use brooks::record::Flight;
-use brooks::report::{SpaceTime, narrate::narrate};
-use brooks::scenario::{ScenarioFile, library::no_files};
-use brooks::simulation::explorer::{ExplorationBounds, explore};
-use brooks::team::AgentId;
+use brooks::internal::architecture::{AgentContext, AgentEvent, Hosted, Protocol, ProtocolResult, Registry};
+use brooks::internal::engine::Time;
+use brooks::internal::experiment::{LoggedRun, Sweep};
+use brooks::internal::record::Flight;
+use brooks::internal::report::SpaceTime;
+use brooks::internal::report::narrative::narrate::narrate;
+use brooks::internal::scenario::{ScenarioFile, library::no_files};
+use brooks::internal::simulation::explorer::{ExplorationBounds, explore};
+use brooks::internal::team::AgentId;
 
 use crate::support::binary::brooks;
 
@@ -126,7 +127,7 @@ fn registry_rejects_bad_protocol_parameters_and_names() {
     assert!(error("{ hops: -1 }").contains("hops: invalid value"));
     assert!(error("3").contains("not a map"));
     for name in ["self_claim", "a.b", ""] {
-        assert!(Registry::default().register(name, |_| Ok(brooks::architecture::Solo)).is_err(), "{name}");
+        assert!(Registry::default().register(name, |_| Ok(brooks::internal::architecture::Solo)).is_err(), "{name}");
     }
 }
 

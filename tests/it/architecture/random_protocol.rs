@@ -3,13 +3,15 @@
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use brooks::architecture::{AgentContext, AgentEvent, AgentRandom, Hosted, Protocol, ProtocolResult, Registry};
-use brooks::engine::Time;
-use brooks::experiment::LoggedRun;
-use brooks::report::narrate::narrate;
-use brooks::scenario::{ScenarioFile, library::no_files};
-use brooks::simulation::Scenario;
-use brooks::simulation::explorer::{ExplorationBounds, explore};
+use brooks::internal::architecture::{
+    AgentContext, AgentEvent, AgentRandom, Hosted, Protocol, ProtocolResult, Registry,
+};
+use brooks::internal::engine::Time;
+use brooks::internal::experiment::LoggedRun;
+use brooks::internal::report::narrative::narrate::narrate;
+use brooks::internal::scenario::{ScenarioFile, library::no_files};
+use brooks::internal::simulation::Scenario;
+use brooks::internal::simulation::explorer::{ExplorationBounds, explore};
 
 /// Every agent rolls at the start and again on an instant timer. The first one then does the work.
 struct Dice {

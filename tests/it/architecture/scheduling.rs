@@ -1,12 +1,12 @@
 //! Orders of tasks against scheduling theory: Graham's bounds, his anomalies, longest first, HEFT, guided self-scheduling.
 
-use brooks::engine::Dist;
-use brooks::record::{Log, Metrics};
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
-use brooks::simulation::{Scenario, Simulator};
-use brooks::team::{BatchSize, Batching, Profile};
-use brooks::workload::{TaskGraph, TaskOrder, TaskSpec};
+use brooks::internal::engine::Dist;
+use brooks::internal::record::{Log, Metrics};
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::simulation::{Scenario, Simulator};
+use brooks::internal::team::{BatchSize, Batching, Profile};
+use brooks::internal::workload::{TaskGraph, TaskOrder, TaskSpec};
 use proptest::prelude::*;
 
 use crate::simulation::exhaustive::graphs;

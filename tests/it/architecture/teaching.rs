@@ -1,6 +1,6 @@
 //! The protocols of the lessons on atomic commit, replicated logs and consistency, beyond what the lessons show.
 
-use brooks::architecture::Registry;
+use brooks::internal::architecture::Registry;
 
 use crate::docs::lessons::command;
 
@@ -289,7 +289,7 @@ fn every_built_in_architecture_is_listed_and_explained() {
 
 #[test]
 fn documented_parameters_match_accepted_parameters() {
-    for protocol in brooks::architecture::TEACHING_PROTOCOLS {
+    for protocol in brooks::internal::architecture::TEACHING_PROTOCOLS {
         let name = protocol.name;
         let keys: Vec<&str> = protocol.parameters.iter().map(|parameter| parameter.name).collect();
         let line = format!("brooks explore lessons/network -a '{{{name}: {{unknown: 1}}}}'");

@@ -4,11 +4,11 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use brooks::engine::{Dist, Time};
-use brooks::record::{Entry, Log, StepKind, TaskEventKind};
-use brooks::simulation::{Scenario, Simulator};
-use brooks::team::{AgentId, Consistency, Latency, LockHeld, Locking, Profile, WhenLocked};
-use brooks::workload::{TaskId, TaskSpec};
+use brooks::internal::engine::{Dist, Time};
+use brooks::internal::record::{Entry, Log, StepKind, TaskEventKind};
+use brooks::internal::simulation::{Scenario, Simulator};
+use brooks::internal::team::{AgentId, Consistency, Latency, LockHeld, Locking, Profile, WhenLocked};
+use brooks::internal::workload::{TaskId, TaskSpec};
 
 use crate::support::invariants::check;
 use crate::support::worlds::{ASYNC, ROUNDS, Variant, scenario};

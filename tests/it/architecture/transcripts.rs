@@ -4,12 +4,12 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use brooks::record::{Ending, Facts, Log};
-use brooks::report::narrate::narrate;
-use brooks::report::witness::Witness;
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
-use brooks::simulation::{Scenario, Simulator};
+use brooks::internal::record::{Ending, Facts, Log};
+use brooks::internal::report::narrative::narrate::narrate;
+use brooks::internal::report::runs::witness::Witness;
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::simulation::{Scenario, Simulator};
 
 use crate::support::golden;
 
@@ -47,7 +47,7 @@ fn protocol_transcripts_match_golden_files() {
         golden::check(&format!("../protocols/{name}"), &format!("{yaml}{END_OF_SCENARIO}\n{}", tell(&scenario)));
         told.insert(scenario.architecture_name);
     }
-    for name in brooks::architecture::names() {
+    for name in brooks::internal::architecture::names() {
         assert!(told.contains(name), "{name} has a transcript");
     }
 }

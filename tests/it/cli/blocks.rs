@@ -3,8 +3,8 @@
 use std::fs;
 use std::path::Path;
 
-use brooks::experiment::Sweep;
-use brooks::experiment::sweep::QueueNames;
+use brooks::internal::experiment::Sweep;
+use brooks::internal::experiment::sweep::QueueNames;
 use tempfile::TempDir;
 
 use crate::support::binary::brooks;

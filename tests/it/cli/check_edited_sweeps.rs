@@ -75,7 +75,7 @@ fn check_compares_new_sweep_axis_at_its_default_value() {
 
 /// Returns a number from 0 to 3.
 fn draw(what: &str, seed: &str) -> usize {
-    (brooks::engine::key_of(&format!("{what} {seed}")).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 62) as usize
+    (brooks::internal::engine::key_of(&format!("{what} {seed}")).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 62) as usize
 }
 
 /// Returns a sweep with a random subset of these axes and of their values. Any swept latency is `percent` of the usual.

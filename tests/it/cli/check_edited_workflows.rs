@@ -1,6 +1,6 @@
 //! `check` and `compare` on edits of a handwritten workflow.
 
-use brooks::experiment::baseline::file;
+use brooks::internal::experiment::baseline::file;
 use serde_json::Value;
 use tempfile::TempDir;
 

@@ -87,7 +87,7 @@ impl Spans {
     /// Returns a factor from 0.7 to 1.3.
     fn luck(&self, key: u64) -> f64 {
         let text = format!("{} {} {} {key}", self.app.seed, self.request, self.list.len());
-        let bits = brooks::engine::key_of(&text).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 40;
+        let bits = brooks::internal::engine::key_of(&text).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 40;
         if self.app.seed == 0 { 1.0 } else { 0.7 + 0.6 * bits as f64 / f64::from(1 << 24) }
     }
 

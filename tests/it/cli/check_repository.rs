@@ -180,7 +180,7 @@ fn reformatted(value: &Value) -> Value {
 #[test]
 #[ignore = "left to CI: runs many commands"]
 fn baseline_checksum_allows_reformatting_but_not_edits() {
-    use brooks::experiment::baseline::file::{read, write};
+    use brooks::internal::experiment::baseline::file::{read, write};
     let folder = recorded(JOB);
     let mut paths = vec![folder.path().join("baselines/mine.json")];
     let inside = |path: &Path| fs::read_dir(path).into_iter().flatten().map(|entry| entry.unwrap().path());

@@ -28,10 +28,10 @@ fn recorded() -> TempDir {
 pub(super) fn backdate(folder: &TempDir, name: &str) {
     let path = folder.path().join("baselines").join(name);
     let text = fs::read_to_string(&path).unwrap();
-    let model = format!("\"model_version\": {}", brooks::experiment::baseline::MODEL);
+    let model = format!("\"model_version\": {}", brooks::internal::experiment::baseline::MODEL);
     let body = text.split("\"checksum\"").next().unwrap().replace(&model, "\"model_version\": 5");
     let body: String = body.split_inclusive('\n').filter(|line| !line.starts_with("\"tasks\"")).collect();
-    let mut digest = brooks::engine::Digest::default();
+    let mut digest = brooks::internal::engine::Digest::default();
     digest.add_text(&body);
     fs::write(path, format!("{body}\"checksum\": \"{digest}\"\n}}\n")).unwrap();
 }

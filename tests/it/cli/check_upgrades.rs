@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use brooks::engine::{Digest, MODEL_VERSION};
+use brooks::internal::engine::{Digest, MODEL_VERSION};
 use serde_json::Value;
 use tempfile::TempDir;
 

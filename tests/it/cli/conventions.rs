@@ -451,7 +451,7 @@ fn run_reads_scenario_from_stdin() {
 fn new_command_copies_built_in_scenario_without_overwriting() {
     let folder = TempDir::new().expect("a folder");
     let mine = path(&folder, "mine.yaml");
-    for scenario in brooks::scenario::library::SCENARIOS {
+    for scenario in brooks::internal::scenario::library::SCENARIOS {
         let file = path(&folder, &format!("{}.yaml", scenario.name));
         said(&format!("new {file} --from {}", scenario.name));
         assert!(std::fs::read_to_string(&file).expect("written").starts_with(scenario.text));
@@ -496,7 +496,7 @@ fn generates_man_pages_completions_and_schema() {
         assert!(script.contains("sweep") && script.contains("narrate"), "{shell}");
     }
     let schema: Value = serde_json::from_str(&said("schema")).expect("JSON");
-    for (path, _) in brooks::scenario::keys::all().iter().filter(|(path, _)| !path.contains('.')) {
+    for (path, _) in brooks::internal::scenario::keys::all().iter().filter(|(path, _)| !path.contains('.')) {
         assert!(schema["properties"].get(path).is_some(), "{path}");
     }
 }

@@ -1,6 +1,6 @@
 //! `brooks explore` as somebody meets it: the answer first, a story for a fault, advice for a scenario that is too large.
 
-use brooks::simulation::explorer::Property;
+use brooks::internal::simulation::explorer::Property;
 use serde_json::Value;
 
 use crate::support::binary::brooks;

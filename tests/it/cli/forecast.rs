@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 use std::fs;
 use std::process::Command;
 
-use brooks::experiment::advice::{AdviceGoal, Candidate, choose};
-use brooks::report::advice::reason;
+use brooks::internal::experiment::advice::{AdviceGoal, Candidate, choose};
+use brooks::internal::report::wording::advice::reason;
 use serde_json::Value;
 
 use crate::support::binary::brooks;

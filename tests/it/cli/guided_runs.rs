@@ -1,10 +1,10 @@
 //! `explore --events`, each agent's own state in `--step`, and faults in narratives and pictures.
 
-use brooks::experiment::LoggedRun;
-use brooks::report::Lesson;
-use brooks::scenario::{ScenarioFile, library::no_files};
-use brooks::simulation::Scenario;
-use brooks::simulation::explorer::{ExplorationBounds, GuidedRun, explore};
+use brooks::internal::experiment::LoggedRun;
+use brooks::internal::report::Lesson;
+use brooks::internal::scenario::{ScenarioFile, library::no_files};
+use brooks::internal::simulation::Scenario;
+use brooks::internal::simulation::explorer::{ExplorationBounds, GuidedRun, explore};
 
 use crate::support::binary::brooks;
 

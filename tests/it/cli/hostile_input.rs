@@ -31,7 +31,7 @@ workload: {{ tasks: [ {{ id: \"{NAME}\", size: 400 tokens }}, {{ id: \"@b\", siz
 /// Asserts that a text has no character that a terminal obeys, no forged workflow command, and no markup of the name.
 #[track_caller]
 fn assert_harmless(text: &str, what: &str) {
-    let obeyed = text.chars().find(|&c| c != '\n' && brooks::problem::is_obeyed(c));
+    let obeyed = text.chars().find(|&c| c != '\n' && brooks::internal::problem::is_obeyed(c));
     assert_eq!(obeyed, None, "{what}\n{text:?}");
     assert!(!text.lines().any(|line| line.trim_start().starts_with("::")), "{what}\n{text}");
 }

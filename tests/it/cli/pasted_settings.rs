@@ -1,6 +1,6 @@
 //! Every setting that a sweep suggests or names as an assumption works when it is added to the same command.
 
-use brooks::scenario::library::{BuiltIn, LESSON_SCENARIOS, PUBLISHED, SCENARIOS};
+use brooks::internal::scenario::library::{BuiltIn, LESSON_SCENARIOS, PUBLISHED, SCENARIOS};
 use serde_json::Value;
 
 use crate::support::binary::{brooks, done};

@@ -1,6 +1,6 @@
 //! Which setting wins. A typed setting must give the same teams as that value written into the file.
 
-use brooks::commands::Changes;
+use brooks::internal::commands::Changes;
 use brooks::{Job, ScenarioFile, no_files};
 use serde_json::Value;
 
@@ -159,7 +159,7 @@ fn library_follows_the_rule_and_notes_a_setting_that_only_the_sweep_has() {
 
     assert_eq!(job.scenario().axes()[0].values[0].to_string(), "{self_claim: {claims: at_commit}}");
     assert_eq!(job.sweep().unwrap().notes(), []);
-    let own_team = brooks::experiment::scenario_notes::AskedPoints::of_team(job.scenario()).reasoned_notes();
+    let own_team = brooks::internal::experiment::scenario_notes::AskedPoints::of_team(job.scenario()).reasoned_notes();
     assert_eq!(own_team[0].key(), Some("architecture.self_claim.claims"));
 }
 

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use brooks::experiment::baseline::file;
+use brooks::internal::experiment::baseline::file;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 

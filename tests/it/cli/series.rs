@@ -325,7 +325,7 @@ fn replaced_recording_is_read_only_if_it_is_named() {
 fn library_answers_as_the_command_does() {
     let folder = recorded(&[debate(2), debate(4)]);
     let job = brooks::Job::open_path(folder.path().join("run.jsonl")).unwrap();
-    let changes = brooks::commands::Changes::default;
+    let changes = brooks::internal::commands::Changes::default;
 
     let larger = job.with(&changes().axis("agents", "16")).unwrap();
 

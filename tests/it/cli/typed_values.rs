@@ -1,6 +1,6 @@
 //! Values as people type them, in the parsers, in scenarios and in flags.
 
-use brooks::problem::quantity::{count, duration, fraction, money, money_per_hour, number, range_ends, size};
+use brooks::internal::problem::quantity::{count, duration, fraction, money, money_per_hour, number, range_ends, size};
 use proptest::prelude::*;
 
 use crate::support::binary::brooks;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use brooks::commands::Changes;
+use brooks::internal::commands::Changes;
 use brooks::{Files, Job};
 use serde_json::Value;
 use tempfile::TempDir;

@@ -1,12 +1,12 @@
 //! The 982 recorded runs of arXiv 2603.12229 (`BROOKS_DATA`): imported, replayed through the engine, and held against
 //! what was recorded.
 
-use brooks::corpus::{RecordedRun, paper};
-use brooks::table::{ImportContext, SourceFile};
-use brooks::team::Prices;
-use brooks::trace::Trace;
-use brooks::trace::import::{self};
-use brooks::trace::replay::replay;
+use brooks::internal::corpus::{RecordedRun, paper};
+use brooks::internal::table::{ImportContext, SourceFile};
+use brooks::internal::team::Prices;
+use brooks::internal::trace::Trace;
+use brooks::internal::trace::import::{self};
+use brooks::internal::trace::replay::replay;
 use serde_json::Value;
 
 /// Returns the paper's runs, which are imported once for all tests.
@@ -39,7 +39,7 @@ fn replay_reproduces_every_run_of_paper_corpus() {
     assert_eq!(traces.len(), 982);
     let mut errors = Vec::new();
     for trace in &traces {
-        brooks::trace::check::check(trace, |fault| panic!("{}: {}", trace.header.trace, fault.problem));
+        brooks::internal::trace::check::check(trace, |fault| panic!("{}: {}", trace.header.trace, fault.problem));
         let replay = replay(trace, &mut ());
         assert!(replay.counts_equal(), "{}: {:?}", trace.header.trace, replay.counted);
         assert_eq!(replay.counted.len(), 12);
@@ -56,7 +56,7 @@ fn replay_reproduces_every_run_of_paper_corpus() {
 fn figures_recomputed_from_the_paper_runs_match_the_golden_file() {
     let traces = traces();
     let runs: Vec<RecordedRun> = traces.iter().map(|trace| RecordedRun::from_trace(trace, Prices::default())).collect();
-    let found = Value::from(brooks::report::paper::to_json(&paper::figures(&runs)));
+    let found = Value::from(brooks::internal::report::recordings::paper::to_json(&paper::figures(&runs)));
     let folder = crate::data("paper");
     let text = std::fs::read_to_string(folder.join("expected.json")).expect("readable");
     let expected: Value = serde_json::from_str(&text).expect("JSON");

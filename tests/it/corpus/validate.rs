@@ -3,18 +3,18 @@
 
 use std::path::Path;
 
-use brooks::prediction::calibration::{self, Options};
-use brooks::prediction::validation::{
+use brooks::internal::prediction::calibration::{self, Options};
+use brooks::internal::prediction::validation::{
     self, Case, CellScenario, Holdout, MEASURES, Validation, ValidationCell, ValidationPlan,
 };
-use brooks::record::{Log, METRICS, Stats};
-use brooks::scenario::Node;
-use brooks::scenario::NodeKind;
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::learned_profile::Condition;
-use brooks::scenario::library;
-use brooks::simulation::{Scenario, Simulator};
-use brooks::trace::{RunFacts, Trace, native};
+use brooks::internal::record::{Log, METRICS, Stats};
+use brooks::internal::scenario::Node;
+use brooks::internal::scenario::NodeKind;
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::learned_profile::Condition;
+use brooks::internal::scenario::library;
+use brooks::internal::simulation::{Scenario, Simulator};
+use brooks::internal::trace::{RunFacts, Trace, native};
 use serde_json::Value;
 use tempfile::TempDir;
 
@@ -114,7 +114,7 @@ fn validation_infers_tasks_when_recording_lists_none() {
     let cells = validation::cells(&cases, &plan(&cases));
     for cell in cells.iter().filter(|cell| cell.completed() > 0) {
         let tasks = cell.tasks.as_ref().expect("as many as were completed");
-        let parallel = brooks::workload::Measure::by_size(tasks).parallel_fraction_by_count();
+        let parallel = brooks::internal::workload::Measure::by_size(tasks).parallel_fraction_by_count();
         assert!(cell.tasks_assumed && tasks.len() == 20, "{}", cell.name());
         assert_eq!(Some(parallel), cell.parallel_fraction, "{}", cell.name());
     }
@@ -172,8 +172,11 @@ fn slow_detects_a_model_that_is_four_times_too_slow() {
         for agent in &mut scenario.team {
             let mut profile = (*agent.profile).clone();
             profile.latency = match profile.latency {
-                brooks::team::Latency::Tokens { ttft, tokens_per_second } => {
-                    brooks::team::Latency::Tokens { ttft: ttft * 4.0, tokens_per_second: tokens_per_second / 4.0 }
+                brooks::internal::team::Latency::Tokens { ttft, tokens_per_second } => {
+                    brooks::internal::team::Latency::Tokens {
+                        ttft: ttft * 4.0,
+                        tokens_per_second: tokens_per_second / 4.0,
+                    }
                 }
                 other => other,
             };
@@ -344,7 +347,7 @@ fn validation_of_the_paper_runs_gives_known_noise_floors_and_amdahl_errors() {
     let cases: Vec<Case> = traces.iter().map(Case::from_trace).collect();
     let plan = ValidationPlan { replications: 1, splits: 200, seed: 1, ..plan(&cases) };
     assert_eq!(plan.by, ["model", "suite", "p"]);
-    let nobody = |_: &ValidationCell, _: &Condition| Err(brooks::problem::Problems::default());
+    let nobody = |_: &ValidationCell, _: &Condition| Err(brooks::internal::problem::Problems::default());
     let found = validation::validate(&cases, &plan, &nobody, &|_| ());
     let scored: Vec<&ValidationCell> = found.cells.iter().filter(|cell| cell.is_scored).collect();
     assert_eq!((scored.len(), scored.iter().map(|cell| cell.runs).sum::<usize>()), (142, 699));

@@ -3,11 +3,11 @@
 
 use std::path::Path;
 
-use brooks::record::Log;
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
-use brooks::simulation::Simulator;
-use brooks::trace::{RunFacts, Trace, native};
+use brooks::internal::record::Log;
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::simulation::Simulator;
+use brooks::internal::trace::{RunFacts, Trace, native};
 
 /// The scenario `paper` with one of its parallel fractions, as `brooks run paper --agents N --architecture A --seed S`
 /// has it, with claims as in the paper; runs one after the other in one file.

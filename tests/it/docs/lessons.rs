@@ -3,8 +3,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use brooks::report::Lesson;
-use brooks::scenario::{ScenarioFile, library::no_files};
+use brooks::internal::report::Lesson;
+use brooks::internal::scenario::{ScenarioFile, library::no_files};
 
 use crate::support::binary::{Brooks, brooks};
 

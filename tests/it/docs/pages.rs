@@ -4,16 +4,16 @@
 use std::fmt::Write;
 use std::path::Path;
 
-use brooks::architecture::TEACHING_PROTOCOLS;
-use brooks::experiment::Sweep;
-use brooks::record::{INCIDENTS, METRICS};
-use brooks::report::glossary::{self, words};
-use brooks::report::rows;
-use brooks::scenario::FAMILIES;
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::keys::{self, Key};
-use brooks::scenario::library::no_files;
-use brooks::trace::import::IMPORTERS;
+use brooks::internal::architecture::TEACHING_PROTOCOLS;
+use brooks::internal::experiment::Sweep;
+use brooks::internal::record::{INCIDENTS, METRICS};
+use brooks::internal::report::reference::glossary::{self, words};
+use brooks::internal::report::sweeps::rows;
+use brooks::internal::scenario::FAMILIES;
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::keys::{self, Key};
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::trace::import::IMPORTERS;
 
 use crate::support::binary::brooks;
 use crate::support::golden;

@@ -1,8 +1,8 @@
 //! Whether streams of neighbouring identities look independent: the first draws of each, interleaved, held against
 //! what chance allows. Batteries of tests (tests/accuracy/details.md) look harder; this runs every time.
 
-use brooks::engine::rng::KeySource;
-use brooks::engine::{Keys, Purpose, Stream};
+use brooks::internal::engine::rng::KeySource;
+use brooks::internal::engine::{Keys, Purpose, Stream};
 
 const PURPOSES: [Purpose; 8] = [
     Purpose::Latency,

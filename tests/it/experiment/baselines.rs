@@ -1,12 +1,12 @@
 //! Baselines and checks in the library: what counts as the same scenario, what a file survives, what a check decides.
 
-use brooks::experiment::baseline::contract::{self, ClaimStatus};
-use brooks::experiment::baseline::{
+use brooks::internal::experiment::baseline::contract::{self, ClaimStatus};
+use brooks::internal::experiment::baseline::{
     self, CheckVerdict, Checked, Grid, RecordedBaseline, ScenarioSource, Settings, check, file,
 };
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::SCENARIOS;
-use brooks::scenario::library::no_files;
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::SCENARIOS;
+use brooks::internal::scenario::library::no_files;
 use proptest::prelude::*;
 
 use crate::support::scenarios::parse as open;

@@ -2,9 +2,9 @@
 //!
 //! 1,000 seeds under `BROOKS_COVERAGE=1`; tests/accuracy/details.md has the figures. `BROOKS_SHOW=1` prints them.
 
-use brooks::experiment::baseline::{self, Grid, Overall, ScenarioSource, Settings, check};
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
+use brooks::internal::experiment::baseline::{self, Grid, Overall, ScenarioSource, Settings, check};
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
 
 use crate::support::worlds::is_thorough;
 

@@ -114,9 +114,9 @@ fn adaptive_sweep_is_identical_across_shards_and_threads() {
 
 #[test]
 fn adaptive_sweep_of_some_points_gives_the_same_rows_as_the_full_sweep() {
-    use brooks::experiment::Sweep;
-    use brooks::experiment::sweep::Control;
-    use brooks::scenario::{ScenarioFile, library};
+    use brooks::internal::experiment::Sweep;
+    use brooks::internal::experiment::sweep::Control;
+    use brooks::internal::scenario::{ScenarioFile, library};
 
     let file = ScenarioFile::parse("close.yaml", CLOSE.as_bytes(), &library::no_files()).expect("valid");
     let sweep = Sweep::new(&file, 5).adaptive(1_000);

@@ -3,10 +3,10 @@
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use brooks::experiment::sweep::{Control, ReplicationCount, SweepEffort, Watch};
-use brooks::experiment::{PointResult, Sweep};
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
+use brooks::internal::experiment::sweep::{Control, ReplicationCount, SweepEffort, Watch};
+use brooks::internal::experiment::{PointResult, Sweep};
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
 use brooks::{Changes, EqualTasks, Job};
 use tempfile::TempDir;
 

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use brooks::architecture::{Architecture, ProtocolSpec};
-use brooks::engine::{Digest, Samplers, Stream};
-use brooks::experiment::Replications;
-use brooks::record::Metrics;
-use brooks::simulation::simulate;
-use brooks::team::{Action, View};
+use brooks::internal::architecture::{Architecture, ProtocolSpec};
+use brooks::internal::engine::{Digest, Samplers, Stream};
+use brooks::internal::experiment::Replications;
+use brooks::internal::record::Metrics;
+use brooks::internal::simulation::simulate;
+use brooks::internal::team::{Action, View};
 
 use crate::support::scenarios::scenario;
 

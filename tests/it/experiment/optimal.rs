@@ -1,6 +1,6 @@
 //! `brooks optimal` and the statistics of `brooks compare`, as somebody meets them.
 
-use brooks::architecture::ARCHITECTURES;
+use brooks::internal::architecture::ARCHITECTURES;
 use serde_json::Value;
 use tempfile::TempDir;
 

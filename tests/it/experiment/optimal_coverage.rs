@@ -4,16 +4,16 @@
 //! 1,000 instances of each kind under `BROOKS_COVERAGE=1`; tests/accuracy/details.md has the figures, `BROOKS_SHOW=1` prints
 //! them. A release build has them in some minutes.
 
-use brooks::engine::{Keys, Purpose, Stream};
-use brooks::experiment::Replications;
-use brooks::experiment::Variant;
-use brooks::experiment::optimal::{Objective, OptimalProgress, OptimalQuestion, Pays, optimal};
-use brooks::experiment::replication::runner;
-use brooks::scaling::Welford;
-use brooks::scaling::kim_nelson::{End, SelectionConfig, select};
-use brooks::scenario::Node;
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library;
+use brooks::internal::engine::{Keys, Purpose, Stream};
+use brooks::internal::experiment::Replications;
+use brooks::internal::experiment::Variant;
+use brooks::internal::experiment::optimal::{Objective, OptimalProgress, OptimalQuestion, Pays, optimal};
+use brooks::internal::experiment::replication::runner;
+use brooks::internal::scaling::Welford;
+use brooks::internal::scaling::kim_nelson::{End, SelectionConfig, select};
+use brooks::internal::scenario::Node;
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library;
 
 use crate::support::worlds::is_thorough;
 

@@ -184,7 +184,7 @@ fn slow_the_table_in_the_paper_tutorial_is_up_to_date() {
             }
         };
         let seconds = cell("makespan_s", time, |time| format!("{time:.0}"));
-        let tokens = cell("tokens", input + output, brooks::report::render::number::tokens);
+        let tokens = cell("tokens", input + output, brooks::internal::report::render::number::tokens);
         let finished = cell("completion", completed / runs, |share| format!("{:.0} %", 100.0 * share));
         lines.push(format!("{question} | `{options}` | {seconds} | {tokens} | {finished} | {measured} |"));
         times.push(time);

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use brooks::commands::open_inspect_pilot;
+use brooks::internal::commands::open_inspect_pilot;
 use brooks::{ScenarioFile, no_files};
 use serde_json::{Value, json};
 

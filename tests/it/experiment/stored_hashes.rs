@@ -1,6 +1,6 @@
 //! The hashes that baselines store for a scenario. They must not change when the simulator's types do.
 
-use brooks::experiment::baseline::Grid;
+use brooks::internal::experiment::baseline::Grid;
 
 use crate::support::scenarios::parse;
 

@@ -443,11 +443,11 @@ fn table_of_runs_has_empty_cells_for_a_metric_that_a_stored_point_lacks() {
     sweep.rows[0].metrics.pop();
     let runs = [brooks::simulate(&file.scenario().unwrap(), 0)];
 
-    let columns = brooks::report::rows::run_series(&sweep, &[(&sweep.rows[0], &runs)]);
+    let columns = brooks::internal::report::sweeps::rows::run_series(&sweep, &[(&sweep.rows[0], &runs)]);
     let is_empty = |name: &str| {
         let column = columns.iter().find(|column| column.name == name).expect("a column");
-        matches!(&column.values, brooks::report::rows::Values::Real(cells) if cells[0].is_none())
+        matches!(&column.values, brooks::internal::report::sweeps::rows::Values::Real(cells) if cells[0].is_none())
     };
-    assert!(is_empty(brooks::record::METRICS.last().unwrap().name));
+    assert!(is_empty(brooks::internal::record::METRICS.last().unwrap().name));
     assert!(!is_empty("makespan_s"));
 }

@@ -7,7 +7,7 @@
 //! r(i) = (1 - e) (1 - p + p r(i - 1)). This recurrence is linear, and its solution is r(i) = f + (1 - f) b^i, with the
 //! decay b = (1 - e) p and the fixed point f = (1 - e) (1 - p) / (1 - b).
 
-use brooks::engine::math;
+use brooks::internal::engine::math;
 
 /// Probability that the output of the last of `tasks` tasks in a chain is right.
 pub(crate) fn last_is_right(error: f64, propagation: f64, tasks: u32) -> f64 {

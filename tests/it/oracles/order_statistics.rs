@@ -8,7 +8,7 @@
 //! formulas for numerical integration", Publ. RIMS 9, 1974.
 
 use crate::oracles::queueing::harmonic;
-use brooks::engine::{Dist, math};
+use brooks::internal::engine::{Dist, math};
 
 /// Expected maximum of `n` draws, `n` at least 1.
 pub(crate) fn expected_max(dist: &Dist, n: u32) -> f64 {

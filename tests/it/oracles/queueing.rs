@@ -3,7 +3,7 @@
 //! Times are in any one unit; rates are per that unit. An overloaded queue has no steady state: its waiting time is
 //! infinite. Formulas without a name are in L. Kleinrock, "Queueing Systems", volume 1, Wiley 1975.
 
-use brooks::engine::math;
+use brooks::internal::engine::math;
 
 /// Erlang B: the fraction of arrivals that find all servers busy, if blocked arrivals leave.
 ///

@@ -4,7 +4,7 @@
 //! Sums run over the number of right voters, built up voter by voter: all terms are positive, so nothing cancels. The
 //! parameter `rho` is the correlation between the errors of any two voters.
 
-use brooks::scaling::voting::urn;
+use brooks::internal::scaling::voting::urn;
 
 /// Shares of the tasks by difficulty, and the accuracy of one answer to each kind.
 ///

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 use std::fs;
 
-use brooks::plan::{Plan, PlanEstimates, PlanFormat, ReadOptions, Reading};
+use brooks::internal::plan::{Plan, PlanEstimates, PlanFormat, ReadOptions, Reading};
 
 use crate::plan::readers::shape;
 use crate::support::binary::brooks;

@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use brooks::plan::{Plan, ReadOptions, Reading};
+use brooks::internal::plan::{Plan, ReadOptions, Reading};
 
 use crate::plan::readers::shape;
 use crate::support::binary::brooks;

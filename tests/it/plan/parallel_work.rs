@@ -1,6 +1,6 @@
 //! Markdown plans whose authors lay out parallel work.
 
-use brooks::plan::Reading;
+use brooks::internal::plan::Reading;
 
 use crate::plan::markdown::{read, read_as, warnings};
 use crate::plan::readers::shape;

@@ -1,6 +1,6 @@
 //! Tables and folded sections in issues, exports that lack something, and the lists that a warning may offer.
 
-use brooks::plan::{Plan, ReadOptions};
+use brooks::internal::plan::{Plan, ReadOptions};
 use serde_json::{Value, json};
 
 use super::trackers::read;

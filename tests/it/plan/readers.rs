@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use brooks::plan::{Plan, PlanFormat, ReadOptions, Reading};
+use brooks::internal::plan::{Plan, PlanFormat, ReadOptions, Reading};
 use serde_json::Value;
 
 use crate::support::binary::brooks;

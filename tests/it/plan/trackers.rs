@@ -1,6 +1,6 @@
 //! The exports of GitHub, Jira and Linear.
 
-use brooks::plan::{Plan, ReadOptions};
+use brooks::internal::plan::{Plan, ReadOptions};
 use serde_json::{Value, json};
 
 use crate::plan::readers::shape;

@@ -4,20 +4,20 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use brooks::engine::Samplers;
-use brooks::experiment::Replications;
-use brooks::experiment::replication::runner;
-use brooks::prediction::calibration::{Demonstration, Options, UnusableRun, calibrate, graph_of};
-use brooks::record::{Ending, Log};
-use brooks::report::calibrate::CalibrateReport;
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::learned_profile::{Condition, LearnedProfile, SamplingMethod};
-use brooks::scenario::library;
-use brooks::simulation::{Scenario, Simulator};
-use brooks::table::{ImportContext, SourceFile};
-use brooks::team::ContextWindow;
-use brooks::trace::import::{self};
-use brooks::trace::{Extra, Header, RunFacts, Trace, TraceTest, native};
+use brooks::internal::engine::Samplers;
+use brooks::internal::experiment::Replications;
+use brooks::internal::experiment::replication::runner;
+use brooks::internal::prediction::calibration::{Demonstration, Options, UnusableRun, calibrate, graph_of};
+use brooks::internal::record::{Ending, Log};
+use brooks::internal::report::recordings::calibrate::CalibrateReport;
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::learned_profile::{Condition, LearnedProfile, SamplingMethod};
+use brooks::internal::scenario::library;
+use brooks::internal::simulation::{Scenario, Simulator};
+use brooks::internal::table::{ImportContext, SourceFile};
+use brooks::internal::team::ContextWindow;
+use brooks::internal::trace::import::{self};
+use brooks::internal::trace::{Extra, Header, RunFacts, Trace, TraceTest, native};
 use serde_json::{Value, json};
 
 /// What a call claims, finishes and writes, and its seconds.
@@ -176,7 +176,7 @@ fn learned_agents_collide_on_files_that_belong_to_no_task() {
         let mut log = Log::default();
         Simulator::new(&scenario).run(&*scenario.architecture, 0, &mut log);
         let facts = RunFacts::of(&scenario, 0, &log);
-        let made = brooks::trace::native::write(&Trace::of_run(&facts, &log));
+        let made = brooks::internal::trace::native::write(&Trace::of_run(&facts, &log));
         assert_eq!(made.contains("common file 1"), expected > 0.5, "{made}");
         // Rows that do not say which files those are can be read.
         let older = text.replace(",1]\n", "]\n").replace(",0]\n", "]\n");
@@ -238,7 +238,7 @@ fn resampling_prefers_recordings_of_similar_team_size() {
 #[test]
 fn learned_latency_excludes_time_spent_waiting_for_tests_of_another_agent() {
     let mut trace = pair("self_claim");
-    let second = |seconds: u64| brooks::engine::Time::from_us(seconds * 1_000_000);
+    let second = |seconds: u64| brooks::internal::engine::Time::from_us(seconds * 1_000_000);
     // The first to answer tests from 4 s to 7 s; the other's answer, taken up at 7 s, came at any time in between.
     let test = TraceTest { returncode: 0, start: second(4), end: second(7), extra: Extra::default() };
     let steps = trace.steps.iter_mut().filter(|step| step.round == 1 && step.agent.index() == 0);

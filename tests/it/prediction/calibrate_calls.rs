@@ -3,11 +3,11 @@
 use std::fmt::Write as _;
 use std::sync::Arc;
 
-use brooks::engine::Dist;
-use brooks::scaling::stats::quantile;
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::Files;
-use brooks::team::Latency;
+use brooks::internal::engine::Dist;
+use brooks::internal::scaling::stats::quantile;
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::Files;
+use brooks::internal::team::Latency;
 use serde_json::Value;
 use tempfile::TempDir;
 

@@ -1,7 +1,7 @@
 //! Calibration of tool-loop profiles, on synthetic logs with known parameters and on real ones.
 
-use brooks::engine::Time;
-use brooks::table::timestamp::rfc3339;
+use brooks::internal::engine::Time;
+use brooks::internal::table::timestamp::rfc3339;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 

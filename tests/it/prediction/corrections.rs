@@ -1,13 +1,13 @@
 //! Corrections of simulated speedups by recorded teams of other groups: nested, kept in the file, and off on request.
 
-use brooks::prediction::calibration::{Options, calibrate};
-use brooks::prediction::validation::{self, Case, Holdout, Validation, ValidationPlan, cells, team_groups};
-use brooks::record::Log;
-use brooks::scaling::recalibration::TeamGroup;
-use brooks::scenario::learned_profile::LearnedProfile;
-use brooks::scenario::{ScenarioFile, library};
-use brooks::simulation::Simulator;
-use brooks::trace::{RunFacts, Trace};
+use brooks::internal::prediction::calibration::{Options, calibrate};
+use brooks::internal::prediction::validation::{self, Case, Holdout, Validation, ValidationPlan, cells, team_groups};
+use brooks::internal::record::Log;
+use brooks::internal::scaling::recalibration::TeamGroup;
+use brooks::internal::scenario::learned_profile::LearnedProfile;
+use brooks::internal::scenario::{ScenarioFile, library};
+use brooks::internal::simulation::Simulator;
+use brooks::internal::trace::{RunFacts, Trace};
 
 /// Kinds of work: each is a group of its own.
 const SUITES: [&str; 5] = ["a", "b", "c", "d", "e"];

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use brooks::scenario::MAX_BYTES;
-use brooks::scenario::learned_profile::LearnedProfile;
+use brooks::internal::scenario::MAX_BYTES;
+use brooks::internal::scenario::learned_profile::LearnedProfile;
 use serde_json::Value;
 use tempfile::TempDir;
 

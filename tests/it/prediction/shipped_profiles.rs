@@ -1,8 +1,8 @@
 //! The calibrated profiles that are part of the program: made by `scripts/tune_profiles.py`, and free of recorded rows.
 
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::learned_profile::{LearnedProfile, SamplingMethod};
-use brooks::scenario::library::{self, PROFILES, no_files};
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::learned_profile::{LearnedProfile, SamplingMethod};
+use brooks::internal::scenario::library::{self, PROFILES, no_files};
 
 use crate::support::binary::brooks;
 
@@ -56,7 +56,7 @@ fn shipped_profiles_load_and_run_in_a_scenario() {
         let scenario = file.scenario().unwrap_or_else(|problems| panic!("{problems}"));
         let learned = scenario.team[0].profile.learned.as_deref().expect("it was learned");
         assert_eq!((learned.envelope.agents, learned.envelope.tasks), ((1, 5), (20, 20)));
-        let run = brooks::simulation::simulate(&scenario, 0);
+        let run = brooks::internal::simulation::simulate(&scenario, 0);
         assert!(run.makespan.as_secs() > 1.0, "{name}: {run:?}");
     }
 }

@@ -5,14 +5,14 @@
 
 use std::collections::BTreeMap;
 
-use brooks::engine::Samplers;
-use brooks::experiment::Replications;
-use brooks::prediction::what_if::{BETWEEN_RUNS, Basis, PREDICTION_LOG_SD, WhatIf, WhatIfAnswer};
-use brooks::record::{Log, METRICS};
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
-use brooks::simulation::{Scenario, Simulator};
-use brooks::trace::{RunFacts, Trace};
+use brooks::internal::engine::Samplers;
+use brooks::internal::experiment::Replications;
+use brooks::internal::prediction::what_if::{BETWEEN_RUNS, Basis, PREDICTION_LOG_SD, WhatIf, WhatIfAnswer};
+use brooks::internal::record::{Log, METRICS};
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::simulation::{Scenario, Simulator};
+use brooks::internal::trace::{RunFacts, Trace};
 
 use crate::support::worlds::is_thorough;
 

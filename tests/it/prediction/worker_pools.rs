@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use brooks::commands::Changes;
+use brooks::internal::commands::Changes;
 use brooks::{Job, no_files};
 use serde_json::Value;
 use tempfile::TempDir;

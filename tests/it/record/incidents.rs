@@ -1,7 +1,7 @@
 //! Incidents of a distributed team in every output, by the names of their table.
 
-use brooks::record::INCIDENTS;
-use brooks::report::incidents::{plural_name, singular_name};
+use brooks::internal::record::INCIDENTS;
+use brooks::internal::report::wording::incidents::{plural_name, singular_name};
 use serde_json::Value;
 use tempfile::TempDir;
 

@@ -1,17 +1,17 @@
 //! Waits of a log: in every simulated run they fill exactly the time of each agent that is neither busy nor service.
 
-use brooks::engine::Time;
-use brooks::record::{
+use brooks::internal::engine::Time;
+use brooks::internal::record::{
     AgentFacts, Ending, Entry, Facts, InputParts, Log, Metrics, Observer, Service, Start, Stats, Step, StepKind,
     TaskEvent, TaskEventKind, TaskFacts, TimeSplit, Wait, WaitCause, WaitingByCause,
 };
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
-use brooks::simulation::simulate;
-use brooks::team::AgentId;
-use brooks::trace::replay::replay;
-use brooks::trace::{RunFacts, Trace, native};
-use brooks::workload::TaskId;
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::simulation::simulate;
+use brooks::internal::team::AgentId;
+use brooks::internal::trace::replay::replay;
+use brooks::internal::trace::{RunFacts, Trace, native};
+use brooks::internal::workload::TaskId;
 
 /// Checks that the waits of a run fill exactly the time in which their agents do nothing, and that its figures are theirs.
 pub(crate) fn check(log: &Log, metrics: &Metrics, world: &str) {
@@ -200,7 +200,7 @@ fn wait_causes_and_metrics_round_trip_through_trace() {
     };
     assert_eq!(sorted(&replayed), sorted(&log));
     assert_eq!(services(&replayed).count(), 2);
-    assert_eq!(brooks::trace::replay::facts(&again).resources, ["tests", "review"]);
+    assert_eq!(brooks::internal::trace::replay::facts(&again).resources, ["tests", "review"]);
     assert!(replay.counts_equal(), "{:?}", replay.counted);
     // What brooks reads itself is an error in another form.
     for (right, wrong, expected) in [

@@ -1,11 +1,11 @@
 //! The critical path of a timeline, tested by its definition: shortening an outlined task a little shortens the run,
 //! and shortening another task does not.
 
-use brooks::engine::Time;
-use brooks::record::{Entry, Facts, Log, Step, StepKind};
-use brooks::report::timeline;
-use brooks::simulation::Simulator;
-use brooks::workload::TaskId;
+use brooks::internal::engine::Time;
+use brooks::internal::record::{Entry, Facts, Log, Step, StepKind};
+use brooks::internal::report::diagrams::timeline;
+use brooks::internal::simulation::Simulator;
+use brooks::internal::workload::TaskId;
 
 use crate::support::binary::brooks;
 use crate::support::random_worlds::Draws;

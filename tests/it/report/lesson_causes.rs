@@ -1,6 +1,6 @@
 //! Checks the cause that each lesson states: the effect is there, and it goes when the cause is removed.
 
-use brooks::report::Lesson;
+use brooks::internal::report::Lesson;
 
 use super::lesson_exercises::{QUALITY, TIME, sweep};
 use crate::docs::lessons::command;

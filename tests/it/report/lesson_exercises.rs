@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use brooks::report::Lesson;
+use brooks::internal::report::Lesson;
 
 use crate::docs::lessons::command;
 use crate::support::binary::Ran;

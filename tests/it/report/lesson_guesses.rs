@@ -1,6 +1,6 @@
 //! The answer that a lesson marks as right holds on ten seeds, not only in the runs that its page shows.
 
-use brooks::report::{Lesson, LessonVersion};
+use brooks::internal::report::{Lesson, LessonVersion};
 use serde_json::Value;
 
 use super::lesson_exercises::{QUALITY, TIME, output, seeds, sweep};

@@ -1,6 +1,6 @@
 //! The default screen of a sweep.
 
-use brooks::scenario::library::{PUBLISHED, SCENARIOS};
+use brooks::internal::scenario::library::{PUBLISHED, SCENARIOS};
 
 use crate::support::binary::brooks;
 use crate::support::text::flat;

@@ -132,14 +132,15 @@ fn stream_output_files_mark_overloaded_teams() {
 
 #[test]
 fn library_and_command_write_the_same_points_csv_for_a_stream() {
-    use brooks::report::{PointTable, rows};
+    use brooks::internal::report::PointTable;
+    use brooks::internal::report::sweeps::rows;
 
     let stream = "workload: { stream: { tasks: 100, interarrival: 10s } }\nteam: { profile: { latency: 25s } }\n\
         sweep: { agents: [2, 3] }\nreplications: 2\n";
     let folder = tempfile::tempdir().unwrap();
     brooks("sweep - -t 1 -o out").stdin(stream.as_bytes()).within(&folder).run().done();
     let file = brooks::ScenarioFile::parse("stream.yaml", stream.as_bytes(), &brooks::no_files()).unwrap();
-    let sweep = brooks::experiment::Sweep::new(&file, 2);
+    let sweep = brooks::internal::experiment::Sweep::new(&file, 2);
     let result = sweep.run(&|_| ()).unwrap();
     let table = PointTable::of(&result.axes, &rows::series(&result), &sweep.focus(), || Ok::<_, ()>(result.clone()));
     let table = table.unwrap();

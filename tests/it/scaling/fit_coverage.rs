@@ -2,11 +2,11 @@
 //!
 //! 1,000 seeds under `BROOKS_COVERAGE=1`; tests/accuracy/details.md has the figures. `BROOKS_SHOW=1` prints them.
 
-use brooks::engine::{Keys, Purpose, Stream};
-use brooks::scaling::stats::Summary;
-use brooks::scaling::study::StudyOptions;
-use brooks::scaling::verdict::judge_means;
-use brooks::scaling::{Fit, MeasurementKind, Sample, Study, Verdict, fit, law};
+use brooks::internal::engine::{Keys, Purpose, Stream};
+use brooks::internal::scaling::stats::Summary;
+use brooks::internal::scaling::study::StudyOptions;
+use brooks::internal::scaling::verdict::judge_means;
+use brooks::internal::scaling::{Fit, MeasurementKind, Sample, Study, Verdict, fit, law};
 
 use crate::support::worlds::is_thorough;
 

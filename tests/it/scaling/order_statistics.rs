@@ -1,8 +1,8 @@
 //! Order statistics have the same bits as the values of a sorted sample.
 
-use brooks::scaling::median;
-use brooks::scaling::outliers::BreakRule;
-use brooks::scaling::stats::{lower_median, nth_smallest, quantile, quantile_of, upper_median};
+use brooks::internal::scaling::median;
+use brooks::internal::scaling::outliers::BreakRule;
+use brooks::internal::scaling::stats::{lower_median, nth_smallest, quantile, quantile_of, upper_median};
 use proptest::prelude::*;
 
 /// Values on which comparing or adding can go wrong. Drawing from so few also gives many ties.

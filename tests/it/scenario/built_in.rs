@@ -1,8 +1,8 @@
 //! Every built-in scenario answers the question that it asks. Few replications; orderings and laws, hardly any numbers.
 
-use brooks::experiment::{PointResult, Sweep, SweepResult};
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
+use brooks::internal::experiment::{PointResult, Sweep, SweepResult};
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
 
 /// A built-in scenario with some values changed.
 fn scenario(name: &str, settings: &[(&str, &str)]) -> ScenarioFile {

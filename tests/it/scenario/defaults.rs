@@ -1,6 +1,6 @@
 //! Every default is classified, and `explain` says what a key does in each kind of job.
 
-use brooks::scenario::{assumed_defaults, keys};
+use brooks::internal::scenario::{assumed_defaults, keys};
 use brooks::{ScenarioFile, no_files};
 
 use crate::support::binary::done;

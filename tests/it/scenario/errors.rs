@@ -3,12 +3,12 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use brooks::problem::ERRORS;
-use brooks::problem::Problems;
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::Files;
-use brooks::scenario::library::SCENARIOS;
-use brooks::scenario::{MAX_BYTES, MAX_NESTING};
+use brooks::internal::problem::ERRORS;
+use brooks::internal::problem::Problems;
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::Files;
+use brooks::internal::scenario::library::SCENARIOS;
+use brooks::internal::scenario::{MAX_BYTES, MAX_NESTING};
 use proptest::prelude::*;
 
 /// The files that the scenarios below name.

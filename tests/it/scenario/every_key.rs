@@ -5,8 +5,8 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use brooks::scenario::library::Files;
-use brooks::scenario::{Node, NodeKind, ScenarioFile, keys};
+use brooks::internal::scenario::library::Files;
+use brooks::internal::scenario::{Node, NodeKind, ScenarioFile, keys};
 use brooks::simulate;
 use serde_json::{Value, json};
 use tempfile::TempDir;

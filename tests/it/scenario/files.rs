@@ -4,20 +4,20 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use brooks::engine::Dist;
-use brooks::problem::Problems;
-use brooks::problem::quantity::Unit;
-use brooks::scenario::Baseline;
-use brooks::scenario::Node;
-use brooks::scenario::NodeKind;
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::keys::{self, Expects, Key, SCENARIO, Section};
-use brooks::scenario::library::Files;
-use brooks::scenario::library::PROFILES;
-use brooks::scenario::library::SCENARIOS;
-use brooks::scenario::schema;
-use brooks::simulation::{Pacing, Scenario, simulate};
-use brooks::team::{BatchSize, Latency, Role, SpreadOf};
+use brooks::internal::engine::Dist;
+use brooks::internal::problem::Problems;
+use brooks::internal::problem::quantity::Unit;
+use brooks::internal::scenario::Baseline;
+use brooks::internal::scenario::Node;
+use brooks::internal::scenario::NodeKind;
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::keys::{self, Expects, Key, SCENARIO, Section};
+use brooks::internal::scenario::library::Files;
+use brooks::internal::scenario::library::PROFILES;
+use brooks::internal::scenario::library::SCENARIOS;
+use brooks::internal::scenario::schema;
+use brooks::internal::simulation::{Pacing, Scenario, simulate};
+use brooks::internal::team::{BatchSize, Latency, Role, SpreadOf};
 use serde_json::{Map, Value, json};
 
 fn files() -> Files {

@@ -3,12 +3,12 @@
 
 use std::sync::Arc;
 
-use brooks::architecture::ARCHITECTURES;
-use brooks::engine::Time;
-use brooks::scenario::library::{Files, PROFILES, SCENARIOS, no_files};
-use brooks::scenario::{Node, ScenarioFile};
-use brooks::simulation::Scenario;
-use brooks::team::{
+use brooks::internal::architecture::ARCHITECTURES;
+use brooks::internal::engine::Time;
+use brooks::internal::scenario::library::{Files, PROFILES, SCENARIOS, no_files};
+use brooks::internal::scenario::{Node, ScenarioFile};
+use brooks::internal::simulation::Scenario;
+use brooks::internal::team::{
     Blocks, Claims, Consistency, Latency, LockHeld, Locking, Profile, ReadingSpeed, SpreadOf, WhenLocked,
 };
 
@@ -255,7 +255,7 @@ team: {{ agents: {agents}, members: [{{ name: ann, role: lead, skills: [sql] }},
     };
     for row in ARCHITECTURES {
         let text = (row.make)(
-            &brooks::architecture::Choices::new(
+            &brooks::internal::architecture::Choices::new(
                 row,
                 &row.parameters.iter().map(|parameter| parameter.values[0]).collect::<Vec<_>>(),
             )

@@ -1,7 +1,7 @@
 //! Groups, draws, histories and slots of handwritten workflows, against closed forms.
 
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
 use brooks::simulate;
 
 use crate::support::numbers::assert_near;
@@ -168,7 +168,7 @@ fn slots_are_freed_after_failures_crashes_and_second_attempts() {
     for (path, value) in faults {
         let noisy = with(&file, "team.profile.variation.call", "0.5");
         let run = simulate(&with(&noisy, path, value).scenario().unwrap(), 0);
-        assert_eq!(run.ending, brooks::record::Ending::Completed, "{path}");
+        assert_eq!(run.ending, brooks::internal::record::Ending::Completed, "{path}");
     }
 }
 

@@ -1,7 +1,7 @@
 //! The built-in price table, imported catalogues, and the bills of recorded calls.
 
-use brooks::scenario::PriceFile;
-use brooks::team::Prices;
+use brooks::internal::scenario::PriceFile;
+use brooks::internal::team::Prices;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 

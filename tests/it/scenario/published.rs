@@ -4,9 +4,9 @@
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
 
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::{PUBLISHED, no_files};
-use brooks::simulation::Scenario;
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::{PUBLISHED, no_files};
+use brooks::internal::simulation::Scenario;
 
 use crate::support::golden;
 

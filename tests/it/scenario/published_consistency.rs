@@ -1,12 +1,12 @@
 //! Figures of queueing theory and of publications on concurrent agents.
 
-use brooks::engine::Dist;
-use brooks::record::{Ending, Entry, Log, Metrics, TaskEventKind};
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
-use brooks::simulation::Simulator;
-use brooks::team::{Consistency, LockHeld, Locking, Profile, WhenLocked};
-use brooks::workload::TaskSpec;
+use brooks::internal::engine::Dist;
+use brooks::internal::record::{Ending, Entry, Log, Metrics, TaskEventKind};
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::simulation::Simulator;
+use brooks::internal::team::{Consistency, LockHeld, Locking, Profile, WhenLocked};
+use brooks::internal::workload::TaskSpec;
 
 use crate::scenario::published::Preset;
 use crate::support::worlds::{self, ASYNC, Variant};

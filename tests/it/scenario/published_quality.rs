@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use brooks::record::Metrics;
-use brooks::scenario::library::no_files;
-use brooks::scenario::{Node, ScenarioFile};
+use brooks::internal::record::Metrics;
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::scenario::{Node, ScenarioFile};
 
 use crate::oracles::error_propagation::share_right;
 use crate::oracles::voting::{TwoDifficulties, majority_beta, majority_common_cause, majority_copying};

@@ -1,13 +1,13 @@
 //! Published figures of reading: copies of shared artifacts, messages between all pairs, levels of exchange.
 
-use brooks::engine::rng::unit;
-use brooks::engine::{Dist, Keys, Purpose, Stream, Time};
-use brooks::experiment::Sweep;
-use brooks::record::Metrics;
-use brooks::scaling::{Point, Welford, fit::fit, law};
-use brooks::simulation::Scenario;
-use brooks::team::Profile;
-use brooks::workload::TaskSpec;
+use brooks::internal::engine::rng::unit;
+use brooks::internal::engine::{Dist, Keys, Purpose, Stream, Time};
+use brooks::internal::experiment::Sweep;
+use brooks::internal::record::Metrics;
+use brooks::internal::scaling::{Point, Welford, fit::fit, law};
+use brooks::internal::simulation::Scenario;
+use brooks::internal::team::Profile;
+use brooks::internal::workload::TaskSpec;
 
 use crate::scenario::published::Preset;
 use crate::support::worlds::{self, ASYNC, Variant, is_slow};

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use brooks::engine::{Dist, Time};
-use brooks::experiment::Sweep;
-use brooks::record::{Log, Metrics, Stats};
-use brooks::scenario::library::no_files;
-use brooks::scenario::{Node, ScenarioFile};
-use brooks::simulation::{Scenario, Simulator};
-use brooks::team::{AgentId, Profile};
-use brooks::workload::{TaskId, TaskSpec};
+use brooks::internal::engine::{Dist, Time};
+use brooks::internal::experiment::Sweep;
+use brooks::internal::record::{Log, Metrics, Stats};
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::scenario::{Node, ScenarioFile};
+use brooks::internal::simulation::{Scenario, Simulator};
+use brooks::internal::team::{AgentId, Profile};
+use brooks::internal::workload::{TaskId, TaskSpec};
 
 use crate::oracles::error_propagation::{last_is_right, share_right};
 use crate::oracles::order_statistics::{expected_max, expected_quorum};

@@ -1,7 +1,7 @@
 //! Text that brooks writes into YAML reads back as the same text.
 
-use brooks::problem::{is_obeyed, one_line, yaml};
-use brooks::scenario::{Node, ScenarioFile};
+use brooks::internal::problem::{is_obeyed, one_line, yaml};
+use brooks::internal::scenario::{Node, ScenarioFile};
 
 #[test]
 fn quoted_text_reads_back_unchanged() {

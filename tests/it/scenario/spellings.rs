@@ -110,8 +110,9 @@ fn resource_with_the_name_of_a_tool_gets_a_note() {
 #[test]
 fn job_notes_a_latency_that_replaces_the_idle_time() {
     let job = brooks::Job::open("hello", &brooks::no_files()).expect("a built-in scenario");
-    let changes = brooks::commands::Changes::default().set("team.profile", "plain");
+    let changes = brooks::internal::commands::Changes::default().set("team.profile", "plain");
     let plain = job.with(&changes).expect("a valid profile");
-    let changed = plain.with(&brooks::commands::Changes::default().set("latency", "60s")).expect("a valid latency");
+    let changed =
+        plain.with(&brooks::internal::commands::Changes::default().set("latency", "60s")).expect("a valid latency");
     assert!(changed.note_values().iter().any(|note| note.code() == "discarded"));
 }

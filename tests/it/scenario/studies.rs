@@ -1,8 +1,8 @@
 //! Scenarios and axes as a researcher types them.
 
-use brooks::engine::Dist;
-use brooks::scenario::{ScenarioFile, library::no_files};
-use brooks::team::Latency;
+use brooks::internal::engine::Dist;
+use brooks::internal::scenario::{ScenarioFile, library::no_files};
+use brooks::internal::team::Latency;
 use serde_json::Value;
 
 use crate::support::binary::{Ran, brooks};

@@ -4,14 +4,15 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use brooks::engine::Samplers;
-use brooks::experiment::replication::runner;
-use brooks::experiment::work_bounds::{PLANNED, WorkBounds};
-use brooks::experiment::{Replications, Sweep, compare, solo_baseline};
-use brooks::record::Log;
-use brooks::scenario::{Node, ScenarioFile};
-use brooks::simulation::{Scenario, Simulator, simulate};
-use brooks::workload::{Count, Measure, TaskGraph, TaskSpec, paper_file};
+use brooks::internal::engine::Samplers;
+use brooks::internal::experiment::replication::runner;
+use brooks::internal::experiment::work_bounds::{PLANNED, WorkBounds};
+use brooks::internal::experiment::{Replications, Sweep, compare, solo_baseline};
+use brooks::internal::plan::paper_file;
+use brooks::internal::record::Log;
+use brooks::internal::scenario::{Node, ScenarioFile};
+use brooks::internal::simulation::{Scenario, Simulator, simulate};
+use brooks::internal::workload::{Count, Measure, TaskGraph, TaskSpec};
 
 use crate::support::scenarios::parse;
 

@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use brooks::engine::{Dist, Time};
-use brooks::record::{Ending, IncidentKind, Metrics, StepKind};
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
-use brooks::simulation::{Pacing, Scenario, Simulator};
-use brooks::team::{Agreement, CorrelatedBy, Difficulty, ErrorCorrelation, Profile, SpreadOf, VoteRule};
-use brooks::workload::Generator;
+use brooks::internal::engine::{Dist, Time};
+use brooks::internal::record::{Ending, IncidentKind, Metrics, StepKind};
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::simulation::{Pacing, Scenario, Simulator};
+use brooks::internal::team::{Agreement, CorrelatedBy, Difficulty, ErrorCorrelation, Profile, SpreadOf, VoteRule};
+use brooks::internal::workload::Generator;
 
 use crate::oracles::order_statistics::{expected_max, expected_quorum};
 use crate::oracles::voting::{TwoDifficulties, majority, majority_beta, majority_common_cause, majority_copying};

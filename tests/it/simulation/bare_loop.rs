@@ -6,8 +6,8 @@ mod bare;
 use std::sync::Arc;
 
 use bare::{Bare, ROUNDS, profile, scenario, self_claim};
-use brooks::record::Stats;
-use brooks::simulation::{Pacing, Simulator};
+use brooks::internal::record::Stats;
+use brooks::internal::simulation::{Pacing, Simulator};
 
 #[test]
 fn simulator_matches_hand_written_loop_exactly() {

@@ -1,9 +1,9 @@
 //! Tool loops and the overheads of teams, against values that follow from their parameters.
 
-use brooks::record::{Ending, Metrics};
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
-use brooks::simulation::{Scenario, simulate};
+use brooks::internal::record::{Ending, Metrics};
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::simulation::{Scenario, simulate};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 

@@ -1,7 +1,7 @@
 //! Which waits can cause conflicts, and who waits for a lock.
 
-use brooks::record::{Ending, Metrics};
-use brooks::simulation::simulate;
+use brooks::internal::record::{Ending, Metrics};
+use brooks::internal::simulation::simulate;
 
 use crate::support::scenarios::scenario;
 

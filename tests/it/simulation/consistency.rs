@@ -2,17 +2,17 @@
 
 use std::sync::Arc;
 
-use brooks::engine::{Dist, Time};
-use brooks::record::{Ending, Entry, Facts, Incident, IncidentKind, Log, TaskEventKind, WaitCause};
-use brooks::report::witness::Witness;
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
-use brooks::simulation::explorer::{ExplorationBounds, Property, explore};
-use brooks::simulation::{Limits, Scenario, Simulator};
-use brooks::team::{
+use brooks::internal::engine::{Dist, Time};
+use brooks::internal::record::{Ending, Entry, Facts, Incident, IncidentKind, Log, TaskEventKind, WaitCause};
+use brooks::internal::report::runs::witness::Witness;
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::simulation::explorer::{ExplorationBounds, Property, explore};
+use brooks::internal::simulation::{Limits, Scenario, Simulator};
+use brooks::internal::team::{
     Agent, Blocks, Consistency, LockHeld, LockOrder, Locking, MergeConflict, Profile, Resource, WhenLocked,
 };
-use brooks::workload::TaskSpec;
+use brooks::internal::workload::TaskSpec;
 
 use crate::support::invariants::{check, count, run};
 use crate::support::random_worlds::{self, Draws, further_policy};
@@ -397,7 +397,7 @@ fn conflict_probability_follows_concurrent_write_rate() {
 fn random_scenarios_keep_invariants_under_every_policy() {
     for seed in 0..if worlds::is_slow() { 2_000 } else { 40 } {
         let consistency = further_policy(&Draws::new(seed).part("policies"));
-        let mechanisms = brooks::team::Mechanisms::default();
+        let mechanisms = brooks::internal::team::Mechanisms::default();
         let world = Scenario { consistency, mechanisms, ..random_worlds::random(seed) };
         let world = Scenario { name: format!("{} under {consistency:?}", world.name), ..world };
         if world.architecture.spec().handlers.is_none() {

@@ -3,11 +3,11 @@
 
 use std::fmt::Write;
 
-use brooks::engine::{Digest, Dist, Time};
-use brooks::record::{Log, METRICS, Metrics, Stats};
-use brooks::simulation::{Scenario, Simulator};
-use brooks::team::{BatchSize, Batching, Blocks, Fallibility, Profile, Resource, Tokens, Variation};
-use brooks::workload::{Generator, TaskSpec};
+use brooks::internal::engine::{Digest, Dist, Time};
+use brooks::internal::record::{Log, METRICS, Metrics, Stats};
+use brooks::internal::simulation::{Scenario, Simulator};
+use brooks::internal::team::{BatchSize, Batching, Blocks, Fallibility, Profile, Resource, Tokens, Variation};
+use brooks::internal::workload::{Generator, TaskSpec};
 
 use crate::support::golden;
 use crate::support::random_worlds;

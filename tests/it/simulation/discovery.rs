@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use brooks::engine::{Dist, Sampler, Time};
-use brooks::experiment::baseline::Grid;
-use brooks::record::{Ending, Entry, IncidentKind, Log, Metrics, TaskEventKind};
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
-use brooks::simulation::{Scenario, Simulator};
-use brooks::team::Knowledge;
-use brooks::workload::{
+use brooks::internal::engine::{Dist, Sampler, Time};
+use brooks::internal::experiment::baseline::Grid;
+use brooks::internal::record::{Ending, Entry, IncidentKind, Log, Metrics, TaskEventKind};
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::simulation::{Scenario, Simulator};
+use brooks::internal::team::Knowledge;
+use brooks::internal::workload::{
     BaseWork, CompiledGenerator, Discovery, Generator, ListedTask, PotentialWork, Repetition, TaskGraph, TaskSpec,
     Unfolding,
 };
@@ -245,7 +245,9 @@ fn task_limit_refuses_discoveries_without_stopping_the_run() {
         assert_eq!(scenario.graph.len(), tasks, "{limits}");
         assert_eq!(count(&log, IncidentKind::TaskDiscovered), tasks - 3, "{limits}");
         assert_eq!(count(&log, IncidentKind::TasksRefused), refused, "{limits}");
-        assert!(log.entries.iter().any(|entry| matches!(entry, Entry::End(brooks::record::Ending::Completed, _))));
+        assert!(
+            log.entries.iter().any(|entry| matches!(entry, Entry::End(brooks::internal::record::Ending::Completed, _)))
+        );
     }
 }
 
@@ -316,8 +318,8 @@ fn discovery_probability_can_be_swept() {
 sweep: { workload.discovery.probability: [0, 1], limits.tasks: [7, 100] }",
     );
     let at = |p: u32, most: u32| {
-        let p = brooks::scenario::Node::from(p);
-        let most = brooks::scenario::Node::from(most);
+        let p = brooks::internal::scenario::Node::from(p);
+        let most = brooks::internal::scenario::Node::from(most);
         let point = file.at(&[("workload.discovery.probability", &p), ("limits.tasks", &most)]);
         point.unwrap_or_else(|problems| panic!("{problems}")).graph.len()
     };

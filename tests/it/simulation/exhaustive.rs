@@ -1,10 +1,10 @@
 //! Every graph of up to four tasks, every small team, every architecture, both pacings.
 
-use brooks::engine::Dist;
-use brooks::record::Ending;
-use brooks::simulation::Simulator;
-use brooks::team::Profile;
-use brooks::workload::TaskSpec;
+use brooks::internal::engine::Dist;
+use brooks::internal::record::Ending;
+use brooks::internal::simulation::Simulator;
+use brooks::internal::team::Profile;
+use brooks::internal::workload::TaskSpec;
 
 use crate::support::invariants::check;
 use crate::support::worlds::{PACINGS, scenario, variants};

@@ -2,20 +2,20 @@
 
 use std::collections::BTreeSet;
 
-use brooks::architecture::ProtocolSpec;
-use brooks::engine::{Dist, Keys, Purpose, Stream, Time};
-use brooks::record::{Entry, Facts, Log, Metrics, TaskEventKind};
-use brooks::report::narrate::narrate;
-use brooks::simulation::explorer::{
+use brooks::internal::architecture::ProtocolSpec;
+use brooks::internal::engine::{Dist, Keys, Purpose, Stream, Time};
+use brooks::internal::record::{Entry, Facts, Log, Metrics, TaskEventKind};
+use brooks::internal::report::narrative::narrate::narrate;
+use brooks::internal::simulation::explorer::{
     Bound, Choice, Exploration, ExplorationBounds, FaultBudget, Property, ReplyContent, Situation, Unexplorable,
     Violation, explore, replay,
 };
-use brooks::simulation::{DependencyCheck, Scenario, Simulator};
-use brooks::team::{
+use brooks::internal::simulation::{DependencyCheck, Scenario, Simulator};
+use brooks::internal::team::{
     AgentId, AssignmentRule, BatchSize, Consistency, Fallibility, Latency, LockHeld, LockOrder, Locking, Profile,
     SpreadOf, WhenLocked,
 };
-use brooks::workload::TaskSpec;
+use brooks::internal::workload::TaskSpec;
 
 use crate::support::worlds::{self, ASYNC, ROUNDS, Variant, variants};
 

@@ -2,18 +2,20 @@
 
 use std::sync::Arc;
 
-use brooks::architecture::agreement::election::{self, Quorum};
-use brooks::architecture::agreement::participant::Participant;
-use brooks::architecture::{Architecture, ProtocolSpec};
-use brooks::engine::{Dist, Stream, Time};
-use brooks::record::{Facts, Log};
-use brooks::report::narrate::narrate;
-use brooks::simulation::Scenario;
-use brooks::simulation::explorer::{
+use brooks::internal::architecture::agreement::election::{self, Quorum};
+use brooks::internal::architecture::agreement::participant::Participant;
+use brooks::internal::architecture::{Architecture, ProtocolSpec};
+use brooks::internal::engine::{Dist, Stream, Time};
+use brooks::internal::record::{Facts, Log};
+use brooks::internal::report::narrative::narrate::narrate;
+use brooks::internal::simulation::Scenario;
+use brooks::internal::simulation::explorer::{
     Choice, Exploration, ExplorationBounds, FaultBudget, Property, Situation, explore, replay,
 };
-use brooks::team::{Action, Delivery, LocalState, MessageOrder, Outbox, Profile, ProtocolEvent, RunBy, View, WaitFor};
-use brooks::workload::TaskSpec;
+use brooks::internal::team::{
+    Action, Delivery, LocalState, MessageOrder, Outbox, Profile, ProtocolEvent, RunBy, View, WaitFor,
+};
+use brooks::internal::workload::TaskSpec;
 
 use crate::support::worlds::{self, ASYNC, Variant};
 

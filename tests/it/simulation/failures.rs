@@ -2,11 +2,11 @@
 
 #![expect(clippy::float_cmp, reason = "times are whole seconds")]
 
-use brooks::architecture::names;
-use brooks::record::{Ending, Entry, IncidentKind, Log, Metrics};
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
-use brooks::simulation::{Simulator, simulate};
+use brooks::internal::architecture::names;
+use brooks::internal::record::{Ending, Entry, IncidentKind, Log, Metrics};
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::simulation::{Simulator, simulate};
 
 const TWO_TASKS: &str = "workload: { tasks: [{ id: a }, { id: b }] }\n";
 

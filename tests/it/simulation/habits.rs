@@ -1,12 +1,12 @@
 //! Agents whose replies are drawn from habits, and the counting of those habits.
 
-use brooks::prediction::calibration::{Options, calibrate};
-use brooks::record::{Ending, Log, Metrics};
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::learned_profile::SamplingMethod;
-use brooks::scenario::library::no_files;
-use brooks::simulation::{Scenario, Simulator, simulate};
-use brooks::trace::{RunFacts, Trace};
+use brooks::internal::prediction::calibration::{Options, calibrate};
+use brooks::internal::record::{Ending, Log, Metrics};
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::learned_profile::SamplingMethod;
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::simulation::{Scenario, Simulator, simulate};
+use brooks::internal::trace::{RunFacts, Trace};
 
 use crate::support::binary::{brooks, fails};
 

@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
-use brooks::engine::{Dist, Time};
-use brooks::record::{Ending, Entry, Log, Metrics, Service, TaskEventKind, WaitCause};
-use brooks::simulation::{Pacing, Scenario};
-use brooks::team::{
+use brooks::internal::engine::{Dist, Time};
+use brooks::internal::record::{Ending, Entry, Log, Metrics, Service, TaskEventKind, WaitCause};
+use brooks::internal::simulation::{Pacing, Scenario};
+use brooks::internal::team::{
     Agent, BatchSize, Batching, Blocks, Consistency, Latency, LockHeld, Locking, Profile, Resource, Tokens, Variation,
     WhenLocked,
 };
-use brooks::workload::{Direction, Free, Generator, RecordedCost, TaskSpec};
+use brooks::internal::workload::{Direction, Free, Generator, RecordedCost, TaskSpec};
 
 use crate::support::invariants::{count, run};
 use crate::support::learned_worlds;
@@ -112,7 +112,7 @@ fn task_duration_scales_with_size() {
     for variant in variants() {
         for (pace, pacing) in PACINGS {
             let mut profile = steady(10.0);
-            if let brooks::team::Latency::PerTask { idle, .. } = &mut profile.latency {
+            if let brooks::internal::team::Latency::PerTask { idle, .. } = &mut profile.latency {
                 *idle = Dist::Constant(0.0);
             }
             let team = metrics(&scenario(&specs, 12, &profile, &variant, pacing), 0);
@@ -423,7 +423,7 @@ fn agents_with_a_learned_policy_are_subject_to_resources_faults_and_task_sizes()
     shared.consistency = Consistency::Lock(Locking { held: LockHeld::Call, when_locked: WhenLocked::Wait });
     let (log, _) = run(&shared);
     assert!(waits(&log).iter().any(|wait| wait.1 == WaitCause::Lock), "locks");
-    assert!((0..2).all(|agent| promises::is_learned(&shared, brooks::team::AgentId::new(agent))));
+    assert!((0..2).all(|agent| promises::is_learned(&shared, brooks::internal::team::AgentId::new(agent))));
 }
 
 /// Reading was free, and cost fell with team size.

@@ -1,10 +1,10 @@
 //! Many requests at once, and work that is redrawn in place.
 
-use brooks::engine::Samplers;
-use brooks::experiment::Replications;
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
-use brooks::simulation::simulate;
+use brooks::internal::engine::Samplers;
+use brooks::internal::experiment::Replications;
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::simulation::simulate;
 use serde_json::Value;
 
 use crate::support::binary::brooks;

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use brooks::engine::{Dist, Time};
-use brooks::record::{Entry, Log, WaitCause};
-use brooks::simulation::{Scenario, Simulator};
-use brooks::team::{
+use brooks::internal::engine::{Dist, Time};
+use brooks::internal::record::{Entry, Log, WaitCause};
+use brooks::internal::simulation::{Scenario, Simulator};
+use brooks::internal::team::{
     AgentId, Allowed, BatchSize, Batching, Blocks, Consistency, CountedUse, Latency, LimitScope, Locking, Profile,
     RateLimit, Renewal, Resource, SpreadOf, WhenLimited,
 };
-use brooks::workload::{Generator, TaskSpec};
+use brooks::internal::workload::{Generator, TaskSpec};
 
 use crate::support::worlds::{self, ASYNC, PACINGS, Variant, a_token_a_second, variants};
 

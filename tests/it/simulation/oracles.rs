@@ -1,10 +1,10 @@
 //! Against what mathematics knows: exact where it is exact, else within three standard errors.
 
-use brooks::engine::{Dist, Time};
-use brooks::record::{Entry, Log, Metrics};
-use brooks::simulation::{Scenario, Simulator};
-use brooks::team::{Blocks, Profile, Resource, SpreadOf};
-use brooks::workload::{Free, Generator, TaskSpec};
+use brooks::internal::engine::{Dist, Time};
+use brooks::internal::record::{Entry, Log, Metrics};
+use brooks::internal::simulation::{Scenario, Simulator};
+use brooks::internal::team::{Blocks, Profile, Resource, SpreadOf};
+use brooks::internal::workload::{Free, Generator, TaskSpec};
 
 use crate::support::worlds::{self, ASYNC, ROUNDS, Variant, free_tasks};
 
@@ -147,7 +147,7 @@ fn littles_law_holds_exactly() {
         area += open * (at - last).as_us() as i64;
         (open, last) = (open + change, at);
     }
-    let sojourn = |step: &brooks::record::Step| {
+    let sojourn = |step: &brooks::internal::record::Step| {
         let task = step.task.expect("it worked on one");
         (step.end - scenario.graph[task].release).as_us() as i64
     };

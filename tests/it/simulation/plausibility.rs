@@ -1,12 +1,12 @@
 //! Plausibility: what no model of a team may show, over wide ranges of its parameters.
 
-use brooks::engine::Dist;
-use brooks::record::{Ending, Metrics};
-use brooks::scaling::fit::fit;
-use brooks::scaling::{Point, law};
-use brooks::simulation::{Pacing, Scenario};
-use brooks::team::{Consistency, Profile, ReadingSpeed};
-use brooks::workload::{Generator, TaskSpec};
+use brooks::internal::engine::Dist;
+use brooks::internal::record::{Ending, Metrics};
+use brooks::internal::scaling::fit::fit;
+use brooks::internal::scaling::{Point, law};
+use brooks::internal::simulation::{Pacing, Scenario};
+use brooks::internal::team::{Consistency, Profile, ReadingSpeed};
+use brooks::internal::workload::{Generator, TaskSpec};
 
 use crate::simulation::properties::assert_bounded_by_its_own_durations;
 use crate::support::worlds::{self, ASYNC, Variant, scenario};
@@ -197,8 +197,11 @@ fn every_consistency_policy_completes_at_every_team_size() {
     for (index, spec) in specs.iter_mut().enumerate() {
         spec.writes = vec![format!("file-{}", index % 4)];
     }
-    let policies =
-        [Consistency::LastWriterWins, Consistency::Lock(brooks::team::Locking::default()), Consistency::Optimistic];
+    let policies = [
+        Consistency::LastWriterWins,
+        Consistency::Lock(brooks::internal::team::Locking::default()),
+        Consistency::Optimistic,
+    ];
     for agents in SIZES {
         let makespans = policies.map(|consistency| {
             let world = scenario(&specs, agents, &noisy(1.0), &Variant::called("self_claim at_decision"), ASYNC);

@@ -1,10 +1,10 @@
 //! Bounds that hold for every graph of tasks, not only on average: exact, in whole microseconds.
 
-use brooks::engine::{Dist, Time};
-use brooks::record::{Ending, Log, TaskEventKind};
-use brooks::simulation::{DependencyCheck, Scenario, Simulator};
-use brooks::team::{BatchSize, Batching, Consistency, Latency, Locking, Profile};
-use brooks::workload::{CompiledGenerator, Generator, TaskSpec};
+use brooks::internal::engine::{Dist, Time};
+use brooks::internal::record::{Ending, Log, TaskEventKind};
+use brooks::internal::simulation::{DependencyCheck, Scenario, Simulator};
+use brooks::internal::team::{BatchSize, Batching, Consistency, Latency, Locking, Profile};
+use brooks::internal::workload::{CompiledGenerator, Generator, TaskSpec};
 use proptest::prelude::*;
 
 use crate::support::invariants::{self, count};

@@ -3,16 +3,16 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use brooks::engine::{Dist, Time};
-use brooks::record::{Ending, Entry, Incident, IncidentKind, Log, Metrics};
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
-use brooks::simulation::{Pacing, Scenario};
-use brooks::team::{
+use brooks::internal::engine::{Dist, Time};
+use brooks::internal::record::{Ending, Entry, Incident, IncidentKind, Log, Metrics};
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::simulation::{Pacing, Scenario};
+use brooks::internal::team::{
     Allowed, ApiErrors, Backoff, CountedUse, Jitter, LimitScope, Outage, Profile, Provider, RateLimit, Renewal,
     RetryPolicy, WhenLimited,
 };
-use brooks::workload::{TaskGraph, TaskId, TaskSpec};
+use brooks::internal::workload::{TaskGraph, TaskId, TaskSpec};
 
 use crate::support::invariants::run;
 use crate::support::worlds::{self, ASYNC, ROUNDS, Variant};

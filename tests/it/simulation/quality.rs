@@ -1,13 +1,13 @@
 //! Verification of outputs and spread of errors, against closed forms and runs that can be checked by hand.
 
-use brooks::engine::Dist;
-use brooks::record::{Ending, IncidentKind, Metrics, StepKind};
-use brooks::scaling::Welford;
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
-use brooks::simulation::{Scenario, Simulator};
-use brooks::team::{Profile, QualityControl, Verification, VerifiedAt, Verifier};
-use brooks::workload::{Generator, TaskSpec};
+use brooks::internal::engine::Dist;
+use brooks::internal::record::{Ending, IncidentKind, Metrics, StepKind};
+use brooks::internal::scaling::Welford;
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::simulation::{Scenario, Simulator};
+use brooks::internal::team::{Profile, QualityControl, Verification, VerifiedAt, Verifier};
+use brooks::internal::workload::{Generator, TaskSpec};
 
 use crate::oracles::error_propagation::{last_is_right, left_by_verification, share_right};
 use crate::support::invariants::check;
@@ -94,7 +94,8 @@ fn amplification_metric_equals_wrong_outputs_per_original_error() {
             let wrong = count(IncidentKind::ErrorMade) + count(IncidentKind::ErrorInherited);
             let right = (metrics.quality * 20.0).round() as u32;
             assert_eq!(20 - wrong, right, "all wrong outputs have one origin");
-            let row = brooks::record::METRICS.iter().find(|metric| metric.name == "amplification").expect("a row");
+            let row =
+                brooks::internal::record::METRICS.iter().find(|metric| metric.name == "amplification").expect("a row");
             let amplification = (row.of)(&metrics);
             let expected = if wrong == 0 { 1.0 } else { f64::from(wrong) / f64::from(count(IncidentKind::ErrorMade)) };
             assert!((amplification - expected).abs() < 1e-12, "{amplification} {expected}");
@@ -118,8 +119,11 @@ fn verifiers_take_time_and_calls() {
             for (pace, pacing) in PACINGS {
                 let rules = Verification { by, at, ..CHECKED };
                 let mut world = world(&chain(2), agents, 0.0, verified(rules));
-                world.pacing =
-                    if pace == "rounds" { brooks::simulation::Pacing::Rounds { idle_calls: false } } else { pacing };
+                world.pacing = if pace == "rounds" {
+                    brooks::internal::simulation::Pacing::Rounds { idle_calls: false }
+                } else {
+                    pacing
+                };
                 world.name = format!("{by:?} {at:?}, {agents} agents, {pace}");
                 let (log, metrics) = check(&world, &mut Simulator::new(&world), 0);
                 assert_eq!(metrics.ending, Ending::Completed, "{}", world.name);
@@ -241,5 +245,5 @@ fn verification_and_propagation_can_be_swept() {
                 sweep: { verification.by: [none, self, peer, panel], propagation: [0, 1] }";
     let file = ScenarioFile::parse("f.yaml", text.as_bytes(), &no_files()).unwrap_or_else(|error| panic!("{error}"));
     assert_eq!(file.scenario().expect("valid").mechanisms.quality.verification, None);
-    assert_eq!(brooks::experiment::Sweep::new(&file, 1).points(), 8);
+    assert_eq!(brooks::internal::experiment::Sweep::new(&file, 1).points(), 8);
 }

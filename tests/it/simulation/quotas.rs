@@ -1,7 +1,7 @@
 //! The scenario key `quotas` against closed forms, and the size of a window from Codex logs.
 
-use brooks::record::{Ending, Entry, IncidentKind, METRICS, Metrics, WaitCause};
-use brooks::simulation::simulate;
+use brooks::internal::record::{Ending, Entry, IncidentKind, METRICS, Metrics, WaitCause};
+use brooks::internal::simulation::simulate;
 use brooks::{LoggedRun, Time};
 use serde_json::json;
 

@@ -1,14 +1,14 @@
 //! Small worlds in which random ones once found something wrong. Each says what went wrong.
 
-use brooks::engine::{Dist, Time};
-use brooks::record::{Ending, Metrics, TaskEventKind};
-use brooks::simulation::{Scenario, Simulator};
-use brooks::team::failure::FailureDetector;
-use brooks::team::{
+use brooks::internal::engine::{Dist, Time};
+use brooks::internal::record::{Ending, Metrics, TaskEventKind};
+use brooks::internal::simulation::{Scenario, Simulator};
+use brooks::internal::team::failure::FailureDetector;
+use brooks::internal::team::{
     BatchSize, Batching, Blocks, Consistency, FailureHandling, Knowledge, LockHeld, Locking, MessageOrder, Network,
     Profile, Resource, RunBy, Verification, VerifiedAt, Verifier, WhenLocked,
 };
-use brooks::workload::{Generator, TaskSpec};
+use brooks::internal::workload::{Generator, TaskSpec};
 
 use crate::support::invariants::{check, task_events};
 use crate::support::worlds::{ASYNC, PACINGS, ROUNDS, Variant, scenario, variants};
@@ -77,7 +77,7 @@ fn claim_is_logged_even_when_granted_only_as_the_reply_arrives() {
     let mut profile = a_second();
     profile.batching = Batching { tasks: BatchSize::Fixed(2), unowned: BatchSize::Fixed(2), ahead: 1.0 };
     let mut scenario = scenario(&specs, 2, &profile, &Variant::called("self_claim at_decision"), ASYNC);
-    scenario.dependency_check = brooks::simulation::DependencyCheck::Complete;
+    scenario.dependency_check = brooks::internal::simulation::DependencyCheck::Complete;
     let (log, metrics) = check(&scenario, &mut Simulator::new(&scenario), 0);
     assert_eq!(metrics.ending, Ending::Completed);
     let claimed = task_events(&log).filter(|event| event.kind == TaskEventKind::Claimed).count();

@@ -1,8 +1,8 @@
 //! The client that obeys `Retry-After`, against times that follow from the token bucket.
 
-use brooks::record::{IncidentKind, Metrics};
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
+use brooks::internal::record::{IncidentKind, Metrics};
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
 
 use crate::support::invariants::run;
 

@@ -1,9 +1,9 @@
 //! The scenario key `servers` against closed forms.
 
-use brooks::record::Ending;
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
-use brooks::simulation::simulate;
+use brooks::internal::record::Ending;
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::simulation::simulate;
 
 use crate::simulation::quotas::metric;
 use crate::support::binary::brooks;

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use brooks::record::{Ending, Entry, IncidentKind, Log, Metrics, StepKind, TaskEventKind, WaitCause};
-use brooks::simulation::{DependencyCheck, Pacing, Scenario, Simulator};
-use brooks::team::Consistency;
+use brooks::internal::record::{Ending, Entry, IncidentKind, Log, Metrics, StepKind, TaskEventKind, WaitCause};
+use brooks::internal::simulation::{DependencyCheck, Pacing, Scenario, Simulator};
+use brooks::internal::team::Consistency;
 
 use crate::support::invariants::{check, count, task_events};
 use crate::support::promises;
@@ -91,11 +91,11 @@ fn reached_by_mechanism(scenario: &Scenario, log: &Log) -> Vec<(String, bool)> {
     }
     add("waiting while down", waits(|cause| cause == WaitCause::Down));
     add("waiting for nothing", waits(|cause| cause == WaitCause::Nothing));
-    let services = |is: &dyn Fn(&brooks::record::Service) -> bool| {
+    let services = |is: &dyn Fn(&brooks::internal::record::Service) -> bool| {
         log.entries.iter().any(|entry| matches!(entry, Entry::Service(service) if is(service)))
     };
     add("served while the agent goes on", services(&|service| !service.is_held));
-    let input = |is: fn(&brooks::record::InputParts) -> bool| {
+    let input = |is: fn(&brooks::internal::record::InputParts) -> bool| {
         log.entries.iter().any(|entry| matches!(entry, Entry::Input(_, parts) if is(parts)))
     };
     add("reading of dependencies", input(|parts| parts.reading > 0));
@@ -103,7 +103,7 @@ fn reached_by_mechanism(scenario: &Scenario, log: &Log) -> Vec<(String, bool)> {
     add("messages read", input(|parts| parts.messages > 0));
     add("history", input(|parts| parts.history > 0));
     add("cache written", input(|parts| parts.cache_write > 0));
-    let event = |is: &dyn Fn(&brooks::record::TaskEvent) -> bool| task_events(log).any(is);
+    let event = |is: &dyn Fn(&brooks::internal::record::TaskEvent) -> bool| task_events(log).any(is);
     add("overwritten", event(&|event| matches!(event.kind, TaskEventKind::Overwritten { noticed: true, .. })));
     add(
         "overwritten unnoticed",
@@ -137,7 +137,7 @@ fn reached_by_mechanism(scenario: &Scenario, log: &Log) -> Vec<(String, bool)> {
 fn slow_keeps_invariants_and_reaches_every_tracked_situation_in_random_scenarios() {
     let worlds = if worlds::is_slow() { 3_000 } else { 1_000 };
     let mut times: BTreeMap<String, u32> = BTreeMap::new();
-    for row in brooks::architecture::ARCHITECTURES {
+    for row in brooks::internal::architecture::ARCHITECTURES {
         for pacing in ["async", "rounds"] {
             times.insert(format!("completed: {}, {pacing}", row.name), 0);
         }
@@ -158,9 +158,9 @@ fn slow_keeps_invariants_and_reaches_every_tracked_situation_in_random_scenarios
 
 #[test]
 fn runs_terminate_at_maximum_fault_rates() {
-    use brooks::engine::Dist;
-    use brooks::team::{Fallibility, Profile};
-    use brooks::workload::Generator;
+    use brooks::internal::engine::Dist;
+    use brooks::internal::team::{Fallibility, Profile};
+    use brooks::internal::workload::Generator;
 
     let specs = Generator::bench(Dist::Constant(1.0)).generate(1);
     let worst = [

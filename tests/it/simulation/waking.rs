@@ -3,11 +3,11 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use brooks::architecture::{Architecture, ProtocolSpec};
-use brooks::engine::Stream;
-use brooks::record::Metrics;
-use brooks::simulation::simulate;
-use brooks::team::{Action, LocalState, Outbox, ProtocolEvent, View};
+use brooks::internal::architecture::{Architecture, ProtocolSpec};
+use brooks::internal::engine::Stream;
+use brooks::internal::record::Metrics;
+use brooks::internal::simulation::simulate;
+use brooks::internal::team::{Action, LocalState, Outbox, ProtocolEvent, View};
 
 use crate::support::scenarios::scenario;
 

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use brooks::table::SourceFile;
+use brooks::internal::table::SourceFile;
 use tempfile::TempDir;
 
 /// Returns the root of the repository.

@@ -3,13 +3,13 @@
 
 use std::collections::BTreeSet;
 
-use brooks::engine::Time;
-use brooks::record::{
+use brooks::internal::engine::Time;
+use brooks::internal::record::{
     Ending, Entry, Incident, IncidentKind, Log, Metrics, Start, Stats, Step, StepKind, TaskEvent, TaskEventKind,
 };
-use brooks::simulation::{DependencyCheck, Scenario, Simulator};
-use brooks::team::{AgentId, BatchSize, Blocks, Mechanisms};
-use brooks::workload::TaskId;
+use brooks::internal::simulation::{DependencyCheck, Scenario, Simulator};
+use brooks::internal::team::{AgentId, BatchSize, Blocks, Mechanisms};
+use brooks::internal::workload::TaskId;
 
 use crate::record::waits;
 use crate::support::promises::{self, Claims, is_learned};

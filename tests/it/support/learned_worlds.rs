@@ -5,16 +5,16 @@
 
 use std::sync::{Arc, OnceLock};
 
-use brooks::engine::Dist;
-use brooks::prediction::calibration::{Options, calibrate};
-use brooks::record::Log;
-use brooks::simulation::Simulator;
-use brooks::team::{
+use brooks::internal::engine::Dist;
+use brooks::internal::prediction::calibration::{Options, calibrate};
+use brooks::internal::record::Log;
+use brooks::internal::simulation::Simulator;
+use brooks::internal::team::{
     Agent, BatchSize, Batching, CallModel, ContextWindow, LearnedPolicy, Observation, Profile, RecordedCall,
     TASK_CLASSES, TaskClass, Trajectory, WorkKey, file_keys,
 };
-use brooks::trace::{RunFacts, Trace};
-use brooks::workload::{Generator, TaskGraph, TaskSpec};
+use brooks::internal::trace::{RunFacts, Trace};
+use brooks::internal::workload::{Generator, TaskGraph, TaskSpec};
 
 use crate::support::random_worlds::Draws;
 use crate::support::worlds::{PACINGS, Variant, scenario};

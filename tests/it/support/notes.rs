@@ -3,7 +3,7 @@
 use std::fmt;
 
 use brooks::Note;
-use brooks::table::ImportContext;
+use brooks::internal::table::ImportContext;
 use serde_json::Value;
 
 /// The notes of an import or of a JSON document.

@@ -1,6 +1,6 @@
 //! Means and approximate comparisons.
 
-use brooks::record::Metrics;
+use brooks::internal::record::Metrics;
 
 /// Asserts that `found` is within a relative tolerance of `expected`.
 #[track_caller]

@@ -1,12 +1,12 @@
 //! Promises of the mechanisms in every world: consistency, claims, resources, progress. Read off the entries of a run.
 
-use brooks::engine::Time;
-use brooks::record::{Ending, Entry, Log, Metrics, Service, Start, Step, TaskEventKind, WaitCause, Write};
-use brooks::simulation::{Limits, Pacing, Scenario, Simulator};
-use brooks::team::{
+use brooks::internal::engine::Time;
+use brooks::internal::record::{Ending, Entry, Log, Metrics, Service, Start, Step, TaskEventKind, WaitCause, Write};
+use brooks::internal::simulation::{Limits, Pacing, Scenario, Simulator};
+use brooks::internal::team::{
     AgentId, Consistency, FailureHandling, Fallibility, Knowledge, LockHeld, LockOrder, Locking, RunBy, VerifiedAt,
 };
-use brooks::workload::TaskId;
+use brooks::internal::workload::TaskId;
 
 use crate::support::invariants::{count, task_events};
 
@@ -285,7 +285,9 @@ fn there_is_progress(scenario: &Scenario, metrics: &Metrics, replication: u64, w
         return;
     }
     // An omitted assignment or report is a permanent fault: nobody sends it again.
-    if scenario.architecture.spec().has_lead && metrics.incidents.of(brooks::record::IncidentKind::MessageOmitted) > 0 {
+    if scenario.architecture.spec().has_lead
+        && metrics.incidents.of(brooks::internal::record::IncidentKind::MessageOmitted) > 0
+    {
         return;
     }
     assert_ne!(metrics.ending, Ending::Stalled, "{world}: stalled without a permanent fault");

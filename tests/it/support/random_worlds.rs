@@ -3,19 +3,19 @@
 
 use std::sync::Arc;
 
-use brooks::architecture::{ArchitectureEntry, ProtocolSpec, Solo};
-use brooks::engine::rng::unit;
-use brooks::engine::{Dist, Keys, Purpose, Stream, Time, key_of};
-use brooks::simulation::{DependencyCheck, Limits, Pacing, Scenario};
-use brooks::team::failure::FailureDetector;
-use brooks::team::{
+use brooks::internal::architecture::{ArchitectureEntry, ProtocolSpec, Solo};
+use brooks::internal::engine::rng::unit;
+use brooks::internal::engine::{Dist, Keys, Purpose, Stream, Time, key_of};
+use brooks::internal::simulation::{DependencyCheck, Limits, Pacing, Scenario};
+use brooks::internal::team::failure::FailureDetector;
+use brooks::internal::team::{
     Agent, Agreement, Allowed, ApiErrors, Backoff, BatchSize, Batching, Blocks, Consistency, CorrelatedBy, CountedUse,
     ErrorCorrelation, FailureHandling, Fallibility, Jitter, Knowledge, Latency, LimitScope, LockHeld, LockOrder,
     Locking, Mechanisms, MergeConflict, MessageOrder, Network, Outage, Prices, Profile, Provider, RateLimit,
     ReadingSpeed, Renewal, Reports, Resource, RetryPolicy, RunBy, SpreadOf, Tokens, Topology, Variation, Verification,
     VerifiedAt, Verifier, VoteRule, WhenLimited, WhenLocked,
 };
-use brooks::workload::{Direction, Free, Generator, TaskSpec};
+use brooks::internal::workload::{Direction, Free, Generator, TaskSpec};
 
 use crate::support::learned_worlds;
 use crate::support::worlds::{ASYNC, ROUNDS, Variant, scenario, team, variants};

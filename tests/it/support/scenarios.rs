@@ -1,8 +1,8 @@
 //! Valid scenarios from YAML text.
 
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
-use brooks::simulation::Scenario;
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::simulation::Scenario;
 
 pub(crate) fn parse(text: &str) -> ScenarioFile {
     ScenarioFile::parse("f.yaml", text.as_bytes(), &no_files()).unwrap_or_else(|problems| panic!("{text}\n{problems}"))

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use brooks::architecture::{ARCHITECTURES, Architecture, ArchitectureEntry, Choices};
-use brooks::engine::{Dist, Time};
-use brooks::record::{Metrics, Stats};
-use brooks::simulation::{DependencyCheck, Limits, Pacing, Scenario, Simulator};
-use brooks::team::{Agent, Consistency, Latency, Mechanisms, Prices, Profile, Role};
-use brooks::workload::{TaskGraph, TaskSpec};
+use brooks::internal::architecture::{ARCHITECTURES, Architecture, ArchitectureEntry, Choices};
+use brooks::internal::engine::{Dist, Time};
+use brooks::internal::record::{Metrics, Stats};
+use brooks::internal::simulation::{DependencyCheck, Limits, Pacing, Scenario, Simulator};
+use brooks::internal::team::{Agent, Consistency, Latency, Mechanisms, Prices, Profile, Role};
+use brooks::internal::workload::{TaskGraph, TaskSpec};
 
 pub(crate) const ASYNC: Pacing = Pacing::Async;
 pub(crate) const ROUNDS: Pacing = Pacing::Rounds { idle_calls: true };
@@ -24,7 +24,7 @@ impl Variant {
     /// The variant of that name: `self_claim at_decision first nobody`; choices left out are the defaults.
     pub(crate) fn called(name: &str) -> Variant {
         let mut words = name.split(' ');
-        let row = words.next().and_then(brooks::architecture::find).expect("an architecture");
+        let row = words.next().and_then(brooks::internal::architecture::find).expect("an architecture");
         let given: Vec<&str> = words.collect();
         let choose = |place: usize| match given.get(place) {
             Some(word) => row.parameters[place].values.iter().find(|value| *value == word).expect("a value"),
@@ -113,7 +113,7 @@ pub(crate) fn a_token_a_second() -> Profile {
 
 /// The figures of one replication, by a simulator made for it.
 pub(crate) fn metrics(scenario: &Scenario, replication: u64) -> Metrics {
-    brooks::simulation::simulate(scenario, replication)
+    brooks::internal::simulation::simulate(scenario, replication)
 }
 
 /// The figures of many replications, by one simulator.

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use brooks::engine::Time;
-use brooks::table::{CellValue, DataTable, ImportContext, MAX_CELLS, SourceFile, names, read};
+use brooks::internal::engine::Time;
+use brooks::internal::table::{CellValue, DataTable, ImportContext, MAX_CELLS, SourceFile, names, read};
 use parquet::basic::{Compression, Encoding};
 use parquet::data_type::{BoolType, ByteArray, ByteArrayType, DoubleType, FixedLenByteArrayType, Int32Type, Int64Type};
 use parquet::file::properties::{WriterProperties, WriterVersion};

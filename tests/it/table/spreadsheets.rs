@@ -2,9 +2,9 @@
 
 use std::io::{Cursor, Write};
 
-use brooks::table::measurements::{Columns, Measurements};
-use brooks::table::{ImportContext, SourceFile};
-use brooks::trace::{Trace, import};
+use brooks::internal::table::measurements::{Columns, Measurements};
+use brooks::internal::table::{ImportContext, SourceFile};
+use brooks::internal::trace::{Trace, import};
 use serde_json::json;
 
 fn file(bytes: impl Into<Vec<u8>>) -> SourceFile {

@@ -1,12 +1,12 @@
 //! Every reader of tables takes the same spellings of units and numbers.
 
-use brooks::plan::{FinishedTasks, Plan, ReadOptions};
-use brooks::problem::{TimeUnit, quantity};
-use brooks::table::result_table::ResultTable;
-use brooks::table::summary_figures::SummaryFigures;
-use brooks::table::{Head, ImportContext, answers};
-use brooks::trace::TraceSummary;
-use brooks::trace::import::IMPORTERS;
+use brooks::internal::plan::{FinishedTasks, Plan, ReadOptions};
+use brooks::internal::problem::{TimeUnit, quantity};
+use brooks::internal::table::result_table::ResultTable;
+use brooks::internal::table::summary_figures::SummaryFigures;
+use brooks::internal::table::{Head, ImportContext, answers};
+use brooks::internal::trace::TraceSummary;
+use brooks::internal::trace::import::IMPORTERS;
 use proptest::prelude::*;
 
 use crate::support::files::file;

@@ -1,6 +1,6 @@
 //! The checkers of histories, on textbook examples and against a search of all permutations.
 
-use brooks::team::{AgentId, History};
+use brooks::internal::team::{AgentId, History};
 use proptest::prelude::*;
 
 /// Reads a history of a value that starts as 0. `Aw1` begins a write of 1 by agent A, and `A.` ends it. `Br` begins a

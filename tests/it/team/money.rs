@@ -1,10 +1,10 @@
 //! Prices: of a team, of its members, of recorded calls, and as a limit.
 
-use brooks::record::{Ending, Log, Stats};
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
-use brooks::simulation::{Scenario, Simulator};
-use brooks::team::BilledTokens;
+use brooks::internal::record::{Ending, Log, Stats};
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::simulation::{Scenario, Simulator};
+use brooks::internal::team::BilledTokens;
 use tempfile::TempDir;
 
 use crate::support::binary::brooks;

@@ -3,14 +3,14 @@
 
 use std::collections::BTreeMap;
 
-use brooks::corpus::RecordedRun;
-use brooks::corpus::anomalies::{ANOMALIES, Judged, Judgement, jain_index, judge};
-use brooks::engine::{Dist, Time};
-use brooks::record::{Entry, Log, Metrics, Stats, Step, TaskEventKind};
-use brooks::simulation::{Scenario, Simulator};
-use brooks::team::{Consistency, Fallibility, Knowledge, Prices, Profile, SpreadOf};
-use brooks::trace::{RunFacts, Trace, native};
-use brooks::workload::TaskSpec;
+use brooks::internal::corpus::RecordedRun;
+use brooks::internal::corpus::anomalies::{ANOMALIES, Judged, Judgement, jain_index, judge};
+use brooks::internal::engine::{Dist, Time};
+use brooks::internal::record::{Entry, Log, Metrics, Stats, Step, TaskEventKind};
+use brooks::internal::simulation::{Scenario, Simulator};
+use brooks::internal::team::{Consistency, Fallibility, Knowledge, Prices, Profile, SpreadOf};
+use brooks::internal::trace::{RunFacts, Trace, native};
+use brooks::internal::workload::TaskSpec;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
@@ -208,7 +208,7 @@ fn each_consistency_policy_prevents_the_anomalies_it_promises_to_prevent() {
         let judgement = judged_from_file(&world);
         ["lost update", "stale read", "write skew"].map(|name| found(&judgement, name).expect("all is recorded"))
     };
-    let lock = Consistency::Lock(brooks::team::Locking::default());
+    let lock = Consistency::Lock(brooks::internal::team::Locking::default());
     let shared = [task("s", &[], &["x"]), task("t", &[], &["x"])];
     let read = [task("s", &[], &["x"]), task("t", &["x"], &["y"])];
     let crossed = [task("s", &["x"], &["y"]), task("t", &["y"], &["x"])];

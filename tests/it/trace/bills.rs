@@ -1,7 +1,7 @@
 //! The same usage, failures and figures come out of every format that can hold them.
 
-use brooks::trace::TraceStep;
-use brooks::trace::read::{Memory, runs_of_scenario};
+use brooks::internal::trace::TraceStep;
+use brooks::internal::trace::read::{Memory, runs_of_scenario};
 use serde_json::{Value, json};
 
 use crate::support::binary::brooks;

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use brooks::trace::native;
+use brooks::internal::trace::native;
 use proptest::prelude::*;
 
 use crate::support::binary::{Ran, brooks};
@@ -252,8 +252,8 @@ proptest! {
         for trace in native::read("t", text.as_slice()) {
             match trace {
                 Ok(trace) => {
-                    brooks::trace::check::check(&trace, |fault| panic!("{}", fault.problem));
-                    let replay = brooks::trace::replay::replay(&trace, &mut ());
+                    brooks::internal::trace::check::check(&trace, |fault| panic!("{}", fault.problem));
+                    let replay = brooks::internal::trace::replay::replay(&trace, &mut ());
                     prop_assert!(replay.agents.len() == trace.header.agents.len());
                     let again = native::write(&trace);
                     let twice = native::read("t", again.as_bytes()).next();

@@ -4,9 +4,9 @@
 
 use std::path::Path;
 
-use brooks::table::{Head, ImportContext, SourceFile};
-use brooks::trace::import::{self, IMPORTERS};
-use brooks::trace::{Operation, Trace, TraceSummary, check, native};
+use brooks::internal::table::{Head, ImportContext, SourceFile};
+use brooks::internal::trace::import::{self, IMPORTERS};
+use brooks::internal::trace::{Operation, Trace, TraceSummary, check, native};
 use serde_json::{Value, json};
 
 use crate::support::notes::Notes;
@@ -167,7 +167,7 @@ fn reads_cline_task() {
     let broken = [messages.to_vec(), vec![say(66, "api_req_started", &asks), say(90, "error_retry", &words)]].concat();
     let trace = read("cline", "ui_messages.json", &json!(broken).to_string()).0;
     let last = trace.steps.last().expect("a step");
-    assert_eq!((TraceSummary::of(&trace).llm_calls, last.class), (4, Some(brooks::trace::Class::Wait)));
+    assert_eq!((TraceSummary::of(&trace).llm_calls, last.class), (4, Some(brooks::internal::trace::Class::Wait)));
 }
 
 #[test]

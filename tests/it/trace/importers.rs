@@ -1,9 +1,9 @@
 //! What every row of the table of importers promises, whatever it is given.
 
-use brooks::table::{Head, ImportContext, SourceFile};
-use brooks::trace::check::check;
-use brooks::trace::import::{self, IMPORTERS, Importer};
-use brooks::trace::{Trace, native};
+use brooks::internal::table::{Head, ImportContext, SourceFile};
+use brooks::internal::trace::check::check;
+use brooks::internal::trace::import::{self, IMPORTERS, Importer};
+use brooks::internal::trace::{Trace, native};
 use proptest::collection::vec;
 use proptest::prelude::*;
 

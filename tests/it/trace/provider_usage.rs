@@ -1,9 +1,9 @@
 //! Each provider's reply gives the same counts in a file of `brooks record` and in every importer that can hold it.
 
-use brooks::scenario::PriceFile;
-use brooks::trace::TraceStep;
-use brooks::trace::read::{Memory, runs_of_scenario};
-use brooks::trace::recorder::RecordedProgram;
+use brooks::internal::scenario::PriceFile;
+use brooks::internal::trace::TraceStep;
+use brooks::internal::trace::read::{Memory, runs_of_scenario};
+use brooks::internal::trace::recorder::RecordedProgram;
 use serde_json::{Value, json};
 
 use crate::support::files::file;

@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use brooks::commands::{Changes, SortedFiles};
-use brooks::table::SourceFile;
+use brooks::internal::commands::{Changes, SortedFiles};
+use brooks::internal::table::SourceFile;
 use brooks::{Files, Job};
 use serde_json::{Value, json};
 

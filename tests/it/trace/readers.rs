@@ -1,7 +1,7 @@
 //! Running totals of Claude Code's stream-json, placeholders for models, and the dates and columns of plain logs.
 
-use brooks::trace::Trace;
-use brooks::trace::read::{Memory, runs_of_scenario};
+use brooks::internal::trace::Trace;
+use brooks::internal::trace::read::{Memory, runs_of_scenario};
 use serde_json::{Value, json};
 
 use crate::support::binary::brooks;

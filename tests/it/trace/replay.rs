@@ -1,13 +1,13 @@
 //! Replay and what-if over random recordings: with rounds and without, steps that overlap or contain others, what comes
 //! after what, tests that block everybody, waits for people.
 
-use brooks::engine::{Keys, Purpose, Stream, Time, key_of};
-use brooks::experiment::Sweep;
-use brooks::prediction::what_if;
-use brooks::record::{Log, METRICS, Message, Observer, Round, Start, Step, TaskEvent, TestRun, Write};
-use brooks::team::AgentId;
-use brooks::trace::replay::{Replay, replay};
-use brooks::trace::{Trace, native, work_of};
+use brooks::internal::engine::{Keys, Purpose, Stream, Time, key_of};
+use brooks::internal::experiment::Sweep;
+use brooks::internal::prediction::what_if;
+use brooks::internal::record::{Log, METRICS, Message, Observer, Round, Start, Step, TaskEvent, TestRun, Write};
+use brooks::internal::team::AgentId;
+use brooks::internal::trace::replay::{Replay, replay};
+use brooks::internal::trace::{Trace, native, work_of};
 use serde_json::{Value, json};
 
 /// Returns the seeds of the random recordings of a kind.
@@ -162,7 +162,7 @@ fn each(check: impl Fn(&str, &Trace)) {
 
 /// When the recorder was through with each step: agent, start, end.
 fn recorded(trace: &Trace) -> Vec<(AgentId, Time, Time)> {
-    let through = |step: &brooks::trace::TraceStep| {
+    let through = |step: &brooks::internal::trace::TraceStep| {
         let tests = step.more().tests.last().filter(|_| trace.header.barrier);
         tests.map_or(step.end, |test| test.end.max(step.end))
     };

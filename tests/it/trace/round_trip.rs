@@ -2,16 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use brooks::engine::Dist;
-use brooks::prediction::calibration::{Options, calibrate};
-use brooks::record::{Entry, Facts, Incident, Log, METRICS, Message, Stats, Step, StepKind, TestRun, Write};
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library;
-use brooks::simulation::{Scenario, Simulator};
-use brooks::team::{Agreement, Blocks, QualityControl, Resource};
-use brooks::trace::replay::replay;
-use brooks::trace::{RunFacts, Trace, native};
-use brooks::workload::{ArtifactId, TaskSpec};
+use brooks::internal::engine::Dist;
+use brooks::internal::prediction::calibration::{Options, calibrate};
+use brooks::internal::record::{Entry, Facts, Incident, Log, METRICS, Message, Stats, Step, StepKind, TestRun, Write};
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library;
+use brooks::internal::simulation::{Scenario, Simulator};
+use brooks::internal::team::{Agreement, Blocks, QualityControl, Resource};
+use brooks::internal::trace::replay::replay;
+use brooks::internal::trace::{RunFacts, Trace, native};
+use brooks::internal::workload::{ArtifactId, TaskSpec};
 
 use crate::support::random_worlds;
 use crate::support::worlds::{self, Variant};

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use brooks::trace::recorder::RecordedTotals;
-use brooks::trace::rehearsal::{Exchange, ReplyCollector};
-use brooks::trace::secrets::{LabelMask, Secrets, is_mask_of};
+use brooks::internal::trace::recorder::RecordedTotals;
+use brooks::internal::trace::rehearsal::{Exchange, ReplyCollector};
+use brooks::internal::trace::secrets::{LabelMask, Secrets, is_mask_of};
 use serde_json::{Value, json};
 
 const KEY: &str = "sk-proj-MADEUP0123456789abcdefghij";

@@ -1,7 +1,7 @@
 //! Why one team of a race is slower: the gap with one agent each, and what the team adds.
 
-use brooks::commands::{Entrant, RaceRuns, gap_json};
-use brooks::experiment::causes::Subject;
+use brooks::internal::commands::{Entrant, RaceRuns, gap_json};
+use brooks::internal::experiment::causes::Subject;
 use serde_json::{Value, json};
 
 use crate::failure::Failure;

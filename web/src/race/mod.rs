@@ -5,10 +5,10 @@ mod remedy;
 mod sides;
 mod team;
 
-use brooks::commands::{Entrant, RaceRuns};
-use brooks::experiment::LoggedRun;
-use brooks::record::{Ending, Metrics};
-use brooks::scenario::{Node, ScenarioFile};
+use brooks::internal::commands::{Entrant, RaceRuns};
+use brooks::internal::experiment::LoggedRun;
+use brooks::internal::record::{Ending, Metrics};
+use brooks::internal::scenario::{Node, ScenarioFile};
 use serde_json::{Value, json};
 
 use crate::changes::Changes;

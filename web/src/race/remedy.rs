@@ -1,7 +1,7 @@
 //! The remedies that `brooks run` measures, for one team of a race.
 
-use brooks::experiment::causes::{CauseFinding, Remedy, Subject};
-use brooks::scaling::Interval;
+use brooks::internal::experiment::causes::{CauseFinding, Remedy, Subject};
+use brooks::internal::scaling::Interval;
 use serde_json::{Value, json};
 
 use crate::failure::Failure;

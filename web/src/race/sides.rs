@@ -1,8 +1,8 @@
 //! The job of a race, and what each side makes of it.
 
-use brooks::commands::open_traces;
-use brooks::scenario::ScenarioFile;
-use brooks::trace::Trace;
+use brooks::internal::commands::open_traces;
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::trace::Trace;
 
 use crate::changes::Changes;
 use crate::failure::Failure;

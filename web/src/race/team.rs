@@ -1,12 +1,12 @@
 //! One run of a team as JSON: its lanes, its steps and what happened to its tasks. Times are in seconds.
 
-use brooks::architecture::appearance;
-use brooks::experiment::LoggedRun;
-use brooks::record::{Entry, Facts, Log, Metrics, RunLanes, Stats, TaskEventKind};
-use brooks::scenario::{Node, ScenarioFile};
-use brooks::simulation::{Pacing, Scenario};
-use brooks::trace::{Trace, replay};
-use brooks::workload::TaskId;
+use brooks::internal::architecture::appearance;
+use brooks::internal::experiment::LoggedRun;
+use brooks::internal::record::{Entry, Facts, Log, Metrics, RunLanes, Stats, TaskEventKind};
+use brooks::internal::scenario::{Node, ScenarioFile};
+use brooks::internal::simulation::{Pacing, Scenario};
+use brooks::internal::trace::{Trace, replay};
+use brooks::internal::workload::TaskId;
 use serde_json::{Value, json};
 
 use crate::curve::name_of;

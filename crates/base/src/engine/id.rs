@@ -28,7 +28,6 @@ pub trait Id: Copy + Ord {
 }
 
 /// Declares an id type, a `u32` at run time.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! declare_id {
     ($(#[$doc:meta])* $name:ident) => {
@@ -105,5 +104,4 @@ macro_rules! declare_id {
     };
 }
 
-#[doc(hidden)]
 pub use declare_id as id;

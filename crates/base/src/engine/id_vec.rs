@@ -7,7 +7,6 @@ use crate::engine::Id;
 
 /// One `T` for each id of type `K`.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct IdVec<K, T>(Vec<T>, PhantomData<K>);
 
 impl<K: Id, T: Clone + Default> IdVec<K, T> {

@@ -44,7 +44,6 @@ impl Words<'_> {
 /// Borrowed view of the words of a set and of their index. One index word lets a search skip 4,096 ids, so searching
 /// stays cheap in a large set.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct Sparse<'a> {
     pub first: u64,
     /// The further words, followed by the index.
@@ -210,7 +209,6 @@ impl<K: Id> IdSet<K> {
 
     /// Returns the words of the set together with their index.
     #[inline]
-    #[doc(hidden)]
     pub fn sparse(&self) -> Sparse<'_> {
         Sparse { first: self.first, more: &self.more }
     }
@@ -244,7 +242,6 @@ impl<K: Id> IdSet<K> {
 
     /// Removes the ids of a word whose bits are set in `bits`, and returns those that were in the set.
     #[inline(always)]
-    #[doc(hidden)]
     pub fn take_all(&mut self, word: usize, bits: u64) -> u64 {
         let taken = self.word(word) & bits;
         if word == 0 {
@@ -355,7 +352,6 @@ impl<R: Id, K: Id> BitMatrix<R, K> {
     }
 
     /// Returns `rows` copies of a set. All rows share one copy of the further words until a row changes them.
-    #[doc(hidden)]
     pub fn repeat(rows: usize, set: &IdSet<K>) -> BitMatrix<R, K> {
         let first = (0..rows).map(|_| set.first).collect();
         let more = set.more.clone();
@@ -389,7 +385,6 @@ impl<R: Id, K: Id> BitMatrix<R, K> {
 
     /// Returns the words of a row together with their index.
     #[inline(always)]
-    #[doc(hidden)]
     pub fn sparse(&self, row: R) -> Sparse<'_> {
         let start = row.index() * self.stride;
         let more = if self.width == 0 {
@@ -437,7 +432,6 @@ impl<R: Id, K: Id> BitMatrix<R, K> {
 
     /// Returns true if a row intersects `set`, which has the same capacity.
     #[inline(always)]
-    #[doc(hidden)]
     pub fn meets(&self, row: R, set: &IdSet<K>) -> bool {
         if self.first[row] & set.first != 0 {
             return true;
@@ -447,7 +441,6 @@ impl<R: Id, K: Id> BitMatrix<R, K> {
 
     /// Returns true if a row has no element.
     #[inline(always)]
-    #[doc(hidden)]
     pub fn is_empty(&self, row: R) -> bool {
         self.first[row] == 0 && has_no_further_ids(self.sparse(row).more)
     }

@@ -25,24 +25,17 @@ pub mod time;
 pub use digest::Digest;
 pub use dist::Dist;
 pub use id::Id;
-#[doc(hidden)]
 pub use id::id;
-#[doc(hidden)]
 pub use id_vec::IdVec;
 pub use idset::{BitMatrix, IdSet};
 pub use inline_vec::InlineVec;
-#[doc(hidden)]
 pub use normals::Normals;
-#[doc(hidden)]
 pub use number::ROUNDING_ERROR;
-#[doc(hidden)]
 pub use order_by::OrderBy;
 pub use queue::EventQueue;
 pub use rng::{Keys, Purpose, Stream, key_of};
 pub use sampler::{Sampler, Samplers};
-#[doc(hidden)]
 pub use sorted::{SortedMap, SortedSet};
-#[doc(hidden)]
 pub use time::SECONDS_PER_HOUR;
 pub use time::Time;
 

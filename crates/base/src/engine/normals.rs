@@ -17,7 +17,6 @@ type Slot = OnceLock<(u64, f64)>;
 /// Simulations that are compared with each other see the same random bits, and an exact normal quantile is expensive.
 /// Clones therefore share a cache of draws. The default value holds `None`: it has no cache and computes every draw.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct Normals(Option<Arc<[Slot]>>);
 
 impl Normals {

@@ -3,7 +3,6 @@
 use crate::engine::time::Time;
 
 /// A difference or a share up to this size comes from floating-point arithmetic, and counts as zero.
-#[doc(hidden)]
 pub const ROUNDING_ERROR: f64 = 1e-9;
 /// Placeholder of a missing number.
 pub const NONE: &str = "–";
@@ -46,7 +45,6 @@ pub fn mean_count(value: f64) -> String {
 }
 
 /// Formats a factor with one decimal, or with none if it rounds to 10 or more: `2.5`, `12`.
-#[doc(hidden)]
 pub fn factor(value: f64) -> String {
     fixed(value, usize::from(value < 9.95))
 }
@@ -76,13 +74,11 @@ pub fn percent_of(share: f64) -> String {
 }
 
 /// Formats a share in whole percent. It is never rounded up to 100 %.
-#[doc(hidden)]
 pub fn whole_percent(share: f64) -> String {
     if (0.995..1.0).contains(&share) { "over 99 %".to_owned() } else { format!("{} %", fixed(100.0 * share, 0)) }
 }
 
 /// Formats a relative change with its sign: `+2.5 %`, `-8.0 %`. A change that rounds to zero is `+0.0 %`.
-#[doc(hidden)]
 pub fn signed_percent(change: f64, decimals: usize) -> String {
     if !change.is_finite() {
         return NONE.to_owned();
@@ -91,7 +87,6 @@ pub fn signed_percent(change: f64, decimals: usize) -> String {
 }
 
 /// Formats a number like [`fixed`], but always with its sign.
-#[doc(hidden)]
 pub fn signed(value: f64, decimals: usize) -> String {
     let shown = fixed(value, decimals);
     if value.is_finite() && !shown.starts_with('-') { format!("+{shown}") } else { shown }
@@ -99,7 +94,6 @@ pub fn signed(value: f64, decimals: usize) -> String {
 
 /// Formats a speedup: `3.2x`. Two calculations of the same 3.25 may differ in their last bits, and must still read the
 /// same, so the value is first rounded to millionths.
-#[doc(hidden)]
 pub fn speedup(value: f64, decimals: usize) -> String {
     if !value.is_finite() {
         return NONE.to_owned();
@@ -108,14 +102,12 @@ pub fn speedup(value: f64, decimals: usize) -> String {
 }
 
 /// Formats a speedup for a detailed table or a single figure, with two decimals below ten: `3.25x`, `12.8x`.
-#[doc(hidden)]
 pub fn precise_speedup(value: f64) -> String {
     // From 9.995 on, two decimals would round to 10.00.
     speedup(value, if value < 9.995 { 2 } else { 1 })
 }
 
 /// Formats a speedup with its interval, like [`interval`]: `1.35x [1.31, 1.39]`.
-#[doc(hidden)]
 pub fn interval_speedup(mean: f64, half_width: f64) -> String {
     if !mean.is_finite() || !half_width.is_finite() {
         return precise_speedup(mean);
@@ -230,7 +222,6 @@ fn signed_seconds(value: f64) -> String {
 
 /// Formats a number with this many decimals. A number that rounds to zero has no sign, and one that is not finite is
 /// shown as missing.
-#[doc(hidden)]
 pub fn fixed(value: f64, decimals: usize) -> String {
     if !value.is_finite() {
         return NONE.to_owned();

@@ -6,7 +6,6 @@
 use std::cmp::Ordering;
 
 /// Sorting methods for slices that generate little machine code at each call site.
-#[doc(hidden)]
 pub trait OrderBy<T> {
     /// Sorts stably, with the same result as `sort_by`.
     fn order_by(&mut self, compare: impl Fn(&T, &T) -> Ordering);

@@ -169,7 +169,6 @@ impl EventQueue {
 
     /// Returns the next event.
     #[inline]
-    #[doc(hidden)]
     pub fn peek(&self) -> Option<Event> {
         if self.len > 0 {
             return self.sorted.get(self.len - 1).copied();

@@ -232,7 +232,6 @@ impl Bernoulli {
     }
 
     /// Returns true if the probability is 1.
-    #[doc(hidden)]
     pub const fn is_certain(self) -> bool {
         self.0 == 1 << 63
     }

@@ -4,7 +4,6 @@ use std::fmt;
 use std::iter::Sum;
 use std::ops::{Add, AddAssign, Sub};
 
-#[doc(hidden)]
 pub const SECONDS_PER_HOUR: f64 = 3600.0;
 
 /// Time since the start of the run, or a duration, in whole microseconds.

@@ -111,7 +111,6 @@ pub(super) fn digits(text: &str) -> (&str, &str) {
 
 /// Returns `value` times 10^`power`. The decimal point is shifted in the text of the number, which avoids the rounding
 /// error of a multiplication: `1.1k` is exactly 1100, and `0.7%` equals 0.007.
-#[doc(hidden)]
 pub fn shifted(value: f64, power: i32) -> f64 {
     format!("{value}e{power}").parse().unwrap_or(f64::NAN)
 }

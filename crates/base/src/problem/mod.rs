@@ -12,19 +12,15 @@ pub mod quantity;
 pub mod suggest;
 mod time_unit;
 mod word_list;
-#[doc(hidden)]
 pub mod yaml;
 
 use std::fmt;
 
 use attachments::Attachments;
-#[doc(hidden)]
 pub use decimal::shifted;
 pub use note::{Note, NoteLevel};
 pub use one_line::{is_obeyed, one_line};
-#[doc(hidden)]
 pub use time_unit::TimeUnit;
-#[doc(hidden)]
 pub use word_list::{alternatives, first_few, listed};
 
 /// At most this many problems of a file are kept; further ones are only counted.

@@ -21,7 +21,6 @@ pub const MAX_SECONDS: f64 = 1e9;
 /// Largest size in tokens. Also the largest plain number that `Unit::Count` accepts.
 pub const MAX_TOKENS: f64 = 1e12;
 /// Whole numbers below this one are exact in floating point.
-#[doc(hidden)]
 pub const MAX_EXACT: f64 = (1u64 << 53) as f64;
 
 impl Unit {
@@ -110,7 +109,6 @@ pub fn count(text: &str) -> Result<u64, String> {
 }
 
 /// Parses a number or a percentage of any size.
-#[doc(hidden)]
 pub fn ratio(text: &str) -> Result<f64, String> {
     match text.trim().strip_suffix('%') {
         Some(percent) => number(percent).map(|percent| shifted(percent, -2)),

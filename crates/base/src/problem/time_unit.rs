@@ -2,7 +2,6 @@
 
 /// A unit of time. Shorter units sort first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub enum TimeUnit {
     Nanosecond,
     Microsecond,

@@ -1,19 +1,16 @@
 //! Joins words into a list within a sentence.
 
 /// Joins words that all apply: `a, b and c`.
-#[doc(hidden)]
 pub fn listed(words: &[impl AsRef<str>]) -> String {
     joined(words, "and")
 }
 
 /// Joins alternatives: `a, b or c`.
-#[doc(hidden)]
 pub fn alternatives(words: &[impl AsRef<str>]) -> String {
     joined(words, "or")
 }
 
 /// Keeps the first `max` items of a list, and replaces any others by one item such as `and 3 more`.
-#[doc(hidden)]
 pub fn first_few(items: impl IntoIterator<Item = impl Into<String>>, max: usize) -> Vec<String> {
     let mut items = items.into_iter();
     let mut kept: Vec<String> = items.by_ref().take(max).map(Into::into).collect();

@@ -110,7 +110,6 @@ pub(super) struct RivalList {
 
 /// Words of a plan that suggest parallel work.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct ParallelHint {
     pub line: u32,
     pub words: String,

@@ -247,7 +247,6 @@ pub struct ReadOptions {
 }
 
 /// The error message for plan options on an input that is not a plan.
-#[doc(hidden)]
 pub const ONLY_FOR_PLANS: &str = "--all, --tasks-at, --reading, --estimates and --tag apply only to plans";
 
 impl ReadOptions {

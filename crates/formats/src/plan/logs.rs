@@ -20,13 +20,11 @@ const MAX_COLUMNS: usize = 500;
 const MIN_UNIX_TIMESTAMP: f64 = 1e9;
 
 /// Returns true if a file failed as a plan because it is a log.
-#[doc(hidden)]
 pub fn is_log(problems: &Problems) -> bool {
     matches!(problems.list(), [only] if only.message.starts_with(NOT_A_PLAN))
 }
 
 /// Returns true if a file failed as a plan because it matches no plan format.
-#[doc(hidden)]
 pub fn has_no_plan_format(problems: &Problems) -> bool {
     matches!(problems.list(), [only] if only.expected == task_table::EXPECTED)
 }

@@ -56,16 +56,12 @@ mod task_table;
 mod tree;
 
 pub use discover::discover;
-#[doc(hidden)]
 pub use draft::ParallelHint;
 pub use finished::FinishedTasks;
-#[doc(hidden)]
 pub use format::ONLY_FOR_PLANS;
 pub use format::{PlanEstimates, PlanFormat, PlanTag, ReadOptions, Reading};
 pub use history::RepoHistory;
 pub use listing::ReadFile;
-#[doc(hidden)]
 pub use logs::{has_no_plan_format, is_log};
 pub use model::{Plan, PlanTask};
-#[doc(hidden)]
 pub use read::{is_paper_file, is_plan};

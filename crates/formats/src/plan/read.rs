@@ -60,7 +60,6 @@ impl Plan {
 }
 
 /// Returns true if a file should be read as a plan, and false if it is a scenario file.
-#[doc(hidden)]
 pub fn is_plan(path: &str, bytes: &[u8]) -> bool {
     if bytes.len() > MAX_PLAN_BYTES {
         // The plan reader then reports that the file is too large.
@@ -104,7 +103,6 @@ fn has_plan_content(file: &PlanSource) -> bool {
 
 /// Returns true if `workload.file` should go to [`paper_file`], which sizes tasks in tokens: the file is
 /// JSON, and has nothing that only a plan reader would use.
-#[doc(hidden)]
 pub fn is_paper_file(path: &str, bytes: &[u8]) -> bool {
     let text = decode(path, bytes).text;
     let documents = match tree::json(&text) {

@@ -24,7 +24,6 @@ const PLAUSIBLE: std::ops::Range<f64> = 1e-9..1e15;
 
 /// One run of a load test.
 #[derive(Clone, Debug, PartialEq)]
-#[doc(hidden)]
 pub struct LoadTestRun {
     pub model: Option<String>,
     /// Mean input and output tokens of a request.
@@ -44,7 +43,6 @@ pub struct LoadTestRun {
 }
 
 /// Returns true if a file looks like the result of a load test.
-#[doc(hidden)]
 pub fn is_load_test(file: &SourceFile) -> bool {
     let keys = ["\"output_throughput\"", "\"total_output_tokens\"", "\"completed\""];
     matches!(file.bytes.trim_ascii_start(), [b'{' | b'[', ..])
@@ -69,7 +67,6 @@ fn results_in(document: &Value) -> &[Value] {
 
 /// Names the server of each run by the fields, and then the folders and file names, that separate runs under the same
 /// load.
-#[doc(hidden)]
 pub fn name_setups(runs: &mut [LoadTestRun]) {
     let keys: SortedSet<String> = runs.iter().flat_map(|run| run.fields.keys().cloned()).collect();
     let keys: Vec<String> = keys.into_iter().filter(|key| !LOAD.contains(&key.as_str())).collect();
@@ -137,7 +134,6 @@ fn setup_words(path: &str) -> Vec<String> {
 }
 
 /// Returns the runs of a file: one result, a list of them, or one after another.
-#[doc(hidden)]
 pub fn runs(file: &SourceFile, context: &mut ImportContext) -> Vec<LoadTestRun> {
     let folder = file.path.rsplit_once(['/', '\\']).map_or("", |(folder, _)| folder);
     let folder = folder.split(['/', '\\']).filter(|part| !numbers_repetition(part)).collect::<Vec<_>>().join("/");

@@ -2,13 +2,11 @@
 //!
 //! Only the requested columns are kept, at most [`MAX_CELLS`] cells.
 
-#[doc(hidden)]
 pub mod answers;
 #[cfg(feature = "parquet")]
 mod arrow_schema;
 mod benchmarks;
 mod cells;
-#[doc(hidden)]
 pub mod column_identity;
 mod column_name;
 pub(crate) mod column_vocabulary;
@@ -23,7 +21,6 @@ mod format;
 pub mod json;
 mod json_tables;
 pub(crate) mod json_tokens;
-#[doc(hidden)]
 pub mod load_test;
 pub(crate) mod local_time;
 mod long;
@@ -37,10 +34,8 @@ mod parquet_cells;
 mod parquet_guard;
 #[cfg(feature = "parquet")]
 mod parquet_table;
-#[doc(hidden)]
 pub mod result_table;
 mod row_subject;
-#[doc(hidden)]
 pub mod run_endings;
 mod sample_counts;
 mod sized_title;
@@ -63,7 +58,6 @@ pub use format::{TableFormat, names, names_of, read};
 pub(crate) use format::{check_encoding, is_large_workbook, read_comparable, text_rows};
 pub(crate) use row_subject::RowSubject;
 pub(crate) use source::extension;
-#[doc(hidden)]
 pub use source::inner_extension;
 pub use source::{ColumnMap, Head, ImportContext, SourceFile};
 

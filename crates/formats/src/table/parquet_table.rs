@@ -177,7 +177,7 @@ impl ChunkCells<'_> {
             // `values` has only the values that are present.
             let mut present = values.iter();
             for row in 0..rows {
-                let is_present = self.present_level == 0 || levels[row] == self.present_level;
+                let is_present = self.present_level == 0 || levels.get(row) == Some(&self.present_level);
                 let value = if is_present { present.next() } else { None };
                 self.table.push(self.column, value.map(&to_cell).unwrap_or_default())?;
             }

@@ -41,7 +41,6 @@ const MULTIPLIERS: [Multiplier; 5] = [
 ];
 
 /// A table in which each row holds the results of one run, or the means of several runs.
-#[doc(hidden)]
 pub struct ResultTable {
     pub columns: Vec<ResultColumn>,
     /// The line of each row in the file.
@@ -55,7 +54,6 @@ pub struct ResultTable {
 }
 
 /// One column, with an entry for each row.
-#[doc(hidden)]
 pub struct ResultColumn {
     pub title: String,
     /// The words of the title in lower case, joined by `_`.
@@ -78,7 +76,6 @@ pub struct ResultColumn {
 
 /// What the name of a column suggests about its content.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub enum ColumnHint {
     /// A team size. The number ranks several such columns, and the lowest rank is the likeliest.
     Size(u8),

@@ -131,7 +131,6 @@ fn summarises_requests(column: &SurveyedColumn) -> bool {
 }
 
 /// Reads `true`, `no` and the like.
-#[doc(hidden)]
 pub fn truth(text: &str) -> Option<bool> {
     match text.to_lowercase().as_str() {
         "true" | "yes" | "y" => Some(true),
@@ -142,7 +141,6 @@ pub fn truth(text: &str) -> Option<bool> {
 
 /// Returns `Some(true)` for a word such as `ok`, `Some(false)` for a word such as `timed out`, and `None` for any other
 /// text.
-#[doc(hidden)]
 pub fn success_in_words(text: &str) -> Option<bool> {
     let letters = letters_of(text);
 
@@ -155,7 +153,6 @@ pub fn success_in_words(text: &str) -> Option<bool> {
 
 /// Returns true if the cells of a column describe how runs ended, whatever its name: some succeeded, and some were
 /// interrupted.
-#[doc(hidden)]
 pub fn are_endings(texts: impl Iterator<Item = String>) -> bool {
     let mut has_success = false;
     let mut has_interruption = false;

@@ -101,7 +101,6 @@ impl ImportContext {
     }
 
     /// Returns all notes as structured `Note`s. The notes that were added as plain text get the given code.
-    #[doc(hidden)]
     pub fn note_values(&self, code: &'static str) -> Vec<Note> {
         let attached = self.problems.attached_notes().iter();
         let attached_by_line: SortedMap<String, &Note> = attached.map(|note| (note.line(), note)).collect();
@@ -115,7 +114,6 @@ impl ImportContext {
 }
 
 /// Returns the [extension] that says what a file holds, also if it is compressed: `csv` for `a.csv.gz`.
-#[doc(hidden)]
 pub fn inner_extension(path: &str) -> String {
     extension([".gz", ".zst"].iter().find_map(|ending| path.strip_suffix(ending)).unwrap_or(path))
 }

@@ -65,7 +65,6 @@ impl AgentLifetime {
     }
 
     /// Resolves overlapping intervals by the priority of their activities.
-    #[doc(hidden)]
     pub fn from_intervals(intervals: &[(Time, Time, AgentActivity)]) -> AgentLifetime {
         // An edge is a time, +1 for a start or -1 for an end, and the activity.
         let edges = intervals.iter().flat_map(|&(start, end, activity)| [(start, 1, activity), (end, -1, activity)]);

@@ -11,7 +11,6 @@ use crate::trace::usage::{ServiceTier, TokenUsage};
 /// Counts the recorded calls of each model. A price table uses the counts to report calls that it prices inexactly or
 /// not at all.
 #[derive(Clone, Default)]
-#[doc(hidden)]
 pub struct BilledCalls {
     /// The use of each model, by the model's name. The name is empty for an unknown model.
     pub models: SortedMap<String, ModelUse>,
@@ -27,7 +26,6 @@ pub struct BilledCalls {
 
 /// The reasons to doubt the cost of recorded calls.
 #[derive(Clone, Copy, Debug, Default)]
-#[doc(hidden)]
 pub struct BillCheck {
     /// The cost that the log states and the cost computed from its tokens, if they differ. The second item is the
     /// number of calls that were compared.
@@ -42,7 +40,6 @@ pub struct BillCheck {
 
 /// The recorded use of one model: the number of calls in each service tier, and the audio tokens.
 #[derive(Clone, Default)]
-#[doc(hidden)]
 pub struct ModelUse {
     pub calls: SortedMap<ServiceTier, usize>,
     /// Input and output tokens of audio.

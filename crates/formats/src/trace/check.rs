@@ -63,7 +63,6 @@ pub fn check(trace: &Trace, mut report: impl FnMut(Fault)) {
 }
 
 /// Index of steps by id. It takes only four bytes per step, because there can be millions of steps.
-#[doc(hidden)]
 pub struct StepIndex<'t> {
     steps: &'t [TraceStep],
     by_id: Vec<u32>,

@@ -285,7 +285,6 @@ pub(super) enum InputTokens {
 }
 
 /// The facts about a recording format. The fields from `name` to `keys` are described in `Importer`.
-#[doc(hidden)]
 #[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct Format {
     pub(super) name: &'static str,
@@ -344,7 +343,6 @@ pub(super) fn named(name: &str) -> &'static Format {
 }
 
 /// Returns true for the format of a coding agent. The name may have a suffix, such as a version.
-#[doc(hidden)]
 pub fn records_coding_agent(name: &str) -> bool {
     FORMATS.iter().any(|format| format.program == RecordedProgram::CodingAgent && name.starts_with(format.name))
 }

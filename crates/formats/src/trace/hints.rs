@@ -1,7 +1,6 @@
 //! Hints that tell the user which line of code would complete a recording.
 
 /// What to do instead of describing a log that brooks cannot read, or may have misread.
-#[doc(hidden)]
 pub const RECORDER: &str = "To avoid guessing, let brooks log a Python or Node program: brooks record -- python job.py";
 
 /// How to record model calls.

@@ -16,7 +16,6 @@
 //! | write other formats | [`export`] |
 
 mod activity;
-#[doc(hidden)]
 pub mod attempts;
 pub mod bill;
 mod billed_calls;
@@ -29,20 +28,15 @@ mod from_run;
 mod hints;
 pub mod import;
 mod leads;
-#[doc(hidden)]
 pub mod ledger;
 pub mod model;
 mod names;
 pub mod native;
 mod person_time;
-#[doc(hidden)]
 pub mod pool;
 mod quota_sample;
-#[doc(hidden)]
 pub mod read;
-#[doc(hidden)]
 pub mod recorder;
-#[doc(hidden)]
 pub mod rehearsal;
 mod rejection;
 pub mod replay;
@@ -52,9 +46,7 @@ mod run_files;
 mod run_start;
 mod run_steps;
 mod run_times;
-#[doc(hidden)]
 pub mod secrets;
-#[doc(hidden)]
 pub mod series;
 mod span_tree;
 mod stated;
@@ -62,15 +54,12 @@ pub mod summary;
 pub(crate) mod usage;
 mod vocabulary;
 mod work;
-#[doc(hidden)]
 pub mod workflow;
 
 pub use activity::{AgentActivity, AgentLifetime, time_split};
 pub use bill::Bill;
-#[doc(hidden)]
 pub use billed_calls::{BillCheck, BilledCalls, ModelUse};
 pub use builder::Builder;
-#[doc(hidden)]
 pub use formats::{Format, records_coding_agent};
 pub use from_run::RunFacts;
 pub use leads::Leadership;
@@ -79,16 +68,11 @@ pub use model::{
     TraceSource, TraceStep, TraceTask, TraceTest, Usage,
 };
 pub use person_time::time_for_persons;
-#[doc(hidden)]
 pub use quota_sample::QuotaSample;
-#[doc(hidden)]
 pub use rejection::{Rejection, has_conflicts};
-#[doc(hidden)]
 pub use run_start::SharedStart;
-#[doc(hidden)]
 pub use stated::{StatedAndRead, StatedRest};
 pub use summary::TraceSummary;
-#[doc(hidden)]
 pub use usage::ServiceTier;
 pub use usage::TokenUsage;
 pub use work::{RecordedWork, work_of};

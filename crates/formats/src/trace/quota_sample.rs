@@ -9,7 +9,6 @@ const KEY: &str = "x.quota";
 
 /// The state of one window after a call. Times are Unix seconds, so that the samples of several logs can be merged.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct QuotaSample {
     pub at: f64,
     pub minutes: f64,

@@ -6,7 +6,6 @@ const KEY: &str = "x.rejected";
 
 /// Why the work of an attempt was not accepted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Rejection {
     Conflict,
     Failure,
@@ -35,7 +34,6 @@ impl TraceStep {
 }
 
 /// Returns true if a table marks one of the steps as a conflict.
-#[doc(hidden)]
 pub fn has_conflicts(runs: &[Trace]) -> bool {
     runs.iter().flat_map(|run| &run.steps).any(|step| step.rejection() == Some(Rejection::Conflict))
 }

@@ -26,7 +26,6 @@ impl Header {
 
 /// The start of a run on a clock that other runs share.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct SharedStart {
     pub at: Time,
     /// The number of runs in the table, if the clock is valid only within that table.

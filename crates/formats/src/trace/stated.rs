@@ -104,7 +104,6 @@ fn stated_total(extra: &Extra, read: TokenUsage) -> u64 {
 
 /// A figure as the log states it, and as it was read.
 #[derive(Clone, Copy, Debug, Default)]
-#[doc(hidden)]
 pub struct StatedAndRead {
     pub stated: f64,
     pub read: f64,
@@ -119,7 +118,6 @@ impl StatedAndRead {
 
 /// The rest of a bill: the stated costs of the calls that cannot be priced, for lack of tokens or of a model's price.
 #[derive(Clone, Copy, Debug, Default)]
-#[doc(hidden)]
 pub struct StatedRest {
     pub amount: f64,
     /// The calls that the amount covers.

@@ -33,7 +33,6 @@ const WRITE_12H_FACTOR: f64 = 2.5;
 /// How a call was served, as far as it changes the price.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[doc(hidden)]
 pub enum ServiceTier {
     #[default]
     Standard,
@@ -85,7 +84,6 @@ impl ServiceTier {
 /// What the price of a call depends on besides its model and its [`Usage`]. The counts are parts of that usage.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[doc(hidden)]
 pub struct BillingDetails {
     /// The tokens of the cache write that have a lifetime of one hour.
     #[serde(skip_serializing_if = "is_default")]

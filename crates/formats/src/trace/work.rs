@@ -30,14 +30,12 @@ const ONLY_WRITES: &str = "files read are not recorded, so only writes order the
 
 impl RecordedWork {
     /// Returns true if the recording names no tasks, so that they and their order are inferred.
-    #[doc(hidden)]
     pub fn has_inferred_order(&self) -> bool {
         self.assumptions.iter().any(|assumption| assumption == INFERRED_ORDER)
     }
 
     /// Makes the inferred tasks of each agent follow each other in their recorded order. If two subagents ran at the
     /// same time in the recording, a dependency between their tasks is removed.
-    #[doc(hidden)]
     pub fn keep_recorded_order(&mut self, trace: &Trace) {
         let mut latest_task_by_agent = SortedMap::new();
         let mut last_step_by_task = SortedMap::<String, &TraceStep>::new();

@@ -8,7 +8,6 @@
 const ROUNDING_FACTOR: f64 = 1.005;
 
 /// Returns true if a speedup is within a bound, apart from rounding.
-#[doc(hidden)]
 pub fn is_within(speedup: f64, bound: f64) -> bool {
     speedup <= ROUNDING_FACTOR * bound
 }

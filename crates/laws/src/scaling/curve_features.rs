@@ -20,14 +20,12 @@ const NOTABLE_GAIN: f64 = 1.25;
 const NOTABLE_LOSS: f64 = 0.07;
 
 /// A range of team sizes whose throughputs are all close to the highest throughput.
-#[doc(hidden)]
 pub struct MeasuredPlateau {
     pub from: f64,
     pub to: f64,
 }
 
 /// A fall of the throughput from the fastest size to the largest size.
-#[doc(hidden)]
 pub struct UnconfirmedFall {
     pub fastest_size: f64,
     /// The share of the highest throughput that the largest size loses.
@@ -36,7 +34,6 @@ pub struct UnconfirmedFall {
 
 /// How close the largest size comes to linear scaling.
 #[derive(Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Linearity {
     Linear,
     AlmostLinear,
@@ -45,7 +42,6 @@ pub enum Linearity {
 
 /// How well the data support the peak of a fitted law.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub enum PeakEvidence {
     /// The peak lies beyond the largest measured size.
     Extrapolated,
@@ -84,20 +80,17 @@ impl Study {
     }
 
     /// Returns the first point with the highest throughput.
-    #[doc(hidden)]
     pub fn fastest_point(&self) -> Point {
         let points = self.sample.points.iter();
         points.fold(self.smallest_point(), |fastest, point| if point.x > fastest.x { *point } else { fastest })
     }
 
     /// Returns the highest throughput as a multiple of the throughput at the smallest size.
-    #[doc(hidden)]
     pub fn gain(&self) -> f64 {
         self.fastest_point().x / self.smallest_point().x
     }
 
     /// Returns the fastest size of a curve that follows no law, but clearly rises and then falls.
-    #[doc(hidden)]
     pub fn measured_peak(&self) -> Option<f64> {
         let lacks_law =
             matches!(self.verdict, Verdict::NoRegime(NoRegime::Undecided { .. } | NoRegime::Irregular { .. }));
@@ -107,7 +100,6 @@ impl Study {
 
     /// Returns the plateau around the fastest size. A plateau has at least three sizes, spans a doubling of the size,
     /// and is followed by a decline.
-    #[doc(hidden)]
     pub fn plateau(&self) -> Option<MeasuredPlateau> {
         let points = &self.sample.points;
         let fastest = self.fastest_point();
@@ -120,14 +112,12 @@ impl Study {
     }
 
     /// Returns true if the fastest size is notably faster than the smallest.
-    #[doc(hidden)]
     pub fn has_notable_gain(&self) -> bool {
         self.gain() > NOTABLE_GAIN
     }
 
     /// Returns the fall at the end of a curve, if it is notable but not statistically significant. Only curves that
     /// follow a law or were judged irregular are considered.
-    #[doc(hidden)]
     pub fn unconfirmed_fall(&self) -> Option<UnconfirmedFall> {
         let points = &self.sample.points;
         let fastest = points.iter().max_by(|a, b| a.x.total_cmp(&b.x))?;
@@ -139,12 +129,10 @@ impl Study {
     }
 
     /// Returns the measured efficiency of the largest size.
-    #[doc(hidden)]
     pub fn final_efficiency(&self) -> f64 {
         self.sample.points.last().map_or(1.0, |last| last.x / self.one / last.n)
     }
 
-    #[doc(hidden)]
     pub fn linearity(&self) -> Linearity {
         let efficiency = self.final_efficiency();
         if efficiency < ALMOST_LINEAR_EFFICIENCY {
@@ -157,7 +145,6 @@ impl Study {
     }
 
     /// Returns true if all measured throughputs are far below the throughput that a law approaches.
-    #[doc(hidden)]
     pub fn is_far_below_limit(&self, fit: &Fit) -> bool {
         fit.limit().is_some_and(|limit| self.sample.points.iter().all(|point| limit > FAR_LIMIT_FACTOR * point.x))
     }

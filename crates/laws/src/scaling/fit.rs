@@ -8,7 +8,6 @@ use crate::scaling::tails::{f_upper, t_quantile};
 use crate::scaling::usl::best_neighbour;
 use crate::scaling::{Interval, Law, Shape};
 
-#[doc(hidden)]
 pub use crate::scaling::Point;
 
 /// Pure error: the scatter of repeated measurements at the same team sizes, which no curve can explain.

@@ -34,7 +34,6 @@ pub fn speedup(e: f64, n: f64) -> f64 {
 }
 
 /// Returns the range of the parallel fraction if both times of a `speedup` may be 5 % off, clamped to 0 to 1.
-#[doc(hidden)]
 pub fn parallel_fraction_range(speedup: f64, n: f64) -> (f64, f64) {
     // The speedup is a ratio of the two times, so it is furthest off if their errors have opposite signs.
     let factors = [(1.0 - TIMING_ERROR) / (1.0 + TIMING_ERROR), (1.0 + TIMING_ERROR) / (1.0 - TIMING_ERROR)];

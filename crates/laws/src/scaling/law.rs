@@ -4,7 +4,6 @@ use crate::scaling::shapes::power::Power;
 use crate::scaling::shapes::saturation::Saturation;
 use crate::scaling::{amdahl, gustafson, linear, usl};
 
-#[doc(hidden)]
 pub use crate::scaling::scaling_law::ScalingLaw;
 
 /// A row of the registry.
@@ -70,7 +69,6 @@ pub(crate) static POWER: Law = Law {
 };
 
 /// Returns [`LAWS`], saturation and the power law.
-#[doc(hidden)]
 pub fn all_laws() -> impl Iterator<Item = &'static Law> {
     LAWS.iter().chain([&SATURATION, &POWER])
 }

@@ -38,7 +38,6 @@ const FAR_LIMIT: f64 = 2.0;
 
 /// A level of confidence.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub enum ConfidenceLevel {
     Low,
     Medium,
@@ -57,7 +56,6 @@ impl ConfidenceLevel {
 
 /// An upper limit on the confidence in a law.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct ConfidenceCap {
     level: ConfidenceLevel,
     /// Why the confidence cannot be higher.
@@ -65,7 +63,6 @@ pub struct ConfidenceCap {
 }
 
 /// The results of the tests that compare the chosen law with the other laws, and how well it fits.
-#[doc(hidden)]
 pub struct LawEvidence<'a> {
     pub study: &'a Study,
     /// The name of the chosen law.
@@ -163,7 +160,6 @@ impl<'a> LawEvidence<'a> {
 }
 
 /// Returns true if a test is significant at the usual level.
-#[doc(hidden)]
 pub fn is_significant(test: FTest) -> bool {
     test.p < SIGNIFICANT
 }

@@ -30,7 +30,6 @@ impl LogHistogram {
     }
 
     /// Adds several values in order.
-    #[doc(hidden)]
     pub fn push_all(&mut self, values: &[f64]) {
         let Some(&first) = values.first() else { return };
         // Local copies stay in registers.

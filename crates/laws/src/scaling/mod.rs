@@ -21,7 +21,6 @@ pub mod bootstrap;
 pub mod bounds;
 pub mod confidence;
 pub mod correlation;
-#[doc(hidden)]
 pub mod curve_features;
 pub mod elementary_effects;
 pub mod false_discovery;
@@ -30,7 +29,6 @@ pub mod gustafson;
 pub mod karp_flatt;
 pub mod kim_nelson;
 pub mod law;
-#[doc(hidden)]
 pub mod law_evidence;
 pub mod linear;
 pub mod log_histogram;
@@ -44,11 +42,8 @@ mod regression;
 pub mod resample;
 pub mod sample;
 mod scaling_law;
-#[doc(hidden)]
 pub mod shapes;
-#[doc(hidden)]
 pub mod shared_server;
-#[doc(hidden)]
 pub mod sharing;
 pub mod signed_ranks;
 pub mod sobol_indices;
@@ -61,7 +56,6 @@ pub mod two_way;
 pub mod usl;
 pub mod variance_reduction;
 pub mod verdict;
-#[doc(hidden)]
 pub mod votes;
 pub mod voting;
 

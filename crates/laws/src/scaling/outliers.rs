@@ -35,7 +35,6 @@ const BREAK_FACTOR: f64 = 5.0;
 /// all but the longest. With a floor of 1 h, the last of "5 min, 6 min, 2 days" includes a break, but neither of
 /// "3 h, 3 h" does.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct BreakRule {
     /// The median of all durations but the longest. Zero for fewer than two durations, so that a single long duration
     /// does not count as typical.

@@ -3,7 +3,6 @@
 use crate::engine::math;
 
 /// A share above this is "most": of the requests that fail, or of the jobs that fit a quota.
-#[doc(hidden)]
 pub const MAJORITY: f64 = 0.5;
 
 /// The proportion of trials that have some outcome, with its 95 % interval.

@@ -5,7 +5,6 @@
 /// While k calls are in service, each runs `1 + contention (k - 1)` times slower, so throughput follows Amdahl's law
 /// with `contention` as the serial share.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-#[doc(hidden)]
 pub struct SharedServer {
     /// The most calls that can be in service at once; `None` if there is no limit.
     pub slots: Option<u32>,

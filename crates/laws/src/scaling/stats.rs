@@ -7,21 +7,18 @@ use statrs::statistics::{Data, OrderStatistics};
 use crate::scaling::tails::t_quantile;
 
 /// Returns the arithmetic mean, or `None` if there are no values.
-#[doc(hidden)]
 pub fn mean(values: impl IntoIterator<Item = f64>) -> Option<f64> {
     let (sum, count) = values.into_iter().fold((0.0, 0.0), |(sum, count), value| (sum + value, count + 1.0));
     (count > 0.0).then(|| sum / count)
 }
 
 /// Returns the sum of the squared distances from the mean.
-#[doc(hidden)]
 pub fn squared_deviations(values: &[f64]) -> f64 {
     let mean = mean(values.iter().copied()).unwrap_or(0.0);
     values.iter().map(|value| (value - mean) * (value - mean)).sum()
 }
 
 /// Returns the value that sorting by [`f64::total_cmp`] would put at `index`. May change the order of the values.
-#[doc(hidden)]
 pub fn nth_smallest(values: &mut [f64], index: usize) -> Option<f64> {
     let last = values.len().checked_sub(1)?;
     // statrs uses this order only between the extremes. It finds those with `<`, which treats NaN and -0 differently.
@@ -34,21 +31,18 @@ pub fn nth_smallest(values: &mut [f64], index: usize) -> Option<f64> {
 }
 
 /// Returns the median, or the smaller of the two middle values. May change the order of the values.
-#[doc(hidden)]
 pub fn lower_median(values: &mut [f64]) -> Option<f64> {
     let index = values.len().checked_sub(1)? / 2;
     nth_smallest(values, index)
 }
 
 /// Returns the median, or the larger of the two middle values. May change the order of the values.
-#[doc(hidden)]
 pub fn upper_median(values: &mut [f64]) -> Option<f64> {
     let index = values.len() / 2;
     nth_smallest(values, index)
 }
 
 /// Returns the [`quantile`] of a sample in any order, or `None` if it is empty.
-#[doc(hidden)]
 pub fn quantile_of(mut values: Vec<f64>, q: f64) -> Option<f64> {
     // The quantiles of statrs are R's type 8, so only the two neighbours come from it.
     let position = q * values.len().checked_sub(1)? as f64;

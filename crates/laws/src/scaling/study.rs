@@ -70,7 +70,6 @@ pub struct StudyOptions {
 
 /// What a table and its user say about a curve, besides the measurements.
 #[derive(Clone, Copy, Debug, Default)]
-#[doc(hidden)]
 pub struct CurveFacts {
     /// True if each team has a lead, who does no tasks. The law is then chosen by the number of workers.
     pub has_lead: bool,
@@ -90,7 +89,6 @@ impl Study {
     }
 
     /// Like [`Study::new`], for a curve about which more is known.
-    #[doc(hidden)]
     pub fn with_facts(sample: Sample, options: &StudyOptions, facts: CurveFacts) -> Result<Study, FitError> {
         let mut laws = Vec::new();
         let mut left_out = Vec::new();
@@ -120,19 +118,16 @@ impl Study {
     }
 
     /// Replaces the verdict with one that was found elsewhere, unless its law is far from these measurements.
-    #[doc(hidden)]
     pub fn adopt_verdict(&mut self, verdict: Verdict) {
         self.verdict = if names_distant_law(verdict, &self.laws, &self.sample) { LAW_MISSES_POINTS } else { verdict };
     }
 
     /// True if the largest team is significantly slower than the fastest.
-    #[doc(hidden)]
     pub fn declines(&self) -> bool {
         matches!(self.trend(), Trend::Peak { .. })
     }
 
     /// True if the largest sizes lie on a plateau.
-    #[doc(hidden)]
     pub fn levels_off(&self) -> bool {
         matches!(self.trend(), Trend::Plateau { .. })
     }
@@ -144,7 +139,6 @@ impl Study {
 
     /// True if the curve follows no law, does not decline, and is straight except for the largest size, which falls
     /// clearly short of the line.
-    #[doc(hidden)]
     pub fn breaks_off(&self) -> bool {
         self.follows().is_none() && !self.declines() && ShapeContest::new(&self.sample).breaks_off()
     }
@@ -153,7 +147,6 @@ impl Study {
     ///
     /// Linear scaling is tested against Amdahl's law, and saturation is tested for its plateau. For every other law,
     /// this is the test of the USL against Amdahl's law.
-    #[doc(hidden)]
     pub fn deciding_test(&self) -> Option<FTest> {
         match self.follows()?.fit.law.name {
             "linear" => Some(ShapeContest::new(&self.sample).bend_test()),
@@ -164,7 +157,6 @@ impl Study {
 
     /// Returns the USL if it fits better than the law of the verdict, and significantly better than Amdahl's law. Such
     /// a fit is *unconfirmed*, because the verdict did not choose it. `None` if the verdict is linear scaling.
-    #[doc(hidden)]
     pub fn unconfirmed_usl(&self) -> Option<&Fit> {
         let (Some(followed), Some(usl), Some(f_test)) = (self.follows(), self.law("usl"), self.f_test) else {
             return None;
@@ -177,7 +169,6 @@ impl Study {
     }
 
     /// Returns the fit whose peak is reported: the unconfirmed USL, or else the law of the verdict, if it peaks.
-    #[doc(hidden)]
     pub fn peaked(&self) -> Option<&Fit> {
         let fit = match self.unconfirmed_usl() {
             Some(usl) => usl,
@@ -190,7 +181,6 @@ impl Study {
     ///
     /// Beyond the largest size of a curve that has not declined, the data cannot rule out a plateau or an unconfirmed
     /// USL. There the range is widened to cover both.
-    #[doc(hidden)]
     pub fn throughput_range(&self, n: f64) -> Option<[f64; 2]> {
         let expected = of_curve(&self.best()?.fit, &self.sample.points, n)?;
         let alternatives = self.alternative_extrapolations(n);
@@ -221,7 +211,6 @@ impl Study {
     }
 
     /// Returns the throughput that the law of the curve approaches, or the highest measurement if that exceeds it.
-    #[doc(hidden)]
     pub fn limit(&self) -> Option<f64> {
         let fitted = self.follows()?.fit.limit()?;
         Some(self.sample.points.iter().map(|point| point.x).fold(fitted, f64::max))

@@ -193,7 +193,6 @@ fn ln_gamma_prefactor(a: f64, x: f64) -> f64 {
 }
 
 /// The regularised incomplete beta function `I_x(a, b)`, where `y` is 1 - `x`, given separately for precision.
-#[doc(hidden)]
 pub fn betainc(a: f64, b: f64, x: f64, y: f64) -> f64 {
     betainc_given(a, b, x, y, ln_beta(a, b))
 }

@@ -104,7 +104,6 @@ pub fn judge_means(points: &[Point], pure: PureError, fits: &[Fit]) -> Verdict {
 }
 
 /// Returns the intervals of the means by ascending team size. Without repetitions, [`ASSUMED_NOISE`] sets their width.
-#[doc(hidden)]
 pub fn intervals(points: &[Point], pure: PureError) -> Vec<(f64, Interval)> {
     if pure.df == 0 {
         return sorted_intervals(points, points.iter().map(|point| ASSUMED_NOISE * point.x));

@@ -3,7 +3,6 @@
 use std::fmt;
 
 /// A fault of a protocol, in the protocol's own words.
-#[doc(hidden)]
 pub enum ProtocolFault {
     BrokenInvariant(String),
     /// A handler failed, or the protocol does not say what kind of fault it is.

@@ -27,7 +27,6 @@ pub struct Hierarchical {
 
 impl Hierarchical {
     /// Returns how many members of a team lead a group instead of doing tasks.
-    #[doc(hidden)]
     pub fn group_leads(agents: usize) -> usize {
         group_count(agents as u32) as usize
     }

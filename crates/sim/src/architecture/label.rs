@@ -5,7 +5,6 @@
 
 /// A label, split into its parts.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct ArchitectureLabel<'a> {
     /// The name of the architecture, such as `lead_dynamic`.
     pub name: &'a str,

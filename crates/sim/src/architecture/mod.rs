@@ -39,30 +39,24 @@ pub use contract_net::ContractNet;
 pub use custom::{AgentContext, AgentEvent, AgentRandom, Hosted, Parameters, Protocol, ProtocolResult};
 pub use debate::Debate;
 pub use dispatcher::Dispatcher;
-#[doc(hidden)]
 pub use fault::ProtocolFault;
 pub use hierarchical::Hierarchical;
 pub use hybrid::Hybrid;
-#[doc(hidden)]
 pub use label::ArchitectureLabel;
 pub use lead_assigned::LeadAssigned;
 pub use lead_dynamic::LeadDynamic;
 pub use open_registry::Registry;
-#[doc(hidden)]
 pub use organisations::appearance;
 pub use organisations::{ORGANISATIONS, Organisation, names, organisation, protocol};
 pub use pipeline::Pipeline;
 pub use preassigned::Preassigned;
 pub use preassigned_lead::PreassignedLead;
-#[doc(hidden)]
 pub use presentation::Appearance;
 pub use registry::{ARCHITECTURES, ArchitectureEntry, Choices, Parameter, find};
 pub use self_claim::{Pick, SelfClaim};
 pub use single_writer::SingleWriter;
 pub use solo::Solo;
-#[doc(hidden)]
 pub use teaching::{TEACHING_PROTOCOLS, TeachingParameter, TeachingProtocol, WAITS_FOR};
-#[doc(hidden)]
 pub use waves::Waves;
 pub use work_stealing::WorkStealing;
 

@@ -10,8 +10,7 @@ use crate::architecture::{Architecture, organisations, teaching};
 
 type Factory = Arc<dyn Fn(&mut Parameters) -> ProtocolResult<Arc<dyn Architecture>> + Send + Sync>;
 
-/// Built-in protocols that a program may replace. They were added after [`Registry::register`] was released, so an
-/// existing program may already register its own protocols under these names.
+/// Built-in protocols that a program may replace with its own protocol of the same name.
 const REPLACEABLE: [&str; 3] = ["atomic_commit", "cached_board", "replicated_log"];
 
 /// Architectures by name. The default holds the built-in ones.

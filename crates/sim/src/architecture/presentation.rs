@@ -2,7 +2,6 @@
 
 /// The words and the colour of an architecture. Each is optional.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct Appearance {
     /// The words that follow "4 agents". Without them, a team is called "4 agents with NAME".
     pub phrase: Option<&'static str>,
@@ -28,8 +27,7 @@ impl Appearance {
     }
 }
 
-/// The columns of a table of architectures. The released entries cannot gain fields, so their appearances lie beside
-/// them, in the same order.
+/// The columns of a table of architectures. The appearances are in the same order as the entries.
 pub(super) struct Columns<Entry: 'static> {
     pub(super) entries: &'static [Entry],
     pub(super) appearances: &'static [Appearance],

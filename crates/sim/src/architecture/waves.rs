@@ -10,7 +10,6 @@ use crate::team::{Action, View, WaitFor};
 /// Wraps a protocol so that its lead acts only while no worker is busy.
 ///
 /// Events are not forwarded, so the wrapped protocol must have no message handlers.
-#[doc(hidden)]
 pub struct Waves(pub Arc<dyn Architecture>);
 
 /// Returns true if some worker still has a task. A worker that is suspected to have crashed may never finish, so it

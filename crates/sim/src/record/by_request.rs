@@ -23,7 +23,6 @@ const PROGRAM: &str = "program";
 ///
 /// Returns `None` if the graph is not a workflow, or if its slots act as agents: they send messages, crash, work in
 /// rounds or leave a step to a reviewer. Such events belong to no request.
-#[doc(hidden)]
 pub fn by_request(graph: &TaskGraph, facts: &Facts, log: &Log) -> Option<(Facts, Log)> {
     let script = graph.script()?;
     if has_team_events(log) {

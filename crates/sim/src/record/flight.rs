@@ -26,7 +26,6 @@ pub struct Flight {
     /// When it was lost, if it was.
     pub lost: Option<Time>,
     /// Positions of its first and last stage in [`Log::transmissions`].
-    #[doc(hidden)]
     pub stages: (usize, Option<usize>),
 }
 
@@ -101,7 +100,6 @@ fn find_ending_flight(flights: &[Flight], same_content: &[usize], sent: Time) ->
 }
 
 /// Returns the protocol's description of a message or timer, or else its topic, followed by its task.
-#[doc(hidden)]
 pub fn message_label(facts: &Facts, log: &Log, message: &ProtocolMessage) -> String {
     described_label(facts, log.description(message), message)
 }

@@ -70,7 +70,6 @@ pub(crate) type InjectedFault = (LogPosition, Time, AgentId, &'static str);
 /// A split or merge of an available board, which is a task board that agents keep using on both sides of a network
 /// partition.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct SideChange {
     /// The number of entries before it.
     pub entries: usize,

@@ -6,7 +6,6 @@ use crate::record::bits::Bits;
 use crate::record::entry::Ending;
 use crate::record::incident::{INCIDENTS, IncidentCounts, IncidentKind};
 
-#[doc(hidden)]
 pub use crate::record::budget::TimeBudget;
 
 /// Every metric of one run. Definitions: [`METRICS`]. Serialises with serde; times are microseconds.
@@ -116,7 +115,6 @@ pub struct Metric {
 }
 
 /// The name of the makespan, the time of a whole run, in [`METRICS`].
-#[doc(hidden)]
 pub const MAKESPAN_KEY: &str = "makespan_s";
 
 /// Defines [`METRICS`], and a function that computes all of them without a call through a pointer for each.
@@ -464,11 +462,9 @@ metrics![
 
 /// The number of leading [`METRICS`] whose columns stand together inside an output table. Programs rely on the
 /// positions of columns, so the columns of all further metrics are appended at the end of the table.
-#[doc(hidden)]
 pub const INNER_METRICS: usize = 49;
 
 /// Returns true for a column of an appended metric, such as `escalated_tasks.mean`.
-#[doc(hidden)]
 pub fn is_appended(column: &str) -> bool {
     METRICS[INNER_METRICS..].iter().any(|metric| column.split('.').next() == Some(metric.name))
 }

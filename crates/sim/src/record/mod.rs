@@ -6,7 +6,6 @@ mod by_request;
 pub mod entry;
 pub mod facts;
 #[cfg(any(test, feature = "fixture"))]
-#[doc(hidden)]
 pub mod fixture;
 mod flight;
 pub mod incident;
@@ -26,7 +25,6 @@ mod workflow_totals;
 
 pub use bits::Bits;
 pub use budget::{NAMED_QUEUES, TimeBudget, WaitingByCause};
-#[doc(hidden)]
 pub use by_request::by_request;
 pub use entry::{
     Ending, Entry, InputParts, Message, Round, Service, Start, Step, StepKind, TaskEvent, TaskEventKind, TestRun,
@@ -35,23 +33,18 @@ pub use entry::{
 pub use facts::{AgentFacts, Facts, TaskFacts};
 pub use flight::Flight;
 pub(crate) use flight::described_label;
-#[doc(hidden)]
 pub use flight::message_label;
 pub use incident::{ALL_INCIDENTS, INCIDENTS, Incident, IncidentCounts, IncidentKind, IncidentRow};
 pub use log::Log;
-#[doc(hidden)]
 pub use metrics::{INNER_METRICS, MAKESPAN_KEY, is_appended};
 pub use metrics::{METRICS, Metric, Metrics};
 pub use observer::Observer;
 pub use outage::NetworkOutage;
 pub(crate) use sink::Sink;
 pub use snapshot::{AgentSnapshot, Snapshot, TaskSnapshot, TaskStage};
-#[doc(hidden)]
 pub use spans::{ClassTimes, ConflictEffect, RunLanes, RunSpan, SpanClass, StepOutcome, step_outcomes};
 pub use stats::Stats;
 pub use status::{AgentStatus, StatusChange};
 pub use transmission::{MessageStage, Transmission};
-#[doc(hidden)]
 pub use workflow_lanes::{LaneSubject, RequestEnding, TaskMeaning, WorkflowLanes};
-#[doc(hidden)]
 pub use workflow_totals::WorkflowTotals;

@@ -138,7 +138,6 @@ impl Stats {
     }
 
     /// Returns the number of events that the simulator took from its queue in the last run that it measured.
-    #[doc(hidden)]
     pub fn events(&self) -> u64 {
         self.events
     }
@@ -182,13 +181,11 @@ impl Stats {
     }
 
     /// Returns how many tasks were done within `limit` of their arrival; 0 unless the run completed.
-    #[doc(hidden)]
     pub fn tasks_within(&self, limit: Time) -> usize {
         self.responses.count_within(limit)
     }
 
     /// Returns the duration of each request of a completed run: of a workflow's requests, or else of the tasks.
-    #[doc(hidden)]
     pub fn durations(&self) -> &[Time] {
         if self.is_workflow() { &self.request_times } else { self.responses.all() }
     }

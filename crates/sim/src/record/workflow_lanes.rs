@@ -5,7 +5,6 @@ use crate::workload::TaskId;
 
 /// What an agent of the log stands for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum LaneSubject {
     /// A role of the only request.
     Role,
@@ -15,7 +14,6 @@ pub enum LaneSubject {
 
 /// How a request ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum RequestEnding {
     Answered,
     /// Answered, but a loop reached its cap.
@@ -25,7 +23,6 @@ pub enum RequestEnding {
 
 /// What a task of the workflow's graph means to a reader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum TaskMeaning {
     /// A call, a tool or program code.
     Step,
@@ -39,7 +36,6 @@ pub enum TaskMeaning {
 
 /// The meaning of the agents and tasks in the log of a workflow.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct WorkflowLanes {
     pub subject: LaneSubject,
     /// The number of roles or requests. Each has several lanes if its steps overlap.

@@ -8,7 +8,6 @@ pub struct WorkflowTotals {
     /// The cost, as the bits of an `f64`. A float itself would keep logs from implementing `Eq`.
     pub(crate) cost_bits: u64,
     /// The number of requests.
-    #[doc(hidden)]
     pub requests: u32,
     /// The number of requests that failed.
     pub(crate) failed: u32,
@@ -17,19 +16,14 @@ pub struct WorkflowTotals {
     /// The number of requests that were answered, but in which a loop was stopped by its limit on iterations.
     pub(crate) cut_off: u32,
     /// The number of requests that were answered with every step correct and no loop stopped by its limit.
-    #[doc(hidden)]
     pub successful: u32,
     /// The mean duration of a request, from its arrival to its answer or failure.
-    #[doc(hidden)]
     pub mean: Time,
     /// The mean duration of a request without its initial wait, when the limit on concurrent requests is reached.
-    #[doc(hidden)]
     pub under_way: Time,
     /// The median duration of a request, from its arrival to its answer or failure.
-    #[doc(hidden)]
     pub p50: Time,
     /// The 95th percentile of the duration of a request.
-    #[doc(hidden)]
     pub p95: Time,
     /// The 99th percentile of the duration of a request.
     pub(crate) p99: Time,

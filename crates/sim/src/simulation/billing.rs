@@ -53,7 +53,7 @@ pub(super) fn record(
     // These incidents tell the observer how to count the step. A person's task counts only if it was not cut off.
     match attempt.worked_by {
         WorkedBy::Stronger => {
-            cx.observer.incident(&Incident::new(IncidentKind::StrongerStep, agent, now).about(attempt.work()))
+            cx.observer.incident(&Incident::new(IncidentKind::StrongerStep, agent, now).about(attempt.work()));
         }
         WorkedBy::Person if !is_cut => {
             cx.observer.incident(&Incident::new(IncidentKind::PersonStep, agent, now).about(attempt.work()));

@@ -141,7 +141,6 @@ fn holder_of(state: &State, artifact: ArtifactId) -> Option<AgentId> {
 }
 
 /// Runs one replication, and returns its log with the status of the agents.
-#[doc(hidden)]
 pub fn inspect(scenario: &Scenario, replication: u64) -> Log {
     let mut simulator = Simulator::new(scenario);
     let mut inspector = Inspector::new(scenario);

@@ -34,9 +34,7 @@ mod wait_sets;
 mod waits;
 mod world;
 
-#[doc(hidden)]
 pub use inspection::inspect;
-#[doc(hidden)]
 pub use progress::FUTILE_ATTEMPTS;
 pub use run::Simulator;
 pub use scenario::{DependencyCheck, GraphSource, Limits, Pacing, Scenario};

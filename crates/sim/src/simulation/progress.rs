@@ -25,7 +25,6 @@ const MAX_TERMS_WITHOUT_WORK: u32 = 200;
 const MAX_MESSAGE_STEPS_PER_AGENT: usize = 40;
 
 /// A livelock takes this many futile attempts in a row, plus `FUTILE_ATTEMPTS_PER_AGENT` for each agent.
-#[doc(hidden)]
 pub const FUTILE_ATTEMPTS: u64 = 1_000;
 const FUTILE_ATTEMPTS_PER_AGENT: u64 = 100;
 /// A livelock also takes at least as many futile attempts as the run's limit on calls divided by this number. With a

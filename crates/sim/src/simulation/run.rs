@@ -51,7 +51,6 @@ impl<'s> Simulator<'s> {
         Simulator::compile(Spec::of(scenario), samplers)
     }
 
-    #[doc(hidden)]
     pub fn compile(spec: Spec<'s>, samplers: &Samplers) -> Simulator<'s> {
         let key_source = KeySource::new(spec.seed);
         let model = Model::new(spec, samplers);
@@ -98,7 +97,6 @@ impl<'s> Simulator<'s> {
 
     /// Runs one replication under the scenario's architecture and returns its metrics. Once `stop` returns
     /// true, the run is cut off.
-    #[doc(hidden)]
     pub fn measure(&mut self, replication: u64, stats: &mut Stats, stop: &dyn Fn() -> bool) -> Metrics {
         stats.leave_out_first(self.model.rules().warm_up_of(self.model.graph().len()));
         let (_, events) = self.run_to_end(self.model.scenario().architecture, replication, Sink::Stats(stats), stop);

@@ -14,7 +14,6 @@ pub use run::{DependencyCheck, GraphSource, Limits, Pacing};
 
 /// Everything that determines a run. It borrows from a scenario, so it is cheap to make and to clone.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct Spec<'s> {
     pub graph: &'s Arc<TaskGraph>,
     /// The source of each replication's work, if the workload is random.

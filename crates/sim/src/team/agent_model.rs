@@ -6,7 +6,6 @@ use crate::team::tool_loop::LoopSettings;
 
 /// The model of the agents of a team.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[doc(hidden)]
 pub enum AgentModel {
     /// One call does a task, or a batch of tasks. An agent whose profile has a learned policy follows that policy.
     #[default]

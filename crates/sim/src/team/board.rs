@@ -49,7 +49,6 @@ use crate::team::task_entry::{NOBODY, Opened, TaskEntry};
 use crate::team::{AgentId, ExpectedTimes};
 use crate::workload::{Task, TaskGraph, TaskId};
 
-#[doc(hidden)]
 pub use crate::team::task_entry::{ClaimOutcome, Status};
 
 /// The state of all tasks of a run.
@@ -447,13 +446,6 @@ impl Board {
     #[inline]
     pub fn start(&mut self, task: TaskId) -> (u32, u32) {
         self.tasks[task].start()
-    }
-
-    /// Begins a step on a task and claims the task at once: [`Board::start`] and [`Board::claim`] in one.
-    pub fn start_claiming(&mut self, task: TaskId, agent: AgentId) -> ((u32, u32), ClaimOutcome) {
-        let (version, earlier_starts) = self.start(task);
-        let outcome = self.claim(task, agent, version, true);
-        ((version, earlier_starts), outcome)
     }
 
     /// Claims a task for `agent`, which has seen the task at version `seen`.

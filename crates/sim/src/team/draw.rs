@@ -16,7 +16,6 @@ const FRACTION_OUTCOMES: u32 = 2;
 
 /// A random draw with one of its outcomes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[doc(hidden)]
 pub struct RandomDraw {
     /// The number of outcomes, or `None` for a fraction, of which only the two ends are tried.
     pub(crate) bound: Option<u32>,

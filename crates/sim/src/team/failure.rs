@@ -46,7 +46,6 @@ pub struct CircuitBreaker {
 
 /// A crash at a fixed time.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-#[doc(hidden)]
 pub struct ScriptedCrash {
     pub agent: u32,
     pub at: Time,

@@ -4,7 +4,6 @@ use crate::team::CallModel;
 
 /// How the agents of one model work at a task board.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
-#[doc(hidden)]
 pub struct Habits {
     /// What a reply does.
     pub reply: ReplyHabits,
@@ -16,7 +15,6 @@ pub struct Habits {
 ///
 /// The fields are named after the keys of the section `habits` (see `scenario/keys/habits.rs`).
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
-#[doc(hidden)]
 pub struct ReplyHabits {
     /// The probability that a reply that writes files also runs the tests.
     pub tested: f64,

@@ -10,7 +10,6 @@ use crate::team::tool_loop::ToolLoop;
 
 /// The keys `error_correlation` and `escalation`. By default, attempts fail independently and no task is escalated.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[doc(hidden)]
 pub struct HardTaskSpec {
     /// The correlation between the errors of two attempts on one task.
     pub correlation: f64,

@@ -28,7 +28,6 @@ pub struct History {
 
 /// A read or a write in a [`History`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[doc(hidden)]
 pub struct Operation {
     pub agent: AgentId,
     pub is_write: bool,

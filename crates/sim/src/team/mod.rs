@@ -21,7 +21,6 @@ pub mod local_state;
 pub mod mail;
 pub mod mechanisms;
 pub mod message;
-#[doc(hidden)]
 pub mod model_name;
 pub mod network;
 pub mod outbox;
@@ -36,7 +35,6 @@ pub mod resource;
 pub(crate) mod retry;
 mod servers;
 pub mod task_entry;
-#[doc(hidden)]
 pub mod tool_loop;
 pub mod topology;
 pub mod view;
@@ -48,16 +46,13 @@ pub use agreement::{Agreement, CorrelatedBy, Difficulty, ErrorCorrelation, VoteR
 pub use board::{Board, TaskCell};
 pub use call_model::{CallModel, ContextWindow};
 pub use consistency::{Consistency, LockHeld, LockOrder, Locking, MergeConflict, WhenLocked};
-#[doc(hidden)]
 pub use draw::RandomDraw;
 pub use envelope::{Accuracy, Envelope, Learned};
 pub(crate) use expected_times::ExpectedTimes;
 pub use failure::{FailureHandling, ScriptedCrash};
-#[doc(hidden)]
 pub use habits::{Habits, ReplyHabits};
 pub use hard_tasks::HardTaskSpec;
 pub use history::History;
-#[doc(hidden)]
 pub use history::Operation;
 pub use knowledge::Knowledge;
 pub use learned_policy::{
@@ -76,7 +71,6 @@ pub use provider::{
     RetryPolicy, WhenLimited,
 };
 pub use quality::{QualityControl, Verification, VerifiedAt, Verifier};
-#[doc(hidden)]
 pub use replica_log::{ReplicaEntry, ReplicaLog};
 pub use request_pool::RequestPool;
 pub use resource::{Blocks, MERGE_QUEUE, Resource};

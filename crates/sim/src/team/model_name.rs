@@ -21,7 +21,6 @@ const LOCAL_SERVERS: [&str; 12] = [
 ];
 
 /// Removes provider prefixes such as `openrouter/anthropic/`, `us.anthropic.` and `openai:`.
-#[doc(hidden)]
 pub fn without_provider(name: &str) -> &str {
     let mut name = name.rsplit('/').next().unwrap_or(name);
     while let Some((prefix, rest)) = name.split_once(['.', ':']) {
@@ -39,7 +38,6 @@ pub fn without_provider(name: &str) -> &str {
 }
 
 /// Returns the spelling under which providers agree: no provider, lower case, and `4-5` for `4.5`.
-#[doc(hidden)]
 pub fn normalised(name: &str) -> String {
     let mut bare = without_provider(name.trim());
     for suffix in PLATFORM_SUFFIXES {
@@ -68,20 +66,17 @@ fn with_family_first(name: &str) -> Option<String> {
 }
 
 /// Returns true for a provider that is a server on the user's own hardware.
-#[doc(hidden)]
 pub fn is_local_server(provider: &str) -> bool {
     let letters = provider.chars().filter(char::is_ascii_alphanumeric).map(|c| c.to_ascii_lowercase());
     LOCAL_SERVERS.iter().any(|server| server.chars().eq(letters.clone()))
 }
 
 /// Returns true if the provider in front of a name is a local server, as in `ollama/llama3.1`.
-#[doc(hidden)]
 pub fn is_local(name: &str) -> bool {
     name.split_once(['/', ':']).is_some_and(|(provider, _)| is_local_server(provider))
 }
 
 /// Removes `-20260131` or `-2026-01-31` from a normalised name.
-#[doc(hidden)]
 pub fn undated(name: &str) -> &str {
     strip_pattern(name, "-20######").or_else(|| strip_pattern(name, "-20##-##-##")).unwrap_or(name)
 }
@@ -96,7 +91,6 @@ fn strip_pattern<'a>(name: &'a str, pattern: &str) -> Option<&'a str> {
 }
 
 /// Returns true if two names differ at most in their provider, their spelling and their date.
-#[doc(hidden)]
 pub fn is_same(one: &str, other: &str) -> bool {
     undated(&normalised(one)) == undated(&normalised(other))
 }

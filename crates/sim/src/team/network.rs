@@ -165,7 +165,6 @@ pub struct LinkCut {
 
 /// Where the task board is in the network.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
-#[doc(hidden)]
 pub enum BoardPlacement {
     /// Every agent reaches the board at once, even during a partition.
     #[default]

@@ -56,7 +56,6 @@ impl Prices {
 
 /// Prices per million tokens as a price file lists them. A price that the file omits is `None`.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct ListedPrices {
     /// Input tokens that are neither read from the prompt cache nor written to it.
     pub input: Option<f64>,
@@ -101,7 +100,6 @@ pub struct ModelPrices {
 
 /// What a price file lists for a model besides its standard prices for text.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-#[doc(hidden)]
 pub struct PriceTerms {
     /// Factor on all prices when a call uses the provider's `fast` service.
     pub fast: Option<f64>,

@@ -44,7 +44,6 @@ impl Provider {
 
 /// A usage window of a subscription.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-#[doc(hidden)]
 pub struct QuotaSpec {
     /// The length of a window.
     pub every: Time,
@@ -86,7 +85,6 @@ impl RateLimit {
 
 /// For each model of a workflow, whether a rate limit or the provider's errors apply to its calls.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct LimitedModels(Vec<bool>);
 
 impl LimitedModels {
@@ -125,7 +123,6 @@ pub enum CountedUse {
 /// The tokens of a call that a limit counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
-#[doc(hidden)]
 pub struct CountedTokens {
     /// Input that is not read from the prompt cache. Cache writes are part of it.
     pub input: bool,
@@ -165,7 +162,6 @@ impl CountedTokens {
 /// Says which tokens each allowance counts. Only the allowances that differ from [`CountedTokens::DEFAULT`] are stored.
 /// The key is the limit's index in [`Provider::limits`] and the allowance's index in [`RateLimit::allows`].
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[doc(hidden)]
 pub struct TokenCounting(Vec<((usize, usize), CountedTokens)>);
 
 impl TokenCounting {

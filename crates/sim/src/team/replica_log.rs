@@ -2,7 +2,6 @@
 
 /// An entry of a replicated log.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct ReplicaEntry {
     /// The term of the lead that appended the entry.
     pub term: u32,
@@ -11,7 +10,6 @@ pub struct ReplicaEntry {
 
 /// One agent's copy of a replicated log.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct ReplicaLog {
     pub entries: Vec<ReplicaEntry>,
     /// The number of entries that this agent has declared committed as the lead; 0 for any other agent.

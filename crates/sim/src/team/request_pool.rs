@@ -9,7 +9,6 @@ use crate::team::Agent;
 /// The scenario's team is the team of one request. The kernel gets enough agents for all requests, and wakes an agent
 /// only when the others are busy.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct RequestPool {
     /// The number of agents that one request may use at a time.
     pub slots: u32,

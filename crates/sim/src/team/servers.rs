@@ -4,7 +4,6 @@ use crate::scaling::shared_server::SharedServer;
 
 /// An entry of `servers`.
 #[derive(Clone, Debug, PartialEq)]
-#[doc(hidden)]
 pub struct ServerSpec {
     /// The name of the profile whose calls this server takes. In a workflow, it is the name of a model instead. With
     /// `None`, the server takes all calls for which no other server is named.

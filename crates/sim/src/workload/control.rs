@@ -10,7 +10,6 @@ use crate::engine::{Sampler, Time};
 
 /// The settings that are the same in all replications.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[doc(hidden)]
 pub struct ScriptPolicy {
     pub timeouts: Vec<StepTimeout>,
     /// True if the workflow has a race, a hedge or a fallback.
@@ -39,7 +38,6 @@ impl ScriptPolicy {
 
 /// The timeout of a step, and the distribution from which a retry draws a new time.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct StepTimeout {
     pub limit: Time,
     /// True if the clock starts when an attempt joins the queue of its server or tool, and not when it gets a slot.
@@ -65,7 +63,6 @@ impl PartialEq for StepTimeout {
 
 /// What happens when a task becomes ready. Only `Run` needs an agent; the other actions take no time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum StepAction {
     /// A call, a tool, or the start or end of a request.
     #[default]
@@ -84,7 +81,6 @@ pub enum StepAction {
 
 /// A beginning that the prompt of a call may have in common with other prompts of its role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct PromptPrefix {
     /// Prefixes with the same entry are equal as far as the shorter one goes. It is the index of the first of them.
     pub entry: u32,
@@ -93,7 +89,6 @@ pub struct PromptPrefix {
 
 /// How one task is controlled.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct StepControl {
     pub action: StepAction,
     /// The index of the innermost scope around the task.
@@ -110,7 +105,6 @@ pub struct StepControl {
 
 /// A request, a racer, an entry with a fallback, or a fallback.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct Scope {
     pub tasks: Range<u32>,
     /// `None` for a request.

@@ -7,7 +7,6 @@ use crate::engine::{Dist, Keys, Sampler};
 use crate::workload::TaskSpec;
 use crate::workload::shapes::{self, TaskFactory};
 
-#[doc(hidden)]
 pub use crate::workload::shapes::{Direction, Free};
 
 /// A family of task graphs and its parameters. Every `size` is in output tokens and is drawn for each task.

@@ -13,18 +13,15 @@ pub mod measure;
 pub mod order;
 pub mod potential;
 mod script;
-#[doc(hidden)]
 pub mod serial;
 mod shapes;
 pub mod task;
 pub mod unfolding;
 
-#[doc(hidden)]
 pub use control::{PromptPrefix, Scope, ScriptPolicy, StepAction, StepControl, StepTimeout};
 pub use discovery::Discovery;
 pub use drawn::DrawnWork;
 pub use generate::{CompiledGenerator, Generator};
-#[doc(hidden)]
 pub use graph::builder::ScriptBuilder;
 pub use graph::{GraphError, TaskGraph};
 pub use limits::{GeneratorError, MAX_EDGES, MAX_TASKS};
@@ -32,7 +29,6 @@ pub use measure::{Count, Measure, Overlap};
 pub use order::{TaskOrder, upward_ranks};
 pub use potential::{ListedTask, PotentialWork, Repetition, Split};
 pub(crate) use script::ScriptRequest;
-#[doc(hidden)]
 pub use script::{ExpectedRequest, ExpectedStep, Script, ScriptOrigin, ScriptSlots, ScriptStep};
 pub use shapes::{Direction, Free, drawn_size};
 pub use task::{ArtifactId, RecordedCost, Task, TaskId, TaskSpec};

@@ -12,7 +12,6 @@ use crate::workload::task::TaskId;
 
 /// The steps and requests of a workflow. Each task of its graph is one step.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[doc(hidden)]
 pub struct Script {
     /// The step of each task, by the task's index. Graphs that differ only in slots share the list.
     pub steps: Arc<Vec<ScriptStep>>,
@@ -33,7 +32,6 @@ pub struct Script {
 
 /// Where the requests of a workflow come from. It is the same in all replications.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[doc(hidden)]
 pub enum ScriptOrigin {
     #[default]
     Unknown,
@@ -49,7 +47,6 @@ pub enum ScriptOrigin {
 /// The mean request of a handwritten workflow, computed from its probabilities. It assumes that no step fails, so it
 /// is only an estimate for a workflow with a [`ScriptPolicy`].
 #[derive(Clone, Debug, PartialEq)]
-#[doc(hidden)]
 pub struct ExpectedRequest {
     /// In the order of the file.
     pub steps: Vec<ExpectedStep>,
@@ -65,7 +62,6 @@ pub struct ExpectedRequest {
 
 /// One step of a handwritten workflow. Its figures are means per request, over all its executions together.
 #[derive(Clone, Debug, PartialEq)]
-#[doc(hidden)]
 pub struct ExpectedStep {
     pub role: String,
     pub step: ScriptStep,
@@ -105,7 +101,6 @@ impl ExpectedRequest {
 
 /// The capacity that all requests of a workflow share.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct ScriptSlots {
     /// The most requests that are under way at once.
     pub requests: Option<u32>,
@@ -115,7 +110,6 @@ pub struct ScriptSlots {
 
 /// A model call, a tool, or program code.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-#[doc(hidden)]
 #[expect(clippy::struct_excessive_bools, reason = "the simulator tests each flag on its own")]
 pub struct ScriptStep {
     /// An index into `Script::requests`.
@@ -176,7 +170,6 @@ impl ScriptStep {
 
 /// One run of the workflow.
 #[derive(Clone, Debug, PartialEq)]
-#[doc(hidden)]
 pub struct ScriptRequest {
     pub arrival: Time,
     /// The indices of its tasks. The last one depends on all others.

@@ -9,7 +9,6 @@ use crate::workload::{TaskGraph, TaskId};
 /// In a topological order, a task is serial if it depends on all earlier tasks and all later tasks depend on it,
 /// directly or not. Direct dependencies suffice to check that. If each earlier task has a dependent at or before this
 /// task, then following those dependents always leads to this task. The check for later tasks is the mirror image.
-#[doc(hidden)]
 pub fn serial_tasks(graph: &TaskGraph) -> Vec<TaskId> {
     let order = graph.topological();
     let mut position = vec![0; order.len()];
@@ -50,7 +49,6 @@ pub fn serial_tasks(graph: &TaskGraph) -> Vec<TaskId> {
 /// two serial tasks, before the first or after the last.
 ///
 /// For example, if `b` and `c` depend on `a`, and `d` depends on both, then the stages are `[a]`, `[b, c]` and `[d]`.
-#[doc(hidden)]
 pub fn stages(graph: &TaskGraph) -> Vec<&[TaskId]> {
     let mut is_serial = vec![false; graph.len()];
     for id in serial_tasks(graph) {

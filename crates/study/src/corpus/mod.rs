@@ -9,7 +9,6 @@ mod sizes;
 pub use findings::{Finding, SIGNIFICANT, findings};
 pub(crate) use group::{COORDINATION, LabelKey, SIZES};
 pub use group::{CorpusBaseline, GroupFigures, Grouping, RunGroup, Scope, groups};
-#[doc(hidden)]
 pub use sizes::{SizeCollector, SizedRuns};
 
 use crate::engine::{SortedMap, Time};

@@ -32,7 +32,6 @@ struct Request {
 
 /// Collects runs, together with the facts from their traces that are needed to determine their sizes.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct SizeCollector {
     runs: Vec<RecordedRun>,
     /// The requests of each recording, by the checksum of its first file and the size that it states.
@@ -40,7 +39,6 @@ pub struct SizeCollector {
 }
 
 /// Runs whose label `agents` holds their size.
-#[doc(hidden)]
 pub struct SizedRuns {
     pub runs: Vec<RecordedRun>,
     /// True if any run is a request of an application, so that its size is a concurrency.

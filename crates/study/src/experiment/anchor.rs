@@ -12,7 +12,6 @@ use crate::team::Prices;
 
 /// The time and the tokens of a run, or the factors on them.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct RunTotals {
     pub time: f64,
     pub input_tokens: f64,
@@ -53,7 +52,6 @@ fn factor(wanted: f64, actual: f64) -> f64 {
 
 /// A real run, and the simulation of its team, from which the rows of a sweep are scaled.
 #[derive(Debug)]
-#[doc(hidden)]
 pub struct Anchor {
     pub run: RealRun,
     pub recorded: RunTotals,

@@ -30,7 +30,6 @@ pub(crate) enum AdviceMetric {
 
 /// How far the mean of each batch is from the overall mean: relatively for time and cost, absolutely for quality.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-#[doc(hidden)]
 pub struct BatchMeans {
     pub(crate) deviations: [[i16; BATCHES]; FIGURES],
     pub(crate) batches: u8,

@@ -40,7 +40,6 @@ pub struct Comparison {
 impl Comparison {
     /// Returns the comparison as people see it. If each run is one request of a workflow, its time and cost are the
     /// figures of a request, which use what is known exactly about their means.
-    #[doc(hidden)]
     #[must_use]
     pub fn as_shown(&self, focus: &Focus) -> Comparison {
         let mut shown = self.clone();
@@ -137,7 +136,6 @@ pub fn compare(
 
 /// Like [`compare`]. With a `focus`, it ranks the variants by the time of that focus, and the rows carry what the
 /// advice needs, as those of a sweep with ties do.
-#[doc(hidden)]
 pub fn compare_by(
     focus: Option<&Focus>,
     file: &ScenarioFile,

@@ -18,7 +18,6 @@ use crate::scenario::{Axis, Node, NodeKind, ScenarioFile};
 use crate::simulation::Scenario;
 use std::ops::Range;
 
-#[doc(hidden)]
 pub use crate::experiment::advice::COMPLETING;
 
 /// The number of replications at the first look. A look is a test of the sign, after which more replications may

@@ -32,7 +32,6 @@ const TEAM_KINDS: [&str; 4] = [INDEPENDENT_REVIEWERS, INDEPENDENT_VOTES, LEAD_ER
 pub(crate) type PointSettings = Vec<(String, Node)>;
 
 /// Returns the key of the default that a doubt concerns, if there is one.
-#[doc(hidden)]
 pub fn assumed_key(doubt: &Note) -> Option<&'static str> {
     match doubt.code() {
         INDEPENDENT_REVIEWERS => Some("verification.correlation"),
@@ -42,7 +41,6 @@ pub fn assumed_key(doubt: &Note) -> Option<&'static str> {
 }
 
 /// Returns the text of each doubt.
-#[doc(hidden)]
 pub fn sentences(doubts: &[Note]) -> Vec<String> {
     doubts.iter().map(|doubt| doubt.text().to_owned()).collect()
 }
@@ -52,7 +50,6 @@ pub fn sentences(doubts: &[Note]) -> Vec<String> {
 /// `all_points` holds the number of the question's points, and a function that returns the point with a given index.
 /// Only the `advised` point and an evenly spaced sample are examined. `is_about_quality` is true if the user asks about
 /// quality, whatever the scenario's `metric` is. A scripted workflow gets none of these doubts.
-#[doc(hidden)]
 pub fn of_teams(
     file: &ScenarioFile,
     all_points: (usize, &dyn Fn(usize) -> Option<PointSettings>),
@@ -176,7 +173,6 @@ fn sets_reviewer_correlation(file: &ScenarioFile, point: &PointSettings) -> bool
 }
 
 /// Converts the result of [`of_teams`] to the form in which it is stored: a map from each kind to its text.
-#[doc(hidden)]
 pub fn by_kind(doubts: Vec<Note>) -> BTreeMap<String, String> {
     doubts.into_iter().map(|doubt| (doubt.code().to_owned(), doubt.text().to_owned())).collect()
 }
@@ -194,7 +190,6 @@ pub(crate) fn restored(texts: &BTreeMap<String, String>) -> Vec<Note> {
 
 /// Returns a doubt if a team has more agents than a recorded session had, and the dependencies between the session's
 /// tasks are only inferred. The larger team may then run tasks at once that really depend on each other.
-#[doc(hidden)]
 pub fn of_task_order(subject: Subject, agents: u32) -> Option<Note> {
     let Subject::Session { proven_agents: Some(recorded_agents), .. } = subject else { return None };
     if agents <= recorded_agents {
@@ -205,7 +200,6 @@ pub fn of_task_order(subject: Subject, agents: u32) -> Option<Note> {
 }
 
 /// Returns a doubt if the simulated time of a session is far from the recorded time.
-#[doc(hidden)]
 pub fn of_reproduction(subject: Subject) -> Option<Note> {
     let Subject::Session { mismatch: Some(_), .. } = subject else { return None };
     let text = "These figures are unreliable: the simulation does not reproduce the recorded time to within a third.";
@@ -213,7 +207,6 @@ pub fn of_reproduction(subject: Subject) -> Option<Note> {
 }
 
 /// Returns a doubt if the subject is a real run that supports no prediction of other teams.
-#[doc(hidden)]
 pub fn of_real_run(subject: Subject) -> Option<Note> {
     let run = subject.real_run()?;
     if run.is_repeated {
@@ -250,7 +243,6 @@ pub(crate) fn of_learned_single_agent() -> Note {
 
 /// Returns the doubt about a deadline for tasks that arrive over time. The deadline applies to all tasks together, but
 /// users often mean it for each task.
-#[doc(hidden)]
 pub fn of_stream_deadline() -> Note {
     let text = "--deadline times the whole stream, up to its last task. To limit the time of each task, use brooks optimal \
                 --response-time.";

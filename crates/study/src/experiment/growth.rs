@@ -9,7 +9,6 @@ use crate::table::SourceFile;
 use crate::table::measurements::{Columns, MeasuredTable, Measurements};
 
 /// The power laws that were fitted to a table.
-#[doc(hidden)]
 pub struct Growth {
     /// The column of team sizes.
     pub x: String,
@@ -18,7 +17,6 @@ pub struct Growth {
 }
 
 /// The power law of one column, for one group of rows that differ only in team size.
-#[doc(hidden)]
 pub struct GrowthCurve {
     /// The column of values.
     pub y: String,
@@ -29,7 +27,6 @@ pub struct GrowthCurve {
 
 /// Fits a power law to each curve of the columns `amounts`. Returns `None` if there are no curves. A curve with too few
 /// team sizes is left out with a note, and is an error if no other curve can be fitted.
-#[doc(hidden)]
 pub fn fit(file: &SourceFile, columns: &Columns, amounts: &[String]) -> Result<Option<Growth>, Problems> {
     let mut growth = Growth { x: String::new(), curves: Vec::new(), notes: Vec::new() };
     let mut unfitted_curves = Vec::new();

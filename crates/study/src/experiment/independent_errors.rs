@@ -27,7 +27,6 @@ const NOTABLY_MORE_CALLS: f64 = 1.15;
 const RUNS_PER_TOLERATED_FAILURE: usize = 10;
 
 /// Returns a note if one of these points votes on errors that are independent by default.
-#[doc(hidden)]
 pub fn note(file: &ScenarioFile, points: &[Vec<(&str, &Node)>]) -> Option<String> {
     let states_correlation = file.root().key(KEY).is_some() || file.pilot().is_some();
     if states_correlation {

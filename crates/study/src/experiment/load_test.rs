@@ -24,7 +24,6 @@ const POOR: f64 = 0.2;
 const FAR_FROM_ALONE: f64 = 8.0;
 
 /// The runs of one model with requests of one length, and the server that fits them.
-#[doc(hidden)]
 pub struct ServerCurve {
     /// Sorted by concurrency.
     pub runs: Vec<LoadTestRun>,
@@ -34,7 +33,6 @@ pub struct ServerCurve {
 }
 
 /// Returns the curves in some files of results, and notes on what was left out.
-#[doc(hidden)]
 pub fn fit(name: &str, files: &[SourceFile]) -> Result<(Vec<ServerCurve>, Vec<String>), Problems> {
     let mut reading = ImportContext::default();
     let mut groups = Vec::<Vec<LoadTestRun>>::new();

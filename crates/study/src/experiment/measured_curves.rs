@@ -34,15 +34,12 @@ pub struct MeasuredCurves {
 
 /// The fitted curves of a table, and how its rows were grouped into them.
 pub struct FittedTable {
-    #[doc(hidden)]
     pub measured: MeasuredCurves,
-    #[doc(hidden)]
     pub layout: TableLayout,
 }
 
 /// How the rows of a table became curves.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct TableLayout {
     /// The columns that identify curves.
     pub by: Vec<String>,
@@ -132,7 +129,6 @@ pub fn fit_table(
 
 /// Like [`fit_table`], for a table that has already been read from `path`. `power` says how the errors grow with the
 /// throughput, if that is known: 0 for a constant error, and 1 for a constant relative error.
-#[doc(hidden)]
 pub fn fit_read(
     path: &str,
     table: MeasuredTable,
@@ -300,7 +296,6 @@ fn sizes_and_values(rows: &[MeasuredRow]) -> Vec<(f64, f64)> {
 }
 
 /// Like [`two_times`], for a table that has been read.
-#[doc(hidden)]
 pub fn two_times_in(measured: &Measurements) -> Option<(f64, f64, f64)> {
     if measured.kind != MeasurementKind::Time {
         return None;

@@ -19,53 +19,39 @@
 //! | fit scaling laws to a table of measurements | [`measured_curves`] |
 
 pub mod advice;
-#[doc(hidden)]
 pub mod anchor;
 pub mod assumptions;
 pub mod attribution;
 pub mod baseline;
 pub(crate) mod batches;
-#[doc(hidden)]
 pub mod causes;
 pub mod compare;
 pub mod crossover;
-#[doc(hidden)]
 pub mod doubts;
-#[doc(hidden)]
 pub mod growth;
 pub mod incident_sums;
-#[doc(hidden)]
 pub mod independent_errors;
-#[doc(hidden)]
 pub mod load_test;
 mod logged_run;
-#[doc(hidden)]
 pub mod measured;
 pub mod measured_curves;
 pub mod mixed_teams;
 pub mod named_architecture;
 pub mod optimal;
-#[doc(hidden)]
 pub mod oversized_calls;
-#[doc(hidden)]
 pub mod pilot;
 pub mod refused;
 pub mod replication;
-#[doc(hidden)]
 pub mod requests;
 pub mod result;
-#[doc(hidden)]
 pub mod scenario_notes;
 pub mod sensitivity;
 mod size_rules;
-#[doc(hidden)]
 pub mod size_search;
 pub mod solo_baseline;
 mod spend;
-#[doc(hidden)]
 pub mod summary;
 pub mod sweep;
-#[doc(hidden)]
 pub mod swept_curves;
 pub mod time_shares;
 mod value_names;
@@ -78,7 +64,6 @@ pub use result::{Curve, Laws, PointResult, SweepResult};
 pub use spend::Spend;
 pub use sweep::Sweep;
 pub use time_shares::TimeShares;
-#[doc(hidden)]
 pub use value_names::value_names;
 pub use variant::Variant;
 pub use work_bounds::WorkBounds;

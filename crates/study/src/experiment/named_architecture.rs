@@ -14,7 +14,6 @@ pub(crate) const GENERAL_ARCHITECTURES: [&str; 4] = ["self_claim", "preassigned"
 
 /// Replaces the word `all` in a list by the general architectures that the list lacks. If a program has registered an
 /// architecture of that name, the word stays.
-#[doc(hidden)]
 pub fn expand_all<'a>(file: &ScenarioFile, names: &[&'a str]) -> Vec<&'a str> {
     let mut expanded = Vec::new();
     for &name in names {

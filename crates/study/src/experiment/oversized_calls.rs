@@ -50,7 +50,6 @@ impl Observer for CallSizes {
 
 /// Returns a warning if a single call exceeds a limit on tokens. All calls of a workflow are checked. For other work,
 /// only the calls early in the first replication are checked.
-#[doc(hidden)]
 pub fn note(spec: &Spec<'_>) -> Option<String> {
     let mut trial_calls = None;
     for (limit_index, limit) in spec.rules.provider.limits.iter().enumerate() {

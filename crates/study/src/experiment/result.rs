@@ -474,7 +474,6 @@ pub(crate) fn middle_index(values: usize) -> usize {
 
 /// Picks up to `most` of `count` indices at even distances, including the first and the last. For example, 3 of 9
 /// indices are 0, 4 and 8.
-#[doc(hidden)]
 pub fn evenly(count: usize, most: usize) -> Vec<usize> {
     let picked = count.min(most);
     (0..picked).map(|step| step * (count - 1) / (picked - 1).max(1)).collect()
@@ -491,7 +490,6 @@ pub(crate) fn is_scaled_at(axes: &[String], values: &[String]) -> Option<bool> {
 }
 
 /// Returns the last word of an axis's path, or more where that alone would be unclear.
-#[doc(hidden)]
 pub fn axis_name(axes: &[String], axis: usize) -> &str {
     let path = &axes[axis];
     let word = short(path);
@@ -511,7 +509,6 @@ pub fn axis_name(axes: &[String], axis: usize) -> &str {
 }
 
 /// Reads a value on an axis as a number, a duration or a size.
-#[doc(hidden)]
 pub fn axis_number(text: &str) -> Option<f64> {
     let value = text.parse().ok().or_else(|| quantity::duration(text).ok()).or_else(|| quantity::size(text).ok());
     value.filter(|value: &f64| value.is_finite())

@@ -6,7 +6,6 @@
 use crate::scenario::{Node, ScenarioFile};
 
 /// Returns a name for each of the distinct `labels` of an axis. A label that is not a map is its own name.
-#[doc(hidden)]
 pub fn value_names(labels: &[impl AsRef<str>]) -> Vec<String> {
     let maps: Vec<Option<Node>> = labels.iter().map(|label| parse_map(label.as_ref())).collect();
     let all_settings: Vec<Vec<String>> = maps.iter().flatten().map(|map| settings("", map)).collect();

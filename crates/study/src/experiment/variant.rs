@@ -55,7 +55,6 @@ impl Variant {
     }
 
     /// Returns the variant with the settings that the user has typed for `file` inside the sections that it replaces.
-    #[doc(hidden)]
     pub fn with_typed_settings(mut self, file: &ScenarioFile) -> Variant {
         file.write_typed_into(&mut self.settings);
         if let [(path, architecture)] = self.settings.as_slice()
@@ -72,7 +71,6 @@ impl Variant {
     }
 
     /// Returns the settings of `point`, followed by the settings of the variant.
-    #[doc(hidden)]
     pub fn at<'v>(&'v self, point: &[(&'v str, &'v Node)]) -> Vec<(&'v str, &'v Node)> {
         point.iter().copied().chain(self.settings.iter().map(|(path, value)| (path.as_str(), value))).collect()
     }

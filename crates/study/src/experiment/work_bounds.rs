@@ -90,7 +90,6 @@ impl WorkBounds {
 /// If the share is measured, every schedule on n agents takes at least `serial + (T1 - serial) / n`, so Amdahl's law is
 /// an upper bound on the speedup.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct SerialShare {
     /// One minus the serial share.
     parallel_fraction: f64,

@@ -28,7 +28,6 @@ const CLEARLY_MORE_SUCCESS: f64 = 0.1;
 const LONGER_TAIL: f64 = 1.1;
 
 /// One side of a comparison.
-#[doc(hidden)]
 pub struct Contender<'a> {
     pub label: String,
     pub file: &'a ScenarioFile,
@@ -40,7 +39,6 @@ pub struct Contender<'a> {
 
 /// The unit of work whose time is measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Timed {
     /// A whole job, or one request alone.
     Run,
@@ -62,7 +60,6 @@ struct CompletedRun {
 
 /// A figure on which designs are ranked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Measure {
     Time,
     Cost,
@@ -85,7 +82,6 @@ impl Measure {
 }
 
 /// The figures of one design. Those that are unknown are `None`.
-#[doc(hidden)]
 #[expect(clippy::struct_excessive_bools, reason = "independent facts about the design")]
 pub struct DesignRow {
     pub label: String,
@@ -116,7 +112,6 @@ pub struct DesignRow {
 
 impl DesignRow {
     /// Returns true if the requests keep coming, and their times are those of long runs.
-    #[doc(hidden)]
     pub fn has_long_runs(&self) -> bool {
         !self.steady_times.is_empty()
     }
@@ -267,7 +262,6 @@ impl DesignRow {
 
 /// What the runs show about the two designs with the lowest values of a measure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Lead {
     /// The interval of their difference excludes zero.
     Clear,
@@ -279,7 +273,6 @@ pub enum Lead {
 
 /// The design with the lowest value of a measure and its closest rival, by their index.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct Ranking {
     pub first: usize,
     pub second: usize,
@@ -287,7 +280,6 @@ pub struct Ranking {
 }
 
 /// The answer to `brooks compare A B`.
-#[doc(hidden)]
 pub struct DesignComparison {
     pub rows: Vec<DesignRow>,
     /// The seed of the first design, which all designs use.

@@ -13,18 +13,13 @@
 //! | score a profile on the runs that it was learned from | [`cross_validation`] |
 //! | give the work of a recorded run to another team | [`what_if`] |
 
-#[doc(hidden)]
 pub mod answer;
 pub mod calibration;
 pub mod cross_validation;
-#[doc(hidden)]
 pub mod designs;
 pub mod forecast;
-#[doc(hidden)]
 pub mod rates;
-#[doc(hidden)]
 pub mod self_check;
-#[doc(hidden)]
 pub mod series;
 pub mod validation;
 pub mod what_if;

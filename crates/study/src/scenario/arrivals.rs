@@ -7,7 +7,6 @@ pub(crate) const SHORT_RUN: usize = 100;
 
 /// The two kinds of work that can keep arriving.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum ArrivalKind {
     /// The requests of a workflow.
     Load,

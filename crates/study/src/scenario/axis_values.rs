@@ -7,7 +7,6 @@ use crate::scenario::syntax::commas;
 use crate::scenario::syntax::node::{Node, NodeKind, quoted, split_unit};
 
 /// The value with which an axis leaves the team sizes to brooks.
-#[doc(hidden)]
 pub const AUTO: &str = "auto";
 /// The maximum number of values on one axis.
 pub const MAX_VALUES: usize = 1_000_000;
@@ -69,7 +68,6 @@ pub(super) fn ends_without_step(text: &str) -> Option<(&str, &str)> {
 }
 
 /// Returns true if an argument is a range, or a list with commas between its values.
-#[doc(hidden)]
 pub fn has_several_values(text: &str) -> bool {
     is_range(text) || commas::split_values(text).len() > 1
 }
@@ -79,7 +77,6 @@ pub fn has_several_values(text: &str) -> bool {
 /// # Errors
 ///
 /// An invalid range, or too many values.
-#[doc(hidden)]
 pub fn argument_values(text: &str) -> Result<Vec<String>, String> {
     if !is_range(text) {
         return Ok(commas::split_values(text).into_iter().map(|value| value.trim().to_owned()).collect());
@@ -90,7 +87,6 @@ pub fn argument_values(text: &str) -> Result<Vec<String>, String> {
 }
 
 /// Returns a step for a range that has no step, if steps of 1 would miss its upper end: `0.1` for `0..0.3`.
-#[doc(hidden)]
 pub fn missing_step(text: &str) -> Option<String> {
     let (low, high) = ends_without_step(text)?;
     let (low, _unit) = split_unit(low);

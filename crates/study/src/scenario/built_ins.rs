@@ -7,7 +7,6 @@ use crate::scenario::price_file::PriceFile;
 
 /// Built-in profiles and prices. By default, nothing is replaced.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct BuiltIns {
     /// The names and texts of the profiles that replace built-in ones.
     profiles: Vec<(String, Arc<str>)>,

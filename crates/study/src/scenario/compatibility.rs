@@ -30,7 +30,6 @@ pub struct Combination {
 
 impl Combination {
     /// Returns the reason for the refusal without the name of the protocol, so that several protocols can share it.
-    #[doc(hidden)]
     pub fn shared_reason(&self) -> Option<String> {
         let refused = self.refused.as_ref()?;
         let is_silent = protocol(self.architecture).is_some_and(|entry| !reports_finished_tasks(&entry.default_spec()));

@@ -6,7 +6,6 @@ use brooks_scenarios::UNLISTED;
 pub use brooks_scenarios::{BuiltIn, LESSON_SCENARIOS, PROFILES, PUBLISHED, SCENARIOS};
 
 /// The name of the paper's scenario, and of its measurements.
-#[doc(hidden)]
 pub const PAPER: &str = "paper";
 
 /// Reads a file by the path that a scenario gives, or returns the reason for the failure. Layers below the command line

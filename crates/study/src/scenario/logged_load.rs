@@ -6,7 +6,6 @@ use crate::trace::pool::FittedLimit;
 
 /// The keys `server`, `rate_limit` and `log` of a profile.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-#[doc(hidden)]
 pub struct LoggedLoad {
     /// The server that the calls shared. The profile's latency is then that of a call alone.
     pub server: Option<SharedServer>,
@@ -54,7 +53,6 @@ impl LoggedLoad {
 
 /// The agents of a team that have one profile, beside the log of that profile.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[doc(hidden)]
 pub struct LoggedTeam {
     pub log: LoggedLoad,
     pub agents: u32,

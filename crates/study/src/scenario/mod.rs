@@ -25,7 +25,6 @@ mod measured;
 mod memo;
 mod mentions;
 mod model_axis;
-#[doc(hidden)]
 pub mod pilot;
 mod price_file;
 mod profile_chain;
@@ -45,31 +44,24 @@ mod workflow;
 pub(crate) use assumptions::{Assumption, assumptions, overlap};
 pub use axes::{Axis, MAX_POINTS};
 pub use axis_values::MAX_VALUES;
-#[doc(hidden)]
 pub use axis_values::{AUTO, argument_values, has_several_values, missing_step};
-#[doc(hidden)]
 pub use built_ins::BuiltIns;
-#[doc(hidden)]
 pub use checks::concepts::concept_hint;
-#[doc(hidden)]
 pub use checks::lost_settings::OVERRIDDEN;
 pub(crate) use checks::lost_settings::is_same_value;
 pub(crate) use checks::unused_keys::is_given;
 pub(crate) use default_profile::{DEFAULT_PROFILE, TEAM_PROFILE};
 pub(crate) use defaults::UnsetDefault;
-#[doc(hidden)]
 pub use defaults::assumed_defaults;
 pub use file::{Baseline, ScenarioFile, about, given_by};
 pub(crate) use file::{least_width, suggested_sizes};
 pub(crate) use from_plan::{CI, PlanScenario, REVIEW, SETUPS, median_share, rewrite, team_sizes};
 pub use from_plan::{MinuteLimits, PlanSettings, Quota, SharedFiles};
 pub(crate) use leads::{LARGEST_SEARCHED, Leads, is_led};
-#[doc(hidden)]
 pub use logged_load::{LoggedLoad, LoggedTeam};
 pub(crate) use mentions::Mentions;
 pub use price_file::{PriceFile, PriceMatch};
 pub(crate) use profile_chain::is_learned_profile;
-#[doc(hidden)]
 pub use recorded_rates::{
     AgentRates, AttemptFormat, AttemptTokens, Rate, RateEstimate, RecordedJob, RecordedRates, SelfCheck,
 };
@@ -77,32 +69,24 @@ pub(crate) use same_json::is_same_json;
 pub use schema::schema;
 pub(crate) use sections::fitted_limits::minutes_at_stated_limits;
 pub(crate) use sections::provider::{RETRY_AFTER_KEY, keeping_retry_after};
-#[doc(hidden)]
 pub use sections::servers::servers_text;
 pub(crate) use sections::stated_limits::WINDOW_KEYS;
-#[doc(hidden)]
 pub use syntax::digit_groups::DigitGroups;
 pub(crate) use syntax::distribution::observations_file;
 pub use syntax::distribution::{FAMILIES, Family, MAX_OBSERVED};
 pub(crate) use syntax::node::is_within;
 pub use syntax::node::{Node, NodeKey, NodeKind};
-#[doc(hidden)]
 pub use syntax::path::MODEL_AXIS;
 pub use syntax::path::TEAM_SIZE;
 pub use syntax::read::{MAX_BYTES, MAX_NESTING, MAX_NODES};
-#[doc(hidden)]
 pub use syntax::write::to_yaml;
-#[doc(hidden)]
 pub use used_built_ins::UsedBuiltIns;
-#[doc(hidden)]
 pub use work::workload::DEFAULT_TASK_SIZE;
 pub(crate) use workflow::MAX_LOAD_STEPS;
-#[doc(hidden)]
 pub use workflow::{
     ModelSharing, NamedStep, PromptJump, RareStep, RecordedRuns, ResolvedWorkflow, StepTotal, StepTotals,
 };
 pub(crate) use workflow::{SampleSize, SharedSteps, is_hosted, role_key};
 
-#[doc(hidden)]
 pub use arrivals::ArrivalKind;
 pub(crate) use arrivals::{SHORT_RUN, StatedArrivals};

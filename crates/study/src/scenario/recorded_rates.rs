@@ -12,7 +12,6 @@ use crate::trace::ledger::Ledger;
 
 /// One of the three numbers of the core model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Rate {
     Latency,
     Errors,
@@ -33,7 +32,6 @@ impl Rate {
 
 /// An estimate with its nominal 95 % interval.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct RateEstimate {
     pub value: f64,
     pub low: f64,
@@ -42,7 +40,6 @@ pub struct RateEstimate {
 
 /// The mean tokens of an attempt.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct AttemptTokens {
     /// The input without the outputs of other tasks.
     pub input: Option<u64>,
@@ -66,7 +63,6 @@ impl AttemptTokens {
 
 /// The agents of one or more recordings.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct AgentRates {
     pub tasks: usize,
     pub attempts: usize,
@@ -105,7 +101,6 @@ impl AgentRates {
 
 /// The job and the team of one recording, beside their simulation.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct RecordedJob {
     pub trace: String,
     pub format: AttemptFormat,
@@ -124,7 +119,6 @@ pub struct RecordedJob {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[doc(hidden)]
 pub enum AttemptFormat {
     Trace,
     /// A table that its importer read as the log of a team.
@@ -146,7 +140,6 @@ impl RecordedJob {
 /// How a simulation of the recorded team compares with the recorded time. The values are the simulated seconds.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[doc(hidden)]
 pub enum SelfCheck {
     Close(f64),
     Rough(f64),
@@ -185,7 +178,6 @@ impl SelfCheck {
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct RecordedRates {
     pub agents: AgentRates,
     pub job: RecordedJob,

@@ -22,7 +22,6 @@ const STORED_MODEL: &str = "stored";
 /// The built-in profiles and prices of one scenario.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-#[doc(hidden)]
 pub struct UsedBuiltIns {
     /// The text of each profile.
     profiles: BTreeMap<String, String>,

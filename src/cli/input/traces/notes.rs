@@ -85,7 +85,7 @@ fn kind(note: &Note) -> String {
     }
 }
 
-/// Returns a warning of a trace without its subject, its numbers and its plural endings. The released trace format
+/// Returns a warning of a trace without its subject, its numbers and its plural endings. The trace format
 /// stores these warnings only as text, so there is no code to compare.
 fn stored_warning_kind(warning: &str) -> String {
     let message = warning.split_once(": ").map_or(warning, |(_, message)| message);

@@ -9,8 +9,8 @@ use crate::engine::SortedSet;
 use crate::prediction::calibration::CallProfile;
 use crate::prediction::what_if::RecordingKind;
 use crate::problem::{Note, listed, plural};
-use crate::report::calibrate::calls::CallReport;
-use crate::report::calibrate::rates::RatesReport;
+use crate::report::recordings::calibrate::calls::CallReport;
+use crate::report::recordings::calibrate::rates::RatesReport;
 use crate::trace::attempts::AttemptLog;
 use crate::trace::read::ImportOutcome;
 

@@ -5,7 +5,7 @@ use crate::cli::input::traces;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::prediction::calibration::{CallLog, CallOptions, CallProfile, UnusableCalls};
 use crate::problem::one_line;
-use crate::report::calibrate::calls::CallReport;
+use crate::report::recordings::calibrate::calls::CallReport;
 use crate::trace::read::{ImportOutcome, missing_durations};
 
 /// The codes of the importers' notes on how calls form requests. They matter only if a task is a request.

@@ -10,8 +10,8 @@ use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::engine::SortedMap;
 use crate::prediction::calibration::tool_loop::{self, LoggedSession, LoopCalibration};
 use crate::problem::plural;
-use crate::report::calibrate::tool_loop::LoopReport;
 use crate::report::document::TableReport;
+use crate::report::recordings::calibrate::tool_loop::LoopReport;
 use crate::scenario::PriceFile;
 use crate::trace::Trace;
 

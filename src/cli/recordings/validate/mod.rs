@@ -28,8 +28,8 @@ use crate::prediction::validation::{
 };
 use crate::problem::{Problems, quantity};
 use crate::report;
-use crate::report::validate::ValidateReport;
-use crate::report::validate_page;
+use crate::report::recordings::validate::ValidateReport;
+use crate::report::recordings::validate_page;
 use crate::scenario::learned_profile::{Condition, LearnedProfile, title};
 use crate::scenario::library::{self, Files, PROFILES};
 

@@ -10,7 +10,7 @@ use crate::cli::regressions::baseline::args::PendingArgs;
 use crate::cli::regressions::baseline_input::{BaselineInput, Prepared};
 use crate::cli::terminal::console::Failure;
 use crate::experiment::baseline::{BaselineKind, Grid, OverriddenEdits, RecordedBaseline};
-use crate::report::check::first_few;
+use crate::report::checks::check::first_few;
 use crate::report::checks::terms;
 
 /// The result of a failed check, which is waiting to be accepted.

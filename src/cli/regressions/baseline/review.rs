@@ -13,7 +13,7 @@ use crate::cli::terminal::console::{CommandResult, Console, Failure, command, sh
 use crate::experiment::baseline::timings::TimingTolerances;
 use crate::experiment::baseline::traffic::for_other_arrivals;
 use crate::experiment::baseline::{self, Alignment, BaselineKind, Grid, RecordedBaseline, TimeChange};
-use crate::report::check::{self, first_few};
+use crate::report::checks::check::{self, first_few};
 use crate::report::checks::point_names::PointNames;
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::terms;

@@ -14,7 +14,7 @@ use crate::experiment::baseline::{
     AssertOutcome, ClaimStatus, Grid, Overall, RecordedBaseline, TermChange, stated_assertions,
 };
 use crate::problem::{one_line, plural};
-use crate::report::check::{claim_found, first_few};
+use crate::report::checks::check::{claim_found, first_few};
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::terms as words;
 use crate::scenario::{ScenarioFile, TEAM_SIZE};

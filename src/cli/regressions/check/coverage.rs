@@ -11,7 +11,7 @@ use crate::experiment::baseline::{
 };
 use crate::experiment::value_names;
 use crate::problem::plural;
-use crate::report::check::first_few;
+use crate::report::checks::check::first_few;
 use crate::report::checks::result::CheckResult;
 use crate::report::listed;
 

@@ -41,13 +41,14 @@ use crate::experiment::baseline::{
 };
 use crate::problem::suggest::suggestion;
 use crate::record::MAKESPAN_KEY;
-use crate::report::check::{self as report, Length};
+use crate::report::checks::check::{self as report, Length};
+use crate::report::checks::github;
+use crate::report::checks::junit;
 use crate::report::checks::point_names::PointNames;
 use crate::report::checks::result::{Allowed, CheckResult};
 use crate::report::checks::summary::{COMMENT_BYTES, SUMMARY_START, summary};
 use crate::report::document::Detail;
 use crate::report::render::table::TERMINAL_WIDTH;
-use crate::report::{github, junit};
 
 /// GitHub drops a job summary of more than 1 MiB. The rest is left for other commands of the step.
 const SUMMARY_BYTES: u64 = 1_000_000;

@@ -15,7 +15,7 @@ use crate::experiment::baseline::{
 use crate::experiment::requests::RequestMetric;
 use crate::problem::{Problem, Problems, one_line};
 use crate::report::VERSION;
-use crate::report::check::first_few;
+use crate::report::checks::check::first_few;
 use crate::report::checks::metrics::metric_names;
 use crate::report::checks::result::Skipped;
 use crate::report::checks::terms;

@@ -12,7 +12,7 @@ use crate::experiment::baseline::run::{RunComparison, RunMetricKind};
 use crate::experiment::baseline::{
     AssertOutcome, CheckVerdict, Held, MetricOutcome, Overall, RecordedBaseline, Settings, TermChange,
 };
-use crate::report::check::first_few;
+use crate::report::checks::check::first_few;
 use crate::report::checks::metrics::metric_name;
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::terms as words;

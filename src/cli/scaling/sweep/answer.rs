@@ -14,9 +14,9 @@ use crate::cli::terminal::console::{CommandResult, Failure, repeat_without};
 use crate::commands::{SelectionEnd, Studies};
 use crate::experiment::SweepResult;
 use crate::problem::Note;
-use crate::report::corrected_speedups;
 use crate::report::render::number;
-use crate::report::sweep_page::Provenance;
+use crate::report::sweeps::corrected_speedups;
+use crate::report::sweeps::sweep_page::Provenance;
 
 /// Returns the provenance that the page shows for a sweep that is stored in a folder.
 pub(in crate::cli) fn stored_origin(plan: &PlanFile) -> Provenance {

@@ -43,9 +43,9 @@ pub(super) fn crossover(console: &Console, args: &SweepArgs, input: &Input, file
     console.tell_later(scenario_notes(console, args, input, &answer));
     print(console, &file, &answer, args.page.html.as_deref())?;
     // The search found no crossing, but it could not tell the winner at some values.
-    let is_undecided = report::crossover::is_open(&answer);
+    let is_undecided = report::sweeps::crossover::is_open(&answer);
     if is_undecided {
-        return Err(Failure::Inconclusive(report::crossover::why_open(&answer)));
+        return Err(Failure::Inconclusive(report::sweeps::crossover::why_open(&answer)));
     }
     Ok(())
 }
@@ -192,12 +192,13 @@ fn parse_end(text: &str) -> Option<f64> {
 }
 
 fn print(console: &Console, file: &ScenarioFile, answer: &Crossovers, page: Option<&Path>) -> CommandResult {
-    let verdict = report::crossover::verdict(answer).iter().flat_map(|text| text.lines()).map(str::to_owned).collect();
-    let mut method = report::crossover::method(answer);
+    let verdict =
+        report::sweeps::crossover::verdict(answer).iter().flat_map(|text| text.lines()).map(str::to_owned).collect();
+    let mut method = report::sweeps::crossover::method(answer);
     method.extend(input::fixed_axes(file, &answer.question.between, &answer.question.path));
-    let table = Some(report::crossover::short(answer));
-    let full = report::crossover::table(answer);
-    let json = report::crossover::to_json(answer);
+    let table = Some(report::sweeps::crossover::short(answer));
+    let full = report::sweeps::crossover::table(answer);
+    let json = report::sweeps::crossover::to_json(answer);
 
     let title = format!("{}: where one team overtakes the other", file.name());
     let subject = file.name().to_owned();

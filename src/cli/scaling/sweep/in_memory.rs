@@ -15,7 +15,7 @@ use crate::experiment::sweep::QueueNames;
 use crate::experiment::{PointResult, SweepResult};
 use crate::report::recordings::rates::data::fill_request_columns;
 use crate::report::render::number;
-use crate::report::rows;
+use crate::report::sweeps::rows;
 
 /// What is made of the rows of a sweep, apart from any CSV that is printed while it runs.
 #[derive(Clone, Copy, PartialEq, Eq)]

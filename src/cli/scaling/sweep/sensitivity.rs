@@ -90,7 +90,7 @@ fn check_every_point_completed(answer: &Sensitivity) -> CommandResult {
     if !has_point_without_result {
         return Ok(());
     }
-    let first_verdict_line = report::sensitivity::verdict(answer).into_iter().next().unwrap_or_default();
+    let first_verdict_line = report::sweeps::sensitivity::verdict(answer).into_iter().next().unwrap_or_default();
     Err(Failure::Finding(first_verdict_line))
 }
 
@@ -162,12 +162,12 @@ fn print(
     assumptions: Option<&[Assumption]>,
     page: Option<&Path>,
 ) -> CommandResult {
-    let verdict = report::sensitivity::verdict(answer);
-    let method = report::sensitivity::method(answer);
+    let verdict = report::sweeps::sensitivity::verdict(answer);
+    let method = report::sweeps::sensitivity::method(answer);
     let has_effects = answer.found.is_some();
-    let table = has_effects.then(|| report::sensitivity::table(answer));
-    let full_table = report::sensitivity::full(answer);
-    let json = report::sensitivity::to_json(answer);
+    let table = has_effects.then(|| report::sweeps::sensitivity::table(answer));
+    let full_table = report::sweeps::sensitivity::full(answer);
+    let json = report::sweeps::sensitivity::to_json(answer);
 
     let title = format!("{}: what matters", file.name());
     let subject = file.name().to_owned();

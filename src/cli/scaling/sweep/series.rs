@@ -11,9 +11,10 @@ use crate::cli::stored::own_files::PAGE;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, shell_os_word};
 use crate::commands::{Answer, SeriesQuestion, Studies};
 use crate::prediction::series::SeriesSweep;
-use crate::report::sweep_page::Provenance;
 use crate::report::sweeps::measured_series::data;
-use crate::report::{parquet, rows};
+use crate::report::sweeps::parquet;
+use crate::report::sweeps::rows;
+use crate::report::sweeps::sweep_page::Provenance;
 use crate::scenario::ScenarioFile;
 
 /// The files to write beside the printed answer.

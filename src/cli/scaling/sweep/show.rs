@@ -14,10 +14,11 @@ use crate::experiment::summary::SweepSummary;
 use crate::experiment::{PointResult, SweepResult};
 use crate::report::document::{Detail, Document, Report};
 use crate::report::render::{number, terminal_plot};
+use crate::report::sweeps::rows;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_answer::explorer::ThinnedSweep;
 use crate::report::wording::explanations;
-use crate::report::{self, rows, sweeps::sweep_summary};
+use crate::report::{self, sweeps::sweep_summary};
 
 /// The name of the brief table in the folder of a sweep.
 pub(super) const BRIEF_TABLE: &str = "brief.csv";

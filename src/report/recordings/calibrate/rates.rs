@@ -3,8 +3,8 @@
 use serde_json::{Value, json};
 
 use crate::problem::{one_line, plural};
-use crate::report::calibrate::calls::CallReport;
 use crate::report::document::{Detail, Document, Report, TableFit};
+use crate::report::recordings::calibrate::calls::CallReport;
 use crate::report::recordings::rates::{data, flags, words};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};

@@ -65,7 +65,7 @@ const MAX_ANALYSED_STEPS: usize = 10_000;
 
 /// Replayed runs.
 #[derive(Clone, Debug, Default)]
-pub struct ReplayReport {
+pub(crate) struct ReplayReport {
     runs: Vec<ReplayedRun>,
     pub(crate) bill_check: BillCheck,
     /// The rows and the cost of all runs.
@@ -80,7 +80,7 @@ pub struct ReplayReport {
 
 impl ReplayReport {
     /// Adds a run.
-    pub fn add(&mut self, trace: &Trace, replay: Replay, bill: Option<Bill>) {
+    pub(crate) fn add(&mut self, trace: &Trace, replay: Replay, bill: Option<Bill>) {
         let is_drawn = self.may_be_only_shown(trace) && !self.omits_lanes;
         let picture = if is_drawn { RunPicture::new(trace) } else { RunPicture::default() };
         self.add_run(trace, replay, bill, WorkflowRun::of(trace), picture);
@@ -239,7 +239,7 @@ impl ReplayReport {
     }
 
     /// Returns true if there is no run.
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.runs.is_empty()
     }
 
@@ -256,7 +256,7 @@ impl ReplayReport {
     }
 
     /// Returns text for a terminal.
-    pub fn to_text(&self, color: bool, command: &str) -> String {
+    pub(crate) fn to_text(&self, color: bool, command: &str) -> String {
         let mut document = self.document(Detail::terminal(TERMINAL_WIDTH));
         document.end_section().footer(&footer_without_seed(command)).to_text(color, TERMINAL_WIDTH)
     }
@@ -303,7 +303,7 @@ impl ReplayReport {
     }
 
     /// Builds a table with one row per run. If there are more than `max_rows`, it keeps those with the largest errors.
-    pub fn table(&self, max_rows: usize) -> Table {
+    pub(crate) fn table(&self, max_rows: usize) -> Table {
         let mut table = Table::new(vec![
             Column::text("trace", "run"),
             Column::number("recorded_s", "recorded"),
@@ -329,12 +329,12 @@ impl ReplayReport {
     }
 
     /// Builds the table of all runs, in the order in which they were added.
-    pub fn full_table(&self) -> Table {
+    pub(crate) fn full_table(&self) -> Table {
         self.table(usize::MAX)
     }
 
     /// Returns JSON for programs, as a pair: the list of runs, and their summary.
-    pub fn to_json(&self) -> (Value, Value) {
+    pub(crate) fn to_json(&self) -> (Value, Value) {
         let runs = self.runs.iter().map(ReplayedRun::to_json);
 
         let errors = self.length_errors();

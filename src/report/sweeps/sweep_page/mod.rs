@@ -91,13 +91,11 @@ impl SweepReport<'_> {
     }
 
     /// Like [`points`](Self::points), and marks the teams that `answer` knows to be overloaded.
-    #[doc(hidden)]
     pub fn points_of(&self, answer: &SweepAnswer<'_>) -> String {
         points::points(self.sweep, &answer.findings().focus).to_fragment()
     }
 
     /// Returns a table with the range of each point's runs, as a part of a page.
-    #[doc(hidden)]
     pub fn spreads(&self) -> String {
         points::spreads(self.sweep).to_fragment()
     }

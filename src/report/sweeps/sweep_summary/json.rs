@@ -1,7 +1,6 @@
 //! The summary of a sweep as JSON.
 //!
-//! Programs rely on the keys that earlier releases wrote. The causes of lost speedup are therefore also grouped under
-//! the coarser names of those releases, which are called losses here.
+//! The causes of lost speedup are also grouped under coarser names, which are called losses here.
 
 use serde_json::{Map, Value, json};
 

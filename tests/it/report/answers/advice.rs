@@ -1,10 +1,10 @@
 //! The advice rule, and its agreement between commands.
 
-use brooks::experiment::Sweep;
-use brooks::experiment::advice::{AdviceGoal, Candidate, choose};
-use brooks::record::METRICS;
-use brooks::scaling::recalibration::TeamGroup;
-use brooks::scenario::learned_profile::LearnedProfile;
+use brooks::internal::experiment::Sweep;
+use brooks::internal::experiment::advice::{AdviceGoal, Candidate, choose};
+use brooks::internal::record::METRICS;
+use brooks::internal::scaling::recalibration::TeamGroup;
+use brooks::internal::scenario::learned_profile::LearnedProfile;
 use tempfile::TempDir;
 
 use crate::support::binary::brooks;
@@ -53,7 +53,10 @@ fn advice_breaks_tie_for_smaller_team_without_claiming_cheapest() {
     teams[3].cost = 23.9;
     let choice = choose(&teams, &AdviceGoal::default()).expect("eligible teams");
     assert_eq!(choice.team, 2);
-    assert!(brooks::report::advice::reason(&AdviceGoal::default(), &choice).contains("it is the smallest team"));
+    assert!(
+        brooks::internal::report::wording::advice::reason(&AdviceGoal::default(), &choice)
+            .contains("it is the smallest team")
+    );
 }
 
 #[test]
@@ -149,7 +152,7 @@ fn reported_range_covers_80_percent_of_runs() {
     let line = "sweep hello -n 1,4 -a self_claim -o out --per-run jsonl --format json";
     let answer = &brooks(line).within(folder.path()).run().json()["answer"];
     let [low, high] = ["p10", "p90"].map(|end| answer["advised"][0]["time_s"][end].as_f64().expect("seconds"));
-    let shown = [low, high].map(brooks::report::render::number::seconds).join(" to ");
+    let shown = [low, high].map(brooks::internal::report::render::number::seconds).join(" to ");
     let screen = brooks("sweep hello -n 1,4 -a self_claim -v").run().done();
     assert!(screen.contains(&shown), "{screen}");
     let runs = std::fs::read_to_string(folder.path().join("out/runs.jsonl")).expect("runs");

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use brooks::scaling::{Point, fit, law};
+use brooks::internal::scaling::{Point, fit, law};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use brooks::Answer;
-use brooks::experiment::advice::Focus;
-use brooks::experiment::{Curve, Sweep};
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::{PUBLISHED, SCENARIOS, no_files};
+use brooks::internal::experiment::advice::Focus;
+use brooks::internal::experiment::{Curve, Sweep};
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::{PUBLISHED, SCENARIOS, no_files};
 use serde_json::Value;
 
 use crate::support::binary::brooks;
@@ -168,11 +168,14 @@ fn fit_finds_saturation_and_labels_extrapolated_peaks() {
         let table = "n,throughput\n".to_owned() + &(1..=largest).map(row).collect::<String>();
         brooks("fit - --resamples 100 --predict 100 --format json").stdin(table.as_bytes()).run().json()
     };
-    let plateau = fit(16, |n| brooks::scaling::amdahl::speedup(0.9, n).min(4.0));
+    let plateau = fit(16, |n| brooks::internal::scaling::amdahl::speedup(0.9, n).min(4.0));
     assert!(plateau["verdict"]["law"] == "saturation" && plateau["peak_agents"].is_null(), "{plateau}");
     assert!(plateau["predicted"][0]["value"].as_f64().is_some_and(|value| (value - 4.0).abs() < 0.02), "{plateau}");
     // This curve peaks at 10.
     for (largest, evidence) in [(8, "extrapolated"), (11, "unconfirmed"), (24, "measured")] {
-        assert_eq!(fit(largest, |n| brooks::scaling::usl::speedup(0.0, 0.01, n))["peak_agents"]["evidence"], evidence);
+        assert_eq!(
+            fit(largest, |n| brooks::internal::scaling::usl::speedup(0.0, 0.01, n))["peak_agents"]["evidence"],
+            evidence
+        );
     }
 }

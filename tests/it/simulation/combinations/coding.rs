@@ -1,6 +1,6 @@
 //! Coding agents when something fails: branches and owed work belong to attempts.
 
-use brooks::record::{Ending, Metrics};
+use brooks::internal::record::{Ending, Metrics};
 
 use crate::simulation::failures::run;
 

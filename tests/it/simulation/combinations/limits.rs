@@ -1,6 +1,6 @@
 //! Calls that queue for rate limits, quotas and slots.
 
-use brooks::record::{Ending, IncidentKind};
+use brooks::internal::record::{Ending, IncidentKind};
 
 use super::seconds;
 use crate::simulation::failures::run;

@@ -10,7 +10,7 @@ mod random;
 mod suspicion;
 mod timing;
 
-use brooks::record::{Ending, IncidentKind, Metrics};
+use brooks::internal::record::{Ending, IncidentKind, Metrics};
 
 use crate::simulation::failures::{refused, run};
 

@@ -2,8 +2,8 @@
 
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use brooks::experiment::sweep::Control;
-use brooks::record::Ending;
+use brooks::internal::experiment::sweep::Control;
+use brooks::internal::record::Ending;
 use brooks::{ScenarioFile, Sweep, no_files};
 
 use crate::simulation::failures::run;

@@ -1,11 +1,11 @@
 //! Seeded random combinations of mechanisms. No generated fault is permanent, so every run must complete, and settings
 //! that can have no effect must change nothing. `BROOKS_CASES=10000` runs more cases.
 
-use brooks::engine::{Keys, Purpose, Samplers, Stream};
-use brooks::record::{Ending, Entry, Log, Metrics, Stats};
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
-use brooks::simulation::Simulator;
+use brooks::internal::engine::{Keys, Purpose, Samplers, Stream};
+use brooks::internal::record::{Ending, Entry, Log, Metrics, Stats};
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::simulation::Simulator;
 use serde_json::{Value, json};
 
 mod classes;

@@ -1,6 +1,6 @@
 //! What a suspicion frees, and when it ends.
 
-use brooks::record::{Entry, IncidentKind};
+use brooks::internal::record::{Entry, IncidentKind};
 use brooks::{LoggedRun, ScenarioFile, no_files};
 
 use super::seconds;

@@ -1,9 +1,9 @@
 //! When things happen and what they cost, where mechanisms meet.
 
-use brooks::record::{Ending, IncidentKind, Stats};
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
-use brooks::simulation::Simulator;
+use brooks::internal::record::{Ending, IncidentKind, Stats};
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::simulation::Simulator;
 
 use super::seconds;
 use crate::simulation::failures::{refused, run};
@@ -28,8 +28,8 @@ fn mean_seconds(text: &str, runs: u32) -> f64 {
 fn best_checkpoint_interval_matches_the_young_daly_formula() {
     let work = 3_600.0;
     let cost = 10.0;
-    let hazard = brooks::engine::math::ln(10.0) / 3_600.0;
-    let segment = |length: f64| (brooks::engine::math::exp(hazard * length) - 1.0) / hazard;
+    let hazard = brooks::internal::engine::math::ln(10.0) / 3_600.0;
+    let segment = |length: f64| (brooks::internal::engine::math::exp(hazard * length) - 1.0) / hazard;
     let [short, best, long] = [60.0, 180.0, 600.0].map(|every: f64| {
         let team = "team: { agents: 1, profile: { latency: 1h, crash_rate: 0.9, recovery: 1ms } }";
         let mean = mean_seconds(

@@ -4,15 +4,15 @@ mod transport;
 
 use std::sync::Arc;
 
-use brooks::architecture::{Architecture, ProtocolSpec};
-use brooks::engine::{Dist, Stream, Time};
-use brooks::record::{Ending, Entry, IncidentKind, Log, Metrics, Start};
-use brooks::simulation::{Limits, Scenario, Simulator};
-use brooks::team::{
+use brooks::internal::architecture::{Architecture, ProtocolSpec};
+use brooks::internal::engine::{Dist, Stream, Time};
+use brooks::internal::record::{Ending, Entry, IncidentKind, Log, Metrics, Start};
+use brooks::internal::simulation::{Limits, Scenario, Simulator};
+use brooks::internal::team::{
     Action, AgentId, Delivery, Knowledge, LocalState, Mechanisms, MessageOrder, Network, Outbox, Partition, Profile,
     ProtocolEvent, ProtocolMessage, RunBy, Topic, Topology, View, WaitFor,
 };
-use brooks::workload::{TaskId, TaskSpec};
+use brooks::internal::workload::{TaskId, TaskSpec};
 
 use crate::support::worlds::{self, ASYNC, Variant};
 

@@ -1,9 +1,9 @@
 //! All coordination crosses the network: assignments, reports, reviews, heartbeats, replicas and a placed board.
 
-use brooks::record::{Ending, Entry, IncidentKind, Log, Metrics};
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
-use brooks::simulation::{Simulator, simulate};
+use brooks::internal::record::{Ending, Entry, IncidentKind, Log, Metrics};
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::simulation::{Simulator, simulate};
 
 use crate::support::binary::brooks;
 

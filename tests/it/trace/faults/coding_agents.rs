@@ -3,9 +3,9 @@
 use serde_json::{Value, json};
 
 use super::{agents, counts, file, lines, only, read, spans_of, waits_for_a_person, work, work_and_loss};
-use brooks::table::SourceFile;
-use brooks::trace::Operation;
-use brooks::trace::import::{self, connected};
+use brooks::internal::table::SourceFile;
+use brooks::internal::trace::Operation;
+use brooks::internal::trace::import::{self, connected};
 
 fn at(seconds: u32) -> String {
     format!("2026-05-01T{:02}:{:02}:{:02}Z", 10 + seconds / 3600, seconds / 60 % 60, seconds % 60)
@@ -61,7 +61,7 @@ fn codex_call_ends_before_its_tool_even_if_tokens_are_logged_later() {
         counted(40, 300),
     ];
     let (trace, _) = only("codex", &[lines("d/rollout-2026-05-01-t.jsonl", &log)]);
-    let is_call = brooks::trace::TraceStep::is_call;
+    let is_call = brooks::internal::trace::TraceStep::is_call;
     assert_eq!(spans_of(&trace, is_call), [(0.0, 8.0), (10.0, 25.0), (28.0, 40.0)]);
     assert_eq!(work_and_loss(&trace), (40.0, 0.0), "nothing of it is a pause");
     let tool = trace.steps.iter().find(|step| &*step.id == "b").expect("the second tool");
@@ -186,7 +186,7 @@ fn failed_calls_of_claude_code_are_lost_time() {
     let (trace, _) = only("claude-code", &[lines("p/s.jsonl", &log)]);
     assert_eq!(work_and_loss(&trace), (30.0, 3609.0));
     assert_eq!(work(&trace), 30.0, "another team would not lose it again");
-    assert_eq!(brooks::trace::TraceSummary::of(&trace).failed_calls, 2);
+    assert_eq!(brooks::internal::trace::TraceSummary::of(&trace).failed_calls, 2);
 }
 
 #[test]
@@ -251,7 +251,7 @@ fn task_output_tool_counts_as_waiting_only_when_it_awaits_a_subagent() {
 fn together(files: &[SourceFile]) -> usize {
     let importer = import::find("claude-code").expect("it is there");
     let head = |file: &SourceFile| {
-        (importer.marks)(&brooks::table::Head { path: &file.path, start: &file.bytes, end: &file.bytes })
+        (importer.marks)(&brooks::internal::table::Head { path: &file.path, start: &file.bytes, end: &file.bytes })
     };
     connected(&files.iter().map(head).collect::<Vec<_>>()).iter().filter(|first| **first == 0).count()
 }

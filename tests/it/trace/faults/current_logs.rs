@@ -220,8 +220,9 @@ fn advisor_calls_and_one_hour_cache_writes_survive_saving_and_loading_a_trace() 
     lines[1]["message"]["usage"] = json!({"input_tokens": 5, "output_tokens": 10, "cache_creation_input_tokens": 90,
         "cache_creation": {"ephemeral_1h_input_tokens": 60},
         "iterations": [{"type": "advisor_message", "model": "large", "input_tokens": 800, "output_tokens": 40}]});
-    let text = brooks::trace::native::write(&super::only("claude-code", &[super::lines("a.jsonl", &lines)]).0);
-    let trace = brooks::trace::native::read("a", text.as_bytes()).next().expect("a trace").expect("valid");
+    let text =
+        brooks::internal::trace::native::write(&super::only("claude-code", &[super::lines("a.jsonl", &lines)]).0);
+    let trace = brooks::internal::trace::native::read("a", text.as_bytes()).next().expect("a trace").expect("valid");
     let calls = trace.steps.iter().map(|step| {
         let tokens = step.tokens().expect("tokens");
         (trace.model_of(step), [tokens.fresh_input, tokens.cache_write, tokens.cache_write_1h, tokens.output])

@@ -3,8 +3,8 @@
 use serde_json::{Value, json};
 
 use super::{counts, file, lines, only, work_and_loss};
-use brooks::table::SourceFile;
-use brooks::trace::TraceSummary;
+use brooks::internal::table::SourceFile;
+use brooks::internal::trace::TraceSummary;
 
 fn at(seconds: u64) -> String {
     format!("2026-05-01T10:{:02}:{:02}Z", seconds / 60, seconds % 60)
@@ -95,6 +95,7 @@ fn time_spent_on_retries_in_an_inspect_log_counts_as_waiting() {
     };
     let log = json!({"eval": {}, "samples": [{"id": "a", "events": [event(0, 100), event(100, 110)]}]}).to_string();
     let (trace, _) = only("inspect", &[file("l.json", log)]);
-    let metrics = brooks::corpus::RecordedRun::from_trace(&trace, brooks::team::Prices::default()).metrics;
+    let metrics =
+        brooks::internal::corpus::RecordedRun::from_trace(&trace, brooks::internal::team::Prices::default()).metrics;
     assert_eq!((metrics.budget.work.as_secs(), metrics.budget.waiting.as_secs()), (20.0, 90.0));
 }

@@ -11,9 +11,9 @@ mod several_files;
 mod spans;
 mod tables;
 
-use brooks::table::{ImportContext, SourceFile};
-use brooks::team::Prices;
-use brooks::trace::{Operation, Trace, TraceStep, TraceSummary, check, import, work_of};
+use brooks::internal::table::{ImportContext, SourceFile};
+use brooks::internal::team::Prices;
+use brooks::internal::trace::{Operation, Trace, TraceStep, TraceSummary, check, import, work_of};
 use serde_json::Value;
 
 use crate::support::files::file;
@@ -73,6 +73,6 @@ fn work(trace: &Trace) -> f64 {
 
 /// Seconds of work and of lost time in a replay.
 fn work_and_loss(trace: &Trace) -> (f64, f64) {
-    let budget = brooks::corpus::RecordedRun::from_trace(trace, Prices::default()).metrics.budget;
+    let budget = brooks::internal::corpus::RecordedRun::from_trace(trace, Prices::default()).metrics.budget;
     (budget.work.as_secs(), budget.lost.as_secs())
 }

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::{agents, counts, file, lines, only, read};
-use brooks::trace::TraceSummary;
+use brooks::internal::trace::TraceSummary;
 
 /// A span as Python's console exporter writes it.
 fn span(id: u32, parent: u32, name: &str, (from, to): (u32, u32), attributes: &Value) -> Value {
@@ -161,8 +161,11 @@ fn out_of_order_trajectory_step_does_not_affect_others() {
             steps.insert(late, step(50));
             let document = json!({"schema_version": version, "agent": {"name": "a"}, "steps": steps});
             let source = file("t.json", document.to_string());
-            let head = brooks::table::Head { path: "t.json", start: &source.bytes, end: &[] };
-            assert!((brooks::trace::import::find("atif").expect("it is there").sniff)(&head).is_some(), "{version}");
+            let head = brooks::internal::table::Head { path: "t.json", start: &source.bytes, end: &[] };
+            assert!(
+                (brooks::internal::trace::import::find("atif").expect("it is there").sniff)(&head).is_some(),
+                "{version}"
+            );
             let (trace, notes) = only("atif", &[source]);
             assert_eq!((counts(&trace).0, TraceSummary::of(&trace).duration.as_secs()), (5, 30.0));
             let note = notes.assert_has("time-out-of-order", &[]);

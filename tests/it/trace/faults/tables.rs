@@ -212,7 +212,7 @@ fn table_import_infers_latency_unit_that_avoids_overlapping_calls() {
     let latencies = table("agent,latency,ttft", ["main,2300,300", "main,1850,200", "main,4100,400"]);
     let (trace, notes) = only("table", &[file("t.csv", latencies)]);
     assert_eq!(trace.steps.iter().map(|step| step.end.as_secs()).fold(0.0, f64::max), 13.1, "{notes}");
-    assert_eq!(trace.steps[0].more().first_chunk.map(brooks::engine::Time::as_secs), Some(0.3));
+    assert_eq!(trace.steps[0].more().first_chunk.map(brooks::internal::engine::Time::as_secs), Some(0.3));
     notes.assert_has("unit-assumed", &["--columns duration:ms=latency,first_chunk:ms=ttft"]);
     let seconds = table("agent,latency", ["main,2.3", "main,1.85", "main,4.1"]);
     let (trace, notes) = only("table", &[file("t.csv", seconds)]);

@@ -6,11 +6,11 @@ mod fixtures;
 
 pub(crate) use fixtures::{claude_session, codex_threads};
 
-use brooks::engine::Time;
-use brooks::table::{Head, ImportContext, SourceFile};
-use brooks::trace::import;
-use brooks::trace::{Operation, Quality, TaskNoteKind, Trace, TraceStep, TraceSummary, check, native};
-use brooks::workload::TaskId;
+use brooks::internal::engine::Time;
+use brooks::internal::table::{Head, ImportContext, SourceFile};
+use brooks::internal::trace::import;
+use brooks::internal::trace::{Operation, Quality, TaskNoteKind, Trace, TraceStep, TraceSummary, check, native};
+use brooks::internal::workload::TaskId;
 use proptest::prelude::*;
 
 use crate::support::worlds;

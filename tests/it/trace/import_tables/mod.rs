@@ -6,12 +6,12 @@ mod fixtures;
 use std::io::{Cursor, Write};
 use std::path::Path;
 
-use brooks::engine::Time;
-use brooks::table::{self as columns, CellValue};
-use brooks::table::{Head, ImportContext, SourceFile};
-use brooks::trace::check::{check, overlapping_calls};
-use brooks::trace::import::{Importer, find};
-use brooks::trace::{Class, Operation, Quality, Trace, TraceSummary, native};
+use brooks::internal::engine::Time;
+use brooks::internal::table::{self as columns, CellValue};
+use brooks::internal::table::{Head, ImportContext, SourceFile};
+use brooks::internal::trace::check::{check, overlapping_calls};
+use brooks::internal::trace::import::{Importer, find};
+use brooks::internal::trace::{Class, Operation, Quality, Trace, TraceSummary, native};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::Index;
@@ -63,7 +63,8 @@ fn sniff(bytes: &[u8]) -> Vec<(&'static str, &'static str)> {
         start: &bytes[..bytes.len().min(64 << 10)],
         end: &bytes[bytes.len().saturating_sub(64 << 10)..],
     };
-    let said = brooks::trace::import::IMPORTERS.iter().map(|importer| (importer.name, (importer.sniff)(&head)));
+    let said =
+        brooks::internal::trace::import::IMPORTERS.iter().map(|importer| (importer.name, (importer.sniff)(&head)));
     said.filter_map(|(name, because)| Some((name, because?))).collect()
 }
 
@@ -221,7 +222,7 @@ fn import_keeps_no_message_text() {
 
 /// A step at a line: id, agent, operation, times in seconds, after, parent.
 fn story(trace: &Trace) -> Vec<String> {
-    let line = |step: &brooks::trace::TraceStep| {
+    let line = |step: &brooks::internal::trace::TraceStep| {
         format!(
             "{} {} {} {}-{} after {} in {}",
             step.id,

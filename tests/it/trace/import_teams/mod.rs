@@ -2,9 +2,9 @@
 
 mod fixtures;
 
-use brooks::table::{ImportContext, SourceFile};
-use brooks::trace::import::{self};
-use brooks::trace::{Trace, check, native, replay};
+use brooks::internal::table::{ImportContext, SourceFile};
+use brooks::internal::trace::import::{self};
+use brooks::internal::trace::{Trace, check, native, replay};
 
 use fixtures::{EVENTS, LOG, RESULTS, RUNS, TASKS};
 

@@ -1,6 +1,6 @@
 //! Each call counts once, and each request is one run.
 
-use brooks::trace::{Operation, Trace};
+use brooks::internal::trace::{Operation, Trace};
 use serde_json::{Value, json};
 
 use super::{agent, call, read, span, totals, warnings, with};

@@ -4,10 +4,10 @@
 use std::fmt::Write as _;
 use std::sync::LazyLock;
 
-use brooks::table::{Head, ImportContext, SourceFile};
-use brooks::trace::check::{check, overlapping_calls};
-use brooks::trace::import::{self};
-use brooks::trace::{Quality, Trace, TraceStep, TraceSummary, export, native};
+use brooks::internal::table::{Head, ImportContext, SourceFile};
+use brooks::internal::trace::check::{check, overlapping_calls};
+use brooks::internal::trace::import::{self};
+use brooks::internal::trace::{Quality, Trace, TraceStep, TraceSummary, export, native};
 use proptest::prelude::*;
 use serde_json::Value;
 
@@ -164,7 +164,8 @@ fn essence(trace: &Trace, step: &TraceStep) -> String {
     let more = step.more();
     let text = |name| trace.name(name);
     let task = step.task.map(|task| trace.header.tasks[task.index()].id.as_str());
-    let names = |list: &[brooks::trace::Name]| list.iter().map(|&name| text(name)).collect::<Vec<_>>().join(",");
+    let names =
+        |list: &[brooks::internal::trace::Name]| list.iter().map(|&name| text(name)).collect::<Vec<_>>().join(",");
     format!(
         "{} {:?} {} {} {:?} {:?} {:?} {:?} {:?} {:?} {:?} {:?} {:?} {:?} {:?} {} {}",
         step.id,

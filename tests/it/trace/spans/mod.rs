@@ -9,10 +9,10 @@ mod importers;
 mod logs;
 mod prices;
 
-use brooks::table::{Head, ImportContext, SourceFile};
-use brooks::trace::check::check;
-use brooks::trace::import::IMPORTERS;
-use brooks::trace::{Trace, TraceSummary};
+use brooks::internal::table::{Head, ImportContext, SourceFile};
+use brooks::internal::trace::check::check;
+use brooks::internal::trace::import::IMPORTERS;
+use brooks::internal::trace::{Trace, TraceSummary};
 use serde_json::{Value, json};
 
 use crate::support::json::lines;

@@ -15,7 +15,6 @@ type Position = (usize, usize);
 
 /// Map that iterates in the order of its keys. The methods behave like the methods of `BTreeMap`.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct SortedMap<K, V> {
     /// The entries in order, split into chunks. No chunk is empty.
     chunks: Vec<Vec<(K, V)>>,
@@ -204,7 +203,6 @@ impl<K: Ord, V> SortedMap<K, V> {
 }
 
 /// The place of a key, which may have no value yet.
-#[doc(hidden)]
 pub struct MapEntry<'a, K, V> {
     map: &'a mut SortedMap<K, V>,
     /// `Ok` with the position of the key, or `Err` with the position at which to insert it.
@@ -248,7 +246,6 @@ impl<'a, K, V> MapEntry<'a, K, V> {
 }
 
 /// Iterator over the entries in order. It is written by hand because `Flatten` compiles several folds for every loop.
-#[doc(hidden)]
 pub struct Iter<'a, K, V> {
     /// The rest of the chunk that `next` is reading.
     front: &'a [(K, V)],

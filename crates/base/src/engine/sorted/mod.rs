@@ -7,9 +7,7 @@
 mod map;
 mod set;
 
-#[doc(hidden)]
 pub use map::SortedMap;
-#[doc(hidden)]
 pub use set::SortedSet;
 
 #[cfg(test)]

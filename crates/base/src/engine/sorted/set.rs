@@ -9,7 +9,6 @@ use super::map::{Iter, SortedMap};
 
 /// Set that iterates in ascending order. The methods behave like the methods of `BTreeSet`.
 #[derive(Clone, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct SortedSet<T>(SortedMap<T, ()>);
 
 impl<T> SortedSet<T> {

@@ -2,7 +2,6 @@
 
 /// One graded answer.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct GradedAnswer {
     pub task: String,
     /// `None` if the source names no models.
@@ -19,7 +18,6 @@ pub struct GradedAnswer {
 
 /// The tokens, time and cost of an answer, as far as they were recorded.
 #[derive(Clone, Copy, Debug, Default)]
-#[doc(hidden)]
 pub struct AnswerUsage {
     pub input_tokens: Option<f64>,
     /// The parts of the input that were read from the prompt cache, and written to it.

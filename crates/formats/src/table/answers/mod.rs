@@ -10,10 +10,7 @@ mod names;
 mod rows;
 
 pub(crate) use graded::grade;
-#[doc(hidden)]
 pub use graded::{AnswerUsage, GradedAnswer};
-#[doc(hidden)]
 pub use names::is_answer_table;
 pub(crate) use names::is_grade_name;
-#[doc(hidden)]
 pub use rows::{ColumnRoles, read};

@@ -140,7 +140,6 @@ pub(crate) fn is_grade_name(name: &str) -> bool {
 }
 
 /// Returns true if a file is meant as a table of answers, although it may lack a column.
-#[doc(hidden)]
 pub fn is_answer_table(head: &Head<'_>) -> bool {
     let extension = inner_extension(head.path);
     if !extension.is_empty() && !TABLE_EXTENSIONS.contains(&extension.as_str()) {

@@ -48,11 +48,9 @@ impl AmountColumns {
 }
 
 /// The columns that give the `task`, the `answer`, the `grade` and the `model`, as far as there are any.
-#[doc(hidden)]
 pub type ColumnRoles = Vec<(&'static str, Vec<String>)>;
 
 /// Reads the answers of a table, and reports every column and cell that cannot be used.
-#[doc(hidden)]
 pub fn read(file: &SourceFile, context: &mut ImportContext) -> (Vec<GradedAnswer>, ColumnRoles) {
     let Some(all_names) = format::names(file, context) else { return Default::default() };
     if let Some(evidence) = team_runs::evidence(file) {

@@ -32,7 +32,6 @@ const POINTS_TIME: &str = "time_s";
 /// Work grows with the team if a baseline takes this many times as long as any baseline of the smallest teams.
 const GROWN_WORK: f64 = 1.2;
 /// A team must finish this share of its runs for its speedup to count. Otherwise its mean covers only the lucky runs.
-#[doc(hidden)]
 pub const MIN_FINISHED_SHARE: f64 = 0.9;
 /// The column of the mean time of a request, in a table of single runs or of points.
 const REQUEST_TIME: &str = "request_mean_s";

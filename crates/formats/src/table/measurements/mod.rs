@@ -15,7 +15,6 @@ mod kinds;
 mod model;
 mod reader;
 mod rows;
-#[doc(hidden)]
 pub mod runs;
 mod stated_unit;
 
@@ -28,10 +27,8 @@ pub(crate) use crate::table::measurement_plan::Suggestion;
 use crate::table::source::{ImportContext, SourceFile};
 use crate::table::survey::Survey;
 use crate::table::{format, team_runs};
-#[doc(hidden)]
 pub use arrangement::MIN_FINISHED_SHARE;
 use arrangement::{ArrangedTable, ColumnScope};
-#[doc(hidden)]
 pub use model::{CurveContext, EqualWork, MeasuredTable, MeasuredWork, Unread};
 pub use model::{MeasuredRow, Measurements};
 use reader::CurveReader;
@@ -49,7 +46,6 @@ impl Measurements {
 }
 
 /// Returns true if a file has a column that counts a team's members. A recording of one team has no such column.
-#[doc(hidden)]
 pub fn has_team_sizes(file: &SourceFile) -> bool {
     if team_runs::evidence(file).is_some() {
         return true;
@@ -65,7 +61,6 @@ pub fn has_team_sizes(file: &SourceFile) -> bool {
 }
 
 /// Returns true for a table with a column that could hold team sizes, whatever its name, and another column of numbers.
-#[doc(hidden)]
 pub fn has_sizes_and_numbers(file: &SourceFile) -> bool {
     /// A column of whole numbers that starts elsewhere more likely holds the times or the tokens of a log.
     const FIRST_SIZES: std::ops::RangeInclusive<f64> = 1.0..=64.0;

@@ -34,7 +34,6 @@ pub struct MeasuredRow {
 }
 
 /// A table's measurements, and how they were read.
-#[doc(hidden)]
 pub struct MeasuredTable {
     pub measurements: Measurements,
     /// The columns that identify curves.
@@ -55,7 +54,6 @@ pub struct MeasuredTable {
 
 /// Facts about a curve that come from the other columns of the table.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct CurveContext {
     /// The values of the columns that identify the curve.
     pub name: String,
@@ -85,7 +83,6 @@ pub struct CurveContext {
 
 /// The amount of work that the converted times of a curve stand for.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct EqualWork {
     /// The title of the column that counts the work.
     pub column: String,
@@ -102,7 +99,6 @@ impl CurveContext {
 
 /// What a table shows about the work behind its times. Each text gives the evidence, for the user.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum MeasuredWork {
     /// Nothing tells, so the measurements suit a fixed job as well as a growing one.
     #[default]
@@ -116,7 +112,6 @@ pub enum MeasuredWork {
 }
 
 /// The error for a table that could not be read: its problems, and the options that would help.
-#[doc(hidden)]
 pub struct Unread {
     pub problems: Problems,
     pub suggestion: Suggestion,

@@ -9,7 +9,6 @@ use crate::trace::rejection::Rejection;
 
 /// A run that was recognised as attempts at tasks.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct AttemptLog {
     /// Holds one trace, which a pool may share.
     pub(super) runs: Arc<[Trace]>,
@@ -38,7 +37,6 @@ impl AttemptLog {
     }
 }
 
-#[doc(hidden)]
 pub struct AttemptedTask {
     pub id: String,
     pub depends_on: Vec<String>,
@@ -47,7 +45,6 @@ pub struct AttemptedTask {
 }
 
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct TaskAttempt {
     /// The index among the steps of the trace.
     pub step: usize,

@@ -23,7 +23,6 @@ const REPAIR_EVIDENCE: f64 = 3.0;
 
 /// Why a table is not a recording of attempts.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum NotAttempts {
     /// A row has no task, or the rows belong to several runs.
     WithoutTasks,

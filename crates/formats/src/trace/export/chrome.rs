@@ -18,10 +18,8 @@ use crate::trace::run_classes;
 use crate::trace::run_times::cause_name;
 
 /// The first bytes of every file, by which brooks recognizes its own export.
-#[doc(hidden)]
 pub const OPENING: &str = "{\"displayTimeUnit\":\"ms\",\"otherData\":";
 /// What to do instead of reading such a file.
-#[doc(hidden)]
 pub const NOT_READ: &str = "this is a trace for Perfetto or Chrome, which brooks writes but does not read; write the run \
                             with --trace-out NAME.steps.jsonl instead";
 

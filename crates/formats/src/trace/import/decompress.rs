@@ -14,7 +14,6 @@ const ZSTD_WINDOW: u32 = 27;
 /// Bytes that are decompressed at a time.
 const CHUNK: usize = 64 << 10;
 /// The most bytes that a compressed scenario, plan or pilot may hold.
-#[doc(hidden)]
 pub const MAX_UNPACKED_BYTES: usize = 256 << 20;
 
 /// Decompresses the content of a file; returns data that is not compressed as it is.
@@ -35,7 +34,6 @@ pub fn decompress(path: &str, bytes: Vec<u8>, limit: usize) -> Result<Vec<u8>, S
 }
 
 /// Like [`decompress`], for a caller that names the file itself.
-#[doc(hidden)]
 pub fn unpacked(bytes: Vec<u8>, limit: usize) -> Result<Vec<u8>, String> {
     if bytes.starts_with(GZIP) {
         read("gzip", &mut flate2::bufread::MultiGzDecoder::new(&bytes[..]), limit)

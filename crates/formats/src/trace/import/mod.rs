@@ -9,12 +9,10 @@ mod codex;
 pub(crate) mod copies;
 mod copilot_cli;
 pub mod decompress;
-#[doc(hidden)]
 pub mod drift;
 mod gemini_cli;
 mod importer;
 #[cfg(feature = "recordings")]
-#[doc(hidden)]
 pub mod inspect;
 mod literal;
 mod llm_teams;
@@ -42,7 +40,6 @@ pub(crate) use mapping::parts::Mapping;
 pub(crate) use spans::usage::response_usage;
 pub(crate) use table::{ANY_TABLE, Draft, READ_AS_SPANS, WITHOUT_DURATIONS, lone_duration, read_spans_as_pool};
 
-#[doc(hidden)]
 pub use crate::table::Head;
 
 use crate::trace::formats::{self, with_formats};

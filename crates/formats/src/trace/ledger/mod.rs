@@ -6,12 +6,9 @@ mod read_summary;
 mod removed;
 mod stamps;
 
-#[doc(hidden)]
 pub use read_summary::{EstimatedOutput, ReadSummary, TableColumns};
-#[doc(hidden)]
 pub use removed::{Removal, RemovedGroup, RemovedRows};
 pub(in crate::trace) use stamps::JITTER;
-#[doc(hidden)]
 pub use stamps::Stamps;
 
 use serde_json::Value;
@@ -29,7 +26,6 @@ const UNTIED: &str = "x.untied";
 
 /// The rows of some runs, with the tokens and the cost of those that are billed.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct Ledger {
     pub runs: usize,
     /// The runs that are requests of an application.

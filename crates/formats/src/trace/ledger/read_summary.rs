@@ -14,7 +14,6 @@ const STATED_OUTPUT: &str = "x.recorded_output_tokens";
 
 /// The final reading of a home-made table.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct TableColumns {
     pub file: String,
     /// The reading as a value of `--columns`, with the units of the times.
@@ -43,7 +42,6 @@ impl TableColumns {
 
 /// The output tokens of the runs in which some are estimated.
 #[derive(Clone, Copy, Debug, Default)]
-#[doc(hidden)]
 pub struct EstimatedOutput {
     /// The calls whose output is estimated.
     pub calls: usize,
@@ -55,7 +53,6 @@ pub struct EstimatedOutput {
 
 /// A summary of all runs of a recording, as they were read.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct ReadSummary {
     /// The rows, without their cost.
     pub ledger: Ledger,

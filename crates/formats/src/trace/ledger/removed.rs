@@ -14,7 +14,6 @@ const REMOVED_ROWS: &str = "x.removed_rows";
 /// The reason why a row is not a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[doc(hidden)]
 pub enum Removal {
     /// A second record of a step.
     Duplicate,
@@ -46,7 +45,6 @@ impl Removal {
 
 /// The rows that were removed for one reason.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct RemovedGroup {
     pub reason: Removal,
     pub rows: usize,
@@ -58,7 +56,6 @@ pub struct RemovedGroup {
 
 /// Counts removed rows. Code that drops a row must add it here, which requires a reason.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct RemovedRows {
     /// Sorted by reason.
     groups: Vec<RemovedGroup>,

@@ -18,7 +18,6 @@ const COARSE: Time = Time::from_us(100_000);
 /// The precision of the times of a request, and their repair. Requests with exact times have none.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
-#[doc(hidden)]
 pub struct Stamps {
     pub(in crate::trace) resolution_us: u32,
     pub(in crate::trace) duration_resolution_us: u32,

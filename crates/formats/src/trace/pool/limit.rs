@@ -25,7 +25,6 @@ const NOTABLE_SLOWDOWN: f64 = 1.5;
 
 /// A token bucket that admits as many calls as the provider did.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct FittedLimit {
     pub per_minute: u64,
     pub burst: u64,

@@ -11,7 +11,6 @@ use crate::trace::ledger::ReadSummary;
 use crate::trace::model::{Trace, TraceAgent};
 
 /// A recording that was recognised as a pool.
-#[doc(hidden)]
 pub struct PoolLog {
     /// Holds one trace, in the form that a scenario shares.
     joined: Arc<[Trace]>,

@@ -23,7 +23,6 @@ const NOTABLE_PAUSE_SHARE: f64 = 0.1;
 
 /// The structure of a pool's run.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct WorkerPool {
     pub form: PoolForm,
     pub stages: Vec<PoolStage>,
@@ -59,7 +58,6 @@ pub struct WorkerPool {
 
 /// The tasks of independent items, in the order of their starts. A stage with one task is serial.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct PoolStage {
     /// The time before the stage in which nothing ran.
     pub idle: Time,

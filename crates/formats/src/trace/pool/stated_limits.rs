@@ -16,7 +16,6 @@ const EXCEEDED_SHARE: f64 = 1.1;
 /// What a limit counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[doc(hidden)]
 pub enum LimitUnit {
     Requests,
     Tokens,
@@ -58,7 +57,6 @@ impl LimitUnit {
 
 /// One limit of one model, and how much of it the recorded run used.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct StatedLimit {
     pub model: String,
     pub unit: LimitUnit,

@@ -9,7 +9,6 @@ const LIMIT_BUSY_SHARE: f64 = 0.8;
 
 /// How the workers of a pool use its slots.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum SlotsPerWorker {
     One,
     /// Something else keeps the pool at its recorded slots, however many workers it has.

@@ -51,7 +51,6 @@ impl StatedKind {
 /// How a program hands its items to its slots.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[doc(hidden)]
 pub enum PoolForm {
     /// Each group of items waits for the slowest item of the group before it.
     Batches,
@@ -78,7 +77,6 @@ impl PoolForm {
 /// Why a table is not read as a pool, although its times fit one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[doc(hidden)]
 pub enum PoolDoubt {
     /// The slots were not full, so the tasks may have arrived over time.
     Arrivals,
@@ -107,7 +105,6 @@ pub(in crate::trace) struct PoolShape {
 
 /// What a recording shows beyond the times of its calls.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct RecordedFacts {
     pub order: TaskOrder,
     pub limits: Vec<StatedLimit>,
@@ -125,7 +122,6 @@ pub struct RecordedFacts {
 /// What, besides a free worker, the tasks of a recorded program wait for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[doc(hidden)]
 pub enum TaskOrder {
     /// Only for the stage before, and for the replies that they quote.
     Free,

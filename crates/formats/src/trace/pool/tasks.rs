@@ -12,7 +12,6 @@ use crate::trace::model::{Trace, TraceStep};
 pub(in crate::trace) const FEWEST_TASKS: usize = 20;
 
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 #[expect(clippy::struct_excessive_bools, reason = "independent facts about the call")]
 pub struct PoolCall {
     /// The index among the steps of the trace.
@@ -62,7 +61,6 @@ pub(super) fn peak_of(calls: &[PoolCall], slack: Time) -> usize {
 
 /// The calls that a worker made for one item, without turning to another. There is at least one.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct PoolTask {
     pub calls: Vec<PoolCall>,
     pub item: usize,
@@ -114,7 +112,6 @@ pub(super) fn stations(tasks: &[PoolTask]) -> Vec<(Vec<usize>, Vec<TaskSpan>)> {
 }
 
 /// Returns true for an attempt that failed with 429 or the like.
-#[doc(hidden)]
 pub fn is_refusal(trace: &Trace, step: &TraceStep) -> bool {
     !step.is_call() && step.more().error.is_some_and(|error| names_refusal(trace.name(error)))
 }

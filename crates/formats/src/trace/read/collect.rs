@@ -15,20 +15,16 @@ use crate::trace::read::split_requests::SplitRequests;
 use crate::trace::workflow::is_of_application;
 
 /// The code given to every warning that is read from the header of a trace, because a header stores no codes.
-#[doc(hidden)]
 pub const STORED_WARNING: &str = "trace-warning";
 /// The code of the warning about what `--skip-bad` has skipped.
-#[doc(hidden)]
 pub const DAMAGED_ROWS: &str = "damaged-rows";
 /// The code of the note on output tokens that an importer has estimated.
-#[doc(hidden)]
 pub const ESTIMATED_OUTPUT: &str = "estimated-output";
 /// The warning about skipped rows lists the problems in at most this many lines, which are then joined.
 const MAX_PROBLEM_LINES: usize = 3;
 
 /// Report of the files that were read.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct ImportOutcome {
     /// Problems of the runs that were skipped.
     pub skipped: Problems,
@@ -54,7 +50,6 @@ struct RunIdentity {
 }
 
 /// Receives the runs in order, and passes on the valid ones.
-#[doc(hidden)]
 pub struct Collector {
     /// The paths that the user gave.
     name: String,

@@ -16,7 +16,6 @@ use crate::trace::read::source::Source;
 const MAX_BYTES: u64 = 64 << 10;
 
 /// Returns the name of the file, if the value of `--columns` is one. Every part of a mapping has a `=`.
-#[doc(hidden)]
 pub fn mapping_file(value: &str) -> Option<&str> {
     (!value.contains('=')).then_some(value)
 }
@@ -26,7 +25,6 @@ pub fn mapping_file(value: &str) -> Option<&str> {
 /// # Errors
 ///
 /// An unreadable file, or an invalid part.
-#[doc(hidden)]
 pub fn columns(source: &dyn Source, value: &str) -> Result<ColumnMap, ReadError> {
     let parts = match mapping_file(value) {
         Some(name) => parts::split(name, &(file_text(source, name)? + "\n")),

@@ -36,7 +36,6 @@ const COMPRESSION_RATIO: u64 = 16;
 const MAPPED_SPAN_FORMAT: &str = SPAN_FORMATS[0];
 
 /// Trace file of brooks, or files that an importer reads together.
-#[doc(hidden)]
 pub enum TraceInput {
     Native(String),
     Foreign(&'static Importer, ImportUnit),
@@ -52,7 +51,6 @@ impl TraceInput {
 }
 
 /// The files that the search has found: first the native files by name, then the units of each importer.
-#[doc(hidden)]
 pub struct TraceInputs {
     pub files: Vec<TraceInput>,
     /// The paths that the user gave, joined by commas. Messages use this text as the name of the recording.
@@ -68,7 +66,6 @@ pub struct TraceInputs {
 /// # Errors
 ///
 /// A given file of unknown format, a folder without recorded runs, or an unreadable path.
-#[doc(hidden)]
 pub fn discover(source: &dyn Source, paths: &[PathBuf], options: &ImportOptions) -> Result<TraceInputs, ReadError> {
     let mapping = Mapping::parse(&options.columns).map_err(|problem| ReadError::Invalid(Problems::one(problem)))?;
     let mut search = Search { source, options, mapping, found: FoundFiles::default() };
@@ -568,7 +565,6 @@ fn join_units(
 }
 
 /// Returns the estimated size of some files after decompression.
-#[doc(hidden)]
 pub fn unpacked_size(source: &dyn Source, paths: &[String]) -> u64 {
     paths.iter().map(|path| unpacked_file_size(source, Path::new(path))).sum()
 }

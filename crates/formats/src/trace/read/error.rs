@@ -11,7 +11,6 @@ use crate::problem::{Note, Problem, Problems, one_line, plural};
 use crate::trace::read::hint::{COLUMNS, ImportCaller};
 
 /// The reason why a recording cannot be read.
-#[doc(hidden)]
 pub enum ReadError {
     /// A file or a folder cannot be opened or read.
     Io { path: PathBuf, error: io::Error },
@@ -53,7 +52,6 @@ pub(super) enum MappingAdvice {
 
 /// Explains why an input is not a recording that brooks can read.
 #[derive(Debug)]
-#[doc(hidden)]
 pub struct Refusal {
     file: String,
     /// One or more lines.

@@ -15,7 +15,6 @@ const MAX_DEPTH: usize = 4;
 
 /// How sure it is that a path holds recorded runs.
 #[derive(Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Evidence {
     None,
     /// The path may hold recordings or another kind of input. For example, a table with times may be a plan of tasks.

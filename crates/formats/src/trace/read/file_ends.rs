@@ -24,7 +24,6 @@ const MAX_STRING: usize = 4096;
 const MIN_LINE_BREAKS: usize = 4;
 
 /// The first and last bytes of a file, in UTF-8. Only the first bytes are decompressed.
-#[doc(hidden)]
 pub struct FileEnds {
     start: Vec<u8>,
     end: Vec<u8>,

@@ -10,7 +10,6 @@ pub(super) const COLUMNS: &str = "--columns";
 
 /// The kind of caller that reads a recording, which determines the text of the hints.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub enum ImportCaller {
     /// A Rust program, or a command that lacks the options of `brooks import`.
     WithoutOptions,

@@ -32,7 +32,6 @@ const MAX_DRAFTED_BYTES: u64 = 64 << 20;
 
 /// The user's options for reading the files.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct ImportOptions {
     /// The format of all files; `None` to detect it.
     pub importer: Option<&'static Importer>,
@@ -46,7 +45,6 @@ pub struct ImportOptions {
 }
 
 /// The checked traces of a unit of files, with its problems and notes.
-#[doc(hidden)]
 pub struct Imported {
     pub(super) traces: Vec<Result<Trace, Problems>>,
     pub(super) context: ImportContext,
@@ -90,14 +88,12 @@ fn zstd_decoder(_: impl BufRead) -> std::io::Result<std::io::Empty> {
 }
 
 /// Reads the runs of a file in the native format one by one.
-#[doc(hidden)]
 pub fn native_runs<'a>(source: &'a dyn Source, path: &str) -> Result<native::Reader<Box<dyn BufRead + 'a>>, ReadError> {
     let file = source.open(Path::new(path)).and_then(text).map_err(|error| ReadError::io(path, error))?;
     Ok(native::read(path, file))
 }
 
 /// Imports the traces of files that belong together.
-#[doc(hidden)]
 pub fn import(
     source: &dyn Source,
     importer: &Importer,
@@ -272,7 +268,6 @@ pub(super) fn draft(source: &dyn Source, path: &str) -> Option<Draft> {
 }
 
 /// Drafts a mapping for a file that could not be read as a plan of tasks, if its rows have enough numbers to be calls.
-#[doc(hidden)]
 pub fn draft_for_measured_rows(source: &dyn Source, path: &str) -> Option<String> {
     /// A call needs two counts of tokens, and a time or a duration.
     const MIN_NUMERIC_AND_TIME_KEYS: usize = 3;

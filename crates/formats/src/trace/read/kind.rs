@@ -9,7 +9,6 @@ use crate::trace::model::{Trace, TraceStep};
 use crate::trace::workflow::{RequestRecord, is_of_application, is_workflow};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum RunKind {
     /// A request of an application, with a model call or an attempt at one.
     Request,
@@ -31,14 +30,12 @@ impl RunKind {
 }
 
 /// Returns true for a request from a log that has at most a time stamp for each call.
-#[doc(hidden)]
 pub fn lacks_durations(trace: &Trace) -> bool {
     trace.header.is_application() && trace.steps.iter().all(|step| step.start == step.end)
 }
 
 /// Refuses to simulate a log without durations, because the pauses between its time stamps would be mistaken for
 /// work of the program.
-#[doc(hidden)]
 pub fn require_durations(name: &str, traces: &[Trace]) -> Result<(), Problems> {
     if traces.is_empty() || !traces.iter().all(lacks_durations) {
         return Ok(());
@@ -47,7 +44,6 @@ pub fn require_durations(name: &str, traces: &[Trace]) -> Result<(), Problems> {
 }
 
 /// Returns the refusal to simulate a log without durations.
-#[doc(hidden)]
 pub fn missing_durations(name: &str) -> Problems {
     let message = "no call has a duration, so latency, concurrency and capacity cannot be predicted; `brooks replay` \
                    gives the tokens and costs of this log";
@@ -61,7 +57,6 @@ pub fn missing_durations(name: &str) -> Problems {
 
 /// The runs of a recording, by kind.
 #[derive(Clone, Copy, Default)]
-#[doc(hidden)]
 pub struct RunCounts {
     pub all: usize,
     requests: usize,
@@ -108,7 +103,6 @@ impl RunCounts {
 
 /// Takes the runs of a recording one by one, and keeps a record of each request, so that recordings can be compared.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct ApplicationRuns {
     counts: RunCounts,
     /// The requests, each with the index of its run.

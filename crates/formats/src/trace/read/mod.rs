@@ -31,32 +31,19 @@ mod split_requests;
 
 use std::path::PathBuf;
 
-#[doc(hidden)]
 pub use collect::{Collector, DAMAGED_ROWS, ESTIMATED_OUTPUT, ImportOutcome, STORED_WARNING};
-#[doc(hidden)]
 pub use columns::{columns, mapping_file};
-#[doc(hidden)]
 pub use discover::unpacked_size;
-#[doc(hidden)]
 pub use discover::{TraceInput, discover};
-#[doc(hidden)]
 pub use error::{ReadError, Refusal};
-#[doc(hidden)]
 pub use evidence::Evidence;
-#[doc(hidden)]
 pub use file_ends::FileEnds;
-#[doc(hidden)]
 pub use hint::ImportCaller;
-#[doc(hidden)]
 pub use import::{ImportOptions, draft_for_measured_rows, import, native_runs};
-#[doc(hidden)]
 pub use kind::{ApplicationRuns, RunCounts, RunKind, lacks_durations, missing_durations, require_durations};
-#[doc(hidden)]
 pub use source::CallerFiles;
-#[doc(hidden)]
 pub use source::{Entry, Memory, Source};
 
-#[doc(hidden)]
 pub use crate::trace::hints::RECORDER as RECORDER_HINT;
 
 use crate::problem::{Note, Problems};
@@ -64,7 +51,6 @@ use crate::trace::ledger::ReadSummary;
 use crate::trace::model::Trace;
 
 /// The runs of a recording, with what the user should know about them.
-#[doc(hidden)]
 pub struct Runs {
     pub traces: Vec<Trace>,
     pub notes: Vec<Note>,
@@ -74,14 +60,12 @@ pub struct Runs {
 }
 
 /// Reads all runs of the file or folder `name`, with the default options.
-#[doc(hidden)]
 pub fn runs(source: &dyn Source, name: &str) -> Result<Runs, Problems> {
     let inputs = discover(source, &[PathBuf::from(name)], &ImportOptions::default());
     inputs.and_then(|inputs| runs_of(source, inputs)).map_err(|error| error.into_problems(name))
 }
 
 /// Like [`runs`], but each run has the checksums of its files.
-#[doc(hidden)]
 pub fn runs_with_checksums(source: &dyn Source, name: &str, checksum: fn(&[u8]) -> String) -> Result<Runs, Problems> {
     let options = ImportOptions { checksum: Some(checksum), ..ImportOptions::default() };
     let inputs = discover(source, &[PathBuf::from(name)], &options);
@@ -90,7 +74,6 @@ pub fn runs_with_checksums(source: &dyn Source, name: &str, checksum: fn(&[u8]) 
 }
 
 /// Reads the recording that a scenario names. `mapping` is the value of `workload.columns`.
-#[doc(hidden)]
 pub fn runs_of_scenario(source: &dyn Source, name: &str, mapping: Option<&str>) -> Result<Runs, Problems> {
     read_mapped(source, name, mapping).map_err(|error| error.into_problems_for(ImportCaller::Scenario, name))
 }
@@ -106,7 +89,6 @@ fn read_mapped(source: &dyn Source, name: &str, mapping: Option<&str>) -> Result
 }
 
 /// Reads all runs of the files that `discover` has found, with the default options.
-#[doc(hidden)]
 pub fn runs_of(source: &dyn Source, inputs: discover::TraceInputs) -> Result<Runs, ReadError> {
     collect_runs(source, inputs, &ImportOptions::default(), ImportCaller::WithoutOptions)
 }

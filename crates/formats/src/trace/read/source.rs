@@ -12,7 +12,6 @@ use crate::table::SourceFile;
 
 /// What a path names.
 #[derive(Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Entry {
     /// A file with its size in bytes, which is 0 in the listing of a folder.
     File(u64),
@@ -22,7 +21,6 @@ pub enum Entry {
 }
 
 /// Files and folders by their paths.
-#[doc(hidden)]
 pub trait Source {
     fn entry(&self, path: &Path) -> io::Result<Entry>;
 
@@ -49,7 +47,6 @@ pub trait Source {
 }
 
 /// Files in memory. A folder lists all files below it.
-#[doc(hidden)]
 pub struct Memory<'a>(BTreeMap<PathBuf, &'a [u8]>);
 
 impl<'a> Memory<'a> {
@@ -90,7 +87,6 @@ impl Source for Memory<'_> {
 ///
 /// A name that ends in `/` asks the function to list a folder: one entry in each line, with a `/` after each subfolder.
 /// If the function cannot list folders, only single files can be read.
-#[doc(hidden)]
 pub struct CallerFiles<'a> {
     read: &'a dyn Fn(&str) -> Result<Vec<u8>, String>,
     /// A cache of the latest file, because detecting a format opens the file several times.

@@ -248,7 +248,6 @@ pub(crate) fn spent(step: &TraceStep, self_time: Time) -> TimeSplit {
 }
 
 /// Returns the kind of a task event, with the details of a simulated one.
-#[doc(hidden)]
 pub fn event_kind(note: &TaskNote) -> TaskEventKind {
     let reason = note.extra.get("x.reason").and_then(Value::as_str);
     // `right` says whether the output of the task is correct.

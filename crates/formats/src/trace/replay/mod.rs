@@ -9,7 +9,6 @@ mod rounds;
 mod self_time;
 
 pub use counts::{Counted, Counts};
-#[doc(hidden)]
 pub use effects::event_kind;
 pub(crate) use effects::spent;
 pub use result::{AgentTime, Replay, RoundTime};

@@ -13,7 +13,6 @@ const STOPPED_EXIT_CODES: [i32; 2] = [130, 143];
 /// One run of a recorded command. A file may state none of these fields.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[doc(hidden)]
 pub struct Launch {
     /// The size that the user stated with `-n`.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -51,7 +50,6 @@ impl Launch {
 /// How a recorded program ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[doc(hidden)]
 pub enum ProgramEnding {
     /// It ended by itself, with this exit code.
     Exited(i32),
@@ -80,7 +78,6 @@ impl ProgramEnding {
 
 /// How the replies of a rehearsal were chosen.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct ReplyCounts {
     /// The same request had been recorded.
     pub exact: u64,

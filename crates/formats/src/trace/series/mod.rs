@@ -14,14 +14,12 @@ use crate::trace::model::Trace;
 
 /// The runs of a program, by size.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Series {
     sizes: Vec<RunsAtSize>,
 }
 
 /// The runs at one size, in the order of the recording. There is at least one, and each has a successful call.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct RunsAtSize {
     pub size: u32,
     pub runs: Vec<Trace>,
@@ -114,7 +112,6 @@ fn is_rehearsed(run: &Trace) -> bool {
 /// # Errors
 ///
 /// If only some of the runs were rehearsed.
-#[doc(hidden)]
 pub fn check_same_source(name: &str, runs: &[Trace]) -> Result<(), Problems> {
     let rehearsed = runs.iter().filter(|run| is_rehearsed(run)).count();
     if rehearsed == 0 || rehearsed == runs.len() {

@@ -13,19 +13,16 @@ const OUTSIDE_NOISE_S: f64 = 0.5;
 const OUTSIDE_NOISE_SHARE: f64 = 0.5;
 
 /// Returns true if the seconds before the first call and after the last are a notable share of a run.
-#[doc(hidden)]
 pub fn is_notable_outside(outside_seconds: f64, span_seconds: f64) -> bool {
     outside_seconds > NOTABLE_OUTSIDE_SHARE * (outside_seconds + span_seconds)
 }
 
 /// Returns by how many seconds this time outside the calls can be longer in another run of the same program.
-#[doc(hidden)]
 pub fn noise_outside_calls(outside_seconds: f64) -> f64 {
     OUTSIDE_NOISE_S + OUTSIDE_NOISE_SHARE * outside_seconds
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[doc(hidden)]
 pub struct RunTotals {
     /// From the start of the first call to the end of the last.
     pub span_seconds: f64,
@@ -76,7 +73,6 @@ impl RunTotals {
 }
 
 /// Scales all times of a run, so that its calls span `seconds`. The time before and after the calls stays.
-#[doc(hidden)]
 pub fn stretch(run: &mut Trace, seconds: f64) {
     let recorded = RunTotals::new(run).span_seconds;
     if recorded <= 0.0 {

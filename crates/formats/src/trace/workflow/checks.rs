@@ -6,7 +6,6 @@ use crate::engine::{SortedSet, Time};
 
 /// Calls that ran in sequence, and are taken for a fan-out because their roles repeat.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct GuessedFanOut {
     /// The roles without their numbers, in order of first use.
     pub roles: Vec<String>,

@@ -19,7 +19,6 @@ const EDITORS: [&str; 7] = [
 ];
 
 /// Returns true for a recording of an application with a model call, or an attempt at one.
-#[doc(hidden)]
 pub fn is_workflow(trace: &Trace) -> bool {
     is_of_application(trace)
         && !shows_coding(trace)

@@ -35,7 +35,6 @@ const CALL_SEARCH_STEPS: usize = 64;
 
 /// The merged graph, or a part of it.
 #[derive(Clone, Debug, PartialEq)]
-#[doc(hidden)]
 pub enum MergedGraph {
     Step(MergedStep),
     /// An empty sequence is a branch that skips the others.
@@ -49,7 +48,6 @@ pub enum MergedGraph {
 
 /// The totals of a call or tool at one place of the graph.
 #[derive(Clone, Debug, PartialEq)]
-#[doc(hidden)]
 pub struct MergedStep {
     pub name: String,
     pub is_call: bool,
@@ -62,7 +60,6 @@ pub struct MergedStep {
 }
 
 #[derive(Clone, Debug, PartialEq)]
-#[doc(hidden)]
 pub struct MergedBranch {
     pub share: f64,
     /// The median time of the completed runs that took it.
@@ -72,7 +69,6 @@ pub struct MergedBranch {
 
 /// The least and the greatest of some counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct CountRange(pub usize, pub usize);
 
 impl CountRange {

@@ -51,31 +51,19 @@ mod tasks;
 mod tree;
 mod worker_pool;
 
-#[doc(hidden)]
 pub use checks::GuessedFanOut;
-#[doc(hidden)]
 pub use evidence::is_workflow;
 pub(crate) use evidence::{is_editor, is_of_application};
-#[doc(hidden)]
 pub use merged::{CountRange, MergedBranch, MergedGraph, MergedStep};
-#[doc(hidden)]
 pub use order::StepOrdering;
 pub(crate) use outline::GraphOutline;
-#[doc(hidden)]
 pub use pools::Handovers;
-#[doc(hidden)]
 pub use request::{RequestRecord, RequestStep};
-#[doc(hidden)]
 pub use rounds::RoundUnit;
-#[doc(hidden)]
 pub use schedule::Schedule;
-#[doc(hidden)]
 pub use speed::SpeedFit;
-#[doc(hidden)]
 pub use step::{StepClass, WorkflowStep, role_stem};
-#[doc(hidden)]
 pub use tasks::WorkflowTask;
-#[doc(hidden)]
 pub use tree::delegating_tools;
 
 use self::pools::PooledStages;
@@ -93,7 +81,6 @@ const MAX_STEPS: usize = 1_000_000;
 const LONGEST_PROGRAM_GAP: Time = Time::from_us(1_000_000);
 
 /// Returns the role of each step of a trace.
-#[doc(hidden)]
 pub fn step_roles(trace: &Trace) -> Vec<String> {
     let mut stored: SortedMap<String, String> =
         trace.header.spans().into_iter().filter_map(|span| span.step.zip(span.role)).collect();
@@ -162,7 +149,6 @@ fn settle_gaps(arrangement: &GraphPart, steps: &mut [WorkflowStep], slot_use: Sl
 }
 
 /// Returns the time of a request before its first step, and after its last. Both are zero for any other run.
-#[doc(hidden)]
 pub fn time_around_steps(trace: &Trace) -> (Time, Time) {
     let has_spans = is_workflow(trace) && !trace.header.is_application();
     if has_spans { tree::time_around_steps(trace).unwrap_or_default() } else { (Time::ZERO, Time::ZERO) }
@@ -170,7 +156,6 @@ pub fn time_around_steps(trace: &Trace) -> (Time, Time) {
 
 /// One run of a workflow.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct Workflow {
     /// Tasks in order of their recorded start. If several are ready, the earliest in this list starts first.
     pub tasks: Vec<WorkflowTask>,

@@ -25,7 +25,6 @@ use crate::engine::Time;
 /// How to read spans that ran one after another, since their times cannot show whether they had to. The scenario key
 /// `workload.reading` selects it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum StepOrdering {
     /// A repeated role is a fan-out, unless the recording shows a dependency between the repetitions.
     Likely,

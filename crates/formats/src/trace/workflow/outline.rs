@@ -10,7 +10,6 @@ const MAX_PERIOD: usize = 8;
 
 /// The form of a workflow, or of a part of it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub enum GraphOutline {
     /// A call in a role, without its number.
     Call(String),

@@ -23,7 +23,6 @@ pub(super) type Branches<'a> = Vec<Vec<&'a SpanNode>>;
 
 /// Counts the handovers of one run or of several.
 #[derive(Clone, Copy, Debug, Default)]
-#[doc(hidden)]
 pub struct Handovers {
     count: usize,
     /// The handovers whose call seems to continue the work of the call before it.

@@ -14,7 +14,6 @@ const CUT_OFF: [&str; 5] =
 
 /// A request. It holds no text but the names of roles, tools and models.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct RequestRecord {
     /// Hash of the root span's input, in hexadecimal digits.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -34,7 +33,6 @@ pub(super) enum RequestSpan {
 
 /// A model call or a tool.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct RequestStep {
     /// The role of a call, or the name of a tool.
     pub name: String,

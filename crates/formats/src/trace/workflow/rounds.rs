@@ -21,7 +21,6 @@ const ANSWER_RATIO: f64 = 2.0;
 
 /// What counts as a round of a role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum RoundUnit {
     /// One execution of the role's graph node or agent, with all calls and tools in that execution.
     Run,

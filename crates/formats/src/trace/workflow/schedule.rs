@@ -12,7 +12,6 @@ use super::step::firm_end;
 use crate::engine::{OrderBy, Time};
 
 /// The steps of a request and their dependencies. It predicts the request's time if the steps take different times.
-#[doc(hidden)]
 pub struct Schedule<'a> {
     /// The steps, ordered so that each comes after all the steps that it waited for.
     pub steps: Vec<ScheduledStep<'a>>,
@@ -21,7 +20,6 @@ pub struct Schedule<'a> {
     pub tail: f64,
 }
 
-#[doc(hidden)]
 pub struct ScheduledStep<'a> {
     pub recorded: &'a RequestStep,
     /// True if some other step is independent of this step: neither of the two waited for the other.

@@ -28,7 +28,6 @@ const LEAST_TOKEN_VARIANCE: f64 = 1e-6;
 
 /// A linear model of the time of a call: seconds = `fixed` + `per_token` × output tokens.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[doc(hidden)]
 pub struct SpeedFit {
     fixed: f64,
     per_token: f64,

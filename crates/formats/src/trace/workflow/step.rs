@@ -14,7 +14,6 @@ const ROUNDING_DIVISOR: u64 = 10;
 
 /// A model call, a tool, or time that neither explains.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-#[doc(hidden)]
 #[expect(clippy::struct_excessive_bools, reason = "independent facts about a step")]
 pub struct WorkflowStep {
     /// Index of the role.
@@ -100,7 +99,6 @@ impl WorkflowStep {
 
 /// What takes time in a workflow.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub enum StepClass {
     /// The calls of a role.
     Role,
@@ -218,7 +216,6 @@ pub(super) fn firm_end(start: Time, end: Time) -> Time {
 }
 
 /// Returns a role without its number: `worker3`, `worker_3` and `worker 3` are all `worker`.
-#[doc(hidden)]
 pub fn role_stem(role: &str) -> &str {
     let unnumbered = role.trim_end_matches(|letter: char| letter.is_ascii_digit());
     let stem = unnumbered.trim_end_matches(|letter: char| !letter.is_alphanumeric());

@@ -13,7 +13,6 @@ use crate::trace::summary::max_concurrent;
 /// Steps in sequence that hold one slot. A task without steps only waits for several tasks, so that later tasks can
 /// wait for all of them at once.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[doc(hidden)]
 pub struct WorkflowTask<S = WorkflowStep> {
     pub steps: Vec<S>,
     /// Indices of the tasks that it waits for, which all come earlier.

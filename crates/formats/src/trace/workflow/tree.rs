@@ -113,7 +113,6 @@ pub(super) fn time_around_steps(trace: &Trace) -> Option<(Time, Time)> {
 
 /// Finds the tools that ran agents which were recorded beside them. Returns the start and the end of those agents' work
 /// by the index of the tool's step.
-#[doc(hidden)]
 pub fn delegating_tools(trace: &Trace) -> BTreeMap<usize, (Time, Time)> {
     let flat = FlatSpans::new(trace);
     let mut tools = BTreeMap::new();

@@ -12,7 +12,6 @@ use crate::scaling::{Fit, Point, PureError, fit};
 /// A law within this factor of every measurement is close, even if another curve fits better.
 const SMALL_MISS: f64 = 1.1;
 /// A law that misses a size by more than this factor, and by more than its noise, does not describe the curve.
-#[doc(hidden)]
 pub const FAR_MISS: f64 = 1.25;
 /// A miss of up to this factor is forgiven if the law is close once it is refitted with relative errors.
 const MISS_BY_WEIGHTS: f64 = 1.5;
@@ -27,7 +26,6 @@ const NOISE_SQUARES: f64 = 2.0 * 0.03 * 0.03;
 
 /// How far a law is from one measured size.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct Miss {
     /// The team size.
     pub n: f64,

@@ -21,7 +21,6 @@ use crate::scaling::{Fit, Interval, NoRegime, Point, PureError, Sample, Verdict,
 ///
 /// A law is *close* if it is within this distance, or within the noise, at every size. A law that is not close may
 /// still be reported if it is within this distance on average.
-#[doc(hidden)]
 pub const MISFIT: f64 = 0.05;
 /// A rise counts as a step only if it is this many times as steep as an earlier stall.
 const STEP_FACTOR: f64 = 3.0;
@@ -34,7 +33,6 @@ pub(crate) const LAW_MISSES_POINTS: Verdict = Verdict::NoRegime(NoRegime::Irregu
 
 /// What is known about a curve besides its measurements.
 #[derive(Clone, Copy, Debug, Default)]
-#[doc(hidden)]
 pub struct CurveKind {
     /// True if the work may grow with the team, so that Gustafson's law can apply.
     pub may_grow: bool,
@@ -44,7 +42,6 @@ pub struct CurveKind {
 
 /// What a curve looks like: the law that fits it closely, or the reason why none does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub enum CurveShape {
     /// Amdahl's law, which includes a straight line for fixed work.
     Amdahl,
@@ -70,7 +67,6 @@ pub enum CurveShape {
 
 /// The measured trend of a curve, and the law that describes it.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Judgement {
     /// The name of the law, or the reason why there is none.
     pub verdict: Verdict,
@@ -170,7 +166,6 @@ fn favoured_law(trend: Trend, contest: &ShapeContest, sizes: &MeasuredSizes) -> 
 }
 
 /// Converts the sizes of teams with a lead to numbers of workers. A single agent has no lead, so its point is dropped.
-#[doc(hidden)]
 pub fn by_workers(points: &[Point]) -> Vec<Point> {
     points.iter().filter(|point| point.n >= 2.0).map(|point| Point { n: point.n - 1.0, ..*point }).collect()
 }

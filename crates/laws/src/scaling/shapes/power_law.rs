@@ -14,7 +14,6 @@ const MIN_SQUARES: f64 = 1e-18;
 
 /// A power of the team size, fitted to measurements.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct PowerLaw {
     /// The exponent, with its 95 % interval.
     pub exponent: Ranged,

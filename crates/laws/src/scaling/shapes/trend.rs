@@ -6,7 +6,6 @@ use crate::scaling::{Interval, Point, fit, law};
 /// A throughput that is at most this fraction below the highest is on the plateau.
 const PLATEAU_TOLERANCE: f64 = 0.02;
 /// Smallest relative fall that counts as a decline, however precise the measurements are.
-#[doc(hidden)]
 pub const DECLINE: f64 = 0.03;
 /// Least ratio of the largest to the smallest team size of a plateau. Shorter ones are often steps.
 const PLATEAU_SPAN: f64 = 1.3;
@@ -15,7 +14,6 @@ const PLATEAU_AGENTS: f64 = 2.0;
 
 /// The shape of a curve within the measured team sizes.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[doc(hidden)]
 pub enum Trend {
     /// Neither a sustained decline nor a plateau was measured. `to` is the size of the fastest team.
     Rising { to: f64 },
@@ -49,7 +47,6 @@ impl Trend {
 }
 
 /// Classifies throughputs with their 95 % intervals, given by ascending team size.
-#[doc(hidden)]
 pub fn trend(points: &[(f64, Interval)]) -> Trend {
     let (Some(&(fastest_size, top)), Some(&(largest_size, last))) = (fastest(points), points.last()) else {
         return Trend::Rising { to: 1.0 };

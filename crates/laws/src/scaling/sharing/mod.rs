@@ -9,7 +9,6 @@
 
 mod own_work;
 
-#[doc(hidden)]
 pub use own_work::TimedCall;
 
 use self::own_work::{ServicePeriods, admission_order};
@@ -63,7 +62,6 @@ const LEAST_PREDICTED_WORK: f64 = 1e-3;
 
 /// What recorded calls show of their server.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[doc(hidden)]
 pub enum Sharing {
     /// The calls show that they shared this server.
     Shown(SharedServer),
@@ -74,14 +72,12 @@ pub enum Sharing {
 }
 
 /// Returns the seconds that calls, which are sorted by start, would have taken alone if they were recorded on `server`.
-#[doc(hidden)]
 pub fn own_work(calls: &[TimedCall], server: SharedServer) -> Vec<f64> {
     ServicePeriods::new(calls, &admission_order(calls), server.slots).own_work(server.contention)
 }
 
 /// Returns the concurrency of calls, which are sorted by start: the number of calls under way that most of them did
 /// not exceed. Returns `None` if no call took any time.
-#[doc(hidden)]
 pub fn concurrency(calls: &[TimedCall]) -> Option<u32> {
     let timed: Vec<usize> = (0..calls.len()).filter(|&index| calls[index].end > calls[index].start).collect();
     if timed.is_empty() {
@@ -109,7 +105,6 @@ struct TriedServer {
 }
 
 /// The evidence of recorded calls on their server.
-#[doc(hidden)]
 pub struct SharingFit {
     /// The calls near the start of the recording that are judged or that add to the load.
     calls: Vec<TimedCall>,

@@ -12,7 +12,6 @@ const LEAST_WORK: f64 = 0.01;
 
 /// A recorded call. Times are seconds on the clock of its server.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct TimedCall {
     pub start: f64,
     pub end: f64,

@@ -1,6 +1,4 @@
 //! Votes and retries on tasks of unequal difficulty.
 
-#[doc(hidden)]
 pub mod shared_difficulty;
-#[doc(hidden)]
 pub mod vote_mixture;

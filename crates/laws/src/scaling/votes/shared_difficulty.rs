@@ -12,13 +12,10 @@ use crate::engine::SortedMap;
 use crate::scaling::tails::betainc;
 
 /// The most answers in a vote. The computation uses factorials of vote counts, which must not overflow.
-#[doc(hidden)]
 pub const MAX_VOTES: u32 = 101;
 /// The correlation between the errors of two answers of one model that is typical of recorded answers.
-#[doc(hidden)]
 pub const TYPICAL_CORRELATION: f64 = 0.55;
 /// The typical number of different wrong answers that a model may give to one task.
-#[doc(hidden)]
 pub const TYPICAL_OPTIONS: f64 = 3.0;
 /// The range of error rates is divided into this many cells, which are narrower near 0 and 1.
 const CELLS: u32 = 40;
@@ -77,7 +74,6 @@ fn error_rate_at(cells: &[Cell], position: f64) -> f64 {
 /// Returns one distribution for each of the `vote_sizes`: the probabilities that 0, 1, 2, .. of the answers are right.
 ///
 /// `rates` holds the mean error rate of each model. The models answer in turn.
-#[doc(hidden)]
 pub fn right_answers(rates: &[f64], correlation: f64, vote_sizes: &[u32]) -> Vec<Vec<f64>> {
     let models: Vec<Vec<Cell>> = rates.iter().map(|&rate| difficulty_cells(rate, correlation)).collect();
     // Between two neighbouring ends, the error rate of every model is constant.
@@ -123,7 +119,6 @@ fn add_answer(chances: &mut Vec<f64>, wrong: f64) {
 }
 
 /// Returns the number of wrong options, possibly fractional, at which two wrong answers agree with this probability.
-#[doc(hidden)]
 pub fn options_for(agreement: f64) -> f64 {
     // With k equally likely options, two answers agree with probability 1/k. Interpolate between k and k + 1:
     // `fraction` is the distance of `agreement` from 1/k, divided by 1/k - 1/(k + 1) = 1 / (k (k + 1)).
@@ -135,7 +130,6 @@ pub fn options_for(agreement: f64) -> f64 {
 /// Computes the accuracy of votes in which the most frequent answer wins. Caches the chances of winning, keyed by the
 /// number of votes and the number of wrong options.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct Plurality(SortedMap<(usize, u32), Vec<f64>>);
 
 impl Plurality {

@@ -58,7 +58,6 @@ type ByKind = [[f64; SPREADS.len()]; LEVELS];
 
 /// The answers to one task.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub struct AnswerTally {
     pub right: u32,
     pub wrong: u32,
@@ -170,7 +169,6 @@ fn relative_to_largest<const N: usize>(logs: [f64; N]) -> [f64; N] {
 }
 
 /// The tasks of a pilot, prepared for many fits.
-#[doc(hidden)]
 pub struct TalliedTasks {
     /// The different tallies. Tasks with equal tallies share one entry.
     distinct: Vec<(AnswerTally, TallyLikelihood)>,
@@ -347,7 +345,6 @@ struct TallySize {
 }
 
 /// How common each kind of task is.
-#[doc(hidden)]
 pub struct TaskMixture {
     shares: ByKind,
     /// How often just one of two answers to a task is right.
@@ -383,7 +380,6 @@ impl TaskMixture {
 }
 
 /// The outcomes of a vote of one size on each kind of task.
-#[doc(hidden)]
 pub struct VoteByKind {
     /// For each level, the probabilities that 0, 1, 2, .. answers are right.
     right_answers: [Vec<f64>; LEVELS],

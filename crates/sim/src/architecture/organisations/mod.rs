@@ -48,7 +48,6 @@ pub fn names() -> Vec<&'static str> {
 }
 
 /// Returns how the protocol or organisation with this name is presented. Any other name gets a plain appearance.
-#[doc(hidden)]
 pub fn appearance(name: &str) -> Appearance {
     let appearances = registry::TABLE.appearances.iter().chain(TABLE.appearances);
     let row = names().into_iter().zip(appearances).find(|(known, _)| *known == name);

@@ -5,7 +5,6 @@ use crate::team::AgentId;
 use crate::workload::TaskId;
 
 /// The description of a teaching protocol.
-#[doc(hidden)]
 pub struct TeachingProtocol {
     /// Its name in scenarios.
     pub name: &'static str,
@@ -30,7 +29,6 @@ impl TeachingProtocol {
 }
 
 /// The description of a parameter of a teaching protocol.
-#[doc(hidden)]
 pub struct TeachingParameter {
     /// Its key in scenarios.
     pub name: &'static str,
@@ -43,7 +41,6 @@ pub struct TeachingParameter {
 }
 
 /// All teaching protocols, sorted by name.
-#[doc(hidden)]
 pub static TEACHING_PROTOCOLS: &[TeachingProtocol] = &[
     TeachingProtocol {
         name: "atomic_commit",

@@ -3,7 +3,6 @@
 use crate::team::AgentId;
 
 /// The name of the field in which a blocked agent says what it needs. The report on a stalled run quotes this field.
-#[doc(hidden)]
 pub const WAITS_FOR: &str = "waits for";
 
 pub(super) fn waits_for(obstacle: String) -> (String, String) {

@@ -4,7 +4,6 @@ use crate::engine::Time;
 
 /// What became of a span of an agent's time.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[doc(hidden)]
 pub enum SpanClass {
     /// Work whose result was kept.
     Useful,
@@ -70,7 +69,6 @@ impl SpanClass {
 
 /// The time in each class.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[doc(hidden)]
 pub struct ClassTimes([Time; SpanClass::ALL.len()]);
 
 impl ClassTimes {

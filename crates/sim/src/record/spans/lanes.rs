@@ -20,7 +20,6 @@ const ORDER_IN_STEP: [SpanClass; 6] = [
 
 /// An interval of an agent's time that has one class.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[doc(hidden)]
 pub struct RunSpan {
     pub start: Time,
     pub end: Time,
@@ -41,7 +40,6 @@ impl RunSpan {
 
 /// The time of every agent from the start of a run to its end.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct RunLanes {
     /// The spans of each agent, by start. They overlap only where a recorded agent did several things at once.
     pub lanes: Vec<Vec<RunSpan>>,
@@ -93,12 +91,6 @@ impl RunLanes {
         }
         let (_, outcome) = &self.steps[span.step?];
         Some(outcome.conflict)
-    }
-
-    /// Returns the time of all agents on which conflicts have had this effect.
-    pub fn time_in_conflict(&self, effect: ConflictEffect) -> Time {
-        let spans = self.lanes.iter().flatten().filter(|span| self.conflict(span) == Some(effect));
-        spans.map(|span| span.end - span.start).sum()
     }
 
     /// Returns the name of a span's class, or of its kind of conflict.

@@ -8,9 +8,6 @@ mod class;
 mod lanes;
 mod outcomes;
 
-#[doc(hidden)]
 pub use class::{ClassTimes, SpanClass};
-#[doc(hidden)]
 pub use lanes::{RunLanes, RunSpan};
-#[doc(hidden)]
 pub use outcomes::{ConflictEffect, StepOutcome, step_outcomes};

@@ -13,7 +13,6 @@ use crate::workload::TaskId;
 
 /// What a conflict has done to time of the class [`SpanClass::Overwritten`], which covers all conflicts over files.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[doc(hidden)]
 pub enum ConflictEffect {
     /// The agent adapted its work to the changes of others.
     #[default]
@@ -40,7 +39,6 @@ impl ConflictEffect {
 
 /// What became of one step.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[doc(hidden)]
 pub struct StepOutcome {
     /// The step's time by class, without its waits.
     pub times: ClassTimes,
@@ -52,7 +50,6 @@ pub struct StepOutcome {
 }
 
 /// Returns the outcome of each of [`Log::steps`].
-#[doc(hidden)]
 pub fn step_outcomes(log: &Log) -> Vec<StepOutcome> {
     let has_unnamed_tasks =
         log.entries.iter().any(|entry| matches!(entry, Entry::Task(event) if event.task == TaskId::MAX));

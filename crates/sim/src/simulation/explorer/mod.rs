@@ -92,7 +92,6 @@ pub fn replay<O: Observer>(scenario: &Scenario, choices: &[Choice], observer: &m
 }
 
 /// Like [`replay`], and also records each agent's own state after every event.
-#[doc(hidden)]
 pub fn replay_with_states(scenario: &Scenario, choices: &[Choice]) -> Log {
     let mut world = World::new(scenario);
     let mut inspector = Inspector::new(scenario);

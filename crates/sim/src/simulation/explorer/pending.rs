@@ -117,7 +117,7 @@ impl Pending {
                 }
                 Event::Release(task) => add_alarm(Choice::Release { task }, Some(at)),
                 Event::Fault(index) => {
-                    add_alarm(Choice::Disturb { disturbance: Disturbance::ScriptedFault, number: index }, Some(at))
+                    add_alarm(Choice::Disturb { disturbance: Disturbance::ScriptedFault, number: index }, Some(at));
                 }
                 Event::Reclaim(task) => add_alarm(Choice::Expire { task }, None),
                 Event::Recover(agent) => add_alarm(Choice::Recover { agent }, None),

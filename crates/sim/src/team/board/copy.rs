@@ -163,13 +163,6 @@ impl Board {
         self.give_back(task, None);
         true
     }
-
-    /// Bars exactly the tasks that another board bars. All agents see the true state of the locks.
-    pub fn follow_locks(&mut self, other: &Board) {
-        for task in TaskId::all(self.len()) {
-            self.follow_bar(other, task);
-        }
-    }
 }
 
 #[cfg(test)]

@@ -5,24 +5,6 @@ use crate::team::board::Board;
 use crate::workload::TaskId;
 
 impl Board {
-    /// Returns true if some pending task would be ready once `tasks` are done.
-    pub fn waits_only_for(&self, tasks: &(impl Iterator<Item = TaskId> + Clone)) -> bool {
-        let mut dependents = tasks.clone().flat_map(|task| self.dependents_of(task));
-        dependents.any(|dependent| {
-            let entry = &self.tasks[*dependent];
-            let dependencies_in_tasks =
-                tasks.clone().filter(|&task| self.dependents_of(task).contains(dependent)).count();
-            entry.status == Status::Pending && entry.waits_for as usize == dependencies_in_tasks
-        })
-    }
-
-    /// Returns the tasks that are known from the start to depend on `task`.
-    #[inline]
-    fn dependents_of(&self, task: TaskId) -> &[TaskId] {
-        let (start, end) = self.tasks[task].dependents;
-        &self.dependents[start as usize..end as usize]
-    }
-
     /// Records that `task` turned out to depend on `on`. Returns false if that was known already.
     pub fn find_dependency(&mut self, task: TaskId, on: TaskId) -> bool {
         let is_new = !self.found.contains(&(on, task));

@@ -9,7 +9,6 @@ use crate::engine::Dist;
 
 /// Parameters of a coding agent. Numbers are means; times are in seconds and sizes in tokens.
 #[derive(Clone, Debug, PartialEq)]
-#[doc(hidden)]
 pub struct ToolLoop {
     /// Number of calls for a task whose duration and number of calls the scenario does not give.
     pub calls: Dist,
@@ -82,7 +81,6 @@ impl Default for ToolLoop {
 
 /// An agent's conversation. The default is a fresh one.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-#[doc(hidden)]
 pub struct LoopContext {
     /// False until the conversation has begun.
     is_open: bool,
@@ -102,7 +100,6 @@ impl LoopContext {
 
 /// The time and tokens of a number of calls.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-#[doc(hidden)]
 pub struct LoopUsage {
     pub(crate) calls: u32,
     pub seconds: f64,

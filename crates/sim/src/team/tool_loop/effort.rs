@@ -10,7 +10,6 @@ use crate::workload::{Task, TaskGraph};
 
 /// The time or the number of calls that a task takes one agent that works alone.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[doc(hidden)]
 pub struct Effort {
     /// The stated time, if any.
     pub seconds: Option<f64>,
@@ -64,7 +63,6 @@ impl Effort {
 
 /// The efforts of the tasks of a workload.
 #[derive(Clone, Debug, PartialEq)]
-#[doc(hidden)]
 pub struct Efforts {
     /// The efforts of single tasks, by the key of the task. Empty unless some listed task states an effort.
     pub listed: BTreeMap<u64, Effort>,
@@ -147,7 +145,6 @@ impl Efforts {
 }
 
 /// Turns a standard normal draw into a lognormal factor with mean 1.
-#[doc(hidden)]
 pub fn lognormal_factor(sigma: f64, normal: f64) -> f64 {
     math::exp(sigma * (normal - sigma / 2.0))
 }

@@ -7,12 +7,8 @@ mod effort;
 mod settings;
 mod teamwork;
 
-#[doc(hidden)]
 pub use agent::{LoopContext, LoopUsage, ToolLoop};
 pub(crate) use effort::TaskDraw;
-#[doc(hidden)]
 pub use effort::{Effort, Efforts, lognormal_factor};
-#[doc(hidden)]
 pub use settings::LoopSettings;
-#[doc(hidden)]
 pub use teamwork::{Contact, Setup, Teamwork};

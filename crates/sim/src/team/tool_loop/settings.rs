@@ -9,7 +9,6 @@ use crate::workload::{Task, TaskGraph};
 
 /// The agents, the task efforts and the overheads of a team of coding agents.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[doc(hidden)]
 pub struct LoopSettings {
     /// The parameters of each agent. There is at least one entry, and the last one also covers all further agents.
     pub agents: Vec<Arc<ToolLoop>>,

@@ -8,7 +8,6 @@ use crate::workload::{Task, TaskGraph};
 
 /// How several agents work together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Setup {
     /// A script starts each agent in its own Git worktree.
     Worktrees,
@@ -22,7 +21,6 @@ pub enum Setup {
 
 /// The overheads of a team, as extra model calls and extra seconds. All setups use the same values.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[doc(hidden)]
 pub struct Teamwork {
     /// Calls to join a team, once for each agent.
     pub join: f64,
@@ -89,7 +87,6 @@ impl Default for Teamwork {
 
 /// How two tasks interfere when they run at the same time.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-#[doc(hidden)]
 pub struct Contact {
     /// From 0 for separate files to 1 for identical write sets.
     pub overlap: f64,

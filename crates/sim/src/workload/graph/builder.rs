@@ -11,7 +11,6 @@ use crate::workload::script::{Script, ScriptOrigin, ScriptRequest, ScriptSlots, 
 use crate::workload::{ArtifactId, RecordedCost, Task, TaskId};
 
 /// Appends steps that depend only on earlier ones, so no name is looked up and no cycle can arise.
-#[doc(hidden)]
 pub struct ScriptBuilder {
     /// The tasks from index `steps.len()` on are left over from the earlier graph.
     tasks: Vec<Task>,

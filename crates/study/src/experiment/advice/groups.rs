@@ -34,7 +34,6 @@ const CHOICES: [&str; 15] = [
 const CHOSEN_SECTIONS: [&str; 4] = ["architecture", "failure", "pacing", "retry"];
 
 /// The outcome of every point of a sweep, and the advice under each of its conditions.
-#[doc(hidden)]
 pub struct SweepAdvice {
     /// The metric in question: a value of the scenario key `metric`, or `speedup`.
     pub metric: String,
@@ -194,7 +193,6 @@ fn select_contenders(rows: &[usize], contenders: &[Option<Contender>]) -> (Vec<u
 }
 
 /// Groups the indices of the rows that agree on `axes`, in order of first appearance.
-#[doc(hidden)]
 pub fn group_rows(sweep: &SweepResult, axes: &[usize]) -> Vec<Vec<usize>> {
     let mut groups: Vec<Vec<usize>> = Vec::new();
     let mut group_of_values: SortedMap<_, usize> = SortedMap::new();
@@ -211,7 +209,6 @@ pub fn group_rows(sweep: &SweepResult, axes: &[usize]) -> Vec<Vec<usize>> {
 }
 
 /// Returns true for a key that a user chooses, other than the team size.
-#[doc(hidden)]
 pub fn is_choice(path: &str) -> bool {
     CHOICES.contains(&path) || path.split('.').next().is_some_and(|section| CHOSEN_SECTIONS.contains(&section))
 }

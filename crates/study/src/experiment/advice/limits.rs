@@ -5,7 +5,6 @@ use serde::{Deserialize, Serialize};
 /// The limits that the chosen team must meet.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-#[doc(hidden)]
 pub struct TeamLimits {
     /// The time of a run, in seconds.
     pub deadline: Option<f64>,

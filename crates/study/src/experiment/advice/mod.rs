@@ -18,20 +18,14 @@ mod ties;
 
 pub(crate) use focus::Correction;
 pub use focus::Focus;
-#[doc(hidden)]
 pub use groups::{SweepAdvice, group_rows, is_choice};
-#[doc(hidden)]
 pub use limits::TeamLimits;
-#[doc(hidden)]
 pub use outcome::TeamOutcome;
-#[doc(hidden)]
 pub use policy::{Contest, Mismatch, Policy, RealRun, RunEvidence, Subject, TimeMetric};
 pub(crate) use race::TeamRace;
 pub use rule::{AdviceGoal, COMPLETING, Candidate, INDIFFERENCE, TeamChoice, choose, is_reliable};
-#[doc(hidden)]
 pub use rule::{FastestAmong, QUALITY_TOLERANCE};
 pub(crate) use rule_inputs::{Criterion, RuleInputs, RuleMetrics};
-#[doc(hidden)]
 pub use ties::ties_in_time;
 pub(crate) use ties::{ADVANTAGE_SLACK, Contender, TeamDecision};
 

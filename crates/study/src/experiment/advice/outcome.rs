@@ -12,7 +12,6 @@ use crate::scaling::Summary;
 
 /// Time, cost and quality of a team over its completed runs.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct TeamOutcome {
     pub(crate) agents: u32,
     /// Time in seconds, after the correction.

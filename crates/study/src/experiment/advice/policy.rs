@@ -10,7 +10,6 @@ use crate::scenario::{ScenarioFile, SelfCheck};
 /// What a question is about. It determines the rule and the wording, and is stored beside the rows of a sweep.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[doc(hidden)]
 pub enum Subject {
     /// Agents and their tasks.
     #[default]
@@ -44,7 +43,6 @@ pub enum Subject {
 
 /// A recorded team whose simulation misses its recorded time.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct Mismatch {
     pub agents: u32,
     pub recorded_s: f64,
@@ -53,7 +51,6 @@ pub struct Mismatch {
 
 /// A real run of a team in rounds.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct RealRun {
     pub agents: u32,
     pub evidence: RunEvidence,
@@ -86,7 +83,6 @@ impl RealRun {
 /// What a real run says about other team sizes. Only `Assigned` supports a prediction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[doc(hidden)]
 pub enum RunEvidence {
     /// The tasks are listed, and were assigned to the agents.
     Assigned,
@@ -167,7 +163,6 @@ impl Subject {
 
 /// The time by which teams are judged.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum TimeMetric {
     /// The time of the whole job.
     #[default]
@@ -196,12 +191,10 @@ impl TimeMetric {
 }
 
 /// One choice within a sweep, as `(indices of the competing rows, index of the advised row)`.
-#[doc(hidden)]
 pub type Contest = (Vec<usize>, Option<usize>);
 
 /// The rule that decides a question.
 #[derive(Clone, Debug, PartialEq)]
-#[doc(hidden)]
 pub enum Policy {
     /// The cheapest team that is nearly as fast as the fastest; for a stream of tasks, in response time.
     Teams,

@@ -17,7 +17,6 @@ const TIME_TOLERANCE: f64 = 0.10;
 
 /// Shares of right results, or of successes, that are this close count as the same. The advised team may be this far
 /// below the best quality.
-#[doc(hidden)]
 pub const QUALITY_TOLERANCE: f64 = 0.02;
 
 /// True if nearly all runs of a point completed. Otherwise the point's figures leave out its longest runs.
@@ -139,16 +138,13 @@ pub struct TeamChoice {
     /// True if no team meets the budget. The advised one is the cheapest.
     pub misses_budget: bool,
     /// True if another team that is fast enough costs slightly less, and the advised one wins that tie by its size.
-    #[doc(hidden)]
     pub wins_by_size: bool,
-    #[doc(hidden)]
     pub among: FastestAmong,
 }
 
 /// The teams among which [`TeamChoice::fastest`] is the fastest: all teams, the eligible teams, or only the eligible
 /// teams of acceptable quality.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum FastestAmong {
     All,
     Eligible,

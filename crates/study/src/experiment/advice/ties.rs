@@ -122,7 +122,6 @@ impl Contender {
 
 /// The advice among some teams, and how firm it is. Indices refer to the teams.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct TeamDecision {
     pub choice: TeamChoice,
     /// Other teams of the advised size that are not shown to be over 2 % slower or more expensive.
@@ -164,7 +163,6 @@ impl TeamDecision {
 
 /// Returns true if `row` is fast enough to tie with `fastest`, whatever they cost. Returns `None` if either row lacks
 /// that time or its batch means.
-#[doc(hidden)]
 pub fn ties_in_time(row: &PointResult, fastest: &PointResult, time: TimeMetric) -> Option<bool> {
     let [team, fastest] = [row, fastest].map(|row| {
         let seconds = row.metric(time.name())?.mean;

@@ -14,7 +14,6 @@ use serde_json::{Value, json};
 
 use crate::engine::OrderBy;
 
-#[doc(hidden)]
 pub use spread::{DeadlineWithSpread, SpreadEffect, SpreadQuestion};
 pub use teams::{StudiedTeams, fastest_of_largest, works_alone};
 
@@ -244,7 +243,6 @@ fn ranked(all: Vec<Assumption>) -> Vec<Assumption> {
 }
 
 /// Adds the effects of a second study to `first`, except those on a team and a figure that it already has.
-#[doc(hidden)]
 pub fn merged(first: &[Assumption], second: &[Assumption]) -> Vec<Assumption> {
     let mut all = first.to_vec();
     for mut assumption in second.iter().cloned() {

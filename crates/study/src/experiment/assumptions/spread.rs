@@ -37,7 +37,6 @@ const DEVIATION_SAFETY: f64 = 1.4;
 const LIKELY_LEAD: f64 = 2.0;
 
 /// A team whose answer may rest on constant task times.
-#[doc(hidden)]
 pub struct SpreadQuestion {
     file: ScenarioFile,
     /// The settings that select the team, apart from its size.
@@ -58,7 +57,6 @@ struct Deadline {
 
 /// What the spread of real calls does to the team of an answer.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct SpreadEffect {
     /// The key of the assumption that this effect belongs to.
     pub key: String,
@@ -77,7 +75,6 @@ pub struct SpreadEffect {
 
 /// What it takes to meet the deadline with the spread.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum DeadlineWithSpread {
     StillMet,
     /// The smallest larger team that is on time. `is_certain` is false if this size or the one below is a close call.

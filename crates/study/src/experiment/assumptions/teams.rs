@@ -16,7 +16,6 @@ use crate::scenario::{Node, ScenarioFile, TEAM_SIZE};
 
 /// The teams that an answer rests on.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct StudiedTeams {
     pub(super) file: ScenarioFile,
     /// The teams on which every default is tried.
@@ -260,13 +259,11 @@ fn team_size(point: &[(&str, &Node)]) -> Option<i128> {
 }
 
 /// Returns true if one agent does all the work.
-#[doc(hidden)]
 pub fn works_alone(agents: u32, architecture: &str) -> bool {
     agents == 1 || architecture == "solo"
 }
 
 /// Returns the fastest of the largest teams. A team in which one agent works alone is chosen only if there is no other.
-#[doc(hidden)]
 pub fn fastest_of_largest(rows: &[PointResult]) -> Option<&PointResult> {
     let largest = rows.iter().map(|row| row.agents).max()?;
     let teams = rows.iter().filter(|row| row.agents == largest);

@@ -28,7 +28,6 @@ const UNSTATED: &str = "(default)";
 
 /// How an edited sweep differs from the recorded one.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct SweepEdits {
     /// Names of the recorded points that have left the sweep without anything taking their place.
     pub dropped: Vec<String>,
@@ -47,7 +46,6 @@ pub struct SweepEdits {
 }
 
 /// Finds the counterparts of recorded points in the present scenario.
-#[doc(hidden)]
 pub struct Alignment<'a> {
     pub(crate) file: &'a ScenarioFile,
     grid: &'a Grid,

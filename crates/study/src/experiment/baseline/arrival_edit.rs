@@ -19,7 +19,6 @@ use crate::scenario::{Node, ScenarioFile, SharedSteps};
 use crate::simulation::Scenario;
 
 /// A stream or a load whose scenario differs from that of its baseline.
-#[doc(hidden)]
 pub struct ArrivalEdit<'a> {
     stored: &'a RecordedBaseline,
     file: &'a ScenarioFile,

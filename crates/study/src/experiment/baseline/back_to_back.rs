@@ -18,7 +18,6 @@ const MICROSECONDS_PER_SECOND: u64 = 1_000_000;
 
 /// The times of requests that started as others ended, in seconds.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct BackToBack {
     pub(super) span: f64,
     /// The span if the last request had taken the mean time. One slow reply at the end does not lengthen it.

@@ -24,7 +24,6 @@ use crate::scaling::stats::mean;
 use crate::scenario::{RareStep, ScenarioFile};
 use crate::simulation::Scenario;
 
-#[doc(hidden)]
 pub use crate::experiment::baseline::outcome::{COMPLETED, Held, MetricOutcome, PointOutcome};
 
 /// The expected share of false alarms among the changes that a check reports.
@@ -81,7 +80,6 @@ pub fn check(
 
 /// A reason why the runs of a check may have missed an edit, or cannot decide it.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub enum EditDoubt {
     /// Both versions were simulated, but they drew an edited step too rarely.
     RareInBothVersions(RareStep),
@@ -99,7 +97,6 @@ pub enum EditDoubt {
 
 /// The ways in which the recorded version of an edited scenario can be simulated again.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct Edits<'a> {
     pub workflow: Option<WorkflowEdit<'a>>,
     pub arrivals: Option<ArrivalEdit<'a>>,
@@ -119,7 +116,6 @@ impl<'a> Edits<'a> {
 
 /// Like [`check`], for a scenario that may have been edited. Also returns the first doubt of each kind that remains
 /// about the edit.
-#[doc(hidden)]
 pub fn check_edit(
     file: &ScenarioFile,
     recorded: &RecordedBaseline,

@@ -11,7 +11,6 @@ use crate::scenario::ScenarioFile;
 
 /// The chosen team under one condition.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct StoredChoice {
     /// The values that the competing teams share; empty if all teams compete.
     pub condition: String,

@@ -24,16 +24,13 @@ use crate::scaling::{MeasurementKind, Ranged, Sample, Study, law};
 use crate::scenario::ScenarioFile;
 use crate::scenario::is_led;
 
-#[doc(hidden)]
 pub use crate::experiment::baseline::recorded::RecordedCurve;
 
 /// Least relative change of a parameter that counts.
 const RELEVANT_CHANGE: f64 = 0.1;
 /// A law is fitted only to a curve with at least this many team sizes.
-#[doc(hidden)]
 pub const FEWEST_SIZES: usize = 3;
 /// Only the stored curve of a job that grows has a parameter of this name.
-#[doc(hidden)]
 pub const GUSTAFSON_PARAMETER: &str = "s";
 
 /// Outcome of one rule.

@@ -27,7 +27,6 @@ impl RecordedBaseline {
 
 /// Returns the scenario for a new baseline: `file` with the largest of the teams that its sweep has `chosen`, unless it
 /// has a larger size already. Where more agents keep helping, the largest team that was tried counts as the chosen one.
-#[doc(hidden)]
 pub fn with_chosen_size(file: &ScenarioFile, chosen: &[StoredChoice]) -> ScenarioFile {
     let Some(largest) = chosen.iter().map(|team| team.cut_off_at.unwrap_or(team.agents)).max() else {
         return file.clone();
@@ -45,7 +44,6 @@ pub fn with_chosen_size(file: &ScenarioFile, chosen: &[StoredChoice]) -> Scenari
 
 /// Returns true if a scenario without sizes must get those that its sweep shows, either for a new baseline or for a
 /// comparison with `stored`.
-#[doc(hidden)]
 pub fn needs_default_sizes(file: &ScenarioFile, stored: Option<&RecordedBaseline>) -> bool {
     match stored {
         // The sizes stay even if an edit has turned the tasks into a single chain.

@@ -40,7 +40,6 @@ pub(super) type Values = BTreeMap<String, String>;
 /// baseline may lack any part; see `migration`.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
-#[doc(hidden)]
 pub struct InputDetails {
     /// The names of the listed tasks, in the order of the scenario.
     pub tasks: Vec<String>,
@@ -76,7 +75,6 @@ pub struct InputDetails {
 
 /// What a baseline was recorded from, which decides how it is checked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum BaselineKind {
     /// A simulated sweep, whose points are compared.
     Sweep,

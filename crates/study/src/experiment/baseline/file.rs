@@ -313,7 +313,6 @@ fn decode_text(bytes: &[u8]) -> Result<String, &'static str> {
 }
 
 /// Returns true for a baseline, even if it is cut off, reformatted or has merge conflicts.
-#[doc(hidden)]
 pub fn resembles_baseline(bytes: &[u8]) -> bool {
     // The plan of a sweep and the JSON output of commands have some of these keys, but not all.
     const HEADER_KEYS: [&str; 5] = ["schema_version", "model_version", "brooks", "source", "hash"];
@@ -337,7 +336,6 @@ fn is_only_reformatted(document: &Value, recorded: &RecordedBaseline) -> bool {
 
 /// Returns the scenario that a baseline document names, even if the rest of it cannot be read.
 #[cfg(feature = "cli")]
-#[doc(hidden)]
 pub fn source(document: &Value) -> Option<ScenarioSource> {
     Reader::source(document.get("source")?)
 }

@@ -101,7 +101,6 @@ impl Grid {
 
     /// Returns the number of points whose requests arrive faster than they can be served. `file` is the scenario of the
     /// grid.
-    #[doc(hidden)]
     pub fn overloaded_points(&self, file: &ScenarioFile) -> usize {
         if !self.has_arrivals(file) {
             return 0;
@@ -111,7 +110,6 @@ impl Grid {
     }
 
     /// Returns the number of requests in a run at each point that has several, by the point's values.
-    #[doc(hidden)]
     pub fn requests_per_run(&self) -> BTreeMap<Vec<String>, usize> {
         let mut requests = BTreeMap::new();
         for point in &self.points {

@@ -12,7 +12,6 @@ use crate::scenario::{ScenarioFile, is_within};
 
 /// What a baseline shows about a change of its inputs. For several inputs, the greatest value counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub enum InputChange {
     /// The inputs agree with the baseline, and it holds enough of them to show an edit.
     NotFound,
@@ -23,7 +22,6 @@ pub enum InputChange {
 
 /// Where the settings of a scenario come from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum SettingsOrigin {
     /// The user's scenario or plan.
     Written,

@@ -41,10 +41,8 @@ mod profile_files;
 mod recorded;
 mod recorded_time;
 mod recording;
-#[doc(hidden)]
 pub mod requests;
 mod rows;
-#[doc(hidden)]
 pub mod run;
 mod setting_edits;
 mod successors;
@@ -53,54 +51,36 @@ mod t_tests;
 mod task_edit;
 mod terms;
 mod time_change;
-#[doc(hidden)]
 pub mod timings;
-#[doc(hidden)]
 pub mod traffic;
 pub mod values;
 mod versions;
 mod workflow_edit;
 
-#[doc(hidden)]
 pub use alignment::{Alignment, SweepEdits};
-#[doc(hidden)]
 pub use back_to_back::BackToBack;
 pub use check::{Checked, Settings, check, review};
-#[doc(hidden)]
 pub use check::{EditDoubt, Edits, check_edit};
-#[doc(hidden)]
 pub use chosen::StoredChoice;
 pub use contract::{AssertOutcome, Claim, ClaimStatus};
 pub use curve::RuleOutcome;
-#[doc(hidden)]
 pub use default_sizes::{needs_default_sizes, with_chosen_size};
-#[doc(hidden)]
 pub use details::{BaselineKind, InputDetails};
 pub use difference::{Difference, DifferenceMethod};
 pub(crate) use earlier::{restore, restore_with_profiles};
 pub use grid::Grid;
 pub use identity::Identity;
-#[doc(hidden)]
 pub use input_change::{InputChange, SettingsOrigin};
-#[doc(hidden)]
 pub use named_files::NamedFiles;
 pub use outcome::{COMPLETED, CheckVerdict, Held, MetricOutcome, Overall, PointOutcome};
-#[doc(hidden)]
 pub use outcome::{FAILED_REQUESTS, UTILISATION, WAITING_TIMES};
-#[doc(hidden)]
 pub use overrides::OverriddenEdits;
-#[doc(hidden)]
 pub use profile_files::EditedProfile;
 pub use recorded::{CurveParameter, MODEL, RecordedBaseline, RecordedCurve, RecordedPoint, SCHEMA, ScenarioSource};
-#[doc(hidden)]
 pub use recorded_time::{RunTimes, SeveralRuns};
-#[doc(hidden)]
 pub use recording::needed_replications;
 pub use recording::{LEAST_REPLICATIONS, MOST_REPLICATIONS, from_samples, record, usual_replications};
 pub(crate) use rows::ComparedRows;
-#[doc(hidden)]
 pub use terms::{ContractTerms, TermChange, stated_assertions};
-#[doc(hidden)]
 pub use time_change::{LostConcurrency, TimeChange, TimedPart};
-#[doc(hidden)]
 pub use {arrival_edit::ArrivalEdit, task_edit::TaskEdit, workflow_edit::WorkflowEdit};

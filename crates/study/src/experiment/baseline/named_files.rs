@@ -16,7 +16,6 @@ type Fingerprints = BTreeMap<String, String>;
 /// The fingerprints of the files of an input.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
-#[doc(hidden)]
 pub struct NamedFiles {
     /// The files that the simulated scenario reads, by their names.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]

@@ -16,14 +16,11 @@ use crate::simulation::Scenario;
 /// Name of the fraction of completed runs among the compared figures.
 pub const COMPLETED: &str = "completed";
 /// Name of the fraction of a workflow's requests that fail.
-#[doc(hidden)]
 pub const FAILED_REQUESTS: &str = "failed_requests";
 /// Name of the utilisation of the tightest resource. It is compared only if a version of a stream or a load is overloaded.
-#[doc(hidden)]
 pub const UTILISATION: &str = "utilisation";
 /// The times that replace the makespan in the advice. The first is the response time of tasks that arrive over time,
 /// and the second is the 95th percentile of the request times of a workflow under load.
-#[doc(hidden)]
 pub const WAITING_TIMES: [&str; 2] = ["response_s", "request_p95_s"];
 /// The two `WAITING_TIMES`, by name.
 const RESPONSE_TIME: &str = WAITING_TIMES[0];
@@ -82,7 +79,6 @@ impl Held {
 
     /// Returns the compared figures of a scenario as if it stated these tolerances. If a metric is stated twice, the
     /// later tolerance counts.
-    #[doc(hidden)]
     pub fn with_tolerances(file: &ScenarioFile, stated: &[(&str, f64)]) -> Vec<Held> {
         let mut tolerances: SortedMap<&str, f64> = SortedMap::new();
         for &(metric, tolerance) in stated {
@@ -124,7 +120,6 @@ impl Held {
     }
 
     /// Returns true for a fraction, whose differences are absolute.
-    #[doc(hidden)]
     pub fn is_fraction(&self) -> bool {
         matches!(self.metric, COMPLETED | FAILED_REQUESTS | REQUEST_SUCCESS | UTILISATION)
     }
@@ -234,7 +229,6 @@ pub struct MetricOutcome {
 
 impl MetricOutcome {
     /// Returns true if the interval rules out a worsening beyond the tolerance.
-    #[doc(hidden)]
     pub fn is_no_worse(&self) -> bool {
         if matches!(self.verdict, CheckVerdict::Identical | CheckVerdict::Equivalent) {
             return true;
@@ -246,7 +240,6 @@ impl MetricOutcome {
 
     /// Returns true if the share of failed requests or the p95 has risen by more than it usually varies between
     /// recordings of one application. The margin of the p95 grows by `p95_growth`, as the recorded p95 has.
-    #[doc(hidden)]
     pub fn exceeds_load_margin(&self, p95_growth: f64) -> bool {
         let Some(difference) = self.difference else { return false };
         // The lower end of the confidence interval is absolute for the failures, and relative for the p95.
@@ -259,7 +252,6 @@ impl MetricOutcome {
 
     /// Returns the size of the difference, by which figures are ranked. For an inconclusive or changed figure, the size
     /// is given as a multiple of the tolerance.
-    #[doc(hidden)]
     pub fn movement(&self) -> f64 {
         let size = self.difference.map_or(0.0, |difference| difference.estimate.abs());
         if self.verdict > CheckVerdict::Equivalent { size / self.held.tolerance.max(MIN_TOLERANCE) } else { size }
@@ -284,25 +276,21 @@ pub struct PointOutcome {
 }
 
 impl PointOutcome {
-    #[doc(hidden)]
     pub fn metric(&self, name: &str) -> Option<&MetricOutcome> {
         self.metrics.iter().find(|metric| metric.held.metric == name)
     }
 
     /// Returns the outcome of the makespan, if it was compared.
-    #[doc(hidden)]
     pub fn makespan(&self) -> Option<&MetricOutcome> {
         self.metric(MAKESPAN_KEY)
     }
 
     /// Returns the outcome of the cost, if it was compared.
-    #[doc(hidden)]
     pub fn cost(&self) -> Option<&MetricOutcome> {
         self.metric("cost")
     }
 
     /// Returns the outcome of the time by which teams are judged: a waiting time if one is held, or else the makespan.
-    #[doc(hidden)]
     pub fn time(&self) -> Option<&MetricOutcome> {
         // The makespan is the first figure, so a waiting time is preferred if there is one.
         self.metrics
@@ -316,7 +304,6 @@ impl PointOutcome {
     }
 
     /// Returns the figure that has moved most among those with the worst verdict.
-    #[doc(hidden)]
     pub fn most_moved(&self) -> Option<&MetricOutcome> {
         let verdict = self.worst()?.verdict;
         let with_worst_verdict = self.metrics.iter().filter(|metric| metric.verdict == verdict);

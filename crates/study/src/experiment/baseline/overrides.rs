@@ -19,13 +19,11 @@ const MOST_POINTS: usize = 10_000;
 
 impl ScenarioSource {
     /// Returns true if the command line changes the scenario.
-    #[doc(hidden)]
     pub fn has_overrides(&self) -> bool {
         !self.options().is_empty()
     }
 
     /// Returns the options that change the scenario.
-    #[doc(hidden)]
     pub fn options(&self) -> Vec<&'static str> {
         let all = [("-a", self.architecture.is_some()), ("-n", self.agents.is_some()), ("--set", !self.set.is_empty())];
         all.into_iter().filter(|(_, is_given)| *is_given).map(|(option, _)| option).collect()
@@ -77,7 +75,6 @@ impl InputDetails {
 
 /// The edits that a check does not see.
 #[derive(Debug, Default)]
-#[doc(hidden)]
 pub struct OverriddenEdits {
     /// A description of each edit, such as `architecture self_claim -> lead_dynamic`.
     pub settings: Vec<String>,

@@ -72,7 +72,6 @@ fn used_profile_files(file: &ScenarioFile) -> Vec<ProfileFile> {
 }
 
 /// A profile file whose values differ from those in a baseline.
-#[doc(hidden)]
 pub struct EditedProfile {
     /// The name of the file, relative to the folder of the scenario.
     pub name: String,

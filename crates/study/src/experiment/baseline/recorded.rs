@@ -48,7 +48,6 @@ impl RecordedBaseline {
     }
 
     /// Returns true if every point has the values of this metric.
-    #[doc(hidden)]
     pub fn has(&self, metric: &str) -> bool {
         self.points.iter().all(|point| point.column(metric).is_some())
     }
@@ -93,7 +92,6 @@ impl RecordedPoint {
     }
 
     /// Returns the stored times of the runs.
-    #[doc(hidden)]
     pub fn makespan(&self) -> Option<&MetricValues> {
         self.column(MAKESPAN_KEY)
     }

@@ -9,7 +9,6 @@ use crate::trace::{Trace, time_for_persons};
 
 /// The times of a recording that has several runs or requests.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct SeveralRuns {
     /// The mean time of one.
     pub mean_s: f64,
@@ -21,7 +20,6 @@ pub struct SeveralRuns {
 
 /// Collects the times of the runs of a recording. Waits for a person are left out.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct RunTimes {
     runs: usize,
     total_seconds: f64,

@@ -22,7 +22,6 @@ pub fn usual_replications(file: &ScenarioFile) -> u64 {
 }
 
 /// Returns the runs that a check may need for a point. A workflow with a rare step needs more than the `recorded` runs.
-#[doc(hidden)]
 pub fn needed_replications(file: &ScenarioFile, recorded: u64) -> u64 {
     if file.workflow().is_some() { recorded.max(file.replications()) } else { recorded }
 }

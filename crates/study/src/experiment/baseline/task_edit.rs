@@ -29,7 +29,6 @@ const RUNS_TO_PASS_EDIT: u64 = 100;
 const FEWEST_TASKS: u64 = 1_000;
 
 /// A job of tasks that differs from its baseline.
-#[doc(hidden)]
 pub struct TaskEdit<'a> {
     stored: &'a RecordedBaseline,
     file: &'a ScenarioFile,

@@ -13,7 +13,6 @@ use crate::scenario::{Baseline, Node, NodeKind, ScenarioFile, TEAM_SIZE, to_yaml
 /// What a check demands besides the curve.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
-#[doc(hidden)]
 pub struct ContractTerms {
     /// The values of `check.tolerance`.
     pub tolerances: BTreeMap<String, f64>,
@@ -40,7 +39,6 @@ pub struct ContractTerms {
 
 /// A difference between the recorded terms and the present ones. Assertions are given as YAML.
 #[derive(Clone, Debug, PartialEq)]
-#[doc(hidden)]
 pub enum TermChange {
     Tolerance {
         metric: String,
@@ -220,7 +218,6 @@ fn is_compared_only_with_tolerance(metric: &str, file: &ScenarioFile) -> bool {
 
 /// Returns the assertions of a scenario with their YAML, followed by those that `--set` has taken out of the `written`
 /// one.
-#[doc(hidden)]
 pub fn stated_assertions(file: &ScenarioFile, written: &ScenarioFile) -> Vec<(String, Claim)> {
     let effective = entries(file);
     let mut removed = entries(written);

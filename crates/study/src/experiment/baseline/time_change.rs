@@ -14,7 +14,6 @@ const MUCH_LONGER: f64 = 1.25;
 
 /// What has been timed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum TimedPart {
     WholeRun,
     MeanRun,
@@ -23,7 +22,6 @@ pub enum TimedPart {
 
 /// The time of a recording, before and now.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct TimeChange {
     pub seconds: [f64; 2],
     pub part: TimedPart,
@@ -92,7 +90,6 @@ impl TimeChange {
 
 /// A recording that took much longer because fewer requests ran at a time. Each pair is `[before, now]`.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct LostConcurrency {
     pub seconds: [f64; 2],
     pub concurrency: [f64; 2],

@@ -12,7 +12,6 @@ const INTERVALS: [&str; 2] = ["workload.requests.interarrival", "workload.stream
 
 /// Returns the part of a baseline that can be compared under the arrivals of `now`, and a note that says so. Returns
 /// `None` if the arrivals are as recorded.
-#[doc(hidden)]
 pub fn for_other_arrivals(stored: &RecordedBaseline, now: &InputDetails) -> Option<(RecordedBaseline, String)> {
     let has_arrivals = WAITING_TIMES.iter().any(|time| stored.has(time));
     if !has_arrivals || arrivals(&stored.details) == arrivals(now) {

@@ -11,7 +11,6 @@ use crate::scenario::{Node, ScenarioFile, SharedSteps};
 use crate::simulation::Scenario;
 
 /// A handwritten workflow whose settings differ from those of its baseline.
-#[doc(hidden)]
 pub struct WorkflowEdit<'a> {
     stored: &'a RecordedBaseline,
     file: &'a ScenarioFile,

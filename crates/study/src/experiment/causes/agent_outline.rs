@@ -12,7 +12,6 @@ const UNNAMED_PROFILE: &str = "inline";
 
 /// What the agents that do tasks have in common. A figure is `None` if it differs between them.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub struct AgentOutline {
     pub profile: Option<String>,

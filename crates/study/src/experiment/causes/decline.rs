@@ -27,7 +27,6 @@ const STATED_RUNS_FACTOR: u64 = 4;
 
 /// What makes one curve fall.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct DeclineCauses {
     /// Each cause whose removal takes away most of the decline, the largest first. There are often two: wasted work,
     /// and the shared limit that it uses up.

@@ -6,20 +6,16 @@ use crate::problem::Note;
 use crate::scenario::NamedStep;
 
 /// The smallest gain that is worth reporting.
-#[doc(hidden)]
 pub const NOTABLE: f64 = 0.05;
 /// If less than this share of the runs finishes, causes are ranked by completion instead of time.
 const RELIABLE_SHARE: f64 = 0.9;
 /// The smallest saving of cost that is worth reporting.
-#[doc(hidden)]
 pub const NOTABLE_SAVING: f64 = 2.0 * NOTABLE;
 /// A smaller effect counts as no change.
-#[doc(hidden)]
 pub const NO_CHANGE: f64 = 0.015;
 
 /// What holds one team back, and what helps.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 #[expect(clippy::struct_excessive_bools, reason = "independent facts about the study")]
 pub struct Diagnosis {
     /// The runs of the team as it is; 0 if it is too large to be studied.
@@ -53,7 +49,6 @@ pub struct Diagnosis {
 
 /// A cause, and the effect of switching it off.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct CauseFinding {
     pub cause: Cause,
     pub effect: PairedEffect,
@@ -65,7 +60,6 @@ pub struct CauseFinding {
 
 /// Two causes that hide each other, and the effect of switching both off.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct JointCause {
     pub causes: [Cause; 2],
     pub effect: PairedEffect,
@@ -73,7 +67,6 @@ pub struct JointCause {
 
 /// A change that was simulated and helped.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Remedy {
     pub goal: RemedyGoal,
     /// Values of `--set`.

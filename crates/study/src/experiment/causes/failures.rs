@@ -29,7 +29,6 @@ const FATAL_CAUSES: [&str; 5] = ["forgotten_claims", "provider_errors", "message
 
 /// What ends the failed runs of one team.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct RunFailure {
     /// The limit of the scenario that stops most of the failed runs.
     pub limit: Option<StoppingLimit>,
@@ -43,7 +42,6 @@ pub struct RunFailure {
 
 /// A limit at which runs stop.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct StoppingLimit {
     pub key: &'static str,
     pub value: f64,

@@ -11,7 +11,6 @@ const MINUTE: Time = Time::from_us(SECONDS_PER_MINUTE * SECOND.as_us());
 
 /// All limits of one kind and one scope.
 #[derive(Clone, Debug, PartialEq)]
-#[doc(hidden)]
 pub struct LimitOutline {
     /// The key of the cause that they are: `rate_limit`, `quota` or `concurrency_cap`.
     pub cause: &'static str,
@@ -22,7 +21,6 @@ pub struct LimitOutline {
 
 /// One allowance, such as 50 requests a minute.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[doc(hidden)]
 pub struct LimitAmount {
     pub amount: u64,
     /// What is counted, in the singular.

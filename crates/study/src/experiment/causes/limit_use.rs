@@ -17,7 +17,6 @@ const USED_UP: f64 = 0.8;
 
 /// The point at which a team has used up its quota.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct QuotaEnd {
     /// The tasks that are done by then.
     pub done: usize,

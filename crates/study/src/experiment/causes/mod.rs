@@ -30,37 +30,23 @@ mod trial;
 mod tuned;
 mod work;
 
-#[doc(hidden)]
 pub use agent_outline::AgentOutline;
 pub(crate) use capacity::{Capacity, Usage};
 pub(crate) use decline::DeclineBudget;
-#[doc(hidden)]
 pub use decline::DeclineCauses;
-#[doc(hidden)]
 pub use diagnosis::{CauseFinding, Diagnosis, NO_CHANGE, NOTABLE, NOTABLE_SAVING, Remedy};
-#[doc(hidden)]
 pub use failures::{RunFailure, StoppingLimit};
 pub(crate) use limit_outline::common_limits;
-#[doc(hidden)]
 pub use limit_outline::{LimitAmount, LimitOutline};
-#[doc(hidden)]
 pub use limit_use::QuotaEnd;
 pub(crate) use removal::{KnownTeam, parameter_causes};
 pub(crate) use robustness::robustness;
-#[doc(hidden)]
 pub use robustness::{CLEAR_LOSS, ComparedTime, Robustness, WeakPoint};
-#[doc(hidden)]
 pub use source::SweepSource;
-#[doc(hidden)]
 pub use stack::{CauseEffect, SpeedupStack, StackPoint, StackSize, speedup_stack};
-#[doc(hidden)]
 pub use stream::size_that_keeps_up;
-#[doc(hidden)]
 pub use subject::{JobOutline, Subject};
-#[doc(hidden)]
 pub use switches::Cause;
-#[doc(hidden)]
 pub use team_gap::{GapCause, GapPart, TeamGap};
-#[doc(hidden)]
 pub use trial::{PairedEffect, RemedyGoal};
 pub(crate) use trial::{Trial, TrialRun};

@@ -16,7 +16,6 @@ use crate::scaling::stats::{paired_difference, paired_ratio};
 use crate::scenario::{Assumption, Node, assumptions};
 
 /// The advised team clearly loses if it becomes this much slower than the fastest team.
-#[doc(hidden)]
 pub const CLEAR_LOSS: f64 = 0.15;
 /// The advice may pick a team that is up to 10 % slower than the fastest. So a loss counts only if the change has added
 /// at least this much to it.
@@ -47,7 +46,6 @@ const RELIABLE_SHARE: f64 = 0.8;
 
 /// The time by which teams are compared.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum ComparedTime {
     Job,
     Response,
@@ -56,7 +54,6 @@ pub enum ComparedTime {
 }
 
 /// How the advice stands up to changed assumptions.
-#[doc(hidden)]
 pub enum Robustness {
     /// The job is too large to be studied.
     TooLarge,
@@ -75,7 +72,6 @@ pub enum Robustness {
 }
 
 /// A change to one assumption that calls for another team.
-#[doc(hidden)]
 pub struct WeakPoint {
     pub path: String,
     pub stated: Node,

@@ -20,7 +20,6 @@ const MOST_BYTES: usize = 1 << 18;
 ///
 /// `AssertUnwindSafe` keeps the types that contain a source usable with `catch_unwind`.
 #[derive(Clone, Default)]
-#[doc(hidden)]
 pub struct SweepSource(Option<Arc<AssertUnwindSafe<ScenarioFile>>>);
 
 #[derive(Serialize, Deserialize)]

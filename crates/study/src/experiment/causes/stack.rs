@@ -75,7 +75,6 @@ pub(super) const MEMBER_SPEED_CAUSES: [&str; 2] = ["slow_member", "fast_member"]
 
 /// One team of a curve, with the speedup that a law gives it and the one that it reached.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct StackPoint<'a> {
     pub team: Subject<'a>,
     /// The speedup that the law predicts.
@@ -91,7 +90,6 @@ impl StackPoint<'_> {
 }
 
 /// The stacks of one curve: for several team sizes, how much speedup is lost to each cause.
-#[doc(hidden)]
 pub struct SpeedupStack {
     /// The measured team sizes in ascending order. The largest team is always included.
     pub sizes: Vec<StackSize>,
@@ -100,7 +98,6 @@ pub struct SpeedupStack {
 }
 
 /// The stack of one team size.
-#[doc(hidden)]
 pub struct StackSize {
     pub agents: u32,
     /// The speedup that the law predicts.
@@ -115,7 +112,6 @@ pub struct StackSize {
 
 /// What one cause does to the speedup of a team.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct CauseEffect {
     pub cause: Cause,
     /// The share by which the speedup rises if only this cause is switched off.
@@ -164,7 +160,6 @@ impl StackSize {
 
 /// Measures the stack of a curve, whose teams ascend in size. Returns `None` if the scenario switches the diagnosis
 /// off, if the job is too large, or if a variant of the largest team never finishes.
-#[doc(hidden)]
 pub fn speedup_stack(curve: &[StackPoint<'_>]) -> Option<SpeedupStack> {
     let (largest_point, smaller_points) = curve.split_last()?;
     let (mut study, mut largest_team) = StackStudy::new(largest_point.team)?;

@@ -266,7 +266,6 @@ fn overload_warning(agents: u32, load: f64, enough: Result<u32, u32>) -> Note {
 }
 
 /// Names a size that would keep up where `agents` do not. `enough` holds that size, or else the largest size tried.
-#[doc(hidden)]
 pub fn size_that_keeps_up(agents: u32, enough: Result<u32, u32>) -> Option<String> {
     match enough {
         Ok(size) => Some(format!("{} would keep up.", plural(size, "agent"))),

@@ -33,7 +33,6 @@ const DRAWN_TASKS: u64 = 20_000;
 
 /// The team to diagnose.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct Subject<'a> {
     pub file: &'a ScenarioFile,
     /// The paths and values of the settings that select this team from the scenario's sweep.
@@ -45,7 +44,6 @@ pub struct Subject<'a> {
 }
 
 /// The facts about a job that a report states beside a diagnosis.
-#[doc(hidden)]
 pub struct JobOutline {
     /// The mean number of tasks.
     pub tasks: f64,

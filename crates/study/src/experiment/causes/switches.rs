@@ -22,7 +22,6 @@ use crate::team::{ApiErrors, Knowledge, MERGE_QUEUE, Resource};
 
 /// A kind of cause.
 #[derive(Debug)]
-#[doc(hidden)]
 pub struct CauseKind {
     /// Its name in JSON.
     pub key: &'static str,
@@ -62,7 +61,7 @@ static KINDS: &[CauseKind] = &[
     kind("forgotten_claims", "forgotten claims", "without them", remove_forgotten_claims),
     kind("unfinished_claims", "claims that wait for the next reply", "without them", finish_remembered_claims),
     kind("fixes", "fixes after failed tests", "without them", |trial| {
-        trial.edit_habits(|habits| habits.reply.fixes = 0.0)
+        trial.edit_habits(|habits| habits.reply.fixes = 0.0);
     }),
     // In some runs, claiming, writing and completing a task each take a call of their own.
     kind("small_steps", "three calls per task", "without such small steps", |trial| {
@@ -72,7 +71,7 @@ static KINDS: &[CauseKind] = &[
         trial.edit_habits(|habits| habits.call.longest_s = 0.0);
     }),
     kind("helper_files", "helper files", "without them", |trial| {
-        trial.edit_habits(|habits| habits.reply.helpers = 0.0)
+        trial.edit_habits(|habits| habits.reply.helpers = 0.0);
     }),
     kind("wasted_calls", "calls without effect", "without them", remove_wasted_calls),
     kind("provider_errors", "provider errors", "without them", |trial| {
@@ -144,7 +143,6 @@ static RESOURCES: [CauseKind; 5] = [
 
 /// Something that may hold a team back.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Cause {
     pub kind: &'static CauseKind,
     /// The name of the shared resource, if it is one.

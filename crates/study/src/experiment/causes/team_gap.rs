@@ -28,7 +28,6 @@ const WHOLE_SHARE: f64 = 0.95;
 const MOST_CAUSES: usize = 2;
 
 /// Why one team takes longer than another.
-#[doc(hidden)]
 pub struct TeamGap {
     /// The index of the slower team.
     pub slower: usize,
@@ -42,7 +41,6 @@ pub struct TeamGap {
 }
 
 /// One factor of a gap.
-#[doc(hidden)]
 pub struct GapPart {
     pub factor: f64,
     /// True if the factor differs from one beyond chance.
@@ -56,7 +54,6 @@ pub struct GapPart {
 }
 
 /// A cause whose removal shrinks a part of a gap.
-#[doc(hidden)]
 pub struct GapCause {
     pub cause: Cause,
     /// The factor of the part if the cause is switched off on both sides.

@@ -399,7 +399,6 @@ impl<F: Fn(&TaskGraph) -> TaskGraph + Send + Sync> GraphSource for EditedWork<F>
 
 /// What a change is meant to improve.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum RemedyGoal {
     /// The share of runs that finish.
     Completion,
@@ -410,7 +409,6 @@ pub enum RemedyGoal {
 
 /// What a change does to the same runs. Positive values are improvements.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct PairedEffect {
     /// Shares of the mean time and cost that are saved, over the runs that finish both with and without the change.
     pub time: Interval,

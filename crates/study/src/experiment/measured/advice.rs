@@ -25,7 +25,6 @@ const REFUTING_FACTOR: f64 = 1.25;
 /// A simulated value, multiplied by the geometric mean of the ratios measured / simulated along its curve.
 /// Between two measured sizes, the ratio is interpolated from those two instead.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct ScaledValue {
     pub value: f64,
     pub factor: f64,
@@ -37,7 +36,6 @@ pub struct ScaledValue {
 
 /// How the measurements speak against an advised team.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub enum Contradiction {
     /// Another team was clearly faster.
     Slower(MeasuredRivals),
@@ -51,7 +49,6 @@ pub enum Contradiction {
 
 /// Two measured rows, and their mean times on the work that both did.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct MeasuredRivals {
     /// The advised row, or the nearest size on its curve that was measured.
     pub row: usize,
@@ -63,7 +60,6 @@ pub struct MeasuredRivals {
 
 /// How the times of two rivals are compared.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[doc(hidden)]
 pub enum RivalBasis {
     /// Both did the same job.
     SameWork,
@@ -93,7 +89,6 @@ impl MeasuredRivals {
 
 /// A row that the simulation advises, in the light of the measurements.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct MeasuredAdvice {
     pub row: usize,
     pub time: Option<ScaledValue>,

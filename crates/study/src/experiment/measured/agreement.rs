@@ -10,7 +10,6 @@ const FAR_OFF: f64 = 2.0;
 
 /// How well a sweep agrees with its measurements. The main metric is the first of the `metrics`.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Agreement {
     /// The name of the table; `None` for the built-in runs of the paper.
     pub source: Option<String>,
@@ -30,7 +29,6 @@ pub struct Agreement {
 
 /// A row whose measured speedup differs from the simulated one.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct OtherSpeedup {
     pub row: usize,
     pub measured: f64,

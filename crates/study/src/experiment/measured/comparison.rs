@@ -30,7 +30,6 @@ const METRIC_UNITS: [[&str; 4]; 3] = [
 ///
 /// Rows are identified by their index in [`MeasuredComparison::with_added`].
 #[derive(Clone, Default)]
-#[doc(hidden)]
 pub struct MeasuredComparison {
     /// The measurements as they were read from their table.
     pub table: MeasuredPoints,
@@ -56,7 +55,6 @@ pub struct MeasuredComparison {
 
 /// The error against a group of runs that was kept out of the means, in the group's most informative metric.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct SetupError {
     /// The column that distinguishes the group, and the group's value in that column, such as `temperature 1`.
     pub label: String,
@@ -67,7 +65,6 @@ pub struct SetupError {
 
 /// The median error of one metric.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct MetricError {
     pub name: &'static str,
     /// The points that have a relative error, which needs a measurement above 0.

@@ -21,7 +21,6 @@ const LARGEST_ADDED_SIZE: f64 = 1024.0;
 /// A measured team that could have competed for the advice, but was not simulated.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-#[doc(hidden)]
 pub struct LeftOutTeam {
     /// The values that the sweep lacks, such as `architecture debate`.
     pub name: String,

@@ -3,15 +3,10 @@
 use crate::experiment::result::PointResult;
 use crate::record::{INCIDENTS, MAKESPAN_KEY, METRICS};
 
-#[doc(hidden)]
 pub const TIME: &str = MAKESPAN_KEY;
-#[doc(hidden)]
 pub const SPEEDUP: &str = "speedup";
-#[doc(hidden)]
 pub const TOKENS: &str = "tokens";
-#[doc(hidden)]
 pub const TOKEN_MULTIPLIER: &str = "token_multiplier";
-#[doc(hidden)]
 pub const COMPLETION: &str = "completion";
 /// Work per time in any unit. It is only measured, and the comparison turns it into a speedup.
 pub(super) const RATE: &str = "rate";
@@ -65,7 +60,6 @@ pub(super) fn is_relative(metric: &str) -> bool {
 }
 
 /// Returns the simulated mean of a metric.
-#[doc(hidden)]
 pub fn simulated(row: &PointResult, metric: &str) -> Option<f64> {
     match metric {
         SPEEDUP => row.speedup.map(|speedup| speedup.estimate),

@@ -23,22 +23,13 @@ mod points;
 mod recordings;
 mod setups;
 
-#[doc(hidden)]
 pub use advice::{Contradiction, MeasuredAdvice, MeasuredRivals, RivalBasis, ScaledValue};
-#[doc(hidden)]
 pub use agreement::{Agreement, OtherSpeedup};
 pub(crate) use comparison::relative_error;
-#[doc(hidden)]
 pub use comparison::{MeasuredComparison, MetricError, SetupError};
-#[doc(hidden)]
 pub use matching::LeftOutTeam;
-#[doc(hidden)]
 pub use metrics::{COMPLETION, SPEEDUP, TIME, TOKEN_MULTIPLIER, TOKENS, simulated};
-#[doc(hidden)]
 pub use paper::{CENTRALIZED, DECENTRALIZED, FindingScore, PAPER_FRACTIONS, PaperReproduction, PaperTeams, SideBySide};
-#[doc(hidden)]
 pub use paper_gap::PaperGap;
-#[doc(hidden)]
 pub use paper_headline::PaperHeadline;
-#[doc(hidden)]
 pub use points::MeasuredPoints;

@@ -11,12 +11,9 @@ use crate::experiment::result::{PointResult, SweepResult, axis_number, short};
 use crate::scaling::amdahl;
 use crate::scaling::stats;
 
-#[doc(hidden)]
 pub const CENTRALIZED: &str = "preassigned";
-#[doc(hidden)]
 pub const DECENTRALIZED: &str = "self_claim";
 /// The parallel fractions in percent.
-#[doc(hidden)]
 pub const PAPER_FRACTIONS: &[u32] = &[90, 50, 20];
 
 /// The sizes of all teams in the paper's experiment, apart from the single agent.
@@ -40,7 +37,6 @@ const MIN_RUNS: usize = 50;
 
 /// Points of the experiment that are averaged.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct PaperTeams<'a> {
     pub architecture: &'a str,
     pub fractions: &'a [u32],
@@ -49,7 +45,6 @@ pub struct PaperTeams<'a> {
 
 /// A recorded value and its simulation.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct SideBySide {
     pub recorded: f64,
     pub simulated: f64,
@@ -86,7 +81,6 @@ const FINDINGS: [(&str, &str, Contrast); 14] = [
 ];
 
 /// One finding for one model.
-#[doc(hidden)]
 pub struct FindingScore {
     pub name: &'static str,
     pub figure: &'static str,
@@ -129,7 +123,6 @@ struct PaperPoint {
 }
 
 /// A sweep that repeats the paper's whole experiment for one or more of its models.
-#[doc(hidden)]
 pub struct PaperReproduction {
     pub models: Vec<String>,
     points: Vec<PaperPoint>,

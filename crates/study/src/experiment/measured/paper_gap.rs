@@ -20,7 +20,6 @@ const RERUN_FRACTION: u32 = 50;
 const MOST_RERUNS: usize = 100;
 
 /// The time of one model's decentralized teams, divided by that of its centralized teams.
-#[doc(hidden)]
 pub struct PaperGap {
     /// The ratio with one agent, as a geometric mean over the parallel fractions.
     pub alone: SideBySide,

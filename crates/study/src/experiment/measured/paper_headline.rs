@@ -15,7 +15,6 @@ const INNER_TO_TAIL_RATIO: f64 = 4.0;
 /// The headline figures of the paper. All cover successful runs only. A recorded speedup compares a team with one agent
 /// on the same task suite.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct PaperHeadline {
     /// Medians over the runs of teams of two to five.
     pub centralized_speedup: SideBySide,

@@ -28,7 +28,6 @@ pub(super) type PointMeans = (Vec<String>, BTreeMap<String, f64>);
 /// Measurements in the terms of one sweep. They are stored beside its rows, so that reports do not need the table.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-#[doc(hidden)]
 pub struct MeasuredPoints {
     /// The name of the table.
     pub source: String,

@@ -13,7 +13,6 @@ const MAX_RUN_GROWTH: f64 = 10.0;
 
 impl CandidateTeam {
     /// Estimates the replications that this team needs; `None` if its estimates are outside the limits.
-    #[doc(hidden)]
     pub fn runs_needed(&self, question: &OptimalQuestion) -> Option<f64> {
         let runs = self.runs.len() as f64;
 

@@ -22,7 +22,6 @@ const SLACK: f64 = 1e-6;
 
 /// What larger teams promise. `offer` is the size up to which they are worth trying.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub enum LargerTeams {
     /// A team is advised, but a larger one may be better.
     MayBeBetter { offer: u64, is_largest_advised: bool },
@@ -164,7 +163,6 @@ impl JobLimits {
 
 impl OptimalResult {
     /// Returns `None` if larger teams are beside the point. Without the `file`, only the runs are considered.
-    #[doc(hidden)]
     pub fn larger_teams(&self, file: Option<&ScenarioFile>) -> Option<LargerTeams> {
         let largest = self.teams.iter().map(|team| team.agents).max()?;
         let limits = JobLimits::new(self, file, largest);

@@ -47,16 +47,12 @@ use crate::scaling::{Interval, Proportion, Variances};
 use crate::scenario::{Node, ScenarioFile};
 use crate::simulation::Scenario;
 
-#[doc(hidden)]
 pub use larger_teams::LargerTeams;
-#[doc(hidden)]
 pub use notable_teams::Shortfall;
 pub use runs::{OBJECTIVES, Objective, Runs};
-#[doc(hidden)]
 pub use search::{OpenSelection, SearchedSelection, search};
 pub use steps::{Pays, SizeStep, stops};
 
-#[doc(hidden)]
 pub use crate::experiment::advice::COMPLETING;
 
 /// The number of replications in the first round of Kim and Nelson's procedure (their n0), which estimates variances.
@@ -68,7 +64,6 @@ const FEWEST_RACE_RUNS: u64 = 10;
 
 /// The number of runs that a sweep would give each team, and where that number comes from.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub enum SweepRuns {
     /// The user asked for this many. The pilot of a job is then neither shortened nor extended.
     Stated(u64),
@@ -119,7 +114,6 @@ pub struct OptimalQuestion {
 
 /// What the deadline of a question limits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum DeadlineOf {
     Run,
     /// The response time of each task of a stream. `on_time` is then a share of the tasks.
@@ -127,7 +121,6 @@ pub enum DeadlineOf {
 }
 
 /// Returns true if the scenario is a stream: its tasks arrive over time, and are not the requests of a workflow.
-#[doc(hidden)]
 pub fn is_stream(file: &ScenarioFile) -> bool {
     file.workflow().is_none() && Focus::new(file, None).has_arrivals
 }
@@ -241,7 +234,6 @@ pub fn optimal(
 /// Like [`optimal`], but for a workflow also returns the pilot as the rows of a sweep, with speedups and laws.
 ///
 /// The figures of a workflow come from a multiple of `sweep_runs`, so that they weigh all recorded requests equally.
-#[doc(hidden)]
 pub fn optimal_with_rows(
     file: &ScenarioFile,
     mut question: OptimalQuestion,

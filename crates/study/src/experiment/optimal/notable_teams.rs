@@ -4,7 +4,6 @@ use crate::experiment::optimal::{CandidateTeam, Objective, OptimalResult, TeamSt
 
 /// Why a team cannot be advised.
 #[derive(Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Shortfall {
     Incomplete,
     Late,
@@ -17,7 +16,6 @@ pub enum Shortfall {
 
 impl OptimalResult {
     /// Returns the team whose runs a twin repeats, or else the team itself.
-    #[doc(hidden)]
     pub fn original<'a>(&'a self, team: &'a CandidateTeam) -> &'a CandidateTeam {
         match team.standing {
             TeamStanding::Twin(index) => self.team(index).unwrap_or(team),
@@ -26,7 +24,6 @@ impl OptimalResult {
     }
 
     /// Returns `None` for a team within all limits. A limit that is clearly missed comes before one that is close.
-    #[doc(hidden)]
     pub fn shortfall(&self, team: &CandidateTeam) -> Option<Shortfall> {
         let team = self.original(team);
         let is_late = team.on_time.is_some_and(|share| share.high < self.question.on_time);
@@ -48,7 +45,6 @@ impl OptimalResult {
     /// Returns the index of the team that misses the limits by least: the cheapest of those that are on time, or else
     /// the one that comes closest to being on time. That is never a team that another beats in time, cost and the share
     /// of runs on time.
-    #[doc(hidden)]
     pub fn closest_team(&self) -> Option<usize> {
         let with_standing =
             |standing| (0..self.teams.len()).filter(move |&index| self.teams[index].standing == standing);
@@ -61,7 +57,6 @@ impl OptimalResult {
 
     /// Orders teams by how far they are from being on time. With a limit on the response time, this is the share of
     /// late tasks. Otherwise it is the time within which the required share of the runs finish.
-    #[doc(hidden)]
     pub fn lateness(&self, team: &CandidateTeam) -> f64 {
         if self.response_limit().is_some() {
             1.0 - team.on_time.map_or(0.0, |share| share.estimate())
@@ -73,7 +68,6 @@ impl OptimalResult {
     /// Returns the indices of the `advised` team, its neighbours in size, the fastest and the best team, and
     /// the best team of each other architecture. Without advice, the closest team takes its place. The teams of
     /// its architecture come first.
-    #[doc(hidden)]
     pub fn notable_teams(&self, advised: Option<usize>) -> Vec<usize> {
         let last = self.teams.len().checked_sub(1);
         let Some(main) = advised.or(self.best).or_else(|| self.closest_team()).or(last) else { return Vec::new() };
@@ -117,7 +111,6 @@ impl OptimalResult {
     }
 
     /// Returns true if no smaller team than the advised one meets the limits.
-    #[doc(hidden)]
     pub fn advises_smallest(&self) -> bool {
         let Some((_, advised)) = self.advised() else { return false };
         self.teams.iter().all(|team| team.agents >= advised.agents || self.shortfall(team).is_some())
@@ -125,7 +118,6 @@ impl OptimalResult {
 
     /// Returns the first and last of the skipped sizes between the advised team and a neighbour that misses a limit.
     /// That neighbour is the next smaller team under a deadline, and otherwise the next larger one.
-    #[doc(hidden)]
     pub fn skipped_sizes(&self) -> Option<(u32, u32)> {
         let (_, advised) = self.advised()?;
         if advised.mix.is_some() || self.question.objective != Objective::Time {

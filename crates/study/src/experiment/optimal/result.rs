@@ -31,7 +31,6 @@ fn cheapest_teams(teams: &[TriedTeam<'_>], zone: f64) -> Vec<usize> {
 impl OptimalResult {
     /// Returns the share of the advised team's completed runs that cost more than the budget, which limits only the mean.
     /// Returns `None` if that share is at most 5 %.
-    #[doc(hidden)]
     pub fn frequent_share_over_budget(&self) -> Option<f64> {
         let (_, team) = self.advised()?;
         let runs = &self.original(team).runs;
@@ -157,13 +156,11 @@ impl OptimalResult {
 
     /// Applies the advice rule that all commands share to the teams within the limits. Returns `None` if the objective
     /// is cost or quality alone.
-    #[doc(hidden)]
     pub fn rule_choice(&self) -> Option<TeamChoice> {
         self.decision().map(|decision| decision.choice)
     }
 
     /// Returns the [choice](Self::rule_choice) together with the teams that tie with the chosen team.
-    #[doc(hidden)]
     pub fn decision(&self) -> Option<TeamDecision> {
         if matches!(self.question.objective, Objective::Cost | Objective::Quality) {
             return None;
@@ -198,7 +195,6 @@ impl OptimalResult {
     }
 
     /// Returns a team's figures over the runs behind the advice: the pilot, and more if the decision was close.
-    #[doc(hidden)]
     pub fn outcome(&self, team: &CandidateTeam) -> Option<TeamOutcome> {
         let mut outcome = TeamOutcome::new(team.runs.row()?, team.runs.time, self.as_tried_team(team).is_eligible)?;
         if team.runs.is_one_request {
@@ -225,19 +221,16 @@ impl OptimalResult {
     }
 
     /// Returns the time by which the teams are judged.
-    #[doc(hidden)]
     pub fn time(&self) -> TimeMetric {
         self.teams.first().map(|team| team.runs.time).unwrap_or_default()
     }
 
     /// Returns the deadline if it limits the response time of each task, and not the time of a run.
-    #[doc(hidden)]
     pub fn response_limit(&self) -> Option<f64> {
         if self.time() == TimeMetric::Response { self.question.deadline } else { None }
     }
 
     /// Returns the index of the team that has the size and the variant of `team`.
-    #[doc(hidden)]
     pub fn index_of(&self, team: &CandidateTeam) -> Option<usize> {
         self.teams.iter().position(|other| other.agents == team.agents && other.organisation() == team.organisation())
     }

@@ -116,13 +116,11 @@ impl Runs {
     }
 
     /// Returns the row of a sweep over the replications behind the advice.
-    #[doc(hidden)]
     pub fn row(&self) -> Option<&PointResult> {
         self.row.as_deref()
     }
 
     /// Returns true if the pilot ended early, because the team's time and cost were known.
-    #[doc(hidden)]
     pub fn has_stopped_early(&self) -> bool {
         self.early_pilot.is_some()
     }
@@ -134,7 +132,6 @@ impl Runs {
 
     /// Summarises an objective over the replications behind the advice. Reports show this figure, so that they compare
     /// the teams on the same random numbers, however long each team stayed in the selection.
-    #[doc(hidden)]
     pub fn figure(&self, objective: Objective) -> Option<Summary> {
         if objective == Objective::Time {
             // Unlike the column, the row pools the requests of all runs, and uses what is known exactly about their mean.

@@ -16,7 +16,6 @@ use crate::problem::Problems;
 use crate::scenario::{LARGEST_SEARCHED, Leads, ScenarioFile, TEAM_SIZE, least_width};
 
 /// The outcome of a search.
-#[doc(hidden)]
 pub struct SearchedSelection {
     /// For an open curve, it has only the teams up to the end of the grid, so that programs still find an advised one.
     pub result: OptimalResult,
@@ -27,7 +26,6 @@ pub struct SearchedSelection {
 }
 
 /// What people get instead of the advised team if the curve is open.
-#[doc(hidden)]
 pub struct OpenSelection {
     pub trade_off: TradeOff,
     /// The teams of the grid and of the doubling beyond it.
@@ -55,7 +53,6 @@ impl SearchedSelection {
 
 impl OptimalQuestion {
     /// Returns true if a search can choose the sizes for this question.
-    #[doc(hidden)]
     pub fn suits_search(&self, file: &ScenarioFile) -> bool {
         let focus = Focus::new(file, None);
         let is_job = focus.subject == Subject::Teams && focus.time() == TimeMetric::Makespan;
@@ -66,7 +63,6 @@ impl OptimalQuestion {
 
     /// Returns true if a search tries every size up to the end of the grid. Under a budget or a value of time, halving
     /// the gaps can miss the best of these teams by a tenth.
-    #[doc(hidden)]
     pub fn needs_every_size(&self) -> bool {
         self.budget.is_some() || self.objective == Objective::CostWithTime
     }
@@ -77,7 +73,6 @@ impl OptimalQuestion {
 /// # Errors
 ///
 /// Reports all errors of the scenario, or all reasons if every team is refused.
-#[doc(hidden)]
 pub fn search(
     file: &ScenarioFile,
     mut question: OptimalQuestion,
@@ -139,7 +134,6 @@ impl OptimalResult {
     /// # Errors
     ///
     /// Reports all errors of the scenario.
-    #[doc(hidden)]
     pub fn with_every_size(
         &self,
         file: &ScenarioFile,

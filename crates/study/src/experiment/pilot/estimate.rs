@@ -16,7 +16,6 @@ use crate::table::answers::AnswerUsage;
 use crate::team::{Prices, VoteRule};
 
 /// The number of resamples of the pilot's tasks behind each interval.
-#[doc(hidden)]
 pub const RESAMPLES: u64 = 200;
 /// The accuracy with this many votes stands for the limit that ever more votes approach.
 const MANY_VOTES: u32 = 25;
@@ -27,7 +26,6 @@ const WRONG_OPTIONS_RANGE: (f64, f64) = (1.0, 5.0);
 
 /// The predicted accuracy and usage of one team under one rule, with one number of votes.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct VoteRow {
     /// The model of each seat.
     pub team: Vec<usize>,

@@ -6,9 +6,6 @@ mod estimate;
 mod policy;
 mod sweep;
 
-#[doc(hidden)]
 pub use estimate::{RESAMPLES, VoteRow};
-#[doc(hidden)]
 pub use policy::{POINT, VoteAdvice};
-#[doc(hidden)]
 pub use sweep::PilotSweep;

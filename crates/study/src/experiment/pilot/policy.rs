@@ -10,7 +10,6 @@ use crate::scenario::pilot::Pilot;
 use crate::team::VoteRule;
 
 /// One percentage point. A smaller difference in accuracy is not worth paying for.
-#[doc(hidden)]
 pub const POINT: f64 = 0.01;
 /// Another team replaces an equally accurate one if it costs at most this share.
 const BARGAIN_COST_SHARE: f64 = 2.0 / 3.0;
@@ -26,7 +25,6 @@ const REQUIRED_GAIN_IF_FALLING: f64 = 2.0 * POINT;
 const FEWEST_CONTRADICTING_VOTES: u32 = 3;
 
 /// The advice under one rule.
-#[doc(hidden)]
 pub struct VoteAdvice {
     pub rule: VoteRule,
     pub row: VoteRow,

@@ -9,7 +9,6 @@ use crate::scenario::pilot::{Pilot, PilotQuestion, TeamFit};
 use crate::team::VoteRule;
 
 /// The predictions and the advice for one question.
-#[doc(hidden)]
 pub struct PilotSweep<'a> {
     pub pilot: &'a Pilot,
     pub question: PilotQuestion,

@@ -2,7 +2,6 @@
 //! ([`precise`]), or until the result of a large job is known (`early_stop`).
 
 mod each_run;
-#[doc(hidden)]
 pub mod early_stop;
 mod identical_runs;
 pub mod precise;
@@ -14,6 +13,5 @@ mod stated_deviation;
 pub(crate) use each_run::measure_each_run;
 pub(crate) use identical_runs::RepeatedRuns;
 pub use replications::Replications;
-#[doc(hidden)]
 pub use run_counter::RunCounter;
 pub(crate) use run_counter::RunTally;

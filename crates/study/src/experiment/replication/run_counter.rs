@@ -15,7 +15,6 @@ thread_local! {
 
 /// A count of finished runs, which its clones share.
 #[derive(Clone, Default)]
-#[doc(hidden)]
 pub struct RunCounter(Arc<Counts>);
 
 #[derive(Default)]

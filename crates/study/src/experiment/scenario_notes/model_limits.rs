@@ -159,7 +159,6 @@ fn last_attempt_note_at(key: &str, is_coding_agent: bool) -> Note {
 }
 
 /// Returns true for the note on what happens after the last attempt of a call.
-#[doc(hidden)]
 pub fn is_last_attempt_note(note: &Note) -> bool {
     note.key().is_some_and(|key| [false, true].map(|is_coding| last_attempt_note_at(key, is_coding)).contains(note))
 }

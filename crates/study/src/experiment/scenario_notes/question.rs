@@ -21,7 +21,6 @@ const SAMPLE_SIZE: usize = 32;
 
 /// A scenario and some of its points.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct AskedPoints {
     pub(super) file: ScenarioFile,
     /// The points that cover all values of all axes come first, starting with the largest teams.

@@ -47,7 +47,6 @@ const NOISY: f64 = 0.05;
 const WIDE: f64 = 0.2;
 
 /// The speedup as the figure of a question. It belongs to a point and its baseline, so a single run has none.
-#[doc(hidden)]
 pub static SPEEDUP: Metric =
     Metric { name: "speedup", unit: "", about: "mean time of the baseline over that of the team", of: |_| f64::NAN };
 
@@ -81,7 +80,6 @@ impl SensitivityMethod {
     }
 
     /// Returns the method to use instead, such as `sobol:256`, if this one has too few samples for a ranking.
-    #[doc(hidden)]
     pub fn with_more_samples(self) -> Option<String> {
         match self {
             SensitivityMethod::Sobol(rows) => (rows < MIN_SAMPLES).then(|| format!("sobol:{SUGGESTED_SAMPLES}")),
@@ -106,7 +104,6 @@ pub struct SensitivityQuestion {
 }
 
 impl SensitivityQuestion {
-    #[doc(hidden)]
     pub fn is_of_speedup(&self) -> bool {
         self.of.name == SPEEDUP.name
     }
@@ -162,7 +159,6 @@ pub struct Sensitivity {
 impl Sensitivity {
     /// Returns true if even the upper end of the axis's effect is negligible. A Morris effect is compared with the
     /// largest effect or with the figure's mean, whichever is smaller.
-    #[doc(hidden)]
     pub fn matters_little(&self, axis: usize) -> bool {
         match &self.found {
             Some(SensitivityResult::Indices(indices)) => indices.total[axis].high < LITTLE_EFFECT,
@@ -174,13 +170,11 @@ impl Sensitivity {
         }
     }
 
-    #[doc(hidden)]
     pub fn has_wide_intervals(&self) -> bool {
         let Some(SensitivityResult::Indices(indices)) = &self.found else { return false };
         indices.total.iter().any(|range| range.high - range.low > WIDE)
     }
 
-    #[doc(hidden)]
     pub fn is_noisy(&self) -> bool {
         self.noise.is_some_and(|share| share >= NOISY)
     }

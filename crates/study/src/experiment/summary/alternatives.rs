@@ -8,7 +8,6 @@ use crate::experiment::summary::ranking::ConditionAdvice;
 const MAX_SLOWDOWN: f64 = 2.0;
 
 /// The team that does the most work per hour in a growing job, compared with the advised team.
-#[doc(hidden)]
 pub struct BusiestTeam {
     pub row: usize,
     /// The share by which it does more work per hour.

@@ -6,7 +6,6 @@ use crate::experiment::summary::verdict::LawVerdict;
 use crate::scaling::stats::quantile_of;
 
 /// The medians of one architecture's curves, each taken at its largest team.
-#[doc(hidden)]
 pub struct ArchitectureLaws<'a> {
     pub name: &'a str,
     /// The speedup on fixed jobs as a share of Amdahl's. It exceeds 1 where the law is no bound.

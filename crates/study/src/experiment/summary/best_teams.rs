@@ -49,7 +49,6 @@ const MINOR_EFFECT_SHARE: f64 = 0.5;
 const MIN_SIZE_SHIFT: f64 = 0.12;
 
 /// The advice for either the fixed work or the scaled work of a sweep.
-#[doc(hidden)]
 pub struct BestTeams {
     pub yardstick: Yardstick,
     /// False if all points have the same team.
@@ -77,7 +76,6 @@ pub struct BestTeams {
 }
 
 /// A kind of team, or several tied kinds, and the combinations of conditions under which they are best.
-#[doc(hidden)]
 pub struct TeamRecord {
     pub kinds: Vec<TeamKind>,
     /// Smallest and largest advised size.
@@ -90,7 +88,6 @@ pub struct TeamRecord {
 }
 
 /// A kind of team that is the best under some conditions.
-#[doc(hidden)]
 pub struct WinningTeam {
     pub kind: TeamKind,
     /// Smallest and largest advised size.
@@ -99,7 +96,6 @@ pub struct WinningTeam {
 }
 
 /// The values of a condition at which the mean of the yardstick is lowest and highest, in the order of the axis.
-#[doc(hidden)]
 pub struct ConditionEffect {
     pub name: String,
     /// The end that comes first on the axis: the condition's value, and the mean of the yardstick there.
@@ -121,7 +117,6 @@ impl ConditionEffect {
 
 /// A table of the best teams, with one condition along the columns and another along the rows. These are the two
 /// conditions that change the advice most.
-#[doc(hidden)]
 pub struct TeamGrid {
     /// The condition that moves the advised size most; `None` without conditions.
     pub columns: Option<GridSide>,
@@ -147,7 +142,6 @@ fn has_levels(store: &PointStore, point: usize, levels: &[(usize, usize)]) -> bo
 }
 
 /// A condition of the grid.
-#[doc(hidden)]
 pub struct GridSide {
     pub name: String,
     pub values: Vec<String>,
@@ -158,7 +152,6 @@ pub struct GridSide {
 }
 
 /// The best team under some conditions.
-#[doc(hidden)]
 pub struct GridCell {
     pub team: PricedTeam,
     /// The team's value of the yardstick.

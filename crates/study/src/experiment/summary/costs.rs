@@ -4,7 +4,6 @@ use crate::engine::OrderBy;
 use crate::experiment::summary::ranking::{ConditionAdvice, PricedTeam, Ranking};
 
 /// The cost of the advice over all conditions.
-#[doc(hidden)]
 pub struct AdviceCost {
     /// Least and greatest mean cost of a run.
     pub range: (f64, f64),
@@ -16,7 +15,6 @@ pub struct AdviceCost {
 }
 
 /// An advised team and a much cheaper one. Of several such teams, `team` has the least product of time and cost.
-#[doc(hidden)]
 pub struct CheaperTeam {
     pub advised: PricedTeam,
     pub team: PricedTeam,

@@ -17,7 +17,6 @@ const SIMILAR_SHORTFALL: f64 = 0.85;
 
 /// The law that describes a curve, fitted to all its team sizes.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct FittedLaw {
     pub law: &'static Law,
     pub lambda: f64,
@@ -31,7 +30,6 @@ impl std::panic::UnwindSafe for FittedLaw {}
 impl std::panic::RefUnwindSafe for FittedLaw {}
 
 /// The judgement of one curve.
-#[doc(hidden)]
 pub struct CurveRecord {
     /// The point of its largest team.
     pub last_point: usize,

@@ -14,7 +14,6 @@ const MOST_STUDIED: usize = 64;
 /// The declines among the curves of either fixed or scaled work. A curve is the speedup of one kind of team over its
 /// sizes.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct Declines {
     /// The steepest declines.
     pub steepest: Vec<Decline>,
@@ -26,7 +25,6 @@ pub struct Declines {
 }
 
 /// One curve that falls after its peak.
-#[doc(hidden)]
 pub struct Decline {
     /// The size of the fastest team.
     pub peak: u32,

@@ -17,7 +17,6 @@ const ROUNDING_SLACK: f64 = 1e-6;
 
 /// The demand of one team, rounded up.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct Demand {
     pub requests_per_minute: u64,
     /// `None` if nobody stated tokens, or if the calls grow during a run.
@@ -32,7 +31,6 @@ pub struct Demand {
 
 /// The pace of a limit on requests that sets the time of a team.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct RequestPace {
     pub seconds_per_call: f64,
     /// The calls that need not wait at the start, if they are a notable part of the job.

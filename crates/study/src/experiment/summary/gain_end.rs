@@ -13,7 +13,6 @@ use crate::scenario::ScenarioFile;
 pub(super) const NEAR_CAPACITY: f64 = 0.8;
 
 /// The end of a curve's gain, at or just beyond its advised team.
-#[doc(hidden)]
 pub struct GainEnd {
     /// The size of the advised team.
     pub agents: u32,
@@ -25,7 +24,6 @@ pub struct GainEnd {
 }
 
 /// Why larger teams are not much faster.
-#[doc(hidden)]
 pub enum GainEndReason {
     /// They are slower.
     Decline(DeclineCauses),
@@ -34,7 +32,6 @@ pub enum GainEndReason {
 }
 
 /// What a report says about the lost time of a curve.
-#[doc(hidden)]
 pub enum CurveBottleneck {
     GainEnd(GainEnd),
     Losses(Box<ShownLosses>),

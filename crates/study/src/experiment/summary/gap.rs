@@ -15,7 +15,6 @@ const NEGLIGIBLE_GAP: f64 = 0.02;
 ///
 /// The default value is a placeholder for a team size that is not studied. It has no point and a prediction of 0.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct LawGap {
     /// The index of the point; `None` in a placeholder.
     pub(super) point: Option<usize>,

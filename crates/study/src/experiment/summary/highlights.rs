@@ -37,7 +37,6 @@ const SAME_FRACTION_PERCENT: u64 = 1;
 /// The curves that represent a sweep. There are none if teams are judged by their response time, if the points are a
 /// sample of the grid, or if speedups are measured against a team instead of one agent.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct Highlights {
     /// The curves of fixed work, then the curves of scaled work. Either entry is missing if there are no such curves.
     pub laws: Vec<LawCurves>,
@@ -49,7 +48,6 @@ pub struct Highlights {
 }
 
 /// The curves that are compared with Amdahl's law, or with Gustafson's.
-#[doc(hidden)]
 pub struct LawCurves {
     /// The number of curves from which these were picked.
     pub curves: usize,

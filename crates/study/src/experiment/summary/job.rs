@@ -11,7 +11,6 @@ const MOST_JOBS: usize = 12;
 
 /// The facts about the work of a sweep that a report states. If a sweep has both fixed and scaled work, they describe
 /// the fixed work.
-#[doc(hidden)]
 #[expect(clippy::struct_excessive_bools, reason = "independent facts about the job")]
 pub struct JobFacts {
     /// The least and the greatest mean number of tasks.
@@ -105,7 +104,6 @@ pub(super) fn common_agents(store: &PointStore) -> Option<AgentOutline> {
 }
 
 /// Returns true if a scenario, or one of the `settings` that change it, states tokens.
-#[doc(hidden)]
 pub fn variant_states_tokens(file: &ScenarioFile, settings: &[(String, Node)]) -> bool {
     states_tokens(file, file.root())
         || settings.iter().any(|(path, value)| is_about_tokens(file, path, value) || states_tokens(file, value))

@@ -11,7 +11,6 @@ use crate::experiment::summary::verdict::{BoundKind, Follows, JudgedTeam, LawVer
 const MOST_STUDIED_CURVES: usize = 300;
 
 /// One law on one curve.
-#[doc(hidden)]
 pub struct LawCheck<'a> {
     pub curve: &'a LawVerdict,
     /// The key of the law.

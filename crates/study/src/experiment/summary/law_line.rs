@@ -6,7 +6,6 @@ use crate::scaling::amdahl;
 
 /// The speedups that Amdahl's or Gustafson's law predicts for a curve.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct LawLine {
     /// One minus the serial share.
     pub parallel_fraction: f64,

@@ -3,12 +3,10 @@
 use crate::scaling::Interval;
 
 /// Largest relative error of a prediction that holds.
-#[doc(hidden)]
 pub const HOLDS_WITHIN: f64 = 0.10;
 
 /// Whether a law predicts a curve within [`HOLDS_WITHIN`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum LawOutcome {
     /// The 95 % interval of every size is within the tolerance.
     Holds,
@@ -20,7 +18,6 @@ pub enum LawOutcome {
 
 /// A law's prediction beside the speedups of all tested sizes.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct LawTest {
     pub outcome: LawOutcome,
     /// The largest shortfall and the largest excess of the speedup, as shares of the prediction; at least 0.

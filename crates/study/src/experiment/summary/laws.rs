@@ -26,7 +26,6 @@ const BREAKDOWN_VALUES: usize = 8;
 
 /// The least, the median and the greatest of some values.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct ValueRange {
     pub low: f64,
     pub median: f64,
@@ -46,7 +45,6 @@ impl ValueRange {
 /// The errors of a law on some curves. The error of a curve is its largest at any tested size, relative to the
 /// prediction.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct PredictionTest {
     pub error: ValueRange,
     pub curves: usize,
@@ -64,7 +62,6 @@ impl PredictionTest {
 
 /// An axis whose values distinguish curves.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct CurveAxis {
     pub path: String,
     pub name: String,
@@ -82,7 +79,6 @@ impl CurveAxis {
 }
 
 /// The curves of one architecture, or a single curve, beside the laws.
-#[doc(hidden)]
 pub struct LawRow {
     pub name: String,
     pub architecture: String,
@@ -128,7 +124,6 @@ impl LawRow {
 }
 
 /// Speedups of one team size over all curves of a row.
-#[doc(hidden)]
 pub struct SizeSpeedups {
     pub agents: u32,
     /// The speedups that the simulation gives.
@@ -141,7 +136,6 @@ pub struct SizeSpeedups {
 }
 
 /// The curves of a row along one condition.
-#[doc(hidden)]
 pub struct ConditionBreakdown {
     pub name: String,
     pub values: Vec<CurvesAtValue>,
@@ -150,7 +144,6 @@ pub struct ConditionBreakdown {
 }
 
 /// An example of the curves of a row that share the value of one condition.
-#[doc(hidden)]
 pub struct CurvesAtValue {
     pub value: String,
     /// Pairs of a team size and its speedup on one example curve: the first curve with this value.

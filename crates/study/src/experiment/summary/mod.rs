@@ -10,58 +10,35 @@
 //! The summary has up to two parts: one for fixed work, and one for scaled work, which grows with the team. The methods
 //! named `study_*` run further simulations that explain a finding.
 
-#[doc(hidden)]
 pub mod alternatives;
-#[doc(hidden)]
 pub mod architecture_laws;
-#[doc(hidden)]
 pub mod best_teams;
 mod chart_facts;
-#[doc(hidden)]
 pub mod costs;
-#[doc(hidden)]
 pub mod curves;
-#[doc(hidden)]
 pub mod declines;
-#[doc(hidden)]
 pub mod demand;
 mod failing;
-#[doc(hidden)]
 pub mod findings;
-#[doc(hidden)]
 pub mod gain_end;
 mod gap;
-#[doc(hidden)]
 pub mod highlights;
-#[doc(hidden)]
 pub mod job;
-#[doc(hidden)]
 pub mod law_checks;
-#[doc(hidden)]
 pub mod law_line;
-#[doc(hidden)]
 pub mod law_test;
-#[doc(hidden)]
 pub mod laws;
 mod logged_load;
-#[doc(hidden)]
 pub mod overload;
-#[doc(hidden)]
 pub mod pace;
 mod points;
-#[doc(hidden)]
 pub mod ranking;
 mod repeats;
-#[doc(hidden)]
 pub mod rests_on;
 mod shapes;
-#[doc(hidden)]
 pub mod shown_curve;
-#[doc(hidden)]
 pub mod shown_losses;
-#[doc(hidden)]
 pub mod size_reason;
-#[doc(hidden)]
 pub mod verdict;
 
 use std::sync::OnceLock;
@@ -92,7 +69,6 @@ const MAX_BARS: usize = 30;
 
 /// What a sweep says about teams and laws.
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
-#[doc(hidden)]
 pub struct SweepSummary {
     pub seed: u64,
     pub points: usize,
@@ -152,7 +128,6 @@ pub struct SweepSummary {
 }
 
 /// The summary of the points with fixed work, or of those with scaled work.
-#[doc(hidden)]
 pub struct WorkSummary {
     pub is_scaled: bool,
     /// True if some teams of the sweep, in either part, cannot keep up with the arrivals.
@@ -444,7 +419,6 @@ impl SweepSummary {
 }
 
 /// Collects the rows of a sweep for its summary.
-#[doc(hidden)]
 pub struct SummaryBuilder {
     seed: u64,
     store: PointStore,

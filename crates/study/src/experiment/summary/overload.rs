@@ -7,7 +7,6 @@ use crate::experiment::causes::SweepSource;
 use crate::experiment::summary::points::{AxisRole, PointStore};
 
 /// The worst overload in a sweep: the conditions under which even the best team falls furthest behind, and that team.
-#[doc(hidden)]
 pub struct WorstOverload {
     /// The condition and the team's choices other than its size, each as `name value`.
     pub settings: Vec<String>,

@@ -23,7 +23,6 @@ const OFTEN_ADVISED: f64 = 0.2;
 const SURE_RUNS: usize = 10;
 
 /// The speed of one kind of team over all conditions.
-#[doc(hidden)]
 pub struct KindPace {
     pub kind: TeamKind,
     /// True if this kind is about as fast as the fastest kind, as the module's comment defines it.

@@ -37,7 +37,6 @@ pub(super) enum AxisRole {
 
 /// A team apart from its size.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub struct TeamKind {
     /// Empty for one agent.
     pub architecture: String,

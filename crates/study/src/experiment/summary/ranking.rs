@@ -9,7 +9,6 @@ use crate::experiment::advice::QUALITY_TOLERANCE;
 use crate::experiment::advice::{AdviceGoal, Candidate, Contender, Criterion, TeamDecision};
 use crate::experiment::causes::{NOTABLE, Subject};
 use crate::experiment::summary::points::PointStore;
-#[doc(hidden)]
 pub use crate::experiment::summary::points::TeamKind;
 use crate::scaling::stats;
 
@@ -21,7 +20,6 @@ pub(crate) const MUCH_CHEAPER: f64 = 0.25;
 /// The figure that measures how well the advised team does, so that its results under different conditions can be
 /// compared.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Yardstick {
     Speedup,
     Time,
@@ -30,7 +28,6 @@ pub enum Yardstick {
 
 /// A team with its mean time in seconds, and its mean cost in money or tokens.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct PricedTeam {
     pub agents: u32,
     pub kind: TeamKind,
@@ -39,7 +36,6 @@ pub struct PricedTeam {
 }
 
 /// The advice under one combination of conditions. Teams are given by the indices of their points.
-#[doc(hidden)]
 pub struct ConditionAdvice {
     pub(crate) point: usize,
     /// The advised team's value of the yardstick.
@@ -56,7 +52,6 @@ pub struct ConditionAdvice {
 }
 
 /// Advice that overrides the usual rule for choosing a team.
-#[doc(hidden)]
 pub struct Ruling {
     /// The indices of the advised points.
     pub(crate) advised: SortedSet<usize>,
@@ -267,13 +262,11 @@ fn point_with_least_score(scored: impl Iterator<Item = (usize, f64)>) -> Option<
 }
 
 /// Returns true if the runner-up of a ranking is so close to the leader that chance may have decided their order.
-#[doc(hidden)]
 pub fn is_close_second(runner_up: f64, leader: f64) -> bool {
     runner_up >= CLOSE_SECOND * leader
 }
 
 /// Returns true if a team with this speedup is notably slower than one agent.
-#[doc(hidden)]
 pub fn loses_to_one_agent(speedup: f64) -> bool {
     speedup < 1.0 - NOTABLE
 }

@@ -15,7 +15,6 @@ use crate::experiment::summary::points::{AxisRole, PointStore};
 const MOST_RIVALS: usize = 32;
 
 /// The advice under one combination of conditions, with all that is needed to test which assumptions it rests on.
-#[doc(hidden)]
 pub struct RestsOn {
     /// The advised team, and then its rivals.
     pub teams: Vec<RivalTeam>,
@@ -31,7 +30,6 @@ pub struct RestsOn {
 }
 
 /// A team that competes for the advice.
-#[doc(hidden)]
 pub struct RivalTeam {
     pub point: usize,
     pub agents: u32,

@@ -12,7 +12,6 @@ use crate::experiment::summary::points::{AxisRole, PointStore};
 use crate::scaling::Interval;
 
 /// Teams that differ only in size.
-#[doc(hidden)]
 pub struct ShownCurve {
     pub is_scaled: bool,
     pub architecture: String,
@@ -33,7 +32,6 @@ pub struct ShownCurve {
 }
 
 /// One team size of a curve.
-#[doc(hidden)]
 pub struct ShownTeam {
     /// The index of its row.
     pub point: usize,

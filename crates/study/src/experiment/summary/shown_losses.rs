@@ -8,7 +8,6 @@ use crate::experiment::summary::verdict::{BoundKind, CauseRanking, LawVerdict};
 const DISTINCT_FACTOR: f64 = 2.0;
 
 /// The causes that a report quotes for a curve.
-#[doc(hidden)]
 pub struct ShownLosses {
     pub ranking: CauseRanking,
     /// True if the largest cause is left out, so that the others are not the bottleneck.

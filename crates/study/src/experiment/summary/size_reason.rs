@@ -9,7 +9,6 @@ use crate::scenario::{TEAM_SIZE, suggested_sizes};
 
 /// What the advised size of a fixed job rests on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum SizeReason {
     /// The advised team is the fastest, and has a worker for each task that can run at once.
     OnePerTask { has_serial_tasks: bool, has_leads: bool },

@@ -139,7 +139,6 @@ pub(crate) fn sample_of(speedups: impl Iterator<Item = SizeSpeedup>) -> Sample {
 }
 
 /// Returns the speedup that the serial share of the task graph allows. A lead does no tasks, so it does not count.
-#[doc(hidden)]
 pub fn predicted_speedup(row: &PointResult, is_scaled: bool) -> f64 {
     let n = f64::from(row.agents);
     let has_workers_under_lead = has_lead(row) && row.agents > 1;
@@ -158,13 +157,11 @@ pub fn predicted_speedup(row: &PointResult, is_scaled: bool) -> f64 {
 }
 
 /// True if the architecture of a point has a lead that does no tasks.
-#[doc(hidden)]
 pub fn has_lead(row: &PointResult) -> bool {
     is_led(&row.architecture)
 }
 
 /// The fits of a curve, its judgement, and warnings about larger teams.
-#[doc(hidden)]
 pub struct CurveVerdict {
     pub fits: Fits,
     pub judgement: Judgement,

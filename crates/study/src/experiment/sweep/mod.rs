@@ -14,7 +14,6 @@ pub mod design;
 pub mod fingerprint;
 mod job;
 pub mod law_fits;
-#[doc(hidden)]
 pub mod model1;
 mod open_sizes;
 #[cfg(feature = "cli")]
@@ -30,16 +29,12 @@ mod watch;
 
 pub use definition::{ReplicationCount, Sweep};
 pub use job::{Control, Finished};
-#[doc(hidden)]
 pub use open_sizes::{MOST_SEARCHED_CURVES, fixed_curves};
-#[doc(hidden)]
 pub use points::settings_of;
 pub(crate) use points::{baseline_settings, with};
 pub use points::{describe, label, name_of};
-#[doc(hidden)]
 pub use queue_names::QueueNames;
 pub(crate) use stream::FurtherPoints;
-#[doc(hidden)]
 pub use watch::{SweepEffort, Watch};
 
 #[cfg(test)]

@@ -34,11 +34,9 @@ pub(super) const METRIC_NAMES: [&str; 25] = [
 ];
 
 /// Columns of model 1 that are now causes of waiting, each with its cause.
-#[doc(hidden)]
 pub const SHARE_COLUMNS: [(&str, &str); 2] = [("share.at_barrier", "barrier"), ("share.in_queue", "queue")];
 
 /// Returns true for a column of figures that model 1 did not record.
-#[doc(hidden)]
 pub fn lacks(column: &str) -> bool {
     let figure = column.split('.').next().unwrap_or(column);
     let mut figures = METRICS.iter().map(|metric| metric.name).chain(INCIDENTS.iter().map(|row| row.name));
@@ -60,7 +58,6 @@ pub(super) fn set_causes(shares: &mut TimeShares, barrier: f64, queue: f64) {
 
 /// Returns the digest that model 1 gave a run. It hashed barrier and queue time in the positions that now hold
 /// dependency and barrier time.
-#[doc(hidden)]
 pub fn run_digest(run: &Metrics) -> Digest {
     let WaitingByCause { barrier, queue, .. } = run.budget.waiting_by_cause;
     let waiting_by_cause = WaitingByCause { dependencies: barrier, barrier: queue, ..WaitingByCause::default() };

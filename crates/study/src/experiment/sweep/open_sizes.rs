@@ -4,7 +4,6 @@ use crate::experiment::advice::{Focus, Subject, TimeMetric};
 use crate::scenario::{Node, ScenarioFile, TEAM_SIZE};
 
 /// Each curve can add a size to all others, so a sweep with more curves than this keeps its grid.
-#[doc(hidden)]
 pub const MOST_SEARCHED_CURVES: usize = 16;
 
 /// Returns true if the scenario leaves the size of its team open, and a search can choose it.
@@ -17,7 +16,6 @@ pub(super) fn has_open_sizes(file: &ScenarioFile, focus: &Focus) -> bool {
 }
 
 /// Counts the curves whose job does not grow with the team.
-#[doc(hidden)]
 pub fn fixed_curves(file: &ScenarioFile) -> usize {
     let is_fixed = |value: &&Node| value.text() != Some("scaled");
     let mut curves = match file.axes().iter().find(|axis| axis.path == "scaling") {

@@ -76,7 +76,6 @@ pub(crate) fn shard_of(key: &str, shards: u32) -> u32 {
 }
 
 /// Returns the paths and values of the point that has these `labels` on these `axes`.
-#[doc(hidden)]
 pub fn settings_of(file: &ScenarioFile, axes: &[String], labels: &[String]) -> Option<Vec<(String, Node)>> {
     axes.iter().zip(labels).map(|(name, text)| setting_of(file, name, text)).collect()
 }

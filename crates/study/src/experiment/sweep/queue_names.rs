@@ -8,7 +8,6 @@ use crate::simulation::Scenario;
 
 /// The names of the resources of several points, in the order of their first appearance.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct QueueNames(Vec<String>);
 
 impl QueueNames {

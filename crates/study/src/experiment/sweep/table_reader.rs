@@ -29,13 +29,10 @@ const ABSENT: usize = usize::MAX;
 const MAX_QUOTED_CHARS: usize = 40;
 
 /// The columns for paired comparisons.
-#[doc(hidden)]
 pub const PAIRING_COLUMNS: [&str; 2] = ["dropped", "batch_means"];
 /// The column of [`PointResult::is_extrapolated`].
-#[doc(hidden)]
 pub const EXTRAPOLATED_COLUMN: &str = "extrapolated";
 /// The cell of a row without batch means.
-#[doc(hidden)]
 pub const NO_BATCH_MEANS: &str = "none";
 
 /// Counts of runs, in the order of the file.

@@ -8,7 +8,6 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 /// The options of [`Sweep::stream_watched`](crate::experiment::Sweep::stream_watched).
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct Watch<'a> {
     /// The number of points that are to be run.
     pub points: usize,
@@ -21,7 +20,6 @@ pub struct Watch<'a> {
 
 /// The events that a sweep has simulated, and the number that it expects in all.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct SweepEffort {
     spent: AtomicU64,
     /// Zero until the first estimate.

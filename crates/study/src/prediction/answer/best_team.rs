@@ -26,7 +26,6 @@ use crate::simulation::Scenario;
 
 /// The advised team of one contest, before and now.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct BestTeam {
     /// The values that the competing points share; empty if all points compete.
     pub condition: String,
@@ -55,7 +54,6 @@ impl BestTeam {
 
 /// How much arriving work a point can serve.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct Capacity {
     /// The most requests per minute.
     pub sustained: f64,
@@ -77,7 +75,6 @@ impl Capacity {
 
 /// The capacity of one point, before and now.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct CapacityChange {
     pub point: PointOutcome,
     /// `None` if nothing limited the recorded version, or if it cannot be simulated again.
@@ -87,7 +84,6 @@ pub struct CapacityChange {
 
 /// What a change has done to the advice and to the limits of a scenario. It is empty unless some point has changed.
 #[derive(Clone, Default)]
-#[doc(hidden)]
 pub struct CurveStudy {
     /// What a sweep advises in each contest in which some point has changed, the largest move first.
     pub advice: Vec<BestTeam>,
@@ -102,7 +98,6 @@ pub struct CurveStudy {
 
 /// A cause that costs the largest team of a curve a clearly larger share of its time than before.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct GrownCause {
     /// The name of the curve, if it is not the one of the first advised team.
     pub other_curve: Option<String>,

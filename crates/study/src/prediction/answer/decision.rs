@@ -17,7 +17,6 @@ use crate::experiment::summary::ranking::Ruling;
 const MOST_LISTED: usize = 12;
 
 /// The advice on a sweep, and the policy that gave it. All indices refer to the rows of the sweep.
-#[doc(hidden)]
 pub struct Decision {
     pub policy: Policy,
     /// The name of the metric by which the rows are compared.
@@ -35,7 +34,6 @@ pub struct Decision {
 }
 
 /// The winner of a contest.
-#[doc(hidden)]
 pub struct AdvisedRow {
     pub row: usize,
     /// The rows that are as good as the advised row.

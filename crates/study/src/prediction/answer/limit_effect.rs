@@ -12,13 +12,11 @@ use crate::prediction::answer::decision::Decision;
 use crate::scenario::{Node, ScenarioFile};
 
 /// The effect of a limit on the team of one row.
-#[doc(hidden)]
 pub struct LimitEffect {
     pub row: usize,
     pub kind: LimitEffectKind,
 }
 
-#[doc(hidden)]
 pub enum LimitEffectKind {
     Quota(QuotaEnd),
     /// The team loses calls to a rate limit, or relies on its opening burst.
@@ -26,7 +24,6 @@ pub enum LimitEffectKind {
 }
 
 /// The advice for a client that waits at its rate limits, and sends no burst of calls.
-#[doc(hidden)]
 pub struct PacedAdvice {
     /// The size and the mean seconds of its team; `None` if no team meets the deadline or the budget.
     pub team: Option<(u32, f64)>,

@@ -26,16 +26,12 @@ use crate::record::MAKESPAN_KEY;
 use crate::scaling::Ranged;
 use crate::scenario::RecordedRates;
 
-#[doc(hidden)]
 pub use best_team::{BestTeam, Capacity, CapacityChange, CurveStudy, GrownCause};
-#[doc(hidden)]
 pub use decision::AdvisedRow;
 pub(crate) use decision::Decision;
-#[doc(hidden)]
 pub use limit_effect::{LimitEffect, LimitEffectKind, PacedAdvice};
 
 /// Everything that reports show besides the rows. Reports only read it, so a command calls `study` before reporting.
-#[doc(hidden)]
 pub struct Findings {
     pub focus: Focus,
     pub decision: Decision,
@@ -105,7 +101,6 @@ impl SupportedFindings {
 
 /// What the curves behind the verdicts rest on.
 #[derive(Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum VerdictBasis {
     Simulated,
     /// The verdicts are on the simulated times, but the advice uses times that recorded teams have corrected.
@@ -413,7 +408,6 @@ fn agreement_finding(sweep: &SweepResult, measured: &MeasuredComparison) -> Opti
 }
 
 /// Returns the policy that advises the rows which `curves` has already chosen for a workflow.
-#[doc(hidden)]
 pub fn workflow_policy(answer: &WorkflowSweep, curves: Vec<Contest>) -> Policy {
     let has_percentiles = answer.rows.iter().any(|row| row.has_percentiles);
     Policy::Concurrency { metric: if has_percentiles { "request_p95_s" } else { MAKESPAN_KEY }, curves }

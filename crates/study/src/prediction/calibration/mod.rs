@@ -22,7 +22,6 @@ pub mod tool_loop;
 
 use std::ops::RangeInclusive;
 
-#[doc(hidden)]
 pub use calls::{CallLog, CallOptions, CallPrices, CallProfile, PriceSource, ProfiledPool, UnusableCalls};
 pub use demonstration::{Demonstration, UnusableRun, graph_of};
 pub use harness_limits::HarnessLimits;

@@ -14,7 +14,6 @@ use crate::workload::TaskId;
 
 /// One task of a schedule.
 #[derive(Clone, Debug, Serialize)]
-#[doc(hidden)]
 pub struct ScheduledTask {
     pub task: String,
     /// The number of the agent, from 1. The numbering skips a lead that takes no tasks.
@@ -29,7 +28,6 @@ pub struct ScheduledTask {
 /// The schedule that is handed over to the user. It comes from one simulated job in which every task takes its typical
 /// time.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Handover {
     /// In order of start.
     pub tasks: Vec<ScheduledTask>,

@@ -23,12 +23,9 @@ mod schedule;
 mod stalls;
 mod teams;
 
-#[doc(hidden)]
 pub use handover::ScheduledTask;
 pub use result::Forecast;
-#[doc(hidden)]
 pub use rows::TeamRows;
 pub use schedule::TaskSchedule;
-#[doc(hidden)]
 pub use teams::COST_RATIOS;
 pub use teams::{Outlook, TeamForecast};

@@ -8,7 +8,6 @@ use crate::simulation::Scenario;
 
 /// A sweep over the team size and the architecture. As in any sweep, each architecture starts with one agent.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct TeamRows {
     pub sweep: SweepResult,
     /// For each row, the index of its team in the forecast.

@@ -11,7 +11,6 @@ use crate::simulation::Scenario;
 
 /// How often and how long a team stalls, which means that it waits for a used-up quota to reset.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
-#[doc(hidden)]
 pub struct Stalls {
     /// The share of the completed jobs that stall.
     pub share: f64,

@@ -18,7 +18,6 @@ use crate::workload::Measure;
 
 /// The least and greatest ratio of recorded to simulated cost, for teams that were given a finished plan. See
 /// docs/annex/accuracy.md.
-#[doc(hidden)]
 pub const COST_RATIOS: (f64, f64) = (0.6, 1.6);
 /// The architecture that is shown for comparison, but advised only if a scenario asks for it. Recorded teams of peers
 /// were slower than one agent, so a simulated gain has no evidence behind it.

@@ -29,7 +29,6 @@ pub(crate) fn likely_times(file: &ScenarioFile, sweep: &SweepResult) -> Vec<Opti
 }
 
 /// Estimates the chance that a row's team is faster than the baseline, whose time is taken to be equally uncertain.
-#[doc(hidden)]
 pub fn chance_of_being_faster(row: &PointResult, likely_time: Option<(f64, f64)>) -> Option<f64> {
     let gain = math::ln(row.speedup?.estimate);
     let (low, high) = likely_time?;

@@ -18,7 +18,6 @@ mod plan;
 mod prediction;
 mod simulated;
 mod team_groups;
-#[doc(hidden)]
 pub mod team_logs;
 
 #[cfg(test)]

@@ -17,7 +17,6 @@ use crate::scenario::library::Files;
 use crate::trace::{TokenUsage, Trace, TraceStep, time_for_persons, time_split};
 
 /// The compared metrics, and their names in a table.
-#[doc(hidden)]
 pub const COMPARED: [(&str, &str); 3] =
     [("makespan_s", "time"), ("llm_calls", "calls"), ("input_tokens", "input tokens")];
 
@@ -52,7 +51,6 @@ fn subagent_spans(trace: &Trace) -> Vec<(Time, Time)> {
 }
 
 /// The parts of one log that validation needs.
-#[doc(hidden)]
 pub struct TeamMemberLog {
     folder: String,
     /// The file name without extensions.
@@ -122,7 +120,6 @@ impl TeamMemberLog {
 }
 
 /// One recorded run of a team, or of one agent.
-#[doc(hidden)]
 pub struct RecordedTeam {
     pub name: String,
     /// Name of the architecture.
@@ -135,7 +132,6 @@ pub struct RecordedTeam {
 }
 
 /// Finds the teams in logs.
-#[doc(hidden)]
 pub fn recorded_teams(logs: &[TeamMemberLog]) -> Vec<RecordedTeam> {
     let mut peers_by_run = SortedMap::<_, Vec<Totals>>::new();
     let mut solos_by_job = SortedMap::<_, Vec<Totals>>::new();
@@ -222,7 +218,6 @@ impl RecordedTeam {
 }
 
 /// For each metric in the order of `COMPARED`: its predicted 10th, 50th and 90th percentile.
-#[doc(hidden)]
 pub type Predicted = [[f64; 3]; 3];
 
 /// Simulates each team with the named `profile`, which is read from `files`. Teams with the same scenario share their
@@ -231,7 +226,6 @@ pub type Predicted = [[f64; 3]; 3];
 /// # Errors
 ///
 /// If the scenario of a team is invalid, for example because the profile cannot be read.
-#[doc(hidden)]
 pub fn predict(
     teams: &[RecordedTeam],
     (profile, files): (&str, &Files),
@@ -261,7 +255,6 @@ pub fn predict(
 }
 
 /// Accuracy of one metric for one setup.
-#[doc(hidden)]
 pub struct TeamScore {
     pub setup: &'static str,
     pub figure: &'static str,
@@ -277,7 +270,6 @@ pub struct TeamScore {
 }
 
 /// Scores every recorded metric of every setup.
-#[doc(hidden)]
 pub fn scores(teams: &[RecordedTeam], predicted: &[Predicted]) -> Vec<TeamScore> {
     let mut scores = Vec::new();
     for setup in ["peers", "subagents", "solo"] {

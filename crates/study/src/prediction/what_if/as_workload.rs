@@ -55,7 +55,6 @@ const COMPANIONS: [(&str, &str); 3] = [
 
 /// A recording beside the simulation of its own team.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct Reproduction {
     pub agents: u32,
     /// Recorded and simulated seconds.
@@ -342,7 +341,6 @@ impl WhatIf {
 }
 
 /// The text of a recording's scenario, and the file that has to be beside it.
-#[doc(hidden)]
 pub struct SavedScenario {
     pub yaml: String,
     /// Name and contents.

@@ -22,20 +22,14 @@ mod uncertainty;
 mod work_segments;
 mod workflow;
 
-#[doc(hidden)]
 pub use as_workload::{Reproduction, SavedScenario};
-#[doc(hidden)]
 pub use real_run::{is_real_run, measure_task_list};
 pub use recorded_scenario::scenario;
-#[doc(hidden)]
 pub use recording::{ImportedRuns, RecordedSession, Recording, RunPicker};
-#[doc(hidden)]
 pub use recording_kind::{LearnedRates, Purpose, RecordingKind};
 pub use uncertainty::{BETWEEN_RUNS, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, WhatIfAnswer};
-#[doc(hidden)]
 pub use uncertainty::{REAL_RUN_LOG_SD, TEAMWORK_LOG_SD, range_of_real_run};
 pub(crate) use workflow::advise_rows;
-#[doc(hidden)]
 pub use workflow::{
     AlternativeAnswer, Capacity, Doubt, FEWEST_FOR_INTERVAL, LoadTrial, MAX_ADVISED_FAILURES, NARROW, Overload, RANGED,
     RecordedWorkflow, RecoveryChoice, RequestStats, SlotAdvice, SlotFindings, SlowRequests, SlowStep, Suggestion,
@@ -126,13 +120,11 @@ impl WhatIf {
     }
 
     /// Returns true if the agents are simulated as tool loops, with the overheads of a team.
-    #[doc(hidden)]
     pub fn has_tool_loops(&self) -> bool {
         self.file.root().get("team.profile.tool_loop").is_some()
     }
 
     /// Describes this recording for the advice: its kind, and any `mismatch` between it and its simulation.
-    #[doc(hidden)]
     pub fn subject(&self, mismatch: Option<Mismatch>) -> Subject {
         // If the dependencies are only inferred, the recording proves no more parallel work than its own agents did.
         let proven_agents = self.work.has_inferred_order().then_some(self.data.agents.max(1) as u32);

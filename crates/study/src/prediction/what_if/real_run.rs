@@ -26,7 +26,6 @@ const FEWEST_TIMED_TASKS: f64 = 0.5;
 const PASSIVE_KEYS: [&str; 6] = ["baseline", "measured", "prices", "replications", "seed", "sweep"];
 
 /// Returns true for a run of real agents in rounds.
-#[doc(hidden)]
 pub fn is_real_run(trace: &Trace) -> bool {
     trace.header.barrier && trace.header.source.format != "simulation"
 }
@@ -62,7 +61,6 @@ fn simulates_listed_tasks(trace: &Trace, what_if: &WhatIf) -> bool {
 }
 
 /// Measures the task list of a real run, if it has one.
-#[doc(hidden)]
 pub fn measure_task_list(trace: &Trace, work: &RecordedWork) -> Option<Measure> {
     let graph = graph_of(trace).ok()?;
     consists_of_listed_tasks(trace, work).then(|| Measure::by_size(&graph))

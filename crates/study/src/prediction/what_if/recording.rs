@@ -40,7 +40,6 @@ const TASK_LIST_HINT: &str = "; import the run again with the folder tasks/ besi
 
 /// The scenario of a recording, with the team as it was recorded.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct Recording {
     pub file: ScenarioFile,
     /// `None` for a workflow, whose scenario holds its runs.
@@ -52,7 +51,6 @@ pub struct Recording {
 }
 
 /// The runs of a log as they were imported, for the questions that its reading cannot answer.
-#[doc(hidden)]
 pub struct ImportedRuns {
     runs: RunPicker,
     name: String,
@@ -96,7 +94,6 @@ impl ImportedRuns {
 }
 
 /// A recording that is not a workflow: a coding session or a task board.
-#[doc(hidden)]
 pub struct RecordedSession {
     pub trace: Trace,
     pub what_if: WhatIf,
@@ -226,7 +223,6 @@ struct PickedSession {
 
 /// Takes the runs of a recording one by one. It keeps all runs of a workflow, and the sessions that it may pick.
 #[derive(Clone, Default)]
-#[doc(hidden)]
 pub struct RunPicker {
     workflows: Vec<Trace>,
     /// Of the sessions that are not in `real_runs`, the one with the most work so far.

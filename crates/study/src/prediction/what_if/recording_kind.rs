@@ -14,7 +14,6 @@ use crate::workload::MAX_TASKS;
 
 /// Why a recording is opened.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Purpose {
     /// To simulate the recorded work with other sizes or settings.
     #[default]
@@ -27,7 +26,6 @@ pub enum Purpose {
 
 /// When a log is read as attempts, from which rates are learned.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum LearnedRates {
     /// If it has conflicts, or lists the attempts of a team.
     #[default]
@@ -40,7 +38,6 @@ pub enum LearnedRates {
 
 /// What the runs of a recording are taken for.
 #[derive(Clone)]
-#[doc(hidden)]
 pub enum RecordingKind {
     /// Attempts at tasks, from which the rates of the core model are learned.
     Attempts(Arc<AttemptLog>),

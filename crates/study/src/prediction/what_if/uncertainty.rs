@@ -33,13 +33,11 @@ pub const PREDICTION_LOG_SD: [f64; 2] = [0.38, 0.50];
 
 /// Log standard deviation of the prediction error for a team of agents that work in tool loops. It comes from the
 /// recorded pairs of `CooperBench`.
-#[doc(hidden)]
 pub const TEAMWORK_LOG_SD: f64 = 0.3;
 
 /// Log standard deviation of the time of another real run, around the time that one run in rounds gives for its team
 /// size. The first value is for agents that claim tasks, the second for all others. Chosen on the runs of arXiv
 /// 2603.12229; see docs/model/accuracy.md.
-#[doc(hidden)]
 pub const REAL_RUN_LOG_SD: [f64; 2] = [0.65, 1.1];
 
 /// The 97.5th percentile of the standard normal distribution.
@@ -80,7 +78,6 @@ impl WhatIf {
     /// # Errors
     ///
     /// If the scenario of a row is invalid.
-    #[doc(hidden)]
     pub fn answer(
         &self,
         file: &ScenarioFile,
@@ -164,7 +161,6 @@ fn assigns_tasks(scenario: &Scenario) -> bool {
 }
 
 /// Returns the interval for the time of another run of a job that took `seconds` in a real run in rounds.
-#[doc(hidden)]
 pub fn range_of_real_run(evidence: RunEvidence, seconds: f64) -> PredictionInterval {
     lognormal_interval(seconds, real_run_log_sd(evidence == RunEvidence::Claimed))
 }

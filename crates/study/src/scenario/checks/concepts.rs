@@ -35,7 +35,6 @@ const CONCEPTS: [(&str, &str, &str); 10] = [
 ];
 
 /// Returns `; did you mean ..?` if `word` names one of these things.
-#[doc(hidden)]
 pub fn concept_hint(word: &str) -> Option<String> {
     let word = word.to_lowercase().replace(['-', ' '], "_");
     let (_, meaning, starter) = CONCEPTS.iter().find(|(words, ..)| words.split(' ').any(|known| known == word))?;

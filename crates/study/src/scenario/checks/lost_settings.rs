@@ -11,7 +11,6 @@ use crate::scenario::syntax::node::{Node, is_within};
 use crate::scenario::syntax::path::{canonical, is_none, key_at};
 
 /// The code of a note on a typed setting that loses, wholly or in part, to another key of the scenario.
-#[doc(hidden)]
 pub const OVERRIDDEN: &str = "overridden";
 
 const TASK_TIME: &str = "team.profile.latency.task";

@@ -10,7 +10,6 @@ pub(crate) use point::UnsetDefault;
 use crate::scenario::defaults::table::DEFAULTS;
 
 /// Returns the key of each default that is not neutral, and what it assumes. A key may occur several times.
-#[doc(hidden)]
 pub fn assumed_defaults() -> impl Iterator<Item = (&'static str, &'static str)> {
     DEFAULTS.iter().map(|row| (row.key, row.assumes))
 }

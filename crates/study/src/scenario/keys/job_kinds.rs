@@ -96,7 +96,6 @@ const MEANINGS: &[(&str, [&str; 3])] = &[
 
 /// Returns each kind of job with the meaning of a key in it, or `None` if the key means the same in all. `path` is as
 /// in [`all`](crate::scenario::keys::all).
-#[doc(hidden)]
 pub fn meanings_by_job(path: &str) -> Option<[(&'static str, &'static str); 3]> {
     static BY_PATH: LazyLock<Vec<(&str, [&str; 3])>> = LazyLock::new(|| {
         MEANINGS

@@ -19,7 +19,6 @@ mod workflow;
 mod workload;
 
 pub use crate::scenario::key::{Expects, Key, MAX_AGENTS, MAX_REPLICATIONS, MAX_RESOURCES, Section};
-#[doc(hidden)]
 pub use job_kinds::meanings_by_job;
 pub(super) use workflow::{ENTRY, GROUPS, MOST_NESTED_GROUPS, NESTED_ENTRY, unnested};
 

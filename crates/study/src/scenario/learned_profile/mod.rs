@@ -10,7 +10,6 @@ mod teams;
 mod write;
 
 pub use condition::{Condition, ROUNDS};
-#[doc(hidden)]
 pub use model::FEW_RUNS;
 pub(crate) use model::{COMMON, FILES_A_REPLY, SHARED, fingerprint};
 pub use model::{LatencyFit, LearnedProfile, ModelPart, SamplingMethod, VERSION};

@@ -15,7 +15,6 @@ use crate::team::{
 };
 
 /// With fewer runs of a model than this, the intervals of its predictions are too narrow.
-#[doc(hidden)]
 pub const FEW_RUNS: u32 = 5;
 /// Version of the file format of a learned profile.
 pub const VERSION: u32 = 3;

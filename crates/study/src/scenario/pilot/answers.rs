@@ -55,7 +55,6 @@ fn is_at_least(part: u64, fraction: Fraction, whole: u64) -> bool {
 
 /// The graded answers of one or more models to a set of tasks.
 #[derive(Debug)]
-#[doc(hidden)]
 pub struct Pilot {
     pub(crate) path: String,
     /// The most accurate model comes first; ties go to the model with fewer tokens.
@@ -70,7 +69,6 @@ pub struct Pilot {
 
 /// The statistics of one model in a pilot.
 #[derive(Debug)]
-#[doc(hidden)]
 pub struct PilotModel {
     pub name: String,
     /// The name under which its prices are looked up.
@@ -90,7 +88,6 @@ pub struct PilotModel {
 
 /// The usage of retries: recorded means, extrapolated linearly. Prompts grow if they include the earlier attempts.
 #[derive(Debug)]
-#[doc(hidden)]
 pub struct RetryUsage {
     /// The mean usage of the first retry, the second, and so on.
     recorded: Vec<AnswerUsage>,

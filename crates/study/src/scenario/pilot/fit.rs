@@ -16,7 +16,6 @@ const MIN_EQUAL_SHARE: f64 = 0.01;
 const MIN_SCALE: f64 = 1e-9;
 /// The parameters of a team.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct TeamFit {
     /// The error rate of each seat.
     pub error_rates: Vec<f64>,

@@ -11,7 +11,6 @@ mod question;
 mod retries;
 mod seats;
 
-#[doc(hidden)]
 pub use answers::Pilot;
 pub(crate) use fit::{TeamAnswers, TeamFit};
 pub(crate) use question::PilotQuestion;

@@ -35,7 +35,6 @@ const CLOSED_FORM_AXES: [&str; 4] = ["team.profile", "team.members", "agreement.
 type QuestionOrObstacle = Result<PilotQuestion, String>;
 
 /// A question that has an answer in closed form.
-#[doc(hidden)]
 pub struct PilotQuestion {
     /// For each team, the index of the model in each seat. The seats take turns to cast the votes.
     pub teams: Vec<Vec<usize>>,

@@ -39,7 +39,6 @@ fn read_server(node: &Node) -> ServerSpec {
 }
 
 /// Returns the value of `servers` as YAML on one line.
-#[doc(hidden)]
 pub fn servers_text(servers: &[ServerSpec]) -> String {
     format!("[{}]", servers.iter().map(server_text).collect::<Vec<_>>().join(", "))
 }

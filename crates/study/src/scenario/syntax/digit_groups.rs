@@ -6,7 +6,6 @@ const UNLIKELY_STEP: u64 = 20;
 
 /// What the commas in a text such as `10,000` most likely mean.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum DigitGroups {
     /// A group starts with 0, as in `10,000`, so the text can only be this number.
     Number(u64),

@@ -12,7 +12,6 @@ use crate::scenario::{syntax::distribution, syntax::serial_share, syntax::step_p
 pub const TEAM_SIZE: &str = "team.agents";
 /// The sweep axis that varies the base profile of the team. Reports recommend one best team for each value of this
 /// axis. In contrast, the values of the axis `team.profile` compete for a single recommendation.
-#[doc(hidden)]
 pub const MODEL_AXIS: &str = "team.model";
 /// Path of the architecture.
 pub(in crate::scenario) const ARCHITECTURE: &str = "architecture";

@@ -9,7 +9,6 @@ use crate::scenario::syntax::node::{Node, NodeKind};
 const MAX_INLINE: usize = 80;
 
 /// Returns a document with one line for each short value and for each item of a long list.
-#[doc(hidden)]
 pub fn to_yaml(root: &Node) -> String {
     let mut text = String::new();
     block(root, "", &mut text);

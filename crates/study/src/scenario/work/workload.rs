@@ -31,7 +31,6 @@ use crate::workload::{
 };
 
 /// The default output tokens of a task, unless some listed task states a time or a number of calls.
-#[doc(hidden)]
 pub const DEFAULT_TASK_SIZE: f64 = 100.0;
 
 /// The tasks of a scenario. They depend on the team size only with `scaling: scaled`.

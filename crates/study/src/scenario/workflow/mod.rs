@@ -17,20 +17,14 @@ mod source;
 mod totals;
 
 pub(crate) use changes::role_key;
-#[doc(hidden)]
 pub use names::NamedStep;
 pub(super) use reader::{add_defaults, known_runs};
 pub(crate) use resolved::MAX_LOAD_STEPS;
-#[doc(hidden)]
 pub use resolved::ResolvedWorkflow;
 pub(crate) use resolved::SharedSteps;
-#[doc(hidden)]
 pub use runs::RecordedRuns;
-#[doc(hidden)]
 pub use sample_size::RareStep;
 pub(crate) use sample_size::SampleSize;
-#[doc(hidden)]
 pub use sharing::ModelSharing;
 pub(crate) use sharing::is_hosted;
-#[doc(hidden)]
 pub use totals::{PromptJump, StepTotal, StepTotals};

@@ -17,7 +17,6 @@ const VERSION_SUFFIX_LEN: usize = 4;
 
 /// A role, a tool or a span, under the name that settings use for it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub struct NamedStep {
     pub kind: StepClass,
     pub name: String,

@@ -65,7 +65,6 @@ const TOOL_STEP_BUDGET: usize = 20_000;
 
 /// A workflow and what follows from its settings.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct ResolvedWorkflow {
     pub(super) source: Arc<WorkflowSource>,
     /// The most steps of one request that can run at once.

@@ -27,7 +27,6 @@ const NOTABLE_POOL_GAIN: f64 = 0.1;
 type RunOrderings = [Arc<Workflow>; 3];
 /// The runs of a recording that are simulated.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct RecordedRuns {
     /// The value of `workload.workflow`.
     pub(in crate::scenario) name: String,

@@ -63,7 +63,6 @@ impl SampleSize {
 
 /// A step that matters, but that the simulated requests take too rarely.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct RareStep {
     pub role: String,
     /// The expected number of simulated requests that take the step.

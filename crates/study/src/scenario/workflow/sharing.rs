@@ -40,7 +40,6 @@ type RunOrderings = [Arc<Workflow>; 3];
 
 /// What the recorded calls of one model reveal about its server.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct ModelSharing {
     /// `None` if the recording names no model.
     pub model: Option<String>,

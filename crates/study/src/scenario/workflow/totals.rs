@@ -14,7 +14,6 @@ const JUMP_SHARE: f64 = 0.3;
 
 /// The means of one named step over the requests.
 #[derive(Clone, Copy, Debug, Default)]
-#[doc(hidden)]
 pub struct StepTotal {
     /// Calls, uses of a tool, or failed attempts.
     pub uses: f64,
@@ -36,7 +35,6 @@ impl StepTotal {
 
 /// A call whose input is far larger than that of the call before it.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct PromptJump {
     /// The steps that the jump is blamed on: the tools between the two calls, or else the role of the earlier call.
     pub after: Vec<String>,
@@ -49,7 +47,6 @@ pub struct PromptJump {
 
 /// The steps of a recording.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct StepTotals {
     /// The steps with the most time first.
     pub steps: Vec<(NamedStep, StepTotal)>,

@@ -1,12 +1,14 @@
 //! The classes of a run's spans agree with its time budget, its timeline and its exported traces.
 
-use brooks::engine::Time;
-use brooks::record::{ClassTimes, ConflictEffect, Entry, Facts, Log, Metrics, RunLanes, SpanClass, TaskEventKind};
-use brooks::report::timeline;
-use brooks::scenario::ScenarioFile;
-use brooks::scenario::library::no_files;
-use brooks::trace::export::{chrome, otlp};
-use brooks::trace::{RunFacts, Trace, native, replay};
+use brooks::internal::engine::Time;
+use brooks::internal::record::{
+    ClassTimes, ConflictEffect, Entry, Facts, Log, Metrics, RunLanes, SpanClass, TaskEventKind,
+};
+use brooks::internal::report::diagrams::timeline;
+use brooks::internal::scenario::ScenarioFile;
+use brooks::internal::scenario::library::no_files;
+use brooks::internal::trace::export::{chrome, otlp};
+use brooks::internal::trace::{RunFacts, Trace, native, replay};
 use serde_json::{Value, json};
 
 use super::{Case, check_cases, check_cases_of, merge};

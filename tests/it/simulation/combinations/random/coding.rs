@@ -1,7 +1,7 @@
 //! Random combinations with coding agents, under all four setups. `BROOKS_CASES=5000` runs 10,000 cases of each property.
 
-use brooks::engine::{Keys, Purpose, Stream};
-use brooks::record::{Entry, IncidentKind, Log, StepKind, TaskEventKind};
+use brooks::internal::engine::{Keys, Purpose, Stream};
+use brooks::internal::record::{Entry, IncidentKind, Log, StepKind, TaskEventKind};
 use serde_json::{Value, json};
 
 use super::{Case, MECHANISMS, check_cases_of, choose, incomplete, is_same, merge, pick, random_task, run};

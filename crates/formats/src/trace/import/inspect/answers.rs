@@ -64,7 +64,6 @@ fn should_keep_key(parent: &str, key: &str) -> bool {
 }
 
 /// The answers of one log.
-#[doc(hidden)]
 pub struct LogAnswers {
     path: String,
     answers: Vec<SampleAnswer>,

@@ -38,13 +38,12 @@ static KEYS: LazyLock<SortedSet<&str>> = LazyLock::new(|| {
 /// Returns true if a trace needs the value of `key` in an object that is stored under the key `parent`.
 pub(super) fn is_trace_key(parent: &str, key: &str) -> bool {
     match parent {
-        "model_usage" => true,
+        "model_usage" | "usage" | "cache_creation" => true,
         "metrics" => matches!(key, "accuracy" | "mean"),
         "call" => matches!(key, "request" | "response"),
         "config" => key == "extra_body",
         "request" | "model_args" | "extra_body" => key == "service_tier",
         "response" => matches!(key, "service_tier" | "usage"),
-        "usage" | "cache_creation" => true,
         _ => matches!(key, "call" | "config" | "model_args") || KEYS.contains(key),
     }
 }

@@ -1,7 +1,6 @@
 //! Logs of Inspect AI: an evaluation of many samples, several at a time, each with an agent of its own. A log becomes
 //! one trace, and every sample becomes an agent and a task.
 
-#[doc(hidden)]
 pub mod answers;
 mod log;
 mod sample;

@@ -429,11 +429,11 @@ fn map_columns(rows: &FlatRows<'_>, preset: Option<&TablePreset>, mapping: &Mapp
 
         // A column that holds another field may also serve as the run id. It then does not identify a call, or all calls
         // of a run would count as copies of one.
-        if field != StepField::Run {
+        if field == StepField::Run {
+            map.retain(|field, other| *field != StepField::Id || other.name != name || other.is_explicit);
+        } else {
             guesses.exclude(&name);
             map.retain(|_, other| other.name != name || other.is_explicit);
-        } else {
-            map.retain(|field, other| *field != StepField::Id || other.name != name || other.is_explicit);
         }
         if field == StepField::Duration && unit == TimeNotation::Unknown {
             unit = unit_of_duration(&name, names);

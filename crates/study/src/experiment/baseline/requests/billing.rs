@@ -8,7 +8,6 @@ use crate::team::prices::ModelPrices;
 use crate::trace::TokenUsage;
 
 /// Returns the prices of a model.
-#[doc(hidden)]
 pub type PriceOf<'a> = &'a dyn Fn(&str) -> Option<ModelPrices>;
 
 /// The cost of a role is unknown if more than this share of its replies lacks token counts, or lacks a price.

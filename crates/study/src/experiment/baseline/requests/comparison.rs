@@ -58,7 +58,6 @@ const MIN_CALL_SECONDS: f64 = 1e-6;
 
 /// The mean figures of one step per request, before and now.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct StepRow {
     /// `None` for the time between steps, and for sums.
     pub step: Option<StepName>,
@@ -99,7 +98,6 @@ fn change_as_share([before, now]: [f64; 2], whole: f64) -> f64 {
 /// The comparison of two recordings. Each pair of values is `[before, now]`.
 #[derive(Clone, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "facts about the recordings, which reports read one by one")]
-#[doc(hidden)]
 pub struct RequestComparison {
     /// The findings with some evidence, ordered by certainty, then findings on steps before totals, then by size.
     pub findings: Vec<StepFinding>,

@@ -40,7 +40,6 @@ pub(super) const UNTIMED: &str = "untimed";
 const PRICED_ONCE: &str = "priced-once";
 
 /// Says what to record so that a doubt goes away.
-#[doc(hidden)]
 pub fn advice_on_doubt(doubt: &Note) -> String {
     match (doubt.code(), doubt.key()) {
         (UNTIMED, _) => "to decide, record the start and the end of each call".to_owned(),

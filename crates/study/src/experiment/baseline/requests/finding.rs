@@ -9,7 +9,6 @@ pub(super) const MIN_SECONDS: f64 = 1e-6;
 
 /// A role or a tool.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub struct StepName {
     pub name: String,
     pub is_tool: bool,
@@ -17,7 +16,6 @@ pub struct StepName {
 
 /// The metric that a finding compares. The comment on each variant says what [`StepFinding::values`] holds for it.
 #[derive(Clone, Debug, PartialEq)]
-#[doc(hidden)]
 pub enum StepMetric {
     /// The number of failed requests.
     Failures,
@@ -56,7 +54,6 @@ pub enum StepMetric {
 
 /// How certain it is that a metric has changed by more than its tolerance.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub enum Certainty {
     #[default]
     None,
@@ -66,7 +63,6 @@ pub enum Certainty {
 
 /// One tested metric.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct StepFinding {
     pub step: Option<StepName>,
     pub metric: StepMetric,

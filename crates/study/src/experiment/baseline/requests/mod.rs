@@ -37,20 +37,13 @@ mod steps;
 mod totals;
 mod warm_cache;
 
-#[doc(hidden)]
 pub use billing::PriceOf;
-#[doc(hidden)]
 pub use comparison::{RequestComparison, StepRow};
-#[doc(hidden)]
 pub use doubts::advice_on_doubt;
 pub(super) use failures::{p_of_more_failures, shift_of_share};
-#[doc(hidden)]
 pub use finding::{Certainty, StepFinding, StepMetric};
-#[doc(hidden)]
 pub(super) use migration::infer_cut_offs;
 pub(super) use pairing::{have_scatter, scatter_exceeds};
 pub(super) use shift::Shift;
-#[doc(hidden)]
 pub use totals::{RiseBound, Tolerances};
-#[doc(hidden)]
 pub use warm_cache::compare_resent;

@@ -34,7 +34,6 @@ type CountOf = fn(&Call<'_>) -> u32;
 
 /// The tolerances that the user has set, by metric. Later ones override earlier ones.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct Tolerances(pub Vec<(String, f64)>);
 
 impl Tolerances {
@@ -61,7 +60,6 @@ impl Tolerances {
 /// The largest rise of a total that its 90 % interval allows, as a share. The bound on failures has the metric
 /// [`COMPLETED`].
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct RiseBound {
     pub metric: &'static str,
     /// The measured rise.

@@ -57,7 +57,6 @@ impl CacheUse {
 }
 
 /// Compares a recording with its baseline. More cache hits on the same inputs do not count.
-#[doc(hidden)]
 pub fn compare_resent(
     recordings: [&[RequestRecord]; 2],
     price_of: PriceOf<'_>,

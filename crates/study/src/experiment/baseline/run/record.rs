@@ -12,7 +12,6 @@ pub(super) const NANODOLLARS_PER_DOLLAR: f64 = 1e9;
 
 /// One logged run of a pool or a team.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-#[doc(hidden)]
 pub struct RunRecord {
     /// `None` if the log does not show how many workers there were.
     pub workers: Option<usize>,

@@ -13,7 +13,6 @@ const BORROWED_TOLERANCE: f64 = 0.1;
 
 /// The comparison of two series.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct SeriesComparison {
     pub is_rehearsal: bool,
     /// The sizes that both series have, in ascending order.
@@ -26,7 +25,6 @@ pub struct SeriesComparison {
 
 /// The comparison of one size. Arrays of two values are `[before, now]`.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct SizeComparison {
     pub size: u32,
     pub runs: [usize; 2],

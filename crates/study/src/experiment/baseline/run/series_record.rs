@@ -8,7 +8,6 @@ use crate::trace::series::Series;
 
 /// The runs of a series, summed up by task.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-#[doc(hidden)]
 pub struct SeriesRecord {
     /// True if the replies came from a file.
     pub rehearsed: bool,
@@ -18,7 +17,6 @@ pub struct SeriesRecord {
 
 /// The runs at one size.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-#[doc(hidden)]
 pub struct SizeRecord {
     pub size: u32,
     /// The number of rehearsed calls whose reply had been used before, or belongs to an unrelated request.

@@ -10,7 +10,6 @@ const KEPT_FIELDS: [&str; 4] = ["start", "end", "task", "run"];
 
 /// How a table was read.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct TableSettings {
     /// The mapping, in the syntax of `--columns`.
     pub columns: String,

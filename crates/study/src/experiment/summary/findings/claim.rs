@@ -19,7 +19,6 @@ const MAX_CLOSE_GAP: f64 = 0.10;
 
 /// One thing that the runs support.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Finding {
     pub claim: Claim,
     /// The rows that support the finding. The first is the row that the finding is about.
@@ -30,7 +29,6 @@ pub struct Finding {
 
 /// What a relative difference between two figures shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Gap {
     /// The difference is positive, and exceeds both its noise and 5 %.
     Higher,
@@ -58,7 +56,6 @@ impl Gap {
 
 /// The law that predicts a speedup from the serial share.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum SerialLaw {
     Amdahl,
     Gustafson,
@@ -66,7 +63,6 @@ pub enum SerialLaw {
 
 /// The content of a finding.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub enum Claim {
     /// The value of an axis makes no difference. The rows are the two points that differ most, and the figure is their
     /// difference in time.
@@ -171,7 +167,6 @@ impl Claim {
 
 /// The upper bounds on the speedup of the largest team of a curve.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Ceiling {
     pub law: SerialLaw,
     /// The speedup that the law predicts.
@@ -191,7 +186,6 @@ pub struct Ceiling {
 
 /// The comparison of a kind of team with the fastest kind, each at its best size.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct KindComparison {
     /// `Gap::Higher` if this kind is slower or costlier than the fastest kind, and otherwise `Gap::Equal`.
     pub gap: Gap,
@@ -219,7 +213,6 @@ impl KindComparison {
 
 /// The causes that hold a team back, and what removing each of them would gain.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Loss {
     pub goal: RemedyGoal,
     /// Each cause with the effect of removing it, the largest first.
@@ -232,7 +225,6 @@ pub struct Loss {
 
 /// The facts about a diagnosed team that a report needs in order to word the effects.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 #[expect(clippy::struct_excessive_bools, reason = "independent facts about the team")]
 pub struct DiagnosedTeam {
     /// The number of runs of the diagnosis.
@@ -265,7 +257,6 @@ impl DiagnosedTeam {
 
 /// An assumption that changes the advice if it is halved or doubled.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Sensitivity {
     /// The path of the assumption in the scenario.
     pub path: String,

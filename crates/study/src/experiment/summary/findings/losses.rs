@@ -10,13 +10,11 @@ const MOST_CAUSES: usize = 3;
 
 /// Returns the main losses and their remedy, followed by the largest loss and the remedy for cost and for quality.
 /// `rows` holds the diagnosed row of the sweep, if there is one.
-#[doc(hidden)]
 pub fn of_diagnosis(diagnosis: &Diagnosis, rows: &[usize]) -> Vec<Finding> {
     of_team(diagnosis, DiagnosedTeam::of(diagnosis), rows)
 }
 
 /// Like `of_diagnosis`, for a report on one team that may leave out tokens and costs.
-#[doc(hidden)]
 pub fn of_one_team(diagnosis: &Diagnosis, has_stated_spending: bool) -> Vec<Finding> {
     of_team(diagnosis, DiagnosedTeam { has_stated_spending, ..DiagnosedTeam::of(diagnosis) }, &[])
 }

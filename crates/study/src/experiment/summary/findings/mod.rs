@@ -9,9 +9,7 @@ mod conditions;
 mod laws;
 mod losses;
 
-#[doc(hidden)]
 pub use claim::{Ceiling, Claim, DiagnosedTeam, Finding, Gap, KindComparison, Loss, Sensitivity, SerialLaw};
-#[doc(hidden)]
 pub use losses::{of_diagnosis, of_one_team};
 
 use crate::experiment::causes::{Diagnosis, RemedyGoal};
@@ -21,7 +19,6 @@ use comparison::Points;
 /// Returns the findings of a sweep, in the order in which they are reported. `diagnosed` is a row and its diagnosis.
 ///
 /// Findings that need further runs are there only once the summary has been studied.
-#[doc(hidden)]
 pub fn of_sweep(summary: &SweepSummary, diagnosed: Option<(usize, &Diagnosis)>) -> Vec<Finding> {
     let points = Points::new(summary);
     let mut findings = conditions::idle_axes(&points);

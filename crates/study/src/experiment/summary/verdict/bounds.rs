@@ -15,7 +15,6 @@ pub(super) const NEGLIGIBLE_SERIAL_SHARE: f64 = 1e-9;
 
 /// What sets a bound.
 #[derive(Clone, Debug, PartialEq)]
-#[doc(hidden)]
 pub enum BoundKind {
     /// The number of workers.
     TeamSize,
@@ -38,7 +37,6 @@ impl BoundKind {
 
 /// An upper bound on the speedup of one team.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Bound {
     pub speedup: f64,
     pub kind: BoundKind,
@@ -46,7 +44,6 @@ pub struct Bound {
 
 /// A speedup that no team size exceeds.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Limit {
     /// The interval has no width unless the limit rests on the runs.
     pub speedup: Ranged,

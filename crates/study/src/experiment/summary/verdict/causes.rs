@@ -6,7 +6,6 @@ use crate::experiment::summary::verdict::{CauseRanking, JudgedTeam, LawVerdict, 
 
 /// What Gunther's sigma is due to.
 #[derive(Clone)]
-#[doc(hidden)]
 pub enum SigmaCause {
     /// The serial share is at least half of sigma.
     SerialShare,

@@ -9,7 +9,6 @@ use crate::scaling::stats::quantile_of;
 
 /// The curves that share their kind of work and the lowest bound on their largest team.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct LawGroup {
     pub is_scaled: bool,
     pub bound: BoundKind,

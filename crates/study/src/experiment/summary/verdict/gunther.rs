@@ -22,7 +22,6 @@ const NEGLIGIBLE_SHARE: f64 = 0.005;
 
 /// Gunther's law with its parameters.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct GuntherLaw {
     /// The speedup of one worker.
     pub lambda: f64,
@@ -110,7 +109,6 @@ fn count_sizes(teams: &[JudgedTeam]) -> usize {
 
 /// Gunther's law as fitted to the teams up to half the largest size.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct GuntherPrediction {
     pub law: GuntherLaw,
     /// The smallest team to which the law was fitted.
@@ -159,7 +157,6 @@ impl GuntherPrediction {
 
 /// Sigma or kappa.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct GuntherParameter {
     pub value: Ranged,
     /// True if the interval excludes 0, and the parameter has a visible effect.
@@ -184,7 +181,6 @@ impl GuntherParameter {
 
 /// Gunther's law as fitted to all teams.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct GuntherFit {
     pub law: GuntherLaw,
     pub sigma: GuntherParameter,

@@ -26,21 +26,14 @@ use crate::scaling::Interval;
 use crate::simulation::Scenario;
 use bounds::{CapacitiesAt, CurveBounds, NEGLIGIBLE_SERIAL_SHARE};
 
-#[doc(hidden)]
 pub use bounds::{Bound, BoundKind, Limit};
-#[doc(hidden)]
 pub use causes::SigmaCause;
-#[doc(hidden)]
 pub use groups::LawGroup;
-#[doc(hidden)]
 pub use gunther::{GuntherFit, GuntherLaw, GuntherParameter, GuntherPrediction};
-#[doc(hidden)]
 pub use ranking::CauseRanking;
-#[doc(hidden)]
 pub use team::JudgedTeam;
 
 /// Up to this many curves are each shown and studied.
-#[doc(hidden)]
 pub const FEW_CURVES: usize = 6;
 /// A curve needs this many team sizes for a report to state its verdict.
 pub(super) const FEWEST_SIZES: usize = 3;
@@ -49,7 +42,6 @@ const CEILING_TOLERANCE: f64 = 0.03;
 
 /// The first of these whose figures are within [`HOLDS_WITHIN`] of the mean speedups.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Follows {
     /// Amdahl's law, at every size of a fixed job.
     Amdahl,
@@ -76,7 +68,6 @@ impl Follows {
 
 /// The causes behind a verdict.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct VerdictCauses {
     /// The speedup of the largest team without the first cause of the ranking.
     speedup_without_loss: Option<f64>,
@@ -85,7 +76,6 @@ pub struct VerdictCauses {
 }
 
 /// The verdict on one curve.
-#[doc(hidden)]
 #[expect(clippy::struct_excessive_bools, reason = "independent facts about the curve")]
 pub struct LawVerdict {
     /// The index of the curve, which joins the files of a sweep.
@@ -346,7 +336,6 @@ fn furthest_above_law(store: &PointStore, teams: &[JudgedTeam]) -> Option<Judged
 
 /// What a row takes from the verdict on its curve.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct RowVerdict {
     pub curve_id: usize,
     pub ceiling: Option<f64>,
@@ -358,7 +347,6 @@ pub struct RowVerdict {
 
 /// The verdicts of a sweep. There are none for a stream or a load, for sampled points, or for a single team size.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct Verdicts {
     /// The curves of fixed work, then those of scaled work. A curve's `id` is its index here.
     pub curves: Vec<LawVerdict>,

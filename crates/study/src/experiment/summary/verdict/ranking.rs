@@ -7,7 +7,6 @@ use crate::scaling::Interval;
 
 /// What holds back one team of a curve: the largest team that finishes, or the advised one.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct CauseRanking {
     /// The row of the team.
     pub row: usize,

@@ -13,7 +13,6 @@ const MIN_TRUSTED_EXCESS: f64 = NOTABLE / 2.0;
 
 /// A team whose runs finish.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct JudgedTeam {
     /// The index of its row.
     pub point: usize,

@@ -82,7 +82,6 @@ pub fn decode(plan: &str, packed: impl Read) -> Result<Vec<Finished>, String> {
 }
 
 /// Decodes a part of this plan: the version of the model that wrote it, and its points.
-#[doc(hidden)]
 pub fn decode_with_model(plan: &str, packed: impl Read) -> Result<(u32, Vec<Finished>), String> {
     let (format, mut frame) = open(packed)?;
     let mut plain = unpack(&mut frame, HEAD_BYTES)?;
@@ -106,7 +105,6 @@ pub fn decode_with_model(plan: &str, packed: impl Read) -> Result<(u32, Vec<Fini
 }
 
 /// Returns true if the bytes start a part in a format of a later version.
-#[doc(hidden)]
 pub fn is_newer(packed: impl Read) -> bool {
     format_number(packed).is_some_and(|format| format > CURRENT_FORMAT)
 }

@@ -16,7 +16,6 @@ use crate::trace::{Bill, Operation, Quality, StatedRest, TokenUsage, Trace, Trac
 
 /// The model calls of any number of recorded runs. It does not matter which agent made a call.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct CallLog {
     /// The runs, by the models that they call, so that the requests that use a model can be selected whole.
     pub(super) by_models: BTreeMap<BTreeSet<String>, Runs>,

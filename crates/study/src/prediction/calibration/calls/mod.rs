@@ -28,7 +28,6 @@ use crate::scaling::stats::{mean, quantile};
 use crate::scenario::{AgentRates, LoggedLoad, is_hosted};
 
 /// The numbers of a simple profile, and what they were learned from.
-#[doc(hidden)]
 pub struct CallProfile {
     /// The number of calls, including the failed ones.
     pub calls: usize,
@@ -60,7 +59,6 @@ pub struct CallProfile {
 
 /// What to learn from a [`CallLog`].
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct CallOptions<'a> {
     /// Selects the calls of this model, or the requests that call it.
     pub model: Option<&'a str>,
@@ -72,7 +70,6 @@ pub struct CallOptions<'a> {
 
 /// Why a log gives no profile.
 #[derive(Debug, thiserror::Error)]
-#[doc(hidden)]
 pub enum UnusableCalls {
     #[error("no call has a duration")]
     NoDurations,

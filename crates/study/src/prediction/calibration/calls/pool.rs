@@ -22,7 +22,6 @@ const CHECKED_TASKS: usize = 10_000;
 
 /// What a profile was learned from, if that was the log of a pool.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct ProfiledPool {
     pub workers: usize,
     /// The refusals that the profile's rate limit replaces.

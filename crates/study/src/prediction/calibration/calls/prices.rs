@@ -10,14 +10,12 @@ const PRICE_TOLERANCE: f64 = 0.01;
 const TOKENS_PER_PRICE: f64 = 1e6;
 
 /// The prices in a profile that was learned from a log.
-#[doc(hidden)]
 pub struct CallPrices {
     pub per_million: Prices,
     pub source: PriceSource,
 }
 
 /// Where the prices of a profile come from.
-#[doc(hidden)]
 pub enum PriceSource {
     /// This entry of the built-in table.
     Model(String),

@@ -12,7 +12,6 @@ mod session;
 mod shared_workers;
 
 pub(crate) use self_check::CheckedMean;
-#[doc(hidden)]
 pub use self_check::{TOLERANCE, TaskMetric};
 pub use session::LoggedSession;
 
@@ -35,12 +34,9 @@ const SHORT_CACHE_LIFETIME_S: f64 = 300.0;
 /// A profile learned from logs, with the result of its self-check.
 #[derive(Clone, Debug)]
 pub struct LoopCalibration {
-    #[doc(hidden)]
     pub agent: ToolLoop,
-    #[doc(hidden)]
     pub checks: Vec<CheckedMean>,
     /// Calls in all logs.
-    #[doc(hidden)]
     pub calls: u64,
     sessions: usize,
     model: Option<String>,
@@ -213,7 +209,6 @@ impl LoopCalibration {
     }
 
     /// Returns the learned numbers by key, with times in seconds.
-    #[doc(hidden)]
     pub fn parameters(&self) -> Vec<(&'static str, f64)> {
         let mut parameters = vec![
             ("mean_calls", profile_text::rounded(self.agent.calls.mean())),

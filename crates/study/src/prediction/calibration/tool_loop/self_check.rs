@@ -9,7 +9,6 @@ use crate::team::tool_loop::ToolLoop;
 use crate::team::{BilledTokens, Prices};
 
 /// Largest relative error of a mean that passes.
-#[doc(hidden)]
 pub const TOLERANCE: f64 = 0.1;
 /// Number of runs. Task sizes are heavy-tailed, so a doubtful result gets ten times as many.
 const RUNS: u64 = 20_000;
@@ -18,7 +17,6 @@ const DOUBTFUL_FROM: f64 = 0.7;
 
 /// A mean per task that the self-check compares.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum TaskMetric {
     Time,
     Calls,
@@ -42,7 +40,6 @@ impl TaskMetric {
 
 /// A recorded mean beside the simulated one.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct CheckedMean {
     pub metric: TaskMetric,
     pub recorded: f64,

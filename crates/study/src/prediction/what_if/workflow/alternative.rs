@@ -13,7 +13,6 @@ use crate::trace::pool::{PoolDoubt, PoolLog};
 
 /// The answer for the unchanged log under the reading that was not chosen.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct AlternativeAnswer {
     /// Why the log is not read as a pool. `None` if it is, and the other reading keeps the recorded order.
     pub doubt: Option<PoolDoubt>,

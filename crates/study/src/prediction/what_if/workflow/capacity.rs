@@ -24,7 +24,6 @@ use crate::team::ServerSpec;
 use crate::workload::Script;
 
 /// The share of the requests that may fail because of a rate limit.
-#[doc(hidden)]
 pub const TOLERATED_FAILURES: f64 = 0.01;
 /// The number of requests in a trial, unless the scenario states it or the requests have very many steps.
 const DEFAULT_REQUESTS: usize = 4_000;
@@ -61,7 +60,6 @@ const CONFIRMING_TOLERANCE: f64 = 0.1;
 
 /// The answer to `optimal --objective load`.
 #[expect(clippy::struct_excessive_bools, reason = "independent findings")]
-#[doc(hidden)]
 pub struct Capacity {
     pub name: String,
     pub seed: u64,
@@ -103,7 +101,6 @@ pub struct Capacity {
 
 /// A simulation of requests that arrive at random.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct LoadTrial {
     /// Requests per minute.
     pub rate: f64,

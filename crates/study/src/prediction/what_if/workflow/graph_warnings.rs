@@ -11,7 +11,6 @@ const NOTABLE_DELAY_SHARE: f64 = 0.1;
 
 /// The guesses and delays in the graph of a recording that the user should be warned of.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct GraphWarnings {
     /// The calls that ran in sequence, but are assumed to be fan-outs. The list comes from the recorded request with
     /// the largest such fan-out.

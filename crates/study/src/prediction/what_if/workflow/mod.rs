@@ -25,29 +25,17 @@ mod slow_requests;
 mod stamps;
 mod suggestions;
 
-#[doc(hidden)]
 pub use alternative::AlternativeAnswer;
-#[doc(hidden)]
 pub use capacity::{Capacity, LoadTrial, TOLERATED_FAILURES};
-#[doc(hidden)]
 pub use overload::Overload;
-#[doc(hidden)]
 pub use question::{RANGED, RequestStats};
-#[doc(hidden)]
 pub use ranges::{Doubt, TimeRanges};
-#[doc(hidden)]
 pub use recorded::RecordedWorkflow;
-#[doc(hidden)]
 pub use recovery::{MAX_ADVISED_FAILURES, RecoveryChoice};
-#[doc(hidden)]
 pub use row::WorkflowRow;
-#[doc(hidden)]
 pub use sampling::{FEWEST_FOR_INTERVAL, NARROW};
-#[doc(hidden)]
 pub use slots::{SlotAdvice, SlotFindings};
-#[doc(hidden)]
 pub use slow_requests::{SlowRequests, SlowStep};
-#[doc(hidden)]
 pub use suggestions::{Suggestion, Suggestions, WorkflowChange};
 
 use self::graph_warnings::GraphWarnings;
@@ -77,7 +65,6 @@ const SAME_TOLERANCE: f64 = 0.005;
 const MAX_POOL_ERROR: f64 = 0.15;
 
 /// The rows of a sweep of a workflow with the conclusions from them.
-#[doc(hidden)]
 #[expect(clippy::struct_excessive_bools, reason = "independent facts about the sweep")]
 pub struct WorkflowSweep {
     pub result: SweepResult,
@@ -133,7 +120,6 @@ pub struct WorkflowSweep {
 
 /// The time of a request for two numbers of items, each with a concurrency equal to its items. Gustafson's law assumes
 /// that the two times are equal.
-#[doc(hidden)]
 pub struct GustafsonCheck {
     pub items: [u32; 2],
     pub seconds: [f64; 2],
@@ -501,7 +487,6 @@ fn has_stats(row: &WorkflowRow, other: &RequestStats) -> bool {
 }
 
 /// Returns true if two figures differ so little that they read as the same.
-#[doc(hidden)]
 pub fn is_same(one: f64, other: f64) -> bool {
     (one - other).abs() <= SAME_TOLERANCE * one.max(other)
 }

@@ -5,7 +5,6 @@ use crate::experiment::requests::Load;
 /// A load that is more than a bottleneck can serve. A bottleneck is a pool of workers, a limited tool, a model server,
 /// a rate limit, or the team of a stream.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct Overload {
     /// The requests that arrive per minute.
     pub rate: f64,

@@ -13,7 +13,6 @@ use crate::simulation::Scenario;
 use crate::spec::Spec;
 
 /// The time metrics that can be shown as a range: the mean, the median and the 95th percentile of a request's time.
-#[doc(hidden)]
 pub const RANGED: [&str; 3] = ["makespan_s", "request_p50_s", "request_p95_s"];
 /// The maximum number of replications for a point that is simulated again.
 const MAX_REPLICATIONS: u64 = 1_000;
@@ -163,7 +162,6 @@ fn copy_percentiles(runs: &Replications, row: &mut PointResult) {
 
 /// The time, cost and failures of the requests of a point.
 #[derive(Clone, Copy, Debug, Default)]
-#[doc(hidden)]
 pub struct RequestStats {
     /// In the order of [`RANGED`]; `None` if no run completed. Under load, the first is the time of all requests.
     pub(crate) times: [Option<f64>; 3],

@@ -19,12 +19,10 @@ const WORK_PER_GAP: f64 = 2.0;
 const WIDE_POOL_RANGE: f64 = 0.05;
 
 /// The lowest and the highest value of each time in [`RANGED`]: the mean, the median and the 95th percentile.
-#[doc(hidden)]
 pub type TimeRanges = [Option<(f64, f64)>; 3];
 
 /// The main reason for a wide range of times.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub enum Doubt {
     /// Some calls ran in sequence, and the recording does not show whether they could run at once.
     Calls,

@@ -18,7 +18,6 @@ use crate::trace::workflow::Workflow;
 use crate::trace::{Trace, TraceStep};
 
 /// The runs that were recorded, beside their simulation.
-#[doc(hidden)]
 pub struct RecordedWorkflow {
     /// The number of recorded runs that are simulated without load.
     pub runs: usize,
@@ -51,7 +50,6 @@ pub struct RecordedWorkflow {
 
 /// Describes recorded requests that ran at the same time.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct RequestOverlap {
     /// True if no request has more than one answered call, or any other step.
     pub are_single_calls: bool,

@@ -9,7 +9,6 @@ use crate::prediction::what_if::workflow::question::is_recovery_axis;
 use crate::prediction::what_if::workflow::row::WorkflowRow;
 
 /// A row competes if at most this share of its requests fails. Failures then hardly move its p95.
-#[doc(hidden)]
 pub const MAX_ADVISED_FAILURES: f64 = 0.01;
 /// A p95 that is at most this share above the lowest is as good. The p95 of 4,000 requests is about this uncertain.
 const SAME_P95: f64 = 0.03;
@@ -17,7 +16,6 @@ const SAME_P95: f64 = 0.03;
 const NOTABLE_SAVING: f64 = 0.02;
 
 /// The best row of a sweep that varies only how steps recover.
-#[doc(hidden)]
 pub struct RecoveryChoice {
     /// The number of rows that are not overloaded, and have at most [`MAX_ADVISED_FAILURES`].
     pub reliable_rows: usize,

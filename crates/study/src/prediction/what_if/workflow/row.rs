@@ -16,7 +16,6 @@ use crate::team::Fallibility;
 use crate::workload::Script;
 
 /// The time, cost and limits of the requests at one point of a sweep.
-#[doc(hidden)]
 pub struct WorkflowRow {
     pub stats: RequestStats,
     /// True if the row is judged by its 95th percentile: under load, or if requests are recorded or take different

@@ -16,10 +16,8 @@ use crate::experiment::requests::Demand;
 use crate::scaling::stats::quantile;
 
 /// Fewer recorded requests give no interval.
-#[doc(hidden)]
 pub const FEWEST_FOR_INTERVAL: usize = 5;
 /// An interval counts as narrow up to this relative half-width. For a wider one, the user is asked to record more.
-#[doc(hidden)]
 pub const NARROW: f64 = 0.1;
 const RESAMPLES: u64 = 1_000;
 /// The size assumed for a heavy request that the recording missed. Its distance from the mean is this multiple of the
@@ -36,7 +34,6 @@ const MIN_STANDARD_DEVIATION: f64 = 1e-6;
 
 /// The 90 % interval of a capacity, in requests per minute.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct CapacityInterval {
     pub low: f64,
     pub high: f64,

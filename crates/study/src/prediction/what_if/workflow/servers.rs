@@ -15,7 +15,6 @@ use crate::team::ServerSpec;
 
 /// The model servers of a scenario, and what the recording says about them.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct ServerFindings {
     /// The servers of the scenario, before its axes change them.
     pub servers: Vec<ServerSpec>,

@@ -12,7 +12,6 @@ use crate::scenario::Node;
 
 /// The advice among rows that differ only in their slots and their concurrency.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct SlotAdvice {
     /// The indices of the rows that are compared.
     pub rows: Vec<usize>,
@@ -29,7 +28,6 @@ pub struct SlotAdvice {
 
 /// What a sweep shows about the shared slots.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct SlotFindings {
     /// The axes that are numbers of slots, by their index.
     pub axes: Vec<(usize, Bottleneck)>,

@@ -18,7 +18,6 @@ enum Group {
     Others = 1,
 }
 /// The slowest tenth of the requests, beside the others.
-#[doc(hidden)]
 pub struct SlowRequests {
     pub count: usize,
     /// The mean time of the slow requests minus the mean time of the others.
@@ -28,7 +27,6 @@ pub struct SlowRequests {
 }
 
 /// A role or a tool in which the slow requests spend extra time.
-#[doc(hidden)]
 pub struct SlowStep {
     pub step: NamedStep,
     pub extra_seconds: f64,

@@ -32,7 +32,6 @@ const MAX_VARIANTS: usize = 6;
 
 /// One change to a workflow.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub enum WorkflowChange {
     /// The step takes half its current time. `factor` is relative to the recorded time.
     Faster {
@@ -69,7 +68,6 @@ impl WorkflowChange {
 }
 
 /// A change, and the figures of the requests with it.
-#[doc(hidden)]
 pub struct Suggestion {
     pub change: WorkflowChange,
     pub stats: RequestStats,
@@ -80,7 +78,6 @@ pub struct Suggestion {
 }
 
 /// The changes that help, best first.
-#[doc(hidden)]
 pub struct Suggestions {
     /// The index of the row that the changes apply to.
     pub row: usize,
