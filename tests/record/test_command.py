@@ -82,15 +82,17 @@ def test_program_gets_each_signal_once(recorder, send, number):
     assert (result.code, len(result.rows)) == (41, 1)
 
 
-def test_command_without_calls_fails_and_keeps_the_earlier_file(recorder):
-    earlier = recorder.run_cleanly(recorder.python("ask()")).rows
+def test_command_without_calls_fails_and_moves_the_earlier_file_aside(recorder):
+    recorder.run_cleanly(recorder.python("ask()"))
+    earlier = (recorder.folder / "run.jsonl").read_text()
 
     silent = recorder.run(recorder.python("pass"))
-    assert (silent.code, silent.rows) == (2, earlier)
-    assert "run.jsonl is unchanged" in silent.stderr and "The recorder was loaded" in silent.stderr
+    assert silent.code == 2 and not (recorder.folder / "run.jsonl").exists()
+    assert (recorder.folder / "run.jsonl.1").read_text() == earlier
+    assert "run.jsonl is now run.jsonl.1" in silent.stderr and "The recorder was loaded" in silent.stderr
 
     isolated = recorder.run([sys.executable, "-I", recorder.python("ask()")[1]])
-    assert (isolated.code, isolated.rows) == (2, earlier)
+    assert isolated.code == 2
     assert "No Python or Node process loaded the recorder" in isolated.stderr
 
     assert recorder.run(["sh", "-c", "exit 9"]).code == 9

@@ -63,9 +63,9 @@ pub(super) struct Facts {
 }
 
 impl Facts {
-    pub(super) fn new(file: syn::File) -> Self {
+    pub(super) fn new(file: &syn::File) -> Self {
         let mut reader = Reader::default();
-        reader.scoped(&file.items.iter().collect::<Vec<_>>(), false, |reader| visit::visit_file(reader, &file));
+        reader.scoped(&file.items.iter().collect::<Vec<_>>(), false, |reader| visit::visit_file(reader, file));
         reader.facts
     }
 }

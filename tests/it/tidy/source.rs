@@ -49,7 +49,7 @@ impl Source {
                 searches: sentences::in_file(&file),
                 limits: if self.path.starts_with("src/report/") { thresholds::in_file(&file) } else { Vec::new() },
                 retired_words: words::in_file(&file, &self.text),
-                facts: Facts::new(file),
+                facts: Facts::new(&file),
             }
         })
     }

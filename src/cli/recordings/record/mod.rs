@@ -205,6 +205,12 @@ impl Recording<'_> {
             }
         };
         calls.label = Some(label);
+        // Otherwise `check` would judge the earlier recording in place of this run.
+        if (is_cut || calls.is_empty())
+            && let Err(error) = self.file.set_aside()
+        {
+            self.console.note(&format!("{} could not be moved aside: {error}", shown(&self.file.path)));
+        }
         for note in summary::notes_on_hooks(&calls.hooks) {
             self.console.tell(note);
         }

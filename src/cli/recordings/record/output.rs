@@ -105,12 +105,22 @@ impl OutputFile {
 
     fn replace(&mut self, content: Content<'_>) -> IoResult<()> {
         let file = self.write(&self.path, content)?;
+        self.move_earlier_file()?;
+        file.keep().map_err(|failure| failure.error)?;
+        self.saved = version(&self.path);
+        Ok(())
+    }
+
+    /// Keeps an earlier file under a number, although this command may have nothing to save in its place.
+    pub(super) fn set_aside(&mut self) -> IoResult<()> {
+        if self.is_replaceable()? { self.move_earlier_file() } else { Ok(()) }
+    }
+
+    fn move_earlier_file(&mut self) -> IoResult<()> {
         let present = version(&self.path);
         if present != self.saved && present.is_some_and(|(size, _)| size > 0) {
             self.earlier.push(move_to_free_number(&self.path)?);
         }
-        file.keep().map_err(|failure| failure.error)?;
-        self.saved = version(&self.path);
         Ok(())
     }
 
