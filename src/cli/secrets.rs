@@ -1,6 +1,7 @@
 //! The secrets in the environment of brooks, which no stored file may hold.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 
 use crate::trace::secrets::{LabelMask, Secrets};
 use crate::trace::workflow::RequestRecord;
@@ -11,6 +12,23 @@ pub(super) fn in_environment() -> Secrets {
         secrets.add_variable(&name.to_string_lossy(), &value.to_string_lossy());
     }
     secrets
+}
+
+/// Returns the secrets that a recorded program can know. It may read `.env` without changing its environment.
+pub(super) fn of_program() -> Secrets {
+    let mut secrets = in_environment();
+    let file = Path::new(".env");
+    if file.is_file()
+        && let Ok(bytes) = std::fs::read(file)
+    {
+        secrets.add_dotenv(&String::from_utf8_lossy(&bytes));
+    }
+    secrets
+}
+
+/// Masks a command line that a report quotes.
+pub(super) fn mask_command(command: &str) -> String {
+    LabelMask::new(&in_environment(), &BTreeSet::new()).apply(command)
 }
 
 /// Masks the names of roles, tools and models. Tracers often name a tool's span after its address or its command.

@@ -147,3 +147,13 @@ def test_credentials_that_a_reply_repeats_are_masked(recorder: Recorder, client:
     assert result.code == 0 and "Read the file before you commit it" in result.stderr, result.stderr
     text = (recorder.folder / "job.replies").read_text()
     assert "madeup" not in text and re.search(r"a \*+ \*+ \*+ z", text), text
+
+
+def test_secrets_in_dotenv_and_inside_variables_are_masked(recorder: Recorder) -> None:
+    (recorder.folder / ".env").write_text('export SEARCH_KEY = "madeup-only-in-the-file" # mine\n')
+    recorder.environment["SEARCH_URL"] = "https://search.test/?api_key=madeup-among-parameters"
+    recorder.environment["CHAT_WEBHOOK_URL"] = "https://chat.test/madeup-hook"
+    text = "a madeup-only-in-the-file madeup-among-parameters https://chat.test/madeup-hook z"
+    record(recorder, f"urllib.request.urlopen(CHAT, json.dumps(body('m', canned={{'text': '{text}'}})).encode()).read()")
+
+    assert re.search(r"a \*+ \*+ \*+ z", (recorder.folder / "job.replies").read_text())

@@ -12,6 +12,11 @@ FEW_DESCRIPTORS = ["sh", "-c", 'ulimit -n 256 && exec "$@"', "sh"]
 SMALL_FILES = ["sh", "-c", 'trap "" XFSZ && ulimit -f 4 && exec "$@"', "sh"]
 
 
+def count_incomplete_rows(recorder, result):
+    assert result.code == 2 and not result.rows and "run-cut.jsonl" in result.stderr, result.stderr
+    return len((recorder.folder / "run-cut.jsonl").read_text().splitlines())
+
+
 def test_python_records_more_calls_than_it_has_descriptors(recorder):
     source = """
         import asyncio, aiohttp
@@ -56,12 +61,12 @@ def test_spare_descriptor_is_not_used_once_the_program_has_closed_it(recorder):
     """
     result = recorder.run([*FEW_DESCRIPTORS, *recorder.python(source)])
 
-    assert (len(result.rows), (recorder.folder / "mine").read_text()) == (1, "")
+    assert (count_incomplete_rows(recorder, result), (recorder.folder / "mine").read_text()) == (1, "")
     assert "warning: calls are missing, because the program had used up its file descriptors" in result.stderr
 
 
 @pytest.mark.parametrize("language", ["python", "node"])
-def test_events_that_cannot_be_written_get_a_warning(recorder, language):
+def test_run_whose_events_cannot_be_written_is_saved_beside_the_output(recorder, language):
     if language == "python":
         command = recorder.python("for _ in range(8): ask()")
     else:
@@ -69,7 +74,7 @@ def test_events_that_cannot_be_written_get_a_warning(recorder, language):
     recorder.environment["PYTHONDONTWRITEBYTECODE"] = "1"
     result = recorder.run([*SMALL_FILES, *command])
 
-    assert result.code == 0 and 0 < len(result.rows) < 8, result.stderr
+    assert 0 < count_incomplete_rows(recorder, result) < 8
     assert "warning: calls are missing" in result.stderr
 
 

@@ -124,6 +124,35 @@ def test_full_paths_in_links_and_arguments_lead_to_the_copy(rehearser: Rehearser
     assert results.read_text() == "real"
 
 
+def test_full_paths_in_variables_and_the_preparation_lead_to_the_copy(
+    rehearser: Rehearser, tmp_path_factory: pytest.TempPathFactory
+) -> None:
+    results = write(rehearser.folder / "results")
+    command = rehearser.record_one_call("""
+        for name in ("INHERITED", "TYPED"):
+            open(os.environ[name], "a").write("+")
+        assert open("results").read() == "prepared++"
+    """)
+    command = ["env", f"TYPED={results}", *command]
+    rehearser.environment["INHERITED"] = str(results)
+    options = ["--prepare", f"printf prepared >'{results}'"]
+
+    # The usual temporary folder of these tests has a space in its name.
+    assert "use a relative path" in rehearser.rehearse(command, *options).stderr
+    rehearser.environment["TMPDIR"] = str(tmp_path_factory.mktemp("plain"))
+    result = rehearser.rehearse(command, *options)
+
+    assert (result.code, results.read_text()) == (0, "real"), result.stderr
+
+
+def test_report_masks_the_keys_among_the_arguments(rehearser: Rehearser) -> None:
+    command = [*rehearser.record_one_call(), "--api-key", "madeup0123456789"]
+    result = rehearser.rehearse(command, "--html", "page.html", "--format", "json")
+
+    for text in (result.stdout, (rehearser.folder / "page.html").read_text()):
+        assert "--api-key [masked]" in text and "madeup" not in text
+
+
 def test_editable_installs_import_from_the_copy(rehearser: Rehearser) -> None:
     environment = rehearser.folder / ".venv"
     subprocess.run([sys.executable, "-m", "venv", "--without-pip", environment], check=True)

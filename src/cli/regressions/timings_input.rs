@@ -140,6 +140,9 @@ pub(super) fn read_like(
                     with_other_columns = Some(runs);
                     continue;
                 }
+                Err(unread) if unread.problems.list().iter().any(|problem| problem.code == "not-utf8") => {
+                    return Err(unread.problems.into());
+                }
                 Err(unread) => {
                     let advice = format!(
                         "the baseline has {} by {}; to check other columns, record it again: {record}",

@@ -1,11 +1,15 @@
 //! Decides which files in the folder of a sweep were written by brooks. Only those are replaced or removed.
 //!
-//! The file `.brooks-files` lists the results with their sizes, so a file that the user has added, replaced or edited
+//! The file `.brooks-files` lists the results with their hashes, so a file that the user has added, replaced or edited
 //! is recognised. The page is recognised by its start instead, because `brooks report` writes it too.
 
 use std::collections::BTreeMap;
-use std::io::Read as _;
+use std::io::{BufRead as _, BufReader, Read as _};
 use std::path::{Path, PathBuf};
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD as BASE64;
+use sha2::{Digest as _, Sha256};
 
 use crate::cli::atomic_file::{self, UNFINISHED};
 use crate::cli::input::regular_file;
@@ -33,8 +37,8 @@ const RESULTS: [&str; 11] = [
 ];
 const RUN_TABLES: [&str; 3] = ["runs.csv", "runs.jsonl", "runs.parquet"];
 
-/// The size of each result in bytes, by its name. It is `None` while the sweep writes its results.
-type Sizes = BTreeMap<String, Option<u64>>;
+/// The hash of each result, by its name. It is `None` while the sweep writes its results.
+type Hashes = BTreeMap<String, Option<String>>;
 
 /// Returns the names of the results that a sweep may write. Only a simulated sweep has a plan.
 fn result_names(plan: Option<&PlanFile>) -> Vec<String> {
@@ -42,14 +46,29 @@ fn result_names(plan: Option<&PlanFile>) -> Vec<String> {
     RESULTS.map(str::to_owned).into_iter().chain(runs).collect()
 }
 
-fn read_sizes(folder: &Path) -> Option<Sizes> {
+fn read_hashes(folder: &Path) -> Option<Hashes> {
     let bytes = regular_file::peek(&folder.join(LIST)).and_then(regular_file::read_all).ok()?;
     serde_json::from_slice(&bytes).ok()
 }
 
-fn write_sizes(folder: &Path, sizes: &Sizes) -> CommandResult {
-    let text = format!("{:#}\n", serde_json::json!(sizes));
+fn write_hashes(folder: &Path, hashes: &Hashes) -> CommandResult {
+    let text = format!("{:#}\n", serde_json::json!(hashes));
     Ok(atomic_file::write(folder.join(LIST), text.as_bytes())?)
+}
+
+/// Reads the file in pieces, because a table of single runs can be larger than the memory.
+fn hash_of(path: &Path) -> Option<String> {
+    let mut reader = BufReader::with_capacity(1 << 16, regular_file::peek(path).ok()?);
+    let mut hash = Sha256::new();
+    loop {
+        let piece = reader.fill_buf().ok()?;
+        if piece.is_empty() {
+            return Some(BASE64.encode(hash.finalize()));
+        }
+        hash.update(piece);
+        let length = piece.len();
+        reader.consume(length);
+    }
 }
 
 pub(super) fn has_list(folder: &Path) -> bool {
@@ -60,17 +79,17 @@ pub(super) fn has_list(folder: &Path) -> bool {
 /// in that folder.
 pub(super) fn results(folder: &Path, saved: Option<&PlanFile>) -> Vec<PathBuf> {
     // A copy of the folder may lack the list. The plan of a complete sweep then says which results it has.
-    let sizes = read_sizes(folder).unwrap_or_else(|| match saved {
+    let hashes = read_hashes(folder).unwrap_or_else(|| match saved {
         Some(plan) if plan.complete => result_names(saved).into_iter().map(|name| (name, None)).collect(),
-        _ => Sizes::new(),
+        _ => Hashes::new(),
     });
 
     let mut files = Vec::new();
     for name in RESULTS.into_iter().chain(RUN_TABLES) {
         let path = folder.join(name);
-        if let (Some(size), Ok(metadata)) = (sizes.get(name), path.metadata())
-            && metadata.is_file()
-            && size.is_none_or(|size| size == metadata.len())
+        if let Some(listed) = hashes.get(name)
+            && path.is_file()
+            && (listed.is_none() || *listed == hash_of(&path))
         {
             files.push(path);
         }
@@ -131,20 +150,20 @@ impl ResultList {
     /// Lists the names in advance, so that a sweep that is killed while it writes can be resumed.
     pub(super) fn start(folder: &Path, plan: Option<&PlanFile>) -> Result<ResultList, Failure> {
         let names = result_names(plan);
-        write_sizes(folder, &names.iter().map(|name| (name.clone(), None)).collect())?;
+        write_hashes(folder, &names.iter().map(|name| (name.clone(), None)).collect())?;
         Ok(ResultList { folder: folder.to_owned(), names })
     }
 }
 
 impl Drop for ResultList {
     fn drop(&mut self) {
-        let mut sizes = Sizes::new();
+        let mut hashes = Hashes::new();
         for name in &self.names {
-            if let Ok(metadata) = self.folder.join(name).metadata() {
-                sizes.insert(name.clone(), Some(metadata.len()));
+            if let Some(hash) = hash_of(&self.folder.join(name)) {
+                hashes.insert(name.clone(), Some(hash));
             }
         }
         // If this fails, the list still has the names.
-        let _ = write_sizes(&self.folder, &sizes);
+        let _ = write_hashes(&self.folder, &hashes);
     }
 }

@@ -663,7 +663,8 @@ fn error_json(code: &str, file: &str, message: &str) -> String {
 /// Returns the command as typed.
 pub(in crate::cli) fn command() -> String {
     let words: Vec<String> = arguments::all().skip(1).map(|word| shell_os_word(&word)).collect();
-    format!("brooks {}", words.join(" "))
+    // The arguments of a rehearsed program may hold its keys.
+    crate::cli::secrets::mask_command(&format!("brooks {}", words.join(" ")))
 }
 
 /// Returns a command that reproduces the result: the command as typed, with `--seed` added if it was missing.

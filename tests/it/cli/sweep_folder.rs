@@ -131,3 +131,12 @@ fn copy_without_hidden_files_is_still_the_folder_of_a_sweep() {
     run(&folder, &format!("{SECOND} -o out")).done();
     assert!(!folder.path().join("out/runs.csv").exists());
 }
+
+#[test]
+fn an_edit_that_keeps_the_size_of_a_result_is_not_lost() {
+    let folder = TempDir::new().unwrap();
+    run(&folder, &format!("{FIRST} -o out")).done();
+    write(&folder, "out/brief.csv", &read(&folder, "out/brief.csv").replacen('1', "7", 1));
+
+    run(&folder, &format!("{SECOND} -o out")).fails(2, "brief.csv");
+}

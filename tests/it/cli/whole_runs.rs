@@ -257,3 +257,26 @@ fn programs_of_0_15_open_and_pass_their_baselines() {
     let text = screen(&folder, "check --strict --baselines programs", 0);
     assert_eq!(text.matches("the recording is identical").count(), 2, "{text}");
 }
+
+#[test]
+fn calibrate_replaces_a_profile_but_not_another_recording() {
+    let folder = project(&[("run.jsonl", &PLAIN.log()), ("paid.jsonl", &NEXT_DAY.log())]);
+
+    for _ in 0..2 {
+        run(&folder, "calibrate run.jsonl -o profile.yaml").done();
+    }
+    run(&folder, "calibrate run.jsonl -o paid.jsonl").fails(2, "not a learned profile");
+
+    assert_eq!(std::fs::read_to_string(folder.path().join("paid.jsonl")).unwrap(), NEXT_DAY.log());
+}
+
+#[test]
+fn crashed_run_does_not_replace_the_baseline_of_a_successful_one() {
+    let folder = rewritten("run.jsonl", &PLAIN.log(), &Program { exit_code: 1, ..PLAIN }.log());
+
+    run(&folder, "baseline record run.jsonl").fails(2, "--replace");
+    run(&folder, "check").exits(1);
+
+    run(&folder, "baseline record run.jsonl --replace").done();
+    run(&folder, "check").done();
+}

@@ -103,6 +103,13 @@ struct Run {
     saved_replies: CommandResult,
 }
 
+impl Run {
+    /// Returns true if the hooks have written some of the calls, but not all.
+    fn has_lost_calls(&self) -> bool {
+        self.calls.hooks.loss.is_some() && !self.calls.is_empty()
+    }
+}
+
 struct Recording<'a> {
     console: &'a Console,
     args: &'a RecordCommand,
@@ -119,6 +126,9 @@ impl Recording<'_> {
     /// Records the only run, which is kept even if it is cut.
     fn record_alone(&mut self, size: Option<u32>) -> CommandResult {
         let run = self.run(size)?;
+        if run.has_lost_calls() {
+            return Err(self.end_at_incomplete_run(run)?);
+        }
         if run.calls.is_empty() {
             run.saved_replies?;
             return Err(Failure::Usage(summary::nothing_recorded(&self.args.output, &run.calls.hooks)));
@@ -135,6 +145,9 @@ impl Recording<'_> {
                 return Err(Failure::Interrupted(format!("Interrupted before size {size}. {}", self.what_is_kept())));
             }
             let run = self.run(Some(size))?;
+            if run.has_lost_calls() {
+                return Err(self.end_at_incomplete_run(run)?);
+            }
             if run.is_cut {
                 return Err(self.end_at_cut_run(size, run)?);
             }
@@ -152,11 +165,23 @@ impl Recording<'_> {
 
     /// Saves the calls of a cut run beside the series, and returns the failure to end with.
     fn end_at_cut_run(&self, size: u32, run: Run) -> Result<Failure, Failure> {
-        let mut message = if child::is_interrupted() {
+        let message = if child::is_interrupted() {
             format!("Interrupted at size {size}. {}", self.what_is_kept())
         } else {
             format!("The program failed at size {size}, with exit code {}. {}", self.program_code, self.what_is_kept())
         };
+        let message = self.save_beside(run, message)?;
+        Ok(if child::is_interrupted() { Failure::Interrupted(message) } else { Failure::Finding(message) })
+    }
+
+    /// Keeps a run that lacks calls out of the output, where it would pass for a cheap one.
+    fn end_at_incomplete_run(&self, run: Run) -> Result<Failure, Failure> {
+        let message = format!("some calls could not be recorded. {}", self.what_is_kept());
+        self.save_beside(run, message).map(Failure::Usage)
+    }
+
+    /// Saves the calls of a run beside the output, and adds their place to the message.
+    fn save_beside(&self, run: Run, mut message: String) -> Result<String, Failure> {
         let mut saved_calls = Ok(());
         if !run.calls.is_empty() {
             let mut file = OutputFile::new(output::cut_path(&self.args.output, &CALLS), &CALLS);
@@ -165,7 +190,7 @@ impl Recording<'_> {
             message = format!("{message} The calls of the unfinished run are in {}.", shown(&file.path));
         }
         both(saved_calls, run.saved_replies)?;
-        Ok(if child::is_interrupted() { Failure::Interrupted(message) } else { Failure::Finding(message) })
+        Ok(message)
     }
 
     fn what_is_kept(&self) -> String {
@@ -206,7 +231,7 @@ impl Recording<'_> {
         };
         calls.label = Some(label);
         // Otherwise `check` would judge the earlier recording in place of this run.
-        if (is_cut || calls.is_empty())
+        if (is_cut || calls.is_empty() || calls.hooks.loss.is_some())
             && let Err(error) = self.file.set_aside()
         {
             self.console.note(&format!("{} could not be moved aside: {error}", shown(&self.file.path)));

@@ -30,7 +30,7 @@ struct SavedReplies {
 
 impl SavedReplies {
     fn new(path: PathBuf, salt: &str) -> SavedReplies {
-        let collector = ReplyCollector::new(salt.to_owned(), &KEY_VARIABLES, secrets::in_environment());
+        let collector = ReplyCollector::new(salt.to_owned(), &KEY_VARIABLES, secrets::of_program());
         SavedReplies { collector, file: OutputFile::new(path, &REPLIES), count: 0 }
     }
 

@@ -88,9 +88,17 @@ fn send_lines(output: PipeReader, sender: &SyncSender<String>) {
 }
 
 /// Returns the command that runs a line in the system's shell.
+#[cfg(not(windows))]
 pub(super) fn in_shell(line: &str) -> Command {
-    let (shell, flag) = if cfg!(windows) { ("cmd", "/C") } else { ("sh", "-c") };
-    let mut command = Command::new(shell);
-    command.args([flag, line]);
+    let mut command = Command::new("sh");
+    command.args(["-c", line]);
+    command
+}
+
+/// Returns the command that runs a line in the system's shell, which does not understand Rust's quoting.
+#[cfg(windows)]
+pub(super) fn in_shell(line: &str) -> Command {
+    let mut command = Command::new("cmd");
+    std::os::windows::process::CommandExt::raw_arg(&mut command, format!("/S /C \"{line}\""));
     command
 }

@@ -65,7 +65,7 @@ impl Rehearsal<'_> {
             return Ok(Outcome::Interrupted);
         }
 
-        let preparation = self.prepare.map(|line| process::in_shell(&launch::with_size(line, size)));
+        let preparation = self.prepare.map(|line| preparation(line, size, sandbox.copy.as_ref())).transpose()?;
         let preparation = preparation.map(|command| self.execute(command, size, &mut sandbox)).transpose()?;
         let mut program = None;
         if preparation.as_ref().is_none_or(|preparation| preparation.code == Some(0)) {
@@ -164,6 +164,16 @@ impl Rehearsal<'_> {
         };
         distrust.map_or_else(|| Outcome::Finished(Box::new(calls)), Outcome::Distrusted)
     }
+}
+
+fn preparation(line: &str, size: u32, copy: Option<&WorkingCopy<'_>>) -> Result<Command, Failure> {
+    let line = launch::with_size(line, size);
+    let Some(copy) = copy else { return Ok(process::in_shell(&line)) };
+    let Some(line) = copy.shell_line(&line) else {
+        let text = "--prepare has a full path into the project, and would change your real files; use a relative path";
+        return Err(Failure::Usage(text.to_owned()));
+    };
+    Ok(process::in_shell(&line))
 }
 
 /// Returns the outcome for the case that the program did not start after its `--prepare`.

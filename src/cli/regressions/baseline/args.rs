@@ -21,7 +21,7 @@ pub(in crate::cli) struct RecordArgs {
     /// Baseline file to write [default: baselines/NAME.json, with the name of the scenario]
     #[arg(short, long, value_name = "FILE.json")]
     pub(super) output: Option<PathBuf>,
-    /// Replace the file even if it is the baseline of another scenario
+    /// Replace the file even if it is the baseline of another scenario, or of a program that has now failed
     #[arg(long)]
     pub(super) replace: bool,
     /// Number of threads [default: all cores]

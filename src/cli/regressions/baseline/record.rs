@@ -26,7 +26,9 @@ use crate::experiment::baseline::{
 };
 use crate::problem::{Note, plural};
 use crate::report::VERSION;
+use crate::report::wording::ending;
 use crate::scenario::ScenarioFile;
+use crate::trace::series::ProgramEnding;
 
 /// The error for `--prices` without a recording.
 pub(in crate::cli) const ONLY_FOR_RECORDINGS: &str =
@@ -81,6 +83,9 @@ pub(super) fn record(console: &Console, args: &RecordArgs) -> CommandResult {
     let Prepared { file: scenario, details, .. } = &prepared;
 
     let path = output_path(args, scenario.name())?;
+    if !args.replace {
+        refuse_broken_run(&path, details)?;
+    }
     let replications = args.reps.unwrap_or_else(|| usual_replications(scenario));
     let chosen = StoredChoice::find_all(scenario, replications);
     let scenario = &baseline::with_chosen_size(scenario, &chosen);
@@ -167,6 +172,21 @@ fn refuse_other_scenario(path: &Path, scenario: &str) -> CommandResult {
     Err(Failure::Usage(format!(
         "{} is the baseline of {other}, not of {scenario}; expected another file (-o FILE.json), another name in the \
          scenario, or --replace",
+        path.display()
+    )))
+}
+
+/// Refuses to replace the baseline of a program that succeeded with a run in which it did not.
+fn refuse_broken_run(path: &Path, new: &InputDetails) -> CommandResult {
+    let ending_of = |details: &InputDetails| details.run.as_ref().and_then(|run| run.ending);
+    let Some(now) = ending_of(new).filter(|now| *now != ProgramEnding::SUCCESS) else { return Ok(()) };
+    let stored = read(path)?.and_then(|bytes| file::read("", &bytes, "").ok());
+    if stored.and_then(|stored| ending_of(&stored.details)) != Some(ProgramEnding::SUCCESS) {
+        return Ok(());
+    }
+    Err(Failure::Usage(format!(
+        "the program {}, but it succeeded for {}; if that is intended, add --replace",
+        ending::describe(now),
         path.display()
     )))
 }

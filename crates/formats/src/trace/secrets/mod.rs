@@ -28,6 +28,8 @@ impl Secrets {
     pub fn add_variable(&mut self, name: &str, value: &str) {
         let value = value.trim();
         let mut candidates: Vec<&str> = shapes::passwords(value).into_iter().map(|place| &value[place]).collect();
+        // An address or a connection string may have a key among its parameters.
+        candidates.extend(names::values_in_command(value).into_iter().map(|place| &value[place]));
         if names::is_secret(name) {
             // A variable may list several keys.
             candidates.push(value);
@@ -37,6 +39,14 @@ impl Secrets {
             if candidate.chars().count() >= MIN_SECRET_CHARS {
                 self.insert(candidate);
             }
+        }
+    }
+
+    /// Adds the variables in the text of a `.env` file.
+    pub fn add_dotenv(&mut self, text: &str) {
+        for (name, value) in text.lines().filter_map(|line| line.split_once('=')) {
+            let (value, _comment) = value.split_once(" #").unwrap_or((value, ""));
+            self.add_variable(name.trim(), value.trim().trim_matches(['"', '\'']));
         }
     }
 

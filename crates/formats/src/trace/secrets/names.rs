@@ -34,7 +34,8 @@ pub(super) fn is_secret(name: &str) -> bool {
         |word: &&str| SECRET_WORDS.contains(word) || SECRET_ENDINGS.iter().any(|ending| word.ends_with(ending));
     // The variable `PWD` is the working directory.
     let names_place = name == "pwd" || words.last().is_some_and(|word| PLACE_WORDS.contains(word));
-    words.iter().any(names_secret) && !names_place
+    // Whoever has the address of a webhook can post to it.
+    words.contains(&"webhook") || (words.iter().any(names_secret) && !names_place)
 }
 
 /// Returns false for a value that is too short, or too much like a word or a number, to be masked wherever it occurs.

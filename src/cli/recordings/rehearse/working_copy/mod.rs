@@ -80,6 +80,7 @@ impl<'a> WorkingCopy<'a> {
 
     /// Makes a command run in the copy.
     pub(super) fn enter(&self, command: &mut Command) {
+        self.redirect_variables(command);
         let working_folder = self.place_of(&self.plan.working_folder);
         command.current_dir(&working_folder).env("PWD", &working_folder);
 
@@ -93,10 +94,46 @@ impl<'a> WorkingCopy<'a> {
         }
     }
 
-    /// Points an argument at the copy if it is the full path of something that was copied, or `--flag=` and that path.
+    /// Points the inherited variables at the copy if they hold the full path of something that was copied.
+    fn redirect_variables(&self, command: &mut Command) {
+        for (name, value) in std::env::vars_os() {
+            let is_set_by_brooks = command.get_envs().any(|(set, _)| set == name);
+            let is_one_path = std::env::split_paths(&value).count() == 1;
+            if is_one_path && !is_set_by_brooks {
+                command.env(name, self.redirected(Path::new(&value)));
+            }
+        }
+    }
+
+    /// Points the full paths into the project in a line of the shell at the copy. Returns `None` if the line has such a
+    /// path and the shell would split the path of the copy.
+    pub(super) fn shell_line(&self, line: &str) -> Option<String> {
+        let project = self.plan.project.to_string_lossy();
+        let copy = self.place_of(&self.plan.project);
+        let is_in_name = |c: char| c.is_alphanumeric() || "._-".contains(c);
+        let is_plain = self.folder.path().to_string_lossy().chars().all(|c| is_in_name(c) || "/\\:~".contains(c));
+
+        let mut redirected = String::new();
+        let mut copied = 0;
+        for (start, _) in line.match_indices(&*project) {
+            let end = start + project.len();
+            if line[..start].ends_with(is_in_name) || line[end..].starts_with(is_in_name) {
+                continue;
+            }
+            if !is_plain {
+                return None;
+            }
+            redirected.push_str(&line[copied..start]);
+            redirected.push_str(&copy.to_string_lossy());
+            copied = end;
+        }
+        Some(redirected + &line[copied..])
+    }
+
+    /// Points an argument at the copy if it is the full path of something that was copied, or `NAME=` and that path.
     pub(super) fn argument(&self, word: &OsStr) -> OsString {
         let (flag, path) = match word.to_str().and_then(|text| text.split_once('=')) {
-            Some((flag, value)) if flag.starts_with('-') => (format!("{flag}="), Path::new(value)),
+            Some((flag, value)) if !flag.contains(std::path::is_separator) => (format!("{flag}="), Path::new(value)),
             _ => (String::new(), Path::new(word)),
         };
         let mut argument = OsString::from(flag);
