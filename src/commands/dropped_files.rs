@@ -1,9 +1,9 @@
 //! Finds and reads the recordings among files that are held in memory, such as those dropped on the playground.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use crate::commands::input_kind::InputKind;
-use crate::engine::SortedSet;
 use crate::problem::{Note, Problems};
 use crate::scenario::ScenarioFile;
 use crate::scenario::library::no_files;
@@ -43,7 +43,7 @@ impl SortedFiles {
             .map_err(|error| error.into_problems(&name_in_errors))?;
         // An import can also use files beside a recording, such as the logs of its subagents.
         let imported = inputs.files.iter().flat_map(TraceInput::paths).map(PathBuf::from);
-        let used: SortedSet<PathBuf> = imported.chain(paths.iter().cloned()).collect();
+        let used: BTreeSet<PathBuf> = imported.chain(paths.iter().cloned()).collect();
         let runs = read::runs_of(&source, inputs).map_err(|error| error.into_problems(&name_in_errors))?;
 
         files.retain(|file| !used.contains(Path::new(&file.path)));

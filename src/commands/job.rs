@@ -20,7 +20,6 @@ use crate::commands::limits::{self, TypedLimits};
 use crate::commands::opener::{OpenedTraces, open_traces_or_series, reopen};
 use crate::commands::reruns::CauseVisibility;
 use crate::commands::series::SeriesQuestion;
-use crate::engine::OrderBy;
 use crate::experiment::advice::{Focus, RealRun, Subject, TeamLimits};
 use crate::experiment::doubts;
 use crate::experiment::measured::MeasuredPoints;
@@ -632,7 +631,7 @@ impl Job {
         }
 
         // Make the rows look as if they came from a sweep over the concurrency alone.
-        rows.order_by_key(|row| row.agents);
+        rows.sort_by_key(|row| row.agents);
         rows.dedup_by_key(|row| row.agents);
         for row in &mut rows {
             row.axes = vec![row.agents.to_string()];

@@ -1,18 +1,18 @@
 //! Reads stdin and the files that a scenario names, and keeps the checksums of those files.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use crate::cli::input::{examples, regular_file};
 use crate::cli::terminal::console::Failure;
-use crate::engine::SortedMap;
 use crate::experiment::sweep::fingerprint::sha256;
 use crate::scenario::library::Files;
 
 /// The SHA-256 sums of files by name. Clones share one map, because a scenario keeps its reader, and a later setting
 /// can make it read another file.
 #[derive(Clone, Default)]
-pub(super) struct FileHashes(Arc<Mutex<SortedMap<String, String>>>);
+pub(super) struct FileHashes(Arc<Mutex<BTreeMap<String, String>>>);
 
 impl FileHashes {
     pub(super) fn add(&self, name: &str, contents: &[u8]) {

@@ -1,22 +1,21 @@
 //! Files that a command reads. They are remembered, so that no output replaces one. A named pipe is refused: opening
 //! it waits for a writer, perhaps for ever.
 
+use std::collections::BTreeSet;
 use std::fs::{File, Metadata};
 use std::io::{Error, ErrorKind, Read, Result as IoResult};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use crate::engine::SortedSet;
-
 struct Inputs {
     /// Canonical paths.
-    paths: SortedSet<PathBuf>,
+    paths: BTreeSet<PathBuf>,
     /// Calls of [`scoped`] in progress.
     scopes: usize,
 }
 
 fn inputs() -> MutexGuard<'static, Inputs> {
-    static INPUTS: Mutex<Inputs> = Mutex::new(Inputs { paths: SortedSet::new(), scopes: 0 });
+    static INPUTS: Mutex<Inputs> = Mutex::new(Inputs { paths: BTreeSet::new(), scopes: 0 });
     INPUTS.lock().unwrap_or_else(PoisonError::into_inner)
 }
 

@@ -1,5 +1,6 @@
 //! `brooks import`: converts recorded runs to the trace format of brooks, and reports the quality of each field.
 
+use std::collections::BTreeMap;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
@@ -7,7 +8,6 @@ use crate::cli::args::ImportArgs;
 use crate::cli::atomic_file::{self, AtomicFile};
 use crate::cli::input::traces;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
-use crate::engine::SortedMap;
 use crate::problem::plural;
 use crate::report;
 use crate::trace::{Trace, check, native};
@@ -140,7 +140,7 @@ struct Names {
     written: usize,
     /// Maps each name in use to the number to try if it comes up again. Names are in lower case, because some file
     /// systems ignore case.
-    taken: SortedMap<String, usize>,
+    taken: BTreeMap<String, usize>,
 }
 
 impl Names {

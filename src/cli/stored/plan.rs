@@ -1,12 +1,13 @@
 //! `plan.json`, which identifies the sweep in a folder, so that the sweep can be resumed and its shards merged.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 
 use crate::cli::stored::shard::{MAX_SHARDS, Shard};
 use crate::cli::terminal::console::{Failure, command_without};
-use crate::engine::{MODEL_VERSION, SortedSet};
+use crate::engine::MODEL_VERSION;
 use crate::experiment::advice::Focus;
 use crate::experiment::sweep::fingerprint::fingerprint;
 use crate::experiment::{Sweep, SweepResult};
@@ -213,7 +214,7 @@ impl PlanFile {
     /// Returns the numbers of the shards that are absent or incomplete.
     pub(in crate::cli) fn missing(shards: &[(PathBuf, PlanFile)]) -> Vec<u32> {
         let shard_count = shards.first().map_or(0, |(_, plan)| plan.shard.of);
-        let finished: SortedSet<u32> =
+        let finished: BTreeSet<u32> =
             shards.iter().filter(|(_, plan)| plan.complete).map(|(_, plan)| plan.shard.index).collect();
         (1..=shard_count).filter(|index| !finished.contains(index)).collect()
     }

@@ -7,7 +7,6 @@ use serde_json::json;
 use crate::architecture::{ARCHITECTURES, ORGANISATIONS, TEACHING_PROTOCOLS};
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::corpus::anomalies::ANOMALIES;
-use crate::engine::OrderBy;
 use crate::problem::ERRORS;
 use crate::problem::suggest::suggestion;
 use crate::record::{INCIDENTS, METRICS};
@@ -75,7 +74,7 @@ pub(in crate::cli) fn explain(console: &Console, wanted: &str) -> CommandResult 
     let key_paths = short_keys::matching(wanted);
     let mut matches: Vec<&Entry> = entries.iter().filter(|entry| entry.has_name(wanted, &key_paths)).collect();
     // Terms come first, and then the keys from the most likely one on.
-    matches.order_by_key(|entry| key_paths.iter().position(|path| entry.kind == SCENARIO_KEY && *path == entry.name));
+    matches.sort_by_key(|entry| key_paths.iter().position(|path| entry.kind == SCENARIO_KEY && *path == entry.name));
     if matches.is_empty()
         && let Some(singular) = wanted.strip_suffix('s')
     {

@@ -1,12 +1,12 @@
 //! Handles Ctrl-C and SIGTERM. A signal removes unfinished files and ends the process. During a sweep, the first signal
 //! only asks the sweep to stop after its current block of runs, so that it keeps its finished points.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, LazyLock, Mutex, MutexGuard, Once, PoisonError};
 
 use crate::cli::input::regular_file;
-use crate::engine::SortedSet;
 
 /// Exit code after a signal.
 pub(in crate::cli) const EXIT_CODE: u8 = 130;
@@ -18,7 +18,7 @@ static REQUESTED: LazyLock<Arc<AtomicBool>> = LazyLock::new(Arc::default);
 /// True while no number of signals may end the process.
 static IS_DEFERRED: AtomicBool = AtomicBool::new(false);
 /// The temporary files that are being written.
-static UNFINISHED: Mutex<SortedSet<PathBuf>> = Mutex::new(SortedSet::new());
+static UNFINISHED: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
 
 fn handle_signal() {
     if IS_POLLED.load(Ordering::Relaxed) {
@@ -80,7 +80,7 @@ pub(in crate::cli) fn is_requested() -> bool {
 
 /// Locks and returns the set of files that a signal removes. Hold the lock while creating such a file. The first call
 /// also installs the signal handler.
-pub(in crate::cli) fn unfinished_files() -> MutexGuard<'static, SortedSet<PathBuf>> {
+pub(in crate::cli) fn unfinished_files() -> MutexGuard<'static, BTreeSet<PathBuf>> {
     // A command that is called from Python leaves signals to the Python process.
     let is_library_call = regular_file::is_scoped();
     if !is_library_call {

@@ -1,8 +1,8 @@
 //! The notes of one command, kept so that every format of its answer can show them.
 
+use std::collections::BTreeSet;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use crate::engine::SortedSet;
 use crate::problem::Note;
 
 #[derive(Default)]
@@ -14,7 +14,7 @@ struct Entries {
     all: Vec<Note>,
     /// The notes seen so far. They are compared as lines of text, because two layers may give the same note different
     /// codes.
-    seen: SortedSet<String>,
+    seen: BTreeSet<String>,
     /// The notes that are still to be printed to stderr.
     waiting: Vec<Note>,
     /// How many of `all` a Markdown document has shown.

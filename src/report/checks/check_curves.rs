@@ -4,9 +4,10 @@
 //! they differ in another axis instead, such as the workers of a pool.
 
 use std::cmp::Ordering;
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use crate::engine::{OrderBy, SortedMap, number};
+use crate::engine::number;
 use crate::experiment::baseline::curve::GUSTAFSON_PARAMETER;
 use crate::experiment::baseline::{CheckVerdict, Checked, MetricOutcome, PointOutcome, RuleOutcome, UTILISATION};
 use crate::experiment::result::{axis_name, axis_number, curve_of};
@@ -110,18 +111,18 @@ pub(super) fn to_markdown(result: &CheckResult, max_rows: usize) -> (Vec<String>
 /// Returns the name and the points of each curve whose runs differ from the baseline. Curves whose scaling law has
 /// changed come first, and then the curves that moved most.
 fn changed_curves<'a>(axes: &[String], along: Along<'_>, checked: &'a Checked) -> Vec<(String, Vec<&'a PointOutcome>)> {
-    let mut points_by_curve: SortedMap<String, Vec<&PointOutcome>> = SortedMap::new();
+    let mut points_by_curve: BTreeMap<String, Vec<&PointOutcome>> = BTreeMap::new();
     for point in &checked.points {
         points_by_curve.entry(along.curve(axes, point)).or_default().push(point);
     }
     let mut curves: Vec<_> = points_by_curve.into_iter().collect();
     for (_, points) in &mut curves {
-        points.order_by(|a, b| compare_points(a, b));
+        points.sort_by(|a, b| compare_points(a, b));
     }
     curves.retain(|(_, points)| points.iter().any(|point| point.verdict != CheckVerdict::Identical));
 
     let has_new_law = |curve: &str| law_rule(&checked.rules, curve).is_some_and(|rule| rule.verdict.is_change());
-    curves.order_by(|(curve_a, points_a), (curve_b, points_b)| {
+    curves.sort_by(|(curve_a, points_a), (curve_b, points_b)| {
         let by_law = has_new_law(curve_b).cmp(&has_new_law(curve_a));
         by_law.then(movement(points_b).total_cmp(&movement(points_a)))
     });

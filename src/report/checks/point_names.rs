@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use crate::engine::OrderBy;
 use crate::experiment::baseline::PointOutcome;
 use crate::experiment::value_names;
 use crate::problem::plural;
@@ -22,7 +21,7 @@ impl ValueNames {
             entries.extend(named.map(|(label, name)| ((*label).to_owned(), name)));
         }
         // One map may contain another, so the longer one must be replaced first.
-        entries.order_by_key(|(label, _)| std::cmp::Reverse(label.len()));
+        entries.sort_by_key(|(label, _)| std::cmp::Reverse(label.len()));
         ValueNames(entries)
     }
 

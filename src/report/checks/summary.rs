@@ -3,7 +3,6 @@
 
 use std::fmt::Write as _;
 
-use crate::engine::OrderBy;
 use crate::experiment::baseline::Overall;
 use crate::problem::{first_few, plural};
 use crate::report::checks::result::CheckResult;
@@ -33,7 +32,7 @@ pub(crate) fn summary(
     max_bytes: usize,
 ) -> String {
     let mut gravest_first: Vec<&CheckResult> = entries.iter().collect();
-    gravest_first.order_by_key(|entry| std::cmp::Reverse(entry.overall(strict)));
+    gravest_first.sort_by_key(|entry| std::cmp::Reverse(entry.overall(strict)));
     let opening = opening(&gravest_first, problems, strict, max_bytes);
     let notes = notes(&gravest_first);
 

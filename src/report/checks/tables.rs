@@ -5,7 +5,6 @@
 
 use std::cmp::Reverse;
 
-use crate::engine::OrderBy;
 use crate::experiment::baseline::{CheckVerdict, ClaimStatus, MetricOutcome, PointOutcome};
 use crate::problem::one_line;
 use crate::report::checks::assertion_sentence;
@@ -88,9 +87,9 @@ enum Priority {
 pub(super) fn differences(entries: &[CheckResult], max_rows: usize) -> Table {
     let gravest = entries.iter().flat_map(CheckResult::shown_points).map(|point| point.verdict).max();
     let mut rows: Vec<_> = entries.iter().flat_map(|entry| notable_rows(entry, gravest)).enumerate().collect();
-    rows.order_by_key(|(_, (priority, verdict, _))| (*priority, Reverse(*verdict)));
+    rows.sort_by_key(|(_, (priority, verdict, _))| (*priority, Reverse(*verdict)));
     let kept = max_rows.min(rows.len());
-    rows[..kept].order_by_key(|(position, _)| *position);
+    rows[..kept].sort_by_key(|(position, _)| *position);
 
     let mut table = empty_point_table();
     for (_, (_, _, cells)) in rows {
@@ -106,7 +105,7 @@ pub(super) fn differences(entries: &[CheckResult], max_rows: usize) -> Table {
 /// Returns the rows of one scenario in the order of its points.
 fn notable_rows(entry: &CheckResult, gravest: Option<CheckVerdict>) -> Vec<(Priority, CheckVerdict, Vec<Cell>)> {
     let mut points: Vec<&PointOutcome> = entry.shown_points().iter().collect();
-    points.order_by(|a, b| compare_points(a, b));
+    points.sort_by(|a, b| compare_points(a, b));
     let Some(advised) = advised_point(entry) else { return Vec::new() };
     let largest_change = entry.checked.as_ref().and_then(gravest_point);
 

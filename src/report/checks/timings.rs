@@ -2,7 +2,7 @@
 //!
 //! The estimates are logarithms of slowdowns. Screens show them as changes of the speedup or of the measured figure.
 
-use crate::engine::{OrderBy, math};
+use crate::engine::math;
 use crate::experiment::baseline::timings::{
     ComparedSize, CurveTimings, EverySize, FailureCounts, TimingColumns, TimingComparison, TimingFinding,
 };
@@ -100,7 +100,7 @@ pub(crate) fn size_name(columns: &TimingColumns, size: f64) -> String {
 /// Returns the curves in the order of a report: those with the gravest findings first, and then those that lost most.
 pub(super) fn gravest_first(comparison: &TimingComparison, allows_better: bool) -> Vec<&CurveTimings> {
     let mut curves: Vec<&CurveTimings> = comparison.curves.iter().collect();
-    curves.order_by(|a, b| {
+    curves.sort_by(|a, b| {
         let [verdicts_a, verdicts_b] = [a, b].map(|curve| (curve.verdict(allows_better), curve.verdict(false)));
         let [loss_a, loss_b] = [a, b].map(|curve| curve.trend.map_or(f64::NEG_INFINITY, |trend| trend.estimate));
         verdicts_b.cmp(&verdicts_a).then(loss_b.total_cmp(&loss_a))

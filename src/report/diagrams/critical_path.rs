@@ -7,7 +7,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::engine::{OrderBy, Time};
+use crate::engine::Time;
 use crate::record::{Ending, Entry, Facts, Incident, IncidentKind, Log, Step, StepKind};
 use crate::record::{TaskEventKind, WaitCause};
 use crate::team::AgentId;
@@ -92,7 +92,7 @@ impl<'a> PathSearch<'a> {
             .filter(|step| step.kind != StepKind::Wait && step.end > step.start)
             .filter(|step| !step.is_cut && !crashes.contains(&(step.agent, step.end)))
             .collect();
-        steps.order_by_key(|step| step.end);
+        steps.sort_by_key(|step| step.end);
 
         PathSearch { facts, steps, outside_events: outside_events(facts, log), wait_ends, subjects }
     }

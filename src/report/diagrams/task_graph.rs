@@ -3,9 +3,9 @@
 //! Each task lies one layer after its latest dependency. The graph may run sideways or downwards, so sizes are given as
 //! *length* (in the direction of the edges) and *breadth* (across them).
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
-use crate::engine::{OrderBy, SortedMap, SortedSet};
 use crate::prediction::forecast::TaskSchedule;
 use crate::problem::plural;
 use crate::report::render::chart::style::STYLE;
@@ -60,13 +60,13 @@ enum Sweep {
 
 /// Maps the source vertex of a long edge and a layer to the vertex at which the edge passes that layer. Long edges from
 /// the same task share these vertices.
-type Waypoints = SortedMap<(usize, usize), usize>;
+type Waypoints = BTreeMap<(usize, usize), usize>;
 
 struct GraphLayout {
     vertices: Vec<Vertex>,
     /// The edges, each between two neighbouring layers.
     /// The key holds the indices of the two vertices, and the value is true if the edge is on the critical path.
-    edges: SortedMap<(usize, usize), bool>,
+    edges: BTreeMap<(usize, usize), bool>,
     /// The indices of the vertices in each layer, in the order in which they are drawn.
     layers: Vec<Vec<usize>>,
     /// True if the graph runs from left to right instead of downwards.
@@ -138,9 +138,9 @@ fn shown_tasks(schedule: &TaskSchedule) -> Vec<TaskId> {
     // The longer the longest path through a task, the less slack the task has.
     let mut by_slack = graph.topological().to_vec();
     let path_through = |task: &TaskId| earliest_start[task.index()] + remaining_path[task.index()];
-    by_slack.order_by(|one, other| path_through(other).total_cmp(&path_through(one)));
+    by_slack.sort_by(|one, other| path_through(other).total_cmp(&path_through(one)));
 
-    let mut shown = SortedSet::new();
+    let mut shown = BTreeSet::new();
     for task in schedule.measure.critical_path.iter().chain(&by_slack) {
         if shown.len() < MAX_TASKS {
             shown.insert(*task);
@@ -158,16 +158,16 @@ impl GraphLayout {
     /// Assigns the `tasks`, which are in topological order, to layers and connects them.
     fn new(schedule: &TaskSchedule, tasks: &[TaskId]) -> GraphLayout {
         let mut layout =
-            GraphLayout { vertices: Vec::new(), edges: SortedMap::new(), layers: Vec::new(), is_sideways: false };
-        let mut vertex_of: SortedMap<TaskId, usize> = SortedMap::new();
-        let mut ancestors: SortedMap<usize, SortedSet<usize>> = SortedMap::new();
+            GraphLayout { vertices: Vec::new(), edges: BTreeMap::new(), layers: Vec::new(), is_sideways: false };
+        let mut vertex_of: BTreeMap<TaskId, usize> = BTreeMap::new();
+        let mut ancestors: BTreeMap<usize, BTreeSet<usize>> = BTreeMap::new();
         let mut waypoints = Waypoints::new();
 
         for &task in tasks {
-            let direct: SortedSet<usize> =
+            let direct: BTreeSet<usize> =
                 schedule.graph[task].depends_on.iter().filter_map(|id| vertex_of.get(id).copied()).collect();
             // A dependency that is also an ancestor of another dependency needs no edge of its own.
-            let implied: SortedSet<usize> = direct.iter().flat_map(|vertex| &ancestors[vertex]).copied().collect();
+            let implied: BTreeSet<usize> = direct.iter().flat_map(|vertex| &ancestors[vertex]).copied().collect();
             let layer = direct.iter().map(|&vertex| layout.vertices[vertex].layer + 1).max().unwrap_or(0);
             let target = layout.add(Some(task), layer);
 
@@ -255,7 +255,7 @@ impl GraphLayout {
             let sum: f64 = neighbours[vertex].iter().map(|&other| self.vertices[other].position).sum();
             self.vertices[vertex].position = sum / neighbours[vertex].len() as f64;
         }
-        layer.order_by(|&one, &other| self.vertices[one].position.total_cmp(&self.vertices[other].position));
+        layer.sort_by(|&one, &other| self.vertices[one].position.total_cmp(&self.vertices[other].position));
     }
 
     /// Places the vertices of a layer side by side, in the middle of the picture.

@@ -2,9 +2,10 @@
 //!
 //! Each agent has a row. The harness, which is the program that runs the agents, has no row of its own.
 
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use crate::engine::{SortedMap, Time};
+use crate::engine::Time;
 use crate::record::{Entry, Facts, Flight, Incident, IncidentKind, Log, Message};
 use crate::report::render::chart::svg::Svg;
 use crate::report::render::xml::escaped;
@@ -158,7 +159,7 @@ fn draw_upright_message(svg: &mut Svg, facts: &Facts, message: &Message, rows: &
 /// it concerns. Incidents at the same place share a mark.
 pub(in crate::report) fn incidents(svg: &mut Svg, facts: &Facts, log: &Log, rows: &Rows<'_>) {
     // The key is the position of a mark in whole pixels, `y` and then `x`.
-    let mut places: SortedMap<(u32, u32), Vec<&Incident>> = SortedMap::new();
+    let mut places: BTreeMap<(u32, u32), Vec<&Incident>> = BTreeMap::new();
     for entry in &log.entries {
         let Entry::Incident(incident) = entry else { continue };
         let row_top = rows.top_of(incident.agent).or_else(|| incident.other.and_then(|other| rows.top_of(other)));

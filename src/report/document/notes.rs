@@ -2,7 +2,6 @@
 
 use serde_json::Value;
 
-use crate::engine::OrderBy;
 use crate::problem::{Note, one_line, plural};
 use crate::report::document::blocks::Document;
 
@@ -33,7 +32,7 @@ pub(crate) fn add_to_json(document: Value, notes: &[Note]) -> Value {
 
 fn lines(notes: &[Note]) -> Vec<String> {
     let mut ordered: Vec<&Note> = notes.iter().collect();
-    ordered.order_by_key(|note| !note.is_warning());
+    ordered.sort_by_key(|note| !note.is_warning());
 
     let shown = ordered.iter().take(MOST_SHOWN);
     let mut lines: Vec<String> = shown.map(|note| one_line(&note.to_string()).into_owned()).collect();

@@ -3,10 +3,11 @@
 //! An anomaly is a fault of concurrent work, such as a lost update or a deadlock. A story describes one occurrence in a
 //! sentence, and quotes the log entries that show it.
 
+use std::collections::BTreeMap;
+
 use serde_json::{Value, json};
 
 use crate::corpus::anomalies::{ANOMALIES, Anomaly, Judged, Judgement, Occurrence};
-use crate::engine::{OrderBy, SortedMap};
 use crate::problem::{one_line, plural};
 use crate::record::{Ending, Entry, Facts, IncidentKind};
 use crate::report::document::{Detail, Document, Report, TableFit};
@@ -43,9 +44,9 @@ struct AnomalySums {
     /// Runs with at least one occurrence.
     runs: u64,
     /// Runs that cannot be judged, by the field that they lack.
-    missing_fields: SortedMap<&'static str, u64>,
+    missing_fields: BTreeMap<&'static str, u64>,
     /// Number of occurrences by the change that prevents them.
-    advice: SortedMap<&'static str, u64>,
+    advice: BTreeMap<&'static str, u64>,
     stories: Vec<AnomalyStory>,
 }
 
@@ -157,9 +158,9 @@ impl AnomalyReport {
 
         if self.story_limit < usize::MAX {
             // Pick the stories in turns across the anomalies, and then group them by anomaly again.
-            stories.order_by_key(|story| (story.ordinal, story.severity_rank));
+            stories.sort_by_key(|story| (story.ordinal, story.severity_rank));
             stories.truncate(MAX_STORIES);
-            stories.order_by_key(|story| (story.severity_rank, story.ordinal));
+            stories.sort_by_key(|story| (story.severity_rank, story.ordinal));
         }
         stories
     }

@@ -1,7 +1,8 @@
 //! What is left when a protocol stalls: the open tasks, their dead workers, and what the survivors wait for.
 
+use std::collections::BTreeSet;
+
 use crate::architecture::{TeachingProtocol, WAITS_FOR};
-use crate::engine::SortedSet;
 use crate::problem::plural;
 use crate::record::{Facts, Log, Observer, TaskEvent, TaskEventKind};
 use crate::report::listed;
@@ -13,7 +14,7 @@ use crate::workload::TaskId;
 const MAX_NAMED: usize = 5;
 
 /// Tracks the tasks that are not done while a log is replayed.
-struct OpenTasks(SortedSet<TaskId>);
+struct OpenTasks(BTreeSet<TaskId>);
 
 impl Observer for OpenTasks {
     fn task(&mut self, event: &TaskEvent) {
@@ -25,7 +26,7 @@ impl Observer for OpenTasks {
     }
 }
 
-fn open_tasks(scenario: &Scenario, log: &Log) -> SortedSet<TaskId> {
+fn open_tasks(scenario: &Scenario, log: &Log) -> BTreeSet<TaskId> {
     let mut open = OpenTasks(TaskId::all(scenario.graph.len()).collect());
     log.replay(&mut open);
     open.0
@@ -65,7 +66,7 @@ fn stranded_tasks(scenario: &Scenario, log: &Log) -> Option<String> {
     let protocol = TeachingProtocol::named(&scenario.architecture_name)?;
 
     let mut tasks = Vec::new();
-    let mut workers = SortedSet::new();
+    let mut workers = BTreeSet::new();
     for task in open_tasks(scenario, log) {
         let worker = protocol.worker(task, scenario.team.len() as u32)?;
         if log.gone().contains(&worker) {

@@ -3,9 +3,9 @@
 //! The schedule is a Markdown table of one typical simulated run of the advised team. Each task has a row. A stall is a
 //! long wait for the provider's quota or rate limit. Stalls follow the table, so that it can be read again as a plan.
 
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use crate::engine::{OrderBy, SortedMap};
 use crate::plan::{Plan, PlanTask, Reading};
 use crate::prediction::forecast::{Forecast, ScheduledTask};
 use crate::problem::one_line;
@@ -35,12 +35,12 @@ struct Row {
 }
 
 /// Maps each file to the ids of the tasks that write it.
-type Writers<'a> = SortedMap<&'a str, Vec<&'a str>>;
+type Writers<'a> = BTreeMap<&'a str, Vec<&'a str>>;
 
 /// Returns the schedule as Markdown: the tasks in order of start, and the tasks that must not run together.
 pub(crate) fn to_schedule(forecast: &Forecast) -> String {
     let plan = forecast.scenario().plan();
-    let plan_tasks: SortedMap<&str, &PlanTask> =
+    let plan_tasks: BTreeMap<&str, &PlanTask> =
         plan.into_iter().flat_map(Plan::tasks).map(|task| (task.id.as_str(), task)).collect();
     let stalls = stalls(forecast);
 
@@ -54,7 +54,7 @@ pub(crate) fn to_schedule(forecast: &Forecast) -> String {
         }
         rows.push(task_row(forecast, task, plan_task, &files, &stalls));
     }
-    rows.order_by(|one, other| one.start_s.total_cmp(&other.start_s));
+    rows.sort_by(|one, other| one.start_s.total_cmp(&other.start_s));
 
     let mut text = format!(
         "# Schedule: {}\n\n{}\n\n{}Start the tasks in this order. A task is ready once the tasks under \"after\" are \
@@ -178,7 +178,7 @@ fn stalls(forecast: &Forecast) -> Vec<Stall> {
         }
     }
     waits.retain(|wait| wait.end_s - wait.start_s >= MIN_STALL);
-    waits.order_by(|one, other| one.start_s.total_cmp(&other.start_s));
+    waits.sort_by(|one, other| one.start_s.total_cmp(&other.start_s));
 
     let mut merged: Vec<Stall> = Vec::new();
     for wait in waits {

@@ -3,7 +3,8 @@
 //! A plan often leaves open which tasks depend on which. A "reading" is a rule that settles this, and the findings
 //! mention what another reading would change.
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::plan::{Reading, RepoHistory};
 use crate::prediction::forecast::{COST_RATIOS, Forecast, ScheduledTask, TeamForecast};
 use crate::problem::{one_line, plural};
@@ -168,7 +169,7 @@ fn other_tasks(forecast: &Forecast) -> Option<String> {
 /// Names the largest group of tasks that the other reading starts together, so that the user can judge it.
 fn side_by_side(forecast: &Forecast) -> Option<String> {
     // Tasks with the same dependencies become ready at the same time.
-    let mut groups: SortedMap<&[usize], Vec<String>> = SortedMap::new();
+    let mut groups: BTreeMap<&[usize], Vec<String>> = BTreeMap::new();
     for task in forecast.scenario().plan()?.alternative()?.tasks() {
         groups.entry(&task.depends_on).or_default().push(cut(&task.id, ID_COLUMNS));
     }

@@ -4,7 +4,6 @@
 //! if the measurements cannot be compared. A point's `n` is the team size and its `x` is the throughput, whereas a
 //! parameter `x` is the name of the column of team sizes.
 
-use crate::engine::OrderBy;
 use crate::problem::{Note, listed, one_line};
 use crate::report::laws::fit_parameters::serial_share;
 use crate::report::laws::fit_words::plain;
@@ -227,7 +226,7 @@ pub(super) fn headline(curves: &[CurveView<'_>]) -> Vec<String> {
             None => counts.push((class, 1)),
         }
     }
-    counts.order_by(|(_, one), (_, other)| other.cmp(one));
+    counts.sort_by(|(_, one), (_, other)| other.cmp(one));
 
     let total = number::count(curves.len() as u64);
     let laws = match counts[..] {
@@ -266,7 +265,7 @@ pub(super) fn table(curves: &[CurveView<'_>], predict: &[f64], has_named_laws: b
 
     let mut shown: Vec<&CurveView<'_>> = curves.iter().collect();
     if shown.len() > max_curves {
-        shown.order_by(|one, other| other.study.gain().total_cmp(&one.study.gain()));
+        shown.sort_by(|one, other| other.study.gain().total_cmp(&one.study.gain()));
         let kept_at_each_end = max_curves / 2;
         shown.drain(kept_at_each_end..curves.len() - kept_at_each_end);
     }

@@ -1,6 +1,5 @@
 //! Chart of measurements and the laws fitted to them.
 
-use crate::engine::OrderBy;
 use crate::engine::math::{exp, ln};
 use crate::report::laws::fit::{FitReport, PrintedFit, axis};
 use crate::report::laws::fit_caption::{self, measured_peak};
@@ -94,7 +93,7 @@ fn choose_curves<'a, 'b>(curves: &'a mut [CurveView<'b>]) -> Vec<&'a CurveView<'
         return curves.iter().collect();
     }
 
-    curves.order_by(|one, other| other.study.gain().total_cmp(&one.study.gain()));
+    curves.sort_by(|one, other| other.study.gain().total_cmp(&one.study.gain()));
     let last = curves.len() - 1;
     (0..SAMPLED_CURVES).map(|step| &curves[step * last / (SAMPLED_CURVES - 1)]).collect()
 }
@@ -166,7 +165,7 @@ fn predictions(curve: &CurveView<'_>, sizes: &[f64]) -> Option<ChartLine> {
         ..ChartMark::at(point(size))
     };
     let mut marks: Vec<ChartMark> = sizes.iter().map(mark).collect();
-    marks.order_by(|a, b| a.x.total_cmp(&b.x));
+    marks.sort_by(|a, b| a.x.total_cmp(&b.x));
     let label = format!("predicted {}", drawn_value(study, marks.last()?.y));
     Some(ChartLine { marks, ..ChartLine::new(label, Stroke::Diamonds, Vec::new()) })
 }

@@ -2,7 +2,6 @@
 
 use std::fmt::Write as _;
 
-use crate::engine::OrderBy;
 use crate::experiment::SweepResult;
 use crate::experiment::advice::group_rows;
 use crate::experiment::measured::{COMPLETION, MeasuredComparison, MetricError, TOKENS, simulated};
@@ -45,7 +44,7 @@ pub(super) fn for_page(chart: &PanelChart) -> String {
 pub(super) fn line_and_dots(label: String, style: usize, mut points: [Vec<(f64, f64)>; 2]) -> [ChartLine; 2] {
     for series in &mut points {
         series.retain(|(_, y)| y.is_finite());
-        series.order_by(|(x, _), (other_x, _)| x.total_cmp(other_x));
+        series.sort_by(|(x, _), (other_x, _)| x.total_cmp(other_x));
     }
     let [line, dots] = points;
     let mut line = ChartLine::new(label, Stroke::Line, line).styled(style);

@@ -6,7 +6,6 @@
 
 use serde_json::{Map, Value, json};
 
-use crate::engine::OrderBy;
 use crate::experiment::SweepResult;
 use crate::experiment::measured::{
     Agreement, COMPLETION, MeasuredComparison, MetricError, SetupError, TIME, simulated,
@@ -110,7 +109,7 @@ fn remarks(sweep: &SweepResult, measured: &MeasuredComparison) -> Vec<String> {
 fn added_sizes(sweep: &SweepResult, measured: &MeasuredComparison) -> Option<String> {
     let sweep = measured.with_added(sweep);
     let mut added: Vec<usize> = measured.rows.keys().copied().filter(|&row| measured.is_added(row)).collect();
-    added.order_by_key(|&row| sweep.rows[row].agents);
+    added.sort_by_key(|&row| sweep.rows[row].agents);
 
     let mut teams = Vec::new();
     for row in added {

@@ -3,7 +3,7 @@
 //! A log keeps its entries and its transmissions in separate lists. A transmission is one stage of a message: sent,
 //! delivered or lost. Each line carries a position in both lists, so that it can be merged with the lines of entries.
 
-use crate::engine::{OrderBy, Time};
+use crate::engine::Time;
 use crate::record::{Facts, Log, MessageStage, Transmission, message_label};
 use crate::team::{AgentId, RandomDraw};
 
@@ -54,7 +54,7 @@ pub(in crate::report) fn message_lines(facts: &Facts, log: &Log) -> Vec<MessageL
     });
 
     let mut lines: Vec<MessageLine> = lines.chain(faults).collect();
-    lines.order_by_key(|line| (line.entries, line.transmissions));
+    lines.sort_by_key(|line| (line.entries, line.transmissions));
     lines
 }
 

@@ -3,7 +3,6 @@
 //! A pilot is a table of answers that models gave to sample tasks. Each mark on a curve is one number of answers per
 //! task.
 
-use crate::engine::OrderBy;
 use crate::experiment::pilot::{PilotSweep, VoteRow};
 use crate::report::pilot::words::{short_name, votes};
 use crate::report::render::chart::axis::{AxisRange, ChartAxis};
@@ -106,7 +105,7 @@ fn shown_curves<'a>(sweep: &'a PilotSweep<'_>) -> (Vec<Vec<&'a VoteRow>>, usize)
     let mut curves: Vec<Vec<&VoteRow>> =
         sweep.rows.chunk_by(|a, b| a.team == b.team && a.rule == b.rule).map(|rows| rows.iter().collect()).collect();
     let (cheapest, _) = extent(sweep.rows.iter().filter_map(answer_price));
-    curves.order_by(|a, b| best_accuracy(b).total_cmp(&best_accuracy(a)));
+    curves.sort_by(|a, b| best_accuracy(b).total_cmp(&best_accuracy(a)));
     // The sort is stable, so accuracy breaks ties. `false` sorts first: the advised team, and then the cheapest.
     curves.sort_by_cached_key(|curve| {
         let is_cheapest = curve.iter().any(|row| answer_price(row).is_some_and(|price| price <= cheapest));

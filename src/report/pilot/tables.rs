@@ -3,7 +3,6 @@
 //! A pilot is a small sample of graded answers from real models. A `VoteRow` is the predicted result of one team of
 //! models with a number of votes. "Points" are percentage points of accuracy.
 
-use crate::engine::OrderBy;
 use crate::experiment::pilot::{PilotSweep, VoteAdvice, VoteRow};
 use crate::report::pilot::words::{rule_key, short_name, team_name};
 use crate::report::render::number;
@@ -103,7 +102,7 @@ pub(super) fn curve(sweep: &PilotSweep<'_>, advice: &VoteAdvice, max_rows: usize
 /// Returns other teams beside the advised row, the most accurate first.
 pub(super) fn teams(sweep: &PilotSweep<'_>, others: &[VoteRow], advised: &VoteRow) -> Table {
     let mut rows: Vec<&VoteRow> = others.iter().collect();
-    rows.order_by(|a, b| b.accuracy.estimate.total_cmp(&a.accuracy.estimate));
+    rows.sort_by(|a, b| b.accuracy.estimate.total_cmp(&a.accuracy.estimate));
     let rows = rows.into_iter().map(|row| {
         let labels = vec![Cell::text(short_name(sweep, &row.team)), Cell::text(row.votes.to_string())];
         ComparisonRow { labels, prediction: row, difference: gain_cell(row.gain_over(advised)) }

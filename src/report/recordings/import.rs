@@ -2,11 +2,12 @@
 //!
 //! The *quality* of a field tells whether its values were recorded, inferred, estimated or absent in the source.
 
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use serde_json::{Map, Value, json};
 
-use crate::engine::{SortedMap, Time};
+use crate::engine::Time;
 use crate::problem::Problems;
 use crate::problem::{one_line, plural};
 use crate::report::document::{Detail, Document, Report, TableFit};
@@ -25,11 +26,11 @@ const MAX_OVERLAPS: usize = 5;
 pub(crate) struct ImportReport {
     rows: Vec<ImportRow>,
     /// For each field, the number of traces of each quality: recorded, inferred, estimated, absent.
-    quality: SortedMap<String, [usize; 4]>,
+    quality: BTreeMap<String, [usize; 4]>,
     /// Notes on agents whose calls overlap.
     overlaps: Vec<String>,
     /// For each key, the number of steps in which its value was estimated.
-    estimated: SortedMap<String, usize>,
+    estimated: BTreeMap<String, usize>,
     /// Number of records left out.
     pub skipped: usize,
     /// Why they were left out.

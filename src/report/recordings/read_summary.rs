@@ -6,7 +6,8 @@
 //!   Not used: estimated_tokens, isBatch.
 //! ```
 
-use crate::engine::{SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::problem::{Note, first_few, listed, one_line, plural};
 use crate::report::render::chart::svg::cut;
 use crate::report::render::number;
@@ -159,7 +160,7 @@ fn describe_output(output: EstimatedOutput) -> Option<String> {
 
 /// Returns a line for each different mapping. If there are several, each names its files.
 fn mapping_lines(tables: &[TableColumns], is_verbose: bool) -> Vec<String> {
-    let mut files_by_mapping: SortedMap<&str, Vec<&str>> = SortedMap::new();
+    let mut files_by_mapping: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for table in tables {
         files_by_mapping.entry(&table.mapping).or_default().push(&table.file);
     }
@@ -191,7 +192,7 @@ fn quoted(mapping: &str) -> String {
 }
 
 fn unused_columns(tables: &[TableColumns], is_verbose: bool) -> Option<String> {
-    let mut seen = SortedSet::new();
+    let mut seen = BTreeSet::new();
     let unused = tables.iter().flat_map(|table| &table.unused).filter(|name| seen.insert(*name));
     let limit = if is_verbose { usize::MAX } else { MAX_UNUSED };
     let names = first_few(unused.map(|name| cut(&one_line(name), MAX_NAME_WIDTH)), limit);

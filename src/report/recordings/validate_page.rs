@@ -2,7 +2,9 @@
 //!
 //! A *cell* is a group of recorded runs with the same conditions, such as architecture and team size.
 
-use crate::engine::{OrderBy, SortedMap, math};
+use std::collections::BTreeMap;
+
+use crate::engine::math;
 use crate::prediction::validation::Validation;
 use crate::report::document::{Document, TableFit};
 use crate::report::recordings::validate::ValidateReport;
@@ -84,7 +86,7 @@ const RECORDED: usize = 1;
 
 /// Draws the simulated against the recorded makespan of every scored cell, both on the same logarithmic scale.
 fn scatter(validation: &Validation) -> Option<String> {
-    let mut series: SortedMap<&str, Vec<ChartMark>> = SortedMap::new();
+    let mut series: BTreeMap<&str, Vec<ChartMark>> = BTreeMap::new();
     for (index, cell) in validation.cells.iter().enumerate().filter(|(_, cell)| cell.is_scored) {
         let simulated = &validation.simulated[index].prediction;
         let means = validation.recorded[index].mean(MAKESPAN).zip(simulated.mean(MAKESPAN));
@@ -105,7 +107,7 @@ fn scatter(validation: &Validation) -> Option<String> {
     let mut lines = vec![ChartLine::new("both are the same", Stroke::Dashed, diagonal)];
     for (style, (name, mut marks)) in series.into_iter().enumerate() {
         // The label of an architecture points to its last mark.
-        marks.order_by(|a, b| a.x.total_cmp(&b.x));
+        marks.sort_by(|a, b| a.x.total_cmp(&b.x));
         lines.push(ChartLine::series(name, style, Stroke::Dots, marks));
     }
 
@@ -139,7 +141,7 @@ fn log_speedup(speedup: f64) -> f64 {
 /// Builds one panel per architecture and parallel fraction.
 fn speedup_panels(validation: &Validation) -> Vec<ChartPanel> {
     // The outer key is the architecture and the label of the parallel fraction. The inner key is the team size.
-    let mut groups: SortedMap<(&str, String), SortedMap<u32, LogSums>> = SortedMap::new();
+    let mut groups: BTreeMap<(&str, String), BTreeMap<u32, LogSums>> = BTreeMap::new();
     for (index, cell) in validation.cells.iter().enumerate() {
         let p = cell.parallel_fraction.map_or_else(String::new, |p| format!(", p = {p:.2}"));
         let speedups = validation.recorded[index].speedup.zip(validation.simulated[index].prediction.speedup);
@@ -157,7 +159,7 @@ fn speedup_panels(validation: &Validation) -> Vec<ChartPanel> {
 }
 
 /// Draws the geometric mean of each kind of speedup against the team size.
-fn speedup_panel(title: String, sizes: &SortedMap<u32, LogSums>) -> ChartPanel {
+fn speedup_panel(title: String, sizes: &BTreeMap<u32, LogSums>) -> ChartPanel {
     let recorded = geometric_means(sizes, |sums| sums.recorded);
     let simulated = geometric_means(sizes, |sums| sums.simulated);
     let amdahl = geometric_means(sizes, |sums| sums.amdahl);
@@ -184,6 +186,6 @@ fn speedup_panel(title: String, sizes: &SortedMap<u32, LogSums>) -> ChartPanel {
 }
 
 /// Returns a point for each team size, with the geometric mean of the speedups whose sum `log_sum` selects.
-fn geometric_means(sizes: &SortedMap<u32, LogSums>, log_sum: fn(&LogSums) -> f64) -> Vec<(f64, f64)> {
+fn geometric_means(sizes: &BTreeMap<u32, LogSums>, log_sum: fn(&LogSums) -> f64) -> Vec<(f64, f64)> {
     sizes.iter().map(|(agents, sums)| (f64::from(*agents), math::exp(log_sum(sums) / sums.cells))).collect()
 }

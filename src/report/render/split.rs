@@ -1,6 +1,7 @@
 //! Splits a table that is wider than the terminal into narrower ones, without losing a row or a column.
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::report::render::fold::{folded, is_option};
 use crate::report::render::table::{Cell, Table};
 use crate::report::render::wrap::{Piece, fill_pieces};
@@ -86,7 +87,7 @@ fn label_count(table: &Table, widths: &[usize], room: usize) -> usize {
 
 /// Returns true if no two rows have the same text in their first `count` cells.
 fn are_distinct(rows: &[Vec<Cell>], count: usize) -> bool {
-    let mut seen = SortedSet::new();
+    let mut seen = BTreeSet::new();
     rows.iter()
         .all(|row| seen.insert(row[..count].iter().map(|cell| cell.shown.as_str()).collect::<Vec<_>>().join("\n")))
 }

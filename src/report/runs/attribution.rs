@@ -5,7 +5,6 @@
 
 use serde_json::{Value, json};
 
-use crate::engine::OrderBy;
 use crate::experiment::attribution::{Contribution, TIME_USES, TimeAttribution};
 use crate::problem::plural;
 use crate::report::render::chart::bars::BarChart;
@@ -116,7 +115,7 @@ fn main_causes(answer: &TimeAttribution) -> Vec<Cause> {
             causes.push(Cause { time_use, added_seconds });
         }
     }
-    causes.order_by(|a, b| b.added_seconds.total_cmp(&a.added_seconds));
+    causes.sort_by(|a, b| b.added_seconds.total_cmp(&a.added_seconds));
     causes.truncate(MOST_NAMED);
     causes
 }

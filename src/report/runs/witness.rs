@@ -2,9 +2,9 @@
 //!
 //! The functions here read the log of a run, and describe deadlocks, livelocks, lasting faults and broken invariants.
 
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use crate::engine::SortedMap;
 use crate::problem::plural;
 use crate::record::{Ending, Entry, Facts, Incident, IncidentKind, Log, StepKind, TaskEventKind, WaitCause};
 use crate::report::listed;
@@ -98,7 +98,7 @@ pub fn broken_invariant(facts: &Facts, log: &Log) -> Option<String> {
 
 /// Names two agents that were elected in the same term, if there are any.
 fn two_leaders(facts: &Facts, log: &Log) -> Option<String> {
-    let mut leader_by_term = SortedMap::new();
+    let mut leader_by_term = BTreeMap::new();
     for entry in &log.entries {
         // The `number` of an election is its term.
         let &Entry::Incident(Incident { kind: IncidentKind::Elected, agent, number, .. }) = entry else { continue };
@@ -153,7 +153,7 @@ fn livelock(log: &Log) -> Option<String> {
         .any(|entry| matches!(entry, Entry::Incident(incident) if incident.kind == IncidentKind::FalseSuspicion));
 
     let mut attempts = 0_u64;
-    let mut reasons = SortedMap::new();
+    let mut reasons = BTreeMap::new();
     let since_last_completion = log.entries.iter().rev().take_while(|entry| !is_completion(entry));
     for entry in since_last_completion {
         if is_attempt(entry) {

@@ -2,7 +2,7 @@
 //! Pareto front. A deadline is a line, and costs above a budget are shaded. If the costs are unknown or hardly differ,
 //! the size of the team takes their place.
 
-use crate::engine::{OrderBy, ROUNDING_ERROR};
+use crate::engine::ROUNDING_ERROR;
 use crate::experiment::optimal::{CandidateTeam, OptimalResult, TeamStanding};
 use crate::problem::one_line;
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
@@ -127,7 +127,7 @@ impl<'a> FrontPanel<'a> {
                 lines.push(ChartLine::new("", Stroke::Thin, points).coloured(colour_of(style)));
             }
             // The label of an architecture points to its last mark.
-            marks.order_by(|a, b| a.x.total_cmp(&b.x));
+            marks.sort_by(|a, b| a.x.total_cmp(&b.x));
             let stroke = if self.has_cost_axis || has_mixes { Stroke::Dots } else { Stroke::Solid };
             lines.push(ChartLine::series(if needs_labels { name } else { only_label }, style, stroke, marks));
         }
@@ -173,7 +173,7 @@ impl<'a> FrontPanel<'a> {
     fn front_points(&self) -> Vec<(f64, f64)> {
         let marks = self.teams().filter(|team| team.on_front).filter_map(|team| self.mark(team, ""));
         let mut points: Vec<(f64, f64)> = marks.map(|mark| (mark.x, mark.y)).collect();
-        points.order_by(|(cost_a, time_a), (cost_b, time_b)| cost_a.total_cmp(cost_b).then(time_a.total_cmp(time_b)));
+        points.sort_by(|(cost_a, time_a), (cost_b, time_b)| cost_a.total_cmp(cost_b).then(time_a.total_cmp(time_b)));
         points
     }
 

@@ -6,7 +6,7 @@
 
 use serde_json::{Value, json};
 
-use crate::engine::{OrderBy, SECONDS_PER_HOUR};
+use crate::engine::SECONDS_PER_HOUR;
 use crate::experiment::PointResult;
 use crate::experiment::advice::TimeMetric;
 use crate::experiment::optimal::{
@@ -211,7 +211,7 @@ fn ranked_teams(answer: &OptimalResult) -> Vec<&CandidateTeam> {
     let objective = answer.question.objective;
     let mut teams: Vec<(&CandidateTeam, u32, f64)> =
         answer.teams.iter().map(|team| (team, rank(team.standing), score(team, objective))).collect();
-    teams.order_by(|(_, rank_a, score_a), (_, rank_b, score_b)| rank_a.cmp(rank_b).then(score_a.total_cmp(score_b)));
+    teams.sort_by(|(_, rank_a, score_a), (_, rank_b, score_b)| rank_a.cmp(rank_b).then(score_a.total_cmp(score_b)));
     teams.into_iter().map(|(team, ..)| team).collect()
 }
 

@@ -5,7 +5,6 @@
 
 use serde_json::{Value, json};
 
-use crate::engine::OrderBy;
 use crate::experiment::advice::is_choice;
 use crate::experiment::result::is_agents;
 use crate::experiment::sensitivity::{Sensitivity, SensitivityMethod, SensitivityResult, VariedAxis};
@@ -163,7 +162,7 @@ fn effect_sizes(result: &SensitivityResult) -> Vec<Ranged> {
 fn ranked_axes(result: &SensitivityResult) -> Vec<usize> {
     let effect_sizes = effect_sizes(result);
     let mut ranked_axes: Vec<usize> = (0..effect_sizes.len()).collect();
-    ranked_axes.order_by(|&a, &b| effect_sizes[b].estimate.total_cmp(&effect_sizes[a].estimate));
+    ranked_axes.sort_by(|&a, &b| effect_sizes[b].estimate.total_cmp(&effect_sizes[a].estimate));
     ranked_axes
 }
 
@@ -294,7 +293,7 @@ pub(crate) fn table(answer: &Sensitivity) -> Table {
 /// Adds a row for the interaction of each pair of axes, the strongest interaction first.
 fn add_pair_rows(table: &mut Table, answer: &Sensitivity, indices: &Indices) {
     let mut pairs: Vec<_> = indices.pairs.iter().collect();
-    pairs.order_by(|(_, _, a), (_, _, b)| b.estimate.total_cmp(&a.estimate));
+    pairs.sort_by(|(_, _, a), (_, _, b)| b.estimate.total_cmp(&a.estimate));
     for (first_axis, second_axis, index) in pairs {
         let name = [label(answer, *first_axis), label(answer, *second_axis)].join(" x ");
         let blank = Cell { shown: String::new(), ..Cell::none() };

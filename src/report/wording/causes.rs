@@ -5,7 +5,6 @@
 
 use serde_json::{Value, json};
 
-use crate::engine::OrderBy;
 use crate::experiment::causes::{
     Cause, CauseFinding, Diagnosis, NO_CHANGE, NOTABLE, NOTABLE_SAVING, PairedEffect, Remedy, RemedyGoal,
 };
@@ -471,7 +470,7 @@ pub(crate) fn picture_with_steps(
 /// Draws a bar for each share. The effects of causes overlap, so the bars are never stacked.
 fn bars(title: &str, effects: impl Iterator<Item = (String, Interval)>) -> Option<String> {
     let mut bars: Vec<ValueBar> = effects.map(|(name, value)| ValueBar::new(name, 0, value)).collect();
-    bars.order_by(|a, b| b.value.estimate.total_cmp(&a.value.estimate));
+    bars.sort_by(|a, b| b.value.estimate.total_cmp(&a.value.estimate));
     bars.truncate(MOST_BARS);
     let subtitle = "Each is a separate experiment, so the bars do not add up.".to_owned();
     let is_small = bars.iter().all(|bar| bar.value.estimate.abs() < SMALL_BAR);

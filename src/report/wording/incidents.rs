@@ -3,7 +3,7 @@
 
 use serde_json::{Map, Value};
 
-use crate::engine::{OrderBy, Time};
+use crate::engine::Time;
 use crate::experiment::PointResult;
 use crate::problem::plural;
 use crate::record::{Facts, INCIDENTS, Incident, IncidentCounts, IncidentKind, IncidentRow, Metrics};
@@ -105,7 +105,7 @@ pub(in crate::report) fn frequent<'p>(points: impl Iterator<Item = &'p PointResu
     }
 
     let mut kinds: Vec<usize> = (0..sums.len()).filter(|&kind| sums[kind] > 0.0).collect();
-    kinds.order_by(|&a, &b| sums[b].total_cmp(&sums[a]));
+    kinds.sort_by(|&a, &b| sums[b].total_cmp(&sums[a]));
     kinds.truncate(MOST_COLUMNS);
     kinds.sort_unstable();
     kinds

@@ -4,7 +4,7 @@
 //! Every use other than work limits the team's speed, and is reported as a `Limit`. A *lost step* is a step whose
 //! result was not used, for example because another agent had claimed the same task first.
 
-use crate::engine::{OrderBy, ROUNDING_ERROR, Time};
+use crate::engine::{ROUNDING_ERROR, Time};
 use crate::experiment::TimeShares;
 use crate::record::{Ending, IncidentKind, Metrics, WaitCause};
 use crate::report::render::number;
@@ -180,7 +180,7 @@ pub(in crate::report) fn limits(shares: &TimeShares) -> Vec<Limit> {
     }
 
     // The sort is stable: equal shares keep this order.
-    limits.order_by(|a, b| b.share.total_cmp(&a.share));
+    limits.sort_by(|a, b| b.share.total_cmp(&a.share));
     limits
 }
 

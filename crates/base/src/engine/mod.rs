@@ -15,11 +15,9 @@ pub mod inline_vec;
 pub mod math;
 mod normals;
 pub mod number;
-mod order_by;
 pub mod queue;
 pub mod rng;
 pub mod sampler;
-mod sorted;
 pub mod time;
 
 pub use digest::Digest;
@@ -31,11 +29,9 @@ pub use idset::{BitMatrix, IdSet};
 pub use inline_vec::InlineVec;
 pub use normals::Normals;
 pub use number::ROUNDING_ERROR;
-pub use order_by::OrderBy;
 pub use queue::EventQueue;
 pub use rng::{Keys, Purpose, Stream, key_of};
 pub use sampler::{Sampler, Samplers};
-pub use sorted::{SortedMap, SortedSet};
 pub use time::SECONDS_PER_HOUR;
 pub use time::Time;
 

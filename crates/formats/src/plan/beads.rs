@@ -4,7 +4,8 @@
 //! {"id": "bd-2", "issue_type": "task", "dependencies": [{"depends_on_id": "bd-1", "type": "blocks"}]}
 //! ```
 
-use crate::engine::{SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::plan::draft::{Draft, EntryState, Link, PlanEntry, problem};
 use crate::plan::finished::FinishedTasks;
 use crate::plan::input::{PlanContent, PlanInput};
@@ -56,9 +57,9 @@ pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
     task_table::warn_of_outer_keys(draft, input);
     let frozen_statuses = define_statuses(draft, input);
     // Maps the id of each issue to its index in `draft.entries`.
-    let mut positions = SortedMap::new();
+    let mut positions = BTreeMap::new();
     // Maps that index to the last record of the issue.
-    let mut latest_records = SortedMap::new();
+    let mut latest_records = BTreeMap::new();
     for record in records {
         let is_other_record =
             record.fields().iter().any(|field| field.name == "_type" && field.value.text() != "issue");
@@ -132,8 +133,8 @@ fn add_links(draft: &mut Draft, file: &str, record: &Tree, entry: &mut PlanEntry
 }
 
 /// Times the finished issues that were tasks. `records` maps the position of each entry to its record.
-fn time_finished_tasks(draft: &Draft, records: &SortedMap<usize, &Tree>) -> Option<FinishedTasks> {
-    let parents: SortedSet<&str> = draft.entries.iter().filter_map(|entry| entry.parent.as_deref()).collect();
+fn time_finished_tasks(draft: &Draft, records: &BTreeMap<usize, &Tree>) -> Option<FinishedTasks> {
+    let parents: BTreeSet<&str> = draft.entries.iter().filter_map(|entry| entry.parent.as_deref()).collect();
     FinishedTasks::of_issues(records.iter().filter_map(|(&position, &record)| {
         let entry = &draft.entries[position];
         let is_task = !parents.contains(entry.id.as_str()) && !UNTIMED_TYPES.contains(&record.text_of(&["issuetype"]));

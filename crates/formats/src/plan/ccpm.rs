@@ -1,6 +1,7 @@
 //! CCPM: the folder of an epic, with one numbered Markdown file per task.
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::plan::draft::{Draft, PlanSource};
 use crate::plan::fields;
 use crate::plan::format::Reading;
@@ -53,7 +54,7 @@ pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
 /// Invents a shared file for each pair of conflicting tasks. `conflicts_with` names the tasks that change the same
 /// files, but not the files themselves.
 fn share_files(draft: &mut Draft, front_matters: &[Tree]) {
-    let positions: SortedMap<Option<u64>, usize> =
+    let positions: BTreeMap<Option<u64>, usize> =
         draft.entries.iter().enumerate().map(|(index, entry)| (numeric_id(&entry.id), index)).collect();
 
     for (task, front) in front_matters.iter().enumerate() {

@@ -4,7 +4,8 @@
 //! only follows from a rule such as "tasks run in file order". A *stage* is a group of tasks that may overlap. A
 //! *reading* is one way to interpret the order of the tasks, which the user selects with `--reading`.
 
-use crate::engine::{SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::plan::finished::FinishedTasks;
 use crate::plan::format::{PlanFormat, ReadOptions, Reading};
 use crate::problem::{Problem, Problems};
@@ -70,7 +71,7 @@ pub(super) struct PlanEntry {
     /// The line of the heading above the task; 0 if there is none.
     pub(super) section: u32,
     /// The words of the task's text and code. They are only collected for `Reading::Lanes`.
-    pub(super) words: SortedSet<String>,
+    pub(super) words: BTreeSet<String>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -145,9 +146,9 @@ pub(super) struct Draft {
     pub(super) warnings: Vec<Problem>,
     pub(super) errors: Problems,
     /// The statuses that the tool or project defines, by their normalised names.
-    pub(super) statuses: SortedMap<String, EntryState>,
+    pub(super) statuses: BTreeMap<String, EntryState>,
     /// The messages of `warn_once` so far.
-    warned: SortedSet<String>,
+    warned: BTreeSet<String>,
     /// How long the finished tasks took, if the plan records that.
     pub(super) pace: Option<FinishedTasks>,
 }
@@ -171,8 +172,8 @@ impl Draft {
             rivals: Vec::new(),
             warnings: Vec::new(),
             errors: Problems::default(),
-            statuses: SortedMap::new(),
-            warned: SortedSet::new(),
+            statuses: BTreeMap::new(),
+            warned: BTreeSet::new(),
             pace: None,
         }
     }

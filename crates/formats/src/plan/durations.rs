@@ -1,6 +1,5 @@
 //! Reads how long finished tasks took, from the records of planning tools or from a table.
 
-use crate::engine::OrderBy;
 use crate::plan::draft::{PlanSource, problem};
 use crate::plan::fields::TimeField;
 use crate::plan::finished::{FinishedTasks, WorkPeriod};
@@ -83,7 +82,7 @@ impl FinishedTasks {
             return Err(no_times(path));
         }
 
-        tasks.order_by(|a, b| a.finished_at.total_cmp(&b.finished_at));
+        tasks.sort_by(|a, b| a.finished_at.total_cmp(&b.finished_at));
         let records: Vec<WorkPeriod> = tasks.into_iter().map(|task| WorkPeriod::reported(task.seconds)).collect();
         let mut finished = FinishedTasks::new(&records, 1, "--history");
         finished.ids = ids;
@@ -177,7 +176,7 @@ fn seconds_since_1970(text: &str) -> Option<f64> {
 /// previous batch: if three are marked 30 minutes after that batch, they give one record of 30 minutes with three
 /// parts.
 fn durations_between(mut tasks: Vec<TaskTimestamps>) -> Vec<WorkPeriod> {
-    tasks.order_by(|a, b| a.end.total_cmp(&b.end));
+    tasks.sort_by(|a, b| a.end.total_cmp(&b.end));
 
     let mut records = Vec::new();
     let mut previous_batch_end: Option<f64> = None;

@@ -1,6 +1,7 @@
 //! Finds the names of source files in text.
 
-use crate::engine::{SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::plan::draft::{Draft, PlanEntry};
 use crate::plan::format::PlanFormat;
 use crate::plan::markdown::words;
@@ -52,7 +53,7 @@ fn is_file(path: &str) -> bool {
 
 /// Replaces a bare file name by its full path, if the plan names exactly one.
 pub(super) fn complete_paths(entries: &mut [PlanEntry]) {
-    let mut paths: SortedMap<String, SortedSet<String>> = SortedMap::new();
+    let mut paths: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     for path in entries.iter().flat_map(|entry| &entry.files) {
         if let Some((_, name)) = path.rsplit_once('/') {
             paths.entry(name.to_owned()).or_default().insert(path.clone());
@@ -60,7 +61,7 @@ pub(super) fn complete_paths(entries: &mut [PlanEntry]) {
     }
 
     for file in entries.iter_mut().flat_map(|entry| &mut entry.files) {
-        if let Some(path) = paths.get(file).filter(|paths| paths.len() == 1).and_then(SortedSet::first) {
+        if let Some(path) = paths.get(file).filter(|paths| paths.len() == 1).and_then(BTreeSet::first) {
             file.clone_from(path);
         }
     }

@@ -2,7 +2,8 @@
 //!
 //! An issue is named `owner/repository#12`, or only `12` if all issues of the file are from its repository.
 
-use crate::engine::{SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::plan::draft::{Draft, PlanEntry};
 use crate::plan::input::{PlanContent, PlanInput};
 use crate::plan::issue_text::IssueAddress;
@@ -97,7 +98,7 @@ pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
         draft.warn(file, first.line(), format!("{} left out", plural(pulls.len(), "pull request")));
     }
 
-    let repositories: SortedSet<String> = issues.iter().filter_map(|issue| repository_of(issue)).collect();
+    let repositories: BTreeSet<String> = issues.iter().filter_map(|issue| repository_of(issue)).collect();
     let home = if repositories.len() == 1 { repositories.first().cloned() } else { None };
     let names = IssueNames { home };
     for issue in &issues {
@@ -111,7 +112,7 @@ pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
 
 /// Adds the dependencies that the bodies of the issues state. `knows_repository` is false if no issue has an address.
 fn add_links_from_text(draft: &mut Draft, file: &str, names: &IssueNames, issues: &[&Tree], knows_repository: bool) {
-    let ids: SortedSet<String> = draft.entries.iter().map(|entry| entry.id.clone()).collect();
+    let ids: BTreeSet<String> = draft.entries.iter().map(|entry| entry.id.clone()).collect();
     let mut first_guess_line = None;
     // Turns a reference in the text of the issue at `index` into the id of an entry.
     let mut to_entry_id = |index: usize, reference: String| {
@@ -141,7 +142,7 @@ fn warn_of_blocker_in_comments(
     file: &str,
     index: usize,
     issue: &Tree,
-    ids: &SortedSet<String>,
+    ids: &BTreeSet<String>,
     to_entry_id: impl FnMut(String) -> String,
 ) {
     let comments: Vec<&str> = issue.list_of("comments").iter().map(|comment| comment.text_of(&["body"])).collect();
@@ -255,7 +256,7 @@ fn is_closed_elsewhere(issue: &Tree, other: &Tree) -> bool {
 
 /// Makes each issue the parent of its sub-issues, and warns about open sub-issues that are missing from the file.
 fn add_sub_issues(draft: &mut Draft, names: &IssueNames, issues: &[&Tree]) {
-    let positions: SortedMap<String, usize> = draft.entries.iter().map(|entry| entry.id.clone()).zip(0..).collect();
+    let positions: BTreeMap<String, usize> = draft.entries.iter().map(|entry| entry.id.clone()).zip(0..).collect();
     let mut missing_children = vec![0; issues.len()];
     for (index, issue) in issues.iter().enumerate() {
         for child in issue.get("subissues").map_or(&[][..], nodes) {
@@ -272,7 +273,7 @@ fn add_sub_issues(draft: &mut Draft, names: &IssueNames, issues: &[&Tree]) {
 /// Warns about issues whose open sub-issues or related issues are not all in the file. `missing_children` has, for
 /// each issue, the number of open sub-issues that it lists and the file lacks.
 fn warn_of_missing_issues(draft: &mut Draft, issues: &[&Tree], missing_children: &[usize]) {
-    let mut open_children: SortedMap<String, usize> = SortedMap::new();
+    let mut open_children: BTreeMap<String, usize> = BTreeMap::new();
     for (entry, issue) in draft.entries.iter().zip(issues) {
         if let Some(parent) = &entry.parent
             && !is_closed(issue)

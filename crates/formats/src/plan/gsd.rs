@@ -4,7 +4,8 @@
 //! For example, `phases/03-login/03-01-PLAN.md` is the first task of phase 3, and `03-01-SUMMARY.md` reports its
 //! result.
 
-use crate::engine::{SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::plan::draft::{Draft, EntryState, PlanEntry, PlanSource};
 use crate::plan::fields;
 use crate::plan::finished::FinishedTasks;
@@ -33,7 +34,7 @@ const FIRST_PARKED_PHASE: u32 = 999;
 type PhaseKey = Vec<(u32, String)>;
 
 /// The indices of the entries of each phase, in the order of the phases.
-type Phases = SortedMap<PhaseKey, Vec<usize>>;
+type Phases = BTreeMap<PhaseKey, Vec<usize>>;
 
 /// Returns the numbers at the start of a name, after a project code: `03` and `01` for `SH-03-01-login`.
 fn leading_numbers(name: &str) -> Vec<&str> {
@@ -129,7 +130,7 @@ pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
 
     let summaries = input.files().iter().filter(|file| file.name().contains("SUMMARY") && is_complete(file));
     draft.pace = FinishedTasks::of_summaries(summaries.clone());
-    let finished: SortedSet<String> = summaries.filter_map(|file| id_of(file, "SUMMARY")).collect();
+    let finished: BTreeSet<String> = summaries.filter_map(|file| id_of(file, "SUMMARY")).collect();
 
     let mut phases = Phases::new();
     for file in input.files().iter().chain(input.markdown()) {

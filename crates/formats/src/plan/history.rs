@@ -1,6 +1,7 @@
 //! How often two changes of a repository touch the same files.
 
-use crate::engine::{OrderBy, SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::team::tool_loop::{Contact, Teamwork};
 
 /// A commit with more files is an import or a reformatting, not a task.
@@ -19,7 +20,7 @@ const BOOKKEEPING: &[&str] =
 /// files.
 #[derive(Clone, Debug, PartialEq)]
 pub struct RepoHistory {
-    commits: Vec<SortedSet<String>>,
+    commits: Vec<BTreeSet<String>>,
 }
 
 impl RepoHistory {
@@ -27,7 +28,7 @@ impl RepoHistory {
     pub fn new(commits: Vec<Vec<String>>) -> RepoHistory {
         let commits = commits
             .into_iter()
-            .map(|files| files.into_iter().filter(|file| !is_bookkeeping(file)).collect::<SortedSet<_>>());
+            .map(|files| files.into_iter().filter(|file| !is_bookkeeping(file)).collect::<BTreeSet<_>>());
         RepoHistory { commits: commits.filter(|files| (1..=MAX_FILES).contains(&files.len())).collect() }
     }
 
@@ -60,13 +61,13 @@ impl RepoHistory {
     /// Returns the files that several commits changed, most frequent first, each with its share of the commits.
     #[doc(hidden)]
     pub fn hot_files(&self) -> Vec<(&str, f64)> {
-        let mut counts: SortedMap<&str, usize> = SortedMap::new();
+        let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
         for file in self.commits.iter().flatten() {
             *counts.entry(file).or_default() += 1;
         }
 
         let mut files: Vec<(&str, usize)> = counts.into_iter().filter(|&(_, count)| count > 1).collect();
-        files.order_by_key(|&(_, count)| std::cmp::Reverse(count));
+        files.sort_by_key(|&(_, count)| std::cmp::Reverse(count));
         files.into_iter().map(|(file, count)| (file, count as f64 / self.commits.len() as f64)).collect()
     }
 }

@@ -4,7 +4,8 @@
 //! follow, such as `#12`, until the sentence ends or another word breaks the list. A *label* is a phrase that stands
 //! alone in a heading, a line or a table cell, and applies to the list or the cells that come after it.
 
-use crate::engine::{SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::plan::draft::{Link, PlanEntry};
 use crate::plan::issue_text::{IssueAddress, project_of, table_cells, visible_lines};
 use crate::plan::tree::key_of;
@@ -53,7 +54,7 @@ struct KnownIds<'a> {
     /// The id of the issue whose text is read.
     current: &'a str,
     /// The ids of all issues in the plan.
-    all: &'a SortedSet<String>,
+    all: &'a BTreeSet<String>,
 }
 
 /// The result of scanning one line.
@@ -90,11 +91,11 @@ const STOP_WORDS: &[&str] =
 pub(super) fn add_links(
     entries: &mut [PlanEntry],
     bodies: &[&str],
-    ids: &SortedSet<String>,
+    ids: &BTreeSet<String>,
     to_entry_id: &mut dyn FnMut(usize, String) -> String,
 ) {
-    let mut parents = SortedMap::new();
-    let positions: SortedMap<String, usize> = entries.iter().map(|entry| entry.id.clone()).zip(0..).collect();
+    let mut parents = BTreeMap::new();
+    let positions: BTreeMap<String, usize> = entries.iter().map(|entry| entry.id.clone()).zip(0..).collect();
 
     for (index, body) in bodies.iter().enumerate() {
         let known = KnownIds { current: &entries[index].id, all: ids };
@@ -131,7 +132,7 @@ pub(super) fn add_links(
 }
 
 /// Returns the references to the issues that block `issue_id`, according to `text`.
-pub(super) fn blockers(text: &str, issue_id: &str, ids: &SortedSet<String>) -> impl Iterator<Item = String> + use<> {
+pub(super) fn blockers(text: &str, issue_id: &str, ids: &BTreeSet<String>) -> impl Iterator<Item = String> + use<> {
     parse_statements(text, KnownIds { current: issue_id, all: ids })
         .into_iter()
         .filter(|statement| statement.subject.is_none() && statement.relation == IssueRelation::WaitsFor)

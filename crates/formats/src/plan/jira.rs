@@ -3,7 +3,8 @@
 //! Issues from the API are first turned into rows of the export. Each row is then rewritten with the usual field names,
 //! and read as a row of any other task table.
 
-use crate::engine::{SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::plan::draft::Draft;
 use crate::plan::input::{PlanContent, PlanInput};
 use crate::plan::tree::{Tree, TreeField, key_of};
@@ -71,7 +72,7 @@ fn warn_of_missing_pages(draft: &mut Draft, file: &str, pages: &[&Tree], issues:
 }
 
 /// Warns about fields that a search did not ask for, and about open subtasks that it did not return.
-fn warn_of_missing_parts(draft: &mut Draft, file: &str, issues: &[&Tree], keys: &SortedSet<&str>) {
+fn warn_of_missing_parts(draft: &mut Draft, file: &str, issues: &[&Tree], keys: &BTreeSet<&str>) {
     if all_lack_field(issues, "status") {
         draft.warn(file, 0, format!("no issue has the field status, so all count as open; {ALL_FIELDS}"));
     }
@@ -108,7 +109,7 @@ pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
     } else {
         pages.iter().flat_map(|page| page.list_of("issues")).collect()
     };
-    let keys: SortedSet<&str> = issues.iter().map(|issue| issue.text_of(&["key", "id"])).collect();
+    let keys: BTreeSet<&str> = issues.iter().map(|issue| issue.text_of(&["key", "id"])).collect();
     warn_of_missing_pages(draft, input.path, &pages, keys.len());
 
     let api_rows: Vec<Tree> = issues.iter().copied().filter_map(as_row).collect();
@@ -118,7 +119,7 @@ pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
     }
 
     let rows = if api_rows.is_empty() { input.records() } else { &api_rows };
-    let mut ids_by_alias = SortedMap::new();
+    let mut ids_by_alias = BTreeMap::new();
     for row in rows {
         let aliases = ALIAS_COLUMNS.iter().map(|key| row.text_of(&[key])).filter(|alias| !alias.is_empty());
         ids_by_alias.extend(aliases.map(|alias| (normalized_id(alias), row.text_of(ID_COLUMNS))));
@@ -138,7 +139,7 @@ fn normalized_id(name: &str) -> String {
 }
 
 /// Rewrites a row with the field names that `fields::entry` knows. `ids` maps the aliases of issues to their ids.
-fn common_record(draft: &mut Draft, file: &str, row: &Tree, ids: &SortedMap<String, &str>) -> Tree {
+fn common_record(draft: &mut Draft, file: &str, row: &Tree, ids: &BTreeMap<String, &str>) -> Tree {
     let id_of = |name: &str| ids.get(&normalized_id(name)).map_or(name, |id| id).to_owned();
     let new_field = |name: &str, text: String| TreeField::new(name, row.line(), Tree::Text(text));
     let mut common = vec![

@@ -1,6 +1,5 @@
 //! Ralph: user stories that run in priority order unless they state dependencies.
 
-use crate::engine::OrderBy;
 use crate::plan::draft::Draft;
 use crate::plan::format::Reading;
 use crate::plan::input::PlanInput;
@@ -21,7 +20,7 @@ pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
 
     let priority = |index: usize| stories[index].text_of(&["priority"]).parse().unwrap_or(f64::INFINITY);
     let mut order: Vec<usize> = (0..stories.len()).collect();
-    order.order_by(|&a, &b| priority(a).total_cmp(&priority(b)));
+    order.sort_by(|&a, &b| priority(a).total_cmp(&priority(b)));
     draft.chain(Vec::new(), order.into_iter().map(|index| vec![index]).collect());
     draft.rule = Some("stories run in priority order");
     draft.alternatives = vec![Reading::Independent];

@@ -7,8 +7,9 @@
 //! A dependency is *stated* if the plan writes it down. It is *assumed* if it follows from the `Reading`, which is the
 //! option that says how to order the tasks, for example one after another.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::engine::cycles::dependency_order;
-use crate::engine::{SortedMap, SortedSet};
 use crate::plan::draft::{Draft, EntryState, MAX_DEPENDENCIES, PlanEntry, problem};
 use crate::plan::fields::split_list;
 use crate::plan::format::{PlanEstimates, PlanFormat, Reading};
@@ -39,14 +40,14 @@ struct Origin {
 }
 
 /// The entries that one entry waits for. The origin is `None` if the dependency is assumed rather than stated.
-type Dependencies = SortedMap<usize, Option<Origin>>;
+type Dependencies = BTreeMap<usize, Option<Origin>>;
 /// The dependencies of each entry.
 type Edges = Vec<Dependencies>;
 
 /// The entries that are work, by what becomes of them in the plan.
 struct WorkEntries {
     /// The entries that contain other work.
-    containers: SortedSet<usize>,
+    containers: BTreeSet<usize>,
     /// The tasks that the plan keeps, in ascending order.
     counted: Vec<usize>,
     /// The finished tasks that are left out.
@@ -105,7 +106,7 @@ pub(super) fn resolve(path: &str, mut draft: Draft) -> Result<Plan, Problems> {
 /// Divides the work into containers and tasks. The tasks are the entries that contain no other work.
 fn classify_entries(draft: &Draft, ancestors: &[Vec<usize>]) -> WorkEntries {
     let work = (0..draft.entries.len()).filter(|&entry| draft.entries[entry].state != EntryState::NoWork);
-    let containers: SortedSet<usize> = work.clone().flat_map(|entry| ancestors[entry].iter().copied()).collect();
+    let containers: BTreeSet<usize> = work.clone().flat_map(|entry| ancestors[entry].iter().copied()).collect();
     let tasks = work.filter(|entry| !containers.contains(entry));
     let (counted, finished) = tasks.partition(|&entry| draft.counts(&draft.entries[entry]));
     WorkEntries { containers, counted, finished }
@@ -113,7 +114,7 @@ fn classify_entries(draft: &Draft, ancestors: &[Vec<usize>]) -> WorkEntries {
 
 /// Limits the total length of the ids in dependencies, because the scenario that is made from a plan repeats them all.
 fn check_size_of_ids(path: &str, draft: &Draft, edges: &Edges) -> Result<(), Problems> {
-    let awaited_entries = edges.iter().flat_map(SortedMap::keys);
+    let awaited_entries = edges.iter().flat_map(BTreeMap::keys);
     let id_bytes: usize = awaited_entries.map(|&entry| draft.entries[entry].id.len()).sum();
     limits::check(path, id_bytes / BYTES_PER_MIB, MAX_PLAN_BYTES / BYTES_PER_MIB, "MiB of ids in dependencies")
 }
@@ -166,7 +167,7 @@ fn stated_graph(
 }
 
 fn edge_count(edges: &Edges) -> usize {
-    edges.iter().map(SortedMap::len).sum()
+    edges.iter().map(BTreeMap::len).sum()
 }
 
 fn too_many_dependencies(path: &str) -> Problems {
@@ -196,7 +197,7 @@ fn ordering_rule(draft: &Draft, edges: &Edges, tasks: usize) -> &'static str {
 fn leave_out_open_parents(
     draft: &mut Draft,
     ancestors: &[Vec<usize>],
-    containers: &SortedSet<usize>,
+    containers: &BTreeSet<usize>,
     counted: &[usize],
 ) -> Vec<Problem> {
     use PlanFormat::{AgentOs, Checklist, Kiro, OpenSpec, SpecKit};
@@ -204,7 +205,7 @@ fn leave_out_open_parents(
         return Vec::new();
     }
 
-    let with_counted_tasks: SortedSet<usize> =
+    let with_counted_tasks: BTreeSet<usize> =
         counted.iter().flat_map(|&task| ancestors[task].iter().copied()).collect();
     let mut problems = Vec::new();
     for &parent in containers.difference(&with_counted_tasks) {
@@ -283,7 +284,7 @@ fn plan_task(entry: &PlanEntry, depends_on: Vec<usize>) -> PlanTask {
         line: entry.line,
         is_finished: entry.state == EntryState::Finished,
         depends_on,
-        files: files.collect::<SortedSet<_>>().into_iter().collect(),
+        files: files.collect::<BTreeSet<_>>().into_iter().collect(),
         seconds: entry.seconds,
         calls: entry.calls,
         source: entry.file.clone(),
@@ -293,7 +294,7 @@ fn plan_task(entry: &PlanEntry, depends_on: Vec<usize>) -> PlanTask {
 /// Makes ids unique. A duplicate is an error in a table; the planning tools tolerate it, so their tasks are renamed.
 fn check_ids(draft: &mut Draft) {
     let mut entries = std::mem::take(&mut draft.entries);
-    let mut seen = SortedSet::new();
+    let mut seen = BTreeSet::new();
     for (position, entry) in entries.iter_mut().enumerate() {
         entry.id = one_line(&entry.id).trim().to_owned();
         let id = &entry.id;
@@ -316,17 +317,17 @@ fn check_ids(draft: &mut Draft) {
 /// Finds entries by the ways people refer to them.
 struct EntryIndex {
     format: PlanFormat,
-    exact: SortedMap<String, usize>,
+    exact: BTreeMap<String, usize>,
     /// Loosely spelt ids and titles. The value is `None` if a name fits several entries.
-    loose: SortedMap<String, Option<usize>>,
+    loose: BTreeMap<String, Option<usize>>,
 }
 
 impl EntryIndex {
     fn new(draft: &Draft) -> EntryIndex {
-        let mut index = EntryIndex { format: draft.format, exact: SortedMap::new(), loose: SortedMap::new() };
+        let mut index = EntryIndex { format: draft.format, exact: BTreeMap::new(), loose: BTreeMap::new() };
         for (position, entry) in draft.entries.iter().enumerate() {
             index.exact.insert(entry.id.clone(), position);
-            let names = SortedSet::from_iter([index.loose_spelling(&entry.id), index.loose_spelling(&entry.title)]);
+            let names = BTreeSet::from_iter([index.loose_spelling(&entry.id), index.loose_spelling(&entry.title)]);
             for name in names {
                 let is_ambiguous = index.loose.contains_key(&name);
                 index.loose.insert(name, if is_ambiguous { None } else { Some(position) });
@@ -511,7 +512,7 @@ impl<'a> EdgeBuilder<'a> {
         EdgeBuilder {
             ancestors,
             nodes_in,
-            edges: vec![SortedMap::new(); entry_count],
+            edges: vec![BTreeMap::new(); entry_count],
             unmerged_edges_left: MAX_UNMERGED_EDGES,
         }
     }

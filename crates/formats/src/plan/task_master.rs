@@ -1,6 +1,7 @@
 //! Task Master: lists of tasks with subtasks. A file may hold several named lists, which the tool calls tags.
 
-use crate::engine::{SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::plan::draft::{Draft, EntryState, Link, PlanEntry};
 use crate::plan::fields;
 use crate::plan::format::Reading;
@@ -28,14 +29,14 @@ pub(super) fn matches(input: &PlanInput<'_>) -> bool {
 pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
     let Some(root) = input.root() else { return };
     let tasks = choose_tag(draft, input, root).unwrap_or(root).list_of("tasks");
-    let ids: SortedSet<&str> = tasks.iter().map(|task| task.text_of(&["id"])).collect();
+    let ids: BTreeSet<&str> = tasks.iter().map(|task| task.text_of(&["id"])).collect();
 
     let mut subtasks = Vec::new();
     // The open subtasks that count as finished because their task is finished.
     let mut overruled = Vec::new();
     for task in tasks {
         let parent = fields::entry(draft, input.path, task);
-        let siblings: SortedSet<&str> =
+        let siblings: BTreeSet<&str> =
             task.list_of("subtasks").iter().map(|subtask| subtask.text_of(&["id"])).collect();
         draft.entries.push(parent.clone());
         for subtask in task.list_of("subtasks") {
@@ -79,7 +80,7 @@ fn warn_of_overruled_subtasks(draft: &mut Draft, file: &str, overruled: &[PlanEn
 
 /// Turns an id `2` within a subtask of task `5` into `5.2`. A bare number stays as it is only if it names a task and
 /// no sibling of the subtask.
-fn qualify_id(id: &mut String, parent_id: &str, sibling_ids: &SortedSet<&str>, task_ids: &SortedSet<&str>) {
+fn qualify_id(id: &mut String, parent_id: &str, sibling_ids: &BTreeSet<&str>, task_ids: &BTreeSet<&str>) {
     let names_task = task_ids.contains(id.as_str()) && !sibling_ids.contains(id.as_str());
     if !id.contains('.') && !names_task {
         *id = format!("{parent_id}.{id}");
@@ -89,8 +90,8 @@ fn qualify_id(id: &mut String, parent_id: &str, sibling_ids: &SortedSet<&str>, t
 /// Turns links to and from subtasks into links between their tasks. Two tasks may each wait for a subtask of the other;
 /// the link that would close such a cycle is left out.
 fn lift_subtask_links(draft: &mut Draft, subtasks: &[PlanEntry]) {
-    let tasks: SortedMap<String, usize> = draft.entries.iter().map(|entry| entry.id.clone()).zip(0..).collect();
-    let subtasks_by_id: SortedMap<&str, &PlanEntry> = subtasks.iter().map(|entry| (entry.id.as_str(), entry)).collect();
+    let tasks: BTreeMap<String, usize> = draft.entries.iter().map(|entry| entry.id.clone()).zip(0..).collect();
+    let subtasks_by_id: BTreeMap<&str, &PlanEntry> = subtasks.iter().map(|entry| (entry.id.as_str(), entry)).collect();
     let task_of = |subtask: &PlanEntry| tasks.get(subtask.parent.as_ref()?).copied();
 
     // Collect the links that involve a subtask, each with the task that waits.
@@ -123,7 +124,7 @@ fn lift_subtask_links(draft: &mut Draft, subtasks: &[PlanEntry]) {
 }
 
 /// Returns for each entry the counted tasks that it waits for. `tasks` gives the index of the entry with each id.
-fn edges_between_tasks(draft: &Draft, tasks: &SortedMap<String, usize>) -> Vec<SortedSet<usize>> {
+fn edges_between_tasks(draft: &Draft, tasks: &BTreeMap<String, usize>) -> Vec<BTreeSet<usize>> {
     let mut edges = Vec::new();
     for entry in &draft.entries {
         let awaited = entry.depends_on.iter().filter_map(|link| tasks.get(&link.id).copied());
@@ -135,7 +136,7 @@ fn edges_between_tasks(draft: &Draft, tasks: &SortedMap<String, usize>) -> Vec<S
 /// Makes the task `waiting` depend on `awaited`, or warns if that would close a cycle. `link` is the link as written.
 fn add_link_unless_cyclic(
     draft: &mut Draft,
-    edges: &mut [SortedSet<usize>],
+    edges: &mut [BTreeSet<usize>],
     waiting: usize,
     awaited: usize,
     link: Link,
@@ -159,7 +160,7 @@ fn add_link_unless_cyclic(
 }
 
 /// Returns true if `task` depends on `other`, directly or through further tasks.
-fn waits_for(edges: &[SortedSet<usize>], task: usize, other: usize) -> bool {
+fn waits_for(edges: &[BTreeSet<usize>], task: usize, other: usize) -> bool {
     let mut is_seen = vec![false; edges.len()];
     let mut pending = vec![task];
     while let Some(next) = pending.pop() {

@@ -1,6 +1,7 @@
 //! Tables and JSON lists with one task per row.
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::plan::draft::Draft;
 use crate::plan::format::PlanFormat;
 use crate::plan::input::{PlanContent, PlanInput};
@@ -115,7 +116,7 @@ pub(super) fn read(draft: &mut Draft, file: &str, records: &[Tree]) {
 
     if draft.format != PlanFormat::ClaudeCode && bodies.iter().any(|body| !body.is_empty()) {
         let entries = &mut draft.entries[first_entry..];
-        let ids: SortedSet<String> = entries.iter().map(|entry| entry.id.clone()).collect();
+        let ids: BTreeSet<String> = entries.iter().map(|entry| entry.id.clone()).collect();
         issue_body::add_links(entries, &bodies, &ids, &mut |_, reference: String| local_id(reference));
     }
 }

@@ -6,8 +6,8 @@
 //! This file searches Markdown and plain text, and `json_tables` searches JSON.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 
-use crate::engine::SortedMap;
 use crate::problem::plural;
 use crate::table::column_name::ColumnName;
 use crate::table::format::{self, TableFormat};
@@ -357,8 +357,8 @@ struct JoinedContents {
 }
 
 /// Scores the tables of a text by their column names. Tables with the same names are scored as one table.
-fn scores_by_names<'a>(tables: &'a [TextTable], wanted_titles: WantedTitles<'_>) -> SortedMap<&'a [String], u8> {
-    let mut contents: SortedMap<&[String], JoinedContents> = SortedMap::new();
+fn scores_by_names<'a>(tables: &'a [TextTable], wanted_titles: WantedTitles<'_>) -> BTreeMap<&'a [String], u8> {
+    let mut contents: BTreeMap<&[String], JoinedContents> = BTreeMap::new();
     for table in tables {
         let joined = contents.entry(table.names()).or_default();
         joined.row_count += table.rows.len();

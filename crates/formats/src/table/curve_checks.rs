@@ -4,7 +4,6 @@
 //! sizes, and `y` is the index of the measured column. A *member* is one of the things that the size counts, such as a
 //! thread or a client. In *weak scaling*, the work grows with the team.
 
-use crate::engine::OrderBy;
 use crate::scaling::stats::upper_median;
 use crate::table::column_name::{ColumnName, Measure, RANK_PLAIN_WORKERS};
 use crate::table::measurement_columns::{Curves, mean_by_size};
@@ -644,8 +643,7 @@ impl Curves<'_> {
         let values = &self.survey.columns[y].numbers;
         let mut pairs: Vec<(f64, f64)> = rows.iter().filter_map(|row| sizes[*row].zip(values[*row])).collect();
         pairs.retain(|&(_, value)| value > 0.0);
-        pairs
-            .order_by(|(size_a, value_a), (size_b, value_b)| size_a.total_cmp(size_b).then(value_a.total_cmp(value_b)));
+        pairs.sort_by(|(size_a, value_a), (size_b, value_b)| size_a.total_cmp(size_b).then(value_a.total_cmp(value_b)));
 
         // At each size with several rows, take the ratio of the upper to the lower quartile.
         let repeated = pairs.chunk_by(|(a, _), (b, _)| a.total_cmp(b).is_eq()).filter(|group| group.len() > 1);

@@ -4,7 +4,8 @@
 //! have one size. A column tells curves apart if it separates the rows of a point, and most rows still belong to a
 //! curve with enough sizes afterwards. For example, `model` does if every model was measured at 1, 2 and 4 agents.
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::table::column_name::ColumnName;
 use crate::table::survey::Classes;
 
@@ -190,7 +191,7 @@ fn divided_share(points: &Classes, finer_points: &Classes) -> f64 {
 /// labels of that shape, so the 3 of `python3` stays.
 pub(super) fn templates(labels: &[String], sizes: &[Option<f64>]) -> Vec<String> {
     // For each shape of label, whether each of its pieces is the size.
-    let mut size_flags: SortedMap<Vec<u8>, Vec<bool>> = SortedMap::new();
+    let mut size_flags: BTreeMap<Vec<u8>, Vec<bool>> = BTreeMap::new();
     for (label, size) in labels.iter().zip(sizes) {
         let size = size.unwrap_or_default().to_string();
         // At first every number may be the size. Each label then rules out the numbers that differ from its size.

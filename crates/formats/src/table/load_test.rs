@@ -1,9 +1,10 @@
 //! Saved results of `vllm bench serve` and of `sglang.bench_serving`.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use memchr::memmem;
 use serde_json::Value;
 
-use crate::engine::{SortedMap, SortedSet};
 use crate::table::column_name::ColumnName;
 use crate::table::curve_columns::{self, Condition};
 use crate::table::json;
@@ -33,7 +34,7 @@ pub struct LoadTestRun {
     /// The mean time of a request, divided by its output tokens.
     pub seconds_per_token: f64,
     /// The plain fields of the result, some of which describe the server.
-    fields: SortedMap<String, String>,
+    fields: BTreeMap<String, String>,
     /// The folder of its file, without parts that number repetitions, such as `run2`.
     folder: String,
     /// The words in the path of its file that may name a setup.
@@ -68,7 +69,7 @@ fn results_in(document: &Value) -> &[Value] {
 /// Names the server of each run by the fields, and then the folders and file names, that separate runs under the same
 /// load.
 pub fn name_setups(runs: &mut [LoadTestRun]) {
-    let keys: SortedSet<String> = runs.iter().flat_map(|run| run.fields.keys().cloned()).collect();
+    let keys: BTreeSet<String> = runs.iter().flat_map(|run| run.fields.keys().cloned()).collect();
     let keys: Vec<String> = keys.into_iter().filter(|key| !LOAD.contains(&key.as_str())).collect();
     let loads = Classes::new(runs.iter().map(|run| LOAD.map(|key| run.fields.get(key))));
 
@@ -174,7 +175,7 @@ fn mean_milliseconds(result: &Value, output: f64) -> Option<f64> {
 }
 
 /// Returns the scalar fields of a result and of its `server_info`, as text.
-fn plain_fields(result: &Value) -> SortedMap<String, String> {
+fn plain_fields(result: &Value) -> BTreeMap<String, String> {
     let objects = [Some(result), result.get("server_info")].into_iter().flatten().filter_map(Value::as_object);
     let plain = objects.flatten().filter(|(_, value)| !value.is_array() && !value.is_object());
     plain

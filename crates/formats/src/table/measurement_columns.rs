@@ -11,7 +11,6 @@
 
 use std::fmt::Write as _;
 
-use crate::engine::OrderBy;
 use crate::engine::math::{exp, ln};
 use crate::scaling::MeasurementKind;
 use crate::scaling::stats;
@@ -329,7 +328,7 @@ fn ranked_sizes(survey: &Survey, used: &[usize]) -> Vec<SizeCandidate> {
     let most_sizes = candidates.iter().map(|candidate| candidate.sizes).max().unwrap_or(0);
     let enough_sizes = most_sizes.min(LEAST_SIZES);
     candidates.retain(|candidate| candidate.sizes >= enough_sizes);
-    candidates.order_by_key(|candidate| candidate.rank);
+    candidates.sort_by_key(|candidate| candidate.rank);
     candidates.truncate(MAX_SIZE_CANDIDATES);
 
     if candidates.len() > 1 {
@@ -339,7 +338,7 @@ fn ranked_sizes(survey: &Survey, used: &[usize]) -> Vec<SizeCandidate> {
                 candidate.rank += MIXED_SETUP_PENALTY;
             }
         }
-        candidates.order_by_key(|candidate| candidate.rank);
+        candidates.sort_by_key(|candidate| candidate.rank);
     }
     candidates
 }
@@ -387,7 +386,7 @@ fn size_beside_work(survey: &Survey, candidate: usize, used: &[usize]) -> Option
 
 /// Takes (size, value) pairs, and returns one pair for each size with the mean of its values, by ascending size.
 pub(super) fn mean_by_size(mut pairs: Vec<(f64, f64)>) -> Vec<(f64, f64)> {
-    pairs.order_by(|(a, _), (b, _)| a.total_cmp(b));
+    pairs.sort_by(|(a, _), (b, _)| a.total_cmp(b));
     let mut means = Vec::new();
     for group in pairs.chunk_by(|(a, _), (b, _)| a.total_cmp(b).is_eq()) {
         let (size, _) = group[0];
@@ -582,7 +581,7 @@ impl Curves<'_> {
             };
             ranked.push((preference, index));
         }
-        ranked.order_by_key(|&(preference, _)| preference);
+        ranked.sort_by_key(|&(preference, _)| preference);
         ranked.into_iter().map(|(preference, index)| (index, preference.measure)).collect()
     }
 

@@ -1,6 +1,7 @@
 //! Input files of importers and table readers, and the context of an import: options, problems and notes.
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::problem::{Note, Problem, Problems};
 use crate::table::commas::DecimalMark;
 
@@ -103,7 +104,7 @@ impl ImportContext {
     /// Returns all notes as structured `Note`s. The notes that were added as plain text get the given code.
     pub fn note_values(&self, code: &'static str) -> Vec<Note> {
         let attached = self.problems.attached_notes().iter();
-        let attached_by_line: SortedMap<String, &Note> = attached.map(|note| (note.line(), note)).collect();
+        let attached_by_line: BTreeMap<String, &Note> = attached.map(|note| (note.line(), note)).collect();
 
         let to_note = |line: &String| match attached_by_line.get(line) {
             Some(&note) => note.clone(),

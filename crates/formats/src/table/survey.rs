@@ -4,7 +4,8 @@
 //! names, and *affixes* are the text that all cells of a column have around their numbers, as in `threads=4` or
 //! `12 req/s`.
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::problem::quantity::duration;
 use crate::table::cells::{CellValue, DataTable, MAX_CELLS};
 use crate::table::column_name::{ColumnName, Measure};
@@ -56,7 +57,7 @@ pub(super) struct Classes {
 impl Classes {
     /// Puts rows with equal keys in one class.
     pub(super) fn new<K: Ord>(keys: impl Iterator<Item = K>) -> Classes {
-        let mut known = SortedMap::new();
+        let mut known = BTreeMap::new();
         let mut of_row = Vec::new();
         for key in keys {
             let next = known.len();

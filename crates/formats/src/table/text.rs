@@ -2,13 +2,13 @@
 //! with Python's `NaN`.
 
 use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use serde::de::{Deserializer, Error, SeqAccess, Visitor};
 use serde_json::{Map, Value};
 
 use super::cells::{CellValue, DataTable, MAX_COLUMNS};
-use crate::engine::{SortedMap, SortedSet};
 use crate::table::encoding::{SAVE_AS_UTF8, UTF8_MARK, unmarked};
 use crate::table::json::{MAX_LINE, first_whole_line, message_of, value_of, without_nan};
 use crate::table::source::{ImportContext, SourceFile};
@@ -270,7 +270,7 @@ pub(super) fn csv_rows(file: &SourceFile, width: usize, context: &mut ImportCont
 /// Returns the names of the columns of a JSON file, in the order of the first rows.
 pub(super) fn json_names(bytes: &[u8]) -> Vec<String> {
     let mut names = Vec::new();
-    let mut known = SortedSet::new();
+    let mut known = BTreeSet::new();
     let mut rows = 0;
     each_row(bytes, &mut |_, row| {
         flatten(row.as_ref().unwrap_or(&Value::Null), &mut String::new(), 0, &mut |name, _| {
@@ -310,7 +310,7 @@ pub(super) fn field_names(row: &Value) -> Vec<String> {
 
 /// Reads columns of a JSON file: a list of objects, or a sequence of objects. Reports other values and skips them.
 pub(super) fn read_json(file: &SourceFile, wanted: &[String], context: &mut ImportContext) -> DataTable {
-    let indices: SortedMap<&str, usize> =
+    let indices: BTreeMap<&str, usize> =
         wanted.iter().enumerate().map(|(index, name)| (name.as_str(), index)).collect();
     let mut table = DataTable::new(wanted.len());
     each_row(&file.bytes, &mut |position, row| {
@@ -337,7 +337,7 @@ fn push_object(
     table: &mut DataTable,
     position: usize,
     object: &Value,
-    indices: &SortedMap<&str, usize>,
+    indices: &BTreeMap<&str, usize>,
     width: usize,
 ) -> Result<(), String> {
     let texts = object.as_object().into_iter().flat_map(Map::values).filter_map(Value::as_str);

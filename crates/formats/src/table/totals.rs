@@ -1,6 +1,6 @@
 //! Rows of totals, which spreadsheets add to a table.
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
 
 /// The words that label a row of totals, in English, German, French and Spanish.
 #[rustfmt::skip]
@@ -43,7 +43,7 @@ pub(super) fn is_label_and_figures(cells: &[String]) -> bool {
 /// Returns the line numbers of the rows whose label occurs only once. Only these rows are taken as totals, because a
 /// repeated label may be a name, such as a benchmark called `sum`.
 pub(super) fn single(rows: &[TotalRow]) -> Vec<u32> {
-    let mut count: SortedMap<&str, usize> = SortedMap::new();
+    let mut count: BTreeMap<&str, usize> = BTreeMap::new();
     for row in rows {
         *count.entry(&row.label).or_default() += 1;
     }

@@ -1,6 +1,7 @@
 //! A column that gives the unit of each measurement, as `unit` does in `8,850,ms`.
 
-use crate::engine::{OrderBy, SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::problem::{TimeUnit, one_line};
 use crate::table::format;
 use crate::table::source::{ImportContext, SourceFile};
@@ -11,7 +12,7 @@ const MAX_COLUMNS: usize = 32;
 const MAX_LISTED: usize = 4;
 
 /// The seconds per unit of each row. The key is the position of the row in the file.
-pub(super) type Scales = SortedMap<u32, f64>;
+pub(super) type Scales = BTreeMap<u32, f64>;
 
 /// Returns the length of a unit of time in seconds, such as 60 for `min`. Returns `None` for any other text.
 pub(super) fn seconds(unit: &str) -> Option<f64> {
@@ -30,10 +31,10 @@ pub(super) fn scales(
 ) -> Scales {
     let mut titles: Vec<String> = candidates.iter().take(MAX_COLUMNS).cloned().collect();
     // Titles that contain the name of the measurement come first: for `time`, `time_unit` is tried before `cpu_unit`.
-    titles.order_by_key(|title| !title.contains(measurement));
+    titles.sort_by_key(|title| !title.contains(measurement));
 
     for (name, units) in titles.iter().zip(read_words(file, &titles)) {
-        let distinct_units: SortedSet<&str> = units.iter().map(|(_, unit)| unit.as_str()).collect();
+        let distinct_units: BTreeSet<&str> = units.iter().map(|(_, unit)| unit.as_str()).collect();
         if distinct_units.len() < 2 {
             continue;
         }

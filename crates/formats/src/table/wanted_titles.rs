@@ -1,8 +1,9 @@
 //! Scores a candidate table by whether it has a *size* column, such as `threads`, and a *measure* column, such as `time`.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use serde_json::{Map, Value};
 
-use crate::engine::{SortedMap, SortedSet};
 use crate::table::column_name::ColumnName;
 use crate::table::sample_counts::may_count_samples;
 use crate::table::text;
@@ -42,7 +43,7 @@ pub(super) struct WantedTitles<'a> {
 /// Up to `MIN_ROWS` different values of each column, which is enough to score a table.
 #[derive(Default)]
 pub(super) struct ColumnSamples {
-    by_title: SortedMap<String, SortedSet<String>>,
+    by_title: BTreeMap<String, BTreeSet<String>>,
 }
 
 impl ColumnSamples {
@@ -67,14 +68,14 @@ impl ColumnSamples {
     }
 
     /// Returns true for a column such as `n` beside `mean`, unless its `values` start like team sizes.
-    fn may_count_samples(&self, title: &str, values: &SortedSet<String>) -> bool {
+    fn may_count_samples(&self, title: &str, values: &BTreeSet<String>) -> bool {
         let least = values.iter().filter_map(|value| value.parse().ok()).fold(f64::INFINITY, f64::min);
         may_count_samples(title, self.by_title.keys().map(String::as_str), least)
     }
 }
 
 /// Returns true for enough different keys that are all whole numbers. The `values` are JSON strings.
-fn are_numbered_keys(values: &SortedSet<String>) -> bool {
+fn are_numbered_keys(values: &BTreeSet<String>) -> bool {
     values.len() >= MIN_ROWS && values.iter().all(|value| value.trim_matches('"').parse::<u32>().is_ok())
 }
 

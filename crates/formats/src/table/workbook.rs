@@ -5,7 +5,6 @@ use std::io::Cursor;
 
 use calamine::{DataRef, ExcelDateTime, Reader, SheetType, SheetVisible, Xlsx, XlsxError};
 
-use crate::engine::OrderBy;
 use crate::table::cells::{MAX_CELLS, MAX_TEXT};
 
 /// Dates and durations of this many days or more are printed as a plain number of days.
@@ -95,7 +94,7 @@ fn time_text(time: &ExcelDateTime) -> String {
 
 /// Writes a line for every row, so that messages have the sheet's row numbers. Empty columns are dropped.
 fn to_csv(mut cells: Vec<PlacedText>) -> Result<Vec<u8>, String> {
-    cells.order_by_key(|cell| (cell.row, cell.column));
+    cells.sort_by_key(|cell| (cell.row, cell.column));
     cells.dedup_by_key(|cell| (cell.row, cell.column));
     let mut columns: Vec<u32> = cells.iter().map(|cell| cell.column).collect();
     columns.sort_unstable();

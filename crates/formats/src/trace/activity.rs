@@ -1,6 +1,8 @@
 //! What each agent was doing at each moment of its lifetime.
 
-use crate::engine::{SortedMap, Time};
+use std::collections::BTreeMap;
+
+use crate::engine::Time;
 use crate::trace::model::{Class, Names, Operation, Trace, TraceStep};
 use crate::trace::summary::API_ERROR;
 
@@ -73,7 +75,7 @@ impl AgentLifetime {
 
         let start = edges.first().map_or(Time::ZERO, |&(at, _, _)| at);
         let mut lifetime = AgentLifetime { start, end: start, spans: Vec::new() };
-        let mut open_counts: SortedMap<AgentActivity, i32> = SortedMap::new();
+        let mut open_counts: BTreeMap<AgentActivity, i32> = BTreeMap::new();
         for (at, change, activity) in edges {
             if at > lifetime.end {
                 // The map is sorted by priority, so the first activity that is in progress wins.
@@ -103,11 +105,10 @@ struct Delegation {
 }
 
 /// Returns the delegation of each step that has one, by the id of the step.
-fn find_delegations(trace: &Trace) -> SortedMap<&str, Delegation> {
-    let agent_of_step: SortedMap<&str, usize> =
-        trace.steps.iter().map(|step| (&*step.id, step.agent.index())).collect();
+fn find_delegations(trace: &Trace) -> BTreeMap<&str, Delegation> {
+    let agent_of_step: BTreeMap<&str, usize> = trace.steps.iter().map(|step| (&*step.id, step.agent.index())).collect();
 
-    let mut delegations = SortedMap::new();
+    let mut delegations = BTreeMap::new();
     for step in &trace.steps {
         let agent = step.agent.index();
         // A step without a parent of its own works for the step that spawned its agent.

@@ -1,6 +1,7 @@
 //! The calls of recorded runs, grouped by the properties that decide their prices.
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::team::prices::ModelPrices;
 use crate::trace::activity::AgentActivity;
 use crate::trace::ledger::{Removal, RemovedRows};
@@ -13,9 +14,9 @@ use crate::trace::usage::{ServiceTier, TokenUsage};
 #[derive(Clone, Default)]
 pub struct BilledCalls {
     /// The use of each model, by the model's name. The name is empty for an unknown model.
-    pub models: SortedMap<String, ModelUse>,
+    pub models: BTreeMap<String, ModelUse>,
     /// Tokens of embeddings, by model.
-    pub embeddings: SortedMap<String, u64>,
+    pub embeddings: BTreeMap<String, u64>,
     /// The number of answered calls that lack their count of input or output tokens.
     pub uncounted: usize,
     /// True if rows were left out that may be calls, because they are damaged or unfinished.
@@ -41,7 +42,7 @@ pub struct BillCheck {
 /// The recorded use of one model: the number of calls in each service tier, and the audio tokens.
 #[derive(Clone, Default)]
 pub struct ModelUse {
-    pub calls: SortedMap<ServiceTier, usize>,
+    pub calls: BTreeMap<ServiceTier, usize>,
     /// Input and output tokens of audio.
     pub audio: [u64; 2],
 }

@@ -1,9 +1,11 @@
 //! Builder of traces for importers. It takes steps with absolute times and returns a sorted trace that begins at time
 //! zero.
 
+use std::collections::BTreeMap;
+
 use serde_json::{Value, json};
 
-use crate::engine::{SortedMap, Time};
+use crate::engine::Time;
 use crate::team::AgentId;
 use crate::trace::model::{Header, Name, Operation, Quality, Trace, TraceAgent, TraceSource, TraceStep, TraceTask};
 use crate::trace::native::VERSION;
@@ -14,8 +16,8 @@ use crate::workload::TaskId;
 #[derive(Clone, Debug, Default)]
 pub struct Builder {
     trace: Trace,
-    agents: SortedMap<String, AgentId>,
-    tasks: SortedMap<String, TaskId>,
+    agents: BTreeMap<String, AgentId>,
+    tasks: BTreeMap<String, TaskId>,
     origin: Option<Time>,
 }
 

@@ -1,7 +1,9 @@
 //! Consistency checks of a whole trace: unique ids, valid references, no cycles, correct totals.
 
+use std::collections::BTreeMap;
+
+use crate::engine::Time;
 use crate::engine::cycles::first_cycle;
-use crate::engine::{OrderBy, SortedMap, Time};
 use crate::problem::Problem;
 use crate::trace::model::{Trace, TraceStep};
 
@@ -73,7 +75,7 @@ impl StepIndex<'_> {
         let steps = &trace.steps;
         let mut by_id: Vec<u32> = (0..steps.len() as u32).collect();
         // The sort is stable, so steps with equal ids keep their order.
-        by_id.order_by(|&a, &b| steps[a as usize].id.cmp(&steps[b as usize].id));
+        by_id.sort_by(|&a, &b| steps[a as usize].id.cmp(&steps[b as usize].id));
         StepIndex { steps, by_id }
     }
 
@@ -97,7 +99,7 @@ impl StepIndex<'_> {
 /// Checks that the tasks of the header form an acyclic graph. The error has the index of a task and a message.
 fn check_task_graph(trace: &Trace) -> Result<(), (usize, String)> {
     let tasks = &trace.header.tasks;
-    let index_of: SortedMap<&str, usize> =
+    let index_of: BTreeMap<&str, usize> =
         tasks.iter().enumerate().map(|(position, task)| (task.id.as_str(), position)).collect();
 
     let mut dependencies = vec![Vec::new(); tasks.len()];

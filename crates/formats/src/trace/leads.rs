@@ -1,8 +1,10 @@
 //! Records which agent led the team at which time. The periods are stored under `x.leads` in the header of a trace.
 
+use std::collections::BTreeSet;
+
 use serde_json::{Value, json};
 
-use crate::engine::{SortedSet, Time};
+use crate::engine::Time;
 use crate::record::{Entry, Facts, Incident, IncidentKind, Log};
 use crate::team::AgentId;
 use crate::trace::model::Trace;
@@ -39,7 +41,7 @@ pub(super) fn of_run(facts: &Facts, log: &Log) -> Option<Value> {
     let run_end = log.steps().map(|step| step.end).max().unwrap_or_default();
     let mut periods = Vec::<Leadership>::new();
     // The agents that are currently suspected of having failed.
-    let mut suspects = SortedSet::new();
+    let mut suspects = BTreeSet::new();
 
     for entry in &log.entries {
         let &Entry::Incident(Incident { kind, agent, other: Some(other), number, at, .. }) = entry else { continue };

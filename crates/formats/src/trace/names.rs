@@ -1,10 +1,10 @@
 //! Interned names of a trace, and the additional keys of its objects.
 
+use std::collections::BTreeMap;
+
 use compact_str::CompactString;
 
 use serde_json::{Map, Value};
-
-use crate::engine::SortedMap;
 
 /// An interned name: its index in [`Names`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -14,7 +14,7 @@ pub struct Name(u32);
 #[derive(Clone, Debug, Default)]
 pub struct Names {
     list: Vec<CompactString>,
-    index_of: SortedMap<CompactString, u32>,
+    index_of: BTreeMap<CompactString, u32>,
 }
 
 /// The keys of a JSON object that have no field of their own, with their values, in file order. Most objects have none.

@@ -6,7 +6,7 @@
 
 use serde_json::{Map, Value};
 
-use crate::engine::{OrderBy, Time};
+use crate::engine::Time;
 use crate::record::{ALL_INCIDENTS, Entry, Facts, Incident, IncidentKind, Message, Observer};
 use crate::team::AgentId;
 use crate::trace::model::{Extra, Header, Trace};
@@ -215,7 +215,7 @@ impl PendingEvents {
             events.extend(incidents.into_iter().flatten().map(|incident| (incident.at, Entry::Incident(incident))));
         }
 
-        events.order_by_key(|(at, _)| *at);
+        events.sort_by_key(|(at, _)| *at);
         PendingEvents { entries: events.into_iter().peekable() }
     }
 

@@ -1,6 +1,7 @@
 //! Files that a simulated step read and wrote.
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::record::{Facts, Step, TaskEvent, TaskEventKind, TaskFacts, Write};
 use crate::trace::model::{FileUse, Names};
 use crate::workload::{ArtifactId, TaskId};
@@ -22,7 +23,7 @@ pub(super) fn files(
     }
 
     let all_tasks = attempts.completed.iter().chain(&attempts.uncompleted);
-    let read_artifacts: SortedSet<ArtifactId> = all_tasks.flat_map(|task| &task.reads).copied().collect();
+    let read_artifacts: BTreeSet<ArtifactId> = all_tasks.flat_map(|task| &task.reads).copied().collect();
     let read_files = read_artifacts.into_iter().map(|artifact| attempts.file_use(artifact, Access::Read, names));
     (read_files.collect(), written_files)
 }
@@ -80,11 +81,11 @@ fn find_attempts<'f>(facts: &'f Facts, step: &Step, events: &[TaskEvent]) -> Att
     let failures =
         events.filter(|event| matches!(event.kind, BlockedClaim | Conflicted | LostClaim | Orphaned | Rejected));
 
-    let done: SortedSet<TaskId> = completions.map(|event| event.task).collect();
+    let done: BTreeSet<TaskId> = completions.map(|event| event.task).collect();
     let others = failures.map(|event| event.task).chain(step.task).filter(|task| !done.contains(task)).collect();
     Attempts { facts, completed: task_facts(facts, &done), uncompleted: task_facts(facts, &others) }
 }
 
-fn task_facts<'f>(facts: &'f Facts, tasks: &SortedSet<TaskId>) -> Vec<&'f TaskFacts> {
+fn task_facts<'f>(facts: &'f Facts, tasks: &BTreeSet<TaskId>) -> Vec<&'f TaskFacts> {
     tasks.iter().filter_map(|task| facts.tasks.get(task.index())).collect()
 }

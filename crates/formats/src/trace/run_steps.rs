@@ -7,7 +7,9 @@
 //! The result of a step may have to pass a reviewer or a person before it is committed. The agent can go on with
 //! another step meanwhile.
 
-use crate::engine::{SortedSet, Time};
+use std::collections::BTreeSet;
+
+use crate::engine::Time;
 use crate::record::{Entry, Facts, Log, Message, Round, Start, Step, TaskEvent, TaskEventKind, TestRun, Write};
 use crate::team::AgentId;
 use crate::trace::run_events::RunEvents;
@@ -241,12 +243,12 @@ impl Gatherer<'_> {
     /// Returns the sorted ids of the steps that a step depends on. These steps completed a dependency of one of the
     /// step's tasks before the step started.
     fn dependencies(&self, step: &Step, events: &[TaskEvent]) -> Vec<String> {
-        let mut task_ids: SortedSet<_> = events.iter().map(|event| event.task).collect();
+        let mut task_ids: BTreeSet<_> = events.iter().map(|event| event.task).collect();
         if let Some(task) = step.task {
             task_ids.insert(task);
         }
 
-        let mut step_ids = SortedSet::new();
+        let mut step_ids = BTreeSet::new();
         for task in task_ids.iter().filter_map(|task| self.facts.tasks.get(task.index())) {
             for dependency in &task.depends_on {
                 if let Some(Some((id, completed_at))) = self.completed_by.get(dependency.index())

@@ -4,9 +4,10 @@
 //! has missed something. A figure is called *stated* if the log gives it, and *read* if brooks computes it from the
 //! tokens of the calls.
 
+use std::collections::BTreeMap;
+
 use serde_json::Value;
 
-use crate::engine::SortedMap;
 use crate::team::model_name;
 use crate::team::prices::ModelPrices;
 use crate::trace::bill::Bill;
@@ -134,7 +135,7 @@ impl StatedRest {
         price: &dyn Fn(&str) -> Option<ModelPrices>,
     ) -> StatedRest {
         let mut rest = StatedRest::default();
-        let mut prices = SortedMap::new();
+        let mut prices = BTreeMap::new();
 
         for call in steps.filter(|step| step.is_call() || step.is_failed_attempt()) {
             let model = trace.model_of(call).unwrap_or_default();
@@ -254,7 +255,7 @@ impl StatedTotals {
     /// Returns the stated and the computed cost with the number of calls that they cover, if the costs differ. Calls
     /// without a price or without tokens are left out.
     pub(super) fn cost_mismatch(&self, price: &dyn Fn(&str) -> Option<ModelPrices>) -> Option<(StatedAndRead, usize)> {
-        let mut prices = SortedMap::new();
+        let mut prices = BTreeMap::new();
         let mut sums = StatedAndRead::default();
         let mut calls = 0;
         let mut rounding = 0.0;

@@ -7,7 +7,9 @@
 //! For example, steps that write `a.rs`, then `a.rs` again, and then `b.rs` after reading `a.rs`, form two segments.
 //! The second segment depends on the first.
 
-use crate::engine::{SortedMap, SortedSet, Time};
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::engine::Time;
 use crate::team::AgentId;
 use crate::trace::model::{Name, Operation, Quality, TaskNoteKind, Trace, TraceStep, TraceTask};
 use crate::trace::replay::{self_times, spent};
@@ -37,8 +39,8 @@ impl RecordedWork {
     /// Makes the inferred tasks of each agent follow each other in their recorded order. If two subagents ran at the
     /// same time in the recording, a dependency between their tasks is removed.
     pub fn keep_recorded_order(&mut self, trace: &Trace) {
-        let mut latest_task_by_agent = SortedMap::new();
-        let mut last_step_by_task = SortedMap::<String, &TraceStep>::new();
+        let mut latest_task_by_agent = BTreeMap::new();
+        let mut last_step_by_task = BTreeMap::<String, &TraceStep>::new();
 
         for (task, steps) in self.tasks.iter_mut().zip(&self.steps) {
             let (Some(&(first_index, _)), Some(&(last_index, _))) = (steps.first(), steps.last()) else { continue };
@@ -85,7 +87,7 @@ const FEWEST_NAMED_TASKS: usize = 2;
 /// Extracts the work of a run.
 pub fn work_of(trace: &Trace) -> RecordedWork {
     let mut builder = WorkBuilder::new(trace);
-    let named_tasks: SortedSet<TaskId> = trace.steps.iter().flat_map(|step| tasks_of(trace, step)).collect();
+    let named_tasks: BTreeSet<TaskId> = trace.steps.iter().flat_map(|step| tasks_of(trace, step)).collect();
     if named_tasks.len() >= FEWEST_NAMED_TASKS && !tasks_only_name_agents(trace) {
         builder.add_named_tasks();
     } else {
@@ -103,10 +105,10 @@ fn tasks_only_name_agents(trace: &Trace) -> bool {
         return false;
     }
 
-    let assignments: SortedSet<(AgentId, TaskId)> =
+    let assignments: BTreeSet<(AgentId, TaskId)> =
         trace.steps.iter().filter_map(|step| step.task.map(|task| (step.agent, task))).collect();
-    let agents: SortedSet<AgentId> = assignments.iter().map(|(agent, _)| *agent).collect();
-    let tasks: SortedSet<TaskId> = assignments.iter().map(|(_, task)| *task).collect();
+    let agents: BTreeSet<AgentId> = assignments.iter().map(|(agent, _)| *agent).collect();
+    let tasks: BTreeSet<TaskId> = assignments.iter().map(|(_, task)| *task).collect();
     let has_one_task_per_agent = agents.len() == assignments.len();
     let has_one_agent_per_task = tasks.len() == assignments.len();
     has_one_task_per_agent && has_one_agent_per_task
@@ -133,9 +135,9 @@ struct WorkSegment {
     input_tokens: f64,
     output_tokens: f64,
     /// Indices of other segments.
-    depends_on: SortedSet<usize>,
-    reads: SortedSet<Name>,
-    writes: SortedSet<Name>,
+    depends_on: BTreeSet<usize>,
+    reads: BTreeSet<Name>,
+    writes: BTreeSet<Name>,
     /// The index of each step in the trace, and the seconds that the step contributes.
     steps: Vec<(usize, f64)>,
 }
@@ -154,15 +156,15 @@ struct SplitState<'t> {
     /// For each agent, the segment that a delegation ended. The agent's next segment depends on that segment.
     interrupted: Vec<Option<usize>>,
     /// For each file, the segment that wrote it last.
-    last_writer: SortedMap<Name, usize>,
+    last_writer: BTreeMap<Name, usize>,
     /// By step id, the segments that hold the results of the step, or of the steps directly inside it.
-    results_by_step: SortedMap<&'t str, SortedSet<AgentSegment>>,
+    results_by_step: BTreeMap<&'t str, BTreeSet<AgentSegment>>,
     /// The number of turns so far. Each prompt from a person starts a new *turn*.
     turns: usize,
     /// The first segment of the current turn.
     turn_start: usize,
     /// The segments of earlier turns that nothing depends on yet.
-    loose_ends: SortedSet<usize>,
+    loose_ends: BTreeSet<usize>,
 }
 
 impl<'t> SplitState<'t> {
@@ -170,11 +172,11 @@ impl<'t> SplitState<'t> {
         SplitState {
             open: vec![None; agent_count],
             interrupted: vec![None; agent_count],
-            last_writer: SortedMap::new(),
-            results_by_step: SortedMap::new(),
+            last_writer: BTreeMap::new(),
+            results_by_step: BTreeMap::new(),
             turns: 1,
             turn_start: 0,
-            loose_ends: SortedSet::new(),
+            loose_ends: BTreeSet::new(),
         }
     }
 
@@ -254,7 +256,7 @@ impl WorkBuilder<'_> {
     /// Adds a segment without steps for each task in the header, in the same order.
     fn add_segment_per_task(&mut self) {
         let tasks = &self.trace.header.tasks;
-        let index_by_id: SortedMap<&str, usize> =
+        let index_by_id: BTreeMap<&str, usize> =
             tasks.iter().enumerate().map(|(index, task)| (task.id.as_str(), index)).collect();
         for task in tasks {
             let depends_on =
@@ -429,7 +431,7 @@ impl WorkBuilder<'_> {
 
     /// Returns the `current` segment of an agent if a step with these writes continues that segment. Otherwise adds a
     /// new segment, and returns its index.
-    fn continue_or_start_segment(&mut self, current: Option<usize>, writes: &SortedSet<Name>) -> usize {
+    fn continue_or_start_segment(&mut self, current: Option<usize>, writes: &BTreeSet<Name>) -> usize {
         if let Some(current) = current {
             // Only a step that turns from the segment's files to entirely different files starts a new segment.
             let earlier_writes = &self.segments[current].writes;
@@ -537,16 +539,16 @@ impl WorkBuilder<'_> {
         }
     }
 
-    fn paths(&self, files: &SortedSet<Name>) -> Vec<String> {
+    fn paths(&self, files: &BTreeSet<Name>) -> Vec<String> {
         files.iter().map(|&file| self.trace.name(file).to_owned()).collect()
     }
 }
 
 /// Returns the new indices of the dependencies of the segment `index`. A dependency that is removed is replaced by its
 /// own dependencies.
-fn kept_dependencies(index: usize, segments: &[WorkSegment], new_indices: &[Option<usize>]) -> SortedSet<usize> {
-    let mut depends_on = SortedSet::new();
-    let mut seen = SortedSet::from_iter([index]);
+fn kept_dependencies(index: usize, segments: &[WorkSegment], new_indices: &[Option<usize>]) -> BTreeSet<usize> {
+    let mut depends_on = BTreeSet::new();
+    let mut seen = BTreeSet::from_iter([index]);
     let mut unvisited: Vec<usize> = segments[index].depends_on.iter().copied().collect();
     while let Some(dependency) = unvisited.pop() {
         if !seen.insert(dependency) {
@@ -576,7 +578,7 @@ impl WorkSegment {
 }
 
 /// Returns the files that a step wrote successfully.
-fn written_files(step: &TraceStep) -> SortedSet<Name> {
+fn written_files(step: &TraceStep) -> BTreeSet<Name> {
     step.writes.iter().filter(|file| file.ok != Some(false)).map(|file| file.path).collect()
 }
 

@@ -8,7 +8,7 @@
 
 use std::fmt;
 
-use crate::engine::{OrderBy, number};
+use crate::engine::number;
 use crate::scaling::fit::{FTest, PureError};
 use crate::scaling::tails::t_quantile;
 use crate::scaling::{Fit, Interval, Point, fit, law};
@@ -120,7 +120,7 @@ fn sorted_intervals(points: &[Point], half_widths: impl Iterator<Item = f64>) ->
         .zip(half_widths)
         .map(|(point, half_width)| (point.n, Interval { estimate: point.x, half_width }))
         .collect();
-    intervals.order_by(|(a, _), (b, _)| a.total_cmp(b));
+    intervals.sort_by(|(a, _), (b, _)| a.total_cmp(b));
     intervals
 }
 
@@ -344,7 +344,7 @@ struct SizeMean {
 /// Returns the means by ascending team size.
 fn means_by_size(points: &[Point]) -> Vec<SizeMean> {
     let mut sorted = points.to_vec();
-    sorted.order_by(|a, b| a.n.total_cmp(&b.n));
+    sorted.sort_by(|a, b| a.n.total_cmp(&b.n));
     let same_size = sorted.chunk_by(|a, b| a.n.total_cmp(&b.n).is_eq());
     same_size.map(|group| SizeMean { n: group[0].n, throughput: weighted_mean(group) }).collect()
 }

@@ -6,7 +6,9 @@
 //! are the steps that a failed request, a lost race or an unused fallback skips. The time for which a ready step found
 //! no free slot is added as a wait.
 
-use crate::engine::{OrderBy, SortedSet, Time};
+use std::collections::BTreeSet;
+
+use crate::engine::Time;
 use crate::record::entry::{Entry, Start, TaskEvent, TaskEventKind, Wait, WaitCause, Write};
 use crate::record::facts::{AgentFacts, Facts};
 use crate::record::incident::{Incident, IncidentKind};
@@ -57,7 +59,7 @@ fn in_order_of_time(entries: Vec<Entry>) -> Vec<Entry> {
         now = now.max(entry.time().unwrap_or(now));
         timed.push((if let Entry::Wait(wait) = entry { wait.end } else { now }, entry));
     }
-    timed.order_by_key(|&(at, _)| at);
+    timed.sort_by_key(|&(at, _)| at);
     timed.into_iter().map(|(_, entry)| entry).collect()
 }
 
@@ -261,7 +263,7 @@ impl<'a> Layout<'a> {
 
     /// Names the lanes: `search`, `search (2)` and so on. Traces refer to an agent by name, so no name is used twice.
     fn lane_names(&self) -> Vec<AgentFacts> {
-        let mut taken: SortedSet<String> = self.groups.iter().map(|group| group.name.clone()).collect();
+        let mut taken: BTreeSet<String> = self.groups.iter().map(|group| group.name.clone()).collect();
         let mut lanes = Vec::new();
         for Group { name, free_since } in &self.groups {
             lanes.push(AgentFacts::new(name, false));
@@ -284,7 +286,7 @@ impl<'a> Layout<'a> {
         let end_of = |step: TaskId| self.ended[step.index()].map(|(_, end)| end);
         for (index, task) in facts.tasks.iter_mut().enumerate() {
             let mut awaited: Vec<_> = task.depends_on.iter().filter_map(|other| stand_ins[other.index()]).collect();
-            awaited.order_by_key(|&(is_answered, step)| (end_of(step), is_answered, step));
+            awaited.sort_by_key(|&(is_answered, step)| (end_of(step), is_answered, step));
             awaited.dedup();
             let latest = awaited.last().copied();
             stand_ins[index] = stand_ins[index].or(latest);

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::engine::{OrderBy, Time};
+use crate::engine::Time;
 use crate::record::facts::Facts;
 use crate::record::log::Log;
 use crate::record::transmission::{MessageStage, Transmission};
@@ -61,7 +61,7 @@ impl Flight {
             }
         }
 
-        flights.order_by_key(Flight::first_stage);
+        flights.sort_by_key(Flight::first_stage);
         flights
     }
 

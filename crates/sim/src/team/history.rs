@@ -1,6 +1,7 @@
 //! Histories of reads and writes, and the consistency models that they can satisfy.
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::engine::cycles::first_cycle;
 use crate::team::agent::AgentId;
 
@@ -92,7 +93,7 @@ impl History {
     /// operations that overlap.
     pub fn is_linearizable(&self) -> bool {
         let mut placed = vec![false; self.operations.len()];
-        self.can_place_rest(&mut placed, &self.initial, &mut SortedSet::new())
+        self.can_place_rest(&mut placed, &self.initial, &mut BTreeSet::new())
     }
 
     /// Returns true if no read returns something older than the reader's own latest write.
@@ -195,7 +196,7 @@ impl History {
         &'a self,
         placed: &mut [bool],
         current_value: &'a str,
-        tried: &mut SortedSet<(Vec<bool>, &'a str)>,
+        tried: &mut BTreeSet<(Vec<bool>, &'a str)>,
     ) -> bool {
         let unplaced = self.operations.iter().zip(placed.iter()).filter(|(_, is_placed)| !**is_placed);
         let Some(earliest_end) = unplaced.filter_map(|(operation, _)| operation.end).min() else {

@@ -1,6 +1,5 @@
 //! How many tasks can be in progress over time, and which artifacts parallel tasks may write at once.
 
-use crate::engine::OrderBy;
 use crate::workload::measure::MAX_EXACT_TASKS;
 use crate::workload::{ArtifactId, Task, TaskGraph, TaskId};
 
@@ -64,7 +63,7 @@ pub fn contested(graph: &TaskGraph) -> Vec<ContestedArtifact> {
             found.push(contested);
         }
     }
-    found.order_by(|a, b| b.tokens.total_cmp(&a.tokens).then(a.artifact.cmp(&b.artifact)));
+    found.sort_by(|a, b| b.tokens.total_cmp(&a.tokens).then(a.artifact.cmp(&b.artifact)));
     found
 }
 

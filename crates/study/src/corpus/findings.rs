@@ -3,9 +3,10 @@
 //!
 //! A label is a named property of a run, such as `model` or `agents`. The field `figure` holds the name of a metric.
 
+use std::collections::BTreeMap;
+
 use crate::corpus::RecordedRun;
 use crate::corpus::group::SIZES;
-use crate::engine::SortedMap;
 use crate::scaling::amdahl;
 use crate::scaling::{Alternative, benjamini_hochberg, kruskal_wallis, mann_whitney, median, spearman, wilcoxon};
 
@@ -101,8 +102,8 @@ fn binomial_coefficient(n: usize, k: usize) -> f64 {
 }
 
 /// Groups the values of a metric by the value of a label.
-fn by_value<'r>(runs: &[&'r RecordedRun], label: &str, read: MetricReader) -> SortedMap<&'r str, Vec<f64>> {
-    let mut by_value: SortedMap<&str, Vec<f64>> = SortedMap::new();
+fn by_value<'r>(runs: &[&'r RecordedRun], label: &str, read: MetricReader) -> BTreeMap<&'r str, Vec<f64>> {
+    let mut by_value: BTreeMap<&str, Vec<f64>> = BTreeMap::new();
     for run in runs.iter().filter(|run| !read(run).is_nan()) {
         by_value.entry(run.label(label)).or_default().push(read(run));
     }
@@ -156,7 +157,7 @@ fn difference_between_groups(
 
 /// Names the groups with the highest and the lowest median, for example "higher for a: median 9, against 4 for b".
 /// Returns `None` if there are no groups.
-fn describe_direction(groups: &SortedMap<&str, Vec<f64>>) -> Option<String> {
+fn describe_direction(groups: &BTreeMap<&str, Vec<f64>>) -> Option<String> {
     let medians: Vec<(&str, f64)> =
         groups.iter().filter_map(|(value, figures)| Some((*value, median(figures)?))).collect();
     let &(highest_group, highest) = medians.iter().max_by(|(_, a), (_, b)| a.total_cmp(b))?;
@@ -214,7 +215,7 @@ fn differences_from_amdahl(runs: &[&RecordedRun], by: &[String]) -> Vec<f64> {
     let label_values =
         |run: &RecordedRun| other_labels.iter().map(|label| run.label(label).to_owned()).collect::<Vec<_>>();
 
-    let mut solo_runs: SortedMap<Vec<String>, SoloRuns> = SortedMap::new();
+    let mut solo_runs: BTreeMap<Vec<String>, SoloRuns> = BTreeMap::new();
     for run in runs.iter().filter(|run| run.agents == 1) {
         let solo = solo_runs.entry(label_values(run)).or_default();
         solo.count += 1.0;

@@ -3,8 +3,9 @@
 //! A label is a named value of a run, such as `model` or `agents`. The baseline of a group is another group, usually
 //! the single agent, against which the speedup is measured.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::corpus::RecordedRun;
-use crate::engine::{OrderBy, SortedMap, SortedSet};
 use crate::record::METRICS;
 use crate::scaling::stats::Summary;
 
@@ -99,14 +100,14 @@ impl Grouping {
         }
 
         // False sorts before true, so this moves the team size to the end.
-        kept.order_by_key(|name| SIZES.contains(&name.as_str()));
+        kept.sort_by_key(|name| SIZES.contains(&name.as_str()));
         kept
     }
 }
 
 /// Returns the number of distinct values of a label.
 fn count_values(runs: &[RecordedRun], name: &str) -> usize {
-    runs.iter().map(|run| run.label(name)).collect::<SortedSet<_>>().len()
+    runs.iter().map(|run| run.label(name)).collect::<BTreeSet<_>>().len()
 }
 
 /// Returns true if a label splits the runs into a few groups.
@@ -121,7 +122,7 @@ fn separates_runs(runs: &[RecordedRun], name: &str) -> bool {
 
 /// Returns true if labels `a` and `b` split the runs in the same way.
 pub(super) fn define_same_groups(runs: &[RecordedRun], a: &str, b: &str) -> bool {
-    let pairs: SortedSet<(&str, &str)> = runs.iter().map(|run| (run.label(a), run.label(b))).collect();
+    let pairs: BTreeSet<(&str, &str)> = runs.iter().map(|run| (run.label(a), run.label(b))).collect();
     pairs.len() == count_values(runs, a) && pairs.len() == count_values(runs, b)
 }
 
@@ -133,7 +134,7 @@ struct Members<'r> {
 
 /// Returns the groups, sorted by their labels: numbers by value, others as text.
 pub fn groups(runs: &[RecordedRun], grouping: &Grouping) -> Vec<RunGroup> {
-    let mut members: SortedMap<Vec<LabelKey>, Vec<&RecordedRun>> = SortedMap::new();
+    let mut members: BTreeMap<Vec<LabelKey>, Vec<&RecordedRun>> = BTreeMap::new();
     for run in runs {
         let key = grouping.by.iter().map(|name| LabelKey::new(run.label(name))).collect();
         members.entry(key).or_default().push(run);
@@ -168,7 +169,7 @@ fn summarize_group(
     }
 }
 
-fn work_fingerprints(runs: &[&RecordedRun]) -> SortedSet<Option<String>> {
+fn work_fingerprints(runs: &[&RecordedRun]) -> BTreeSet<Option<String>> {
     runs.iter().map(|run| run.work.clone()).collect()
 }
 

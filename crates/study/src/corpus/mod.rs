@@ -11,7 +11,9 @@ pub(crate) use group::{COORDINATION, LabelKey, SIZES};
 pub use group::{CorpusBaseline, GroupFigures, Grouping, RunGroup, Scope, groups};
 pub use sizes::{SizeCollector, SizedRuns};
 
-use crate::engine::{SortedMap, Time};
+use std::collections::BTreeMap;
+
+use crate::engine::Time;
 use crate::record::{Ending, Metrics, Stats};
 use crate::team::Prices;
 use crate::trace::replay::{RoundTime, replay};
@@ -136,7 +138,7 @@ fn straggler_gaps(trace: &Trace) -> Vec<f64> {
         return Vec::new();
     }
 
-    let mut latencies_by_round: SortedMap<u32, Vec<f64>> = SortedMap::new();
+    let mut latencies_by_round: BTreeMap<u32, Vec<f64>> = BTreeMap::new();
     for call in trace.steps.iter().filter(|step| step.is_call()) {
         let latency = call.latency_s();
         if latency > 0.0 && latency < LONGEST_LATENCY_S {

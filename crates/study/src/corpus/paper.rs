@@ -9,8 +9,9 @@
 //! As in the paper, n is the team size and p is the parallel fraction of the work. A suite is a set of tasks.
 //! The label `p` names the parallel fraction, and the label `p_true` holds its exact value.
 
+use std::collections::BTreeMap;
+
 use crate::corpus::RecordedRun;
-use crate::engine::SortedMap;
 use crate::scaling::{
     Alternative, Correlation, KruskalWallis, MannWhitney, Wilcoxon, kruskal_wallis, mann_whitney, median, spearman,
     wilcoxon,
@@ -203,7 +204,7 @@ fn contrast_samples(preassigned: &[f64], self_claim: &[f64]) -> Option<Contrast>
 }
 
 fn gaps_by_p(runs: &[&RecordedRun]) -> Vec<(String, f64)> {
-    let mut by_p: SortedMap<&str, Vec<f64>> = SortedMap::new();
+    let mut by_p: BTreeMap<&str, Vec<f64>> = BTreeMap::new();
     for run in of_architecture(runs, PREASSIGNED) {
         by_p.entry(run.label("p")).or_default().extend(&run.gaps_s);
     }
@@ -241,7 +242,7 @@ impl Sums {
 
 /// Compares every team of two or more agents with the single-agent runs under the same condition.
 fn relative_to_solo<'r>(successful: &[&'r RecordedRun]) -> Vec<RelativeRun<'r>> {
-    let mut solo_runs: SortedMap<[&str; 4], Sums> = SortedMap::new();
+    let mut solo_runs: BTreeMap<[&str; 4], Sums> = BTreeMap::new();
     for run in successful.iter().filter(|run| run.agents == 1) {
         solo_runs.entry(condition(run)).or_default().add(run);
     }
@@ -260,7 +261,7 @@ fn relative_to_solo<'r>(successful: &[&'r RecordedRun]) -> Vec<RelativeRun<'r>> 
 
 /// Tests whether the run speedups of pre-assigned teams differ between the values of p.
 fn test_speedup_over_p(relative: &[RelativeRun<'_>]) -> Option<KruskalWallis> {
-    let mut by_p: SortedMap<&str, Vec<f64>> = SortedMap::new();
+    let mut by_p: BTreeMap<&str, Vec<f64>> = BTreeMap::new();
     for team in relative.iter().filter(|team| team.run.label("architecture") == PREASSIGNED) {
         by_p.entry(team.run.label("p")).or_default().push(team.speedup);
     }
@@ -295,12 +296,12 @@ struct SuiteRatios {
 
 /// Computes a cell for each architecture, model, p and n. Suites without single-agent runs are left out.
 fn cells(successful: &[&RecordedRun]) -> Vec<PaperCell> {
-    let mut sums: SortedMap<([&str; 4], u32), Sums> = SortedMap::new();
+    let mut sums: BTreeMap<([&str; 4], u32), Sums> = BTreeMap::new();
     for run in successful {
         sums.entry((condition(run), run.agents)).or_default().add(run);
     }
 
-    let mut suites_by_cell: SortedMap<CellKey<'_>, Vec<SuiteRatios>> = SortedMap::new();
+    let mut suites_by_cell: BTreeMap<CellKey<'_>, Vec<SuiteRatios>> = BTreeMap::new();
     for ((condition, n), team) in &sums {
         let Some(solo) = sums.get(&(*condition, 1)) else { continue };
         let [architecture, model, _suite, p] = *condition;
@@ -328,7 +329,7 @@ fn mean_over_suites(key: &CellKey<'_>, suites: &[SuiteRatios]) -> PaperCell {
 
 /// For each architecture, compares the conflict counts that were published with those counted from the events.
 fn conflicts(runs: &[RecordedRun]) -> Vec<(String, Conflicts)> {
-    let mut by_architecture: SortedMap<&str, Conflicts> = SortedMap::new();
+    let mut by_architecture: BTreeMap<&str, Conflicts> = BTreeMap::new();
     for run in runs {
         let total = |name: &str| run.total(name).unwrap_or(0.0) as u64;
         let published_writes = total("x.recorded_concurrent_writes");

@@ -6,11 +6,12 @@
 //! largest number of tasks that the request had under way at once. The size of the application is its concurrency, as
 //! `replay` reports it: the largest width in the recording.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use serde_json::{Map, Value};
 
 use crate::corpus::group::define_same_groups;
 use crate::corpus::{Grouping, RecordedRun, SIZES};
-use crate::engine::{SortedMap, SortedSet};
 use crate::trace::Trace;
 use crate::trace::workflow::{StepOrdering, Workflow, is_workflow, role_stem};
 
@@ -27,7 +28,7 @@ struct Request {
     width: u32,
     /// The number of calls that the request made.
     calls: usize,
-    roles: SortedSet<String>,
+    roles: BTreeSet<String>,
 }
 
 /// Collects runs, together with the facts from their traces that are needed to determine their sizes.
@@ -35,7 +36,7 @@ struct Request {
 pub struct SizeCollector {
     runs: Vec<RecordedRun>,
     /// The requests of each recording, by the checksum of its first file and the size that it states.
-    recordings: SortedMap<(String, Option<u32>), Vec<Request>>,
+    recordings: BTreeMap<(String, Option<u32>), Vec<Request>>,
 }
 
 /// Runs whose label `agents` holds their size.
@@ -92,8 +93,8 @@ impl SizeCollector {
 
 /// Groups the requests by their size. This is the largest width in a request's recording, or the request's own width if
 /// the concurrency changed during the recording.
-fn group_by_size(recordings: &SortedMap<(String, Option<u32>), Vec<Request>>) -> SortedMap<u32, Vec<&Request>> {
-    let mut by_size = SortedMap::<u32, Vec<&Request>>::default();
+fn group_by_size(recordings: &BTreeMap<(String, Option<u32>), Vec<Request>>) -> BTreeMap<u32, Vec<&Request>> {
+    let mut by_size = BTreeMap::<u32, Vec<&Request>>::default();
     for requests in recordings.values() {
         let largest_width = requests.iter().map(|request| request.width).max().unwrap_or(1);
         let concurrency_changes = has_changing_concurrency(requests);
@@ -110,7 +111,7 @@ fn group_by_size(recordings: &SortedMap<(String, Option<u32>), Vec<Request>>) ->
 fn has_changing_concurrency(requests: &[Request]) -> bool {
     // A stretch is a series of consecutive requests of equal width.
     let stretches: Vec<&[Request]> = requests.chunk_by(|a, b| a.width == b.width).collect();
-    let widths: SortedSet<u32> = stretches.iter().map(|stretch| stretch[0].width).collect();
+    let widths: BTreeSet<u32> = stretches.iter().map(|stretch| stretch[0].width).collect();
     let calls: Vec<f64> = stretches.iter().map(|stretch| mean_calls(stretch.iter())).collect();
 
     let has_one_stretch_per_width = widths.len() == stretches.len();
@@ -132,7 +133,7 @@ fn have_similar_calls(calls: f64, other: f64) -> bool {
 struct Work<'a> {
     /// The mean number of calls per request.
     calls: f64,
-    roles: SortedSet<&'a str>,
+    roles: BTreeSet<&'a str>,
 }
 
 impl<'a> Work<'a> {
@@ -172,12 +173,12 @@ fn size_of(run: &RecordedRun) -> u32 {
 impl SizedRuns {
     /// Returns the different sizes, ascending.
     pub fn sizes(&self) -> Vec<u32> {
-        self.runs.iter().map(size_of).collect::<SortedSet<u32>>().into_iter().collect()
+        self.runs.iter().map(size_of).collect::<BTreeSet<u32>>().into_iter().collect()
     }
 
     /// Returns true if the sizes are known to have done different work, so that their times give no speedups.
     pub fn did_other_work(&self) -> bool {
-        let mut fingerprints_by_size = SortedMap::<u32, SortedSet<&Option<String>>>::default();
+        let mut fingerprints_by_size = BTreeMap::<u32, BTreeSet<&Option<String>>>::default();
         for run in &self.runs {
             fingerprints_by_size.entry(size_of(run)).or_default().insert(&run.work);
         }
@@ -196,7 +197,7 @@ impl SizedRuns {
     /// them may match an axis of a sweep.
     pub fn varying_labels(&self) -> Vec<String> {
         let conditions = self.conditions();
-        let names: SortedSet<&String> = self.runs.iter().flat_map(|run| &run.labels).map(|(name, _)| name).collect();
+        let names: BTreeSet<&String> = self.runs.iter().flat_map(|run| &run.labels).map(|(name, _)| name).collect();
         let varying =
             names.into_iter().filter(|name| conditions.iter().any(|other| define_same_groups(&self.runs, name, other)));
         varying.cloned().collect()
@@ -204,7 +205,7 @@ impl SizedRuns {
 
     /// Returns true if a label has only one value at each size, as `deployment` may have.
     fn is_determined_by_size(&self, name: &str) -> bool {
-        let pairs: SortedSet<(u32, &str)> = self.runs.iter().map(|run| (size_of(run), run.label(name))).collect();
+        let pairs: BTreeSet<(u32, &str)> = self.runs.iter().map(|run| (size_of(run), run.label(name))).collect();
         pairs.len() == self.sizes().len()
     }
 

@@ -3,7 +3,6 @@
 //! The times in this module are makespans, unless `compare_by` is given a focus on another time. The callback `done`
 //! reports the progress of the runs.
 
-use crate::engine::OrderBy;
 use crate::experiment::Replications;
 use crate::experiment::advice::{Focus, RuleMetrics, TimeMetric, is_reliable};
 use crate::experiment::batches::BatchSums;
@@ -238,7 +237,7 @@ fn rank_teams(
     // Teams that complete too rarely come last, because their means lack the longest runs.
     // So does an overloaded team, whose time depends on the length of the run.
     let is_sound = |row: &PointResult| is_reliable(row) && row.load.is_none_or(|load| !load.is_overloaded);
-    ranked.order_by(|ComparedTeam { row: a, .. }, ComparedTeam { row: b, .. }| {
+    ranked.sort_by(|ComparedTeam { row: a, .. }, ComparedTeam { row: b, .. }| {
         let reliable_first = is_sound(b).cmp(&is_sound(a));
         reliable_first.then(mean_time(a).total_cmp(&mean_time(b)))
     });

@@ -5,7 +5,6 @@
 //! comes first; each interval with a change of sign is then bisected.
 
 use crate::architecture::ArchitectureLabel;
-use crate::engine::OrderBy;
 use crate::experiment::replication::runner;
 use crate::experiment::sweep::design::widened;
 use crate::experiment::variant::Variant;
@@ -141,7 +140,7 @@ pub fn crossover(
         Search { file, question: &question, is_whole, done, stop, probes: Vec::new(), noise: Variances::default() };
     search.evaluate(&range.scan(question.scan))?;
     let mut scanned: Vec<(f64, Sign)> = search.probes.iter().map(|probe| (probe.at, sign(probe.standing))).collect();
-    scanned.order_by(|(a, _), (b, _)| a.total_cmp(b));
+    scanned.sort_by(|(a, _), (b, _)| a.total_cmp(b));
 
     let sign_changes = changes(&range, &scanned, |at| search.probe_sign(at))?;
     if stop() {
@@ -150,7 +149,7 @@ pub fn crossover(
 
     let mut probes = search.probes;
     let noise = search.noise;
-    probes.order_by(|a, b| a.at.total_cmp(&b.at));
+    probes.sort_by(|a, b| a.at.total_cmp(&b.at));
     let label = if question.path == "team.agents" { "agents".to_owned() } else { question.path.clone() };
     Ok(Some(Crossovers { question, label, is_whole, probes, changes: sign_changes, noise }))
 }

@@ -1,6 +1,5 @@
 //! Fits a shared server to the runs of a load test.
 
-use crate::engine::OrderBy;
 use crate::problem::{Problem, Problems};
 use crate::scaling::shared_server::SharedServer;
 use crate::table::load_test::{self, LoadTestRun};
@@ -75,7 +74,7 @@ fn is_duplicate(a: &LoadTestRun, b: &LoadTestRun) -> bool {
 
 impl ServerCurve {
     fn new(mut runs: Vec<LoadTestRun>) -> Option<ServerCurve> {
-        runs.order_by(|a, b| a.concurrency.total_cmp(&b.concurrency));
+        runs.sort_by(|a, b| a.concurrency.total_cmp(&b.concurrency));
         let lowest = runs.first()?.concurrency;
         let highest = runs.last()?.concurrency;
         if highest < LEAST_SPAN * lowest {

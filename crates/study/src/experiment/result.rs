@@ -3,9 +3,11 @@
 //! An axis is a setting that the sweep varies, and a point is one combination of the values of all axes. The baseline
 //! is the point that speedups are measured against.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use serde::{Deserialize, Serialize};
 
-use crate::engine::{Digest, OrderBy, ROUNDING_ERROR, SortedMap, SortedSet};
+use crate::engine::{Digest, ROUNDING_ERROR};
 use crate::experiment::Replications;
 use crate::experiment::batches::BatchMeans;
 use crate::experiment::requests::{Estimate, KnownWork, Load, RequestMetric, Steadiness};
@@ -417,7 +419,7 @@ impl SweepResult {
 
     /// Returns the rows with their indices, without those that repeat an earlier point because an axis repeats a value.
     pub(crate) fn distinct_rows(&self) -> impl Iterator<Item = (usize, &PointResult)> {
-        let mut seen = SortedSet::new();
+        let mut seen = BTreeSet::new();
         self.rows.iter().enumerate().filter(move |&(_, row)| seen.insert((&row.axes, row.agents, &row.architecture)))
     }
 
@@ -425,7 +427,7 @@ impl SweepResult {
     /// appearance, each in order of team size.
     pub fn curves(&self) -> Vec<Curve<'_>> {
         let mut curves: Vec<Curve<'_>> = Vec::new();
-        let mut indices: SortedMap<String, usize> = SortedMap::new();
+        let mut indices: BTreeMap<String, usize> = BTreeMap::new();
         for (_, row) in self.distinct_rows() {
             let index = *indices.entry(curve_of(&self.axes, &row.axes)).or_insert_with_key(|label| {
                 curves.push(Curve { label: label.clone(), rows: Vec::new() });
@@ -435,7 +437,7 @@ impl SweepResult {
         }
 
         for curve in &mut curves {
-            curve.rows.order_by_key(|row| row.agents);
+            curve.rows.sort_by_key(|row| row.agents);
         }
         curves
     }

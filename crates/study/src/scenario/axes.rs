@@ -1,8 +1,9 @@
 //! Reads and checks the axes of a sweep. An axis is a path in the scenario with the values to try there, and a point is
 //! one combination of values, with one value from each axis.
 
+use std::collections::BTreeMap;
+
 use crate::architecture::Registry;
-use crate::engine::SortedMap;
 use crate::problem::quantity::Unit;
 use crate::problem::{Problem, Problems};
 use crate::scenario::axis_values::{AUTO, values};
@@ -135,7 +136,7 @@ fn spell_alike(path: &str, values: &mut [Node]) {
         Some(Expects::Tokens) => Some(Unit::Tokens),
         _ => distribution_at(path),
     };
-    let mut first_spellings = SortedMap::new();
+    let mut first_spellings = BTreeMap::new();
     for value in values {
         if let Some(amount) = unit.and_then(|unit| unit.read(&value.to_string()).ok()) {
             let kind = first_spellings.entry(amount.to_bits()).or_insert_with(|| value.kind.clone());

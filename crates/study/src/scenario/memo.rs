@@ -1,8 +1,7 @@
 //! A bounded cache of what the points of a sweep have in common.
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
-
-use crate::engine::SortedMap;
 
 /// A cache with several entries weighs at most about this much. The unit is the memory of one task in a graph.
 const MAX_WEIGHT: usize = 200_000;
@@ -15,14 +14,14 @@ pub(super) struct Memo<K, V> {
 }
 
 struct Contents<K, V> {
-    values: SortedMap<K, V>,
+    values: BTreeMap<K, V>,
     /// The total weight of the entries that were added since the map was last emptied.
     weight: usize,
 }
 
 impl<K, V> Default for Memo<K, V> {
     fn default() -> Self {
-        Memo { contents: Arc::new(Mutex::new(Contents { values: SortedMap::default(), weight: 0 })) }
+        Memo { contents: Arc::new(Mutex::new(Contents { values: BTreeMap::default(), weight: 0 })) }
     }
 }
 

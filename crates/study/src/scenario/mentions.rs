@@ -1,6 +1,7 @@
 //! The keys, built-in profiles and models that a scenario names: in its document, on its axes and in its profiles.
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::scenario::default_profile::team_profile;
 use crate::scenario::file::ScenarioFile;
 use crate::scenario::profile_chain::ProfileChain;
@@ -36,13 +37,13 @@ impl ScenarioFile {
 #[derive(Default)]
 pub(crate) struct Mentions {
     /// Each key in two forms: with its parent, such as `prices.cache_lifetime`, and alone.
-    keys: SortedSet<String>,
+    keys: BTreeSet<String>,
     /// Built-in profiles.
-    pub(super) profiles: SortedSet<String>,
+    pub(super) profiles: BTreeSet<String>,
     /// Models that take their prices from the built-in table.
-    pub(super) models: SortedSet<String>,
+    pub(super) models: BTreeSet<String>,
     /// The profile files that have been read, so that a cycle ends.
-    files: SortedSet<String>,
+    files: BTreeSet<String>,
 }
 
 impl Mentions {

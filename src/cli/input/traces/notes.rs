@@ -1,8 +1,9 @@
 //! Prints the notes of an import. Similar notes are grouped, so that the notes on a thousand logs fit on a screen.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::cli::args::Format;
 use crate::cli::terminal::console::Console;
-use crate::engine::{OrderBy, SortedMap, SortedSet};
 use crate::problem::{Note, one_line, plural};
 use crate::report::recordings::read_summary::ImportBlock;
 use crate::scenario::ScenarioFile;
@@ -42,10 +43,10 @@ pub(in crate::cli) fn print_import_of_scenario(console: &Console, file: &Scenari
 
 /// Prints warnings first. If there are many notes, those of the same kind share a line.
 pub(in crate::cli) fn print(console: &Console, notes: &[Note]) {
-    let mut seen = SortedSet::new();
+    let mut seen = BTreeSet::new();
     let mut notes: Vec<Note> = notes.iter().filter(|note| seen.insert(note.line())).cloned().collect();
     console.record(notes.iter().cloned());
-    notes.order_by_key(|note| !note.is_warning());
+    notes.sort_by_key(|note| !note.is_warning());
 
     let shows_all = console.verbose || notes.len() <= MAX_LINES;
     let lines = if shows_all { group_by(&notes, Note::line) } else { group_by(&notes, kind) };
@@ -65,7 +66,7 @@ pub(in crate::cli) fn print(console: &Console, notes: &[Note]) {
 /// Merges the notes with the same level and the same `key` into one line each, in order of first appearance.
 fn group_by(notes: &[Note], key: fn(&Note) -> String) -> Vec<Line<'_>> {
     let mut lines: Vec<Line<'_>> = Vec::new();
-    let mut line_indices = SortedMap::new();
+    let mut line_indices = BTreeMap::new();
     for note in notes {
         let index = *line_indices.entry((note.level(), key(note))).or_insert(lines.len());
         match lines.get_mut(index) {

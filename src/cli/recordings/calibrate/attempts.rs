@@ -1,11 +1,11 @@
 //! Calibration on recordings of attempts, which also show the conflict probability.
 
+use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use crate::cli::args::CalibrateArgs;
 use crate::cli::input::traces;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
-use crate::engine::SortedSet;
 use crate::prediction::calibration::CallProfile;
 use crate::prediction::what_if::RecordingKind;
 use crate::problem::{Note, listed, plural};
@@ -35,7 +35,7 @@ pub(super) fn select<'a>(
     let (selected, others): (Vec<_>, Vec<_>) =
         logs.partition(|log| sizes.is_none_or(|sizes| sizes.contains(&(log.agents as u32))));
     if selected.is_empty() {
-        let recorded: SortedSet<usize> = others.iter().map(|log| log.agents).collect();
+        let recorded: BTreeSet<usize> = others.iter().map(|log| log.agents).collect();
         let recorded: Vec<String> = recorded.iter().map(usize::to_string).collect();
         return Err(Failure::Usage(format!(
             "--agents: no run has such a team; the recorded sizes are {}",

@@ -1,5 +1,6 @@
 //! Calibration on the logs of coding agents, for `brooks calibrate` and `brooks forecast --sessions`.
 
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use serde_json::{Value, json};
@@ -7,7 +8,6 @@ use serde_json::{Value, json};
 use crate::cli::args::{CalibrateArgs, TraceArgs};
 use crate::cli::input::traces;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
-use crate::engine::SortedMap;
 use crate::prediction::calibration::tool_loop::{self, LoggedSession, LoopCalibration};
 use crate::problem::plural;
 use crate::report::document::TableReport;
@@ -19,7 +19,7 @@ use crate::trace::Trace;
 #[derive(Default)]
 pub(super) struct Logs {
     sessions: Vec<LoggedSession>,
-    unused: SortedMap<&'static str, usize>,
+    unused: BTreeMap<&'static str, usize>,
 }
 
 impl Logs {

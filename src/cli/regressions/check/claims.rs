@@ -4,8 +4,9 @@
 //! are then two sweeps: the "file sweep" that the file describes, and the "recorded sweep" of the baseline's command
 //! line. An assertion is tested on each sweep that has the points it needs.
 
+use std::collections::BTreeSet;
+
 use crate::cli::input;
-use crate::engine::{OrderBy, SortedSet};
 use crate::experiment::baseline::contract::{self, Claim};
 use crate::experiment::baseline::{AssertOutcome, Grid, ScenarioSource};
 use crate::problem::Problems;
@@ -127,7 +128,7 @@ impl Claims {
             outcomes.extend(contract::judge(assertions, file, grid, seed, runs, on_progress));
         }
         // Sort the worst outcome of each assertion first, because `dedup_by_key` keeps the first.
-        outcomes.order_by_key(|outcome| (outcome.claim.index, std::cmp::Reverse(outcome.status)));
+        outcomes.sort_by_key(|outcome| (outcome.claim.index, std::cmp::Reverse(outcome.status)));
         outcomes.dedup_by_key(|outcome| outcome.claim.index);
         outcomes
     }
@@ -135,6 +136,6 @@ impl Claims {
 
 /// Returns true if every point of `part` is also a point of `whole`.
 fn includes(whole: &Grid, part: &Grid) -> bool {
-    let points: SortedSet<u64> = whole.points.iter().map(|point| point.identity.whole().value()).collect();
+    let points: BTreeSet<u64> = whole.points.iter().map(|point| point.identity.whole().value()).collect();
     part.points.iter().all(|point| points.contains(&point.identity.whole().value()))
 }

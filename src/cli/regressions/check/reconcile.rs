@@ -1,12 +1,12 @@
 //! Works out which parts of a scenario can be compared with its baseline, and notes or refuses the others.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use super::job::{CheckCommand, CheckJob, stores_values};
 use super::upgrade;
 use crate::cli::regressions::baseline_input::{compare, tolerances_of};
 use crate::cli::terminal::console::{Failure, shell_word};
-use crate::engine::SortedSet;
 use crate::experiment::baseline::run::RunMetricKind;
 use crate::experiment::baseline::{
     self, Alignment, BaselineKind, COMPLETED, FAILED_REQUESTS, Grid, Held, Identity, InputChange, RecordedBaseline,
@@ -98,7 +98,7 @@ fn note_unused_tolerances(settings: &Settings, job: &mut CheckJob) {
     let name = &stored.scenario;
     let from_flags = settings.tolerances.iter().map(|(metric, _)| metric.as_str());
     let from_scenario = job.now.file.tolerances().map(|(metric, _)| metric);
-    let metrics_with_tolerance: SortedSet<&str> = from_flags.chain(from_scenario).collect();
+    let metrics_with_tolerance: BTreeSet<&str> = from_flags.chain(from_scenario).collect();
     let parts = if job.steps.is_some() { "steps" } else { "tasks" };
     for metric in metrics_with_tolerance {
         if metric == "quality" || WAITING_TIMES.contains(&metric) {

@@ -1,6 +1,8 @@
 //! The events of a space-time diagram in causal order, with their vector clocks.
 
-use crate::engine::{SortedMap, Time};
+use std::collections::BTreeMap;
+
+use crate::engine::Time;
 use crate::record::{
     Entry, Facts, Flight, IncidentKind, Log, MessageStage, StepKind, TaskEventKind, WaitCause, message_label,
 };
@@ -67,7 +69,7 @@ impl LastSend {
 struct AllRows {
     rows: Vec<Row>,
     /// Maps the position of a transmission in the log to its row.
-    row_of_transmission: SortedMap<usize, usize>,
+    row_of_transmission: BTreeMap<usize, usize>,
 }
 
 impl AllRows {
@@ -76,7 +78,7 @@ impl AllRows {
     fn new(facts: &Facts, log: &Log) -> AllRows {
         let mut locals = narrate::lines(facts, log).into_iter().filter_map(|line| local_row(log, line)).peekable();
         let mut rows: Vec<Row> = Vec::new();
-        let mut row_of_transmission = SortedMap::new();
+        let mut row_of_transmission = BTreeMap::new();
         let mut last_send: Option<LastSend> = None;
 
         for (position, &(_, transmission)) in log.transmissions().iter().enumerate() {

@@ -1,8 +1,9 @@
 //! Draws the distribution of request times, and the timeline of one request.
 
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use crate::engine::{OrderBy, SortedMap, Time};
+use crate::engine::Time;
 use crate::problem::plural;
 use crate::report::render::chart::axis::ChartAxis;
 use crate::report::render::chart::svg::{self, Svg, cut};
@@ -230,9 +231,9 @@ fn timeline_rows(run: &Workflow) -> Vec<TimelineRow<'_>> {
     let all_steps = run.tasks.iter().flat_map(|task| &task.steps);
     let mut steps: Vec<&WorkflowStep> =
         all_steps.filter(|step| step.is_call || step.failed || step.tools > 0).collect();
-    steps.order_by_key(|step| step.start);
+    steps.sort_by_key(|step| step.start);
     let mut rows = Vec::<TimelineRow<'_>>::new();
-    let mut row_of = SortedMap::new();
+    let mut row_of = BTreeMap::new();
 
     for step in steps {
         let name = run.tool_name(step).unwrap_or_else(|| role_stem(&run.roles[step.role]));

@@ -31,7 +31,6 @@ use std::sync::Arc;
 
 use serde_json::{Value, json};
 
-use crate::engine::OrderBy;
 use crate::experiment::causes::{Diagnosis, SweepSource};
 use crate::problem::plural;
 use crate::record::Metrics;
@@ -315,7 +314,7 @@ impl ReplayReport {
 
         let mut runs: Vec<&ReplayedRun> = self.runs.iter().collect();
         if runs.len() > max_rows {
-            runs.order_by(|a, b| length_error(b).total_cmp(&length_error(a)));
+            runs.sort_by(|a, b| length_error(b).total_cmp(&length_error(a)));
             runs.truncate(max_rows);
         }
 

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 
 use super::backoff::AFTER_REFUSAL;
 use super::log_lanes::{LogLane, LogLanes};
-use crate::engine::{OrderBy, Time};
+use crate::engine::Time;
 use crate::report::recordings::replay::spending::{ACTIVITIES, ActivityStyle, Times, is_log};
 use crate::report::render::chart::axis::ChartAxis;
 use crate::report::render::chart::bars::{BarChart, ValueBar};
@@ -60,7 +60,7 @@ pub(super) fn breakdown(time_title: &str, times: &Times, bill: Option<&Bill>) ->
 /// Draws the parts with a positive value, the largest first. Each part has a label, a CSS class and a value.
 fn bars(title: &str, axis: ChartAxis, mut parts: Vec<(&str, &str, f64)>) -> String {
     parts.retain(|&(.., value)| value > 0.0);
-    parts.order_by(|(.., a), (.., b)| b.total_cmp(a));
+    parts.sort_by(|(.., a), (.., b)| b.total_cmp(a));
     let total: f64 = parts.iter().map(|(.., value)| value).sum();
 
     let mut bars = Vec::new();
@@ -226,7 +226,7 @@ pub(super) fn long_pauses(working: &AgentLifetime) -> Vec<(Time, Time)> {
             pauses.push((start, end));
         }
     }
-    pauses.order_by_key(|&(start, end)| Reverse(end - start));
+    pauses.sort_by_key(|&(start, end)| Reverse(end - start));
     pauses.truncate(MAX_PAUSES);
     pauses.sort_unstable();
     pauses

@@ -7,7 +7,7 @@ use super::run::ReplayedRun;
 use super::spending::{self, MIN_SHARE, Spending, time_cell};
 use super::stated::{self, StatedTotals};
 use super::workflow::{self, WorkflowRun};
-use crate::engine::{OrderBy, Time};
+use crate::engine::Time;
 use crate::record::Ending;
 use crate::report::document::{Detail, Document, TableFit};
 use crate::report::render::lane_chart::LaneChart;
@@ -275,7 +275,7 @@ impl ReplayScreen<'_> {
     /// Builds a table of logged runs, ordered by descending billed cost and then by descending length.
     fn log_table(&self) -> Table {
         let mut runs = self.runs.clone();
-        runs.order_by(|a, b| {
+        runs.sort_by(|a, b| {
             b.billed_cost().total_cmp(&a.billed_cost()).then(b.replay.replayed.cmp(&a.replay.replayed))
         });
 

@@ -4,10 +4,11 @@
 //! the lifetimes of all agents over each other divides the wall-clock time of the run in the same way.
 
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
 
 use super::cost::PartCost;
 use super::streams::with_true_activities;
-use crate::engine::{OrderBy, SortedMap, Time};
+use crate::engine::Time;
 use crate::problem::listed;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
@@ -63,8 +64,8 @@ pub(super) struct Spending {
     /// The number of embeddings with tokens.
     pub(super) embeddings: usize,
     /// Empty until [`Spending::price`] is called.
-    by_agent: SortedMap<usize, Account>,
-    by_model: SortedMap<String, Account>,
+    by_agent: BTreeMap<usize, Account>,
+    by_model: BTreeMap<String, Account>,
 }
 
 /// The calls, tokens and cost of one agent or model.
@@ -91,14 +92,14 @@ impl Spending {
             agents,
             calls_without_input,
             embeddings,
-            by_agent: SortedMap::new(),
-            by_model: SortedMap::new(),
+            by_agent: BTreeMap::new(),
+            by_model: BTreeMap::new(),
         }
     }
 
     /// Adds the calls and their cost by agent and by model.
     pub(super) fn price(&mut self, trace: &Trace, prices: &PriceFile) {
-        let mut groups: SortedMap<(usize, &str), Vec<&TraceStep>> = SortedMap::new();
+        let mut groups: BTreeMap<(usize, &str), Vec<&TraceStep>> = BTreeMap::new();
         for step in trace.steps.iter().filter(|step| step.is_call() || step.tokens().is_some()) {
             groups.entry((step.agent.index(), trace.model_of(step).unwrap_or("(unknown)"))).or_default().push(step);
         }
@@ -223,7 +224,7 @@ pub(super) fn describe_times(times: &Times) -> Option<String> {
 
     let labels = ACTIVITIES.map(|style| after_share(style.activity));
     let mut parts: Vec<(Time, &str)> = times.iter().copied().zip(labels).collect();
-    parts.order_by_key(|(time, _)| Reverse(*time));
+    parts.sort_by_key(|(time, _)| Reverse(*time));
 
     let mut shares = Vec::new();
     for (time, label) in parts {
@@ -249,7 +250,7 @@ fn after_share(activity: AgentActivity) -> &'static str {
 
 /// Returns calls, tokens and cost by model.
 pub(super) fn model_table(runs: &[&Spending]) -> Table {
-    let mut models: SortedMap<&str, Account> = SortedMap::new();
+    let mut models: BTreeMap<&str, Account> = BTreeMap::new();
     for (model, account) in runs.iter().flat_map(|run| &run.by_model) {
         models.entry(model).or_default().add(account);
     }

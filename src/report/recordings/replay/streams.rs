@@ -4,18 +4,19 @@
 //! the workflow's graph, the time of the pause belongs to the tools and not to the model.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 
-use crate::engine::{SortedMap, Time};
+use crate::engine::Time;
 use crate::trace::workflow::{StepOrdering, Workflow, delegating_tools, is_workflow};
 use crate::trace::{Operation, Trace, TraceStep};
 
 /// Returns the start and the length of the pause in each call that has one, by the index of the call's step.
-pub(super) fn tool_pauses(trace: &Trace) -> SortedMap<usize, (Time, Time)> {
+pub(super) fn tool_pauses(trace: &Trace) -> BTreeMap<usize, (Time, Time)> {
     let tools = trace.steps.iter().filter(|step| step.operation == Operation::ExecuteTool);
     let mut starts: Vec<(usize, Time)> = tools.map(|tool| (tool.agent.index(), tool.start)).collect();
     starts.sort_unstable();
 
-    let mut pauses = SortedMap::new();
+    let mut pauses = BTreeMap::new();
     if !is_workflow(trace) || trace.steps.iter().all(|step| first_tool_start(&starts, step).is_none()) {
         return pauses;
     }

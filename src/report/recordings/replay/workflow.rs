@@ -3,12 +3,13 @@
 //! A *role* is an agent or node of the framework, and a *fan-out* is a group of tasks that can run side by side.
 
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
 use super::cost::PartCost;
 use super::streams::tool_pauses;
-use crate::engine::{OrderBy, SortedMap, Time};
+use crate::engine::Time;
 use crate::problem::{one_line, plural};
 use crate::report::document::Document;
 use crate::report::json_seconds;
@@ -143,7 +144,7 @@ fn step_json(graph: &Workflow, step: &WorkflowStep) -> Value {
 /// Adds up roles with the same name, in order of first use.
 fn sum_by_name(parts: impl Iterator<Item = RoleTotals>) -> Vec<RoleTotals> {
     let mut roles = Vec::<RoleTotals>::new();
-    let mut index_of = SortedMap::new();
+    let mut index_of = BTreeMap::new();
     for part in parts {
         let index = *index_of.entry(part.name.clone()).or_insert(roles.len());
         let Some(role) = roles.get_mut(index) else {
@@ -212,7 +213,7 @@ pub(super) fn assumption(runs: &[&WorkflowRun]) -> Option<&'static str> {
 
 /// Returns a line on the runs that ended in an error, if there are any.
 pub(super) fn errors(runs: &[&WorkflowRun]) -> Option<String> {
-    let mut counts: SortedMap<&str, usize> = SortedMap::new();
+    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
     for error in runs.iter().filter_map(|run| run.error.as_deref()) {
         *counts.entry(error).or_default() += 1;
     }
@@ -236,7 +237,7 @@ pub(super) fn has_several_roles(runs: &[&WorkflowRun]) -> bool {
 pub(super) fn role_table(runs: &[&WorkflowRun], max_rows: usize) -> Table {
     let mut roles = sum_by_name(runs.iter().flat_map(|run| &run.roles).cloned());
     if roles.len() > max_rows {
-        roles.order_by_key(|role| Reverse(role.call_time));
+        roles.sort_by_key(|role| Reverse(role.call_time));
         // The roles with the most call time keep their rows. The others get one name, so that they add up to one row.
         let name = format!("{} more", roles.len() + 1 - max_rows);
         let rest = roles.split_off(max_rows - 1).into_iter().map(|role| RoleTotals { name: name.clone(), ..role });

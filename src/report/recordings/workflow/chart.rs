@@ -1,6 +1,5 @@
 //! The chart of a workflow: its speedup beside the laws, or else the times of its requests over what was swept.
 
-use crate::engine::OrderBy;
 use crate::experiment::advice::{AdviceGoal, group_rows};
 use crate::experiment::requests::{Bottleneck, RequestMetric};
 use crate::experiment::result::{axis_name, axis_number, is_agents};
@@ -163,7 +162,7 @@ impl<'a> RequestTimes<'a> {
             let is_advised = ringed.contains(&row);
             points.push(LoadPoint { x, row: &self.answer.result.rows[row], requests: &self.requests[row], is_advised });
         }
-        points.order_by(|a, b| a.x.total_cmp(&b.x));
+        points.sort_by(|a, b| a.x.total_cmp(&b.x));
 
         let settings: Vec<String> = self.others.iter().map(|&axis| self.setting(rows[0], axis)).collect();
         LoadCurve { label: settings.join(", "), style, points }

@@ -6,7 +6,6 @@ use super::panel::ChartPanel;
 use super::style::{loss_class, symbol};
 use super::svg::{Svg, shortened_apart};
 use super::text::Font;
-use crate::engine::OrderBy;
 
 pub(super) const LINE_HEIGHT: f64 = 14.0;
 /// The room between a plot and its labels, for the lines that lead to them.
@@ -155,7 +154,7 @@ pub(super) fn needed_height(panel: &ChartPanel, room: f64) -> f64 {
 pub(super) fn draw(svg: &mut Svg, plot: &PlotArea, panel: &ChartPanel, marks: &[&ChartMark], room: f64) {
     let mut labels = labels_of(panel);
     labels.extend(marks.iter().map(|mark| label_of_mark(mark)));
-    labels.order_by(|a, b| b.target.1.total_cmp(&a.target.1));
+    labels.sort_by(|a, b| b.target.1.total_cmp(&a.target.1));
 
     let texts = wrap_all(&labels, room);
     let wanted: Vec<(f64, f64)> =

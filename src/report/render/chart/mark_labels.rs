@@ -6,7 +6,6 @@ use super::line::{ChartLine, ChartMark, Stroke};
 use super::panel::ChartPanel;
 use super::svg::Svg;
 use super::text::Font;
-use crate::engine::OrderBy;
 
 const RING_RADIUS: f64 = 7.5;
 const SYMBOL_RADIUS: f64 = 4.0;
@@ -25,7 +24,7 @@ const MAX_LABELLED_MARKS: usize = 200;
 pub(super) fn draw_rings(svg: &mut Svg, plot: &PlotArea, panel: &ChartPanel) {
     let ringed = panel.marks().filter(|mark| mark.is_ringed);
     let mut centres: Vec<(f64, f64)> = ringed.map(|mark| plot.at(mark.point())).collect();
-    centres.order_by(|a, b| a.0.total_cmp(&b.0).then(a.1.total_cmp(&b.1)));
+    centres.sort_by(|a, b| a.0.total_cmp(&b.0).then(a.1.total_cmp(&b.1)));
 
     let width = 2.0 * RING_RADIUS;
     for ring in centres.chunk_by(|upper, lower| upper.0.total_cmp(&lower.0).is_eq() && lower.1 - upper.1 < RING_RADIUS)
@@ -50,7 +49,7 @@ pub(super) fn draw<'a>(svg: &mut Svg, plot: &PlotArea, panel: &'a ChartPanel) ->
         panel.lines.iter().flat_map(|line| line.drawn_marks().map(move |mark| (line, mark))).collect();
     marks.retain(|(_, mark)| !mark.label.is_empty() && (mark.is_important() || !is_cloud));
     // The important labels choose their places first.
-    marks.order_by_key(|(_, mark)| (!mark.is_important(), mark.is_pale));
+    marks.sort_by_key(|(_, mark)| (!mark.is_important(), mark.is_pale));
     let has_several_colours = has_labels_in_several_colours(panel);
 
     let mut taken: Vec<TextBox> = Vec::new();

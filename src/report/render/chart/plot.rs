@@ -7,7 +7,6 @@ use super::style::loss_class;
 use super::svg::Svg;
 use super::text::Font;
 use super::{labels, mark_labels};
-use crate::engine::OrderBy;
 
 /// The height of a plot, unless its labels need more.
 const PLOT_HEIGHT: f64 = 230.0;
@@ -157,7 +156,7 @@ fn y_title(panel: &ChartPanel) -> String {
 /// the leftmost ring is drawn last, and that ring shows its own symbol.
 fn bottom_to_top(lines: &[ChartLine]) -> Vec<&ChartLine> {
     let mut lines: Vec<&ChartLine> = lines.iter().rev().collect();
-    lines.order_by_key(|line| {
+    lines.sort_by_key(|line| {
         let layer = match line.stroke {
             Stroke::Thin => 0,
             Stroke::Solid | Stroke::Line | Stroke::Guess => 1,

@@ -7,7 +7,6 @@
 //! `FIRST_COLOURED_STYLE` on, each block stands for one colour. Below that, each symbol has a colour of its own.
 
 use crate::architecture::appearance;
-use crate::engine::OrderBy;
 use crate::experiment::result::axis_number;
 use crate::report::wording::team_names::base_name;
 
@@ -149,7 +148,7 @@ pub(crate) fn for_curves(curves: &[(&str, Vec<&str>)]) -> Vec<usize> {
     let positions =
         |curve: usize| curves[curve].1.iter().map(move |value| sign * axis_number(value).unwrap_or(f64::INFINITY));
     let mut order: Vec<usize> = (0..curves.len()).collect();
-    order.order_by(|&a, &b| positions(a).partial_cmp(positions(b)).unwrap_or(std::cmp::Ordering::Equal));
+    order.sort_by(|&a, &b| positions(a).partial_cmp(positions(b)).unwrap_or(std::cmp::Ordering::Equal));
 
     let mut ordered = styles.clone();
     for (curve, style) in order.into_iter().zip(styles) {

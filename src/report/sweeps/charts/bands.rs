@@ -3,7 +3,6 @@
 //! A speedup stack gives each cause, such as conflicts or a rate limit, its *part* of that gap. A negative part is a
 //! *gain*, which a band cannot show.
 
-use crate::engine::OrderBy;
 use crate::experiment::causes::{Cause, SpeedupStack};
 use crate::experiment::summary::shown_curve::{ShownCurve, ShownTeam};
 use crate::report::render::chart::panel_chart::ChartBand;
@@ -57,7 +56,7 @@ pub(super) fn bands(curve: &ShownCurve) -> Vec<ChartBand> {
     }
 
     let mut ranks: Vec<Option<usize>> = [None].into_iter().chain((0..named.len()).rev().map(Some)).collect();
-    ranks.order_by_key(|rank| match rank.map(|rank| &named[rank]) {
+    ranks.sort_by_key(|rank| match rank.map(|rank| &named[rank]) {
         Some(loss) if loss.is_division() => 1,
         Some(loss) if loss.cause.is_about_tasks() => 0,
         _ => 2,
@@ -99,7 +98,7 @@ fn losses<'a>(curve: &ShownCurve, stack: &'a SpeedupStack) -> Vec<Loss<'a>> {
             None => losses.push(loss),
         }
     }
-    losses.order_by(|a, b| b.at_largest_size().total_cmp(&a.at_largest_size()));
+    losses.sort_by(|a, b| b.at_largest_size().total_cmp(&a.at_largest_size()));
     losses
 }
 

@@ -1,6 +1,6 @@
 //! The sentences that the captions of charts share: what was simulated, how often, what the marks mean, and the source.
 
-use crate::engine::{Dist, OrderBy, ROUNDING_ERROR, math};
+use crate::engine::{Dist, ROUNDING_ERROR, math};
 use crate::experiment::assumptions::{Assumption, AssumptionEffect, MovedFigure};
 use crate::experiment::summary::SweepSummary;
 use crate::problem::one_line;
@@ -146,7 +146,7 @@ pub(in crate::report) fn add_defaults(caption: &mut Caption, defaults: &[Assumpt
         defaults.iter().partition(|default| known.contains(default.text()));
     others.retain(|default| !default.moves_only_unstated_tokens());
     // A chart is mainly about time, and may not show the cost at all.
-    others.order_by(|a, b| change_beyond_spending(b).total_cmp(&change_beyond_spending(a)));
+    others.sort_by(|a, b| change_beyond_spending(b).total_cmp(&change_beyond_spending(a)));
     let room = MOST_REQUIRED.saturating_sub(named.len());
     let large: Vec<&str> =
         others.extract_if(.., |default| default.has_large_effect()).take(room).map(Assumption::text).collect();

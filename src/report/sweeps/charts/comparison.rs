@@ -1,6 +1,6 @@
 //! The panels that compare the curves of one kind of work: one panel for all, or one for each value of a condition.
 
-use crate::engine::{OrderBy, ROUNDING_ERROR};
+use crate::engine::ROUNDING_ERROR;
 use crate::experiment::summary::shown_curve::ShownCurve;
 use crate::report::render::chart::axis::ChartAxis;
 use crate::report::render::chart::panel_chart::{ChartLine, ChartMark, ChartPanel, Stroke};
@@ -42,7 +42,7 @@ impl<'a> Comparison<'a> {
 
         let mut comparison = Comparison { work, groups, shows_times: false };
         if comparison.is_by_serial_share() {
-            comparison.groups.order_by(|a, b| b[0].parallel_fraction.total_cmp(&a[0].parallel_fraction));
+            comparison.groups.sort_by(|a, b| b[0].parallel_fraction.total_cmp(&a[0].parallel_fraction));
         }
         let is_measured = work.all.iter().any(|curve| work.measurements(curve).is_some());
         comparison.shows_times = !is_measured && comparison.has_different_baselines();
@@ -260,7 +260,7 @@ impl<'a> Comparison<'a> {
 /// Picks a curve for each serial share. It is the one with the highest law, because a lead lowers the law of its team.
 fn one_for_each_law<'a>(curves: &[&'a ShownCurve]) -> Vec<&'a ShownCurve> {
     let mut by_law = curves.to_vec();
-    by_law.order_by(|a, b| b.largest().law.total_cmp(&a.largest().law));
+    by_law.sort_by(|a, b| b.largest().law.total_cmp(&a.largest().law));
 
     let mut examples: Vec<&ShownCurve> = Vec::new();
     for curve in by_law {

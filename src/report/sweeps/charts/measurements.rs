@@ -1,6 +1,5 @@
 //! The measured speedups that a chart draws beside its simulated curves.
 
-use crate::engine::OrderBy;
 use crate::experiment::SweepResult;
 use crate::experiment::measured::{MeasuredComparison, simulated};
 use crate::experiment::result::curve_of;
@@ -50,7 +49,7 @@ impl Measurements<'_> {
                 teams.push(MeasuredTeam { agents: point.agents, measured, interval, simulated });
             }
         }
-        teams.order_by_key(|team| team.agents);
+        teams.sort_by_key(|team| team.agents);
         teams
     }
 

@@ -1,6 +1,5 @@
 //! The title of a sweep's chart. It states what the labels of the first panels show.
 
-use crate::engine::OrderBy;
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::shown_curve::{ShownCurve, ShownTeam};
 use crate::experiment::summary::verdict::LawVerdict;
@@ -128,7 +127,7 @@ pub(super) fn of_comparison(work: &DrawnCurves<'_>, shows_times: bool) -> String
         if shows_times { summary.baseline_seconds(team.point) / speedup } else { speedup }
     };
     let mut teams = teams_of_size(work, agents);
-    teams.order_by(|(_, a), (_, b)| value(b).total_cmp(&value(a)));
+    teams.sort_by(|(_, a), (_, b)| value(b).total_cmp(&value(a)));
     let [(highest_curve, highest), .., (lowest_curve, lowest)] = teams[..] else {
         return of_curve(summary, &work.law.typical);
     };

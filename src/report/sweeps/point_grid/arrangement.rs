@@ -3,7 +3,8 @@
 //! A *row* is a point of the sweep, given by its index, and a *line* is a line of the printed table. A *choice* is an
 //! axis that the user can decide, such as the architecture, and a *condition* is any other axis.
 
-use crate::engine::{OrderBy, SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::experiment::SweepResult;
 use crate::experiment::advice::{group_rows, is_choice};
 use crate::experiment::result::{evenly, is_agents};
@@ -28,7 +29,7 @@ impl VaryingAxes {
             varying_axes.partition(|&axis| is_agents(&sweep.axes[axis]));
 
         // `false` sorts first: the architecture, then the other choices, then the conditions.
-        others.order_by_key(|&axis| {
+        others.sort_by_key(|&axis| {
             let name = &sweep.axes[axis];
             (name != "architecture", !is_choice(name))
         });
@@ -75,7 +76,7 @@ impl Arrangement {
         }
 
         // Rows that have the same keys on all `down` axes share a line.
-        let mut lines: SortedMap<Vec<usize>, Vec<Option<usize>>> = SortedMap::new();
+        let mut lines: BTreeMap<Vec<usize>, Vec<Option<usize>>> = BTreeMap::new();
         for (row, &group) in group_by_row.iter().enumerate() {
             let line_key = keys_by_axis.iter().map(|keys| keys[row]).collect();
             let line = lines.entry(line_key).or_insert_with(|| vec![None; groups.len()]);
@@ -89,7 +90,7 @@ impl Arrangement {
         let Some(&last_axis) = self.down.last() else { return };
         let value = |line: &[Option<usize>]| sweep.rows[first_row(line)].axes.get(last_axis);
 
-        let mut seen = SortedSet::new();
+        let mut seen = BTreeSet::new();
         let mut distinct_values = Vec::new();
         for line in &self.lines {
             if seen.insert(value(line)) {
@@ -100,7 +101,7 @@ impl Arrangement {
         // For example, to get from 100 lines to 25, a quarter of the values are kept.
         let kept_count = (max_lines * distinct_values.len() / self.lines.len()).max(MIN_KEPT_VALUES);
         let kept_indices = evenly(distinct_values.len(), kept_count);
-        let kept_values: SortedSet<_> = kept_indices.into_iter().map(|index| distinct_values[index]).collect();
+        let kept_values: BTreeSet<_> = kept_indices.into_iter().map(|index| distinct_values[index]).collect();
 
         let has_wanted_row = |line: &[Option<usize>]| line.iter().flatten().any(|&row| wanted(row));
         self.lines.retain(|line| kept_values.contains(&value(line)) || has_wanted_row(line));
@@ -119,7 +120,7 @@ pub(super) fn first_row(line: &[Option<usize>]) -> usize {
 /// Numbers the values of an axis in the order in which they first appear, and returns the number of each row. Rows with
 /// the values `b, a, b` give `0, 1, 0`. Without an axis, every row gets 0.
 fn value_numbers(sweep: &SweepResult, axis: Option<usize>) -> Vec<usize> {
-    let mut number_by_value = SortedMap::new();
+    let mut number_by_value = BTreeMap::new();
     let mut numbers = Vec::with_capacity(sweep.rows.len());
     for row in &sweep.rows {
         let value = axis.and_then(|axis| row.axes.get(axis));

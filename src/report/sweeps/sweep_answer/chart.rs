@@ -1,6 +1,7 @@
 //! The main chart of a sweep: the metric in question over the swept axis.
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::experiment::PointResult;
 use crate::experiment::advice::TimeMetric;
 use crate::experiment::sweep::law_fits::{has_lead, predicted_speedup};
@@ -176,7 +177,7 @@ pub(super) fn styled_curves<'a>(view: &'a SweepView<'_>) -> Vec<StyledCurve<'a>>
     let mut drawn: Vec<&Vec<usize>> = view.curves.iter().collect();
     if drawn.len() > STYLES {
         // Curves with an advised point come first, so that they are kept.
-        let advised: SortedSet<usize> = view.advised_rows().into_iter().collect();
+        let advised: BTreeSet<usize> = view.advised_rows().into_iter().collect();
         drawn.sort_by_cached_key(|curve| !curve.iter().any(|row| advised.contains(row)));
         drawn.truncate(STYLES);
     }
@@ -194,7 +195,7 @@ pub(super) fn curves(view: &SweepView<'_>) -> Option<ChartPanel> {
         return None;
     }
 
-    let advised: SortedSet<usize> = view.starred_rows().into_iter().collect();
+    let advised: BTreeSet<usize> = view.starred_rows().into_iter().collect();
     let lines = styled_curves(view).into_iter().map(|StyledCurve { label, style, rows }| {
         let marks = rows.iter().filter_map(|&row| mark(view, row, axis, advised.contains(&row))).collect();
         ChartLine::series(label, style, Stroke::Solid, marks)

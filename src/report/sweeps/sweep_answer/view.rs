@@ -5,7 +5,6 @@
 
 use std::sync::Arc;
 
-use crate::engine::OrderBy;
 use crate::experiment::SweepResult;
 use crate::experiment::advice::{Policy, Subject, SweepAdvice, TeamChoice, TeamOutcome, group_rows};
 use crate::experiment::result::{axis_name, axis_number, is_agents};
@@ -72,7 +71,7 @@ impl<'a> SweepView<'a> {
         let mut curves = group_rows(sweep, &across);
         let position = |row: &usize| along.and_then(|axis| number_on_axis(sweep, *row, axis)).unwrap_or(0.0);
         for curve in &mut curves {
-            curve.order_by(|a, b| position(a).total_cmp(&position(b)));
+            curve.sort_by(|a, b| position(a).total_cmp(&position(b)));
         }
 
         let (title, show) = title_and_format(&advice.metric);

@@ -2,7 +2,8 @@
 //!
 //! The points of a *facet* differ only in their architecture and along one numeric axis, normally the team size.
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::experiment::advice::group_rows;
 use crate::experiment::result::{is_agents, short};
 use crate::experiment::{PointResult, SweepResult};
@@ -60,7 +61,7 @@ fn numeric_axis(sweep: &SweepResult) -> Option<usize> {
             continue;
         }
 
-        let values: SortedSet<&str> = sweep.rows.iter().map(|row| value(row, index)).collect();
+        let values: BTreeSet<&str> = sweep.rows.iter().map(|row| value(row, index)).collect();
         let is_numeric = values.iter().all(|value| value.parse::<f64>().is_ok_and(f64::is_finite));
         if is_numeric && values.len() > most_values {
             best_axis = Some(index);

@@ -2,7 +2,6 @@
 //!
 //! A facet is a set of points that differ only in their architecture and along one numeric axis.
 
-use crate::engine::OrderBy;
 use crate::experiment::advice::Focus;
 use crate::experiment::result::{is_agents, short};
 use crate::experiment::{Curve, PointResult, SweepResult};
@@ -95,7 +94,7 @@ fn rows_to_show(sweep: &SweepResult) -> (Vec<&PointResult>, bool) {
     let has_all_points = rows.len() <= MOST_ROWS;
     if !has_all_points {
         let mean = |row: &PointResult| row.makespan().map_or(f64::INFINITY, |makespan| makespan.mean);
-        rows.order_by(|a, b| mean(a).total_cmp(&mean(b)));
+        rows.sort_by(|a, b| mean(a).total_cmp(&mean(b)));
         rows.truncate(FASTEST);
     }
     (rows, has_all_points)

@@ -1,7 +1,6 @@
 //! The texts of a sweep's page: names of teams, how the runs ended, missing points and the method. Also picks the team
 //! that the page shows for each facet, a set of points that compete with each other.
 
-use crate::engine::OrderBy;
 use crate::experiment::advice::{Policy, is_reliable};
 use crate::experiment::{PointResult, Spend, SweepResult};
 use crate::prediction::answer::Findings;
@@ -106,7 +105,7 @@ pub(crate) fn endings(sweep: &SweepResult) -> String {
     let layout = Layout::of(sweep);
     let share = |row: &PointResult| row.completed as f64 / row.runs.max(1) as f64;
     let mut incomplete: Vec<&PointResult> = sweep.rows.iter().filter(|row| row.completed < row.runs).collect();
-    incomplete.order_by(|a, b| share(a).total_cmp(&share(b)));
+    incomplete.sort_by(|a, b| share(a).total_cmp(&share(b)));
     let named: Vec<String> = incomplete
         .iter()
         .take(MOST_NAMED_POINTS)
@@ -229,7 +228,7 @@ fn why_above_amdahl(sweep: &SweepResult) -> Option<String> {
 
 /// Lists the values on an axis.
 fn describe_axis(sweep: &SweepResult, index: usize, path: &str) -> String {
-    let mut seen = crate::engine::SortedSet::new();
+    let mut seen = std::collections::BTreeSet::new();
     let mut values: Vec<&str> = Vec::new();
     for value in sweep.rows.iter().filter_map(|row| row.axes.get(index)) {
         if seen.insert(value.as_str()) {

@@ -7,9 +7,9 @@
 //! A sweep is *sampled* if its points cover only a part of their grid, as in a Latin hypercube.
 
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
 
 use crate::architecture::ArchitectureLabel;
-use crate::engine::{OrderBy, SortedMap};
 use crate::experiment::advice::INDIFFERENCE;
 use crate::experiment::result::axis_number;
 use crate::experiment::summary::best_teams::{BestTeams, ConditionEffect, TeamRecord};
@@ -152,14 +152,14 @@ pub(super) fn level_kinds(best: &BestTeams) -> Vec<&TeamKind> {
 
 /// Returns the kinds of team by the number of conditions under which they win or tie, the most first.
 pub(super) fn ranked_kinds(best: &BestTeams) -> Vec<(&TeamKind, usize)> {
-    let mut wins: SortedMap<&TeamKind, usize> = SortedMap::new();
+    let mut wins: BTreeMap<&TeamKind, usize> = BTreeMap::new();
     for team in &best.standings {
         for kind in &team.kinds {
             *wins.entry(kind).or_default() += team.wins;
         }
     }
     let mut ranked: Vec<_> = wins.into_iter().collect();
-    ranked.order_by_key(|(_, wins)| Reverse(*wins));
+    ranked.sort_by_key(|(_, wins)| Reverse(*wins));
     ranked
 }
 

@@ -11,7 +11,6 @@ mod names;
 
 use serde_json::{Value, json};
 
-use crate::engine::OrderBy;
 use crate::experiment::causes::{Cause, ComparedTime, Diagnosis, RemedyGoal};
 use crate::experiment::measured::{Agreement, OtherSpeedup};
 use crate::experiment::result::{is_agents, short};
@@ -187,9 +186,9 @@ impl FindingWords<'_> {
         }
 
         // Keep the most important items, and then restore their original order.
-        items.order_by_key(|item| (item.importance, item.position));
+        items.sort_by_key(|item| (item.importance, item.position));
         items.truncate(telling.most);
-        items.order_by_key(|item| item.position);
+        items.sort_by_key(|item| item.position);
         items.into_iter().map(|item| item.told).collect()
     }
 

@@ -5,7 +5,8 @@
 //! and then descends to the level of the tasks. A node is an index into `Outline::nodes`, and its *label* is the
 //! numbering at its start, such as `Phase 2`, in which `Phase` is the *prefix*.
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::plan::draft::Draft;
 use crate::plan::markdown::describe::describe;
 use crate::plan::markdown::doubt::ListChoice;
@@ -269,7 +270,7 @@ fn has_form_of_tasks(outline: &Outline<'_>, set: &TaskSet) -> bool {
 /// Counts the members of `outer` that contain a member of `inner`.
 fn count_containing_headings(outline: &Outline<'_>, outer: &TaskSet, inner: &TaskSet) -> usize {
     let heading_above = |node: usize| outline.ancestors(node).find(|above| outer.nodes.binary_search(above).is_ok());
-    let headings: SortedSet<usize> = inner.nodes.iter().copied().filter_map(heading_above).collect();
+    let headings: BTreeSet<usize> = inner.nodes.iter().copied().filter_map(heading_above).collect();
     headings.len()
 }
 
@@ -277,7 +278,7 @@ fn count_containing_headings(outline: &Outline<'_>, outer: &TaskSet, inner: &Tas
 fn repeats_titles(outline: &Outline<'_>, set: &TaskSet) -> bool {
     let is_table = matches!(set.first(outline).kind, OutlineKind::Row(_));
     let nodes = set.nodes.iter().map(|&node| &outline.nodes[node]);
-    let titles: SortedSet<&str> =
+    let titles: BTreeSet<&str> =
         nodes.map(|node| if is_table { outline.lines[node.first_line].text } else { node.title() }).collect();
     2 * titles.len() <= set.nodes.len()
 }
@@ -290,7 +291,7 @@ fn restarts_numbering(outline: &Outline<'_>, set: &TaskSet) -> bool {
         .filter_map(|&node| outline.nodes[node].label)
         .filter(|label| !label.prefix.is_empty())
         .collect();
-    let numbers: SortedSet<_> = labels.iter().map(|label| (label.prefix, label.number)).collect();
+    let numbers: BTreeSet<_> = labels.iter().map(|label| (label.prefix, label.number)).collect();
     let most_have_labels = 2 * labels.len() > set.nodes.len();
     let numbers_repeat = 3 * numbers.len() <= 2 * labels.len();
     most_have_labels && numbers_repeat
@@ -310,7 +311,7 @@ fn has_task_id(outline: &Outline<'_>, node: usize) -> bool {
 /// dropped if the texts of all its checkboxes have occurred before.
 fn drop_repeated(outline: &Outline<'_>, tasks: &mut Vec<usize>) {
     // The normalised texts of the tasks and of the section headings so far.
-    let mut seen_texts = SortedSet::new();
+    let mut seen_texts = BTreeSet::new();
     let mut kept = Vec::new();
     for section in tasks.chunk_by(|&a, &b| outline.nodes[a].section == outline.nodes[b].section) {
         let texts: Vec<String> = section.iter().map(|&node| words::normalized(outline.nodes[node].text)).collect();
@@ -334,7 +335,7 @@ fn drop_repeated(outline: &Outline<'_>, tasks: &mut Vec<usize>) {
 }
 
 /// Returns true if the heading above `task` suggests a summary. `seen_texts` are the normalised texts before it.
-fn has_summary_heading(outline: &Outline<'_>, task: usize, seen_texts: &SortedSet<String>) -> bool {
+fn has_summary_heading(outline: &Outline<'_>, task: usize, seen_texts: &BTreeSet<String>) -> bool {
     let section = outline.nodes[task].section;
     let heading = &outline.nodes[section];
     let is_in_numbered_part = outline.ancestors(task).any(|above| outline.nodes[above].label.is_some());

@@ -3,7 +3,8 @@
 //! Such a list is called a rival. Choosing the tasks is a guess, so the rivals are recorded in the draft, and the user
 //! can be warned if one of them nearly won or would change the work.
 
-use crate::engine::{OrderBy, SortedSet};
+use std::collections::BTreeSet;
+
 use crate::plan::draft::{Draft, RivalList};
 use crate::plan::markdown::describe::describe;
 use crate::plan::markdown::evidence::{self, MIN_SCORE, TASK_COLUMN_WEIGHT};
@@ -56,7 +57,7 @@ impl ListChoice<'_, '_> {
     pub(super) fn report(&self, draft: &mut Draft, file: &str) {
         let mut other_sets: Vec<&TaskSet> =
             self.sets.iter().filter(|set| set.score > 0.0 && self.is_apart_from_tasks(set)).collect();
-        other_sets.order_by(|a, b| b.score.total_cmp(&a.score));
+        other_sets.sort_by(|a, b| b.score.total_cmp(&a.score));
 
         self.add_structural_rivals(draft);
         self.add_rivals_by_score(draft, &other_sets);
@@ -301,7 +302,7 @@ fn reads_as_tasks(outline: &Outline<'_>, members: &[usize]) -> bool {
     let nodes = members.iter().map(|&member| &outline.nodes[member]);
     let titles: Vec<&str> =
         nodes.clone().map(|node| node.title().split('(').next().unwrap_or_default().trim()).collect();
-    let distinct_titles = titles.iter().collect::<SortedSet<_>>().len();
+    let distinct_titles = titles.iter().collect::<BTreeSet<_>>().len();
     let empty_titles = titles.iter().filter(|title| title.is_empty()).count();
     // Empty titles do not count as repetitions of each other.
     let half_are_distinct = 2 * (distinct_titles + empty_titles) >= members.len();

@@ -1,6 +1,7 @@
 //! Turns the chosen nodes into entries: id, title, status, size, files and container.
 
-use crate::engine::{SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::plan::draft::{Draft, EntryState, PlanEntry};
 use crate::plan::format::{PlanEstimates, PlanFormat, Reading};
 use crate::plan::markdown::names::NodeNames;
@@ -26,7 +27,7 @@ struct SplitText<'t> {
 /// task is named after its position or its line.
 pub(in crate::plan) fn ids(outline: &Outline<'_>, tasks: &[usize]) -> Vec<String> {
     let written: Vec<&str> = tasks.iter().map(|&task| split_id(outline, task).id).collect();
-    let mut use_counts: SortedMap<&str, usize> = SortedMap::new();
+    let mut use_counts: BTreeMap<&str, usize> = BTreeMap::new();
     for id in &written {
         *use_counts.entry(id).or_default() += 1;
     }
@@ -234,14 +235,14 @@ fn row_entry(
 
 /// Returns the entries that contain no others.
 pub(in crate::plan) fn leaves(draft: &Draft) -> Vec<usize> {
-    let parents: SortedSet<&str> = draft.entries.iter().filter_map(|entry| entry.parent.as_deref()).collect();
+    let parents: BTreeSet<&str> = draft.entries.iter().filter_map(|entry| entry.parent.as_deref()).collect();
     (0..draft.entries.len()).filter(|&entry| !parents.contains(draft.entries[entry].id.as_str())).collect()
 }
 
 /// Warns about an open task whose subtasks are all finished, since it may involve further work.
 fn report_open_containers(draft: &mut Draft, file: &str) {
     // For the id of each container, whether any of its subtasks is still to be forecast.
-    let mut has_work: SortedMap<&str, bool> = SortedMap::new();
+    let mut has_work: BTreeMap<&str, bool> = BTreeMap::new();
     for entry in &draft.entries {
         if let Some(parent) = &entry.parent {
             *has_work.entry(parent).or_default() |= draft.counts(entry);
@@ -267,7 +268,7 @@ fn lines_without_subtasks<'o, 'a>(outline: &'o Outline<'a>, tasks: &[usize], tas
 }
 
 /// Returns the words in the text and the code blocks of a task.
-fn words_of(outline: &Outline<'_>, tasks: &[usize], task: usize) -> SortedSet<String> {
+fn words_of(outline: &Outline<'_>, tasks: &[usize], task: usize) -> BTreeSet<String> {
     let node = &outline.nodes[task];
     let end = outline.nodes.get(node.end).map_or(u32::MAX, |next| next.line);
     let first_block = outline.code.partition_point(|(line, _)| *line < node.line);

@@ -5,7 +5,8 @@
 //! before its number, such as "Task" in "Task 3". A *title of work* announces things to do, such as "Implementation".
 //! A *background* title is typical of a design document, such as "Overview".
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::plan::file_names;
 use crate::plan::markdown::{BOLD_LEVEL, Outline, OutlineKind, OutlineNode, markers, words};
 
@@ -247,8 +248,7 @@ impl ScoredSet<'_, '_> {
     /// are about tasks that are listed elsewhere.
     fn are_notes(&self) -> bool {
         let titles = self.sample.iter().map(|&node| self.outline.nodes[node].title());
-        let distinct_titles: SortedSet<&str> =
-            titles.map(|title| title.split('(').next().unwrap_or_default()).collect();
+        let distinct_titles: BTreeSet<&str> = titles.map(|title| title.split('(').next().unwrap_or_default()).collect();
         let label_runs_into_title =
             self.first.label.is_some_and(|label| !label.is_separated && !label.prefix.is_empty());
         label_runs_into_title && distinct_titles.len() == 1 && !distinct_titles.contains("")

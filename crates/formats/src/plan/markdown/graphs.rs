@@ -1,6 +1,7 @@
 //! Dependencies that are drawn: Mermaid flowcharts, and chains such as `T1 → T2, T3`.
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::plan::draft::MAX_DEPENDENCIES;
 use crate::plan::markdown::names::{NodeNames, Referent};
 use crate::plan::markdown::stated::StatedOrder;
@@ -16,7 +17,7 @@ struct MermaidEdge<'t> {
 /// The arrows of a Mermaid graph, and the captions of its nodes by id.
 struct MermaidGraph<'t> {
     edges: Vec<MermaidEdge<'t>>,
-    captions: SortedMap<&'t str, &'t str>,
+    captions: BTreeMap<&'t str, &'t str>,
 }
 
 /// Adds the dependencies that are drawn in the code block at `line` to `stated`. Outside a section about order, only a
@@ -94,7 +95,7 @@ fn named_spans(names: &NodeNames, text: &str) -> Vec<Referent> {
 /// Adds the dependencies of a Mermaid graph to `stated`, if enough of its nodes name tasks or phases.
 fn read_mermaid(stated: &mut StatedOrder, names: &NodeNames, code: &str, line: u32, is_about_order: bool) {
     let MermaidGraph { edges, captions } = parse_mermaid(code, line);
-    let referents: SortedMap<&str, Option<Referent>> = edges
+    let referents: BTreeMap<&str, Option<Referent>> = edges
         .iter()
         .flat_map(|edge| [edge.from, edge.to])
         .map(|id| (id, mermaid_referent(names, id, captions.get(id).copied(), is_about_order)))
@@ -124,7 +125,7 @@ fn read_mermaid(stated: &mut StatedOrder, names: &NodeNames, code: &str, line: u
 
 /// Parses the code block that opens at `fence_line`. Stops collecting edges once there are over `MAX_DEPENDENCIES`.
 fn parse_mermaid(code: &str, fence_line: u32) -> MermaidGraph<'_> {
-    let mut captions = SortedMap::new();
+    let mut captions = BTreeMap::new();
     let mut edges = Vec::new();
     for (text, line) in code.lines().zip(fence_line + 1..) {
         let is_comment = text.trim_start().starts_with("%%");
@@ -157,7 +158,7 @@ fn mermaid_referent(names: &NodeNames, id: &str, caption: Option<&str>, is_about
 }
 
 /// Splits `A[Load] & B --> C` into the ids between the arrows, and records the captions.
-fn mermaid_stages<'t>(statement: &'t str, captions: &mut SortedMap<&'t str, &'t str>) -> Vec<Vec<&'t str>> {
+fn mermaid_stages<'t>(statement: &'t str, captions: &mut BTreeMap<&'t str, &'t str>) -> Vec<Vec<&'t str>> {
     let mut stages = vec![Vec::new()];
     let mut rest = statement;
     let mut id = "";

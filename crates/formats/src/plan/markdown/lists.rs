@@ -1,6 +1,7 @@
 //! The lists that belong together across the phases of a plan, such as the numbered items under each "Tasks".
 
-use crate::engine::{SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::plan::markdown::{Outline, OutlineKind, OutlineNode, words};
 
 /// The maximum number of words in the name of a field, such as `Goal` or `Key deliverables`.
@@ -34,7 +35,7 @@ impl PhaseList {
     /// Returns the tasks of the plan if these items are its tasks. A phase or subsection without items remains a task,
     /// unless the items are details such as files or risks.
     pub(super) fn tasks(&self) -> Vec<usize> {
-        let mut tasks: SortedSet<usize> = self.items.iter().copied().collect();
+        let mut tasks: BTreeSet<usize> = self.items.iter().copied().collect();
         if !matches!(self.role, ListRole::Detail(_)) {
             tasks.extend(self.bare.iter().chain(&self.bare_subsections).copied());
         }
@@ -48,7 +49,7 @@ pub(super) fn in_phases(outline: &Outline<'_>, phases: &[usize]) -> Vec<PhaseLis
     let is_field = |node: usize| field_name(&outline.nodes[node]).is_some_and(|name| fields.contains(&name));
 
     // Items form one list if they have the same role, the same kind and, for table rows, the same header.
-    let mut groups: SortedMap<(ListRole, OutlineKind, &[String]), SortedSet<usize>> = SortedMap::new();
+    let mut groups: BTreeMap<(ListRole, OutlineKind, &[String]), BTreeSet<usize>> = BTreeMap::new();
     for index in phases.iter().flat_map(|&phase| descendants(outline, phase)) {
         let node = &outline.nodes[index];
         let parent = &outline.nodes[node.parent];
@@ -121,8 +122,8 @@ fn role_of(outline: &Outline<'_>, phases: &[usize], item: &OutlineNode<'_>) -> L
 
 /// Returns the names of the fields that the phases have in common. `- Goal: ..` and `### Deliverables` are fields, and
 /// not items, if they occur in several phases, and in at least half of them.
-fn field_names(outline: &Outline<'_>, phases: &[usize]) -> SortedSet<String> {
-    let mut phases_by_name: SortedMap<String, SortedSet<usize>> = SortedMap::new();
+fn field_names(outline: &Outline<'_>, phases: &[usize]) -> BTreeSet<String> {
+    let mut phases_by_name: BTreeMap<String, BTreeSet<usize>> = BTreeMap::new();
     for &phase in phases {
         for name in descendants(outline, phase).filter_map(|node| field_name(&outline.nodes[node])) {
             phases_by_name.entry(name).or_default().insert(phase);

@@ -32,14 +32,13 @@ mod status;
 mod waves;
 pub(super) mod words;
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd};
 
 use box_label::BoxLabel;
 use label::Label;
-
-use crate::engine::SortedSet;
 
 /// The heading level of a numbered paragraph such as `**Step 1: ..**`.
 const BOLD_LEVEL: u8 = 7;
@@ -168,7 +167,7 @@ struct OpenNode {
 }
 
 /// The levels and prefixes of the numbered headings without a checkbox: `(2, "Phase")` for `## Phase 1`.
-type HeadingSeries<'a> = SortedSet<(u8, &'a str)>;
+type HeadingSeries<'a> = BTreeSet<(u8, &'a str)>;
 
 impl<'a> Outline<'a> {
     pub(super) fn new(text: &'a str) -> Outline<'a> {
@@ -337,7 +336,7 @@ impl<'a> Outline<'a> {
     /// the rows, as `A1`, `A2` and `B1` do, and the tasks have no numbers of their own.
     fn name_assigned_rows(&mut self) {
         let mut rows = Vec::new();
-        let mut assignees = SortedSet::new();
+        let mut assignees = BTreeSet::new();
         let mut are_ids = true;
         for (index, node) in self.nodes.iter().enumerate() {
             let Some(column) = self.cells(index).and_then(|(header, _)| words::assigned_task_column(header)) else {

@@ -4,9 +4,8 @@
 //! "Tasks 2, 5" names two tasks. The parameter `from` is the node whose text is being read: if several nodes have the
 //! same name, the last one before `from` is meant.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use crate::engine::{SortedMap, SortedSet};
 use crate::plan::markdown::{Outline, OutlineKind, label, words};
 use crate::plan::size_notes;
 
@@ -46,15 +45,15 @@ pub(super) struct Mentions<'t> {
 #[derive(Default)]
 pub(in crate::plan) struct NodeNames {
     /// By noun and number: `("phase", "2")`. A task also has the empty noun.
-    numbered: SortedMap<(String, String), Vec<usize>>,
+    numbered: BTreeMap<(String, String), Vec<usize>>,
     /// The nouns that occur in `numbered`.
-    nouns: SortedSet<String>,
+    nouns: BTreeSet<String>,
     /// By name or title.
-    by_name_or_title: SortedMap<String, Vec<usize>>,
+    by_name_or_title: BTreeMap<String, Vec<usize>>,
     /// Phases by the first word of their title.
-    nicknames: SortedMap<String, Vec<usize>>,
+    nicknames: BTreeMap<String, Vec<usize>>,
     /// The tasks that have a name, as in `api: Add routes`.
-    pub(super) with_name: SortedSet<usize>,
+    pub(super) with_name: BTreeSet<usize>,
     /// The nodes that a phrase can refer to, with their kinds: the tasks and the headings above them.
     pub(super) members: BTreeMap<usize, OutlineKind>,
 }

@@ -9,7 +9,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use crate::engine::OrderBy;
 use crate::plan::draft::{Draft, Link, MAX_DEPENDENCIES, PlanEntry};
 use crate::plan::format::{PlanFormat, Reading};
 use crate::plan::limits;
@@ -266,7 +265,7 @@ impl Sequencer<'_, '_> {
     /// or if the phase waits for something later in the file.
     fn add_stated_links(&mut self, draft: &mut Draft, with_phases: bool) {
         let mut statements = self.stated.list.clone();
-        statements.order_by_key(|stated| stated.later);
+        statements.sort_by_key(|stated| stated.later);
 
         // The latest task that waits for all earlier tasks. A link to that task implies links to all tasks before it,
         // so those links are left out. `awaited_entries` advances the position.

@@ -3,7 +3,8 @@
 //! A set holds nodes of one kind: checkboxes, a numbered series such as `Step 1`, `Step 2`, the unnumbered headings or
 //! bullets of a section, or the rows of tables. Each set gets a score, by which `choice` picks the tasks.
 
-use crate::engine::{OrderBy, SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::plan::markdown::box_label::BoxLabel;
 use crate::plan::markdown::evidence::{is_work_checkbox, score, tracks_work};
 use crate::plan::markdown::label::Label;
@@ -47,7 +48,7 @@ struct SeriesPattern {
 struct LatestSeries<'a> {
     /// The index of the series among all sets, or `None` before the first member.
     set: Option<usize>,
-    numbers: SortedSet<&'a str>,
+    numbers: BTreeSet<&'a str>,
 }
 
 /// Lists all sets, in the order of their first members.
@@ -57,7 +58,7 @@ pub(super) fn list(outline: &Outline<'_>) -> Vec<TaskSet> {
     sets.extend(unnumbered_sets(outline));
     sets.extend(table_sets(outline));
     sets.retain(|nodes| !nodes.is_empty());
-    sets.order_by_key(|nodes| nodes[0]);
+    sets.sort_by_key(|nodes| nodes[0]);
 
     let is_work: Vec<bool> = outline.nodes.iter().map(is_title_of_work).collect();
     sets.into_iter().map(|nodes| TaskSet { score: score(outline, &is_work, &nodes), nodes }).collect()
@@ -145,7 +146,7 @@ fn non_work_kind(outline: &Outline<'_>, checkbox: usize) -> Option<String> {
 
 /// Returns for each of the ascending `boxes` how many of them enclose it. `4` encloses `4.1` even without indentation.
 fn nesting_depths(outline: &Outline<'_>, boxes: &[usize]) -> Vec<usize> {
-    let ids: SortedSet<&str> = boxes.iter().filter_map(|&node| Some(outline.nodes[node].label?.id)).collect();
+    let ids: BTreeSet<&str> = boxes.iter().filter_map(|&node| Some(outline.nodes[node].label?.id)).collect();
     let mut depths = Vec::new();
     for &node in boxes {
         let id = outline.nodes[node].label.map_or("", |label| label.id);
@@ -213,7 +214,7 @@ fn is_item(node: &OutlineNode<'_>) -> bool {
 /// Groups the checkboxes. All checkboxes that are work form one set. Each section that is not work has a separate set.
 fn checkbox_sets(outline: &Outline<'_>) -> Vec<Vec<usize>> {
     // The key is the section that is not work, or `None` for work.
-    let mut sets: SortedMap<Option<usize>, Vec<usize>> = SortedMap::new();
+    let mut sets: BTreeMap<Option<usize>, Vec<usize>> = BTreeMap::new();
     for &index in &outline.checkboxes {
         let node = &outline.nodes[index];
         let aside = if is_work_checkbox(node) { None } else { node.aside };
@@ -226,7 +227,7 @@ fn checkbox_sets(outline: &Outline<'_>) -> Vec<Vec<usize>> {
 /// sections are numbered alike: `Step 1` of `Phase 2` continues the steps of `Phase 1`.
 fn numbered_sets(outline: &Outline<'_>) -> Vec<Vec<usize>> {
     let mut sets: Vec<Vec<usize>> = Vec::new();
-    let mut latest_by_pattern: SortedMap<SeriesPattern, LatestSeries<'_>> = SortedMap::new();
+    let mut latest_by_pattern: BTreeMap<SeriesPattern, LatestSeries<'_>> = BTreeMap::new();
     for (index, node) in outline.nodes.iter().enumerate() {
         let Some(label) = node.label else { continue };
         let parent = &outline.nodes[node.parent];
@@ -309,7 +310,7 @@ fn letter(node: &OutlineNode<'_>) -> Option<u8> {
 fn join_lettered(outline: &Outline<'_>, sets: Vec<Vec<usize>>) -> Vec<Vec<usize>> {
     let mut joined: Vec<Vec<usize>> = Vec::new();
     // The index in `joined` of the latest series, by the kind of its headings and their grandparent.
-    let mut latest: SortedMap<(OutlineKind, usize), usize> = SortedMap::new();
+    let mut latest: BTreeMap<(OutlineKind, usize), usize> = BTreeMap::new();
     for nodes in sets {
         let first = &outline.nodes[nodes[0]];
         if !first.is_heading() || first.aside.is_some() || letter(first).is_none() {
@@ -340,7 +341,7 @@ fn continues_letters(outline: &Outline<'_>, series: &[usize], first: &OutlineNod
 
 /// Groups the unnumbered headings and bullets that are direct children of a section.
 fn unnumbered_sets(outline: &Outline<'_>) -> Vec<Vec<usize>> {
-    let mut sets: SortedMap<(usize, OutlineKind), Vec<usize>> = SortedMap::new();
+    let mut sets: BTreeMap<(usize, OutlineKind), Vec<usize>> = BTreeMap::new();
     for (index, node) in outline.nodes.iter().enumerate() {
         let is_member = (node.is_heading() || node.kind == OutlineKind::Bullet) && node.label.is_none();
         if is_member && node.parent == node.section && node.aside == outline.nodes[node.parent].aside {
@@ -353,7 +354,7 @@ fn unnumbered_sets(outline: &Outline<'_>) -> Vec<Vec<usize>> {
 /// Groups the rows of the tables that have the same header, and an id column, numbered rows, or dependencies and
 /// statuses. The tables of phases need only start alike, because the first phase often has no column of dependencies.
 fn table_sets(outline: &Outline<'_>) -> Vec<Vec<usize>> {
-    let mut sets: SortedMap<(&[String], bool), Vec<usize>> = SortedMap::new();
+    let mut sets: BTreeMap<(&[String], bool), Vec<usize>> = BTreeMap::new();
     for (index, node) in outline.nodes.iter().enumerate() {
         if let Some((header, _)) = outline.cells(index).filter(|(_, cells)| cells.iter().any(|cell| !cell.is_empty())) {
             let first_columns = &header[..header.len().min(COMPARED_COLUMNS)];

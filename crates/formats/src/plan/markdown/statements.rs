@@ -4,7 +4,8 @@
 //! text after it. A marker that introduces a list, as in "Requires: T1", is a *label*. The *owner* of a line is the
 //! task or phase that the line describes. A *section about order* has a title such as "Dependencies".
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::plan::markdown::markers::{MarkedClause, clauses, column_direction};
 use crate::plan::markdown::names::{Mentions, NodeNames, Referent};
 use crate::plan::markdown::stated::StatedOrder;
@@ -321,7 +322,7 @@ fn is_title_of_list(outline: &Outline<'_>, line: &TextLine<'_>, clause: &MarkedC
 /// Returns the line of a text that seems to state an order. That is the first section about order that mentions a
 /// task, or else the first line that says that tasks can overlap.
 fn find_apparent_order(outline: &Outline<'_>, names: &NodeNames, scopes: &[Scope]) -> Option<u32> {
-    let mut order_sections = SortedSet::new();
+    let mut order_sections = BTreeSet::new();
     for line in &outline.lines {
         if let Some(section) = scopes[line.node].order_section
             && names_dependency(names, text_of(outline, line))

@@ -1,6 +1,7 @@
 //! Decides whether a task of a Markdown plan is finished.
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::plan::markdown::names::{NodeNames, Referent};
 use crate::plan::markdown::{Outline, OutlineKind, statements, words};
 
@@ -38,12 +39,12 @@ pub(super) struct StatusReader<'o, 'a> {
     /// The cached results of `inherited_status`.
     inherited: Vec<Option<bool>>,
     /// The tasks and phases that a progress table lists as finished.
-    finished_in_tables: SortedSet<usize>,
+    finished_in_tables: BTreeSet<usize>,
 }
 
 impl<'o, 'a> StatusReader<'o, 'a> {
     pub(super) fn new(outline: &'o Outline<'a>) -> StatusReader<'o, 'a> {
-        StatusReader { outline, inherited: vec![None; outline.nodes.len()], finished_in_tables: SortedSet::new() }
+        StatusReader { outline, inherited: vec![None; outline.nodes.len()], finished_in_tables: BTreeSet::new() }
     }
 
     /// Records the tasks and phases that the status column of a progress table lists as finished.

@@ -1,6 +1,7 @@
 //! Reads the waves that a plan assigns its tasks to: in Kiro's `waves` block, at each task, or in a schedule.
 
-use crate::engine::{SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::plan::draft::Draft;
 use crate::plan::markdown::names::{NodeNames, Referent};
 use crate::plan::markdown::{Outline, markers, words};
@@ -10,7 +11,7 @@ use crate::plan::tree::{self, Tree};
 const WAVE_LABELS: &str = "wave|parallel group";
 
 /// The wave of each entry that has one. Waves count from 1, so that a task can come before all of them.
-pub(super) type WaveNumbers = SortedMap<usize, usize>;
+pub(super) type WaveNumbers = BTreeMap<usize, usize>;
 
 /// A stage of a plan with waves. Keys sort in the order in which the stages run.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -23,7 +24,7 @@ struct StageKey {
 /// Groups the entries `leaves` into stages. A task in no wave, usually a checkpoint, forms a separate stage after the
 /// last wave that holds a task listed above it.
 pub(super) fn stages(leaves: impl Iterator<Item = usize>, waves: &WaveNumbers) -> Vec<Vec<usize>> {
-    let mut stages: SortedMap<StageKey, Vec<usize>> = SortedMap::new();
+    let mut stages: BTreeMap<StageKey, Vec<usize>> = BTreeMap::new();
     let mut latest_wave = 0;
     for entry in leaves {
         let stage = match waves.get(&entry) {
@@ -42,7 +43,7 @@ pub(super) fn stages(leaves: impl Iterator<Item = usize>, waves: &WaveNumbers) -
 pub(super) fn from_block(draft: &mut Draft, file: &str, outline: &Outline<'_>) -> Option<WaveNumbers> {
     let (line, code) = outline.code.iter().find(|(_, code)| code.contains("\"waves\""))?;
     let block = tree::json(code).unwrap_or_default();
-    let mut wave_of: SortedMap<&str, usize> = SortedMap::new();
+    let mut wave_of: BTreeMap<&str, usize> = BTreeMap::new();
     for (wave, number) in block.iter().flat_map(|block| block.list_of("waves")).zip(1..) {
         let ids = wave.get("tasks").unwrap_or(wave).items();
         wave_of.extend(ids.iter().map(|id| (Tree::text(id), number)));
@@ -52,7 +53,7 @@ pub(super) fn from_block(draft: &mut Draft, file: &str, outline: &Outline<'_>) -
         return None;
     }
 
-    let ids: SortedSet<String> = draft.entries.iter().map(|entry| entry.id.clone()).collect();
+    let ids: BTreeSet<String> = draft.entries.iter().map(|entry| entry.id.clone()).collect();
     for id in wave_of.keys() {
         if !ids.contains(*id) {
             draft.warn(file, *line, format!("a wave lists unknown task \"{id}\""));

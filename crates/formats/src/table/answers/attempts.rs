@@ -3,7 +3,8 @@
 //! A series is the attempts at one task from the first until one is right or the limit is reached. A table may record
 //! it as one row with a count of attempts, or as one row for each numbered attempt.
 
-use crate::engine::{OrderBy, SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::problem::one_line;
 use crate::table::answers::graded::{AnswerUsage, GradedAnswer};
 use crate::table::source::ImportContext;
@@ -140,7 +141,7 @@ fn unify_models_and_settings(answers: &mut [GradedAnswer], series: &[Series], co
 
 /// Appends a number to the task name in the second and later series of one model at one task.
 fn rename_repeated_tasks(answers: &mut [GradedAnswer], series: &[Series], context: &mut ImportContext) {
-    let mut series_counts = SortedMap::new();
+    let mut series_counts = BTreeMap::new();
     for rows in series {
         let GradedAnswer { task, model, settings, .. } = answers[rows[0]].clone();
         let earlier_series = series_counts.entry((task.clone(), model, settings)).or_insert(0);
@@ -163,8 +164,8 @@ fn rename_repeated_tasks(answers: &mut [GradedAnswer], series: &[Series], contex
 fn model_sequence_name(answers: &[GradedAnswer]) -> String {
     let mut used: Vec<_> =
         answers.iter().filter_map(|answer| Some((answer.attempt, answer.model.as_deref()?))).collect();
-    used.order_by_key(|pair| *pair);
-    let mut seen = SortedSet::new();
+    used.sort_by_key(|pair| *pair);
+    let mut seen = BTreeSet::new();
     used.iter().map(|&(_, model)| model).filter(|model| seen.insert(*model)).collect::<Vec<_>>().join(" then ")
 }
 
@@ -175,7 +176,7 @@ fn find_series(answers: &[GradedAnswer], key: SeriesKey, runs: &[String]) -> Opt
     let first_attempt = answers.iter().map(|answer| answer.attempt).min().flatten()?;
     let is_first_attempt = |row: usize| answers[row].attempt == Some(first_attempt);
 
-    let mut groups: SortedMap<_, Vec<usize>> = SortedMap::new();
+    let mut groups: BTreeMap<_, Vec<usize>> = BTreeMap::new();
     for (row, answer) in answers.iter().enumerate() {
         let model = key.by_model.then_some(&answer.model);
         let settings = key.by_settings.then_some(&answer.settings);
@@ -187,7 +188,7 @@ fn find_series(answers: &[GradedAnswer], key: SeriesKey, runs: &[String]) -> Opt
         // If a group has several first attempts, only the order of its rows separates the series.
         let first_attempt_count = rows.iter().filter(|&&row| is_first_attempt(row)).count();
         if first_attempt_count < 2 {
-            rows.order_by_key(|&row| answers[row].attempt);
+            rows.sort_by_key(|&row| answers[row].attempt);
         }
         // A new series starts wherever the attempt number does not rise.
         series.extend(rows.chunk_by(|&a, &b| answers[a].attempt < answers[b].attempt).map(<[usize]>::to_vec));

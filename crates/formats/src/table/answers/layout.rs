@@ -8,7 +8,9 @@
 //! way is called a *filter*. A *sample* is the answers of one model to one task. A *doubt* is a warning that the role
 //! of a column was guessed.
 
-use crate::engine::{SortedSet, number};
+use std::collections::BTreeSet;
+
+use crate::engine::number;
 use crate::problem::{one_line, plural};
 use crate::table::answers::graded::grade;
 use crate::table::answers::names::{
@@ -105,8 +107,8 @@ impl Classes {
     /// Compares the `values` of the rows within each group. Only the rows for which `is_selected` is true take part.
     fn compare_within(&self, values: &Classes, is_selected: impl Fn(usize) -> bool) -> Comparison {
         let mut first_values = vec![None; self.count];
-        let mut compared = SortedSet::new();
-        let mut differing = SortedSet::new();
+        let mut compared = BTreeSet::new();
+        let mut differing = BTreeSet::new();
         for (row, &group) in self.of_row.iter().enumerate().filter(|(row, _)| is_selected(*row)) {
             let value = values.of_row[row];
             let Some(first_value) = first_values[group] else {
@@ -429,7 +431,7 @@ impl AnswerSheet<'_> {
         let vague_columns = self.columns_named(&[VAGUE_TASKS, VAGUE_SETS]);
         let known_columns = names::all_known(self.names);
         let unknown_columns = (0..self.names.len()).filter(|column| !known_columns.contains(column));
-        let repeat_columns = Vec::from_iter(SortedSet::from_iter(self.columns_named(&[REPEATS, ATTEMPTS])));
+        let repeat_columns = Vec::from_iter(BTreeSet::from_iter(self.columns_named(&[REPEATS, ATTEMPTS])));
 
         let tasks = self.group_by_all(&*task_columns);
         let mut search = TaskSearch {

@@ -3,7 +3,8 @@
 //! A graded answer is one reply of a model to a task, with a *grade* that says whether the reply is right. Each list
 //! has the best name first.
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::problem::TimeUnit;
 use crate::table::answers::graded::{grade, outcome};
 use crate::table::cells::CellValue;
@@ -274,13 +275,13 @@ impl TableHead<'_, '_> {
     /// Returns true if the tasks have at least 1.5 rows on average.
     fn repeats_tasks(&self, task: usize) -> bool {
         let tasks = self.texts(task);
-        let distinct_count = tasks.iter().collect::<SortedSet<_>>().len();
+        let distinct_count = tasks.iter().collect::<BTreeSet<_>>().len();
         !tasks.is_empty() && 2 * tasks.len() >= 3 * distinct_count
     }
 
     /// Returns true if no two rows have the same task and the same attempt number.
     fn has_unique_attempts(&self, task: usize, attempt: usize) -> bool {
-        let mut seen = SortedSet::new();
+        let mut seen = BTreeSet::new();
         self.texts(task).into_iter().zip(self.texts(attempt)).all(|pair| seen.insert(pair))
     }
 }

@@ -1,6 +1,7 @@
 //! Reads the rows of a table of graded answers.
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::problem::quantity::duration;
 use crate::problem::{TimeUnit, plural};
 use crate::table::answers::attempts;
@@ -91,7 +92,7 @@ pub fn read(file: &SourceFile, context: &mut ImportContext) -> (Vec<GradedAnswer
 /// Returns the names of the `known` columns and of the leading columns, in the order of the file.
 fn names_to_read(all_names: &[String], known: Vec<usize>) -> Vec<String> {
     let leading = 0..all_names.len().min(MAX_UNKNOWN_COLUMNS);
-    let columns: SortedSet<usize> = known.into_iter().chain(leading).collect();
+    let columns: BTreeSet<usize> = known.into_iter().chain(leading).collect();
     columns.into_iter().map(|column| all_names[column].clone()).collect()
 }
 
@@ -194,7 +195,7 @@ impl AnswerRows<'_> {
         let column = named(self.names, &[ATTEMPT_COUNTS]).into_iter().find(is_usable)?;
 
         // If tasks have several rows and a column numbers them, then the rows are single attempts already.
-        let mut seen = SortedSet::new();
+        let mut seen = BTreeSet::new();
         let has_one_row_each =
             answers.iter().all(|answer| seen.insert((&answer.task, &answer.model, &answer.settings)));
         if !has_one_row_each && !named(self.names, &[ATTEMPTS]).is_empty() {

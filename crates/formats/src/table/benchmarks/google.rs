@@ -4,9 +4,10 @@
 //! iterations of all threads; since then it is the time of one iteration. From 1.9.0 to 1.9.4, rates are those of one
 //! thread.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use memchr::memmem;
 
-use crate::engine::{SortedMap, SortedSet};
 use crate::problem::plural;
 use crate::scaling::MeasurementKind;
 use crate::table::benchmarks::{EXIT_CODE, TitledCells, kept_columns, rebuilt};
@@ -152,7 +153,7 @@ fn measured_rows(survey: &Survey, name_column: usize, keeps_failures: bool, cont
 
     let mut rows = Vec::new();
     // The names of the `_mean` rows of the benchmarks that list single runs.
-    let mut superseded_means = SortedSet::new();
+    let mut superseded_means = BTreeSet::new();
     let mut failed = 0_usize;
 
     for row in 0..survey.table.rows() {
@@ -227,7 +228,7 @@ fn is_divided_by_threads(survey: &Survey, names: &[String]) -> bool {
     let real_times = numbers_in(TIME);
     let cpu_times = numbers_in("cpu_time");
 
-    let mut first_times = SortedMap::new();
+    let mut first_times = BTreeMap::new();
     for (row, name) in names.iter().enumerate() {
         let Some((benchmark, _)) = name.split_once("/threads:") else { continue };
         let Some(time) = real_times.and_then(|times| times[row]) else { continue };

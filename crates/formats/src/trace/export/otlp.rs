@@ -5,9 +5,11 @@
 //! OTLP nests spans, so the writer adds synthetic spans for the agents and the root where the trace has no such step.
 //! Spans have no place for tasks, arrivals, waits or files, so a step's span also holds its line of the native format.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use serde_json::{Value, json};
 
-use crate::engine::{Digest, SortedMap, SortedSet, Time};
+use crate::engine::{Digest, Time};
 use crate::record::Incident;
 use crate::table::timestamp;
 use crate::team::AgentId;
@@ -50,7 +52,7 @@ struct OtlpWriter<'a> {
     trace: &'a Trace,
     trace_id: String,
     /// Span id of every step.
-    steps: SortedMap<&'a str, String>,
+    steps: BTreeMap<&'a str, String>,
     /// Span of every agent: an `invoke_agent` step, or a synthetic one.
     agents: Vec<AgentSpan>,
     /// Id of the synthetic root span; `None` if every agent has an `invoke_agent` step.
@@ -70,7 +72,7 @@ struct AgentSpan {
 impl<'a> OtlpWriter<'a> {
     fn new(trace: &'a Trace) -> OtlpWriter<'a> {
         let name = &trace.header.trace;
-        let mut used_ids = SortedSet::new();
+        let mut used_ids = BTreeSet::new();
         // An id is never 0, and a collision takes the next free number.
         let mut new_id = |kind: &str, name_in_trace: &str| {
             let mut id = Digest::of_texts(&[kind, name, name_in_trace]).value().max(1);
@@ -79,10 +81,10 @@ impl<'a> OtlpWriter<'a> {
             }
             format!("{id:016x}")
         };
-        let steps: SortedMap<&str, String> =
+        let steps: BTreeMap<&str, String> =
             trace.steps.iter().map(|step| (&*step.id, new_id("step", &step.id))).collect();
 
-        let mut invocations: SortedMap<AgentId, &str> = SortedMap::new();
+        let mut invocations: BTreeMap<AgentId, &str> = BTreeMap::new();
         for step in trace.steps.iter().filter(|step| step.operation == Operation::InvokeAgent) {
             invocations.entry(step.agent).or_insert(&step.id);
         }

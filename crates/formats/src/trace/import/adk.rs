@@ -1,9 +1,11 @@
 //! Sessions of Google's Agent Development Kit: a document with events of agents. An event with the role `model` ends a
 //! model call, and one with a function response ends a tool.
 
+use std::collections::BTreeMap;
+
 use serde_json::Value;
 
-use crate::engine::{SortedMap, Time};
+use crate::engine::Time;
 use crate::table::json::{at, list, text, tokens};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::trace::formats::ADK;
@@ -35,7 +37,7 @@ fn read_session(file: &SourceFile, context: &mut ImportContext) -> Option<Trace>
     let mut run = ChatRun::new(ADK.name, "ADK", text(&document, "id"), file);
     let events = list(&document, "events");
     // Times at which tools were requested, by their name or id.
-    let mut request_times: SortedMap<String, Time> = SortedMap::new();
+    let mut request_times: BTreeMap<String, Time> = BTreeMap::new();
     let mut previous_end: Option<Time> = None;
     for (index, event) in events.iter().enumerate() {
         let Some(now) = time(event, "timestamp") else {
@@ -71,13 +73,7 @@ fn read_session(file: &SourceFile, context: &mut ImportContext) -> Option<Trace>
 }
 
 /// Adds a tool step for each function response. A tool runs from its request until `now`.
-fn add_tools(
-    run: &mut ChatRun,
-    author: &str,
-    responses: &[&Value],
-    request_times: &SortedMap<String, Time>,
-    now: Time,
-) {
+fn add_tools(run: &mut ChatRun, author: &str, responses: &[&Value], request_times: &BTreeMap<String, Time>, now: Time) {
     let agent = run.agent(author);
     for &response in responses {
         let start = request_times.get(&tool_key(response)).copied().unwrap_or(now);

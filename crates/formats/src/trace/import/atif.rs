@@ -6,11 +6,12 @@
 //! timestamp, so the time of tools is part of the call that follows them.
 
 use compact_str::CompactString;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 use serde_json::Value;
 
-use crate::engine::{OrderBy, SortedMap, SortedSet, Time};
+use crate::engine::Time;
 use crate::table::json::{at, list, number, text, tokens};
 use crate::table::timestamp;
 use crate::table::{Head, ImportContext, SourceFile};
@@ -30,7 +31,7 @@ pub(super) fn sniff(head: &Head<'_>) -> Option<&'static str> {
 }
 
 /// Keys to read; message texts are left out.
-static KEYS: LazyLock<SortedSet<&str>> = LazyLock::new(|| {
+static KEYS: LazyLock<BTreeSet<&str>> = LazyLock::new(|| {
     "agent cached_tokens completion_tokens continued_trajectory_ref final_metrics function_name is_copied_context llm_call_count \
      metrics model_name name observation prompt_tokens results schema_version session_id source \
      source_call_id steps subagent_trajectories subagent_trajectory_ref timestamp tool_call_id tool_calls \
@@ -56,7 +57,7 @@ fn main_path(path: &str) -> String {
 
 /// Groups the files `trajectory.SUFFIX.json` with `trajectory.json`, which refers to them.
 pub(super) fn units(paths: &[String]) -> Vec<ImportUnit> {
-    let all_paths: SortedSet<&str> = paths.iter().map(String::as_str).collect();
+    let all_paths: BTreeSet<&str> = paths.iter().map(String::as_str).collect();
     units_by_key(paths, |path| {
         let main = main_path(path);
         if all_paths.contains(main.as_str()) { main } else { path.to_owned() }
@@ -91,7 +92,7 @@ pub(super) fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Tra
 
 /// Sets the parent of each file to which another file refers, and notes references to missing files.
 fn link_files(files: &mut [TrajectoryFile<'_>], context: &mut ImportContext) {
-    let index_of: SortedMap<&str, usize> =
+    let index_of: BTreeMap<&str, usize> =
         files.iter().enumerate().map(|(index, file)| (file_name(file.path), index)).collect();
     for parent in 0..files.len() {
         for reference in references(&files[parent].document) {
@@ -173,7 +174,7 @@ fn build_trace(family: &[&TrajectoryFile<'_>], context: &mut ImportContext) -> O
         file: main.path,
         context,
         step_count: 0,
-        spawning_steps: SortedMap::new(),
+        spawning_steps: BTreeMap::new(),
         is_subagent: false,
         continuation_start: None,
     };
@@ -233,7 +234,7 @@ struct TimedStep {
 
 /// Returns the `index` of each step in a longest subsequence whose times never decrease. For the times 1, 2, 9, 3, 4,
 /// it leaves out the step at 9.
-fn longest_in_order(steps: &[TimedStep]) -> SortedSet<usize> {
+fn longest_in_order(steps: &[TimedStep]) -> BTreeSet<usize> {
     // Both lists hold positions in `steps`. `tails[n]` is the step with the earliest time that ends a subsequence of
     // `n + 1` steps. `predecessors[p]` is the step before step `p` in the longest subsequence that ends with `p`.
     let mut tails: Vec<usize> = Vec::new();
@@ -277,7 +278,7 @@ struct TrajectoryRun<'a> {
     /// Number of step ids handed out so far.
     step_count: usize,
     /// The step that started each trajectory, by trajectory id.
-    spawning_steps: SortedMap<String, CompactString>,
+    spawning_steps: BTreeMap<String, CompactString>,
     /// True if the file belongs to a subagent.
     is_subagent: bool,
     /// Time of the last step in the previous file, where a continuation starts.
@@ -292,7 +293,7 @@ impl<'a> TrajectoryRun<'a> {
 
     /// Adds the files in which the main agent continues, in order of time.
     fn add_continuations(&mut self, mut files: Vec<&TrajectoryFile<'a>>) {
-        files.order_by_key(|file| first_step_time(&file.document));
+        files.sort_by_key(|file| first_step_time(&file.document));
         for file in files {
             self.file = file.path;
             self.add_trajectory(&file.document, TOP_LEVEL, None);
@@ -405,12 +406,12 @@ impl<'a> TrajectoryRun<'a> {
 
     /// Finds the fewest steps that must be removed to put the others in order of time, and reports each in a note.
     /// Returns their indices, and the time of the first step that remains.
-    fn find_misplaced_steps(&mut self, steps: &[Value], json_prefix: &str) -> (SortedSet<usize>, Option<Time>) {
+    fn find_misplaced_steps(&mut self, steps: &[Value], json_prefix: &str) -> (BTreeSet<usize>, Option<Time>) {
         let original = steps.iter().enumerate().filter(|(_, step)| !is_copied(step));
         let timed: Vec<TimedStep> =
             original.filter_map(|(index, step)| Some(TimedStep { index, time: step_time(step)? })).collect();
         let ordered = longest_in_order(&timed);
-        let misplaced: SortedSet<usize> =
+        let misplaced: BTreeSet<usize> =
             timed.iter().map(|step| step.index).filter(|index| !ordered.contains(index)).collect();
 
         for index in &misplaced {
@@ -448,7 +449,7 @@ impl<'a> TrajectoryRun<'a> {
 
     /// Adds the tools that a step requested, without duration, and remembers which of them started a subagent.
     fn add_tools(&mut self, step: &Value, agent: &TrajectoryAgent<'_>, time: Time) {
-        let mut step_of_tool_call: SortedMap<&str, CompactString> = SortedMap::new();
+        let mut step_of_tool_call: BTreeMap<&str, CompactString> = BTreeMap::new();
         for tool_call in list(step, "tool_calls") {
             let mut tool = TraceStep {
                 id: self.next_id(),

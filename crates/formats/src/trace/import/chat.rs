@@ -3,10 +3,12 @@
 //! An importer feeds prompts, model calls and tool calls to a [`ChatRun`]. Such logs often record only when a step
 //! ended, so the run keeps a clock for each agent, from which the agent's next step starts.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use compact_str::CompactString;
 use serde_json::Value;
 
-use crate::engine::{SortedMap, SortedSet, Time};
+use crate::engine::Time;
 use crate::problem::plural;
 use crate::table::json::{number, text};
 use crate::table::timestamp::epoch_unit;
@@ -25,12 +27,12 @@ pub(super) struct ChatRun {
     pub(super) drift: Drift,
     ids: Ids,
     /// The tool call that started each subagent.
-    spawns: SortedMap<AgentId, CompactString>,
+    spawns: BTreeMap<AgentId, CompactString>,
     /// The clock of each agent: the time from which its next step starts.
-    clocks: SortedMap<AgentId, Time>,
+    clocks: BTreeMap<AgentId, Time>,
     /// Fingerprints of the prompts of a person.
     prompts: Vec<u64>,
-    models: SortedSet<String>,
+    models: BTreeSet<String>,
     call_count: usize,
 }
 
@@ -77,10 +79,10 @@ impl ChatRun {
             builder: Builder::new(&name, format, producer.trim()),
             drift: Drift::default(),
             ids: Ids::default(),
-            spawns: SortedMap::new(),
-            clocks: SortedMap::new(),
+            spawns: BTreeMap::new(),
+            clocks: BTreeMap::new(),
             prompts: Vec::new(),
-            models: SortedSet::new(),
+            models: BTreeSet::new(),
             call_count: 0,
         }
     }

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use compact_str::CompactString;
 
-use crate::engine::{Digest, OrderBy, Time};
+use crate::engine::{Digest, Time};
 use crate::problem::{Note, plural};
 use crate::table::{ImportContext, timestamp};
 use crate::trace::model::{Trace, TraceStep};
@@ -76,7 +76,7 @@ pub(super) fn counted_once(run: &str, count: usize, noun: &str) -> Note {
 /// Removes copied calls from related runs. Each run comes with the time at which it was forked, if it is a fork. A
 /// shared call stays in the original run, or in the most complete of several copies.
 pub(super) fn count_once(mut runs: Vec<(Trace, Option<Time>)>, context: &mut ImportContext) -> Vec<Trace> {
-    runs.order_by_key(|(trace, forked_at)| (*forked_at, Reverse(trace.steps.len())));
+    runs.sort_by_key(|(trace, forked_at)| (*forked_at, Reverse(trace.steps.len())));
     let mut history = SeenCalls::default();
     let mut notes = Vec::new();
     let mut traces = Vec::new();

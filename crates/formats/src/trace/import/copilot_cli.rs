@@ -3,9 +3,11 @@
 //! A model call runs from an `assistant.turn_start` event to the next `assistant.message`. A tool runs from
 //! `tool.execution_start` to `tool.execution_complete`. The events of subagents are in the same file.
 
+use std::collections::BTreeMap;
+
 use serde_json::Value;
 
-use crate::engine::{SortedMap, Time};
+use crate::engine::Time;
 use crate::table::json::{at, lines, list, number, text, tokens};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::team::AgentId;
@@ -55,9 +57,9 @@ struct CopilotSession {
     /// The selected model, for messages that do not name one.
     model: Option<String>,
     /// Tools in progress, by the id of their call.
-    tools: SortedMap<String, RunningTool>,
+    tools: BTreeMap<String, RunningTool>,
     /// Subagents by their id and by the id of the tool call that started them.
-    subagents: SortedMap<String, AgentId>,
+    subagents: BTreeMap<String, AgentId>,
     /// Agent names that are already taken.
     agent_names: Ids,
     compacting_since: Option<Time>,
@@ -75,8 +77,8 @@ fn read_session(file: &SourceFile, context: &mut ImportContext) -> Option<Trace>
     let mut session = CopilotSession {
         run,
         model: None,
-        tools: SortedMap::new(),
-        subagents: SortedMap::new(),
+        tools: BTreeMap::new(),
+        subagents: BTreeMap::new(),
         agent_names: Ids::default(),
         compacting_since: None,
     };

@@ -1,8 +1,9 @@
 //! Counts records of unknown kinds, so that a change in a log format does not go unnoticed.
 
+use std::collections::BTreeMap;
+
 use serde_json::Value;
 
-use crate::engine::SortedMap;
 use crate::problem::plural;
 use crate::table::ImportContext;
 use crate::table::name_words::is_listed;
@@ -14,7 +15,7 @@ const MAX_NAMED: usize = 5;
 /// The records of one log that its importer does not know.
 #[derive(Default)]
 pub(super) struct Drift {
-    counts: SortedMap<String, usize>,
+    counts: BTreeMap<String, usize>,
     /// True if one of the records may hold calls, tools or prompts.
     may_matter: bool,
 }

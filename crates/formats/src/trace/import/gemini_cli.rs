@@ -3,9 +3,11 @@
 //! Each message from the model holds the token counts of its call, and lists the tools that it requested with the time
 //! at which each one ended.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use serde_json::Value;
 
-use crate::engine::{SortedMap, SortedSet, Time};
+use crate::engine::Time;
 use crate::table::json::{at, list, text, tokens};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::team::AgentId;
@@ -60,12 +62,12 @@ struct GeminiSession<'a> {
     /// Messages with their line numbers.
     messages: Vec<(usize, Value)>,
     /// The position in `messages` of each message id.
-    index_of: SortedMap<String, usize>,
+    index_of: BTreeMap<String, usize>,
 }
 
 impl<'a> GeminiSession<'a> {
     fn read(file: &'a SourceFile, context: &mut ImportContext) -> GeminiSession<'a> {
-        let mut session = GeminiSession { file, id: None, messages: Vec::new(), index_of: SortedMap::new() };
+        let mut session = GeminiSession { file, id: None, messages: Vec::new(), index_of: BTreeMap::new() };
         values(file, context, |line, record, _| session.add_record(line, record));
         session
     }
@@ -177,7 +179,7 @@ fn build_trace(family: &[&GeminiSession<'_>], context: &mut ImportContext) -> Op
     let mut run = ChatRun::new(GEMINI_CLI.name, "Gemini CLI", main.id.as_deref(), main.file);
     let main_agent = run.agent("main");
     let mut agents = vec![main_agent];
-    let mut subagents: SortedMap<&str, AgentId> = SortedMap::new();
+    let mut subagents: BTreeMap<&str, AgentId> = BTreeMap::new();
     for child in children {
         let name = child.id.as_deref().unwrap_or("subagent");
         let agent = run.agent(name);
@@ -189,7 +191,7 @@ fn build_trace(family: &[&GeminiSession<'_>], context: &mut ImportContext) -> Op
         add_messages(&mut run, session, agent, agent == main_agent, &subagents, context);
     }
 
-    let started: SortedSet<&str> = family.iter().flat_map(|session| session.subagents()).collect();
+    let started: BTreeSet<&str> = family.iter().flat_map(|session| session.subagents()).collect();
     let missing = started.iter().filter(|id| !subagents.contains_key(*id)).count();
     note_missing(&mut run, missing, context);
     run.finish(main.file, Quality::Recorded, context)
@@ -201,7 +203,7 @@ fn add_messages(
     session: &GeminiSession<'_>,
     agent: AgentId,
     is_main: bool,
-    subagents: &SortedMap<&str, AgentId>,
+    subagents: &BTreeMap<&str, AgentId>,
     context: &mut ImportContext,
 ) {
     let log_records_models = session.messages.iter().any(|(_, message)| at(message, "model").is_some());
@@ -255,7 +257,7 @@ fn usage(message: &Value) -> Usage {
 }
 
 /// Adds a call and its tools.
-fn add_answer(run: &mut ChatRun, agent: AgentId, message: &Value, end: Time, subagents: &SortedMap<&str, AgentId>) {
+fn add_answer(run: &mut ChatRun, agent: AgentId, message: &Value, end: Time, subagents: &BTreeMap<&str, AgentId>) {
     let tools = list(message, "toolCalls");
     // The call ends when it requests its first tool.
     let previous_end = run.until(agent).unwrap_or(Time::ZERO);

@@ -3,7 +3,9 @@
 //! To *sniff* a file is to detect its format from its first and last bytes. A *unit* is a set of files that are read
 //! together. A *mark* is a hash of a fact in a file, such as a session id. Units that share a mark are joined.
 
-use crate::engine::{Digest, SortedMap};
+use std::collections::BTreeMap;
+
+use crate::engine::Digest;
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::trace::formats::Format;
 use crate::trace::import::session::identifier;
@@ -68,7 +70,7 @@ pub struct ImportUnit {
 /// Puts the paths with equal keys into one unit. Units are in the order of their first paths.
 pub(super) fn units_by_key(paths: &[String], key_of: impl Fn(&str) -> String) -> Vec<ImportUnit> {
     let mut units: Vec<ImportUnit> = Vec::new();
-    let mut index_of: SortedMap<String, usize> = SortedMap::new();
+    let mut index_of: BTreeMap<String, usize> = BTreeMap::new();
     for path in paths {
         let index = *index_of.entry(key_of(path)).or_insert(units.len());
         if index == units.len() {
@@ -91,7 +93,7 @@ pub fn connected(marks: &[Vec<u64>]) -> Vec<usize> {
 
     // Union-find: each element links to an earlier element of its group, or to itself if it is the first.
     let mut links: Vec<usize> = (0..marks.len()).collect();
-    let mut first_with_mark: SortedMap<u64, usize> = SortedMap::new();
+    let mut first_with_mark: BTreeMap<u64, usize> = BTreeMap::new();
     for (element, element_marks) in marks.iter().enumerate() {
         for &mark in element_marks {
             let other = *first_with_mark.entry(mark).or_insert(element);
@@ -128,7 +130,7 @@ pub(super) fn roots(parents: &[Option<usize>]) -> Vec<usize> {
 
 /// Returns the trees of a forest, from the parents: the elements of each, its root first.
 pub(super) fn families(parents: &[Option<usize>]) -> Vec<Vec<usize>> {
-    let mut families: SortedMap<usize, Vec<usize>> = SortedMap::new();
+    let mut families: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
     for (index, root) in roots(parents).into_iter().enumerate() {
         let family = families.entry(root).or_insert_with(|| vec![root]);
         if index != root {

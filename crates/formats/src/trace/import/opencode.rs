@@ -3,9 +3,11 @@
 //! A message from the model is one call, and its parts include the tools that it requested. Version 1 has the fields of
 //! a message under `info`; version 2 has them at the top level, partly renamed.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use serde_json::Value;
 
-use crate::engine::{SortedMap, SortedSet, Time};
+use crate::engine::Time;
 use crate::table::json::{at, list, text, tokens};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::team::AgentId;
@@ -92,7 +94,7 @@ pub(super) fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Tra
 
 /// Returns, for each export, the index of the export of its parent session, if that is present.
 fn parent_indices(exports: &[Export<'_>]) -> Vec<Option<usize>> {
-    let mut index_by_id: SortedMap<&str, usize> = SortedMap::new();
+    let mut index_by_id: BTreeMap<&str, usize> = BTreeMap::new();
     for (index, export) in exports.iter().enumerate() {
         if let Some(id) = text(&export.session, "info.id") {
             index_by_id.insert(id, index);
@@ -123,7 +125,7 @@ fn build_trace(family: &[&Export<'_>], context: &mut ImportContext) -> Option<Tr
     }
 
     let subagents = members[1..].iter().copied().collect();
-    let mut reader = FamilyReader { run, subagents, missing: SortedSet::new(), version: version_numbers(version) };
+    let mut reader = FamilyReader { run, subagents, missing: BTreeSet::new(), version: version_numbers(version) };
     for (export, &(_, agent)) in family.iter().zip(&members) {
         reader.add_session(export, agent, context);
     }
@@ -161,9 +163,9 @@ fn first_text<'a>(value: &'a Value, one: &str, other: &str) -> Option<&'a str> {
 struct FamilyReader<'a> {
     run: ChatRun,
     /// Subagents by session id.
-    subagents: SortedMap<&'a str, AgentId>,
+    subagents: BTreeMap<&'a str, AgentId>,
     /// Sessions that were started but not exported.
-    missing: SortedSet<&'a str>,
+    missing: BTreeSet<&'a str>,
     /// The parts of opencode's version number, such as `[1, 4, 2]`.
     version: Vec<u32>,
 }

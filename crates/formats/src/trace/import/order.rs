@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::engine::{OrderBy, Time};
+use crate::engine::Time;
 use crate::team::AgentId;
 use crate::trace::model::TraceStep;
 
@@ -47,7 +47,7 @@ impl AgentProgress {
 /// call. All other steps follow the latest call of the agent that has ended. Containers stay unchanged.
 pub(crate) fn link(steps: &mut [TraceStep]) {
     let mut order: Vec<usize> = (0..steps.len()).collect();
-    order.order_by_key(|&index| steps.get(index).map(|step| (step.start, step.end, index)));
+    order.sort_by_key(|&index| steps.get(index).map(|step| (step.start, step.end, index)));
 
     let mut agents: BTreeMap<AgentId, AgentProgress> = BTreeMap::new();
     for index in order {

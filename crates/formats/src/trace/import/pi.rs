@@ -1,9 +1,11 @@
 //! Sessions of pi, which `OpenClaw` also writes: JSON lines with messages. A message of the assistant has its start,
 //! its duration and its tokens.
 
+use std::collections::BTreeMap;
+
 use serde_json::Value;
 
-use crate::engine::{SortedMap, Time};
+use crate::engine::Time;
 use crate::table::json::{at, lines, number, text, tokens};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::team::AgentId;
@@ -39,7 +41,7 @@ pub(super) fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Tra
 fn read_session(file: &SourceFile, context: &mut ImportContext) -> Option<(Trace, Option<Time>)> {
     let mut run = ChatRun::new(PI.name, "pi", None, file);
     let agent = run.agent("main");
-    let mut reader = SessionReader { run, agent, tool_paths: SortedMap::new(), last_call_end: None, forked_at: None };
+    let mut reader = SessionReader { run, agent, tool_paths: BTreeMap::new(), last_call_end: None, forked_at: None };
 
     lines(file, context, |line, entry, context| {
         let is_message = text(&entry, "type") == Some("message");
@@ -65,7 +67,7 @@ struct SessionReader {
     /// The only agent of the session.
     agent: AgentId,
     /// The path that each requested tool names, by the id of the tool.
-    tool_paths: SortedMap<String, String>,
+    tool_paths: BTreeMap<String, String>,
     /// The end of the latest call, at which the tools that it requested start.
     last_call_end: Option<Time>,
     /// The time at which the session was created, if it is a fork.
@@ -147,7 +149,7 @@ fn millis(message: &Value, key: &str) -> Option<Time> {
 }
 
 /// Converts the result of a tool. `files` has the path that each requested tool names, by the tool's id.
-fn chat_tool<'a>(message: &'a Value, files: &'a SortedMap<String, String>) -> ChatTool<'a> {
+fn chat_tool<'a>(message: &'a Value, files: &'a BTreeMap<String, String>) -> ChatTool<'a> {
     let id = text(message, "toolCallId");
     let name = text(message, "toolName").unwrap_or("unknown");
     let path = id.and_then(|id| files.get(id)).map(String::as_str);
@@ -162,7 +164,7 @@ fn chat_tool<'a>(message: &'a Value, files: &'a SortedMap<String, String>) -> Ch
 }
 
 /// Remembers the files of the tools that a message requests.
-fn remember_files(message: &Value, files: &mut SortedMap<String, String>) {
+fn remember_files(message: &Value, files: &mut BTreeMap<String, String>) {
     for part in at(message, "content").and_then(Value::as_array).into_iter().flatten() {
         if let (Some(id), Some(path)) = (text(part, "id"), text(part, "arguments.path")) {
             files.insert(id.to_owned(), path.to_owned());

@@ -1,8 +1,9 @@
 //! Some logs have two records for one call: one when the request is sent, and one when the reply arrives. This module
 //! tells the two apart by their names, and warns if a log seems to have such pairs that were not merged.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use super::spans::key_words::{has_any, words};
-use crate::engine::{SortedMap, SortedSet};
 use crate::table::ImportContext;
 use crate::trace::model::Trace;
 
@@ -58,9 +59,9 @@ fn full_width_to_ascii(letter: char) -> char {
 
 /// Warns if, within each trace, every combination of input and output tokens occurs exactly twice.
 pub(super) fn warn_of_pairs(file: &str, traces: &[Trace], context: &mut ImportContext) {
-    let mut distinct = SortedSet::new();
+    let mut distinct = BTreeSet::new();
     for trace in traces {
-        let mut counts: SortedMap<(u32, u32), usize> = SortedMap::new();
+        let mut counts: BTreeMap<(u32, u32), usize> = BTreeMap::new();
         for tokens in trace.steps.iter().filter_map(|step| step.usage.input.zip(step.usage.output)) {
             *counts.entry(tokens).or_default() += 1;
         }

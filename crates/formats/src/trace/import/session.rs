@@ -3,9 +3,11 @@
 //! The time of a call is *lost* if the call gave the agent nothing to use. Such a step gets the class `Wait`, so that
 //! its time does not count as work. The functions whose names start with `lose_` mark such calls.
 
+use std::collections::BTreeMap;
+
 use compact_str::CompactString;
 
-use crate::engine::{Digest, OrderBy, SortedMap, Time};
+use crate::engine::{Digest, Time};
 use crate::problem::{Note, plural};
 use crate::team::AgentId;
 use crate::trace::activity::COMPACTION;
@@ -63,9 +65,9 @@ pub(super) fn folder(path: &str) -> &str {
 #[derive(Default)]
 pub(super) struct Ids {
     /// For each id that is taken, the highest number that has been appended to it, or 1 if none has.
-    use_counts: SortedMap<String, usize>,
+    use_counts: BTreeMap<String, usize>,
     /// For each kind of steps, the latest number that `numbered` has given out.
-    numbers: SortedMap<&'static str, usize>,
+    numbers: BTreeMap<&'static str, usize>,
 }
 
 impl Ids {
@@ -252,7 +254,7 @@ fn link_awaited_results(members: &mut [Member]) {
     let final_results: Vec<Option<(Time, CompactString)>> = members.iter().map(Member::final_result).collect();
     for (index, member) in members.iter_mut().enumerate() {
         // For each wait, the last steps of the other agents that ended during it.
-        let mut results: SortedMap<CompactString, Vec<CompactString>> = SortedMap::new();
+        let mut results: BTreeMap<CompactString, Vec<CompactString>> = BTreeMap::new();
         for wait in member.steps.iter().filter(|step| step.operation == Operation::AgentWait) {
             results.insert(wait.id.clone(), results_during(wait, index, &final_results));
         }
@@ -312,7 +314,7 @@ pub(super) fn close(builder: &mut Builder, mut members: Vec<Member>) {
     let has_class = members.iter().flat_map(|member| &member.steps).any(|step| step.class.is_some());
     builder.quality("class", if has_class { Quality::Inferred } else { Quality::Absent });
 
-    members.order_by_key(|member| (member.start_time(), member.number));
+    members.sort_by_key(|member| (member.start_time(), member.number));
     let positions = step_positions(&members);
 
     let parent_field = builder.name("parent");
@@ -344,8 +346,8 @@ pub(super) fn close(builder: &mut Builder, mut members: Vec<Member>) {
 }
 
 /// Returns the position of each step by its id.
-fn step_positions(members: &[Member]) -> SortedMap<CompactString, StepPosition> {
-    let mut positions = SortedMap::new();
+fn step_positions(members: &[Member]) -> BTreeMap<CompactString, StepPosition> {
+    let mut positions = BTreeMap::new();
     for (member_index, member) in members.iter().enumerate() {
         for (step_index, step) in member.steps.iter().enumerate() {
             positions.insert(step.id.clone(), StepPosition { member: member_index, step: step_index });
@@ -355,7 +357,7 @@ fn step_positions(members: &[Member]) -> SortedMap<CompactString, StepPosition> 
 }
 
 /// Returns the tool call that started a member, if the log has that call.
-fn find_spawn(member: &Member, positions: &SortedMap<CompactString, StepPosition>) -> Option<Spawn> {
+fn find_spawn(member: &Member, positions: &BTreeMap<CompactString, StepPosition>) -> Option<Spawn> {
     let (id, is_inferred) = member.spawn.clone()?;
     let position = *positions.get(&id)?;
     Some(Spawn { id, position, is_inferred })

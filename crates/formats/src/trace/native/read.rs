@@ -1,12 +1,13 @@
 //! Conversion of lines into [`Trace`]s. A file can contain many traces; memory holds one at a time.
 
+use std::collections::BTreeMap;
 use std::io::{BufRead, Read};
 
 use serde_json::Value;
 
 use super::extensions::{self, check_extra};
 use super::fields::{Fields, ObjectPosition};
-use crate::engine::{Id, SortedMap, Time};
+use crate::engine::{Id, Time};
 use crate::problem::{Problem, Problems, plural};
 use crate::table::json::MAX_LINE;
 use crate::table::json::message_of;
@@ -205,9 +206,9 @@ impl<R: BufRead> Reader<R> {
 struct Draft {
     trace: Trace,
     /// The agents of the header, by name.
-    agents: SortedMap<String, AgentId>,
+    agents: BTreeMap<String, AgentId>,
     /// The tasks of the header, by their textual id.
-    tasks: SortedMap<String, TaskId>,
+    tasks: BTreeMap<String, TaskId>,
     header_line: usize,
     /// Line of every step, for problems found at the end.
     lines: Vec<u32>,
@@ -218,14 +219,14 @@ struct Draft {
 impl Draft {
     fn new(value: Value, position: &mut ObjectPosition<'_>) -> Draft {
         let header = read_header(Fields::new(value, "", position), position);
-        let mut agents = SortedMap::new();
+        let mut agents = BTreeMap::new();
         for (number, agent) in header.agents.iter().enumerate() {
             if agents.insert(agent.name.clone(), AgentId::at(number)).is_some() {
                 position.bad(&format!("agents[{number}]"), format!("{:?} occurs twice", agent.name), "unique names");
             }
         }
 
-        let mut tasks = SortedMap::new();
+        let mut tasks = BTreeMap::new();
         for (number, task) in header.tasks.iter().enumerate() {
             if tasks.insert(task.id.clone(), TaskId::at(number)).is_some() {
                 position.bad(&format!("tasks[{number}]"), format!("{:?} occurs twice", task.id), "unique ids");
@@ -345,7 +346,7 @@ fn intern_all(texts: &[String], names: &mut Names) -> Vec<Name> {
 
 /// Looks up an agent or a task by name, and reports a name that the header does not list.
 fn look_up<K: Id>(
-    table: &SortedMap<String, K>,
+    table: &BTreeMap<String, K>,
     name: &str,
     key: &str,
     list: &str,
@@ -488,8 +489,8 @@ fn split_version(text: &str) -> Option<(u32, u32)> {
 
 fn read_task_note(
     mut fields: Fields,
-    agents: &SortedMap<String, AgentId>,
-    tasks: &SortedMap<String, TaskId>,
+    agents: &BTreeMap<String, AgentId>,
+    tasks: &BTreeMap<String, TaskId>,
     position: &mut ObjectPosition<'_>,
 ) -> Option<TaskNote> {
     let event = fields.word("event", TaskNoteKind::of, TaskNoteKind::NAMES, position)?;

@@ -8,7 +8,7 @@ use super::prompts;
 use super::slots::{SLOT_SLACK, Slots, TaskSpan, median_duration};
 use super::stored::{PoolDoubt, PoolForm, PoolShape, StampSide};
 use super::tasks::{FEWEST_TASKS, LabelledCalls, PoolCall, PoolTask, spans_of};
-use crate::engine::{OrderBy, Time};
+use crate::engine::Time;
 use crate::trace::model::Usage;
 
 const SECOND: Time = Time::from_us(1_000_000);
@@ -90,7 +90,7 @@ impl CallTable {
                 (call.start, call.end) = side.correct(margin + call.start, margin + call.end);
             }
         }
-        calls.order_by_key(|call| (call.start, call.end));
+        calls.sort_by_key(|call| (call.start, call.end));
         calls
     }
 

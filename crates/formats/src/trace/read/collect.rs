@@ -3,7 +3,9 @@
 //! Three checks need more than one run, and so happen here: calls that a run has copied from an earlier run are
 //! removed, a run that occurs twice is noted, and so is a request that continues in another file.
 
-use crate::engine::{SortedSet, Time};
+use std::collections::BTreeSet;
+
+use crate::engine::Time;
 use crate::problem::{Note, Problems, plural};
 use crate::trace::import::copies::SeenCalls;
 use crate::trace::ledger::{ReadSummary, Removal, RemovedRows};
@@ -59,7 +61,7 @@ pub struct Collector {
     history: SeenCalls,
     outcome: ImportOutcome,
     /// The runs so far, to find duplicates.
-    seen: SortedSet<RunIdentity>,
+    seen: BTreeSet<RunIdentity>,
     split_requests: SplitRequests,
     /// The number of rows that were skipped as invalid.
     damaged_rows: usize,
@@ -76,7 +78,7 @@ impl Collector {
             skips_bad,
             history: SeenCalls::default(),
             outcome,
-            seen: SortedSet::new(),
+            seen: BTreeSet::new(),
             split_requests: SplitRequests::default(),
             damaged_rows: 0,
             has_skippable_rows: false,
@@ -189,7 +191,7 @@ impl Collector {
             outcome.notes.push(Note::new(ESTIMATED_OUTPUT, text));
         }
 
-        let mut known = SortedSet::new();
+        let mut known = BTreeSet::new();
         outcome.notes.retain(|note| known.insert(note.line()));
 
         if !outcome.skipped.is_empty() && !self.skips_bad {

@@ -6,9 +6,9 @@
 //!
 //! A file that the user names must be readable, or the search fails. An unknown file in a folder is only noted.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use crate::engine::{SortedMap, SortedSet};
 use crate::problem::{Note, Problems, plural};
 use crate::table::{RowSubject, empty_file, inner_extension};
 use crate::trace::hints;
@@ -121,18 +121,18 @@ enum Origin {
 struct FoundFiles {
     native: Vec<String>,
     /// Foreign files, by the index of their importer in `IMPORTERS`.
-    foreign: SortedMap<usize, Vec<String>>,
+    foreign: BTreeMap<usize, Vec<String>>,
     /// Entries of folders that are not read, by reason.
-    skipped: SortedMap<SkipReason, SortedSet<PathBuf>>,
+    skipped: BTreeMap<SkipReason, BTreeSet<PathBuf>>,
     notes: Vec<Note>,
     /// The marks of each foreign file: numbers by which its importer recognizes related files. Files that share a mark
     /// continue each other, and are read together.
-    marks: SortedMap<String, Vec<u64>>,
+    marks: BTreeMap<String, Vec<u64>>,
     formats: Vec<FormatLine>,
     /// Files in folders that are read only if there is no other recording, with the reason.
-    secondary: SortedMap<String, SkipReason>,
+    secondary: BTreeMap<String, SkipReason>,
     /// Files that the mapping was tried on without success. Each has a note that says why.
-    misfits: SortedSet<String>,
+    misfits: BTreeSet<String>,
 }
 
 /// A line of the report that explains how a path is read.
@@ -462,7 +462,7 @@ impl Search<'_> {
             paths.sort();
             paths.dedup();
             let units = join_units(self.source, (importer.units)(&paths), &marks, &mut notes);
-            let used: SortedSet<&String> = units.iter().flat_map(|unit| &unit.paths).collect();
+            let used: BTreeSet<&String> = units.iter().flat_map(|unit| &unit.paths).collect();
             for path in paths.iter().filter(|path| !used.contains(path)) {
                 skipped.entry(SkipReason::Unrelated).or_default().insert(path.into());
             }
@@ -509,7 +509,7 @@ fn explain_rows(rows: &RowSubject, is_json: bool, closest_format: Option<String>
 }
 
 /// Returns a note such as `skipped 2 files (hidden): logs/.a, logs/.b`.
-fn skip_note(reason: SkipReason, paths: &SortedSet<PathBuf>, is_verbose: bool) -> Note {
+fn skip_note(reason: SkipReason, paths: &BTreeSet<PathBuf>, is_verbose: bool) -> Note {
     let max_names = if is_verbose { paths.len() } else { MAX_NAMED };
     let names: Vec<_> = paths.iter().take(max_names).map(|path| path.to_string_lossy()).collect();
     let more = if paths.len() > max_names { ", .. (-v lists all)" } else { "" };
@@ -532,7 +532,7 @@ struct JoinedUnit {
 fn join_units(
     source: &dyn Source,
     units: Vec<ImportUnit>,
-    marks: &SortedMap<String, Vec<u64>>,
+    marks: &BTreeMap<String, Vec<u64>>,
     notes: &mut Vec<Note>,
 ) -> Vec<ImportUnit> {
     let unit_marks: Vec<Vec<u64>> = units
@@ -542,7 +542,7 @@ fn join_units(
 
     // Units that are connected by common marks form a group. Each group fills one joined unit at a time.
     let mut joined: Vec<JoinedUnit> = Vec::new();
-    let mut open_index_by_group: SortedMap<usize, usize> = SortedMap::new();
+    let mut open_index_by_group: BTreeMap<usize, usize> = BTreeMap::new();
     for (unit, group) in units.into_iter().zip(import::connected(&unit_marks)) {
         let size = unpacked_size(source, &unit.paths);
         if let Some(&open_index) = open_index_by_group.get(&group) {

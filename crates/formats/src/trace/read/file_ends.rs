@@ -1,9 +1,9 @@
 //! Detects the format of a file from its first and last bytes, and describes a file that no importer recognizes.
 
+use std::collections::BTreeSet;
 use std::io::{self, BufRead, Read};
 use std::path::Path;
 
-use crate::engine::SortedSet;
 use crate::table::encoding::{ByteOrder, SAVE_AS_UTF8};
 use crate::table::json::MAX_LINE;
 use crate::table::{self, Head, ImportContext, RowSubject, SourceFile, TableFormat, names_of, team_runs};
@@ -139,7 +139,7 @@ impl FileEnds {
         let start = String::from_utf8_lossy(&self.start[..self.start.len().min(HEAD_BYTES)]);
         // The JSON may be cut off, so it is not parsed. A key is any quoted text that a colon follows.
         let pieces: Vec<&str> = start.split('"').collect();
-        let mut keys: SortedSet<&str> = SortedSet::new();
+        let mut keys: BTreeSet<&str> = BTreeSet::new();
         for pair in pieces.windows(2) {
             let (quoted, after_quote) = (pair[0], pair[1]);
             if after_quote.trim_start().starts_with(':') {

@@ -3,7 +3,9 @@
 //! Tables are read one by one, and two of them may well use the same ids for different requests. So the parts are not
 //! joined, and the user gets a warning.
 
-use crate::engine::{SortedMap, Time};
+use std::collections::BTreeMap;
+
+use crate::engine::Time;
 use crate::problem::{Note, one_line, plural};
 use crate::table::timestamp;
 use crate::trace::model::Trace;
@@ -14,7 +16,7 @@ const LONGEST_GAP: Time = Time::from_us(30_000_000);
 #[derive(Default)]
 pub(super) struct SplitRequests {
     /// The start and the end of the latest run with each id, since 1970.
-    times_by_id: SortedMap<String, (Time, Time)>,
+    times_by_id: BTreeMap<String, (Time, Time)>,
     /// The id of each run that continues an earlier one.
     continued: Vec<String>,
 }

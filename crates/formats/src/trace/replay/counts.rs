@@ -1,6 +1,7 @@
 //! Counts of a replayed run, for comparison with the recording.
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::record::{Metrics, Observer, Round, Step, TaskEvent, TaskEventKind, TestRun, Write};
 use crate::trace::model::Trace;
 use crate::trace::replay::effects::is_work_of_person;
@@ -29,7 +30,7 @@ pub struct Counts {
     blocked: u64,
     completions: u64,
     /// Number of writes by round and artifact.
-    by_round: SortedMap<(u32, ArtifactId), u32>,
+    by_round: BTreeMap<(u32, ArtifactId), u32>,
 }
 
 impl Counts {

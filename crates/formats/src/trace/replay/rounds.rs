@@ -4,7 +4,7 @@
 //! *arrives*. Replies are processed one at a time in order of arrival, and the tests of a reply block all agents. The
 //! round ends with the last reply or test, and the next round starts after the recorded gap.
 
-use crate::engine::{EventQueue, OrderBy, Time};
+use crate::engine::{EventQueue, Time};
 use crate::record::{Observer, Round, Wait, WaitCause};
 use crate::team::AgentId;
 use crate::trace::model::{Operation, Trace, TraceStep};
@@ -150,7 +150,7 @@ fn steps_by_round<'t>(trace: &'t Trace, self_times: &[Time]) -> Vec<Vec<RoundSte
         trace.steps.iter().zip(self_times).map(|(step, &self_time)| RoundStep::new(trace, step, self_time)).collect();
     // On a tie, a reply with tests comes last, because its tests would block the others. The sort is stable, so other
     // ties keep the recorded order.
-    steps.order_by_key(|&RoundStep { step, processed_at, .. }| {
+    steps.sort_by_key(|&RoundStep { step, processed_at, .. }| {
         (step.round, step.end, step.landing_order(), processed_at)
     });
     steps.chunk_by(|a, b| a.step.round == b.step.round).map(<[RoundStep<'t>]>::to_vec).collect()
@@ -241,7 +241,7 @@ fn emit_barrier_waits<O: Observer>(reply_ends: &[ReplyEnd], round_end: Time, obs
 fn schedule(steps: &[RoundStep<'_>], start: RoundStart, queue: &mut EventQueue) {
     queue.clear();
     let mut by_start: Vec<usize> = (0..steps.len()).collect();
-    by_start.order_by_key(|&index| (steps[index].step.start, steps[index].step.agent));
+    by_start.sort_by_key(|&index| (steps[index].step.start, steps[index].step.agent));
     for index in by_start {
         queue.push(start.replayed_time(steps[index].step.start), START, index as u32);
     }

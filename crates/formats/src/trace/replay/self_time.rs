@@ -3,7 +3,9 @@
 //! The steps of an agent can overlap or contain each other. Each instant belongs to the step that started last, so the
 //! self times add up to the busy time of the agent.
 
-use crate::engine::{SortedSet, Time};
+use std::collections::BTreeSet;
+
+use crate::engine::Time;
 use crate::trace::check::StepIndex;
 use crate::trace::model::Trace;
 
@@ -32,7 +34,7 @@ pub(crate) fn self_times(trace: &Trace) -> Vec<Time> {
     for mut edges in edges_by_agent {
         edges.sort_unstable();
         // Steps are numbered in order of their starts, so the highest index in this set started last.
-        let mut in_progress: SortedSet<usize> = SortedSet::new();
+        let mut in_progress: BTreeSet<usize> = BTreeSet::new();
         let mut since = Time::ZERO;
         for Edge { at, is_start, step_index } in edges {
             if let Some(&latest) = in_progress.last() {

@@ -8,7 +8,8 @@ mod totals;
 pub use launch::{Launch, ProgramEnding, ReplyCounts};
 pub use totals::{RunTotals, is_notable_outside, noise_outside_calls, stretch};
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::problem::{Problem, Problems, one_line};
 use crate::trace::model::Trace;
 
@@ -44,7 +45,7 @@ impl Series {
     pub fn new(name: &str, runs: Vec<Trace>) -> Result<Series, Problems> {
         check_same_source(name, &runs)?;
 
-        let mut by_size: SortedMap<u32, Vec<Trace>> = SortedMap::new();
+        let mut by_size: BTreeMap<u32, Vec<Trace>> = BTreeMap::new();
         for run in runs {
             let Some(size) = run.header.launch().size else {
                 let message = format!("the run {} states no size, but others do", one_line(&run.header.trace));

@@ -1,8 +1,10 @@
 //! Inspects an arranged workflow: lists its guessed fan-outs, labels its retries, and finds waits that the graph does
 //! not explain.
 
+use std::collections::BTreeSet;
+
 use super::step::{GraphPart, WorkflowStep, role_stem};
-use crate::engine::{SortedSet, Time};
+use crate::engine::Time;
 
 /// Calls that ran in sequence, and are taken for a fan-out because their roles repeat.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -32,7 +34,7 @@ pub(super) fn guesses(part: &GraphPart, steps: &[WorkflowStep], roles: &[String]
 fn describe_guess(fan_out: &GraphPart, steps: &[WorkflowStep], roles: &[String]) -> GuessedFanOut {
     let calls: Vec<WorkflowStep> = fan_out.steps(steps).into_iter().filter(|step| step.is_call).collect();
 
-    let mut seen = SortedSet::new();
+    let mut seen = BTreeSet::new();
     let mut distinct_roles = Vec::new();
     for call in &calls {
         let role = role_stem(&roles[call.role]);

@@ -6,7 +6,6 @@
 use std::collections::BTreeSet;
 
 use super::step::role_stem;
-use crate::engine::OrderBy;
 
 /// Microseconds by which a span may stick out of its tool.
 const SLACK_US: i64 = 2_000;
@@ -88,7 +87,7 @@ impl<'a> ToolSearch<'a> {
     fn new(spans: &'a [SpanFacts<'a>], is_sequential: bool) -> ToolSearch<'a> {
         let mut tools: Vec<usize> =
             (0..spans.len()).filter(|&index| spans[index].is_tool() && !spans[index].has_call()).collect();
-        tools.order_by_key(|&tool| spans[tool].start());
+        tools.sort_by_key(|&tool| spans[tool].start());
 
         let callers = spans.iter().filter_map(|span| span.call_role).map(role_stem).collect();
         let ends = spans.iter().filter(|span| span.has_call()).map(|span| (span.parent, span.end())).collect();

@@ -1,6 +1,7 @@
 //! Decides whether a recording is a workflow, or a coding agent's log, a task board or a simulation.
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::trace::formats::RecordedProgram;
 use crate::trace::model::{Operation, Trace};
 
@@ -42,7 +43,7 @@ pub(crate) fn is_editor(tool: &str) -> bool {
 /// other tool call proves nothing.
 fn shows_coding(trace: &Trace) -> bool {
     let is_coding_agent = CODING_SERVICES.iter().any(|name| trace.header.source.producer.starts_with(name));
-    let spawns: SortedSet<&str> = trace.header.agents.iter().filter_map(|agent| agent.spawned_by.as_deref()).collect();
+    let spawns: BTreeSet<&str> = trace.header.agents.iter().filter_map(|agent| agent.spawned_by.as_deref()).collect();
     trace.steps.iter().any(|step| {
         let is_ordinary_tool = step.operation == Operation::ExecuteTool && !spawns.contains(&*step.id);
         let edits = step.more().tool.is_some_and(|tool| is_editor(trace.name(tool)));

@@ -3,8 +3,10 @@
 //! A *fan-out* is a set of parallel branches, and each branch is an *item*. Items are dropped or copied, and the input
 //! of later calls that read their replies shrinks or grows to match.
 
+use std::collections::BTreeMap;
+
 use super::step::{GraphPart, WorkflowStep, role_stem};
-use crate::engine::{Keys, Purpose, SortedMap, Time, math};
+use crate::engine::{Keys, Purpose, Time, math};
 use crate::scaling::stats::squared_deviations;
 
 /// The properties by which two fan-outs are taken to work on the same items.
@@ -122,11 +124,11 @@ impl Resizer<'_> {
         let roles = self.roles;
         let fit_key = |step: &WorkflowStep| (role_stem(&roles[step.role]), step.is_call);
 
-        let mut log_times: SortedMap<_, Vec<f64>> = SortedMap::new();
+        let mut log_times: BTreeMap<_, Vec<f64>> = BTreeMap::new();
         for step in recorded.iter().filter(|step| step.time > Time::ZERO) {
             log_times.entry(fit_key(step)).or_default().push(math::ln(step.time.as_secs()));
         }
-        let fits: SortedMap<_, _> = log_times.iter().map(|(key, values)| (*key, mean_and_sd(values))).collect();
+        let fits: BTreeMap<_, _> = log_times.iter().map(|(key, values)| (*key, mean_and_sd(values))).collect();
 
         let last_start = recorded.iter().map(|step| step.start).max().unwrap_or_default();
         let recorded_count = items.len();

@@ -16,12 +16,13 @@
 //! The *head* of a loop is the key with which each round begins.
 
 use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::ops::Range;
 
 use super::Workflow;
 use super::step::{GraphPart, WorkflowStep, role_stem};
-use crate::engine::{OrderBy, SortedMap, SortedSet, Time};
+use crate::engine::Time;
 
 /// Rows that need more nested loops and branches than this are shown as steps in varying order.
 const MAX_DEPTH: usize = 6;
@@ -94,7 +95,7 @@ enum ItemKey<'a> {
         caller: &'a str,
     },
     /// The [`branch_kind`] of each branch.
-    FanOut(SortedSet<ItemKey<'a>>),
+    FanOut(BTreeSet<ItemKey<'a>>),
 }
 
 /// A call, a tool or a whole fan-out in one run.
@@ -249,7 +250,7 @@ fn branch_kind<'r, 'a>(branch: &'r [Item<'a>]) -> &'r ItemKey<'a> {
 /// inside a fan-out.
 fn restore_single_item_fan_outs(runs: &mut [Vec<Item<'_>>]) {
     // For each fan-out with a single kind of branch, the keys of the items inside it.
-    let mut members_by_fan_out: SortedMap<ItemKey<'_>, SortedSet<ItemKey<'_>>> = SortedMap::new();
+    let mut members_by_fan_out: BTreeMap<ItemKey<'_>, BTreeSet<ItemKey<'_>>> = BTreeMap::new();
     for item in runs.iter().flatten() {
         if matches!(&item.key, ItemKey::FanOut(kinds) if kinds.len() == 1) {
             let members = members_by_fan_out.entry(item.key.clone()).or_default();
@@ -273,7 +274,7 @@ fn has_item<'a>(run: &[Item<'a>], key: &ItemKey<'a>) -> bool {
 }
 
 /// Wraps each stretch of `members` in a fan-out, if it is a kind of branch that the fan-out `key` has.
-fn wrap_members<'a>(run: &[Item<'a>], key: &ItemKey<'a>, members: &SortedSet<ItemKey<'a>>) -> Vec<Item<'a>> {
+fn wrap_members<'a>(run: &[Item<'a>], key: &ItemKey<'a>, members: &BTreeSet<ItemKey<'a>>) -> Vec<Item<'a>> {
     let mut wrapped = Vec::new();
     for stretch in run.chunk_by(|a, b| members.contains(&a.key) && members.contains(&b.key)) {
         let is_branch = members.contains(&stretch[0].key)
@@ -325,7 +326,7 @@ fn merge(rows: &[Row<'_, '_>], depth: usize) -> MergedGraph {
 /// Merges rows whose keys form a cycle. The key that starts the rows is the head. Rows that start with different keys
 /// become alternatives first.
 fn merge_cycle(rows: &[Row<'_, '_>], depth: usize, order: &KeyOrder<'_, '_>) -> MergedGraph {
-    let first_keys: SortedSet<usize> = rows.iter().map(|row| order.number(&row.items[0])).collect();
+    let first_keys: BTreeSet<usize> = rows.iter().map(|row| order.number(&row.items[0])).collect();
     if first_keys.len() > MAX_STARTS {
         return merge_in_varying_order(rows, depth);
     }
@@ -371,7 +372,7 @@ fn merge_items(rows: &[Row<'_, '_>], depth: usize) -> MergedGraph {
 /// Merges rows that each consist of one fan-out. Branches of the same kind are merged with each other.
 fn merge_fan_outs(rows: &[Row<'_, '_>], depth: usize) -> MergedGraph {
     // For each kind of branch, and then for each row, the branches of that kind.
-    let mut branches_by_kind: SortedMap<&ItemKey<'_>, Vec<Vec<Row<'_, '_>>>> = SortedMap::new();
+    let mut branches_by_kind: BTreeMap<&ItemKey<'_>, Vec<Vec<Row<'_, '_>>>> = BTreeMap::new();
     for (index, row) in rows.iter().enumerate() {
         for items in &row.items[0].branches {
             let by_row = branches_by_kind.entry(branch_kind(items)).or_insert_with(|| vec![Vec::new(); rows.len()]);
@@ -390,13 +391,13 @@ fn merge_fan_outs(rows: &[Row<'_, '_>], depth: usize) -> MergedGraph {
 
 /// Makes one branch of the rows whose first items have the same `group`. The empty rows form a further branch.
 fn merge_as_choice(rows: &[Row<'_, '_>], depth: usize, group: &dyn Fn(&Item<'_>) -> usize) -> MergedGraph {
-    let mut groups: SortedMap<Option<usize>, Vec<Row<'_, '_>>> = SortedMap::new();
+    let mut groups: BTreeMap<Option<usize>, Vec<Row<'_, '_>>> = BTreeMap::new();
     for row in rows {
         groups.entry(row.items.first().map(group)).or_default().push(*row);
     }
     let mut groups: Vec<_> = groups.into_iter().collect();
     // The most common branch comes first, and the empty branch last.
-    groups.order_by_key(|(group, rows)| (group.is_none(), Reverse(rows.len())));
+    groups.sort_by_key(|(group, rows)| (group.is_none(), Reverse(rows.len())));
 
     let branches = groups.into_iter().map(|(_, members)| MergedBranch {
         share: members.len() as f64 / rows.len() as f64,
@@ -484,20 +485,20 @@ fn merge_as_loop(rows: &[Row<'_, '_>], depth: usize, is_head: &dyn Fn(&Item<'_>)
 /// A directed graph of the keys in some rows, with an edge wherever one key directly follows another.
 struct KeyOrder<'r, 'a> {
     /// The number of each key, in order of first occurrence. All other lists are indexed by this number.
-    keys: SortedMap<&'r ItemKey<'a>, usize>,
+    keys: BTreeMap<&'r ItemKey<'a>, usize>,
     /// For each key, the numbers of the keys that directly follow it somewhere.
-    next: Vec<SortedSet<usize>>,
+    next: Vec<BTreeSet<usize>>,
 }
 
 impl<'r, 'a> KeyOrder<'r, 'a> {
     fn new(rows: &[Row<'r, 'a>]) -> KeyOrder<'r, 'a> {
-        let mut keys = SortedMap::new();
-        let mut next = Vec::<SortedSet<usize>>::new();
+        let mut keys = BTreeMap::new();
+        let mut next = Vec::<BTreeSet<usize>>::new();
         for row in rows {
             let mut previous: Option<usize> = None;
             for item in row.items {
                 let number = *keys.entry(&item.key).or_insert(next.len());
-                next.resize_with(keys.len(), SortedSet::new);
+                next.resize_with(keys.len(), BTreeSet::new);
                 if let Some(previous) = previous {
                     next[previous].insert(number);
                 }
@@ -509,7 +510,7 @@ impl<'r, 'a> KeyOrder<'r, 'a> {
 
     fn number(&self, item: &Item<'_>) -> usize {
         // The annotation shortens the lifetimes in the map's key type, so that the key of any item can be looked up.
-        let keys: &SortedMap<&ItemKey<'_>, usize> = &self.keys;
+        let keys: &BTreeMap<&ItemKey<'_>, usize> = &self.keys;
         keys[&item.key]
     }
 
@@ -553,7 +554,7 @@ impl<'r, 'a> KeyOrder<'r, 'a> {
         let reach_counts: Vec<usize> =
             leads_to.iter().map(|targets| targets.iter().filter(|&&is_reached| is_reached).count()).collect();
         let mut sorted_keys: Vec<usize> = (0..key_count).collect();
-        sorted_keys.order_by_key(|&key| Reverse(reach_counts[key]));
+        sorted_keys.sort_by_key(|&key| Reverse(reach_counts[key]));
 
         let mut stages = vec![0; key_count];
         let mut stage = 0;

@@ -66,11 +66,13 @@ pub use step::{StepClass, WorkflowStep, role_stem};
 pub use tasks::WorkflowTask;
 pub use tree::delegating_tools;
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use self::pools::PooledStages;
 use self::rounds::{MovedAnswer, RoleLoop};
 use self::step::GraphPart;
 use self::tasks::SlotUse;
-use crate::engine::{Keys, SortedMap, SortedSet, Time};
+use crate::engine::{Keys, Time};
 use crate::table::timestamp;
 use crate::trace::model::{Trace, TraceStep};
 use crate::trace::pool::{Links, PoolForm, PoolStage, SlotsPerWorker, WorkerPool};
@@ -82,7 +84,7 @@ const LONGEST_PROGRAM_GAP: Time = Time::from_us(1_000_000);
 
 /// Returns the role of each step of a trace.
 pub fn step_roles(trace: &Trace) -> Vec<String> {
-    let mut stored: SortedMap<String, String> =
+    let mut stored: BTreeMap<String, String> =
         trace.header.spans().into_iter().filter_map(|span| span.step.zip(span.role)).collect();
     let mut roles = Vec::with_capacity(trace.steps.len());
     for step in &trace.steps {
@@ -334,8 +336,8 @@ impl Workflow {
     }
 
     /// Returns the roles that make calls inside a fan-out. Trailing numbers are removed, so `worker3` gives `worker`.
-    pub fn branch_roles(&self) -> SortedSet<&str> {
-        let mut roles = SortedSet::new();
+    pub fn branch_roles(&self) -> BTreeSet<&str> {
+        let mut roles = BTreeSet::new();
         self.arrangement.visit(&mut |part| {
             if let GraphPart::FanOut(_) = part {
                 let calls = part.steps(&self.steps).into_iter().filter(|step| step.is_call);

@@ -1,9 +1,9 @@
 //! A summary of a workflow in which equal branches and repeated parts appear once, with their number.
 
+use std::collections::BTreeMap;
 use std::fmt;
 
 use super::step::{GraphPart, WorkflowStep, role_stem};
-use crate::engine::{OrderBy, SortedMap};
 
 /// The most parts in a pattern that is shown as repeated.
 const MAX_PERIOD: usize = 8;
@@ -34,12 +34,12 @@ impl GraphOutline {
             GraphPart::Step(index) => (steps[*index].tools > 0).then_some(GraphOutline::Tool),
             GraphPart::Sequence(_) => GraphOutline::sequence(fold_repeats(&inner_outlines.collect::<Vec<_>>())),
             GraphPart::FanOut(_) => {
-                let mut kinds: SortedMap<GraphOutline, usize> = SortedMap::new();
+                let mut kinds: BTreeMap<GraphOutline, usize> = BTreeMap::new();
                 for branch in inner_outlines {
                     *kinds.entry(branch).or_default() += 1;
                 }
                 let mut kinds: Vec<_> = kinds.into_iter().map(|(branch, count)| (count, branch)).collect();
-                kinds.order_by_key(|(count, _)| std::cmp::Reverse(*count));
+                kinds.sort_by_key(|(count, _)| std::cmp::Reverse(*count));
                 (!kinds.is_empty()).then_some(GraphOutline::FanOut(kinds))
             }
         }

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::conversation::Turn;
 use super::node::{CallShape, NO_CALLS, SpanNode};
-use crate::engine::{OrderBy, Time};
+use crate::engine::Time;
 
 /// A span took a slot at once if the slot was idle for less than this share of the median time of the preceding spans.
 pub(super) const MAX_IDLE_SHARE: f64 = 0.15;
@@ -138,7 +138,7 @@ fn usual_predecessors(branches: &[Vec<&SpanNode>]) -> BTreeMap<CallShape, CallSh
 
     // The most common pairs are inserted last, so they overwrite the rarer pairs of their shape.
     let mut counted_pairs: Vec<_> = counts.into_iter().collect();
-    counted_pairs.order_by_key(|&((_, predecessor), count)| (count, std::cmp::Reverse(predecessor)));
+    counted_pairs.sort_by_key(|&((_, predecessor), count)| (count, std::cmp::Reverse(predecessor)));
     counted_pairs.into_iter().map(|(pair, _)| pair).collect()
 }
 

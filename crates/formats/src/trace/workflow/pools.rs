@@ -4,13 +4,14 @@
 //! two slots have four handovers, and so have two chains of three calls. The times cannot tell these apart, but only
 //! the pool gets faster with more slots. The likely reading assumes chains, and this module gives the other reading.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use super::node::SpanNode;
 use super::overlap::{LONGEST_HANDOVER, MAX_IDLE_SHARE, blocks, branches, median_duration};
 use super::step::WorkflowStep;
 use super::tasks::most_at_once;
-use crate::engine::{SortedSet, Time};
+use crate::engine::Time;
 
 /// A pool is full if at least this percentage of its queued steps start as soon as a slot is free.
 const MIN_PROMPT_PERCENT: usize = 75;
@@ -119,12 +120,12 @@ fn split_pool<'a>(nodes: &'a [SpanNode], steps: &[WorkflowStep]) -> Option<(Bran
     }
     let (opening, queued) = nodes.split_at(slots);
     let role_of = |node: &SpanNode| steps[node.first].role;
-    let opening_roles: SortedSet<usize> = opening.iter().map(role_of).collect();
+    let opening_roles: BTreeSet<usize> = opening.iter().map(role_of).collect();
     let longest_idle_time = longest_idle_time(nodes);
 
     let mut items: Branches<'a> = opening.iter().map(|node| vec![node]).collect();
     // For each slot, the time at which it comes free and the index of its item.
-    let mut busy_slots: SortedSet<(Time, usize)> = opening.iter().map(|node| node.end).zip(0..).collect();
+    let mut busy_slots: BTreeSet<(Time, usize)> = opening.iter().map(|node| node.end).zip(0..).collect();
     let mut handovers = Handovers::default();
     let mut prompt_starts = 0;
 

@@ -6,11 +6,10 @@
 //! input and output tokens of a span's calls.
 
 use std::cmp::Reverse;
-use std::collections::BinaryHeap;
+use std::collections::{BTreeSet, BinaryHeap};
 
 use super::conversation::{Turn, is_conversation, refines, rounds};
 use super::node::{NO_CALLS, SpanNode};
-use crate::engine::SortedSet;
 
 /// Most spans in one item.
 const MAX_PERIOD: usize = 8;
@@ -103,7 +102,7 @@ fn depend_on_each_other(items: &[&[&SpanNode]]) -> bool {
 /// different sizes are more often the stages of a program that names no roles.
 fn are_alike(items: &[&[&SpanNode]]) -> bool {
     let turns: Vec<Turn> = items.iter().filter_map(|item| item.iter().find_map(|node| node.turn)).collect();
-    let roles: SortedSet<usize> = turns.iter().map(|turn| turn.role).collect();
+    let roles: BTreeSet<usize> = turns.iter().map(|turn| turn.role).collect();
     let are_single_calls = items.iter().any(|item| item.len() <= 1 && !item[0].is_run);
     let enough_items = if are_single_calls && roles.len() <= 1 { ENOUGH_SINGLE_CALLS } else { ENOUGH_AGENT_ITEMS };
     if turns.len() >= enough_items {
@@ -179,9 +178,9 @@ fn all_candidates(row: &[&SpanNode]) -> BinaryHeap<PossibleRepetition> {
 }
 
 /// Returns the repetitions of shapes in a row, in order. Where repetitions overlap, the longest wins.
-fn repetitions(row: &[&SpanNode]) -> SortedSet<Repetition> {
+fn repetitions(row: &[&SpanNode]) -> BTreeSet<Repetition> {
     let mut candidates = all_candidates(row);
-    let mut found = SortedSet::new();
+    let mut found = BTreeSet::new();
     let mut is_taken = vec![false; row.len()];
 
     while let Some(PossibleRepetition { length, period: Reverse(period), start: Reverse(start), range_end }) =

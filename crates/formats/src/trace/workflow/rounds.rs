@@ -11,10 +11,10 @@
 //!
 //! A round is given as a range of positions in the parts of a sequence.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use super::step::{GraphPart, WorkflowStep};
-use crate::engine::SortedSet;
 
 /// A last reply that is more than this many times as long as each earlier one is taken for a final answer.
 const ANSWER_RATIO: f64 = 2.0;
@@ -101,7 +101,7 @@ impl RoleLoop<'_> {
     }
 
     /// Returns the roles that make calls in `parts` without belonging to the loop.
-    fn other_callers(&self, parts: &[GraphPart]) -> SortedSet<usize> {
+    fn other_callers(&self, parts: &[GraphPart]) -> BTreeSet<usize> {
         self.calls_in(parts).filter(|step| !self.is_in_round(step)).map(|step| step.role).collect()
     }
 

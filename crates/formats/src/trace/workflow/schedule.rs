@@ -9,7 +9,7 @@ use std::collections::BinaryHeap;
 
 use super::request::{RequestRecord, RequestSpan, RequestStep};
 use super::step::firm_end;
-use crate::engine::{OrderBy, Time};
+use crate::engine::Time;
 
 /// The steps of a request and their dependencies. It predicts the request's time if the steps take different times.
 pub struct Schedule<'a> {
@@ -159,7 +159,7 @@ impl<'a> Schedule<'a> {
     /// Adds sibling spans that can start at `ready`, and returns the milestone at which all of them have ended.
     fn add_siblings(&mut self, spans: &'a [RequestSpan], mut ready: Reached, is_parent_parallel: bool) -> Reached {
         let mut spans: Vec<(&RequestSpan, (Time, Time))> = spans.iter().map(|span| (span, interval(span))).collect();
-        spans.order_by_key(|(_, times)| *times);
+        spans.sort_by_key(|(_, times)| *times);
 
         // The sibling that ends first is on top.
         let mut running: BinaryHeap<Reverse<RunningSpan>> = BinaryHeap::new();

@@ -3,9 +3,11 @@
 //! A *chat* is a series of calls in which several roles, the *speakers*, read each other's replies. Each call is a
 //! *turn*.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use super::conversation::{Turn, is_conversation};
 use super::step::{GraphPart, WorkflowStep};
-use crate::engine::{SortedMap, SortedSet, Time};
+use crate::engine::Time;
 
 /// A chat in which no role speaks twice needs more turns than this, as the inputs of a short pipeline can grow by
 /// chance.
@@ -63,7 +65,7 @@ impl Chat {
             end += 1;
         }
 
-        let speakers = turns.iter().map(|turn| turn.call.role).collect::<SortedSet<_>>().len();
+        let speakers = turns.iter().map(|turn| turn.call.role).collect::<BTreeSet<_>>().len();
         let token_counts: Vec<Turn> = turns.iter().filter_map(|turn| Turn::of(&turn.call)).collect();
         let is_long_enough = turns.len() > speakers || turns.len() > SHORT_PIPELINE;
         let is_chat = speakers > 1 && is_long_enough && is_conversation(&token_counts);
@@ -153,7 +155,7 @@ impl Chat {
 /// Drops the calls at both ends whose role speaks only once: `plan, a, b, a, b, report` becomes `a, b, a, b`. If no
 /// role speaks twice, all calls stay.
 fn trim_one_time_speakers(calls: &[ChatTurn]) -> &[ChatTurn] {
-    let mut calls_by_role: SortedMap<usize, usize> = SortedMap::new();
+    let mut calls_by_role: BTreeMap<usize, usize> = BTreeMap::new();
     for turn in calls {
         *calls_by_role.entry(turn.call.role).or_default() += 1;
     }

@@ -4,7 +4,8 @@
 //! linear regression. Each call is weighted by the inverse square of its expected time, so that relative errors count.
 //! Since the weights depend on the fit, the regression is repeated a few times.
 
-use crate::engine::{OrderBy, SortedSet};
+use std::collections::BTreeSet;
+
 use crate::scaling::stats::{self, upper_median};
 
 /// Rounds of reweighting.
@@ -49,7 +50,7 @@ impl SpeedFit {
     /// Returns pairs of output tokens and seconds without the few cold or stalled calls among them.
     pub fn without_stalls(calls: &[(f64, f64)]) -> Vec<(f64, f64)> {
         let mut by_length = calls.to_vec();
-        by_length.order_by(|(tokens, _), (other_tokens, _)| tokens.total_cmp(other_tokens));
+        by_length.sort_by(|(tokens, _), (other_tokens, _)| tokens.total_cmp(other_tokens));
 
         let stalls = stall_indices(&by_length);
         by_length.into_iter().enumerate().filter(|(index, _)| !stalls.contains(index)).map(|(_, call)| call).collect()
@@ -121,11 +122,11 @@ impl SpeedFit {
 
 /// Returns the indices of the stalled calls in a list that is sorted by reply length. If too many calls are slow, only
 /// the slowest count.
-fn stall_indices(by_length: &[(f64, f64)]) -> SortedSet<usize> {
+fn stall_indices(by_length: &[(f64, f64)]) -> BTreeSet<usize> {
     let mut slow_calls: Vec<(usize, f64)> =
         (0..by_length.len()).map(|index| (index, slowdown(by_length, index))).collect();
     slow_calls.retain(|(_, factor)| *factor > STALL_FACTOR);
-    slow_calls.order_by(|(_, factor), (_, other_factor)| other_factor.total_cmp(factor));
+    slow_calls.sort_by(|(_, factor), (_, other_factor)| other_factor.total_cmp(factor));
 
     let max_stalls = by_length.len().div_ceil(CALLS_PER_STALL);
     slow_calls.iter().take(max_stalls).map(|&(index, _)| index).collect()

@@ -1,9 +1,10 @@
 //! Decides whether the calls of one role are the rounds of a loop, or the different stages of a pipeline. The two look
 //! alike if a program does not name its stages, because all calls then have the same role.
 
+use std::collections::BTreeSet;
+
 use super::conversation::{Turn, is_conversation};
 use super::step::WorkflowStep;
-use crate::engine::SortedSet;
 
 /// This many calls with growing inputs are a conversation, even if their number never varies.
 const LONG_CONVERSATION: usize = 6;
@@ -11,14 +12,14 @@ const LONG_CONVERSATION: usize = 6;
 const MAX_INPUT_RATIO: f64 = 1.5;
 
 pub(super) fn has_several_models(calls: &[&WorkflowStep]) -> bool {
-    calls.iter().filter_map(|call| call.model).collect::<SortedSet<_>>().len() > 1
+    calls.iter().filter_map(|call| call.model).collect::<BTreeSet<_>>().len() > 1
 }
 
 /// Returns true if steps in sequence look like a loop. `count_varies` is true if other requests of the same application
 /// have more or fewer calls.
 pub(super) fn looks_like_loop(steps: &[WorkflowStep], count_varies: bool) -> bool {
     let tools: Vec<usize> = steps.iter().filter_map(|step| step.tool).collect();
-    let distinct_tools: SortedSet<&usize> = tools.iter().collect();
+    let distinct_tools: BTreeSet<&usize> = tools.iter().collect();
     let repeats_tool = distinct_tools.len() < tools.len();
     if repeats_tool {
         return true;

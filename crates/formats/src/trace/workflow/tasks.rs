@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 
 use super::step::{GraphPart, WorkflowStep, firm_end};
-use crate::engine::{OrderBy, Time};
+use crate::engine::Time;
 use crate::trace::summary::max_concurrent;
 
 /// Steps in sequence that hold one slot. A task without steps only waits for several tasks, so that later tasks can
@@ -234,7 +234,7 @@ pub(super) fn sort_by_start<S: Default>(
     }
 
     let mut order: Vec<usize> = (0..tasks.len()).collect();
-    order.order_by_key(|&index| starts[index]);
+    order.sort_by_key(|&index| starts[index]);
     let mut new_index = vec![0; tasks.len()];
     for (new, &old) in order.iter().enumerate() {
         new_index[old] = new;

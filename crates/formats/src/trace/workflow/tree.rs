@@ -21,7 +21,7 @@ use super::node::{CallShape, NO_CALLS, SpanNode};
 use super::siblings::{add_tails, move_tools_after_call, separate_streamed_calls, trim_late_closings};
 use super::step::{StepClass, WorkflowStep, role_stem};
 use super::tasks::most_at_once;
-use crate::engine::{OrderBy, Time};
+use crate::engine::Time;
 use crate::trace::model::{Operation, Quality, Trace, TraceStep};
 use crate::trace::span_tree::StoredSpan;
 
@@ -472,7 +472,7 @@ fn leaf_spans_by_start(trace: &Trace, step_indices: &[Option<usize>]) -> Vec<Spa
             leaf_spans.push(SpanWithStep { span, source });
         }
     }
-    leaf_spans.order_by_key(|leaf| trace.steps[leaf.source].start);
+    leaf_spans.sort_by_key(|leaf| trace.steps[leaf.source].start);
     leaf_spans.retain(|leaf| !trace.steps[leaf.source].operation.is_container());
     leaf_spans
 }
@@ -663,7 +663,7 @@ impl TreeBuilder<'_> {
             return children.pop();
         }
 
-        children.order_by_key(|child| (child.opened, child.start, child.end, child.step));
+        children.sort_by_key(|child| (child.opened, child.start, child.end, child.step));
         // Remove the overlaps that only come from the way in which spans are recorded.
         separate_streamed_calls(&mut children, &mut self.steps);
         trim_late_closings(&mut children, &mut self.steps);

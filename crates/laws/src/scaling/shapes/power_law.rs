@@ -1,6 +1,5 @@
 //! Growth as a power of the team size: the least-squares line of ln(value) on ln(n).
 
-use crate::engine::OrderBy;
 use crate::engine::math::{exp, ln, pow};
 use crate::scaling::resample::Ranged;
 use crate::scaling::tails::{f_upper, t_quantile};
@@ -37,7 +36,7 @@ impl PowerLaw {
     /// Fits positive (team size, value) pairs. Returns `None` for fewer than three team sizes.
     pub fn fit(pairs: &[(f64, f64)]) -> Option<PowerLaw> {
         let mut sorted = pairs.to_vec();
-        sorted.order_by(|(n, _), (other_n, _)| n.total_cmp(other_n));
+        sorted.sort_by(|(n, _), (other_n, _)| n.total_cmp(other_n));
         let groups: Vec<&[(f64, f64)]> = sorted.chunk_by(|(n, _), (other_n, _)| n.total_cmp(other_n).is_eq()).collect();
         if groups.len() < 3 {
             return None;

@@ -3,7 +3,6 @@
 //! A critical path or a bottleneck resource produces this shape. The USL can only imitate it with a false peak. The
 //! knee is undetermined unless the data reach the plateau, so the law is not in [`LAWS`](crate::scaling::LAWS).
 
-use crate::engine::OrderBy;
 use crate::scaling::amdahl::{self, Amdahl};
 use crate::scaling::regression::time_models;
 use crate::scaling::{Parameter, Point, ScalingLaw, Shape};
@@ -34,7 +33,7 @@ impl ScalingLaw for Saturation {
 
     fn start_from_points(&self, points: &[Point]) -> Option<Shape> {
         let mut points: Vec<Point> = points.iter().copied().filter(|point| point.x > 0.0).collect();
-        points.order_by(|a, b| a.n.total_cmp(&b.n));
+        points.sort_by(|a, b| a.n.total_cmp(&b.n));
         let ceiling = time_models::ceiling(&points);
         let [shared, serial, _] = ceiling.fit.coefficients;
         (shared > 0.0).then(|| [shared / (shared + serial), ceiling.knee])

@@ -11,8 +11,10 @@ mod own_work;
 
 pub use own_work::TimedCall;
 
+use std::collections::BTreeMap;
+
 use self::own_work::{ServicePeriods, admission_order};
-use crate::engine::{SortedMap, math};
+use crate::engine::math;
 use crate::scaling::regression::least_squares::{Matrix, Theta, solve};
 use crate::scaling::shared_server::SharedServer;
 use crate::scaling::stats::quantile;
@@ -420,7 +422,7 @@ fn dot(a: &Theta, b: &Theta) -> f64 {
 
 /// Predicts each call's work as the mean work of all calls of its kind.
 fn predict_from_kinds(kinds: &[u64], work: &[f64]) -> Vec<f64> {
-    let mut totals: SortedMap<u64, (f64, f64)> = SortedMap::new();
+    let mut totals: BTreeMap<u64, (f64, f64)> = BTreeMap::new();
     for (&kind, actual) in kinds.iter().zip(work) {
         let (sum, count) = totals.entry(kind).or_default();
         *sum += actual;

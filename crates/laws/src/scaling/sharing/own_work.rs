@@ -3,8 +3,6 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use crate::engine::OrderBy;
-
 /// Calls that start within this many seconds count as sent together.
 const TOGETHER_SECONDS: f64 = 0.1;
 /// A call's own work is at least this many seconds, or its whole duration if the call was shorter.
@@ -86,7 +84,7 @@ impl<'a> ServicePeriods<'a> {
             events.push(ServiceEvent { time: end, is_leaving: true, index });
         }
 
-        events.order_by(|a, b| a.time.total_cmp(&b.time));
+        events.sort_by(|a, b| a.time.total_cmp(&b.time));
         ServicePeriods { calls, events }
     }
 

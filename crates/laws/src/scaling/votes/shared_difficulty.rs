@@ -8,7 +8,8 @@
 //!
 //! To integrate over the tasks, they are sorted from easy to hard and divided into *cells* with a constant error rate.
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::scaling::tails::betainc;
 
 /// The most answers in a vote. The computation uses factorials of vote counts, which must not overflow.
@@ -130,7 +131,7 @@ pub fn options_for(agreement: f64) -> f64 {
 /// Computes the accuracy of votes in which the most frequent answer wins. Caches the chances of winning, keyed by the
 /// number of votes and the number of wrong options.
 #[derive(Default)]
-pub struct Plurality(SortedMap<(usize, u32), Vec<f64>>);
+pub struct Plurality(BTreeMap<(usize, u32), Vec<f64>>);
 
 impl Plurality {
     /// Returns the probability that the right answer wins, given one result of [`right_answers`].

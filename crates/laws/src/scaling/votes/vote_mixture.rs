@@ -9,7 +9,8 @@
 //! Expectation maximisation finds the *share* of each kind, which is the fraction of the tasks that are of this kind.
 //! It starts from a beta distribution of the accuracies, which also serves as a prior with the weight of one task.
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::engine::math::{exp, ln, pow};
 use crate::scaling::tails::betainc;
 use crate::scaling::votes::shared_difficulty::{TYPICAL_CORRELATION, plurality_wins};
@@ -187,7 +188,7 @@ impl TalliedTasks {
     /// Computes the likelihoods of every distinct tally.
     pub fn new(tasks: &[AnswerTally]) -> TalliedTasks {
         let mut distinct = Vec::new();
-        let mut index_by_tally = SortedMap::new();
+        let mut index_by_tally = BTreeMap::new();
         let mut tally_indices = Vec::new();
         for task in tasks {
             if task.size() > 0.0 {

@@ -1,7 +1,7 @@
 //! Builds a timeline, called a lane, for each agent. A lane is a sequence of spans, and each span has one class of
 //! time, such as useful work, coordination or waiting.
 
-use crate::engine::{OrderBy, Time};
+use crate::engine::Time;
 use crate::record::entry::{Entry, Step, WaitCause};
 use crate::record::log::Log;
 use crate::record::spans::class::{ClassTimes, SpanClass};
@@ -132,7 +132,7 @@ fn waits_and_services(log: &Log) -> Vec<Vec<RunSpan>> {
     }
 
     for lane in &mut lanes {
-        lane.order_by_key(|span| span.start);
+        lane.sort_by_key(|span| span.start);
     }
     lanes
 }
@@ -175,7 +175,7 @@ fn lay_out_step(lane: &mut Vec<RunSpan>, step_index: usize, step: &Step, times: 
 
 /// Sorts a lane, and counts the time that no entry accounts for as waiting.
 fn fill_gaps(lane: &mut Vec<RunSpan>, end: Time) {
-    lane.order_by_key(|span| span.start);
+    lane.sort_by_key(|span| span.start);
 
     let mut filled = Vec::with_capacity(lane.len());
     let mut reached = Time::ZERO;

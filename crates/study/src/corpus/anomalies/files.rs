@@ -7,13 +7,14 @@
 //! In a run with rounds, all agents act once and then wait for each other before the next round begins.
 //!
 //! A step's position is its index in the order of commits. A `Place` is a time with a position that breaks ties.
+use std::collections::BTreeMap;
+
 use crate::corpus::anomalies::history::{History, HistoryEvent, Place, TWO_AGENTS, in_order};
 use crate::corpus::anomalies::occurrence::{Judged, Occurrence};
 use crate::corpus::anomalies::transactions::{
     ReadAnomaly, StaleRead, Transaction, after_commits_at, artifact, did_not_fail, place_of_read, select_stale_reads,
     stale_reads, transactions,
 };
-use crate::engine::SortedMap;
 use crate::record::{Entry, TaskEvent, TaskEventKind, Write};
 use crate::team::AgentId;
 use crate::trace::FileUse;
@@ -47,7 +48,7 @@ pub(super) fn lost_updates(history: &History<'_>) -> Judged {
 
 /// Returns the lost updates of a simulated run: one for each event that reports overwritten work.
 fn find_recorded_overwrites(history: &History<'_>) -> Vec<Occurrence> {
-    let mut last_completions: SortedMap<_, HistoryEvent> = SortedMap::new();
+    let mut last_completions: BTreeMap<_, HistoryEvent> = BTreeMap::new();
     let mut lost = Vec::new();
     for event in &history.events {
         match event.kind {
@@ -110,9 +111,9 @@ struct FileVersion<'t> {
 /// Returns the writes to files that another agent had changed since the writer last read or wrote them, or else since
 /// the writer started. A write of the same content loses nothing, and is left out.
 fn find_unseen_overwrites(history: &History<'_>) -> Vec<Occurrence> {
-    let mut last_accesses: SortedMap<(AgentId, ArtifactId), Place> = SortedMap::new();
-    let mut first_starts: SortedMap<AgentId, Place> = SortedMap::new();
-    let mut versions_by_file: SortedMap<ArtifactId, Vec<FileVersion<'_>>> = SortedMap::new();
+    let mut last_accesses: BTreeMap<(AgentId, ArtifactId), Place> = BTreeMap::new();
+    let mut first_starts: BTreeMap<AgentId, Place> = BTreeMap::new();
+    let mut versions_by_file: BTreeMap<ArtifactId, Vec<FileVersion<'_>>> = BTreeMap::new();
     let mut lost = Vec::new();
 
     for (position, committed) in history.steps.iter().enumerate() {
@@ -174,8 +175,8 @@ fn has_equal_content(a: &FileUse, b: &FileUse) -> bool {
 /// Returns the concurrent writes, counted as the metric `concurrent_writes` counts them. A run with rounds has at most
 /// one per round and file. Otherwise there is one for each write that another agent made during the writer's step.
 fn find_concurrent_writes(writes: &[Write]) -> Vec<Occurrence> {
-    let mut last_writes: SortedMap<ArtifactId, Write> = SortedMap::new();
-    let mut last_conflict_rounds: SortedMap<ArtifactId, u32> = SortedMap::new();
+    let mut last_writes: BTreeMap<ArtifactId, Write> = BTreeMap::new();
+    let mut last_conflict_rounds: BTreeMap<ArtifactId, u32> = BTreeMap::new();
     let mut found = Vec::new();
 
     for (index, write) in writes.iter().enumerate() {
@@ -216,8 +217,8 @@ fn concurrent_pair(first: Write, second: Write) -> Occurrence {
 
 /// Returns the rewrites of files of other agents, as the metric `rewrites_cross_agent` counts them.
 pub(super) fn rewrites(writes: &[Write]) -> Vec<Occurrence> {
-    let mut last_writes: SortedMap<ArtifactId, Write> = SortedMap::new();
-    let mut first_rounds: SortedMap<ArtifactId, u32> = SortedMap::new();
+    let mut last_writes: BTreeMap<ArtifactId, Write> = BTreeMap::new();
+    let mut first_rounds: BTreeMap<ArtifactId, u32> = BTreeMap::new();
     let mut found = Vec::new();
     for write in writes {
         let first_round = *first_rounds.entry(write.artifact).or_insert(write.round);

@@ -3,9 +3,11 @@
 //! A step commits when its result takes effect, usually at its end. The position of a step is its index in the order of
 //! commits. The board is the shared list on which agents claim and complete tasks.
 
+use std::collections::BTreeSet;
+
 use serde_json::Value;
 
-use crate::engine::{OrderBy, SortedSet, Time};
+use crate::engine::Time;
 use crate::record::{Ending, Entry, Observer, Start, StepKind, TaskEvent, TaskEventKind, Wait, Write};
 use crate::team::AgentId;
 use crate::trace::replay::{event_kind, replay};
@@ -77,7 +79,7 @@ impl<'t> History<'t> {
         let mut steps: Vec<HistoryStep<'t>> =
             trace.steps.iter().map(|step| HistoryStep { step, at: committed_at(step) }).collect();
         // The landing order is the recorded order of the steps that end at the same time.
-        steps.order_by_key(|committed| (committed.step.round, committed.at, committed.step.landing_order()));
+        steps.sort_by_key(|committed| (committed.step.round, committed.at, committed.step.landing_order()));
 
         let mut events: Vec<HistoryEvent> = Vec::new();
         for (position, HistoryStep { step, at }) in steps.iter().enumerate() {
@@ -89,7 +91,7 @@ impl<'t> History<'t> {
                 kind: event_kind(event),
             }));
         }
-        events.order_by_key(|event| (event.at, event.position));
+        events.sort_by_key(|event| (event.at, event.position));
 
         let mut observer = WritesAndWaits::default();
         replay(trace, &mut observer);
@@ -112,7 +114,7 @@ impl<'t> History<'t> {
         if self.is_simulated {
             return false;
         }
-        let agents: SortedSet<AgentId> = self.steps.iter().map(|committed| committed.step.agent).collect();
+        let agents: BTreeSet<AgentId> = self.steps.iter().map(|committed| committed.step.agent).collect();
         let lacks_agent_names = self.trace.quality("gen_ai.agent.name") == Some(Quality::Absent);
         agents.len() < 2 && !lacks_agent_names
     }
@@ -171,7 +173,7 @@ impl HistoryEvent {
 /// Returns entries in order of their times.
 pub(super) fn in_order(entries: impl IntoIterator<Item = Entry>) -> Vec<Entry> {
     let mut entries: Vec<Entry> = entries.into_iter().collect();
-    entries.order_by_key(|entry| match entry {
+    entries.sort_by_key(|entry| match entry {
         Entry::Start(start) => start.at,
         Entry::Task(event) => event.at,
         Entry::Write(write) => write.at,

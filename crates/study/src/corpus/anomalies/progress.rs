@@ -3,9 +3,11 @@
 //! In a deadlock, tasks are open but nobody can act. In a livelock, agents keep making calls but complete no further
 //! task. A starving agent spends most of the run waiting for work that other agents get.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::corpus::anomalies::history::{History, HistoryEvent, TWO_AGENTS, in_order};
 use crate::corpus::anomalies::occurrence::{Judged, Occurrence};
-use crate::engine::{SortedMap, SortedSet, Time};
+use crate::engine::Time;
 use crate::record::{Ending, Entry, Incident, IncidentKind, TaskEventKind, WaitCause};
 use crate::scaling::stats;
 use crate::team::AgentId;
@@ -159,8 +161,8 @@ fn find_final_crash(history: &History<'_>, task: TaskId) -> Option<usize> {
 fn blocking_tasks(history: &History<'_>) -> Vec<BlockingTask> {
     let tasks = facts(history.trace).tasks;
 
-    let mut last_events: SortedMap<TaskId, HistoryEvent> = SortedMap::new();
-    let mut done: SortedSet<TaskId> = SortedSet::new();
+    let mut last_events: BTreeMap<TaskId, HistoryEvent> = BTreeMap::new();
+    let mut done: BTreeSet<TaskId> = BTreeSet::new();
     for event in &history.events {
         let Some(task) = event.task else { continue };
         // A failed claim does not change the state of its task.
@@ -212,7 +214,7 @@ pub(super) fn livelocks(history: &History<'_>) -> Judged {
     let last_progress = find_last_progress(history);
     let first_futile_step = last_progress.map_or(0, |event| event.position + 1);
     let futile_calls = history.steps[first_futile_step..].iter().filter(|committed| committed.step.is_call()).count();
-    let agents: SortedSet<AgentId> = history.steps.iter().map(|committed| committed.step.agent).collect();
+    let agents: BTreeSet<AgentId> = history.steps.iter().map(|committed| committed.step.agent).collect();
     if futile_calls < MIN_FUTILE_CALLS_PER_AGENT * agents.len().max(1) {
         return Judged::Known(Vec::new());
     }
@@ -280,21 +282,21 @@ impl Demand {
 }
 
 /// Returns the served and the denied time of each agent.
-fn demands(history: &History<'_>) -> SortedMap<AgentId, Demand> {
-    let steps_with_lost_claim: SortedSet<usize> = history
+fn demands(history: &History<'_>) -> BTreeMap<AgentId, Demand> {
+    let steps_with_lost_claim: BTreeSet<usize> = history
         .events
         .iter()
         .filter(|event| event.kind == TaskEventKind::LostClaim)
         .map(|event| event.position)
         .collect();
-    let steps_with_completion: SortedSet<usize> = history
+    let steps_with_completion: BTreeSet<usize> = history
         .events
         .iter()
         .filter(|event| matches!(event.kind, TaskEventKind::Completed { .. }))
         .map(|event| event.position)
         .collect();
 
-    let mut demands: SortedMap<AgentId, Demand> = SortedMap::new();
+    let mut demands: BTreeMap<AgentId, Demand> = BTreeMap::new();
     for (position, committed) in history.steps.iter().enumerate() {
         let step = committed.step;
         let busy = step.end - step.start - step.waited();

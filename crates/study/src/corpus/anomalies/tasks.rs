@@ -3,10 +3,11 @@
 //!
 //! A step's position is its index in the order of commits.
 
+use std::collections::BTreeMap;
+
 use crate::corpus::anomalies::files::rewrites;
 use crate::corpus::anomalies::history::{History, HistoryEvent, TWO_AGENTS, in_order};
 use crate::corpus::anomalies::occurrence::{Judged, Occurrence};
-use crate::engine::SortedMap;
 use crate::record::{Ending, TaskEventKind};
 use crate::workload::TaskId;
 
@@ -74,8 +75,8 @@ fn redundant_steps(history: &History<'_>, wanted: Redundancy) -> Vec<Occurrence>
 /// Returns the steps that lost a claim, that completed a task again, or that were cut off while working on a task
 /// which another agent had completed.
 fn find_redundant_steps(history: &History<'_>) -> Vec<RedundantStep> {
-    let mut completions: SortedMap<TaskId, HistoryEvent> = SortedMap::new();
-    let mut claims: SortedMap<TaskId, HistoryEvent> = SortedMap::new();
+    let mut completions: BTreeMap<TaskId, HistoryEvent> = BTreeMap::new();
+    let mut claims: BTreeMap<TaskId, HistoryEvent> = BTreeMap::new();
     let mut found = Vec::new();
 
     for event in &history.events {
@@ -111,10 +112,7 @@ fn find_redundant_steps(history: &History<'_>) -> Vec<RedundantStep> {
 
 /// Returns the steps that the end of the run cut off while they worked on a task which another agent had completed.
 /// Such steps have no outcome among the events.
-fn find_redundant_cut_steps(
-    history: &History<'_>,
-    completions: &SortedMap<TaskId, HistoryEvent>,
-) -> Vec<RedundantStep> {
+fn find_redundant_cut_steps(history: &History<'_>, completions: &BTreeMap<TaskId, HistoryEvent>) -> Vec<RedundantStep> {
     let mut found = Vec::new();
     for (position, current) in history.steps.iter().enumerate().filter(|(_, current)| current.step.is_cut()) {
         let Some(task) = current.step.task else { continue };
@@ -197,7 +195,7 @@ pub(super) fn orphaned_claims(history: &History<'_>) -> Judged {
         return Judged::Lacks(if history.has_board() { TASKS_OF_CLAIMS } else { CLAIM_EVENTS });
     }
 
-    let mut held: SortedMap<TaskId, HistoryEvent> = SortedMap::new();
+    let mut held: BTreeMap<TaskId, HistoryEvent> = BTreeMap::new();
     for event in &history.events {
         let Some(task) = event.task else { continue };
         match event.kind {

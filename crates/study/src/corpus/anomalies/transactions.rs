@@ -8,8 +8,10 @@
 //!
 //! A step's position is its index in the order of commits. A `Place` is a time with a position that breaks ties.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::corpus::anomalies::history::{History, Place};
-use crate::engine::{OrderBy, SortedMap, SortedSet, Time};
+use crate::engine::Time;
 use crate::record::TaskEventKind;
 use crate::team::AgentId;
 use crate::trace::{FileUse, TraceStep};
@@ -25,7 +27,7 @@ pub(super) struct Transaction {
     /// Place of the commit.
     pub(super) commit: Place,
     /// For each file that the transaction read, the place of its last read.
-    pub(super) last_reads: SortedMap<ArtifactId, Place>,
+    pub(super) last_reads: BTreeMap<ArtifactId, Place>,
     /// Writes, in order.
     pub(super) writes: Vec<(ArtifactId, Place)>,
 }
@@ -54,7 +56,7 @@ pub(super) enum ReadAnomaly {
 impl Transaction {
     fn new(agent: AgentId, first_position: usize) -> Transaction {
         let commit = Place::default();
-        Transaction { agent, task: None, first_position, commit, last_reads: SortedMap::new(), writes: Vec::new() }
+        Transaction { agent, task: None, first_position, commit, last_reads: BTreeMap::new(), writes: Vec::new() }
     }
 
     fn has_written(&self, file: ArtifactId) -> bool {
@@ -69,10 +71,10 @@ struct Completion {
 }
 
 /// Completions by the position of their step.
-type Completions = SortedMap<usize, Vec<Completion>>;
+type Completions = BTreeMap<usize, Vec<Completion>>;
 /// Returns the transactions of a run, in order of their commits.
 pub(super) fn transactions(history: &History<'_>) -> Vec<Transaction> {
-    let mut completed: Completions = SortedMap::new();
+    let mut completed: Completions = BTreeMap::new();
     for event in history.events.iter().filter(|event| matches!(event.kind, TaskEventKind::Completed { .. })) {
         completed.entry(event.position).or_default().push(Completion { agent: event.agent, task: event.task });
     }
@@ -110,7 +112,7 @@ fn simulated_transactions(history: &History<'_>, completed: &Completions) -> Vec
 
 /// Returns the transactions of recorded agents.
 fn recorded_transactions(history: &History<'_>, completed: &Completions) -> Vec<Transaction> {
-    let mut open: SortedMap<AgentId, Transaction> = SortedMap::new();
+    let mut open: BTreeMap<AgentId, Transaction> = BTreeMap::new();
     let mut transactions = Vec::new();
     for (position, committed) in history.steps.iter().enumerate() {
         let step = committed.step;
@@ -136,7 +138,7 @@ fn recorded_transactions(history: &History<'_>, completed: &Completions) -> Vec<
 
     // An agent's writes after its last completed task form a transaction too.
     transactions.extend(open.into_values().filter(|rest| !rest.writes.is_empty()));
-    transactions.order_by_key(|done| done.commit);
+    transactions.sort_by_key(|done| done.commit);
     transactions
 }
 
@@ -192,8 +194,8 @@ struct TransactionWrite {
 }
 
 /// Returns the writes of each file, earliest first.
-fn writes_by_file(transactions: &[Transaction]) -> SortedMap<ArtifactId, Vec<TransactionWrite>> {
-    let mut by_file: SortedMap<ArtifactId, Vec<TransactionWrite>> = SortedMap::new();
+fn writes_by_file(transactions: &[Transaction]) -> BTreeMap<ArtifactId, Vec<TransactionWrite>> {
+    let mut by_file: BTreeMap<ArtifactId, Vec<TransactionWrite>> = BTreeMap::new();
     for (index, writer) in transactions.iter().enumerate() {
         for &(file, place) in &writer.writes {
             by_file.entry(file).or_default().push(TransactionWrite { place, transaction: index });
@@ -226,7 +228,7 @@ pub(super) fn select_stale_reads(stale: Vec<StaleRead>, wanted: ReadAnomaly) -> 
         return stale.into_iter().filter(|read| read.skew_file.is_none()).collect();
     }
 
-    let mut seen_pairs = SortedSet::new();
+    let mut seen_pairs = BTreeSet::new();
     let mut skews = Vec::new();
     for read in stale.into_iter().filter(|read| read.skew_file.is_some()) {
         let is_new_pair = seen_pairs.insert((read.reader, read.writer));

@@ -3,7 +3,8 @@
 //! An axis of a sweep is either a choice, such as the architecture, or a condition of the job, such as an error rate.
 //! Rows with equal conditions form a group, and one team is advised for each group.
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::experiment::advice::focus::Focus;
 use crate::experiment::advice::outcome::TeamOutcome;
 use crate::experiment::advice::rule::{AdviceGoal, Candidate, INDIFFERENCE, TeamChoice, choose};
@@ -195,7 +196,7 @@ fn select_contenders(rows: &[usize], contenders: &[Option<Contender>]) -> (Vec<u
 /// Groups the indices of the rows that agree on `axes`, in order of first appearance.
 pub fn group_rows(sweep: &SweepResult, axes: &[usize]) -> Vec<Vec<usize>> {
     let mut groups: Vec<Vec<usize>> = Vec::new();
-    let mut group_of_values: SortedMap<_, usize> = SortedMap::new();
+    let mut group_of_values: BTreeMap<_, usize> = BTreeMap::new();
     for (index, row) in sweep.distinct_rows() {
         let values: Vec<_> = axes.iter().map(|&axis| row.axes.get(axis)).collect();
         if let Some(&group) = group_of_values.get(&values) {

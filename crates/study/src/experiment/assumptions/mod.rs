@@ -12,8 +12,6 @@ use std::cmp::Ordering;
 
 use serde_json::{Value, json};
 
-use crate::engine::OrderBy;
-
 pub use spread::{DeadlineWithSpread, SpreadEffect, SpreadQuestion};
 pub use teams::{StudiedTeams, fastest_of_largest, works_alone};
 
@@ -233,9 +231,9 @@ fn ranked(all: Vec<Assumption>) -> Vec<Assumption> {
     }
 
     for assumption in &mut joined {
-        assumption.effects.order_by(AssumptionEffect::rank);
+        assumption.effects.sort_by(AssumptionEffect::rank);
     }
-    joined.order_by(|one, other| {
+    joined.sort_by(|one, other| {
         let by_kind = other.decides_order.cmp(&one.decides_order);
         by_kind.then(one.effects[0].rank(&other.effects[0]))
     });

@@ -4,7 +4,8 @@
 //! of answer. A point is the list of settings that selects one team, and a variant is one of the compared alternatives,
 //! such as an architecture.
 
-use crate::engine::{OrderBy, SortedSet};
+use std::collections::BTreeSet;
+
 use crate::experiment::advice::is_choice;
 use crate::experiment::crossover::{Crossovers, number};
 use crate::experiment::doubts::PointSettings;
@@ -315,7 +316,7 @@ fn chosen_rows(result: &SweepResult, main_row: usize) -> Vec<usize> {
     // If the sweep varies only other settings than the team, such as an error rate, its first and last rows are studied
     // too, because they hold the ends of the axes.
     if rows.iter().all(|row| row.agents == main_team.agents && row.architecture == main_team.architecture) {
-        let ends: SortedSet<usize> = [0, rows.len() - 1].into_iter().collect();
+        let ends: BTreeSet<usize> = [0, rows.len() - 1].into_iter().collect();
         chosen.truncate(1);
         chosen.extend(ends.into_iter().filter(|&row| row != main_row));
     }
@@ -331,12 +332,12 @@ fn rival_rows(result: &SweepResult, main_row: usize) -> Vec<usize> {
     // A screen compares architectures at the advised size, unless it has other axes to show.
     let is_at_advised_size = Contest::of_sweep(result) == Contest::OnlyArchitectures && !is_alone(main_team);
     let most_agents = if is_at_advised_size { main_team.agents } else { u32::MAX };
-    let architectures: SortedSet<&str> = rows.iter().map(|row| row.architecture.as_str()).collect();
+    let architectures: BTreeSet<&str> = rows.iter().map(|row| row.architecture.as_str()).collect();
     let others = architectures.into_iter().filter(|name| is_alone(main_team) || *name != main_team.architecture);
     let mut of_others: Vec<usize> =
         others.filter_map(|name| largest_team(rows, name, main_team, most_agents)).collect();
     // A default is tried only until it moves a figure, so the team that may have lost most by it comes first.
-    of_others.order_by(|&one, &other| mean_time(&rows[other]).total_cmp(&mean_time(&rows[one])));
+    of_others.sort_by(|&one, &other| mean_time(&rows[other]).total_cmp(&mean_time(&rows[one])));
 
     // A default of a rival, such as how long a lock is held, decides how that rival ranks.
     smaller.into_iter().chain(of_others).chain(largest_rivals(result, main_team)).collect()

@@ -10,7 +10,8 @@
 //! | a new axis | the scenario at the recorded value |
 //! | a removed axis | the scenario at its one remaining value |
 
-use crate::engine::{SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::experiment::baseline::contract::point_name;
 use crate::experiment::baseline::grid::{Grid, GridPoint};
 use crate::experiment::baseline::identity::{Identifier, Identity};
@@ -62,7 +63,7 @@ struct MatchedAxis {
     /// The present values. Empty if the axis has been removed. A new axis may keep only the value that is compared.
     values: Vec<Node>,
     /// What became of each recorded value. A new axis has one entry.
-    fates: SortedMap<String, Fate>,
+    fates: BTreeMap<String, Fate>,
     /// True for a new axis on which no value is equivalent to the setting that the baseline was recorded with.
     lacks_recorded_value: bool,
 }
@@ -116,7 +117,7 @@ impl<'a> Alignment<'a> {
         let mut counterparts = Vec::new();
         // Different values can print alike, so several recorded points can have the same list of value names. Such
         // points are told apart by the order in which they occur (see `settings`).
-        let mut counts_by_names: SortedMap<&[String], usize> = SortedMap::new();
+        let mut counts_by_names: BTreeMap<&[String], usize> = BTreeMap::new();
 
         for point in &recorded.points {
             let occurrence = counts_by_names.entry(&point.axes).or_default();
@@ -141,7 +142,7 @@ impl<'a> Alignment<'a> {
     /// Returns the names of the present points that are not among the `counterparts`.
     fn names_of_added_points(&self, counterparts: &[GridPoint]) -> Vec<String> {
         let identity_of = |point: &GridPoint| point.identity.whole().value();
-        let compared: SortedSet<u64> = counterparts.iter().map(identity_of).collect();
+        let compared: BTreeSet<u64> = counterparts.iter().map(identity_of).collect();
         let added = self.grid.points.iter().filter(|point| !compared.contains(&identity_of(point)));
         added.map(|point| point_name(&self.grid.axes, &point.axes, point.agents)).collect()
     }
@@ -232,7 +233,7 @@ impl<'a> Alignment<'a> {
         }
 
         let present = sizes(&self.grid.points);
-        let recorded: SortedSet<u32> = self.stored.points.iter().map(|point| point.agents).collect();
+        let recorded: BTreeSet<u32> = self.stored.points.iter().map(|point| point.agents).collect();
         // A size that is new in the sweep may have taken the place of the point's size.
         let has_new_sizes = present.difference(&recorded).next().is_some();
         !present.contains(&point.agents) && !has_new_sizes
@@ -312,7 +313,7 @@ impl<'a> Alignment<'a> {
     /// Counts the identical points for each pair of a recorded and a present value. The two arguments hold the value of
     /// one axis at each recorded and each present point.
     fn equal_points(&self, recorded_values: &[String], present_values: &[String]) -> EqualPoints {
-        let mut present: SortedMap<u64, SortedSet<&String>> = SortedMap::new();
+        let mut present: BTreeMap<u64, BTreeSet<&String>> = BTreeMap::new();
         for (point, value) in self.grid.points.iter().zip(present_values) {
             present.entry(point.identity.whole().value()).or_default().insert(value);
         }
@@ -383,10 +384,10 @@ fn name_of(value: &Node) -> String {
 }
 
 fn distinct(values: &[String]) -> Vec<String> {
-    values.iter().collect::<SortedSet<_>>().into_iter().cloned().collect()
+    values.iter().collect::<BTreeSet<_>>().into_iter().cloned().collect()
 }
 
-fn sizes(points: &[GridPoint]) -> SortedSet<u32> {
+fn sizes(points: &[GridPoint]) -> BTreeSet<u32> {
     points.iter().map(|point| point.agents).collect()
 }
 

@@ -3,7 +3,8 @@
 //! A load bound limits a figure of a team that serves arriving work: the response time of its tasks, a figure of its
 //! requests, or the share of failed requests.
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::experiment::advice::{Focus, TimeMetric};
 use crate::experiment::baseline::claim_status::ClaimStatus;
 use crate::experiment::baseline::grid::{Grid, GridPoint};
@@ -292,7 +293,7 @@ impl Claim {
     /// Reports if the sweep lacks the points that this assertion is about.
     fn check_points(&self, grid: &Grid) -> Option<Untestable> {
         let covered_points: Vec<&GridPoint> = grid.points.iter().filter(|point| self.is_about(point)).collect();
-        let distinct_sizes: SortedSet<u32> = grid.points.iter().map(|point| point.agents).collect();
+        let distinct_sizes: BTreeSet<u32> = grid.points.iter().map(|point| point.agents).collect();
         let sizes = distinct_sizes.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
 
         if covered_points.is_empty() {

@@ -3,9 +3,10 @@
 //! Each point (one team of the sweep) is run again, and each "held" figure (a metric with a tolerance) is compared with
 //! the recorded one. Points whose verdict is inconclusive get more replications.
 
+use std::collections::BTreeMap;
 use std::mem::discriminant;
 
-use crate::engine::{Digest, OrderBy, SortedMap};
+use crate::engine::Digest;
 use crate::experiment::Replications;
 use crate::experiment::baseline::arrival_edit::{ArrivalEdit, ArrivalOutcome};
 use crate::experiment::baseline::contract::point_name;
@@ -239,7 +240,7 @@ fn run_both_versions(
 
     // A likely failure goes first, because it spares the other points most of their runs. Small teams come next, because
     // they vary least and leave most of the budget to the others.
-    open.order_by_key(|point| (!point.metrics.iter().any(is_probably_worse), point.recorded.agents));
+    open.sort_by_key(|point| (!point.metrics.iter().any(is_probably_worse), point.recorded.agents));
     let open_count = open.len();
     for (index, point) in open.into_iter().enumerate() {
         let Side::Runs(present_runs, present) = &point.now else { continue };
@@ -278,7 +279,7 @@ fn doubt_about_tasks(points: &[TestedPoint<'_>]) -> Option<EditDoubt> {
 }
 
 /// The recorded and the present scenario of some points, by their index in the baseline.
-type VersionsByPoint = SortedMap<usize, [Scenario; 2]>;
+type VersionsByPoint = BTreeMap<usize, [Scenario; 2]>;
 
 /// Compares the edited ones among `points` anew. `pairs` has the recorded and the present index of each point, and
 /// `restore` returns both versions of recorded points.

@@ -6,7 +6,7 @@
 //! A point is one team of the sweep, and a curve is a set of points that differ only in team size. The witness of a
 //! claim is the point or curve at which the claim does worst.
 
-use crate::engine::{OrderBy, ROUNDING_ERROR, number};
+use crate::engine::{ROUNDING_ERROR, number};
 use crate::experiment::Replications;
 use crate::experiment::advice::INDIFFERENCE;
 use crate::experiment::baseline::arrival_claims::{ArrivalRuns, status_of};
@@ -154,7 +154,7 @@ fn test_claim(claim: &Claim, grid: &Grid, measured: &[MeasuredPoint<'_>], runs: 
 
     // The witness is the finding with the worst status and, among those, the smallest margin. The first one wins a tie.
     let mut findings = collect_findings(claim, grid, &covered_points);
-    findings.order_by(|a, b| b.status.cmp(&a.status).then(a.margin.total_cmp(&b.margin)));
+    findings.sort_by(|a, b| b.status.cmp(&a.status).then(a.margin.total_cmp(&b.margin)));
     match findings.into_iter().next() {
         Some(ClaimFinding { status, witness, found, text, .. }) => {
             AssertOutcome { claim: claim.clone(), status, witness, found, runs, text }
@@ -185,7 +185,7 @@ fn collect_findings<'a>(claim: &Claim, grid: &Grid, points: &[&'a MeasuredPoint<
         ClaimKind::WithinAmdahl => {
             // Of teams that are equally close to the law, the largest is the best witness.
             let mut teams = points.to_vec();
-            teams.order_by_key(|measured| std::cmp::Reverse(measured.point.agents));
+            teams.sort_by_key(|measured| std::cmp::Reverse(measured.point.agents));
             teams.into_iter().filter_map(|measured| test_amdahl(grid, measured)).collect()
         }
     }

@@ -6,7 +6,9 @@
 //! The sweep's verdict judges a fixed job, both from the recorded runs and from the present ones. A baseline does not
 //! store the amount of work, so for a job that grows with the team it keeps the fit of Gustafson's law.
 
-use crate::engine::{ROUNDING_ERROR, SortedMap};
+use std::collections::BTreeMap;
+
+use crate::engine::ROUNDING_ERROR;
 use crate::experiment::advice::Focus;
 use crate::experiment::baseline::grid::Grid;
 use crate::experiment::baseline::outcome::{CheckVerdict, PointOutcome, WAITING_TIMES};
@@ -82,7 +84,7 @@ fn judge_curves(
     scaled: bool,
     growing_job: &dyn Fn(&str) -> Option<RecordedCurve>,
 ) -> Vec<JudgedCurve> {
-    let mut fits: SortedMap<String, GuntherFit> = SortedMap::new();
+    let mut fits: BTreeMap<String, GuntherFit> = BTreeMap::new();
     for verdict in Verdicts::of_sweep(sweep, &Focus::default()).curves {
         if let Some(fit) = verdict.fit {
             fits.insert(curve_of(&sweep.axes, &sweep.rows[verdict.last_point()].axes), fit);
@@ -216,7 +218,7 @@ fn compare(
     axes: &[String],
     points: &[PointOutcome],
 ) -> Vec<RuleOutcome> {
-    let mut points_by_curve: SortedMap<String, Vec<&PointOutcome>> = SortedMap::new();
+    let mut points_by_curve: BTreeMap<String, Vec<&PointOutcome>> = BTreeMap::new();
     for point in points {
         points_by_curve.entry(curve_of(axes, &point.axes)).or_default().push(point);
     }

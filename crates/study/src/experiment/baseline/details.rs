@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Deserialize;
 
-use crate::engine::{Digest, OrderBy};
+use crate::engine::Digest;
 use crate::experiment::baseline::chosen::StoredChoice;
 use crate::experiment::baseline::recorded_time::SeveralRuns;
 use crate::experiment::baseline::run::{RunRecord, SeriesRecord};
@@ -280,7 +280,7 @@ fn fingerprint_settings(file: &ScenarioFile) -> Digest {
         }
     }
 
-    texts.order_by(Ord::cmp);
+    texts.sort_by(Ord::cmp);
     let mut digest = Digest::default();
     for text in &texts {
         digest.add_text(text);

@@ -6,7 +6,6 @@
 
 use std::collections::BTreeMap;
 
-use crate::engine::OrderBy;
 use crate::experiment::baseline::details::{
     Values, changed_paths, document_of, leaves_of, parse_yaml, roles_in, stored_text, values_of,
 };
@@ -185,7 +184,7 @@ impl PathTree {
             }
         }
 
-        named.order_by_key(|(rank, _)| *rank);
+        named.sort_by_key(|(rank, _)| *rank);
         let mut items: Vec<Node> = named.into_iter().map(|(_, node)| node).collect();
         for (index, node) in numbered {
             items.insert(index.min(items.len()), node);

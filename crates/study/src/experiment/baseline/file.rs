@@ -7,7 +7,7 @@
 use serde::Deserialize as _;
 use serde_json::{Map, Value, json};
 
-use crate::engine::{Digest, OrderBy};
+use crate::engine::Digest;
 use crate::experiment::baseline::details::InputDetails;
 use crate::experiment::baseline::identity::Identity;
 use crate::experiment::baseline::outcome::Held;
@@ -413,7 +413,7 @@ impl Reader {
             columns.push(Reader::column(metric, column)?);
         }
         // A formatter may have sorted the keys.
-        columns.order_by_key(|column| Held::names().position(|name| name == column.metric).unwrap_or(usize::MAX));
+        columns.sort_by_key(|column| Held::names().position(|name| name == column.metric).unwrap_or(usize::MAX));
 
         let incomplete: Vec<u64> =
             value.get("incomplete")?.as_array()?.iter().map(Value::as_u64).collect::<Option<_>>()?;
@@ -460,7 +460,7 @@ impl Reader {
         let mut parameters: Vec<CurveParameter> =
             parameters.map(|(name, value)| Reader::parameter(name, value)).collect::<Option<_>>()?;
         parameters
-            .order_by_key(|parameter| PARAMETERS.iter().position(|name| *name == parameter.name).unwrap_or(usize::MAX));
+            .sort_by_key(|parameter| PARAMETERS.iter().position(|name| *name == parameter.name).unwrap_or(usize::MAX));
         let law = value.get("law")?;
         Some(RecordedCurve {
             curve: Reader::text(value.get("curve")?)?,

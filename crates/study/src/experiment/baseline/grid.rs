@@ -3,7 +3,6 @@
 
 use std::collections::BTreeMap;
 
-use crate::engine::OrderBy;
 use crate::experiment::Replications;
 use crate::experiment::baseline::identity::{Identifier, Identity};
 use crate::experiment::replication::runner;
@@ -70,7 +69,7 @@ impl Grid {
     pub fn new(file: &ScenarioFile) -> Result<Grid, Problems> {
         let axes = file.axes();
         let mut order: Vec<usize> = (0..axes.len()).collect();
-        order.order_by_key(|&index| (is_agents(&axes[index].label), &axes[index].label));
+        order.sort_by_key(|&index| (is_agents(&axes[index].label), &axes[index].label));
         let settings = baseline_settings(&file.baseline());
 
         let mut points = Vec::new();
@@ -93,7 +92,7 @@ impl Grid {
         }
 
         let axes: Vec<String> = order.iter().map(|&index| axes[index].label.clone()).collect();
-        points.order_by(|a, b| {
+        points.sort_by(|a, b| {
             values_without_size(&axes, a).cmp(values_without_size(&axes, b)).then(a.agents.cmp(&b.agents))
         });
         problems.or(Grid { axes, points })

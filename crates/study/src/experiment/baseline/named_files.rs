@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::engine::{Digest, OrderBy};
+use crate::engine::Digest;
 use crate::problem::one_line;
 use crate::trace::read::{Source, columns};
 
@@ -38,7 +38,7 @@ impl NamedFiles {
     pub fn set_mapping(&mut self, source: &dyn Source, value: Option<&str>) {
         let parts = value.and_then(|value| columns(source, value).ok()).unwrap_or_default();
         let mut parts: Vec<String> = parts.iter().map(|(field, column)| format!("{field}={column}")).collect();
-        parts.order_by(Ord::cmp);
+        parts.sort_by(Ord::cmp);
         self.mapping = Some(parts);
     }
 

@@ -4,7 +4,8 @@
 //!
 //! The advice is the recommendation of a best team. It judges teams by one time, which is usually the makespan.
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::experiment::Replications;
 use crate::experiment::advice::{Focus, TimeMetric};
 use crate::experiment::baseline::difference::Difference;
@@ -80,7 +81,7 @@ impl Held {
     /// Returns the compared figures of a scenario as if it stated these tolerances. If a metric is stated twice, the
     /// later tolerance counts.
     pub fn with_tolerances(file: &ScenarioFile, stated: &[(&str, f64)]) -> Vec<Held> {
-        let mut tolerances: SortedMap<&str, f64> = SortedMap::new();
+        let mut tolerances: BTreeMap<&str, f64> = BTreeMap::new();
         for &(metric, tolerance) in stated {
             tolerances.insert(metric, tolerance);
         }

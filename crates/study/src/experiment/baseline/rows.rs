@@ -3,7 +3,8 @@
 //!
 //! A baseline stores only a few figures of each point. A recorded row borrows the others from the present row.
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::experiment::advice::is_reliable;
 use crate::experiment::baseline::grid::{Grid, GridPoint};
 use crate::experiment::baseline::outcome::FAILED_REQUESTS;
@@ -144,7 +145,7 @@ fn recorded_metric(
 /// Gives each row its speedup. A baseline does not store the runs that speedups are measured against, so the smallest
 /// team of each curve takes their place. That changes the height of a curve at most, and not its shape.
 fn to_sweep(axes: &[String], teams: Vec<TeamRuns>) -> SweepResult {
-    let mut smallest: SortedMap<String, &TeamRuns> = SortedMap::new();
+    let mut smallest: BTreeMap<String, &TeamRuns> = BTreeMap::new();
     // As in a sweep, a curve has no speedups if one agent never finishes.
     for team in teams.iter().filter(|team| team.row.agents == 1 || is_reliable(&team.row)) {
         let known = smallest.entry(curve_of(axes, &team.row.axes)).or_insert(team);

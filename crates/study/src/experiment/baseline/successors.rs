@@ -2,7 +2,8 @@
 //!
 //! Values are matched by their text first, then by equal points (`60s` and `1m`), then by their name, and last by rank.
 
-use crate::engine::{OrderBy, SortedMap};
+use std::collections::BTreeMap;
+
 use crate::problem::quantity::duration;
 
 /// What has become of a recorded value.
@@ -19,13 +20,13 @@ pub(super) enum Fate {
 }
 
 /// For a recorded and a present value, the number of their points that have equal fingerprints.
-pub(super) type EqualPoints = SortedMap<(String, String), usize>;
+pub(super) type EqualPoints = BTreeMap<(String, String), usize>;
 
 /// Returns the fate of each recorded value. Neither list has duplicates.
-pub(super) fn fates(recorded: &[String], present: &[String], equal: &EqualPoints) -> SortedMap<String, Fate> {
+pub(super) fn fates(recorded: &[String], present: &[String], equal: &EqualPoints) -> BTreeMap<String, Fate> {
     let (kept, mut gone): (Vec<&String>, Vec<&String>) = recorded.iter().partition(|old| present.contains(old));
     let mut added: Vec<&String> = present.iter().filter(|new| !recorded.contains(new)).collect();
-    let mut fates: SortedMap<String, Fate> =
+    let mut fates: BTreeMap<String, Fate> =
         kept.into_iter().map(|old| (old.clone(), Fate::Kept(old.clone()))).collect();
 
     while let Some([old, new]) = find_respelled(&gone, &added, equal) {
@@ -39,7 +40,7 @@ pub(super) fn fates(recorded: &[String], present: &[String], equal: &EqualPoints
     let are_amounts = gone.iter().chain(&added).all(|value| amount(value).is_some());
     let can_pair_up = gone.len() == added.len() && (gone.len() == 1 || are_amounts);
     for values in [&mut gone, &mut added] {
-        values.order_by(|a, b| amount(a).unwrap_or(0.0).total_cmp(&amount(b).unwrap_or(0.0)));
+        values.sort_by(|a, b| amount(a).unwrap_or(0.0).total_cmp(&amount(b).unwrap_or(0.0)));
     }
 
     for (rank, old) in gone.into_iter().enumerate() {

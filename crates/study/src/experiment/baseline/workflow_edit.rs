@@ -1,6 +1,7 @@
 //! Finds the points of a handwritten workflow that have been edited since its baseline, and how each can be judged.
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::experiment::baseline::alignment::Alignment;
 use crate::experiment::baseline::details::{changed_paths, values_of};
 use crate::experiment::baseline::earlier::{have_same_settings, restore};
@@ -43,8 +44,8 @@ impl<'a> WorkflowEdit<'a> {
         indices: &[usize],
         seed: u64,
         done: &(dyn Fn(u64) + Sync),
-    ) -> SortedMap<usize, [Scenario; 2]> {
-        let Some((earlier, earlier_grid)) = &self.earlier else { return SortedMap::new() };
+    ) -> BTreeMap<usize, [Scenario; 2]> {
+        let Some((earlier, earlier_grid)) = &self.earlier else { return BTreeMap::new() };
         let recorded = self.stored;
         let sides = [(earlier, earlier_grid), (self.file, self.grid)]
             .map(|(file, grid)| (file, Alignment::new(file, grid, self.stored)));
@@ -63,7 +64,7 @@ impl<'a> WorkflowEdit<'a> {
 
         let earlier_scenarios: Vec<&Scenario> = candidates.iter().map(|(_, [before, _])| before).collect();
         let samples = runner::run(&earlier_scenarios, recorded.replications, done);
-        let mut versions = SortedMap::new();
+        let mut versions = BTreeMap::new();
         for ((index, scenarios), sample) in candidates.into_iter().zip(samples) {
             if sample.digest == recorded.points[index].digest {
                 versions.insert(index, scenarios.map(|scenario| Scenario { seed, ..scenario }));

@@ -7,7 +7,7 @@
 //! except the way in which the job is divided into tasks. A variant is a team with some causes switched off.
 
 use crate::architecture::Hierarchical;
-use crate::engine::{OrderBy, ROUNDING_ERROR, Samplers};
+use crate::engine::{ROUNDING_ERROR, Samplers};
 use crate::experiment::causes::ideal::{GraphGap, ideal_speedup};
 use crate::experiment::causes::stack::MEMBER_SPEED_CAUSES;
 use crate::experiment::causes::subject::Subject;
@@ -208,7 +208,7 @@ impl Subject<'_> {
         let mut overheads: Vec<&Cause> = pair.causes.iter().filter(|cause| !cause.is_about_tasks()).collect();
         // Switches are applied in order. Those that copy the baseline's speed to other members come first, because
         // other switches change that speed.
-        overheads.order_by_key(|cause| !MEMBER_SPEED_CAUSES.contains(&cause.kind.key));
+        overheads.sort_by_key(|cause| !MEMBER_SPEED_CAUSES.contains(&cause.kind.key));
         let study = GapStudy { pair: &pair, overheads, unchanged_speedup, measured, predicted, is_stream };
 
         let joint_factor = study.factor_without(&study.overheads);
@@ -248,7 +248,7 @@ impl Subject<'_> {
         }
         shares.retain(|(_, share)| *share > ROUNDING_ERROR);
         // Reversing the delay explains no more than removing it.
-        shares.order_by(|(_, a), (_, b)| b.min(1.0).total_cmp(&a.min(1.0)));
+        shares.sort_by(|(_, a), (_, b)| b.min(1.0).total_cmp(&a.min(1.0)));
         Some(shares)
     }
 }
@@ -256,6 +256,6 @@ impl Subject<'_> {
 /// Sorts causes by their effects, and drops those without a positive effect.
 fn largest_first(effects: impl Iterator<Item = (Cause, f64)>) -> Vec<(Cause, f64)> {
     let mut effects: Vec<(Cause, f64)> = effects.filter(|(_, effect)| *effect > ROUNDING_ERROR).collect();
-    effects.order_by(|(_, a), (_, b)| b.total_cmp(a));
+    effects.sort_by(|(_, a), (_, b)| b.total_cmp(a));
     effects
 }

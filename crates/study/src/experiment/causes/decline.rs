@@ -3,7 +3,7 @@
 //! Both teams are run again with one possible cause switched off. The cause is reported if most of the decline then
 //! disappears.
 
-use crate::engine::{OrderBy, Samplers, math};
+use crate::engine::{Samplers, math};
 use crate::experiment::causes::contrast::ASSUMED_VARIANTS;
 use crate::experiment::causes::subject::Subject;
 use crate::experiment::causes::switches::{Cause, without};
@@ -142,7 +142,7 @@ impl DeclineStudy {
             found.extend(self.necessary_limits(limits).into_iter().map(|limit| (limit, effect)));
         }
 
-        found.order_by(|(_, a), (_, b)| b.total_cmp(a));
+        found.sort_by(|(_, a), (_, b)| b.total_cmp(a));
         found.into_iter().map(|(cause, _)| cause).collect()
     }
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::architecture::{Architecture, LeadDynamic, Pick, ProtocolSpec, SelfClaim};
-use crate::engine::{Dist, OrderBy, Stream, Time};
+use crate::engine::{Dist, Stream, Time};
 use crate::experiment::causes::trial::Trial;
 use crate::experiment::causes::work;
 use crate::spec::Pacing;
@@ -395,7 +395,7 @@ fn first_task_seconds(trial: &Trial, agent: usize) -> f64 {
 pub(super) fn speed_up_slow_members(trial: &mut Trial) {
     let seconds = |agent: usize| first_task_seconds(trial, agent);
     let mut workers: Vec<usize> = trial.workers().collect();
-    workers.order_by(|&a, &b| seconds(a).total_cmp(&seconds(b)));
+    workers.sort_by(|&a, &b| seconds(a).total_cmp(&seconds(b)));
 
     let first = trial.workers().start;
     let median = workers[(workers.len() - 1) / 2];

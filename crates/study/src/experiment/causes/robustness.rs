@@ -6,7 +6,7 @@
 
 use std::ops::Range;
 
-use crate::engine::{OrderBy, Samplers};
+use crate::engine::Samplers;
 use crate::experiment::advice::{AdviceGoal, Candidate, TeamChoice, choose};
 use crate::experiment::causes::subject::Subject;
 use crate::experiment::causes::trial::{Trial, TrialRun, mean_time};
@@ -239,7 +239,7 @@ impl RobustnessStudy<'_> {
             return None;
         }
 
-        suspects.order_by(|(a, _), (b, _)| b.total_cmp(a));
+        suspects.sort_by(|(a, _), (b, _)| b.total_cmp(a));
         let mut weak_points = Vec::new();
         let mut is_settled = true;
         for (_, change) in suspects.into_iter().take(CONFIRMED_CHANGES) {
@@ -249,7 +249,7 @@ impl RobustnessStudy<'_> {
                 Confirmation::Unsettled => is_settled = false,
             }
         }
-        weak_points.order_by(|a, b| b.time_lost.total_cmp(&a.time_lost));
+        weak_points.sort_by(|a, b| b.time_lost.total_cmp(&a.time_lost));
 
         let tasks = self.teams[0].file.root().get("workload.tasks").map_or(&[][..], Node::items);
         let has_task_times = tasks.iter().any(|task| task.key("time").is_some());
@@ -431,7 +431,7 @@ impl Change<'_> {
 fn closest_rivals(entries: Vec<TeamRuns>, choice: Option<TeamChoice>) -> Vec<TeamRuns> {
     let is_chosen = |index: usize| choice.is_some_and(|choice| index == choice.team || index == choice.fastest);
     let mut ranked: Vec<(usize, TeamRuns)> = entries.into_iter().enumerate().collect();
-    ranked[1..].order_by(|(a_index, a), (b_index, b)| {
+    ranked[1..].sort_by(|(a_index, a), (b_index, b)| {
         let chosen_first = is_chosen(*b_index).cmp(&is_chosen(*a_index));
         chosen_first.then(a.time().total_cmp(&b.time()))
     });

@@ -14,7 +14,9 @@
 //! simulated. Effort is counted in pairs: a pair is one run of the largest team and one run of its baseline. The spare
 //! runs are the runs that a diagnosis may add to those of the sweep (see `Subject::spare_runs`).
 
-use crate::engine::{OrderBy, ROUNDING_ERROR, Samplers, SortedMap};
+use std::collections::BTreeMap;
+
+use crate::engine::{ROUNDING_ERROR, Samplers};
 use crate::experiment::causes::ideal::graph_parts;
 use crate::experiment::causes::subject::Subject;
 use crate::experiment::causes::switches::{Cause, without};
@@ -124,7 +126,7 @@ impl StackSize {
         let explained: f64 = lost.iter().map(|(_, part)| part).sum();
         lost.push((Cause::other(), point.law - point.speedup - explained));
         lost.retain(|(_, part)| part.abs() > NEGLIGIBLE_PART);
-        lost.order_by(|(_, a), (_, b)| b.total_cmp(a));
+        lost.sort_by(|(_, a), (_, b)| b.total_cmp(a));
         StackSize { agents, law: point.law, speedup: point.speedup, lost, effects: Vec::new() }
     }
 
@@ -279,7 +281,7 @@ impl StackBudget {
 /// A team with its runs so far, by the indices of the causes that are on.
 struct TeamVariants {
     trial: Trial,
-    runs: SortedMap<Vec<usize>, Vec<TrialRun>>,
+    runs: BTreeMap<Vec<usize>, Vec<TrialRun>>,
     /// The team's amount of work divided by the baseline's.
     work_ratio: f64,
 }
@@ -328,7 +330,7 @@ impl StackStudy {
         let samplers = Samplers::default();
         let first_runs = [team.run(0..1, &samplers), baseline_trial.run(0..1, &samplers)].concat();
         baseline_trial.limit_calls(&first_runs);
-        let baseline = TeamVariants { trial: baseline_trial, runs: SortedMap::new(), work_ratio: 1.0 };
+        let baseline = TeamVariants { trial: baseline_trial, runs: BTreeMap::new(), work_ratio: 1.0 };
         let mut study = StackStudy {
             causes: Vec::new(),
             assignment_index: None,
@@ -356,7 +358,7 @@ impl StackStudy {
 
         // Switches are applied in order. Those that copy the baseline's speed to other members come first, because
         // other switches change that speed.
-        self.causes.order_by_key(|cause| !MEMBER_SPEED_CAUSES.contains(&cause.kind.key));
+        self.causes.sort_by_key(|cause| !MEMBER_SPEED_CAUSES.contains(&cause.kind.key));
         self.assignment_index = self.causes.iter().position(|cause| cause.kind.key == "assignment");
     }
 
@@ -365,7 +367,7 @@ impl StackStudy {
         let alone = &self.baseline.trial;
         let mut trial = trial.measured_against(alone);
         trial.limit_calls(&self.first_runs);
-        TeamVariants { work_ratio: trial.work_ratio(alone, MOST_JOB_DRAWS), trial, runs: SortedMap::new() }
+        TeamVariants { work_ratio: trial.work_ratio(alone, MOST_JOB_DRAWS), trial, runs: BTreeMap::new() }
     }
 
     /// Returns the indices `on`, and the index of a fixed assignment if the team has one.
@@ -446,7 +448,7 @@ impl StackStudy {
         }
 
         effects.retain(|(_, effect)| *effect > NO_EFFECT * all_off);
-        effects.order_by(|(_, a), (_, b)| b.total_cmp(a));
+        effects.sort_by(|(_, a), (_, b)| b.total_cmp(a));
         Some(effects.into_iter().map(|(index, _)| index).collect())
     }
 

@@ -6,7 +6,7 @@
 //! If the team is a row of a curve, the savings of its main causes are measured on the runs of that row, as far as a
 //! budget allows.
 
-use crate::engine::{OrderBy, Samplers};
+use crate::engine::Samplers;
 use crate::experiment::Variant;
 use crate::experiment::causes::diagnosis::{CauseFinding, Diagnosis, JointCause, NOTABLE, Remedy};
 use crate::experiment::causes::subject::Subject;
@@ -73,7 +73,7 @@ impl Subject<'_> {
         diagnosis.stream = if team.has_arrivals { point.short_count_warning() } else { None };
         if let Some(study) = CauseStudy::new(self, team) {
             diagnosis.roles = halved_steps.map_or_else(|| study.halve_steps(), <[_]>::to_vec);
-            diagnosis.roles.order_by(|(_, a), (_, b)| b.time.estimate.total_cmp(&a.time.estimate));
+            diagnosis.roles.sort_by(|(_, a), (_, b)| b.time.estimate.total_cmp(&a.time.estimate));
             study.explain(&mut diagnosis, row_runs);
             study.find_remedies(&mut diagnosis);
             self.check_stream(&study.team, &mut diagnosis);
@@ -543,7 +543,7 @@ impl<'a> CauseStudy<'a> {
         promising.retain(|(remedy, _)| remedy.effect.on(goal).estimate >= GOOD_ENOUGH * best_gain);
         // A shorter response time can come with a longer job, so such remedies are tried last.
         let lengthens_job = |remedy: &Remedy| goal == RemedyGoal::Time && remedy.effect.makespan.estimate < -TOLERANCE;
-        promising.order_by_key(|(remedy, _)| lengthens_job(remedy));
+        promising.sort_by_key(|(remedy, _)| lengthens_job(remedy));
 
         for (remedy, trial) in promising.into_iter().take(2) {
             let effect = self.confirmed_effect(&trial);
@@ -567,7 +567,7 @@ impl<'a> CauseStudy<'a> {
         }
 
         let mut critical = Measure::by_size(&graph.with_sizes(|task, _| seconds[task.index()])).critical_path;
-        critical.order_by(|a, b| seconds[b.index()].total_cmp(&seconds[a.index()]));
+        critical.sort_by(|a, b| seconds[b.index()].total_cmp(&seconds[a.index()]));
         critical.truncate(SPLIT_CANDIDATES);
         let screened = critical.into_iter().map(|task| {
             let mut trial = self.team.clone();
@@ -587,7 +587,7 @@ impl<'a> CauseStudy<'a> {
 /// runs, and the largest one for each goal.
 fn further_suspects_to_confirm(suspects: &[Suspect<'_>], goal: RemedyGoal) -> Vec<usize> {
     let mut indices: Vec<usize> = (0..suspects.len()).filter(|&index| suspects[index].rescued > 0).collect();
-    indices.order_by_key(|&index| std::cmp::Reverse(suspects[index].rescued));
+    indices.sort_by_key(|&index| std::cmp::Reverse(suspects[index].rescued));
     indices.truncate(TOP_CAUSES);
 
     for other_goal in [goal, RemedyGoal::Cost, RemedyGoal::Quality] {
@@ -611,7 +611,7 @@ fn mean_effort(runs: &[TrialRun]) -> u64 {
 fn rank(suspects: &mut [Suspect<'_>], goal: RemedyGoal) {
     let completion_gain =
         |suspect: &Suspect<'_>| if goal == RemedyGoal::Completion { suspect.effect.completion.estimate } else { 0.0 };
-    suspects.order_by(|a, b| completion_gain(b).total_cmp(&completion_gain(a)).then(b.weight().total_cmp(&a.weight())));
+    suspects.sort_by(|a, b| completion_gain(b).total_cmp(&completion_gain(a)).then(b.weight().total_cmp(&a.weight())));
 }
 
 fn helps(effect: &PairedEffect, goal: RemedyGoal) -> bool {

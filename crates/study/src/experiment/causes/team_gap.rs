@@ -4,7 +4,7 @@
 //! each, the team adds a factor of 1.6. Each cause is then switched off in all four, and is named for a part that
 //! shrinks.
 
-use crate::engine::{OrderBy, math};
+use crate::engine::math;
 use crate::experiment::causes::contrast::TeamPair;
 use crate::experiment::causes::subject::Subject;
 use crate::experiment::causes::switches::{Cause, without};
@@ -133,9 +133,9 @@ impl TimeRatio {
 
     fn into_part(self, mut causes: Vec<GapCause>) -> GapPart {
         let is_clear = self.is_clear();
-        causes.order_by(|a, b| a.factor_without.total_cmp(&b.factor_without));
+        causes.sort_by(|a, b| a.factor_without.total_cmp(&b.factor_without));
         // Removing dependencies makes another job, so what the teams do is named before the shape of the job.
-        causes.order_by_key(|found| found.cause.is_about_tasks());
+        causes.sort_by_key(|found| found.cause.is_about_tasks());
         causes.truncate(MOST_CAUSES);
         GapPart { factor: self.factor, is_clear, seconds: self.seconds, calls: self.calls, causes }
     }

@@ -1,7 +1,8 @@
 //! Simulates the team sizes that were measured but are not in the sweep. These rows serve only the comparison and the
 //! advice, and never appear among the rows of the sweep.
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::experiment::measured::points::MeasuredPoints;
 use crate::experiment::result::{PointResult, SweepResult, curve_of, is_agents};
 use crate::experiment::sweep::{Sweep, settings_of};
@@ -14,7 +15,7 @@ pub(super) fn points(sweep: &SweepResult, table: &MeasuredPoints) -> Vec<usize> 
         return Vec::new();
     }
 
-    let curves: SortedSet<String> = sweep.rows.iter().map(|row| curve_of(&sweep.axes, &row.axes)).collect();
+    let curves: BTreeSet<String> = sweep.rows.iter().map(|row| curve_of(&sweep.axes, &row.axes)).collect();
     let is_added = |labels: &[String]| {
         labels.get(size_axis).is_some_and(|size| table.added_sizes.contains(size))
             && curves.contains(&curve_of(&sweep.axes, labels))

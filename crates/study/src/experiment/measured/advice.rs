@@ -5,8 +5,9 @@
 //! `contest` lists the rows from which the advised one was chosen. A curve is a set of rows that differ only in team
 //! size.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::engine::math::{exp, ln};
-use crate::engine::{SortedMap, SortedSet};
 use crate::experiment::advice::AdviceGoal;
 use crate::experiment::advice::QUALITY_TOLERANCE;
 use crate::experiment::measured::comparison::{MeasuredComparison, work_ratio};
@@ -146,7 +147,7 @@ impl MeasuredComparison {
     /// other sizes if the work grows with the team, because such a contest has only one size.
     fn widened_contest(&self, sweep: &SweepResult, contest: &[usize]) -> Vec<usize> {
         let curve = |row: usize| curve_of(&sweep.axes, &sweep.rows[row].axes);
-        let curves: SortedSet<String> = contest.iter().map(|&row| curve(row)).collect();
+        let curves: BTreeSet<String> = contest.iter().map(|&row| curve(row)).collect();
         let others = self.rows.keys().copied().filter(|row| !contest.contains(row) && curves.contains(&curve(*row)));
         contest.iter().copied().chain(others).collect()
     }
@@ -181,7 +182,7 @@ impl MeasuredComparison {
         }
         let sweep = self.with_added(sweep);
         let curve = |row: usize| curve_of(&sweep.axes, &sweep.rows[row].axes);
-        let mut is_refuted = SortedMap::new();
+        let mut is_refuted = BTreeMap::new();
         for &row in self.rows.keys() {
             is_refuted.entry(curve(row)).or_insert_with(|| self.refutes_curve(sweep, row));
         }

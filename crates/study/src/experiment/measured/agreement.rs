@@ -1,6 +1,7 @@
 //! Summarises how well a sweep agrees with measurements of real runs, and which values of its axes were not measured.
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::experiment::measured::comparison::{MeasuredComparison, MetricError, relative_error};
 use crate::experiment::measured::metrics::{SPEEDUP, simulated};
 use crate::experiment::result::{SweepResult, axis_name};
@@ -104,7 +105,7 @@ fn other_speedup(sweep: &SweepResult, measured: &MeasuredComparison) -> Option<O
 fn unmeasured(sweep: &SweepResult, measured: &MeasuredComparison) -> Vec<(String, Vec<String>)> {
     let mut axes = Vec::new();
     for axis in 0..sweep.axes.len() {
-        let mut seen: SortedSet<&String> = measured.rows.keys().map(|&row| &sweep.rows[row].axes[axis]).collect();
+        let mut seen: BTreeSet<&String> = measured.rows.keys().map(|&row| &sweep.rows[row].axes[axis]).collect();
         let labels = sweep.rows.iter().map(|row| &row.axes[axis]);
         // `insert` is false for a measured value and for a repeated one, so each unmeasured value is kept once.
         let values: Vec<String> = labels.filter(|label| seen.insert(*label)).cloned().collect();

@@ -6,8 +6,9 @@
 //! A path that ends in `.base`, such as `team.profile.base`, names the profile that a custom profile starts from. Such
 //! a path is matched like the path without `.base`.
 
+use std::collections::BTreeSet;
+
 use crate::architecture::ArchitectureLabel;
-use crate::engine::SortedSet;
 use crate::experiment::measured::endings::Endings;
 use crate::experiment::measured::metrics::{self, RATE, SPEEDUP, TIME};
 use crate::experiment::result::axis_number;
@@ -272,7 +273,7 @@ impl Setting<'_> {
 
     /// Returns true if some cell of `column` matches a label of this setting. Each distinct text is tried once.
     fn has_value_in(&self, column: &ResultColumn, file: &ScenarioFile) -> bool {
-        let mut seen = SortedSet::default();
+        let mut seen = BTreeSet::default();
         let mut distinct = (0..column.texts.len()).filter(|&row| seen.insert(&column.texts[row]));
         distinct.any(|row| self.find(column, row, file).is_some())
     }

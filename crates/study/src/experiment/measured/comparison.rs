@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::engine::{OrderBy, SortedMap, math};
+use crate::engine::math;
 use crate::experiment::measured::added_sizes;
 use crate::experiment::measured::matching::LeftOutTeam;
 use crate::experiment::measured::means::{PointRuns, welch_half_width};
@@ -40,7 +40,7 @@ pub struct MeasuredComparison {
     /// The errors for groups of runs that were kept out of the means, such as the runs at another temperature.
     pub apart: Vec<SetupError>,
     /// The runs behind the means, by row of the sweep.
-    pub(super) runs: SortedMap<usize, PointRuns>,
+    pub(super) runs: BTreeMap<usize, PointRuns>,
     /// The sweep with further rows for the measured sizes that it lacks, if there are any.
     extended: Option<SweepResult>,
     /// The number of rows in the sweep itself.
@@ -183,7 +183,7 @@ impl MeasuredComparison {
     /// Matches the measured points to the rows of the sweep, and computes the error of each metric. `runs` has one
     /// entry for each of the `points`, or is empty.
     fn of_points(sweep: &SweepResult, points: &[PointMeans], runs: &[PointRuns]) -> MeasuredComparison {
-        let point_by_labels: SortedMap<_, _> =
+        let point_by_labels: BTreeMap<_, _> =
             points.iter().enumerate().map(|(point, (labels, _))| (labels, point)).collect();
 
         let mut comparison = MeasuredComparison::default();
@@ -216,7 +216,7 @@ impl MeasuredComparison {
                 rates.push((row, rate));
             }
         }
-        rates.order_by_key(|&(row, _)| sweep.rows[row].agents);
+        rates.sort_by_key(|&(row, _)| sweep.rows[row].agents);
 
         let noises: BTreeMap<usize, (f64, f64)> = rates
             .iter()
@@ -224,7 +224,7 @@ impl MeasuredComparison {
             .collect();
 
         // For each curve, its smallest team and the speedup that a rate of 1 stands for.
-        let mut baselines: SortedMap<Vec<&String>, (usize, f64)> = SortedMap::new();
+        let mut baselines: BTreeMap<Vec<&String>, (usize, f64)> = BTreeMap::new();
         for (row, rate) in rates {
             let Some(simulated_speedup) = simulated(&sweep.rows[row], SPEEDUP) else { continue };
             if rate > 0.0 {
@@ -327,7 +327,7 @@ impl MeasuredComparison {
         let without_architecture = |row: usize| conditions(sweep, row, Some("architecture"));
 
         // Each single agent is listed under its conditions both with and without the architecture.
-        let mut by_conditions = SortedMap::new();
+        let mut by_conditions = BTreeMap::new();
         for &row in self.rows.keys().filter(|&&row| sweep.rows[row].agents == 1) {
             by_conditions.entry(with_architecture(row)).or_insert(row);
             by_conditions.entry(without_architecture(row)).or_insert(row);

@@ -1,8 +1,9 @@
 //! Matches the rows of a table of measurements to the points of a sweep, and accounts for every row that is left out.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use serde::{Deserialize, Serialize};
 
-use crate::engine::{SortedMap, SortedSet};
 use crate::experiment::measured::columns::{ARCHITECTURE, ColumnRoles, SCALING, Setting};
 use crate::experiment::measured::means::{RowsByPoint, mean};
 use crate::experiment::measured::metrics::TIME;
@@ -86,7 +87,7 @@ impl MatchedRows {
     /// Warns of the rows that match no point, and keeps the teams among them that might have been advised.
     fn account_for_unmatched(&mut self, rows: &[usize], roles: &ColumnRoles<'_>, file: &ScenarioFile) {
         let mut rows_by_setting = vec![Vec::new(); roles.settings.len()];
-        let mut rows_by_team = SortedMap::<(Vec<String>, String, Option<u64>), Vec<usize>>::new();
+        let mut rows_by_team = BTreeMap::<(Vec<String>, String, Option<u64>), Vec<usize>>::new();
         for &row in rows {
             let labels: Vec<_> = roles.settings.iter().map(|setting| label_in_row(setting, row, file)).collect();
             let lacking: Vec<usize> = (0..labels.len()).filter(|&setting| labels[setting].is_none()).collect();
@@ -145,7 +146,7 @@ impl MatchedRows {
             rows_by_curve.entry(curve).or_default().extend(rows);
         }
 
-        let mut left_out = SortedSet::<usize>::new();
+        let mut left_out = BTreeSet::<usize>::new();
         for (labels, rows) in rows_by_curve {
             let is_scaled = axis_at(file, SCALING).map_or(file.is_scaled(), |axis| labels[axis] == "scaled");
             let mut comparable_count = 0;
@@ -204,7 +205,7 @@ fn add_measured_sizes(axes: &mut [Setting<'_>]) -> Vec<String> {
     let Some(setting) = axes.iter_mut().find(|setting| setting.path == TEAM_SIZE) else { return Vec::new() };
     let Some(column) = setting.column else { return Vec::new() };
 
-    let mut sizes = SortedSet::new();
+    let mut sizes = BTreeSet::new();
     for (row, text) in column.texts.iter().enumerate() {
         if let Some(size) = text.as_deref().and_then(|text| setting.number_in_cell(column, row, text))
             && size.fract() == 0.0
@@ -253,7 +254,7 @@ fn work_of_rows<'t>(
     if !roles.speed_column().is_some_and(ResultColumn::is_measure_of_curves) {
         return Vec::new();
     }
-    let wanted: SortedSet<usize> = rows.iter().copied().collect();
+    let wanted: BTreeSet<usize> = rows.iter().copied().collect();
 
     let mut curves = Vec::new();
     for curve in &table.curves {
@@ -273,7 +274,7 @@ pub(super) fn scaling_shown(table: &ResultTable, roles: &ColumnRoles<'_>) -> Opt
         MeasuredWork::Scaled(_) => Some("scaled"),
         MeasuredWork::Unstated | MeasuredWork::Incomparable(_) => None,
     };
-    let shown: SortedSet<&str> = work_of_rows(table, &rows, roles).into_iter().filter_map(scaling_of).collect();
+    let shown: BTreeSet<&str> = work_of_rows(table, &rows, roles).into_iter().filter_map(scaling_of).collect();
     if shown.len() == 1 { shown.into_iter().next() } else { None }
 }
 

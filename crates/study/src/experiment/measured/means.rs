@@ -7,7 +7,6 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::engine::SortedMap;
 use crate::experiment::measured::columns::ColumnRoles;
 use crate::experiment::measured::endings::Endings;
 use crate::experiment::measured::metrics::{COMPLETION, TIME};
@@ -24,7 +23,7 @@ const ENOUGH_PIECES: usize = 4;
 const MAX_MIX_FACTOR: f64 = 1.1;
 
 /// The rows of the table, by their labels on the axes.
-pub(super) type RowsByPoint = SortedMap<Vec<String>, Vec<usize>>;
+pub(super) type RowsByPoint = BTreeMap<Vec<String>, Vec<usize>>;
 
 /// The runs behind the means of one point.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -53,13 +52,13 @@ pub(super) struct Times {
 
 /// The rows of one point, by their piece of work.
 pub(super) struct PointRows {
-    by_work: SortedMap<String, Vec<usize>>,
+    by_work: BTreeMap<String, Vec<usize>>,
 }
 
 impl PointRows {
     /// Groups `rows` by their values in the `work` columns, which name the piece of work.
     pub(super) fn new(rows: &[usize], work: &[&ResultColumn]) -> PointRows {
-        let mut by_work = SortedMap::<String, Vec<usize>>::default();
+        let mut by_work = BTreeMap::<String, Vec<usize>>::default();
         for &row in rows {
             let names: Vec<&str> = work.iter().filter_map(|column| column.texts[row].as_deref()).collect();
             by_work.entry(names.join("\n")).or_default().push(row);
@@ -230,7 +229,7 @@ pub(super) fn welch_half_width(noises: &[(f64, f64)]) -> f64 {
 
 /// Marks the points whose mix of work differs from that of the whole table, such as one that lacks the longest task.
 pub(super) fn mark_partial(points: &mut [PointRuns]) {
-    let mut time_by_work = SortedMap::<String, Welford>::default();
+    let mut time_by_work = BTreeMap::<String, Welford>::default();
     for (work, times) in points.iter().flat_map(|point| &point.times) {
         time_by_work.entry(work.clone()).or_default().push(times.mean);
     }

@@ -1,11 +1,11 @@
 //! Reads a table of measurements, matches its rows to the points of a sweep, and averages the rows at each point.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
 
 use serde::{Deserialize, Serialize};
 
-use crate::engine::{SortedSet, number};
+use crate::engine::number;
 use crate::experiment::measured::columns::{ColumnRoles, SCALING, Setting, own_value};
 use crate::experiment::measured::matching::{LeftOutTeam, MatchedRows, scaling_shown};
 use crate::experiment::measured::means::{PointRows, PointRuns, RowsByPoint, mark_partial};
@@ -333,7 +333,7 @@ fn note_on_failed_work(point_runs: &[PointRuns], work: &[&ResultColumn]) -> Opti
 /// Returns a note if some points lack a piece of work that others have.
 fn note_on_uneven_work(points: &RowsByPoint, work: &[&ResultColumn]) -> Option<String> {
     let column = work.iter().find(|column| {
-        let sets: SortedSet<SortedSet<&str>> =
+        let sets: BTreeSet<BTreeSet<&str>> =
             points.values().map(|rows| values_in(column, rows).into_iter().collect()).collect();
         sets.len() > 1
     })?;

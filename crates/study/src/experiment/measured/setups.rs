@@ -7,10 +7,10 @@
 //! of results. The order of the rows is ignored.
 
 use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::corpus::LabelKey;
 use crate::engine::math::{exp, ln};
-use crate::engine::{SortedMap, SortedSet};
 use crate::experiment::measured::columns::ColumnRoles;
 use crate::experiment::measured::endings::{truth, wrong_results};
 use crate::experiment::measured::means::{RowsByPoint, mean};
@@ -196,7 +196,7 @@ impl<'a> Setups<'a> {
     /// Returns true for a property of the work, such as the number of features in a task.
     fn follows_from_work(&self, column: &ResultColumn, rows: &[usize]) -> bool {
         self.work.iter().any(|work| {
-            let pairs: SortedSet<_> = rows.iter().map(|&row| (&work.texts[row], &column.texts[row])).collect();
+            let pairs: BTreeSet<_> = rows.iter().map(|&row| (&work.texts[row], &column.texts[row])).collect();
             // Each piece of work has a single value in `column` if there are as many distinct pairs as pieces.
             pairs.len() == values_in(work, rows).len()
         })
@@ -221,7 +221,7 @@ impl<'a> Setups<'a> {
         let is_setting = !is_work && is_number_or_flag(column, &self.rows());
         let is_rival = !column.is_numeric && !identifies_work(column);
 
-        let mut moved = SortedSet::new();
+        let mut moved = BTreeSet::new();
         for (&value, setup) in groups.iter().filter(|(value, _)| **value != main_value) {
             let must_stay_apart = has_own_curves
                 || is_setting
@@ -247,8 +247,8 @@ impl<'a> Setups<'a> {
     }
 
     /// Groups the main rows by their value in `column`, and then by point.
-    fn by_value<'c>(&self, column: &'c ResultColumn) -> SortedMap<&'c str, RowsByPoint> {
-        let mut groups = SortedMap::<_, RowsByPoint>::default();
+    fn by_value<'c>(&self, column: &'c ResultColumn) -> BTreeMap<&'c str, RowsByPoint> {
+        let mut groups = BTreeMap::<_, RowsByPoint>::default();
         for (labels, rows) in &self.main {
             for &row in rows {
                 groups.entry(cell_text(column, row)).or_default().entry(labels.clone()).or_default().push(row);
@@ -264,7 +264,7 @@ fn is_number_or_flag(column: &ResultColumn, rows: &[usize]) -> bool {
 
 /// Returns true if these rows contain all `value_count` values of a column, each about equally often.
 fn has_even_counts(column: &ResultColumn, rows: &[usize], value_count: usize) -> bool {
-    let mut counts = SortedMap::<_, f64>::default();
+    let mut counts = BTreeMap::<_, f64>::default();
     for &row in rows {
         *counts.entry(cell_text(column, row)).or_default() += 1.0;
     }
@@ -273,7 +273,7 @@ fn has_even_counts(column: &ResultColumn, rows: &[usize], value_count: usize) ->
 }
 
 /// Returns the value that covers the most points, then the most rows. The smallest value wins a tie.
-fn widest_group<'g, 'c>(groups: &'g SortedMap<&'c str, RowsByPoint>) -> Option<(&'c str, &'g RowsByPoint)> {
+fn widest_group<'g, 'c>(groups: &'g BTreeMap<&'c str, RowsByPoint>) -> Option<(&'c str, &'g RowsByPoint)> {
     let candidates = groups.iter().map(|(value, points)| (*value, points));
     candidates.max_by_key(|(value, points)| (points.len(), count_rows(points), Reverse(LabelKey::new(value))))
 }
@@ -330,7 +330,7 @@ fn cell_text(column: &ResultColumn, row: usize) -> &str {
 
 /// Returns the different values of some rows, in their order.
 pub(super) fn values_in<'a>(column: &'a ResultColumn, rows: &[usize]) -> Vec<&'a str> {
-    let mut seen = SortedSet::default();
+    let mut seen = BTreeSet::default();
     rows.iter().map(|&row| cell_text(column, row)).filter(|text| seen.insert(*text)).collect()
 }
 

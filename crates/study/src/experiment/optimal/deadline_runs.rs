@@ -5,7 +5,7 @@
 //! full number of runs. If even those leave a better team undecided, a small job gets many more.
 //! A large job gets only as many further runs as fit into a number of events, and may stay undecided.
 
-use crate::engine::{OrderBy, math};
+use crate::engine::math;
 use crate::experiment::advice::{ADVANTAGE_SLACK, COMPLETING, Candidate, choose, is_reliable};
 use crate::experiment::optimal::{
     CandidateTeam, ELIGIBLE, LEAST_PILOT, Objective, OptimalQuestion, OptimalResult, Runs, Shortfall, TeamRunner,
@@ -57,7 +57,7 @@ impl TeamRunner<'_> {
         teams: &mut [CandidateTeam],
     ) -> Vec<usize> {
         // A twin is judged by its original, so it comes last.
-        indices.order_by_key(|&index| matches!(teams[index].standing, TeamStanding::Twin(_)));
+        indices.sort_by_key(|&index| matches!(teams[index].standing, TeamStanding::Twin(_)));
         indices.retain(|&index| {
             let events = runs.saturating_sub(teams[index].runs.len() as u64) * self.events_per_run(index);
             let is_affordable = events <= *events_left;

@@ -3,9 +3,9 @@
 //! A few runs cannot show by counting that 95 % of all runs are on time. So such a team is judged by its lead over the
 //! deadline, and gets more runs only if that lead is small.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 
-use crate::engine::SortedMap;
 use crate::experiment::optimal::runs::EarlyPilot;
 use crate::experiment::optimal::{CandidateTeam, Objective, OptimalQuestion, Runs, TeamRunner};
 use crate::experiment::replication::early_stop::{EarlyStop, FIRST_CHECKPOINT, PRECISION};
@@ -29,7 +29,7 @@ impl TeamRunner<'_> {
     ) {
         loop {
             // Teams that need the same replications run together.
-            let mut groups: SortedMap<(u64, u64), Vec<usize>> = SortedMap::new();
+            let mut groups: BTreeMap<(u64, u64), Vec<usize>> = BTreeMap::new();
             for &index in indices {
                 let next = self.next_pilot_runs(question, index, most_runs, &mut teams[index].runs);
                 if !next.is_empty() {

@@ -1,6 +1,6 @@
 //! What follows from the runs of a search: the comparisons with the best team, the front, the steps and the advice.
 
-use crate::engine::{OrderBy, SECONDS_PER_HOUR};
+use crate::engine::SECONDS_PER_HOUR;
 use crate::experiment::advice::{
     AdviceGoal, COMPLETING, Contender, TeamAdvice, TeamChoice, TeamDecision, TeamOutcome, TimeMetric, TriedTeam,
     advise, advise_chosen,
@@ -102,7 +102,7 @@ impl OptimalResult {
         let completing = same_architecture.filter(|team| team.runs.completing() >= COMPLETING);
         let mut by_size: Vec<SizedRuns<'_>> =
             completing.map(|team| SizedRuns { agents: team.agents, runs: &team.runs }).collect();
-        by_size.order_by_key(|team| team.agents);
+        by_size.sort_by_key(|team| team.agents);
 
         let rule = self.question.pays;
         let size_steps = steps::steps_between(&by_size, rule);

@@ -6,7 +6,9 @@
 //! Accuracies are computed in closed form, because the noise of a simulation would be as large as the differences that
 //! the advice rests on. Intervals come from resampling the pilot's tasks, with the same resamples for every team.
 
-use crate::engine::{Keys, Purpose, SortedMap, key_of};
+use std::collections::BTreeMap;
+
+use crate::engine::{Keys, Purpose, key_of};
 use crate::scaling::Ranged;
 use crate::scaling::stats::quantile;
 use crate::scaling::votes::shared_difficulty::{Plurality, right_answers};
@@ -151,12 +153,12 @@ pub(super) struct Estimator<'a> {
     seed: u64,
     plurality: Plurality,
     /// For each number of votes, the outcomes of such a vote on tasks of each difficulty.
-    votes_by_size: SortedMap<u32, VoteByKind>,
+    votes_by_size: BTreeMap<u32, VoteByKind>,
 }
 
 impl<'a> Estimator<'a> {
     pub(super) fn new(pilot: &'a Pilot, question: &'a PilotQuestion, prices: Option<Prices>, seed: u64) -> Self {
-        Estimator { pilot, question, prices, seed, plurality: Plurality::default(), votes_by_size: SortedMap::new() }
+        Estimator { pilot, question, prices, seed, plurality: Plurality::default(), votes_by_size: BTreeMap::new() }
     }
 
     /// Returns the fit of a team, and its rows by rule, then by votes.

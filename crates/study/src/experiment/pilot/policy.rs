@@ -4,7 +4,7 @@
 //! A row is the prediction for one team with one number of votes. A curve is all rows of one team, fewest votes first.
 //! A row is sound if the pilot supports its gain over a single answer; see `is_sound`.
 
-use crate::engine::{OrderBy, ROUNDING_ERROR};
+use crate::engine::ROUNDING_ERROR;
 use crate::experiment::pilot::estimate::VoteRow;
 use crate::scenario::pilot::Pilot;
 use crate::team::VoteRule;
@@ -142,7 +142,7 @@ fn ranked_alternatives(
         let is_beaten = beats_row(advised) || others.iter().any(|rival| beats_row(rival));
         ranked.push(Alternative { row, comes_last: !is_affordable(row) || is_beaten });
     }
-    ranked.order_by(|a, b| a.comes_last.cmp(&b.comes_last).then(accuracy(b.row).total_cmp(&accuracy(a.row))));
+    ranked.sort_by(|a, b| a.comes_last.cmp(&b.comes_last).then(accuracy(b.row).total_cmp(&accuracy(a.row))));
     ranked.into_iter().map(|alternative| alternative.row.clone()).collect()
 }
 

@@ -4,7 +4,9 @@
 //! exact. Requests in a queue are not independent, but runs are. Each bin therefore has a count for each batch of runs,
 //! and the scatter between the batches gives the error of a percentile.
 
-use crate::engine::{SortedMap, Time};
+use std::collections::BTreeMap;
+
+use crate::engine::Time;
 
 /// Replication `i` belongs to batch `i % BATCHES`.
 pub const BATCHES: usize = 20;
@@ -28,7 +30,7 @@ impl Bin {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct TimeHistogram {
     /// A bin is boxed, because each new bin moves all later entries.
-    bins: SortedMap<u64, Box<Bin>>,
+    bins: BTreeMap<u64, Box<Bin>>,
 }
 
 impl TimeHistogram {

@@ -4,7 +4,6 @@
 
 use std::iter::successors;
 
-use crate::engine::OrderBy;
 use crate::experiment::Replications;
 use crate::experiment::requests::demand::POOL_KEY;
 use crate::experiment::requests::long_runs::{FIRST_LONG_RUNS, LongRunBudget};
@@ -128,7 +127,7 @@ impl ResponseSearch {
         if tried.is_empty() {
             return Err(searcher.problems);
         }
-        tried.order_by_key(|tried| (tried.variant, tried.size.unwrap_or(u32::MAX)));
+        tried.sort_by_key(|tried| (tried.variant, tried.size.unwrap_or(u32::MAX)));
         let advised = fewest_in_time(&tried);
         let warning = advised.and_then(|index| searcher.short_count_warning(&tried[index]));
         let has_partial_cost = file.workflow().is_some_and(|workflow| workflow.has_partial_cost);

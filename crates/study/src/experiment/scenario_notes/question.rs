@@ -4,8 +4,9 @@
 //! set of points that together contain every value of every axis.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
-use crate::engine::{OrderBy, SortedSet, key_of};
+use crate::engine::key_of;
 use crate::experiment::crossover::{self, Crossovers};
 use crate::experiment::doubts::PointSettings;
 use crate::experiment::result::is_agents;
@@ -162,19 +163,19 @@ fn covering_first(points: Vec<PointSettings>) -> Vec<PointSettings> {
     let mut candidates: Vec<RankedPoint> = points.into_iter().map(RankedPoint::new).collect();
     let mut ordered = Vec::with_capacity(candidates.len());
 
-    candidates.order_by_key(|candidate| (Reverse(candidate.size), candidate.shuffle));
+    candidates.sort_by_key(|candidate| (Reverse(candidate.size), candidate.shuffle));
     take_covering(&mut candidates, &mut ordered);
     candidates.reverse();
     take_covering(&mut candidates, &mut ordered);
 
-    candidates.order_by_key(|candidate| candidate.shuffle);
+    candidates.sort_by_key(|candidate| candidate.shuffle);
     ordered.extend(candidates.into_iter().map(|candidate| candidate.settings));
     ordered
 }
 
 /// Moves the first candidate to `ordered`, followed by each candidate that has a value not seen before.
 fn take_covering(candidates: &mut Vec<RankedPoint>, ordered: &mut Vec<PointSettings>) {
-    let mut seen = SortedSet::new();
+    let mut seen = BTreeSet::new();
     for (place, candidate) in candidates.iter_mut().enumerate() {
         candidate.is_taken = place == 0;
         for value in &candidate.values {

@@ -10,8 +10,9 @@
 //!
 //! The values on an axis of names have no order, so a change may replace one name with any other.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::engine::rng::{self, Keys, Purpose, Stream};
-use crate::engine::{SortedMap, SortedSet};
 use crate::experiment::sweep::design::{self, MOST_DIMENSIONS};
 use crate::experiment::sweep::{Control, Finished, ReplicationCount, Sweep, label};
 use crate::problem::Problems;
@@ -366,7 +367,7 @@ struct Level {
 /// Returns the levels of an axis: four for a range of numbers, one for a single number, and one for each distinct name.
 fn levels(axis: &Axis) -> Vec<Level> {
     let Some((numbers, _)) = design::quantities(axis) else {
-        let mut seen = SortedSet::new();
+        let mut seen = BTreeSet::new();
         let names = axis.values.iter().filter(|value| seen.insert(label(value)));
         return names.map(|value| Level { value: value.clone(), position: None }).collect();
     };
@@ -475,7 +476,7 @@ fn with_value_from(base: &[Node], other: &[Node], axis: usize) -> Vec<Node> {
 /// Returns the distinct points in order of first appearance, and for each evaluation the index of its point.
 fn deduplicate_points(evaluations: Vec<Vec<Node>>) -> (Vec<Vec<Node>>, Vec<usize>) {
     let mut points = Vec::new();
-    let mut known = SortedMap::new();
+    let mut known = BTreeMap::new();
     let mut point_of = Vec::new();
     for point in evaluations {
         let key = point.iter().map(label).collect::<Vec<_>>().join(";");

@@ -2,7 +2,8 @@
 //!
 //! A search covers the curves that compete under one condition, such as two architectures under one rate limit.
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::experiment::size_search::curve_limits::CurveLimits;
 use crate::experiment::size_search::steps::TriedTeams;
 use crate::experiment::size_search::trade_off::{OPEN_SAVING, SMALLER_SHOWN, ShownSize, TradeOff};
@@ -41,12 +42,12 @@ pub(crate) struct SizeSearch {
     /// The largest size of the grid from which the search started.
     pub(crate) grid_end: u32,
     /// The sizes of the grid, and the doublings beyond it. A table always shows them.
-    pub(crate) coarse_sizes: SortedSet<u32>,
+    pub(crate) coarse_sizes: BTreeSet<u32>,
 }
 
 impl SizeSearch {
     pub(crate) fn new(grid: impl Iterator<Item = u32>) -> SizeSearch {
-        let coarse_sizes: SortedSet<u32> = grid.collect();
+        let coarse_sizes: BTreeSet<u32> = grid.collect();
         SizeSearch { grid_end: coarse_sizes.iter().copied().max().unwrap_or(1), coarse_sizes }
     }
 
@@ -64,7 +65,7 @@ impl SizeSearch {
     }
 
     /// Narrows gaps until none could change the advice. Returns the sizes that a table needs to support the advice.
-    pub(crate) fn refine(&self, trials: &mut dyn Trials) -> SortedSet<u32> {
+    pub(crate) fn refine(&self, trials: &mut dyn Trials) -> BTreeSet<u32> {
         loop {
             let tried = trials.tried_teams();
             if let Some((curve, size)) = tried.next_team() {

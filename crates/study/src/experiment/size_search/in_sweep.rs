@@ -3,7 +3,8 @@
 //! The sweep keeps its rows. The search returns a second table for people to read, in which each curve also has the
 //! sizes that were chosen under its own condition.
 
-use crate::engine::{OrderBy, SortedSet};
+use std::collections::BTreeSet;
+
 use crate::experiment::advice::{AdviceGoal, Focus, SweepAdvice, group_rows};
 use crate::experiment::causes::SweepSource;
 use crate::experiment::optimal::SearchedSelection;
@@ -179,7 +180,7 @@ impl SearchOutcome {
 }
 
 fn skips_sizes(table: &SweepResult) -> bool {
-    let sizes: SortedSet<u32> = table.rows.iter().map(|row| row.agents).collect();
+    let sizes: BTreeSet<u32> = table.rows.iter().map(|row| row.agents).collect();
     sizes.iter().max().is_some_and(|&largest| largest as usize > sizes.len())
 }
 
@@ -191,7 +192,7 @@ fn index_in(sweep: &SweepResult, team: &PointResult) -> Option<usize> {
 fn sort_like_grid(table: &mut SweepResult) {
     let labels: Vec<Vec<String>> = table.rows.iter().map(|row| row.axes.clone()).collect();
     let axes = &table.axes;
-    table.rows.order_by_key(|row| {
+    table.rows.sort_by_key(|row| {
         let mut levels = Vec::new();
         for (axis, path) in axes.iter().enumerate() {
             let first_use = labels.iter().position(|other| other[axis] == row.axes[axis]);
@@ -221,7 +222,7 @@ struct SweepTrials<'a> {
     focus: Focus,
     /// The rows of the grid, and then the new teams in the order of their trial.
     tried: SweepResult,
-    grid_sizes: SortedSet<u32>,
+    grid_sizes: BTreeSet<u32>,
     /// The fewest runs of a row of the grid.
     grid_runs: u64,
     /// True if all rows have the same fixed number of runs, which a doubling may not need.
@@ -314,7 +315,7 @@ struct ConditionTrials<'s, 'a> {
 
 impl ConditionTrials<'_, '_> {
     /// Searches for the best size. Returns the sizes of the table.
-    fn search(mut self) -> SortedSet<u32> {
+    fn search(mut self) -> BTreeSet<u32> {
         let mut search = SizeSearch::new(self.sweep.grid_sizes.iter().copied());
         self.is_doubling = true;
         let growth = search.double(&mut self);
@@ -350,7 +351,7 @@ impl ConditionTrials<'_, '_> {
     }
 
     /// Selects a team as `optimal` does. Returns the sizes of the table, and the selection.
-    fn select_within_limits(mut self) -> Option<(SortedSet<u32>, SearchedSelection)> {
+    fn select_within_limits(mut self) -> Option<(BTreeSet<u32>, SearchedSelection)> {
         let SweepTrials { file, focus, grid_sizes, grid_runs, .. } = &*self.sweep;
         let variants = self.sweep.variants(self.condition);
         let question = question_within(focus.limits, variants, grid_sizes.iter().copied().collect(), *grid_runs);

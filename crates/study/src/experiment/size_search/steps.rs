@@ -1,6 +1,8 @@
 //! Compares the teams that a search has tried, and finds the gaps that could hide a better one.
 
-use crate::engine::{OrderBy, SECONDS_PER_HOUR, SortedSet};
+use std::collections::BTreeSet;
+
+use crate::engine::SECONDS_PER_HOUR;
 use crate::experiment::advice::{AdviceGoal, Candidate, INDIFFERENCE, choose};
 use crate::experiment::causes::NOTABLE;
 use crate::experiment::size_rules::has_levelled_off;
@@ -45,7 +47,7 @@ pub(crate) struct TriedTeams {
 
 impl TriedTeams {
     pub(crate) fn new(mut teams: Vec<TriedSize>, goal: AdviceGoal) -> TriedTeams {
-        teams.order_by_key(|tried| (tried.team.agents, tried.curve));
+        teams.sort_by_key(|tried| (tried.team.agents, tried.curve));
         TriedTeams { teams, goal }
     }
 
@@ -149,14 +151,14 @@ impl TriedTeams {
 
     /// Adds the advised size to the `sizes` of a table. If those rows alone would lead to other advice, it also adds the
     /// sizes that the advice rests on.
-    pub(crate) fn add_deciding_sizes(&self, sizes: &mut SortedSet<u32>) {
+    pub(crate) fn add_deciding_sizes(&self, sizes: &mut BTreeSet<u32>) {
         let Some(advised) = self.advised() else { return };
         sizes.insert(advised.team.agents);
 
         let fastest = self.fastest().unwrap_or(advised);
         let time_limit = (1.0 + self.goal.time_tolerance) * fastest.team.time;
         let mut by_cost: Vec<&TriedSize> = self.teams.iter().collect();
-        by_cost.order_by(|a, b| {
+        by_cost.sort_by(|a, b| {
             let fast_ones_first = (a.team.time > time_limit).cmp(&(b.team.time > time_limit));
             fast_ones_first.then(a.team.cost.total_cmp(&b.team.cost))
         });

@@ -16,8 +16,9 @@
 //! grouped by the two conditions that matter most, whatever their other conditions.
 
 use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
 
-use crate::engine::{OrderBy, SortedMap, SortedSet, math};
+use crate::engine::math;
 use crate::experiment::advice::Criterion;
 use crate::experiment::result::evenly;
 use crate::experiment::summary::costs::AdviceCost;
@@ -314,7 +315,7 @@ impl Ranking<'_> {
     fn effects(&self, conditions: &[usize], values: &[PointValue]) -> Vec<ConditionEffect> {
         let mut effects: Vec<ConditionEffect> =
             conditions.iter().filter_map(|&axis| self.effect(axis, values)).collect();
-        effects.order_by(|a, b| b.size().total_cmp(&a.size()));
+        effects.sort_by(|a, b| b.size().total_cmp(&a.size()));
         effects
     }
 
@@ -362,20 +363,20 @@ impl Ranking<'_> {
     }
 
     /// Returns the kinds of the advised team and of its ties.
-    fn best_kinds(&self, advice: &ConditionAdvice) -> SortedSet<TeamKind> {
+    fn best_kinds(&self, advice: &ConditionAdvice) -> BTreeSet<TeamKind> {
         advice.ties.iter().chain([&advice.point]).map(|&point| self.store.kind(point)).collect()
     }
 
     /// Returns a record for each set of kinds that is best under some combination of conditions, most frequent first.
     fn standings(&self, advised: &[ConditionAdvice], conditions: &[usize]) -> Vec<TeamRecord> {
-        let mut wins_by_kind: SortedMap<TeamKind, usize> = SortedMap::new();
+        let mut wins_by_kind: BTreeMap<TeamKind, usize> = BTreeMap::new();
         for kind in advised.iter().flat_map(|advice| self.best_kinds(advice)) {
             *wins_by_kind.entry(kind).or_default() += 1;
         }
         let most_wins = wins_by_kind.values().copied().max().unwrap_or(0);
         let min_wins = advised.len().div_ceil(CONTESTS_PER_REQUIRED_WIN).min(most_wins);
 
-        let mut points_by_kinds: SortedMap<Vec<TeamKind>, Vec<usize>> = SortedMap::new();
+        let mut points_by_kinds: BTreeMap<Vec<TeamKind>, Vec<usize>> = BTreeMap::new();
         for advice in advised {
             let kinds: Vec<TeamKind> =
                 self.best_kinds(advice).into_iter().filter(|kind| wins_by_kind[kind] >= min_wins).collect();
@@ -395,7 +396,7 @@ impl Ranking<'_> {
                 points,
             });
         }
-        standings.order_by_key(|team| Reverse(team.wins));
+        standings.sort_by_key(|team| Reverse(team.wins));
         standings
     }
 
@@ -470,7 +471,7 @@ impl Ranking<'_> {
         let mut points_by_kind =
             self.store.groups(&teams, &self.store.varying(&[AxisRole::Architecture, AxisRole::Choice]));
         points_by_kind.extend(self.store.groups(&alone, &self.store.varying(&[AxisRole::Choice])));
-        points_by_kind.order_by_key(|points| Reverse(points.len()));
+        points_by_kind.sort_by_key(|points| Reverse(points.len()));
 
         let winners = points_by_kind.iter().map(|points| WinningTeam {
             kind: self.store.kind(points[0]),
@@ -489,7 +490,7 @@ impl Ranking<'_> {
         winner: Option<&TeamRecord>,
     ) -> Vec<usize> {
         let mut axes = self.conditions_by_influence(effects, advised, winner);
-        axes.order_by(|&a, &b| self.size_shift(advised, b).range.total_cmp(&self.size_shift(advised, a).range));
+        axes.sort_by(|&a, &b| self.size_shift(advised, b).range.total_cmp(&self.size_shift(advised, a).range));
         axes
     }
 
@@ -510,7 +511,7 @@ impl Ranking<'_> {
         // A condition with by far the largest effect stays first, because the wins of close teams vary with the seed.
         let has_dominant_effect = matches!(effects, [most, next, ..] if next.size() < MINOR_EFFECT_SHARE * most.size());
         let sortable = if has_dominant_effect { &mut influences[1..] } else { &mut influences[..] };
-        sortable.order_by(|(_, a), (_, b)| b.total_cmp(a));
+        sortable.sort_by(|(_, a), (_, b)| b.total_cmp(a));
 
         influences.into_iter().map(|(axis, _)| axis).collect()
     }

@@ -1,6 +1,5 @@
 //! What the advised teams of a sweep cost, and what saving money would cost in time.
 
-use crate::engine::OrderBy;
 use crate::experiment::summary::ranking::{ConditionAdvice, PricedTeam, Ranking};
 
 /// The cost of the advice over all conditions.
@@ -39,7 +38,7 @@ impl AdviceCost {
         let costs = advised.iter().filter_map(|advice| mean_cost(ranking, advice.point));
         let multiples = advised.iter().filter_map(|advice| cost_over_one_agent(ranking, advice));
         let mut savings: Vec<Saving> = advised.iter().filter_map(|advice| find_saving(ranking, advice)).collect();
-        savings.order_by(|a, b| a.slowdown.total_cmp(&b.slowdown));
+        savings.sort_by(|a, b| a.slowdown.total_cmp(&b.slowdown));
 
         Some(AdviceCost {
             range: positive_range(costs)?,

@@ -1,8 +1,8 @@
 //! The curves of a sweep whose largest team is slower than a smaller one, and why.
 
+use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
-use crate::engine::{OrderBy, SortedMap};
 use crate::experiment::causes::{DeclineBudget, DeclineCauses, SweepSource};
 use crate::experiment::summary::laws::LawRow;
 use crate::experiment::summary::points::{AxisRole, PointStore, by_size};
@@ -59,7 +59,7 @@ impl Declines {
     /// Finds the declines among the curves of fixed or of scaled work, whose records are in `rows`.
     pub(super) fn new(store: &PointStore, rows: &[LawRow], is_scaled: bool) -> Declines {
         let records = rows.iter().flat_map(|row| &row.records);
-        let recorded_trends: SortedMap<usize, Trend> =
+        let recorded_trends: BTreeMap<usize, Trend> =
             records.filter_map(|record| Some((record.last_point, record.trend?))).collect();
         let points: Vec<usize> = (0..store.points.len())
             .filter(|&point| store.points[point].is_scaled == is_scaled && store.points[point].speedup.is_some())
@@ -82,7 +82,7 @@ impl Declines {
             }
         }
         // The steepest decline comes first.
-        falling.order_by(|a, b| b.ratio.total_cmp(&a.ratio));
+        falling.sort_by(|a, b| b.ratio.total_cmp(&a.ratio));
 
         Declines {
             steepest: falling.iter().take(MOST_STUDIED).map(|curve| curve.to_decline(store)).collect(),

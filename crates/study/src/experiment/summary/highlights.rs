@@ -6,9 +6,9 @@
 //! A condition is an axis that describes the job. Its middle value is the value halfway along that axis. An overview is
 //! the form of report for a sweep with too many points for one chart.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::engine::{OrderBy, SortedMap};
 use crate::experiment::advice::{Criterion, Focus};
 use crate::experiment::causes::{StackSize, SweepSource};
 use crate::experiment::summary::best_teams::BestTeams;
@@ -127,11 +127,11 @@ pub(super) struct CurvePicker<'a> {
     /// The axes that describe the job.
     conditions: Vec<usize>,
     /// Maps each combination of conditions, given by their levels, to the point that is advised under it.
-    advised: SortedMap<Vec<usize>, usize>,
+    advised: BTreeMap<Vec<usize>, usize>,
     /// True if the report is an overview, which names the kinds of team that are about equally fast overall.
     is_overview: bool,
     /// The curves that have been built for the report, by index.
-    shown: SortedMap<usize, Arc<ShownCurve>>,
+    shown: BTreeMap<usize, Arc<ShownCurve>>,
 }
 
 /// Groups the points of fixed or of scaled work into curves, each with one point per size in ascending order.
@@ -172,7 +172,7 @@ impl<'a> CurvePicker<'a> {
             conditions,
             advised,
             is_overview,
-            shown: SortedMap::new(),
+            shown: BTreeMap::new(),
         }
     }
 
@@ -203,7 +203,7 @@ impl<'a> CurvePicker<'a> {
     /// Returns all curves, ordered by the speedup of their largest team, the fastest first.
     fn rank_by_speedup(&self) -> Vec<usize> {
         let mut curves: Vec<usize> = (0..self.curves.len()).collect();
-        curves.order_by(|&a, &b| self.cautious_speedup(b).total_cmp(&self.cautious_speedup(a)));
+        curves.sort_by(|&a, &b| self.cautious_speedup(b).total_cmp(&self.cautious_speedup(a)));
         curves
     }
 
@@ -321,7 +321,7 @@ impl<'a> CurvePicker<'a> {
     /// Returns a declining curve, and the size of its fastest team. It prefers the advised kind of team, then
     /// conditions that the table of best teams shows, and then the steepest decline.
     fn decline_to_show(&self, declines: &Declines) -> Option<(usize, u32)> {
-        let curve_by_last_point: SortedMap<usize, usize> =
+        let curve_by_last_point: BTreeMap<usize, usize> =
             (0..self.curves.len()).map(|curve| (self.last_point(curve), curve)).collect();
         let candidates = declines.steepest.iter().filter_map(|decline| {
             let curve = *curve_by_last_point.get(&decline.last_point)?;

@@ -1,6 +1,5 @@
 //! The line of Amdahl's or Gustafson's law beside a curve.
 
-use crate::engine::OrderBy;
 use crate::experiment::summary::points::PointStore;
 use crate::scaling::amdahl;
 
@@ -19,7 +18,7 @@ impl LawLine {
         let points = || curve.iter().map(|&point| &store.points[point]);
         let mut speedups: Vec<(f64, f64)> =
             points().filter_map(|point| Some((f64::from(point.agents), point.predicted?))).collect();
-        speedups.order_by(|(a, _), (b, _)| a.total_cmp(b));
+        speedups.sort_by(|(a, _), (b, _)| a.total_cmp(b));
 
         let &(largest_size, speedup) = speedups.last()?;
         let is_scaled = points().next()?.is_scaled;
@@ -36,7 +35,7 @@ impl LawLine {
     /// Orders lines by their parallel fraction, and keeps one of those that agree in two decimals.
     pub fn distinct(lines: impl Iterator<Item = LawLine>) -> Vec<LawLine> {
         let by_percent = lines.map(|line| ((100.0 * line.parallel_fraction).round() as i64, line));
-        let mut distinct = crate::engine::SortedMap::new();
+        let mut distinct = std::collections::BTreeMap::new();
         for (percent, line) in by_percent {
             distinct.entry(percent).or_insert(line);
         }

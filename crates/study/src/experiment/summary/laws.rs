@@ -4,7 +4,6 @@
 //! curve if there are few curves, and otherwise one for each architecture. A gap is the amount by which a team's
 //! speedup falls short of the law. A lead is an agent that coordinates the team and does no tasks.
 
-use crate::engine::OrderBy;
 use crate::experiment::causes::Cause;
 use crate::experiment::replication::runner;
 use crate::experiment::result::evenly;
@@ -261,7 +260,7 @@ fn count_shapes<'a>(curves: impl Iterator<Item = &'a CurveRecord>) -> Vec<(Curve
     let mut shapes: Vec<CurveShape> = curves.map(|curve| curve.shape).collect();
     shapes.sort_unstable();
     let mut counts: Vec<_> = shapes.chunk_by(|a, b| a == b).map(|same| (same[0], same.len())).collect();
-    counts.order_by_key(|(_, count)| std::cmp::Reverse(*count));
+    counts.sort_by_key(|(_, count)| std::cmp::Reverse(*count));
     counts
 }
 

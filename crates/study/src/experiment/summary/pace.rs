@@ -5,7 +5,8 @@
 //! under one condition: 66 s against 60 s is a delay of 0.1. A kind counts as about as fast as the fastest if its delay
 //! is small under nearly all conditions, and it is often advised.
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::experiment::summary::points::AxisRole;
 use crate::experiment::summary::ranking::{ConditionAdvice, Ranking, TeamKind, Yardstick};
 use crate::scaling::stats;
@@ -77,9 +78,9 @@ fn collect_delays(
     ranking: &Ranking<'_>,
     groups: &[Vec<usize>],
     kind_axes: &[usize],
-) -> SortedMap<Vec<usize>, KindDelays> {
+) -> BTreeMap<Vec<usize>, KindDelays> {
     let store = ranking.store;
-    let mut delays_by_kind: SortedMap<Vec<usize>, KindDelays> = SortedMap::new();
+    let mut delays_by_kind: BTreeMap<Vec<usize>, KindDelays> = BTreeMap::new();
     for group in groups {
         let kinds = store.groups(group, kind_axes);
         let fastest_by_kind: Vec<TimedPoint> =
@@ -96,9 +97,9 @@ fn collect_delays(
 }
 
 /// Counts for each kind how often one of its teams is advised, or ties with the advised team. One agent is no team.
-fn count_wins(ranking: &Ranking<'_>, advised: &[ConditionAdvice], kind_axes: &[usize]) -> SortedMap<Vec<usize>, usize> {
+fn count_wins(ranking: &Ranking<'_>, advised: &[ConditionAdvice], kind_axes: &[usize]) -> BTreeMap<Vec<usize>, usize> {
     let store = ranking.store;
-    let mut wins_by_kind: SortedMap<Vec<usize>, usize> = SortedMap::new();
+    let mut wins_by_kind: BTreeMap<Vec<usize>, usize> = BTreeMap::new();
     for advice in advised {
         for &point in advice.ties.iter().chain([&advice.point]) {
             if store.points[point].agents > 1 {

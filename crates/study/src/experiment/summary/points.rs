@@ -3,8 +3,9 @@
 //! A point is one combination of values on the axes, and is referred to by its index in the [`PointStore`]. Its value
 //! on each axis is stored as a level: the index of that value among the values of the axis.
 
+use std::collections::BTreeMap;
+
 use crate::architecture::ArchitectureLabel;
-use crate::engine::{OrderBy, SortedMap};
 use crate::experiment::advice::{Focus, RuleInputs, TeamOutcome, is_choice};
 use crate::experiment::batches::{AdviceMetric, BatchMeans};
 use crate::experiment::causes::{Subject, SweepSource, Usage};
@@ -55,7 +56,7 @@ pub(super) struct StoredAxis {
     pub(super) settable_values: Vec<String>,
     /// Maps each value to its provisional level, which numbers the values in order of appearance.
     /// `PointStore::arrange` empties this map.
-    levels: SortedMap<String, u32>,
+    levels: BTreeMap<String, u32>,
 }
 
 impl StoredAxis {
@@ -74,7 +75,7 @@ impl StoredAxis {
             values: Vec::new(),
             labels: Vec::new(),
             settable_values: Vec::new(),
-            levels: SortedMap::new(),
+            levels: BTreeMap::new(),
         }
     }
 
@@ -99,7 +100,7 @@ impl StoredAxis {
         }
         let is_numeric = values.iter().all(|value| value.number.is_some());
         let position = |value: &AxisValue| if is_numeric { value.number.unwrap_or(0.0) } else { 0.0 };
-        values.order_by(|a, b| position(a).total_cmp(&position(b)).then(a.old_level.cmp(&b.old_level)));
+        values.sort_by(|a, b| position(a).total_cmp(&position(b)).then(a.old_level.cmp(&b.old_level)));
 
         let is_sampled_condition = is_sampled && self.role == AxisRole::Condition;
         let is_merged = is_sampled_condition && is_numeric && values.len() > 2 * RANGES;
@@ -398,7 +399,7 @@ impl PointStore {
     pub(super) fn groups(&self, points: &[usize], axes: &[usize]) -> Vec<Vec<usize>> {
         let key = |point: usize| axes.iter().map(move |&axis| self.level(point, axis));
         let mut sorted = points.to_vec();
-        sorted.order_by(|&a, &b| key(a).cmp(key(b)));
+        sorted.sort_by(|&a, &b| key(a).cmp(key(b)));
         sorted.chunk_by(|&a, &b| key(a).eq(key(b))).map(<[usize]>::to_vec).collect()
     }
 }
@@ -431,6 +432,6 @@ fn round_label(text: &str) -> String {
 /// Groups points by team size, ascending.
 pub(super) fn by_size(store: &PointStore, points: &[usize]) -> Vec<Vec<usize>> {
     let mut sorted = points.to_vec();
-    sorted.order_by_key(|&point| store.points[point].agents);
+    sorted.sort_by_key(|&point| store.points[point].agents);
     sorted.chunk_by(|&a, &b| store.points[a].agents == store.points[b].agents).map(<[usize]>::to_vec).collect()
 }

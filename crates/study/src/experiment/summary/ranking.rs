@@ -4,7 +4,9 @@
 //! A point is one row of the sweep, given by its index. A point is reliable if the advice's `Criterion` finds its team
 //! eligible. `TeamDecision` normally makes the choice, but a `Ruling` can override it.
 
-use crate::engine::{ROUNDING_ERROR, SortedSet};
+use std::collections::BTreeSet;
+
+use crate::engine::ROUNDING_ERROR;
 use crate::experiment::advice::QUALITY_TOLERANCE;
 use crate::experiment::advice::{AdviceGoal, Candidate, Contender, Criterion, TeamDecision};
 use crate::experiment::causes::{NOTABLE, Subject};
@@ -54,7 +56,7 @@ pub struct ConditionAdvice {
 /// Advice that overrides the usual rule for choosing a team.
 pub struct Ruling {
     /// The indices of the advised points.
-    pub(crate) advised: SortedSet<usize>,
+    pub(crate) advised: BTreeSet<usize>,
     /// True if the ruling chooses a size for every combination of the other axes.
     pub(crate) is_on_size_only: bool,
     /// The points that measurements of real teams have shown to be bad advice, each with the point to advise instead.

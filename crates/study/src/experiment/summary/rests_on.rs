@@ -4,7 +4,6 @@
 use std::cmp::Reverse;
 use std::sync::OnceLock;
 
-use crate::engine::OrderBy;
 use crate::experiment::advice::{Criterion, Focus, TimeMetric};
 use crate::experiment::causes::{ComparedTime, Robustness, SweepSource, WeakPoint, robustness};
 use crate::experiment::result::evenly;
@@ -52,7 +51,7 @@ impl RestsOn {
 
         let mut in_grid: Vec<_> = best.advised.iter().filter(|advice| best.grid.holds(store, advice.point)).collect();
         // Among equally large teams, prefer the team with the highest value of the yardstick, such as the speedup.
-        in_grid.order_by(|a, b| b.value.total_cmp(&a.value));
+        in_grid.sort_by(|a, b| b.value.total_cmp(&a.value));
         let grid_points = in_grid.iter().map(|advice| advice.point);
         let smallest = grid_points.clone().min_by_key(|&point| store.points[point].agents);
         // Unlike `max_by_key`, this takes the first of equally large teams.

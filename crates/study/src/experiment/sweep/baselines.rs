@@ -3,10 +3,10 @@
 //! A baseline is the scenario against which a point's speedup is measured, and many points can share one. It gets as many
 //! runs as the longest of those points. A baseline that was evicted to save memory is run again.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-use crate::engine::{Samplers, SortedMap};
+use crate::engine::Samplers;
 use crate::experiment::sweep::accumulator::{PointAccumulator, Reference};
 use crate::experiment::sweep::definition::Sweep;
 use crate::experiment::sweep::job::{JobControl, PointJob, advance};
@@ -44,7 +44,7 @@ impl BaselineNeed {
 /// A cache of baselines for later points.
 #[derive(Default)]
 struct BaselineCache {
-    known: SortedMap<String, SharedBaseline>,
+    known: BTreeMap<String, SharedBaseline>,
     /// Keys, the oldest first.
     order: VecDeque<String>,
     bytes: usize,
@@ -92,7 +92,7 @@ struct BlockBaselines<'a> {
     points: Vec<PointValues<'a>>,
     keys: Vec<String>,
     /// The index of each point of the block, by its own key.
-    index_in_block: SortedMap<String, usize>,
+    index_in_block: BTreeMap<String, usize>,
 }
 
 impl<'a> BlockBaselines<'a> {
@@ -120,8 +120,8 @@ impl<'a> BlockBaselines<'a> {
     }
 
     /// Returns what is needed of each baseline, if each job has the number of runs that `runs_of` gives.
-    fn needs(&self, runs_of: impl Fn(&PointJob) -> u64) -> SortedMap<&str, BaselineNeed> {
-        let mut needs: SortedMap<&str, BaselineNeed> = SortedMap::new();
+    fn needs(&self, runs_of: impl Fn(&PointJob) -> u64) -> BTreeMap<&str, BaselineNeed> {
+        let mut needs: BTreeMap<&str, BaselineNeed> = BTreeMap::new();
         for (index, (key, job)) in self.keys.iter().zip(self.jobs).enumerate() {
             let need = needs.entry(key.as_str()).or_insert(BaselineNeed { replications: 0, first_user: index });
             need.replications = need.replications.max(runs_of(job));
@@ -147,8 +147,8 @@ impl<'a> BlockBaselines<'a> {
         cache: &mut BaselineCache,
         samplers: &Samplers,
         control: &JobControl<'_>,
-    ) -> Option<SortedMap<&'k str, SharedBaseline>> {
-        let mut available: SortedMap<&str, SharedBaseline> = SortedMap::new();
+    ) -> Option<BTreeMap<&'k str, SharedBaseline>> {
+        let mut available: BTreeMap<&str, SharedBaseline> = BTreeMap::new();
         let mut missing_keys = Vec::new();
         let mut missing_jobs = Vec::new();
         for (key, need) in needs {

@@ -6,7 +6,6 @@
 use std::fmt::Write as _;
 use std::sync::Arc;
 
-use crate::engine::OrderBy;
 use crate::experiment::advice::Focus;
 use crate::experiment::anchor::Anchor;
 use crate::experiment::measured::MeasuredPoints;
@@ -200,7 +199,7 @@ impl<'a> Sweep<'a> {
         if self.points() > MAX_PREBUILT_POINTS {
             return self.points() as u64 + self.estimated_baselines(&settings);
         }
-        let mut keys = crate::engine::SortedSet::new();
+        let mut keys = std::collections::BTreeSet::new();
         for number in 0..self.points() {
             let point = self.point(number);
             keys.insert(key_of(&point));
@@ -357,7 +356,7 @@ impl<'a> Sweep<'a> {
     /// Writes a line for each top-level setting of the scenario, ordered by key.
     fn write_settings(&self, text: &mut String) {
         let mut settings: Vec<_> = self.file.root().entries().iter().filter(|(key, _)| is_setting(&key.name)).collect();
-        settings.order_by(|(a, _), (b, _)| a.name.cmp(&b.name));
+        settings.sort_by(|(a, _), (b, _)| a.name.cmp(&b.name));
 
         for (key, value) in settings {
             let _ = writeln!(text, "{}: {value}", key.name);

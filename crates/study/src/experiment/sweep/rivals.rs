@@ -3,7 +3,8 @@
 //! An axis is either a choice of the user, such as the team size, or a condition of the job. Rivals are the points that
 //! agree on all conditions.
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::experiment::advice::is_choice;
 use crate::experiment::result::is_agents;
 use crate::experiment::sweep::points::{PointValues, key_of};
@@ -42,7 +43,7 @@ impl<'a> RivalIndex<'a> {
     pub(super) fn new(axes: &'a [Axis], listed: Option<&[Vec<Node>]>) -> RivalIndex<'a> {
         let Some(listed) = listed else { return RivalIndex::Grid(axes) };
 
-        let mut group_by_conditions = SortedMap::new();
+        let mut group_by_conditions = BTreeMap::new();
         let mut group_of = Vec::new();
         let mut groups = Vec::<Vec<usize>>::new();
         for (number, values) in listed.iter().enumerate() {

@@ -5,7 +5,6 @@
 
 use std::cmp::Reverse;
 
-use crate::engine::OrderBy;
 use crate::experiment::advice::{Contest, Focus, Subject, SweepAdvice, group_rows, is_choice};
 use crate::experiment::baseline::check::pairs;
 use crate::experiment::baseline::{
@@ -167,7 +166,7 @@ fn is_team_axis(path: &str) -> bool {
 
 /// Puts the team that has moved most first.
 fn sort_by_move(teams: &mut [(BestTeam, usize)]) {
-    teams.order_by_key(|(team, _)| {
+    teams.sort_by_key(|(team, _)| {
         Reverse((team.has_moved(), team.is_one_sided(), team.before.agents.abs_diff(team.now.agents)))
     });
 }
@@ -258,7 +257,7 @@ impl<'a> Comparison<'a> {
         let conditions = self.axes_where(&|path| !is_chosen(path));
         let contests = group_rows(&self.rows.now, &conditions).into_iter().filter_map(|mut rows| {
             if order == TieOrder::Sweep {
-                rows.order_by_key(|&row| self.place_in_sweep(row));
+                rows.sort_by_key(|&row| self.place_in_sweep(row));
             }
             let advised = [&before, &now].map(|advice| Some(advice.choose_in_order(&rows)?.team));
             self.best_team(&rows, advised)

@@ -4,7 +4,9 @@
 //! files that fit into a reply. There is one for each kind of work, way of assigning tasks and set of harness limits.
 //! Tasks are dealt if they are assigned to agents instead of being claimed.
 
-use crate::engine::{SortedMap, math};
+use std::collections::BTreeMap;
+
+use crate::engine::math;
 use crate::prediction::calibration::latency_curve::Curves;
 use crate::prediction::calibration::{Demonstration, HarnessLimits, input_tokens, residual_correlation, run_spread};
 use crate::scaling::stats;
@@ -40,7 +42,7 @@ pub(super) fn learn(demonstrations: &[&Demonstration]) -> (Vec<CallModel>, Vec<u
     let claimed_correlation = residual_correlation::estimate(demonstrations, false, &residual);
     let dealt_correlation = residual_correlation::estimate(demonstrations, true, &residual);
 
-    let mut runs_by_key: SortedMap<CallModelKey, Vec<&Demonstration>> = SortedMap::new();
+    let mut runs_by_key: BTreeMap<CallModelKey, Vec<&Demonstration>> = BTreeMap::new();
     for demonstration in demonstrations {
         runs_by_key.entry(key_of(demonstration)).or_default().push(demonstration);
     }
@@ -67,7 +69,7 @@ pub(super) fn learn(demonstrations: &[&Demonstration]) -> (Vec<CallModel>, Vec<u
         });
     }
 
-    let indices: SortedMap<CallModelKey, u32> = runs_by_key.keys().copied().zip(0..).collect();
+    let indices: BTreeMap<CallModelKey, u32> = runs_by_key.keys().copied().zip(0..).collect();
     let assigned = demonstrations.iter().map(|demonstration| indices.get(&key_of(demonstration)).copied().unwrap_or(0));
     (call_models, assigned.collect(), fit)
 }

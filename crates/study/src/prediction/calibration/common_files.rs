@@ -4,7 +4,8 @@
 //! of work are identified by hashes. Each kind of work has its own numbering, which starts with the file that the most
 //! runs wrote.
 
-use crate::engine::{OrderBy, SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::prediction::calibration::Demonstration;
 
 /// Most common files per kind of work. A call records each of them in one bit.
@@ -13,26 +14,26 @@ const MAX_FILES: usize = u16::BITS as usize;
 /// The number of each common file.
 pub(super) struct CommonFiles {
     /// The bit of each pair of a kind of work and a file.
-    bit_of: SortedMap<(u64, u64), u16>,
+    bit_of: BTreeMap<(u64, u64), u16>,
 }
 
 impl CommonFiles {
     /// Orders the files of all runs by the number of runs that wrote them.
     pub(super) fn new(demonstrations: &[&Demonstration]) -> CommonFiles {
         // For each kind of work, the number of runs that wrote each file.
-        let mut runs_by_work: SortedMap<u64, SortedMap<u64, u32>> = SortedMap::new();
+        let mut runs_by_work: BTreeMap<u64, BTreeMap<u64, u32>> = BTreeMap::new();
         for demonstration in demonstrations {
-            let written: SortedSet<u64> = demonstration.others.iter().flatten().flatten().copied().collect();
+            let written: BTreeSet<u64> = demonstration.others.iter().flatten().flatten().copied().collect();
             let runs_by_file = runs_by_work.entry(demonstration.work.files).or_default();
             for file in written {
                 *runs_by_file.entry(file).or_default() += 1;
             }
         }
 
-        let mut bit_of = SortedMap::new();
+        let mut bit_of = BTreeMap::new();
         for (work, runs_by_file) in runs_by_work {
             let mut files: Vec<(u64, u32)> = runs_by_file.into_iter().collect();
-            files.order_by_key(|&(file, runs)| (std::cmp::Reverse(runs), file));
+            files.sort_by_key(|&(file, runs)| (std::cmp::Reverse(runs), file));
             for (bit, &(file, _)) in (0..).zip(files.iter().take(MAX_FILES)) {
                 bit_of.insert((work, file), bit);
             }

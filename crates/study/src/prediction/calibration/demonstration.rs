@@ -6,11 +6,12 @@
 //! Tasks are dealt if the architecture assigns them to agents; otherwise agents claim them from the board. An agent has
 //! begun a task once it has written one of the task's files.
 
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use thiserror::Error;
 
 use crate::architecture;
-use crate::engine::{OrderBy, SortedMap, key_of};
+use crate::engine::key_of;
 use crate::prediction::calibration::RunMetadata;
 use crate::prediction::calibration::harness_limits::HarnessLimits;
 use crate::prediction::calibration::task_files::{declares_files, files_of, key_of_files, name_of};
@@ -140,7 +141,7 @@ struct BoardReconstruction<'t> {
     trace: &'t Trace,
     graph: &'t TaskGraph,
     /// Task of each file name.
-    files: SortedMap<String, TaskId>,
+    files: BTreeMap<String, TaskId>,
     tests: Vec<TestRun>,
     is_dealt: bool,
     /// Initial assignee of each task, if known.
@@ -235,7 +236,7 @@ fn calls_in_order(trace: &Trace) -> Result<Vec<&TraceStep>, UnusableRun> {
     if steps.iter().all(|step| step.events.is_empty()) {
         return Err(UnusableRun::NoOutcomes);
     }
-    steps.order_by_key(|step| (step.round, step.end, step.processed_at()));
+    steps.sort_by_key(|step| (step.round, step.end, step.processed_at()));
     Ok(steps)
 }
 
@@ -490,7 +491,7 @@ impl<'t> BoardReconstruction<'t> {
             .filter(|&task| self.state[task] == TaskState::Open && self.is_ready(task) && !named.contains(&task))
             .filter(|&task| !self.is_dealt || self.may_be_dealt_to(task, step.agent))
             .collect();
-        candidates.order_by_key(|&task| (GuessRank::new(task, written, begun[task]), task));
+        candidates.sort_by_key(|&task| (GuessRank::new(task, written, begun[task]), task));
 
         let guessed = candidates.into_iter().take(unnamed);
         named.into_iter().chain(guessed).collect()
@@ -509,7 +510,7 @@ impl<'t> BoardReconstruction<'t> {
         let is_begun = |task: usize| classes[task] == Some(TaskClass::WaitingBegun);
         let mut candidates: Vec<usize> =
             (0..self.graph.len()).filter(|task| is_waiting(task) && !named.contains(task)).collect();
-        candidates.order_by_key(|&task| (GuessRank::new(task, written, is_begun(task)), task));
+        candidates.sort_by_key(|&task| (GuessRank::new(task, written, is_begun(task)), task));
 
         let guessed = candidates.into_iter().take(unnamed);
         for task in named.into_iter().filter(is_waiting).chain(guessed) {
@@ -526,7 +527,7 @@ impl<'t> BoardReconstruction<'t> {
             (0..self.graph.len()).filter(|&task| self.belongs_to(task, step.agent) && !named.contains(&task)).collect();
         // Within a rank, a claimed task is likelier than an open one.
         let is_open = |task: usize| self.state[task] == TaskState::Open;
-        candidates.order_by_key(|&task| (GuessRank::new(task, written, begun[task]), is_open(task), task));
+        candidates.sort_by_key(|&task| (GuessRank::new(task, written, begun[task]), is_open(task), task));
 
         let guessed = candidates.into_iter().take(unnamed);
         named.into_iter().filter(|&task| self.state[task] != TaskState::Done).chain(guessed).collect()

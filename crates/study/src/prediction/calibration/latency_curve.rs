@@ -9,7 +9,8 @@
 //! agent is dealt few tasks, so its calls write far fewer files than the recorded calls. A fitted base would be too
 //! high for such calls, because the recorded calls with one or two files are corrections, which take long.
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::prediction::calibration::{Demonstration, first_token};
 use crate::scaling::stats::{self, upper_median};
 use crate::scenario::learned_profile::run_effect::SHORTEST_S;
@@ -31,7 +32,7 @@ pub(super) struct Curves {
 struct LatencyCurve {
     base_s: f64,
     /// Seconds per file for each kind of work, which is identified by `WorkKey::files`.
-    per_file: SortedMap<u64, f64>,
+    per_file: BTreeMap<u64, f64>,
     /// Seconds per file of any other work.
     default_per_file_s: f64,
 }
@@ -139,7 +140,7 @@ impl LatencyCurve {
     /// Does one step of the fit: updates the seconds per file, given the current base. Returns the base that best fits
     /// the seconds per file from before the update. The caller decides whether to adopt that base.
     fn iterate(&mut self, calls: &[WritingCall]) -> f64 {
-        let mut slope_sums_by_work: SortedMap<u64, (f64, f64)> = SortedMap::new();
+        let mut slope_sums_by_work: BTreeMap<u64, (f64, f64)> = BTreeMap::new();
         let mut weighted_bases = 0.0;
         let mut weights = 0.0;
         for &WritingCall { work, files, latency_s } in calls {

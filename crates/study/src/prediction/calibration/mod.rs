@@ -20,6 +20,7 @@ mod run_spread;
 mod task_files;
 pub mod tool_loop;
 
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 pub use calls::{CallLog, CallOptions, CallPrices, CallProfile, PriceSource, ProfiledPool, UnusableCalls};
@@ -27,7 +28,6 @@ pub use demonstration::{Demonstration, UnusableRun, graph_of};
 pub use harness_limits::HarnessLimits;
 pub use run_metadata::RunMetadata;
 
-use crate::engine::SortedMap;
 use crate::prediction::calibration::common_files::CommonFiles;
 use crate::problem::{Problem, Problems};
 use crate::scenario::learned_profile::{LearnedProfile, ModelPart, SHARED, SamplingMethod, fingerprint, run_effect};
@@ -85,8 +85,8 @@ pub fn calibrate_demonstrations<'l>(
 ) -> Result<LearnedProfile, Problems> {
     let sizes = options.agents.clone().unwrap_or(1..=1);
     // The number of runs that are not used, by reason.
-    let mut unused: SortedMap<String, u32> = SortedMap::new();
-    let mut by_model: SortedMap<Option<String>, Vec<&Demonstration>> = SortedMap::new();
+    let mut unused: BTreeMap<String, u32> = BTreeMap::new();
+    let mut by_model: BTreeMap<Option<String>, Vec<&Demonstration>> = BTreeMap::new();
     for demonstration in demonstrations {
         match select(demonstration, options, &sizes) {
             Ok(demonstration) => by_model.entry(demonstration.model.clone()).or_default().push(demonstration),
@@ -120,7 +120,7 @@ pub fn calibrate_demonstrations<'l>(
 }
 
 /// Returns the error for a calibration without any usable run. `unused` holds the number of runs for each reason.
-fn no_usable_run(unused: &SortedMap<String, u32>) -> Problems {
+fn no_usable_run(unused: &BTreeMap<String, u32>) -> Problems {
     let mut message = "no recorded run can be learned from".to_owned();
     message.extend(unused.iter().map(|(reason, runs)| format!("; {runs} {reason}")));
     let expected = "runs of one agent with their tasks and the outcome of each, or --agents 1..8";

@@ -9,7 +9,8 @@
 //! - With single agents and preassigned tasks, the correlation is 0. The agents of such a team write different files,
 //!   so the recordings contain no common factor beyond the run effect.
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::prediction::calibration::Demonstration;
 use crate::scaling::stats;
 use crate::scenario::learned_profile::COMMON;
@@ -47,7 +48,7 @@ pub(super) fn estimate(
         return 0.0;
     }
 
-    let mut classes: SortedMap<ClassKey, Vec<Call>> = SortedMap::new();
+    let mut classes: BTreeMap<ClassKey, Vec<Call>> = BTreeMap::new();
     for (run, demonstration) in demonstrations() {
         let is_team = demonstration.trajectories.len() > 1;
         if has_teams && !is_team {

@@ -1,7 +1,9 @@
 //! Corrects the variation between simulated runs. Runs that are resampled from a few recordings vary less than new runs
 //! would, so this module estimates the variation to add.
 
-use crate::engine::{SortedMap, math};
+use std::collections::BTreeMap;
+
+use crate::engine::math;
 use crate::prediction::calibration::Demonstration;
 use crate::scaling::stats;
 use crate::scenario::learned_profile::run_effect::SHORTEST_S;
@@ -15,7 +17,7 @@ const MIN_DEGREES_OF_FREEDOM: f64 = 2.0;
 /// missing.
 pub(super) fn spread_of_runs(demonstrations: &[&Demonstration]) -> f64 {
     // A cell holds the log lengths of comparable runs: those with the same task graph and team size.
-    let mut cells: SortedMap<(u64, u32), Vec<f64>> = SortedMap::new();
+    let mut cells: BTreeMap<(u64, u32), Vec<f64>> = BTreeMap::new();
     for demonstration in demonstrations {
         let seconds: f64 = demonstration.calls().map(|call| call.latency_s).sum();
         let cell = cells.entry((demonstration.work.shape, demonstration.agents)).or_default();

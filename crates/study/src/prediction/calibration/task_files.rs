@@ -1,19 +1,21 @@
 //! Files of tasks: the task that each recorded file belongs to.
 
+use std::collections::BTreeMap;
+
 use crate::engine::digest::mix_key;
-use crate::engine::{SortedMap, key_of};
+use crate::engine::key_of;
 use crate::trace::{Trace, TraceStep};
 use crate::workload::{TaskGraph, TaskId};
 
 /// Returns the task that each file name belongs to. Folders are ignored, as teams choose their own. If the tasks do not
 /// declare their files, the task is inferred from calls that concern a single task.
-pub(super) fn files_of(graph: &TaskGraph, trace: &Trace, steps: &[&TraceStep]) -> SortedMap<String, TaskId> {
+pub(super) fn files_of(graph: &TaskGraph, trace: &Trace, steps: &[&TraceStep]) -> BTreeMap<String, TaskId> {
     if declares_files(trace) { declared_files(graph) } else { inferred_files(graph, trace, steps) }
 }
 
 /// Gives each file to the first task that declares it.
-fn declared_files(graph: &TaskGraph) -> SortedMap<String, TaskId> {
-    let mut files = SortedMap::new();
+fn declared_files(graph: &TaskGraph) -> BTreeMap<String, TaskId> {
+    let mut files = BTreeMap::new();
     for (index, task) in graph.tasks().iter().enumerate() {
         for &artifact in &task.writes {
             let name = name_of(&graph.artifacts()[artifact.index()]);
@@ -24,8 +26,8 @@ fn declared_files(graph: &TaskGraph) -> SortedMap<String, TaskId> {
 }
 
 /// Gives each file to the task of the first call that writes the file and mentions exactly one task.
-fn inferred_files(graph: &TaskGraph, trace: &Trace, steps: &[&TraceStep]) -> SortedMap<String, TaskId> {
-    let mut files = SortedMap::new();
+fn inferred_files(graph: &TaskGraph, trace: &Trace, steps: &[&TraceStep]) -> BTreeMap<String, TaskId> {
+    let mut files = BTreeMap::new();
     for step in steps {
         let mut mentioned: Vec<TaskId> = step.events.iter().filter_map(|note| note.task).chain(step.task).collect();
         mentioned.dedup();

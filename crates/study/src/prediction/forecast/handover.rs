@@ -1,8 +1,10 @@
 //! The schedule of the advised team: who does which task, and when.
 
+use std::collections::BTreeMap;
+
 use serde::Serialize;
 
-use crate::engine::{OrderBy, SortedMap, Time};
+use crate::engine::Time;
 use crate::experiment::LoggedRun;
 use crate::prediction::forecast::teams::TeamForecast;
 use crate::problem::Problems;
@@ -57,7 +59,7 @@ impl Handover {
                 id,
             });
         }
-        tasks.order_by(|a, b| a.start_s.total_cmp(&b.start_s).then(a.agent.cmp(&b.agent)));
+        tasks.sort_by(|a, b| a.start_s.total_cmp(&b.start_s).then(a.agent.cmp(&b.agent)));
         Ok(Handover { tasks, run })
     }
 
@@ -134,10 +136,10 @@ fn working_time(step: &Step, backoff_waits: &[Wait], has_shared_resources: bool)
 }
 
 /// Returns the first step that worked on each task.
-fn first_attempts(run: &LoggedRun) -> SortedMap<TaskId, &Step> {
+fn first_attempts(run: &LoggedRun) -> BTreeMap<TaskId, &Step> {
     let steps = || run.log.steps().filter(|step| step.kind == StepKind::Work && !step.is_cut);
-    let by_end: SortedMap<_, _> = steps().map(|step| ((step.agent.index(), step.end), step)).collect();
-    let mut first_steps = SortedMap::new();
+    let by_end: BTreeMap<_, _> = steps().map(|step| ((step.agent.index(), step.end), step)).collect();
+    let mut first_steps = BTreeMap::new();
     for (task, step) in steps().filter_map(|step| Some((step.task?, step))) {
         first_steps.entry(task).or_insert(step);
     }

@@ -1,8 +1,8 @@
 //! The critical path of a job, from its task graph alone.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::engine::SortedMap;
 use crate::experiment::work_bounds::TaskWeight;
 use crate::plan::Plan;
 use crate::simulation::Scenario;
@@ -30,7 +30,7 @@ impl TaskSchedule {
     pub fn new(scenario: &Scenario, plan: Option<&Plan>) -> TaskSchedule {
         let graph = Arc::clone(&scenario.graph);
         let weight = TaskWeight::new(scenario);
-        let titles: SortedMap<_, _> =
+        let titles: BTreeMap<_, _> =
             plan.into_iter().flat_map(Plan::tasks).map(|task| (&task.id, &task.title)).collect();
         let title = |task: &Task| titles.get(&task.id).copied().cloned().unwrap_or_default();
         TaskSchedule {

@@ -3,7 +3,6 @@
 
 use serde::Serialize;
 
-use crate::engine::OrderBy;
 use crate::experiment::Replications;
 use crate::experiment::advice::{COMPLETING, Candidate, TimeMetric};
 use crate::experiment::causes::Subject;
@@ -108,7 +107,7 @@ impl TeamForecast {
                 names.push(team.architecture.as_str());
             }
         }
-        names.order_by_key(|&name| name == PEERS);
+        names.sort_by_key(|&name| name == PEERS);
         names
     }
 

@@ -1,6 +1,8 @@
 //! Estimates a probability q from trials that each have m chances, and so hit with probability 1 - (1 - q)^m.
 
-use crate::engine::{SortedMap, math};
+use std::collections::BTreeMap;
+
+use crate::engine::math;
 use crate::scenario::RateEstimate;
 
 /// The log-likelihood falls by this much at the ends of a 95 % interval: half the quantile of chi-squared.
@@ -12,7 +14,7 @@ const BISECTIONS: usize = 50;
 #[derive(Default)]
 pub(super) struct Trials {
     /// The number of hits for each number of chances.
-    hits: SortedMap<usize, usize>,
+    hits: BTreeMap<usize, usize>,
     /// The chances of all trials without a hit.
     missed_chances: usize,
 }

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use crate::engine::OrderBy;
 use crate::experiment::advice::AdviceGoal;
 use crate::prediction::series::estimate::{self, CallShape};
 use crate::prediction::series::laws::SeriesLaws;
@@ -89,7 +88,7 @@ impl SeriesSweep {
                 None => unestimated.push(size),
             }
         }
-        rows.order_by_key(|row| row.size);
+        rows.sort_by_key(|row| row.size);
 
         let mut sweep = SeriesSweep {
             rows,

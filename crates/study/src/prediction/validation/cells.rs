@@ -2,10 +2,11 @@
 //!
 //! The runs of a cell share an architecture, a team size and the labels that describe their condition.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::corpus::{COORDINATION, Grouping, LabelKey, RecordedRun, SIZES};
-use crate::engine::{Dist, SortedMap};
+use crate::engine::Dist;
 use crate::prediction::validation::measures::{MAKESPAN, MEASURES, mean};
 use crate::prediction::validation::{Case, Prediction, ValidationPlan};
 use crate::scaling::{Summary, median};
@@ -138,7 +139,7 @@ struct CellKey {
 /// Returns the cells of these runs, ordered by architecture, labels and team size. Numeric labels are ordered by value,
 /// others as text.
 pub fn cells(cases: &[Case], plan: &ValidationPlan) -> Vec<ValidationCell> {
-    let mut runs_by_cell: SortedMap<CellKey, Vec<&Case>> = SortedMap::new();
+    let mut runs_by_cell: BTreeMap<CellKey, Vec<&Case>> = BTreeMap::new();
     for case in cases {
         let key = CellKey {
             architecture: case.run.label("architecture").to_owned(),
@@ -149,7 +150,7 @@ pub fn cells(cases: &[Case], plan: &ValidationPlan) -> Vec<ValidationCell> {
     }
 
     let limits = RoundLimits::new(cases);
-    let indices: SortedMap<CellKey, usize> =
+    let indices: BTreeMap<CellKey, usize> =
         runs_by_cell.keys().enumerate().map(|(index, key)| (key.clone(), index)).collect();
     let mut cells = Vec::with_capacity(runs_by_cell.len());
     for (key, members) in &runs_by_cell {
@@ -227,13 +228,13 @@ fn assumed_tasks(completed: &[&Case], parallel_fraction: f64) -> Option<Arc<Task
 /// Limits on rounds: a setting of the harness that recordings rarely contain. It is inferred from runs that were cut
 /// off.
 struct RoundLimits {
-    by_architecture: SortedMap<String, u32>,
+    by_architecture: BTreeMap<String, u32>,
     overall: Option<u32>,
 }
 
 impl RoundLimits {
     fn new(cases: &[Case]) -> RoundLimits {
-        let mut by_architecture: SortedMap<String, Vec<f64>> = SortedMap::new();
+        let mut by_architecture: BTreeMap<String, Vec<f64>> = BTreeMap::new();
         let mut all_limits = Vec::new();
         for (case, rounds) in cases.iter().filter_map(|case| Some((case, f64::from(case.round_limit()?)))) {
             by_architecture.entry(case.run.label("architecture").to_owned()).or_default().push(rounds);

@@ -3,7 +3,9 @@
 //! A cell holds the recorded runs under one condition. Each of the [`FIGURES`] compares the cells with their
 //! predictions in one way, and gives a [`Score`].
 
-use crate::engine::{SortedMap, math};
+use std::collections::BTreeMap;
+
+use crate::engine::math;
 use crate::experiment::measured::relative_error;
 use crate::prediction::validation::measures::{BLOCKED, CALLS, GAP, MAKESPAN, REWRITES, ROUNDS, TOKENS, WRITES, mean};
 use crate::prediction::validation::{Prediction, ValidationCell, ValidationPlan};
@@ -237,7 +239,7 @@ fn group_means<'s>(
     pair_of: impl Fn(ScoredCell<'s>) -> Option<(f64, f64)>,
 ) -> Pairs {
     let index = labels.iter().find_map(|label| recordings.plan.by.iter().position(|name| name == label));
-    let mut groups: SortedMap<(&str, u32), Vec<(f64, f64)>> = SortedMap::new();
+    let mut groups: BTreeMap<(&str, u32), Vec<(f64, f64)>> = BTreeMap::new();
     let mut pairs = Pairs::default();
     for &row in scored {
         let label_value = index.and_then(|index| row.cell.labels.get(index)).map_or("", String::as_str);
@@ -279,7 +281,7 @@ struct Completions {
 }
 
 fn score_completion(scored: &[ScoredCell<'_>]) -> Score {
-    let mut by_size: SortedMap<u32, Completions> = SortedMap::new();
+    let mut by_size: BTreeMap<u32, Completions> = BTreeMap::new();
     let mut left_out = 0;
     for row in scored {
         let (Some(recorded_rate), Some(predicted_rate)) = (row.recorded.completion, row.predicted.completion) else {

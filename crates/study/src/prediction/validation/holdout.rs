@@ -1,8 +1,9 @@
 //! Cross-validation: a fold of the recordings is held out, agents are calibrated on the others, and the fold is
 //! predicted. A cell holds the recorded runs under one condition, and each cell belongs to one fold.
 
+use std::collections::BTreeMap;
+
 use crate::corpus::RecordedRun;
-use crate::engine::SortedMap;
 use crate::prediction::calibration::{Options, calibrate_demonstrations};
 use crate::prediction::validation::team_groups::team_groups;
 use crate::prediction::validation::{Case, CellScenario, ValidationCell, ValidationPlan, scenario};
@@ -88,7 +89,7 @@ impl Holdout {
     /// The correction is learned from the single agents and teams outside of the fold.
     pub fn refit(&self, cases: &[Case], plan: &ValidationPlan, options: &Options) -> Refit {
         let cells = super::cells(cases, plan);
-        let mut folds: SortedMap<String, Result<LearnedProfile, Problems>> = SortedMap::new();
+        let mut folds: BTreeMap<String, Result<LearnedProfile, Problems>> = BTreeMap::new();
         for cell in cells.iter().filter(|cell| cell.is_scored) {
             let fold = self.fold_of(plan, cell);
             folds.entry(fold).or_insert_with_key(|fold| self.calibrate_without(fold, cases, &cells, plan, options));
@@ -123,7 +124,7 @@ impl Holdout {
 pub struct Refit {
     holdout: Holdout,
     plan: ValidationPlan,
-    folds: SortedMap<String, Result<LearnedProfile, Problems>>,
+    folds: BTreeMap<String, Result<LearnedProfile, Problems>>,
 }
 
 impl Refit {
@@ -178,7 +179,7 @@ fn larger_half(cases: &[Case]) -> Vec<u32> {
 
 /// Labels the runs of each cell alternately with fold 1 and 2, in the order of the recordings.
 fn label_folds(cases: &mut [Case], by: &[String]) {
-    let mut counts: SortedMap<(Vec<String>, u32), usize> = SortedMap::new();
+    let mut counts: BTreeMap<(Vec<String>, u32), usize> = BTreeMap::new();
     for case in cases {
         let mut key: Vec<String> = by.iter().map(|name| case.run.label(name).to_owned()).collect();
         key.push(case.run.label("architecture").to_owned());

@@ -1,7 +1,8 @@
 //! Pairs the speedups of recorded teams with those simulated from single agents. A correction is learned from the
 //! pairs. A group is a model and a kind of work, and a cell holds the recorded runs under one condition.
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::prediction::validation::simulated::simulate;
 use crate::prediction::validation::{Prediction, ValidationCell, ValidationPlan, scenario};
 use crate::scaling::recalibration::{FEWEST_GROUPS, TeamGroup};
@@ -48,7 +49,7 @@ pub fn team_groups(
 
     let plan = ValidationPlan { replications: plan.replications.min(REPLICATIONS), ..plan.clone() };
     let simulated = simulate(&cells, &plan, &|cell, condition| scenario(profile, cell, condition, SEED), &|_| ());
-    let mut groups: SortedMap<(&String, &String), Vec<(f64, f64)>> = SortedMap::new();
+    let mut groups: BTreeMap<(&String, &String), Vec<(f64, f64)>> = BTreeMap::new();
     for (cell, simulated) in cells.iter().zip(&simulated).filter(|(cell, _)| cell.is_scored) {
         if let Some(recorded) = stored_speedup(&cell.recorded(&cells))
             && let Some(predicted) = stored_speedup(&simulated.prediction)

@@ -6,9 +6,11 @@
 //! A fan-out is a group of subagents that run at the same time. A setup is an architecture: `solo`, `peers` or
 //! `subagents`.
 
+use std::collections::BTreeMap;
+
 use serde_json::{Value, json};
 
-use crate::engine::{SortedMap, Time};
+use crate::engine::Time;
 use crate::experiment::replication::runner;
 use crate::problem::Problems;
 use crate::scaling::stats::{quantile, quantile_of};
@@ -133,8 +135,8 @@ pub struct RecordedTeam {
 
 /// Finds the teams in logs.
 pub fn recorded_teams(logs: &[TeamMemberLog]) -> Vec<RecordedTeam> {
-    let mut peers_by_run = SortedMap::<_, Vec<Totals>>::new();
-    let mut solos_by_job = SortedMap::<_, Vec<Totals>>::new();
+    let mut peers_by_run = BTreeMap::<_, Vec<Totals>>::new();
+    let mut solos_by_job = BTreeMap::<_, Vec<Totals>>::new();
     let mut teams = Vec::new();
     for log in logs {
         teams.extend(log.fan_outs());
@@ -232,7 +234,7 @@ pub fn predict(
     replications: u64,
     seed: u64,
 ) -> Result<Vec<Predicted>, Problems> {
-    let mut predicted_by_scenario = SortedMap::new();
+    let mut predicted_by_scenario = BTreeMap::new();
     let mut predictions = Vec::new();
     for team in teams {
         let text = team.scenario(profile, seed).to_string();

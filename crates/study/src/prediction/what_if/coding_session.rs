@@ -5,9 +5,11 @@
 //! The size of the agent's context is modelled as a sawtooth. It grows by the same number of tokens with every call,
 //! until a compaction takes it back to its initial size. One such period of growth is called a cycle.
 
+use std::collections::BTreeMap;
+
 use serde_json::{Value, json};
 
-use crate::engine::{Samplers, SortedMap};
+use crate::engine::Samplers;
 use crate::experiment::Replications;
 use crate::prediction::calibration::tool_loop::LoggedSession;
 use crate::prediction::what_if::recorded_scenario::{AttachedFile, build_scenario, mean};
@@ -167,7 +169,7 @@ impl<'a> CodingSession<'a> {
 
     /// Returns the tokens by which the input grew from each call of an agent to its next, summed over all agents.
     fn total_context_growth(&self) -> u64 {
-        let mut last_input_by_agent = SortedMap::new();
+        let mut last_input_by_agent = BTreeMap::new();
         let mut growth = 0;
         for (step, tokens) in &self.calls {
             if let Some(previous) = last_input_by_agent.insert(step.agent, tokens.input()) {

@@ -5,7 +5,7 @@
 //! are scaled to the recording; see [`Anchor`].
 
 use crate::architecture::{self, ArchitectureEntry};
-use crate::engine::{OrderBy, Samplers};
+use crate::engine::Samplers;
 use crate::experiment::advice::{RealRun, RunEvidence};
 use crate::experiment::anchor::{Anchor, RunTotals};
 use crate::experiment::result::is_agents;
@@ -155,7 +155,7 @@ pub(super) fn median_run(runs: &[&Trace]) -> Option<usize> {
     let has_finished_run = runs.iter().any(|run| is_finished(run));
     let candidates = (0..runs.len()).filter(|&index| !has_finished_run || is_finished(runs[index]));
     let mut timed: Vec<(f64, usize)> = candidates.map(|index| (duration(runs[index]), index)).collect();
-    timed.order_by(|a, b| a.0.total_cmp(&b.0).then(a.1.cmp(&b.1)));
+    timed.sort_by(|a, b| a.0.total_cmp(&b.0).then(a.1.cmp(&b.1)));
 
     let (longer_seconds, longer) = *timed.get(timed.len() / 2)?;
     let (shorter_seconds, shorter) = timed[(timed.len() - 1) / 2];

@@ -4,9 +4,10 @@
 //! coding agents or a task board, of which only one run is used: the median of real runs in rounds, or else the run
 //! with the most work. The log of a worker pool may have been imported as either, and becomes one run of a workflow.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::engine::{SortedSet, Time};
+use crate::engine::Time;
 use crate::experiment::advice::{RealRun, RunEvidence, Subject};
 use crate::experiment::anchor::Anchor;
 use crate::prediction::rates;
@@ -559,7 +560,7 @@ fn workflow_scenario(
     let traces = Arc::clone(&runs.traces);
     let models = traces.iter().flat_map(|trace| trace.steps.iter().filter_map(|step| trace.model_of(step)));
     let embedders = runs.all().flat_map(|run| &run.embeddings).map(|(model, _)| model.as_str());
-    let prices = prices.map(|table| table.excerpt(models.chain(embedders).collect::<SortedSet<_>>().into_iter()));
+    let prices = prices.map(|table| table.excerpt(models.chain(embedders).collect::<BTreeSet<_>>().into_iter()));
 
     let files: Files = Arc::new(move |wanted: &str| {
         if wanted == FILE {
@@ -579,7 +580,7 @@ fn workflow_scenario(
 pub(super) fn pool_sizes(recorded: u32, widest: usize) -> Vec<u32> {
     let largest = LARGEST_POOL.max(2 * recorded).min(widest.max(1) as u32);
     let powers_of_two = (0..=largest.ilog2()).map(|power| 1 << power);
-    (1..=LARGEST_TEAM).chain(powers_of_two).chain([recorded, largest]).collect::<SortedSet<_>>().into_iter().collect()
+    (1..=LARGEST_TEAM).chain(powers_of_two).chain([recorded, largest]).collect::<BTreeSet<_>>().into_iter().collect()
 }
 
 /// Like [`pool_sizes`], but goes on to the size at which a limit that the provider stated holds the pool back.
@@ -592,7 +593,7 @@ pub(super) fn sizes_of_pool(pool: &WorkerPool, widest: usize) -> Vec<u32> {
     // One size beyond the limit shows that the curve has levelled off.
     let powers_of_two = (0..=at_limit.ilog2() + 1).map(|power| 1 << power);
     let further = powers_of_two.chain([at_limit]).map(|size: u32| size.min(widest.max(1) as u32));
-    sizes.into_iter().chain(further).collect::<SortedSet<_>>().into_iter().collect()
+    sizes.into_iter().chain(further).collect::<BTreeSet<_>>().into_iter().collect()
 }
 
 /// Returns the workers that finish the recorded work just as fast as the tightest stated limit allows.

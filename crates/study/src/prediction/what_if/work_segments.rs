@@ -4,7 +4,9 @@
 //! A residual is the difference between the logarithm of a step's seconds and the value that a line fitted to similar
 //! steps predicts.
 
-use crate::engine::{SortedMap, math};
+use std::collections::BTreeMap;
+
+use crate::engine::math;
 use crate::scaling::stats::{self, upper_median};
 use crate::trace::model::TaskNoteKind;
 use crate::trace::{RecordedWork, Trace, TraceStep};
@@ -89,7 +91,7 @@ fn centered_logs(steps: &[&TraceStep], value: impl Fn(&TraceStep) -> f64) -> Vec
 /// Steps are grouped by the name of their tool. Each group gets a least-squares line of log seconds over log output
 /// tokens.
 fn residual_spread(trace: &Trace, steps: &[&TraceStep]) -> (usize, f64) {
-    let mut steps_by_tool: SortedMap<Option<&str>, Vec<&TraceStep>> = SortedMap::new();
+    let mut steps_by_tool: BTreeMap<Option<&str>, Vec<&TraceStep>> = BTreeMap::new();
     for &step in steps {
         steps_by_tool.entry(step.more().tool.map(|tool| trace.name(tool))).or_default().push(step);
     }

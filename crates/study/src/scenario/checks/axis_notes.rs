@@ -1,6 +1,8 @@
 //! Notes on axes and settings that do something other than what they seem to say.
 
-use crate::engine::{SortedSet, Time};
+use std::collections::BTreeSet;
+
+use crate::engine::Time;
 use crate::problem::Note;
 use crate::scenario::axes::Axis;
 use crate::scenario::axis_values;
@@ -146,7 +148,7 @@ fn note_on_short_range(axis: &Axis, range: &str) -> Option<Note> {
 }
 
 fn note_on_repeated_value(axis: &Axis) -> Option<Note> {
-    let mut seen = SortedSet::new();
+    let mut seen = BTreeSet::new();
     let value = axis.values.iter().find(|value| !seen.insert(value.to_string()))?;
     let text = format!(
         "{}: {value} is listed more than once; it has a row each time, but counts once in the advice",

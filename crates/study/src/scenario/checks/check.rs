@@ -3,7 +3,6 @@
 //! A [`Checker`] walks the document and the table together. It keeps the path to the current value for its messages.
 
 use crate::architecture::{self, Registry};
-use crate::engine::OrderBy;
 use crate::problem::quantity;
 use crate::problem::suggest::suggestion;
 use crate::problem::{Problem, Problems};
@@ -169,7 +168,7 @@ impl<'a> Checker<'a> {
     fn report_duplicates(&mut self, entries: &'a [(NodeKey, Node)]) {
         let mut order: Vec<&NodeKey> = entries.iter().map(|(key, _)| key).collect();
         // The sort is stable: of equal names the first in the file comes first.
-        order.order_by_key(|key| &key.name);
+        order.sort_by_key(|key| &key.name);
         for (earlier, later) in order.iter().zip(order.iter().skip(1)) {
             if earlier.name != later.name {
                 continue;

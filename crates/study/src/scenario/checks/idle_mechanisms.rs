@@ -5,7 +5,8 @@
 //!
 //! A point is the scenario with one combination of the values of its sweep.
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::problem::Note;
 use crate::scenario::checks::job_kinds::is_workflow;
 use crate::scenario::checks::unused_keys::{first_given, places};
@@ -269,7 +270,7 @@ impl Trigger {
     /// Returns the keys, values or architectures with which the scenario asks for the mechanism, as the note names
     /// them. The list is empty if the scenario does not ask for it.
     fn subjects(&self, root: &Node, concerned: &[&Spec<'_>]) -> Vec<String> {
-        let architectures: SortedSet<&str> = concerned.iter().map(|spec| spec.architecture_name).collect();
+        let architectures: BTreeSet<&str> = concerned.iter().map(|spec| spec.architecture_name).collect();
         match *self {
             Trigger::Keys(paths) => paths.iter().filter_map(|path| first_given(root, path)).collect(),
             Trigger::Values(path, values) => match root.get(path).and_then(Node::text) {
@@ -304,7 +305,7 @@ fn is_stated(root: &Node, path: &str) -> bool {
 
 /// Returns true if this architecture is among those `tried`, and the user chose it by naming it or by trying only a
 /// few.
-fn is_chosen(name: &str, root: &Node, tried: &SortedSet<&str>) -> bool {
+fn is_chosen(name: &str, root: &Node, tried: &BTreeSet<&str>) -> bool {
     let swept = root.get("sweep.architecture").map_or(&[][..], Node::items);
     let is_named = swept.iter().chain(root.key("architecture")).any(|node| node.text() == Some(name));
     (is_named || tried.len() <= MAX_CHOSEN_ARCHITECTURES) && tried.contains(&name)

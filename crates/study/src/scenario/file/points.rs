@@ -5,7 +5,6 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use super::{ResolvedSettings, ScenarioFile, complete_workload, with_pilot_values};
-use crate::engine::OrderBy;
 use crate::problem::{Problem, Problems};
 use crate::scenario::arrivals::StatedArrivals;
 use crate::scenario::checks::check;
@@ -272,7 +271,7 @@ impl ScenarioFile {
 fn order_settings(settings: &mut [(String, &Node)]) {
     // Values of `none` are applied last, so that a section stays off even if the point sets keys inside it. A path
     // such as `network.delay.mean` changes a distribution, so it is applied after the distribution has been set.
-    settings.order_by_key(|(path, value)| {
+    settings.sort_by_key(|(path, value)| {
         let changes_distribution = reshaped_key(path).is_some();
         (is_none(value), changes_distribution)
     });

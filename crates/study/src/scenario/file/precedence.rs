@@ -6,8 +6,9 @@
 //!
 //! A scenario remembers its typed settings, because the axes and the sides of a comparison are only known later.
 
+use std::collections::BTreeSet;
+
 use super::ScenarioFile;
-use crate::engine::SortedSet;
 use crate::problem::{Problem, Problems};
 use crate::scenario::axes::Axis;
 use crate::scenario::model_axis;
@@ -246,7 +247,7 @@ fn selected<'a>(settings: &'a [TypedSetting], is_selected: &'a [bool]) -> impl I
 
 /// Drops repeated values. They arise if a setting overwrites the only key in which two values differ.
 fn distinct(mut values: Vec<Node>) -> Vec<Node> {
-    let mut seen = SortedSet::new();
+    let mut seen = BTreeSet::new();
     values.retain(|value| seen.insert(value.to_string()));
     values
 }

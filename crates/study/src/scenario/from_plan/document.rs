@@ -11,9 +11,10 @@
 //! `--history` gives the times of finished tasks (`settings.finished`), while `--repo` gives the commits of a
 //! repository (`settings.history`).
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use crate::engine::{SECONDS_PER_HOUR, SortedSet};
+use crate::engine::SECONDS_PER_HOUR;
 use crate::plan::{FinishedTasks, Plan, PlanFormat};
 use crate::problem::{plural, quantity};
 use crate::scenario::from_plan::rewrite::{printable, quoted};
@@ -105,7 +106,7 @@ impl PlanScenario {
         let guesses_sessions = scenario.write_default_size(plan, settings, uses_sizes);
         let coupled_files = match &task_graph {
             Some(task_graph) if settings.shared_files == Some(SharedFiles::SameLines) => shared_files(task_graph),
-            _ => SortedSet::default(),
+            _ => BTreeSet::default(),
         };
         scenario.write_tasks(plan, uses_sizes, &coupled_files);
 
@@ -264,7 +265,7 @@ impl PlanScenario {
     /// The overlap of two tasks is the share of their files that they have in common. The `coupled` files are those in
     /// which tasks edit the same lines. A task that writes such files lists only them, so that its other files do not
     /// lower the overlap.
-    fn write_tasks(&mut self, plan: &Plan, uses_sizes: bool, coupled: &SortedSet<&str>) {
+    fn write_tasks(&mut self, plan: &Plan, uses_sizes: bool, coupled: &BTreeSet<&str>) {
         self.write_line("  tasks:");
         for task in plan.tasks() {
             let mut keys = vec![format!("id: {}", quoted(&task.id))];
@@ -493,7 +494,7 @@ fn task_graph(plan: &Plan) -> Option<TaskGraph> {
 }
 
 /// Returns the files that tasks which may run at the same time both write.
-fn shared_files(task_graph: &TaskGraph) -> SortedSet<&str> {
+fn shared_files(task_graph: &TaskGraph) -> BTreeSet<&str> {
     contested(task_graph).iter().map(|file| task_graph.artifacts()[file.artifact.index()].as_str()).collect()
 }
 

@@ -5,9 +5,10 @@
 //!
 //! This module also derives `left_some`, the other field of a trajectory that a profile file does not store.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 
-use crate::engine::{SortedMap, math};
+use crate::engine::math;
 use crate::scaling::stats::mean;
 use crate::team::{CallModel, LearnedPolicy, RecordedCall, Trajectory};
 
@@ -32,7 +33,7 @@ impl CellKey {
 }
 
 /// The residuals of the calls in one cell, by run.
-type Cell = SortedMap<u32, Vec<f64>>;
+type Cell = BTreeMap<u32, Vec<f64>>;
 
 /// The variance of the residuals, split by its source.
 #[derive(Clone, Copy, Debug)]
@@ -49,7 +50,7 @@ struct VarianceComponents {
 /// al. 1992). The mean residual of a run is shrunk towards 0. The fewer and noisier its calls, the more it is shrunk.
 pub(crate) fn log_residual(learned_policy: &mut LearnedPolicy) {
     let cells = residuals_by_cell(learned_policy);
-    let cell_means: SortedMap<CellKey, f64> = cells.iter().map(|(key, cell)| (*key, cell_mean(cell))).collect();
+    let cell_means: BTreeMap<CellKey, f64> = cells.iter().map(|(key, cell)| (*key, cell_mean(cell))).collect();
 
     // Runs whose tasks were assigned in advance have separate variances from all other runs.
     let variances_where = |is_dealt: bool| {
@@ -78,8 +79,8 @@ pub(crate) fn log_residual(learned_policy: &mut LearnedPolicy) {
 }
 
 /// Groups the residuals of all recorded calls by cell and run.
-fn residuals_by_cell(learned_policy: &LearnedPolicy) -> SortedMap<CellKey, Cell> {
-    let mut cells: SortedMap<CellKey, Cell> = SortedMap::new();
+fn residuals_by_cell(learned_policy: &LearnedPolicy) -> BTreeMap<CellKey, Cell> {
+    let mut cells: BTreeMap<CellKey, Cell> = BTreeMap::new();
     for trajectory in &learned_policy.trajectories {
         let Some(call_model) = learned_policy.call_models.get(trajectory.call_model as usize) else { continue };
         let calls = learned_policy.recorded_calls.get(call_range(trajectory)).unwrap_or_default();

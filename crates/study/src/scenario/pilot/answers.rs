@@ -9,7 +9,9 @@
 //!
 //! Only planned answers count towards a model's error rate, because the others over-represent hard tasks.
 
-use crate::engine::{Digest, OrderBy, SortedMap};
+use std::collections::BTreeMap;
+
+use crate::engine::Digest;
 use crate::problem::{Note, Problems, one_line, plural};
 use crate::scaling::stats;
 use crate::scenario::price_file::PriceFile;
@@ -104,7 +106,7 @@ impl RetryUsage {
     fn new(positions: &[f64], usages: &[AnswerUsage]) -> RetryUsage {
         let centre = positions.iter().sum::<f64>() / positions.len() as f64;
 
-        let mut by_position: SortedMap<u32, Vec<AnswerUsage>> = SortedMap::new();
+        let mut by_position: BTreeMap<u32, Vec<AnswerUsage>> = BTreeMap::new();
         for (&position, &usage) in positions.iter().zip(usages) {
             by_position.entry(position as u32).or_default().push(usage);
         }
@@ -213,7 +215,7 @@ impl Pilot {
         let mut models: Vec<PilotModel> =
             by_model.iter().map(|(name, answers)| PilotModel::new(name, answers, prices)).collect();
         let tokens = |model: &PilotModel| model.usage.tokens().unwrap_or(f64::INFINITY);
-        models.order_by(|a, b| a.error_rate.total_cmp(&b.error_rate).then(tokens(a).total_cmp(&tokens(b))));
+        models.sort_by(|a, b| a.error_rate.total_cmp(&b.error_rate).then(tokens(a).total_cmp(&tokens(b))));
 
         let tasks = encode_by_task(&models, &by_model);
         note_follow_ups(&models, &mut context);
@@ -336,7 +338,7 @@ impl Pilot {
 
     /// Warns of model names that differ only in case or in trailing dots.
     fn warn_of_similar_names(&mut self) {
-        let mut spellings = SortedMap::new();
+        let mut spellings = BTreeMap::new();
         for PilotModel { name, .. } in &self.models {
             let normalised_name = name.to_lowercase().trim_end_matches('.').to_owned();
             let earlier_spelling = spellings.insert(normalised_name, name);
@@ -399,27 +401,27 @@ fn check_size(path: &str, tasks: usize, models: usize, context: &mut ImportConte
 
 /// Groups the answers by model and settings, each group in the order of its attempts. An answer that names no model
 /// belongs to `default_model`.
-fn group_by_model<'a>(answers: &'a [GradedAnswer], default_model: &str) -> SortedMap<String, Vec<&'a GradedAnswer>> {
-    let mut by_model: SortedMap<String, Vec<&GradedAnswer>> = SortedMap::new();
+fn group_by_model<'a>(answers: &'a [GradedAnswer], default_model: &str) -> BTreeMap<String, Vec<&'a GradedAnswer>> {
+    let mut by_model: BTreeMap<String, Vec<&GradedAnswer>> = BTreeMap::new();
     for answer in answers {
         let name = format!("{} {}", answer.model.as_deref().unwrap_or(default_model), answer.settings);
         by_model.entry(one_line(&name).trim().to_owned()).or_default().push(answer);
     }
 
     for answers in by_model.values_mut() {
-        answers.order_by_key(|answer| answer.attempt);
+        answers.sort_by_key(|answer| answer.attempt);
         // Attempts until success that are not numbered are put in order: the right answer comes last.
         if answers[0].attempt.is_none() && look_like_unordered_retries(answers) {
-            answers.order_by_key(|answer| answer.is_right);
+            answers.sort_by_key(|answer| answer.is_right);
         }
     }
     by_model
 }
 
 /// Returns the answers to each task, in the order of `models`, with models and texts replaced by numbers.
-fn encode_by_task(models: &[PilotModel], by_model: &SortedMap<String, Vec<&GradedAnswer>>) -> Vec<Vec<CodedAnswer>> {
-    let mut tasks: SortedMap<&str, Vec<CodedAnswer>> = SortedMap::new();
-    let mut text_numbers: SortedMap<&str, usize> = SortedMap::new();
+fn encode_by_task(models: &[PilotModel], by_model: &BTreeMap<String, Vec<&GradedAnswer>>) -> Vec<Vec<CodedAnswer>> {
+    let mut tasks: BTreeMap<&str, Vec<CodedAnswer>> = BTreeMap::new();
+    let mut text_numbers: BTreeMap<&str, usize> = BTreeMap::new();
     for (model, pilot_model) in models.iter().enumerate() {
         for answer in &by_model[pilot_model.name.as_str()] {
             let next_number = text_numbers.len();
@@ -478,8 +480,8 @@ fn grades_of(answers: &[&GradedAnswer]) -> Grades {
 }
 
 /// Groups answers by the id of their task, and keeps their order within each task.
-fn group_by_task<'a>(answers: &[&'a GradedAnswer]) -> SortedMap<&'a str, Vec<&'a GradedAnswer>> {
-    let mut by_task: SortedMap<&str, Vec<&GradedAnswer>> = SortedMap::new();
+fn group_by_task<'a>(answers: &[&'a GradedAnswer]) -> BTreeMap<&'a str, Vec<&'a GradedAnswer>> {
+    let mut by_task: BTreeMap<&str, Vec<&GradedAnswer>> = BTreeMap::new();
     for &answer in answers {
         by_task.entry(&answer.task).or_default().push(answer);
     }
@@ -502,7 +504,7 @@ fn rounded_mean(error_rates: &[f64]) -> f64 {
 }
 
 /// Fits the usage of the retries of one model. A retry is an answer to a task whose earlier answers were all wrong.
-fn fit_retry_usage(by_task: &SortedMap<&str, Vec<&GradedAnswer>>, prices: Option<&Prices>) -> RetryUsage {
+fn fit_retry_usage(by_task: &BTreeMap<&str, Vec<&GradedAnswer>>, prices: Option<&Prices>) -> RetryUsage {
     let mut positions = Vec::new();
     let mut usages = Vec::new();
     for attempts in by_task.values() {
@@ -539,7 +541,7 @@ struct Tally {
 /// Returns true if the answers are attempts until success, whatever their order: no task has two right answers, and
 /// at least four fifths of the tasks that stopped early have one.
 fn look_like_unordered_retries(answers: &[&GradedAnswer]) -> bool {
-    let mut tasks: SortedMap<&str, Tally> = SortedMap::new();
+    let mut tasks: BTreeMap<&str, Tally> = BTreeMap::new();
     for answer in answers {
         let task = tasks.entry(&answer.task).or_default();
         task.attempts += 1;

@@ -2,7 +2,6 @@
 
 use serde_json::Value;
 
-use crate::engine::OrderBy;
 use crate::problem::shifted;
 use crate::scenario::price_file::makers::Maker;
 use crate::team::prices::{ListedPrices, ModelPrices, PriceTerms};
@@ -43,7 +42,7 @@ pub(super) fn read(document: &Value) -> Vec<(String, ModelPrices)> {
 
     // Catalogues write 0 for subscriptions and for prices that they do not know.
     offers.retain(|offer| !offer.prices.is_free());
-    offers.order_by_key(|offer| (offer.rank, offer.name.len()));
+    offers.sort_by_key(|offer| (offer.rank, offer.name.len()));
     offers.into_iter().map(|offer| (offer.name, offer.prices)).collect()
 }
 

@@ -6,11 +6,11 @@ mod makers;
 mod notes;
 mod parse;
 
+use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 pub(crate) use makers::Maker;
 
-use crate::engine::SortedMap;
 use crate::problem::one_line;
 use crate::problem::suggest::suggestion;
 use crate::scenario::syntax::node::{Node, quoted};
@@ -26,7 +26,7 @@ const MAX_INCLUDED: usize = 50;
 pub struct PriceFile {
     models: Vec<(String, ModelPrices)>,
     /// Index of `models` by every spelling that names a model exactly.
-    spellings: SortedMap<String, usize>,
+    spellings: BTreeMap<String, usize>,
     date: Option<String>,
     /// True for a user's YAML file, in which a name also covers longer names.
     matches_prefixes: bool,
@@ -101,7 +101,7 @@ impl PriceFile {
     /// to the first entry whose name normalises to it.
     fn new(models: Vec<(String, ModelPrices)>) -> PriceFile {
         let names = || models.iter().enumerate().map(|(index, (name, _))| (name, index));
-        let mut spellings: SortedMap<String, usize> = names().map(|(name, index)| (name.clone(), index)).collect();
+        let mut spellings: BTreeMap<String, usize> = names().map(|(name, index)| (name.clone(), index)).collect();
         for (name, index) in names() {
             for spelling in spellings_of(name) {
                 spellings.entry(spelling).or_insert(index);

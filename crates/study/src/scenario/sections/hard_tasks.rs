@@ -4,7 +4,8 @@
 //! that keeps failing moves to a stronger profile or to a person.
 //! The reader also takes the fractional part of `agreement.options`, which varies the wrong answers between tasks.
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::problem::quantity::Unit;
 use crate::problem::{Note, Problems};
 use crate::scenario::keys::profile::ESCALATION;
@@ -129,7 +130,7 @@ fn kept_properties(profile: &Profile) -> impl PartialEq {
 
 /// Returns notes on settings that do not act on these points as a reader might expect.
 pub(in crate::scenario) fn notes(points: &[Spec<'_>]) -> Vec<Note> {
-    points.iter().flat_map(notes_on).collect::<SortedSet<_>>().into_iter().collect()
+    points.iter().flat_map(notes_on).collect::<BTreeSet<_>>().into_iter().collect()
 }
 
 /// Returns true if the last profile that attempts a task would need infinitely many attempts on average.

@@ -1,6 +1,8 @@
 //! The sections `rate_limits`, `api_errors` and `retry`, which describe the provider of the models.
 
-use crate::engine::{Dist, SortedSet, Time};
+use std::collections::BTreeSet;
+
+use crate::engine::{Dist, Time};
 use crate::problem::quantity::Unit;
 use crate::problem::suggest::suggestion;
 use crate::problem::{Problems, one_line};
@@ -366,7 +368,7 @@ pub(in crate::scenario) fn check(
 }
 
 /// Returns the models that a workflow calls, together with the models in its recorded runs.
-fn workflow_models<'a>(graph: &'a TaskGraph, recording: Option<&'a RecordedRuns>) -> SortedSet<&'a str> {
+fn workflow_models<'a>(graph: &'a TaskGraph, recording: Option<&'a RecordedRuns>) -> BTreeSet<&'a str> {
     let called = graph.script().into_iter().flat_map(|script| script.models.iter());
     let recorded = recording.into_iter().flat_map(RecordedRuns::all).flat_map(|run| &run.models);
     called.chain(recorded).map(String::as_str).collect()
@@ -383,7 +385,7 @@ fn limited_agents<'a>(limit: &RateLimit, team: &'a [Agent]) -> Vec<&'a Agent> {
 /// names are `called_models`; otherwise they are the profiles of the team.
 fn describe_unknown_model(
     model: &str,
-    called_models: Option<&SortedSet<&str>>,
+    called_models: Option<&BTreeSet<&str>>,
     team: &[Agent],
     root: &Node,
 ) -> (String, String) {

@@ -1,6 +1,7 @@
 //! Reads, writes and checks the key `servers`, which lists the model servers that calls share.
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::problem::{Problems, one_line, yaml};
 use crate::scaling::shared_server::SharedServer;
 use crate::scenario::key::{Expects, Section, key, section};
@@ -131,7 +132,7 @@ fn servable_names<'a>(
     rules: &'a Mechanisms,
     scenario: &'a Scenario,
     recorded: Option<&'a RecordedRuns>,
-) -> SortedSet<&'a str> {
+) -> BTreeSet<&'a str> {
     if let Some(script) = scenario.graph.script() {
         // The server of a recorded model stays valid even if the scenario moves all its calls to another model.
         let recorded_models = recorded.into_iter().flat_map(RecordedRuns::models);

@@ -2,9 +2,9 @@
 //!
 //! A team starts with the listed members, the lead first. Agents with the team's default profile fill the other places.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::engine::SortedSet;
 use crate::scenario::default_profile::{TEAM_PROFILE, team_profile};
 use crate::scenario::key::MAX_AGENTS;
 use crate::scenario::logged_load::LoggedLoad;
@@ -182,7 +182,7 @@ impl Resolver<'_> {
     fn members(&mut self, list: &[Node], team_profile: &ResolvedProfile) -> Vec<Member> {
         let mut members = Vec::with_capacity(list.len());
         let mut lead_index = None;
-        let mut names = SortedSet::new();
+        let mut names = BTreeSet::new();
         for (index, node) in list.iter().enumerate() {
             let path = format!("team.members[{index}]");
             let member = self.member(node, &path, team_profile);

@@ -1,7 +1,6 @@
 //! Sets values in a scenario document by their paths, such as `team.agents`. Sweeps and the command line use this to
 //! change one setting and leave all others as they were.
 
-use crate::engine::OrderBy;
 use crate::problem::quantity::Unit;
 use crate::scenario::default_profile::team_profile;
 use crate::scenario::keys::{Expects, Key, SCENARIO, distribution_at};
@@ -76,7 +75,7 @@ pub(in crate::scenario) fn put(root: &mut Node, path: &str, mut value: Node) -> 
 /// Orders settings so that one that replaces a section comes before those inside that section, which it would erase.
 pub(in crate::scenario) fn order_outer_first(settings: &mut [(String, &Node)]) {
     let paths: Vec<String> = settings.iter().map(|(path, _)| path.clone()).collect();
-    settings.order_by_key(|(path, _)| paths.iter().filter(|outer| *outer != path && is_within(path, outer)).count());
+    settings.sort_by_key(|(path, _)| paths.iter().filter(|outer| *outer != path && is_within(path, outer)).count());
 }
 
 /// Handles the value `none` at `path`. Returns false if `none` must be set like any other value.

@@ -1,8 +1,9 @@
 //! YAML parser: bytes to a [`Node`], with limits on size, nesting and number of values.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use serde_yaml::granit_parser::{ErrorKind, Event, Marker, Parser, ScalarStyle, ScanError, Tag, options};
 
-use crate::engine::{SortedMap, SortedSet};
 use crate::problem::{Problem, Problems, one_line};
 use crate::scenario::syntax::commas;
 use crate::scenario::syntax::node::{Node, NodeKey, NodeKind};
@@ -106,7 +107,7 @@ struct Builder {
     /// The number of values so far, including the copies made for anchors and aliases.
     nodes: usize,
     /// Complete values with an anchor, each with the number of values in it.
-    anchors: SortedMap<usize, (Node, usize)>,
+    anchors: BTreeMap<usize, (Node, usize)>,
 }
 
 /// A list or map whose end has not been read yet.
@@ -226,7 +227,7 @@ fn with_merged_keys(mut node: Node) -> Result<Node, ParseError> {
         return Ok(node);
     }
 
-    let mut known: SortedSet<String> = entries.iter().map(|(key, _)| key.name.clone()).collect();
+    let mut known: BTreeSet<String> = entries.iter().map(|(key, _)| key.name.clone()).collect();
     for (key, value) in std::mem::take(entries) {
         if key.name != MERGE_KEY {
             entries.push((key, value));

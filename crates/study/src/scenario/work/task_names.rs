@@ -2,7 +2,8 @@
 //!
 //! The random numbers of a task depend on its name. Without this step, a mere renaming would change the results.
 
-use crate::engine::{SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::scenario::file::ScenarioFile;
 use crate::scenario::syntax::node::{Node, NodeKind};
 
@@ -25,8 +26,8 @@ impl ScenarioFile {
         let mut root = self.listed_root()?;
         let present = names(&root);
 
-        let recorded_set: SortedSet<_> = recorded.iter().collect();
-        let present_set: SortedSet<_> = present.iter().collect();
+        let recorded_set: BTreeSet<_> = recorded.iter().collect();
+        let present_set: BTreeSet<_> = present.iter().collect();
         let removed = recorded.iter().filter(|name| !present_set.contains(name));
         let added = present.iter().filter(|name| !recorded_set.contains(name));
         let renamed: Vec<[String; 2]> = removed.zip(added).map(|(old, new)| [old.clone(), new.clone()]).collect();
@@ -52,7 +53,7 @@ fn names(root: &Node) -> Vec<String> {
 }
 
 /// Replaces the names in a list of tasks as `swaps` says, under all keys that can name a task.
-fn swap(node: &mut Node, swaps: &SortedMap<&str, &str>) {
+fn swap(node: &mut Node, swaps: &BTreeMap<&str, &str>) {
     match &mut node.kind {
         NodeKind::Text(name) => {
             if let Some(other) = swaps.get(name.as_str()) {

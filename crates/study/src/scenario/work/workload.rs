@@ -7,9 +7,10 @@
 //! The size of a task is its number of output tokens. The reference size of a graph is the size of a task that takes
 //! exactly the latency of a profile.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::engine::{Dist, Keys, Sampler, SortedMap, Time, key_of};
+use crate::engine::{Dist, Keys, Sampler, Time, key_of};
 use crate::plan::paper_file::{self, PaperFileError};
 use crate::problem::Problem;
 use crate::problem::quantity::{self, Unit};
@@ -153,7 +154,7 @@ impl DrawRules {
         }
 
         // Ordering moves the tasks, so their sizes are looked up by name.
-        let size_by_name: SortedMap<&str, &SizeDistribution> =
+        let size_by_name: BTreeMap<&str, &SizeDistribution> =
             specs.iter().map(|spec| spec.id.as_str()).zip(sizes).collect();
         let graph = Arc::new(self.order.arrange(graph, |task| size_by_name[task.id.as_str()].mean));
         let samplers = graph.tasks().iter().map(|task| size_by_name[task.id.as_str()].sampler.clone()).collect();

@@ -4,8 +4,9 @@
 //! are fitted to the recorded calls.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 
-use crate::engine::{SortedMap, Time};
+use crate::engine::Time;
 pub(crate) use crate::scenario::syntax::step_paths::role_key;
 use crate::trace::ServiceTier;
 use crate::trace::workflow::{RoundUnit, SpeedFit, Workflow, WorkflowStep, role_stem};
@@ -22,14 +23,14 @@ pub(super) fn names_role(key: &str, role: &str) -> bool {
 
 /// Returns the setting of a role. A setting for the full name takes precedence over one for the name without its
 /// number.
-fn setting_for_role<'a, T>(settings: &'a SortedMap<String, T>, role: &str) -> Option<&'a T> {
+fn setting_for_role<'a, T>(settings: &'a BTreeMap<String, T>, role: &str) -> Option<&'a T> {
     settings.get(&role_key(role)).or_else(|| settings.get(&role_key(role_stem(role))))
 }
 
 /// Returns the speed of each model that answered a call.
-pub(super) fn speeds<'a>(runs: impl Iterator<Item = &'a Workflow>) -> SortedMap<String, SpeedFit> {
+pub(super) fn speeds<'a>(runs: impl Iterator<Item = &'a Workflow>) -> BTreeMap<String, SpeedFit> {
     // The output tokens and the seconds of each call, by model.
-    let mut samples_by_model: SortedMap<&str, Vec<(f64, f64)>> = SortedMap::new();
+    let mut samples_by_model: BTreeMap<&str, Vec<(f64, f64)>> = BTreeMap::new();
     for run in runs {
         for call in run.calls().filter(|call| !call.failed) {
             let Some(model) = call.model else { continue };
@@ -37,7 +38,7 @@ pub(super) fn speeds<'a>(runs: impl Iterator<Item = &'a Workflow>) -> SortedMap<
         }
     }
 
-    let mut speeds = SortedMap::new();
+    let mut speeds = BTreeMap::new();
     for (model, samples) in samples_by_model {
         if let Some(speed) = SpeedFit::of(&SpeedFit::without_stalls(&samples)) {
             speeds.insert(model.to_owned(), speed);
@@ -105,15 +106,15 @@ fn index_or_push(models: &mut Vec<String>, model: &str) -> usize {
 #[derive(Clone, Default)]
 pub(super) struct StepChanges {
     /// The factor on the time of each role's calls.
-    pub(super) role_factors: SortedMap<String, f64>,
+    pub(super) role_factors: BTreeMap<String, f64>,
     /// The factor on the time of each tool or span.
-    pub(super) tool_factors: SortedMap<String, f64>,
+    pub(super) tool_factors: BTreeMap<String, f64>,
     /// What counts as a round of each role, and the largest number of rounds that is allowed.
-    pub(super) rounds: SortedMap<String, (RoundUnit, usize)>,
+    pub(super) rounds: BTreeMap<String, (RoundUnit, usize)>,
     /// The new model, and whether its speed is known for that role.
-    pub(super) models: SortedMap<String, (String, bool)>,
+    pub(super) models: BTreeMap<String, (String, bool)>,
     /// The speed of each recorded model; empty unless a role has another model.
-    pub(super) speeds: SortedMap<String, SpeedFit>,
+    pub(super) speeds: BTreeMap<String, SpeedFit>,
 }
 
 impl StepChanges {

@@ -3,9 +3,10 @@
 //! A span is a named section of the recorded program. The time in a span that no call or tool explains is listed among
 //! the tools, because the key `tools` can change it too.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use crate::engine::{OrderBy, SortedMap, SortedSet, Time};
+use crate::engine::Time;
 use crate::scenario::workflow::changes::{names_role, role_key};
 use crate::trace::workflow::{RoundUnit, StepClass, Workflow, role_stem};
 
@@ -58,7 +59,7 @@ pub(super) struct StepNames<'a>(pub(super) &'a [&'a Workflow]);
 
 /// Returns each value once, in the order of first use.
 fn distinct<T: Ord + Clone>(values: impl Iterator<Item = T>) -> Vec<T> {
-    let mut seen = SortedSet::new();
+    let mut seen = BTreeSet::new();
     values.filter(|value| seen.insert(value.clone())).collect()
 }
 
@@ -77,8 +78,8 @@ struct ToolTime {
 
 /// Adds up the times of the tools and spans that have the same name in settings. Roles are left out. A merged step has
 /// the kind that comes first in `StepClass`, so a tool takes precedence over a span.
-fn merge_tools_by_name(times: SortedMap<(StepClass, &str), Time>) -> Vec<ToolTime> {
-    let mut tools: SortedMap<String, ToolTime> = SortedMap::new();
+fn merge_tools_by_name(times: BTreeMap<(StepClass, &str), Time>) -> Vec<ToolTime> {
+    let mut tools: BTreeMap<String, ToolTime> = BTreeMap::new();
     for ((kind, recorded_name), time) in times {
         if kind == StepClass::Role {
             continue;
@@ -103,7 +104,7 @@ impl<'a> StepNames<'a> {
     /// Returns the keys of the roles. Numbered roles such as `worker1` and `worker2` count as one.
     pub(super) fn role_keys(self) -> Vec<String> {
         let roles = self.roles();
-        let mut counts: SortedMap<&str, usize> = SortedMap::new();
+        let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
         for role in &roles {
             *counts.entry(role_stem(role)).or_default() += 1;
         }
@@ -121,7 +122,7 @@ impl<'a> StepNames<'a> {
 
     /// Returns the tools and spans, each with its share of the time of all steps. The largest share comes first.
     pub(super) fn tools(self) -> Vec<(NamedStep, f64)> {
-        let mut times = SortedMap::<_, Time>::new();
+        let mut times = BTreeMap::<_, Time>::new();
         let mut total = Time::ZERO;
         for (kind, name, time, _uses) in self.runs().iter().flat_map(|run| run.times()) {
             *times.entry((kind, name)).or_default() += time;
@@ -129,7 +130,7 @@ impl<'a> StepNames<'a> {
         }
 
         let mut tools = merge_tools_by_name(times);
-        tools.order_by_key(|tool| std::cmp::Reverse(tool.time));
+        tools.sort_by_key(|tool| std::cmp::Reverse(tool.time));
         let share = |time: Time| time.as_us() as f64 / total.as_us().max(1) as f64;
         tools.into_iter().map(|tool| (tool.step, share(tool.time))).collect()
     }
@@ -143,7 +144,7 @@ impl<'a> StepNames<'a> {
     /// Returns the models that answered the calls of the role `key`, or of all roles if `key` is `None`.
     pub(super) fn models(self, key: Option<&str>) -> Vec<&'a str> {
         // Each pair of a role and a model is checked only once, because matching the name of a role is slow.
-        let mut checked_pairs = SortedSet::new();
+        let mut checked_pairs = BTreeSet::new();
         let mut models = Vec::new();
         for &run in self.runs() {
             for call in run.calls() {

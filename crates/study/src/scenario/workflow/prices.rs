@@ -3,8 +3,8 @@
 //! Wherever a model's prices come from, they depend on the step's prompt and on the lifetime of the cache.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 
-use crate::engine::SortedMap;
 use crate::scenario::default_profile::team_profile;
 use crate::scenario::price_file::PriceFile;
 use crate::scenario::profile_chain::ProfileChain;
@@ -22,8 +22,8 @@ pub(super) struct StepPricing {
     /// The prices of the scenario, which replace those of the models.
     pub(super) scenario: Option<StatedPrices>,
     /// By [`role_key`].
-    pub(super) roles: SortedMap<String, RolePrices>,
-    pub(super) models: SortedMap<String, ModelPrices>,
+    pub(super) roles: BTreeMap<String, RolePrices>,
+    pub(super) models: BTreeMap<String, ModelPrices>,
     /// The seconds for which prompts stay in the cache, if a cache is simulated.
     pub(super) cache_seconds: Option<f64>,
     /// The tokens of the profile's system prompt, which every call sends besides its own input.
@@ -50,7 +50,7 @@ impl<'a> Resolver<'a> {
     pub(super) fn step_pricing(&mut self) -> StepPricing {
         let root = self.root;
         let scenario = root.key("prices").map(|node| self.prices(node, "prices"));
-        let mut roles = SortedMap::new();
+        let mut roles = BTreeMap::new();
         for (key, node) in root.key("roles").map_or(&[][..], Node::entries) {
             if let Some(prices) = node.key("prices") {
                 roles.insert(role_key(&key.name), self.role_prices(&key.name, prices));
@@ -60,7 +60,7 @@ impl<'a> Resolver<'a> {
         let profile = ProfileChain::new(&team_profile(root), self.files);
         let cache_seconds = workflow_cache_lifetime(root).or_else(|| profile.get("tokens.cache_lifetime")?.seconds());
         let system_tokens = profile.get("tokens.system").and_then(Node::integer).unwrap_or(0);
-        StepPricing { scenario, roles, models: SortedMap::new(), cache_seconds, system_tokens }
+        StepPricing { scenario, roles, models: BTreeMap::new(), cache_seconds, system_tokens }
     }
 
     fn role_prices(&mut self, role: &str, node: &Node) -> RolePrices {

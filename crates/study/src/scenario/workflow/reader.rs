@@ -7,9 +7,10 @@
 //!
 //! `Resolver::workflow` reads the keys into a `ResolvedWorkflow`.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::engine::{Dist, Sampler, SortedSet};
+use crate::engine::{Dist, Sampler};
 use crate::problem::quantity::Unit;
 use crate::scenario::arrivals::SHORT_RUN;
 use crate::scenario::library::Files;
@@ -321,7 +322,7 @@ impl Resolver<'_> {
 }
 
 /// Returns the models that the runs use for calls and embeddings, and the models that `changes` move roles to.
-fn models_to_price<'a>(runs: &[&'a Workflow], changes: &'a StepChanges) -> SortedSet<&'a String> {
+fn models_to_price<'a>(runs: &[&'a Workflow], changes: &'a StepChanges) -> BTreeSet<&'a String> {
     let called_models = runs.iter().flat_map(|&run| &run.models);
     let embedding_models = runs.iter().flat_map(|&run| &run.embeddings).map(|(model, _)| model);
     let new_models = changes.models.values().map(|(model, _)| model);

@@ -1,9 +1,9 @@
 //! A workflow whose keys have been read. It answers questions about itself: its task graphs, its roles and models, the
 //! notes on its settings, and its default number of replications.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::engine::SortedSet;
 use crate::problem::{Note, Problems};
 use crate::scenario::axes::Axis;
 use crate::scenario::keys::is_descriptive;
@@ -194,7 +194,7 @@ impl ResolvedWorkflow {
         self.with_names(|names| {
             let StepNames(runs) = names;
             let guesses = runs.iter().flat_map(|run| run.guesses());
-            let fan_out_roles: SortedSet<String> =
+            let fan_out_roles: BTreeSet<String> =
                 guesses.flat_map(|guess| guess.roles).map(|role| role_key(&role)).collect();
 
             let mut loops = Vec::new();
@@ -262,7 +262,7 @@ impl ResolvedWorkflow {
 
     /// Returns the models that the scenario or its axes move a role to or from, and whose speed was not recorded.
     pub fn unknown_speeds(&self, root: &Node, axes: &[Axis]) -> Vec<String> {
-        let distinct: SortedSet<_> = self.inspect_role_settings(root, axes, roles::unknown_speed).into_iter().collect();
+        let distinct: BTreeSet<_> = self.inspect_role_settings(root, axes, roles::unknown_speed).into_iter().collect();
         distinct.into_iter().collect()
     }
 

@@ -1,6 +1,7 @@
 //! Resolves and checks the keys `roles` and `tools`, which change the time, model or rounds of a workflow's steps.
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::problem::suggest::suggestion;
 use crate::problem::{Note, one_line};
 use crate::scenario::axes::Axis;
@@ -131,7 +132,7 @@ pub(super) fn price_notes(root: &Node, axes: &[Axis], roles: &[String], is_recor
     let with_prices = roles_with("prices", root, axes);
 
     if root.key("prices").is_some() {
-        let overridden: SortedSet<&str> = with_models.into_iter().filter(|role| !with_prices.contains(role)).collect();
+        let overridden: BTreeSet<&str> = with_models.into_iter().filter(|role| !with_prices.contains(role)).collect();
         return overridden.into_iter().map(overridden_model_note).collect();
     }
 

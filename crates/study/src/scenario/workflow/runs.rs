@@ -5,9 +5,10 @@
 //! independent steps. The likely ordering may contain guesses: calls that ran in sequence, but are taken to be
 //! independent because they repeat one role.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::engine::{Digest, SortedSet, Time};
+use crate::engine::{Digest, Time};
 use crate::problem::{Note, Problems};
 use crate::scenario::library::Files;
 use crate::scenario::syntax::node::Node;
@@ -64,7 +65,7 @@ pub struct RecordedRuns {
 /// then probably depend on each other. A run keeps its guesses only if a guessed role is in a parallel branch of a run.
 fn drop_refuted_guesses(runs: &mut [RunOrderings]) {
     let parallel_runs = runs.iter().filter(|[likely, ..]| !likely.is_sequential());
-    let parallel_roles: SortedSet<String> =
+    let parallel_roles: BTreeSet<String> =
         parallel_runs.flat_map(|[likely, ..]| likely.branch_roles()).map(str::to_owned).collect();
     if parallel_roles.is_empty() {
         return;
@@ -266,7 +267,7 @@ impl RecordedRuns {
     }
 
     /// Returns the names of the recorded models.
-    pub(crate) fn models(&self) -> SortedSet<&str> {
+    pub(crate) fn models(&self) -> BTreeSet<&str> {
         self.all().flat_map(|run| &run.models).map(String::as_str).collect()
     }
 

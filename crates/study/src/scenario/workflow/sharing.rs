@@ -5,9 +5,10 @@
 //! The calls of a model either prove that they shared a server (`Sharing::Shown`), rule that out (`Sharing::RuledOut`),
 //! or leave the question open (`Sharing::Open`).
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::engine::{OrderBy, SortedMap, SortedSet, Time, key_of};
+use crate::engine::{Time, key_of};
 use crate::scaling::shared_server::SharedServer;
 use crate::scaling::sharing::{Sharing, SharingFit, TimedCall, own_work};
 use crate::team::ServerSpec;
@@ -118,7 +119,7 @@ fn timed_calls(runs: &[&RunOrderings], is_wanted: &dyn Fn(Option<&str>) -> bool)
         }
     }
 
-    calls.order_by(|(a, _), (b, _)| a.start.total_cmp(&b.start));
+    calls.sort_by(|(a, _), (b, _)| a.start.total_cmp(&b.start));
     calls.into_iter().unzip()
 }
 
@@ -161,7 +162,7 @@ fn model_sharing(runs: &[&RunOrderings], model: Option<&str>) -> Option<ModelSha
 
 /// Returns the orderings of the run at `index` with the new `times` of its calls. An ordering that shared its `Arc`
 /// with the likely ordering keeps sharing it.
-fn retimed(index: usize, orderings: &RunOrderings, times: &SortedMap<CallId, Time>) -> RunOrderings {
+fn retimed(index: usize, orderings: &RunOrderings, times: &BTreeMap<CallId, Time>) -> RunOrderings {
     let copy = |run: &Workflow| {
         let mut run = run.clone();
         run.change_steps(&|step: &mut WorkflowStep| {
@@ -182,7 +183,7 @@ fn retimed(index: usize, orderings: &RunOrderings, times: &SortedMap<CallId, Tim
 impl RecordedSharing {
     /// Fits a server for each recorded model. If the recording names no model, all its calls count as one model.
     pub(super) fn of(runs: &[&RunOrderings]) -> RecordedSharing {
-        let names: SortedSet<&str> = runs.iter().flat_map(|[run, ..]| &run.models).map(String::as_str).collect();
+        let names: BTreeSet<&str> = runs.iter().flat_map(|[run, ..]| &run.models).map(String::as_str).collect();
         let mut models: Vec<_> = names.iter().filter_map(|&name| model_sharing(runs, Some(name))).collect();
         if names.is_empty() {
             models.extend(model_sharing(runs, None));
@@ -217,7 +218,7 @@ impl RecordedSharing {
     /// The recording is assumed to have been made on these servers. If it contradicts a server, the server that is
     /// fitted to the recording is assumed instead, or an unshared server if the calls prove no sharing.
     pub(super) fn for_servers(&self, runs: &[&RunOrderings], servers: Vec<ServerSpec>) -> RecordedSharing {
-        let mut times_alone = SortedMap::new();
+        let mut times_alone = BTreeMap::new();
         let mut is_of_other_server = false;
         let mut replaced = Vec::new();
         for (index, stated) in servers.iter().enumerate() {

@@ -1,6 +1,7 @@
 //! Resolves `tools.NAME.slots` and `workload.requests.slots`.
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::problem::{Note, one_line};
 use crate::scenario::axes::Axis;
 use crate::scenario::resolver::Resolver;
@@ -36,7 +37,7 @@ impl Resolver<'_> {
 pub(super) fn resources_named_like_tools(known: StepNames<'_>, root: &Node, axes: &[Axis]) -> Vec<Note> {
     let in_file = root.key("resources").map_or(&[][..], Node::entries).iter().map(|(key, _)| key.name.as_str());
     let on_axes = axes.iter().filter_map(|axis| axis.path.strip_prefix("resources.")?.split('.').next());
-    let resources: SortedSet<&str> = in_file.chain(on_axes).collect();
+    let resources: BTreeSet<&str> = in_file.chain(on_axes).collect();
 
     let mut notes = Vec::new();
     for resource in resources {

@@ -4,9 +4,10 @@
 //! a path through a handwritten workflow.
 
 use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::engine::{Keys, Purpose, Sampler, SortedMap, SortedSet, Time, key_of};
+use crate::engine::{Keys, Purpose, Sampler, Time, key_of};
 use crate::scenario::workflow::changes::{StepChanges, role_key};
 use crate::scenario::workflow::design::{Counts, Course, Design};
 use crate::scenario::workflow::known_graph::KnownGraph;
@@ -314,7 +315,7 @@ impl WorkflowSource {
 
     /// Returns the models that any run calls, sorted.
     fn called_models(&self) -> Arc<[String]> {
-        let mut models = SortedSet::new();
+        let mut models = BTreeSet::new();
         for run in self.all_runs() {
             models.extend(run.calls().filter_map(|step| Some(run.models[step.model?].clone())));
         }
@@ -335,7 +336,7 @@ impl WorkflowSource {
         let mut lent = ScriptBuilder::new(Arc::default(), None);
         lender.add_requests(seed, replication, &mut lent);
         let lent_keys = lent.keys_of_calls_and_tools().map(|key| *key);
-        let keys: SortedMap<u64, u64> = lender.step_marks(seed, replication).into_iter().zip(lent_keys).collect();
+        let keys: BTreeMap<u64, u64> = lender.step_marks(seed, replication).into_iter().zip(lent_keys).collect();
 
         for (mark, key) in self.step_marks(seed, replication).into_iter().zip(graph.keys_of_calls_and_tools()) {
             // The key that follows from a new step's position may have been lent to another step.
@@ -370,7 +371,7 @@ impl WorkflowSource {
         let mut arrival = Time::ZERO;
         // Requests that follow the same recorded run are equal and are built once, unless they have drawn times.
         let can_reuse_requests = self.recording().is_some() && self.items.is_none();
-        let mut requests_by_run = SortedMap::new();
+        let mut requests_by_run = BTreeMap::new();
         let repeated_design = self.design().filter(|_| self.request_count() > 1);
         let mut fixed_path =
             repeated_design.and_then(|design| design.fixed_path(Counts::new(self.items, self.speakers)));

@@ -1,6 +1,7 @@
 //! Where the time and the money of a recorded request go, with the changes of the scenario.
 
-use crate::engine::{OrderBy, SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::scenario::workflow::changes::role_key;
 use crate::scenario::workflow::names::{NamedStep, StepNames};
 use crate::scenario::workflow::source::WorkflowSource;
@@ -93,7 +94,7 @@ impl StepTotals {
         let has_prices = has_tokens && !lacks_a_price;
 
         let mut steps: Vec<_> = means_by_setting_name(sums, &runs).into_iter().collect();
-        steps.order_by(|(_, a), (_, b)| b.seconds.total_cmp(&a.seconds));
+        steps.sort_by(|(_, a), (_, b)| b.seconds.total_cmp(&a.seconds));
 
         let weight = |run: &Workflow, call: &WorkflowStep| {
             if has_prices { cost(source, run, call).unwrap_or(0.0) } else { tokens(call) }
@@ -103,17 +104,17 @@ impl StepTotals {
 }
 
 /// Sums over all runs, by the kind and the recorded name of a step.
-type RecordedSums<'a> = SortedMap<(StepClass, &'a str), StepTotal>;
+type RecordedSums<'a> = BTreeMap<(StepClass, &'a str), StepTotal>;
 
 /// Turns the sums into means per run, under the names that settings use. For example, the recorded roles `worker1` and
 /// `worker2` are merged into `worker`.
-fn means_by_setting_name(sums: RecordedSums<'_>, runs: &[&Workflow]) -> SortedMap<NamedStep, StepTotal> {
+fn means_by_setting_name(sums: RecordedSums<'_>, runs: &[&Workflow]) -> BTreeMap<NamedStep, StepTotal> {
     let names = StepNames(runs);
-    let role_keys: SortedSet<String> = names.role_keys().into_iter().collect();
-    let tool_kinds: SortedMap<String, StepClass> =
+    let role_keys: BTreeSet<String> = names.role_keys().into_iter().collect();
+    let tool_kinds: BTreeMap<String, StepClass> =
         names.tools().into_iter().map(|(tool, _)| (tool.name, tool.kind)).collect();
 
-    let mut means: SortedMap<NamedStep, StepTotal> = SortedMap::new();
+    let mut means: BTreeMap<NamedStep, StepTotal> = BTreeMap::new();
     for ((kind, name), StepTotal { uses, seconds, tokens, cost }) in sums {
         let key = role_key(name);
         let step = match kind {
@@ -134,7 +135,7 @@ fn means_by_setting_name(sums: RecordedSums<'_>, runs: &[&Workflow]) -> SortedMa
 type Weight<'a> = &'a dyn Fn(&Workflow, &WorkflowStep) -> f64;
 
 /// The names of the steps that are blamed for a jump.
-type Cause<'a> = SortedSet<&'a str>;
+type Cause<'a> = BTreeSet<&'a str>;
 
 /// All jumps that have one cause.
 #[derive(Default)]
@@ -150,7 +151,7 @@ impl PromptJump {
     /// Finds the cause whose jumps add the most weight. Returns `None` unless they add more than `JUMP_SHARE` of the
     /// weight of all calls.
     fn largest(runs: &[&Workflow], weight: Weight<'_>) -> Option<PromptJump> {
-        let mut jumps_by_cause = SortedMap::new();
+        let mut jumps_by_cause = BTreeMap::new();
         let mut total_weight = 0.0;
         for &run in runs {
             total_weight += run.billed_steps().map(|call| weight(run, call)).sum::<f64>();
@@ -169,7 +170,7 @@ impl PromptJump {
 }
 
 /// Finds the jumps between consecutive prompts of a run, and adds each to the jumps of its cause.
-fn record_jumps<'a>(run: &'a Workflow, weight: Weight<'_>, jumps_by_cause: &mut SortedMap<Cause<'a>, Jumps>) {
+fn record_jumps<'a>(run: &'a Workflow, weight: Weight<'_>, jumps_by_cause: &mut BTreeMap<Cause<'a>, Jumps>) {
     let steps: Vec<_> = run.tasks.iter().flat_map(|task| &task.steps).collect();
     let is_chain = run.widest() == 1;
     let call_indices: Vec<usize> =

@@ -2,7 +2,6 @@
 //!
 //! A *step* is a value on the axis along which the curves run, normally a team size.
 
-use crate::engine::OrderBy;
 use crate::experiment::SweepResult;
 use crate::experiment::advice::group_rows;
 use crate::report::render::chart::axis::{AxisRange, is_logarithmic};
@@ -64,7 +63,7 @@ impl Grid {
         let along = [view.along?];
         let x = |rows: &[usize]| view.x(rows[0]).unwrap_or(0.0);
         let mut by_step = group_rows(sweep, &along);
-        by_step.order_by(|a, b| x(a).total_cmp(&x(b)));
+        by_step.sort_by(|a, b| x(a).total_cmp(&x(b)));
         let steps = Levels::from_groups(sweep, &along, &by_step);
 
         let low = x(by_step.first()?);

@@ -4,7 +4,6 @@
 
 use std::collections::BTreeMap;
 
-use crate::engine::OrderBy;
 use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawOutcome};
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::report::listed;
@@ -307,7 +306,7 @@ fn prediction_layer(verdicts: &[Option<&LawVerdict>]) -> Option<(Layer, Vec<Tile
 /// the texts in each shade.
 fn shaded(values: &[Option<(f64, String)>]) -> (Vec<Tile>, Vec<String>) {
     let mut sorted: Vec<&(f64, String)> = values.iter().flatten().collect();
-    sorted.order_by(|a, b| a.0.total_cmp(&b.0));
+    sorted.sort_by(|a, b| a.0.total_cmp(&b.0));
     let mut texts: Vec<&str> = sorted.iter().map(|(_, text)| text.as_str()).collect();
     texts.dedup();
 

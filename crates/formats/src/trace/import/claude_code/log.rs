@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
 
-use crate::engine::{OrderBy, Time};
+use crate::engine::Time;
 use crate::problem::plural;
 use crate::table::json::text;
 use crate::table::name_words::is_listed;
@@ -372,9 +372,9 @@ impl Session {
         let agent_names: BTreeSet<String> = self.agents.keys().cloned().collect();
         let mut logs: Vec<(String, AgentLog)> = std::mem::take(&mut self.agents).into_iter().collect();
         for (_, log) in &mut logs {
-            log.events.order_by_key(|event| event.at);
+            log.events.sort_by_key(|event| event.at);
         }
-        logs.order_by_key(|(name, log)| (name != MAIN, log.events.first().map(|event| event.at)));
+        logs.sort_by_key(|(name, log)| (name != MAIN, log.events.first().map(|event| event.at)));
 
         let mut ids = Ids::default();
         let mut agents = Vec::new();

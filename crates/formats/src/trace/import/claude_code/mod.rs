@@ -9,7 +9,8 @@ mod json;
 mod line;
 mod log;
 
-use crate::engine::{OrderBy, SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::table::json::{parse_lines, repair, text_of};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::trace::import::claude_code::json::Json;
@@ -112,7 +113,7 @@ fn session_path(path: &str) -> &str {
 /// content of such a file names its session.
 pub(super) fn units(paths: &[String]) -> Vec<ImportUnit> {
     let beside = paths.iter().filter(|path| file_kind(path) == FileKind::SubagentBeside);
-    let shared_folders: SortedSet<&str> = beside.map(|path| folder(path)).collect();
+    let shared_folders: BTreeSet<&str> = beside.map(|path| folder(path)).collect();
 
     let mut units = units_by_key(paths, |path| {
         let session = session_path(path);
@@ -121,7 +122,7 @@ pub(super) fn units(paths: &[String]) -> Vec<ImportUnit> {
     });
 
     for unit in &mut units {
-        unit.paths.order_by_key(|path| file_kind(path) != FileKind::Main);
+        unit.paths.sort_by_key(|path| file_kind(path) != FileKind::Main);
     }
     units
 }
@@ -201,7 +202,7 @@ struct SessionFiles<'a> {
 
 /// Moves the files of sessions before the files of subagents.
 fn put_main_files_first(files: &mut [Transcript<'_>]) {
-    files.order_by_key(|file| file.kind != FileKind::Main);
+    files.sort_by_key(|file| file.kind != FileKind::Main);
 }
 
 /// Groups transcripts by session. A subagent's file beside the sessions finds its session by id, and any other file
@@ -211,8 +212,8 @@ fn group_by_session(mut transcripts: Vec<Transcript<'_>>) -> Vec<SessionFiles<'_
     put_main_files_first(&mut transcripts);
 
     let mut sessions: Vec<SessionFiles<'_>> = Vec::new();
-    let mut by_path: SortedMap<&str, usize> = SortedMap::new();
-    let mut by_id: SortedMap<String, usize> = SortedMap::new();
+    let mut by_path: BTreeMap<&str, usize> = BTreeMap::new();
+    let mut by_id: BTreeMap<String, usize> = BTreeMap::new();
     for transcript in transcripts {
         let id = transcript.session_id.clone();
         let path = session_path(&transcript.file.path);
@@ -256,7 +257,7 @@ fn join_related_sessions(sessions: Vec<SessionFiles<'_>>) -> Vec<SessionFiles<'_
         .iter()
         .map(|session| session.files.iter().flat_map(|transcript| marks_of_file(transcript.file)).collect())
         .collect();
-    let mut joined: SortedMap<usize, SessionFiles<'_>> = SortedMap::new();
+    let mut joined: BTreeMap<usize, SessionFiles<'_>> = BTreeMap::new();
     for (SessionFiles { id, files }, first_related) in sessions.into_iter().zip(connected(&marks_by_session)) {
         let first = joined.entry(first_related).or_insert_with(|| SessionFiles { id, files: Vec::new() });
         first.files.extend(files);

@@ -7,9 +7,11 @@
 //! A *turn* is the work of the agent from a prompt to its final answer. Some logs mark where turns begin and end.
 //! An *input* is anything that the model answers, such as a prompt or the result of a tool.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use compact_str::CompactString;
 
-use crate::engine::{SortedMap, SortedSet, Time};
+use crate::engine::Time;
 use crate::team::AgentId;
 use crate::trace::builder::Builder;
 use crate::trace::import::codex::record::{CallTokens, RecordKind, TokenCounts, ToolEnd};
@@ -27,7 +29,7 @@ pub(super) struct StepBuilder<'a> {
     is_main: bool,
     pub(super) steps: Vec<TraceStep>,
     /// Tools by the id of their call.
-    tools: SortedMap<String, Tool>,
+    tools: BTreeMap<String, Tool>,
     /// Steps whose results the next call receives.
     pending_results: Vec<CompactString>,
     /// Indices in `steps` of the tools whose call has no step yet.
@@ -38,7 +40,7 @@ pub(super) struct StepBuilder<'a> {
     model: Option<String>,
     /// The service tier of the next calls. Codex calls the priority tier fast mode.
     pub(super) tier: String,
-    pub(super) models: SortedSet<String>,
+    pub(super) models: BTreeSet<String>,
     /// Token counts of the latest call.
     last_counts: Option<CallTokens>,
     /// Time of the latest input.
@@ -110,13 +112,13 @@ impl<'a> StepBuilder<'a> {
             agent,
             is_main,
             steps: Vec::new(),
-            tools: SortedMap::new(),
+            tools: BTreeMap::new(),
             pending_results: Vec::new(),
             early_tools: Vec::new(),
             previous_call: None,
             model: None,
             tier: String::new(),
-            models: SortedSet::new(),
+            models: BTreeSet::new(),
             last_counts: None,
             last_input_at: None,
             has_new_input: false,
@@ -321,7 +323,7 @@ impl<'a> StepBuilder<'a> {
 
     /// Removes the results of the steps with these indices from the pending results, and returns them.
     fn take_results_of(&mut self, tools: &[usize]) -> Vec<CompactString> {
-        let tool_ids: SortedSet<&str> =
+        let tool_ids: BTreeSet<&str> =
             tools.iter().filter_map(|&index| self.steps.get(index)).map(|tool| &*tool.id).collect();
         self.pending_results.extract_if(.., |id| tool_ids.contains(id.as_str())).collect()
     }

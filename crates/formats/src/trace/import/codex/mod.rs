@@ -10,11 +10,12 @@ mod record;
 mod thread;
 mod tool;
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use compact_str::CompactString;
 
 use serde_json::json;
 
-use crate::engine::{SortedMap, SortedSet};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::trace::builder::Builder;
 use crate::trace::import::codex::thread::{Thread, ThreadResult};
@@ -45,7 +46,7 @@ pub(super) fn marks(head: &Head<'_>) -> Vec<u64> {
 pub(super) fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Trace> {
     let mut threads = read_threads(files, context);
     let paths: Vec<String> = threads.iter().map(|thread| thread.path.clone()).collect();
-    let index_of: SortedMap<String, usize> =
+    let index_of: BTreeMap<String, usize> =
         threads.iter().enumerate().map(|(index, thread)| (thread.id.clone(), index)).collect();
     let parents: Vec<Option<usize>> =
         threads.iter().map(|thread| index_of.get(thread.parent.as_deref()?).copied()).collect();
@@ -53,7 +54,7 @@ pub(super) fn read(files: &[SourceFile], context: &mut ImportContext) -> Vec<Tra
 
     // A root thread and all its descendants make one trace.
     let roots = roots(&parents);
-    let mut families: SortedMap<usize, Vec<Thread>> = SortedMap::new();
+    let mut families: BTreeMap<usize, Vec<Thread>> = BTreeMap::new();
     for (thread, root) in threads.into_iter().zip(roots) {
         families.entry(root).or_default().push(thread);
     }
@@ -81,7 +82,7 @@ fn read_threads(files: &[SourceFile], context: &mut ImportContext) -> Vec<Thread
 /// `index_of` gives the index of a thread by its id, and `parents` has the index of each thread's parent.
 fn drop_copied_records(
     threads: &mut [Thread],
-    index_of: &SortedMap<String, usize>,
+    index_of: &BTreeMap<String, usize>,
     parents: &[Option<usize>],
     context: &mut ImportContext,
 ) {
@@ -128,7 +129,7 @@ fn build_team(builder: &mut Builder, family: Vec<Thread>, root: usize) -> Vec<(T
 }
 
 /// Describes an agent for the trace. `spawns` has the step that started each subagent, by the id of its thread.
-fn to_member(thread: Thread, result: ThreadResult, spawns: &SortedMap<String, CompactString>) -> Member {
+fn to_member(thread: Thread, result: ThreadResult, spawns: &BTreeMap<String, CompactString>) -> Member {
     let is_main = result.name == "main";
     let spawning_step = if is_main { None } else { spawns.get(&thread.id) };
     // The log names the spawning step.
@@ -176,8 +177,8 @@ fn build_trace(path: &str, family: Vec<Thread>, context: &mut ImportContext) -> 
 /// `root` is the index of the root thread in `team`.
 fn add_team(builder: &mut Builder, team: Vec<(Thread, ThreadResult)>, root: usize) {
     let results = || team.iter().map(|(_, result)| result);
-    let spawns: SortedMap<String, CompactString> = results().flat_map(|result| result.spawns.clone()).collect();
-    let models: SortedSet<String> = results().flat_map(|result| result.models.iter().cloned()).collect();
+    let spawns: BTreeMap<String, CompactString> = results().flat_map(|result| result.spawns.clone()).collect();
+    let models: BTreeSet<String> = results().flat_map(|result| result.models.iter().cloned()).collect();
     let compactions: u64 = results().map(|result| result.compactions).sum();
     session::set_work(builder, results().nth(root).map_or(&[], |result| &result.prompts));
 

@@ -5,10 +5,11 @@
 
 use compact_str::CompactString;
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use crate::engine::{OrderBy, SortedSet, Time};
+use crate::engine::Time;
 use crate::table::json::{at, lines, text};
 use crate::table::timestamp;
 use crate::table::{ImportContext, SourceFile};
@@ -73,7 +74,7 @@ pub(super) struct ThreadResult {
     pub(super) is_done: bool,
     /// Ids of subagent threads, with the steps that started them.
     pub(super) spawns: Vec<(String, CompactString)>,
-    pub(super) models: SortedSet<String>,
+    pub(super) models: BTreeSet<String>,
     pub(super) compactions: u64,
     /// Fingerprints of the prompts.
     pub(super) prompts: Vec<u64>,
@@ -87,9 +88,9 @@ impl Thread {
         thread.drift.report(&file.path, context);
 
         // Add the calls that appear only in `token_usage_record` lines.
-        let known_usages: SortedSet<_> = thread.records.iter().map(ThreadRecord::usage).collect();
+        let known_usages: BTreeSet<_> = thread.records.iter().map(ThreadRecord::usage).collect();
         thread.records.extend(thread.usage_records.drain(..).filter(|record| !known_usages.contains(&record.usage())));
-        thread.records.order_by_key(|record| record.at);
+        thread.records.sort_by_key(|record| record.at);
         thread
     }
 
@@ -142,7 +143,7 @@ impl Thread {
     }
 
     /// Returns the identities of the records that a continuation of this thread would repeat.
-    pub(super) fn marks(&self) -> SortedSet<Mark> {
+    pub(super) fn marks(&self) -> BTreeSet<Mark> {
         self.records.iter().filter_map(|record| record.kind.mark()).collect()
     }
 
@@ -178,7 +179,7 @@ impl Thread {
     }
 
     /// Removes all records up to and including the last one whose identity is in `known`.
-    pub(super) fn drop_repeated(&mut self, known: &SortedSet<Mark>) {
+    pub(super) fn drop_repeated(&mut self, known: &BTreeSet<Mark>) {
         let last_known =
             self.records.iter().rposition(|record| record.kind.mark().is_some_and(|mark| known.contains(&mark)));
         if let Some(last) = last_known {

@@ -3,10 +3,11 @@
 //! In Inspect, a *sample* is one problem of a data set, an *epoch* is one attempt at every sample, and a *scorer*
 //! grades the answers.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use serde_json::Value;
 
 use super::{log, sample};
-use crate::engine::{SortedMap, SortedSet};
 use crate::problem::plural;
 use crate::table::answers::{AnswerUsage, GradedAnswer, grade, is_grade_name};
 use crate::table::json::{at, list, number, text};
@@ -21,7 +22,7 @@ const MAX_SETTING_LENGTH: usize = 20;
 const MAX_AMOUNT: f64 = 1e9;
 
 /// The settings in which logs of the same model differ, each with the values that those logs give it.
-type DifferingSettings<'a> = SortedMap<ModelSetting<'a>, SortedSet<&'a String>>;
+type DifferingSettings<'a> = BTreeMap<ModelSetting<'a>, BTreeSet<&'a String>>;
 
 /// A setting, such as `temperature`, in the logs of one model.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -68,7 +69,7 @@ pub struct LogAnswers {
     path: String,
     answers: Vec<SampleAnswer>,
     /// The values of the settings of the evaluation, by key.
-    settings: SortedMap<String, String>,
+    settings: BTreeMap<String, String>,
     /// True if the samples were attempted more than once.
     pub has_epochs: bool,
 }
@@ -137,7 +138,7 @@ impl LogAnswers {
         let differing = differing_settings(logs);
 
         let mut answers = Vec::new();
-        let mut seen = SortedSet::new();
+        let mut seen = BTreeSet::new();
         for log in logs {
             let settings = log.settings_label(&differing);
 
@@ -160,7 +161,7 @@ impl LogAnswers {
         }
 
         if !differing.is_empty() {
-            let keys: SortedSet<&str> = differing.keys().map(|setting| setting.key).collect();
+            let keys: BTreeSet<&str> = differing.keys().map(|setting| setting.key).collect();
             let keys: Vec<&str> = keys.into_iter().collect();
             context.remark(
                 "models-told-apart",
@@ -228,12 +229,12 @@ fn grade_samples(header: &Value, samples: &[Value], deciding: &DecidingScore<'_>
 /// Finds the settings in which logs of the same model differ. The first log in which a model answered a task is the
 /// baseline for that model and task. Each log is compared with the baselines of its answers.
 fn differing_settings(logs: &[LogAnswers]) -> DifferingSettings<'_> {
-    let mut differing: DifferingSettings<'_> = SortedMap::new();
-    let mut baseline_by_model_and_task = SortedMap::new();
+    let mut differing: DifferingSettings<'_> = BTreeMap::new();
+    let mut baseline_by_model_and_task = BTreeMap::new();
 
     for log in logs {
         // Many answers share a baseline, which needs to be compared only once.
-        let mut baselines_by_path = SortedMap::new();
+        let mut baselines_by_path = BTreeMap::new();
         for SampleAnswer { answer, .. } in &log.answers {
             let baseline = *baseline_by_model_and_task.entry((&answer.model, &answer.task)).or_insert(log);
             baselines_by_path.insert(&baseline.path, baseline);
@@ -274,7 +275,7 @@ fn deciding_score<'a>(
     let headline_scorer = headline.and_then(|score| text(score, "scorer").or(text(score, "name")));
     let headline_part = headline.and_then(|score| text(score, "score").or(text(score, "name")));
 
-    let scorers: SortedSet<&str> =
+    let scorers: BTreeSet<&str> =
         samples.iter().flat_map(|sample| keys_of(sample.get("scores"))).map(String::as_str).collect();
     let scorer = match headline_scorer {
         Some(name) if scorers.contains(name) => name,
@@ -298,7 +299,7 @@ fn deciding_part<'a>(
     context: &mut ImportContext,
 ) -> Option<&'a str> {
     let keys = samples.iter().flat_map(|sample| keys_of(sample["scores"][scorer].get("value")));
-    let distinct_keys: SortedSet<&str> = keys.map(String::as_str).collect();
+    let distinct_keys: BTreeSet<&str> = keys.map(String::as_str).collect();
     let parts: Vec<&str> = distinct_keys.into_iter().collect();
 
     let headline_part = headline_part.filter(|part| parts.contains(part));
@@ -322,13 +323,13 @@ fn deciding_part<'a>(
 
 /// Returns the settings of the model, the task and the solvers. A *solver* is a step of Inspect's plan for producing an
 /// answer. If a key occurs in several sections of the header, the last section wins.
-fn settings(header: &Value) -> SortedMap<String, String> {
+fn settings(header: &Value) -> BTreeMap<String, String> {
     let steps = list(header, "plan.steps");
     let mut sections: Vec<&Value> = steps.iter().filter_map(|step| step.get("params")).collect();
     let section_paths = ["eval.task_args", "eval.model_args", "eval.model_generate_config", "plan.config"];
     sections.extend(section_paths.iter().filter_map(|path| at(header, path)));
 
-    let mut settings = SortedMap::new();
+    let mut settings = BTreeMap::new();
     for (key, value) in sections.into_iter().filter_map(Value::as_object).flatten() {
         let is_ignored = IGNORED_SETTINGS.split(' ').any(|ignored| ignored == key);
         if !is_ignored && !value.is_null() {
@@ -352,7 +353,7 @@ fn scalar_text(value: &Value) -> Option<String> {
 
 /// Returns the model calls of a sample's scorers. Old logs mark a scorer with steps instead of spans.
 fn scorer_calls(sample: &Value) -> Vec<&Value> {
-    let mut scorer_spans = SortedSet::new();
+    let mut scorer_spans = BTreeSet::new();
     let mut is_in_scorer_step = false;
     let mut calls = Vec::new();
 

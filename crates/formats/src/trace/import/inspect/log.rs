@@ -1,11 +1,11 @@
 //! Container of an Inspect log: a zip file with a JSON entry for each sample, or one JSON document.
 
+use std::collections::BTreeSet;
 use std::io::{Cursor, Read};
 use std::sync::LazyLock;
 
 use serde_json::Value;
 
-use crate::engine::SortedSet;
 use crate::table::json::at;
 use crate::table::{ImportContext, SourceFile};
 use crate::trace::import::{decompress, prune};
@@ -26,7 +26,7 @@ pub(super) struct EvalLog {
 }
 
 /// Keys to read; message texts are left out.
-static KEYS: LazyLock<SortedSet<&str>> = LazyLock::new(|| {
+static KEYS: LazyLock<BTreeSet<&str>> = LazyLock::new(|| {
     "agent agent_span_id cache choices completed epoch error eval event events failed function id \
      input_tokens input_tokens_cache_read input_tokens_cache_write inspect_ai metrics model model_usage \
      name output output_tokens packages parent_id pending reasoning_tokens results retries samples scores span_id stats \

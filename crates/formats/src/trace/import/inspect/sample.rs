@@ -3,11 +3,13 @@
 //! A *sample* is one problem of an evaluation. It becomes one task and one agent, and its model and tool events become
 //! steps. Agent spans inside a sample become subagents.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use compact_str::CompactString;
 
 use serde_json::Value;
 
-use crate::engine::{SortedMap, SortedSet, Time};
+use crate::engine::Time;
 use crate::table::ImportContext;
 use crate::table::json::{at, number, text, tokens};
 use crate::table::timestamp;
@@ -29,11 +31,11 @@ pub(super) struct EvalSamples {
     pub(super) builder: Builder,
     file: String,
     /// Step ids that are taken.
-    ids: SortedSet<CompactString>,
+    ids: BTreeSet<CompactString>,
     /// Counter from which ids are made for events that have none.
     id_counter: usize,
     /// The ids of the calls whose events state a service tier.
-    calls_with_tier: SortedSet<CompactString>,
+    calls_with_tier: BTreeSet<CompactString>,
 }
 
 /// A span of a sample, such as an agent or a scorer.
@@ -66,13 +68,13 @@ struct SampleState<'a> {
     name: String,
     agent: AgentId,
     task: TaskId,
-    spans: SortedMap<&'a str, SampleSpan<'a>>,
+    spans: BTreeMap<&'a str, SampleSpan<'a>>,
     /// Span of the only outermost agent, which is the sample itself.
     main_span: Option<&'a str>,
     /// The step that started the agent of each span.
-    spawning_steps: SortedMap<&'a str, CompactString>,
+    spawning_steps: BTreeMap<&'a str, CompactString>,
     /// Agents of inner spans that have steps.
-    agents: SortedMap<&'a str, AgentId>,
+    agents: BTreeMap<&'a str, AgentId>,
 }
 
 impl EvalSamples {
@@ -81,9 +83,9 @@ impl EvalSamples {
         EvalSamples {
             builder,
             file: file.to_owned(),
-            ids: SortedSet::new(),
+            ids: BTreeSet::new(),
             id_counter: 0,
-            calls_with_tier: SortedSet::new(),
+            calls_with_tier: BTreeSet::new(),
         }
     }
 
@@ -121,8 +123,8 @@ impl EvalSamples {
             task: self.builder.task(&id),
             spans: spans(events),
             main_span: None,
-            spawning_steps: SortedMap::new(),
-            agents: SortedMap::new(),
+            spawning_steps: BTreeMap::new(),
+            agents: BTreeMap::new(),
         };
         sample.main_span = sample.main_agent();
 
@@ -400,7 +402,7 @@ fn sample_id(sample: &Value) -> String {
 }
 
 /// Returns the spans of a sample by id.
-fn spans(events: &[Value]) -> SortedMap<&str, SampleSpan<'_>> {
+fn spans(events: &[Value]) -> BTreeMap<&str, SampleSpan<'_>> {
     let begins = events.iter().filter(|event| text(event, "event") == Some("span_begin"));
     begins.filter_map(begun_span).collect()
 }

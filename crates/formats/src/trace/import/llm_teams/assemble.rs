@@ -4,9 +4,11 @@
 //! The harness works in rounds, in which each agent replies at most once. Every reply becomes a step, and the events
 //! that follow it, such as edits, claims and tests, are the actions of that step.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use serde_json::json;
 
-use crate::engine::{SortedMap, SortedSet, Time};
+use crate::engine::Time;
 use crate::table::timestamp::LATEST;
 use crate::team::AgentId;
 use crate::trace::builder::Builder;
@@ -59,13 +61,13 @@ pub(super) fn file_name(path: &str) -> &str {
 pub(super) struct Assembly<'a> {
     builder: Builder,
     /// Task of each file, by file name.
-    task_by_file: SortedMap<&'a str, &'a str>,
+    task_by_file: BTreeMap<&'a str, &'a str>,
     round: u32,
     round_start: Option<Time>,
     /// Start of the round in seconds as recorded, which is finer than a microsecond.
     round_start_s: Option<f64>,
     /// Agents that have replied in this round.
-    replied: SortedSet<AgentId>,
+    replied: BTreeSet<AgentId>,
     /// End of the turn of the lead, which goes first in a round.
     lead_until: Option<Time>,
     /// Step of the latest reply, to which the next events belong.
@@ -93,9 +95,9 @@ struct Counts {
     /// True if the latest reply has created a file.
     has_created_file: bool,
     /// The history of each file that was written, by path.
-    files: SortedMap<Name, FileHistory>,
+    files: BTreeMap<Name, FileHistory>,
     /// The writes to each file within each round, by round and path.
-    writes: SortedMap<(u32, Name), RoundWrites>,
+    writes: BTreeMap<(u32, Name), RoundWrites>,
 }
 
 /// When a file was created, and who wrote it last.
@@ -118,7 +120,7 @@ impl<'a> Assembly<'a> {
         builder.header().extra.set(Header::OUTPUT_LIMIT, OUTPUT_LIMIT_TOKENS);
         builder.header().extra.set(Header::CONTEXT_WINDOW, CONTEXT_WINDOW_MESSAGES);
 
-        let mut task_by_file = SortedMap::new();
+        let mut task_by_file = BTreeMap::new();
         for task in graph.unwrap_or_default() {
             let number = builder.task(&task.id).index();
             builder.header().tasks[number].depends_on.clone_from(&task.depends_on);
@@ -135,7 +137,7 @@ impl<'a> Assembly<'a> {
             round: 0,
             round_start: None,
             round_start_s: None,
-            replied: SortedSet::new(),
+            replied: BTreeSet::new(),
             lead_until: None,
             step: None,
             first_event_at: None,

@@ -6,7 +6,8 @@ mod run_folder;
 mod tables;
 mod task_files;
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::trace::import::importer::ImportUnit;
 use crate::trace::import::llm_teams::assemble::file_name;
@@ -71,7 +72,7 @@ fn describes_runs(path: &str, folder: &str) -> bool {
 
 /// Makes one unit of each folder that has tables or a log. Every unit also gets the files with its tasks and results.
 pub(super) fn units(all_paths: &[String]) -> Vec<ImportUnit> {
-    let mut by_folder: SortedMap<String, Vec<String>> = SortedMap::new();
+    let mut by_folder: BTreeMap<String, Vec<String>> = BTreeMap::new();
     for path in all_paths.iter().filter(|path| [RUNS, EVENTS, LOG].contains(&file_name(path))) {
         by_folder.entry(folder_of(path).to_owned()).or_default().push(path.clone());
     }

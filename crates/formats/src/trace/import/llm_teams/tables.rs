@@ -1,11 +1,11 @@
 //! Reads the two Parquet tables of the `distributed-llm-teams` harness: `runs.parquet` has a row for each run, and
 //! `events.parquet` a row for each event. The column `run_dir` joins them.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use super::assemble::{Assembly, Event};
 use super::task_files::TaskGraphs;
-use crate::engine::{SortedMap, SortedSet};
 use crate::table::{self, CellValue, ImportContext, SourceFile};
 use crate::trace::builder::Builder;
 use crate::trace::model::{Outcome, Quality, Trace};
@@ -56,7 +56,7 @@ pub(super) fn read(
 
     let mut traces = Vec::new();
     let rows_by_run = rows_by_run(&events_table, events, context);
-    let mut seen_runs: SortedSet<&str> = SortedSet::new();
+    let mut seen_runs: BTreeSet<&str> = BTreeSet::new();
     for row in 0..runs_table.rows {
         let Some(name) = runs_table.text("run_dir", row) else {
             context.bad(&runs.path, row + 1, "run_dir", "it is missing", "the name of the run");
@@ -89,8 +89,8 @@ fn rows_by_run<'t>(
     table: &'t HarnessTable,
     file: &SourceFile,
     context: &mut ImportContext,
-) -> SortedMap<&'t str, Range<usize>> {
-    let mut rows_by_run: SortedMap<&str, Range<usize>> = SortedMap::new();
+) -> BTreeMap<&'t str, Range<usize>> {
+    let mut rows_by_run: BTreeMap<&str, Range<usize>> = BTreeMap::new();
     let mut start = 0;
     while start < table.rows {
         let name = table.text("run_dir", start);

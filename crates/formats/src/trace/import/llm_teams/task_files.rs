@@ -1,6 +1,7 @@
 //! Task files of the harness, which hold the task graphs of its runs.
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::plan::paper_file;
 use crate::table::{ImportContext, SourceFile};
 use crate::workload::TaskSpec;
@@ -8,7 +9,7 @@ use crate::workload::TaskSpec;
 /// The size that the parser gives to the tasks. The importer only uses their ids, dependencies and files.
 const TASK_SIZE: f64 = 1.0;
 /// Task graphs, by the end of the path of their file: `amdahl_svgutils/p05`.
-pub(super) type TaskGraphs = SortedMap<String, Vec<TaskSpec>>;
+pub(super) type TaskGraphs = BTreeMap<String, Vec<TaskSpec>>;
 
 /// Returns true for a path that ends in `.json`.
 pub(super) fn is_json(path: &str) -> bool {

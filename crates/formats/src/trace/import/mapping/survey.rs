@@ -8,11 +8,12 @@
 //! A *label* is a key that was found inside a text, such as `tokens` in `done, tokens=5`. Labels are treated with more
 //! suspicion than JSON keys, since the text may quote a prompt.
 
+use std::collections::BTreeMap;
+
 use serde_json::Value;
 
 use super::rows::{OUTER, OWN_KEY, Row};
 use super::{path, text};
-use crate::engine::SortedMap;
 use crate::problem::quantity;
 use crate::table::local_time::{self, DateOrder};
 use crate::table::name_words::{has_any, is_listed, words};
@@ -137,7 +138,7 @@ pub(in crate::trace::import) struct KeySurvey {
     pub(in crate::trace::import) keys: Vec<KeySummary>,
     pub(in crate::trace::import) rows: usize,
     /// The index in `keys` of each path, while the survey is being made.
-    index_of: SortedMap<String, usize>,
+    index_of: BTreeMap<String, usize>,
 }
 
 impl KeySurvey {

@@ -1,9 +1,11 @@
 //! Durations in the rows of a table of spans. This module finds their unit, checks them against the start and the end,
 //! and decides whether a row's single time stamp is the start or the end of its span.
 
+use std::collections::BTreeMap;
+
 use serde_json::{Map, Value};
 
-use crate::engine::{SortedMap, Time};
+use crate::engine::Time;
 use crate::problem::{Note, TimeUnit, plural, quantity};
 use crate::table::json;
 use crate::table::timestamp::epoch_unit;
@@ -166,7 +168,7 @@ pub(super) fn shift_if_stamps_are_ends(spans: &mut [Span]) -> bool {
         return false;
     }
 
-    let by_id: SortedMap<_, _> = spans.iter().map(|span| ((&span.trace, &span.id), span)).collect();
+    let by_id: BTreeMap<_, _> = spans.iter().map(|span| ((&span.trace, &span.id), span)).collect();
     let mut misfits_as_starts = 0;
     let mut misfits_as_ends = 0;
     for span in &*spans {

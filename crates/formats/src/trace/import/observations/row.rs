@@ -3,10 +3,11 @@
 //! The search descends through lists, objects and JSON inside strings, and collects what the enclosing objects reveal
 //! in a [`RowContext`]. Some logs write a span as two records; the second one, a *patch*, is merged in at the end.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use serde_json::{Map, Value, json};
 
 use super::{columns, durations};
-use crate::engine::{SortedMap, SortedSet};
 use crate::problem::{TimeUnit, plural};
 use crate::table::{ImportContext, SourceFile, json};
 use crate::trace::import::mapping::parts::{FieldPart, Mapping};
@@ -289,7 +290,7 @@ impl<'a> ObservationRows<'a> {
 
     /// Merges each patch into the span with the same id. If there is no such span, the patch becomes a span of its own.
     fn apply_patches(&mut self, import: &mut ImportContext) {
-        let index_of: SortedMap<String, usize> =
+        let index_of: BTreeMap<String, usize> =
             self.spans.iter().enumerate().map(|(index, span)| (span.id.clone(), index)).collect();
 
         for patch in std::mem::take(&mut self.patches) {
@@ -568,8 +569,8 @@ fn group_by_request(spans: &mut [Span]) {
 /// Returns true if every span whose parent is present has the same request id as that parent. `requests` has the
 /// request id of each span.
 fn shares_requests_with_parents(spans: &[Span], requests: &[String]) -> bool {
-    let span_ids: SortedSet<_> = spans.iter().map(|span| &span.id).collect();
-    let ids_with_requests: SortedSet<_> = spans.iter().map(|span| &span.id).zip(requests).collect();
+    let span_ids: BTreeSet<_> = spans.iter().map(|span| &span.id).collect();
+    let ids_with_requests: BTreeSet<_> = spans.iter().map(|span| &span.id).zip(requests).collect();
     let mut children = spans.iter().zip(requests).filter(|(span, _)| span_ids.contains(&span.parent));
     children.all(|(child, request)| ids_with_requests.contains(&(&child.parent, request)))
 }

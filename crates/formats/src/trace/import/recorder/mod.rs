@@ -6,9 +6,10 @@ mod continuations;
 mod row;
 mod runs;
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use self::row::{Attempt, InvalidKey, VERSION};
 use self::runs::Run;
-use crate::engine::{SortedMap, SortedSet};
 use crate::problem::{first_few, plural};
 use crate::table::json::at;
 use crate::table::{Head, ImportContext, SourceFile};
@@ -99,7 +100,7 @@ fn to_trace(path: &str, run: Run, context: &mut ImportContext) -> Trace {
 fn read_attempts(file: &SourceFile, context: &mut ImportContext) -> Option<Vec<Attempt>> {
     let path = &file.path;
     let mut attempts = Vec::new();
-    let mut unknown_keys = SortedSet::new();
+    let mut unknown_keys = BTreeSet::new();
     let mut newer_version = None;
     container::rows(file, context, |line, row, context| {
         if let Some(version) = at(&row, "recorder").and_then(row::as_whole).filter(|version| *version > VERSION) {
@@ -192,7 +193,7 @@ fn warn_of_missing_tokens(path: &str, attempts: &[Attempt], context: &mut Import
 
 /// Returns the lowest limits that the responses of each model stated, except those that the run itself exceeded.
 fn stated_limits(path: &str, attempts: &[Attempt], context: &mut ImportContext) -> Vec<StatedLimit> {
-    let mut attempts_by_model: SortedMap<&str, Vec<&Attempt>> = SortedMap::new();
+    let mut attempts_by_model: BTreeMap<&str, Vec<&Attempt>> = BTreeMap::new();
     for attempt in attempts {
         if let Some(model) = &attempt.model {
             attempts_by_model.entry(model).or_default().push(attempt);

@@ -1,8 +1,10 @@
 //! Reads one line of a file of `brooks record`, which is one HTTP attempt.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use serde_json::Value;
 
-use crate::engine::{SortedMap, SortedSet, Time};
+use crate::engine::Time;
 use crate::table::json::{as_tokens, at};
 use crate::table::timestamp;
 use crate::trace::import::naming;
@@ -169,7 +171,7 @@ impl Attempt {
 /// Gives a failed attempt the model that answered all other requests for its model, such as the one behind a deployment.
 /// A refusal names no model, but it counts against the same limits.
 pub(super) fn name_models_of_failures(attempts: &mut [Attempt]) {
-    let mut answering_models: SortedMap<Option<String>, SortedSet<Option<String>>> = SortedMap::new();
+    let mut answering_models: BTreeMap<Option<String>, BTreeSet<Option<String>>> = BTreeMap::new();
     for answer in attempts.iter().filter(|attempt| attempt.error.is_none()) {
         answering_models.entry(answer.requested_model.clone()).or_default().insert(answer.model.clone());
     }
@@ -185,7 +187,7 @@ pub(super) fn name_models_of_failures(attempts: &mut [Attempt]) {
 }
 
 /// Adds the keys of a row that brooks does not know.
-pub(super) fn add_unknown_keys(row: &Value, unknown: &mut SortedSet<String>) {
+pub(super) fn add_unknown_keys(row: &Value, unknown: &mut BTreeSet<String>) {
     for key in row.as_object().into_iter().flat_map(serde_json::Map::keys) {
         let is_limit = LimitUnit::ALL.iter().any(|unit| unit.key() == key) || key.starts_with("remaining_");
         if !is_limit && !KEYS.contains(&key.as_str()) {

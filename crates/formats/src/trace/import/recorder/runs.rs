@@ -1,7 +1,9 @@
 //! Splits the attempts of a file into the runs of the recorded command.
 
+use std::collections::BTreeMap;
+
 use super::row::{Attempt, ReplyChoice};
-use crate::engine::{OrderBy, SortedMap, Time};
+use crate::engine::Time;
 use crate::trace::series::{Launch, ReplyCounts};
 
 /// The attempts of one run, in the order of their starts. There is at least one.
@@ -12,7 +14,7 @@ pub(super) struct Run {
 
 /// Returns the runs in the order of their first rows. A single run is named `stem`, and others as in `debate-n4`.
 pub(super) fn split(stem: &str, attempts: Vec<Attempt>) -> Vec<Run> {
-    let mut positions: SortedMap<(Option<Time>, Option<u32>), usize> = SortedMap::new();
+    let mut positions: BTreeMap<(Option<Time>, Option<u32>), usize> = BTreeMap::new();
     let mut runs: Vec<Run> = Vec::new();
     for attempt in attempts {
         let position = positions.entry((attempt.run_start, attempt.size)).or_insert(runs.len());
@@ -26,9 +28,9 @@ pub(super) fn split(stem: &str, attempts: Vec<Attempt>) -> Vec<Run> {
     }
 
     let has_several = runs.len() > 1;
-    let mut runs_by_size: SortedMap<Option<u32>, usize> = SortedMap::new();
+    let mut runs_by_size: BTreeMap<Option<u32>, usize> = BTreeMap::new();
     for run in &mut runs {
-        run.attempts.order_by_key(|attempt| (attempt.start, attempt.end));
+        run.attempts.sort_by_key(|attempt| (attempt.start, attempt.end));
         let size = run.attempts[0].size;
         let repeat = runs_by_size.entry(size).or_default();
         *repeat += 1;

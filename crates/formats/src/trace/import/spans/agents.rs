@@ -1,12 +1,14 @@
 //! Handles agents that some frameworks record unusually: beside their calls instead of around them, or as nodes of a
 //! graph. Spans that brooks itself exported (`is_own`) are not treated as such agents.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use super::dialects::SpanField;
 use super::enclosing::Enclosing;
 use super::kind::SpanKind;
 use super::span::Span;
 use super::tree::Tree;
-use crate::engine::{SortedMap, SortedSet, Time};
+use crate::engine::Time;
 
 /// Rank of a value that overrides the recorded one. Of several values for a field, the lowest rank wins.
 const OVERRIDE_RANK: u32 = 0;
@@ -28,7 +30,7 @@ fn is_root_agent(span: &Span) -> bool {
 /// one.
 pub(super) fn adopt_orphans(spans: &mut [Span]) {
     let root_agents = Enclosing::new(spans.iter().enumerate().filter(|(_, span)| is_root_agent(span)));
-    let ids: SortedSet<&str> = spans.iter().map(|span| span.id.as_str()).collect();
+    let ids: BTreeSet<&str> = spans.iter().map(|span| span.id.as_str()).collect();
 
     let mut adopted = Vec::new();
     for (index, span) in spans.iter().enumerate() {
@@ -46,10 +48,10 @@ pub(super) fn adopt_orphans(spans: &mut [Span]) {
 /// Puts calls and tools into the agent beside them: Microsoft Agent Framework writes them as siblings when it streams.
 /// Such an agent contains nothing, and the span around both is not an agent.
 pub(super) fn adopt_siblings(spans: &mut [Span]) {
-    let parents: SortedSet<&str> = spans.iter().map(|span| span.parent.as_str()).collect();
-    let agent_ids: SortedSet<&str> =
+    let parents: BTreeSet<&str> = spans.iter().map(|span| span.parent.as_str()).collect();
+    let agent_ids: BTreeSet<&str> =
         spans.iter().filter(|span| span.kind == SpanKind::Agent).map(|span| span.id.as_str()).collect();
-    let mut empty_agents: SortedMap<&str, Vec<&Span>> = SortedMap::new();
+    let mut empty_agents: BTreeMap<&str, Vec<&Span>> = BTreeMap::new();
     for span in spans.iter().filter(|span| span.kind == SpanKind::Agent && !span.is_own()) {
         let has_children = parents.contains(span.id.as_str());
         let is_inside_agent = agent_ids.contains(span.parent.as_str());
@@ -68,7 +70,7 @@ pub(super) fn adopt_siblings(spans: &mut [Span]) {
 
 /// Returns the id of the agent that a call or tool belongs to: the latest of its siblings that is running when it
 /// starts. `empty_agents` lists the agent spans without children, by their parent.
-fn sibling_agent(span: &Span, empty_agents: &SortedMap<&str, Vec<&Span>>) -> Option<String> {
+fn sibling_agent(span: &Span, empty_agents: &BTreeMap<&str, Vec<&Span>>) -> Option<String> {
     if !span.kind.is_work() {
         return None;
     }
@@ -101,8 +103,8 @@ pub(super) fn nodes_as_agents(spans: &mut [Span], tree: &Tree) {
     }
 
     let calls = (0..spans.len()).filter(|&index| spans[index].kind.is_call());
-    let calling_nodes: SortedSet<usize> = calls.filter_map(|index| nodes[index]).collect();
-    let names: SortedSet<&str> = calling_nodes.iter().map(|&index| spans[index].name.as_str()).collect();
+    let calling_nodes: BTreeSet<usize> = calls.filter_map(|index| nodes[index]).collect();
+    let names: BTreeSet<&str> = calling_nodes.iter().map(|&index| spans[index].name.as_str()).collect();
     let has_several_agents = names.len() > 1;
     if !has_several_agents {
         return;

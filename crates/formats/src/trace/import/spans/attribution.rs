@@ -4,12 +4,14 @@
 //! A *lifetime* is a span in which an agent runs. Lifetimes that have the same name and overlap in time are different
 //! agents, and are numbered: `coder`, `coder 2`, and so on.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use super::dialects::SpanField;
 use super::facts::as_name;
 use super::kind::SpanKind;
 use super::span::Span;
 use super::tree::Tree;
-use crate::engine::{OrderBy, SortedMap, SortedSet, Time};
+use crate::engine::Time;
 use crate::trace::model::Quality;
 
 /// Agents of spans.
@@ -88,7 +90,7 @@ fn fill_missing_names(spans: &[Span], tree: &Tree, names: &mut [String]) {
 
 /// Gives every span the new name of its lifetime, if that lifetime was renamed.
 fn apply_numbers(
-    renamed: &SortedMap<usize, String>,
+    renamed: &BTreeMap<usize, String>,
     tree: &Tree,
     names: &mut [String],
     mut lifetimes: Vec<Option<usize>>,
@@ -120,8 +122,8 @@ fn number_concurrent(
     names: &[String],
     lifetimes: &[Option<usize>],
     ends: &[Time],
-) -> SortedMap<usize, String> {
-    let mut lifetimes_by_name: SortedMap<&str, Vec<usize>> = SortedMap::new();
+) -> BTreeMap<usize, String> {
+    let mut lifetimes_by_name: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
     for (index, span) in spans.iter().enumerate() {
         let begins_lifetime = lifetimes[index] == Some(index);
         // The agents in an export of brooks already have their final names.
@@ -131,10 +133,10 @@ fn number_concurrent(
         lifetimes_by_name.entry(&names[index]).or_default().push(index);
     }
 
-    let taken: SortedSet<&str> = names.iter().map(String::as_str).collect();
-    let mut renamed = SortedMap::new();
+    let taken: BTreeSet<&str> = names.iter().map(String::as_str).collect();
+    let mut renamed = BTreeMap::new();
     for (name, mut namesakes) in lifetimes_by_name {
-        namesakes.order_by_key(|&index| (spans[index].start.at, ends[index], &spans[index].id));
+        namesakes.sort_by_key(|&index| (spans[index].start.at, ends[index], &spans[index].id));
 
         let mut pool = NamePool::new(name);
         for index in namesakes {
@@ -157,19 +159,19 @@ struct NamePool<'a> {
     /// The number in the latest name.
     latest_number: usize,
     /// The slots in use, as pairs of the time at which the slot becomes free and the slot.
-    busy_slots: SortedSet<(Time, usize)>,
-    free_slots: SortedSet<usize>,
+    busy_slots: BTreeSet<(Time, usize)>,
+    free_slots: BTreeSet<usize>,
 }
 
 impl<'a> NamePool<'a> {
     fn new(original: &'a str) -> NamePool<'a> {
-        let mut free_slots = SortedSet::new();
+        let mut free_slots = BTreeSet::new();
         free_slots.insert(0);
         NamePool {
             original,
             names: vec![original.to_owned()],
             latest_number: 1,
-            busy_slots: SortedSet::new(),
+            busy_slots: BTreeSet::new(),
             free_slots,
         }
     }
@@ -185,14 +187,14 @@ impl<'a> NamePool<'a> {
     }
 
     /// Reserves the first free slot until `end`, or a new slot if none is free.
-    fn acquire(&mut self, end: Time, taken: &SortedSet<&str>) -> usize {
+    fn acquire(&mut self, end: Time, taken: &BTreeSet<&str>) -> usize {
         let slot = self.free_slots.pop_first().unwrap_or_else(|| self.add_slot(taken));
         self.busy_slots.insert((end, slot));
         slot
     }
 
     /// Adds a slot with the next numbered name that is not `taken` by a recorded agent.
-    fn add_slot(&mut self, taken: &SortedSet<&str>) -> usize {
+    fn add_slot(&mut self, taken: &BTreeSet<&str>) -> usize {
         loop {
             self.latest_number += 1;
             let name = format!("{} {}", self.original, self.latest_number);

@@ -5,12 +5,14 @@
 //!
 //! A *sending* is a record that a request went out, in a log that records the reply separately.
 
+use std::collections::BTreeMap;
+
 use super::dialects::SpanField;
 use super::kind::SpanKind;
 use super::span::Span;
 use super::tree::Tree;
 use super::usage;
-use crate::engine::{OrderBy, SortedMap, Time};
+use crate::engine::Time;
 use crate::trace::import::repeats::CallPhase;
 use crate::trace::ledger::Removal;
 
@@ -118,9 +120,9 @@ fn are_same_tool(outer: &Span, inner: &Span) -> bool {
 /// side. The calls must also overlap and agree on their output, because caches and mocks repeat ids.
 fn merge_same_response(spans: &mut [Span]) {
     let mut calls: Vec<usize> = (0..spans.len()).filter(|&index| is_foreign_call(&spans[index])).collect();
-    calls.order_by_key(|&index| spans[index].start.at);
+    calls.sort_by_key(|&index| spans[index].start.at);
 
-    let mut kept_by_id: SortedMap<String, usize> = SortedMap::new();
+    let mut kept_by_id: BTreeMap<String, usize> = BTreeMap::new();
     for index in calls {
         let Some(id) = spans[index].facts.id(SpanField::ResponseId) else { continue };
         let is_random = id.len() >= SHORTEST_RANDOM_ID;
@@ -155,7 +157,7 @@ fn outputs_agree(one: &Span, other: &Span) -> bool {
 pub(super) fn merge_fragments(spans: &mut [Span]) {
     let mut order: Vec<usize> =
         (0..spans.len()).filter(|&index| spans[index].kind.is_work() && !spans[index].is_own()).collect();
-    order.order_by_key(|&index| (&spans[index].parent, spans[index].start.at));
+    order.sort_by_key(|&index| (&spans[index].parent, spans[index].start.at));
 
     let mut latest_call: Option<usize> = None;
     let mut tool_since_call: Option<usize> = None;
@@ -192,7 +194,7 @@ fn are_fragments(first: &Span, tool: &Span, second: &Span) -> bool {
 /// may lack the output.
 pub(super) fn merge_sendings(spans: &mut [Span]) {
     // The calls, grouped by their parent and their input tokens.
-    let mut groups: SortedMap<(&str, u64), Vec<usize>> = SortedMap::new();
+    let mut groups: BTreeMap<(&str, u64), Vec<usize>> = BTreeMap::new();
     for (index, span) in spans.iter().enumerate().filter(|(_, span)| is_foreign_call(span)) {
         groups.entry((&span.parent, tokens(span).input)).or_default().push(index);
     }
@@ -230,7 +232,7 @@ fn match_replies(spans: &[Span], calls: Vec<usize>) -> Vec<Exchange> {
     let mut records: Vec<(usize, CallPhase)> =
         calls.into_iter().filter_map(|index| Some((index, phase(&spans[index])?))).collect();
     // At equal times, sendings come before replies.
-    records.order_by_key(|&(index, phase)| (spans[index].start.at, phase == CallPhase::Reply));
+    records.sort_by_key(|&(index, phase)| (spans[index].start.at, phase == CallPhase::Reply));
 
     let mut exchanges = Vec::new();
     let mut unanswered: Vec<usize> = Vec::new();

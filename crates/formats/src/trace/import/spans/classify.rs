@@ -1,12 +1,13 @@
 //! Gives each span of a trace its kind, and removes duplicates. A span of the kind `Other` will not become a step.
 
+use std::collections::BTreeMap;
+
 use super::dialects::SpanField;
 use super::group::{Remarks, SpanGroup};
 use super::kind::SpanKind;
 use super::span::{Span, SpanCounts};
 use super::tree::Tree;
 use super::{agents, cached, calls, claude_code, clocks, event_spans, instant_replies, nested_calls, tools};
-use crate::engine::SortedMap;
 use crate::table::{ImportContext, SourceFile};
 use crate::trace::ledger::Removal;
 
@@ -91,7 +92,7 @@ fn reject_negative_duration(span: &mut Span, source: &SpanSource<'_>, context: &
 /// Merges the records that have the same span id, because some exporters write a span both at its start and at its end.
 /// The record that ends last is kept.
 fn without_copies(source: &SpanSource<'_>, spans: Vec<Span>, counts: &mut SpanCounts) -> Vec<Span> {
-    let mut index_of: SortedMap<String, usize> = SortedMap::new();
+    let mut index_of: BTreeMap<String, usize> = BTreeMap::new();
     let mut kept: Vec<Span> = Vec::with_capacity(spans.len());
     for mut span in spans {
         if let Some(known) = index_of.get(&span.id).and_then(|&index| kept.get_mut(index)) {

@@ -1,10 +1,11 @@
 //! Translates the spans that Claude Code exports into the `GenAI` conventions.
 
+use std::collections::BTreeMap;
+
 use serde_json::json;
 
 use super::dialects::SpanField;
 use super::span::Span;
-use crate::engine::SortedMap;
 
 const TOOL: &str = "claude_code.tool";
 /// Rank below every recorded attribute.
@@ -13,11 +14,11 @@ const FALLBACK: u32 = u32::MAX - 1;
 /// Sets the operation and the agent of each span of Claude Code, and separates permission prompts from their tools.
 pub(super) fn translate(spans: &mut [Span]) {
     let tools = spans.iter().enumerate().filter(|(_, span)| span.name == TOOL);
-    let tools: SortedMap<String, usize> = tools.map(|(index, span)| (span.id.clone(), index)).collect();
+    let tools: BTreeMap<String, usize> = tools.map(|(index, span)| (span.id.clone(), index)).collect();
 
     // The name of each subagent, by the id of the tool that started it. Older versions of Claude Code have no
     // `agent_id`, and some have it on requests only.
-    let mut subagents: SortedMap<String, String> = SortedMap::new();
+    let mut subagents: BTreeMap<String, String> = BTreeMap::new();
     for span in spans.iter().filter(|span| span.name == "claude_code.llm_request" && tools.contains_key(&span.parent)) {
         let numbered = format!("subagent-{}", subagents.len() + 1);
         let name = span.facts.name(SpanField::Agent).map_or(numbered, str::to_owned);

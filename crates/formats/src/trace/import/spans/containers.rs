@@ -1,6 +1,8 @@
 //! Decides which spans are *containers*, which are the agents and workflows that enclose other steps, and estimates
 //! the ends that spans lack.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use super::attribution::Attribution;
 use super::dialects::SpanField;
 use super::kind::SpanKind;
@@ -8,7 +10,7 @@ use super::moment::Moment;
 use super::span::Span;
 use super::tree::Tree;
 use super::usage;
-use crate::engine::{OrderBy, SortedMap, SortedSet, Time};
+use crate::engine::Time;
 use crate::trace::ledger::Removal;
 
 fn lacks_end(span: &Span) -> bool {
@@ -64,7 +66,7 @@ pub(super) fn classify_containers(spans: &mut [Span], tree: &Tree) {
 /// whether a plain step is directly inside it.
 fn drop_empty_containers(spans: &mut [Span], tree: &Tree, has_steps: Vec<bool>) {
     let with_steps = spans.iter().zip(&has_steps).filter(|(_, has_steps)| **has_steps);
-    let agents_with_steps: SortedSet<_> = with_steps.map(|(span, _)| agent_name(span)).collect();
+    let agents_with_steps: BTreeSet<_> = with_steps.map(|(span, _)| agent_name(span)).collect();
 
     // An agent whose calls were not exported is kept for its tokens, unless another span of that agent has the calls.
     let mut is_kept = has_steps;
@@ -108,9 +110,9 @@ pub(super) fn span_ends(spans: &[Span], tree: &Tree) -> Vec<Moment> {
 pub(super) fn close_open_ends(spans: &[Span], tree: &Tree, attribution: &Attribution, ends: &mut [Moment]) {
     let ancestor_with_end = tree.nearest(|index| spans[index].end.is_some());
     let mut latest_first: Vec<usize> = (0..spans.len()).filter(|&index| spans[index].kind.is_work()).collect();
-    latest_first.order_by_key(|&index| std::cmp::Reverse((spans[index].start.at, index)));
+    latest_first.sort_by_key(|&index| std::cmp::Reverse((spans[index].start.at, index)));
 
-    let mut next_start_by_agent: SortedMap<&str, Time> = SortedMap::new();
+    let mut next_start_by_agent: BTreeMap<&str, Time> = BTreeMap::new();
     for index in latest_first {
         let agent = attribution.agents[index].as_str();
         let span = &spans[index];

@@ -1,15 +1,17 @@
 //! Inference of dependencies between steps without links, for agents that work sequentially.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use compact_str::CompactString;
 
-use crate::engine::{SortedMap, SortedSet, Time};
+use crate::engine::Time;
 use crate::team::AgentId;
 use crate::trace::model::{Operation, TraceStep};
 
 /// Fills in `after` for the calls and tools of agents whose calls do not overlap. A call follows the tools since the
 /// previous call, or that call. A tool follows the latest call. Steps must be sorted. Returns true if any step changed.
 pub(super) fn infer(steps: &mut [TraceStep]) -> bool {
-    let mut agents: SortedMap<AgentId, AgentProgress> = SortedMap::new();
+    let mut agents: BTreeMap<AgentId, AgentProgress> = BTreeMap::new();
     let mut has_changed = false;
     for index in 0..steps.len() {
         let step = &steps[index];
@@ -37,7 +39,7 @@ struct AgentProgress {
     /// Latest end of the agent's calls.
     busy_until: Time,
     /// Tools that no call follows so far, by end and index.
-    tools: SortedSet<(Time, usize)>,
+    tools: BTreeSet<(Time, usize)>,
 }
 
 impl AgentProgress {

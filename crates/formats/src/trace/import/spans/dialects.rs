@@ -4,11 +4,11 @@
 //! A *dialect* is one product's way of naming attributes. Every key has a *rank*: if a span has several keys for the
 //! same field, the key with the lowest rank supplies the value.
 
+use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use compact_str::{CompactString, format_compact};
 
-use crate::engine::SortedMap;
 use crate::problem::TimeUnit;
 use crate::table::column_vocabulary::{self, ColumnRole, NameScope};
 
@@ -477,7 +477,7 @@ const FIRST_REPLY_RANK: u32 = 3000;
 
 /// Lookup table of keys.
 pub(in crate::trace) struct KeyTable {
-    keys: SortedMap<CompactString, KeyMeaning>,
+    keys: BTreeMap<CompactString, KeyMeaning>,
     /// True if keys are matched exactly or by a pattern. Otherwise they are columns, which match in `folded` form.
     holds_attributes: bool,
 }
@@ -495,7 +495,7 @@ pub(super) static REPLY_USAGE_TABLE: LazyLock<KeyTable> =
 impl KeyTable {
     fn new(list: KeyList, first_rank: u32, scope: NameScope) -> KeyTable {
         let holds_attributes = scope == NameScope::SpanAttribute;
-        let mut table = KeyTable { keys: SortedMap::new(), holds_attributes };
+        let mut table = KeyTable { keys: BTreeMap::new(), holds_attributes };
         for (rank, (key, field)) in (first_rank..).zip(with_tokens(list, scope)) {
             table.add(if holds_attributes { key.into() } else { folded(key) }, field, rank);
         }
@@ -592,7 +592,7 @@ pub(super) fn match_standard_key(key: &str) -> Option<(SpanField, u32)> {
     fn letters(key: &str) -> String {
         key.chars().filter(char::is_ascii_alphanumeric).collect()
     }
-    static KEYS: LazyLock<SortedMap<String, (SpanField, u32)>> = LazyLock::new(|| {
+    static KEYS: LazyLock<BTreeMap<String, (SpanField, u32)>> = LazyLock::new(|| {
         let keys = with_tokens(ATTRIBUTES, NameScope::SpanAttribute);
         (FIRST_ATTRIBUTE_RANK..).zip(keys).map(|(rank, (key, field))| (letters(key), (field, rank))).collect()
     });

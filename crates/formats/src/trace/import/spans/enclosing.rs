@@ -4,7 +4,7 @@
 //! among the candidates that have started by then.
 
 use super::span::Span;
-use crate::engine::{OrderBy, Time};
+use crate::engine::Time;
 
 /// Allowance for rounded times.
 const SLACK: Time = Time::from_us(2000);
@@ -49,7 +49,7 @@ impl Enclosing {
     pub(super) fn new<'a>(candidates: impl IntoIterator<Item = (usize, &'a Span)>) -> Enclosing {
         let mut periods: Vec<_> =
             candidates.into_iter().map(|(number, span)| (span.start.at, span.until(), number)).collect();
-        periods.order_by_key(|period| *period);
+        periods.sort_by_key(|period| *period);
 
         let mut latest = None;
         let mut second_latest = None;

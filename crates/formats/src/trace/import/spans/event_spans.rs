@@ -4,16 +4,18 @@
 //! event and lasts until the end of the run. The start event becomes the step, and the finish event supplies the step's
 //! end.
 
+use std::collections::BTreeMap;
+
 use super::kind::SpanKind;
 use super::moment::Moment;
 use super::span::Span;
-use crate::engine::{SortedMap, Time};
+use crate::engine::Time;
 use crate::trace::ledger::Removal;
 
 /// Merges the start and finish events of each call or tool into one span.
 pub(super) fn merge(spans: &mut [Span]) {
     // The time of the first success, finish or error event, by the subject and the number in the event's name.
-    let mut ended: SortedMap<(String, String), Time> = SortedMap::new();
+    let mut ended: BTreeMap<(String, String), Time> = BTreeMap::new();
     for span in spans.iter() {
         if let Some((subject, "success" | "finish" | "error", number)) = split_event_name(&span.name) {
             let at = ended.entry((subject.to_owned(), number.to_owned())).or_insert(span.start.at);

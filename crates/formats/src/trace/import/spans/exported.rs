@@ -1,15 +1,16 @@
 //! Restores a run that brooks exported from the native records in its spans.
 
+use std::collections::BTreeMap;
+
 use super::dialects::SpanField;
 use super::span::Span;
-use crate::engine::SortedMap;
 use crate::trace::model::{Trace, TraceStep};
 use crate::trace::native;
 
 /// Returns the trace that was exported as `spans`. `from_spans` is the trace that their other attributes describe. It
 /// is returned instead if the spans hold no records, or if they were edited, filtered or truncated since.
 pub(super) fn restore(spans: &[Span], mut from_spans: Trace) -> Trace {
-    let records: SortedMap<u32, &str> = spans.iter().filter_map(record).collect();
+    let records: BTreeMap<u32, &str> = spans.iter().filter_map(record).collect();
     if records.is_empty() {
         return from_spans;
     }
@@ -31,7 +32,7 @@ fn record(span: &Span) -> Option<(u32, &str)> {
 
 /// Returns true if two traces have the same steps, with the same times, tokens and models.
 fn has_same_steps(one: &Trace, other: &Trace) -> bool {
-    let other_steps: SortedMap<&str, &TraceStep> = other.steps.iter().map(|step| (&*step.id, step)).collect();
+    let other_steps: BTreeMap<&str, &TraceStep> = other.steps.iter().map(|step| (&*step.id, step)).collect();
     let is_in_other = |step: &TraceStep| {
         other_steps.get(&*step.id).is_some_and(|twin| {
             (step.start, step.end) == (twin.start, twin.end)

@@ -4,13 +4,13 @@
 //! several keys set the same field, the lowest rank wins.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 
 use compact_str::format_compact;
 use serde_json::Value;
 
 use super::dialects::{ATTRIBUTE_TABLE, KeyTable, SpanField, key_of};
 use super::kind::SpanKind;
-use crate::engine::SortedMap;
 use crate::table::json;
 use crate::trace::import::literal::literal;
 use crate::trace::import::usage_details::UsageDetails;
@@ -35,7 +35,7 @@ const USAGE_FIELDS: [SpanField; 10] = [
 /// Attributes of a span: the value of each field, from the key with the best (lowest) rank.
 #[derive(Clone, Debug, Default)]
 pub(in crate::trace) struct SpanAttributes {
-    fields: SortedMap<SpanField, (Rank, Value)>,
+    fields: BTreeMap<SpanField, (Rank, Value)>,
     pub(super) details: UsageDetails,
 }
 
@@ -108,7 +108,7 @@ impl SpanAttributes {
     fn offer_buckets(&mut self, details: &Value) {
         /// Rank of a bucket, which loses to the keys in the tables of dialects.
         const RANK: u32 = 4000;
-        let mut sums: SortedMap<SpanField, f64> = SortedMap::new();
+        let mut sums: BTreeMap<SpanField, f64> = BTreeMap::new();
         inside(details, |name, count| {
             for &field in bucket_fields(name) {
                 *sums.entry(field).or_default() += json::as_number(count).unwrap_or(0.0);

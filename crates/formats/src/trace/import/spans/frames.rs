@@ -1,16 +1,17 @@
 //! Merges the *frames* of a streamed reply: spans with one response id and one input, whose output grows.
 
+use std::collections::BTreeMap;
+
 use super::dialects::SpanField;
 use super::group::SpanGroup;
 use super::span::Span;
 use super::usage;
-use crate::engine::{OrderBy, SortedMap};
 use crate::trace::ledger::Removal;
 
 /// Keeps the last frame of each stream, and lets it start with the first frame.
 pub(super) fn merge(groups: &mut [SpanGroup]) {
     // The index of the group and of the span of each call, by response id.
-    let mut calls_by_id: SortedMap<String, Vec<(usize, usize)>> = SortedMap::new();
+    let mut calls_by_id: BTreeMap<String, Vec<(usize, usize)>> = BTreeMap::new();
     for (group_index, group) in groups.iter().enumerate() {
         for (index, span) in group.spans.iter().enumerate().filter(|(_, span)| span.kind.is_call() && !span.is_own()) {
             if let Some(id) = span.facts.id(SpanField::ResponseId) {
@@ -28,7 +29,7 @@ pub(super) fn merge(groups: &mut [SpanGroup]) {
 
         let spans = &mut groups[group_index].spans;
         let mut frames: Vec<usize> = calls.into_iter().map(|(_, index)| index).collect();
-        frames.order_by_key(|&index| (spans[index].until(), output(&spans[index])));
+        frames.sort_by_key(|&index| (spans[index].until(), output(&spans[index])));
         let Some((&last, earlier)) = frames.split_last() else { continue };
         if !is_stream(spans, &frames) {
             continue;

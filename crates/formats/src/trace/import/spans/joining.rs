@@ -4,13 +4,15 @@
 //! remote agents; and a graph that was interrupted and resumed. The trace that receives the spans is the *host*, and
 //! the traces that give them up are its *parts*. The turns of a conversation stay separate runs.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use super::dialects::SpanField;
 use super::enclosing::{Around, Enclosing};
 use super::group::SpanGroup;
 use super::span::Span;
 use super::tree::Tree;
 use super::{remote, split, workers};
-use crate::engine::{OrderBy, SortedMap, SortedSet, Time};
+use crate::engine::Time;
 use crate::trace::hints;
 
 /// Calls in separate traces may belong to one request if the pause between them is shorter than this.
@@ -55,7 +57,7 @@ fn sessions_differ(one: Option<&str>, other: Option<&str>) -> bool {
 #[derive(Default)]
 struct FragmentPlacement {
     /// The fragments that each host receives.
-    parts_by_host: SortedMap<usize, Vec<usize>>,
+    parts_by_host: BTreeMap<usize, Vec<usize>>,
     /// Fragments that lie inside several traces, or inside one trace without a named service.
     doubtful: Vec<usize>,
     /// Fragments that lie inside no trace.
@@ -90,7 +92,7 @@ fn join_fragments(groups: &mut Vec<SpanGroup>) {
 
 /// Looks for the host of each fragment that has a call or a tool.
 fn place_fragments(groups: &[SpanGroup]) -> FragmentPlacement {
-    let mut roots_by_service: SortedMap<Option<&str>, Vec<(usize, &Span)>> = SortedMap::new();
+    let mut roots_by_service: BTreeMap<Option<&str>, Vec<(usize, &Span)>> = BTreeMap::new();
     let mut fragments = Vec::new();
     for (group_index, group) in groups.iter().enumerate() {
         let Some(root) = group.main_root() else { continue };
@@ -102,7 +104,7 @@ fn place_fragments(groups: &[SpanGroup]) -> FragmentPlacement {
         }
     }
 
-    let hosts_by_service: SortedMap<Option<&str>, Enclosing> =
+    let hosts_by_service: BTreeMap<Option<&str>, Enclosing> =
         roots_by_service.into_iter().map(|(service, roots)| (service, Enclosing::new(roots))).collect();
     let sessions: Vec<Option<&str>> = groups.iter().map(session).collect();
 
@@ -140,7 +142,7 @@ fn attach_fragments(groups: &mut [SpanGroup], host: usize, parts: &[usize]) {
 
 /// Warns if at least half of the fragments outside any trace are closely followed by the next one.
 fn warn_of_consecutive(groups: &mut [SpanGroup], mut fragments: Vec<LoneFragment>) {
-    fragments.order_by_key(|fragment| *fragment);
+    fragments.sort_by_key(|fragment| *fragment);
     let pauses = fragments.iter().zip(fragments.iter().skip(1)).map(|(earlier, later)| later.start - earlier.end);
     let short_pauses = pauses.filter(|&pause| pause < MAX_PAUSE_IN_REQUEST).count();
     let are_mostly_consecutive = 2 * short_pauses >= fragments.len();
@@ -165,14 +167,14 @@ fn graph_step(span: &Span) -> Option<u32> {
 /// that encloses it in time. If there is no such place, the parent is the host's root.
 fn parents_in<'a>(host: &SpanGroup, roots: impl Iterator<Item = &'a Span>) -> Vec<String> {
     // The span around the nodes of each step.
-    let mut parent_by_step: SortedMap<u32, usize> = SortedMap::new();
+    let mut parent_by_step: BTreeMap<u32, usize> = BTreeMap::new();
     for &index in &host.tree.order {
         if let (Some(step), Some(parent)) = (graph_step(&host.spans[index]), host.tree.parent[index]) {
             parent_by_step.entry(step).or_insert(parent);
         }
     }
 
-    let parents: SortedSet<usize> = host.tree.parent.iter().flatten().copied().collect();
+    let parents: BTreeSet<usize> = host.tree.parent.iter().flatten().copied().collect();
     let leaves = host.spans.iter().enumerate().filter(|(index, span)| !parents.contains(index) && !span.kind.is_call());
     let leaves = Enclosing::new(leaves);
     let main = host.main_root();
@@ -241,9 +243,9 @@ impl GraphTrace {
 fn join_resumed(groups: &mut Vec<SpanGroup>) {
     let mut graphs: Vec<GraphTrace> =
         groups.iter().enumerate().filter_map(|(group_index, group)| GraphTrace::new(group_index, group)).collect();
-    graphs.order_by(Ord::cmp);
+    graphs.sort_by(Ord::cmp);
 
-    let mut parts_by_host: SortedMap<usize, Vec<usize>> = SortedMap::new();
+    let mut parts_by_host: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
     // The host of the current request, which is its first trace, and the sum of the request's pauses so far.
     let mut request: Option<(usize, Time)> = None;
     for (earlier, later) in graphs.iter().zip(graphs.iter().skip(1)) {
@@ -281,9 +283,9 @@ fn qualify_ids(spans: &mut [Span], tree: &Tree) {
 }
 
 /// Moves the spans of the parts into their hosts, and removes the parts. Hosts and parts are indices into `groups`.
-fn merge_into_hosts(groups: &mut Vec<SpanGroup>, parts_by_host: &SortedMap<usize, Vec<usize>>) {
+fn merge_into_hosts(groups: &mut Vec<SpanGroup>, parts_by_host: &BTreeMap<usize, Vec<usize>>) {
     for (&host, group_indices) in parts_by_host {
-        let mut ids: SortedSet<String> = groups[host].spans.iter().map(|span| span.id.clone()).collect();
+        let mut ids: BTreeSet<String> = groups[host].spans.iter().map(|span| span.id.clone()).collect();
         for &group_index in group_indices {
             let mut spans = std::mem::take(&mut groups[group_index].spans);
             let remarks = std::mem::take(&mut groups[group_index].remarks);

@@ -61,6 +61,7 @@ mod untimed;
 pub(super) mod usage;
 mod workers;
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
 use base64::Engine as _;
@@ -71,7 +72,6 @@ use self::dialects::SpanField;
 pub(super) use self::sniff::KeyShape;
 pub(super) use self::span::Span;
 use self::span::SpanCounts;
-use crate::engine::{SortedMap, SortedSet};
 use crate::problem::plural;
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::trace::hints;
@@ -96,7 +96,7 @@ pub(super) fn marks(head: &Head<'_>) -> Vec<u64> {
     let ids = ids.map(id).filter(|id| !id.is_empty());
     // A short id, such as a number, is at best unique within its folder.
     let scope = |id: &str| if id.len() < SHORTEST_UNIQUE_ID { folder(head.path) } else { "trace" };
-    let marks: SortedSet<u64> = ids.map(|id| mark(scope(&id), &id)).collect();
+    let marks: BTreeSet<u64> = ids.map(|id| mark(scope(&id), &id)).collect();
     marks.into_iter().collect()
 }
 
@@ -235,7 +235,7 @@ fn warn_of_missing_calls(traces: &mut [Trace], has_only_roots: bool) {
 
 /// Groups spans by their trace, in the order of each trace's first span.
 fn group_by_trace(spans: Vec<Span>) -> Vec<Vec<Span>> {
-    let mut numbers: SortedMap<String, usize> = SortedMap::new();
+    let mut numbers: BTreeMap<String, usize> = BTreeMap::new();
     let mut groups: Vec<Vec<Span>> = Vec::new();
     for span in spans {
         let number = *numbers.entry(span.trace.clone()).or_insert(groups.len());
@@ -283,7 +283,7 @@ fn traces_of_each_file(
     context: &mut ImportContext,
 ) -> Vec<Trace> {
     let files = source.files;
-    let mut by_file: SortedMap<usize, Vec<Span>> = SortedMap::new();
+    let mut by_file: BTreeMap<usize, Vec<Span>> = BTreeMap::new();
     for span in spans {
         by_file.entry(span.file).or_default().push(Span { file: 0, ..span });
     }
@@ -368,7 +368,7 @@ fn assume_calls_in_leaves(file: &str, spans: &mut [Span], context: &mut ImportCo
         return;
     }
 
-    let parents: SortedSet<_> = spans.iter().map(|span| (&span.trace, &span.parent)).collect();
+    let parents: BTreeSet<_> = spans.iter().map(|span| (&span.trace, &span.parent)).collect();
     if spans.iter().any(|span| has_model_and_output(span) && parents.contains(&(&span.trace, &span.id))) {
         return;
     }
@@ -388,7 +388,7 @@ fn assume_calls_in_leaves(file: &str, spans: &mut [Span], context: &mut ImportCo
 
 /// Appends a number to repeated names of traces.
 fn number_duplicates(traces: &mut [Trace]) {
-    let mut seen: SortedMap<String, usize> = SortedMap::new();
+    let mut seen: BTreeMap<String, usize> = BTreeMap::new();
     for trace in traces {
         let occurrences = seen.entry(trace.header.trace.clone()).or_insert(0);
         *occurrences += 1;

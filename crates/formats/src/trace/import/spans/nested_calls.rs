@@ -3,18 +3,19 @@
 //! Concurrent calls that share a trace context are recorded that way: each becomes the child of the call that started
 //! before it. Such a child is made a sibling, so that its parent is not taken for a wrapper.
 
+use std::collections::BTreeMap;
+
 use super::kind::SpanKind;
 use super::span::Span;
 use super::tree::Tree;
 use super::twins::comparable_response_ids;
 use super::usage;
-use crate::engine::SortedMap;
 use crate::trace::ledger::JITTER;
 
 /// Moves the separate calls out of the calls around them. Returns true if any span moved, which outdates `tree`.
 pub(super) fn lift(spans: &mut [Span], tree: &Tree) -> bool {
     let enclosing_step = tree.nearest(|index| spans[index].kind != SpanKind::Other);
-    let mut inner_calls: SortedMap<usize, Vec<usize>> = SortedMap::new();
+    let mut inner_calls: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
     for (index, outer) in enclosing_step.into_iter().enumerate() {
         if let Some(outer) = outer
             && is_stated_call(&spans[outer])

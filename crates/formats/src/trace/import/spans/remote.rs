@@ -5,13 +5,14 @@
 //! the user gets a warning.
 
 use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::dialects::SpanField;
 use super::group::SpanGroup;
 use super::kind::SpanKind;
 use super::roles;
 use super::span::Span;
-use crate::engine::{OrderBy, SortedMap, SortedSet, Time};
+use crate::engine::Time;
 use crate::table::column_vocabulary::fold;
 
 /// Allowance for the clocks of two machines.
@@ -64,19 +65,19 @@ struct RemoteLink {
 }
 
 /// Puts the root of each remote agent into its caller. Returns the traces that belong to each outermost trace.
-pub(super) fn link(groups: &mut [SpanGroup]) -> SortedMap<usize, Vec<usize>> {
+pub(super) fn link(groups: &mut [SpanGroup]) -> BTreeMap<usize, Vec<usize>> {
     let mut callers = Vec::new();
     for (host, group) in groups.iter().enumerate() {
         callers.extend(callers_in(host, group));
     }
-    callers.order_by_key(|caller| caller.span.start.at);
+    callers.sort_by_key(|caller| caller.span.start.at);
     let roots: Vec<Option<&Span>> = groups.iter().map(SpanGroup::main_root).collect();
 
     let guests = possible_guests(groups, &roots);
 
     let mut links = Vec::new();
     let mut doubtful = Vec::new();
-    let mut taken_chains = SortedSet::new();
+    let mut taken_chains = BTreeSet::new();
     for (guest, root) in guests {
         let fits: Vec<CallerFit<'_>> = recent_callers(&callers, root)
             .iter()
@@ -127,7 +128,7 @@ fn possible_guests<'a>(groups: &[SpanGroup], roots: &[Option<&'a Span>]) -> Vec<
             guests.push((guest, root));
         }
     }
-    guests.order_by_key(|(_, root)| root.start.at);
+    guests.sort_by_key(|(_, root)| root.start.at);
     guests
 }
 
@@ -138,12 +139,12 @@ fn recent_callers<'c, 's>(callers: &'c [Caller<'s>], root: &Span) -> &'c [Caller
 }
 
 /// Makes each caller the parent of its guest's root. Returns the traces that belong to each outermost trace.
-fn apply_links(groups: &mut [SpanGroup], mut links: Vec<RemoteLink>) -> SortedMap<usize, Vec<usize>> {
+fn apply_links(groups: &mut [SpanGroup], mut links: Vec<RemoteLink>) -> BTreeMap<usize, Vec<usize>> {
     // A host lasts longer than its guest, so in this order the host's outermost trace is already known.
-    links.order_by_key(|link| Reverse(link.guest_duration));
+    links.sort_by_key(|link| Reverse(link.guest_duration));
 
     let mut outermost = (0..groups.len()).collect::<Vec<_>>();
-    let mut parts = SortedMap::<usize, Vec<usize>>::new();
+    let mut parts = BTreeMap::<usize, Vec<usize>>::new();
     for RemoteLink { guest, guest_root, host, caller, .. } in links {
         outermost[guest] = outermost[host];
         parts.entry(outermost[host]).or_default().push(guest);

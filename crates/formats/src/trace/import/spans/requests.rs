@@ -1,8 +1,10 @@
 //! Requests whose span disagrees with their calls: the span ends before the calls do, or fails without any call.
 
+use std::collections::BTreeSet;
+
 use super::group::SpanGroup;
 use super::span::Span;
-use crate::engine::{SortedSet, Time};
+use crate::engine::Time;
 use crate::problem::plural;
 
 /// A call may outlast its request by this time, or by a tenth of the request, without a warning.
@@ -72,7 +74,7 @@ fn overrun(group: &SpanGroup) -> Option<Time> {
 /// other traffic such as health checks.
 fn early_failures(groups: &[SpanGroup]) -> usize {
     let with_calls = groups.iter().filter(|group| has_call(group)).filter_map(request_span);
-    let names: SortedSet<&str> = with_calls.map(|root| root.name.as_str()).collect();
+    let names: BTreeSet<&str> = with_calls.map(|root| root.name.as_str()).collect();
     let others = groups.iter().filter(|group| !has_call(group)).filter_map(request_span);
     others.filter(|root| root.has_failed() && !root.is_interrupt() && names.contains(&root.name.as_str())).count()
 }

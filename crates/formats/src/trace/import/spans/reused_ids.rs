@@ -1,7 +1,9 @@
 //! Detects separate recordings that use the same trace ids. This happens if a program takes its ids from a counter or
 //! from a seeded random generator. Also cuts a trace whose id comes back much later.
 
-use crate::engine::{OrderBy, SortedMap, SortedSet, Time};
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::engine::Time;
 use crate::table::{ImportContext, SourceFile};
 use crate::trace::import::spans::dialects::SpanField;
 use crate::trace::import::spans::span::Span;
@@ -44,7 +46,7 @@ fn restarts(spans: &[Span]) -> Vec<Time> {
     }
 
     let mut by_start: Vec<&Span> = spans.iter().collect();
-    by_start.order_by_key(|span| (span.start.at, std::cmp::Reverse(span.until())));
+    by_start.sort_by_key(|span| (span.start.at, std::cmp::Reverse(span.until())));
     let first = by_start[0];
     let mut restarts = Vec::new();
     let mut busy_until = first.start.at;
@@ -66,7 +68,7 @@ pub(super) fn are_separate_recordings(spans: &[Span]) -> bool {
     if spans.iter().all(|span| span.file == spans[0].file) {
         return false;
     }
-    let mut traces = SortedMap::<&str, SortedMap<usize, Vec<&Span>>>::default();
+    let mut traces = BTreeMap::<&str, BTreeMap<usize, Vec<&Span>>>::default();
     for span in spans {
         traces.entry(&span.trace).or_default().entry(span.file).or_default().push(span);
     }
@@ -77,12 +79,12 @@ pub(super) fn are_separate_recordings(spans: &[Span]) -> bool {
 
 /// Returns true if each file has its own root for one trace id, and all these roots have the same name. `files` holds
 /// the spans with that trace id, by file index.
-fn has_own_root_in_each(files: &SortedMap<usize, Vec<&Span>>) -> bool {
+fn has_own_root_in_each(files: &BTreeMap<usize, Vec<&Span>>) -> bool {
     let Some(roots) = files.values().map(|spans| only_root(spans)).collect::<Option<Vec<&Span>>>() else {
         return false;
     };
     // Roots with the same id and times show that one file is a copy of another, and not a separate recording.
-    let distinct: SortedSet<_> = roots.iter().map(|root| (&root.id, root.start.at, root.until())).collect();
+    let distinct: BTreeSet<_> = roots.iter().map(|root| (&root.id, root.start.at, root.until())).collect();
 
     distinct.len() == roots.len() && roots.iter().all(|root| root.name == roots[0].name)
 }

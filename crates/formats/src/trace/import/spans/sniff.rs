@@ -1,14 +1,15 @@
 //! The keys at the top of a JSON file, read from its first bytes to detect the format. In `{"a": [{"b": 1}]}`, `a` is
 //! an outer key and `b` an inner one.
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::table::json_tokens::{JsonToken, json_tokens};
 
 /// Keys of the first value of a file, and of the values directly inside it.
 #[derive(Debug, Default)]
 pub(in crate::trace) struct KeyShape {
-    outer: SortedSet<String>,
-    inner: SortedSet<String>,
+    outer: BTreeSet<String>,
+    inner: BTreeSet<String>,
 }
 
 impl KeyShape {

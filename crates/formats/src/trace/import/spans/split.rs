@@ -2,10 +2,12 @@
 //!
 //! The sign is a regular *handover*: a trace of one agent starts just as a trace of another agent ends.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use super::dialects::SpanField;
 use super::group::SpanGroup;
 use super::kind::SpanKind;
-use crate::engine::{OrderBy, SortedMap, SortedSet, Time};
+use crate::engine::Time;
 use crate::trace::hints;
 
 /// Longest pauses that count as a handover, tried in this order. A program starts its next agent within 0.1 s, or
@@ -32,7 +34,7 @@ struct AgentTrace<'a> {
 /// Warns if the trace of one agent regularly starts just as the trace of another ends.
 pub(super) fn warn(groups: &mut [SpanGroup]) {
     let mut traces: Vec<AgentTrace<'_>> = groups.iter().filter_map(agent_trace).collect();
-    traces.order_by_key(|trace| trace.start);
+    traces.sort_by_key(|trace| trace.start);
     let Some((first, second)) = MAX_PAUSES.into_iter().find_map(|pause| find_regular_handover(&traces, pause)) else {
         return;
     };
@@ -77,8 +79,8 @@ fn first_node(group: &SpanGroup) -> Option<&str> {
 ///
 /// Under heavy traffic, as many traces start just before an end as just after it. Each start just before an end
 /// therefore cancels one handover, and a count can be negative.
-fn count_handovers<'a>(traces: &[AgentTrace<'a>], max_pause: Time) -> SortedMap<(&'a str, &'a str), i32> {
-    let mut handovers = SortedMap::new();
+fn count_handovers<'a>(traces: &[AgentTrace<'a>], max_pause: Time) -> BTreeMap<(&'a str, &'a str), i32> {
+    let mut handovers = BTreeMap::new();
     for trace in traces {
         for follower in followers(traces, trace, max_pause) {
             *handovers.entry((trace.agent, follower)).or_default() += 1;
@@ -96,8 +98,8 @@ fn count_handovers<'a>(traces: &[AgentTrace<'a>], max_pause: Time) -> SortedMap<
 /// start.
 fn find_regular_handover<'a>(traces: &[AgentTrace<'a>], max_pause: Time) -> Option<(&'a str, &'a str)> {
     let handovers = count_handovers(traces, max_pause);
-    let mut trace_counts: SortedMap<&str, i32> = SortedMap::new();
-    let mut earliest_start: SortedMap<&str, Time> = SortedMap::new();
+    let mut trace_counts: BTreeMap<&str, i32> = BTreeMap::new();
+    let mut earliest_start: BTreeMap<&str, Time> = BTreeMap::new();
     for trace in traces {
         earliest_start.entry(trace.agent).or_insert(trace.start);
         *trace_counts.entry(trace.agent).or_default() += 1;
@@ -127,12 +129,12 @@ fn find_regular_handover<'a>(traces: &[AgentTrace<'a>], max_pause: Time) -> Opti
 }
 
 /// Returns the agents whose traces start within `max_pause` after the end of `trace`.
-fn followers<'a>(traces: &[AgentTrace<'a>], trace: &AgentTrace<'_>, max_pause: Time) -> SortedSet<&'a str> {
+fn followers<'a>(traces: &[AgentTrace<'a>], trace: &AgentTrace<'_>, max_pause: Time) -> BTreeSet<&'a str> {
     agents_starting_between(traces, trace.end - SLACK, trace.end + max_pause)
 }
 
 /// Returns the agents whose traces start between two times.
-fn agents_starting_between<'a>(traces: &[AgentTrace<'a>], from: Time, until: Time) -> SortedSet<&'a str> {
+fn agents_starting_between<'a>(traces: &[AgentTrace<'a>], from: Time, until: Time) -> BTreeSet<&'a str> {
     let later = &traces[traces.partition_point(|trace| trace.start < from)..];
     later.iter().take(MAX_FOLLOWERS).take_while(|trace| trace.start < until).map(|trace| trace.agent).collect()
 }

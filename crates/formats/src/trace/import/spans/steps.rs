@@ -3,6 +3,8 @@
 //! An *export* is a recording that brooks itself wrote (`Span::is_own`), and is taken as it is. In a *foreign*
 //! recording, much is inferred.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use compact_str::CompactString;
 
 use super::attribution::{Attribution, attribute};
@@ -16,7 +18,7 @@ use super::moment::{self, Moment, NumberUnit};
 use super::span::{Span, SpanCounts};
 use super::tree::Tree;
 use super::{agents, dependencies, doubts, exported, nesting, tools, usage};
-use crate::engine::{OrderBy, SortedMap, SortedSet, Time};
+use crate::engine::Time;
 use crate::problem::plural;
 use crate::table::{ImportContext, timestamp};
 use crate::trace::Builder;
@@ -198,7 +200,7 @@ impl Converter<'_> {
             return self.add_remainders(builder, context);
         }
 
-        let mut tokens_by_span: SortedMap<usize, TokenTotals> = SortedMap::new();
+        let mut tokens_by_span: BTreeMap<usize, TokenTotals> = BTreeMap::new();
         for (index, span) in self.spans.iter().enumerate().filter(|(_, span)| span.kind == SpanKind::Agent) {
             let usage = usage::tokens(&span.facts);
             if has_tokens(&usage) {
@@ -231,9 +233,9 @@ impl Converter<'_> {
 
     /// Sums the tokens of agent spans, which are given by span index. An agent whose tokens are just the sum of the
     /// agents inside it is not counted again.
-    fn sum_agent_tokens(&self, tokens_by_span: &SortedMap<usize, TokenTotals>) -> TokenTotals {
+    fn sum_agent_tokens(&self, tokens_by_span: &BTreeMap<usize, TokenTotals>) -> TokenTotals {
         let enclosing = self.tree.nearest(|index| tokens_by_span.contains_key(&index));
-        let mut inner_sums: SortedMap<usize, TokenTotals> = SortedMap::new();
+        let mut inner_sums: BTreeMap<usize, TokenTotals> = BTreeMap::new();
         for (&index, &tokens) in tokens_by_span {
             if let Some(outer) = enclosing[index] {
                 inner_sums.entry(outer).or_default().add(tokens);
@@ -253,7 +255,7 @@ impl Converter<'_> {
     /// Adds one call for each agent span that states more tokens than the spans inside it. The call has no duration,
     /// unless the span has no children, as that of a remote agent. `usage::remainders` selects these agent spans.
     fn add_remainders(&self, builder: &mut Builder, context: &mut ImportContext) {
-        let parents: SortedSet<usize> = self.tree.parent.iter().flatten().copied().collect();
+        let parents: BTreeSet<usize> = self.tree.parent.iter().flatten().copied().collect();
         for (index, usage) in usage::remainders(self.spans, self.tree, &self.attribution.agents) {
             let span = &self.spans[index];
             let end = self.ends[index].at;
@@ -279,13 +281,13 @@ impl Converter<'_> {
     }
 
     /// Adds the steps and their agents. Returns a map from the id of a step to the ids of the steps that it links to.
-    fn add_steps(&self, builder: &mut Builder, context: &mut ImportContext) -> SortedMap<&str, Vec<&str>> {
+    fn add_steps(&self, builder: &mut Builder, context: &mut ImportContext) -> BTreeMap<&str, Vec<&str>> {
         let spans = self.spans;
         let enclosing = self.tree.nearest(|index| spans[index].kind != SpanKind::Other);
-        let span_by_id: SortedMap<&str, &Span> = spans.iter().map(|span| (span.id.as_str(), span)).collect();
+        let span_by_id: BTreeMap<&str, &Span> = spans.iter().map(|span| (span.id.as_str(), span)).collect();
         let mut embeddings = tools::embeddings(spans, &enclosing);
-        let mut step_ids: SortedSet<&str> = SortedSet::new();
-        let mut links: SortedMap<&str, Vec<&str>> = SortedMap::new();
+        let mut step_ids: BTreeSet<&str> = BTreeSet::new();
+        let mut links: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
 
         for index in self.step_indices_in_order() {
             let span = &spans[index];
@@ -318,7 +320,7 @@ impl Converter<'_> {
     fn step_indices_in_order(&self) -> Vec<usize> {
         let Converter { spans, ends, .. } = *self;
         let mut indices: Vec<usize> = (0..spans.len()).filter(|&index| spans[index].kind != SpanKind::Other).collect();
-        indices.order_by(|&a, &b| step_order(&spans[a], ends[a]).cmp(&step_order(&spans[b], ends[b])));
+        indices.sort_by(|&a, &b| step_order(&spans[a], ends[a]).cmp(&step_order(&spans[b], ends[b])));
         indices
     }
 
@@ -414,10 +416,10 @@ fn has_tokens(usage: &Usage) -> bool {
 }
 
 /// Returns the ids of the steps that a span is linked to, each once.
-fn linked_steps<'a>(span: &Span, by_id: &SortedMap<&str, &'a Span>) -> Vec<&'a str> {
+fn linked_steps<'a>(span: &Span, by_id: &BTreeMap<&str, &'a Span>) -> Vec<&'a str> {
     let linked = span.links.iter().filter_map(|id| by_id.get(id.as_str()).copied());
     let ids = linked.filter(|other| other.kind != SpanKind::Other).map(Span::step_id);
-    let mut seen: SortedSet<&str> = SortedSet::new();
+    let mut seen: BTreeSet<&str> = BTreeSet::new();
     ids.filter(|id| seen.insert(id)).collect()
 }
 
@@ -428,7 +430,7 @@ fn step_order(span: &Span, end: Moment) -> (Time, Time, &str) {
 
 /// Fills in `after`, the steps that each step depends on, and returns the quality of that field. Recorded links are
 /// used if there are any. Otherwise the dependencies of a foreign recording are inferred from the order of its steps.
-fn fill_dependencies(steps: &mut [TraceStep], links: &SortedMap<&str, Vec<&str>>, is_export: bool) -> Quality {
+fn fill_dependencies(steps: &mut [TraceStep], links: &BTreeMap<&str, Vec<&str>>, is_export: bool) -> Quality {
     if !links.is_empty() {
         follow_links(steps, links);
         // Only in an export is a link known to mean a dependency.
@@ -443,8 +445,8 @@ fn fill_dependencies(steps: &mut [TraceStep], links: &SortedMap<&str, Vec<&str>>
 }
 
 /// Fills in `after` from links to earlier steps.
-fn follow_links(steps: &mut [TraceStep], links: &SortedMap<&str, Vec<&str>>) {
-    let mut earlier_ids: SortedSet<CompactString> = SortedSet::new();
+fn follow_links(steps: &mut [TraceStep], links: &BTreeMap<&str, Vec<&str>>) {
+    let mut earlier_ids: BTreeSet<CompactString> = BTreeSet::new();
     for step in steps {
         let linked = links.get(&*step.id).into_iter().flatten();
         for id in linked.filter(|id| earlier_ids.contains(**id)) {

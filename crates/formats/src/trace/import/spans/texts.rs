@@ -5,7 +5,7 @@
 
 use serde_json::Value;
 
-use crate::engine::{Digest, OrderBy, Time};
+use crate::engine::{Digest, Time};
 
 /// Odd multiplier that spreads the bits of a hash: 2^64 divided by the golden ratio.
 const SPREAD: u64 = 0x9e37_79b9_7f4a_7c15;
@@ -383,13 +383,13 @@ fn events_in_order(calls: &[CallTexts<'_>]) -> Vec<TextEvent> {
         events.push(TextEvent { time: call.start, call: position, is_reply: false });
         events.push(TextEvent { time: call.quotable_from(), call: position, is_reply: true });
     }
-    events.order_by_key(|event| *event);
+    events.sort_by_key(|event| *event);
     events
 }
 
 /// Returns the span indices of the `MAX_QUOTED` quoted calls that ended last. `quoted` holds positions in `calls`.
 fn latest_quoted_spans(calls: &[CallTexts<'_>], mut quoted: Vec<u32>) -> Vec<usize> {
-    quoted.order_by_key(|&position| (calls[position as usize].end, position));
+    quoted.sort_by_key(|&position| (calls[position as usize].end, position));
     quoted.dedup();
 
     let latest = &quoted[quoted.len().saturating_sub(MAX_QUOTED)..];

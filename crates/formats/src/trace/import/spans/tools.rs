@@ -1,11 +1,13 @@
 //! Turns spans that do the work of a tool into tool steps: look-ups (retrievers, rerankers and embeddings), and nodes
 //! of a graph in which nothing else is traced.
 
+use std::collections::BTreeMap;
+
 use super::dialects::SpanField;
 use super::kind::SpanKind;
 use super::span::Span;
 use super::tree::Tree;
-use crate::engine::{SortedMap, Time};
+use crate::engine::Time;
 
 /// A graph node that is shorter than this only routes or updates the state, and does not become a tool.
 const SHORTEST_NODE: Time = Time::from_us(50_000);
@@ -73,8 +75,8 @@ fn classify_lookups(spans: &[Span], tree: &Tree) -> Vec<(usize, SpanKind)> {
 
 /// Groups the spans with embedded tokens by the index of the tool span that they belong to. `enclosing_step` holds the
 /// nearest enclosing step of each span.
-pub(super) fn embeddings<'a>(spans: &'a [Span], enclosing_step: &[Option<usize>]) -> SortedMap<usize, Vec<&'a Span>> {
-    let mut by_tool: SortedMap<usize, Vec<&Span>> = SortedMap::new();
+pub(super) fn embeddings<'a>(spans: &'a [Span], enclosing_step: &[Option<usize>]) -> BTreeMap<usize, Vec<&'a Span>> {
+    let mut by_tool: BTreeMap<usize, Vec<&Span>> = BTreeMap::new();
     for (index, span) in spans.iter().enumerate().filter(|(_, span)| span.embedded > 0) {
         if span.kind == SpanKind::Tool {
             by_tool.entry(index).or_default().push(span);

@@ -1,7 +1,8 @@
 //! Builds the tree of spans from their parent ids, and finds the ancestors of a span.
 
+use std::collections::BTreeMap;
+
 use super::span::Span;
-use crate::engine::SortedMap;
 use crate::engine::cycles::parent_cycles;
 
 /// The spans of a trace as a forest.
@@ -15,7 +16,7 @@ pub(super) struct Tree {
 impl Tree {
     /// Builds the forest of spans with unique ids. The earliest span of each cycle is reported and becomes a root.
     pub(super) fn new(spans: &[Span], mut report: impl FnMut(&Span)) -> Tree {
-        let index_of: SortedMap<&str, usize> =
+        let index_of: BTreeMap<&str, usize> =
             spans.iter().enumerate().map(|(index, span)| (&*span.id, index)).collect();
         let mut parent: Vec<Option<usize>> =
             spans.iter().map(|span| index_of.get(span.parent.as_str()).copied()).collect();

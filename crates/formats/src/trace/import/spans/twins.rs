@@ -3,13 +3,15 @@
 //! Twins lie side by side, or in different traces. They are recognised by nearly equal times together with other
 //! evidence, such as equal tokens or response ids.
 
+use std::collections::BTreeMap;
+
 use super::calls::SHORTEST_RANDOM_ID;
 use super::dialects::SpanField;
 use super::group::SpanGroup;
 use super::roles::names_call;
 use super::span::Span;
 use super::usage;
-use crate::engine::{OrderBy, SortedMap, Time};
+use crate::engine::Time;
 use crate::trace::ledger::Removal;
 
 /// Allowance for rounded times.
@@ -86,7 +88,7 @@ fn is_failure_in_dialect(span: &Span, other: &Dialect) -> bool {
 pub(super) fn merge(groups: &mut [SpanGroup]) {
     let mut candidates: Vec<PossibleTwin> =
         groups.iter().enumerate().flat_map(|(index, group)| candidates_in(index, group)).collect();
-    candidates.order_by_key(|candidate| (candidate.start, std::cmp::Reverse(candidate.end)));
+    candidates.sort_by_key(|candidate| (candidate.start, std::cmp::Reverse(candidate.end)));
 
     let mut is_matched = vec![false; candidates.len()];
     for (index, first) in candidates.iter().enumerate() {
@@ -107,7 +109,7 @@ pub(super) fn merge(groups: &mut [SpanGroup]) {
 
 /// Merges the spans in which two libraries recorded one response, however much their times and inputs differ.
 pub(super) fn merge_by_response_id(groups: &mut [SpanGroup]) {
-    let mut calls_by_id: SortedMap<String, Vec<PossibleTwin>> = SortedMap::new();
+    let mut calls_by_id: BTreeMap<String, Vec<PossibleTwin>> = BTreeMap::new();
     for (index, group) in groups.iter().enumerate() {
         for candidate in candidates_in(index, group) {
             let span = candidate.span(groups);
@@ -121,7 +123,7 @@ pub(super) fn merge_by_response_id(groups: &mut [SpanGroup]) {
     }
 
     for mut calls in calls_by_id.into_values() {
-        calls.order_by_key(|call| call.end - call.start);
+        calls.sort_by_key(|call| call.end - call.start);
         // Mocks and caches repeat an id many times, or in the spans of one library, or after the first call has ended.
         let [inner, outer] = &calls[..] else { continue };
         let is_other_library = inner.dialect != outer.dialect || inner.span(groups).name != outer.span(groups).name;

@@ -1,10 +1,12 @@
 //! Estimates the end of a call that has a reply but no end, if no span around the call limits it.
 
+use std::collections::BTreeMap;
+
 use super::dialects::SpanField;
 use super::group::SpanGroup;
 use super::moment::Moment;
 use super::span::Span;
-use crate::engine::{SortedMap, Time};
+use crate::engine::Time;
 use crate::problem::plural;
 use crate::table::ImportContext;
 use crate::table::timestamp::LATEST;
@@ -35,7 +37,7 @@ pub(super) fn estimate(file: &str, runs: &mut [SpanGroup], context: &mut ImportC
     }
 
     let mut overall = Pace::default();
-    let mut by_kind: SortedMap<CallKind, Pace> = SortedMap::new();
+    let mut by_kind: BTreeMap<CallKind, Pace> = BTreeMap::new();
     for call in runs.iter().flat_map(|run| &run.spans).filter(|span| span.kind.is_call()) {
         if call.duration() > Time::ZERO && !call.is_open && !call.has_failed() {
             let seconds = call.duration().as_secs();

@@ -3,6 +3,8 @@
 //! OpenTelemetry counts cached tokens as part of the input; other conventions do not. The stated total, or the size
 //! of the counts, shows which convention applies.
 
+use std::collections::BTreeSet;
+
 use serde_json::{Value, json};
 
 use super::dialects::SpanField;
@@ -11,7 +13,6 @@ use super::kind::SpanKind;
 use super::reply;
 use super::span::Span;
 use super::tree::Tree;
-use crate::engine::SortedSet;
 use crate::trace::import::reported_usage::{ReportedUsage, sum};
 use crate::trace::model::Usage;
 use crate::trace::stated::StatedUsage;
@@ -150,7 +151,7 @@ impl TokenCounts {
 /// Returns the agent spans that report more tokens than the spans inside them, each with the difference. An agent that
 /// has calls itself has no remainder, because its count can include earlier turns. `agents` has the agent of each span.
 pub(super) fn remainders(spans: &[Span], tree: &Tree, agents: &[String]) -> Vec<(usize, Usage)> {
-    let agents_with_calls: SortedSet<&String> =
+    let agents_with_calls: BTreeSet<&String> =
         spans.iter().zip(agents).filter(|(span, _)| is_call_with_input(span)).map(|(_, agent)| agent).collect();
 
     // The tokens of the calls and remainders in each span's subtree. Children are visited before their parents.

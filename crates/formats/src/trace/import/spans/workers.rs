@@ -3,10 +3,12 @@
 //! The sign is a *wait*: a time in which a trace makes no call, while traces of another kind start at once and end
 //! within it.
 
+use std::collections::BTreeMap;
+
 use super::dialects::SpanField;
 use super::group::SpanGroup;
 use super::roles::short_name;
-use crate::engine::{OrderBy, SortedMap, Time};
+use crate::engine::Time;
 use crate::trace::workflow::role_stem;
 
 /// The first worker starts within this time after its request begins to wait.
@@ -32,12 +34,12 @@ struct CallingTrace<'a> {
 pub(super) fn warn(groups: &mut [SpanGroup]) {
     let mut traces: Vec<CallingTrace<'_>> =
         groups.iter().enumerate().filter_map(|(index, group)| calling_trace(index, group)).collect();
-    traces.order_by_key(|trace| trace.start);
+    traces.sort_by_key(|trace| trace.start);
     for host in groups.iter() {
         mark_enclosed(host, &mut traces);
     }
 
-    let mut traces_by_kind: SortedMap<&str, Vec<&CallingTrace<'_>>> = SortedMap::new();
+    let mut traces_by_kind: BTreeMap<&str, Vec<&CallingTrace<'_>>> = BTreeMap::new();
     for trace in &traces {
         traces_by_kind.entry(trace.kind).or_default().push(trace);
     }

@@ -1,8 +1,9 @@
 //! Reads what the APIs of OpenAI and Anthropic return: the bodies of responses, and the results of batches. The row of a
 //! failed request has no model, tokens or time stamp, so only the format shows that it is a call.
 
+use std::collections::BTreeMap;
+
 use super::statuses;
-use crate::engine::SortedMap;
 use crate::table::DataTable;
 use crate::trace::import::naming;
 
@@ -43,14 +44,14 @@ fn is_error_of_body(column: &str, names: &[String]) -> bool {
 
 /// The rows of failed requests. A table in another format has none.
 pub(super) struct ApiFailures {
-    error_by_row: SortedMap<usize, String>,
+    error_by_row: BTreeMap<usize, String>,
     answered_rows: Vec<usize>,
 }
 
 impl ApiFailures {
     /// Reads the columns `outcomes` of a table whose columns are called `names`.
     pub(super) fn find(table: &DataTable, names: &[String], outcomes: &[&str]) -> ApiFailures {
-        let mut error_by_row = SortedMap::new();
+        let mut error_by_row = BTreeMap::new();
         for (index, name) in names.iter().enumerate().filter(|(_, name)| outcomes.contains(&name.as_str())) {
             for (row, cell) in table.column(index).iter().enumerate().filter(|(_, cell)| !cell.is_word_for_nothing()) {
                 let error = match name.as_str() {

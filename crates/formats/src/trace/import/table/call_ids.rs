@@ -3,9 +3,10 @@
 //! A `request_id` may be the id of a user's request or the provider's id of one call. Repeats usually prove the former.
 //! But copies of a row, frames of a stream and failed attempts repeat the id of a call too.
 
+use std::collections::BTreeMap;
+
 use super::cells::{is_blank, whole_count};
 use super::map;
-use crate::engine::SortedMap;
 use crate::table::CellValue;
 
 /// The number of rows that are examined.
@@ -35,7 +36,7 @@ pub(super) struct CallColumns<'a> {
 impl CallColumns<'_> {
     /// Returns true if some of the `ids` repeat, but nearly always among the rows of a single call.
     pub(super) fn repeat_within_calls(&self, ids: &[CellValue]) -> bool {
-        let mut rows_by_id: SortedMap<String, Vec<usize>> = SortedMap::new();
+        let mut rows_by_id: BTreeMap<String, Vec<usize>> = BTreeMap::new();
         let with_tokens = (0..ids.len()).filter(|&row| count(self.inputs, row) + count(self.outputs, row) > 0);
         for row in with_tokens.filter(|&row| !is_blank(&ids[row])).take(MAX_EXAMINED) {
             rows_by_id.entry(ids[row].text().unwrap_or_default()).or_default().push(row);

@@ -4,6 +4,7 @@
 //! for the whole table.
 
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 
 use super::api_results::ApiFailures;
 use super::durations::{self, CallGaps, MAX_COMPARED};
@@ -11,7 +12,7 @@ use super::event_name::EventName;
 use super::map::{self, Map, StepField, TablePreset, TimeNotation};
 use super::statuses;
 use super::usage_columns::UsageColumns;
-use crate::engine::{OrderBy, SortedMap, Time};
+use crate::engine::Time;
 use crate::problem::{Note, TimeUnit, quantity};
 use crate::table::json::as_tokens;
 use crate::table::timestamp::LATEST;
@@ -35,7 +36,7 @@ pub(super) struct MappedTable<'a> {
     pub(super) table: &'a DataTable,
     pub(super) map: &'a Map,
     /// Index of the column of each field.
-    pub(super) columns: SortedMap<StepField, usize>,
+    pub(super) columns: BTreeMap<StepField, usize>,
     pub(super) usage_columns: &'a UsageColumns,
     pub(super) api_failures: &'a ApiFailures,
     pub(super) preset: Option<&'a TablePreset>,
@@ -47,7 +48,7 @@ pub(super) struct MappedTable<'a> {
 
 /// Units and origin of the times of a table.
 pub(super) struct Clock {
-    units: SortedMap<StepField, TimeNotation>,
+    units: BTreeMap<StepField, TimeNotation>,
     /// True if times count from 1970.
     pub(super) since_1970: bool,
 }
@@ -151,7 +152,7 @@ impl MappedTable<'_> {
 
     /// Settles the unit of each time column, and whether the time stamps count from 1970. Reports the guessed units.
     pub(super) fn clock(&self, context: &mut ImportContext) -> Clock {
-        let mut clock = Clock { units: SortedMap::new(), since_1970: !self.lacks_stamps() };
+        let mut clock = Clock { units: BTreeMap::new(), since_1970: !self.lacks_stamps() };
         let mut stamp_guesses = Vec::new();
         let mut duration_guesses = Vec::new();
 
@@ -202,7 +203,7 @@ impl MappedTable<'_> {
     /// each agent's consecutive calls, and all numbers in the column.
     fn sample_durations(&self, field: StepField, clock: &Clock, context: &mut ImportContext) -> (CallGaps, Vec<f64>) {
         // The start and the unscaled duration of each call, by run and agent.
-        let mut calls_by_agent: SortedMap<[Option<String>; 2], Vec<(Time, f64)>> = SortedMap::new();
+        let mut calls_by_agent: BTreeMap<[Option<String>; 2], Vec<(Time, f64)>> = BTreeMap::new();
         let mut numbers = Vec::new();
         for row in 0..self.table.rows().min(MAX_COMPARED) {
             let start = self.read_time(row, StepField::Start, clock, context).ok().flatten();
@@ -216,7 +217,7 @@ impl MappedTable<'_> {
 
         let mut gaps = CallGaps::new();
         for calls in calls_by_agent.values_mut() {
-            calls.order_by_key(|(start, _)| *start);
+            calls.sort_by_key(|(start, _)| *start);
             for (&(start, duration), &(next_start, _)) in calls.iter().zip(calls.iter().skip(1)) {
                 gaps.push(((next_start - start).as_secs(), duration));
             }

@@ -5,10 +5,12 @@
 //! `total_cost_usd` and `duration_api_ms` are running totals, which start again with a new process or after `/clear`.
 //! Only the totals include all subagents, and the final output tokens of each reply.
 
+use std::collections::BTreeMap;
+
 use serde_json::Value;
 
 use super::nested::ColumnHints;
-use crate::engine::{OrderBy, SortedMap, Time};
+use crate::engine::Time;
 use crate::problem::plural;
 use crate::table::{ImportContext, SourceFile, json};
 use crate::trace::Builder;
@@ -101,14 +103,14 @@ struct Spent {
 /// The running totals of a result, or their growth in one turn.
 #[derive(Clone, Default)]
 struct Totals {
-    by_model: SortedMap<String, Spent>,
+    by_model: BTreeMap<String, Spent>,
     cost: f64,
     api_time: Time,
 }
 
 impl Totals {
     fn parse(result: &Value) -> Totals {
-        let mut by_model = SortedMap::new();
+        let mut by_model = BTreeMap::new();
         for (name, counts) in result["modelUsage"].as_object().into_iter().flatten() {
             let spent: &mut Spent = by_model.entry(model_name(name)).or_default();
             spent.tokens = spent.tokens.combined(Tokens::parse(counts, TOTAL_KEYS), u32::saturating_add);
@@ -257,7 +259,7 @@ struct Session {
 #[derive(Default)]
 struct Stream<'a> {
     file: &'a str,
-    sessions: SortedMap<String, Session>,
+    sessions: BTreeMap<String, Session>,
     /// The totals of the last result of any session.
     last_totals: Totals,
     traces: Vec<Trace>,
@@ -350,7 +352,7 @@ impl Stream<'_> {
         } else {
             // In a turn without replies, the model with the most output makes the call that takes the time.
             let mut by_model = Vec::from_iter(growth.by_model);
-            by_model.order_by_key(|(_, spent)| std::cmp::Reverse(spent.tokens.output));
+            by_model.sort_by_key(|(_, spent)| std::cmp::Reverse(spent.tokens.output));
             for (model, spent) in by_model {
                 turn.complete(&model, spent, |other| other == model);
             }

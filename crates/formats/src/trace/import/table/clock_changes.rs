@@ -5,7 +5,7 @@
 
 use super::cells::MappedTable;
 use super::requests::TimedRow;
-use crate::engine::{OrderBy, Time};
+use crate::engine::Time;
 use crate::problem::plural;
 use crate::table::ImportContext;
 use crate::table::timestamp::LATEST;
@@ -27,7 +27,7 @@ pub(super) fn undo(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>], conte
     let mut changed_rows = Vec::new();
     for rows in groups.iter_mut().filter(|rows| spans_an_hour(rows)) {
         let mut written: Vec<&mut TimedRow> = rows.iter_mut().collect();
-        written.order_by_key(|row| row.event.row);
+        written.sort_by_key(|row| row.event.row);
         if !is_oldest_first {
             written.reverse();
         }

@@ -3,11 +3,12 @@
 //! These are local dates (is `03/04` in March or April?), times of day without a date, and the *serial dates* of
 //! spreadsheets, which count days since 1900.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use super::durations::SHORTEST_MEDIAN_CALL;
 use super::map::{Map, StepField, TimeNotation};
-use crate::engine::{SortedMap, Time};
+use crate::engine::Time;
 use crate::problem::{Note, TimeUnit};
 use crate::scaling::stats::lower_median;
 use crate::table::local_time::{self, DAY, DateOrder};
@@ -24,7 +25,7 @@ pub(super) struct DateColumns<'a> {
     pub(super) file: &'a str,
     pub(super) table: &'a mut DataTable,
     pub(super) map: &'a mut Map,
-    pub(super) columns: &'a SortedMap<StepField, usize>,
+    pub(super) columns: &'a BTreeMap<StepField, usize>,
 }
 
 impl DateColumns<'_> {

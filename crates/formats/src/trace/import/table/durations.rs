@@ -4,7 +4,6 @@
 //! or they would be implausibly long.
 
 use super::map::TimeNotation;
-use crate::engine::OrderBy;
 use crate::problem::TimeUnit;
 use crate::scaling::stats::upper_median;
 
@@ -23,7 +22,7 @@ pub(super) type CallGaps = Vec<(f64, f64)>;
 
 /// Returns a unit below a second if most calls of an agent overlap in seconds, and at most a tenth in that unit.
 pub(super) fn unit(mut gaps: CallGaps) -> Option<TimeNotation> {
-    gaps.order_by(|(_, duration), (_, other_duration)| duration.total_cmp(other_duration));
+    gaps.sort_by(|(_, duration), (_, other_duration)| duration.total_cmp(other_duration));
     let (_, median_duration) = *gaps.get(gaps.len() / 2)?;
 
     let mostly_overlap = count_overlaps(&gaps, 1.0) * 2 > gaps.len();

@@ -9,11 +9,12 @@
 //! The row that records the start of a step is its *opening* row. A start is *open* until the row of its end is found.
 //! Some logs mark the two rows of a call in a column such as `direction` instead of the event name. The module
 //! `sendings` pairs those rows: the *sending* records the request, and the *reply* records the answer.
+use std::collections::{BTreeMap, BTreeSet};
+
 use super::cells::{MappedTable, is_filled};
 use super::event_name::{EventName, RowKind};
 use super::map::StepField;
 use super::sendings::{sendings, tokens};
-use crate::engine::{SortedMap, SortedSet};
 use crate::table::CellValue;
 use crate::trace::ledger::Removal;
 
@@ -52,7 +53,7 @@ struct EventLog<'a> {
     /// True if any row names a model.
     has_models: bool,
     /// The event names of the rows that have a model and tokens.
-    names_of_calls: SortedSet<String>,
+    names_of_calls: BTreeSet<String>,
     /// True if several rows have the same id, as the start and the end of a step do.
     are_ids_shared: bool,
 }
@@ -83,7 +84,7 @@ impl<'a> EventLog<'a> {
             names: event_names(source),
             has_named_calls: false,
             has_models: false,
-            names_of_calls: SortedSet::new(),
+            names_of_calls: BTreeSet::new(),
             are_ids_shared: false,
         };
         let rows = 0..source.table.rows();
@@ -92,7 +93,7 @@ impl<'a> EventLog<'a> {
         let calls = rows.clone().filter(|&row| log.has_tokens(row) && !log.lacks_model(row));
         log.names_of_calls = calls.filter_map(|row| source.text(row, StepField::Kind)).collect();
 
-        let distinct_ids: SortedSet<String> = rows.clone().filter_map(|row| source.text(row, StepField::Id)).collect();
+        let distinct_ids: BTreeSet<String> = rows.clone().filter_map(|row| source.text(row, StepField::Id)).collect();
         let rows_with_id = rows.filter(|&row| log.has_value(row, StepField::Id)).count();
         log.are_ids_shared = distinct_ids.len() < rows_with_id;
         log
@@ -324,8 +325,8 @@ impl<'a> EventLog<'a> {
 
     /// Returns an event without an opening row for each row that is part of a step. Sendings get no event, because
     /// their replies stand for them.
-    fn unpaired_events(&self, sending_by_reply: &SortedMap<usize, usize>) -> Vec<Event> {
-        let sending_rows: SortedSet<usize> = sending_by_reply.values().copied().collect();
+    fn unpaired_events(&self, sending_by_reply: &BTreeMap<usize, usize>) -> Vec<Event> {
+        let sending_rows: BTreeSet<usize> = sending_by_reply.values().copied().collect();
         let mut events = Vec::new();
         for row in (0..self.source.table.rows()).filter(|row| !sending_rows.contains(row)) {
             let Some(kind) = self.kind(row) else { continue };
@@ -341,7 +342,7 @@ impl<'a> EventLog<'a> {
     }
 
     /// Maps the row of each reply to the row that recorded the sending of its request, if there is one.
-    fn sendings_by_reply(&self) -> SortedMap<usize, usize> {
+    fn sendings_by_reply(&self) -> BTreeMap<usize, usize> {
         // Both rows must have the same kind. For example, the `request_end` of a request with a single `llm_call`
         // repeats the tokens of that call, but is not its reply.
         let pairs = sendings(self.source).into_iter();
@@ -372,7 +373,7 @@ pub(super) fn find_steps(source: &MappedTable<'_>) -> Vec<Event> {
     let prompt = |row: usize| (source.text(row, StepField::Run), tokens(source, row)[0]);
     let mut starts_with_tokens = open_starts.into_iter().filter(|&row| tokens(source, row)[0] > 0).peekable();
     if starts_with_tokens.peek().is_some() {
-        let prompts: SortedSet<_> = events.iter().map(|event| prompt(event.row)).collect();
+        let prompts: BTreeSet<_> = events.iter().map(|event| prompt(event.row)).collect();
         for row in starts_with_tokens {
             reasons[row] = Some(if prompts.contains(&prompt(row)) { Removal::Pair } else { Removal::Unfinished });
         }
@@ -428,10 +429,10 @@ fn calls_by_tokens(log: &EventLog<'_>, mut events: Vec<Event>) -> Vec<Event> {
 fn pair_starts_with_ends(
     log: &EventLog<'_>,
     events: &[Event],
-    sending_by_reply: &SortedMap<usize, usize>,
+    sending_by_reply: &BTreeMap<usize, usize>,
 ) -> FoundSteps {
     let mut found = FoundSteps::default();
-    let mut open_starts = SortedMap::<PairKey, Vec<usize>>::new();
+    let mut open_starts = BTreeMap::<PairKey, Vec<usize>>::new();
 
     for &event in events {
         let Event { row, kind, is_end, .. } = event;
@@ -455,7 +456,7 @@ fn pair_starts_with_ends(
     // If most calls of a log have a start and an end, a start alone is a call whose end is missing.
     let calls = found.events.iter().filter(|step| step.kind == RowKind::Call);
     if 2 * calls.clone().filter(|call| call.opening.is_some()).count() >= calls.count() {
-        let open_rows: SortedSet<usize> = found.open_starts.iter().copied().collect();
+        let open_rows: BTreeSet<usize> = found.open_starts.iter().copied().collect();
         let open_calls = events.iter().filter(|event| event.kind == RowKind::Call && open_rows.contains(&event.row));
         found.unfinished.extend(open_calls.map(|event| event.row).filter(|&row| log.names[row].marks_start));
     }
@@ -491,7 +492,7 @@ fn is_announcement(source: &MappedTable<'_>, step: &Event) -> bool {
 
 /// Returns the event name of each row.
 fn event_names(source: &MappedTable<'_>) -> Vec<EventName> {
-    let mut known: SortedMap<String, EventName> = SortedMap::new();
+    let mut known: BTreeMap<String, EventName> = BTreeMap::new();
     let mut names = Vec::new();
     for row in 0..source.table.rows() {
         names.push(match source.text(row, StepField::Kind) {

@@ -1,12 +1,13 @@
 //! Writes down the final reading of a table, in the syntax of `--columns`.
 
+use std::collections::BTreeSet;
+
 use super::api_results;
 use super::cells::MappedTable;
 use super::layout::PAIR_END;
 use super::map::{self, MappedColumn, StepField, TimeNotation};
 use super::reshape::{COUNTER, FIRST, PAIR};
 use super::rows::SettledTimes;
-use crate::engine::SortedSet;
 use crate::trace::import::mapping::parts::{FieldPart, Mapping};
 use crate::trace::import::spans::key_words::{has_any, words};
 use crate::trace::ledger::TableColumns;
@@ -66,7 +67,7 @@ fn written_part(
 }
 
 fn unused_columns(source: &MappedTable<'_>, mapping: &Mapping, merged: &[String]) -> Vec<String> {
-    let mut used: SortedSet<&str> = source.map.values().map(|column| column.name.as_str()).collect();
+    let mut used: BTreeSet<&str> = source.map.values().map(|column| column.name.as_str()).collect();
     used.extend(merged.iter().map(String::as_str));
     used.extend(source.usage_columns.names());
     used.extend(api_results::outcome_columns(source.names));

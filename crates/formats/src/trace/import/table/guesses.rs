@@ -5,10 +5,11 @@
 //! [`Guesses::choose`] then looks at the cells, and picks one candidate per field. Names are compared *folded*: in
 //! lower case and without separators, as in `requestid`.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use super::cells::{is_blank, is_filled};
 use super::event_name::EventName;
 use super::map::{self, Map, MappedColumn, StepField, TimeNotation};
-use crate::engine::{SortedMap, SortedSet};
 use crate::problem::TimeUnit;
 use crate::table::{CellValue, DataTable, units};
 use crate::team::model_name;
@@ -97,13 +98,13 @@ struct RankedColumn {
 
 /// The columns that may hold each field, the likeliest first.
 #[derive(Default)]
-pub(super) struct Guesses(SortedMap<StepField, Vec<MappedColumn>>);
+pub(super) struct Guesses(BTreeMap<StepField, Vec<MappedColumn>>);
 
 impl Guesses {
     /// Finds the candidates for each field among the column `names`. A column that `map` has already matched comes
     /// first.
     pub(super) fn new(names: &[String], map: &Map) -> Guesses {
-        let mut ranked: SortedMap<StepField, Vec<RankedColumn>> = SortedMap::new();
+        let mut ranked: BTreeMap<StepField, Vec<RankedColumn>> = BTreeMap::new();
         let has_run = map.get(&StepField::Run).is_some_and(|column| !is_session(column));
 
         for name in names {
@@ -119,7 +120,7 @@ impl Guesses {
             }
         }
 
-        let mut best = SortedMap::new();
+        let mut best = BTreeMap::new();
         for (field, mut columns) in ranked {
             columns.sort_by_key(|ranked| (ranked.depth, ranked.rank));
             best.insert(field, columns.into_iter().take(MAX_CANDIDATES).map(|ranked| ranked.column).collect());
@@ -539,7 +540,7 @@ fn first_value_fits(field: StepField, cells: &[CellValue]) -> bool {
 
 /// Returns true if a column names model calls or tools among the events of a log.
 pub(super) fn names_events(cells: &[CellValue]) -> bool {
-    let texts: SortedSet<String> = cells.iter().take(MAX_EXAMINED).filter_map(CellValue::text).collect();
+    let texts: BTreeSet<String> = cells.iter().take(MAX_EXAMINED).filter_map(CellValue::text).collect();
     let names: Vec<EventName> = texts.iter().map(|text| EventName::of(text)).collect();
     names.iter().any(|name| name.states_step_kind()) || EventName::has_generic_pair(&names)
 }
@@ -562,7 +563,7 @@ struct ColumnSample<'a> {
 }
 
 fn count_distinct(texts: &[String]) -> usize {
-    texts.iter().collect::<SortedSet<_>>().len()
+    texts.iter().collect::<BTreeSet<_>>().len()
 }
 
 /// Returns true for a column whose name is listed as that of a request or a session.

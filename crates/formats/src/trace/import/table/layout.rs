@@ -3,6 +3,8 @@
 //! A column that the user has mapped is *explicit*, and always wins. The others come from a preset for a known table,
 //! or are guessed from their names and values.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use super::call_ids::{CallColumns, is_response_id};
 use super::cells::{is_blank, whole_count};
 use super::guesses::{Guesses, is_session, unit_of_duration};
@@ -10,7 +12,6 @@ use super::map::{self, Map, MappedColumn, StepField, TablePreset, TimeNotation};
 use super::reshape::{COUNTER, FIRST, PAIR};
 use super::usage_columns::{self, UsageColumns};
 use super::{api_results, merging, outcomes, sendings, subject};
-use crate::engine::{SortedMap, SortedSet};
 use crate::problem::plural;
 use crate::table::{self, CellValue, DataTable, ImportContext, SourceFile};
 use crate::trace::import::mapping::parts::Mapping;
@@ -297,7 +298,7 @@ impl Layout {
 
     /// Unmaps the guessed column of event names if the user has said which rows are calls, by pairing or by a filter.
     fn unmap_needless_event_names(&mut self, mapping: &Mapping) {
-        let kinds: SortedSet<String> = self.cells(StepField::Kind).iter().filter_map(CellValue::text).collect();
+        let kinds: BTreeSet<String> = self.cells(StepField::Kind).iter().filter_map(CellValue::text).collect();
         let is_settled = mapping.pairs_rows() || (mapping.has_filters() && kinds.len() == 1);
         if is_settled && !self.is_explicit(StepField::Kind) {
             self.map.remove(&StepField::Kind);
@@ -313,7 +314,7 @@ impl Layout {
             self.map.remove(&StepField::Id);
         }
 
-        let runs: SortedSet<String> = self.cells(StepField::Run).iter().filter_map(CellValue::text).collect();
+        let runs: BTreeSet<String> = self.cells(StepField::Run).iter().filter_map(CellValue::text).collect();
         let has_one_row_per_run = runs.len() == self.table.rows();
         if self.is_guessed_as(StepField::Run, pair) && has_one_row_per_run {
             self.map.remove(&StepField::Run);
@@ -340,7 +341,7 @@ impl Layout {
     }
 
     /// Returns the index of the column of each field.
-    pub(super) fn indices(&self) -> SortedMap<StepField, usize> {
+    pub(super) fn indices(&self) -> BTreeMap<StepField, usize> {
         self.map.keys().filter_map(|&field| Some((field, self.index(field)?))).collect()
     }
 
@@ -401,7 +402,7 @@ fn may_guess_stamps(mapping: &Mapping) -> bool {
 /// Returns true if a column has several values, of which some repeat.
 fn has_repeats(cells: &[CellValue]) -> bool {
     let filled = cells.iter().filter(|cell| !is_blank(cell));
-    let distinct: SortedSet<String> = filled.clone().filter_map(CellValue::text).collect();
+    let distinct: BTreeSet<String> = filled.clone().filter_map(CellValue::text).collect();
     distinct.len() > 1 && distinct.len() < filled.count()
 }
 

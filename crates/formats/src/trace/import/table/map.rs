@@ -2,7 +2,8 @@
 //!
 //! A column is mapped by the user (`--columns`), by a *preset* for a known format, or by having a common name.
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::problem::TimeUnit;
 use crate::table::column_vocabulary::{self, ColumnRole, NameScope};
 use crate::table::local_time::DateOrder;
@@ -90,7 +91,7 @@ pub(super) struct MappedColumn {
 }
 
 /// Columns by field.
-pub(super) type Map = SortedMap<StepField, MappedColumn>;
+pub(super) type Map = BTreeMap<StepField, MappedColumn>;
 
 /// Fields with their names, and their roles in the vocabulary of columns.
 pub(super) static FIELDS: &[(StepField, &str, Option<ColumnRole>)] = &[

@@ -1,9 +1,10 @@
 //! Merges columns when a log spreads one field, such as the input tokens or the request id, over several of them.
 
+use std::collections::BTreeSet;
+
 use super::cells::is_blank;
 use super::guesses::{Guesses, holds_answering_model, is_reusable, is_session};
 use super::map::{Map, MappedColumn, StepField, TimeNotation};
-use crate::engine::SortedSet;
 use crate::table::{CellValue, DataTable};
 use crate::trace::import::spans::key_words::{has_any, words};
 
@@ -95,8 +96,8 @@ pub(super) fn qualify_requests(
     // The session and the request id of each row that has both.
     let pairs: Vec<_> =
         (0..table.rows()).map(|row| table.cell(row, session).text().zip(table.cell(row, request).text())).collect();
-    let distinct_pairs: SortedSet<_> = pairs.iter().flatten().collect();
-    let distinct_ids: SortedSet<_> = distinct_pairs.iter().map(|(_, id)| id).collect();
+    let distinct_pairs: BTreeSet<_> = pairs.iter().flatten().collect();
+    let distinct_ids: BTreeSet<_> = distinct_pairs.iter().map(|(_, id)| id).collect();
     if distinct_pairs.len() == distinct_ids.len() {
         return None;
     }

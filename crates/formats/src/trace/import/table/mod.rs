@@ -61,6 +61,7 @@ mod wrappers;
 
 use std::borrow::Cow;
 use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
 
 use api_results::ApiFailures;
 use cells::MappedTable;
@@ -70,7 +71,6 @@ use map::{FIELDS, Map, StepField, TablePreset};
 use nested::ColumnHints;
 use reshape::Selection;
 
-use crate::engine::{SortedMap, SortedSet};
 use crate::problem::Note;
 use crate::table::commas::{Commas, SETTLED_BY};
 use crate::table::{self, CellValue, DataTable, ImportContext, SourceFile};
@@ -378,7 +378,7 @@ fn read_table(
 fn mapped_table<'a>(
     flat: &FlatRows<'a>,
     layout: &'a Layout,
-    columns: SortedMap<StepField, usize>,
+    columns: BTreeMap<StepField, usize>,
     api_failures: &'a ApiFailures,
 ) -> MappedTable<'a> {
     MappedTable {
@@ -464,7 +464,7 @@ fn lacks_essential_values(layout: &Layout, part: &FieldPart) -> bool {
 fn drop_unusable_times(
     file: &str,
     table: &DataTable,
-    columns: &SortedMap<StepField, usize>,
+    columns: &BTreeMap<StepField, usize>,
     map: &mut Map,
     context: &mut ImportContext,
 ) {
@@ -516,7 +516,7 @@ fn is_final_sum(table: &DataTable, row: usize, column: usize) -> bool {
 }
 
 /// Removes the rows of totals.
-fn drop_totals(file: &str, columns: &SortedMap<StepField, usize>, layout: &mut Layout, context: &mut ImportContext) {
+fn drop_totals(file: &str, columns: &BTreeMap<StepField, usize>, layout: &mut Layout, context: &mut ImportContext) {
     let Some(&column) = columns.get(&StepField::Start).or(columns.get(&StepField::End)) else { return };
     let table = &layout.table;
     let rows: Vec<usize> = (0..table.rows()).filter(|&row| is_total_row(table, row, column)).collect();
@@ -530,13 +530,13 @@ fn drop_totals(file: &str, columns: &SortedMap<StepField, usize>, layout: &mut L
 /// Resolves the commas and points in the numbers of a table. Returns false if the user must state the decimal mark.
 fn settle_numbers(
     file: &str,
-    columns: &SortedMap<StepField, usize>,
+    columns: &BTreeMap<StepField, usize>,
     usage_details: &[usize],
     names: &[String],
     table: &mut DataTable,
     context: &mut ImportContext,
 ) -> bool {
-    let mut numeric: SortedSet<usize> =
+    let mut numeric: BTreeSet<usize> =
         columns.iter().filter(|(field, _)| field.is_number()).map(|(_, column)| *column).collect();
     numeric.extend(usage_details.iter().copied());
     let cells: Vec<&[CellValue]> = numeric.iter().map(|&column| table.column(column)).collect();

@@ -2,10 +2,11 @@
 //!
 //! A name such as `result` is not enough, because that column often holds replies or grades. Its values decide.
 
+use std::collections::BTreeSet;
+
 use super::guesses::Guesses;
 use super::map::{self, Map, MappedColumn, StepField, TimeNotation};
 use super::statuses;
-use crate::engine::SortedSet;
 use crate::table::name_words::words;
 use crate::table::{self, CellValue, ImportContext, SourceFile};
 use crate::trace::import::mapping::parts::Mapping;
@@ -87,7 +88,7 @@ fn is_outcome_name(name: &str) -> bool {
 }
 
 fn holds_outcomes<'a>(cells: impl Iterator<Item = &'a CellValue>) -> bool {
-    let mut values = SortedSet::new();
+    let mut values = BTreeSet::new();
     for value in cells.filter_map(CellValue::text) {
         values.insert(value.to_lowercase());
         if values.len() > MOST_STATUSES {

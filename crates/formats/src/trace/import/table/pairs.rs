@@ -3,11 +3,12 @@
 //! The user says which rows belong together: `--columns pair=KEY` names an id that they share, and `first:KEY=VALUE`
 //! marks the rows that start a call.
 
+use std::collections::BTreeMap;
+
 use super::cells::{is_blank, is_filled};
 use super::layout::{Layout, PAIR_END};
 use super::map::{MappedColumn, StepField};
 use super::reshape::{FIRST, PAIR};
-use crate::engine::SortedMap;
 use crate::problem::{Note, plural};
 use crate::table::{CellValue, DataTable, ImportContext};
 use crate::trace::import::mapping::parts::{Condition, Mapping};
@@ -90,7 +91,7 @@ fn has_reply(layout: &Layout, row: usize) -> bool {
 /// Returns the rows of each call, taking all rows with the same id as one call.
 fn group_by_id(layout: &Layout) -> Vec<Vec<usize>> {
     let mut calls: Vec<Vec<usize>> = Vec::new();
-    let mut call_of = SortedMap::new();
+    let mut call_of = BTreeMap::new();
 
     for row in layout.oldest_first() {
         let new_call = calls.len();
@@ -112,7 +113,7 @@ fn group_by_id(layout: &Layout) -> Vec<Vec<usize>> {
 fn group_by_start_rows(layout: &Layout, irregular: &mut Irregularities) -> Vec<Vec<usize>> {
     let other_rows_are_ends = are_all_other_rows_ends(layout);
     let mut calls: Vec<Vec<usize>> = Vec::new();
-    let mut calls_by_id: SortedMap<Option<String>, CallsWithId> = SortedMap::new();
+    let mut calls_by_id: BTreeMap<Option<String>, CallsWithId> = BTreeMap::new();
 
     for row in layout.oldest_first() {
         let same_id = calls_by_id.entry(pair_id(layout, row)).or_default();

@@ -3,13 +3,15 @@
 //!
 //! Two real calls can look alike, as in a vote. So each rule needs evidence, and rows stay separate calls without it.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use super::call_ids::FIRST_FRAME_DIVISOR;
 use super::cells::MappedTable;
 use super::event_name::RowKind;
 use super::map::StepField;
 use super::requests::TimedRow;
 use super::sendings::tokens;
-use crate::engine::{OrderBy, SortedMap, SortedSet, Time};
+use crate::engine::Time;
 use crate::problem::{Note, plural};
 use crate::table::{self, DataTable, ImportContext};
 use crate::trace::import::spans::key_words::{has_any, words};
@@ -42,7 +44,7 @@ pub(super) fn merge(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>], cont
 }
 
 /// Removes the rows whose index in the table is among `removed`.
-fn remove_all(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>], reason: Removal, removed: &SortedSet<usize>) {
+fn remove_all(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>], reason: Removal, removed: &BTreeSet<usize>) {
     if removed.is_empty() {
         return;
     }
@@ -70,7 +72,7 @@ fn repeated_keys(
     rows: impl Iterator<Item = usize>,
     key_of: impl Fn(usize) -> Vec<Option<String>>,
 ) -> impl Iterator<Item = Vec<usize>> {
-    let mut rows_by_key: SortedMap<Vec<Option<String>>, Vec<usize>> = SortedMap::new();
+    let mut rows_by_key: BTreeMap<Vec<Option<String>>, Vec<usize>> = BTreeMap::new();
     for row in rows {
         rows_by_key.entry(key_of(row)).or_default().push(row);
     }
@@ -171,7 +173,7 @@ fn possible_streams(source: &MappedTable<'_>, rows: &[TimedRow]) -> Vec<Vec<Fram
         let frame = Frame { row, input, output, end: call.end, duration: call.end - call.start };
         calls.push((source.text(row, StepField::Id), frame));
     }
-    calls.order_by(|(id, frame), (other_id, other)| (id, frame.input).cmp(&(other_id, other.input)));
+    calls.sort_by(|(id, frame), (other_id, other)| (id, frame.input).cmp(&(other_id, other.input)));
 
     let mut streams = Vec::new();
     // Some providers state the input in only one frame.
@@ -180,7 +182,7 @@ fn possible_streams(source: &MappedTable<'_>, rows: &[TimedRow]) -> Vec<Vec<Fram
     };
     for set in calls.chunk_by(share_input).filter(|set| set.len() > 1) {
         let mut frames: Vec<Frame> = set.iter().map(|&(_, frame)| frame).collect();
-        frames.order_by_key(|frame| (frame.output, frame.end));
+        frames.sort_by_key(|frame| (frame.output, frame.end));
 
         // A failed call before the last row is an attempt of its own.
         let last_row = frames[frames.len() - 1].row;
@@ -242,8 +244,8 @@ fn merge_frames(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>], context:
         return;
     }
 
-    let mut first_frames = SortedMap::new();
-    let mut removed = SortedSet::new();
+    let mut first_frames = BTreeMap::new();
+    let mut removed = BTreeSet::new();
     for frames in &streams {
         let Some((last, earlier)) = frames.split_last() else { continue };
         let first = earlier.iter().find(|frame| frame.input > 0).unwrap_or(&frames[0]);
@@ -255,12 +257,12 @@ fn merge_frames(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>], context:
 }
 
 /// Tells the last frame of each stream about its first. `first_frames` maps the one row to the other.
-fn join_frames(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>], first_frames: &SortedMap<usize, usize>) {
+fn join_frames(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>], first_frames: &BTreeMap<usize, usize>) {
     // With a start and an end, each row may cover only its own part of the stream.
     let has_own_intervals =
         source.has(StepField::Start) && source.has(StepField::End) && !source.has(StepField::Duration);
     for rows in groups {
-        let starts: SortedMap<usize, Time> = rows.iter().map(|row| (row.event.row, row.start)).collect();
+        let starts: BTreeMap<usize, Time> = rows.iter().map(|row| (row.event.row, row.start)).collect();
         for row in rows {
             row.first_frame = first_frames.get(&row.event.row).copied();
             if has_own_intervals && let Some(first) = row.first_frame {
@@ -335,7 +337,7 @@ fn merge_echoes(source: &MappedTable<'_>, rows: &mut Vec<TimedRow>) {
     }
 
     let timed_calls = rows.iter().filter(|row| row.event.kind == RowKind::Call && !row.is_untimed);
-    let mut counts = SortedSet::new();
+    let mut counts = BTreeSet::new();
     let mut sum = [0, 0];
     for [input, output] in timed_calls.map(|row| tokens(source, row.event.row)) {
         counts.insert([input, output]);
@@ -343,7 +345,7 @@ fn merge_echoes(source: &MappedTable<'_>, rows: &mut Vec<TimedRow>) {
     }
 
     // A row of another kind of event is needed, since an untimed call can have the tokens of a timed one by chance.
-    let kinds: SortedSet<Option<String>> =
+    let kinds: BTreeSet<Option<String>> =
         rows.iter().filter(|row| !row.is_untimed).map(|row| source.text(row.event.row, StepField::Kind)).collect();
     let is_other_event = |row: &TimedRow| {
         may_be_echo(row) && (row.event.may_be_sum || !kinds.contains(&source.text(row.event.row, StepField::Kind)))

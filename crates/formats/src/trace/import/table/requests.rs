@@ -11,7 +11,7 @@ use super::event_name::RowKind;
 use super::events::Event;
 use super::map::StepField;
 use super::sendings;
-use crate::engine::{OrderBy, Time, math};
+use crate::engine::{Time, math};
 use crate::table::timestamp::LATEST;
 use crate::trace::import::times::{LONGEST_PAUSE, WrittenStep, role_key};
 use crate::trace::ledger::Removal;
@@ -187,7 +187,7 @@ pub(super) fn drop_wrappers(
     are_rounded: bool,
     tokens: impl Fn(&TimedRow) -> u64,
 ) {
-    rows.order_by_key(|row| row.start);
+    rows.sort_by_key(|row| row.start);
     let slack = if are_rounded { SECOND } else { SLACK };
     let calls: Vec<TimedRow> = rows.iter().filter(|row| row.event.kind == RowKind::Call).copied().collect();
 

@@ -3,10 +3,11 @@
 //! A mapping is what the user passes with `--columns`. It consists of parts, such as `rows=KEY` or `unique=KEY`, which
 //! select the rows of a log and say where each field of a step is found.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use serde_json::{Map, Value};
 
 use super::nested;
-use crate::engine::{SortedMap, SortedSet};
 use crate::problem::{Note, plural, suggest};
 use crate::table::{ImportContext, MAX_CELL_TEXT, SourceFile};
 use crate::trace::import::mapping::parts::{self, Condition, Mapping};
@@ -47,7 +48,7 @@ impl<'a> Selection<'a> {
     pub(super) fn new(records: &'a Records, mapping: &Mapping) -> Selection<'a> {
         let path = mapping.rows.clone().unwrap_or_else(|| rows::guess(&records.list, &mapping.paths()));
         let all = rows::at(&records.list, &path);
-        let mut seen = SortedSet::new();
+        let mut seen = BTreeSet::new();
         let mut kept = Vec::new();
         let mut removed = Vec::new();
         for row in &all {
@@ -184,12 +185,12 @@ fn unique_value(row: &Row<'_>, mapping: &Mapping) -> Option<String> {
 
 /// Returns the rare labels of a plain-text log. They usually come from a quoted prompt, so no field is guessed from
 /// them.
-fn stray_labels<'a>(rows: &[Row<'a>]) -> SortedSet<&'a str> {
+fn stray_labels<'a>(rows: &[Row<'a>]) -> BTreeSet<&'a str> {
     /// A label is rare if fewer than one in this many rows has it.
     const RARE_LABEL_RATIO: usize = 10;
     const CALL_WORDS: &str = "token tokens model latency duration elapsed cost";
 
-    let mut counts: SortedMap<&str, usize> = SortedMap::new();
+    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
     for labels in rows.iter().filter(|row| row.is_text()).filter_map(|row| row.value.as_object()) {
         for label in labels.keys() {
             *counts.entry(label.as_str()).or_default() += 1;
@@ -201,7 +202,7 @@ fn stray_labels<'a>(rows: &[Row<'a>]) -> SortedSet<&'a str> {
 }
 
 /// Returns the cells of a row: its own keys, and a column for each part of the mapping.
-fn flat_row(row: &Row<'_>, mapping: &Mapping, ignored_labels: &SortedSet<&str>) -> Map<String, Value> {
+fn flat_row(row: &Row<'_>, mapping: &Mapping, ignored_labels: &BTreeSet<&str>) -> Map<String, Value> {
     let find = |path: &str| row.find(path);
 
     // The row's own keys stay, for the fields that the mapping leaves to be guessed.

@@ -4,6 +4,7 @@
 //! more cleaning than other tables: it also has rows that are not calls, and its time stamps may mark starts or ends.
 
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use compact_str::CompactString;
@@ -17,8 +18,8 @@ use super::map::{MappedColumn, StepField};
 use super::pools::RunRows;
 use super::requests::{self, CutGroup, TimedRow};
 use super::{clock_changes, outcomes, pools, repeated, statuses, suspects, untimed, wrappers};
+use crate::engine::Time;
 use crate::engine::cycles::parent_cycles;
-use crate::engine::{SortedMap, Time};
 use crate::problem::{Note, plural};
 use crate::table::ImportContext;
 use crate::team::AgentId;
@@ -40,7 +41,7 @@ const UNIQUE_IDS: &str = "unique ids, or --columns unique=KEY to drop repeated r
 struct TableRun {
     builder: Builder,
     /// The row of each step, by its id.
-    ids: SortedMap<CompactString, usize>,
+    ids: BTreeMap<CompactString, usize>,
     /// True if a row has no round.
     lacks_rounds: bool,
 }
@@ -276,7 +277,7 @@ impl MappedTable<'_> {
     fn group_by_run(&self, events: Vec<Event>, clock: &Clock, context: &mut ImportContext) -> StepsByRun {
         let mut ids = Vec::<Option<String>>::new();
         let mut groups = Vec::<Vec<TimedRow>>::new();
-        let mut index_of: SortedMap<Option<String>, usize> = SortedMap::new();
+        let mut index_of: BTreeMap<Option<String>, usize> = BTreeMap::new();
 
         for event in events {
             let Some(row) = self.timed_row(event, clock, context) else {
@@ -642,7 +643,7 @@ impl MappedTable<'_> {
 
         // Rounds are recorded as a barrier, at which all agents wait for the end of the round.
         builder.header().barrier = has(StepField::Round);
-        TableRun { builder, ids: SortedMap::new(), lacks_rounds: false }
+        TableRun { builder, ids: BTreeMap::new(), lacks_rounds: false }
     }
 
     /// Adds the step of a row to a run.
@@ -920,7 +921,7 @@ fn make_tool_step(step: &mut TraceStep, tool: &str, builder: &mut Builder) {
 
 /// Returns one step of each cycle of parents.
 fn steps_in_cycles(steps: &[TraceStep]) -> Vec<usize> {
-    let index_of: SortedMap<&str, usize> = steps.iter().enumerate().map(|(index, step)| (&*step.id, index)).collect();
+    let index_of: BTreeMap<&str, usize> = steps.iter().enumerate().map(|(index, step)| (&*step.id, index)).collect();
     let parent = |index: usize| steps.get(index)?.more().parent.as_deref().and_then(|id| index_of.get(id).copied());
     parent_cycles(steps.len(), parent).iter().map(|cycle| cycle[0]).collect()
 }

@@ -2,10 +2,11 @@
 //!
 //! A log can have several counters, such as one per agent. A total that falls means that its counter has restarted.
 
+use std::collections::BTreeMap;
+
 use super::layout::Layout;
 use super::map::{self, StepField};
 use super::reshape::COUNTER;
-use crate::engine::SortedMap;
 use crate::problem::{Note, plural};
 use crate::table::{CellValue, ImportContext};
 use crate::trace::import::mapping::parts::Mapping;
@@ -93,7 +94,7 @@ fn rows_by_counter(layout: &Layout, mapping: &Mapping, fields: &[StepField]) -> 
 }
 
 fn group_rows(layout: &Layout, key: impl Fn(usize) -> Option<String>) -> Vec<Vec<usize>> {
-    let mut groups: SortedMap<Option<String>, Vec<usize>> = SortedMap::new();
+    let mut groups: BTreeMap<Option<String>, Vec<usize>> = BTreeMap::new();
     for row in layout.oldest_first() {
         groups.entry(key(row)).or_default().push(row);
     }

@@ -3,9 +3,10 @@
 //! The *sending* is the row written when the request goes out, and the *reply* is the row written when the answer
 //! arrives. A column such as `direction` holds the *phase*, which tells the two apart.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use super::cells::{MappedTable, whole_count};
 use super::map::{Map, MappedColumn, StepField, TimeNotation};
-use crate::engine::{SortedMap, SortedSet};
 use crate::table::{CellValue, DataTable};
 use crate::trace::import::repeats::CallPhase;
 use crate::trace::import::spans::key_words::{has_any, words};
@@ -32,7 +33,7 @@ pub(super) fn map_phase(table: &DataTable, names: &[String], map: &mut Map) {
         return;
     }
     for (index, name) in names.iter().enumerate().filter(|(_, name)| may_hold_phase(name)) {
-        let texts: SortedSet<String> =
+        let texts: BTreeSet<String> =
             table.column(index).iter().take(MAX_EXAMINED).filter_map(CellValue::text).collect();
         let phases: Vec<CallPhase> = texts.iter().filter_map(|text| CallPhase::of(text)).collect();
         if phases.contains(&CallPhase::Sending) && phases.contains(&CallPhase::Reply) {
@@ -53,8 +54,8 @@ pub(super) fn tokens(source: &MappedTable<'_>, row: usize) -> [u64; 2] {
 
 /// Maps the row of each reply to the row of its sending. Both have the same usage, except that the sending may lack
 /// the output tokens.
-pub(super) fn sendings(source: &MappedTable<'_>) -> SortedMap<usize, usize> {
-    let mut pairs = SortedMap::new();
+pub(super) fn sendings(source: &MappedTable<'_>) -> BTreeMap<usize, usize> {
+    let mut pairs = BTreeMap::new();
     if !source.has(StepField::Phase) {
         return pairs;
     }
@@ -81,8 +82,8 @@ pub(super) fn sendings(source: &MappedTable<'_>) -> SortedMap<usize, usize> {
 /// returned with its phase. Rows without a phase or without input tokens are left out.
 fn group_similar_rows(source: &MappedTable<'_>) -> Vec<Vec<(usize, CallPhase)>> {
     let has_roles = source.column(StepField::Agent) != source.column(StepField::Phase);
-    let mut phase_of_text = SortedMap::new();
-    let mut groups: SortedMap<_, Vec<(usize, CallPhase)>> = SortedMap::new();
+    let mut phase_of_text = BTreeMap::new();
+    let mut groups: BTreeMap<_, Vec<(usize, CallPhase)>> = BTreeMap::new();
     for row in 0..source.table.rows() {
         let Some(text) = source.text(row, StepField::Phase) else { continue };
         let Some(phase) = *phase_of_text.entry(text).or_insert_with_key(|text| CallPhase::of(text)) else { continue };

@@ -1,6 +1,7 @@
 //! Tells failures and conflicts from successes in a column of statuses.
 
-use crate::engine::{OrderBy, SortedMap};
+use std::collections::BTreeMap;
+
 use crate::problem::{Note, first_few, plural};
 use crate::table::name_words::words;
 use crate::table::{CellValue, DataTable, ImportContext};
@@ -97,7 +98,7 @@ pub(super) fn warning_on_unknown<'a>(
     column: &str,
     statuses: impl Iterator<Item = &'a CellValue>,
 ) -> Option<Note> {
-    let mut counts: SortedMap<String, usize> = SortedMap::new();
+    let mut counts: BTreeMap<String, usize> = BTreeMap::new();
     for status in statuses.filter_map(CellValue::text) {
         *counts.entry(label(&status)).or_default() += 1;
     }
@@ -106,7 +107,7 @@ pub(super) fn warning_on_unknown<'a>(
     }
 
     let mut unknown: Vec<(String, usize)> = counts.into_iter().filter(|(status, _)| !names_success(status)).collect();
-    unknown.order_by_key(|(_, count)| *count);
+    unknown.sort_by_key(|(_, count)| *count);
     let (rarest, _) = unknown.first()?;
     let example = if rarest == OTHER_TEXT { "VALUE".to_owned() } else { rarest.clone() };
     let quote = if example.contains(' ') { "'" } else { "" };

@@ -1,7 +1,8 @@
 //! Decides what a table records: an application, a team that works on tasks, or whole requests.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use super::map::{self, Map, StepField};
-use crate::engine::{SortedMap, SortedSet};
 use crate::problem::Note;
 use crate::table::{CellValue, DataTable, ImportContext};
 use crate::trace::import::spans::dialects::SpanField;
@@ -16,7 +17,7 @@ const SUM_COLUMNS: &str =
     "calls requests numcalls numrequests ncalls nrequests callcount requestcount nummodelrequests apicalls";
 
 /// Returns true for the log of a team: agents that edit files, work in rounds, or take tasks from a board.
-pub(super) fn is_team(table: &DataTable, map: &Map, columns: &SortedMap<StepField, usize>) -> bool {
+pub(super) fn is_team(table: &DataTable, map: &Map, columns: &BTreeMap<StepField, usize>) -> bool {
     let has = |field| map.contains_key(&field);
     let cells = |field| columns.get(&field).map_or(&[][..], |column| table.column(*column));
     let edits_files =
@@ -45,8 +46,8 @@ struct Assignment {
 }
 
 /// Returns the distinct assignments in the columns of runs, tasks and agents.
-fn find_assignments(runs: &[CellValue], tasks: &[CellValue], agents: &[CellValue]) -> SortedSet<Assignment> {
-    let mut assignments = SortedSet::new();
+fn find_assignments(runs: &[CellValue], tasks: &[CellValue], agents: &[CellValue]) -> BTreeSet<Assignment> {
+    let mut assignments = BTreeSet::new();
     for (row, (task, agent)) in tasks.iter().zip(agents).enumerate() {
         if let (Some(task), Some(agent)) = (task.text(), agent.text()) {
             assignments.insert(Assignment { run: runs.get(row).and_then(CellValue::text), task, agent });
@@ -56,10 +57,10 @@ fn find_assignments(runs: &[CellValue], tasks: &[CellValue], agents: &[CellValue
 }
 
 /// Returns true if several agents divide the tasks among themselves, as a team does.
-fn are_tasks_divided(assignments: &SortedSet<Assignment>, has_models: bool) -> bool {
-    let tasks: SortedSet<_> = assignments.iter().map(|assignment| (&assignment.run, &assignment.task)).collect();
-    let agents: SortedSet<_> = assignments.iter().map(|assignment| (&assignment.run, &assignment.agent)).collect();
-    let agent_names: SortedSet<_> = assignments.iter().map(|assignment| &assignment.agent).collect();
+fn are_tasks_divided(assignments: &BTreeSet<Assignment>, has_models: bool) -> bool {
+    let tasks: BTreeSet<_> = assignments.iter().map(|assignment| (&assignment.run, &assignment.task)).collect();
+    let agents: BTreeSet<_> = assignments.iter().map(|assignment| (&assignment.run, &assignment.agent)).collect();
+    let agent_names: BTreeSet<_> = assignments.iter().map(|assignment| &assignment.agent).collect();
 
     // In an application, a task passes through several agents (1.5 or more on average), or each agent has one task.
     let tasks_stay_with_one_agent = 2 * assignments.len() < 3 * tasks.len();

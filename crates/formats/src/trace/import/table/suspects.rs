@@ -1,11 +1,13 @@
 //! Warns of calls that are read as written, but are probably not what happened.
 
+use std::collections::BTreeSet;
+
 use super::cells::MappedTable;
 use super::event_name::RowKind;
 use super::map::StepField;
 use super::requests::TimedRow;
 use super::sendings::tokens;
-use crate::engine::{SortedSet, Time};
+use crate::engine::Time;
 use crate::problem::{Note, plural};
 use crate::scaling::stats::nth_smallest;
 use crate::table::ImportContext;
@@ -182,7 +184,7 @@ pub(super) fn warn_of_shared_stamps(source: &MappedTable<'_>, groups: &[Vec<Time
         if calls.iter().any(|call| call.start != calls[0].start) {
             return;
         }
-        let roles: SortedSet<Option<String>> =
+        let roles: BTreeSet<Option<String>> =
             calls.iter().map(|call| source.text(call.event.row, StepField::Agent)).collect();
         has_several_roles |= roles.len() > 1 && calls.len() >= MIN_CALLS_WITH_ONE_STAMP;
     }

@@ -1,11 +1,12 @@
 //! Estimates the durations of calls that have none, in a log in which other calls have one.
 
+use std::collections::BTreeMap;
+
 use super::cells::MappedTable;
 use super::event_name::RowKind;
 use super::map::StepField;
 use super::requests::TimedRow;
 use super::sendings::tokens;
-use crate::engine::SortedMap;
 use crate::problem::plural;
 use crate::table::ImportContext;
 use crate::table::timestamp::LATEST;
@@ -52,7 +53,7 @@ pub(super) fn estimate(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>], c
     }
 
     let mut overall = Pace::default();
-    let mut by_role: SortedMap<Option<String>, Pace> = SortedMap::new();
+    let mut by_role: BTreeMap<Option<String>, Pace> = BTreeMap::new();
     for call in groups.iter().flatten().filter(|row| row.event.kind == RowKind::Call && row.end > row.start) {
         let row = call.event.row;
         // The time of a failed call is often a timeout, which says nothing about the model's speed.

@@ -1,11 +1,12 @@
 //! Removes *wrappers*: rows that look like calls, but only repeat the usage of the calls inside them.
 
+use std::collections::BTreeMap;
+
 use super::cells::MappedTable;
 use super::event_name::RowKind;
 use super::map::StepField;
 use super::requests::{SLACK, TimedRow};
 use super::sendings::tokens;
-use crate::engine::SortedMap;
 use crate::trace::import::spans::key_words::{has_any, words};
 use crate::trace::ledger::Removal;
 
@@ -17,7 +18,7 @@ const MAX_SEARCHED: usize = 32;
 /// Removes the wrappers from the sorted rows of a request.
 pub(super) fn remove(source: &MappedTable<'_>, rows: &mut Vec<TimedRow>) {
     let calls: Vec<TimedRow> = rows.iter().filter(|row| row.event.kind == RowKind::Call).copied().collect();
-    let mut children: SortedMap<String, Vec<&TimedRow>> = SortedMap::new();
+    let mut children: BTreeMap<String, Vec<&TimedRow>> = BTreeMap::new();
     for call in &calls {
         if let Some(parent) = source.text(call.event.row, StepField::Parent) {
             children.entry(parent).or_default().push(call);
@@ -34,7 +35,7 @@ pub(super) fn remove(source: &MappedTable<'_>, rows: &mut Vec<TimedRow>) {
 
 /// Returns true if a row repeats the usage of the calls that name it as their parent. `children` holds the calls by
 /// the id of their parent.
-fn wraps_children(source: &MappedTable<'_>, row: &TimedRow, children: &SortedMap<String, Vec<&TimedRow>>) -> bool {
+fn wraps_children(source: &MappedTable<'_>, row: &TimedRow, children: &BTreeMap<String, Vec<&TimedRow>>) -> bool {
     let Some(id) = source.text(row.event.row, StepField::Id) else { return false };
     let Some(own_children) = children.get(&id) else { return false };
     // The parent column may name the previous call instead of an enclosing one, so the children must also lie inside

@@ -4,8 +4,10 @@
 //! clocks that differ. Such a log has *handovers*, where one call follows another, that often overlap a little and never
 //! much. Calls that really run together overlap by any amount.
 
+use std::collections::BTreeSet;
+
 use super::step::{WrittenRequest, WrittenStep};
-use crate::engine::{OrderBy, SortedSet, Time};
+use crate::engine::Time;
 use crate::scaling::median;
 use crate::trace::ledger::{JITTER, Stamps};
 
@@ -109,7 +111,7 @@ pub(super) fn estimate(requests: &[WrittenRequest], stamps: Stamps, has_both_sta
 fn sorted_calls(request: &WrittenRequest) -> Vec<Call> {
     let timed = request.steps.iter().filter(|step| step.is_call && !step.is_untimed && step.end > step.start);
     let mut calls: Vec<Call> = timed.map(Call::new).collect();
-    calls.order_by(|one, other| one.start.total_cmp(&other.start));
+    calls.sort_by(|one, other| one.start.total_cmp(&other.start));
     calls
 }
 
@@ -123,7 +125,7 @@ struct Barriers {
 impl Barriers {
     fn find(requests: &[Vec<Call>], allowance: Allowance) -> Barriers {
         let mut by_roles: Vec<((u64, u64), Handover)> = Vec::new();
-        let mut parallel_roles = SortedSet::new();
+        let mut parallel_roles = BTreeSet::new();
         let mut after_lone_calls = Vec::new();
 
         for calls in requests {

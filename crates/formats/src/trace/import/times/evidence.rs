@@ -1,9 +1,11 @@
 //! Finds the precision of a log's times, and decides which requests need a repair.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use super::delays::TOLERATED_OVERLAP;
 use super::stages::{ParallelRoles, most_at_once};
 use super::step::{Step, WrittenRequest, WrittenStep};
-use crate::engine::{OrderBy, SortedMap, SortedSet, Time};
+use crate::engine::Time;
 use crate::trace::ledger::{JITTER, Stamps};
 
 /// Resolutions in microseconds, each with the number of different values that must be its multiples. Finer values are
@@ -29,7 +31,7 @@ pub(in crate::trace::import) fn resolution_us(times: &(impl Iterator<Item = Time
             continue;
         }
 
-        let mut distinct = SortedSet::new();
+        let mut distinct = BTreeSet::new();
         for multiple in times.clone().map(|time| (time.as_us() + 1) / unit).filter(|&multiple| multiple > 0) {
             distinct.insert(multiple);
             if distinct.len() == values_needed {
@@ -134,7 +136,7 @@ pub(super) fn are_measured(requests: &[WrittenRequest], stamps: Stamps) -> bool 
         return false;
     }
 
-    let mut durations_by_role: SortedMap<u64, SortedSet<Time>> = SortedMap::new();
+    let mut durations_by_role: BTreeMap<u64, BTreeSet<Time>> = BTreeMap::new();
     for call in calls {
         durations_by_role.entry(call.role).or_default().insert(call.end - call.start);
     }
@@ -162,7 +164,7 @@ fn are_overlaps_misleading(ordered: &[Vec<Step<'_>>], roles: &ParallelRoles, mar
     let mut certain_slots = 0;
     for steps in ordered {
         let mut calls: Vec<Step<'_>> = steps.iter().copied().filter(|step| step.written.is_call).collect();
-        calls.order_by(|one, other| one.start.total_cmp(&other.start));
+        calls.sort_by(|one, other| one.start.total_cmp(&other.start));
         if joins_sequential_roles(&calls, roles, margin) {
             return true;
         }

@@ -3,9 +3,11 @@
 //! A single gap is lost in the noise of the stamps, but the mean of many is not. So gaps are averaged with their sign
 //! for each pair of roles.
 
+use std::collections::BTreeMap;
+
 use super::stages::{Branch, Stage};
 use super::step::Step;
-use crate::engine::{SortedMap, Time};
+use crate::engine::Time;
 use crate::trace::ledger::{JITTER, Stamps};
 
 /// A mean gap that is within this many standard errors of zero counts as zero.
@@ -63,7 +65,7 @@ impl WrittenGap {
 
 /// The usual gap at each place.
 pub(super) struct Gaps {
-    usual: SortedMap<Place, UsualGap>,
+    usual: BTreeMap<Place, UsualGap>,
     margin: f64,
 }
 
@@ -77,7 +79,7 @@ struct UsualGap {
 impl Gaps {
     pub(super) fn new(requests: &[Vec<Stage<'_>>], slots: usize, stamps: Stamps) -> Gaps {
         let margin = stamps.margin().as_secs();
-        let mut seconds_by_place: SortedMap<Place, Vec<f64>> = SortedMap::new();
+        let mut seconds_by_place: BTreeMap<Place, Vec<f64>> = BTreeMap::new();
         for stages in requests {
             let before_stages =
                 stages.windows(2).map(|pair| WrittenGap::before_stage(&pair[0], &pair[1], slots, margin));

@@ -32,7 +32,7 @@ pub(super) use self::side::{LONGEST_PAUSE, SideFinding, judge_side};
 use self::stages::{ParallelRoles, Stage};
 use self::step::Step;
 pub(super) use self::step::{WrittenRequest, WrittenStep, role_key};
-use crate::engine::{OrderBy, Time};
+use crate::engine::Time;
 use crate::problem::Note;
 use crate::trace::ledger::Stamps;
 
@@ -95,7 +95,7 @@ pub(super) fn delay_warning(file: &str, results: &[Option<Stamps>]) -> Option<No
 /// fewer slots. So equal starts are set a microsecond apart, in the order of the list.
 fn move_steps(steps: &mut [WrittenStep], mut starts: Vec<(usize, Time)>) -> u32 {
     let origin = step::first_start(steps);
-    starts.order_by_key(|&(_, start)| start);
+    starts.sort_by_key(|&(_, start)| start);
 
     let mut moved_calls = 0;
     for equal_starts in starts.chunk_by(|(_, one), (_, other)| one == other) {
@@ -114,6 +114,6 @@ fn move_steps(steps: &mut [WrittenStep], mut starts: Vec<(usize, Time)>) -> u32 
 fn shuffle_equal_starts(steps: &mut [WrittenStep]) {
     let origin = step::first_start(steps);
     let mut starts: Vec<(usize, Time)> = steps.iter().map(|step| step.start - origin).enumerate().collect();
-    starts.order_by_key(|&(index, _)| steps[index].seeded_rank());
+    starts.sort_by_key(|&(index, _)| steps[index].seeded_rank());
     move_steps(steps, starts);
 }

@@ -8,7 +8,7 @@ use std::collections::BinaryHeap;
 use super::gaps::{Gaps, WrittenGap};
 use super::stages::{Branch, Stage, most_at_once, plausible_sizes, sorted_ends};
 use super::step::Step;
-use crate::engine::{OrderBy, Time};
+use crate::engine::Time;
 use crate::trace::ledger::Stamps;
 
 /// The repaired times of a request.
@@ -107,7 +107,7 @@ fn allowed_spread(placed: &[(Step<'_>, Time)], slots: usize, stamps: Stamps) -> 
 /// before it, if that is within the margin of its written start. Any other step keeps its written start.
 fn at_nearest_ends<'a>(stage: &[Branch<'a>], margin: f64) -> Placed<'a> {
     let mut steps: Vec<Step<'a>> = stage.iter().flatten().copied().collect();
-    steps.order_by(|one, other| one.start.total_cmp(&other.start));
+    steps.sort_by(|one, other| one.start.total_cmp(&other.start));
     let origin = steps[0].start;
 
     let mut placed: Placed<'a> = Vec::with_capacity(steps.len());

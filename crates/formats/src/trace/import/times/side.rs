@@ -6,7 +6,7 @@
 
 use super::evidence::{are_measured, precision};
 use super::step::{WrittenRequest, WrittenStep};
-use crate::engine::{OrderBy, Time, math};
+use crate::engine::{Time, math};
 use crate::trace::ledger::JITTER;
 
 /// In a log without request ids, a pause longer than this ends a request.
@@ -77,7 +77,7 @@ impl Misfit {
         let mut misfit = Misfit::default();
         for request in requests {
             let mut steps: Vec<&WrittenStep> = request.steps.iter().collect();
-            steps.order_by_key(|step| step.start);
+            steps.sort_by_key(|step| step.start);
             misfit.add(&steps, margin);
         }
         misfit

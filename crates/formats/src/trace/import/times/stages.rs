@@ -3,10 +3,10 @@
 //! A *stage* starts when the stage before it has ended, and consists of independent *branches*. A branch is a series of
 //! steps that holds one *slot*. These stages only serve to repair times, and are not the graph of the request.
 
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use super::step::{Step, WrittenStep, first_start};
-use crate::engine::{OrderBy, SortedMap};
 use crate::trace::import::importer::connected;
 use crate::trace::ledger::Stamps;
 
@@ -35,7 +35,7 @@ pub(super) fn in_order(written: &[WrittenStep], margin: f64) -> Vec<Step<'_>> {
         steps.push(Step { written, index, start, end: (written.end - origin).as_secs() });
     }
 
-    steps.order_by_key(|step| step.written.position);
+    steps.sort_by_key(|step| step.written.position);
     let mut last_end = 0.0;
     let mut follows_ends = true;
     for step in steps.iter().filter(|step| !step.written.is_untimed) {
@@ -44,15 +44,15 @@ pub(super) fn in_order(written: &[WrittenStep], margin: f64) -> Vec<Step<'_>> {
     }
 
     if !follows_ends {
-        steps.order_by(|one, other| (one.start + one.end).total_cmp(&(other.start + other.end)));
+        steps.sort_by(|one, other| (one.start + one.end).total_cmp(&(other.start + other.end)));
     }
-    steps.order_by(|one, other| one.stamp().total_cmp(&other.stamp()));
+    steps.sort_by(|one, other| one.stamp().total_cmp(&other.stamp()));
     steps
 }
 
 /// The roles that run beside other roles or beside themselves, in groups that may run together.
 pub(super) struct ParallelRoles {
-    group_by_role: SortedMap<u64, usize>,
+    group_by_role: BTreeMap<u64, usize>,
 }
 
 impl ParallelRoles {
@@ -68,7 +68,7 @@ impl ParallelRoles {
             }
         }
 
-        let mut group_by_role = SortedMap::new();
+        let mut group_by_role = BTreeMap::new();
         for (pair, group) in pairs.iter().zip(connected(&pairs)) {
             group_by_role.extend(pair.iter().map(|&role| (role, group)));
         }
@@ -84,7 +84,7 @@ impl ParallelRoles {
 /// Returns pairs of roles whose steps overlap by more than the margin.
 fn overlapping_roles(steps: &[Step<'_>], margin: f64) -> Vec<[u64; 2]> {
     let mut by_start = steps.to_vec();
-    by_start.order_by(|one, other| one.latest_start().total_cmp(&other.latest_start()));
+    by_start.sort_by(|one, other| one.latest_start().total_cmp(&other.latest_start()));
 
     // Groups are transitive, so it is enough to compare each step with the earlier step that ends last.
     let Some(mut last_to_end) = by_start.first().copied() else { return Vec::new() };
@@ -139,7 +139,7 @@ pub(super) fn cut<'a>(steps: &[Step<'a>], roles: &ParallelRoles, margin: f64) ->
 fn cut_at_pauses<'a>(steps: &[Step<'a>], margin: f64) -> Vec<Vec<Step<'a>>> {
     let earliest_start = |step: &Step<'_>| step.start - step.start_doubt();
     let mut by_start = steps.to_vec();
-    by_start.order_by(|one, other| earliest_start(one).total_cmp(&earliest_start(other)));
+    by_start.sort_by(|one, other| earliest_start(one).total_cmp(&earliest_start(other)));
 
     let mut blocks: Vec<Vec<Step<'a>>> = Vec::new();
     let mut busy_until = f64::NEG_INFINITY;
@@ -161,17 +161,17 @@ fn last_step<'a>(branch: &[Step<'a>]) -> Step<'a> {
 /// Arranges the steps of a stage in branches. The role that starts first opens the branches. The steps of each later
 /// role continue the branches in the order of their ends, if their times allow that.
 fn into_branches(mut steps: Vec<Step<'_>>, margin: f64) -> Stage<'_> {
-    steps.order_by(|one, other| one.start.total_cmp(&other.start));
-    let mut by_role: SortedMap<u64, Vec<Branch<'_>>> = SortedMap::new();
+    steps.sort_by(|one, other| one.start.total_cmp(&other.start));
+    let mut by_role: BTreeMap<u64, Vec<Branch<'_>>> = BTreeMap::new();
     for piece in join_retries(&steps, margin) {
         by_role.entry(piece[0].written.role).or_default().push(piece);
     }
     let mut roles: Vec<Vec<Branch<'_>>> = by_role.into_values().collect();
-    roles.order_by(|one, other| mean_start(one).total_cmp(&mean_start(other)));
+    roles.sort_by(|one, other| mean_start(one).total_cmp(&mean_start(other)));
 
     let mut branches: Stage<'_> = Vec::new();
     for pieces in roles {
-        branches.order_by(|one, other| last_step(one).end.total_cmp(&last_step(other).end));
+        branches.sort_by(|one, other| last_step(one).end.total_cmp(&last_step(other).end));
         let earlier_branches = branches.len();
         let mut next_to_continue = 0;
         for piece in pieces {
@@ -187,7 +187,7 @@ fn into_branches(mut steps: Vec<Step<'_>>, margin: f64) -> Stage<'_> {
     }
 
     // The order of the file would put short calls first among equal starts.
-    branches.order_by_key(|branch| (branch[0].written.start, branch[0].written.seeded_rank()));
+    branches.sort_by_key(|branch| (branch[0].written.start, branch[0].written.seeded_rank()));
     branches
 }
 
@@ -226,7 +226,7 @@ pub(super) fn most_at_once<'s, 'a: 's>(steps: impl Iterator<Item = &'s Step<'a>>
         let cut = tolerance.min(LARGEST_CUT_SHARE * (step.end - step.start));
         changes.extend([(step.start, 1), (step.end - cut, -1)]);
     }
-    changes.order_by(|one, other| one.0.total_cmp(&other.0).then(one.1.cmp(&other.1)));
+    changes.sort_by(|one, other| one.0.total_cmp(&other.0).then(one.1.cmp(&other.1)));
 
     let mut running = 0;
     let mut most = 0;

@@ -1,8 +1,9 @@
 //! Gives each call of two recordings its tokens and its cost, so that a gap in the data does not look like a saving.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use super::finding::StepName;
 use super::observed::{Call, Part, Recordings, Usage, calls, calls_mut};
-use crate::engine::{SortedMap, SortedSet};
 use crate::team::model_name;
 use crate::team::prices::ModelPrices;
 use crate::trace::TokenUsage;
@@ -19,12 +20,12 @@ pub(super) struct Billing<'a> {
     /// True if some call has a price.
     pub(super) has_prices: bool,
     /// The models whose calls are compared by their tokens.
-    pub(super) unpriced: SortedSet<&'a str>,
+    pub(super) unpriced: BTreeSet<&'a str>,
     /// The roles that have a price in only one recording. They are compared by their tokens.
     pub(super) priced_once: Vec<String>,
     /// The roles whose cost is unknown, with the share of their replies that lack token counts, before and now.
     pub(super) uncounted: Vec<(String, [f64; 2])>,
-    prices: SortedMap<&'a str, Option<ModelPrices>>,
+    prices: BTreeMap<&'a str, Option<ModelPrices>>,
 }
 
 impl<'a> Billing<'a> {
@@ -104,7 +105,7 @@ impl<'a> Billing<'a> {
 /// Gives the calls of `gpt-4.1`, `openai/gpt-4.1` and `gpt-4.1-2025-04-14` the name that appears first, if the prices
 /// are the same.
 fn merge_aliases(all: &mut Recordings<'_>, price_of: PriceOf<'_>) {
-    let mut first_names: SortedMap<&str, &str> = SortedMap::new();
+    let mut first_names: BTreeMap<&str, &str> = BTreeMap::new();
     for call in calls_mut(all) {
         let model = call.model;
         if !first_names.contains_key(model) {

@@ -21,7 +21,6 @@ use super::shift::{BEFORE, NOW};
 use super::speeds::Speeds;
 use super::steps::step_findings;
 use super::totals::{RiseBound, SAME_REPLIES_P, Tolerances, Totals};
-use crate::engine::OrderBy;
 use crate::experiment::baseline::outcome::{COMPLETED, Overall};
 use crate::problem::Note;
 use crate::scaling::stats::quantile;
@@ -371,12 +370,12 @@ fn sort_findings(findings: &mut [StepFinding]) {
     // Retries wait between their attempts, so if errors have risen, they are the likelier cause of longer gaps.
     let has_errors = findings.iter().any(|finding| finding.metric == StepMetric::Errors && is_clear_worsening(finding));
     let priority = |finding: &StepFinding| (finding.certainty, Precedence::of(finding, has_errors));
-    findings.order_by(|a, b| priority(b).cmp(&priority(a)).then(b.share.abs().total_cmp(&a.share.abs())));
+    findings.sort_by(|a, b| priority(b).cmp(&priority(a)).then(b.share.abs().total_cmp(&a.share.abs())));
 }
 
 fn p95_seconds(sample: &RequestSample<'_>, side: usize) -> f64 {
     let mut seconds: Vec<f64> = sample.side(side).map(|compared| compared.request.seconds()).collect();
-    seconds.order_by(f64::total_cmp);
+    seconds.sort_by(f64::total_cmp);
     quantile(&seconds, 0.95)
 }
 
@@ -516,7 +515,7 @@ fn join_overlaps(findings: &mut Vec<StepFinding>) {
         let names_role = overlap.step.as_ref().is_some_and(|step| !step.is_tool);
         (overlap.certainty, names_role)
     };
-    overlaps.order_by(|a, b| priority(b).cmp(&priority(a)).then(b.seconds.abs().total_cmp(&a.seconds.abs())));
+    overlaps.sort_by(|a, b| priority(b).cmp(&priority(a)).then(b.seconds.abs().total_cmp(&a.seconds.abs())));
 
     let slower: Vec<&StepFinding> = overlaps.iter().filter(|overlap| overlap.seconds > 0.0).collect();
     let faster: Vec<&StepFinding> = overlaps.iter().filter(|overlap| overlap.seconds < 0.0).collect();
@@ -638,7 +637,7 @@ fn rows(sample: &RequestSample<'_>, findings: &[StepFinding]) -> Vec<StepRow> {
         |row: &StepRow| findings.iter().position(|finding| finding.step == row.step).unwrap_or(usize::MAX);
     rows.retain(|row| row.calls[BEFORE] + row.calls[NOW] > 0.0 || finding_rank(row) < usize::MAX);
     let whole = StepRow::sum(&rows);
-    rows.order_by(|a, b| {
+    rows.sort_by(|a, b| {
         finding_rank(a).cmp(&finding_rank(b)).then(b.relative_change(&whole).total_cmp(&a.relative_change(&whole)))
     });
 

@@ -7,13 +7,15 @@
 //! Each metric has two thresholds. A change within the tolerance (`Tolerances::of`) does not count. A rise beyond the
 //! limit (`Tolerances::limit`), which is wider by default, must be ruled out before a check can pass.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use super::failures::flag;
 use super::finding::{Certainty, StepFinding, StepMetric};
 use super::observed::Observed;
 use super::sample::{COST, RequestSample, TIME};
 use super::shift::{BEFORE, NOW, Pairing, Shift};
 use super::totals::Tolerances;
-use crate::engine::{SortedMap, SortedSet, number};
+use crate::engine::number;
 use crate::experiment::baseline::outcome::COMPLETED;
 use crate::problem::{Note, one_line, plural};
 use crate::scaling::stats::mean;
@@ -59,7 +61,7 @@ pub(super) fn of_prices(sample: &RequestSample<'_>) -> Option<Note> {
 
 /// Returns a doubt if a role's replies took time in the baseline, and all or many of them take no time now.
 pub(super) fn of_lost_times(sample: &RequestSample<'_>) -> Option<Note> {
-    let mut by_step: SortedMap<usize, [Vec<f64>; 2]> = SortedMap::new();
+    let mut by_step: BTreeMap<usize, [Vec<f64>; 2]> = BTreeMap::new();
     for side in [BEFORE, NOW] {
         let calls = sample.all[side].iter().flat_map(|request| &request.calls);
         for call in calls.filter(|call| call.recorded.is_reply()) {
@@ -97,7 +99,7 @@ struct UnpairedRequests<'s, 'r> {
     sample: &'s RequestSample<'r>,
     requests: [Vec<&'s Observed<'r>>; 2],
     /// The inputs of all requests of each recording, whether paired or not.
-    known_inputs: [SortedSet<&'s str>; 2],
+    known_inputs: [BTreeSet<&'s str>; 2],
     /// The indices of the requests that form the last pair.
     last_pair: [usize; 2],
 }
@@ -107,7 +109,7 @@ impl<'s, 'r> UnpairedRequests<'s, 'r> {
     fn new(sample: &'s RequestSample<'r>) -> Option<Self> {
         let last_pair = *sample.pairs.last()?;
         let requests = [BEFORE, NOW].map(|side| {
-            let paired: SortedSet<usize> = sample.pairs.iter().map(|pair| pair[side]).collect();
+            let paired: BTreeSet<usize> = sample.pairs.iter().map(|pair| pair[side]).collect();
             sample.all[side].iter().filter(|observed| !paired.contains(&observed.index)).collect()
         });
         let known_inputs = sample
@@ -225,7 +227,7 @@ fn is_mostly_in_order(pairs: &[[usize; 2]]) -> bool {
 }
 
 /// Returns true if the request has an input, and that input is not among `known`.
-fn has_unknown_input(observed: &Observed<'_>, known: &SortedSet<&str>) -> bool {
+fn has_unknown_input(observed: &Observed<'_>, known: &BTreeSet<&str>) -> bool {
     observed.request.input.as_deref().is_some_and(|input| !known.contains(input))
 }
 
@@ -258,7 +260,7 @@ pub(super) fn of_mix(sample: &RequestSample<'_>, findings: &[StepFinding]) -> Op
 /// Selects equally many compared requests of each route from both recordings, and returns their indices. Returns `None`
 /// if too few requests remain.
 pub(super) fn equal_mix(sample: &RequestSample<'_>) -> Option<[Vec<usize>; 2]> {
-    let mut requests_by_route: SortedMap<SortedSet<usize>, [Vec<usize>; 2]> = SortedMap::new();
+    let mut requests_by_route: BTreeMap<BTreeSet<usize>, [Vec<usize>; 2]> = BTreeMap::new();
     for side in [BEFORE, NOW] {
         for request in sample.side(side) {
             let route = request.calls.iter().map(|call| call.step).collect();
@@ -266,8 +268,8 @@ pub(super) fn equal_mix(sample: &RequestSample<'_>) -> Option<[Vec<usize>; 2]> {
         }
     }
 
-    let mut kept_before = SortedSet::new();
-    let mut kept_now = SortedSet::new();
+    let mut kept_before = BTreeSet::new();
+    let mut kept_now = BTreeSet::new();
     for [before, now] in requests_by_route.values() {
         // `zip` stops at the shorter list, so both recordings keep equally many requests of the route.
         for (&old, &new) in before.iter().zip(now) {

@@ -1,7 +1,8 @@
 //! Infers which replies of an old baseline were cut off at the token limit. Baselines up to brooks 0.6.0 do not record
 //! this, so it is inferred from the replies that are cut off in the new recording.
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::trace::workflow::RequestRecord;
 
 /// Marks an old reply as cut off if its length is in the range of the replies of its role that are cut off now. This
@@ -38,8 +39,8 @@ impl LengthRange {
 
 /// Returns the range of the lengths of each role's cut-off replies. The requests are not changed, but `replies_mut`
 /// needs mutable access.
-fn find_cut_off_lengths(requests: &mut [RequestRecord]) -> SortedMap<String, LengthRange> {
-    let mut ranges: SortedMap<String, LengthRange> = SortedMap::new();
+fn find_cut_off_lengths(requests: &mut [RequestRecord]) -> BTreeMap<String, LengthRange> {
+    let mut ranges: BTreeMap<String, LengthRange> = BTreeMap::new();
     for reply in requests.iter_mut().flat_map(RequestRecord::replies_mut).filter(|reply| reply.cut_off) {
         let length = reply.output;
         let range = ranges.entry(reply.name.clone()).or_insert(LengthRange { shortest: length, longest: length });

@@ -1,6 +1,8 @@
 //! One recorded request and its calls, with the figures that the tests read.
 
-use crate::engine::{SortedMap, math};
+use std::collections::BTreeMap;
+
+use crate::engine::math;
 use crate::trace::workflow::{RequestRecord, RequestStep, Schedule};
 
 /// Shorter times count as this many seconds in ratios.
@@ -189,8 +191,8 @@ impl<'a> Observed<'a> {
     }
 
     /// Returns the output tokens of each step's replies, sorted.
-    pub(super) fn replies(&self) -> SortedMap<usize, Vec<u32>> {
-        let mut replies: SortedMap<usize, Vec<u32>> = SortedMap::new();
+    pub(super) fn replies(&self) -> BTreeMap<usize, Vec<u32>> {
+        let mut replies: BTreeMap<usize, Vec<u32>> = BTreeMap::new();
         for call in self.calls.iter().filter(|call| call.recorded.is_reply()) {
             replies.entry(call.step).or_default().extend(call.recorded.output);
         }

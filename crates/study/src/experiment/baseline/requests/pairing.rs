@@ -3,11 +3,10 @@
 //! A mock is a stand-in for a model that always gives the same replies, and a live provider is a real model service,
 //! whose speed varies.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::observed::{Observed, log_seconds};
 use super::shift::Pairing;
-use crate::engine::{SortedMap, SortedSet};
 use crate::scaling::median;
 use crate::trace::workflow::RequestRecord;
 
@@ -65,7 +64,7 @@ pub(super) fn pair_requests([old, new]: &[Vec<Observed<'_>>; 2]) -> (Pairing, Ve
 
 /// Returns the indices of requests with equal inputs. Repeats of one input are paired in their order.
 fn pair_by_input(old: &[Observed<'_>], new: &[Observed<'_>]) -> Vec<[usize; 2]> {
-    let mut unmatched: SortedMap<&str, VecDeque<usize>> = SortedMap::new();
+    let mut unmatched: BTreeMap<&str, VecDeque<usize>> = BTreeMap::new();
     for observed in new {
         if let Some(input) = observed.request.input.as_deref() {
             unmatched.entry(input).or_default().push_back(observed.index);
@@ -84,8 +83,8 @@ fn pair_by_input(old: &[Observed<'_>], new: &[Observed<'_>]) -> Vec<[usize; 2]> 
 
 /// Returns true if some pairs gain a step that other pairs lose. Such requests do not belong together.
 fn is_mismatched<'a>(pairs: impl Iterator<Item = [&'a Observed<'a>; 2]>) -> bool {
-    let mut lost = SortedSet::<usize>::new();
-    let mut gained = SortedSet::<usize>::new();
+    let mut lost = BTreeSet::<usize>::new();
+    let mut gained = BTreeSet::<usize>::new();
     for [old, new] in pairs {
         lost.extend(old.calls.iter().map(|call| call.step).filter(|&step| !new.has(step)));
         gained.extend(new.calls.iter().map(|call| call.step).filter(|&step| !old.has(step)));

@@ -1,7 +1,9 @@
 //! Finds the roles and tools that go by another name in the second recording.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use super::finding::StepName;
-use crate::engine::{OrderBy, SortedMap, SortedSet, math};
+use crate::engine::math;
 use crate::trace::workflow::Schedule;
 
 /// A step with fewer calls may be missing from a recording by chance, unless it has one call per request.
@@ -22,7 +24,7 @@ struct StepKey<'a> {
 #[derive(Default)]
 struct Profile<'a> {
     calls: usize,
-    models: SortedSet<&'a str>,
+    models: BTreeSet<&'a str>,
     /// This field and the next two are sums over the calls. A call's place is its position in its request, from 0 to 1.
     place: f64,
     seconds: f64,
@@ -36,7 +38,7 @@ impl Profile<'_> {
     }
 }
 
-type Profiles<'a> = SortedMap<StepKey<'a>, Profile<'a>>;
+type Profiles<'a> = BTreeMap<StepKey<'a>, Profile<'a>>;
 
 /// A step that is gone and a new step that resembles it.
 struct PossibleRename<'a> {
@@ -51,8 +53,8 @@ pub(super) fn renamed_steps(recordings: &[Vec<Schedule<'_>>; 2]) -> Vec<[StepNam
     let mut candidates = find_candidates(recordings);
 
     // The closest matches come first, and each name is used at most once.
-    candidates.order_by(|a, b| a.distance.total_cmp(&b.distance));
-    let mut taken = SortedSet::<StepKey<'_>>::new();
+    candidates.sort_by(|a, b| a.distance.total_cmp(&b.distance));
+    let mut taken = BTreeSet::<StepKey<'_>>::new();
     let mut renamed = Vec::new();
     for PossibleRename { keys, .. } in candidates {
         if keys.iter().all(|key| !taken.contains(key)) {
@@ -110,7 +112,7 @@ fn log_distance(before: f64, now: f64) -> f64 {
 
 /// Sums up the calls of each step of a recording.
 fn profiles<'a>(requests: &[Schedule<'a>]) -> Profiles<'a> {
-    let mut profiles: Profiles<'a> = SortedMap::new();
+    let mut profiles: Profiles<'a> = BTreeMap::new();
     for request in requests {
         for (index, step) in request.steps.iter().map(|step| step.recorded).enumerate() {
             let profile = profiles.entry(StepKey { name: step.name.as_str(), is_tool: step.tool }).or_default();

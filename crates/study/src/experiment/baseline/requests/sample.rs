@@ -5,6 +5,8 @@
 //!
 //! A reply is a model call that was answered.
 
+use std::collections::BTreeMap;
+
 use super::billing::{Billing, PriceOf};
 use super::finding::StepName;
 use super::observed::{Call, Observed, Recordings};
@@ -12,7 +14,6 @@ use super::pairing::{compared_indices, pair_requests};
 use super::renames::renamed_steps;
 use super::shift::{BEFORE, NOW, Pairing, Shift, Values};
 use super::standard_times;
-use crate::engine::{OrderBy, SortedMap};
 use crate::record::MAKESPAN_KEY;
 use crate::scaling::stats::mean;
 use crate::trace::workflow::{RequestRecord, RequestStep, Schedule};
@@ -43,7 +44,7 @@ pub(super) struct RequestSample<'a> {
 struct StepIndex<'a, 'r> {
     names: Vec<StepName>,
     /// Indices into `names`, by name and by whether the step is a tool.
-    indices: SortedMap<(&'a String, bool), usize>,
+    indices: BTreeMap<(&'a String, bool), usize>,
     renamed: &'r [[StepName; 2]],
 }
 
@@ -83,7 +84,7 @@ impl<'a> RequestSample<'a> {
         let schedules = recordings.map(|requests| requests.iter().map(Schedule::of).collect::<Vec<_>>());
         let renamed = renamed_steps(&schedules);
 
-        let mut steps = StepIndex { names: Vec::new(), indices: SortedMap::new(), renamed: &renamed };
+        let mut steps = StepIndex { names: Vec::new(), indices: BTreeMap::new(), renamed: &renamed };
         let [old, new] = schedules;
         let mut all = [steps.observe(recordings[BEFORE], old), steps.observe(recordings[NOW], new)];
 
@@ -135,7 +136,7 @@ impl<'a> RequestSample<'a> {
     pub(super) fn slownesses(&self, side: usize, is_chosen: &dyn Fn(&Call<'a>) -> bool) -> Vec<(f64, &Call<'a>)> {
         let calls = self.side(side).flat_map(|request| &request.calls).filter(|call| is_chosen(call));
         let mut calls: Vec<_> = calls.map(|call| (call.slowness(), call)).collect();
-        calls.order_by(|(a, _), (b, _)| a.total_cmp(b));
+        calls.sort_by(|(a, _), (b, _)| a.total_cmp(b));
         calls
     }
 

@@ -8,12 +8,14 @@
 //! replies of 600 tokens, a late first token then explains a loss of 1 s, and slow decoding a loss of 6 s. A role is
 //! blamed only for the loss that exceeds all these explanations.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use super::finding::{Certainty, MIN_SECONDS, StepFinding, StepMetric};
 use super::observed::{Call, log_seconds};
 use super::permutation::{Evidence, PermutationTest};
 use super::sample::RequestSample;
 use super::shift::{BEFORE, NOW, Shift, Values};
-use crate::engine::{SortedMap, SortedSet, math};
+use crate::engine::math;
 use crate::scaling::stats::mean;
 
 /// The speed of a tool or a role varies by up to this share from day to day, however many calls it makes.
@@ -258,9 +260,9 @@ fn total_slowness(calls: &[&Call<'_>], max_seconds: f64) -> f64 {
 impl Speeds {
     pub(super) fn new(sample: &RequestSample<'_>, test: &mut PermutationTest) -> Speeds {
         let calls = sample.side(BEFORE).flat_map(|request| &request.calls).filter(|call| !call.recorded.failed);
-        let steps: SortedSet<(usize, &str)> = calls.map(|call| (call.step, call.model)).collect();
+        let steps: BTreeSet<(usize, &str)> = calls.map(|call| (call.step, call.model)).collect();
         let mut speeds = Speeds::default();
-        let mut roles = SortedMap::<&str, Vec<StepSpeed<'_>>>::new();
+        let mut roles = BTreeMap::<&str, Vec<StepSpeed<'_>>>::new();
         for speed in steps.into_iter().filter_map(|(step, model)| StepSpeed::new(sample, step, model)) {
             // With the same replies, no change can be attributed to the provider.
             if sample.names[speed.step].is_tool || sample.is_exact() {
@@ -380,7 +382,7 @@ fn seconds_added_by_rank(sample: &RequestSample<'_>, speed: &StepSpeed<'_>) -> f
     });
 
     // The address of the recorded call serves as its key.
-    let mut factors = SortedMap::new();
+    let mut factors = BTreeMap::new();
     for (rank, (old_slowness, call)) in old.iter().enumerate() {
         // The new calls at the same relative rank. Of 2 old and 6 new calls, old call 1 matches the new calls 3 to 5.
         let start = rank * new.len() / old.len();

@@ -1,17 +1,18 @@
 //! Gives each call of two recordings the times that do not depend on the provider's speed on that day.
 
+use std::collections::BTreeMap;
+
 use super::observed::{Exposure, Observed, Recordings, SHORTEST_SECONDS, calls, calls_mut};
-use crate::engine::SortedMap;
 use crate::trace::workflow::SpeedFit;
 
 /// Sets the standard time, the nominal time and the exposure of each call, given its output tokens. Both recordings
 /// count alike, so neither is favoured.
 pub(super) fn apply(all: &mut Recordings<'_>, step_count: usize) {
-    let mut replies: SortedMap<&str, Vec<(f64, f64)>> = SortedMap::new();
+    let mut replies: BTreeMap<&str, Vec<(f64, f64)>> = BTreeMap::new();
     for call in calls(all).filter(|call| call.recorded.is_reply()) {
         replies.entry(call.model).or_default().push((call.output.tokens, call.recorded.seconds()));
     }
-    let speeds: SortedMap<&str, Option<SpeedFit>> =
+    let speeds: BTreeMap<&str, Option<SpeedFit>> =
         replies.iter().map(|(model, replies)| (*model, SpeedFit::of(replies))).collect();
     let step_seconds = mean_step_seconds(all, step_count);
 

@@ -6,6 +6,8 @@
 //! Its nominal time is the same, except that a tool gets its mean time. Its exposure is the share of its time that
 //! counts towards the request: 1 for a call that ran alone, and 1/3 for a call beside two others.
 
+use std::collections::BTreeMap;
+
 use super::failures::flag;
 use super::finding::{ANY_CHANGE, Certainty, MIN_SECONDS, StepFinding, StepMetric};
 use super::observed::{Call, Part};
@@ -13,7 +15,7 @@ use super::permutation::{Evidence, PermutationTest};
 use super::sample::RequestSample;
 use super::shift::{BEFORE, NOW, Pairing, Values};
 use super::speeds::DAY_TO_DAY;
-use crate::engine::{SortedMap, math};
+use crate::engine::math;
 use crate::scaling::stats::mean;
 use crate::trace::ServiceTier;
 
@@ -386,7 +388,7 @@ impl<'a> ComparedStep<'_, 'a> {
     /// Returns a finding on the model that has gained the largest share of the calls, with its effects on time and cost
     /// left at zero. Returns `None` if that gain is negligible, or if a recording names no model.
     fn find_model_change(&self) -> Option<StepFinding> {
-        let mut shares: SortedMap<&str, [f64; 2]> = SortedMap::new();
+        let mut shares: BTreeMap<&str, [f64; 2]> = BTreeMap::new();
         for (side, calls) in self.calls.iter().enumerate() {
             let models: Vec<&str> = calls.iter().map(|call| call.model).filter(|model| !model.is_empty()).collect();
             if models.is_empty() {

@@ -1,12 +1,13 @@
 //! Inputs that are sent again hit the provider's prompt cache. That is not a change in the application, and the saving
 //! could hide one. So a check bills both recordings at the hit rates of the baseline.
 
+use std::collections::BTreeMap;
+
 use super::billing::PriceOf;
 use super::comparison::RequestComparison;
 use super::finding::StepMetric;
 use super::sample::TIME;
 use super::totals::Tolerances;
-use crate::engine::SortedMap;
 use crate::experiment::baseline::outcome::COMPLETED;
 use crate::trace::workflow::{RequestRecord, RequestStep};
 
@@ -97,8 +98,8 @@ pub fn compare_resent(
 
 /// Returns the cache use, before and now, of each role that now has more hits. The recordings are not changed; they
 /// are mutable only because `replies_mut` requires that.
-fn warmer_roles(recordings: &mut [Vec<RequestRecord>; 2]) -> SortedMap<String, [CacheUse; 2]> {
-    let mut roles: SortedMap<String, [CacheUse; 2]> = SortedMap::new();
+fn warmer_roles(recordings: &mut [Vec<RequestRecord>; 2]) -> BTreeMap<String, [CacheUse; 2]> {
+    let mut roles: BTreeMap<String, [CacheUse; 2]> = BTreeMap::new();
     for (side, requests) in recordings.iter_mut().enumerate() {
         for step in requests.iter_mut().flat_map(RequestRecord::replies_mut) {
             roles.entry(step.name.clone()).or_default()[side].add(step);

@@ -4,7 +4,6 @@
 
 use super::quotes::quoted_share;
 use super::record::{RunRecord, TaskRecord};
-use crate::engine::OrderBy;
 use crate::experiment::baseline::outcome::DEFAULT_TOLERANCE;
 use crate::scaling::correlation::pearson;
 
@@ -29,7 +28,7 @@ pub(super) fn by_inputs(runs: [&RunRecord; 2]) -> Option<[Vec<&TaskRecord>; 2]> 
     let by_start = runs.map(|run| run.tasks.iter().collect::<Vec<_>>());
     let mut by_size = by_start.clone();
     for tasks in &mut by_size {
-        tasks.order_by_key(|task| task.input_tokens);
+        tasks.sort_by_key(|task| task.input_tokens);
     }
     if are_on_line(&inputs(&by_size)) {
         return Some(by_size);

@@ -6,12 +6,11 @@
 use std::collections::BTreeMap;
 
 use super::record::RunRecord;
-use crate::engine::OrderBy;
 use crate::trace::{Trace, TraceStep};
 
 pub(super) fn quoted_tokens(trace: &Trace) -> u64 {
     let mut calls: Vec<&TraceStep> = trace.steps.iter().filter(|step| step.is_call()).collect();
-    calls.order_by_key(|call| call.start);
+    calls.sort_by_key(|call| call.start);
     if trace.header.is_from_recorder() { recorded_quotes(trace, &calls) } else { quotes_of_plan(&calls) }
 }
 

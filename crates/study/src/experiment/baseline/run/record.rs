@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::table_settings::TableSettings;
-use crate::engine::OrderBy;
 use crate::trace::series::ProgramEnding;
 
 pub(super) const NANODOLLARS_PER_DOLLAR: f64 = 1e9;
@@ -195,7 +194,7 @@ impl RunRecord {
     /// Returns the tasks in an order that does not depend on when they ran.
     pub(super) fn tasks_by_tokens(&self) -> Vec<&TaskRecord> {
         let mut tasks: Vec<&TaskRecord> = self.tasks.iter().collect();
-        tasks.order_by_key(|task| (task.id, task.output_tokens, task.input_tokens));
+        tasks.sort_by_key(|task| (task.id, task.output_tokens, task.input_tokens));
         tasks
     }
 
@@ -208,7 +207,7 @@ impl RunRecord {
     }
 
     pub(super) fn sort_tasks(&mut self) {
-        self.tasks.order_by_key(|task| task.id);
+        self.tasks.sort_by_key(|task| task.id);
     }
 
     /// Returns the cost of a run in dollars, unless a call lacks a price or a token count.

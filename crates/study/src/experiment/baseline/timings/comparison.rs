@@ -4,7 +4,7 @@ use super::curve::{CurveTimings, EverySize, TimingFinding};
 use super::failures::TimingFailures;
 use super::matching::MatchedTable;
 use super::table::{FEWEST_TIMED_RUNS, HALVED, TimingColumns, TimingTable, runs_to_rule_out, spread_of};
-use crate::engine::{OrderBy, math};
+use crate::engine::math;
 use crate::experiment::baseline::check::FALSE_DISCOVERY_RATE;
 use crate::experiment::baseline::difference::Difference;
 use crate::experiment::baseline::outcome::{CheckVerdict, Overall};
@@ -100,7 +100,7 @@ impl TimingComparison {
             add_changed_sizes(&mut curves, tolerances.of_trend());
             for curve in &mut curves {
                 add_doubts(curve, tolerances);
-                curve.findings.order_by(Ord::cmp);
+                curve.findings.sort_by(Ord::cmp);
                 curve.every_size = change_of_every_size(curve);
             }
         }
@@ -213,7 +213,7 @@ fn add_changed_sizes(curves: &mut [CurveTimings], tolerance: f64) {
                 clear_losses.push((index, loss.estimate));
             }
         }
-        clear_losses.order_by(|(_, a), (_, b)| a.total_cmp(b));
+        clear_losses.sort_by(|(_, a), (_, b)| a.total_cmp(b));
 
         if let Some(&(index, loss)) = clear_losses.last()
             && loss > 0.0
@@ -275,7 +275,7 @@ fn add_doubts(curve: &mut CurveTimings, tolerances: TimingTolerances) {
 /// change and no change.
 fn most_unusual_size(curve: &CurveTimings) -> usize {
     let mut changes: Vec<(usize, f64)> = curve.sizes.iter().map(|size| size.slowdown.estimate).enumerate().collect();
-    changes.order_by(|(_, a), (_, b)| a.total_cmp(b));
+    changes.sort_by(|(_, a), (_, b)| a.total_cmp(b));
     let (fastest, lowest) = changes[0];
     let (_, median) = changes[(changes.len() - 1) / 2];
     let (slowest, highest) = changes[changes.len() - 1];

@@ -1,7 +1,7 @@
 //! Converts the present runs of a curve to the unit and the kind of the recorded ones.
 
 use super::table::{TimedCurve, TimingColumns};
-use crate::engine::{OrderBy, math};
+use crate::engine::math;
 use crate::scaling::MeasurementKind;
 use crate::table::column_identity::{is_unit, setting_key};
 use crate::table::measurements::runs::{CurveRuns, RunTable};
@@ -55,7 +55,7 @@ pub(super) fn converted(
                 let per_second = rate(kind, timed.size, runs.concurrent_jobs, *value) / present_unit;
                 *value = rate(recorded.kind, timed.size, runs.concurrent_jobs, per_second * recorded_unit);
             }
-            timed.runs.order_by(f64::total_cmp);
+            timed.runs.sort_by(f64::total_cmp);
         }
     }
     now.kind = recorded.kind;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::engine::{OrderBy, math};
+use crate::engine::math;
 use crate::scaling::{MeasurementKind, Welford};
 use crate::table::measurements::MeasuredRow;
 use crate::table::measurements::runs::{CurveRuns, RunTable};
@@ -83,7 +83,7 @@ impl TimingTable {
         let mut curves: Vec<TimedCurve> = table.curves.iter().map(TimedCurve::new).collect();
         let failed_runs = curves.iter().map(|curve| curve.failed_at.len()).sum();
         curves.retain(|curve| !curve.sizes.is_empty());
-        curves.order_by(|a, b| a.name.cmp(&b.name));
+        curves.sort_by(|a, b| a.name.cmp(&b.name));
 
         let first_unit = curves.first().and_then(|curve| curve.seconds_per_unit);
         let has_one_unit = curves.iter().all(|curve| curve.is_time() && curve.seconds_per_unit == first_unit);
@@ -140,7 +140,7 @@ impl TimedCurve {
     pub(super) fn new(runs: &CurveRuns) -> TimedCurve {
         let mut failed_at = runs.failed.clone();
         failed_at.extend(runs.mostly_failed.iter().map(|row| row.n));
-        failed_at.order_by(f64::total_cmp);
+        failed_at.sort_by(f64::total_cmp);
         TimedCurve {
             name: runs.name.clone(),
             kind: runs.kind,
@@ -178,7 +178,7 @@ impl TimedSize {
 /// Groups rows by their size. The runs are sorted too, so that the order of the rows does not matter.
 pub(super) fn by_size(rows: &[MeasuredRow]) -> Vec<TimedSize> {
     let mut rows = rows.to_vec();
-    rows.order_by(|a, b| a.n.total_cmp(&b.n).then(a.value.total_cmp(&b.value)));
+    rows.sort_by(|a, b| a.n.total_cmp(&b.n).then(a.value.total_cmp(&b.value)));
     let groups = rows.chunk_by(|a, b| a.n.total_cmp(&b.n).is_eq());
     groups.map(|group| TimedSize { size: group[0].n, runs: group.iter().map(|row| row.value).collect() }).collect()
 }

@@ -4,7 +4,9 @@
 //! A kind of team is an architecture together with the other choices except the size. A condition is one combination of
 //! the values of the axes that describe the job.
 
-use crate::engine::{SortedMap, math};
+use std::collections::BTreeMap;
+
+use crate::engine::math;
 use crate::experiment::advice::QUALITY_TOLERANCE;
 use crate::experiment::summary::findings::claim::{Claim, Finding, Gap, KindComparison};
 use crate::experiment::summary::findings::comparison::Points;
@@ -22,7 +24,7 @@ const MOST_LISTED: usize = 100;
 const LARGE_GAP: f64 = 0.10;
 
 /// Maps each kind of team to its best point under one condition. A kind is given by the indices of its axis values.
-type BestOfKinds = SortedMap<Vec<usize>, usize>;
+type BestOfKinds = BTreeMap<Vec<usize>, usize>;
 
 /// Compares each kind of team with the one that is fastest on average.
 pub(super) fn compare(points: &Points<'_>) -> Vec<Finding> {
@@ -77,7 +79,7 @@ fn is_slower(claim: &Claim) -> bool {
 /// holds a point of both kinds under one condition, in that order.
 fn compare_sizes(points: &Points<'_>, best_pairs: &[[usize; 2]]) -> Option<Finding> {
     let verdicts = &points.summary.verdicts;
-    let mut pairs_by_size: SortedMap<u32, Vec<[usize; 2]>> = SortedMap::new();
+    let mut pairs_by_size: BTreeMap<u32, Vec<[usize; 2]>> = BTreeMap::new();
     for &[point, other] in best_pairs {
         let other_curve = verdicts.of_row(other)?;
         for team in verdicts.of_row(point)?.teams.iter().filter(|team| team.agents > 1) {
@@ -117,7 +119,7 @@ fn compare_sizes(points: &Points<'_>, best_pairs: &[[usize; 2]]) -> Option<Findi
 
 /// Returns the kind with the least mean delay, as `delays_by_kind` defines it, among the kinds that compete under most
 /// conditions. A kind that fails under some conditions would not be a fair reference.
-fn fastest_kind(delays: &SortedMap<Vec<usize>, Vec<f64>>) -> Option<&Vec<usize>> {
+fn fastest_kind(delays: &BTreeMap<Vec<usize>, Vec<f64>>) -> Option<&Vec<usize>> {
     let mean_delay = |delays: &[f64]| stats::mean(delays.iter().copied()).unwrap_or(0.0);
     let (kind, _) = delays.iter().min_by(|(_, one), (_, other)| {
         let most_conditions_first = other.len().cmp(&one.len());
@@ -173,8 +175,8 @@ fn is_faster_alone(points: &Points<'_>, group: &[usize], team: usize, axes: &[us
 
 /// Returns the delays of each kind, one for each condition in which the kind competes. A delay is the logarithm of the
 /// kind's time divided by the least time of any kind.
-fn delays_by_kind(points: &Points<'_>, conditions: &[BestOfKinds]) -> SortedMap<Vec<usize>, Vec<f64>> {
-    let mut delays: SortedMap<Vec<usize>, Vec<f64>> = SortedMap::new();
+fn delays_by_kind(points: &Points<'_>, conditions: &[BestOfKinds]) -> BTreeMap<Vec<usize>, Vec<f64>> {
+    let mut delays: BTreeMap<Vec<usize>, Vec<f64>> = BTreeMap::new();
     for best in conditions {
         let least_time = best.values().filter_map(|&point| points.time(point)).fold(f64::INFINITY, f64::min);
         for (kind, &point) in best {

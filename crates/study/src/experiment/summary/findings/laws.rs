@@ -4,7 +4,6 @@
 //! curve that the report's chart shows as typical. This file also reports a decline: a curve on which more agents are
 //! slower.
 
-use crate::engine::OrderBy;
 use crate::experiment::causes::{Cause, StackSize};
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::findings::claim::{Ceiling, Claim, Finding, Gap, SerialLaw};
@@ -31,7 +30,7 @@ fn verdicts_on(points: &Points<'_>, is_scaled: bool) -> Vec<Finding> {
     let curve_count = curves.len();
     curves.retain(|curve| curve.has_known_noise && curve.serial.is_some());
     // `false` sorts first.
-    curves.order_by_key(|curve| !is_main_curve(summary, curve));
+    curves.sort_by_key(|curve| !is_main_curve(summary, curve));
     if let Some(finding) = law_holds(points, &curves, law, curves.len() == curve_count) {
         findings.push(finding);
         // The curves that this finding covers need no ceiling.
@@ -176,7 +175,7 @@ pub(super) fn decline(points: &Points<'_>) -> Vec<Finding> {
     let is_charted = |last: usize| charted.is_some_and(|(curve, _)| curve.largest().point == last);
     let mut declines: Vec<_> = summary.declines.steepest.iter().collect();
     // `false` sorts first, so the charted curve moves to the front.
-    declines.order_by_key(|decline| !is_charted(decline.last_point));
+    declines.sort_by_key(|decline| !is_charted(decline.last_point));
 
     for decline in declines {
         let last = decline.last_point;

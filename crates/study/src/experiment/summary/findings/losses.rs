@@ -1,7 +1,6 @@
 //! Turns a diagnosis into findings: where a team loses time, money or quality, and which setting is a remedy. A sweep,
 //! a run, a comparison and a forecast all take their bottleneck from here.
 
-use crate::engine::OrderBy;
 use crate::experiment::causes::{Cause, Diagnosis, PairedEffect, RemedyGoal};
 use crate::experiment::summary::findings::claim::{Claim, DiagnosedTeam, Finding, Loss};
 
@@ -65,7 +64,7 @@ fn main_loss(diagnosis: &Diagnosis, team: DiagnosedTeam) -> Option<Loss> {
     // cause by the gain from removing it. If the first two causes were also removed together, they keep their places.
     let together = diagnosis.joint.as_ref().map(|joint| joint.effect);
     let pinned_count = if together.is_some() { causes.len().min(2) } else { 0 };
-    causes[pinned_count..].order_by(|(_, a), (_, b)| b.on(goal).estimate.total_cmp(&a.on(goal).estimate));
+    causes[pinned_count..].sort_by(|(_, a), (_, b)| b.on(goal).estimate.total_cmp(&a.on(goal).estimate));
     causes.truncate(MOST_CAUSES);
 
     (!causes.is_empty()).then_some(Loss { goal, causes, together, team })

@@ -2,7 +2,6 @@
 
 use std::cmp::Reverse;
 
-use crate::engine::OrderBy;
 use crate::experiment::summary::law_test::HOLDS_WITHIN;
 use crate::experiment::summary::verdict::{BoundKind, Follows, GuntherPrediction, LawVerdict, Verdicts};
 use crate::scaling::stats::quantile_of;
@@ -72,7 +71,7 @@ impl Verdicts {
             }
         }
 
-        members.order_by_key(|(is_scaled, _, curves)| (*is_scaled, Reverse(curves.len())));
+        members.sort_by_key(|(is_scaled, _, curves)| (*is_scaled, Reverse(curves.len())));
         members.into_iter().map(|(is_scaled, bound, curves)| LawGroup::new(is_scaled, bound.clone(), &curves)).collect()
     }
 }

@@ -14,7 +14,6 @@ mod team;
 
 use std::sync::OnceLock;
 
-use crate::engine::OrderBy;
 use crate::experiment::advice::{Focus, TimeMetric};
 use crate::experiment::causes::{Capacity, Cause, NOTABLE, Trial};
 use crate::experiment::replication::runner;
@@ -116,7 +115,7 @@ pub struct LawVerdict {
 impl LawVerdict {
     /// Judges the `rows` of one curve, whose sizes differ. `largest` is the scenario of its largest team.
     pub(crate) fn of_rows(mut rows: Vec<PointResult>, is_scaled: bool, largest: &Scenario) -> LawVerdict {
-        rows.order_by_key(|row| row.agents);
+        rows.sort_by_key(|row| row.agents);
         let sweep = SweepResult {
             scenario: String::new(),
             question: None,

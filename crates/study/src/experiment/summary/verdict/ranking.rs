@@ -1,6 +1,5 @@
 //! The ranking of the causes that hold back a curve.
 
-use crate::engine::OrderBy;
 use crate::experiment::causes::{Cause, CauseFinding, Diagnosis, NOTABLE, PairedEffect, RemedyGoal};
 use crate::experiment::summary::verdict::team::JudgedTeam;
 use crate::scaling::Interval;
@@ -31,7 +30,7 @@ impl CauseRanking {
 
         let mut causes = diagnosis.findings.clone();
         causes.retain(|finding| is_joint(finding) || finding.effect.improves(RemedyGoal::Time, NOTABLE));
-        causes.order_by(|a, b| {
+        causes.sort_by(|a, b| {
             let larger_saving_first = b.effect.time.estimate.total_cmp(&a.effect.time.estimate);
             is_joint(b).cmp(&is_joint(a)).then(larger_saving_first)
         });

@@ -1,6 +1,6 @@
 //! The recorded attempts at tasks, and the load that they put on their provider.
 
-use crate::engine::{OrderBy, Time};
+use crate::engine::Time;
 use crate::scaling::shared_server::SharedServer;
 use crate::scaling::sharing::{self, Sharing, SharingFit, TimedCall, own_work};
 use crate::trace::TraceStep;
@@ -49,7 +49,7 @@ impl Timeline {
             }
         }
 
-        placed.order_by(|(a, _), (b, _)| a.start.total_cmp(&b.start));
+        placed.sort_by(|(a, _), (b, _)| a.start.total_cmp(&b.start));
         let (calls, sources) = placed.into_iter().unzip();
         Timeline { calls, sources }
     }

@@ -13,13 +13,12 @@ mod profile_text;
 mod rates;
 mod times;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 pub use log::CallLog;
 pub use pool::ProfiledPool;
 pub use prices::{CallPrices, PriceSource};
 
-use crate::engine::SortedSet;
 use crate::prediction::calibration::calls::attempts::{Attempt, Timeline};
 use crate::prediction::calibration::calls::log::Calls;
 use crate::prediction::calibration::calls::prices::listed_name;
@@ -120,7 +119,7 @@ impl CallLog {
             return Err(UnusableCalls::AllFailed(if is_per_request { "request" } else { "call" }));
         }
 
-        let models: SortedSet<&str> =
+        let models: BTreeSet<&str> =
             by_model.keys().copied().filter(|name| !name.is_empty()).map(listed_name).collect();
         let only_model = if models.len() == 1 { models.iter().next().copied() } else { None };
         let calls_per_task = is_per_request.then(|| calls.count() as f64 / attempts.len() as f64);

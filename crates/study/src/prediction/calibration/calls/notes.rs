@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::engine::{OrderBy, number};
+use crate::engine::number;
 use crate::prediction::calibration::calls::attempts::{Attempt, durations};
 use crate::prediction::calibration::calls::log::Calls;
 use crate::problem::{Note, first_few, one_line, plural};
@@ -21,7 +21,7 @@ const MOST_NAMED_MODELS: usize = 5;
 /// Lists models with their numbers of calls, the most frequent first.
 pub(super) fn describe_models<'a>(models: impl IntoIterator<Item = (&'a &'a str, &'a Calls)>) -> String {
     let mut models: Vec<(&str, usize)> = models.into_iter().map(|(name, calls)| (*name, calls.count())).collect();
-    models.order_by(|(_, one), (_, other)| other.cmp(one));
+    models.sort_by(|(_, one), (_, other)| other.cmp(one));
 
     let described = models.iter().map(|&(name, count)| {
         let calls = plural(count, "call");

@@ -1,8 +1,8 @@
 //! Makes a simple profile of the rates in recordings of attempts.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
-use crate::engine::{OrderBy, SortedSet};
 use crate::prediction::calibration::calls::log::Calls;
 use crate::prediction::calibration::calls::prices::{self, listed_name};
 use crate::prediction::calibration::calls::{
@@ -28,7 +28,7 @@ impl CallProfile {
     pub fn from_attempts(logs: &[&AttemptLog]) -> Result<(CallProfile, RecordedJob), Problems> {
         let mut profile = CallProfile::unchecked(logs);
         let mut by_size = logs.to_vec();
-        by_size.order_by_key(|log| Reverse((log.tasks.len(), log.agents)));
+        by_size.sort_by_key(|log| Reverse((log.tasks.len(), log.agents)));
 
         let mut jobs = Vec::new();
         for log in by_size.into_iter().step_by(logs.len().div_ceil(MOST_CHECKED_RUNS)) {
@@ -60,7 +60,7 @@ impl CallProfile {
         for calls_of_model in by_model.values() {
             calls.add(calls_of_model);
         }
-        let models: SortedSet<&str> =
+        let models: BTreeSet<&str> =
             by_model.keys().copied().filter(|name| !name.is_empty()).map(listed_name).collect();
         let only_model = if models.len() == 1 { models.iter().next().copied() } else { None };
 

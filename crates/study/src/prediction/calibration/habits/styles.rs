@@ -1,7 +1,8 @@
 //! Learns an agent's working style from recorded runs: whether a reply takes on tasks one by one or in a batch, and
 //! whether it works ahead on tasks that still wait for a dependency.
 
-use crate::engine::SortedSet;
+use std::collections::BTreeSet;
+
 use crate::prediction::calibration::Demonstration;
 use crate::prediction::calibration::habits::tally::{OPEN, READY, Tally, UNWRITTEN, WAITING, among};
 use crate::team::{Habits, RecordedCall, TaskClass};
@@ -86,7 +87,7 @@ fn helper_files(runs: &[&Demonstration]) -> f64 {
     let mut teams = Tally::default();
     for run in runs.iter().filter(|run| run.is_dealt) {
         let tally = if run.agents == 1 { &mut alone } else { &mut teams };
-        let paths: SortedSet<u64> = run.others.iter().flatten().flatten().copied().collect();
+        let paths: BTreeSet<u64> = run.others.iter().flatten().flatten().copied().collect();
         let first_calls = run.trajectories.iter().filter_map(|calls| calls.first());
         let waiting: u32 = first_calls.map(|call| among(&call.observation.tasks, WAITING)).sum();
         tally.add(paths.len() as f64, waiting);

@@ -8,7 +8,9 @@
 //! Samples can be stale, or come from several accounts or limits. Those that contradict each other are left out, and
 //! if they are more than a third, there is no estimate.
 
-use crate::engine::{OrderBy, SortedSet, number};
+use std::collections::BTreeSet;
+
+use crate::engine::number;
 use crate::prediction::calibration::tool_loop::session::{LoggedSession, MeteredCall};
 use crate::scaling::median;
 use crate::scaling::outliers::BreakRule;
@@ -173,11 +175,11 @@ impl QuotaSize {
     /// Returns one estimate for each length of window, shortest first.
     pub(super) fn all(sessions: &[LoggedSession], table: &PriceFile) -> Vec<QuotaSize> {
         let mut calls: Vec<&MeteredCall> = sessions.iter().flat_map(|session| &session.metered).collect();
-        calls.order_by(|a, b| a.at.total_cmp(&b.at));
-        let lengths: SortedSet<u64> = calls.iter().flat_map(|call| &call.samples).map(hours_of).collect();
+        calls.sort_by(|a, b| a.at.total_cmp(&b.at));
+        let lengths: BTreeSet<u64> = calls.iter().flat_map(|call| &call.samples).map(hours_of).collect();
 
         // A model that never reports a sample has separate limits, so its calls are ignored.
-        let models: SortedSet<&str> =
+        let models: BTreeSet<&str> =
             calls.iter().filter(|call| !call.samples.is_empty()).map(|call| call.model.as_str()).collect();
         calls.retain(|call| models.contains(call.model.as_str()));
 

@@ -1,6 +1,8 @@
 //! Summarises one log for calibration. A log counts as one task, which includes the work of its subagents.
 
-use crate::engine::{SortedMap, Time};
+use std::collections::BTreeMap;
+
+use crate::engine::Time;
 use crate::prediction::calibration::tool_loop::active_time::{ActiveTime, Breaks};
 use crate::prediction::calibration::tool_loop::shared_workers::{self, WorkerUse};
 use crate::table::timestamp;
@@ -22,7 +24,7 @@ pub struct LoggedSession {
     /// Output tokens and seconds of each call that has both.
     pub(super) latencies: Vec<(f64, f64)>,
     /// Usage of each billed step, by model.
-    pub(super) billed: SortedMap<String, Vec<TokenUsage>>,
+    pub(super) billed: BTreeMap<String, Vec<TokenUsage>>,
     pub(super) tokens: TokenUsage,
     /// The calls that count against a subscription. Only some coding agents report how much of its quota is used.
     pub(super) metered: Vec<MeteredCall>,
@@ -181,7 +183,7 @@ pub(super) fn without_shared_waits(sessions: &[LoggedSession]) -> Option<(Vec<Lo
 
 /// Returns the model that processed the most tokens in all sessions.
 pub(super) fn main_model(sessions: &[LoggedSession]) -> Option<&str> {
-    let mut totals: SortedMap<&str, u64> = SortedMap::new();
+    let mut totals: BTreeMap<&str, u64> = BTreeMap::new();
     for (model, calls) in sessions.iter().flat_map(|session| &session.billed).filter(|(model, _)| !model.is_empty()) {
         *totals.entry(model).or_default() += calls.iter().map(|call| call.input() + call.output).sum::<u64>();
     }

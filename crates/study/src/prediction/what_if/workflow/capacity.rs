@@ -6,7 +6,9 @@
 //! A rate limit has one or more allowances, such as requests per minute and tokens per minute. The tightest limit or
 //! server is the one that sustains the lowest load. Slots are the places for concurrent calls in a tool or a pool.
 
-use crate::engine::{Samplers, SortedMap, Time};
+use std::collections::BTreeMap;
+
+use crate::engine::{Samplers, Time};
 use crate::experiment::Replications;
 use crate::experiment::requests::{Bottleneck, Demand, LimitUse, PoolTime, RequestMetric};
 use crate::prediction::what_if::as_workload::MISS;
@@ -526,7 +528,7 @@ struct LimitObserver<'a> {
     /// True if the latest call that failed was refused.
     was_refused: bool,
     /// The number of calls that were refused or held back, by the indices of the rate limit and of its allowance.
-    stops: SortedMap<(usize, usize), u64>,
+    stops: BTreeMap<(usize, usize), u64>,
     totals: WorkflowTotals,
 }
 

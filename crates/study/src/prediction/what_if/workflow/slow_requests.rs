@@ -1,6 +1,8 @@
 //! Finds the steps in which the slowest tenth of the recorded requests spend more time than the other requests.
 
-use crate::engine::{OrderBy, SortedMap, Time};
+use std::collections::BTreeMap;
+
+use crate::engine::Time;
 use crate::scenario::{NamedStep, RecordedRuns, role_key};
 use crate::trace::workflow::{StepClass, Workflow, WorkflowStep, role_stem};
 
@@ -38,14 +40,14 @@ impl SlowRequests {
     /// Returns `None` for fewer than ten requests, or if no step stands out.
     pub(super) fn of(runs: &RecordedRuns) -> Option<SlowRequests> {
         let mut sorted: Vec<&Workflow> = runs.likely().collect();
-        sorted.order_by_key(|run| std::cmp::Reverse(run.recorded));
+        sorted.sort_by_key(|run| std::cmp::Reverse(run.recorded));
         if sorted.len() < REQUESTS_PER_SLOW_ONE {
             return None;
         }
         let count = sorted.len().div_ceil(REQUESTS_PER_SLOW_ONE);
         let (slow, others) = sorted.split_at(count);
 
-        let mut steps = SortedMap::new();
+        let mut steps = BTreeMap::new();
         let mut extra_seconds = 0.0;
         for (group, requests) in [(Group::Slow, slow), (Group::Others, others)] {
             // Adding the mean of the slow requests and subtracting the mean of the others gives the extra time.
@@ -69,7 +71,7 @@ impl SlowRequests {
         let is_extra_time_notable = extra_seconds > NOTABLE_EXTRA_SHARE * slowest_s;
         let mut steps: Vec<_> =
             steps.into_values().filter(|step| step.extra_seconds >= NOTABLE_STEP_SHARE * extra_seconds).collect();
-        steps.order_by(|a, b| b.extra_seconds.total_cmp(&a.extra_seconds));
+        steps.sort_by(|a, b| b.extra_seconds.total_cmp(&a.extra_seconds));
         (is_extra_time_notable && !steps.is_empty()).then_some(SlowRequests { count, extra_seconds, steps })
     }
 }
@@ -107,7 +109,7 @@ fn wall_times(run: &Workflow) -> impl Iterator<Item = (&WorkflowStep, f64)> {
     let steps = || run.tasks.iter().flat_map(|task| &task.steps);
 
     // The change in the number of running steps at each moment.
-    let mut changes: SortedMap<Time, isize> = SortedMap::new();
+    let mut changes: BTreeMap<Time, isize> = BTreeMap::new();
     for (time, change) in steps().flat_map(|step| [(step.start, 1), (step.end(), -1)]) {
         *changes.entry(time).or_default() += change;
     }
@@ -117,7 +119,7 @@ fn wall_times(run: &Workflow) -> impl Iterator<Item = (&WorkflowStep, f64)> {
     let mut received = 0.0;
     let mut running = 0;
     let mut previous_time = Time::ZERO;
-    let mut received_by_time = SortedMap::new();
+    let mut received_by_time = BTreeMap::new();
     for (time, change) in changes {
         received += (time - previous_time).as_secs() / running.max(1) as f64;
         running += change;

@@ -2,7 +2,8 @@
 //!
 //! Each change is simulated by itself, and those that help are ranked by their effect.
 
-use crate::engine::{OrderBy, SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::experiment::PointResult;
 use crate::experiment::causes::PairedEffect;
 use crate::experiment::replication::runner;
@@ -283,8 +284,8 @@ fn model_changes<'a>(
 }
 
 /// Returns the models that made embeddings in the recording, or are named for them. They cannot answer a chat.
-fn embedding_models(workflow: &ResolvedWorkflow) -> SortedSet<String> {
-    let mut models: SortedSet<String> = workflow.models().into_iter().filter(|model| model.contains("embed")).collect();
+fn embedding_models(workflow: &ResolvedWorkflow) -> BTreeSet<String> {
+    let mut models: BTreeSet<String> = workflow.models().into_iter().filter(|model| model.contains("embed")).collect();
     for trace in workflow.recording().into_iter().flat_map(|runs| runs.traces.iter()) {
         let embeddings = trace.steps.iter().filter(|step| step.is_embedding_call());
         models.extend(embeddings.filter_map(|step| trace.model_of(step)).map(str::to_owned));
@@ -328,7 +329,7 @@ struct RecordedLoop {
 
 /// Finds the loops of a recording. Roles that have equally many rounds in every request are taken to be one loop.
 fn find_loops(workflow: &ResolvedWorkflow, runs: &RecordedRuns) -> Vec<RecordedLoop> {
-    let mut by_rounds = SortedMap::new();
+    let mut by_rounds = BTreeMap::new();
     for (key, most_rounds) in workflow.loops() {
         let is_member = |role: &str| role_key(role) == key || role_key(role_stem(role)) == key;
         // A round is one execution of the role's node or agent if that repeats, and otherwise one model call.
@@ -379,7 +380,7 @@ fn lowest_limit(
 /// Returns the number of different roles and tools that a run uses.
 fn count_roles_and_tools(run: &Workflow) -> usize {
     let used = run.times().into_iter().filter(|(kind, ..)| matches!(kind, StepClass::Role | StepClass::Tool));
-    used.map(|(kind, name, ..)| (kind, name)).collect::<SortedSet<_>>().len()
+    used.map(|(kind, name, ..)| (kind, name)).collect::<BTreeSet<_>>().len()
 }
 
 /// Returns true unless the gain of this concurrency rests on a guess about which steps may overlap.
@@ -408,7 +409,7 @@ fn rank_suggestions(mut list: Vec<Suggestion>, row: &WorkflowRow, before: &Reque
     });
 
     // The limits of a loop are listed from the mildest to the strictest. Keep the first notable limit, and the last.
-    let mut roles_with_notable_limit = SortedSet::new();
+    let mut roles_with_notable_limit = BTreeSet::new();
     let mut kept = Vec::new();
     let mut suggestions = list.into_iter().peekable();
     while let Some(suggestion) = suggestions.next() {
@@ -427,7 +428,7 @@ fn rank_suggestions(mut list: Vec<Suggestion>, row: &WorkflowRow, before: &Reque
     }
 
     // Largest gain first. Gains are rounded to 0.1 %, so that the next kind of gain breaks a near tie.
-    kept.order_by_key(|suggestion| gains(suggestion, row, before).map(|gain| -(1000.0 * gain).round() as i64));
+    kept.sort_by_key(|suggestion| gains(suggestion, row, before).map(|gain| -(1000.0 * gain).round() as i64));
     kept
 }
 

@@ -7,12 +7,13 @@
 //! 2. A decision takes the dice of the decision of its kind that has the most steps in common with it.
 //! 3. The routes of a `one_of` are put in the order of the matching routes.
 
-use crate::engine::{OrderBy, SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::scenario::workflow::changes::role_key;
 use crate::scenario::workflow::design::tree::{Body, Decision, Design, Dice, Entry};
 
 /// The keys of the steps in an entry.
-type StepKeys = SortedSet<u64>;
+type StepKeys = BTreeSet<u64>;
 
 /// The steps and decisions of the designs that have been aligned so far.
 #[derive(Default)]
@@ -113,7 +114,7 @@ impl KnownDraws {
                 }
             }
         }
-        pairs.order_by(|a, b| b.0.total_cmp(&a.0));
+        pairs.sort_by(|a, b| b.0.total_cmp(&a.0));
 
         let mut partners = vec![None; marks.len()];
         let mut taken = vec![false; self.decisions.len()];
@@ -128,13 +129,13 @@ impl KnownDraws {
 
     /// Chooses the dice and the order of routes of each decision, and notes the dice of unmatched ones in `marks`.
     fn choose_dice(&self, marks: &mut [DecisionMark], partners: &[Option<usize>]) -> Vec<Choice> {
-        let mut used: SortedSet<Dice> = self.decisions.iter().map(|known| known.dice).collect();
+        let mut used: BTreeSet<Dice> = self.decisions.iter().map(|known| known.dice).collect();
         let mut choices = Vec::with_capacity(marks.len());
         for (mark, partner) in marks.iter_mut().zip(partners) {
             let mut route_order: Vec<usize> = (0..mark.routes.len()).collect();
             if let Some(known) = partner.map(|index| &self.decisions[index]) {
                 mark.dice = known.dice;
-                route_order.order_by_key(|&route| closest_route(&mark.routes[route], &known.routes));
+                route_order.sort_by_key(|&route| closest_route(&mark.routes[route], &known.routes));
             } else {
                 // Two decisions with the same dice would not be independent.
                 while !used.insert(mark.dice) {
@@ -169,7 +170,7 @@ impl StepMatching<'_> {
 }
 
 fn step_marks(design: &Design) -> Vec<StepMark> {
-    let mut occurrences: SortedMap<String, usize> = SortedMap::new();
+    let mut occurrences: BTreeMap<String, usize> = BTreeMap::new();
     let mut marks = Vec::with_capacity(design.steps.len());
     for step in &design.steps {
         let role = role_key(&step.role);

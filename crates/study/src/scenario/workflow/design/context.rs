@@ -4,7 +4,8 @@
 //! branch that starts beside another gets a line of its own, which leaves the parent's line at the tokens that it had
 //! then. A call's prompt begins like earlier prompts of its role on its own line, and on the lines that it left.
 
-use crate::engine::SortedMap;
+use std::collections::BTreeMap;
+
 use crate::workload::PromptPrefix;
 
 /// The line of a prompt without any history.
@@ -61,7 +62,7 @@ pub(super) struct Histories<'a> {
     /// For each line from 1 on, the line that it left and the tokens that the two share.
     forks: Vec<(u32, u32)>,
     /// The entry in the cache for each line and role.
-    entries: SortedMap<(u32, &'a str), u32>,
+    entries: BTreeMap<(u32, &'a str), u32>,
     pub(super) prefixes: Vec<PromptPrefix>,
 }
 

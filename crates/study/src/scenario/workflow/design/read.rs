@@ -3,7 +3,9 @@
 //! Each entry of the list is a step or a group of entries. Keys and types have already been checked; this module checks
 //! their combinations.
 
-use crate::engine::{Sampler, SortedMap, Time};
+use std::collections::BTreeMap;
+
+use crate::engine::{Sampler, Time};
 use crate::problem::quantity::Unit;
 use crate::scenario::keys::{GROUPS, MOST_NESTED_GROUPS};
 use crate::scenario::resolver::{Resolver, duration};
@@ -84,7 +86,7 @@ impl Resolver<'_> {
             history,
             cache_lifetime,
             tries: tries(root),
-            uncapped_rounds: SortedMap::new(),
+            uncapped_rounds: BTreeMap::new(),
         };
 
         design.record_uncapped_rounds();

@@ -3,7 +3,9 @@
 //! A design is a list of entries. Each entry is a step (a model call or a tool) or a group of entries, and may be
 //! optional, copied for several items, repeated in a loop, or backed by a fallback.
 
-use crate::engine::{Dist, Sampler, SortedMap, Time};
+use std::collections::BTreeMap;
+
+use crate::engine::{Dist, Sampler, Time};
 use crate::scenario::workflow::changes::{StepChanges, names_role, role_key};
 use crate::workload::{ScriptPolicy, StepTimeout};
 
@@ -251,7 +253,7 @@ pub(in crate::scenario::workflow) struct Design {
     pub(super) tries: Tries,
     /// For each role in a loop, the round limit of the innermost loop around it, before `roles.NAME.max_rounds` is
     /// applied. If several steps have the role, the largest limit counts.
-    pub(super) uncapped_rounds: SortedMap<String, usize>,
+    pub(super) uncapped_rounds: BTreeMap<String, usize>,
 }
 
 impl Design {

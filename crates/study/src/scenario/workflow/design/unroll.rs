@@ -5,8 +5,10 @@
 //!
 //! Every racer and every fallback is added, whether or not it will run, and marked with its scope.
 
+use std::collections::BTreeMap;
+
 use crate::engine::rng::unit;
-use crate::engine::{Keys, OrderBy, Purpose, SortedMap, Time, key_of};
+use crate::engine::{Keys, Purpose, Time, key_of};
 use crate::scenario::workflow::design::context::{BranchContext, Histories};
 use crate::scenario::workflow::design::size::Counts;
 use crate::scenario::workflow::design::tree::{Body, Chance, Design, Dice, Entry, History, Per, Step};
@@ -76,7 +78,7 @@ struct Unroller<'a> {
     keys: Keys,
     run: Workflow,
     /// The index in `run.roles` of each step that has run. A request may use few of a design's steps.
-    roles: SortedMap<usize, usize>,
+    roles: BTreeMap<usize, usize>,
     /// True among the speakers of a chat, who read all earlier turns.
     is_chat: bool,
     course: Course,
@@ -140,7 +142,7 @@ impl Design {
         let mut unroller = Unroller { draws: Some(Vec::new()), ..Unroller::new(self, seed) };
         unroller.request(counts);
         let mut draws = unroller.draws.unwrap_or_default();
-        draws.order_by_key(|draw| draw.task);
+        draws.sort_by_key(|draw| draw.task);
         draws.iter().map(|draw| roll(&unroller.keys, draw.dice, draw.instance)).collect()
     }
 
@@ -172,7 +174,7 @@ impl<'a> Unroller<'a> {
             design,
             keys: Keys::new(seed, 0),
             run: Workflow::default(),
-            roles: SortedMap::new(),
+            roles: BTreeMap::new(),
             is_chat: false,
             course: Course::default(),
             histories: Histories::default(),
