@@ -57,16 +57,35 @@ pub struct RecordedRun {
 /// Calls that take this many seconds or more are left out of straggler gaps, as in arXiv 2603.12229.
 const LONGEST_LATENCY_S: f64 = 180.0;
 
+/// Takes the outcome of a run from its replay, which knows that the steps of a recording are not a stream of requests.
+fn with_outcome_of(replayed: &Metrics, priced: &Metrics) -> Metrics {
+    Metrics {
+        budget: replayed.budget,
+        quality: replayed.quality,
+        response_s: replayed.response_s,
+        incidents: replayed.incidents,
+        quota_wait_s: replayed.quota_wait_s,
+        first_stall_s: replayed.first_stall_s,
+        requests: replayed.requests,
+        failed_requests: replayed.failed_requests,
+        successful_requests: replayed.successful_requests,
+        request_mean_ms: replayed.request_mean_ms,
+        request_p50_ms: replayed.request_p50_ms,
+        request_p95_ms: replayed.request_p95_ms,
+        request_p99_ms: replayed.request_p99_ms,
+        response_p95_ms: replayed.response_p95_ms,
+        stream_tasks: replayed.stream_tasks,
+        stream_p50_ms: replayed.stream_p50_ms,
+        ..*priced
+    }
+}
+
 impl RecordedRun {
     /// Replays a trace and returns its results.
     pub fn from_trace(trace: &Trace, prices: Prices) -> RecordedRun {
         let mut stats = Stats::new(prices);
         let replay = replay(trace, &mut stats);
-        let mut metrics = stats.metrics();
-        metrics.budget = replay.metrics.budget;
-        metrics.quality = replay.metrics.quality;
-        metrics.response_s = replay.metrics.response_s;
-        metrics.incidents = replay.metrics.incidents;
+        let mut metrics = with_outcome_of(&replay.metrics, &stats.metrics());
         if trace.header.tasks.is_empty() {
             // Without known tasks the quality is unknown.
             metrics.quality = f64::NAN;

@@ -245,8 +245,13 @@ fn set_expected_times(scenario: &mut Scenario, settings: &LoopSettings) {
         let total_seconds: f64 = efforts.map(|effort| effort.mean_seconds(settings.agent(index))).sum();
         let original = Arc::clone(&agent.profile);
         let latency_only = Profile::with_latency(&original.name, Dist::Constant(total_seconds / total_relative_size));
-        let replacement =
-            Profile { prices: original.prices, fallibility: original.fallibility.clone(), ..latency_only };
+        let replacement = Profile {
+            prices: original.prices,
+            fallibility: original.fallibility.clone(),
+            conflict_cost: original.conflict_cost,
+            cache_min_tokens: original.cache_min_tokens,
+            ..latency_only
+        };
 
         agent.profile = Arc::new(replacement);
         previous = Some(ReplacedProfile { original, replacement: Arc::clone(&agent.profile) });
