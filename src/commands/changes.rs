@@ -33,7 +33,7 @@ pub(crate) fn scenario_key(path: &str) -> &str {
 /// value that has a place for it: `architecture.self_claim.claims` changes `self_claim` on an axis of architectures.
 ///
 /// ```
-/// use brooks::{ScenarioFile, commands::Changes, no_files};
+/// use brooks::{Changes, ScenarioFile, no_files};
 ///
 /// let changes = Changes::default().set("team.profile.error_rate", "0.1").axis("agents", "1..4");
 /// let file = changes.apply(ScenarioFile::open("hello", &no_files())?)?;

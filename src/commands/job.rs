@@ -56,7 +56,7 @@ const MAX_REPLICATIONS: u64 = 100_000;
 /// ```
 /// use std::sync::Arc;
 ///
-/// use brooks::{Files, Job, commands::Changes};
+/// use brooks::{Changes, Files, Job};
 ///
 /// let files: Files = Arc::new(|name| std::fs::read(name).map_err(|error| error.to_string()));
 /// let job = Job::open("traces/research.steps.jsonl", &files)?.with(&Changes::default().axis("agents", "1,2,4"))?;

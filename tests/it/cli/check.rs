@@ -86,7 +86,7 @@ fn slow_the_check_command_has_a_different_exit_code_for_each_kind_of_error() {
     place.write("mine.yaml", &slower(SCENARIO));
     let (_, err) = place.gives("check --refuse-changes", 2);
     assert!(err.contains("the team of mine.yaml changed since brooks"), "{err}");
-    assert!(err.contains("--despite-changes") && err.contains("brooks baseline record mine.yaml"), "{err}");
+    assert!(err.contains("brooks check baselines/") && err.contains("brooks baseline record mine.yaml"), "{err}");
     place.write("mine.yaml", &SCENARIO.replace("[1, 2, 4]", "[1, 2]"));
     let (_, err) = place.gives("check --refuse-changes", 2);
     assert!(err.contains("the sweep (3 points then, 2 now) of mine.yaml changed"), "{err}");

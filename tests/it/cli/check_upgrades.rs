@@ -239,7 +239,8 @@ fn accept_says_that_it_replaced_an_unreadable_baseline() {
     let folder = recorded_with(JOB, "-n 1,4 -a self_claim");
     write(&folder, &JOB.replace("30s", "60s"));
     run(&folder, "check").exits(1);
-    fs::write(folder.path().join("baselines/job.json"), "<<<<<<< HEAD\n").unwrap();
+    let path = folder.path().join("baselines/job.json");
+    fs::write(&path, format!("<<<<<<< HEAD\n{}", fs::read_to_string(&path).unwrap())).unwrap();
 
     let output = run(&folder, "baseline accept").done();
 

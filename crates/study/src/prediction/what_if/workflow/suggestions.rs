@@ -421,7 +421,7 @@ fn rank_suggestions(mut list: Vec<Suggestion>, row: &WorkflowRow, before: &Reque
         let is_strictest = suggestions.peek().and_then(limited_role) != Some(role);
         if is_strictest {
             kept.push(suggestion);
-        } else if reaches(&suggestion, NOTABLE_GAIN) && !roles_with_notable_limit.contains(&role.to_owned()) {
+        } else if reaches(&suggestion, NOTABLE_GAIN) && !roles_with_notable_limit.contains(role) {
             roles_with_notable_limit.insert(role.to_owned());
             kept.push(suggestion);
         }
