@@ -154,6 +154,7 @@ def test_secrets_in_dotenv_and_inside_variables_are_masked(recorder: Recorder) -
     recorder.environment["SEARCH_URL"] = "https://search.test/?api_key=madeup-among-parameters"
     recorder.environment["CHAT_WEBHOOK_URL"] = "https://chat.test/madeup-hook"
     text = "a madeup-only-in-the-file madeup-among-parameters https://chat.test/madeup-hook z"
-    record(recorder, f"urllib.request.urlopen(CHAT, json.dumps(body('m', canned={{'text': '{text}'}})).encode()).read()")
+    request = f"json.dumps(body('m', canned={{'text': '{text}'}})).encode()"
+    record(recorder, f"urllib.request.urlopen(CHAT, {request}).read()")
 
     assert re.search(r"a \*+ \*+ \*+ z", (recorder.folder / "job.replies").read_text())

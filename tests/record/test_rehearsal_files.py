@@ -124,17 +124,15 @@ def test_full_paths_in_links_and_arguments_lead_to_the_copy(rehearser: Rehearser
     assert results.read_text() == "real"
 
 
-def test_full_paths_in_variables_and_the_preparation_lead_to_the_copy(
+def test_full_paths_in_assignments_and_the_preparation_lead_to_the_copy(
     rehearser: Rehearser, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
     results = write(rehearser.folder / "results")
     command = rehearser.record_one_call("""
-        for name in ("INHERITED", "TYPED"):
-            open(os.environ[name], "a").write("+")
-        assert open("results").read() == "prepared++"
+        open(os.environ["TYPED"], "a").write("+")
+        assert open("results").read() == "prepared+"
     """)
     command = ["env", f"TYPED={results}", *command]
-    rehearser.environment["INHERITED"] = str(results)
     options = ["--prepare", f"printf prepared >'{results}'"]
 
     # The usual temporary folder of these tests has a space in its name.

@@ -80,7 +80,6 @@ impl<'a> WorkingCopy<'a> {
 
     /// Makes a command run in the copy.
     pub(super) fn enter(&self, command: &mut Command) {
-        self.redirect_variables(command);
         let working_folder = self.place_of(&self.plan.working_folder);
         command.current_dir(&working_folder).env("PWD", &working_folder);
 
@@ -91,17 +90,6 @@ impl<'a> WorkingCopy<'a> {
         command.env("GIT_CEILING_DIRECTORIES", self.folder.path());
         for name in GIT_VARIABLES {
             command.env_remove(name);
-        }
-    }
-
-    /// Points the inherited variables at the copy if they hold the full path of something that was copied.
-    fn redirect_variables(&self, command: &mut Command) {
-        for (name, value) in std::env::vars_os() {
-            let is_set_by_brooks = command.get_envs().any(|(set, _)| set == name);
-            let is_one_path = std::env::split_paths(&value).count() == 1;
-            if is_one_path && !is_set_by_brooks {
-                command.env(name, self.redirected(Path::new(&value)));
-            }
         }
     }
 
