@@ -176,7 +176,7 @@ def test_replies_are_private_and_no_request_is_written(rehearser):
 
     assert path.stat().st_mode & 0o777 == 0o600
     assert "SECRET" in path.read_text() and "PLANTED" not in path.read_text() and "127.0.0.1" not in path.read_text()
-    assert "replies as text" in result.stderr
+    assert "Read the file before you commit it" in result.stderr
 
 
 def test_only_the_recorded_keys_are_set(rehearser):
