@@ -206,7 +206,9 @@
 #[expect(clippy::doc_markdown, reason = "help texts are for the terminal, not for Markdown")]
 #[expect(clippy::unnecessary_wraps, reason = "every command has the same form")]
 mod cli;
-mod commands;
+// The examples of `Job` and `Changes` have taught the path `commands::Changes`.
+#[doc(hidden)]
+pub mod commands;
 mod report;
 pub mod types;
 
