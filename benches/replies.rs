@@ -8,8 +8,8 @@ use std::hint::black_box;
 use std::process::ExitCode;
 use std::time::Instant;
 
+use brooks::internal::replies::{Exchange, Provider, ReplyCollector, ReplyFile, Request};
 use brooks::internal::trace::recorder::RecordedProgram;
-use brooks::internal::trace::rehearsal::{Exchange, Provider, ReplyCollector, ReplyFile, Request};
 use brooks::internal::trace::secrets::Secrets;
 use serde_json::json;
 

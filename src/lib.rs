@@ -225,6 +225,8 @@ pub mod internal {
     pub use brooks_base::{engine, problem};
     pub use brooks_formats::{plan, table, trace};
     pub use brooks_laws::scaling;
+    #[cfg(feature = "cli")]
+    pub use brooks_rehearsal::{replies, stand_in};
     pub use brooks_sim::{architecture, record, simulation, team, workload};
     pub use brooks_study::{corpus, experiment, prediction, scenario};
 
@@ -246,6 +248,8 @@ pub mod internal {
 use brooks_base::{engine, problem};
 use brooks_formats::{plan, table, trace};
 use brooks_laws::scaling;
+#[cfg(feature = "cli")]
+use brooks_rehearsal::{replies, stand_in};
 use brooks_sim::{record, simulation, spec, team, workload};
 use brooks_study::{corpus, experiment, prediction, scenario};
 

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
-use brooks::internal::trace::rehearsal::ReplyFile;
+use brooks::internal::replies::ReplyFile;
 use brooks::{Files, ScenarioFile};
 use serde_json::Value;
 use tempfile::TempDir;

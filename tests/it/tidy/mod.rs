@@ -69,7 +69,7 @@ fn every_module_has_a_row_in_the_layer_table() {
 }
 
 #[test]
-fn only_cli_uses_io_clock_and_environment() {
+fn only_cli_and_the_stand_in_use_io_clock_and_environment() {
     // Threads of sweeps, behind the feature `parallel`.
     let allowed = [("src/experiment/replication/runner.rs", "rayon")];
     assert_none(&rules::worldly_uses(tree(), &allowed));
@@ -87,8 +87,10 @@ fn paths_in_the_code_map_exist() {
     for line in page.lines() {
         // A name without a folder is beside a path before it in the line.
         let mut places = vec![root().join("src"), root().to_owned()];
-        places
-            .extend(["base", "laws", "sim", "formats", "study"].map(|name| root().join(format!("crates/{name}/src"))));
+        places.extend(
+            ["base", "laws", "sim", "formats", "rehearsal", "study"]
+                .map(|name| root().join(format!("crates/{name}/src"))),
+        );
         for path in line.split('`').skip(1).step_by(2).filter(|path| is_file(path) || path.ends_with('/')) {
             let is_pattern = path.contains(['*', ' ']) || path.contains("NAME");
             let found = places.iter().map(|place| place.join(path)).find(|path| path.exists());

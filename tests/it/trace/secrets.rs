@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use brooks::internal::replies::{Exchange, ReplyCollector};
 use brooks::internal::trace::recorder::RecordedTotals;
-use brooks::internal::trace::rehearsal::{Exchange, ReplyCollector};
 use brooks::internal::trace::secrets::{LabelMask, Secrets, is_mask_of};
 use serde_json::{Value, json};
 

@@ -9,7 +9,6 @@
 //! | read and write the native format | [`native`] |
 //! | read a recording of any format | `read` |
 //! | turn the events of `brooks record` into its file | `recorder` |
-//! | keep replies, and choose them for `brooks rehearse` | `rehearsal` |
 //! | group the runs of a program by their stated sizes | `series` |
 //! | account for every row of a recording | `ledger` |
 //! | import other formats | [`import`]: one importer per file or folder, and the registry [`IMPORTERS`](import::IMPORTERS) |
@@ -37,7 +36,6 @@ pub mod pool;
 mod quota_sample;
 pub mod read;
 pub mod recorder;
-pub mod rehearsal;
 mod rejection;
 pub mod replay;
 mod run_classes;

@@ -10,6 +10,7 @@ use tempfile::TempDir;
 
 use crate::cli::terminal::console::{CommandResult, Failure};
 use crate::scenario::PriceFile;
+use crate::stand_in::local_server::random_name;
 use crate::trace::recorder::{EventSink, LossCause, RecordedProgram};
 
 const HOOKS: &[(&str, &str)] = &[
@@ -160,11 +161,6 @@ fn create_private_folder(parent: &Path) -> IoResult<TempDir> {
     #[cfg(unix)]
     builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o700));
     builder.tempdir_in(parent)
-}
-
-/// Returns 16 unpredictable characters.
-pub(super) fn random_name() -> String {
-    format!("{:016x}", getrandom::u64().expect("the operating system has random numbers"))
 }
 
 fn nonempty_variable(name: &str) -> Option<OsString> {

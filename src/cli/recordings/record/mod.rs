@@ -6,7 +6,6 @@
 mod child;
 pub(super) mod hook_folder;
 pub(super) mod launch;
-pub(super) mod local_server;
 pub(super) mod output;
 pub(super) mod replies;
 mod reply_files;
@@ -24,8 +23,8 @@ use self::replies::ReplyReceiver;
 use self::reply_files::ReplyFiles;
 use crate::cli::exit_code;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
+use crate::replies::Exchange;
 use crate::trace::recorder::{RecordedProgram, RecordedTotals};
-use crate::trace::rehearsal::Exchange;
 
 /// The exit codes with which a shell reports a command that it cannot run, or cannot find.
 const CANNOT_RUN: u8 = 126;

@@ -6,12 +6,12 @@ use std::io::{BufReader, Error, ErrorKind, Read, Result as IoResult, Write};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
-use super::hook_folder::random_name;
 use crate::cli::atomic_file::{self, AtomicFile, UNFINISHED};
 use crate::cli::terminal::console::{CommandResult, Failure};
 use crate::problem::{one_line, plural};
+use crate::replies::{ReplyFile, starts_replies};
+use crate::stand_in::local_server::random_name;
 use crate::trace::recorder::starts_recording;
-use crate::trace::rehearsal::{ReplyFile, starts_replies};
 
 /// The first row of a recording quotes no other, so it is much shorter than this.
 const HEAD_BYTES: u64 = 4096;

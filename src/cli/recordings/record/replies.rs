@@ -6,9 +6,9 @@ use std::process::Command;
 use std::sync::mpsc::{Receiver, channel};
 use std::time::Duration;
 
-use super::local_server::{LocalServer, Session};
 use crate::cli::terminal::console::Failure;
-use crate::trace::rehearsal::Exchange;
+use crate::replies::Exchange;
+use crate::stand_in::local_server::{LocalServer, Session};
 
 /// The variables from which the clients of model providers read their keys.
 pub(in crate::cli) const KEY_VARIABLES: [&str; 30] = [

@@ -2,14 +2,14 @@
 
 use std::path::{Path, PathBuf};
 
-use super::hook_folder::random_name;
 use super::output::{self, OutputFile, REPLIES};
 use super::replies::KEY_VARIABLES;
 use super::summary;
 use crate::cli::secrets;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
+use crate::replies::{Exchange, ReplyCollector};
+use crate::stand_in::local_server::random_name;
 use crate::trace::recorder::RecordedTotals;
-use crate::trace::rehearsal::{Exchange, ReplyCollector};
 
 pub(super) struct ReplyFiles {
     /// The file of `--replies`.

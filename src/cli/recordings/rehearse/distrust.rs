@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use super::proxy::Refusals;
-use super::stand_in::Fault;
 use crate::cli::recordings::record::summary;
 use crate::problem::{Note, first_few, one_line, plural};
+use crate::replies::ReplyFile;
 use crate::report::render::number;
+use crate::stand_in::Fault;
 use crate::trace::recorder::RecordedProgram;
-use crate::trace::rehearsal::ReplyFile;
 
 /// A run is suspect if the recording made more than this many times its calls.
 const MAX_RECORDED_PER_CALL: usize = 10;

@@ -4,7 +4,7 @@ use std::process::Command;
 
 use super::proxy::{NetworkPolicy, Proxy};
 use crate::cli::recordings::record::replies::KEY_VARIABLES;
-use crate::trace::rehearsal::ReplyFile;
+use crate::replies::ReplyFile;
 
 const DUMMY_KEY: &str = "brooks-rehearsal";
 /// These always get a dummy. Without them, a client of AWS would look for keys in the user's files.

@@ -1,6 +1,6 @@
 //! `brooks rehearse`: runs a program at several sizes, and answers its model calls from a file of replies.
 //!
-//! The hooks of `brooks record` send each call to the server in `stand_in`, and record it as usual. The result is a
+//! The hooks of `brooks record` send each call to the server in `crate::stand_in`, and record it as usual. The result is a
 //! series, which is printed as `brooks sweep` prints it.
 //!
 //! | job | module |
@@ -9,7 +9,6 @@
 //! | protect the user's files | `working_copy`, `output` |
 //! | keep the program from the provider | `environment`, `proxy`, `providers` |
 //! | read its output, and end its processes | `process`, `process_tree` |
-//! | answer its calls | `stand_in`, `wire` |
 
 mod distrust;
 mod environment;
@@ -19,8 +18,6 @@ mod process_tree;
 mod providers;
 mod proxy;
 mod run;
-mod stand_in;
-mod wire;
 mod working_copy;
 
 use std::ffi::OsString;
@@ -32,7 +29,6 @@ use self::output::Output;
 use self::providers::ProviderHosts;
 use self::proxy::{NetworkPolicy, Routes};
 use self::run::{Outcome, Rehearsal};
-use self::stand_in::Replies;
 use self::working_copy::{CopyError, CopyPlan};
 use crate::cli::args::{PageArgs, PriceArgs, file_of};
 use crate::cli::input::prices::Billing;
@@ -45,8 +41,9 @@ use crate::cli::terminal::interrupt;
 use crate::cli::terminal::progress::Progress;
 use crate::experiment::scenario_notes::NO_EFFECT;
 use crate::problem::{Note, first_few};
+use crate::replies::{ReplyFile, ReplyFileError, TypedLimits};
 use crate::scenario::MinuteLimits;
-use crate::trace::rehearsal::{ReplyFile, ReplyFileError, TypedLimits};
+use crate::stand_in::Replies;
 
 const MAX_NAMED_FOLDERS: usize = 10;
 

@@ -11,7 +11,6 @@ use super::environment;
 use super::process::{self, Process};
 use super::process_tree::ProcessTree;
 use super::proxy::{NetworkPolicy, Proxy};
-use super::stand_in::{Replies, StandIn};
 use super::working_copy::{CopyError, CopyPlan, WorkingCopy};
 use crate::cli::recordings::record::hook_folder::HookFolder;
 use crate::cli::recordings::record::launch::{self, RunClock};
@@ -19,8 +18,9 @@ use crate::cli::recordings::record::summary;
 use crate::cli::terminal::console::{Console, Failure};
 use crate::cli::terminal::interrupt;
 use crate::cli::terminal::progress::Progress;
+use crate::replies::TypedLimits;
+use crate::stand_in::{Replies, StandIn};
 use crate::trace::recorder::{RecordedProgram, RunLabel};
-use crate::trace::rehearsal::TypedLimits;
 
 pub(super) enum Outcome {
     Finished(Box<RecordedProgram>),
@@ -114,7 +114,8 @@ impl Rehearsal<'_> {
     fn execute(&self, mut command: Command, size: u32, sandbox: &mut Sandbox<'_>) -> Result<Execution, Failure> {
         let hooks = HookFolder::create()?;
         hooks.add_hooks_to(&mut command)?;
-        let stand_in = StandIn::start(&self.replies, size, self.limits.clone(), &self.network.providers);
+        let providers = Arc::clone(&self.network.providers);
+        let stand_in = StandIn::start(&self.replies, size, self.limits.clone(), move |address| providers.add(address));
         let stand_in = stand_in.map_err(cannot_listen)?;
         command.env("BROOKS_STAND_IN", stand_in.server.variable());
         environment::replace_keys(&mut command, &self.replies.index);

@@ -37,7 +37,7 @@ mod usage_details;
 
 pub use importer::{ImportUnit, Importer, connected};
 pub(crate) use mapping::parts::Mapping;
-pub(crate) use spans::usage::response_usage;
+pub use spans::usage::response_usage;
 pub(crate) use table::{ANY_TABLE, Draft, READ_AS_SPANS, WITHOUT_DURATIONS, lone_duration, read_spans_as_pool};
 
 pub use crate::table::Head;

@@ -30,11 +30,11 @@ pub enum LimitKind {
 }
 
 impl LimitKind {
-    pub(crate) const ALL: [LimitKind; 4] =
+    pub const ALL: [LimitKind; 4] =
         [LimitKind::Requests, LimitKind::Tokens, LimitKind::InputTokens, LimitKind::OutputTokens];
 
     /// Returns the end of the file's keys `limit_X` and `remaining_X`.
-    pub(crate) fn key(self) -> &'static str {
+    pub fn key(self) -> &'static str {
         match self {
             LimitKind::Requests => "requests",
             LimitKind::Tokens => "tokens",

@@ -112,7 +112,7 @@ impl Secrets {
     }
 
     /// Replaces each byte of a secret by `*`, so that all other text keeps its place. Returns `None` if there is none.
-    pub(super) fn blanked(&self, text: &str) -> Option<String> {
+    pub fn blanked(&self, text: &str) -> Option<String> {
         let places = self.find(text);
         if places.is_empty() {
             return None;

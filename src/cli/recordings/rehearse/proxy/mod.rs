@@ -14,8 +14,8 @@ use http::Uri;
 pub(super) use self::route::Routes;
 use self::route::{Server, basic_credentials};
 use super::providers::{self, ProviderHosts};
-use super::wire::{self, Head, Response};
-use crate::cli::recordings::record::local_server::{LocalServer, Session};
+use crate::stand_in::local_server::{LocalServer, Session};
+use crate::stand_in::wire::{self, Head, Response};
 
 /// The user name in the address of the proxy. The password is the secret of its server.
 const USER: &str = "brooks";

@@ -51,7 +51,7 @@ pub(super) fn tokens(facts: &SpanAttributes) -> Usage {
 }
 
 /// Returns the tokens in the `usage` object of a response of `model`, and the parts that have their own prices.
-pub(crate) fn response_usage(usage: &Value, model: &str) -> (Usage, BillingDetails) {
+pub fn response_usage(usage: &Value, model: &str) -> (Usage, BillingDetails) {
     let mut facts = SpanAttributes::default();
     reply::read(&json!({ "usage": usage }), &mut facts);
     facts.discover(std::iter::once(("usage", usage)));

@@ -11,32 +11,32 @@ const MAX_HEADERS: usize = 200;
 const MAX_BODY_BYTES: u64 = 1 << 28;
 
 /// The part of a request before its body.
-pub(super) struct Head {
-    pub(super) method: String,
+pub struct Head {
+    pub method: String,
     /// A path with its query. In a request to a proxy, it includes the host.
-    pub(super) target: String,
+    pub target: String,
     /// The names are in lower case.
-    pub(super) headers: Vec<(String, Vec<u8>)>,
+    pub headers: Vec<(String, Vec<u8>)>,
 }
 
 impl Head {
     /// Returns the target without the query.
-    pub(super) fn path(&self) -> &str {
+    pub fn path(&self) -> &str {
         self.target.split('?').next().unwrap_or_default()
     }
 
-    pub(super) fn header(&self, name: &str) -> Option<&[u8]> {
+    pub fn header(&self, name: &str) -> Option<&[u8]> {
         self.headers.iter().find(|(other, _)| other == name).map(|(_, value)| value.as_slice())
     }
 
     /// Returns true if the client wants the connection to be closed after the response.
-    pub(super) fn is_last(&self) -> bool {
+    pub fn is_last(&self) -> bool {
         self.header("connection").is_some_and(|value| value.eq_ignore_ascii_case(b"close"))
     }
 }
 
 /// Returns `None` if the connection has ended, or the request is invalid.
-pub(super) fn read_head(reader: &mut dyn BufRead) -> Option<Head> {
+pub fn read_head(reader: &mut dyn BufRead) -> Option<Head> {
     let mut bytes = Vec::new();
     let mut reader = reader.take(MAX_HEAD_BYTES);
     while !bytes.ends_with(b"\r\n\r\n") {
@@ -51,7 +51,7 @@ pub(super) fn read_head(reader: &mut dyn BufRead) -> Option<Head> {
     Some(Head { method: request.method?.to_owned(), target: request.path?.to_owned(), headers: headers.collect() })
 }
 
-pub(super) fn read_body(reader: &mut dyn BufRead, head: &Head) -> Option<Vec<u8>> {
+pub fn read_body(reader: &mut dyn BufRead, head: &Head) -> Option<Vec<u8>> {
     let mut reader = reader.take(MAX_BODY_BYTES);
     let mut body = Vec::new();
     if head.header("transfer-encoding").is_none() {
@@ -77,20 +77,20 @@ fn append(reader: &mut dyn BufRead, length: u64, body: &mut Vec<u8>) -> Option<(
     (count as u64 == length).then_some(())
 }
 
-pub(super) struct Response {
-    pub(super) status: u16,
-    pub(super) headers: Vec<(String, String)>,
-    pub(super) body: String,
+pub struct Response {
+    pub status: u16,
+    pub headers: Vec<(String, String)>,
+    pub body: String,
 }
 
 impl Response {
-    pub(super) fn send(&self, out: &mut dyn Write) -> IoResult<()> {
+    pub fn send(&self, out: &mut dyn Write) -> IoResult<()> {
         let head = self.head(&format!("content-length: {}", self.body.len()));
         out.write_all((head + &self.body).as_bytes())
     }
 
     /// Sends the head and about half of the events, calls `pause`, and sends the rest.
-    pub(super) fn send_in_two_pieces(&self, out: &mut dyn Write, pause: impl FnOnce()) -> IoResult<()> {
+    pub fn send_in_two_pieces(&self, out: &mut dyn Write, pause: impl FnOnce()) -> IoResult<()> {
         let middle = self.body.floor_char_boundary(self.body.len() / 2);
         // The last event must wait, because a client may stop reading there.
         let separator = if self.body.contains("\n\n") { "\n\n" } else { "\n" };

@@ -7,28 +7,26 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::{Builder, JoinHandle};
 use std::time::Duration;
 
-use super::hook_folder::random_name;
-
 /// The standard library allows 128 waiting connections. Any more would each be delayed by a second.
 const BACKLOG: i32 = 4096;
 /// The pause after a connection could not be accepted, as when too many files are open.
 const PAUSE_AFTER_ERROR: Duration = Duration::from_millis(10);
 
 /// What the handler of a connection knows of its server.
-pub(in crate::cli) struct Session {
+pub struct Session {
     /// Only the program knows this, so a handler ignores a client without it.
-    pub(in crate::cli) secret: String,
+    pub secret: String,
     is_over: AtomicBool,
 }
 
 impl Session {
-    pub(in crate::cli) fn is_over(&self) -> bool {
+    pub fn is_over(&self) -> bool {
         self.is_over.load(Ordering::SeqCst)
     }
 }
 
 /// It stops listening when it is dropped.
-pub(in crate::cli) struct LocalServer {
+pub struct LocalServer {
     address: SocketAddr,
     session: Arc<Session>,
     /// It returns the threads of the connections that are still open.
@@ -36,9 +34,7 @@ pub(in crate::cli) struct LocalServer {
 }
 
 impl LocalServer {
-    pub(in crate::cli) fn start(
-        handle: impl Fn(&TcpStream, &Session) + Send + Sync + 'static,
-    ) -> IoResult<LocalServer> {
+    pub fn start(handle: impl Fn(&TcpStream, &Session) + Send + Sync + 'static) -> IoResult<LocalServer> {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
         socket2::SockRef::from(&listener).listen(BACKLOG)?;
         let address = listener.local_addr()?;
@@ -50,12 +46,12 @@ impl LocalServer {
     }
 
     /// Returns the port and the secret as the hooks read them.
-    pub(in crate::cli) fn variable(&self) -> String {
+    pub fn variable(&self) -> String {
         format!("{}/{}", self.address.port(), self.session.secret)
     }
 
     /// Stops listening, and waits for the handlers of all connections that were made before.
-    pub(in crate::cli) fn finish(mut self) {
+    pub fn finish(mut self) {
         for thread in self.stop() {
             let _ = thread.join();
         }
@@ -74,6 +70,14 @@ impl Drop for LocalServer {
     fn drop(&mut self) {
         self.stop();
     }
+}
+
+/// Returns 16 unpredictable characters.
+///
+/// # Panics
+/// If the operating system has no random numbers.
+pub fn random_name() -> String {
+    format!("{:016x}", getrandom::u64().expect("the operating system has random numbers"))
 }
 
 fn accept_all<H>(listener: &TcpListener, session: &Arc<Session>, handle: &Arc<H>) -> Vec<JoinHandle<()>>

@@ -1,4 +1,4 @@
-//! The server that stands in for the provider during one run. `trace::rehearsal` decides what it answers.
+//! The server that stands in for the provider during one run. `replies` decides what it answers.
 
 use std::fs::File;
 use std::io::{BufReader, Read, Result as IoResult, Seek, SeekFrom, Write};
@@ -9,18 +9,17 @@ use std::time::{Duration, Instant};
 
 use serde_json::json;
 
-use super::providers::ProviderHosts;
+use super::local_server::{LocalServer, Session};
 use super::wire::{self, Response};
-use crate::cli::recordings::record::local_server::{LocalServer, Session};
-use crate::trace::rehearsal::{Decision, Provider, ReplyFile, Request, TypedLimits};
+use crate::replies::{Decision, Provider, ReplyFile, Request, TypedLimits};
 
 /// A reply whose first and last bytes were closer than this is sent in one piece.
 const MIN_STREAM_S: f64 = 0.005;
 
 /// An open file of replies, from which each body is read when it is needed.
-pub(super) struct Replies {
-    pub(super) index: ReplyFile,
-    pub(super) file: Mutex<File>,
+pub struct Replies {
+    pub index: ReplyFile,
+    pub file: Mutex<File>,
 }
 
 impl Replies {
@@ -35,38 +34,38 @@ impl Replies {
 
 /// A reason to stop the program, which might otherwise retry or wait for ever.
 #[derive(Clone)]
-pub(super) enum Fault {
+pub enum Fault {
     NoReply { endpoint: String, model: String },
     UnreadableRequest,
     TooManyCalls { limit: usize },
     FileChanged,
 }
 
-pub(super) struct StandIn {
-    pub(super) server: LocalServer,
+pub struct StandIn {
+    pub server: LocalServer,
     state: Arc<State>,
 }
 
 struct State {
     replies: Arc<Replies>,
     provider: Mutex<Provider>,
-    /// It learns the hosts that the calls were meant for.
-    hosts: Arc<ProviderHosts>,
+    /// Receives the address that each call was meant for.
+    note_address: Box<dyn Fn(&str) + Send + Sync>,
     started: Instant,
     first_fault: OnceLock<Fault>,
 }
 
 impl StandIn {
-    pub(super) fn start(
+    pub fn start(
         replies: &Arc<Replies>,
         size: u32,
         limits: Option<TypedLimits>,
-        hosts: &Arc<ProviderHosts>,
+        note_address: impl Fn(&str) + Send + Sync + 'static,
     ) -> IoResult<StandIn> {
         let state = Arc::new(State {
             replies: Arc::clone(replies),
             provider: Mutex::new(Provider::new(&replies.index, size, limits)),
-            hosts: Arc::clone(hosts),
+            note_address: Box::new(note_address),
             started: Instant::now(),
             first_fault: OnceLock::new(),
         });
@@ -75,15 +74,15 @@ impl StandIn {
         Ok(StandIn { server, state })
     }
 
-    pub(super) fn answered(&self) -> usize {
+    pub fn answered(&self) -> usize {
         self.state.provider().answered()
     }
 
-    pub(super) fn planned_seconds(&self) -> f64 {
+    pub fn planned_seconds(&self) -> f64 {
         self.state.provider().planned_seconds()
     }
 
-    pub(super) fn fault(&self) -> Option<Fault> {
+    pub fn fault(&self) -> Option<Fault> {
         self.state.first_fault.get().cloned()
     }
 }
@@ -106,7 +105,7 @@ impl State {
             };
             // The hook has put the original host before the path, if the call was meant for HTTPS.
             let (host, path) = address.split_at(address.find('/').unwrap_or(0));
-            self.hosts.add(&format!("https://{host}"));
+            (self.note_address)(&format!("https://{host}"));
 
             let Some(body) = wire::read_body(&mut reader, &head) else { return };
             if self.answer(path, &body, arrived, &mut stream).is_err() || head.is_last() {

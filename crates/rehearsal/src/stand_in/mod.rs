@@ -1,0 +1,15 @@
+//! The server that answers a program's model calls in place of the provider.
+//!
+//! | job | file |
+//! |---|---|
+//! | accept connections on the loopback address | `local_server` |
+//! | read and write HTTP | `wire` |
+//! | answer the calls of one run | `server` |
+
+#![allow(clippy::disallowed_types, clippy::disallowed_methods, reason = "a server needs a clock and threads")]
+
+pub mod local_server;
+mod server;
+pub mod wire;
+
+pub use self::server::{Fault, Replies, StandIn};
