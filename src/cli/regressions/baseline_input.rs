@@ -16,15 +16,12 @@ use crate::cli::terminal::console::{Console, Failure, shell_word};
 use crate::commands::Changes;
 use crate::commands::accepted::Kind;
 use crate::commands::opener::{Asked, reopen};
-use crate::experiment::baseline::requests::{RequestComparison, Tolerances, compare_resent};
-use crate::experiment::baseline::run::{RunComparison, RunRecord};
-use crate::experiment::baseline::{
-    BackToBack, InputDetails, Overall, RecordedBaseline, RunTimes, ScenarioSource, needs_default_sizes,
-};
+use crate::experiment::baseline::judging::{CheckedInput, InputOrigin, price_lookup};
+use crate::experiment::baseline::run::RunRecord;
+use crate::experiment::baseline::{InputDetails, RecordedBaseline, RunTimes, ScenarioSource, needs_default_sizes};
 use crate::prediction::what_if::{LearnedRates, RunPicker};
 use crate::problem::{Note, yaml};
-use crate::scenario::{BuiltIns, PriceFile, ScenarioFile, UsedBuiltIns};
-use crate::team::prices::ModelPrices;
+use crate::scenario::{BuiltIns, PriceFile, ScenarioFile, UsedBuiltIns, library};
 use crate::trace::Trace;
 use crate::trace::ledger::Ledger;
 use crate::trace::read::ApplicationRuns;
@@ -52,22 +49,10 @@ pub(in crate::cli) struct BaselineInput {
     import: BTreeMap<String, String>,
 }
 
-/// A scenario that is ready to be recorded or checked.
-pub(in crate::cli) struct Prepared {
-    /// The scenario with `-a`, `-n` and `--set` applied.
-    pub(in crate::cli) file: ScenarioFile,
-    /// The scenario as written in its file, without `-a`, `-n` and `--set`. It is `None` if none of these options was
-    /// given, or if the input is a recording.
-    pub(in crate::cli) written: Option<ScenarioFile>,
-    pub(in crate::cli) details: InputDetails,
-    /// The seed that a new baseline gets without `--seed`.
-    pub(in crate::cli) default_seed: u64,
+/// What was read besides the scenario, if the input is a recording.
+pub(in crate::cli) struct Reading {
     pub(in crate::cli) is_pool_log: bool,
-    /// Set if the recorded requests started as others ended.
-    pub(in crate::cli) back_to_back: Option<BackToBack>,
     recording: Option<Recording>,
-    /// The prices of `--prices`, if there are recorded calls to apply them to.
-    price_table: Option<PriceFile>,
 }
 
 /// Collects the requests and the times of a recording from its traces.
@@ -231,7 +216,7 @@ impl BaselineInput {
         source: &ScenarioSource,
         seed: Option<u64>,
         stored: Option<&RecordedBaseline>,
-    ) -> Result<Prepared, Failure> {
+    ) -> Result<(CheckedInput, Reading), Failure> {
         let ScenarioSource { agents, architecture, set, .. } = source;
         let default_seed = self.file.seed();
         // The seed needs setting only if it differs from the scenario's, or if a `--set` may change the scenario's.
@@ -307,7 +292,8 @@ impl BaselineInput {
                 add_session_models(&mut details.built_in, recording, &file);
             }
         }
-        Ok(Prepared {
+        let input = CheckedInput {
+            origin: if self.recording.is_some() { InputOrigin::Recording } else { origin_of(&source.scenario, &file) },
             file: match stored {
                 Some(stored) => stored.with_recorded_sizes(&file),
                 None => file,
@@ -315,24 +301,29 @@ impl BaselineInput {
             written,
             details,
             default_seed,
-            is_pool_log,
             back_to_back,
-            recording: self.recording,
             price_table,
-        })
+        };
+        Ok((input, Reading { is_pool_log, recording: self.recording }))
     }
 }
 
-impl Prepared {
-    /// Returns true if the input is a recording, whose scenario is derived by brooks rather than written by the user.
-    pub(in crate::cli) fn is_recording(&self) -> bool {
-        self.recording.is_some()
+/// Returns the origin of a scenario that was not derived from a recording. `name` is the user's argument.
+fn origin_of(name: &str, file: &ScenarioFile) -> InputOrigin {
+    if library::find_scenario(name).is_some() && !Path::new(name).is_file() {
+        InputOrigin::BuiltIn
+    } else if file.plan().is_some() && InputKind::of(name) != InputKind::Scenario {
+        InputOrigin::Plan
+    } else {
+        InputOrigin::Written
     }
+}
 
+impl Reading {
     /// Returns the ledger of the recorded session or requests, if there are any.
-    pub(in crate::cli) fn ledger(&self) -> Option<Ledger> {
+    pub(in crate::cli) fn ledger(&self, file: &ScenarioFile) -> Option<Ledger> {
         let session = self.recording.as_ref().and_then(|recording| recording.scenario.session.as_ref());
-        session.map(|session| session.ledger.clone()).or_else(|| self.file.ledger())
+        session.map(|session| session.ledger.clone()).or_else(|| file.ledger())
     }
 
     /// Says how to divide a log into requests, if it has no column for them.
@@ -347,16 +338,16 @@ impl Prepared {
 
     /// Prints the notes on the plan or the recording. How well the simulation reproduces a recording matters only if
     /// the command `uses_simulation`.
-    pub(in crate::cli) fn describe(&self, console: &Console, uses_simulation: bool) {
-        input::describe_plan(console, &self.file);
-        if Kind::if_pilot(&self.file).is_some() {
+    pub(in crate::cli) fn describe(&self, console: &Console, file: &ScenarioFile, uses_simulation: bool) {
+        input::describe_plan(console, file);
+        if Kind::if_pilot(file).is_some() {
             let text =
                 "a baseline simulates a pilot table as a team: -n is the number of agents, and agreement.of the votes";
             console.tell(Note::warning("pilot", text));
         }
         match &self.recording {
             Some(recording) => {
-                recording.print_import(console, Some(self.file.name()));
+                recording.print_import(console, Some(file.name()));
                 if uses_simulation {
                     recording.print_scenario_notes(console, &recording.scenario.file, false);
                 } else {
@@ -365,7 +356,7 @@ impl Prepared {
                     }
                 }
             }
-            None => traces::print_import_of_scenario(console, &self.file, Some(self.file.name())),
+            None => traces::print_import_of_scenario(console, file, Some(file.name())),
         }
     }
 }
@@ -455,68 +446,4 @@ fn is_read_as_application(args: &TraceArgs) -> bool {
 /// Returns the runs of the recording that a scenario names as its workflow.
 fn recorded_traces(file: &ScenarioFile) -> &[Trace] {
     file.recording().map_or(&[], |runs| &runs.traces[..])
-}
-
-/// Returns the tolerances of a scenario, if it is known, followed by the `overrides` that take precedence.
-pub(in crate::cli) fn tolerances_of(scenario: Option<&Prepared>, overrides: &[(String, f64)]) -> Tolerances {
-    let mut tolerances = Vec::new();
-    if let Some(scenario) = scenario {
-        tolerances.extend(scenario.file.tolerances().map(|(metric, share)| (metric.to_owned(), share)));
-    }
-    tolerances.extend_from_slice(overrides);
-    Tolerances(tolerances)
-}
-
-/// Compares the requests and the runs of two recordings, as far as both have them and they differ. Requests are billed
-/// at the prices of the `scenario`, if it is known.
-pub(in crate::cli) fn compare(
-    scenario: Option<&Prepared>,
-    [before, now]: [&InputDetails; 2],
-    tolerances: &Tolerances,
-) -> (Option<RequestComparison>, Option<RunComparison>) {
-    let runs = before.run.as_ref().zip(now.run.as_ref());
-    let run = runs.and_then(|(before, now)| RunComparison::new([before, now], tolerances));
-    if before.requests.is_empty() || now.requests.is_empty() || before.requests == now.requests {
-        return (None, run);
-    }
-
-    let given_table = scenario.and_then(|scenario| scenario.price_table.as_ref());
-    let prices_of = price_lookup(scenario.map(|scenario| &scenario.file), given_table, PriceFile::built_in());
-    let steps = compare_resent([&before.requests, &now.requests], &prices_of, tolerances);
-
-    // A whole run that was read as one request shows no noise, so its steps count only if a mock repeats them.
-    let is_whole_run = run.is_some() && before.requests.len() == 1;
-    let has_jitter = run.as_ref().is_some_and(|run| run.has_jitter);
-    let is_exact = steps.has_same_replies && !has_jitter && steps.overall() != Overall::Inconclusive;
-    ((!is_whole_run || is_exact).then_some(steps), run)
-}
-
-/// Returns a function that finds the prices of a model. Unless the scenario sets one price for all models, they come
-/// from `--prices`, `workload.prices` or the built-in table.
-fn price_lookup<'a>(
-    file: Option<&ScenarioFile>,
-    given_table: Option<&'a PriceFile>,
-    built_in: &'a PriceFile,
-) -> impl Fn(&str) -> Option<ModelPrices> + use<'a> {
-    let uniform_prices = file.and_then(prices_for_all_models);
-    let workload_table = file.and_then(|file| file.root().get("workload.prices")).map(PriceFile::of_models);
-    move |model| {
-        let table = given_table.or(workload_table.as_ref()).unwrap_or(built_in);
-        uniform_prices.clone().or_else(|| prices_in(table, model))
-    }
-}
-
-/// Returns the prices that the scenario's key `prices` sets for all models, if the key is there and the scenario is
-/// valid.
-fn prices_for_all_models(file: &ScenarioFile) -> Option<ModelPrices> {
-    let has_prices = file.root().key("prices").is_some();
-    if !has_prices {
-        return None;
-    }
-    let scenario = file.scenario().ok()?;
-    Some(ModelPrices::from(scenario.prices))
-}
-
-pub(in crate::cli) fn prices_in(table: &PriceFile, model: &str) -> Option<ModelPrices> {
-    table.find(model).map(|found| found.prices.clone())
 }

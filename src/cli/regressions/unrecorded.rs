@@ -1,8 +1,8 @@
 //! Finds the parts of a scenario's sweep that its baseline lacks, because `-n`, `-a` or `--set` has replaced them.
 
-use super::baseline_input::Prepared;
 use crate::experiment::advice::Subject;
 use crate::experiment::baseline::Grid;
+use crate::experiment::baseline::judging::CheckedInput;
 use crate::experiment::result::curve_of;
 use crate::experiment::sweep::label;
 use crate::problem::{first_few, one_line, plural};
@@ -23,7 +23,7 @@ pub(super) struct Unrecorded {
 
 impl Unrecorded {
     /// `grid` has the points of the scenario with the options applied.
-    pub(super) fn find(scenario: &Prepared, grid: &Grid) -> Unrecorded {
+    pub(super) fn find(scenario: &CheckedInput, grid: &Grid) -> Unrecorded {
         let Some(written) = &scenario.written else { return Unrecorded::default() };
 
         let sizes = values_at(written, TEAM_SIZE).into_iter().filter_map(|size| u32::try_from(size.whole()?).ok());

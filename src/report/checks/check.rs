@@ -29,7 +29,9 @@ fn gravest_verdict(entries: &[CheckResult], strict: bool) -> Overall {
 
 pub(crate) fn screen(entries: &[CheckResult], strict: bool, length: Length) -> Document {
     let verdicts: Vec<String> = entries.iter().flat_map(|entry| entry.headline(strict)).collect();
-    document(entries, &verdicts, length)
+    let causes =
+        entries.iter().filter_map(|entry| Some(format!("{}: {}", entry.scenario, entry.leading_cause(strict)?)));
+    document(entries, &verdicts, &causes.collect::<Vec<_>>(), length)
 }
 
 /// The differences of pending baselines.
@@ -41,7 +43,7 @@ impl Report for Review<'_> {
         let summaries: Vec<String> =
             entries.iter().map(|entry| format!("{}: {}", entry.scenario, entry.summary())).collect();
         let on_screen = if detail.is_verbose { Length::Verbose } else { Length::Screen };
-        document(entries, &summaries, if detail.is_terminal() { on_screen } else { Length::Full })
+        document(entries, &summaries, &[], if detail.is_terminal() { on_screen } else { Length::Full })
     }
 
     fn json(&self) -> Value {
@@ -69,8 +71,8 @@ pub(crate) enum Length {
     Full,
 }
 
-/// Lays out the headline, the tables and the remarks.
-fn document(entries: &[CheckResult], headline: &[String], length: Length) -> Document {
+/// Lays out the headline, the tables and the remarks. `said_above` has the notes that the headline replaces.
+fn document(entries: &[CheckResult], headline: &[String], said_above: &[String], length: Length) -> Document {
     let mut document = Document::default();
     document.headline(headline.iter().map(|line| one_line(line)));
     add_run_tables(&mut document, entries, length);
@@ -84,7 +86,8 @@ fn document(entries: &[CheckResult], headline: &[String], length: Length) -> Doc
         }
     }
 
-    let remarks: Vec<&String> = entries.iter().flat_map(|entry| entry.notes.iter().chain(&entry.advice)).collect();
+    let remarks = entries.iter().flat_map(|entry| entry.notes.iter().chain(&entry.advice));
+    let remarks: Vec<&String> = remarks.filter(|remark| !said_above.contains(remark)).collect();
     if !remarks.is_empty() {
         document.gap().lines(remarks.into_iter().map(|remark| one_line(remark)));
     }
@@ -243,7 +246,7 @@ fn scenario_json(entry: &CheckResult, strict: bool) -> Value {
         entry.skipped.iter().map(|check| json!({ "name": check.name, "reason": check.reason })).collect();
     json["edits"] = json!(entry.edits);
     // The JSON format calls the omissions "reservations".
-    json["reservations"] = entry.omissions.iter().map(|(_, text)| text.as_str()).collect();
+    json["reservations"] = entry.omissions().iter().map(|(_, text)| text.as_str()).collect();
     json["best_teams"] =
         entry.change.study.teams.iter().filter(|team| !team.is_one_sided()).map(best_team_json).collect();
 

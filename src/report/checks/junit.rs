@@ -3,6 +3,7 @@
 
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
+use crate::experiment::baseline::judging::overall_of;
 use crate::experiment::baseline::timings::TimingComparison;
 use crate::experiment::baseline::{CheckVerdict, Overall, PointOutcome};
 use crate::problem::is_obeyed;
@@ -10,7 +11,7 @@ use crate::report::checks::recorded_time;
 use crate::report::checks::result::{CheckResult, Skipped, StepCase};
 use crate::report::checks::run::RunWords;
 use crate::report::checks::run_tables::shown_change;
-use crate::report::checks::scenario::{claim_found_with, claim_name, difference, overall_of, reason};
+use crate::report::checks::scenario::{claim_found_with, claim_name, difference, reason};
 use crate::report::checks::series::SeriesWords;
 use crate::report::checks::series_tables::point_name;
 use crate::report::checks::timings::{CurveWords, describe_failures};
@@ -46,7 +47,7 @@ fn scenario_suite(entry: &CheckResult, strict: bool) -> TestSuite {
     for StepCase { name, overall, text } in entry.step_cases(strict) {
         suite.add_test_case(case(entry, "steps", &name, overall, overall.name(), &text));
     }
-    for (overall, text) in entry.omissions.iter().filter(|(overall, _)| *overall != Overall::Pass) {
+    for (overall, text) in entry.omissions().iter().filter(|(overall, _)| *overall != Overall::Pass) {
         suite.add_test_case(case(entry, "points", text, *overall, overall.name(), text));
     }
     if let Some(comparison) = &entry.timings {

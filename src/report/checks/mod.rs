@@ -9,10 +9,12 @@ pub(crate) mod findings;
 pub(crate) mod github;
 #[cfg(feature = "cli")]
 pub(crate) mod junit;
+mod merged_rows;
 mod mermaid;
 pub(crate) mod metrics;
 pub(crate) mod point_names;
 pub(crate) mod recorded_time;
+mod reservations;
 pub(crate) mod result;
 mod run;
 mod run_tables;
@@ -22,7 +24,6 @@ mod series_tables;
 pub(crate) mod steps;
 pub(crate) mod summary;
 mod tables;
-#[cfg(feature = "cli")]
 pub(crate) mod terms;
 mod timing_tables;
 pub(crate) mod timings;

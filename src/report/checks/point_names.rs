@@ -66,6 +66,14 @@ impl PointNames {
         }
     }
 
+    /// Names the sizes from `first` to `last`.
+    pub(super) fn range(self, first: u32, last: u32) -> String {
+        match self {
+            PointNames::Teams => format!("{first} to {last} agents"),
+            PointNames::Concurrencies | PointNames::SettingsOnly => format!("concurrency {first} to {last}"),
+        }
+    }
+
     /// Turns a label into a name that starts with the size: `4 agents, preassigned`. The name is empty for the only
     /// point of a workflow. The label of a curve has no size, and stays as it is.
     pub(crate) fn shown(self, label: &str) -> String {

@@ -1,41 +1,19 @@
-//! The result of the check of one scenario, and the rules that combine its parts into one verdict.
-//!
-//! A check has up to seven parts:
-//!
-//! - Each *point* (one team size and setting of the sweep) is compared with a recorded baseline.
-//! - A *rule* compares a property of a whole curve, such as its scaling law.
-//! - A *claim* is an assertion that the scenario makes.
-//! - For a recorded application, the *steps* (its model-calling roles and its tools) of the old and the new recording
-//!   are compared. The new recording is a *repeat* if the same requests completed with the same replies. Unless it is
-//!   a repeat, the steps are judged instead of the simulated points.
-//! - For a recorded pool or team, the tasks of the old and the new *run* are compared, if they differ. They too are
-//!   judged instead of the points.
-//! - A table of measured *timings* is compared with the recorded table. Such a check has none of the other parts.
-//! - The runs of a *series* are compared size by size. Such a check has none of the other parts either.
-//!
-//! Points and rules have a `CheckVerdict`. In ascending order, the verdicts are identical, equivalent, inconclusive,
-//! better and worse. Each part contributes an `Overall` (pass, inconclusive or fail) to the check, and the gravest
-//! contribution decides. With `strict`, only identical results pass.
-//!
-//! If only the model of brooks has changed since the baseline, the points and rules keep their verdicts, but pass.
+//! Words the result of the check of one input.
 
+use std::ops::Deref;
 use std::path::Path;
 
-use crate::experiment::baseline::requests::{Certainty, RequestComparison, StepMetric};
-use crate::experiment::baseline::run::{RunComparison, SeriesComparison};
-use crate::experiment::baseline::timings::TimingComparison;
-use crate::experiment::baseline::{
-    AssertOutcome, CheckVerdict, Checked, EditDoubt, LostConcurrency, MetricOutcome, Overall, PointOutcome,
-    RuleOutcome, TimeChange, TimedPart,
-};
+use crate::experiment::baseline::judging::Verdict;
+use crate::experiment::baseline::requests::Certainty;
+use crate::experiment::baseline::{CheckVerdict, Overall, RuleOutcome};
 use crate::problem::Note;
 use crate::report::checks::curve_change::{self, CurveChange};
-use crate::report::checks::metrics::{metric_name, metric_names, shown};
+use crate::report::checks::metrics::metric_names;
 use crate::report::checks::point_names::{PointNames, ValueNames};
 use crate::report::checks::run::RunWords;
-use crate::report::checks::scenario::{overall_of, summary_of_curve, verdict_of_claims};
+use crate::report::checks::scenario::{summary_of_curve, verdict_of_claims};
 use crate::report::checks::series::SeriesWords;
-use crate::report::checks::{findings, recorded_time, steps, timings};
+use crate::report::checks::{findings, recorded_time, reservations, steps, timings};
 use crate::scenario::library::{self, SCENARIOS};
 use crate::trace::ledger::Ledger;
 
@@ -43,16 +21,9 @@ use crate::trace::ledger::Ledger;
 const NOT_STRICT: bool = false;
 
 /// A point, figure or claim that was not checked.
-#[derive(Clone)]
 pub(crate) struct Skipped {
     pub(super) name: String,
     pub(super) reason: String,
-}
-
-impl Skipped {
-    pub(crate) fn new(name: &str, reason: &str) -> Skipped {
-        Skipped { name: name.to_owned(), reason: reason.to_owned() }
-    }
 }
 
 /// One result of the comparison of steps, which CI reports as a test case.
@@ -62,18 +33,10 @@ pub(super) struct StepCase {
     pub(super) text: String,
 }
 
-/// The results that the user accepts besides a pass.
-#[derive(Clone, Copy, Default)]
-pub(crate) struct Allowed {
-    /// Improvements pass.
-    pub(crate) better: bool,
-    /// The verdict stays inconclusive, but it does not count as an error.
-    pub(crate) inconclusive: bool,
-}
-
-/// Everything that the check of one scenario has found.
+/// A verdict, with everything that reports say about it.
 #[derive(Default)]
 pub(crate) struct CheckResult {
+    verdict: Verdict,
     /// The name of the scenario.
     pub(crate) scenario: String,
     /// The path of the scenario file, or the name of a built-in scenario.
@@ -83,46 +46,19 @@ pub(crate) struct CheckResult {
     /// The runs per point in the baseline.
     pub(crate) replications: u64,
     pub(crate) seed: u64,
-    /// The outcomes of the points and the curves.
-    pub(crate) checked: Option<Checked>,
-    pub(crate) claims: Vec<AssertOutcome>,
+    /// The edit that a check has compared with its baseline, in words.
+    pub(crate) cause: Option<String>,
     /// Facts about the comparison, for example that another version recorded the baseline.
     pub(crate) notes: Vec<String>,
     /// The next steps for the user.
     pub(crate) advice: Vec<String>,
-    /// The comparison of two recordings. It replaces the verdicts of the points, unless the new recording
-    /// repeats the old one.
-    pub(crate) steps: Option<RequestComparison>,
-    /// The comparison of two runs by their tasks.
-    pub(super) run: Option<RunComparison>,
-    /// True if the run replaces the verdicts of the points.
-    run_replaces_points: bool,
-    /// The time of the recording, before and now.
-    pub(crate) time: Option<TimeChange>,
-    /// Set if the recording fails because fewer of its requests ran at a time.
-    lost_concurrency: Option<LostConcurrency>,
-    /// What the runs may have missed about an edit, or why they cannot decide it.
-    pub(crate) doubts: Vec<EditDoubt>,
-    /// The comparison of two tables of measured timings.
-    pub(crate) timings: Option<TimingComparison>,
-    /// The comparison of a program's runs at several sizes.
-    pub(crate) series: Option<SeriesComparison>,
-    /// True if an older model recorded the baseline, and no change of its inputs was found.
-    pub(crate) is_only_model_new: bool,
-    /// True if the scenario was edited along with its recording. The steps do not show the effect of that edit, so the
-    /// check is at best inconclusive.
-    pub(crate) has_unjudged_settings: bool,
     /// The metrics that could not be compared because the baseline is too old to contain them, although the choice of
     /// the best team depends on them.
     pub(crate) unwatched: Vec<&'static str>,
-    /// Reservations about the comparison, such as a metric that was left out or an overload in the simulation.
-    ///
-    /// Each pair holds a contribution to the verdict, and a clause for the verdict line. A reservation that contributes
-    /// `Overall::Pass` is only mentioned.
-    pub(crate) omissions: Vec<(Overall, String)>,
+    /// Clauses for the verdict line that do not affect the verdict, such as points that were left out.
+    pub(crate) mentions: Vec<String>,
     /// The items that reports list as "not checked". They do not affect the verdict.
     pub(crate) skipped: Vec<Skipped>,
-    pub(crate) allowed: Allowed,
     pub(crate) names: PointNames,
     /// How the best teams and the limits differ from the baseline's.
     pub(crate) change: CurveChange,
@@ -144,59 +80,48 @@ pub(crate) struct CheckResult {
     pub(super) input_warnings: Vec<String>,
 }
 
+impl Deref for CheckResult {
+    type Target = Verdict;
+
+    fn deref(&self) -> &Verdict {
+        &self.verdict
+    }
+}
+
 impl CheckResult {
-    /// Returns a result in which nothing has been compared yet.
-    pub(crate) fn new(scenario: &str, source: &str, baseline: Option<&Path>, replications: u64) -> CheckResult {
-        CheckResult {
+    pub(crate) fn new(
+        verdict: Verdict,
+        scenario: &str,
+        source: &str,
+        baseline: Option<&Path>,
+        replications: u64,
+    ) -> CheckResult {
+        let mut result = CheckResult {
             scenario: scenario.to_owned(),
             source: source.to_owned(),
             baseline: baseline.map(|path| path.display().to_string()),
             replications,
             ..CheckResult::default()
-        }
-    }
-
-    /// Adds the comparison of the simulated curve, and that of the `steps` if the recording has changed.
-    pub(crate) fn set_curve(&mut self, mut curve: Checked, steps: Option<RequestComparison>) {
-        if let Some(steps) = &steps {
-            // This needs the simulated verdicts, so it comes before `defer_to_steps` overwrites them.
-            if let Some(text) = describe_overload(&curve, steps) {
-                self.omissions.push((Overall::Inconclusive, text));
-            }
-            if !steps.is_repeat {
-                defer_to_steps(&mut curve, steps);
-            }
-
-            for note in findings::notes(steps) {
-                self.notes.push(format!("{}: {note}", self.scenario));
-            }
+        };
+        result.change.values = ValueNames::new(verdict.points());
+        if let Some(steps) = &verdict.steps {
+            result.notes.extend(findings::notes(steps).into_iter().map(|note| format!("{scenario}: {note}")));
             for (part, reason) in findings::not_compared(steps) {
-                self.skip(&part, reason);
+                result.skip(&part, reason);
             }
         }
-
-        self.change.values = ValueNames::new(&curve.points);
-        self.checked = Some(curve);
-        self.steps = steps;
+        CheckResult { verdict, ..result }
     }
 
-    pub(crate) fn points(&self) -> &[PointOutcome] {
-        self.checked.as_ref().map_or(&[], |checked| &checked.points)
+    /// Lists something as not checked, with the reason.
+    pub(crate) fn skip(&mut self, name: &str, reason: &str) {
+        self.skipped.push(Skipped { name: name.to_owned(), reason: reason.to_owned() });
     }
 
-    /// Returns the rules of the curves.
-    pub(crate) fn rules(&self) -> &[RuleOutcome] {
-        self.checked.as_ref().map_or(&[], |checked| &checked.rules)
-    }
-
-    /// Returns the names of the axes of the compared points.
-    pub(crate) fn axes(&self) -> &[String] {
-        self.checked.as_ref().map_or(&[], |checked| &checked.axes)
-    }
-
-    /// Returns the label of a point in files: `preassigned, 4 agents`.
-    pub(crate) fn place(&self, point: &PointOutcome) -> String {
-        self.checked.as_ref().map(|checked| checked.place(point)).unwrap_or_default()
+    /// Returns the reservations and the mentions in words, each with the best verdict that it leaves.
+    pub(super) fn omissions(&self) -> Vec<(Overall, String)> {
+        let reservations = self.reservations.iter().map(|(overall, kind)| (*overall, reservations::describe(kind)));
+        reservations.chain(self.mentions.iter().map(|text| (Overall::Pass, text.clone()))).collect()
     }
 
     /// Returns the reason for the verdict of a rule, as reports for people show it.
@@ -212,85 +137,12 @@ impl CheckResult {
         }
     }
 
-    /// Adds the comparison of two runs.
-    pub(crate) fn set_run(&mut self, run: RunComparison) {
-        let allows_better = false;
-        let verdict = run.verdict(allows_better);
-        // The times of a mock are exact, so its simulation can show a loss that only other team sizes would suffer.
-        let has_worse_point = self.points().iter().any(|point| point.verdict == CheckVerdict::Worse);
-        let keeps_points = self.steps.is_some() || (run.has_exact_times() && has_worse_point);
-        self.run_replaces_points = verdict == CheckVerdict::Worse || !keeps_points;
-
-        if self.run_replaces_points
-            && let Some(curve) = &mut self.checked
-        {
-            defer_to(curve, verdict.is_change().then_some(verdict));
-        }
-        self.run = Some(run);
-    }
-
-    /// Fails the check of a recording of requests by its whole time.
-    pub(crate) fn set_lost_concurrency(&mut self, loss: LostConcurrency) {
-        let time = TimeChange { seconds: loss.seconds, part: TimedPart::WholeRun, is_simulated: false };
-        self.omissions.push((Overall::Fail, recorded_time::describe(time)));
-        self.time = Some(time);
-        self.lost_concurrency = Some(loss);
-    }
-
-    /// Returns true if the first line is about the lost concurrency, because no step is clearly worse.
-    fn lost_concurrency_leads(&self) -> bool {
-        self.lost_concurrency.is_some()
-            && self.steps.as_ref().is_none_or(|steps| steps.overall_if_better_passes() != Overall::Fail)
-    }
-
     pub(crate) fn run_words(&self) -> Option<RunWords<'_>> {
         Some(RunWords { run: self.run.as_ref()?, time: self.time, allows_better: self.allowed.better })
     }
 
     pub(super) fn series_words(&self) -> Option<SeriesWords<'_>> {
         Some(SeriesWords { series: self.series.as_ref()?, allows_better: self.allowed.better })
-    }
-
-    /// Returns true if the check compares measurements, and simulates nothing.
-    pub(super) fn is_measured(&self) -> bool {
-        self.timings.is_some() || self.series.is_some()
-    }
-
-    /// Returns true if the first line is about the run, because neither the steps nor the points have a graver result.
-    pub(super) fn run_leads(&self) -> bool {
-        let Some(run) = &self.run else { return false };
-        let is_rest_clean = self.overall_of_steps(NOT_STRICT) == Overall::Pass
-            && self.judged_points().iter().all(|point| self.overall_of_point(point, NOT_STRICT) == Overall::Pass);
-        self.run_replaces_points || (is_rest_clean && run.overall(self.allowed.better) != Overall::Inconclusive)
-    }
-
-    /// Returns what a verdict on the run, or on one of its figures, contributes to the verdict of the check.
-    pub(super) fn overall_of_figure(&self, verdict: CheckVerdict, strict: bool) -> Overall {
-        match verdict {
-            _ if strict => Overall::Fail,
-            CheckVerdict::Better if self.allowed.better => Overall::Pass,
-            // The requests can decide without the run.
-            CheckVerdict::Inconclusive if self.steps.is_some() => Overall::Pass,
-            _ => Overall::new(verdict, strict),
-        }
-    }
-
-    /// Returns the times of a recording that took much longer than its baseline.
-    pub(crate) fn longer_time(&self) -> Option<TimeChange> {
-        self.time.filter(TimeChange::is_much_longer)
-    }
-
-    /// Returns true if reports for people leave out the simulated points, because the run decides, or because the points
-    /// contradict a much longer recording.
-    pub(super) fn hides_simulation(&self) -> bool {
-        let verdicts = self.points().iter().flat_map(|point| &point.metrics).map(|metric| metric.verdict);
-        let is_only_worse = verdicts.filter(|verdict| verdict.is_change()).min() == Some(CheckVerdict::Worse);
-        self.run_leads() || (self.longer_time().is_some() && !is_only_worse)
-    }
-
-    /// Returns the points that the tables for people may list.
-    pub(super) fn shown_points(&self) -> &[PointOutcome] {
-        if self.hides_simulation() { &[] } else { self.judged_points() }
     }
 
     /// Adds a piece of advice (a next step for the user), which `--github` also reports as a warning.
@@ -317,90 +169,11 @@ impl CheckResult {
         self.input_warnings.iter().chain(&self.notes).chain(&self.advice).map(String::as_str)
     }
 
-    /// Lists something as not checked, with the reason.
-    pub(crate) fn skip(&mut self, name: &str, reason: &str) {
-        self.skipped.push(Skipped::new(name, reason));
-    }
-
-    /// Returns true if a report may show the simulated curves.
-    ///
-    /// The curves of a recording are hidden if they could contradict the verdict of its steps. A contradiction is
-    /// possible because the simulation includes the provider's speed. The simulation also runs independent calls in
-    /// parallel, even if the application no longer does.
-    pub(super) fn shows_curves(&self) -> bool {
-        if self.hides_simulation() {
-            return false;
-        }
-        let Some(steps) = &self.steps else { return true };
-        if steps.overall() == Overall::Pass {
-            // Only the points of a repeat are judged. Any other curve may have moved although the steps pass.
-            return steps.is_repeat;
-        }
-
-        let has_changed_parallelism = steps.findings.iter().any(|finding| finding.metric == StepMetric::Overlap);
-        self.points_agree_with(steps) && !has_changed_parallelism
-    }
-
-    /// Returns true if the simulated points moved in the same direction as `steps`, which did not pass.
-    fn points_agree_with(&self, steps: &RequestComparison) -> bool {
-        let direction = if steps.is_better() { CheckVerdict::Better } else { CheckVerdict::Worse };
-        if steps.is_repeat {
-            // The points have verdicts of their own, and the gravest one must agree.
-            self.points().iter().map(|point| point.verdict).max() == Some(direction)
-        } else {
-            // `defer_to_steps` has overwritten the verdicts of the points, so look at their times instead.
-            self.points().iter().filter_map(PointOutcome::time).all(|time| time.verdict == direction)
-        }
-    }
-
-    /// Returns true if the simulated points count towards the verdict. They do not if two different recordings are
-    /// compared.
-    pub(super) fn has_judged_points(&self) -> bool {
-        !self.run_replaces_points && self.steps.as_ref().is_none_or(|steps| steps.is_repeat)
-    }
-
     /// Names the verdict of a point or a metric in tables, JSON and CSV. If the steps are judged instead of the points
     /// and pass, an inconclusive verdict is named "not judged".
     pub(super) fn reported_verdict_name(&self, verdict: CheckVerdict) -> &'static str {
         let has_passed_by_steps = !self.has_judged_points() && self.overall_of_steps(NOT_STRICT) == Overall::Pass;
         if has_passed_by_steps && verdict == CheckVerdict::Inconclusive { "not judged" } else { verdict.name() }
-    }
-
-    /// Returns the points that count towards the verdict.
-    pub(crate) fn judged_points(&self) -> &[PointOutcome] {
-        if self.has_judged_points() { self.points() } else { &[] }
-    }
-
-    /// Returns true if a table of the steps explains the verdict.
-    pub(super) fn shows_steps(&self) -> bool {
-        let has_steps = self.steps.as_ref().is_some_and(|steps| !steps.rows.is_empty());
-        let is_only_run = self.run_leads() && self.overall_of_steps(NOT_STRICT) == Overall::Pass;
-        has_steps && self.of_baseline(NOT_STRICT) != Overall::Pass && !is_only_run && !self.lost_concurrency_leads()
-    }
-
-    /// Returns what a point contributes to the verdict of the check.
-    pub(super) fn overall_of_point(&self, point: &PointOutcome, strict: bool) -> Overall {
-        if self.is_only_model_new && !strict {
-            return Overall::Pass;
-        }
-        Overall::new(self.effective_verdict(point), strict)
-    }
-
-    /// Returns the verdict of a point. If improvements are allowed, only the metrics that may be worse count, and a
-    /// point without such a metric is equivalent.
-    fn effective_verdict(&self, point: &PointOutcome) -> CheckVerdict {
-        if !self.allowed.better {
-            return point.verdict;
-        }
-        let possibly_worse = point.metrics.iter().filter(|metric| !metric.is_no_worse());
-        possibly_worse.map(|metric| metric.verdict).max().unwrap_or(CheckVerdict::Equivalent)
-    }
-
-    /// Returns what a rule contributes to the verdict of the check. A new shape of the curve is neither better nor
-    /// worse, so if improvements are allowed, the rule passes and the points decide.
-    pub(super) fn overall_of_rule(&self, rule: &RuleOutcome, strict: bool) -> Overall {
-        let is_allowed = self.allowed.better || (self.is_only_model_new && !strict);
-        if is_allowed { Overall::Pass } else { Overall::new(rule.verdict, strict) }
     }
 
     /// Returns the file at which an annotation points.
@@ -411,38 +184,6 @@ impl CheckResult {
     /// Returns the seed of the runs, unless they were measured.
     pub(crate) fn simulated_seed(&self) -> Option<u64> {
         (!self.is_measured()).then_some(self.seed)
-    }
-
-    /// Returns the verdict that the comparison of two recordings contributes to the check.
-    fn overall_of_steps(&self, strict: bool) -> Overall {
-        let Some(steps) = &self.steps else { return Overall::Pass };
-        let overall = if self.allowed.better { steps.overall_if_better_passes() } else { steps.overall() };
-        // `--strict` lets only identical results pass, and two different recordings are not identical.
-        let fails_strict_check = strict && !steps.is_repeat;
-        if overall == Overall::Fail || fails_strict_check {
-            Overall::Fail
-        } else if self.has_unjudged_settings {
-            Overall::Inconclusive
-        } else {
-            overall
-        }
-    }
-
-    /// Returns the overall verdict of the comparison with the baseline. It is like `overall`, but ignores the claims.
-    pub(crate) fn of_baseline(&self, strict: bool) -> Overall {
-        let points = self.judged_points().iter().map(|point| self.overall_of_point(point, strict));
-        let rules = self.rules().iter().map(|rule| self.overall_of_rule(rule, strict));
-        let omissions = self.omissions.iter().map(|(overall, _)| *overall);
-        let timings = self.timings.iter().map(|comparison| comparison.overall(self.allowed.better, strict));
-        let run = self.run.iter().map(|run| self.overall_of_figure(run.verdict(self.allowed.better), strict));
-        let series = self.series.iter().map(|comparison| comparison.overall(self.allowed.better, strict));
-        let parts = points.chain(rules).chain(omissions).chain(timings).chain(series).chain(run);
-        parts.fold(self.overall_of_steps(strict), Overall::max)
-    }
-
-    /// Returns the verdict that sets the exit code.
-    pub(crate) fn overall(&self, strict: bool) -> Overall {
-        self.claims.iter().map(|claim| overall_of(claim.status)).fold(self.of_baseline(strict), Overall::max)
     }
 
     /// Describes the outcome, without the word for the verdict.
@@ -526,7 +267,7 @@ impl CheckResult {
         // A failure stands whatever was left out, so the omissions are not mentioned.
         let mut omissions = String::new();
         if overall != Overall::Fail {
-            for (_, text) in &self.omissions {
+            for (_, text) in &self.omissions() {
                 omissions.push_str("; ");
                 omissions.push_str(text);
             }
@@ -538,20 +279,6 @@ impl CheckResult {
             ""
         };
         format!("{cause}{}{omissions}{missing_metrics}{strict_hint}", self.summary())
-    }
-
-    /// Returns true if the simulated points fail the check, and would pass if improvements were allowed.
-    fn fails_only_by_improving(&self) -> bool {
-        let has_improved = self.points().iter().any(|point| point.verdict == CheckVerdict::Better);
-        let is_no_worse = self.points().iter().flat_map(|point| &point.metrics).all(MetricOutcome::is_no_worse);
-        let is_rest_clean = self.claims.iter().all(|claim| overall_of(claim.status) == Overall::Pass)
-            && self.omissions.iter().all(|(overall, _)| *overall == Overall::Pass);
-        self.steps.is_none()
-            && !self.allowed.better
-            && !self.is_only_model_new
-            && has_improved
-            && is_no_worse
-            && is_rest_clean
     }
 
     /// Returns the lines below the verdict: how the curve has changed.
@@ -588,9 +315,15 @@ impl CheckResult {
         lines
     }
 
+    /// Returns the cause if it belongs on the second line, because the check does not pass.
+    pub(super) fn leading_cause(&self, strict: bool) -> Option<&String> {
+        if self.of_baseline(strict) == Overall::Pass { None } else { self.cause.as_ref() }
+    }
+
     /// Returns the verdict and its explanation.
     pub(super) fn headline(&self, strict: bool) -> Vec<String> {
-        let explanation = self.explanation().into_iter().map(|line| format!("  {line}"));
+        let explanation = self.leading_cause(strict).cloned().into_iter().chain(self.explanation());
+        let explanation = explanation.map(|line| format!("  {line}"));
         std::iter::once(self.verdict_line(strict)).chain(explanation).collect()
     }
 
@@ -620,53 +353,4 @@ impl CheckResult {
         }
         cases
     }
-}
-
-/// Makes the verdicts of a simulated curve agree with the comparison of the recorded steps. The steps decide, so the
-/// simulated totals must not contradict them.
-fn defer_to_steps(curve: &mut Checked, steps: &RequestComparison) {
-    let clear_verdict = steps
-        .findings
-        .iter()
-        .filter(|finding| finding.certainty == Certainty::Clear)
-        .map(|finding| if finding.is_worse() { CheckVerdict::Worse } else { CheckVerdict::Better })
-        .max();
-    defer_to(curve, clear_verdict);
-}
-
-/// Gives the changed points the `clear_verdict` on the recordings, or else makes them inconclusive.
-fn defer_to(curve: &mut Checked, clear_verdict: Option<CheckVerdict>) {
-    for point in &mut curve.points {
-        if point.verdict == CheckVerdict::Identical {
-            continue;
-        }
-        // A metric keeps its verdict only if the recordings clearly show the same.
-        for metric in &mut point.metrics {
-            if Some(metric.verdict) != clear_verdict {
-                metric.verdict = CheckVerdict::Inconclusive;
-            }
-        }
-        point.verdict = clear_verdict.unwrap_or(CheckVerdict::Inconclusive);
-    }
-
-    // The curve is not judged. Drop its rules, and `enough`, the number of replications that would decide its verdict.
-    curve.rules = Vec::new();
-    curve.enough = None;
-}
-
-/// Describes a worsening that only the simulated load shows, as when one more cheap call exceeds a rate limit.
-fn describe_overload(curve: &Checked, steps: &RequestComparison) -> Option<String> {
-    let [p95_before, p95_now] = steps.p95_seconds?;
-    // The points of a repeat are judged themselves, and steps that do not pass already report a problem.
-    if steps.is_repeat || steps.overall_if_better_passes() != Overall::Pass {
-        return None;
-    }
-
-    let p95_growth = p95_now / p95_before;
-    let mut metrics = curve.points.iter().flat_map(|point| &point.metrics);
-    let worsened =
-        metrics.find(|metric| metric.verdict == CheckVerdict::Worse && metric.exceeds_load_margin(p95_growth))?;
-    let name = worsened.held.metric;
-    let [before, now] = [worsened.recorded?, worsened.now?].map(|value| shown(name, value));
-    Some(format!("but under the simulated load, {} rises from {before} to {now}", metric_name(name)))
 }

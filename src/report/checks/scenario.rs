@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 
 use crate::experiment::baseline::contract::{BoundedFigure, ClaimKind, FigureUnit};
 use crate::experiment::baseline::{
-    AssertOutcome, CheckVerdict, Checked, ClaimStatus, Difference, MetricOutcome, Overall, PointOutcome, UTILISATION,
+    AssertOutcome, CheckVerdict, Checked, ClaimStatus, Difference, MetricOutcome, PointOutcome, UTILISATION,
 };
 use crate::experiment::result::curve_of;
 use crate::problem::plural;
@@ -81,15 +81,6 @@ pub(crate) fn first_few(texts: &[String]) -> String {
 /// Formats a tolerance without trailing zeros: `2 %`, `0.5 %`.
 pub(super) fn tolerance(share: f64) -> String {
     format!("{} %", number::plain(100.0 * share))
-}
-
-/// Converts the status of a claim to an overall verdict.
-pub(crate) fn overall_of(status: ClaimStatus) -> Overall {
-    match status {
-        ClaimStatus::Satisfied => Overall::Pass,
-        ClaimStatus::Inconclusive => Overall::Inconclusive,
-        ClaimStatus::Violated => Overall::Fail,
-    }
 }
 
 /// Counts the points by verdict: `all 9 points identical`, or `2 of 9 points worse, 1 better`.
@@ -260,15 +251,27 @@ pub(crate) fn difference(metric: &MetricOutcome) -> Option<String> {
 
 /// Like [`difference`], but a difference without any error gets no interval.
 pub(super) fn short_difference(metric: &MetricOutcome) -> Option<String> {
-    let (size, interval) = size_and_interval(metric)?;
     let is_exact = metric.difference?.error <= ROUNDING_ERROR;
-    Some(if is_exact { size } else { size + &interval })
+    if is_exact { rounded_difference(metric) } else { difference(metric) }
+}
+
+/// Formats a difference with one decimal and without its interval.
+pub(super) fn rounded_difference(metric: &MetricOutcome) -> Option<String> {
+    let estimate = metric.difference?.estimate;
+    if estimate.is_infinite() {
+        return difference(metric);
+    }
+    Some(format!("{} {}", signed_percentage(estimate, 1), unit_of_difference(metric)))
+}
+
+fn unit_of_difference(metric: &MetricOutcome) -> &'static str {
+    if metric.held.is_fraction() { "points" } else { "%" }
 }
 
 /// Returns the size and the interval that make up a [`difference`]. The interval is empty or starts with a space.
 fn size_and_interval(metric: &MetricOutcome) -> Option<(String, String)> {
     let Difference { estimate, low, high, .. } = metric.difference?;
-    let unit = if metric.held.is_fraction() { "points" } else { "%" };
+    let unit = unit_of_difference(metric);
     if estimate.is_infinite() {
         // The recorded value was zero.
         return Some(("from nothing".to_owned(), String::new()));

@@ -9,6 +9,7 @@ use crate::experiment::baseline::{CheckVerdict, ClaimStatus, MetricOutcome, Poin
 use crate::problem::one_line;
 use crate::report::checks::assertion_sentence;
 use crate::report::checks::check_curves::compare_points;
+use crate::report::checks::merged_rows::{FigureRow, Priority, merge_alike};
 use crate::report::checks::metrics::{metric_name, shown};
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::scenario::{claim_found_with, gravest_point, short_difference, tolerance};
@@ -74,26 +75,17 @@ fn all_figures(entries: &[CheckResult]) -> Table {
     table
 }
 
-/// The order in which points get a place in a table that is cut short.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Priority {
-    /// The advised team, or the largest change.
-    InHeadline,
-    AdvisedArchitecture,
-    Other,
-}
-
 /// Builds the short table. If the caller cuts it after `max_rows`, the most important rows remain.
 pub(super) fn differences(entries: &[CheckResult], max_rows: usize) -> Table {
-    let gravest = entries.iter().flat_map(CheckResult::shown_points).map(|point| point.verdict).max();
+    let gravest = entries.iter().flat_map(|entry| entry.shown_points()).map(|point| point.verdict).max();
     let mut rows: Vec<_> = entries.iter().flat_map(|entry| notable_rows(entry, gravest)).enumerate().collect();
-    rows.sort_by_key(|(_, (priority, verdict, _))| (*priority, Reverse(*verdict)));
+    rows.sort_by_key(|(_, row)| (row.priority, Reverse(row.verdict)));
     let kept = max_rows.min(rows.len());
     rows[..kept].sort_by_key(|(position, _)| *position);
 
     let mut table = empty_point_table();
-    for (_, (_, _, cells)) in rows {
-        table.push(cells);
+    for (_, row) in rows {
+        table.push(row.cells);
     }
     // The difference column already shows the interval.
     table.retain(|column, _| !matches!(column.key.as_str(), "ci90_low" | "ci90_high"));
@@ -103,7 +95,7 @@ pub(super) fn differences(entries: &[CheckResult], max_rows: usize) -> Table {
 }
 
 /// Returns the rows of one scenario in the order of its points.
-fn notable_rows(entry: &CheckResult, gravest: Option<CheckVerdict>) -> Vec<(Priority, CheckVerdict, Vec<Cell>)> {
+fn notable_rows(entry: &CheckResult, gravest: Option<CheckVerdict>) -> Vec<FigureRow> {
     let mut points: Vec<&PointOutcome> = entry.shown_points().iter().collect();
     points.sort_by(|a, b| compare_points(a, b));
     let Some(advised) = advised_point(entry) else { return Vec::new() };
@@ -127,9 +119,12 @@ fn notable_rows(entry: &CheckResult, gravest: Option<CheckVerdict>) -> Vec<(Prio
         let point = entry.change.per_request(point);
         let notable = point.metrics.iter().filter(|metric| is_notable(&point, metric, gravest));
         let unchanged_time = if is_advised && lacks_advised { point.time() } else { None };
-        rows.extend(notable.chain(unchanged_time).map(|metric| (priority, metric.verdict, row(entry, &point, metric))));
+        for metric in notable.chain(unchanged_time) {
+            let cells = row(entry, &point, metric);
+            rows.push(FigureRow::new(entry, &point, metric, priority, cells));
+        }
     }
-    rows
+    merge_alike(rows, entry.names)
 }
 
 /// Returns the point that stands for the advice. A check without a clear change gives no advice, so the fastest point

@@ -197,7 +197,7 @@ fn slow_the_output_formats_of_the_check_command_agree() {
     assert!(xml.contains("failures=\"4\"") && xml.contains("type=\"worse\""), "{xml}");
     // Markdown, and the same in the summary.
     let markdown = place.read("ci/m.md");
-    assert!(markdown.starts_with("### brooks check: fail\n") && markdown.contains("| 4 agents"), "{markdown}");
+    assert!(markdown.starts_with("### brooks check: fail\n") && markdown.contains("| 1 to 4 agents"), "{markdown}");
     assert_eq!(place.read("summary.md").trim_end(), markdown.trim_end());
     // Annotations: one error, on one line, about the scenario.
     let errors: Vec<&str> = err.lines().filter(|line| line.starts_with("::error file=mine.yaml,line=")).collect();

@@ -201,8 +201,10 @@ fn check_headline_explains_why_the_best_team_changed() {
     assert_eq!(best["now"]["agents"], 2);
     let text = run(&folder, "check").exits(1).stdout;
     let headline: Vec<&str> = text.lines().take_while(|line| !line.is_empty()).collect();
-    assert!(headline.len() == 4 && headline.iter().all(|line| line.len() <= 110), "{text}");
-    assert!(headline[1].contains("from 8 agents") && headline[3].contains("rate limit"), "{text}");
+    let [verdict, cause, advice, shape, loss] = headline[..] else { panic!("{text}") };
+    assert!([verdict, advice, shape, loss].iter().all(|line| line.len() <= 110), "{text}");
+    assert!(cause.contains("requests_per_minute (not set) -> 4") && text.matches("-> 4;").count() == 1, "{text}");
+    assert!(advice.contains("from 8 agents") && loss.contains("rate limit"), "{text}");
     assert_eq!(best["loss"], "rate_limit");
 }
 

@@ -158,10 +158,22 @@ fn table_that_is_cut_short_keeps_the_advised_architecture() {
     let job = "workload: { tasks: 16, size: 100 }\nteam: { profile: { latency: 10s } }\nreplications: 10\n\
                diagnosis: { runs: 0 }\nsweep: { agents: 1..16, architecture: [hybrid, lead_dynamic, self_claim] }\n";
     let folder = recorded("job.yaml", job);
-    write(&folder, "job.yaml", &job.replace("10s", "12s").replace("100", "120"));
+    write(&folder, "job.yaml", &job.replace("latency: 10s", "latency: uniform(9s..19s)"));
     let text = run(&folder, "check").exits(1).stdout;
     assert!(text.contains("more: --format csv") && text.contains("\n  16 agents, self_claim "), "{text}");
     assert!(!text.contains(" method") && run(&folder, "check -v").stdout.contains(" method"), "{text}");
+}
+
+#[test]
+fn rows_with_the_same_change_are_merged() {
+    let job = "workload: { tasks: 16 }\nteam: { profile: { latency: 10s } }\nsweep: { agents: [1, 2, 4] }\n";
+    let folder = recorded("job.yaml", job);
+    write(&folder, "job.yaml", &job.replace("10s", "12s"));
+    let text = run(&folder, "check").exits(1).stdout;
+    let rows: Vec<&str> = text.lines().filter(|line| line.ends_with("worse")).collect();
+    assert!(matches!(rows[..], [row] if row.contains("1 to 4 agents") && row.contains("+20.0 %")), "{text}");
+    assert!(text.lines().nth(1).unwrap().ends_with("team.profile.latency 10s -> 12s"), "{text}");
+    assert_eq!(run(&folder, "check --format csv").exits(1).stdout.matches(",makespan_s,").count(), 3);
 }
 
 /// Returns 40 tasks on 4 workers, which all `pause` in the middle. Each `day` has other times and replies.

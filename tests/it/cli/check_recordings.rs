@@ -922,11 +922,12 @@ fn check_omits_cost_change_when_token_counts_are_missing() {
 }
 
 #[test]
-fn baselines_in_a_subfolder_are_listed_as_not_checked() {
+fn baselines_in_a_subfolder_are_checked_too() {
     let folder = recorded(App { requests: 5, ..BASE });
     run(&folder, "baseline record old.jsonl -n 1 -o baselines/nightly/old.json").done();
-    assert!(run(&folder, "check").done().contains("nightly was not checked"));
-    assert!(!run(&folder, "check baselines/app.json").done().contains("nightly"));
+    let checked = |line: &str| run(&folder, line).json()["scenarios"].as_array().unwrap().len();
+    assert_eq!(checked("check --format json"), 2);
+    assert_eq!(checked("check baselines/app.json --format json"), 1);
 }
 
 #[test]

@@ -118,7 +118,7 @@ fn workflow_edit_is_reported_as_workload_change() {
     run(&folder, "baseline record api.yaml").done();
     replace(&folder, "api.yaml", "mean=3s", "mean=6s");
     let text = run(&folder, "check").exits(1).stdout;
-    assert!(text.contains("api: the workload changed since"), "{text}");
+    assert!(text.contains("\n  the workload changed since"), "{text}");
 }
 
 #[test]

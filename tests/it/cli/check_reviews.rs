@@ -54,13 +54,14 @@ fn failed_check_gives_the_advice_and_the_shape_in_one_annotation_on_the_edited_l
 
     // 16 tasks of 20 s take 2 rounds with 8 agents, and 8 rounds under the cap.
     let lines: Vec<&str> = screen.lines().map(str::trim).collect();
-    assert_eq!(lines[1], "the best team went from 8 agents to 2, and the time from 40.0 s to 2m 40s");
-    assert!(lines[2].contains("levels off at size 2") && lines[2].ends_with("(8 agents: 8.0x -> 2.0x)"), "{screen}");
+    assert!(lines[1].ends_with("resources.api.capacity (not set) -> 2"), "{screen}");
+    assert_eq!(lines[2], "the best team went from 8 agents to 2, and the time from 40.0 s to 2m 40s");
+    assert!(lines[3].contains("levels off at size 2") && lines[3].ends_with("(8 agents: 8.0x -> 2.0x)"), "{screen}");
     assert!(!screen.contains("makespan") && !summary.contains("makespan"), "{screen}{summary}");
 
     let [annotation] = annotations(&screen)[..] else { panic!("{screen}") };
     assert!(annotation.starts_with("::error file=job.yaml,line=7,"), "{annotation}");
-    assert!(annotation.contains(lines[1]) && annotation.contains("resources.api.capacity"), "{annotation}");
+    assert!(annotation.contains(lines[2]) && annotation.contains("resources.api.capacity"), "{annotation}");
 }
 
 #[test]

@@ -45,7 +45,7 @@ fn renamed_task_stays_paired_with_baseline() {
     assert!(text.starts_with("pass: job: the only point is identical") && text.contains("a to renamed"), "{text}");
     write(&folder, "renamed", "", 33);
     let text = run(&folder, "check --despite-changes -v").exits(1).stdout;
-    assert!(text.contains("+10.00 %        2 %    20  paired"), "{text}");
+    assert!(text.contains("+10.0 %        2 %    20  paired"), "{text}");
     run(&folder, "baseline accept").done();
     assert!(run(&folder, "check").done().contains("identical"));
 }

@@ -81,3 +81,12 @@ pub(in crate::cli) fn list_folder(folder: &Path, ending: &str) -> Result<Vec<Pat
     paths.sort();
     Ok(paths)
 }
+
+/// Returns the files with this ending in a folder and in its subfolders. It follows no link to a folder.
+pub(in crate::cli) fn list_tree(folder: &Path, ending: &str) -> Result<Vec<PathBuf>, Failure> {
+    let mut files = list_folder(folder, ending)?;
+    for subfolder in list_folder(folder, "")?.into_iter().filter(|path| path.is_dir() && !path.is_symlink()) {
+        files.extend(list_tree(&subfolder, ending)?);
+    }
+    Ok(files)
+}

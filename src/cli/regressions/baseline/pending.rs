@@ -3,12 +3,13 @@
 use std::path::{Path, PathBuf};
 
 use super::command_lines::{check_command, repeat_record_command};
-use super::files::{list_folder, parse, read};
+use super::files::{list_tree, parse, read};
 use super::paths::{PENDING_SUFFIX, baseline_path, pending_path};
 use crate::cli::input::RecordingFlags;
 use crate::cli::regressions::baseline::args::PendingArgs;
-use crate::cli::regressions::baseline_input::{BaselineInput, Prepared};
+use crate::cli::regressions::baseline_input::BaselineInput;
 use crate::cli::terminal::console::Failure;
+use crate::experiment::baseline::judging::CheckedInput;
 use crate::experiment::baseline::{BaselineKind, Grid, OverriddenEdits, RecordedBaseline};
 use crate::report::checks::check::first_few;
 use crate::report::checks::terms;
@@ -20,7 +21,7 @@ pub(super) struct Pending {
     /// The contents of the pending file.
     pub(super) new: RecordedBaseline,
     /// The scenario that was checked, as it is now; `None` if it cannot be read.
-    pub(super) scenario: Option<Prepared>,
+    pub(super) scenario: Option<CheckedInput>,
 }
 
 impl Pending {
@@ -28,10 +29,11 @@ impl Pending {
         self.new.details.checked.as_ref().unwrap_or(&self.new.source.scenario)
     }
 
-    fn open_scenario(&self) -> Result<Prepared, Failure> {
+    fn open_scenario(&self) -> Result<CheckedInput, Failure> {
         let prices = self.new.details.prices.as_deref().map(Path::new);
         let input = BaselineInput::read(self.scenario_name(), prices, &RecordingFlags::default(), Some(&self.new))?;
-        input.prepare(&self.new.source, Some(self.new.seed), Some(&self.new))
+        let (input, _) = input.prepare(&self.new.source, Some(self.new.seed), Some(&self.new))?;
+        Ok(input)
     }
 
     /// Returns an error message if the scenario or its tolerances or assertions were edited after the check.
@@ -60,7 +62,7 @@ impl Pending {
 
     /// Describes the settings that were edited after the check. `has_same_runs` is true if the scenario still gives
     /// the runs that were checked.
-    fn edited_settings(&self, now: &Prepared, grid: Option<&Grid>, has_same_runs: bool) -> Vec<String> {
+    fn edited_settings(&self, now: &CheckedInput, grid: Option<&Grid>, has_same_runs: bool) -> Vec<String> {
         // brooks derives the settings of a recording, so the user cannot have edited them.
         if now.is_recording() {
             return Vec::new();
@@ -77,7 +79,7 @@ impl Pending {
 /// Reads the pending results of the baselines that `args` names, or all those in the folder if it names none.
 pub(super) fn read_pending_results(args: &PendingArgs) -> Result<Vec<Pending>, Failure> {
     let targets: Vec<PathBuf> = if args.targets.is_empty() {
-        let pending_files = list_folder(&args.baselines, &format!(".json{PENDING_SUFFIX}"))?;
+        let pending_files = list_tree(&args.baselines, &format!(".json{PENDING_SUFFIX}"))?;
         pending_files
             .iter()
             .filter_map(|path| path.to_string_lossy().strip_suffix(PENDING_SUFFIX).map(PathBuf::from))

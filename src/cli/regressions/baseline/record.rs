@@ -11,7 +11,7 @@ use super::record_timings::TimingsBaseline;
 use crate::cli::atomic_file;
 use crate::cli::input::regular_file;
 use crate::cli::regressions::baseline::args::RecordArgs;
-use crate::cli::regressions::baseline_input::{BaselineInput, Prepared};
+use crate::cli::regressions::baseline_input::BaselineInput;
 use crate::cli::regressions::series_input::SeriesInput;
 use crate::cli::regressions::timings_detection::{
     is_stamped_table, is_table, is_table_of_numbers, is_timings, note_on_other_reading, with_hint_on_columns,
@@ -21,6 +21,7 @@ use crate::cli::regressions::unrecorded::Unrecorded;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::progress::Progress;
 use crate::experiment::advice::Subject;
+use crate::experiment::baseline::judging::CheckedInput;
 use crate::experiment::baseline::{
     self, Grid, Held, InputDetails, RecordedPoint, ScenarioSource, StoredChoice, file, usual_replications,
 };
@@ -64,7 +65,7 @@ pub(super) fn record(console: &Console, args: &RecordArgs) -> CommandResult {
         input => input.map_err(|failure| with_hint_on_columns(&source.scenario, failure))?,
     };
 
-    let prepared = input.prepare(&source, console.seed, None)?;
+    let (prepared, reading) = input.prepare(&source, console.seed, None)?;
     let asks_for_simulation = source.has_overrides() || args.reps.is_some() || prices.is_some();
     if prepared.is_recording() && !asks_for_simulation && is_stamped_table(&source.scenario, flags) {
         return record_timings(console, args, prices, table_options);
@@ -73,14 +74,14 @@ pub(super) fn record(console: &Console, args: &RecordArgs) -> CommandResult {
         return Err(Failure::Usage(ONLY_FOR_RECORDINGS.to_owned()));
     }
     let uses_simulation = true;
-    prepared.describe(console, uses_simulation);
+    reading.describe(console, &prepared.file, uses_simulation);
     // The numbers of a pool's workers can pass for team sizes.
-    if !prepared.is_pool_log
+    if !reading.is_pool_log
         && let Some(note) = note_on_other_reading(&source.scenario, flags)
     {
         console.tell(note);
     }
-    let Prepared { file: scenario, details, .. } = &prepared;
+    let CheckedInput { file: scenario, details, .. } = &prepared;
 
     let path = output_path(args, scenario.name())?;
     if !args.replace {
@@ -113,7 +114,7 @@ pub(super) fn record(console: &Console, args: &RecordArgs) -> CommandResult {
         detectable_change: recorded.points.iter().filter_map(smallest_detectable_change).reduce(f64::max),
         unrecorded: Unrecorded::find(&prepared, &grid),
         is_workflow: Subject::of(scenario).is_workflow(),
-        request_ids_advice: prepared.advice_on_request_ids(),
+        request_ids_advice: reading.advice_on_request_ids(),
     };
     new_baseline.print(console);
     Ok(())

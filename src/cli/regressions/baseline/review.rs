@@ -8,8 +8,8 @@ use super::pending::{Pending, read_pending_results};
 use crate::cli::args::Format;
 use crate::cli::atomic_file;
 use crate::cli::regressions::baseline::args::PendingArgs;
-use crate::cli::regressions::baseline_input::{Prepared, compare, tolerances_of};
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, shell_word};
+use crate::experiment::baseline::judging::{CheckedInput, Verdict, compare_recordings, tolerances_of};
 use crate::experiment::baseline::timings::TimingTolerances;
 use crate::experiment::baseline::traffic::for_other_arrivals;
 use crate::experiment::baseline::{self, Alignment, BaselineKind, Grid, RecordedBaseline, TimeChange};
@@ -95,7 +95,7 @@ fn compare_with_baseline(result: &Pending) -> Result<Option<CheckResult>, Failur
     let old = &stored;
     let new = pending;
     let tolerances = tolerances_of(scenario.as_ref(), &[]);
-    let (steps, run) = compare(scenario.as_ref(), [&stored.details, &pending.details], &tolerances);
+    let (steps, run) = compare_recordings(scenario.as_ref(), [&stored.details, &pending.details], &tolerances);
 
     let both_have_requests = [stored.details.kind(), pending.details.kind()] == [BaselineKind::Requests; 2];
     let mut notes = describe_edits(&stored, pending, both_have_requests || run.is_some());
@@ -119,19 +119,21 @@ fn compare_with_baseline(result: &Pending) -> Result<Option<CheckResult>, Failur
     let sizes = old.points.iter().map(|point| point.agents);
     let names = scenario.as_ref().map(|scenario| PointNames::new(&scenario.file, sizes)).unwrap_or_default();
     let back_to_back = scenario.as_ref().and_then(|scenario| scenario.back_to_back);
-    let mut review = CheckResult::new(&new.scenario, &new.source.scenario, Some(path), old.replications);
-    review.seed = old.seed;
-    review.notes = notes;
-    review.set_curve(checked, steps);
+    let mut verdict = Verdict::default();
+    verdict.set_curve(checked, steps);
     if let Some(run) = run {
-        review.set_run(run);
+        verdict.set_run(run);
     }
-    review.time = TimeChange::find(&stored, &pending.details);
+    verdict.time = TimeChange::find(&stored, &pending.details);
     if let Some(loss) =
         back_to_back.and_then(|now| now.loss_since(&stored.details, &TimingTolerances::new(&tolerances.0)))
     {
-        review.set_lost_concurrency(loss);
+        verdict.set_lost_concurrency(loss);
     }
+
+    let mut review = CheckResult::new(verdict, &new.scenario, &new.source.scenario, Some(path), old.replications);
+    review.seed = old.seed;
+    review.notes.splice(..0, notes);
     review.names = names;
     review.change.requests = requests;
     Ok(Some(review))
@@ -140,7 +142,7 @@ fn compare_with_baseline(result: &Pending) -> Result<Option<CheckResult>, Failur
 /// Judges an edit as the check did, if the stored runs may never reach it or if it `is_undecided` by them. `recorded`
 /// is the comparable part of `old`. Returns `None` for any other change, or if `new` is out of date.
 fn review_both_versions(
-    scenario: &Prepared,
+    scenario: &CheckedInput,
     old: &RecordedBaseline,
     recorded: &RecordedBaseline,
     new: &RecordedBaseline,
@@ -191,7 +193,7 @@ fn describe_edits(stored: &RecordedBaseline, pending: &RecordedBaseline, are_rec
 
 /// Returns `new` with its points labelled as in the old baseline, so that an edited sweep is matched as in the check.
 /// Returns `None` if the labels already match, or if `new` is out of date.
-fn relabel_points(scenario: &Prepared, old: &RecordedBaseline, new: &RecordedBaseline) -> Option<RecordedBaseline> {
+fn relabel_points(scenario: &CheckedInput, old: &RecordedBaseline, new: &RecordedBaseline) -> Option<RecordedBaseline> {
     let grid = Grid::new(&scenario.file).ok()?;
     let is_needed = grid.identity() == new.identity && Alignment::is_needed(old, &grid);
     is_needed.then(|| Alignment::new(&scenario.file, &grid, old).relabelled(new))

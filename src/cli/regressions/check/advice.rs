@@ -35,7 +35,7 @@ pub(super) fn update_pending(
     result: &mut CheckResult,
 ) -> CommandResult {
     let overall = result.of_baseline(args.strict);
-    let Some((path, stored)) = &job.baseline else { return Ok(()) };
+    let Some((path, stored)) = job.path.as_ref().zip(job.stored.as_ref()) else { return Ok(()) };
     let Some(checked) = &result.checked else { return Ok(()) };
 
     let advice = if overall == Overall::Fail {
@@ -153,14 +153,14 @@ fn remove_pending(console: &Console, path: &Path) -> CommandResult {
 
 /// Adds warnings and advice on what to record, if the baseline lacks the data to decide the check.
 pub(super) fn advise_recording(job: &CheckJob, result: &mut CheckResult) {
-    let Some((_, stored)) = &job.baseline else { return };
+    let Some(stored) = &job.stored else { return };
     let name = result.scenario.clone();
     let requests = &job.now.details.requests;
 
-    if !job.missing_key_metrics.is_empty() {
+    if !result.unwatched.is_empty() {
         result.warn(format!(
             "{name}: the baseline lacks {}, so slower answers can pass. Record it again: {}",
-            metric_names(&job.missing_key_metrics),
+            metric_names(&result.unwatched),
             job.record_command(None)
         ));
     }
@@ -193,7 +193,7 @@ fn advise_if_undecided(job: &CheckJob, stored: &RecordedBaseline, result: &mut C
         } else if was_one_request && job.now.details.run.is_some() {
             format!("a new baseline lets a check compare the tasks of this log: {}", job.record_command(None))
         } else {
-            job.now.advice_on_request_ids().unwrap_or_else(|| findings::advice(steps))
+            job.reading.advice_on_request_ids().unwrap_or_else(|| findings::advice(steps))
         };
         result.warn(format!("{name}: {advice}"));
         return;

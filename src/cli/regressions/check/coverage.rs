@@ -1,14 +1,10 @@
 //! Reports the points and metrics that a check could not compare with the baseline.
 //!
-//! Each such gap is an *omission*. An omission is stored with the best verdict that the check can still reach: with
-//! `Pass` it is only mentioned, and with `Inconclusive` it keeps the check from passing.
-//!
 //! The *successor* of a recorded point is the point of the edited sweep that it is compared with.
 
 use super::job::CheckJob;
-use crate::experiment::baseline::{
-    BaselineKind, CheckVerdict, Overall, RecordedBaseline, SweepEdits, needs_default_sizes,
-};
+use crate::experiment::baseline::judging::Reservation;
+use crate::experiment::baseline::{BaselineKind, SweepEdits, needs_default_sizes};
 use crate::experiment::value_names;
 use crate::problem::plural;
 use crate::report::checks::check::first_few;
@@ -16,11 +12,10 @@ use crate::report::checks::result::CheckResult;
 use crate::report::listed;
 
 /// Adds to the result every point and metric that was not compared, with the reason.
-pub(super) fn add_omissions(job: &CheckJob, stored: &RecordedBaseline, result: &mut CheckResult) {
-    let earlier_omissions = result.omissions.len();
+pub(super) fn add_omissions(job: &CheckJob, result: &mut CheckResult) {
     add_skipped_points(job, result);
     add_unrecorded_values(job, result);
-    add_skipped_metrics(job, stored, result);
+    add_skipped_metrics(result);
 
     let name = result.scenario.clone();
     for note in describe_matching(&job.edits) {
@@ -30,12 +25,22 @@ pub(super) fn add_omissions(job: &CheckJob, stored: &RecordedBaseline, result: &
         add_removed_sizes(job, result);
     }
     add_missing_curve(job, result);
+}
 
-    // Without an edit, a gap has nothing to hide.
-    if job.is_only_model_new() {
-        for (verdict, _) in &mut result.omissions[earlier_omissions..] {
-            *verdict = Overall::Pass;
+/// Lists the times and costs that could not be compared.
+fn add_skipped_metrics(result: &mut CheckResult) {
+    let mut skipped = Vec::new();
+    for (_, reservation) in &result.reservations {
+        match reservation {
+            Reservation::TooFewCompleted(places) => {
+                skipped.extend(places.iter().map(|at| (format!("time and cost at {at}"), "too few runs complete")));
+            }
+            Reservation::PricesGone => skipped.push(("cost".to_owned(), "the prices are gone")),
+            _ => {}
         }
+    }
+    for (name, reason) in skipped {
+        result.skip(&name, reason);
     }
 }
 
@@ -70,7 +75,7 @@ fn add_unrecorded_values(job: &CheckJob, result: &mut CheckResult) {
         result.skip(&name, &format!("not in the baseline, which was recorded with {options}"));
     }
     let values = job.unrecorded.describe();
-    result.omissions.push((Overall::Pass, format!("not checked: {values}, which the baseline lacks")));
+    result.mentions.push(format!("not checked: {values}, which the baseline lacks"));
     result.change.is_partial = true;
 
     let record = job.whole_sweep_command();
@@ -88,14 +93,6 @@ fn add_removed_sizes(job: &CheckJob, result: &mut CheckResult) {
     let removed = &job.edits.unlisted_sizes;
     if removed.is_empty() {
         return;
-    }
-
-    let are_all_removed = result.points().iter().all(|point| removed.contains(&point.agents));
-    if are_all_removed {
-        // A baseline with just one team size describes the team in use. If that size is gone, it is unclear which of
-        // the new sizes replaces it, so the check cannot pass.
-        let verdict = if removed.len() == 1 { Overall::Inconclusive } else { Overall::Pass };
-        result.omissions.push((verdict, "the sweep has none of the compared team sizes".to_owned()));
     }
 
     let name = result.scenario.clone();
@@ -116,24 +113,12 @@ fn add_skipped_points(job: &CheckJob, result: &mut CheckResult) {
         }
     }
 
-    if let Some(reason) = why_points_cannot_be_matched(&job.edits, result) {
-        result.omissions.push((Overall::Inconclusive, reason));
+    let mut reservations = result.reservations.iter();
+    if reservations.any(|(_, gap)| matches!(gap, Reservation::UnrelatedAxis(_) | Reservation::UnmatchedPoints(_))) {
         advise_on_edited_sweep(job, result);
     } else {
         mention_removed_and_new_points(&job.edits, result);
     }
-}
-
-/// Returns the reason why the edits of the sweep leave the check inconclusive, if they do.
-fn why_points_cannot_be_matched(edits: &SweepEdits, result: &CheckResult) -> Option<String> {
-    if let Some(axis) = edits.unrelated_axes.first() {
-        return Some(format!("the new axis {axis} lacks the recorded value"));
-    }
-    let is_nothing_compared = result.points().is_empty();
-    if !edits.unmatched.is_empty() || is_nothing_compared {
-        return Some(format!("not compared: {} without a clear successor", plural(edits.unmatched.len(), "point")));
-    }
-    None
 }
 
 /// Tells the user how to get a verdict on a sweep whose points could not be matched.
@@ -158,49 +143,7 @@ fn mention_removed_and_new_points(edits: &SweepEdits, result: &mut CheckResult) 
         result.change.is_partial = true;
     }
     if !counts.is_empty() {
-        result.omissions.push((Overall::Pass, format!("not compared: {}", counts.join(", "))));
-    }
-}
-
-/// Reports the points at which time or cost could not be compared.
-///
-/// Only points that passed as equivalent matter. An identical point needs no comparison, and any other verdict is
-/// reported anyway.
-fn add_skipped_metrics(job: &CheckJob, stored: &RecordedBaseline, result: &mut CheckResult) {
-    let mut incomplete_points = Vec::new();
-    let mut lacks_cost = false;
-    for point in result.points().iter().filter(|point| point.verdict == CheckVerdict::Equivalent) {
-        // A difference of means can be computed only if enough runs completed.
-        let has_too_few_completed_runs = point.metrics.iter().any(|metric| metric.difference.is_none());
-        if has_too_few_completed_runs {
-            incomplete_points.push(result.place(point));
-        }
-        lacks_cost |= point.cost().is_none();
-    }
-    add_incomplete_points(&incomplete_points, result);
-
-    // A step-by-step comparison of two recordings covers the cost by itself.
-    let are_prices_gone = lacks_cost && job.steps.is_none() && stored.has("cost");
-    if are_prices_gone {
-        result.omissions.push((Overall::Inconclusive, "cost is not compared, because the prices are gone".to_owned()));
-        result.skip("cost", "the prices are gone");
-    }
-}
-
-/// Reports the points, named by `places`, at which too few runs completed to compare time and cost.
-fn add_incomplete_points(places: &[String], result: &mut CheckResult) {
-    if places.is_empty() {
-        return;
-    }
-
-    // The check can still pass if time and cost were compared at some other point.
-    let are_all_incomplete = places.len() == result.points().len();
-    let verdict = if are_all_incomplete { Overall::Inconclusive } else { Overall::Pass };
-    let points = plural(places.len(), "point");
-    let text = format!("time and cost are not compared at {points}, where too few runs complete");
-    result.omissions.push((verdict, text));
-    for place in places {
-        result.skip(&format!("time and cost at {place}"), "too few runs complete");
+        result.mentions.push(format!("not compared: {}", counts.join(", ")));
     }
 }
 

@@ -4,16 +4,14 @@ use super::job::CheckJob;
 use crate::cli::regressions::baseline::record::overload_warning;
 use crate::experiment::baseline::{CheckVerdict, EditDoubt, Overall};
 use crate::experiment::requests::open_ended_kind;
-use crate::problem::one_line;
 use crate::report::checks::result::CheckResult;
 use crate::report::render::number;
-use crate::scenario::RareStep;
 
 /// Four times the runs halve the width of an interval.
 const ADVISED_GROWTH: u64 = 4;
 
 /// Adds each doubt about a workflow to the result, with advice on how to remove it. Also warns of an overload.
-pub(super) fn add_doubts(job: &CheckJob, doubts: &[EditDoubt], result: &mut CheckResult) {
+pub(super) fn add_doubts(job: &CheckJob, result: &mut CheckResult) {
     let name = result.scenario.clone();
     if let Some(warning) = overload_warning(&job.now.file, &job.grid) {
         // Identical runs were just as overloaded in the baseline, so a reviewer has nothing to look at.
@@ -35,22 +33,21 @@ pub(super) fn add_doubts(job: &CheckJob, doubts: &[EditDoubt], result: &mut Chec
     }
 
     let mut lacks_recorded_version = false;
-    for doubt in doubts {
-        let reservation = match doubt {
+    let mut advice = Vec::new();
+    for doubt in &result.doubts {
+        match doubt {
             EditDoubt::RareInBothVersions(step) => {
                 let runs = step.wanted_runs;
                 let record = job.record_command(None);
-                result.advice.push(format!("{name}: to decide, use --max-reps {runs}; to accept the edit: {record}"));
-                Some(format!("the runs {}", draws_of(step)))
+                advice.push(format!("{name}: to decide, use --max-reps {runs}; to accept the edit: {record}"));
             }
-            EditDoubt::RareInBaseline(step) => Some(format!("the recorded runs {}", draws_of(step))),
-            EditDoubt::NeverDrawn => Some("the recorded runs never reach the edit".to_owned()),
-            EditDoubt::OnlyRecordedRuns => None,
-            EditDoubt::TooClose(_) | EditDoubt::NotRebuilt => continue,
-        };
-        result.omissions.extend(reservation.map(|text| (Overall::Inconclusive, text)));
-        lacks_recorded_version |= !matches!(doubt, EditDoubt::RareInBothVersions(_));
+            EditDoubt::RareInBaseline(_) | EditDoubt::NeverDrawn | EditDoubt::OnlyRecordedRuns => {
+                lacks_recorded_version = true;
+            }
+            EditDoubt::TooClose(_) | EditDoubt::NotRebuilt => {}
+        }
     }
+    result.advice.extend(advice);
 
     if lacks_recorded_version {
         result.skip("the p95 and the success of all requests", "the recorded version cannot be simulated again");
@@ -82,12 +79,4 @@ pub(super) fn explain_undecided(result: &mut CheckResult) {
         )),
         _ => {}
     }
-}
-
-fn draws_of(step: &RareStep) -> String {
-    let role = one_line(&step.role);
-    if step.draws < 1.0 {
-        return format!("are unlikely to take the step {role} even once");
-    }
-    format!("take the step {role} only about {} times", number::count(step.draws.round() as u64))
 }

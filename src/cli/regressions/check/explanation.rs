@@ -15,8 +15,7 @@ pub(super) fn explain(job: &CheckJob, stored: &RecordedBaseline, result: &mut Ch
     let file = &job.now.file;
     let Some(checked) = &result.checked else { return };
 
-    let simulated = job.counterparts.as_ref().unwrap_or(&job.grid);
-    result.change.study = CurveStudy::new(&Alignment::new(file, &job.grid, stored), simulated, checked);
+    result.change.study = CurveStudy::new(&Alignment::new(file, &job.grid, stored), job.simulated_grid(), checked);
     result.change.is_workflow = Subject::of(file).is_workflow();
     if !stored.details.chosen.is_empty() && !result.change.study.advice.is_empty() {
         result.change.chosen_before.clone_from(&stored.details.chosen);

@@ -2,32 +2,30 @@
 
 use std::path::{Path, PathBuf};
 
-use super::claims::{ClaimScope, Claims};
 use super::job::{CheckCommand, CheckJob};
-use super::reconcile::{baseline_error, reconcile_with_baseline};
+use super::reconcile::{baseline_error, require_comparable};
 use super::series::SeriesJob;
 use super::timings::TimingsJob;
-use crate::cli::input::{Input, InputKind};
+use crate::cli::input::{self, Input, InputKind};
 use crate::cli::regressions::baseline::command_lines::{
     default_record_command, import_options, record_command, repeat_record_command,
 };
-use crate::cli::regressions::baseline::files::{list_folder, parse, read};
+use crate::cli::regressions::baseline::files::{list_tree, parse, read};
 use crate::cli::regressions::baseline::paths::file_name;
 use crate::cli::regressions::baseline::record::ONLY_FOR_RECORDINGS;
-use crate::cli::regressions::baseline_input::{BaselineInput, Prepared, built_ins_of};
+use crate::cli::regressions::baseline_input::{BaselineInput, built_ins_of};
 use crate::cli::regressions::series_input::SeriesInput;
 use crate::cli::regressions::timings_detection::{is_table, is_timings, may_be_table, name_of, with_advice_on_table};
 use crate::cli::regressions::unrecorded::Unrecorded;
 use crate::cli::terminal::console::Failure;
-use crate::experiment::baseline::{
-    BaselineKind, Grid, OverriddenEdits, RecordedBaseline, ScenarioSource, Settings, SweepEdits, stated_assertions,
-};
+use crate::experiment::baseline::judging::{Case, Overrides};
+use crate::experiment::baseline::{BaselineKind, RecordedBaseline, ScenarioSource, Settings};
 use crate::plan::ReadOptions;
-use crate::report::checks::result::Skipped;
-use crate::scenario::TEAM_SIZE;
 
-/// The keys that brooks derives from the tasks of a plan, and that the user therefore cannot have edited.
-const DERIVED_FROM_PLAN: [&str; 2] = [TEAM_SIZE, "sweep.agents"];
+const OVERRIDES: Overrides = Overrides {
+    settings: |file, settings| input::axes(settings, None, None).ok()?.apply_settings(file).ok(),
+    teams: |file, agents, architecture| input::with_axes(file, &[], agents, architecture).ok(),
+};
 
 /// Something to check.
 pub(super) enum Target {
@@ -49,7 +47,7 @@ impl Target {
 pub(super) fn load(command: &CheckCommand, settings: &Settings) -> Result<(Vec<Target>, Vec<Failure>), Failure> {
     let mut targets = command.targets.clone();
     if targets.is_empty() {
-        targets = list_folder(&command.baselines, ".json")?.iter().map(|path| path.display().to_string()).collect();
+        targets = list_tree(&command.baselines, ".json")?.iter().map(|path| path.display().to_string()).collect();
     }
     if targets.is_empty() {
         let folder = command.baselines.display();
@@ -78,20 +76,6 @@ pub(super) fn load(command: &CheckCommand, settings: &Settings) -> Result<(Vec<T
         return Err(Failure::Usage(ONLY_FOR_RECORDINGS.to_owned()));
     }
     Ok((jobs, failures))
-}
-
-/// Returns the folders below `folder` that hold JSON files. A check of all baselines in `folder` does not enter them.
-pub(super) fn unchecked_folders(folder: &Path) -> Vec<PathBuf> {
-    let mut folders = Vec::new();
-    for path in list_folder(folder, "").unwrap_or_default().into_iter().filter(|path| path.is_dir()) {
-        if list_folder(&path, ".json").is_ok_and(|files| !files.is_empty()) {
-            folders.push(path.clone());
-        }
-        if !path.is_symlink() {
-            folders.extend(unchecked_folders(&path));
-        }
-    }
-    folders
 }
 
 /// Returns true if the target is a baseline, rather than a scenario, a plan or a recording. All of these can be JSON
@@ -283,83 +267,13 @@ fn prepare_job(
             .map_err(|failure| blame_baseline(failure, baseline.as_ref()))?,
     };
     // A random workload is generated from the baseline's seed, even if `--seed` gives the runs another one.
-    let now = input.prepare(&source, stored.map(|stored| stored.seed), stored)?;
-    let grid = Grid::new(&now.file)?;
+    let (now, reading) = input.prepare(&source, stored.map(|stored| stored.seed), stored)?;
 
-    let overridden = stored.map(|stored| find_overridden_edits(stored, &source, &now, &grid)).unwrap_or_default();
-    let term_changes = stored.map(|stored| stored.details.term_changes(&now.details)).unwrap_or_default();
-    let unrecorded = Unrecorded::find(&now, &grid);
-    let claims = assign_claims(&source, &now, &grid, &overridden)?;
-
-    let mut job = CheckJob {
-        source,
-        now,
-        grid,
-        claims,
-        baseline,
-        counterparts: None,
-        steps: None,
-        run: None,
-        notes: Vec::new(),
-        edits: SweepEdits::default(),
-        changed_settings: Vec::new(),
-        overridden,
-        unrecorded,
-        term_changes,
-        skipped: Vec::new(),
-        missing_key_metrics: Vec::new(),
-        inputs_since_older_model: None,
-    };
-
-    if job.baseline.is_some() {
-        reconcile_with_baseline(command, settings, &mut job)?;
-    } else {
-        skip_curve(&mut job);
-    }
+    let (path, stored) = baseline.unzip();
+    let case = Case::new(source, now, stored, settings, OVERRIDES)?;
+    let job = CheckJob { unrecorded: Unrecorded::find(&case.now, &case.grid), case, path, reading };
+    require_comparable(command, settings, &job)?;
     Ok(job)
-}
-
-/// Notes that a job without a baseline tests only its assertions.
-fn skip_curve(job: &mut CheckJob) {
-    let record = job.record_command(None);
-    job.skipped.push(Skipped::new("the curve", "there is no baseline"));
-    job.notes.push(format!("{}: only assertions checked; to check the curve too: {record}", job.now.file.name()));
-}
-
-/// Finds the edits of the scenario file that the baseline's `-a`, `-n` or `--set` overrides.
-fn find_overridden_edits(
-    stored: &RecordedBaseline,
-    source: &ScenarioSource,
-    now: &Prepared,
-    grid: &Grid,
-) -> OverriddenEdits {
-    if now.is_recording() {
-        return OverriddenEdits::default();
-    }
-    let is_plan = now.file.plan().is_some() && InputKind::of(&source.scenario) != InputKind::Scenario;
-    let derived_keys: &[&str] = if is_plan { &DERIVED_FROM_PLAN } else { &[] };
-    OverriddenEdits::find(stored, &now.details, grid, derived_keys)
-}
-
-/// Chooses the points at which each assertion of the scenario is tested. Fails if an assertion has no such points.
-fn assign_claims(
-    source: &ScenarioSource,
-    now: &Prepared,
-    grid: &Grid,
-    overridden: &OverriddenEdits,
-) -> Result<Claims, Failure> {
-    let assertions = stated_assertions(&now.file, now.written.as_ref().unwrap_or(&now.file));
-    let scope = ClaimScope {
-        file: &now.file,
-        written: now.written.as_ref(),
-        grid,
-        source,
-        // If the baseline's `--set` hides an edit of the file, the assertions ignore `--set`, so that they see the edit.
-        keeps_settings: overridden.is_empty(),
-    };
-    let (claims, problems) = scope.assign(assertions.into_iter().map(|(_, assertion)| assertion).collect());
-    // `or` yields the claims only if there are no problems.
-    Ok(problems.or(claims)?)
 }
 
 /// Attributes a missing scenario to the baseline that names it.

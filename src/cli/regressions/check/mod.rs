@@ -1,11 +1,9 @@
 //! `brooks check`: compares the results of scenarios with their recorded baselines, and tests their assertions.
 //!
-//! The `job` module loads each scenario with its baseline, and defines the terms that are used here. This module runs
-//! the jobs, prints the results, writes the reports for CI, and chooses the exit code.
+//! `experiment::baseline::judging` decides each check, and defines the terms that are used here. `loading` reads the
+//! files, and the other modules add notes and advice. This one prints the results and writes the reports for CI.
 
 mod advice;
-mod as_recorded;
-mod claims;
 mod coverage;
 mod edit_doubts;
 mod errors;
@@ -15,6 +13,7 @@ mod loading;
 mod reconcile;
 mod repository;
 mod rerun;
+mod scenario_change;
 mod scenario_notes;
 mod series;
 mod terms;
@@ -25,36 +24,31 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use self::advice::{advise_recording, update_pending};
-use self::claims::Claims;
 use self::errors::LocatedProblem;
 pub(in crate::cli) use self::job::CheckCommand;
 use self::job::CheckJob;
-use self::loading::{Target, load, unchecked_folders};
+use self::loading::{Target, load};
 use self::repository::path_from_root;
 use crate::cli::args::Format;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command};
 use crate::cli::terminal::progress::Progress;
 use crate::experiment::advice::Focus;
+use crate::experiment::baseline::judging::Judgement;
 use crate::experiment::baseline::timings::TimingTolerances;
-use crate::experiment::baseline::{
-    self, AssertOutcome, EditDoubt, Edits, Held, Overall, RecordedBaseline, Settings, usual_replications,
-};
+use crate::experiment::baseline::{Held, Overall, Settings};
 use crate::problem::suggest::suggestion;
 use crate::record::MAKESPAN_KEY;
 use crate::report::checks::check::{self as report, Length};
 use crate::report::checks::github;
 use crate::report::checks::junit;
 use crate::report::checks::point_names::PointNames;
-use crate::report::checks::result::{Allowed, CheckResult};
+use crate::report::checks::result::CheckResult;
 use crate::report::checks::summary::{COMMENT_BYTES, SUMMARY_START, summary};
 use crate::report::document::Detail;
 use crate::report::render::table::TERMINAL_WIDTH;
 
 /// GitHub drops a job summary of more than 1 MiB. The rest is left for other commands of the step.
 const SUMMARY_BYTES: u64 = 1_000_000;
-
-/// By default, an assertion may take this many times the initial runs of a point before it counts as undecided.
-const MAX_RUNS_FACTOR: u64 = 10;
 
 /// The text that a JUnit report starts with.
 const JUNIT_START: &str = "<";
@@ -193,7 +187,7 @@ fn check_all(
 
     let jobs: Vec<&CheckJob> = targets.iter().filter_map(Target::simulated).collect();
     let has_tables = jobs.len() < targets.len();
-    let has_runs = jobs.iter().filter_map(|job| job.baseline.as_ref()).any(|(_, stored)| stored.details.run.is_some());
+    let has_runs = jobs.iter().filter_map(|job| job.stored.as_ref()).any(|stored| stored.details.run.is_some());
     if !has_tables && !has_runs && failures.is_empty() && TimingTolerances::new(&settings.tolerances).speedup.is_some()
     {
         let text = "--tolerance: \"speedup\" is not a checked metric of a scenario; it applies to measured timings, \
@@ -215,12 +209,6 @@ fn check_all(
             Target::Series(job) => results.push(job.run(console, command, &settings)),
         }
     }
-
-    if command.targets.is_empty()
-        && let Some(last) = results.last_mut()
-    {
-        warn_of_subfolders(&command.baselines, last);
-    }
     Ok(results)
 }
 
@@ -239,25 +227,21 @@ fn check_simulated(
     let mut input_notes = Vec::new();
     for job in jobs {
         let earlier_notes = console.notes();
-        job.now.describe(console, job.run.is_none());
+        job.reading.describe(console, &job.now.file, job.run.is_none());
         let mut notes = console.notes();
         notes.retain(|note| !earlier_notes.contains(note));
         input_notes.push(notes);
     }
-    let total_runs = jobs.iter().map(|job| job.grid.points.len() as u64 * runs_per_point(job)).sum();
+    let total_runs = jobs.iter().map(|job| job.grid.points.len() as u64 * job.runs_per_point()).sum();
     let progress = Progress::new(console, total_runs);
     let finished_jobs: Vec<(CheckResult, &CheckJob)> =
-        jobs.iter().map(|&job| (run_job(job, settings, &|runs| progress.add(runs)), job)).collect();
+        jobs.iter().map(|&job| (run_job(job, command, settings, &|runs| progress.add(runs)), job)).collect();
     let took = progress.finish();
     console.verbose(&format!("checked in {:.2} s", took.as_secs_f64()));
 
     let mut results = Vec::with_capacity(finished_jobs.len());
     for ((mut result, job), notes) in finished_jobs.into_iter().zip(input_notes) {
         result.add_input_warnings(&notes);
-        result.allowed = Allowed { better: command.allow_better, inconclusive: command.allow_inconclusive };
-        if !command.strict {
-            upgrade::allow_unexplained_gains(job, &mut result);
-        }
         rerun::advise(job, &mut result);
         if let Err(failure) = update_pending(console, command, job, &mut result) {
             failures.push(failure);
@@ -265,21 +249,12 @@ fn check_simulated(
         edit_doubts::explain_undecided(&mut result);
         advise_recording(job, &mut result);
         scenario_notes::add(console, job.noted_scenario(), &mut result);
-        scenario_notes::add_ledger(job.now.ledger(), &mut result);
+        scenario_notes::add_ledger(job.reading.ledger(&job.now.file), &mut result);
         result.repository_path = path_from_root(result.annotated_file());
         result.dropped_points.clone_from(&job.edits.dropped);
         results.push(result);
     }
     results
-}
-
-/// Warns that a check of all baselines has left out those in subfolders. The warnings are attached to `result`.
-fn warn_of_subfolders(baselines: &Path, result: &mut CheckResult) {
-    for folder in unchecked_folders(baselines) {
-        let folder = folder.display().to_string();
-        result.skip(&folder, "a subfolder of the baselines");
-        result.warn(format!("the subfolder {folder} was not checked; name it with --baselines"));
-    }
 }
 
 /// Returns the failure that sets the exit code, or `Ok` if the results pass.
@@ -294,11 +269,6 @@ fn verdict(command: &CheckCommand, results: &[CheckResult]) -> CommandResult {
         Overall::Fail => Err(Failure::Finding(format!("check failed: {names}"))),
         Overall::Inconclusive => Err(Failure::Inconclusive(format!("inconclusive: {names}"))),
     }
-}
-
-/// Returns the number of runs per point: as many as the baseline has, or the usual number if there is no baseline.
-fn runs_per_point(job: &CheckJob) -> u64 {
-    job.baseline.as_ref().map_or_else(|| usual_replications(&job.now.file), |(_, stored)| stored.replications)
 }
 
 /// Parses `2%`, `0.02` or `cost=5%`.
@@ -320,108 +290,45 @@ fn parse_tolerance(given: &str) -> Result<(String, f64), Failure> {
     }
 }
 
-/// Simulates one job and judges it. `on_progress` is called with the number of runs that have just finished.
-fn run_job(job: &CheckJob, settings: &Settings, on_progress: &(dyn Fn(u64) + Sync)) -> CheckResult {
-    let stored = job.baseline.as_ref().map(|(_, stored)| stored);
-    let curve = match stored {
-        Some(stored) => compare_curve(job, stored, settings, on_progress),
-        None => CurveComparison::default(),
-    };
-
-    let replications = runs_per_point(job);
-    let requested_max_runs = settings.max_replications.or(job.now.file.max_replications());
-    let needed_runs = baseline::needed_replications(&job.now.file, replications);
-    let max_runs = requested_max_runs.unwrap_or(MAX_RUNS_FACTOR * needed_runs).max(replications);
-    let seed = settings.seed.unwrap_or_else(|| job.now.file.seed());
-    let judge = |claims: &Claims| claims.judge(seed, replications, max_runs, on_progress);
-    let claim_outcomes = judge(&job.claims);
-
-    let baseline = job.baseline.as_ref().map(|(path, _)| path.as_path());
-    let mut result = CheckResult::new(job.now.file.name(), &job.source.scenario, baseline, replications);
-    result.seed = seed;
-    result.claims = claim_outcomes;
-    result.notes.clone_from(&job.notes);
-    let have_arrivals_changed = curve.arrivals_note.is_some();
-    result.notes.extend(curve.arrivals_note);
-    if let Some(checked) = curve.outcome {
-        result.set_curve(checked, job.steps.clone());
-    }
-    if let Some(run) = &job.run {
-        result.set_run(run.clone());
-    }
-    result.names = PointNames::new(&job.now.file, job.grid.points.iter().map(|point| point.agents));
-    result.change.time_metric = Some(Focus::new(&job.now.file, None).time().name());
-    result.skipped.extend(job.skipped.iter().cloned());
-    if have_arrivals_changed {
-        result.skip(MAKESPAN_KEY, "the arrivals changed, and the time of the whole run follows from them");
-    }
-    if let Some(stored) = stored {
-        result.change.requests = job.counterparts.as_ref().unwrap_or(&job.grid).requests_per_run();
-        edit_doubts::add_doubts(job, &curve.doubts, &mut result);
-        result.doubts = curve.doubts;
-        add_changes_since_baseline(job, stored, settings, &judge, &mut result);
-    }
-    result
-}
-
-/// The comparison of a job's simulated curve with its baseline.
-#[derive(Default)]
-struct CurveComparison {
-    /// The verdicts on the points; `None` if there is no baseline.
-    outcome: Option<baseline::Checked>,
-    /// A note for the user if the arrivals of requests have changed. The makespan is then not compared.
-    arrivals_note: Option<String>,
-    /// What the runs may have missed about an edit.
-    doubts: Vec<EditDoubt>,
-}
-
-/// Simulates the points of the baseline again, and compares the results with the recorded ones.
-fn compare_curve(
+/// Judges one job, and adds the notes on it. `on_progress` is called with the number of runs that have just finished.
+fn run_job(
     job: &CheckJob,
-    stored: &RecordedBaseline,
+    args: &CheckCommand,
     settings: &Settings,
     on_progress: &(dyn Fn(u64) + Sync),
-) -> CurveComparison {
-    let mut settings = settings.clone();
-    let do_recordings_decide = !job.does_curve_decide() && job.run.as_ref().is_none_or(|run| !run.has_exact_times());
-    if do_recordings_decide || job.is_only_model_new() {
-        // The curve is only shown, so an uncertain point needs no further runs.
-        settings.max_replications = Some(0);
+) -> CheckResult {
+    let Judgement { verdict, seed, arrivals_note, widenings, evasions } =
+        job.judge(settings, args.allowed(), args.strict, on_progress);
+    let file = &job.now.file;
+    let mut result =
+        CheckResult::new(verdict, file.name(), &job.source.scenario, job.path.as_deref(), job.runs_per_point());
+    result.seed = seed;
+    result.names = PointNames::new(file, job.grid.points.iter().map(|point| point.agents));
+    result.change.time_metric = Some(Focus::new(file, None).time().name());
+
+    // The notes on the steps follow those on the scenario.
+    let step_notes = std::mem::take(&mut result.notes);
+    reconcile::add_notes(job, settings, &mut result);
+    if let Some(note) = arrivals_note {
+        result.notes.push(note);
+        result.skip(MAKESPAN_KEY, "the arrivals changed, and the time of the whole run follows from them");
     }
+    result.notes.extend(step_notes);
+    let Some(stored) = &job.stored else { return result };
 
-    let grid = job.counterparts.as_ref().unwrap_or(&job.grid);
-    let edits = if job.is_only_model_new() { Edits::default() } else { Edits::find(stored, &job.now.file, &job.grid) };
-    // If the arrivals have changed, only a part of the baseline can still be compared.
-    let (comparable_part, arrivals_note) = baseline::traffic::for_other_arrivals(stored, &job.now.details).unzip();
-    let recorded = comparable_part.as_ref().unwrap_or(stored);
-
-    let (outcome, doubts) = baseline::check_edit(&job.now.file, recorded, grid, &settings, &edits, on_progress);
-    CurveComparison { outcome: Some(outcome), arrivals_note, doubts }
-}
-
-/// Adds to the result what has changed since the baseline, in the scenario or in brooks, and what could therefore not
-/// be compared. `judge` tests assertions.
-fn add_changes_since_baseline(
-    job: &CheckJob,
-    stored: &RecordedBaseline,
-    settings: &Settings,
-    judge: &dyn Fn(&Claims) -> Vec<AssertOutcome>,
-    result: &mut CheckResult,
-) {
-    result.is_only_model_new = job.is_only_model_new();
-    // A step-by-step comparison of two recordings does not show the effect of an edit of the scenario.
-    result.has_unjudged_settings = !job.does_curve_decide() && job.has_edited_settings();
-    result.unwatched.clone_from(&job.missing_key_metrics);
-    rerun::add_to_verdict(job, stored, settings, result);
-
+    result.change.requests = job.simulated_grid().requests_per_run();
+    edit_doubts::add_doubts(job, &mut result);
     if job.does_curve_decide() {
-        coverage::add_omissions(job, stored, result);
-        explanation::explain(job, stored, result);
+        coverage::add_omissions(job, &mut result);
+        explanation::explain(job, stored, &mut result);
     }
     result.edits.clone_from(&job.changed_settings);
-    explanation::locate_edits(job, stored, result);
-    terms::add_changes(job, stored, settings, judge, result);
-    upgrade::add_notes(job, result);
+    explanation::locate_edits(job, stored, &mut result);
+    terms::add_changes(job, stored, &mut result);
+    terms::add_widenings(job, &widenings, &mut result);
+    terms::add_evasions(job, &evasions, &mut result);
+    upgrade::add_notes(job, args.strict, &mut result);
+    result
 }
 
 /// Prints the results in the requested format.

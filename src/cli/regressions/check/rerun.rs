@@ -1,72 +1,15 @@
 //! Adds the warnings and the advice on a recording that has been made again.
 
 use super::job::CheckJob;
-use crate::cli::regressions::baseline_input::tolerances_of;
-use crate::experiment::baseline::run::{CostBasis, RunComparison, RunDoubt, RunMetricKind, RunRecord};
-use crate::experiment::baseline::timings::TimingTolerances;
-use crate::experiment::baseline::{Overall, RecordedBaseline, Settings, TimeChange};
+use crate::experiment::baseline::run::{CostBasis, RunComparison, RunDoubt, RunMetricKind};
+use crate::experiment::baseline::{Overall, TimeChange};
 use crate::problem::plural;
-use crate::report::checks::recorded_time;
 use crate::report::checks::result::CheckResult;
 use crate::report::render::number;
-use crate::scenario::TEAM_SIZE;
-
-/// Adds the recorded times, and the reasons why a comparison of runs cannot decide.
-pub(super) fn add_to_verdict(job: &CheckJob, stored: &RecordedBaseline, settings: &Settings, result: &mut CheckResult) {
-    if stored.details.run.is_some() && job.now.details.run.is_none() && job.now.details.recorded_s.is_some() {
-        let text = "the tasks were not compared, because the new recording is not one timed run".to_owned();
-        result.omissions.push((Overall::Inconclusive, text));
-    }
-    if result.has_unjudged_settings && job.steps.is_none() {
-        let text = "the scenario changed too, and the logs do not show that effect; change one at a time".to_owned();
-        result.omissions.push((Overall::Inconclusive, text));
-    }
-
-    let tolerances = TimingTolerances::new(&tolerances_of(Some(&job.now), &settings.tolerances).0);
-    if let Some(loss) = job.now.back_to_back.and_then(|requests| requests.loss_since(&stored.details, &tolerances)) {
-        result.set_lost_concurrency(loss);
-        return;
-    }
-
-    let Some(time) = TimeChange::find(stored, &job.now.details) else { return };
-    // The fingerprint of a workflow covers all its times, so an equal one rules out a longer recording. That of a team
-    // omits retries and pauses.
-    let has_same_work = stored.identity.work == job.grid.identity().work;
-    if time.is_simulated && has_same_work && job.now.file.has_recorded_steps() {
-        return;
-    }
-
-    // A scenario may simulate another team than the recorded one.
-    let workers = job.now.details.run.as_ref().and_then(|run| run.workers);
-    let size = stored.details.value(TEAM_SIZE).and_then(|size| size.parse().ok());
-    if time.is_simulated && has_same_work && !job.now.is_recording() && workers != size {
-        return;
-    }
-
-    result.time = Some(time);
-    let [before, now] = time.seconds;
-    let is_tolerated = tolerances.time.is_some_and(|tolerance| now <= (1.0 + tolerance) * before);
-    if time.is_much_longer() && !is_tolerated && is_older_pool(job, stored) {
-        result.omissions.push((Overall::Fail, recorded_time::describe(time)));
-    }
-}
-
-/// Returns true for the baseline of a pool that holds no tasks, but whose time is that of the recorded run.
-fn is_older_pool(job: &CheckJob, stored: &RecordedBaseline) -> bool {
-    let old = &stored.details;
-    if old.recorded_s.is_some() {
-        return false;
-    }
-    match old.requests.len() {
-        0 => job.now.is_recording() && old.values.contains_key("workload.workflow") && job.source.set.is_empty(),
-        1 => job.now.details.run.as_ref().is_some_and(RunRecord::has_ids),
-        _ => false,
-    }
-}
 
 /// Adds the remarks that depend on the final verdict.
 pub(super) fn advise(job: &CheckJob, result: &mut CheckResult) {
-    let Some((_, stored)) = &job.baseline else { return };
+    let Some(stored) = &job.stored else { return };
     let name = result.scenario.clone();
     let strict = false;
     let overall = result.of_baseline(strict);

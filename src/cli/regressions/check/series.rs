@@ -9,11 +9,12 @@ use super::rerun::note_gaps;
 use crate::cli::regressions::baseline::command_lines::repeat_record_command;
 use crate::cli::regressions::series_input::SeriesInput;
 use crate::cli::terminal::console::{Console, Failure};
+use crate::experiment::baseline::judging::Verdict;
 use crate::experiment::baseline::requests::Tolerances;
 use crate::experiment::baseline::run::{RunDoubt, RunMetricKind, SeriesComparison, SeriesRecord};
 use crate::experiment::baseline::{FAILED_REQUESTS, Overall, RecordedBaseline, Settings};
 use crate::report::checks::recorded_time;
-use crate::report::checks::result::{Allowed, CheckResult};
+use crate::report::checks::result::CheckResult;
 use crate::report::checks::series::{SeriesWords, agents, time_of};
 use crate::report::checks::terms::{older_model, outdated_built_ins};
 
@@ -79,15 +80,16 @@ impl SeriesJob {
             console.tell(warning.clone());
         }
 
-        let mut result = CheckResult::new(&self.name, &self.source, Some(&self.baseline), self.recorded.fewest_runs());
-        result.allowed = Allowed { better: command.allow_better, inconclusive: command.allow_inconclusive };
+        let series = self.compare(settings.tolerances.clone());
+        let verdict = Verdict::from_series(series.clone(), command.allowed());
+        let runs = self.recorded.fewest_runs();
+        let mut result = CheckResult::new(verdict, &self.name, &self.source, Some(&self.baseline), runs);
         result.repository_path = path_from_root(&self.source);
         result.add_input_warnings(&self.now.notes);
         if let Some(model) = self.older_model {
             result.notes.push(format!("{}: {}", self.name, older_model(model, &self.record)));
         }
 
-        let series = self.compare(settings.tolerances.clone());
         let words = SeriesWords { series: &series, allows_better: command.allow_better };
         self.note_omissions(words, settings, &mut result);
         match series.overall(command.allow_better, NOT_STRICT) {
@@ -99,7 +101,6 @@ impl SeriesJob {
                     .push(format!("if the change is intended, run this and commit the result: {}", self.record));
             }
         }
-        result.series = Some(series);
         result
     }
 
@@ -115,7 +116,7 @@ impl SeriesJob {
             result.skip(&agents(&[*size]), "not in the baseline");
         }
         if !new_sizes.is_empty() {
-            result.omissions.push((Overall::Pass, format!("not checked: {}", agents(new_sizes))));
+            result.mentions.push(format!("not checked: {}", agents(new_sizes)));
         }
 
         if let Some(worst) = words.worst() {
@@ -160,7 +161,7 @@ impl SeriesJob {
         }
 
         if self.compare(Vec::new()).overall(words.allows_better, NOT_STRICT) != Overall::Pass {
-            result.omissions.push((Overall::Pass, "this needed a wider tolerance than the default".to_owned()));
+            result.mentions.push("this needed a wider tolerance than the default".to_owned());
         }
     }
 

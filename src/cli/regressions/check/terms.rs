@@ -3,30 +3,18 @@
 //!
 //! A check can pass merely because it demands less than when the baseline was recorded. The result then says so.
 
-use super::as_recorded::add_evaded_assertions;
-use super::claims::Claims;
 use super::job::CheckJob;
-use crate::cli::regressions::baseline_input::compare;
-use crate::experiment::baseline::requests::{RequestComparison, Tolerances};
-use crate::experiment::baseline::run::{RunComparison, RunMetricKind};
-use crate::experiment::baseline::{
-    AssertOutcome, CheckVerdict, Held, MetricOutcome, Overall, RecordedBaseline, Settings, TermChange,
-};
-use crate::report::checks::check::first_few;
+use crate::experiment::baseline::judging::{Evasion, EvasiveEdit, Reservation, Widenings};
+use crate::experiment::baseline::{ClaimStatus, RecordedBaseline};
+use crate::problem::{one_line, plural};
+use crate::report::checks::check::{claim_found, first_few};
 use crate::report::checks::metrics::metric_name;
 use crate::report::checks::result::CheckResult;
 use crate::report::checks::terms as words;
 use crate::report::listed;
 
-/// Adds the changed terms to a result. If the check passes only because of such a change, the result's summary line
-/// says so. `judge` tests assertions.
-pub(super) fn add_changes(
-    job: &CheckJob,
-    stored: &RecordedBaseline,
-    settings: &Settings,
-    judge: &dyn Fn(&Claims) -> Vec<AssertOutcome>,
-    result: &mut CheckResult,
-) {
+/// Adds the changed terms to a result.
+pub(super) fn add_changes(job: &CheckJob, stored: &RecordedBaseline, result: &mut CheckResult) {
     let name = result.scenario.clone();
     add_overridden_edits(job, result);
 
@@ -47,19 +35,8 @@ pub(super) fn add_changes(
     }
     add_unknown_files(job, stored, result);
 
-    // A check that fails anyway has gained nothing from looser terms.
-    let strict = false;
-    if result.overall(strict) != Overall::Fail {
-        if let Some(change) = job.term_changes.iter().find(|change| matches!(change, TermChange::Mapping { .. })) {
-            let text = format!("the recordings may not be comparable, because {}", words::change(change));
-            // Another mapping can hide failed calls or drop rows, so equal figures prove nothing.
-            result.omissions.push((Overall::Inconclusive, text));
-            result
-                .advice
-                .push(format!("if the mapping is right, record the baseline again: {}", job.record_command(None)));
-        }
-        add_wider_tolerances(job, stored, settings, result);
-        add_evaded_assertions(job, stored, judge, result);
+    if result.reservations.iter().any(|(_, reservation)| matches!(reservation, Reservation::OtherMapping(_))) {
+        result.advice.push(format!("if the mapping is right, record the baseline again: {}", job.record_command(None)));
     }
 }
 
@@ -90,7 +67,7 @@ fn add_overridden_edits(job: &CheckJob, result: &mut CheckResult) {
         result.skip(edit, &reason);
         result.edits.push(format!("{edit} ({reason})"));
     }
-    result.omissions.push((Overall::Pass, format!("not compared: {} ({reason})", first_few(&edits))));
+    result.mentions.push(format!("not compared: {} ({reason})", first_few(&edits)));
     result.annotate(format!(
         "{}: {reason}, so not compared with the baseline: {}. To cover such edits, record the scenario as it is written",
         result.scenario,
@@ -98,114 +75,62 @@ fn add_overridden_edits(job: &CheckJob, result: &mut CheckResult) {
     ));
 }
 
-/// Judges the results again under the recorded tolerances (or the defaults, if the baseline has none), and reports each
-/// tolerance that had to be widened for the check to pass.
-fn add_wider_tolerances(job: &CheckJob, stored: &RecordedBaseline, settings: &Settings, result: &mut CheckResult) {
-    let terms = stored.details.contract.as_ref();
-    let recorded: Vec<(&str, f64)> = match terms {
-        Some(terms) => terms.tolerances.iter().map(|(metric, share)| (metric.as_str(), *share)).collect(),
-        None => Vec::new(),
-    };
-    let mut widenings = widenings_needed_by_curve(job, &recorded, settings, result);
-    if widenings.is_empty() {
-        // The check may have been decided by a step-by-step comparison of two recordings instead.
-        widenings = widenings_needed_by_steps(job, stored, &recorded, settings);
-    }
-
-    if !widenings.is_empty() {
-        let reference = if terms.is_some() { "the recorded one" } else { "the default" };
-        let text = format!("this needed a wider tolerance than {reference}: {}", widenings.join(", "));
-        result.skip(&format!("the former tolerance ({})", widenings.join(", ")), "the results are not within it");
-        // `add_changes` has already annotated a loosened contract for CI, but not a wider `--tolerance`.
-        if job.looser_terms().next().is_none() {
-            result.annotate(format!("{}: {text}", result.scenario));
-        }
-        result.omissions.push((Overall::Pass, text));
-    }
-}
-
-/// Describes each tolerance that the points of the curve pass under, but would not pass under its `recorded` value.
-/// A tolerance that has been removed is reported in `result`.
-fn widenings_needed_by_curve(
-    job: &CheckJob,
-    recorded: &[(&str, f64)],
-    settings: &Settings,
-    result: &mut CheckResult,
-) -> Vec<String> {
-    let present_metrics = Held::for_scenario(&job.now.file, &settings.tolerances);
-    let mut widenings = Vec::new();
-    for before in Held::with_tolerances(&job.now.file, recorded) {
-        let Some(present) = present_metrics.iter().find(|present| present.metric == before.metric) else {
-            add_removed_tolerance(before.metric, result);
-            continue;
-        };
-
-        let is_widened = present.tolerance > before.tolerance;
-        let mut outcomes = result.judged_points().iter().filter_map(|point| point.metric(before.metric));
-        if is_widened && outcomes.any(|outcome| needs_more_than(outcome, before.tolerance)) {
-            widenings.push(words::widening(before.metric, Some(before.tolerance), Some(present.tolerance)));
-        }
-    }
-    widenings
-}
-
-/// Reports that a metric is no longer compared, unless all results are identical to the baseline's.
-fn add_removed_tolerance(metric: &str, result: &mut CheckResult) {
-    let has_changed_results = result.judged_points().iter().any(|point| point.verdict != CheckVerdict::Identical);
-    if has_changed_results {
-        let text = format!("not compared: {}, whose tolerance was removed", metric_name(metric));
-        result.omissions.push((Overall::Pass, text));
+/// Names each tolerance that had to be widened or removed for the check to pass.
+pub(super) fn add_widenings(job: &CheckJob, widenings: &Widenings, result: &mut CheckResult) {
+    for metric in &widenings.removed {
+        result.mentions.push(format!("not compared: {}, whose tolerance was removed", metric_name(metric)));
         result.skip(metric, "its tolerance was removed");
     }
-}
-
-/// Returns true if a metric passed as equivalent, but would not have passed under `tolerance`.
-fn needs_more_than(outcome: &MetricOutcome, tolerance: f64) -> bool {
-    outcome.verdict == CheckVerdict::Equivalent
-        && outcome.difference.is_some_and(|difference| !difference.is_within(tolerance))
-}
-
-/// Returns the changed tolerances if two recordings pass under them, but not under the `recorded` ones.
-fn widenings_needed_by_steps(
-    job: &CheckJob,
-    stored: &RecordedBaseline,
-    recorded: &[(&str, f64)],
-    settings: &Settings,
-) -> Vec<String> {
-    if !job.has_new_recording() || !do_recordings_pass(job.steps.as_ref(), job.run.as_ref()) {
-        return Vec::new();
+    if widenings.needed.is_empty() {
+        return;
     }
 
-    let given = settings.tolerances.iter().map(|(metric, share)| (metric.as_str(), *share));
-    let present: Vec<(&str, f64)> = job.now.file.tolerances().chain(given).collect();
-    let mut changed = Vec::new();
-    let concurrency = job.run.is_some().then_some(RunMetricKind::Concurrency.key());
-    for metric in Held::names().chain(concurrency) {
-        let before = tolerance_of(metric, recorded);
-        let now = tolerance_of(metric, &present);
-        if before != now {
-            changed.push(words::widening(metric, before, now));
-        }
-    }
-    if changed.is_empty() {
-        return Vec::new();
-    }
-
-    let tolerances = Tolerances(recorded.iter().map(|&(metric, share)| (metric.to_owned(), share)).collect());
-    let (steps, run) = compare(Some(&job.now), [&stored.details, &job.now.details], &tolerances);
-    if do_recordings_pass(steps.as_ref(), run.as_ref()) { Vec::new() } else { changed }
+    let needed = widenings.needed.iter().map(|needed| words::widening(needed.metric, needed.before, needed.now));
+    let needed = needed.collect::<Vec<_>>().join(", ");
+    let has_terms = job.stored.as_ref().is_some_and(|stored| stored.details.contract.is_some());
+    let reference = if has_terms { "the recorded one" } else { "the default" };
+    result.skip(&format!("the former tolerance ({needed})"), "the results are not within it");
+    add_dependence(job, format!("this needed a wider tolerance than {reference}: {needed}"), result);
 }
 
-fn do_recordings_pass(steps: Option<&RequestComparison>, run: Option<&RunComparison>) -> bool {
-    let allows_better = false;
-    let of_run = run.map_or(Overall::Pass, |run| run.overall(allows_better));
-    match steps {
-        Some(steps) => steps.overall() == Overall::Pass && of_run != Overall::Fail,
-        None => of_run == Overall::Pass,
+/// Names each edit without which an assertion does not hold.
+pub(super) fn add_evasions(job: &CheckJob, evasions: &[Evasion], result: &mut CheckResult) {
+    let mut texts = Vec::new();
+    for Evasion { edit, as_recorded } in evasions {
+        let edit = describe_edit(job, edit);
+        let finding = match as_recorded {
+            Some(outcome) if outcome.status == ClaimStatus::Violated => format!("violated: {}", claim_found(outcome)),
+            Some(outcome) => format!("undecided: {}", claim_found(outcome)),
+            None => "the scenario cannot test it".to_owned(),
+        };
+        result.skip(&edit, &format!("as recorded, {finding}"));
+        texts.push(format!("{edit} (as recorded, {finding})"));
+    }
+    if !texts.is_empty() {
+        add_dependence(job, format!("this needed a looser contract: {}", first_few(&texts)), result);
     }
 }
 
-/// Looks up a metric's tolerance. The last entry wins, so that `--tolerance` overrides the scenario.
-fn tolerance_of(metric: &str, tolerances: &[(&str, f64)]) -> Option<f64> {
-    tolerances.iter().rfind(|(name, _)| *name == metric).map(|(_, share)| *share)
+fn describe_edit(job: &CheckJob, edit: &EvasiveEdit) -> String {
+    let (assertion, reference) = match edit {
+        EvasiveEdit::Lost(change) => return words::change(change),
+        EvasiveEdit::Indirect { assertion, reference } => (assertion, reference),
+    };
+    let mut dropped: Vec<String> = job.edits.unlisted_sizes.iter().map(|size| plural(*size, "agent")).collect();
+    dropped.extend(job.edits.dropped.iter().cloned());
+
+    let mut edits = Vec::from_iter(reference.as_ref().map(words::change));
+    if !dropped.is_empty() {
+        edits.push(format!("dropped {} from the sweep", first_few(&dropped)));
+    }
+    format!("{}, which affects the assertion {}", edits.join(" and "), one_line(assertion))
+}
+
+/// Says on the verdict line what the pass depends on.
+fn add_dependence(job: &CheckJob, text: String, result: &mut CheckResult) {
+    // `add_changes` has already annotated a loosened contract for CI, but not `--tolerance` or a dropped point.
+    if job.looser_terms().next().is_none() {
+        result.annotate(format!("{}: {text}", result.scenario));
+    }
+    result.mentions.push(text);
 }

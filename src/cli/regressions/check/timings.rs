@@ -8,12 +8,13 @@ use super::repository::path_from_root;
 use crate::cli::regressions::baseline::command_lines::repeat_record_command;
 use crate::cli::regressions::timings_input::{DECIMAL, TimingsInput, read_like};
 use crate::cli::terminal::console::{Console, Failure};
+use crate::experiment::baseline::judging::Verdict;
 use crate::experiment::baseline::timings::{
     CurveTimings, MatchedTable, TimingComparison, TimingFinding, TimingTable, TimingTolerances,
 };
 use crate::experiment::baseline::{Overall, RecordedBaseline, Settings};
 use crate::problem::{Note, one_line, plural};
-use crate::report::checks::result::{Allowed, CheckResult};
+use crate::report::checks::result::CheckResult;
 use crate::report::checks::timings as words;
 use crate::report::listed;
 
@@ -68,12 +69,13 @@ impl TimingsJob {
             console.tell(warning.clone());
         }
 
-        let mut result = CheckResult::new(&self.name, &self.source, Some(&self.baseline), self.recorded.fewest_runs());
-        result.allowed = Allowed { better: command.allow_better, inconclusive: command.allow_inconclusive };
+        let comparison = self.compare(TimingTolerances::new(&settings.tolerances));
+        let verdict = Verdict::from_timings(comparison.clone(), command.allowed());
+        let runs = self.recorded.fewest_runs();
+        let mut result = CheckResult::new(verdict, &self.name, &self.source, Some(&self.baseline), runs);
         result.repository_path = path_from_root(&self.source);
         result.add_input_warnings(&self.now.notes);
 
-        let comparison = self.compare(TimingTolerances::new(&settings.tolerances));
         // The reports count these runs themselves, but scripts look for the warning by its code.
         let failed_runs = comparison.failures.total.failed[1] + comparison.failures.in_new_curves;
         if failed_runs > 0 {
@@ -84,7 +86,7 @@ impl TimingsJob {
         for (name, reason) in &unchecked {
             result.skip(name, reason);
         }
-        result.omissions.extend(words::describe_unchecked(&unchecked).map(|text| (Overall::Pass, text)));
+        result.mentions.extend(words::describe_unchecked(&unchecked));
 
         for [before, now] in &self.now.table.edited_labels {
             result.notes.push(format!(
@@ -113,7 +115,6 @@ impl TimingsJob {
                     .push(format!("if the change is intended, run this and commit the result: {}", self.record));
             }
         }
-        result.timings = Some(comparison);
         result
     }
 
@@ -159,7 +160,7 @@ impl TimingsJob {
         let by_default = self.compare(TimingTolerances { speedup: None, ..tolerances });
         let strict = false;
         if by_default.overall(result.allowed.better, strict) != Overall::Pass {
-            result.omissions.push((Overall::Pass, "this needed a wider tolerance than the default".to_owned()));
+            result.mentions.push("this needed a wider tolerance than the default".to_owned());
         }
     }
 

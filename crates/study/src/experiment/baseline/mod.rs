@@ -32,6 +32,7 @@ pub mod grid;
 mod hashed_text;
 pub mod identity;
 mod input_change;
+pub mod judging;
 mod law_claims;
 mod migration;
 mod named_files;

@@ -6,7 +6,6 @@
 
 use std::collections::BTreeSet;
 
-use crate::cli::input;
 use crate::experiment::baseline::contract::{self, Claim};
 use crate::experiment::baseline::{AssertOutcome, Grid, ScenarioSource};
 use crate::problem::Problems;
@@ -14,6 +13,15 @@ use crate::scenario::ScenarioFile;
 
 /// The keys with which `--set` chooses points or assertions, rather than changing a value.
 const SWEEP_AND_ASSERT_KEYS: [&str; 2] = ["sweep", "assert"];
+
+/// Applies the options of a command line to a scenario. Each function returns `None` if the result is invalid.
+#[derive(Clone, Copy)]
+pub struct Overrides {
+    /// Applies the values of `--set`.
+    pub settings: fn(ScenarioFile, &[String]) -> Option<ScenarioFile>,
+    /// Applies the values of `-n` and `-a`.
+    pub teams: fn(ScenarioFile, Option<&str>, Option<&str>) -> Option<ScenarioFile>,
+}
 
 /// Assertions, grouped by the sweep that tests them. One assertion may be in several groups.
 #[derive(Default)]
@@ -28,6 +36,7 @@ pub(super) struct ClaimScope<'a> {
     pub(super) written: Option<&'a ScenarioFile>,
     pub(super) grid: &'a Grid,
     pub(super) source: &'a ScenarioSource,
+    pub(super) overrides: Overrides,
     /// False if a `--set` of the command line hides an edit of the file. The file sweep then ignores `--set`, so that
     /// the assertions see the edit.
     pub(super) keeps_settings: bool,
@@ -90,8 +99,8 @@ impl ClaimScope<'_> {
         let mut settings = if self.keeps_settings { self.source.set.clone() } else { Vec::new() };
         settings.retain(|set| !SWEEP_AND_ASSERT_KEYS.iter().any(|key| set.trim().starts_with(key)));
 
-        if let Ok(changes) = input::axes(&settings, None, None)
-            && let Ok(file) = changes.apply_settings(written.clone()).and_then(ScenarioFile::with_typed_inside_axes)
+        if let Some(file) = (self.overrides.settings)(written.clone(), &settings)
+            && let Ok(file) = file.with_typed_inside_axes()
             && let Ok(grid) = Grid::new(&file)
         {
             return Some((file, grid));
@@ -107,7 +116,7 @@ impl ClaimScope<'_> {
             return None;
         }
         let agents = claim.agents.map(|agents| agents.to_string());
-        let file = input::with_axes(self.file.clone(), &[], agents.as_deref(), claim.architecture.as_deref()).ok()?;
+        let file = (self.overrides.teams)(self.file.clone(), agents.as_deref(), claim.architecture.as_deref())?;
         let grid = Grid::new(&file).ok()?;
         self.fits(claim, &file, &grid).then_some((file, grid))
     }
