@@ -16,8 +16,9 @@ def test_replies_of_0_15_give_the_calls_of_their_rehearsal(tmp_path: Path) -> No
         shutil.copy(RELEASE / name, tmp_path)
     command = [*BROOKS, "rehearse", "team.replies", "-n", "2,4", "--format", "json", "--", sys.executable, "team.py"]
 
-    output = subprocess.check_output([*command, "{n}"], cwd=tmp_path, timeout=TIMEOUT_S)
+    done = subprocess.run([*command, "{n}"], cwd=tmp_path, timeout=TIMEOUT_S, capture_output=True, check=True)
 
-    rows = json.loads(output)["rows"]
+    assert b"prompts can be read back" in done.stderr
+    rows = json.loads(done.stdout)["rows"]
     assert [row["llm_calls.mean"] for row in rows] == [5, 9]
     assert all(row["makespan_s.mean"] > row["span_s.mean"] > 0 for row in rows)

@@ -6,16 +6,15 @@ use std::io::{Result as IoResult, Write};
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::file::{Header, MAX_PHRASES, Reply, Run, VERSION};
+use super::file::{Header, Reply, Run, VERSION};
 use super::request::Request;
+use super::steps::collector::{RecordedRequest, StepCollector};
+use super::steps::recorded::StepPlace;
 use super::{body, masking};
 use crate::trace::model::Usage;
-use crate::trace::recorder::RecordedTotals;
+use crate::trace::recorder::{CallPlace, Frame, RecordedTotals};
 use crate::trace::secrets::Secrets;
 
-/// All phrases are held until the recording ends, so a very long request keeps only those at its start and its end.
-const HEAD_PHRASES: usize = 2_500;
-const TAIL_PHRASES: usize = 7_500;
 /// Whether a call meets a rate limit depends on the size, so the stand-in decides that anew.
 const RATE_LIMITED: u16 = 429;
 
@@ -28,6 +27,8 @@ struct Message {
     /// As in the recording: an HTTP status, or a word for a failure.
     status: Value,
     path: String,
+    #[serde(default)]
+    code: Vec<Frame>,
     content_type: String,
     request: String,
     reply: String,
@@ -57,7 +58,9 @@ impl Message {
 /// A call that got a reply. The text of its request is already gone.
 pub struct Exchange {
     start: f64,
-    /// It has all phrases of the request.
+    /// Before it is rounded. With the start, it identifies the call.
+    duration_s: f64,
+    request: RecordedRequest,
     reply: Reply,
     /// The names of the environment variables that may hold a key.
     variables: Vec<String>,
@@ -74,14 +77,8 @@ impl Exchange {
             return None;
         }
 
-        let request = Request::new(salt, &message.path, message.request.as_bytes())?;
-        let mut phrases = request.phrases;
-        if phrases.len() > HEAD_PHRASES + TAIL_PHRASES {
-            phrases.drain(HEAD_PHRASES..phrases.len() - TAIL_PHRASES);
-        }
-        phrases.sort_unstable();
-        phrases.dedup();
-        phrases.shrink_to_fit();
+        let mut request = Request::new(salt, &message.path, message.request.as_bytes())?;
+        request.code.clone_from(&message.code);
 
         let is_error = status >= 400;
         let (body, usage) = if is_error {
@@ -92,11 +89,10 @@ impl Exchange {
         let content_type = if is_error { "application/json" } else { &message.content_type };
         let duration_s = rounded(message.duration_s);
         let reply = Reply {
-            model: request.model,
+            model: request.model.clone(),
             exact: request.exact,
-            form: request.form,
             turn: request.turn,
-            phrases,
+            place: StepPlace::default(),
             request_bytes: request.bytes,
             status,
             failed: is_error || is_error_in_stream,
@@ -112,7 +108,15 @@ impl Exchange {
         let secrets = message.secrets();
         let variables =
             message.environment.into_keys().filter(|name| name.ends_with("_KEY") || name.ends_with("_TOKEN"));
-        Some(Exchange { start: message.start, reply, variables: variables.collect(), secrets })
+        let request = RecordedRequest::new(salt, request, &reply.body);
+        Some(Exchange {
+            start: message.start,
+            duration_s: message.duration_s,
+            request,
+            reply,
+            variables: variables.collect(),
+            secrets,
+        })
     }
 
     pub fn is_success(&self) -> bool {
@@ -129,6 +133,7 @@ fn rounded(seconds: f64) -> f64 {
 pub struct ReplyCollector {
     header: Header,
     replies: Vec<Reply>,
+    steps: StepCollector,
     /// The only variables that the file may name.
     known_variables: &'static [&'static str],
     secrets: Secrets,
@@ -137,21 +142,37 @@ pub struct ReplyCollector {
 impl ReplyCollector {
     /// `secrets` are masked besides those of the program's requests and environment.
     pub fn new(salt: String, known_variables: &'static [&'static str], secrets: Secrets) -> ReplyCollector {
-        let header =
-            Header { version: VERSION, salt, runs: Vec::new(), variables: BTreeSet::new(), limits: BTreeMap::new() };
-        ReplyCollector { header, replies: Vec::new(), known_variables, secrets }
+        let header = Header {
+            version: VERSION,
+            salt,
+            runs: Vec::new(),
+            variables: BTreeSet::new(),
+            limits: BTreeMap::new(),
+            steps: Vec::new(),
+        };
+        ReplyCollector { header, replies: Vec::new(), steps: StepCollector::default(), known_variables, secrets }
     }
 
     pub fn reply_count(&self) -> usize {
         self.replies.len()
     }
 
-    pub fn add_run(&mut self, size: Option<u32>, totals: &RecordedTotals, mut exchanges: Vec<Exchange>) {
-        self.header.runs.push(Run { size, peak: totals.peak as u32, replies: exchanges.len() });
+    /// `places` has the calls of the run, in order of start.
+    pub fn add_run(
+        &mut self,
+        size: Option<u32>,
+        totals: &RecordedTotals,
+        places: &[CallPlace],
+        mut exchanges: Vec<Exchange>,
+    ) {
+        let span_s = Some(rounded(totals.seconds));
+        self.header.runs.push(Run { size, peak: totals.peak as u32, replies: exchanges.len(), span_s });
         self.header.limits.extend(totals.limits.clone());
 
         exchanges.sort_by(|one, other| one.start.total_cmp(&other.start));
+        let mut requests = Vec::new();
         for exchange in exchanges {
+            requests.push((exchange.request, place_of(places, exchange.start, exchange.duration_s)));
             let known = exchange.variables.into_iter().filter(|name| self.known_variables.contains(&name.as_str()));
             self.header.variables.extend(known);
             self.secrets.add_all(exchange.secrets);
@@ -164,6 +185,11 @@ impl ReplyCollector {
                 reply.body = masked;
             }
         }
+        self.steps.add_run(&mut self.replies, requests);
+        for reply in &mut self.replies {
+            reply.place.names.retain(|name| self.secrets.blanked(name).is_none());
+        }
+        self.header.steps = self.steps.finish(&self.header.salt, &self.replies);
     }
 
     /// Writes the file with the runs so far.
@@ -173,24 +199,16 @@ impl ReplyCollector {
     /// Those of `out`.
     pub fn write(&self, out: &mut dyn Write) -> IoResult<()> {
         writeln!(out, "{}", serde_json::to_string(&self.header)?)?;
-
-        // The phrases of a template are in every request, and would not tell the requests apart.
-        let repeated = repeated_phrases(&self.replies);
         for reply in &self.replies {
-            let mut reply = reply.clone();
-            reply.phrases.sort_by_cached_key(|phrase| {
-                repeated.binary_search_by_key(phrase, |(other, _)| *other).map_or(1, |found| repeated[found].1)
-            });
-            reply.phrases.truncate(MAX_PHRASES);
-            writeln!(out, "{}", serde_json::to_string(&reply)?)?;
+            writeln!(out, "{}", serde_json::to_string(reply)?)?;
         }
         Ok(())
     }
 }
 
-/// Returns the phrases that are in several requests, in ascending order, each with the number of these requests.
-fn repeated_phrases(replies: &[Reply]) -> Vec<(u32, usize)> {
-    let mut all: Vec<u32> = replies.iter().flat_map(|reply| &reply.phrases).copied().collect();
-    all.sort_unstable();
-    all.chunk_by(u32::eq).filter(|same| same.len() > 1).map(|same| (same[0], same.len())).collect()
+/// A call has no place if the hook could not write its event.
+fn place_of(places: &[CallPlace], start: f64, duration_s: f64) -> Option<&CallPlace> {
+    let first = places.partition_point(|place| place.start < start);
+    let mut candidates = places[first..].iter().take_while(|place| place.start <= start);
+    candidates.find(|place| place.duration_s.total_cmp(&duration_s.max(0.0)).is_eq())
 }

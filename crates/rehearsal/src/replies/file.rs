@@ -8,21 +8,29 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::body;
+use super::first_format::Hashes;
+use super::hash::hex;
+use super::output::Output;
 use super::request::Request;
+use super::steps::recorded::{Step, StepPlace};
 use crate::trace::recorder::{LimitKind, starts_recording};
 
 /// The version of the format.
-pub(super) const VERSION: u64 = 1;
-/// A reply keeps this many phrases of its request.
-pub(super) const MAX_PHRASES: usize = 64;
+pub(super) const VERSION: u64 = 2;
+/// An editor may put this before the first line.
+const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 /// The header is much shorter. This bounds what is read of a file of another kind.
-const MAX_HEADER_BYTES: u64 = 1 << 22;
+const MAX_HEADER_BYTES: u64 = 1 << 26;
 /// No call takes longer than a day.
 const MAX_SECONDS: f64 = 86_400.0;
 
 /// Returns true if a file that starts with these bytes was written by `brooks record --replies`.
 pub fn starts_replies(head: &[u8]) -> bool {
-    head.starts_with(b"{\"replies\":")
+    without_mark(head).starts_with(b"{\"replies\":")
+}
+
+fn without_mark(line: &[u8]) -> &[u8] {
+    line.strip_prefix(BYTE_ORDER_MARK).unwrap_or(line)
 }
 
 #[derive(Deserialize, Serialize)]
@@ -36,14 +44,20 @@ pub(super) struct Header {
     pub(super) variables: BTreeSet<String>,
     /// The stated limits per minute, by model.
     pub(super) limits: BTreeMap<String, BTreeMap<LimitKind, u64>>,
+    /// Empty in format 1.
+    #[serde(default)]
+    pub(super) steps: Vec<Step>,
 }
 
-#[derive(Deserialize, Serialize)]
-pub(super) struct Run {
-    pub(super) size: Option<u32>,
+/// One run of the recorded program.
+#[derive(Clone, Debug, Deserialize, Serialize)]
+pub struct Run {
+    pub size: Option<u32>,
     /// The greatest number of calls that ran at once.
-    pub(super) peak: u32,
-    pub(super) replies: usize,
+    pub peak: u32,
+    pub replies: usize,
+    /// From the start of the first call to the end of the last. Format 1 lacks it.
+    pub span_s: Option<f64>,
 }
 
 impl Run {
@@ -59,11 +73,11 @@ pub struct Reply {
     pub(super) model: String,
     #[serde(with = "hex")]
     pub(super) exact: u64,
-    #[serde(with = "hex")]
-    pub(super) form: u64,
     #[serde(default)]
     pub(super) turn: u32,
-    pub(super) phrases: Vec<u32>,
+    /// Empty in format 1.
+    #[serde(default)]
+    pub(super) place: StepPlace,
     pub(super) request_bytes: usize,
     pub status: u16,
     /// True for the status of an error, and for an error within a stream.
@@ -106,8 +120,8 @@ impl Reply {
         if self.content_type.contains(char::is_control) {
             return Err("content_type has a control character");
         }
-        if self.request_bytes == 0 || self.phrases.len() > MAX_PHRASES {
-            return Err("request_bytes or phrases is impossible");
+        if self.request_bytes == 0 {
+            return Err("request_bytes is impossible");
         }
         Ok(())
     }
@@ -126,6 +140,11 @@ pub enum ReplyFileError {
     Newer(u64),
     #[error("line {line} is damaged: {reason}")]
     Damaged { line: usize, reason: String },
+    #[error(
+        "line {line} starts a second file of replies, and joined files cannot be read, because each has its own \
+         hashes. Use one of them, or keep several sizes in one file with record -n"
+    )]
+    Joined { line: usize },
     #[error("the file is damaged: it has {found} replies instead of {expected}")]
     Incomplete { found: usize, expected: usize },
 }
@@ -134,6 +153,31 @@ pub enum ReplyFileError {
 pub struct ReplyFile {
     pub(super) header: Header,
     pub(super) replies: Vec<Reply>,
+    pub(super) matching: Matching,
+}
+
+/// What is known of each reply in order to choose one.
+pub(super) enum Matching {
+    Phrases(Vec<Hashes>),
+    Steps(Vec<Output>),
+}
+
+impl Matching {
+    fn add(&mut self, header: &Header, reply: &Reply, line: &[u8]) -> Result<(), &'static str> {
+        match self {
+            Matching::Phrases(hashes) => {
+                let parsed = serde_json::from_slice(line).ok().filter(Hashes::is_possible);
+                hashes.push(parsed.ok_or("form or phrases is missing or invalid")?);
+            }
+            Matching::Steps(outputs) => {
+                if reply.place.step >= header.steps.len() {
+                    return Err("its step is not in the header");
+                }
+                outputs.push(Output::new(&reply.body));
+            }
+        }
+        Ok(())
+    }
 }
 
 impl ReplyFile {
@@ -145,7 +189,9 @@ impl ReplyFile {
     pub fn read(source: &mut dyn BufRead) -> Result<ReplyFile, ReplyFileError> {
         let mut line = Vec::new();
         let mut position = source.take(MAX_HEADER_BYTES).read_until(b'\n', &mut line)? as u64;
-        let header = read_header(&line)?;
+        let header = read_header(without_mark(&line))?;
+        let mut matching =
+            if header.version == 1 { Matching::Phrases(Vec::new()) } else { Matching::Steps(Vec::new()) };
 
         let mut replies = Vec::new();
         for number in 2.. {
@@ -156,8 +202,9 @@ impl ReplyFile {
                 break;
             }
             if !line.trim_ascii().is_empty() {
-                let reply: Reply = serde_json::from_slice(&line).map_err(|error| damaged(number, &error))?;
-                reply.check().map_err(|reason| ReplyFileError::Damaged { line: number, reason: reason.to_owned() })?;
+                let reply = read_reply(number, &line)?;
+                let checked = reply.check().and_then(|()| matching.add(&header, &reply, &line));
+                checked.map_err(|reason| ReplyFileError::Damaged { line: number, reason: reason.to_owned() })?;
                 replies.push(Reply { body: String::new(), line: start..position, ..reply });
             }
         }
@@ -166,7 +213,21 @@ impl ReplyFile {
         if replies.len() != expected {
             return Err(ReplyFileError::Incomplete { found: replies.len(), expected });
         }
-        Ok(ReplyFile { header, replies })
+        Ok(ReplyFile { header, replies, matching })
+    }
+
+    /// Returns true for format 1, from whose hashes a prompt can be read back.
+    pub fn reveals_prompts(&self) -> bool {
+        matches!(self.matching, Matching::Phrases(_))
+    }
+
+    pub fn runs(&self) -> &[Run] {
+        &self.header.runs
+    }
+
+    /// Returns the position of each reply's run.
+    pub(super) fn run_of_each_reply(&self) -> Vec<usize> {
+        self.header.runs.iter().enumerate().flat_map(|(run, Run { replies, .. })| vec![run; *replies]).collect()
     }
 
     pub fn salt(&self) -> &str {
@@ -184,10 +245,6 @@ impl ReplyFile {
     /// Returns true if this variable held a provider's key during the recording.
     pub fn had_variable(&self, name: &str) -> bool {
         self.header.variables.contains(name)
-    }
-
-    pub fn has_model(&self, model: &str) -> bool {
-        self.replies.iter().any(|reply| reply.model == model)
     }
 
     /// Returns the most calls that ran at once in the recording, unless this very size was recorded.
@@ -213,11 +270,23 @@ fn read_header(line: &[u8]) -> Result<Header, ReplyFileError> {
 
     let header: Header = serde_json::from_slice(line).map_err(|error| damaged(1, &error))?;
     let has_zero_limit = header.limits.values().flat_map(BTreeMap::values).any(|&limit| limit == 0);
-    if header.version != VERSION || has_zero_limit || header.runs.iter().all(|run| run.replies == 0) {
+    if header.version == 0 || has_zero_limit || header.runs.iter().all(|run| run.replies == 0) {
         let reason = "the version, a limit or the number of replies is zero".to_owned();
         return Err(ReplyFileError::Damaged { line: 1, reason });
     }
     Ok(header)
+}
+
+fn read_reply(number: usize, line: &[u8]) -> Result<Reply, ReplyFileError> {
+    serde_json::from_slice(line).map_err(|error| {
+        // The first file may lack its last line break.
+        let rest = line.get(error.column().saturating_sub(1)..).unwrap_or_default();
+        if starts_replies(line) || starts_replies(rest) {
+            ReplyFileError::Joined { line: number }
+        } else {
+            damaged(number, &error)
+        }
+    })
 }
 
 fn damaged(line: usize, error: &serde_json::Error) -> ReplyFileError {
@@ -227,19 +296,4 @@ fn damaged(line: usize, error: &serde_json::Error) -> ReplyFileError {
         format!("a value is missing or invalid near column {}", error.column())
     };
     ReplyFileError::Damaged { line, reason }
-}
-
-/// Writes a hash as text, because many JSON tools round numbers to 53 bits.
-mod hex {
-    use serde::de::Error;
-    use serde::{Deserialize, Deserializer, Serializer};
-
-    #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
-    pub(super) fn serialize<S: Serializer>(hash: &u64, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(&format_args!("{hash:016x}"))
-    }
-
-    pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<u64, D::Error> {
-        u64::from_str_radix(<&str>::deserialize(deserializer)?, 16).map_err(D::Error::custom)
-    }
 }

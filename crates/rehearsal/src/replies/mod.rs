@@ -2,12 +2,13 @@
 //!
 //! | step | file |
 //! |---|---|
-//! | reduce a request to salted hashes | `request` |
+//! | read a request: its settings, and its words | `request`, `shape`, `prompt`, `hash` |
+//! | read what the model wrote in a reply | `output` |
 //! | collect the replies of a recording | `exchange` |
 //! | remove a request's text from a reply, and fit a reply to another request | `body` |
 //! | mask the secrets in a reply | `masking` |
 //! | write and read the file | `file` |
-//! | choose a reply | `chooser` |
+//! | choose a reply, or say why there is none | `chooser`, `steps`, `first_format`, `mismatch` |
 //! | enforce rate limits | `limiter` |
 //! | decide on the answer to a call | `provider` |
 
@@ -15,15 +16,23 @@ mod body;
 mod chooser;
 mod exchange;
 mod file;
+mod first_format;
+mod hash;
 mod limiter;
 mod masking;
+mod mismatch;
+mod output;
+mod prompt;
 mod provider;
 mod request;
+mod shape;
+mod steps;
 #[cfg(test)]
 mod tests;
 
 pub use self::exchange::{Exchange, ReplyCollector};
-pub use self::file::{ReplyFile, ReplyFileError, starts_replies};
+pub use self::file::{ReplyFile, ReplyFileError, Run, starts_replies};
 pub use self::limiter::TypedLimits;
+pub use self::mismatch::{Difference, Mismatch};
 pub use self::provider::{Decision, Provider};
 pub use self::request::Request;

@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 
 use super::chooser::Chooser;
-use super::file::ReplyFile;
+use super::file::{ReplyFile, Run};
 use super::limiter::{Demand, Limiter, TypedLimits};
+use super::mismatch::Mismatch;
 use super::request::Request;
-use crate::trace::recorder::ReplyMatch;
+use crate::trace::recorder::{RehearsedSteps, ReplyMatch};
 
 /// A program that makes this many times the recorded calls is probably in a loop that no recorded reply ends.
 const MAX_CALLS_PER_REPLY: usize = 100;
@@ -24,8 +25,7 @@ pub enum Decision {
         wait_s: f64,
         headers: Vec<(String, String)>,
     },
-    /// No recorded call has the form of this one.
-    NoReply,
+    NoReply(Mismatch),
     /// The program has made more than `limit` calls.
     TooManyCalls {
         limit: usize,
@@ -43,10 +43,10 @@ pub struct Provider {
 }
 
 impl Provider {
-    pub fn new(file: &ReplyFile, size: u32, typed: Option<TypedLimits>) -> Provider {
+    pub fn new(file: &ReplyFile, size: u32, seed: u64, typed: Option<TypedLimits>) -> Provider {
         let stated = file.header.limits.iter().map(|(model, limits)| (model.clone(), Limiter::per_minute(limits)));
         Provider {
-            chooser: Chooser::new(file, size),
+            chooser: Chooser::new(file, size, seed),
             typed: typed.map(|typed| typed.0),
             stated: stated.collect(),
             answered: 0,
@@ -60,9 +60,12 @@ impl Provider {
         if self.answered >= limit {
             return Decision::TooManyCalls { limit };
         }
-        let Some(choice) = self.chooser.choose(request) else { return Decision::NoReply };
+        let choice = match self.chooser.choose(file, request) {
+            Ok(choice) => choice,
+            Err(mismatch) => return Decision::NoReply(mismatch),
+        };
 
-        let reply = &file.replies[choice.reply];
+        let reply = &file.replies[choice.reply()];
         let mut headers = Vec::new();
         if let Some(limiter) = self.typed.as_mut().or_else(|| self.stated.get_mut(&reply.model)) {
             let demand = Demand {
@@ -78,10 +81,21 @@ impl Provider {
             }
         }
 
-        self.chooser.count_use(choice);
+        self.chooser.count_use(file, &choice);
+        headers.extend(choice.group().map(|group| ("x-brooks-group".to_owned(), group.to_string())));
         self.answered += 1;
         self.planned_s += reply.duration_s;
-        Decision::Reply { position: choice.reply, matched: choice.matched, headers }
+        Decision::Reply { position: choice.reply(), matched: choice.matched(), headers }
+    }
+
+    /// Returns the recorded step that each group of calls has taken.
+    pub fn steps(&self, file: &ReplyFile) -> RehearsedSteps {
+        self.chooser.steps(file)
+    }
+
+    /// Returns the recorded run whose replies have each been used once, if no other reply has been used.
+    pub fn repeated_run<'a>(&self, file: &'a ReplyFile) -> Option<&'a Run> {
+        self.chooser.repeated_run(file).map(|run| &file.runs()[run])
     }
 
     /// Returns the number of calls that have got a reply.

@@ -2,69 +2,85 @@ use serde_json::{Value, json};
 
 use super::{Decision, Exchange, Provider, ReplyCollector, ReplyFile, Request, TypedLimits};
 use crate::trace::recorder::ReplyMatch::{Borrowed, Exact, Similar};
-use crate::trace::recorder::{LimitKind, RecordedProgram, ReplyMatch};
+use crate::trace::recorder::{CallPlace, LimitKind, RecordedProgram, ReplyMatch};
 use crate::trace::secrets::Secrets;
 
 const CHAT: &str = "/v1/chat/completions";
-const SALT: &str = "salt";
+pub(super) const SALT: &str = "salt";
 
-fn chat(prompt: &str) -> Value {
+pub(super) fn chat(prompt: &str) -> Value {
     json!({ "model": "m", "messages": [{ "role": "user", "content": prompt }] })
 }
 
-fn with(mut value: Value, key: &str, setting: Value) -> Value {
+pub(super) fn with(mut value: Value, key: &str, setting: Value) -> Value {
     value[key] = setting;
     value
 }
 
 /// Returns the message of a hook for a successful call of one second.
-fn call(request: &Value, reply: &str) -> Value {
+pub(super) fn call(request: &Value, reply: &str) -> Value {
     json!({
         "start": 0, "duration_s": 1, "first_byte_s": 1, "status": 200, "path": CHAT, "content_type": "text/plain",
         "request": request.to_string(), "reply": reply, "environment": { "OPENAI_API_KEY": "", "OTHER_KEY": "" },
     })
 }
 
-struct Rehearsal {
-    text: String,
-    file: ReplyFile,
-    provider: Provider,
+pub(super) struct Rehearsal {
+    pub(super) text: String,
+    pub(super) file: ReplyFile,
+    pub(super) provider: Provider,
 }
 
 impl Rehearsal {
-    fn new(calls: &[Value]) -> Rehearsal {
+    pub(super) fn new(calls: &[Value]) -> Rehearsal {
         Rehearsal::from_runs(&[(1, calls)], &[], None)
     }
 
-    /// Writes the runs to a file, reads it again, and rehearses the size of the last run.
-    fn from_runs(runs: &[(u32, &[Value])], limits: &[(LimitKind, u64)], typed: Option<TypedLimits>) -> Rehearsal {
+    /// Writes the runs to a file, reads it again, and rehearses the size of the last run. A call may state its
+    /// `step` and its `task`.
+    pub(super) fn from_runs(
+        runs: &[(u32, &[Value])],
+        limits: &[(LimitKind, u64)],
+        typed: Option<TypedLimits>,
+    ) -> Rehearsal {
         let mut totals = RecordedProgram::from_events(&mut |_| Ok(())).unwrap().totals();
         totals.limits.insert("m".to_owned(), limits.iter().copied().collect());
         let mut collector = ReplyCollector::new(SALT.to_owned(), &["OPENAI_API_KEY"], Secrets::default());
         for (size, calls) in runs {
-            let exchanges = calls.iter().filter_map(|call| Exchange::parse(SALT, call.to_string().as_bytes()));
-            collector.add_run(Some(*size), &totals, exchanges.collect());
+            let mut exchanges = Vec::new();
+            let mut places = Vec::new();
+            for (number, call) in calls.iter().enumerate() {
+                let message = with(call.clone(), "start", json!(number));
+                exchanges.extend(Exchange::parse(SALT, message.to_string().as_bytes()));
+                places.push(CallPlace {
+                    start: number as f64,
+                    duration_s: call["duration_s"].as_f64().unwrap(),
+                    step: call["step"].as_str().unwrap_or("step 1").to_owned(),
+                    task: call["task"].as_u64().map_or(number, |task| task as usize),
+                });
+            }
+            collector.add_run(Some(*size), &totals, &places, exchanges);
         }
 
         let mut bytes = Vec::new();
         collector.write(&mut bytes).unwrap();
         let file = ReplyFile::read(&mut bytes.as_slice()).unwrap();
-        let provider = Provider::new(&file, runs[runs.len() - 1].0, typed);
+        let provider = Provider::new(&file, runs[runs.len() - 1].0, 0, typed);
         Rehearsal { text: String::from_utf8(bytes).unwrap(), file, provider }
     }
 
-    fn decide(&mut self, request: &Value, now_s: f64) -> Decision {
+    pub(super) fn decide(&mut self, request: &Value, now_s: f64) -> Decision {
         self.provider.decide(&self.file, &parsed(request), now_s)
     }
 
-    fn choose(&mut self, request: &Value) -> Option<(usize, ReplyMatch)> {
+    pub(super) fn choose(&mut self, request: &Value) -> Option<(usize, ReplyMatch)> {
         match self.decide(request, 0.0) {
             Decision::Reply { position, matched, .. } => Some((position, matched)),
             _ => None,
         }
     }
 
-    fn body(&mut self, request: &Value) -> String {
+    pub(super) fn body(&mut self, request: &Value) -> String {
         let (position, _) = self.choose(request).unwrap();
         let reply = &self.file.replies()[position];
         let line = &self.text[reply.line.start as usize..reply.line.end as usize];
@@ -79,22 +95,13 @@ impl Rehearsal {
     }
 }
 
-fn parsed(request: &Value) -> Request {
+pub(super) fn parsed(request: &Value) -> Request {
     Request::new(SALT, CHAT, request.to_string().as_bytes()).unwrap()
 }
 
-fn document(number: usize, own_words: usize) -> String {
+pub(super) fn document(number: usize, own_words: usize) -> String {
     let words: Vec<String> = (0..own_words).map(|word| format!("w{number}x{word}")).collect();
     format!("Summarise the following document in plain words, and keep its figures: {}", words.join(" "))
-}
-
-#[test]
-fn hashes_of_format_1_never_change() {
-    let request = with(chat("Two words, 世界"), "tools", json!([{ "function": { "name": "search" } }]));
-    let text = Rehearsal::new(&[call(&request, "{}")]).text;
-
-    assert!(text.contains(r#""exact":"d8c5cf5b814a057e","form":"5bfa12ece4ee3297""#), "{text}");
-    assert!(text.contains(r#""phrases":[1492630180,3053014423,4117289657,4215245538]"#), "{text}");
 }
 
 #[test]
@@ -107,30 +114,20 @@ fn exact_request_gets_its_own_reply_in_any_order_of_keys() {
 }
 
 #[test]
-fn edited_prompt_gets_the_reply_of_its_document() {
-    for own_words in [1, 200] {
-        let calls: Vec<Value> = (0..30).map(|number| call(&chat(&document(number, own_words)), "{}")).collect();
-        let mut rehearsal = Rehearsal::new(&calls);
-
-        for number in (0..30).rev() {
-            let edited = chat(&format!("It is noon. {}", document(number, own_words)));
-            assert_eq!(rehearsal.choose(&edited), Some((number, Similar)));
-        }
-    }
-}
-
-#[test]
 fn new_requests_take_the_replies_in_turn() {
     let calls: Vec<Value> = (0..12).map(|number| call(&chat(&document(number, 40)), "{}")).collect();
     let mut rehearsal = Rehearsal::new(&calls);
 
     for number in 0..36 {
-        assert_eq!(rehearsal.choose(&chat(&document(100 + number, 40))), Some((number % 12, Borrowed)));
+        assert_eq!(
+            rehearsal.choose(&chat(&document(100 + number, 40))),
+            Some((number % 12, if number < 12 { Similar } else { Borrowed }))
+        );
     }
 }
 
 /// Returns the request of a researcher that has made `turn` tool calls.
-fn research(researcher: usize, turn: usize) -> Value {
+pub(super) fn research(researcher: usize, turn: usize) -> Value {
     let mut messages = vec![json!({ "role": "user", "content": document(researcher, 40) })];
     for _ in 0..turn {
         messages.extend([json!({ "role": "assistant" }), json!({ "role": "tool", "content": "Nothing found" })]);
@@ -180,31 +177,6 @@ fn turns_are_counted_in_every_dialect() {
         (json!({ "input": ["a text", "to embed"] }), 0),
     ] {
         assert_eq!(parsed(&request).turn, turn, "{request}");
-    }
-}
-
-#[test]
-fn other_form_has_no_reply() {
-    let tool = |name: &str, text: &str| json!([{ "function": { "name": name, "description": text } }]);
-    let recorded = with(chat("one"), "tools", tool("search", "Finds"));
-    let mut rehearsal = Rehearsal::new(&[call(&recorded, "{}")]);
-
-    for (key, setting) in [
-        ("model", json!("other")),
-        ("stream", json!(true)),
-        ("tools", tool("write", "Finds")),
-        ("reasoning_effort", json!("high")),
-        ("thinking", json!({ "budget_tokens": 2000 })),
-        ("max_tokens", json!(50)),
-        ("n", json!(3)),
-        ("service_tier", json!("flex")),
-        ("response_format", json!({ "json_schema": { "name": "plan" } })),
-        ("generationConfig", json!({ "maxOutputTokens": 50 })),
-    ] {
-        assert_eq!(rehearsal.choose(&with(recorded.clone(), key, setting)), None, "{key}");
-    }
-    for (key, setting) in [("stream", json!(false)), ("tools", tool("search", "Looks")), ("temperature", json!(1))] {
-        assert!(rehearsal.choose(&with(recorded.clone(), key, setting)).is_some(), "{key}");
     }
 }
 

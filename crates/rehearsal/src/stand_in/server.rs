@@ -11,7 +11,8 @@ use serde_json::json;
 
 use super::local_server::{LocalServer, Session};
 use super::wire::{self, Response};
-use crate::replies::{Decision, Provider, ReplyFile, Request, TypedLimits};
+use crate::replies::{Decision, Mismatch, Provider, ReplyFile, Request, Run, TypedLimits};
+use crate::trace::recorder::{Frame, RehearsedSteps};
 
 /// A reply whose first and last bytes were closer than this is sent in one piece.
 const MIN_STREAM_S: f64 = 0.005;
@@ -35,7 +36,7 @@ impl Replies {
 /// A reason to stop the program, which might otherwise retry or wait for ever.
 #[derive(Clone)]
 pub enum Fault {
-    NoReply { endpoint: String, model: String },
+    NoReply(Mismatch),
     UnreadableRequest,
     TooManyCalls { limit: usize },
     FileChanged,
@@ -59,12 +60,13 @@ impl StandIn {
     pub fn start(
         replies: &Arc<Replies>,
         size: u32,
+        seed: u64,
         limits: Option<TypedLimits>,
         note_address: impl Fn(&str) + Send + Sync + 'static,
     ) -> IoResult<StandIn> {
         let state = Arc::new(State {
             replies: Arc::clone(replies),
-            provider: Mutex::new(Provider::new(&replies.index, size, limits)),
+            provider: Mutex::new(Provider::new(&replies.index, size, seed, limits)),
             note_address: Box::new(note_address),
             started: Instant::now(),
             first_fault: OnceLock::new(),
@@ -82,6 +84,15 @@ impl StandIn {
         self.state.provider().planned_seconds()
     }
 
+    pub fn steps(&self) -> RehearsedSteps {
+        self.state.provider().steps(&self.state.replies.index)
+    }
+
+    /// Returns the recorded run whose replies have each been used once, if no other reply has been used.
+    pub fn repeated_run(&self) -> Option<&Run> {
+        self.state.provider().repeated_run(&self.state.replies.index)
+    }
+
     pub fn fault(&self) -> Option<Fault> {
         self.state.first_fault.get().cloned()
     }
@@ -95,7 +106,7 @@ impl State {
     /// Answers the requests of one connection until it ends.
     fn serve(&self, mut stream: &TcpStream, session: &Session) {
         let _ = stream.set_nodelay(true);
-        let prefix = format!("/{}/@", session.secret);
+        let prefix = format!("/{}/", session.secret);
         let mut reader = BufReader::new(stream);
         while let Some(head) = wire::read_head(&mut reader) {
             let arrived = Instant::now();
@@ -103,22 +114,24 @@ impl State {
                 let _ = refusal(403, "This server answers only the program that it rehearses.").send(&mut stream);
                 return;
             };
-            // The hook has put the original host before the path, if the call was meant for HTTPS.
+            // The hook has put the call path before the path, and then the original host if the call was meant for HTTPS.
+            let (code, address) = address.split_once('@').unwrap_or_default();
             let (host, path) = address.split_at(address.find('/').unwrap_or(0));
             (self.note_address)(&format!("https://{host}"));
 
             let Some(body) = wire::read_body(&mut reader, &head) else { return };
-            if self.answer(path, &body, arrived, &mut stream).is_err() || head.is_last() {
+            if self.answer(path, code, &body, arrived, &mut stream).is_err() || head.is_last() {
                 return;
             }
         }
     }
 
-    fn answer(&self, path: &str, body: &[u8], arrived: Instant, out: &mut dyn Write) -> IoResult<()> {
+    fn answer(&self, path: &str, code: &str, body: &[u8], arrived: Instant, out: &mut dyn Write) -> IoResult<()> {
         let index = &self.replies.index;
-        let Some(request) = Request::new(index.salt(), path, body) else {
+        let Some(mut request) = Request::new(index.salt(), path, body) else {
             return self.fail(Fault::UnreadableRequest, out);
         };
+        request.code = call_path(code).unwrap_or_default();
 
         let decision = self.provider().decide(index, &request, (arrived - self.started).as_secs_f64());
         match decision {
@@ -132,7 +145,7 @@ impl State {
                 response.headers.push(("retry-after".to_owned(), wait_s.ceil().to_string()));
                 response.send(out)
             }
-            Decision::NoReply => self.fail(Fault::NoReply { endpoint: request.endpoint, model: request.model }, out),
+            Decision::NoReply(mismatch) => self.fail(Fault::NoReply(mismatch), out),
             Decision::TooManyCalls { limit } => self.fail(Fault::TooManyCalls { limit }, out),
         }
     }
@@ -167,6 +180,12 @@ impl State {
         let _ = self.first_fault.set(fault);
         refusal(400, "The rehearsal has no reply for this call.").send(out)
     }
+}
+
+/// Reads the frames from JSON in hexadecimal digits.
+fn call_path(code: &str) -> Option<Vec<Frame>> {
+    let bytes = code.as_bytes().chunks(2).map(|digits| u8::from_str_radix(str::from_utf8(digits).ok()?, 16).ok());
+    serde_json::from_slice(&bytes.collect::<Option<Vec<u8>>>()?).ok()
 }
 
 fn refusal(status: u16, message: &str) -> Response {

@@ -5,6 +5,7 @@ use std::fs::File;
 use std::io::{BufRead, BufReader, Error, Read, Result as IoResult};
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::LazyLock;
 
 use tempfile::TempDir;
 
@@ -16,6 +17,7 @@ use crate::trace::recorder::{EventSink, LossCause, RecordedProgram};
 const HOOKS: &[(&str, &str)] = &[
     ("python/sitecustomize.py", include_str!("hooks/python/sitecustomize.py")),
     ("python/_brooks_record/__init__.py", include_str!("hooks/python/_brooks_record/__init__.py")),
+    ("python/_brooks_record/call_paths.py", include_str!("hooks/python/_brooks_record/call_paths.py")),
     ("python/_brooks_record/calls.py", include_str!("hooks/python/_brooks_record/calls.py")),
     ("python/_brooks_record/clients.py", include_str!("hooks/python/_brooks_record/clients.py")),
     ("python/_brooks_record/content.py", include_str!("hooks/python/_brooks_record/content.py")),
@@ -25,10 +27,12 @@ const HOOKS: &[(&str, &str)] = &[
     ("python/_brooks_record/redirects.py", include_str!("hooks/python/_brooks_record/redirects.py")),
     ("python/_brooks_record/replies.py", include_str!("hooks/python/_brooks_record/replies.py")),
     ("python/_brooks_record/stand_in.py", include_str!("hooks/python/_brooks_record/stand_in.py")),
+    ("python/_brooks_record/steps.py", include_str!("hooks/python/_brooks_record/steps.py")),
     ("python/_brooks_record/taps.py", include_str!("hooks/python/_brooks_record/taps.py")),
     ("python/_brooks_record/wire.py", include_str!("hooks/python/_brooks_record/wire.py")),
     ("python/_brooks_record/working_copy.py", include_str!("hooks/python/_brooks_record/working_copy.py")),
     ("node/preload.cjs", include_str!("hooks/node/preload.cjs")),
+    ("node/call_paths.cjs", include_str!("hooks/node/call_paths.cjs")),
     ("node/calls.cjs", include_str!("hooks/node/calls.cjs")),
     ("node/content.cjs", include_str!("hooks/node/content.cjs")),
     ("node/endpoints.cjs", include_str!("hooks/node/endpoints.cjs")),
@@ -37,10 +41,14 @@ const HOOKS: &[(&str, &str)] = &[
     ("node/redirects.cjs", include_str!("hooks/node/redirects.cjs")),
     ("node/replies.cjs", include_str!("hooks/node/replies.cjs")),
     ("node/stand_in.cjs", include_str!("hooks/node/stand_in.cjs")),
+    ("node/steps.cjs", include_str!("hooks/node/steps.cjs")),
 ];
 
 /// A hook that cannot write an event renames this file to `lost-ERROR`, which needs no descriptor and no space.
 const INTACT: &str = "intact";
+
+/// All runs share the salt, so that their calls can be grouped into the same steps.
+static SALT: LazyLock<String> = LazyLock::new(random_name);
 
 /// The folder is deleted when this is dropped.
 pub(in crate::cli) struct HookFolder {
@@ -90,10 +98,7 @@ impl HookFolder {
         }
 
         // The salt is never on the disk, so the hashes are useless even if the folder is left behind.
-        command
-            .env("PYTHONPATH", python_path)
-            .env("NODE_OPTIONS", node_options)
-            .env("BROOKS_RECORD_SALT", random_name());
+        command.env("PYTHONPATH", python_path).env("NODE_OPTIONS", node_options).env("BROOKS_RECORD_SALT", &*SALT);
         Ok(())
     }
 

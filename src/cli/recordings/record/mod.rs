@@ -24,7 +24,7 @@ use self::reply_files::ReplyFiles;
 use crate::cli::exit_code;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::replies::Exchange;
-use crate::trace::recorder::{RecordedProgram, RecordedTotals};
+use crate::trace::recorder::{RecordedProgram, RecordedTotals, StepNames};
 
 /// The exit codes with which a shell reports a command that it cannot run, or cannot find.
 const CANNOT_RUN: u8 = 126;
@@ -54,7 +54,8 @@ Examples:
   brooks record -n 2,4 -- python team.py {n\x1b[0m}
   brooks sweep run.jsonl
 
-The recording holds times, tokens and model names, but no prompt, reply or key.";
+The recording holds times, tokens and the names of models and functions, but no
+prompt, reply or key.";
 
 /// Records a program and returns its exit code. If the program succeeds but the recording fails, the exit code is that
 /// of the failure.
@@ -82,8 +83,16 @@ fn run_and_save(console: &Console, args: &RecordCommand, program_code: &mut i32)
     file.check()?;
     let replies = args.replies.as_ref().map(|path| ReplyFiles::new(path, &args.output)).transpose()?;
 
-    let mut recording =
-        Recording { console, args, launcher: Launcher::start(), runs: Vec::new(), file, replies, program_code };
+    let mut recording = Recording {
+        console,
+        args,
+        launcher: Launcher::start(),
+        runs: Vec::new(),
+        step_names: StepNames::default(),
+        file,
+        replies,
+        program_code,
+    };
     let result = match args.sizes.as_ref().map(|sizes| sizes.0.as_slice()) {
         None => recording.record_alone(None),
         Some(&[size]) => recording.record_alone(Some(size)),
@@ -115,6 +124,7 @@ struct Recording<'a> {
     launcher: Launcher,
     /// The runs that go to the output.
     runs: Vec<RecordedProgram>,
+    step_names: StepNames,
     file: OutputFile,
     replies: Option<ReplyFiles>,
     /// The exit code of the latest run.
@@ -224,11 +234,12 @@ impl Recording<'_> {
             Ok(calls) => calls,
             Err(failure) => {
                 let is_cut = true;
-                self.save_replies(None, &RecordedTotals::default(), exchanges, is_cut)?;
+                self.save_replies(None, None, exchanges, is_cut)?;
                 return Err(failure);
             }
         };
         calls.label = Some(label);
+        calls.name_steps(&mut self.step_names);
         // Otherwise `check` would judge the earlier recording in place of this run.
         if (is_cut || calls.is_empty() || calls.hooks.loss.is_some())
             && let Err(error) = self.file.set_aside()
@@ -238,24 +249,26 @@ impl Recording<'_> {
         for note in summary::notes_on_hooks(&calls.hooks) {
             self.console.tell(note);
         }
-        let saved_replies = self.save_replies(label.size, &calls.totals(), exchanges, is_cut);
+        let saved_replies = self.save_replies(label.size, Some(&calls), exchanges, is_cut);
         Ok(Run { calls, is_cut, saved_replies })
     }
 
     fn save_replies(
         &mut self,
         size: Option<u32>,
-        totals: &RecordedTotals,
+        calls: Option<&RecordedProgram>,
         exchanges: Vec<Exchange>,
         is_cut: bool,
     ) -> CommandResult {
         let Some(replies) = &mut self.replies else { return Ok(()) };
+        let totals = calls.map(RecordedProgram::totals).unwrap_or_default();
+        let places = calls.map(RecordedProgram::places).unwrap_or_default();
         let received = exchanges.iter().filter(|exchange| exchange.is_success()).count();
         let missing = (totals.calls - totals.failed).saturating_sub(received);
         if missing > 0 {
             self.console.tell(summary::note_on_missing_replies(missing));
         }
-        replies.add_run(size, totals, exchanges, is_cut)
+        replies.add_run(size, &totals, &places, exchanges, is_cut)
     }
 
     /// Saves the output after each run, because the next one may crash the machine.
@@ -270,11 +283,17 @@ impl Recording<'_> {
         let totals: Vec<RecordedTotals> = self.runs.iter().map(RecordedProgram::totals).collect();
         // The summary reads the file again, which should not add to the memory in use.
         drop(self.runs);
+        let run_count = totals.len();
+        let has_answers = totals.iter().any(|run| run.failed < run.calls);
         if is_complete {
             summary::print(self.console, &self.args.output, totals);
         }
         summary::print_earlier_files(self.console, &self.file);
-        self.replies.map_or(Ok(()), |replies| replies.finish(self.console))
+        let result = self.replies.map_or(Ok(()), |replies| replies.finish(self.console));
+        if is_complete && has_answers {
+            summary::print_sweep_hint(self.console, &self.args.output, run_count);
+        }
+        result
     }
 }
 

@@ -9,7 +9,7 @@ use crate::cli::secrets;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::replies::{Exchange, ReplyCollector};
 use crate::stand_in::local_server::random_name;
-use crate::trace::recorder::RecordedTotals;
+use crate::trace::recorder::{CallPlace, RecordedTotals};
 
 pub(super) struct ReplyFiles {
     /// The file of `--replies`.
@@ -34,8 +34,14 @@ impl SavedReplies {
         SavedReplies { collector, file: OutputFile::new(path, &REPLIES), count: 0 }
     }
 
-    fn add_run(&mut self, size: Option<u32>, totals: &RecordedTotals, exchanges: Vec<Exchange>) -> CommandResult {
-        self.collector.add_run(size, totals, exchanges);
+    fn add_run(
+        &mut self,
+        size: Option<u32>,
+        totals: &RecordedTotals,
+        places: &[CallPlace],
+        exchanges: Vec<Exchange>,
+    ) -> CommandResult {
+        self.collector.add_run(size, totals, places, exchanges);
         self.file.save(&|out| self.collector.write(out))?;
         self.count = self.collector.reply_count();
         Ok(())
@@ -61,6 +67,7 @@ impl ReplyFiles {
         &mut self,
         size: Option<u32>,
         totals: &RecordedTotals,
+        places: &[CallPlace],
         exchanges: Vec<Exchange>,
         is_cut: bool,
     ) -> CommandResult {
@@ -68,13 +75,13 @@ impl ReplyFiles {
             return Ok(());
         }
         if !is_cut && exchanges.iter().any(Exchange::is_success) {
-            return self.good.add_run(size, totals, exchanges);
+            return self.good.add_run(size, totals, places, exchanges);
         }
 
         let has_good_replies = output::has_good_replies(&self.path);
         let path = if has_good_replies { output::cut_path(&self.path, &REPLIES) } else { self.path.clone() };
         let mut replies = SavedReplies::new(path, &self.salt);
-        let result = replies.add_run(size, totals, exchanges);
+        let result = replies.add_run(size, totals, places, exchanges);
         self.bad.push(replies);
         result
     }

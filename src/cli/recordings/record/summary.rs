@@ -181,10 +181,11 @@ pub(super) fn print(console: &Console, path: &Path, runs: Vec<RecordedTotals>) {
     for note in notes_on_gaps(totals, &bill) {
         console.tell(note);
     }
-    if totals.failed < totals.calls {
-        let purpose = if run_count == 1 { "predict other numbers of workers" } else { "compare the sizes" };
-        console.status(&format!("To {purpose}: brooks sweep {}", shell_os_word(path.as_os_str())));
-    }
+}
+
+pub(super) fn print_sweep_hint(console: &Console, path: &Path, run_count: usize) {
+    let purpose = if run_count == 1 { "predict other numbers of workers" } else { "compare the sizes" };
+    console.status(&format!("To {purpose}: brooks sweep {}", shell_os_word(path.as_os_str())));
 }
 
 fn read_bill(path: &Path) -> Result<Bill, Failure> {

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
+use super::no_reply;
 use super::proxy::Refusals;
 use crate::cli::recordings::record::summary;
 use crate::problem::{Note, first_few, one_line, plural};
@@ -18,7 +19,6 @@ const MAX_NAMED_HOSTS: usize = 3;
 const LATE_SHARE: f64 = 0.15;
 const LATE_SECONDS: f64 = 0.1;
 
-const RECORD_AGAIN: &str = "Record the program again with --replies.";
 const CACHE: &str = "If the program has a cache or resumes from its own files, clear them before each size with \
     --prepare COMMAND.";
 const STOPPED: &str = "Its calls may have reached the provider, so the rehearsal stops here.";
@@ -81,7 +81,7 @@ impl Distrust {
 
     pub(super) fn describe(&self, size: u32, file: &ReplyFile) -> String {
         let reason = match self {
-            Distrust::Stopped(fault) => describe_fault(fault, file),
+            Distrust::Stopped(fault) => describe_fault(fault, size, file),
             Distrust::PreparationFailed { code, last_lines } => {
                 format!("the command of --prepare failed with exit code {code}.{}", quoted(last_lines))
             }
@@ -119,17 +119,9 @@ impl Distrust {
     }
 }
 
-fn describe_fault(fault: &Fault, file: &ReplyFile) -> String {
+fn describe_fault(fault: &Fault, size: u32, file: &ReplyFile) -> String {
     match fault {
-        Fault::NoReply { endpoint, model } => {
-            let difference = if file.has_model(model) {
-                "its recorded calls differ in the endpoint, streaming, tools, schema, effort or a similar setting"
-            } else {
-                "that model was not recorded"
-            };
-            let model = if model.is_empty() { "an unnamed model".into() } else { one_line(model) };
-            format!("there is no reply for a call to {model} ({}), as {difference}. {RECORD_AGAIN}", one_line(endpoint))
-        }
+        Fault::NoReply(mismatch) => no_reply::describe(mismatch, size, file),
         Fault::UnreadableRequest => {
             "there is no reply for a call whose body is not JSON, because --replies cannot keep such calls.".to_owned()
         }

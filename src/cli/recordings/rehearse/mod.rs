@@ -5,13 +5,14 @@
 //!
 //! | job | module |
 //! |---|---|
-//! | one run, and whether it counts | `run`, `distrust` |
+//! | one run, and whether it counts | `run`, `distrust`, `no_reply` |
 //! | protect the user's files | `working_copy`, `output` |
 //! | keep the program from the provider | `environment`, `proxy`, `providers` |
 //! | read its output, and end its processes | `process`, `process_tree` |
 
 mod distrust;
 mod environment;
+mod no_reply;
 mod output;
 mod process;
 mod process_tree;
@@ -120,6 +121,14 @@ pub(in crate::cli) fn rehearse(console: &Console, args: &RehearseCommand) -> Com
 fn rehearse_to(console: &Console, args: &RehearseCommand, output: &Output<'_>) -> CommandResult {
     args.sizes.check_placeholder(&args.words)?;
     let replies = Arc::new(open_replies(&args.replies)?);
+    if replies.index.reveals_prompts() {
+        let text = format!(
+            "{} has an older format, from which prompts can be read back, and whose results depend on their wording. \
+             Record it again with --replies, and do not share the old file",
+            shown(&args.replies)
+        );
+        console.tell(Note::new("rehearsal", text));
+    }
     // A bad file of prices should not be found only after the runs.
     Billing::new(&args.prices)?;
     let routes = args.allow_network.then(Routes::from_environment).transpose();

@@ -115,7 +115,8 @@ impl Rehearsal<'_> {
         let hooks = HookFolder::create()?;
         hooks.add_hooks_to(&mut command)?;
         let providers = Arc::clone(&self.network.providers);
-        let stand_in = StandIn::start(&self.replies, size, self.limits.clone(), move |address| providers.add(address));
+        let stand_in =
+            StandIn::start(&self.replies, size, 0, self.limits.clone(), move |address| providers.add(address));
         let stand_in = stand_in.map_err(cannot_listen)?;
         command.env("BROOKS_STAND_IN", stand_in.server.variable());
         environment::replace_keys(&mut command, &self.replies.index);
@@ -141,6 +142,7 @@ impl Rehearsal<'_> {
         let Execution { stand_in, last_lines, code, mut label, .. } = program;
         label.recorded_peak = self.replies.index.peak_of_other_sizes(size);
         calls.label = Some(label);
+        calls.name_rehearsed_steps(&stand_in.steps());
 
         let seconds = [stand_in.planned_seconds(), calls.rehearsed_seconds()];
         let late_replies = distrust::note_on_late_replies(size, stand_in.answered(), seconds);

@@ -1,14 +1,18 @@
 //! What is kept of a call until the file is written.
 
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
 use compact_str::CompactString;
 
-use super::event::{CallEvent, ReplyMatch, Status};
+use super::event::{CallEvent, ReplyMatch, Site, Status};
 use super::limits::{self, OtherLimit, StatedLimits};
+use super::steps::StepLabel;
 use crate::trace::import::response_usage;
 use crate::trace::model::Usage;
 use crate::trace::usage::{BillingDetails, ServiceTier};
 
-/// The name of the model is the only text from the program, so its length is limited.
+/// The name of the model is text from the program, so its length is limited.
 const MAX_MODEL_CHARACTERS: usize = 100;
 /// Times from different clocks or processes may disagree by this much.
 const CLOCK_TOLERANCE_S: f64 = 0.002;
@@ -24,6 +28,11 @@ pub(super) struct Call {
     pub(super) status: Status,
     pub(super) body: i64,
     pub(super) rehearsed: Option<ReplyMatch>,
+    pub(super) stand_in_group: Option<usize>,
+    /// Calls with equal sites share one.
+    pub(super) site: Option<Arc<Site>>,
+    pub(super) step: Option<Arc<StepLabel>>,
+    pub(super) launch: InProcess,
     pub(super) model: CompactString,
     /// The model that the reply names, if it is another one.
     pub(super) response_model: Option<CompactString>,
@@ -39,7 +48,7 @@ pub(super) struct Call {
 }
 
 impl Call {
-    pub(super) fn new(event: &CallEvent) -> Call {
+    pub(super) fn new(event: &CallEvent, sites: &mut BTreeSet<Arc<Site>>) -> Call {
         let response_model = event.response_model.as_deref().filter(|model| *model != event.model);
         let (usage, billing) = response_usage(&event.usage, response_model.unwrap_or(&event.model));
         Call {
@@ -50,6 +59,10 @@ impl Call {
             status: event.status,
             body: event.body,
             rehearsed: event.rehearsed,
+            stand_in_group: event.stand_in_group,
+            site: event.site.as_ref().map(|site| shared(site, sites)),
+            step: None,
+            launch: (event.process, event.launch),
             model: event.model.chars().take(MAX_MODEL_CHARACTERS).collect(),
             response_model: response_model.map(|model| model.chars().take(MAX_MODEL_CHARACTERS).collect()),
             is_embedding: event.is_embedding,
@@ -71,6 +84,12 @@ impl Call {
     pub(super) fn precedes(&self, later: &Call) -> bool {
         self.start < later.start && self.end() <= later.start + CLOCK_TOLERANCE_S
     }
+}
+
+fn shared(site: &Site, sites: &mut BTreeSet<Arc<Site>>) -> Arc<Site> {
+    let site = sites.get(site).cloned().unwrap_or_else(|| Arc::new(site.clone()));
+    sites.insert(Arc::clone(&site));
+    site
 }
 
 /// Returns the file's word for the tier that a provider names.

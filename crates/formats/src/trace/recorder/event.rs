@@ -66,10 +66,37 @@ pub(super) struct CallEvent {
     /// The headers on rate limits, with names in lower case.
     pub(super) limits: BTreeMap<String, String>,
     pub(super) rehearsed: Option<ReplyMatch>,
+    /// The number of the group in which the stand-in of a rehearsal has put the call.
+    pub(super) stand_in_group: Option<usize>,
+    pub(super) site: Option<Site>,
+    /// The thread, task or job of a pool that made the call, numbered in the order in which the process created them.
+    #[serde(default)]
+    pub(super) launch: u64,
     /// A hash of the path and the body.
     pub(super) body: i64,
     pub(super) request: Hashes,
     pub(super) reply: Hashes,
+}
+
+/// What the step of a call depends on.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
+pub(super) struct Site {
+    /// The call path: the frames of the program's own code, innermost first.
+    pub(super) code: Vec<Frame>,
+    /// A hash of the model, the tools and the schema.
+    pub(super) shape: i64,
+    /// The hashes of the first long words of the system prompt.
+    pub(super) opening: Vec<i64>,
+}
+
+/// A line of the program's own code. The hooks write it as an array.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
+pub struct Frame {
+    /// Without its folder.
+    pub file: String,
+    /// In angle brackets if the code has no name.
+    pub function: String,
+    pub line: u32,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
@@ -102,10 +129,11 @@ pub(super) enum Failure {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ReplyMatch {
-    /// The recorded request had the same body.
+    /// The recorded request had the same prompt.
     Exact,
+    /// The reply belongs to another request of the same step.
     Similar,
-    /// The reply was used before, or belongs to a different request.
+    /// The reply was used before, or belongs to another step.
     Borrowed,
 }
 

@@ -6,13 +6,17 @@
 //! | decide which stated limits are per minute | `limits` |
 //! | find the replies that a request quotes | `quotes` |
 //! | find retries, and group the calls into tasks | `tasks` |
+//! | group the calls into steps, and name them | `steps` |
+//! | place the calls for a file of replies | `places` |
 //! | write the rows, and sum them up | `rows`, `totals` |
 
 mod call;
 mod event;
 mod limits;
+mod places;
 mod quotes;
 mod rows;
+mod steps;
 mod tasks;
 #[cfg(test)]
 mod tests;
@@ -26,9 +30,11 @@ use self::event::{Event, Status};
 use self::quotes::{QuoteSearch, ReplySample};
 use self::tasks::Placement;
 
-pub use self::event::{ReplyMatch, UnrecordedApi};
+pub use self::event::{Frame, ReplyMatch, UnrecordedApi};
 pub use self::limits::{LimitKind, OtherLimit};
+pub use self::places::CallPlace;
 pub use self::rows::{MAX_SIZE, RunLabel, starts_recording};
+pub use self::steps::{MAX_OPENINGS, RehearsedSteps, StepLabel, StepNames, is_same_opening};
 pub use self::totals::RecordedTotals;
 
 /// Receives the events of the hooks, each a line of JSON.
@@ -85,9 +91,12 @@ impl RecordedProgram {
         let mut hooks = HookReport::default();
         let mut found: Vec<(usize, Call, ReplySample)> = Vec::new();
         let mut line_count = 0;
+        let mut sites = BTreeSet::new();
         read_events(&mut |line| {
             match Event::parse(line) {
-                Some(Event::Call(event)) => found.push((line_count, Call::new(&event), ReplySample::new(&event))),
+                Some(Event::Call(event)) => {
+                    found.push((line_count, Call::new(&event, &mut sites), ReplySample::new(&event)))
+                }
                 Some(Event::Loaded(_)) => hooks.is_loaded = true,
                 Some(Event::Unhooked(library)) => drop(hooks.unhooked.insert(library)),
                 Some(Event::Failed(error)) => *hooks.failures.entry(error).or_default() += 1,
@@ -150,6 +159,21 @@ impl RecordedProgram {
         for call in &mut self.calls {
             call.response_model.take_if(|answered| !has_own_price(answered, &call.model));
         }
+    }
+
+    /// Gives each call its step. `names` has the steps of the earlier runs.
+    pub fn name_steps(&mut self, names: &mut StepNames) {
+        names.label(&mut self.calls, &RehearsedSteps::default());
+    }
+
+    /// Gives each call of a rehearsal the recorded step that it has taken, or else a new one.
+    pub fn name_rehearsed_steps(&mut self, steps: &RehearsedSteps) {
+        StepNames::default().label(&mut self.calls, steps);
+    }
+
+    /// Returns the place of each call, in order of start. Name the steps first.
+    pub fn places(&self) -> Vec<CallPlace> {
+        places::places(&self.calls, &self.placements)
     }
 
     /// Writes the file.

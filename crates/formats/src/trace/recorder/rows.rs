@@ -64,6 +64,8 @@ fn row(
         ("start", json!(rounded(call.start))),
         ("duration_s", json!(rounded(call.duration_s))),
         ("task", json!(task_name(placement.task))),
+        ("step", json!(call.step.as_ref().map(|step| &step.name))),
+        ("step_change", json!(call.step.as_ref().and_then(|step| step.change))),
         ("status", json!(call.status)),
         ("model", json!(call.model.as_str())),
         ("response_model", json!(call.response_model.as_deref())),

@@ -4,7 +4,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
 
-use super::{LimitKind, OtherLimit, RecordedProgram, starts_recording};
+use super::{LimitKind, OtherLimit, RecordedProgram, RehearsedSteps, StepLabel, StepNames, starts_recording};
 
 /// Returns the event of a call of one second, with its own body. The keys of `changes` replace the defaults.
 fn call(start: u32, changes: Value) -> Value {
@@ -228,4 +228,82 @@ fn reads_limits_whose_names_state_their_period() {
     assert_eq!([&row["limit_requests"], &row["remaining_requests"], &row["limit_tokens"]], [240, 200, 60_000]);
     let daily = OtherLimit { kind: LimitKind::Requests, period: "day", limit: 1000 };
     assert_eq!(record(&events).totals().other_limits, BTreeSet::from([daily]));
+}
+
+/// Returns a call from this path, innermost frame first, with a system prompt that opens with these words.
+fn call_from(start: u32, code: &[(&str, &str, u32)], opening: &[i64]) -> Value {
+    call(start, json!({ "site": { "code": code, "shape": 1, "opening": opening } }))
+}
+
+fn step_names(program: &RecordedProgram) -> Vec<String> {
+    program.places().into_iter().map(|place| place.step).collect()
+}
+
+fn steps(events: &[Value], names: &mut StepNames) -> Vec<String> {
+    let mut program = record(events);
+    program.name_steps(names);
+    step_names(&program)
+}
+
+#[test]
+fn step_is_named_by_its_own_function_or_line_or_else_numbered() {
+    let ask = ("llm.py", "ask", 9);
+    let events = [
+        call_from(0, &[ask, ("team.py", "plan", 3), ("team.py", "main", 20)], &[]),
+        call_from(1, &[ask, ("team.py", "write", 6), ("team.py", "main", 21)], &[]),
+        call_from(2, &[ask, ("team.py", "write", 7), ("team.py", "main", 21)], &[]),
+        call_from(3, &[ask, ("team.py", "main", 22)], &[1, 2, 3]),
+        call_from(4, &[ask, ("team.py", "main", 22)], &[1, 2, 9]),
+        call_from(5, &[ask, ("team.py", "main", 22)], &[1, 8, 9]),
+    ];
+
+    assert_eq!(
+        steps(&events, &mut StepNames::default()),
+        ["plan", "team.py:6", "team.py:7", "step 4", "step 4", "step 5"]
+    );
+    assert_eq!(steps(&events[3..4], &mut StepNames::default()), ["team.py:22"]);
+}
+
+#[test]
+fn step_keeps_its_name_in_later_runs() {
+    let mut names = StepNames::default();
+    steps(&[call_from(0, &[], &[1]), call_from(1, &[], &[2])], &mut names);
+
+    let later = [call_from(0, &[], &[3]), call_from(1, &[], &[2]), call_from(2, &[], &[1])];
+    assert_eq!(steps(&later, &mut names), ["step 3", "step 2", "step 1"]);
+}
+
+#[test]
+fn system_prompts_that_all_differ_are_one_step() {
+    let events: Vec<Value> = (0..20).map(|item| call_from(item, &[("job.py", "label", 4)], &[item.into()])).collect();
+
+    assert_eq!(steps(&events, &mut StepNames::default()), ["label"; 20]);
+}
+
+#[test]
+fn rehearsed_step_keeps_its_recorded_name_and_a_new_one_gets_another() {
+    let mut events = [0, 1, 2].map(|start| call_from(start, &[("team.py", "plan", 3 + start / 2)], &[]));
+    // The first call has met a rate limit, so the stand-in has named no group.
+    events[1]["call"]["stand_in_group"] = json!(0);
+    events[2]["call"]["stand_in_group"] = json!(1);
+    let recorded = StepLabel { name: "team.py:4".to_owned(), change: None };
+    let mut program = record(&events);
+    program.name_rehearsed_steps(&RehearsedSteps {
+        recorded_names: vec![recorded.name.clone()],
+        groups: vec![Some(recorded), None],
+    });
+
+    let mut file = Vec::new();
+    program.write(&mut file).unwrap();
+    assert_eq!(step_names(&program), ["team.py:4", "team.py:4", "step 2"]);
+    assert_eq!(String::from_utf8(file).unwrap().matches(r#""step_change":"new""#).count(), 1);
+}
+
+#[test]
+fn tasks_are_placed_in_the_order_of_their_launch() {
+    let events: Vec<Value> =
+        (0..).zip([3, 1, 2, 1]).map(|(start, launch)| call(start, json!({ "launch": launch }))).collect();
+
+    let tasks: Vec<usize> = record(&events).places().iter().map(|place| place.task).collect();
+    assert_eq!(tasks, [2, 0, 1, 3]);
 }

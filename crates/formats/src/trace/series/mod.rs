@@ -3,9 +3,12 @@
 //! The importer makes a trace of each run, and keeps the stated size in its header. [`Series::new`] groups those traces.
 
 mod launch;
+mod steps;
 mod totals;
 
 pub use launch::{Launch, ProgramEnding, ReplyCounts};
+pub(in crate::trace) use steps::StoredStep;
+pub use steps::{ProgramStep, StepChange};
 pub use totals::{RunTotals, is_notable_outside, noise_outside_calls, stretch};
 
 use std::collections::BTreeMap;

@@ -18,6 +18,7 @@ use crate::trace::import::mapping::parts::Mapping;
 use crate::trace::import::{naming, session};
 use crate::trace::model::{Quality, Trace, TraceStep};
 use crate::trace::pool::{LimitUnit, RECORDER_FORMAT, RecordedProgram, StatedKind, StatedLimit, store_recorded_pool};
+use crate::trace::series::StoredStep;
 
 /// A note names at most this many unknown keys.
 const MAX_NAMED_KEYS: usize = 5;
@@ -79,6 +80,8 @@ fn to_trace(path: &str, run: Run, context: &mut ImportContext) -> Trace {
         }
         builder.push(step);
     }
+    let steps = program_steps(&attempts, builder.steps());
+    builder.header().set_program_steps(&steps);
     let has_class = builder.steps().iter().any(|step| step.class.is_some());
     builder.quality("class", if has_class { Quality::Inferred } else { Quality::Absent });
 
@@ -94,6 +97,22 @@ fn to_trace(path: &str, run: Run, context: &mut ImportContext) -> Trace {
         store_recorded_pool(&mut trace, RecordedProgram { threads, limits, is_forced: stated_kind.is_some() });
     }
     trace
+}
+
+/// Lists the calls of each step. A step's totals would be too low if some rows named none, so there are then no steps.
+fn program_steps(attempts: &[Attempt], calls: &[TraceStep]) -> Vec<StoredStep> {
+    let mut steps: Vec<StoredStep> = Vec::new();
+    let mut positions = BTreeMap::new();
+    for (attempt, call) in attempts.iter().zip(calls) {
+        let Some(name) = &attempt.step else { return Vec::new() };
+        let position = *positions.entry(name).or_insert(steps.len());
+        if position == steps.len() {
+            steps.push(StoredStep { name: name.clone(), change: None, calls: Vec::new() });
+        }
+        steps[position].change = steps[position].change.max(attempt.step_change);
+        steps[position].calls.push(call.id.to_string());
+    }
+    steps
 }
 
 /// Returns the valid attempts of a file, or `None` if there are none, or the file is of a newer format.

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use serde::Deserialize;
 use serde_json::Value;
 
 use crate::engine::Time;
@@ -12,15 +13,18 @@ use crate::trace::model::Usage;
 use crate::trace::pool::LimitUnit;
 use crate::trace::recorder::MAX_SIZE;
 use crate::trace::series::ProgramEnding;
+use crate::trace::series::StepChange;
 
 /// The newest version of the format that brooks reads.
 pub(super) const VERSION: u64 = 1;
 /// The keys of that version, apart from those of the limits.
-const KEYS: [&str; 30] = [
+const KEYS: [&str; 32] = [
     "recorder",
     "start",
     "duration_s",
     "task",
+    "step",
+    "step_change",
     "status",
     "model",
     "response_model",
@@ -53,6 +57,8 @@ pub(super) struct Attempt {
     pub(super) start: Time,
     pub(super) end: Time,
     pub(super) task: String,
+    pub(super) step: Option<String>,
+    pub(super) step_change: Option<StepChange>,
     pub(super) thread: u32,
     pub(super) after: Vec<String>,
     pub(super) is_retry: bool,
@@ -130,6 +136,8 @@ impl Attempt {
             start,
             end: (start + duration).min(timestamp::LATEST),
             task: naming::id(required(row, "task", "the name of a task", Value::as_str)?),
+            step: text(row, "step")?.map(str::to_owned),
+            step_change: optional(row, "step_change", "prompt or new", |change| StepChange::deserialize(change).ok())?,
             thread: count(row, "thread")?.unwrap_or(1),
             after: optional(row, "after", "a list of the names of tasks", as_names)?.unwrap_or_default(),
             is_retry: at(row, "attempt").and_then(as_whole).is_some_and(|number| number > 1),

@@ -3,10 +3,12 @@
 
 const { performance } = require("node:perf_hooks");
 const { threadId } = require("node:worker_threads");
+const { callPath } = require("./call_paths.cjs");
 const content = require("./content.cjs");
 const endpoints = require("./endpoints.cjs");
 const { append, report } = require("./events.cjs");
 const replies = require("./replies.cjs");
+const steps = require("./steps.cjs");
 
 const IS_REHEARSAL = Boolean(process.env.BROOKS_STAND_IN);
 
@@ -70,6 +72,9 @@ class Call {
    * @type {string | null}
    */
   rehearsed = null;
+  /** @type {number | null} */
+  standInGroup = null;
+  code = callPath();
   /**
    * Undoes the compression of the chunks.
    * @type {(raw: Buffer) => Buffer}
@@ -109,6 +114,7 @@ class Call {
       if (LIMIT_HEADER.test(name) && LIMIT_VALUE.test(String(value))) this.limits[name] = String(value);
       if (name === "content-type") this.contentType = String(value);
       if (name === "x-brooks-rehearsed" && IS_REHEARSAL) this.rehearsed = String(value);
+      if (name === "x-brooks-group" && IS_REHEARSAL) this.standInGroup = Number(value);
     }
   }
 
@@ -169,6 +175,8 @@ class Call {
       server: this.server,
       limits: this.limits,
       rehearsed: this.rehearsed,
+      stand_in_group: this.standInGroup,
+      site: { code: this.code, shape: steps.shape(model, request), opening: steps.opening(request) },
       body: content.digest(this.path + body),
       request: asked.hashes(),
       reply: reply.strings.hashes(),
@@ -183,6 +191,7 @@ class Call {
       content_type: this.contentType,
       first_byte_s: (this.clockAtFirstChunk - this.clockAtStart) / 1000,
       address: this.address,
+      code: this.code,
       headers: this.headers,
       request: body,
       reply: replyBody,

@@ -1,6 +1,7 @@
 // Decides which requests go to the stand-in server of `brooks rehearse`. stand_in.py does the same for Python.
 "use strict";
 
+const { callPath } = require("./call_paths.cjs");
 const { parse } = require("./content.cjs");
 const { hasPrompt, isModelCall } = require("./endpoints.cjs");
 
@@ -34,7 +35,9 @@ function movedPath(method, url, body, server = "") {
   const [path] = url.replace(/^\w+:\/\/[^/]*/, "").split(/[?#]/);
   if (!PORT || path.startsWith(PREFIX) || !isModelCall(method, path) || isForOtherService(path, body)) return undefined;
   const provider = (url.startsWith("/") ? server : url).match(HTTPS_HOST)?.[1] ?? "";
-  return `${PREFIX}@${provider}/${path.replace(/^\/+/, "")}`;
+  // The stand-in groups the calls into steps by their call paths.
+  const code = Buffer.from(JSON.stringify(callPath())).toString("hex");
+  return `${PREFIX}${code}@${provider}/${path.replace(/^\/+/, "")}`;
 }
 
 module.exports = { HOST, ORIGIN, PORT, movedPath };

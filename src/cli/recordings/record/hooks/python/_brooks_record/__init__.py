@@ -46,8 +46,14 @@ REDIRECTS = {
     "lm15.transports": "redirect_lm15",
     "urllib3.connectionpool": "redirect_urllib3",
 }
+# The function in `call_paths` that passes the frames of the program on to the threads, jobs or tasks of each library.
+LAUNCHERS = {
+    "asyncio.base_events": "follow_tasks",
+    "concurrent.futures.thread": "follow_jobs",
+    "threading": "follow_threads",
+}
 IS_REHEARSAL = bool(os.environ.get("BROOKS_STAND_IN"))
-LIBRARIES = {**PATCHES, **REDIRECTS} if IS_REHEARSAL else PATCHES
+LIBRARIES = {*PATCHES, *LAUNCHERS, *(REDIRECTS if IS_REHEARSAL else ())}
 
 
 def put_first_in_python_path() -> None:
@@ -60,6 +66,10 @@ def put_first_in_python_path() -> None:
 
 def patch(name: str, module: ModuleType) -> None:
     try:
+        if name in LAUNCHERS:
+            from . import call_paths
+
+            getattr(call_paths, LAUNCHERS[name])(module)
         if name in PATCHES:
             hooks, function = PATCHES[name]
             getattr(__import__(f"{__name__}.{hooks}", fromlist=[function]), function)(module)
@@ -123,7 +133,7 @@ def install() -> None:
         working_copy.redirect_imports()
 
     sys.meta_path.insert(0, Finder())
-    for name in LIBRARIES:
+    for name in sorted(LIBRARIES):
         # A .pth file may have imported it already.
         if name in sys.modules:
             patch(name, sys.modules[name])

@@ -8,13 +8,12 @@ import itertools
 import json
 import os
 import re
-import sys
 import threading
 import time
 import weakref
 from typing import Any, Callable, TypeVar
 
-from . import IS_REHEARSAL, content, endpoints, replies
+from . import IS_REHEARSAL, call_paths, content, endpoints, replies, steps
 from .events import append, keep_spare_descriptor, report
 
 T = TypeVar("T")
@@ -51,13 +50,7 @@ def start_pool_job(*_: Any) -> None:
 
 def current_job() -> int | None:
     """Returns the number of the asyncio task, or of the function that a thread pool is running."""
-    asyncio = sys.modules.get("asyncio")
-    try:
-        task = asyncio.current_task() if asyncio else None
-    except RuntimeError:
-        # No event loop runs in this thread.
-        task = None
-
+    task = call_paths.current_task()
     if task is None:
         return getattr(pool_job, "number", None)
     return asyncio_jobs.setdefault(task, next(job_numbers))
@@ -81,6 +74,8 @@ class Call:
         self.process = os.getpid()
         self.thread = threading.get_ident()
         self.job = current_job()
+        self.code = call_paths.call_path()
+        self.launch = call_paths.current_launch().number
 
         self.request = b""
         # These hold the credentials of the request.
@@ -92,6 +87,7 @@ class Call:
         self.content_type = ""
         # How the stand-in of a rehearsal chose the reply.
         self.rehearsed: str | None = None
+        self.stand_in_group: int | None = None
         self.chunks: list[bytes] = []
         # Undoes the compression and the framing of the chunks.
         self.decode: Callable[[bytes], bytes] = bytes
@@ -121,6 +117,8 @@ class Call:
         pairs = [(name.lower(), value) for name, value in headers.items()]
         self.content_type = dict(pairs).get("content-type", "")
         self.rehearsed = dict(pairs).get("x-brooks-rehearsed") if IS_REHEARSAL else None
+        if self.rehearsed and "x-brooks-group" in dict(pairs):
+            self.stand_in_group = int(dict(pairs)["x-brooks-group"])
         self.server = server_kind(self.host, [name for name, _ in pairs])
         self.limits = {
             name: value for name, value in pairs if LIMIT_HEADER.fullmatch(name) and LIMIT_VALUE.fullmatch(value)
@@ -185,6 +183,9 @@ class Call:
             "server": self.server,
             "limits": self.limits,
             "rehearsed": self.rehearsed,
+            "stand_in_group": self.stand_in_group,
+            "site": {"code": self.code, "shape": steps.shape(model, request), "opening": steps.opening(request)},
+            "launch": self.launch,
             "body": content.digest(self.path.encode(errors="ignore") + self.request),
             "request": asked.hashes(),
             "reply": reply.strings.hashes(),
@@ -192,10 +193,10 @@ class Call:
         append(json.dumps({"call": event}))
 
         if replies.IS_WANTED:
-            exchange = {key: event[key] for key in ("start", "duration_s", "status")}
+            exchange: dict[str, Any] = {key: event[key] for key in ("start", "duration_s", "status")}
             first_byte_s = self.clock_at_first_chunk - self.clock_at_start
             exchange.update(path=self.path, content_type=self.content_type, first_byte_s=first_byte_s)
-            exchange.update(address=replies.as_text(self.address))
+            exchange.update(address=replies.as_text(self.address), code=self.code)
             replies.send(exchange, self.headers, self.request, reply_body)
 
     def model_to_record(self, request: dict[str, Any], reply: content.Reply) -> str | None:

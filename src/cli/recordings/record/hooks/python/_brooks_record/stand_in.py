@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 
+from .call_paths import call_path
 from .content import parse
 from .endpoints import has_prompt, is_model_call, split_url
 
@@ -40,4 +42,6 @@ def moved_path(method: str, url: object, body: object = None, server: object = "
     if not PORT or is_moved(url) or not is_model_call(method, path) or is_for_other_service(path, body):
         return None
     provider = HTTPS_HOST.match(str(url if host else server))
-    return f"{PREFIX}@{provider[1] if provider else ''}/{path.lstrip('/')}"
+    # The stand-in groups the calls into steps by their call paths.
+    code = json.dumps(call_path()).encode().hex()
+    return f"{PREFIX}{code}@{provider[1] if provider else ''}/{path.lstrip('/')}"

@@ -1,0 +1,178 @@
+//! Chooses a reply within the step of a call. The first rule that gives a fitting reply decides:
+//!
+//! 1. A recorded prompt gets its own reply, and a prompt that names an item gets the reply with that item's id.
+//! 2. A call that quotes a reply gets the one that followed it in the recording, so that a chain stays whole.
+//! 3. Any other call gets the next reply in the rotation of its turn.
+//!
+//! A recorded prompt and its rewording must get the same replies. So the rotation starts with the replies that rule 1
+//! gives to a small team, and rule 1 does not reuse a reply once a step has had to fall back on the other rules.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::groups::Groups;
+use super::offer::Offer;
+use super::quotes::Quotes;
+use super::rotation::{Pool, Rotation};
+use crate::replies::file::{Reply, ReplyFile};
+use crate::replies::mismatch::Difference;
+use crate::replies::output::Output;
+use crate::replies::request::Request;
+use crate::trace::recorder::{RehearsedSteps, ReplyMatch};
+
+pub(in crate::replies) struct Choice {
+    /// Its position in the file.
+    pub(in crate::replies) reply: usize,
+    pub(in crate::replies) matched: ReplyMatch,
+    pub(in crate::replies) group: usize,
+    is_own: bool,
+}
+
+pub(in crate::replies) struct Chooser {
+    /// Without their words.
+    outputs: Vec<Output>,
+    quotes: Quotes,
+    groups: Groups,
+    rotation: Rotation,
+    /// The replies that follow each reply in its task.
+    followers: BTreeMap<usize, Vec<usize>>,
+    /// The steps that have such a reply.
+    following_steps: BTreeSet<usize>,
+    /// Each step with each cap of its recorded requests.
+    caps: BTreeSet<(usize, Option<u32>)>,
+    /// The steps in which a call has got a reply that is not its own.
+    mixed_steps: BTreeSet<usize>,
+}
+
+impl Chooser {
+    pub(in crate::replies) fn new(file: &ReplyFile, outputs: &[Output], size: u32, seed: u64) -> Chooser {
+        let mut followers: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
+        let mut following_steps = BTreeSet::new();
+        for (position, reply) in file.replies.iter().enumerate() {
+            if let Some(previous) = reply.place.follows {
+                followers.entry(previous).or_default().push(position);
+                following_steps.insert(reply.place.step);
+            }
+        }
+
+        Chooser {
+            outputs: outputs.iter().map(|output| Output { words: Vec::new(), ..output.clone() }).collect(),
+            quotes: Quotes::new(outputs),
+            groups: Groups::new(file),
+            rotation: Rotation::new(file, size, seed),
+            followers,
+            following_steps,
+            caps: file.replies.iter().map(|reply| (reply.place.step, reply.place.cap)).collect(),
+            mixed_steps: BTreeSet::new(),
+        }
+    }
+
+    /// If there is no reply, returns the nearest step, and how the call differs from it.
+    pub(in crate::replies) fn choose(
+        &mut self,
+        file: &ReplyFile,
+        request: &Request,
+    ) -> Result<Choice, (Option<usize>, Vec<Difference>)> {
+        let group = self.groups.add(file, request, &self.quotes.own_words(&request.prompt.parts))?;
+        let step = self.groups.all[group].step;
+        let offer = Offer::new(request);
+        let cap_conflict =
+            |position: usize| cap_conflict(&file.replies[position], &self.outputs[position], request.cap);
+        let conflict = |position: usize| {
+            let absent = || offer.absent_pick(&self.outputs[position], &file.replies[position].place.names);
+            cap_conflict(position).or_else(|| absent().map(Difference::AbsentName))
+        };
+
+        // Skipping the long replies under a new cap would make the step look too cheap.
+        if !self.caps.contains(&(step, request.cap))
+            && let Some(difference) = self.rotation.replies(Pool::Step(step)).find_map(cap_conflict)
+        {
+            return Err((Some(step), vec![difference]));
+        }
+
+        let fits = |&position: &usize| conflict(position).is_none();
+        // The model itself may have broken the schema.
+        let own = self.own_reply(step, request).filter(|own| file.replies[*own].exact == request.exact || fits(own));
+        let is_fresh = |&position: &usize| !self.rotation.is_played_failure(position);
+        let reply = own
+            .or_else(|| self.replies_about_items(file, step, request).into_iter().find(fits))
+            .or_else(|| self.following_replies(file, step, request).into_iter().filter(is_fresh).find(fits))
+            .or_else(|| self.rotation.replies(Pool::Turn(step, request.turn)).filter(is_fresh).find(fits))
+            // The conversation of a larger team may be longer than any recorded one.
+            .or_else(|| self.rotation.replies(Pool::Step(step)).find(fits));
+        let Some(reply) = reply else {
+            return Err((Some(step), self.rotation.replies(Pool::Step(step)).take(1).filter_map(conflict).collect()));
+        };
+
+        let matched = if self.rotation.uses(reply) > 0 || self.groups.is_new(group) {
+            ReplyMatch::Borrowed
+        } else if own.is_some() {
+            ReplyMatch::Exact
+        } else {
+            ReplyMatch::Similar
+        };
+        Ok(Choice { reply, matched, group, is_own: own.is_some() })
+    }
+
+    fn own_reply(&self, step: usize, request: &Request) -> Option<usize> {
+        let own = self.rotation.replies(Pool::Prompt(step, request.prompt.whole)).next()?;
+        let may_reuse = !self.mixed_steps.contains(&step) && !self.rotation.is_played_failure(own);
+        (self.rotation.uses(own) == 0 || may_reuse).then_some(own)
+    }
+
+    fn replies_about_items(&self, file: &ReplyFile, step: usize, request: &Request) -> Vec<usize> {
+        let mut replies = self.quotes.about_items_of(&request.prompt);
+        replies.retain(|&position| {
+            is_in_turn(&file.replies[position], step, request) && self.rotation.uses(position) == 0
+        });
+        replies
+    }
+
+    /// Returns the replies that may continue the chain of a call, from its latest quote on. Each use of a reply allows
+    /// one use of the next, so calls that all quote the same reply do not all get the same.
+    fn following_replies(&self, file: &ReplyFile, step: usize, request: &Request) -> Vec<usize> {
+        let mut replies = Vec::new();
+        if !self.following_steps.contains(&step) {
+            return replies;
+        }
+        for quoted in self.quotes.quoted_by(&request.prompt).into_iter().rev() {
+            let followers = self.followers.get(&quoted).into_iter().flatten().copied();
+            replies.extend(followers.filter(|&next| {
+                is_in_turn(&file.replies[next], step, request) && self.rotation.uses(next) < self.rotation.uses(quoted)
+            }));
+        }
+        replies
+    }
+
+    pub(in crate::replies) fn count_use(&mut self, file: &ReplyFile, choice: &Choice) {
+        self.rotation.count_use(choice.reply);
+        self.groups.all[choice.group].words.calls += 1;
+        if !choice.is_own {
+            self.mixed_steps.insert(file.replies[choice.reply].place.step);
+        }
+    }
+
+    pub(in crate::replies) fn steps(&self, file: &ReplyFile) -> RehearsedSteps {
+        self.groups.labels(file)
+    }
+
+    /// Returns the position of the run whose replies have each been used once, if no other reply has been used.
+    pub(in crate::replies) fn repeated_run(&self, file: &ReplyFile) -> Option<usize> {
+        let runs = file.run_of_each_reply();
+        let run = runs[(0..runs.len()).find(|&position| self.rotation.uses(position) > 0)?];
+        (0..runs.len()).all(|position| self.rotation.uses(position) == u64::from(runs[position] == run)).then_some(run)
+    }
+}
+
+fn is_in_turn(reply: &Reply, step: usize, request: &Request) -> bool {
+    reply.place.step == step && reply.turn == request.turn
+}
+
+/// Returns why a reply would have had another length under this cap.
+fn cap_conflict(reply: &Reply, output: &Output, cap: Option<u32>) -> Option<Difference> {
+    match cap {
+        _ if cap == reply.place.cap => None,
+        Some(cap) if cap < reply.output_tokens => Some(Difference::CapTooLow { cap, tokens: reply.output_tokens }),
+        _ if output.has_reached_cap || reply.place.cap == Some(reply.output_tokens) => Some(Difference::CapWasReached),
+        _ => None,
+    }
+}
