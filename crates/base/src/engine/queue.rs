@@ -67,7 +67,7 @@ const ARITY: usize = 4;
 /// stream, and for calls that end together. Only an event that falls within the current batch goes into a 4-ary heap.
 #[derive(Clone, Debug)]
 pub struct EventQueue {
-    /// The events of a small queue, latest first. Used only while `batch` is empty.
+    /// The events of a small queue, latest first. A large queue keeps at most one event here, which is its earliest.
     sorted: [Event; SORTED_CAPACITY],
     /// The number of events in `sorted`. The method `len` counts those of a large queue as well.
     len: usize,
@@ -216,7 +216,7 @@ impl EventQueue {
 
     /// Adds an event to a large queue. Any events of the sorted array become its first batch.
     #[inline(never)]
-    fn push_large(&mut self, event: Event) {
+    fn push_large(&mut self, mut event: Event) {
         if self.len() >= self.heap.capacity() {
             // Later runs reuse the queue and must not allocate. Their events may all end up in any of the three lists,
             // so these grow together.
@@ -225,9 +225,15 @@ impl EventQueue {
             self.later.reserve(self.heap.capacity() - self.later.len());
         }
 
-        if self.len > 0 {
+        if self.batch.is_empty() {
             self.batch.extend_from_slice(&self.sorted[..self.len]);
             self.len = 0;
+        } else if self.peek().is_some_and(|next| event < next) {
+            // An event that fires next, such as the refusal of a call, need not travel up the heap and down again.
+            std::mem::swap(&mut self.sorted[0], &mut event);
+            if std::mem::replace(&mut self.len, 1) == 0 {
+                return;
+            }
         }
 
         if self.batch[0] <= event {
@@ -386,6 +392,25 @@ mod tests {
             assert_eq!(left.len() as u32, count - count / 5);
             assert!(left.windows(2).all(|pair| pair[0].0 <= pair[1].0) && left.iter().all(|event| event.2 != 3));
         }
+    }
+
+    #[test]
+    fn new_earliest_events_of_a_large_queue_can_be_overtaken_and_removed() {
+        let mut queue = EventQueue::new();
+        for slot in 0..100 {
+            queue.push(Time::from_us(100), 0, slot);
+        }
+        // Each of the first three is the earliest when it is pushed.
+        for (time, slot) in [(30, 100), (20, 101), (10, 102), (20, 103)] {
+            queue.push(Time::from_us(time), 0, slot);
+        }
+        assert_eq!((queue.len(), queue.events().count(), queue.next_time()), (104, 104, Some(Time::from_us(10))));
+
+        queue.remove(102);
+        queue.push(Time::from_us(5), 0, 104);
+        queue.remove(0);
+        let slots: Vec<u32> = drain(&mut queue).into_iter().map(|(_, _, slot)| slot).collect();
+        assert_eq!((&slots[..5], slots.len()), (&[104, 101, 103, 100, 1][..], 103));
     }
 
     #[test]

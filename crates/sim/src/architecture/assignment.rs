@@ -38,12 +38,14 @@ impl Assigner {
         self.assigned.clear();
         self.workers.clear();
         let needs_free_workers = matches!(rule, AssignmentRule::ToFree | AssignmentRule::OneToFree);
-        for agent in AgentId::all(view.agents() as usize) {
-            let is_available = !needs_free_workers || view.is_free(agent);
-            if is_available && view.is_worker(agent) {
-                self.workers.push(agent);
-            }
-        }
+        // Without skills, a ready task passes over at most one worker, so only the first few workers can get a task.
+        let most_workers = match rule {
+            _ if !needs_free_workers || !view.graph().skills().is_empty() => usize::MAX,
+            AssignmentRule::OneToFree => 2,
+            _ => view.ready_for_anyone().len() as usize + 1,
+        };
+        let is_available = |&agent: &AgentId| (!needs_free_workers || view.is_free(agent)) && view.is_worker(agent);
+        self.workers.extend(AgentId::all(view.agents() as usize).filter(is_available).take(most_workers));
 
         // The rules that go through the whole graph are `#[inline(never)]`, which keeps this function small.
         match rule {

@@ -26,6 +26,8 @@ pub(crate) struct WaitSets {
     others: Vec<Group>,
     /// No agent outside this part of `others` can be due. In a large team that is busy, it is a single group.
     candidates: Range<usize>,
+    /// No agent outside this part of `others` is unexplained.
+    unexplained: Range<usize>,
     /// The size of the team.
     agents: usize,
     /// The agents whose index is below this number take part. The rest sleep: they are in no set, and cost no time.
@@ -107,6 +109,7 @@ impl WaitSets {
             unplaced -= members;
         }
         self.candidates = 0..self.others.len();
+        self.unexplained = 0..self.others.len();
         self.last = None;
         self.ready_signalled = false;
         self.change_signalled = false;
@@ -135,6 +138,7 @@ impl WaitSets {
         self.first = Group::default();
         self.last = None;
         self.others.fill(Group::default());
+        self.unexplained = 0..self.others.len();
     }
 
     /// Returns the mask of the agents in a group that have just become free, and empties that set.
@@ -168,6 +172,7 @@ impl WaitSets {
     pub(crate) fn wake(&mut self) -> AgentId {
         let agent = AgentId::at(self.awake);
         self.awake += 1;
+        self.mark_unexplained(agent);
         agent
     }
 
@@ -178,10 +183,29 @@ impl WaitSets {
         } else {
             std::hint::cold_path();
             // The caller may add an agent to any set.
-            let Range { start, end } = self.candidates;
-            self.candidates = if start < end { start.min(number - 1)..end.max(number) } else { number - 1..number };
+            widen(&mut self.candidates, number - 1);
             &mut self.others[number - 1]
         }
+    }
+
+    /// Returns a group in order to change which of its agents are explained. That makes no agent due.
+    #[inline]
+    fn group_to_explain(&mut self, number: usize) -> &mut Group {
+        if number == 0 {
+            &mut self.first
+        } else {
+            std::hint::cold_path();
+            widen(&mut self.unexplained, number - 1);
+            &mut self.others[number - 1]
+        }
+    }
+
+    /// Returns the numbers of the groups after the first that may have unexplained agents. The caller must pass each of
+    /// them to `mark_explained`.
+    #[inline]
+    pub(crate) fn take_unexplained_groups(&mut self) -> Range<usize> {
+        let Range { start, end } = std::mem::take(&mut self.unexplained);
+        start + 1..self.groups().min(end + 1)
     }
 
     /// Returns the changes since the last call, and clears them.
@@ -255,23 +279,25 @@ impl WaitSets {
     /// Marks an agent as free again.
     #[inline]
     pub(crate) fn free(&mut self, agent: AgentId) {
-        let group = self.group(agent.word());
-        group.fresh |= bit(agent);
-        group.explained &= !bit(agent);
+        self.group(agent.word()).fresh |= bit(agent);
+        self.mark_unexplained(agent);
     }
 
     /// Notes that the cause of an agent's wait must be determined again.
     #[inline(always)]
     pub(crate) fn mark_unexplained(&mut self, agent: AgentId) {
-        self.group(agent.word()).explained &= !bit(agent);
+        self.group_to_explain(agent.word()).explained &= !bit(agent);
     }
 
     /// Marks two masks of agents in a group as explained.
     #[inline]
     pub(crate) fn mark_explained(&mut self, group: usize, busy_or_down: u64, shares_cause: u64) {
-        let sets = self.group(group);
+        let sets = if group == 0 { &mut self.first } else { &mut self.others[group - 1] };
         sets.explained |= busy_or_down | shares_cause;
         sets.shares_cause = (sets.shares_cause & !busy_or_down) | shares_cause;
+        if group > 0 && self.unexplained(group) != 0 {
+            widen(&mut self.unexplained, group - 1);
+        }
     }
 
     /// Sets the cause for which interchangeable idle agents wait. If it is new, they are no longer explained.
@@ -282,7 +308,7 @@ impl WaitSets {
         }
         self.shared_cause = cause;
         for number in 0..self.groups() {
-            let group = self.group(number);
+            let group = self.group_to_explain(number);
             group.explained &= !group.shares_cause;
         }
     }
@@ -318,6 +344,7 @@ impl WaitSets {
             *group = Group { fresh, ..Group::default() };
         }
         self.candidates = 0..self.others.len();
+        self.unexplained = 0..self.others.len();
     }
 
     /// Returns true if an agent waits for a message.
@@ -337,6 +364,13 @@ impl WaitSets {
     }
 }
 
+/// Extends a range so that it includes `index`.
+#[inline]
+fn widen(range: &mut Range<usize>, index: usize) {
+    let Range { start, end } = *range;
+    *range = if start < end { start.min(index)..end.max(index + 1) } else { index..index + 1 };
+}
+
 /// Clears a signal. Returns all ones if it was set, and zero otherwise.
 #[inline]
 fn take_mask(signal: &mut bool) -> u64 {
@@ -352,4 +386,43 @@ fn first_agents(count: usize) -> u64 {
 /// Returns the mask of an agent within its group.
 fn bit(agent: AgentId) -> u64 {
     1 << agent.bit()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::engine::{Keys, Purpose};
+
+    #[test]
+    fn groups_that_are_skipped_have_no_unexplained_agent() {
+        let mut random = Keys::new(1, 1).stream(Purpose::Choice, 0);
+        let mut sets = WaitSets::new(300, 200);
+        sets.begin();
+
+        let mut skipped_groups = 0;
+        for _ in 0..5_000 {
+            let agent = AgentId::new(random.below(sets.awake() as u32));
+            match random.below(40) {
+                0 => sets.ask_all_again(),
+                1 => sets.clear(),
+                2 => sets.set_shared_cause([None, Some(WaitCause::Lead)][random.below(2) as usize]),
+                3 if sets.has_sleepers() => _ = sets.wake(),
+                4..20 => sets.free(agent),
+                _ => sets.mark_unexplained(agent),
+            }
+
+            let visited = sets.take_unexplained_groups();
+            for group in 1..sets.groups() {
+                if visited.contains(&group) {
+                    // Now and then an agent stays unexplained, like one that owns a task.
+                    let stays = u64::from(random.below(4) == 0);
+                    sets.mark_explained(group, 0, sets.unexplained(group) & !stays);
+                } else {
+                    assert_eq!(sets.unexplained(group), 0, "group {group}");
+                    skipped_groups += 1;
+                }
+            }
+        }
+        assert!(skipped_groups > 5_000, "{skipped_groups}");
+    }
 }

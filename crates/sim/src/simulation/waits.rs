@@ -109,7 +109,7 @@ fn attribute_all_waits(cx: &mut Context<'_>, mechanisms: &Mechanisms) {
         check_explained_agents(cx, mechanisms, shared_cause);
     }
 
-    for group in 0..cx.world.wait_sets.groups() {
+    for group in std::iter::once(0).chain(cx.world.wait_sets.take_unexplained_groups()) {
         // These are bit masks with one bit for each agent of the group.
         let mut unexplained = cx.world.wait_sets.unexplained(group);
         let mut busy_or_down = 0_u64;
