@@ -23,6 +23,7 @@ use crate::commands::selection_end::SelectionEnd;
 use crate::experiment::advice::{Focus, Mismatch, Policy, Subject};
 use crate::experiment::assumptions::{SpreadQuestion, StudiedTeams, fastest_of_largest};
 use crate::experiment::compare::{self, Comparison};
+use crate::experiment::measured::MeasuredScale;
 use crate::experiment::optimal::{
     CandidateTeam, DeadlineOf, Objective, OptimalProgress, OptimalQuestion, OptimalResult, SearchedSelection,
     SweepRuns, TeamStanding, is_stream, optimal_with_rows, search,
@@ -311,6 +312,8 @@ impl Job {
         let advised_choice = advised_team.and_then(|team| team_choice(&result.question.variants, team));
         let doubts = self.selection_doubts(&result.question, advised_team, deadline_of, subject);
         let spread = match (&size_search, advised_team) {
+            // Measured times already have their spread.
+            _ if MeasuredScale::note(&self.file).is_some() => None,
             (Some(search), Some(team)) if policy == Policy::Teams => self.spread_question(&result, search, team),
             _ => None,
         };
@@ -453,6 +456,7 @@ impl Job {
         let choice = advised_team.and_then(|team| team_choice(&question.variants, team));
         let mut found = self.variant_doubts(question, choice);
         found.extend(doubts::of_real_run(subject));
+        found.extend(MeasuredScale::note(&self.file));
         if let Some(team) = advised_team {
             found.extend(doubts::of_task_order(subject, team.agents));
         }
@@ -508,7 +512,7 @@ impl Job {
         Ok(WorkflowOutcome { answer, has_default_variants })
     }
 
-    /// Returns the focus without measurements. Only a sweep shows them, so they must not change other advice.
+    /// Returns the focus without measurements. Only a sweep compares its rows with them.
     fn simulated_focus(&self, replications: u64) -> Focus {
         let mut focus = self.focus(&Sweep::new(&self.file, replications));
         focus.measured = None;

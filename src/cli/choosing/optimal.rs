@@ -10,6 +10,7 @@ use crate::cli::terminal::progress::Progress;
 use crate::commands::limits::{self, Parser};
 use crate::commands::{Job, Selected, SelectionEnd, Studies, TriedSizes};
 use crate::engine::SECONDS_PER_HOUR;
+use crate::experiment::measured::MeasuredScale;
 use crate::experiment::mixed_teams;
 use crate::experiment::optimal::{
     DeadlineOf, FIRST as MIN_SELECTION_RUNS, LEAST_PILOT as MIN_INITIAL_RUNS, MOST_TEAMS as MAX_TEAMS, Objective,
@@ -103,7 +104,9 @@ fn search_team(
     console.verbose(&format!("{runs} runs in {elapsed_s:.2} s"));
 
     console.tell_later(unsearched_axes);
-    console.tell_later(file.unused_measurements("brooks optimal"));
+    if MeasuredScale::note(file).is_none() {
+        console.tell_later(file.unused_measurements("brooks optimal"));
+    }
     queue_scenario_notes(console, input, args);
     console.emit_answer(&answer, args.page.html.as_deref())?;
     if let Some(path) = &args.svg {

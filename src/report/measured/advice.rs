@@ -466,8 +466,8 @@ fn describe_scaled(contest: &MeasuredAdvice, measured: &MeasuredComparison, find
     let basis = plural(any_scaled_figure.points, "measured point");
     let subject = if contest.time.is_some() { subject_of_time(findings) } else { "a run as advised" };
 
-    let scaled_time = contest.time.map(|time| with_range(time, number::seconds));
-    let scaled_cost = contest.cost.map(|cost| with_range(cost, number::money));
+    let scaled_time = contest.time.map(|time| number::seconds(time.value));
+    let scaled_cost = contest.cost.map(|cost| number::money(cost.value));
     let scaled = takes_and_costs(scaled_time, scaled_cost);
 
     let measured_time = measured.value(contest.row, findings.focus.time().name()).map(number::seconds);
@@ -500,16 +500,6 @@ fn takes_and_costs(time: Option<String>, cost: Option<String>) -> String {
     let takes = time.map(|time| format!("takes {time}"));
     let costs = cost.map(|cost| format!("costs {cost}"));
     takes.into_iter().chain(costs).collect::<Vec<_>>().join(" and ")
-}
-
-/// Formats a scaled metric, with the range that results from scaling to each measured point alone.
-fn with_range(metric: ScaledValue, show: fn(f64) -> String) -> String {
-    let [low, high] = metric.range.map(show);
-    if low == high {
-        show(metric.value)
-    } else {
-        format!("{} (single points give {low} to {high})", show(metric.value))
-    }
 }
 
 /// Returns the outcomes of the contests as a JSON array. A team whose size the sweep lacks has no row, so all teams are
@@ -568,5 +558,5 @@ impl Wording<'_> {
 }
 
 fn scaled_json(metric: ScaledValue) -> Value {
-    json!({ "value": metric.value, "range": metric.range, "factor": metric.factor, "points": metric.points })
+    json!({ "value": metric.value, "range": null, "factor": metric.factor, "points": metric.points })
 }

@@ -309,10 +309,35 @@ fn measurements_far_from_the_simulation_get_a_question_about_their_unit() {
 }
 
 #[test]
+fn optimal_judges_teams_by_their_measured_times() {
+    // Four agents are simulated to take 120 s, and eight 90 s.
+    let folder = folder_with("agents,seconds\n1,300\n2,180\n4,150\n8,150\n");
+    let optimal = |options: &str| brooks(&format!("optimal keyed.yaml {options}")).within(&folder).run();
+
+    let answer = optimal("-n 1,2,4,8 -a self_claim --format json").json();
+    let times = answer["teams"].as_array().unwrap().iter().map(|team| team["makespan_s"]["mean"].as_f64().unwrap());
+    assert_eq!(times.map(|seconds| seconds.round() as u32).collect::<Vec<_>>(), [300, 180, 150, 150]);
+
+    // No other size or architecture is promised to beat the measured plateau.
+    optimal("--deadline 140s").exits(1);
+    optimal("-n 1..16 --deadline 140s").exits(1);
+    let screen = optimal("--deadline 160s").done();
+    assert!(screen.starts_with("Use 4 agents") && screen.contains("runs.csv"), "{screen}");
+}
+
+#[test]
+fn a_scaled_time_has_no_range() {
+    let folder = folder_with("agents,seconds\n1,330\n2,190\n4,135\n");
+
+    let screen = brooks("sweep keyed.yaml --set diagnosis.runs=0").within(&folder).run().done();
+
+    let words = screen.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(words.contains("Scaled to 3 measured points, the advised team takes 1m 38s."), "{screen}");
+}
+
+#[test]
 fn commands_that_ignore_measurements_say_so() {
-    for command in ["optimal", "compare"] {
-        notes(QUARTER_SLOWER, &format!("{command} keyed.yaml")).assert_warns("measured", &[command, "runs.csv"]);
-    }
+    notes(QUARTER_SLOWER, "compare keyed.yaml").assert_warns("measured", &["compare", "runs.csv"]);
 
     let folder = folder_with(QUARTER_SLOWER);
     brooks("baseline record keyed.yaml").within(&folder).run().done();

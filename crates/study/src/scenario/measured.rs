@@ -36,6 +36,11 @@ impl ScenarioFile {
         self.root().key(KEY).and_then(Node::text).filter(|name| *name != "none")
     }
 
+    /// Returns true if the scenario has measurements other than the paper's.
+    pub(crate) fn has_own_measurements(&self) -> bool {
+        self.measured_name().is_some_and(|name| name != PAPER)
+    }
+
     /// Returns a warning for a `command` that does not use the scenario's measurements, if it has any of the user's.
     #[doc(hidden)]
     pub fn unused_measurements(&self, command: &str) -> Option<Note> {

@@ -23,14 +23,13 @@ pub(super) fn points(sweep: &SweepResult, table: &MeasuredPoints) -> Vec<usize> 
     (0..table.points.len()).filter(|&point| is_added(&table.points[point].0)).collect()
 }
 
-/// Simulates those of the points with these labels that the scenario allows, with as many runs as the sweep's points.
-pub(super) fn simulate(sweep: &SweepResult, file: &ScenarioFile, labels: &[&[String]]) -> Vec<PointResult> {
-    let valid: Vec<Vec<Node>> = labels.iter().filter_map(|labels| valid_values(file, &sweep.axes, labels)).collect();
+/// Simulates those of the points with these labels that the scenario allows.
+pub(super) fn simulate(file: &ScenarioFile, axes: &[String], labels: &[&[String]], runs: u64) -> Vec<PointResult> {
+    let valid: Vec<Vec<Node>> = labels.iter().filter_map(|labels| valid_values(file, axes, labels)).collect();
     if valid.is_empty() {
         return Vec::new();
     }
 
-    let runs = sweep.rows.iter().map(|row| row.runs as u64).min().unwrap_or(1);
     let result = Sweep::new(file, runs).of_points(valid).run(&|_| ());
     result.map(|added| added.rows).unwrap_or_default()
 }

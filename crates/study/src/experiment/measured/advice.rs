@@ -21,16 +21,16 @@ const CLEAR_MISS: f64 = 0.25;
 /// Shares of finished runs that differ by at most this much are alike.
 const ALIKE_COMPLETION: f64 = 0.1;
 /// If a measured speedup is off by more than this factor, the simulated curve counts as refuted.
-const REFUTING_FACTOR: f64 = 1.25;
+pub(super) const REFUTING_FACTOR: f64 = 1.25;
 
 /// A simulated value, multiplied by the geometric mean of the ratios measured / simulated along its curve.
 /// Between two measured sizes, the ratio is interpolated from those two instead.
+///
+/// It has no range: the scatter of the ratios says little about the error at a size that was not measured.
 #[derive(Clone, Copy, Debug)]
 pub struct ScaledValue {
     pub value: f64,
     pub factor: f64,
-    /// The value under the least and under the greatest ratio of a single point.
-    pub range: [f64; 2],
     /// The measured points of the curve.
     pub points: usize,
 }
@@ -205,19 +205,13 @@ impl MeasuredComparison {
 
     fn scale_to_measurements(&self, sweep: &SweepResult, row: usize, metric: &str) -> Option<ScaledValue> {
         let predicted = simulated(&sweep.rows[row], metric)?;
-        // A point at which the hard work failed, or was not run, would look fast.
-        let did_all_work = |other: &usize| match self.runs.get(other) {
-            Some(runs) => !runs.lacks_work && !runs.is_partial,
-            None => true,
-        };
-        let complete_rows: Vec<usize> = self.on_curve(sweep, row).filter(did_all_work).collect();
+        let complete_rows: Vec<usize> = self.on_curve(sweep, row).filter(|&other| self.did_all_work(other)).collect();
         if let Some(neighbours) = Neighbours::among(sweep, row, &complete_rows)
             && let [below, above] =
                 self.ratios_at(sweep, [neighbours.smaller, neighbours.larger].into_iter(), metric)[..]
         {
             let factor = below * exp(neighbours.position * ln(above / below));
-            let range = [predicted * below.min(above), predicted * below.max(above)];
-            return Some(ScaledValue { value: predicted * factor, factor, range, points: 2 });
+            return Some(ScaledValue { value: predicted * factor, factor, points: 2 });
         }
 
         let mut ratios = self.ratios_at(sweep, complete_rows.into_iter(), metric);
@@ -225,16 +219,12 @@ impl MeasuredComparison {
             ratios = self.ratios(sweep, row, metric);
         }
 
-        let smallest_ratio = ratios.iter().copied().reduce(f64::min)?;
-        let largest_ratio = ratios.iter().copied().reduce(f64::max)?;
-        let factor = exp(ratios.iter().map(|ratio| ln(*ratio)).sum::<f64>() / ratios.len() as f64);
+        if ratios.is_empty() {
+            return None;
+        }
 
-        Some(ScaledValue {
-            value: predicted * factor,
-            factor,
-            range: [predicted * smallest_ratio, predicted * largest_ratio],
-            points: ratios.len(),
-        })
+        let factor = exp(ratios.iter().map(|ratio| ln(*ratio)).sum::<f64>() / ratios.len() as f64);
+        Some(ScaledValue { value: predicted * factor, factor, points: ratios.len() })
     }
 
     /// Returns the ratio measured / simulated at each point on the curve of a row.
@@ -243,9 +233,17 @@ impl MeasuredComparison {
     }
 
     fn ratios_at(&self, sweep: &SweepResult, rows: impl Iterator<Item = usize>, metric: &str) -> Vec<f64> {
-        rows.filter_map(|row| Some(self.value(row, metric)? / simulated(&sweep.rows[row], metric)?))
-            .filter(|ratio| ratio.is_finite() && *ratio > 0.0)
-            .collect()
+        rows.filter_map(|row| self.ratio_at(sweep, row, metric)).collect()
+    }
+
+    pub(super) fn ratio_at(&self, sweep: &SweepResult, row: usize, metric: &str) -> Option<f64> {
+        let ratio = self.value(row, metric)? / simulated(&sweep.rows[row], metric)?;
+        (ratio.is_finite() && ratio > 0.0).then_some(ratio)
+    }
+
+    /// Returns false if the hard work of a row failed, or was not run, so that the row would look fast.
+    pub(super) fn did_all_work(&self, row: usize) -> bool {
+        self.runs.get(&row).is_none_or(|runs| !runs.lacks_work && !runs.is_partial)
     }
 
     /// Returns the measured rows that differ from a row only in size.

@@ -96,7 +96,8 @@ impl MeasuredComparison {
         let swept_rows = sweep.rows.len();
         let missing = added_sizes::points(sweep, table);
         let labels: Vec<&[String]> = missing.iter().map(|&point| &table.points[point].0[..]).collect();
-        let added = file.map(|file| added_sizes::simulate(sweep, file, &labels)).unwrap_or_default();
+        let runs = sweep.rows.iter().map(|row| row.runs as u64).min().unwrap_or(1);
+        let added = file.map(|file| added_sizes::simulate(file, &sweep.axes, &labels, runs)).unwrap_or_default();
         let extended =
             (!added.is_empty()).then(|| SweepResult { rows: [&sweep.rows[..], &added[..]].concat(), ..sweep.clone() });
         let sweep = extended.as_ref().unwrap_or(sweep);

@@ -4,7 +4,7 @@
 //!   `columns`, `matching`, `endings`, `setups` and `means`.
 //! - `added_sizes` simulates the measured team sizes that the sweep lacks.
 //! - `comparison` matches the means to the simulated rows, and `agreement` summarises the errors.
-//! - `advice` checks the advised team against the measurements.
+//! - `advice` checks the advised team against the measurements, and `scale` applies them to the runs of `optimal`.
 //! - `paper`, `paper_gap` and `paper_headline` check the findings of arXiv 2603.12229.
 
 mod added_sizes;
@@ -21,6 +21,7 @@ mod paper_gap;
 mod paper_headline;
 mod points;
 mod recordings;
+mod scale;
 mod setups;
 
 pub use advice::{Contradiction, MeasuredAdvice, MeasuredRivals, RivalBasis, ScaledValue};
@@ -33,3 +34,4 @@ pub use paper::{CENTRALIZED, DECENTRALIZED, FindingScore, PAPER_FRACTIONS, Paper
 pub use paper_gap::PaperGap;
 pub use paper_headline::PaperHeadline;
 pub use points::MeasuredPoints;
+pub use scale::MeasuredScale;

@@ -34,6 +34,7 @@ use std::ops::Range;
 use crate::architecture::ArchitectureLabel;
 use crate::engine::Time;
 use crate::experiment::advice::{AdviceGoal, Focus, TeamRace, TimeMetric};
+use crate::experiment::measured::MeasuredScale;
 use crate::experiment::refused::{self, AdmittedTeam, RefusedTeam, SearchedTeams};
 use crate::experiment::replication::{early_stop, runner};
 use crate::experiment::requests::{FIRST_LONG_RUNS, LongRunBudget, RequestPoint};
@@ -246,7 +247,7 @@ pub fn optimal_with_rows(
     let SearchedTeams { admitted, refused } = admit_teams(file, &question, time)?;
     let mut teams: Vec<CandidateTeam> =
         admitted.iter().map(|team| new_candidate(team, &question, time, is_workflow)).collect();
-    let mut team_runner = TeamRunner::new(&admitted, &question, progress, sweep_runs.may_stop_early(file));
+    let mut team_runner = TeamRunner::new(file, &admitted, &question, progress, sweep_runs.may_stop_early(file));
 
     // Stage 1: the pilot shows which teams are eligible.
     let all_teams: Vec<usize> = (0..teams.len()).collect();
@@ -256,14 +257,21 @@ pub fn optimal_with_rows(
     let has_deadline = question.deadline.is_some() && deadline_of == DeadlineOf::Run;
     let runs_in_stages = has_deadline && adapts_runs;
     team_runner.drops_late_teams = runs_in_stages;
-    let is_pilot_short = if adapts_runs && team_runner.suits_short_pilot(&question) && !is_stream(file) {
+    let varies_only_concurrency = is_workflow && question.variants.len() == 1;
+    let is_large_replay = varies_only_concurrency && team_runner.is_large_replay(&question, sweep_runs);
+    let is_large_search = adapts_runs && team_runner.suits_short_pilot(&question) && !is_stream(file);
+    let is_pilot_short = if is_large_search || is_large_replay {
         team_runner.try_short_pilot(&mut question, &mut teams)
     } else {
         team_runner.run_pilot(&question, &all_teams, advice_runs, &mut teams);
         team_runner.run(&all_teams, advice_runs..question.pilot, &mut teams);
         false
     };
-    let mut rows = if is_workflow && advice_runs > 0 { team_runner.rows_with_speedups(&teams) } else { Vec::new() };
+    let mut rows = if is_workflow && advice_runs > 0 {
+        team_runner.rows_with_speedups(file, &question, &teams)
+    } else {
+        Vec::new()
+    };
     let has_long_runs = settle_teams(file, &question, &admitted, &mut teams, &mut rows, progress);
     attach_corrections(file, &question, &mut teams);
     mark_own_architecture(file, &mut teams);
@@ -280,10 +288,9 @@ pub fn optimal_with_rows(
     team_runner.select_best(&mut result);
 
     // Stage 3: settle the advice if it is a close call. The advice on a workflow's concurrency comes from `rows`.
-    let varies_only_concurrency = is_workflow && result.question.variants.len() == 1;
     if runs_in_stages {
         team_runner.settle_deadline(&mut result, has_long_runs);
-    } else if is_pilot_short {
+    } else if is_pilot_short && !is_large_replay {
         team_runner.finish_short_pilot(&mut result);
     } else if !varies_only_concurrency && !has_long_runs {
         team_runner.race_close_teams(&mut result);
@@ -509,11 +516,13 @@ struct TeamRunner<'a> {
     drops_late_teams: bool,
     has_prices: bool,
     price_of_second: f64,
+    scale: MeasuredScale,
     progress: OptimalProgress<'a>,
 }
 
 impl<'a> TeamRunner<'a> {
     fn new(
+        file: &ScenarioFile,
         teams: &[AdmittedTeam],
         question: &OptimalQuestion,
         progress: OptimalProgress<'a>,
@@ -527,6 +536,7 @@ impl<'a> TeamRunner<'a> {
             drops_late_teams: false,
             has_prices: teams.iter().any(|team| team.scenario.has_prices()),
             price_of_second: question.pays.second(),
+            scale: MeasuredScale::new(file),
             progress,
         }
     }
@@ -599,13 +609,34 @@ impl<'a> TeamRunner<'a> {
 
         (self.progress.ahead)(indices.len() as u64 * (replications.end - replications.start));
         let chosen: Vec<&Scenario> = indices.iter().map(|&index| &self.scenarios[index]).collect();
-        runner::more(&chosen, replications, self.progress.done)
+        let mut samples = runner::more(&chosen, replications, self.progress.done);
+        for (scenario, sample) in chosen.iter().zip(&mut samples) {
+            self.scale.apply(scenario, sample);
+        }
+        samples
     }
 
-    /// Returns a row of a sweep for each team. If the first team is one agent, it is the baseline of the speedups.
-    fn rows_with_speedups(&self, teams: &[CandidateTeam]) -> Vec<PointResult> {
+    /// Returns a row of a sweep for each team. The baseline of the speedups is the first variant with one agent, which is
+    /// simulated here unless it is the first team.
+    fn rows_with_speedups(
+        &self,
+        file: &ScenarioFile,
+        question: &OptimalQuestion,
+        teams: &[CandidateTeam],
+    ) -> Vec<PointResult> {
         let samples = &self.advice_samples;
-        let baseline = (teams[0].agents == 1).then(|| (&samples[0], WorkBounds::new(&self.scenarios[0])));
+        let one = Node::from(1_u32);
+        let mut further_samples = Vec::new();
+        let baseline = if teams[0].agents == 1 {
+            Some((&samples[0], WorkBounds::new(&self.scenarios[0])))
+        } else if let Ok(alone) = file.at(&question.variants[0].at(&[("team.agents", &one)])) {
+            let runs = samples[0].endings.len() as u64;
+            (self.progress.ahead)(runs);
+            further_samples.extend(runner::run(&[&alone], runs, self.progress.done));
+            further_samples.first().map(|sample| (sample, WorkBounds::new(&alone)))
+        } else {
+            None
+        };
 
         let mut rows = Vec::new();
         for ((team, sample), scenario) in teams.iter().zip(samples).zip(&self.scenarios) {

@@ -89,7 +89,7 @@ pub fn search(
 
     let grid = admit_teams(file, &question, TimeMetric::Makespan)?;
     let runs_in_stages = has_deadline && matches!(sweep_runs, SweepRuns::Default(_));
-    let mut runner = TeamRunner::new(&grid.admitted, &question, progress, sweep_runs.may_stop_early(file));
+    let mut runner = TeamRunner::new(file, &grid.admitted, &question, progress, sweep_runs.may_stop_early(file));
     runner.drops_late_teams = runs_in_stages;
     let teams = grid.admitted.iter().map(|team| new_candidate(team, &question, TimeMetric::Makespan, false)).collect();
     let mut trials = SelectionTrials {

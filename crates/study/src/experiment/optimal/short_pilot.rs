@@ -4,7 +4,7 @@
 //! that a report shows get the full pilot. If any team fails or varies much, all teams get it.
 
 use crate::experiment::optimal::{
-    CandidateTeam, FIRST, LEAST_PILOT, Objective, OptimalQuestion, OptimalResult, TeamRunner, set_standings,
+    CandidateTeam, FIRST, LEAST_PILOT, Objective, OptimalQuestion, OptimalResult, SweepRuns, TeamRunner, set_standings,
 };
 
 /// The runs of a short pilot, and of the first round of the selection after it. It gives each batch one run.
@@ -19,8 +19,19 @@ const MAX_VARIATION: f64 = 0.05;
 impl TeamRunner<'_> {
     /// Returns true if a search is large, and has no limit against which every team must be judged.
     pub(super) fn suits_short_pilot(&self, question: &OptimalQuestion) -> bool {
+        self.scenarios.len() >= MIN_TEAMS && self.is_large_without_limit(question)
+    }
+
+    /// Returns true for a large workflow that a sweep would give fewer runs than a short pilot, because nothing in it
+    /// is random. The short pilot must weigh all recorded runs equally.
+    pub(super) fn is_large_replay(&self, question: &OptimalQuestion, sweep_runs: SweepRuns) -> bool {
+        matches!(sweep_runs, SweepRuns::Default(runs) if runs < SHORT_PILOT && SHORT_PILOT.is_multiple_of(runs))
+            && self.is_large_without_limit(question)
+    }
+
+    fn is_large_without_limit(&self, question: &OptimalQuestion) -> bool {
         let tasks: usize = self.scenarios.iter().map(|scenario| scenario.graph.len()).sum();
-        let is_large = self.scenarios.len() >= MIN_TEAMS && tasks >= MIN_TASKS;
+        let is_large = tasks >= MIN_TASKS;
         let has_limit = question.deadline.is_some() || question.budget.is_some();
         is_large && !has_limit && question.objective == Objective::Time && question.pilot == LEAST_PILOT
     }

@@ -202,6 +202,14 @@ impl Replications {
         if column.is_empty() { ZEROS.get(..self.endings.len()).unwrap_or_default() } else { column }
     }
 
+    /// Multiplies a metric by a factor in every replication.
+    pub(crate) fn scale(&mut self, name: &str, factor: f64) {
+        let column = METRICS.iter().zip(&mut self.columns).find(|(metric, _)| metric.name == name);
+        for value in column.into_iter().flat_map(|(_, values)| values) {
+            *value *= factor;
+        }
+    }
+
     /// Values of a metric by replication; `None` where the run did not complete.
     pub fn by_replication(&self, name: &str) -> Vec<Option<f64>> {
         let values = self.all(name).iter().zip(&self.endings);
