@@ -75,7 +75,7 @@ impl RaceRuns {
         for replication in 0..replications.clamp(1, RaceRuns::MOST_RUNS) {
             for (entrant, runs) in entrants.iter().zip(&mut runs) {
                 let run = entrant.measure(replication);
-                calls += u64::from(run.llm_calls);
+                calls += run.begun_calls();
                 runs.push(run);
             }
             if calls >= CALL_BUDGET {

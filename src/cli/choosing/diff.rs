@@ -25,7 +25,6 @@ use crate::record::Metrics;
 use crate::report;
 use crate::report::checks::steps;
 use crate::report::document::{ProseReport, TableReport};
-use crate::report::runs::counts::with_served_calls;
 use crate::report::runs::delay::DelayReport;
 use crate::scaling::Interval;
 use crate::scenario::ScenarioFile;
@@ -39,21 +38,6 @@ struct Side {
     results: SideRuns,
     /// `None` if the runs were recorded rather than simulated.
     team: Option<SimulatedTeam>,
-}
-
-impl Side {
-    /// Returns the results with the calls counted as `brooks run` counts them.
-    fn with_served_calls(&self) -> SideRuns {
-        let mut results = self.results.clone();
-        for run in &mut results.runs {
-            *run = with_served_calls(run);
-        }
-        results
-    }
-}
-
-fn total_calls(side: &SideRuns) -> u64 {
-    side.runs.iter().map(|run| u64::from(run.llm_calls)).sum()
 }
 
 /// A scenario, with the variant of it that was simulated.
@@ -251,12 +235,11 @@ fn print_difference(console: &Console, args: &DiffArgs, sides: &[Side; 2], seed:
     json["gap"] = delay.as_ref().map(|delay| delay.gap_json(usize::from(difference.estimate > 0.0))).into();
     json["causes"] = delay.map(|delay| delay.to_json()).into();
 
-    let served = sides.each_ref().map(Side::with_served_calls);
     let mut method = report::runs::attribution::method(&answer);
-    if served.iter().zip(sides).any(|(served, side)| total_calls(served) < total_calls(&side.results)) {
+    if sides.iter().flat_map(|side| &side.results.runs).any(|run| run.failed_calls() > 0) {
         method.push("Refused and failed calls are not counted.".to_owned());
     }
-    let mut shown = attribute(served.each_ref(), is_paired).unwrap_or_else(|| answer.clone());
+    let mut shown = answer.clone();
     shown.further.retain(|(metric, _)| states_tokens || !matches!(metric.name, "input_tokens" | "output_tokens"));
     let output = TableReport {
         title: format!("{} against {}", first.results.label, second.results.label),

@@ -331,12 +331,9 @@ fn figures_json(figures: &GroupFigures) -> Map<String, Value> {
     object.insert("speedup".to_owned(), figures.speedup.into());
     object.insert("token_multiplier".to_owned(), figures.token_multiplier.into());
     for (metric, value) in METRICS.iter().zip(&figures.metrics) {
-        object.insert(metric.name.to_owned(), value.as_ref().map_or(Value::Null, summary_json));
-    }
-
-    // An unknown cost keeps its keys, so that programs which read `cost.mean` find null there.
-    if object["cost"].is_null() {
-        object["cost"] = Map::from_iter(SUMMARY.map(|(part, _)| (part.to_owned(), Value::Null))).into();
+        // An unknown figure keeps its keys, so that programs which read `cost.mean` find null there.
+        let unknown = || Map::from_iter(SUMMARY.map(|(part, _)| (part.to_owned(), Value::Null))).into();
+        object.insert(metric.name.to_owned(), value.as_ref().map_or_else(unknown, summary_json));
     }
     object
 }

@@ -6,11 +6,6 @@ use crate::report::render::number;
 
 pub(in crate::report) type LabelledLine = (&'static str, String);
 
-/// Returns a run whose `llm_calls` leave out the calls that used up their retries. Screens count only answered calls.
-pub(crate) fn with_served_calls(run: &Metrics) -> Metrics {
-    Metrics { llm_calls: run.llm_calls.saturating_sub(run.incidents.of(IncidentKind::RetriesExhausted)), ..*run }
-}
-
 /// Returns a line such as "Calls  82, with 498 k tokens in and 66 k out."
 pub(in crate::report) fn calls(run: &Metrics, shows_tokens: bool) -> LabelledLine {
     let calls = number::count(u64::from(run.llm_calls));

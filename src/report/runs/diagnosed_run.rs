@@ -97,7 +97,7 @@ impl<'a> DiagnosedRun<'a> {
 
     fn count_lines(&self, detail: Detail) -> Vec<LabelledLine> {
         let run = &self.report.run;
-        let mut lines = vec![counts::calls(&counts::with_served_calls(run), self.shows_tokens())];
+        let mut lines = vec![counts::calls(run, self.shows_tokens())];
         if !detail.is_screen() {
             lines.extend(self.detail_lines());
         }

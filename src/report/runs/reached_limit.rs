@@ -58,7 +58,7 @@ fn limit_usages(limits: &Limits, run: &Metrics) -> [LimitUsage; 4] {
         LimitUsage {
             key: "limits.calls",
             shown_limit: number::count(limits.calls),
-            used_share: f64::from(run.llm_calls) / limits.calls as f64,
+            used_share: run.begun_calls() as f64 / limits.calls as f64,
             advice: CALLS_ADVICE,
         },
         LimitUsage {
@@ -72,7 +72,7 @@ fn limit_usages(limits: &Limits, run: &Metrics) -> [LimitUsage; 4] {
 
 /// Returns advice about the provider if most calls ran out of retries. It replaces the advice on the limit.
 fn provider_advice(run: &Metrics) -> Option<&'static str> {
-    let is_mostly_unanswered = run.incidents.of(IncidentKind::RetriesExhausted) > run.llm_calls / 2;
+    let is_mostly_unanswered = run.incidents.of(IncidentKind::RetriesExhausted) > run.llm_calls;
     if !is_mostly_unanswered {
         return None;
     }

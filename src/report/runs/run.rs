@@ -249,28 +249,29 @@ impl RunReport {
 }
 
 /// Splits the cost of a run by kind of token, if the scenario's prices apply to all calls. They do not if agents have
-/// individual prices, or in a workflow, whose calls are priced separately.
+/// individual prices, if a prompt has reached a higher tier, or in a workflow, whose calls are priced separately.
 fn bill(scenario: &Scenario, run: &Metrics) -> Option<[(&'static str, f64); 4]> {
     let has_uniform_prices =
         scenario.has_prices() && scenario.team_prices().by_agent.is_empty() && scenario.graph.script().is_none();
-    has_uniform_prices.then(|| {
-        scenario.prices.bill(BilledTokens {
-            input: run.input_tokens,
-            cache_write: run.cache_write_tokens,
-            cached_input: run.cached_tokens,
-            output: run.output_tokens,
-        })
-    })
+    let tokens = BilledTokens {
+        input: run.input_tokens,
+        cache_write: run.cache_write_tokens,
+        cached_input: run.cached_tokens,
+        output: run.output_tokens,
+    };
+    let has_surcharges = scenario.prices.cost(tokens).to_bits() != run.cost.to_bits();
+    (has_uniform_prices && !has_surcharges).then(|| scenario.prices.bill(tokens))
 }
 
 /// Returns the column of a metric, and the cell with its value in `run`.
 fn metric_field(metric: &Metric, run: &Metrics) -> (Column, Cell) {
-    let value = (metric.of)(run);
-    (Column::number(metric.name, title(metric.name)), Cell::number(value, shown(metric.unit, value)))
+    let cell = Cell::optional(metric.known(run), |value| Cell::number(value, shown(metric.unit, value)));
+    (Column::number(metric.name, title(metric.name)), cell)
 }
 
 fn metrics_json(metrics: Vec<&Metric>, run: &Metrics) -> Value {
-    let pairs = metrics.into_iter().map(|metric| (metric.name.to_owned(), json_number((metric.of)(run))));
+    let pairs =
+        metrics.into_iter().map(|metric| (metric.name.to_owned(), metric.known(run).map_or(Value::Null, json_number)));
     Value::from(pairs.collect::<Map<_, _>>())
 }
 

@@ -124,7 +124,10 @@ fn run_count_columns(sweep: &SweepResult) -> [Series; 6] {
         Series::whole("stalled", rows().map(|row| row.stalled)),
         Series::whole("timed_out", rows().map(|row| row.timed_out)),
         Series::real("unfinished_tokens".to_owned(), rows().map(|row| Some(row.unfinished.tokens))),
-        Series::real("unfinished_cost".to_owned(), rows().map(|row| Some(row.unfinished.cost))),
+        Series::real(
+            "unfinished_cost".to_owned(),
+            rows().map(|row| (!row.lacks_prices()).then_some(row.unfinished.cost)),
+        ),
     ]
 }
 
@@ -157,11 +160,12 @@ fn summary_columns(sweep: &SweepResult, index: usize) -> [Series; 7] {
     let metric = RequestMetric::named(METRICS[index].name);
     SUMMARY.map(|(part, read)| {
         let values = sweep.rows.iter().map(|row| {
+            let summary = row.known_metric(index)?;
             // The interval of a figure of requests need not be symmetric.
             match (part, metric.and_then(|metric| row.request_metric(metric))) {
                 ("ci95_low", Some(Estimate { low, .. })) => Some(low),
                 ("ci95_high", Some(Estimate { high, .. })) => Some(high),
-                _ => row.metrics.get(index)?.as_ref().map(read),
+                _ => Some(read(summary)),
             }
         });
         Series::real(format!("{}.{part}", METRICS[index].name), values)
@@ -238,7 +242,7 @@ fn run_column(metric: &Metric, points: &[(&PointResult, &[Metrics])]) -> Series 
     let values = points.iter().flat_map(|(row, runs)| {
         // A point without a completed run has no summary of any metric.
         let is_recorded = row.completed == 0 || row.metric(metric.name).is_some();
-        runs.iter().map(move |run| is_recorded.then(|| (metric.of)(run)))
+        runs.iter().map(move |run| if is_recorded { metric.known(run) } else { None })
     });
     Series::real(metric.name.to_owned(), values)
 }

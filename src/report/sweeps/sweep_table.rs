@@ -200,10 +200,9 @@ pub(in crate::report) fn mean(row: &PointResult, metric: &str, show: fn(f64) -> 
     Cell::shown(row.metric(metric).map(|summary| summary.mean), show)
 }
 
-/// Returns a cell that shows the answered calls. Its value in CSV also counts the calls that used up their retries.
+/// Returns the cell of the mean number of calls.
 pub(in crate::report) fn calls(row: &PointResult) -> Cell {
-    let shown = Cell::shown(row.served_calls(), number::mean_count).shown;
-    Cell { shown, ..mean(row, "llm_calls", number::mean_count) }
+    mean(row, "llm_calls", number::mean_count)
 }
 
 /// Returns the cell of the mean makespan with its interval.

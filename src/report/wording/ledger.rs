@@ -31,9 +31,9 @@ pub(crate) fn line(ledger: &Ledger, detail: Detail) -> Option<String> {
 /// Counts the calls and the other steps. Only tables and spans have rows: the log of an agent has several lines for
 /// one step.
 pub(crate) fn describe_steps(ledger: &Ledger, is_table: bool, name: Option<&str>) -> String {
-    let mut steps = vec![counted(ledger.calls - ledger.failed_calls, "call")];
-    if ledger.failed_calls > 0 {
-        steps.push(counted(ledger.failed_calls, "failed call"));
+    let mut steps = vec![counted(ledger.totals.calls, "call")];
+    if ledger.totals.failed_calls > 0 {
+        steps.push(counted(ledger.totals.failed_calls, "failed call"));
     }
     if ledger.billed_rows > ledger.calls {
         steps.push(counted(ledger.billed_rows - ledger.calls, "other step"));
@@ -52,16 +52,11 @@ pub(crate) fn describe_steps(ledger: &Ledger, is_table: bool, name: Option<&str>
     format!("Read {rows}{}, {runs}{name}.", listed(&steps))
 }
 
-/// Returns sentences on the rows that are merged or left out, and on the failed calls that also count as calls.
+/// Returns sentences on the rows that are merged or left out.
 pub(crate) fn describe_other_rows(ledger: &Ledger) -> Vec<String> {
     let mut sentences = Vec::new();
     sentences.extend(describe_removed(&groups(ledger, Removal::is_merge), "merged"));
     sentences.extend(describe_removed(&groups(ledger, is_left_out), "left out"));
-
-    let answered_failures = ledger.failed_calls.saturating_sub(ledger.unanswered_calls);
-    if answered_failures > 0 {
-        sentences.push(format!("Other counts include the {} with a reply.", counted(answered_failures, "failed call")));
-    }
     sentences
 }
 
@@ -116,9 +111,9 @@ pub(crate) fn to_json(ledger: &Ledger) -> Value {
     json!({
         "rows": ledger.rows(),
         "billed": {
-            "rows": ledger.billed_rows, "calls": ledger.calls, "failed_calls": ledger.failed_calls,
-            "untimed_calls": ledger.untimed_calls, "input_tokens": ledger.input_tokens,
-            "output_tokens": ledger.output_tokens, "cost": ledger.cost(),
+            "rows": ledger.billed_rows, "calls": ledger.calls, "failed_calls": ledger.totals.failed_calls,
+            "untimed_calls": ledger.untimed_calls, "input_tokens": ledger.totals.input_tokens,
+            "output_tokens": ledger.totals.output_tokens, "cost": ledger.cost(),
         },
         "merged": list(Removal::is_merge),
         "left_out": list(is_left_out),

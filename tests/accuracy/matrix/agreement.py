@@ -274,7 +274,8 @@ def screen_repeats(t: Trial) -> None:
         )
     remedies = [c["remedy"]["set"] for c in answer.get("causes") or [] if c.get("remedy")]
     others = [group for group in suggested_settings(screen, t.input.flags) if group not in remedies]
-    for group in remedies[:2] + t.rng.sample(others, min(2, len(others))):
+    assumed = [default["set"] for default in answer.get("assumed") or [] if default["set"]]
+    for group in remedies[:2] + assumed[:4] + t.rng.sample(others, min(2, len(others))):
         t.run(
             "sweep",
             t.input.path,

@@ -554,7 +554,10 @@ def bill(calls: list[Json]) -> dict[str, float]:
         )
         return dollars / 1e6
 
+    failed_calls = sum(bool(c.get("error")) for c in calls)
     return {
+        "calls": len(calls) - failed_calls,
+        "failed_calls": failed_calls,
         "input_tokens": sum(c["input_tokens"] for c in calls),
         "output_tokens": sum(c["output_tokens"] for c in calls),
         "cost": sum(map(cost, calls)),

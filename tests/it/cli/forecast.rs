@@ -237,11 +237,13 @@ fn forecast_refuses_to_overwrite_its_input_files() {
 }
 
 #[test]
-fn forecast_reports_gaps_in_price_table() {
+fn forecast_reports_gaps_in_a_price_table_and_keeps_its_tiers() {
     let prices = "models: {m: {input: 5, output: 25, tiers: [{above: 200000, input: 10, output: 50}]}}";
     let folder = project(&[("p.csv", "id\na\n"), ("prices.yaml", prices)]);
-    let text = brooks("forecast p.csv -r 10 --prices prices.yaml").within(&folder).run().done();
-    assert!(text.contains("no cache price") && text.contains("long-context prices"), "{text}");
+    let text = brooks("forecast p.csv -r 10 --prices prices.yaml --save s.yaml").within(&folder).run().done();
+    assert!(text.contains("no cache price"), "{text}");
+    let scenario = fs::read_to_string(folder.path().join("s.yaml")).unwrap();
+    assert!(scenario.contains("tiers: [{ above: 200000, input: 10,"), "{scenario}");
     assert!(forecast("id\na\n", "--model unknown --deadline 9h")["verdict"].to_string().contains("fewest tokens"));
 }
 

@@ -56,7 +56,7 @@ fn workers_in_lockstep_are_not_cut_into_fixed_batches() {
 }
 
 #[test]
-fn embeddings_that_raise_the_peak_keep_their_cost_but_hold_no_worker() {
+fn embeddings_that_raise_the_peak_are_counted_and_billed_but_hold_no_worker() {
     let embeddings = (0..8).map(|index| call(2.0, 100 + index, 50 + index)).collect();
     let embeddings = with(with(embeddings, "kind", "embedding"), "model", "text-embedding-3-small");
     let folder = recorded(&[pool(28, 4), with(embeddings, "output_tokens", Value::Null)].concat());
@@ -65,8 +65,10 @@ fn embeddings_that_raise_the_peak_keep_their_cost_but_hold_no_worker() {
 
     assert_eq!(sweep["recorded"]["pool"]["workers"], 4);
     assert_times(&times(&folder, "-n 1"), &[28.0]);
-    let bill = run(&folder, "replay run.jsonl --format json").json()["runs"][0]["cost"].as_f64().unwrap();
-    assert_near(&sweep["rows"][0]["cost.mean"], bill, 1e-9);
+    let replayed = &run(&folder, "replay run.jsonl --format json").json()["summary"];
+    for (column, key) in [("cost.mean", "cost"), ("input_tokens.mean", "input_tokens"), ("llm_calls.mean", "calls")] {
+        assert_near(&sweep["rows"][0][column], replayed[key].as_f64().unwrap(), 1e-9);
+    }
     assert!(screen(&folder, "replay run.jsonl").contains("8 embeddings ran beside the workers"));
 }
 

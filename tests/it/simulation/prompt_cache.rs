@@ -172,15 +172,51 @@ fn each_agent_is_billed_at_the_tier_of_its_stated_prompt() {
 
     // The prices are $3 and $15 up to 200,000 tokens, and $6 and $22.50 above.
     assert_near(&answer["rows"][0]["cost.mean"], 0.615 + 1.8225, 1e-9);
-    assert!(!answer["notes"].to_string().contains("tier above"), "{}", answer["notes"]);
+}
+
+/// Thirty calls whose prompts grow from 99,000 tokens by 1,000 each.
+const GROWING_PROMPTS: &str = "workload: { tasks: 30 }
+team: { profile: { latency: 1s, tokens: { system: 99000, output: 1000, history_limit: 200000 } } }";
+
+/// Returns the cost of the first `calls` of `GROWING_PROMPTS` on `claude-haiku-5-5`, whose prices are $0.10 and $0.50
+/// up to 100,000 tokens, and five times that above.
+fn cost_of_growing_prompts(calls: u32) -> f64 {
+    let prompts = (0..calls).map(|call| f64::from(99_000 + 1_000 * call));
+    prompts.map(|prompt| (0.1 * prompt + 500.0) * if prompt > 100_000.0 { 5e-6 } else { 1e-6 }).sum()
 }
 
 #[test]
-fn prompts_that_grow_into_a_tier_get_a_note() {
-    let has_note = |system: u32| {
-        let tokens = format!("{{ system: {system}, briefing: 20000, history_limit: 50000 }}");
-        let tasks = format!("workload: {{ tasks: 1 }}\nteam: {{ profile: {{ tokens: {tokens} }} }}");
-        sweep(&tasks, "claude-sonnet-4-5", "")["notes"].to_string().contains("tier above 200000")
-    };
-    assert_eq!([150_000, 190_000, 300_000].map(has_note), [false, true, false]);
+fn each_call_is_billed_at_the_tier_that_its_prompt_has_grown_into() {
+    let answer = sweep(GROWING_PROMPTS, "claude-haiku-5-5", "");
+    assert_near(&answer["rows"][0]["cost.mean"], cost_of_growing_prompts(30), 1e-9);
+
+    let stated = "prices: { input: 0.1, output: 0.5, tiers: [{ above: 100k, input: 0.5, output: 2.5 }] }";
+    let run = brooks("run - --format json").stdin(format!("{GROWING_PROMPTS}\n{stated}").as_bytes()).run().json();
+    assert_near(&run["metrics"]["cost"], cost_of_growing_prompts(30), 1e-9);
+}
+
+#[test]
+fn a_limit_on_cost_and_the_trace_of_a_run_count_the_higher_tier() {
+    let folder = tempfile::TempDir::new().unwrap();
+    let line =
+        "run - --set prices.model=claude-haiku-5-5 --set limits.cost=0.2 --trace-out t.steps.jsonl --format json";
+    let ran = brooks(line).within(&folder).stdin(GROWING_PROMPTS.as_bytes()).run();
+    let run: Value = serde_json::from_str(&ran.stdout).unwrap();
+    let replay = brooks("replay t.steps.jsonl --format json").within(&folder).run().json();
+
+    // The sixth call takes the cost from $0.18 to $0.24.
+    assert_eq!(run["metrics"]["llm_calls"], 6);
+    assert_near(&run["metrics"]["cost"], cost_of_growing_prompts(6), 1e-9);
+    assert_near(&replay["summary"]["cost"], cost_of_growing_prompts(6), 1e-9);
+}
+
+#[test]
+fn each_call_of_a_coding_agent_is_billed_at_the_tier_of_its_context() {
+    let agent = "{ calls: 30, job_spread: 0, context: 99000, growth: 1000, output: 1000, first_cached: 0, cache_miss: 1, \
+                 uncached: 1 }";
+    let scenario = format!("workload: {{ tasks: 1 }}\nteam: {{ profile: {{ tool_loop: {agent} }} }}");
+
+    let answer = sweep(&scenario, "claude-haiku-5-5", "");
+
+    assert_near(&answer["rows"][0]["cost.mean"], cost_of_growing_prompts(30), 1e-9);
 }

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use crate::engine::Time;
+use crate::trace::call_totals::API_ERROR;
 use crate::trace::model::{Class, Names, Operation, Trace, TraceStep};
-use crate::trace::summary::API_ERROR;
 
 /// Operation name of a context compaction.
 pub(super) const COMPACTION: &str = "x.compaction";

@@ -18,6 +18,9 @@ pub struct Bill {
     pub calls: usize,
     /// How many of these calls have no known price. Their cost is missing from `parts`.
     pub unpriced: usize,
+    /// The number of embeddings without a known price. Their cost is missing too.
+    #[doc(hidden)]
+    pub unpriced_embeddings: usize,
     /// The names of the models that lack prices. The empty name means that a call did not name its model.
     pub unknown: BTreeSet<String>,
 }
@@ -39,11 +42,14 @@ impl Bill {
         let mut prices_by_model = BTreeMap::new();
         let look_up = |model: &str| if model.is_empty() { None } else { prices_of(model) };
         for step in steps {
-            // An embedding is not a model call, so an embedding without a price does not count as `unpriced`.
             for (model, tokens) in step.embeddings() {
                 let prices = prices_by_model.entry(model).or_insert_with(|| look_up(model));
-                let cost = prices.as_ref().and_then(|prices| TokenUsage::of_embedding(tokens).cost(prices));
-                bill.parts[INPUT_PART] += cost.unwrap_or(0.0);
+                if let Some(cost) = prices.as_ref().and_then(|prices| TokenUsage::of_embedding(tokens).cost(prices)) {
+                    bill.parts[INPUT_PART] += cost;
+                } else if tokens > 0 {
+                    bill.unpriced_embeddings += 1;
+                    bill.unknown.insert(model.to_owned());
+                }
             }
 
             let Some(tokens) = step.tokens() else { continue };
@@ -81,6 +87,7 @@ impl Bill {
         }
         self.calls += other.calls;
         self.unpriced += other.unpriced;
+        self.unpriced_embeddings += other.unpriced_embeddings;
         self.unknown.extend(other.unknown.iter().cloned());
     }
 
@@ -89,9 +96,9 @@ impl Bill {
         self.parts.iter().sum()
     }
 
-    /// Returns the whole cost; `None` if a call has no price or no tokens are recorded.
+    /// Returns the whole cost; `None` if a call or an embedding has no price, or no tokens are recorded.
     pub fn total(&self) -> Option<f64> {
-        (self.calls > 0 && self.unpriced == 0).then(|| self.cost())
+        (self.calls > 0 && self.unknown.is_empty()).then(|| self.cost())
     }
 
     /// Returns true if there is a cost, but no call. Embeddings add to the cost without counting as calls.

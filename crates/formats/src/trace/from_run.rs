@@ -10,6 +10,7 @@ use crate::record::{
 };
 use crate::simulation::{Pacing, Scenario};
 use crate::team::Prices;
+use crate::trace::call_totals::API_ERROR;
 use crate::trace::leads;
 use crate::trace::model::{
     self, Class, Extra, Header, Operation, Outcome, Quality, RELEASE_US, TaskNote, TaskNoteKind, Trace, TraceAgent,
@@ -22,12 +23,13 @@ use crate::trace::run_files;
 use crate::trace::run_steps::{self, RunStep};
 use crate::trace::run_times::{self, RunTimes};
 use crate::trace::stated::StatedUsage;
-use crate::trace::summary::API_ERROR;
 use crate::trace::vocabulary::CALL_KINDS;
 use crate::workload::{Script, ScriptStep};
 
 /// The `error.type` of a simulated failed call. OpenTelemetry uses this value if the kind of error is unknown.
 const UNKNOWN_ERROR: &str = "_OTHER";
+/// Step key of what a call costs on top of its agent's prices, because its prompt is long.
+const SURCHARGE: &str = "x.surcharge";
 const TOOL_LOOP_WARNING: &str = "a simulated coding agent's calls for one task are one step, and count as one call";
 
 /// Facts about a simulated run that its log does not contain.
@@ -134,8 +136,12 @@ impl Trace {
             trace.header.extra.set(leads::LEADS, periods);
         }
 
-        for (run_step, outcome) in run_steps.iter().zip(step_outcomes(log)) {
+        let step_entries = (0..log.entries.len()).filter(|&index| matches!(log.entries[index], Entry::Step(_)));
+        for ((run_step, outcome), entry) in run_steps.iter().zip(step_outcomes(log)).zip(step_entries) {
             let mut step = run_step.to_step(run, &mut trace);
+            if let Some(cost) = log.surcharge_at(entry) {
+                step.more_mut().extra.set(SURCHARGE, cost);
+            }
             step.more_mut().extra.set(CLASSES_US, run_classes::to_json(outcome.times));
             trace.steps.push(step);
         }
@@ -188,7 +194,8 @@ impl Trace {
             } else {
                 *team_prices.of(call.agent.index())
             };
-            let cost = call.tokens().map(|tokens| prices.cost(tokens.billed()));
+            let surcharge = call.more().extra.get(SURCHARGE).and_then(Value::as_f64).unwrap_or(0.0);
+            let cost = call.tokens().map(|tokens| prices.cost(tokens.billed()) + surcharge);
             StatedUsage { cost, total: None, reasoning: None }.store_in_call(call);
         }
     }

@@ -19,6 +19,7 @@ pub mod attempts;
 pub mod bill;
 mod billed_calls;
 pub mod builder;
+pub mod call_totals;
 pub mod check;
 mod embeddings;
 pub mod export;

@@ -9,7 +9,7 @@ use serde_json::{Map, Value};
 use crate::engine::Time;
 use crate::record::{ALL_INCIDENTS, Entry, Facts, Incident, IncidentKind, Message, Observer};
 use crate::team::AgentId;
-use crate::trace::model::{Extra, Header, Trace};
+use crate::trace::model::{Extra, Header, Trace, TraceStep};
 use crate::workload::TaskId;
 
 /// Key of the messages.
@@ -137,7 +137,6 @@ fn parse_incidents(value: &Value, owner: Option<AgentId>, header: &Header) -> Op
 }
 
 fn parse_incident(incident: &Value, owner: Option<AgentId>, header: &Header) -> Option<Incident> {
-    let name = incident.get("incident")?.as_str()?;
     let task = match incident.get("task") {
         Some(id) => Some(parse_task(id, header)?),
         None => None,
@@ -146,10 +145,15 @@ fn parse_incident(incident: &Value, owner: Option<AgentId>, header: &Header) -> 
     let agent = named_agent.or(owner)?;
     let at = Time::from_us(incident.get("at_us")?.as_u64()?);
 
-    let kind = ALL_INCIDENTS.iter().find(|row| row.name == name)?.kind;
+    let kind = parse_kind(incident)?;
     let other = parse_member(incident, "other", header)?;
     let number = parse_optional_number(incident, number_key(kind))?;
     Some(Incident { kind, agent, at, task, other, number })
+}
+
+fn parse_kind(incident: &Value) -> Option<IncidentKind> {
+    let name = incident.get("incident")?.as_str()?;
+    Some(ALL_INCIDENTS.iter().find(|row| row.name == name)?.kind)
 }
 
 /// Returns the key under which the number of an incident is stored.
@@ -198,6 +202,14 @@ impl Trace {
         entries
             .filter_map(|(_, entry)| if let Entry::Incident(incident) = entry { Some(incident) } else { None })
             .collect()
+    }
+}
+
+impl TraceStep {
+    /// Returns the kinds of the incidents that a simulated step holds.
+    pub(super) fn incident_kinds(&self) -> impl Iterator<Item = IncidentKind> {
+        let incidents = self.more().extra.get(INCIDENTS_KEY).and_then(Value::as_array).into_iter().flatten();
+        incidents.filter_map(parse_kind)
     }
 }
 

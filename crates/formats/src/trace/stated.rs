@@ -168,7 +168,8 @@ impl StatedRest {
         if !needs_own_sum {
             return bill.and_then(Bill::total);
         }
-        (self.unknown == 0).then(|| bill.map_or(0.0, Bill::cost) + self.amount)
+        let has_unpriced_embeddings = bill.is_some_and(|bill| bill.unpriced_embeddings > 0);
+        (self.unknown == 0 && !has_unpriced_embeddings).then(|| bill.map_or(0.0, Bill::cost) + self.amount)
     }
 
     pub fn add(&mut self, other: StatedRest) {

@@ -1,12 +1,13 @@
 //! Summary of a trace, as printed by `brooks import`.
 
 use crate::engine::Time;
-use crate::trace::model::{Operation, Trace, TraceStep};
+use crate::trace::call_totals::CallTotals;
+use crate::trace::model::{Operation, Trace};
 
 /// Counts of a trace.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct TraceSummary {
-    /// Number of model calls.
+    /// Number of model calls that did not fail.
     pub llm_calls: usize,
     /// Number of agents with steps.
     pub agents: usize,
@@ -14,7 +15,7 @@ pub struct TraceSummary {
     pub tool_calls: usize,
     /// Time from the first start to the last end.
     pub duration: Time,
-    /// Input tokens including cached ones; the total of the header if calls have none.
+    /// Input tokens, including cached ones and those of embeddings; the total of the header if calls have none.
     pub input_tokens: u64,
     /// Output tokens; the total of the header if calls have none.
     pub output_tokens: u64,
@@ -22,7 +23,7 @@ pub struct TraceSummary {
     pub calls_with_input: usize,
     /// Number of calls with output tokens.
     pub calls_with_output: usize,
-    /// Number of failed attempts to call a model, which do not count as model calls.
+    /// Number of calls that were refused or failed, which do not count as model calls.
     pub failed_calls: usize,
     /// Maximum number of concurrent model calls. A call that ends when another one starts does not overlap it.
     pub max_concurrent_llm_calls: usize,
@@ -35,7 +36,8 @@ pub struct TraceSummary {
 impl TraceSummary {
     /// Computes the summary of a trace.
     pub fn of(trace: &Trace) -> TraceSummary {
-        let calls = || trace.steps.iter().filter(|step| step.is_call());
+        let totals = CallTotals::new(trace);
+        let calls = || trace.steps.iter().filter(|step| step.is_answered_call());
         let mut active = vec![false; trace.header.agents.len()];
         let mut written = vec![false; trace.names.len()];
         for step in &trace.steps {
@@ -52,15 +54,15 @@ impl TraceSummary {
         let first_start = trace.steps.iter().map(|step| step.start).min().unwrap_or(Time::ZERO);
         let last_end = trace.steps.iter().map(|step| step.end).max().unwrap_or(Time::ZERO);
         TraceSummary {
-            llm_calls: calls().count(),
+            llm_calls: totals.calls,
             agents: count_true(&active),
             tool_calls: trace.steps.iter().filter(|step| step.operation == Operation::ExecuteTool).count(),
             duration: last_end - first_start,
-            input_tokens: total_tokens(trace, "gen_ai.usage.input_tokens", |step| step.usage.input),
-            output_tokens: total_tokens(trace, "gen_ai.usage.output_tokens", |step| step.usage.output),
+            input_tokens: or_stated(totals.input_tokens, trace, "gen_ai.usage.input_tokens"),
+            output_tokens: or_stated(totals.output_tokens, trace, "gen_ai.usage.output_tokens"),
             calls_with_input: calls().filter(|step| step.usage.input.is_some()).count(),
             calls_with_output: calls().filter(|step| step.usage.output.is_some()).count(),
-            failed_calls: trace.steps.iter().filter(|step| is_failed_call(trace, step)).count(),
+            failed_calls: totals.failed_calls,
             max_concurrent_llm_calls: max_concurrent(calls().map(|step| (step.start, step.end))),
             files_written: count_true(&written),
             rounds: trace.steps.iter().map(|step| step.round).max().unwrap_or(0),
@@ -72,17 +74,9 @@ fn count_true(flags: &[bool]) -> usize {
     flags.iter().filter(|flag| **flag).count()
 }
 
-/// Sums one count of tokens over all calls. If the sum is zero, returns the header's total under `key`.
-fn total_tokens(trace: &Trace, key: &str, tokens: fn(&TraceStep) -> Option<u32>) -> u64 {
-    let sum: u64 = trace.steps.iter().filter(|step| step.is_call()).filter_map(tokens).map(u64::from).sum();
+/// Returns a sum of tokens or, if it is zero, the header's total under `key`.
+fn or_stated(sum: u64, trace: &Trace, key: &str) -> u64 {
     if sum > 0 { sum } else { trace.total(key).unwrap_or(0.0) as u64 }
-}
-
-/// Name of the operation of a failed attempt to call a model.
-pub const API_ERROR: &str = "x.api_error";
-
-fn is_failed_call(trace: &Trace, step: &TraceStep) -> bool {
-    matches!(step.operation, Operation::Other(name) if trace.name(name) == API_ERROR)
 }
 
 impl TraceSummary {

@@ -131,6 +131,8 @@ pub enum IncidentKind {
     FallbackStarted,
     /// A worker aborts its part of an atomic commit. Its tasks then roll its change back.
     ChangeDiscarded,
+    /// A recorded call fails, as it did in the recording. It is also counted as a failed call.
+    FailureRepeated,
 }
 
 /// Row of the table of incidents.
@@ -418,12 +420,31 @@ pub const ALL_INCIDENTS: &[IncidentRow] = &[
         story: "discards its change",
         about: "changes that were discarded in an atomic commit",
     },
+    IncidentRow {
+        kind: IncidentKind::FailureRepeated,
+        name: "failure_repeated",
+        story: "fails on {task}, as in the recording",
+        about: "calls that failed in the recording, and so fail in every run",
+    },
 ];
 
 impl IncidentKind {
     /// Returns the row of the kind.
     pub fn row(self) -> &'static IncidentRow {
         &ALL_INCIDENTS[self as usize]
+    }
+
+    /// Returns true if the incident is one failed call.
+    #[doc(hidden)]
+    pub fn is_failed_call(self) -> bool {
+        use IncidentKind::{CallFailed, CallRefused, FailureRepeated, StepTimedOut};
+        matches!(self, CallRefused | CallFailed | StepTimedOut | FailureRepeated)
+    }
+
+    /// Returns true if the agent's step ends here with a failed call, and so does not count in `llm_calls`.
+    #[doc(hidden)]
+    pub fn fails_step(self) -> bool {
+        matches!(self, IncidentKind::RetriesExhausted | IncidentKind::StepTimedOut | IncidentKind::FailureRepeated)
     }
 }
 
@@ -459,6 +480,12 @@ impl IncidentCounts {
     /// Counts an incident.
     pub fn add(&mut self, kind: IncidentKind) {
         self.0[kind as usize] += 1;
+    }
+
+    /// Counts several incidents of one kind.
+    #[doc(hidden)]
+    pub fn add_many(&mut self, kind: IncidentKind, count: u32) {
+        self.0[kind as usize] += count;
     }
 
     /// Returns the number of incidents of a kind.

@@ -55,6 +55,8 @@ pub struct Log {
     circumstances: Vec<&'static str>,
     /// `(index of the entry, number of calls)` for each tool loop, which is a step with several model calls.
     loops: Vec<(usize, u32)>,
+    /// The surcharge on each step with a long prompt, by the index of its entry. It is stored as the bits of an `f64`.
+    surcharges: BTreeMap<usize, u64>,
     /// The cost and the requests, if the run is that of a workflow.
     workflow: Option<WorkflowTotals>,
     /// Set if the agents stand for the roles or the requests of a workflow.
@@ -141,6 +143,9 @@ impl Log {
             if let Some(calls) = self.loop_calls(index) {
                 observer.calls(calls);
             }
+            if let Some(cost) = self.surcharge_at(index) {
+                observer.surcharge(cost);
+            }
             if let (Entry::End(..), Some(totals)) = (entry, &self.workflow) {
                 observer.workflow(totals);
             }
@@ -153,6 +158,12 @@ impl Log {
         let found = self.loops.binary_search_by_key(&index, |&(entry_index, _)| entry_index).ok()?;
         let (_, calls) = self.loops[found];
         Some(calls)
+    }
+
+    /// Returns what the step at this index of the entries costs on top of its agent's prices, if its prompt is long.
+    #[doc(hidden)]
+    pub fn surcharge_at(&self, index: usize) -> Option<f64> {
+        self.surcharges.get(&index).copied().map(f64::from_bits)
     }
 
     /// Returns the wait that an agent is in at time `at`, with its index among the entries. A wait is logged when it
@@ -401,6 +412,7 @@ impl Observer for Log {
         self.descriptions.clear();
         self.faults.clear();
         self.splits.clear();
+        self.surcharges.clear();
         self.gone.clear();
         self.mailboxes.clear();
         self.statuses.clear();
@@ -507,6 +519,10 @@ impl Observer for Log {
 
     fn calls(&mut self, count: u32) {
         self.loops.push((self.entries.len(), count));
+    }
+
+    fn surcharge(&mut self, cost: f64) {
+        self.surcharges.insert(self.entries.len(), cost.to_bits());
     }
 
     fn step(&mut self, step: &Step) {

@@ -114,6 +114,22 @@ pub struct Metric {
     pub of: fn(&Metrics) -> f64,
 }
 
+impl Metric {
+    /// Returns true for a metric that describes the typical request. A job without requests has no value for it.
+    #[doc(hidden)]
+    pub fn is_per_request(&self) -> bool {
+        self.name.starts_with("request_")
+    }
+
+    /// Returns the metric's value in a run, or `None` if the run does not show it. [`Metric::of`] then gives 0.
+    pub fn known(&self, run: &Metrics) -> Option<f64> {
+        let lacks_requests = self.is_per_request() && run.requests + run.stream_tasks == 0;
+        let lacks_prices = self.unit == "$" && run.cost == 0.0 && run.llm_calls > 0;
+        let lacks_responses = self.name.starts_with("response_") && run.ending != Ending::Completed;
+        if lacks_requests || lacks_prices || lacks_responses { None } else { Some((self.of)(run)) }
+    }
+}
+
 /// The name of the makespan, the time of a whole run, in [`METRICS`].
 pub const MAKESPAN_KEY: &str = "makespan_s";
 
@@ -139,7 +155,12 @@ metrics![
         about: "rounds with replies but no task completed",
         of: |m| f64::from(m.idle_rounds),
     },
-    Metric { name: "llm_calls", unit: "", about: "agent replies, idle ones included", of: |m| f64::from(m.llm_calls) },
+    Metric {
+        name: "llm_calls",
+        unit: "",
+        about: "calls to a model, idle ones included and failed ones not",
+        of: |m| f64::from(m.llm_calls),
+    },
     Metric {
         name: "attempts",
         unit: "",
@@ -211,7 +232,7 @@ metrics![
     Metric {
         name: "input_tokens",
         unit: "tokens",
-        about: "input tokens, cached ones included",
+        about: "input tokens, including cached ones and those of embeddings",
         of: |m| m.input_tokens as f64,
     },
     Metric { name: "output_tokens", unit: "tokens", about: "output tokens", of: |m| m.output_tokens as f64 },
@@ -269,14 +290,14 @@ metrics![
     Metric {
         name: "response_s",
         unit: "s",
-        about: "mean time from the arrival of a task, or the start, to its completion; 0 if the run is not completed",
+        about: "mean time from the arrival of a task, or the start, to its completion; unknown if the run is not completed",
         of: |m| m.response_s,
     },
     Metric {
         name: "failed_calls",
         unit: "",
         about: "calls that the provider refused or did not answer, retries included",
-        of: |m| f64::from(m.incidents.of(IncidentKind::CallRefused) + m.incidents.of(IncidentKind::CallFailed)),
+        of: |m| f64::from(m.failed_calls()),
     },
     Metric {
         name: "retries",
@@ -425,7 +446,7 @@ metrics![
     Metric {
         name: "response_p95_s",
         unit: "s",
-        about: "95th percentile of the response times of a run's tasks, each from its arrival or the start of the run; 0 unless the run is completed",
+        about: "95th percentile of the response times of a run's tasks, each from its arrival or the start of the run; unknown unless the run is completed",
         of: Metrics::response_p95_s,
     },
     Metric {
@@ -483,6 +504,18 @@ impl Metrics {
     /// Returns the 95th percentile of the response times of the tasks, in seconds; 0 unless the run is completed.
     pub fn response_p95_s(&self) -> f64 {
         seconds(self.response_p95_ms)
+    }
+
+    /// Returns the number of calls that were refused or failed. Each retry counts, and none of them is in `llm_calls`.
+    pub fn failed_calls(&self) -> u32 {
+        self.incidents.of(IncidentKind::CallRefused) + self.incidents.of(IncidentKind::CallFailed)
+    }
+
+    /// Returns the number of calls that agents began, including those that ran out of retries. It is what
+    /// `limits.calls` counts, and a measure of the work of the simulator.
+    #[doc(hidden)]
+    pub fn begun_calls(&self) -> u64 {
+        u64::from(self.llm_calls) + u64::from(self.incidents.of(IncidentKind::RetriesExhausted))
     }
 
     /// Appends this run to one column for each of [`METRICS`], after `earlier_runs` others. A column stays empty until

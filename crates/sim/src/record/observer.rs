@@ -49,6 +49,8 @@ pub trait Observer {
     fn input(&mut self, _agent: AgentId, _parts: &InputParts) {}
     /// The step that ends next is a tool loop of `count` calls instead of a single call.
     fn calls(&mut self, _count: u32) {}
+    /// The step that ends next has a long prompt, and costs this much more than its agent's prices give.
+    fn surcharge(&mut self, _cost: f64) {}
     /// A step ended.
     fn step(&mut self, _step: &Step) {}
     /// A round ended.
@@ -139,6 +141,10 @@ impl<A: Observer + ?Sized, B: Observer + ?Sized> Observer for (&mut A, &mut B) {
     fn calls(&mut self, count: u32) {
         self.0.calls(count);
         self.1.calls(count);
+    }
+    fn surcharge(&mut self, cost: f64) {
+        self.0.surcharge(cost);
+        self.1.surcharge(cost);
     }
     fn step(&mut self, step: &Step) {
         self.0.step(step);

@@ -200,6 +200,10 @@ impl Observer for Snapshot {
         self.stats.calls(count);
     }
 
+    fn surcharge(&mut self, cost: f64) {
+        self.stats.surcharge(cost);
+    }
+
     fn step(&mut self, step: &Step) {
         self.stats.step(step);
         self.advance_to(step.end);

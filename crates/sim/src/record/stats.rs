@@ -27,6 +27,10 @@ pub struct Stats {
     prices: TeamPrices,
     /// The team's total cost so far, summed step by step. Only used if agents have individual prices.
     cost_by_agent: f64,
+    /// What long prompts have cost on top of `prices`.
+    surcharges: f64,
+    /// The agents whose next step ends with a failed call.
+    failing: Vec<AgentId>,
     /// The cost of a workflow, whose calls have prices of their own.
     workflow_cost: Option<f64>,
     /// The number of a workflow's correct steps that program code did. They are left out of the quality.
@@ -176,7 +180,7 @@ impl Stats {
         }
 
         metrics.quality = self.quality();
-        metrics.cost = self.workflow_cost.unwrap_or_else(|| self.cost());
+        metrics.cost = self.workflow_cost.unwrap_or_else(|| self.cost() + self.surcharges);
         metrics
     }
 
@@ -234,6 +238,13 @@ impl Stats {
         let tokens = BilledTokens { input, cache_write: 0, cached_input, output };
         self.cost_by_agent += self.prices_of_step(agent).cost(tokens);
         self.is_stronger = false;
+    }
+
+    /// Returns true if the step that `agent` ends now has failed, and forgets the failure.
+    #[cold]
+    fn take_failure(&mut self, agent: AgentId) -> bool {
+        let position = self.failing.iter().position(|&failing| failing == agent);
+        position.map(|position| self.failing.swap_remove(position)).is_some()
     }
 
     /// Returns the prices of the step that `agent` ends next.
@@ -300,6 +311,8 @@ impl Observer for Stats {
         self.tasks = tasks as u32;
         self.metrics = Metrics { agents: agents as u32, ..Metrics::default() };
         self.cost_by_agent = 0.0;
+        self.surcharges = 0.0;
+        self.failing.clear();
         self.is_stronger = false;
         self.workflow_cost = None;
         self.spent = TimeSplit::default();
@@ -381,6 +394,10 @@ impl Observer for Stats {
 
     fn incident(&mut self, incident: &Incident) {
         self.metrics.incidents.add(incident.kind);
+        if incident.kind.fails_step() && !self.failing.contains(&incident.agent) {
+            self.failing.push(incident.agent);
+        }
+
         match incident.kind {
             // The incident's `number` is the update's age in milliseconds.
             IncidentKind::UpdateUnseen => self.unseen_ms += u64::from(incident.number),
@@ -400,7 +417,9 @@ impl Observer for Stats {
                 }
                 self.metrics.quota_wait_s = self.metrics.quota_wait_s.saturating_add(incident.number);
             }
-            IncidentKind::StepTimedOut => self.metrics.incidents.add(IncidentKind::CallFailed),
+            IncidentKind::StepTimedOut | IncidentKind::FailureRepeated => {
+                self.metrics.incidents.add(IncidentKind::CallFailed);
+            }
             IncidentKind::FallbackStarted => self.metrics.incidents.add(IncidentKind::Failover),
             _ => {}
         }
@@ -434,10 +453,15 @@ impl Observer for Stats {
         self.metrics.llm_calls += count.saturating_sub(1);
     }
 
+    fn surcharge(&mut self, cost: f64) {
+        self.surcharges += cost;
+    }
+
     #[inline(always)]
     fn step(&mut self, step: &Step) {
         let is_reply = step.kind.is_call() && !step.is_cut;
-        self.metrics.llm_calls += u32::from(is_reply);
+        let has_failed = !self.failing.is_empty() && self.take_failure(step.agent);
+        self.metrics.llm_calls += u32::from(is_reply & !has_failed);
         self.metrics.cut_steps += u32::from(step.is_cut & step.task.is_some());
 
         if self.has_individual_prices() {
@@ -499,6 +523,9 @@ impl Observer for Stats {
         self.unjudged = totals.unjudged;
         self.cut_off_share = f64::from(totals.cut_off) / f64::from(totals.requests.max(1));
 
+        self.metrics.llm_calls += totals.embeddings.calls;
+        self.metrics.incidents.add_many(IncidentKind::CallFailed, totals.embeddings.failed_calls);
+        self.metrics.input_tokens += totals.embeddings.tokens;
         self.metrics.requests = totals.requests;
         self.metrics.failed_requests = totals.failed;
         self.metrics.request_p50_ms = milliseconds(totals.p50);
@@ -618,6 +645,24 @@ mod tests {
         let metrics = stats.metrics();
         assert_eq!((metrics.llm_calls, metrics.input_tokens, metrics.idle_rounds), (0, 0, 0));
         assert_eq!(metrics.budget.parts().map(|(_, time)| time.as_us()), [0, 30, 0, 10, 60, 0]);
+    }
+
+    #[test]
+    fn a_step_that_ends_in_a_failure_is_not_counted_as_a_call() {
+        let mut stats = Stats::default();
+        stats.begin(2, 1, 0);
+        // The last timeout of a step is two incidents. In a replay, another agent's step may end in between.
+        for kind in [IncidentKind::StepTimedOut, IncidentKind::RetriesExhausted] {
+            stats.incident(&Incident::new(kind, AgentId::new(0), Time::ZERO));
+        }
+        let mut counts = Vec::new();
+        for agent in [1, 0, 0] {
+            stats.step(&Step { agent: AgentId::new(agent), ..step() });
+            counts.push(stats.metrics().llm_calls);
+        }
+
+        assert_eq!(counts, [1, 1, 2]);
+        assert_eq!(stats.metrics().failed_calls(), 1);
     }
 
     #[test]

@@ -1,12 +1,15 @@
 //! The figures of a workflow that its entries do not show.
 
 use crate::engine::Time;
+use crate::workload::Embeddings;
 
 /// The cost and the requests of one run of a workflow.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct WorkflowTotals {
     /// The cost, as the bits of an `f64`. A float itself would keep logs from implementing `Eq`.
     pub(crate) cost_bits: u64,
+    /// The embeddings that are billed, but are not steps.
+    pub(crate) embeddings: Embeddings,
     /// The number of requests.
     pub requests: u32,
     /// The number of requests that failed.

@@ -162,6 +162,11 @@ pub(crate) struct AttemptBill {
     pub(crate) cached_tokens: u32,
     pub(crate) output_tokens: u32,
     pub(crate) parts: InputParts,
+    /// The prompt of a single call. Unlike `input_tokens`, it does not grow when the call is sent again.
+    pub(crate) prompt_tokens: u32,
+    /// The surcharge for the long prompts of a tool loop, per million input tokens. As a rate, it shrinks with the
+    /// tokens of a loop that is stopped early.
+    pub(crate) loop_surcharge: f64,
     /// `(calls, tokens, cost)`: the part of this bill that has already been counted toward the limits of the run.
     pub(crate) counted: (u64, u64, f64),
 }

@@ -8,6 +8,7 @@ use crate::record::{Incident, IncidentKind, InputParts, Service, Step, TimeSplit
 use crate::simulation::attempt::{Attempt, AttemptBill, Stage, WorkedBy};
 use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
+use crate::team::BilledTokens;
 
 /// The lower bound on a divisor in seconds: one tick of the clock.
 const MIN_SECONDS: f64 = 1e-6;
@@ -29,6 +30,9 @@ pub(super) fn record(
 ) {
     if cx.model.limits_spending() {
         cx.count_spending(id, ALL_CALLS);
+    }
+    if cx.model.has_surcharges() {
+        record_surcharge(cx, id);
     }
 
     let world = &mut *cx.world;
@@ -92,6 +96,18 @@ pub(super) fn record(
         is_cut,
     };
     cx.observer.step(&step, || attempt.acted_on().count() as u32);
+}
+
+/// Reports what the long prompts of an attempt cost on top of the usual prices, which are all that an observer knows.
+#[cold]
+fn record_surcharge(cx: &mut Context<'_>, id: AttemptId) {
+    let attempt = &cx.world.attempts[id];
+    let mut bill = attempt.bill;
+    let [input, cached_input, cache_write, output] = bill.tokens_mut().map(|tokens| u64::from(*tokens));
+    let cost = cx.model.surcharge_in(attempt).cost(BilledTokens { input, cache_write, cached_input, output });
+    if cost != 0.0 {
+        cx.observer.as_dyn().surcharge(cost);
+    }
 }
 
 /// Returns true if any part of the input has tokens.

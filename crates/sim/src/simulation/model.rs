@@ -26,6 +26,8 @@ pub(crate) struct Model<'s> {
     charges_for_mail: bool,
     has_budget: bool,
     limits_spending: bool,
+    /// True if a long prompt can cost more than an agent's usual prices.
+    has_surcharges: bool,
     /// The distinct profiles of the team, compiled.
     profiles: Vec<CompiledProfile>,
     /// The distinct profiles of the team before compilation, in the order of `profiles`.
@@ -87,6 +89,8 @@ impl<'s> Model<'s> {
         let profiles = source_profiles.iter().copied().map(compile).collect();
         let escalation_profile = hard_tasks.stronger.as_deref().map(compile);
         let no_correlation = 0.0;
+        let mut priced_profiles = source_profiles.iter().copied().chain(hard_tasks.stronger.as_deref());
+        let has_surcharges = priced_profiles.any(|profile| !profile.surcharges.is_empty());
 
         Model {
             graph: Arc::clone(scenario.graph),
@@ -94,6 +98,7 @@ impl<'s> Model<'s> {
             charges_for_mail: agents_read_messages(&protocol),
             has_budget: is_tighter_than_default(scenario.limits, scenario.graph.len()),
             limits_spending: scenario.limits.tokens < u64::MAX || scenario.limits.cost < f64::INFINITY,
+            has_surcharges,
             scenario,
             protocol,
             profiles,
@@ -223,11 +228,39 @@ impl<'s> Model<'s> {
         }
     }
 
-    /// Returns the prices of the calls of an attempt.
+    /// Returns the prices of the calls of an attempt, at the tier of their prompts.
+    pub(crate) fn prices_in(&self, attempt: &Attempt) -> Prices {
+        let usual = self.usual_prices_in(attempt);
+        if self.has_surcharges { usual.plus(1.0, self.surcharge_in(attempt)) } else { usual }
+    }
+
+    /// Returns true if a long prompt can cost more than an agent's usual prices.
+    #[inline(always)]
+    pub(crate) fn has_surcharges(&self) -> bool {
+        self.has_surcharges
+    }
+
+    /// Returns what the tokens of an attempt cost on top of the usual prices, because its prompts are long.
+    pub(crate) fn surcharge_in(&self, attempt: &Attempt) -> Prices {
+        if self.scenario.has_tool_loops() {
+            let rate = attempt.bill.loop_surcharge;
+            return Prices { input: rate, cache_write: rate, cached_input: rate, output: 0.0 };
+        }
+
+        let profile = match &self.rules().hard_tasks.stronger {
+            Some(stronger) if attempt.worked_by == WorkedBy::Stronger => stronger,
+            // The prices of a workflow's step are already those of its prompt.
+            _ if self.graph.script().is_some() => return Prices::default(),
+            _ => self.source(attempt.agent),
+        };
+        profile.surcharges.at(attempt.bill.prompt_tokens.into())
+    }
+
+    /// Returns the prices of the calls of an attempt, without any surcharge.
     ///
     /// A profile's own prices take precedence over the scenario's. In a workflow, each step has its own prices, and
     /// only the prices of the stronger profile take precedence over the step's.
-    pub(crate) fn prices_in(&self, attempt: &Attempt) -> Prices {
+    fn usual_prices_in(&self, attempt: &Attempt) -> Prices {
         let is_escalated = attempt.worked_by == WorkedBy::Stronger;
         let stronger_profile = if is_escalated { self.rules().hard_tasks.stronger.as_deref() } else { None };
 

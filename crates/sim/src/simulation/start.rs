@@ -225,7 +225,8 @@ fn launch(cx: &mut Context<'_>, mechanisms: &mut Mechanisms, id: AttemptId, mess
     mechanisms.size(cx, id, messages);
 
     let world = &mut *cx.world;
-    let attempt = &world.attempts[id];
+    let attempt = &mut world.attempts[id];
+    attempt.bill.prompt_tokens = attempt.bill.input_tokens;
     let Attempt { agent, kind, start: at, entity, .. } = *attempt;
     let state = &mut world.agents[agent];
     waits::close(&mut cx.observer, agent, state, at);

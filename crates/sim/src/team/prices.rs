@@ -1,5 +1,7 @@
 //! Prices of tokens.
 
+use std::sync::Arc;
+
 /// The lifetime of a cache entry that is written at the standard price.
 const STANDARD_CACHE_SECONDS: f64 = 300.0;
 
@@ -40,6 +42,16 @@ impl Prices {
     pub fn bill(&self, tokens: BilledTokens) -> [(&'static str, f64); 4] {
         let [uncached, written, cached, output] = self.costs_in_millionths(tokens).map(|cost| cost * 1e-6);
         [("input", uncached), ("cache write", written), ("cache read", cached), ("output", output)]
+    }
+
+    /// Returns these prices plus `factor` times the `other` ones.
+    pub(crate) fn plus(self, factor: f64, other: Prices) -> Prices {
+        Prices {
+            input: self.input + factor * other.input,
+            cache_write: self.cache_write + factor * other.cache_write,
+            cached_input: self.cached_input + factor * other.cached_input,
+            output: self.output + factor * other.output,
+        }
     }
 
     /// Returns the costs of plain input, cache writes, cache reads and output, in millionths of the currency.
@@ -216,6 +228,18 @@ impl ModelPrices {
         if bills_an_hour { self.at(context_tokens, 1.0) } else { standard }
     }
 
+    /// Returns what longer prompts cost on top of the prices that [`Self::for_cache_lifetime`] gives for these arguments.
+    #[doc(hidden)]
+    pub fn surcharges(&self, context_tokens: u64, kept_seconds: f64, billed_seconds: Option<f64>) -> Surcharges {
+        let usual = self.for_cache_lifetime(context_tokens, kept_seconds, billed_seconds);
+        let mut tiers = Vec::new();
+        for &(above, _) in self.long_context.iter().filter(|(above, _)| *above >= context_tokens) {
+            let prices = self.for_cache_lifetime(above + 1, kept_seconds, billed_seconds);
+            tiers.push((above, prices.plus(-1.0, usual)));
+        }
+        Surcharges((!tiers.is_empty()).then(|| tiers.into()))
+    }
+
     /// Returns true if a cache lasts so long that providers bill it as their one-hour cache.
     #[doc(hidden)]
     pub fn needs_hour_cache(seconds: f64) -> bool {
@@ -231,6 +255,12 @@ impl ModelPrices {
     /// Returns the size of the largest prompt that has the base prices, or `None` if all prompts have them.
     pub fn long_context_above(&self) -> Option<u64> {
         self.long_context.first().map(|(above, _)| *above)
+    }
+
+    /// Returns the number of tokens above which each higher tier applies, in ascending order.
+    #[doc(hidden)]
+    pub fn thresholds(&self) -> impl Iterator<Item = u64> {
+        self.long_context.iter().map(|(above, _)| *above)
     }
 
     /// Returns the entry of a price file that gives these prices.
@@ -271,6 +301,33 @@ impl From<Prices> for ModelPrices {
     fn from(prices: Prices) -> ModelPrices {
         let cache_write_1h = Tier::DEFAULT.cache_write_1h * prices.input;
         ModelPrices { base: Tier { prices, cache_write_1h }, long_context: Vec::new(), terms: PriceTerms::default() }
+    }
+}
+
+/// What an agent pays on top of its usual prices when a prompt reaches a higher tier. Each item is a threshold in
+/// tokens, with the further prices of all tokens of a call whose prompt exceeds it. The thresholds ascend.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Surcharges(Option<Arc<[(u64, Prices)]>>);
+
+impl Surcharges {
+    /// Returns true if all prompts have the usual prices.
+    pub fn is_empty(&self) -> bool {
+        self.0.is_none()
+    }
+
+    /// Returns the surcharge on a call whose prompt has this many tokens.
+    pub(crate) fn at(&self, prompt_tokens: f64) -> Prices {
+        let reached = self.tiers().iter().rfind(|(above, _)| prompt_tokens > *above as f64);
+        reached.map_or_else(Prices::default, |(_, surcharge)| *surcharge)
+    }
+
+    /// Returns the longest prompt with the same surcharge as this one, or `None` in the highest tier.
+    pub(crate) fn end_of_tier(&self, prompt_tokens: f64) -> Option<f64> {
+        self.tiers().iter().map(|(above, _)| *above as f64).find(|above| prompt_tokens <= *above)
+    }
+
+    fn tiers(&self) -> &[(u64, Prices)] {
+        self.0.as_deref().unwrap_or_default()
     }
 }
 

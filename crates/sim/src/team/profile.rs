@@ -7,6 +7,7 @@
 use std::sync::Arc;
 
 use crate::engine::{Dist, Time};
+use crate::team::prices::Surcharges;
 use crate::team::{Habits, Learned, LearnedPolicy, Prices};
 use crate::workload::{Task, TaskGraph};
 
@@ -35,6 +36,9 @@ pub struct Profile {
     pub conflict_cost: Option<Time>,
     /// Prices of its tokens, if they differ from those of the scenario.
     pub prices: Option<Prices>,
+    /// What long prompts cost on top of these prices, or of the scenario's.
+    #[doc(hidden)]
+    pub surcharges: Surcharges,
     /// The shortest prompt that the agent's model caches. A tool loop and a workflow's step have their own.
     pub cache_min_tokens: u32,
     /// The policy learned from recorded runs, if any. With a policy, the calls, times and tokens of workers come from
@@ -344,6 +348,7 @@ impl Profile {
             fallibility: Fallibility::default(),
             conflict_cost: None,
             prices: None,
+            surcharges: Surcharges::default(),
             cache_min_tokens: 0,
             learned_policy: None,
             learned: None,

@@ -29,7 +29,7 @@ pub use measure::{Count, Measure, Overlap};
 pub use order::{TaskOrder, upward_ranks};
 pub use potential::{ListedTask, PotentialWork, Repetition, Split};
 pub(crate) use script::ScriptRequest;
-pub use script::{ExpectedRequest, ExpectedStep, Script, ScriptOrigin, ScriptSlots, ScriptStep};
+pub use script::{Embeddings, ExpectedRequest, ExpectedStep, Script, ScriptOrigin, ScriptSlots, ScriptStep};
 pub use shapes::{Direction, Free, drawn_size};
 pub use task::{ArtifactId, RecordedCost, Task, TaskId, TaskSpec};
 pub use unfolding::{BaseWork, Unfolding, UnfoldingWork};

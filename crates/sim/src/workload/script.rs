@@ -108,6 +108,15 @@ pub struct ScriptSlots {
     pub tools: Arc<[(String, u32)]>,
 }
 
+/// Recorded embeddings that are counted and billed, but hold no worker and are exempt from rate limits.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Embeddings {
+    /// Those that the recording counts as calls. The others are tools.
+    pub calls: u32,
+    pub failed_calls: u32,
+    pub tokens: u64,
+}
+
 /// A model call, a tool, or program code.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 #[expect(clippy::struct_excessive_bools, reason = "the simulator tests each flag on its own")]
@@ -122,6 +131,8 @@ pub struct ScriptStep {
     /// True for a recorded call that failed without a reply. The simulation spends the call's time again, and counts
     /// that time as lost.
     pub is_failed_call: bool,
+    /// True for a recorded call that failed, with or without a reply.
+    pub ends_in_error: bool,
     /// True for a step whose tokens are billed although it is not a call: a failed call that has tokens.
     pub is_billed_attempt: bool,
     /// An index into [`Script::models`], for a call whose model is known.
@@ -138,6 +149,8 @@ pub struct ScriptStep {
     pub cache_min_tokens: u32,
     /// The prices per million tokens of input, cache writes, cache reads and output, in this order.
     pub prices: [f64; 4],
+    /// The embeddings of the request that are billed with this call. Their cost is part of its input prices.
+    pub embeddings: Embeddings,
     /// An index into [`ScriptSlots::tools`], for a tool with a limit.
     pub limited_tool: Option<u32>,
     /// True for the last step of a request in which a loop needed more rounds than its limit allows.
@@ -185,6 +198,11 @@ impl Script {
     /// See [`ScriptPolicy::handles_failures`].
     pub fn handles_failures(&self) -> bool {
         self.policy.as_deref().is_some_and(ScriptPolicy::handles_failures)
+    }
+
+    /// Returns true if the calls and tokens of a run include embeddings that no rate limit has counted.
+    pub fn has_embeddings(&self) -> bool {
+        self.steps.iter().any(|step| step.embeddings != Embeddings::default())
     }
 
     /// Returns true if the workflow has a race, a hedge or a fallback.

@@ -247,7 +247,7 @@ fn group_figures(runs: &[&RecordedRun], base: Option<&[&RecordedRun]>) -> Option
         token_multiplier = base.and_then(|base| finite_ratio(mean_tokens(runs), mean_tokens(base)));
     }
 
-    let metrics = METRICS.iter().map(|metric| summarize(runs, &|run| (metric.of)(&run.metrics))).collect();
+    let metrics = METRICS.iter().map(|metric| summarize(runs, &|run| run.metric(metric))).collect();
     Some(GroupFigures { wall_clock_s, tokens, metrics, speedup, token_multiplier })
 }
 

@@ -14,7 +14,7 @@ pub use sizes::{SizeCollector, SizedRuns};
 use std::collections::BTreeMap;
 
 use crate::engine::Time;
-use crate::record::{Ending, Metrics, Stats};
+use crate::record::{Ending, Metric, Metrics, Stats};
 use crate::team::Prices;
 use crate::trace::replay::{RoundTime, replay};
 use crate::trace::{Header, Trace, TraceSummary, time_for_persons};
@@ -60,6 +60,8 @@ const LONGEST_LATENCY_S: f64 = 180.0;
 /// Takes the outcome of a run from its replay, which knows that the steps of a recording are not a stream of requests.
 fn with_outcome_of(replayed: &Metrics, priced: &Metrics) -> Metrics {
     Metrics {
+        llm_calls: replayed.llm_calls,
+        input_tokens: replayed.input_tokens,
         budget: replayed.budget,
         quality: replayed.quality,
         response_s: replayed.response_s,
@@ -121,6 +123,12 @@ impl RecordedRun {
     /// Returns the total with this name that the recorder stated for the whole run.
     pub fn total(&self, name: &str) -> Option<f64> {
         self.totals.iter().find(|(key, _)| key == name).map(|(_, value)| *value)
+    }
+
+    /// Returns the value of a metric, or NaN if the recording does not show it.
+    fn metric(&self, metric: &Metric) -> f64 {
+        let lacks_tokens = metric.unit == "tokens" && !self.has_tokens;
+        if lacks_tokens { f64::NAN } else { metric.known(&self.metrics).unwrap_or(f64::NAN) }
     }
 
     /// Returns all tokens.

@@ -294,6 +294,25 @@ impl PointResult {
         if self.completed > 0 { self.incidents.get(kind).copied() } else { None }
     }
 
+    /// Returns the summary of the metric at an index of `METRICS`, unless the runs do not show that metric.
+    #[doc(hidden)]
+    pub fn known_metric(&self, index: usize) -> Option<&Summary> {
+        let metric = &METRICS[index];
+        let summary = self.metrics.get(index)?.as_ref()?;
+        let lacks_requests = metric.is_per_request() && summary.mean == 0.0 && !self.has_requests();
+        let lacks_prices = metric.unit == "$" && self.lacks_prices();
+        if lacks_requests || lacks_prices { None } else { Some(summary) }
+    }
+
+    /// Returns true if the runs made calls, but nothing gave them a price.
+    #[doc(hidden)]
+    pub fn lacks_prices(&self) -> bool {
+        match (self.cost(), self.llm_calls()) {
+            (Some(cost), Some(calls)) => cost.mean == 0.0 && calls.mean > 0.0,
+            _ => self.unfinished.cost == 0.0 && self.unfinished.tokens > 0.0,
+        }
+    }
+
     /// Returns the mean number of calls in a run that use up their retries, or `None` if that hardly ever happens.
     #[doc(hidden)]
     pub fn abandoned_calls(&self) -> Option<f64> {
@@ -303,11 +322,10 @@ impl PointResult {
         self.incident(IncidentKind::RetriesExhausted as usize).filter(|calls| *calls >= NOTABLE_CALLS)
     }
 
-    /// Returns the mean number of calls that the provider answered. `llm_calls` also counts the abandoned ones.
+    /// Returns the mean of `llm_calls`, which are the calls that the provider answered.
     #[doc(hidden)]
     pub fn served_calls(&self) -> Option<f64> {
-        let abandoned = self.incident(IncidentKind::RetriesExhausted as usize).unwrap_or(0.0);
-        Some((self.llm_calls()?.mean - abandoned).max(0.0))
+        Some(self.llm_calls()?.mean)
     }
 
     /// Returns true if work keeps arriving and the team keeps up, but the runs could not pin down its times.

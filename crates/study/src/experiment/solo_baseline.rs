@@ -34,7 +34,7 @@ pub fn point_of_run(file: &ScenarioFile, run: &Metrics) -> Option<PointResult> {
     if run.ending == Ending::Completed && open_ended_kind(file).is_some() {
         return point(file, replications);
     }
-    let calls = u64::from(run.llm_calls) * replications;
+    let calls = run.begun_calls() * replications;
     if run.ending != Ending::Completed || run.agents <= 1 || calls > MAX_CALLS {
         return None;
     }

@@ -32,7 +32,6 @@ use crate::scenario::workflow::known_graph::KnownGraph;
 use crate::scenario::workflow::{RecordedRuns, ResolvedWorkflow};
 use crate::simulation::Scenario;
 use crate::spec::{DependencyCheck, GraphSource, Limits, Pacing};
-use crate::team::prices::ModelPrices;
 use crate::team::{
     Agent, AgentModel, Blocks, Consistency, Mechanisms, Prices, RateLimit, Resource, ServerSpec, TeamPrices,
 };
@@ -321,17 +320,6 @@ impl Parts {
 
     pub(super) fn workflow(&self) -> Option<&ResolvedWorkflow> {
         self.workload.workflow.as_ref()
-    }
-
-    /// Returns the list prices of each agent, with the prompt whose tier it is billed at. The last item applies to all
-    /// further agents.
-    pub(super) fn list_prices(&self, agents: u32) -> Vec<(ModelPrices, u64)> {
-        let mut list_prices = Vec::new();
-        for profile in self.team.profiles(agents) {
-            let stated = profile.prices.as_ref().unwrap_or(&self.prices.stated);
-            list_prices.push((stated.list().clone(), profile.billed_prompt(self.prices.applies_tiers)));
-        }
-        list_prices
     }
 
     /// Returns the scenario of a point: this team size and architecture, or those of the document.

@@ -133,7 +133,12 @@ pub(super) fn print_kept_replies(console: &Console, path: &Path, count: usize) {
 
 /// Prints the line of one run of a series.
 pub(super) fn print_run(console: &Console, size: u32, totals: &RecordedTotals) {
-    console.status(&format!("Size {size}: {}, {}.", counted(totals.calls, "call"), pace(totals)));
+    console.status(&format!("Size {size}: {}, {}.", answered_calls(totals), pace(totals)));
+}
+
+/// Counts the calls that did not fail, as all other commands do.
+fn answered_calls(totals: &RecordedTotals) -> String {
+    counted(totals.calls - totals.failed, "call")
 }
 
 /// Formats the peak and the time: `4 at once, 11.1 s`.
@@ -161,16 +166,18 @@ pub(super) fn print(console: &Console, path: &Path, runs: Vec<RecordedTotals>) {
 
     // Other commands report the cost of the file in the same way. If it cannot be read, they also say why.
     let bill = read_bill(path).unwrap_or_default();
-    let is_known = totals.without_tokens == 0 && bill.unpriced == 0 && (bill.calls > 0 || bill.has_only_embeddings());
+    let is_known =
+        totals.without_tokens == 0 && bill.unknown.is_empty() && (bill.calls > 0 || bill.has_only_embeddings());
     let cost = if is_known { number::money(bill.cost()) } else { "cost unknown".to_owned() };
-    let calls = counted(totals.calls, "call");
+    let calls = answered_calls(totals);
     console.status(&if run_count == 1 {
         format!("Recorded {calls} in {} to {}: {}, {cost}.", counted(totals.tasks, "task"), shown(path), pace(totals))
     } else {
         format!("Recorded {calls} in {run_count} runs to {}: {cost}.", shown(path))
     });
     if totals.failed > 0 {
-        console.status(&format!("{} failed or did not finish.", counted(totals.failed, "call")));
+        let other_call = if totals.failed < totals.calls { "other call" } else { "call" };
+        console.status(&format!("{} failed or did not finish.", counted(totals.failed, other_call)));
     }
 
     for (model, limits) in &totals.limits {
@@ -210,7 +217,7 @@ fn notes_on_gaps(totals: &RecordedTotals, bill: &Bill) -> Vec<Note> {
         );
         notes.push(Note::new("recorder", text));
     }
-    if bill.unpriced > 0 {
+    if !bill.unknown.is_empty() {
         let text = format!("no price for {}; brooks sweep takes your own with --prices FILE", bill.unknown_models());
         notes.push(Note::new("prices", text));
     }

@@ -54,14 +54,19 @@ impl CostWords {
     }
 
     pub(super) fn from_bill(bill: &Bill, check: &BillCheck) -> CostWords {
-        let unpriced = format!("{} of {} calls have no price: {}.", bill.unpriced, bill.calls, bill.unknown_models());
+        let unpriced = if bill.unpriced > 0 {
+            format!("{} of {} calls have no price: {}.", bill.unpriced, bill.calls, bill.unknown_models())
+        } else {
+            format!("The embeddings have no price: {}.", bill.unknown_models())
+        };
+        let is_partial = !bill.unknown.is_empty();
         let mut words = CostWords::default();
         if let Some(cost) = priced_cost(bill) {
             // For a lower bound, `bounded_cost` already says "at least".
-            let or_more = if bill.unpriced > 0 && !check.is_lower_bound { " or more" } else { "" };
+            let or_more = if is_partial && !check.is_lower_bound { " or more" } else { "" };
             words.amount = Some(bounded_cost(cost, check) + or_more);
             words.explanation = cost_by_token(bill.parts);
-            words.warnings.extend((bill.unpriced > 0).then_some(unpriced));
+            words.warnings.extend(is_partial.then_some(unpriced));
         } else if bill.calls == 0 {
             let has_tokens = false;
             words = CostWords::unknown(has_tokens);
@@ -75,7 +80,8 @@ impl CostWords {
     /// Describes a cost that the log states, in whole or in part.
     pub(super) fn from_stated(bill: Option<&Bill>, stated: StatedRest, check: &BillCheck) -> CostWords {
         let token_cost = bill.map_or(0.0, Bill::cost);
-        let or_more = if stated.unknown > 0 { " or more" } else { "" };
+        let has_unpriced_embeddings = bill.is_some_and(|bill| bill.unpriced_embeddings > 0);
+        let or_more = if stated.unknown > 0 || has_unpriced_embeddings { " or more" } else { "" };
         let amount = number::money(token_cost + stated.amount) + or_more;
 
         let calls = plural(stated.calls, "call");

@@ -244,7 +244,8 @@ impl ReplayReport {
 
     /// Returns the errors of the replayed length in percent, ascending.
     fn length_errors(&self) -> Vec<f64> {
-        let mut errors: Vec<f64> = self.runs.iter().filter_map(|run| run.replay.error_percent()).collect();
+        let mut errors: Vec<f64> =
+            self.runs.iter().filter(|run| !run.is_untimed).filter_map(|run| run.replay.error_percent()).collect();
         errors.sort_by(f64::total_cmp);
         errors
     }
@@ -340,6 +341,7 @@ impl ReplayReport {
         let error_quantile = |share: f64| (!errors.is_empty()).then(|| quantile(&errors, share));
         let bill = self.ledger.total_bill();
         let sum = |count: fn(&Metrics) -> u64| self.runs.iter().map(|run| count(&run.replay.metrics)).sum::<u64>();
+        let has_tokens = sum(|metrics| metrics.input_tokens + metrics.output_tokens) > 0;
         let summary = json!({
             "runs": self.runs.len(),
             "median_ape_percent": error_quantile(0.5),
@@ -349,8 +351,9 @@ impl ReplayReport {
             "cost": self.ledger.cost(),
             "priced_cost": bill.as_ref().and_then(priced_cost),
             "calls": sum(|metrics| metrics.llm_calls.into()),
-            "input_tokens": sum(|metrics| metrics.input_tokens),
-            "output_tokens": sum(|metrics| metrics.output_tokens),
+            "failed_calls": sum(|metrics| metrics.failed_calls().into()),
+            "input_tokens": has_tokens.then(|| sum(|metrics| metrics.input_tokens)),
+            "output_tokens": has_tokens.then(|| sum(|metrics| metrics.output_tokens)),
         });
         (runs.collect(), summary)
     }

@@ -78,6 +78,22 @@ fn times_json(times: &Times) -> Value {
     ACTIVITIES.iter().zip(times).map(|(style, time)| (style.key, json_seconds(*time))).collect()
 }
 
+/// Sets each key for seconds to null, at any depth.
+fn clear_times(value: &mut Value) {
+    match value {
+        Value::Array(items) => items.iter_mut().for_each(clear_times),
+        Value::Object(entries) => {
+            for (key, entry) in entries {
+                if key.ends_with("_s") {
+                    *entry = Value::Null;
+                }
+                clear_times(entry);
+            }
+        }
+        _ => {}
+    }
+}
+
 impl ReplayedRun {
     pub(super) fn cost(&self) -> Option<f64> {
         self.stated.total_with(self.bill.as_ref())
@@ -107,24 +123,33 @@ impl ReplayedRun {
 
     pub(super) fn to_json(&self) -> Value {
         let replay = &self.replay;
+        let timed = (!self.is_untimed).then_some(replay);
         json!({
             "trace": self.trace,
-            "recorded_s": replay.recorded.map(json_seconds),
-            "replayed_s": json_seconds(replay.replayed),
-            "ape_percent": replay.error_percent(),
+            "recorded_s": timed.and_then(|replay| replay.recorded).map(json_seconds),
+            "replayed_s": timed.map(|replay| json_seconds(replay.replayed)),
+            "ape_percent": timed.and_then(Replay::error_percent),
             "counts_equal": replay.counts_equal(),
             "counts": self.counts_json(),
             "contradictions": replay.contradictions,
-            "time_budget": self.time_budget_json(),
-            "waiting_by_cause": self.waiting_json(),
+            "time_budget": self.if_timed(self.time_budget_json()),
+            "waiting_by_cause": self.if_timed(self.waiting_json()),
             "cost": self.cost(),
-            "agents": self.agents_json(),
+            "agents": self.if_timed(self.agents_json().into()),
             "rounds": self.rounds_json(),
             "priced_cost": self.bill.as_ref().and_then(priced_cost),
             "unpriced_models": self.bill.as_ref().map(|bill| &bill.unknown),
-            "wall_clock": self.spending.as_ref().map(|spending| times_json(&spending.elapsed)),
-            "workflow": self.workflow.as_ref().map(WorkflowRun::to_json),
+            "wall_clock": self.spending.as_ref().map(|spending| self.if_timed(times_json(&spending.elapsed))),
+            "workflow": self.workflow.as_ref().map(|workflow| self.if_timed(workflow.to_json())),
         })
+    }
+
+    /// Replaces all times in `value` by null if the log records no durations.
+    fn if_timed(&self, mut value: Value) -> Value {
+        if self.is_untimed {
+            clear_times(&mut value);
+        }
+        value
     }
 
     /// Returns the recorded and the replayed value of each count.

@@ -312,7 +312,7 @@ impl ReplayScreen<'_> {
         if let Some(run) = run
             && (!is_screen || (has_lanes && (run.has_tokens || !self.detail.follows_import)))
         {
-            lines.push(counts::calls(&counts::with_served_calls(&run.replay.metrics), run.has_tokens));
+            lines.push(counts::calls(&run.replay.metrics, run.has_tokens));
             lines.extend(counts::refusals(&run.replay.metrics));
         }
         lines.extend(self.cost.explanation.clone().map(|text| ("Cost", text)));

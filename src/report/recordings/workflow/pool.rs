@@ -79,7 +79,7 @@ pub(super) fn describe_recording(answer: &WorkflowSweep) -> Option<String> {
     )];
     sentences.extend(describe_form(pool));
     if let Some(embeddings) = describe_embeddings(pool) {
-        sentences.push(format!("{embeddings} Their cost is included, but not their tokens or their rate limits."));
+        sentences.push(format!("{embeddings} They are counted and billed, but no rate limit applies to them."));
     }
     if let Some(share) = pool.notable_pause_share() {
         sentences.push(format!(

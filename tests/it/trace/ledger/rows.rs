@@ -169,14 +169,14 @@ fn a_slow_call_with_zero_tokens_makes_the_cost_a_lower_bound() {
 }
 
 #[test]
-fn ledger_line_explains_which_failed_calls_other_counts_include() {
+fn ledger_line_counts_failed_calls_with_and_without_a_reply() {
     let mut calls = calls();
     calls[3].error = "timeout";
     calls[3].output = 0;
     calls[4].error = "stream broke";
     let page = run("replay --format markdown", &csv(&calls)).done();
     assert!(page.contains("108 rows as 106 calls and 2 failed calls"), "{page}");
-    assert!(page.contains("Other counts include the 1 failed call with a reply."), "{page}");
+    assert_eq!(run("replay --format json", &csv(&calls)).json()["summary"]["calls"], 106);
 }
 
 #[test]

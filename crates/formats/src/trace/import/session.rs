@@ -12,8 +12,8 @@ use crate::problem::{Note, plural};
 use crate::team::AgentId;
 use crate::trace::activity::COMPACTION;
 use crate::trace::builder::Builder;
+use crate::trace::call_totals::API_ERROR;
 use crate::trace::model::{Class, Header, Name, Operation, Quality, TaskNote, TaskNoteKind, TraceStep, Usage};
-use crate::trace::summary::API_ERROR;
 use crate::workload::TaskId;
 
 /// Longest name of a tool, a model, an agent or an error, in bytes.

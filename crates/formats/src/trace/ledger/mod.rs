@@ -14,9 +14,9 @@ pub use stamps::Stamps;
 use serde_json::Value;
 
 use crate::trace::bill::Bill;
-use crate::trace::model::{Header, Operation, Trace, TraceStep};
+use crate::trace::call_totals::CallTotals;
+use crate::trace::model::{Header, Trace};
 use crate::trace::stated::StatedRest;
-use crate::trace::summary::API_ERROR;
 use crate::trace::workflow::is_of_application;
 
 /// Header key that marks a run whose calls have no id of a request, and that consists mostly of pauses.
@@ -34,14 +34,10 @@ pub struct Ledger {
     pub pool_slots: Option<usize>,
     /// The rows that became steps, including tools and agents.
     pub billed_rows: usize,
-    /// Model calls, including failed and untimed ones.
+    /// The billed rows that are model calls, including failed and untimed ones.
     pub calls: usize,
-    pub failed_calls: usize,
-    /// The failed calls without a reply, which other counts of calls leave out.
-    pub unanswered_calls: usize,
     pub untimed_calls: usize,
-    pub input_tokens: u64,
-    pub output_tokens: u64,
+    pub totals: CallTotals,
     /// The sum of all bills, if any run has one.
     pub bill: Option<Bill>,
     /// The costs that the log states for the calls without a price.
@@ -69,6 +65,7 @@ impl Ledger {
 
         let earlier_calls = self.calls;
         self.add_steps(trace);
+        self.totals += CallTotals::new(trace);
         self.runs += 1;
         self.requests += usize::from(is_of_application(trace) && !trace.header.is_pool());
         if trace.header.is_ungrouped() {
@@ -93,16 +90,12 @@ impl Ledger {
         for step in &trace.steps {
             // In spans, a side call holds the excess tokens of an agent's span, which is a row already.
             self.billed_rows += usize::from(!(is_request && step.is_side_call()));
-            self.input_tokens += u64::from(step.usage.input.unwrap_or(0));
-            self.output_tokens += u64::from(step.usage.output.unwrap_or(0));
-            if !is_call_or_attempt(trace, step) {
+            if !step.is_call_or_attempt(trace) {
                 continue;
             }
 
             let has_failed = step.more().error.is_some();
             self.calls += 1;
-            self.failed_calls += usize::from(has_failed);
-            self.unanswered_calls += usize::from(!step.is_call());
             self.untimed_calls += usize::from(lacks_durations || step.is_untimed());
             self.has_imperfect_calls |= is_request && (has_failed || step.is_untimed());
         }
@@ -172,8 +165,4 @@ impl Header {
     pub(in crate::trace) fn set_untied(&mut self) {
         self.extra.set(UNTIED, true);
     }
-}
-
-fn is_call_or_attempt(trace: &Trace, step: &TraceStep) -> bool {
-    step.is_call() || matches!(step.operation, Operation::Other(name) if trace.name(name) == API_ERROR)
 }

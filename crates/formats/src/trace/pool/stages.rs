@@ -314,7 +314,7 @@ impl PoolStage {
         let batches = unbroken_stretches(&spans, slack);
         let slowest = batches.iter().filter_map(|batch| spans[batch.clone()].iter().map(TaskSpan::duration).max());
         let between = TaskSpan::around(&spans).duration() - slowest.sum::<Time>();
-        let pause = Time::from_us(between.as_us() / batches.len() as u64);
+        let pause = Time::from_us(between.as_us() / (batches.len() as u64 - 1).max(1));
 
         for batch in &batches {
             for (slot, task) in self.tasks[batch.clone()].iter_mut().enumerate() {

@@ -38,6 +38,7 @@ impl Counts {
     /// left out. The counts of rewrites and concurrent writes come from `metrics`.
     pub fn beside(&self, trace: &Trace, metrics: &Metrics) -> Vec<Counted> {
         let person_tasks = trace.steps.iter().filter(|step| is_work_of_person(trace, step)).count() as u64;
+        let failed_steps = trace.steps.iter().filter(|step| step.is_call() && !step.is_answered_call()).count() as u64;
         let counts = [
             ("rounds", self.rounds),
             ("llm_calls", self.calls.saturating_sub(person_tasks)),
@@ -55,7 +56,13 @@ impl Counts {
 
         let compared = counts.into_iter().filter_map(|(what, replayed)| {
             let recorded = trace.total(what)? as u64;
-            Some(Counted { what, recorded, replayed })
+            // The header also counts the calls that end in a failure.
+            let left_out = if what == "llm_calls" { failed_steps } else { 0 };
+            Some(Counted {
+                what,
+                recorded: recorded.saturating_sub(left_out),
+                replayed: replayed.saturating_sub(left_out),
+            })
         });
         compared.collect()
     }

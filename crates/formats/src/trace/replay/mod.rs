@@ -16,9 +16,10 @@ pub(crate) use self_time::self_times;
 
 use crate::engine::Time;
 use crate::problem::one_line;
-use crate::record::{AgentFacts, Ending, Facts, Metrics, Observer, Stats, TaskFacts, WorkflowTotals};
+use crate::record::{AgentFacts, Ending, Facts, IncidentKind, Metrics, Observer, Stats, TaskFacts, WorkflowTotals};
 use crate::team::Prices;
 use crate::trace::RunFacts;
+use crate::trace::call_totals::CallTotals;
 use crate::trace::model::{TaskNoteKind, Trace};
 use crate::trace::run_events::PendingEvents;
 use crate::trace::run_times::workflow_quality;
@@ -69,6 +70,7 @@ pub fn replay<O: Observer>(trace: &Trace, observer: &mut O) -> Replay {
 
     replay.recorded = trace.total("duration_us").map(Time::from_us_f64);
     replay.metrics = stats.metrics();
+    count_recorded_calls(trace, &mut replay.metrics);
     leave_out_skipped_steps(trace, &mut replay.metrics);
     if let Some(quality) = workflow_quality(&trace.header.extra) {
         replay.metrics.quality = quality;
@@ -82,6 +84,15 @@ pub fn replay<O: Observer>(trace: &Trace, observer: &mut O) -> Replay {
     replay.replayed += outside;
     replay.recorded = replay.recorded.map(|steps| steps + outside);
     replay
+}
+
+/// Takes the calls and tokens from the trace, because no entry of a replay shows a recorded error or an embedding.
+fn count_recorded_calls(trace: &Trace, metrics: &mut Metrics) {
+    let totals = CallTotals::new(trace);
+    metrics.llm_calls = totals.calls as u32;
+    metrics.input_tokens = totals.input_tokens;
+    let without_incident = (totals.failed_calls as u32).saturating_sub(metrics.failed_calls());
+    metrics.incidents.add_many(IncidentKind::CallFailed, without_incident);
 }
 
 /// Takes the quality and the response time of a workflow's trace over the steps that have an answer. The others are

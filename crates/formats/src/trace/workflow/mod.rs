@@ -74,6 +74,7 @@ use self::step::GraphPart;
 use self::tasks::SlotUse;
 use crate::engine::{Keys, Time};
 use crate::table::timestamp;
+use crate::trace::call_totals::CallTotals;
 use crate::trace::model::{Trace, TraceStep};
 use crate::trace::pool::{Links, PoolForm, PoolStage, SlotsPerWorker, WorkerPool};
 
@@ -166,6 +167,8 @@ pub struct Workflow {
     pub models: Vec<String>,
     /// The model and the tokens of each embedding.
     pub embeddings: Vec<(String, u32)>,
+    /// The recorded calls that are not among the steps, because they are embeddings beside a pool.
+    pub side_calls: CallTotals,
     /// Names of tools and retrievers.
     pub tools: Vec<String>,
     /// The class and the name of each span under which gaps or the tail are reported.
@@ -230,6 +233,7 @@ impl Workflow {
             roles,
             models,
             embeddings: embeddings_of(trace),
+            side_calls: CallTotals::default(),
             tools,
             spans,
             tail_span: root.tail_span,
@@ -268,8 +272,11 @@ impl Workflow {
             links: if pool.form == PoolForm::Pipeline { Links::new() } else { pool.links.clone() },
             ..Workflow::default()
         };
+        workflow.embeddings = embeddings_of(trace);
         if pool.side_embeddings > 0 {
-            workflow.embeddings = worker_pool::side_embeddings(trace);
+            let side_calls = trace.steps.iter().filter(|step| step.is_embedding_call());
+            workflow.side_calls = CallTotals::of_steps(trace, side_calls.clone());
+            workflow.embeddings = side_calls.filter_map(|call| worker_pool::model_and_input(trace, call)).collect();
             let last_end = pool.stages.iter().flat_map(PoolStage::calls).map(|call| call.end).max();
             workflow.tail = pool.duration - last_end.unwrap_or_default();
         }
@@ -306,7 +313,13 @@ impl Workflow {
                 self.arrangement = worker_pool::in_batches(&self.arrangement, useful_workers.max(1), &mut self.steps);
                 self.cut_into_tasks();
             }
-            PoolForm::Pipeline => worker_pool::queue_at_stations(&mut self.tasks, &pool.stations, useful_workers),
+            PoolForm::Pipeline => {
+                let ends = worker_pool::queue_at_stations(&mut self.tasks, &pool.stations, useful_workers);
+                // The gap of a last stage with one task is the time before it, and not a pause.
+                if pool.stages.last().is_some_and(|stage| stage.tasks.len() > 1) {
+                    worker_pool::end_at_last_call(&mut self.tasks, &ends);
+                }
+            }
             PoolForm::ItemQueue | PoolForm::CallQueue if useful_workers < workers => {
                 worker_pool::queue_at_stations(&mut self.tasks, &[useful_workers], useful_workers);
             }

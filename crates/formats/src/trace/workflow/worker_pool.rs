@@ -8,7 +8,7 @@ use super::step::{GraphPart, WorkflowStep, role_stem};
 use super::tasks::WorkflowTask;
 use super::tree::{FlatSteps, agent};
 use crate::engine::Time;
-use crate::trace::model::Trace;
+use crate::trace::model::{Trace, TraceStep};
 use crate::trace::pool::{PoolForm, PoolStage, PoolTask, WorkerPool};
 
 /// The role of workers that have no name in common, such as thread ids, or only a letter.
@@ -66,10 +66,9 @@ fn fan_out(form: PoolForm, tasks: &[PoolTask], steps: &mut [WorkflowStep]) -> Gr
     GraphPart::FanOut(branches.into_iter().map(GraphPart::Sequence).collect())
 }
 
-/// Returns the model and the tokens of each embedding that ran beside the workers.
-pub(super) fn side_embeddings(trace: &Trace) -> Vec<(String, u32)> {
-    let embeddings = trace.steps.iter().filter(|step| step.is_embedding_call());
-    embeddings.filter_map(|step| Some((trace.model_of(step)?.to_owned(), step.usage.input?))).collect()
+/// Returns the model and the input tokens of a call that has any. An unknown model has an empty name.
+pub(super) fn model_and_input(trace: &Trace, call: &TraceStep) -> Option<(String, u32)> {
+    Some((trace.model_of(call).unwrap_or_default().to_owned(), call.usage.input?))
 }
 
 /// Scales the times of queued tasks to the share of a worker that they held. A simulated worker runs one task at a time,
@@ -88,7 +87,7 @@ pub(super) fn share_slots(arrangement: &GraphPart, pool: &WorkerPool, steps: &mu
     }
 }
 
-/// Cuts each fan-out into batches of `size`, which run one after another.
+/// Cuts each fan-out into batches of `size`, which run one after another with a pause between each two.
 pub(super) fn in_batches(arrangement: &GraphPart, size: usize, steps: &mut Vec<WorkflowStep>) -> GraphPart {
     let mut parts = Vec::new();
     for part in arrangement.parts() {
@@ -96,6 +95,12 @@ pub(super) fn in_batches(arrangement: &GraphPart, size: usize, steps: &mut Vec<W
             parts.push(part.clone());
             continue;
         };
+        // `branch` has moved the pause after each task to its front, where the first batch has none.
+        for branch in branches.iter().take(size) {
+            if let Some(&GraphPart::Step(first)) = branch.parts().first() {
+                steps[first].gap = Time::ZERO;
+            }
+        }
         for batch in branches.chunks(size) {
             // The empty step joins the batch, so that each task of the next one has a single dependency.
             parts.extend([GraphPart::FanOut(batch.to_vec()), GraphPart::Step(steps.len())]);
@@ -106,8 +111,8 @@ pub(super) fn in_batches(arrangement: &GraphPart, size: usize, steps: &mut Vec<W
 }
 
 /// Divides `size` workers among the stations of a pipeline, in the proportion of their `recorded` slots. Each task then
-/// also waits for the task that frees a slot of its station.
-pub(super) fn queue_at_stations(tasks: &mut [WorkflowTask], recorded: &[usize], size: usize) {
+/// also waits for the task that frees a slot of its station. Returns when each task ends.
+pub(super) fn queue_at_stations(tasks: &mut [WorkflowTask], recorded: &[usize], size: usize) -> Vec<Time> {
     let mut shares = vec![1; recorded.len()];
     for _ in recorded.len()..size {
         let by_share = |&a: &usize, &b: &usize| (shares[a] * recorded[b]).cmp(&(shares[b] * recorded[a]));
@@ -132,6 +137,7 @@ pub(super) fn queue_at_stations(tasks: &mut [WorkflowTask], recorded: &[usize], 
         ends.push(start + duration(task));
         running[station].push(Reverse((ends[index], index)));
     }
+    ends
 }
 
 /// Makes each fan-out of queued items end with its last call. A recorded stage ends there too, so the pauses that
@@ -140,18 +146,23 @@ pub(super) fn end_at_last_calls(tasks: &mut [WorkflowTask], workers: usize) {
     let fan_outs = tasks.chunk_by_mut(|a, b| a.after == b.after).filter(|stage| stage.len() > 1);
     for fan_out in fan_outs {
         let ends = ends_in_queue(fan_out, workers);
-        // `branch` has moved the pause after a task's last call to the front.
-        let pause_of = |task: &WorkflowTask| task.steps.first().map_or(Time::ZERO, |step| step.gap);
-        let call_ends = fan_out.iter().zip(&ends).map(|(task, &end)| end - pause_of(task));
-        let last_call_end = call_ends.max().unwrap_or_default();
+        end_at_last_call(fan_out, &ends);
+    }
+}
 
-        // All tasks have started by then, so a shorter pause frees no worker for another task.
-        for (task, &end) in fan_out.iter_mut().zip(&ends) {
-            if end > last_call_end
-                && let Some(first) = task.steps.first_mut()
-            {
-                first.gap = first.gap - (end - last_call_end);
-            }
+/// Shortens the pauses that would outlast the last call of tasks with these `ends`.
+pub(super) fn end_at_last_call(tasks: &mut [WorkflowTask], ends: &[Time]) {
+    // `branch` has moved the pause after a task's last call to the front.
+    let pause_of = |task: &WorkflowTask| task.steps.first().map_or(Time::ZERO, |step| step.gap);
+    let with_steps = tasks.iter().zip(ends).filter(|(task, _)| !task.steps.is_empty());
+    let last_call_end = with_steps.map(|(task, &end)| end - pause_of(task)).max().unwrap_or_default();
+
+    // All tasks have started by then, so a shorter pause frees no worker for another task.
+    for (task, &end) in tasks.iter_mut().zip(ends) {
+        if end > last_call_end
+            && let Some(first) = task.steps.first_mut()
+        {
+            first.gap = first.gap - (end - last_call_end);
         }
     }
 }

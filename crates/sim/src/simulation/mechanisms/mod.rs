@@ -592,10 +592,7 @@ impl Mechanisms {
             loops.on_finish(cx, id, outcome),
             panels.on_finish(cx, id, outcome),
             coordination.on_finish(cx, id),
-            workflow => {
-                each!(self: provider.count_hung_calls(cx, id));
-                workflow.on_finish(cx, id, outcome);
-            },
+            workflow.on_finish(cx, id, outcome),
         );
     }
 

@@ -6,6 +6,7 @@
 use std::ops::AddAssign;
 
 use crate::engine::Dist;
+use crate::team::prices::Surcharges;
 
 /// Parameters of a coding agent. Numbers are means; times are in seconds and sizes in tokens.
 #[derive(Clone, Debug, PartialEq)]
@@ -50,6 +51,8 @@ pub struct ToolLoop {
     pub orientation: f64,
     /// The shortest prompt that the model caches; 0 if every context is long enough.
     pub cache_min_tokens: f64,
+    /// What calls with a long context cost on top of the agent's prices.
+    pub surcharges: Surcharges,
 }
 
 impl Default for ToolLoop {
@@ -75,6 +78,7 @@ impl Default for ToolLoop {
             keep_context: 80_000.0,
             orientation: 4.0,
             cache_min_tokens: 0.0,
+            surcharges: Surcharges::default(),
         }
     }
 }
@@ -110,6 +114,8 @@ pub struct LoopUsage {
     /// Input tokens that are written to the cache.
     pub(crate) written: f64,
     pub output: f64,
+    /// The surcharge for long prompts, in millionths of the currency.
+    pub(crate) surcharge: f64,
 }
 
 impl AddAssign for LoopUsage {
@@ -120,6 +126,7 @@ impl AddAssign for LoopUsage {
         self.cached += other.cached;
         self.written += other.written;
         self.output += other.output;
+        self.surcharge += other.surcharge;
     }
 }
 
@@ -163,17 +170,23 @@ impl ToolLoop {
             if is_too_short {
                 count = count.min(((self.cache_min_tokens - context.tokens) / self.growth).ceil());
             }
+            if let Some(end_of_tier) = self.surcharges.end_of_tier(context.tokens) {
+                count = count.min(((end_of_tier - context.tokens) / self.growth).floor() + 1.0);
+            }
             let last_input = context.tokens + self.growth * (count - 1.0);
             let total_input = count * context.tokens.midpoint(last_input);
             usage.input += total_input;
+            let mut cached = 0.0;
             if is_too_short {
                 plain_input += total_input;
                 context.cached = 0.0;
             } else {
                 // Every call but the first finds `hit_share` of the previous call's input in the cache.
-                usage.cached += context.cached + (total_input - last_input) * hit_share;
+                cached = context.cached + (total_input - last_input) * hit_share;
                 context.cached = last_input * hit_share;
             }
+            usage.cached += cached;
+            usage.surcharge += self.surcharge(context.tokens, total_input, cached, count * self.output);
 
             context.tokens = last_input + self.growth;
             context.age = pace;
@@ -191,7 +204,19 @@ impl ToolLoop {
         usage.input += context.tokens;
         usage.cached += context.cached;
         usage.output += self.compact_output;
+        usage.surcharge += self.surcharge(context.tokens, context.tokens, context.cached, self.compact_output);
         *context = self.open_context(self.compact_to);
+    }
+
+    /// Returns the surcharge on the tokens of calls that are all in the tier of `prompt`, in millionths of the currency.
+    #[inline]
+    fn surcharge(&self, prompt: f64, input: f64, cached: f64, output: f64) -> f64 {
+        if self.surcharges.is_empty() {
+            return 0.0;
+        }
+        let prices = self.surcharges.at(prompt);
+        let price_of_new_input = self.uncached * prices.input + (1.0 - self.uncached) * prices.cache_write;
+        (input - cached) * price_of_new_input + cached * prices.cached_input + output * prices.output
     }
 
     /// Returns how many of `calls_left` calls are made before the context must be compacted.
@@ -213,7 +238,7 @@ impl ToolLoop {
         const RELATIVE_SIZE: f64 = 2.0 / 3.0;
         let output = RELATIVE_SIZE * self.output;
         let growth = RELATIVE_SIZE * self.growth;
-        ToolLoop { calls: Dist::Constant(1.0), output, growth, ..*self }
+        ToolLoop { calls: Dist::Constant(1.0), output, growth, surcharges: self.surcharges.clone(), ..*self }
     }
 
     /// Accounts for `seconds` of idle time, in which the context's cache may expire. Returns the age of the cache, or
@@ -241,5 +266,27 @@ impl ToolLoop {
     /// Returns a new or compacted context of this size. Only the system prompt, which other sessions share, is cached.
     fn open_context(&self, tokens: f64) -> LoopContext {
         LoopContext { is_open: true, tokens, cached: (self.context * self.first_cached).min(tokens), age: 0.0 }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::team::prices::{ListedPrices, ModelPrices};
+
+    #[test]
+    fn each_call_of_a_loop_pays_the_surcharge_of_its_own_prompt() {
+        let prices = |factor: f64| ListedPrices::from_keys(&|key| ["input", "output"].contains(&key).then_some(factor));
+        let list = ModelPrices::new(prices(1.0), vec![(2_000, prices(2.0)), (4_000, prices(5.0))]);
+        let surcharges = list.surcharges(0, 0.0, None);
+        let agent = ToolLoop { context: 1_000.0, growth: 1_000.0, output: 100.0, surcharges, ..ToolLoop::default() };
+
+        // The prompts have 1,000 to 6,000 tokens. Two of them pay $1 more for a million tokens, and two $4 more.
+        let usage = agent.run(6, &mut LoopContext::default());
+        let expected = (3_100.0 + 4_100.0) + 4.0 * (5_100.0 + 6_100.0);
+        assert!((usage.surcharge - expected).abs() < 1e-6, "{}", usage.surcharge);
+
+        let flat = ToolLoop { surcharges: Surcharges::default(), ..agent }.run(6, &mut LoopContext::default());
+        assert_eq!(LoopUsage { surcharge: 0.0, ..usage }, flat);
     }
 }

@@ -213,9 +213,10 @@ impl Assumption {
     /// Returns an object with the keys `key`, `text`, `other_value`, `effects` and `set`.
     pub fn to_json(&self) -> Value {
         let effects: Value = self.effects.iter().map(AssumptionEffect::to_json).collect();
-        json!({
-            "key": self.key, "text": self.text, "other_value": self.other_value, "effects": effects, "set": self.set,
-        })
+        // The command may refuse the settings, or take them only as an axis.
+        let is_settable = !self.arguments.is_empty() && self.arguments.iter().step_by(2).all(|word| word == "--set");
+        let set = if is_settable { &self.set[..] } else { &[] };
+        json!({ "key": self.key, "text": self.text, "other_value": self.other_value, "effects": effects, "set": set })
     }
 }
 

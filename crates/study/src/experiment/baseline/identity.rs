@@ -304,6 +304,8 @@ impl FingerprintBuilder {
             prices,
             learned_policy,
             learned: _,
+            // They follow from the model, whose usual prices are enough to identify it.
+            surcharges: _,
             // Added by `settings_texts`.
             conflict_cost: _,
             cache_min_tokens: _,

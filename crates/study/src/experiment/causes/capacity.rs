@@ -12,6 +12,7 @@ use crate::scaling::shared_server::SharedServer;
 use crate::scaling::stats;
 use crate::team::provider::CountedTokens;
 use crate::team::{Allowed, Blocks, CountedUse, LimitScope, RateLimit, Renewal, Resource, ServerSpec};
+use crate::workload::Script;
 use crate::workload::ScriptStep;
 
 /// The most random jobs over which the shares of a workflow's steps are averaged.
@@ -233,7 +234,7 @@ fn service_per_task(resource: &Resource) -> f64 {
 /// Returns the allowances of a limit, if it covers all calls of the team together.
 pub(super) fn allowances(team: &Trial, index: usize, limit: &RateLimit) -> Vec<Capacity> {
     let covers_all_calls = if team.is_workflow() {
-        limit.model.is_none()
+        limit.model.is_none() && !team.scenario.graph.script().is_some_and(Script::has_embeddings)
     } else {
         team.scenario.team.iter().all(|agent| limit.covers(&agent.profile.name))
     };

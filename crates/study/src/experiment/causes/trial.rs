@@ -326,7 +326,7 @@ impl Trial {
         let steps = if self.scenario.mechanisms.agent_model.tool_loops().is_some() {
             EVENTS_PER_ATTEMPT * run.attempts
         } else {
-            run.llm_calls
+            run.begun_calls() as u32
         };
         let tokens = (run.input_tokens + run.output_tokens) as f64;
         let is_complete = run.ending == Ending::Completed;

@@ -89,6 +89,7 @@ fn is_constant(profile: &Profile) -> bool {
         fallibility,
         conflict_cost,
         prices: _,
+        surcharges: _,
         cache_min_tokens,
         learned_policy,
         learned,

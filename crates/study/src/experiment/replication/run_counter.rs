@@ -51,7 +51,7 @@ pub(crate) struct RunTally {
 impl RunTally {
     pub(crate) fn add(&mut self, run: &Metrics) {
         self.runs += 1;
-        self.calls += u64::from(run.llm_calls);
+        self.calls += run.begun_calls();
         self.refusals += u64::from(run.incidents.of(IncidentKind::CallRefused));
     }
 

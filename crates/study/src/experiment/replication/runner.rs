@@ -28,7 +28,7 @@ pub fn run(scenarios: &[&Scenario], replications: u64, done: &(dyn Fn(u64) + Syn
 pub(crate) fn run_within(scenario: &Scenario, replications: u64, most_calls: u64) -> Option<Replications> {
     let samplers = Samplers::default();
     let calls = Cell::new(0);
-    let mut count = |run: &Metrics, _: &Stats| calls.set(calls.get() + u64::from(run.llm_calls));
+    let mut count = |run: &Metrics, _: &Stats| calls.set(calls.get() + run.begun_calls());
     let is_spent = || calls.get() > most_calls;
 
     let mut whole = Replications::default();

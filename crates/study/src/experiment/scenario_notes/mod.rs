@@ -6,7 +6,6 @@ mod idle_keys;
 mod logged_profiles;
 mod missing_tokens;
 mod model_limits;
-mod price_tiers;
 mod question;
 mod replaced_parameters;
 mod rounded_fraction;

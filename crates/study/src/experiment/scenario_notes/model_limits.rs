@@ -5,8 +5,7 @@ use crate::engine::{Digest, Samplers};
 use crate::experiment::scenario_notes::codes::NO_EFFECT;
 use crate::experiment::scenario_notes::question::{AskedPoints, borrowed, scenario_at};
 use crate::experiment::scenario_notes::{
-    full_bucket, logged_profiles, missing_tokens, price_tiers, replaced_parameters, rounded_fraction, token_counts,
-    winners,
+    full_bucket, logged_profiles, missing_tokens, replaced_parameters, rounded_fraction, token_counts, winners,
 };
 use crate::experiment::{Replications, independent_errors, oversized_calls};
 use crate::problem::Note;
@@ -63,7 +62,6 @@ pub(super) fn notes(question: &AskedPoints) -> Vec<Note> {
     notes.extend(winners::notes(question, &specs));
     notes.extend(rounded_fraction::note(question));
     notes.extend(scenarios.iter().find_map(token_counts::note));
-    notes.extend(price_tiers::note(question));
     notes.extend(logged_profiles::note(question));
 
     notes.extend(aborted_commit_note(file, &specs));

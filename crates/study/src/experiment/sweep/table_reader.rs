@@ -190,8 +190,11 @@ impl ColumnIndex {
         let [runs, completed, stalled, timed_out] = self.read_counts(&cells)?;
         let agents = cells.whole(self.agents)? as u32;
         let mut metrics = Vec::with_capacity(self.metrics.len());
-        for indices in &self.metrics {
-            metrics.push(cells.summary(*indices, completed)?);
+        for (metric, indices) in METRICS.iter().zip(&self.metrics) {
+            let summary = cells.summary(*indices, completed)?;
+            // A file leaves the cost empty where a simulation without prices has 0.
+            let is_unpriced = summary.is_none() && metric.name == "cost" && completed > 0;
+            metrics.push(if is_unpriced { Summary::from_sample(&mut [0.0, 0.0]) } else { summary });
         }
         let speedup = self.read_speedup(&cells)?;
         let laws = self.read_laws(&cells)?;

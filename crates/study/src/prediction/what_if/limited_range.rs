@@ -5,6 +5,7 @@ use crate::simulation::Scenario;
 use crate::spec::Spec;
 use crate::team::provider::CountedTokens;
 use crate::team::{CountedUse, LimitScope, Renewal};
+use crate::workload::Script;
 
 const SECONDS_PER_MINUTE: f64 = 60.0;
 
@@ -25,6 +26,9 @@ pub(super) fn narrow(range: (f64, f64), mean: f64, row: &PointResult, scenario: 
 fn least_seconds(row: &PointResult, scenario: &Scenario) -> f64 {
     let spec = Spec::of(scenario);
     let provider = &spec.rules.provider;
+    if spec.graph.script().is_some_and(Script::has_embeddings) {
+        return 0.0;
+    }
 
     let mut least = 0.0_f64;
     for (index, limit) in provider.limits.iter().enumerate() {

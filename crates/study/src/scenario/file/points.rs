@@ -20,7 +20,6 @@ use crate::scenario::syntax::path::{
 use crate::scenario::workflow::SharedSteps;
 use crate::scenario::workflow::known_graph::POOL;
 use crate::simulation::Scenario;
-use crate::team::prices::ModelPrices;
 
 /// The memo of resolved documents has a budget, which it counts in tasks. The tasks of a document with changed
 /// workflow steps count this many times, so that few such documents are kept.
@@ -59,14 +58,6 @@ impl ScenarioFile {
     /// All errors of this point.
     pub fn at(&self, point: &[(&str, &Node)]) -> Result<Scenario, Problems> {
         self.at_with(point, &mut |_, _| ())
-    }
-
-    /// Returns the list prices of each agent at a point, with the prompt whose tier it is billed at. The last item applies
-    /// to all further agents.
-    pub(crate) fn list_prices_at(&self, point: &[(&str, &Node)]) -> Vec<(ModelPrices, u64)> {
-        let mut list_prices = Vec::new();
-        let _ = self.at_with(point, &mut |parts, scenario| list_prices = parts.list_prices(scenario.team.len() as u32));
-        list_prices
     }
 
     /// Compares the team at a point with the log that its profile was learned from, if it has such a profile.

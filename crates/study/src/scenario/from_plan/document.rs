@@ -24,6 +24,7 @@ use crate::scenario::library::{self, PROFILES};
 use crate::scenario::price_file::{Maker, PriceFile};
 use crate::scenario::syntax::read::read;
 use crate::scenario::work::task_times::pace_of;
+use crate::team::prices::{ModelPrices, Prices};
 use crate::team::tool_loop::{Teamwork, ToolLoop};
 use crate::workload::contention::contested;
 use crate::workload::{Measure, TaskGraph, TaskSpec};
@@ -328,16 +329,15 @@ impl PlanScenario {
             return;
         };
 
-        // The scenario has a single price for each kind of token, so it takes the prices for short prompts.
         let list_prices = entry.prices.for_cache_lifetime(0, cache_lifetime(settings), None);
         let prices = settings.recorded_prices.unwrap_or(list_prices);
 
         let name = if PriceFile::is_alias(model) { entry.name } else { model };
         let origin = describe_price_origin(name, table, settings);
-        self.write_line(&format!(
-            "prices: {{ input: {}, cache_write: {}, cached_input: {}, output: {} }}  # {origin}",
-            prices.input, prices.cache_write, prices.cached_input, prices.output
-        ));
+        // Recorded prices are means, which already include the tiers.
+        let tiers =
+            if settings.recorded_prices.is_none() { tiers_entry(entry.prices, settings) } else { String::new() };
+        self.write_line(&format!("prices: {{ {}{tiers} }}  # {origin}", price_entries(prices)));
         self.explain_price_origin(origin, model, settings);
         self.assumptions.extend(table.prefix_note(model));
         if settings.recorded_prices.is_none() {
@@ -349,11 +349,6 @@ impl PlanScenario {
             self.assumptions.push(
                 "no cache price, so all input costs the full price; with caching it would cost far less".to_owned(),
             );
-        }
-        if settings.recorded_prices.is_none()
-            && let Some(tokens) = entry.prices.long_context_above()
-        {
-            self.assumptions.push(format!("the model's long-context prices, above {tokens} tokens, are not applied"));
         }
     }
 
@@ -438,6 +433,22 @@ impl PlanScenario {
 fn title_comment(title: &str) -> String {
     let title: String = printable(title).chars().take(TITLE_LENGTH).collect();
     if title.is_empty() { String::new() } else { format!("  # {title}") }
+}
+
+/// Returns the entries of a YAML map with these prices.
+fn price_entries(prices: Prices) -> String {
+    let Prices { input, cache_write, cached_input, output } = prices;
+    format!("input: {input}, cache_write: {cache_write}, cached_input: {cached_input}, output: {output}")
+}
+
+/// Returns the entry `tiers` with its leading comma, or nothing if the model has the same prices for all prompts.
+fn tiers_entry(list: &ModelPrices, settings: &PlanSettings) -> String {
+    let mut tiers = Vec::new();
+    for above in list.thresholds() {
+        let prices = list.for_cache_lifetime(above + 1, cache_lifetime(settings), None);
+        tiers.push(format!("{{ above: {above}, {} }}", price_entries(prices)));
+    }
+    if tiers.is_empty() { String::new() } else { format!(", tiers: [{}]", tiers.join(", ")) }
 }
 
 /// Describes where the prices of a model come from, as in "mainly MODEL at API list prices of DATE".

@@ -23,6 +23,7 @@ pub(super) static PRICES: Section = section(
         key("cached_input", PRICE, "(as input)", "Input tokens read from the cache."),
         key("output", PRICE, "0", "Output tokens."),
         key("cache_min_tokens", TOKENS, "(that of the model; else 0)", "Shortest prompt that is cached."),
+        key("tiers", Expects::ListOf(&Expects::Section(&TIER)), "(none)", "Prices of calls with long prompts."),
     ],
 );
 

@@ -67,12 +67,13 @@ impl PriceFile {
     fn embedding_notes(&self, model: &str, tokens: u64) -> Vec<String> {
         let tokens = plural(tokens, "token");
         if self.recorded_model_prices(model).is_none() {
-            return vec![format!("costs leave out {tokens} of embeddings: no price for {}", display_name(model))];
+            return vec![format!(
+                "the whole cost is unknown: no price for {}, which has {tokens} of embeddings",
+                display_name(model)
+            )];
         }
 
-        let mut notes = vec![format!("costs include {tokens} of embeddings, which the token counts leave out")];
-        notes.extend(self.prefix_note(model));
-        notes
+        Vec::from_iter(self.prefix_note(model))
     }
 
     /// Returns a note that counts the calls without a price and names their models, if there are such calls.

@@ -247,6 +247,7 @@ fn set_expected_times(scenario: &mut Scenario, settings: &LoopSettings) {
         let latency_only = Profile::with_latency(&original.name, Dist::Constant(total_seconds / total_relative_size));
         let replacement = Profile {
             prices: original.prices,
+            surcharges: original.surcharges.clone(),
             fallibility: original.fallibility.clone(),
             conflict_cost: original.conflict_cost,
             cache_min_tokens: original.cache_min_tokens,

@@ -9,7 +9,7 @@ use crate::problem::suggest::suggestion;
 use crate::scenario::price_file::{PriceFile, model_prices};
 use crate::scenario::resolver::{Resolver, ScenarioDocument};
 use crate::scenario::syntax::node::{Node, quoted};
-use crate::team::prices::{ModelPrices, PriceTerms, Prices, TeamPrices};
+use crate::team::prices::{ModelPrices, PriceTerms, Prices, Surcharges, TeamPrices};
 
 /// The largest number of model names that an error message lists.
 const MOST_NAMES: usize = 12;
@@ -35,17 +35,11 @@ pub(in crate::scenario) struct StatedPrices {
 
 impl Default for StatedPrices {
     fn default() -> StatedPrices {
-        StatedPrices::fixed(Prices::default(), 0)
+        StatedPrices { list: Arc::new(Prices::default().into()), billed_seconds: Some(0.0) }
     }
 }
 
 impl StatedPrices {
-    /// Returns prices that are the same for every call.
-    fn fixed(prices: Prices, cache_min_tokens: u32) -> StatedPrices {
-        let terms = PriceTerms { cache_min_tokens, ..PriceTerms::default() };
-        StatedPrices { list: Arc::new(ModelPrices::from(prices).with_terms(terms)), billed_seconds: Some(0.0) }
-    }
-
     pub(in crate::scenario) fn list(&self) -> &ModelPrices {
         &self.list
     }
@@ -54,10 +48,14 @@ impl StatedPrices {
         self.billed_seconds
     }
 
-    /// Returns the prices of an agent whose cache lasts `kept_seconds`. An agent has one price for each kind of token,
-    /// so all its calls are billed at the tier of one prompt.
+    /// Returns the usual prices of an agent: those of its shortest prompt, with a cache that lasts `kept_seconds`.
     pub(in crate::scenario) fn of_agent(&self, prompt_tokens: u64, kept_seconds: Option<f64>) -> Prices {
         self.list.for_cache_lifetime(prompt_tokens, kept_seconds.unwrap_or(0.0), self.billed_seconds)
+    }
+
+    /// Returns what longer prompts cost on top of [`Self::of_agent`].
+    pub(in crate::scenario) fn surcharges(&self, prompt_tokens: u64, kept_seconds: Option<f64>) -> Surcharges {
+        self.list.surcharges(prompt_tokens, kept_seconds.unwrap_or(0.0), self.billed_seconds)
     }
 }
 
@@ -70,12 +68,11 @@ impl Resolver<'_> {
         let Some(price_source) = file.or(model) else {
             // If `cache_write` is given, it already is the price for the stated lifetime.
             let billed_seconds = if node.key("cache_write").is_some() { None } else { billed_seconds };
-            let list = model_prices(node);
-            return StatedPrices::fixed(list.for_cache_lifetime(0, 0.0, billed_seconds), list.terms.cache_min_tokens);
+            return StatedPrices { list: Arc::new(model_prices(node)), billed_seconds: billed_seconds.or(Some(0.0)) };
         };
 
         let has_own_prices =
-            ["input", "cache_write", "cached_input", "output"].iter().any(|key| node.key(key).is_some());
+            ["input", "cache_write", "cached_input", "output", "tiers"].iter().any(|key| node.key(key).is_some());
         if has_own_prices {
             let (key, what) = if file.is_some() { ("file", "price file") } else { ("model", "model") };
             let expected = "one of them, such as prices: { model: NAME } or prices: { file: prices.yaml, model: NAME }";

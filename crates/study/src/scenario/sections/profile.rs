@@ -80,7 +80,7 @@ impl ResolvedProfile {
         if builds_own_prompts { 0 } else { self.profile.tokens.system.into() }
     }
 
-    /// Returns the length of the prompt whose tier applies to all calls of the agent.
+    /// Returns the length of the prompt whose tier gives the usual prices of the agent.
     pub(in crate::scenario) fn billed_prompt(&self, applies_tiers: bool) -> u64 {
         if applies_tiers { self.stated_prompt() } else { 0 }
     }
@@ -99,18 +99,25 @@ impl ResolvedProfile {
         let mut priced = self.clone();
         let stated = self.prices.as_ref().unwrap_or(&scenario.stated);
         let prompt = self.billed_prompt(scenario.applies_tiers);
-        let prices = match &self.prices {
-            Some(own) => Some(own.of_agent(prompt, scenario.workflow_cache_seconds.or(self.cache_seconds()))),
+        let kept_seconds = match &self.prices {
+            Some(_) => scenario.workflow_cache_seconds.or(self.cache_seconds()),
             // The steps of a workflow have their own prices.
             None if scenario.is_workflow => return priced,
-            // An agent pays other prices than the rest if its prompt has another tier, or its cache another lifetime.
-            None => {
-                let prices = stated.of_agent(prompt, self.cache_seconds().or(scenario.common_cache_seconds));
-                (prices != scenario.common).then_some(prices)
-            }
+            None => self.cache_seconds().or(scenario.common_cache_seconds),
         };
-        if prices.is_some() {
-            Arc::make_mut(&mut priced.profile).prices = prices;
+
+        // An agent also pays other prices than the rest if its prompt has another tier, or its cache another lifetime.
+        let prices = stated.of_agent(prompt, kept_seconds);
+        if self.prices.is_some() || prices != scenario.common {
+            Arc::make_mut(&mut priced.profile).prices = Some(prices);
+        }
+
+        let surcharges = stated.surcharges(prompt, kept_seconds);
+        if !surcharges.is_empty() {
+            if let Some(tool_loop) = &mut priced.tool_loop {
+                Arc::make_mut(tool_loop).surcharges = surcharges.clone();
+            }
+            Arc::make_mut(&mut priced.profile).surcharges = surcharges;
         }
 
         // The minimum is stored only where it can matter, because it is part of a baseline's fingerprint.

@@ -69,7 +69,7 @@ pub struct ResolvedWorkflow {
     pub(super) source: Arc<WorkflowSource>,
     /// The most steps of one request that can run at once.
     pub(crate) widest: usize,
-    /// True if a recorded call has input tokens but no price, so that the cost is unknown.
+    /// True if a recorded call or embedding has input tokens but no price, so that the cost is unknown.
     pub(crate) has_partial_cost: bool,
     /// True if times, paths or arrivals are drawn.
     pub(super) is_drawn: bool,

@@ -18,8 +18,8 @@ use crate::team::Prices;
 use crate::trace::TokenUsage;
 use crate::trace::workflow::{StepOrdering, Workflow, WorkflowStep};
 use crate::workload::{
-    ExpectedRequest, ExpectedStep, RecordedCost, ScriptBuilder, ScriptOrigin, ScriptPolicy, ScriptSlots, ScriptStep,
-    TaskGraph, TaskId,
+    Embeddings, ExpectedRequest, ExpectedStep, RecordedCost, ScriptBuilder, ScriptOrigin, ScriptPolicy, ScriptSlots,
+    ScriptStep, TaskGraph, TaskId,
 };
 
 /// Prices are quoted for this many tokens.
@@ -133,7 +133,7 @@ impl WorkflowSource {
         self.pricing.of_step(run, step, self.pricing.of_role(&run.roles[step.role]))
     }
 
-    /// Returns true if a recorded call has input tokens but no price.
+    /// Returns true if a recorded call or embedding has input tokens but no price.
     pub(super) fn lacks_prices(&self) -> bool {
         if self.recording().is_none() || self.pricing.scenario.is_some() {
             return false;
@@ -141,7 +141,9 @@ impl WorkflowSource {
 
         self.all_runs().any(|run| {
             let mut billed = run.billed_steps().filter(|step| step.usage.input.is_some_and(|tokens| tokens > 0));
+            let mut embedded = run.embeddings.iter().filter(|(_, tokens)| *tokens > 0);
             billed.any(|step| self.prices_of(&run, step).is_none())
+                || embedded.any(|(model, _)| !self.pricing.models.contains_key(model))
         })
     }
 
@@ -150,14 +152,21 @@ impl WorkflowSource {
         Some(self.pricing.of_step(run, call, None)?.cost(call.tokens().billed()))
     }
 
-    /// Returns the cost of the embeddings of a run that have a price.
-    fn embedding_cost(&self, run: &Workflow) -> f64 {
-        // The prices of the scenario replace those of all models, and do not cover embeddings.
-        let embeddings = if self.pricing.scenario.is_none() { &run.embeddings[..] } else { &[] };
-        embeddings
-            .iter()
-            .filter_map(|(model, tokens)| TokenUsage::of_embedding(*tokens).cost(self.pricing.models.get(model)?))
-            .sum()
+    /// Returns the embeddings of a run that are not among its steps.
+    fn embeddings_of(&self, run: &Workflow) -> UnbilledEmbeddings {
+        let mut unbilled = UnbilledEmbeddings::default();
+        unbilled.counts.calls = run.side_calls.calls as u32;
+        unbilled.counts.failed_calls = run.side_calls.failed_calls as u32;
+        for (model, tokens) in &run.embeddings {
+            unbilled.counts.tokens += u64::from(*tokens);
+            // The prices of the scenario replace those of all models, and do not cover embeddings.
+            if self.pricing.scenario.is_none()
+                && let Some(prices) = self.pricing.models.get(model)
+            {
+                unbilled.cost += TokenUsage::of_embedding(*tokens).cost(prices).unwrap_or(0.0);
+            }
+        }
+        unbilled
     }
 
     /// Returns the prices of the first call that has any.
@@ -180,7 +189,7 @@ impl WorkflowSource {
         graph.add_controls(&course.controls, &course.scopes, &course.prefixes);
         role_prices.clear();
         role_prices.extend(run.roles.iter().map(|role| self.pricing.of_role(role)));
-        let mut unbilled_embeddings = self.embedding_cost(run);
+        let mut unbilled = self.embeddings_of(run);
         ends.clear();
 
         for task in &run.tasks {
@@ -206,8 +215,10 @@ impl WorkflowSource {
                     output_tokens: step.usage.output.unwrap_or(0),
                 };
 
-                let surcharge = take_embedding_surcharge(step, &mut unbilled_embeddings);
-                let scripted = self.script_step(run, step, role_prices[step.role], surcharge, graph);
+                let mut scripted = self.script_step(run, step, role_prices[step.role], graph);
+                if step.is_call && cost.input_tokens > 0 {
+                    std::mem::take(&mut unbilled).bill_with(&mut scripted, cost.input_tokens);
+                }
                 previous_step =
                     Some(graph.push([&run.roles[step.role], scripted.name_suffix()], waits_for, cost, scripted));
             }
@@ -232,13 +243,12 @@ impl WorkflowSource {
         graph.end_request();
     }
 
-    /// Describes a step for the simulator. `input_surcharge` is added to all three prices of input tokens.
+    /// Describes a step for the simulator.
     fn script_step(
         &self,
         run: &Workflow,
         step: &WorkflowStep,
         role_prices: Option<&RolePrices>,
-        input_surcharge: f64,
         graph: &ScriptBuilder,
     ) -> ScriptStep {
         let prices = self.pricing.of_step(run, step, role_prices).unwrap_or_default();
@@ -247,6 +257,7 @@ impl WorkflowSource {
             is_call: step.is_call,
             is_program: !step.is_call && step.tools == 0,
             is_failed_call: step.is_attempt(),
+            ends_in_error: step.is_attempt() || (step.is_call && step.failed),
             is_billed_attempt: step.is_billed_attempt,
             model: step.model.filter(|_| step.is_call).and_then(|model| graph.model(&run.models[model])),
             gap: step.gap,
@@ -254,12 +265,8 @@ impl WorkflowSource {
             cache_read: step.usage.cache_read.unwrap_or(0),
             cache_write: step.usage.cache_write.unwrap_or(0),
             cache_min_tokens: self.pricing.cache_min_tokens(run, step, role_prices),
-            prices: [
-                prices.input + input_surcharge,
-                prices.cache_write + input_surcharge,
-                prices.cached_input + input_surcharge,
-                prices.output,
-            ],
+            prices: [prices.input, prices.cache_write, prices.cached_input, prices.output],
+            embeddings: Embeddings::default(),
             limited_tool: self.limited_tool(run, step),
             is_cut_off: false,
         }
@@ -288,7 +295,7 @@ impl WorkflowSource {
             let role = &run.roles[listed.role];
             let role_prices = self.pricing.of_role(role);
             has_flat_prices &= self.pricing.is_flat(listed, role_prices, most_history);
-            let step = self.script_step(&run, listed, role_prices, 0.0, graph);
+            let step = self.script_step(&run, listed, role_prices, graph);
             let [input_price, _, _, output_price] = step.prices;
             let input = visits.uses * (f64::from(listed.usage.input.unwrap_or(0)) + visits.context);
             let output = visits.uses * f64::from(listed.usage.output.unwrap_or(0));
@@ -433,14 +440,21 @@ fn add_join(dependencies: &[TaskId], graph: &mut ScriptBuilder) -> TaskId {
     graph.push(["join", ""], dependencies, RecordedCost::default(), ScriptStep::of_program())
 }
 
-/// Bills the `unbilled` cost of embeddings with a step, if that step is a call with input tokens. Returns the resulting
-/// surcharge per million input tokens. This detour is needed because only calls have tokens in a simulation.
-fn take_embedding_surcharge(step: &WorkflowStep, unbilled: &mut f64) -> f64 {
-    let input_tokens = step.usage.input.unwrap_or(0);
-    if !step.is_call || input_tokens == 0 {
-        return 0.0;
+/// The embeddings of a request, until one of its calls takes them on. Only calls have tokens in a simulation.
+#[derive(Default)]
+struct UnbilledEmbeddings {
+    counts: Embeddings,
+    cost: f64,
+}
+
+impl UnbilledEmbeddings {
+    /// Adds the embeddings to a call, and their cost to the three prices of its `input_tokens`.
+    fn bill_with(self, call: &mut ScriptStep, input_tokens: u32) {
+        call.embeddings = self.counts;
+        for price in &mut call.prices[..3] {
+            *price += PRICED_TOKENS * self.cost / f64::from(input_tokens);
+        }
     }
-    PRICED_TOKENS * std::mem::take(unbilled) / f64::from(input_tokens)
 }
 
 /// The graphs of a workflow. The graph of the first replication is built once, because every scenario holds it anyway.

@@ -85,8 +85,6 @@ struct Call {
     /// The input of requests that timed out. The provider has read it and bills it.
     wasted_input: u32,
     wasted_cached: u32,
-    /// The number of the attempt's requests that timed out.
-    hung: u32,
     /// The number of calls of the attempt that were answered.
     answered: u32,
     /// The tokens of the calls that were answered.
@@ -477,7 +475,6 @@ impl ProviderState {
 
         // The provider has read the input of a call that hangs, even if the call then loses a race.
         if call.phase == Phase::Failing(Failure::TimedOut) && handles_failures(cx) {
-            call.hung += 1;
             call.wasted_input = call.wasted_input.saturating_add(request.input);
             call.wasted_cached = call.wasted_cached.saturating_add(request.cached);
         }
@@ -497,14 +494,6 @@ impl ProviderState {
         // Leave no call pending.
         call.phase = Phase::Answered;
         call.calls_with_repairs = 0;
-    }
-
-    /// Counts each request that hung as a call of a finished step, as a request that its timeout cuts off is counted.
-    pub(crate) fn count_hung_calls(&self, cx: &mut Context<'_>, id: AttemptId) {
-        let Call { hung, answered, .. } = self.calls[id];
-        if hung > 0 && handles_failures(cx) {
-            cx.world.attempts[id].bill.calls = hung + answered;
-        }
     }
 
     /// Draws whether a request that has passed all limits fails, and charges the request. An error uses no tokens.
@@ -621,7 +610,6 @@ impl ProviderState {
             call.errors += 1;
         }
         if failure == Failure::TimedOut {
-            call.hung += 1;
             call.wasted_input = call.wasted_input.saturating_add(request.input);
             call.wasted_cached = call.wasted_cached.saturating_add(request.cached);
         }

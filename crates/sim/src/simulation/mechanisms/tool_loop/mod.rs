@@ -536,6 +536,12 @@ fn add_calls(bill: &mut AttemptBill, usage: LoopUsage, profile: &ToolLoop) -> Ti
     let cached = whole_tokens(usage.cached);
     let written = whole_tokens(usage.written);
     let output = whole_tokens(usage.output);
+    if !profile.surcharges.is_empty() {
+        let earlier_input = f64::from(bill.input_tokens);
+        let surcharge = bill.loop_surcharge * earlier_input + usage.surcharge;
+        bill.loop_surcharge = surcharge / (earlier_input + f64::from(input)).max(1.0);
+    }
+
     // The order is that of `tokens_mut`: all input, cache reads, cache writes, output.
     let added_tokens = [input, cached.min(input), written.min(input.saturating_sub(cached)), output];
     for (tokens, added) in bill.tokens_mut().into_iter().zip(added_tokens) {

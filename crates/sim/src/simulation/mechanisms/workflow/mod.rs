@@ -23,7 +23,7 @@ use crate::engine::{Samplers, Time};
 use crate::record::{Incident, IncidentKind, StepKind, TimeSplit, WorkflowTotals};
 use crate::simulation::api::{Attempt, AttemptId, Context, Gate, Hold, Model, Outcome, Size, Stage, WorkedBy};
 use crate::team::{BilledTokens, Status};
-use crate::workload::{Script, ScriptRequest, ScriptStep, TaskId};
+use crate::workload::{Embeddings, Script, ScriptRequest, ScriptStep, TaskId};
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct WorkflowSteps {
@@ -36,6 +36,7 @@ pub(crate) struct WorkflowSteps {
     /// For each later request that has been answered or has failed, the time from its arrival until then.
     latencies: Vec<Time>,
     cost: f64,
+    embeddings: Embeddings,
     tools: ToolQueues,
     /// The first request that has no slot yet. Requests get their slots in order of arrival.
     next_request: usize,
@@ -137,6 +138,7 @@ impl WorkflowSteps {
         self.requests.resize(cx.graph().script().map_or(0, |script| script.requests.len()), Request::default());
         self.latencies.clear();
         self.cost = 0.0;
+        self.embeddings = Embeddings::default();
         self.slot_times_us.clear();
 
         let Some(script) = cx.graph().script() else { return };
@@ -298,6 +300,9 @@ impl WorkflowSteps {
 
         let is_stopped = self.is_stopped(script, task);
         let was_skipped = is_stopped && input + output == 0;
+        if outcome == Outcome::Replied && !was_skipped {
+            self.count_recorded_extras(cx, id, step);
+        }
         if !step.is_call || was_skipped || !was_under_way {
             // This only changes the record, so that the step does not count as a call.
             cx.world.attempts[id].kind = StepKind::Tool;
@@ -337,6 +342,18 @@ impl WorkflowSteps {
                     .incident(&Incident::new(IncidentKind::RequestFailed, agent, cx.world.team.now).about(Some(task)));
             }
             self.fail_request(cx, script, index);
+        }
+    }
+
+    /// Counts the failure and the embeddings that the recording has for a step.
+    fn count_recorded_extras(&mut self, cx: &mut Context<'_>, id: AttemptId, step: &ScriptStep) {
+        self.embeddings.calls += step.embeddings.calls;
+        self.embeddings.failed_calls += step.embeddings.failed_calls;
+        self.embeddings.tokens += step.embeddings.tokens;
+        if step.ends_in_error {
+            let Attempt { task, agent, .. } = cx.world.attempts[id];
+            let failure = Incident::new(IncidentKind::FailureRepeated, agent, cx.now());
+            cx.observer.incident(&failure.about(Some(task)));
         }
     }
 
@@ -403,6 +420,7 @@ impl WorkflowSteps {
 
         let totals = WorkflowTotals {
             cost_bits,
+            embeddings: self.embeddings,
             requests,
             failed: self.scaled_to_all(failed),
             unjudged: correct_program_steps,

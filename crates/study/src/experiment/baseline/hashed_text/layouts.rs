@@ -24,10 +24,10 @@ pub(super) trait Listed {
 }
 
 macro_rules! structs {
-    ($($name:ident { $($field:ident),* } $(=> if_set { $($optional:ident),* })?;)*) => {$(
+    ($($name:ident { $($field:ident),* } $(=> if_set { $($optional:ident),* } $(without $left_out:ident)?)?;)*) => {$(
         impl Listed for $name {
             fn record(&self) -> Record {
-                let $name { $($field,)* $($($optional,)*)? } = self;
+                let $name { $($field,)* $($($optional,)* $($left_out: _,)?)? } = self;
                 Record::new(stringify!($name))
                     $(.field(stringify!($field), $field))*
                     $($(.field_if_set(stringify!($optional), $optional))*)?
@@ -116,7 +116,7 @@ structs! {
     LoopSettings { agents, efforts, setup, teamwork } => if_set { pace };
     ToolLoop { calls, call_time, tokens_per_second, output, tool_time, pace_spread, job_spread, context, growth,
         first_cached, cache_miss, uncached, cache_lifetime, compact_at, compact_to, compact_time, compact_output,
-        keep_context, orientation } => if_set { cache_min_tokens };
+        keep_context, orientation } => if_set { cache_min_tokens } without surcharges;
     Efforts { listed, common, job_spread, task_spread };
     Effort { seconds, calls, scale };
     Teamwork { join, talk, integrate, resolve, plan, report, all_integrate, spread, dispatch, spawn, spawn_next,

@@ -21,6 +21,8 @@ impl HashedText for Profile {
             prices,
             learned_policy,
             learned,
+            // They follow from the model, whose usual prices are enough to identify it.
+            surcharges: _,
             // Written apart from the profile, wherever they have an effect.
             conflict_cost: _,
             cache_min_tokens: _,

@@ -8,9 +8,9 @@ use crate::prediction::calibration::calls::pool::PoolAttempts;
 use crate::scenario::PriceFile;
 use crate::table::timestamp;
 use crate::team::prices::ModelPrices;
+use crate::trace::call_totals::API_ERROR;
 use crate::trace::pool::{PoolLog, PoolStage};
 use crate::trace::read::{RunCounts, RunKind, lacks_durations};
-use crate::trace::summary::API_ERROR;
 use crate::trace::workflow::RequestRecord;
 use crate::trace::{Bill, Operation, Quality, StatedRest, TokenUsage, Trace, TraceStep};
 
