@@ -41,7 +41,7 @@ fn file(replies: usize, words: (usize, usize)) -> ReplyFile {
     });
     let totals = RecordedProgram::from_events(&mut |_| Ok(())).expect("no events").totals();
     let mut collector = ReplyCollector::new(SALT.to_owned(), &[], Secrets::default());
-    collector.add_run(None, &totals, exchanges.collect());
+    collector.add_run(None, &totals, &[], exchanges.collect());
     let mut bytes = Vec::new();
     collector.write(&mut bytes).expect("memory takes it");
     ReplyFile::read(&mut bytes.as_slice()).expect("a valid file")
@@ -50,7 +50,7 @@ fn file(replies: usize, words: (usize, usize)) -> ReplyFile {
 /// Returns the median.
 fn milliseconds(replies: usize, words: (usize, usize)) -> f64 {
     let file = file(replies, words);
-    let mut provider = Provider::new(&file, 1, None);
+    let mut provider = Provider::new(&file, 1, 0, None);
     let mut times = Vec::new();
     for number in (0..replies).step_by(replies / REQUESTS) {
         let body = request(number, words, "Tuesday");
@@ -65,7 +65,6 @@ fn milliseconds(replies: usize, words: (usize, usize)) -> f64 {
 
 fn main() -> ExitCode {
     let mut is_met = true;
-    // Every reply to a short prompt keeps phrases of the template, so every reply matches in part.
     for (name, words) in [("prompts of 1,000 words", (700, 300)), ("prompts of 50 words", (48, 2))] {
         let few = milliseconds(1000, words);
         let many = milliseconds(10_000, words);

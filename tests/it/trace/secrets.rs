@@ -19,7 +19,7 @@ fn stored(reply: &str, more: &Value) -> String {
     let exchange = Exchange::parse("salt", message.to_string().as_bytes()).unwrap();
 
     let mut collector = ReplyCollector::new("salt".to_owned(), &[], Secrets::default());
-    collector.add_run(None, &RecordedTotals::default(), vec![exchange]);
+    collector.add_run(None, &RecordedTotals::default(), &[], vec![exchange]);
     let mut bytes = Vec::new();
     collector.write(&mut bytes).unwrap();
     let line: Value = serde_json::from_str(String::from_utf8(bytes).unwrap().lines().nth(1).unwrap()).unwrap();
