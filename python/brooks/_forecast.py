@@ -49,7 +49,7 @@ def forecast(
     shared_files: str | None = None,
     set: Mapping[str, Any] | None = None,
     schedule: PathLike | None = None,
-    tasks_at: int | None = None,
+    tasks_at: int | str | None = None,
     columns: Columns | None = None,
 ) -> dict[str, Any]:
     """Forecasts a plan. Returns the document of `brooks forecast --format json`, with the terminal output in `text`.

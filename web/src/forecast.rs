@@ -96,7 +96,7 @@ fn set_option(
         "review" => settings.review_seconds = Some(quantity::duration(text)?),
         "ci" => settings.ci_seconds = Some(quantity::duration(text)?),
         "quota" => settings.quotas = vec![text.parse()?],
-        "tasks-at" => options.tasks_at = Some(text.parse().map_err(|_| "expected a line number")?),
+        "tasks-at" => *options = options.with_typed_task_lines(text)?,
         "max-agents" => {
             let agents = text.parse().ok().filter(|agents| (1..=1024).contains(agents));
             settings.max_agents = Some(agents.ok_or("expected a whole number from 1 to 1024")?);

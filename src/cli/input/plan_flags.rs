@@ -16,9 +16,9 @@ pub(in crate::cli) struct PlanFlags {
     /// Include tasks that the plan marks as finished
     #[arg(long)]
     all: bool,
-    /// In a Markdown plan, read the tasks from the list at this line number
-    #[arg(long, value_name = "LINE")]
-    tasks_at: Option<u32>,
+    /// In a Markdown plan, read the tasks from the lists at these line numbers, such as 5 or 5,40
+    #[arg(long, value_name = "LINES", value_parser = |text: &str| ReadOptions::default().with_typed_task_lines(text))]
+    tasks_at: Option<ReadOptions>,
     /// How to order a plan's tasks where it states no dependencies; with lanes, neighbouring tasks that name different
     /// files may overlap
     #[arg(long, value_name = "RULE", value_parser = readings())]
@@ -42,10 +42,11 @@ fn readings() -> impl TypedValueParser<Value = Reading> {
 
 impl PlanFlags {
     pub(in crate::cli) fn options(&self) -> ReadOptions {
-        let mut options = ReadOptions::new(self.all, self.reading.unwrap_or_default());
+        let mut options = self.tasks_at.unwrap_or_default();
+        options.all = self.all;
+        options.reading = self.reading.unwrap_or_default();
         options.estimates = self.estimates.unwrap_or_default();
         options.tag = self.tag;
-        options.tasks_at = self.tasks_at;
         options
     }
 }

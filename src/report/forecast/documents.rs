@@ -105,7 +105,6 @@ pub fn to_json(forecast: &Forecast) -> Value {
     let schedule = forecast.schedule();
     let TeamForecast { agents, architecture, .. } = forecast.advice();
     let first_tasks: Vec<&String> = forecast.handover.first_tasks().map(|task| &task.task).collect();
-    let other_tasks = other_tasks_json(forecast);
     let has_deadline = forecast.goal.deadline.is_some();
     let has_budget = forecast.goal.budget.is_some();
     let by_shared_files = forecast
@@ -134,20 +133,12 @@ pub fn to_json(forecast: &Forecast) -> Value {
         "critical_path": schedule.critical_path(),
         "start_with": first_tasks,
         "alternative": forecast.alternative().map(|(reading, team)| json!({ "reading": reading.name(), "team": team })),
-        "other_tasks": other_tasks,
         "replications": forecast.scenario().replications(),
         "teams": forecast.teams(),
         "schedule": forecast.handover.tasks,
         "stalls": forecast.stalls,
         "by_shared_files": by_shared_files.collect::<Value>(),
     })
-}
-
-/// Returns the advice for another list in the plan's file, if that list might hold the real tasks.
-fn other_tasks_json(forecast: &Forecast) -> Option<Value> {
-    let other = forecast.scenario().plan()?.other_tasks.as_ref()?;
-    let team = forecast.with_other_tasks.as_ref()?;
-    Some(json!({ "tasks_at": other.tasks_at(), "tasks": other.tasks().len(), "team": team }))
 }
 
 /// Returns a self-contained page that ends with `footer`.

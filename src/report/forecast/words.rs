@@ -104,7 +104,7 @@ pub(super) fn advice(forecast: &Forecast) -> Vec<String> {
 /// Returns the remarks that follow the advice. They cover the bottleneck, the tasks to start with, quotas, escalations,
 /// costs, likely merge conflicts, and the advice under other assumptions.
 pub fn findings(forecast: &Forecast) -> Vec<String> {
-    let mut lines: Vec<String> = other_tasks(forecast).into_iter().chain(bottleneck::lines(forecast)).collect();
+    let mut lines: Vec<String> = bottleneck::lines(forecast);
     lines.push(format!("Start with: {}.", starting_tasks(forecast)));
     lines.extend(describe_quota(forecast));
     lines.extend(escalations(forecast));
@@ -154,16 +154,6 @@ fn other_reading(forecast: &Forecast) -> Option<String> {
         None => String::new(),
     };
     Some(format!("{condition}, {advice}.{grounds}"))
-}
-
-/// A plan's file can hold several lists. Returns the advice for another list than the chosen one, if that list might
-/// hold the real tasks.
-fn other_tasks(forecast: &Forecast) -> Option<String> {
-    let other = forecast.scenario().plan()?.other_tasks.as_ref()?;
-    let team = forecast.with_other_tasks.as_ref()?;
-    let tasks = plural(other.tasks().len(), "task");
-    let line = other.tasks_at()?;
-    Some(format!("If the plan has {tasks} (--tasks-at {line}), use {}: {}.", team_phrase(team), time_and_cost(team)))
 }
 
 /// Names the largest group of tasks that the other reading starts together, so that the user can judge it.

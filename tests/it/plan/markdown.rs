@@ -24,6 +24,56 @@ pub(super) fn warnings(text: &str) -> String {
     read(text).warnings().iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")
 }
 
+/// Returns the number of tasks that each option of the reader's question gives, after checking what it says of them.
+fn offered_counts(text: &str) -> Vec<usize> {
+    let question = Plan::parse("p.md", text.as_bytes(), ReadOptions::default()).expect_err("a question").to_string();
+    let mut counts = Vec::new();
+    for (_, option) in question.lines().filter_map(|line| line.split_once(": --tasks-at ")) {
+        let options = ReadOptions::default().with_typed_task_lines(option.split(' ').next().unwrap()).unwrap();
+        let count = Plan::parse("p.md", text.as_bytes(), options).map_or(0, |plan| plan.tasks().len());
+        let stated = if count == 0 { ": nothing".to_owned() } else { format!(": {count} task") };
+        assert!(option.contains(&stated), "{question}");
+        counts.push(count);
+    }
+    counts
+}
+
+#[test]
+fn list_of_the_same_kind_is_not_left_out() {
+    let text = "# Breakdown\n## Screens\n### UI-01: a\n### UI-02: b\n### UI-03: c\n\
+        ## Release tasks\n### REL-01: d\n### REL-02: e\n";
+    assert_eq!(offered_counts(text)[..2], [3, 5]);
+    let spec_kit = "## Phase 1\n- [ ] T001 [P] a\n- [ ] T002 b\n- [ ] c\n";
+    assert_eq!(offered_counts(spec_kit), [2, 3]);
+}
+
+#[test]
+fn priorities_are_not_the_numbers_of_steps() {
+    let text = "### P1 - Crashes\n- [ ] P1: a\n- [ ] P1: b\n### P2 - Wording\n- [ ] P2: c\n- [ ] P2: d\n";
+    assert_eq!(read(text).tasks().len(), 4);
+}
+
+#[test]
+fn condition_in_a_title_is_not_a_status() {
+    let text = "## Task 1: a - COMPLETE\n## Task 2: b (START WHEN 1 IS COMPLETE)\n## Task 3: c (after 1-2 complete)\n";
+    assert_eq!(shape(&read(text)), "2 3<2");
+}
+
+#[test]
+fn tick_in_the_title_cell_finishes_a_row() {
+    let text = "| ID | Title | Parallel |\n|-|-|-|\n| 1 | ✅ Add a | |\n| 2 | Add b | ✅ |\n| 3 | Add c (done) | |\n";
+    assert_eq!(titles(text), "Add b");
+}
+
+#[test]
+fn future_work_is_left_out_unless_all_tasks_count() {
+    let text = "## Phase 1: x\n- [ ] a\n- [ ] b (deferred)\n- [ ] Plan the future\n## Phase 2: y (Future)\n- [ ] c\n";
+    assert_eq!(titles(text), "a Plan the future");
+    assert!(warnings(text).contains("marked as future work"));
+    let all = Plan::parse("p.md", text.as_bytes(), ReadOptions::new(true, Reading::Default)).unwrap();
+    assert_eq!(all.tasks().len(), 4);
+}
+
 #[test]
 fn markdown_reader_detects_numbered_tasks_in_any_language() {
     for pattern in ["## Schritt N: ", "### UN. ", "## 🔄 Vaihe N — ", "## 第N步：", "**Step N:** ", "## Task 1.N "]
@@ -129,22 +179,25 @@ fn plan_command_shows_and_exports_detected_tasks() {
         "# P\n## Units\n### U1. Store, \"fast\" (time: 90s)\n### U2. Use `a.rs`\n## Also\n- [ ] x\n- [ ] y\n- [ ] z\n";
     let folder = project(&[("p.md", text), ("t.csv", "id\na\n")]);
     let run = |line: &str| brooks(line).within(&folder).run();
-    run("plan p.md").fails(0, "2 headings under \"Units\" (lines 3-4); 3 checkboxes under \"Also\" left out");
-    run("plan p.md").fails(0, "with --tasks-at 6, one agent needs 2.2 times as long");
+    run("plan p.md").fails(2, "--tasks-at 6 takes the 3 checkboxes under \"Also\" (lines 6-8): 3 tasks to do");
+    run("forecast p.md").fails(2, "several lists could be the tasks");
+    run("plan p.md --tasks-at 3")
+        .fails(0, "2 headings under \"Units\" (lines 3-4); 3 checkboxes under \"Also\" left out");
+    assert_eq!(run("plan p.md --tasks-at 3,6 --format json").json()["work"]["tasks"], 5);
     assert_eq!(run("plan p.md --tasks-at 6 --format json").json()["work"]["tasks"], 3);
     run("plan p.md --tasks-at 1").fails(2, "no task starts on this line");
     run("plan t.csv --tasks-at 2").fails(2, "only to Markdown");
     run("plan hello --tasks").fails(2, "only to plans");
 
-    let listed = run("plan p.md --tasks --format json").json();
+    let listed = run("plan p.md --tasks-at 3 --tasks --format json").json();
     assert_eq!((&listed["tasks"][1]["line"], &listed["tasks"][1]["depends_on"][0]), (&4.into(), &"U1".into()));
-    let csv = run("plan p.md --tasks --format csv").done();
+    let csv = run("plan p.md --tasks-at 3 --tasks --format csv").done();
     let again = Plan::parse("p.csv", csv.as_bytes(), ReadOptions::default()).expect("a plan");
     let facts = |plan: &Plan| {
         let tasks = plan.tasks().iter().map(|task| format!("{} {:?} {:?}", task.title, task.files, task.seconds));
         (shape(plan), plan.task_seconds().to_string(), tasks.collect::<Vec<_>>())
     };
-    assert_eq!((facts(&again), again.warnings()), (facts(&read(text)), &[][..]));
+    assert_eq!((facts(&again), again.warnings()), (facts(&read_at(text, 3)), &[][..]));
 }
 
 #[test]
@@ -182,11 +235,9 @@ fn list_in_a_phase_becomes_tasks_if_labelled_or_numbered_across_phases() {
 }
 
 #[test]
-fn markdown_reader_warns_when_another_list_would_mean_much_more_work() {
+fn markdown_reader_asks_when_another_list_would_mean_much_more_work() {
     let text = phases_with("- Goal: g\n- a\n- b\n- c\n- d\n\n**Risks:**\n- r");
-    let expected = "p.md:4: the tasks may be the 8 list items and 1 heading (lines 4-20): with --tasks-at 4, one agent needs 3.0 \
-         times as long";
-    assert_eq!((titles(&text).as_str(), warnings(&text).as_str()), ("x y z", expected));
+    assert_eq!(offered_counts(&text), [3, 9]);
     for line in [4, 15] {
         let other = read_at(&text, line);
         assert_eq!((other.tasks().len(), other.warnings()), (9, &[][..]));
@@ -196,7 +247,7 @@ fn markdown_reader_warns_when_another_list_would_mean_much_more_work() {
 }
 
 #[test]
-fn warning_and_tasks_at_agree_on_milestones_within_numbered_chapters() {
+fn question_and_tasks_at_agree_on_milestones_within_numbered_chapters() {
     let mut text = "# P\n## 1. Goal\n- one\n- two\n## 2. Layout\n- three\n- four\n## 3. Implementation\n".to_owned();
     for milestone in 1..=3 {
         writeln!(text, "### Milestone {milestone}: Part").expect("text");
@@ -204,14 +255,14 @@ fn warning_and_tasks_at_agree_on_milestones_within_numbered_chapters() {
             writeln!(text, "- Write module {milestone}{item}").expect("text");
         }
     }
-    assert!(warnings(&text).contains("the tasks may be the 9 list items"), "{}", warnings(&text));
+    assert_eq!(offered_counts(&text), [3, 9]);
     assert_eq!(read_at(&text, 10).tasks().len(), 9);
 }
 
 #[test]
-fn markdown_reader_warns_about_checkboxes_outside_phases_in_a_finnish_plan() {
+fn markdown_reader_asks_about_checkboxes_outside_phases_in_a_finnish_plan() {
     let text = "# Suunnitelma\n## Phase 1: Säilö\n- [ ] lisää ä\n- [ ] lisää ö\n- [ ] lisää å\n## Hyväksyntä\n- [ ] pöytä\n- [ ] yö\n";
-    assert!(warnings(text).contains("outside the phases: 2 checkboxes under \"Hyväksyntä\""), "{}", warnings(text));
+    assert_eq!(offered_counts(text), [3, 5, 2]);
 }
 
 #[test]
@@ -259,19 +310,6 @@ fn reading_a_plan_as_lanes_chains_the_tasks_that_share_a_file() {
     assert!(read("## Task 1: Add the API\n## Task 2: Add the page\n").alternative().is_none());
 }
 
-#[test]
-fn forecast_reports_time_for_alternative_task_list() {
-    let folder = project(&[("p.md", &phases_with("- a\n- b\n- c\n- d"))]);
-    let run = |options: &str| brooks(&format!("forecast p.md -r 20 --format json {options}")).within(&folder).run();
-    run("").fails(0, "warning: p.md:3: the tasks may be the 8 list items");
-    let found = run("").json();
-    let other = run("--tasks-at 3").json();
-    assert_eq!(found["other_tasks"]["team"]["time_s"], other["teams"][0]["time_s"]);
-    assert!(
-        found["findings"][0].as_str().is_some_and(|line| line.starts_with("If the plan has 9 tasks (--tasks-at 3)"))
-    );
-}
-
 /// Two numbered tasks with this mark, each followed by `body`.
 fn two_tasks(mark: &str, body: &str) -> String {
     format!("## TODOs\n- [{mark}] 1. a\n\n{body}\n\n- [ ] 2. b\n\n{body}\n")
@@ -301,12 +339,11 @@ fn subtasks_beside_checks_stay_tasks() {
 }
 
 #[test]
-fn checkboxes_that_could_be_checks_get_a_warning_with_both_counts() {
+fn checkboxes_that_could_be_checks_get_a_question_with_both_counts() {
     for body in ["  **Deliverables**:\n  - [ ] x\n  - [ ] y", "  - [ ] The build passes\n  - [ ] The page loads"] {
-        let found = warnings(&two_tasks(" ", body));
-        assert!(found.contains("2 checkboxes") && found.contains("in place of the 4 below them"), "{found}");
+        assert_eq!(offered_counts(&two_tasks(" ", body)), [4, 2], "{body}");
     }
-    assert!(warnings("- [x] a\n  - [ ] x\n  - [ ] y\n").contains("then the plan is finished"));
+    assert_eq!(offered_counts("- [x] a\n  - [ ] x\n  - [ ] y\n"), [2, 0]);
     assert_eq!(warnings(&two_tasks(" ", "  - [ ] Add x\n  - [ ] Add y")), "");
 }
 
@@ -353,7 +390,7 @@ fn first_column_names_the_rows_of_a_table_with_dependencies_and_statuses() {
 fn list_of_tasks_in_one_subsection_does_not_replace_its_phase() {
     let first = "## Phase 1: x\n### Search\n### Export\n### Access\n**Tasks:**\n1. a\n2. b\n";
     let text = format!("{first}## Phase 2: y\n### Charts\n### Reports\n### Speed\n**Tasks:**\n1. c\n2. d\n");
-    assert_eq!(titles(&text), "x y");
+    assert_eq!(offered_counts(&text), [2, 6]);
     assert_eq!(read_at(&text, 6).tasks().len(), 8);
 }
 
@@ -367,7 +404,7 @@ fn each_clause_of_a_line_on_order_has_its_own_subject() {
 #[test]
 fn headings_that_the_plan_calls_tasks_are_offered_in_place_of_their_checkboxes() {
     let text = "# P\n## Tasks\n### 1. x\n- [ ] a\n- [ ] b\n- [ ] c\n### 2. y\n- [ ] d\n- [ ] e\n- [ ] f\n";
-    assert!(warnings(text).contains("in place of the 6 below them: with --tasks-at 3"), "{}", warnings(text));
+    assert_eq!(offered_counts(text), [6, 2]);
 }
 
 #[test]

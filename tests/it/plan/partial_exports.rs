@@ -93,12 +93,12 @@ fn partial_github_results_are_reported() {
 
 #[test]
 fn plan_reader_does_not_suggest_notes_or_questions_as_another_task_list() {
-    let warnings = |titles: [&str; 3]| {
+    let asks = |titles: [&str; 3]| {
         let stages = (1..).zip(titles).map(|(number, title)| format!("### Stage {number}: {title}\n\nText.\n\n"));
         let text = format!("# Plan\n\n- [ ] Add login\n- [ ] Add search\n\n## Later\n\n{}", stages.collect::<String>());
-        read("PLAN.md", &text).1
+        Plan::parse("PLAN.md", text.as_bytes(), ReadOptions::default()).is_err()
     };
-    assert!(warnings(["Storage", "Server", "Client"]).contains("--tasks-at"));
-    assert!(!warnings(["Storage notes", "Server notes", "Client notes"]).contains("--tasks-at"));
-    assert!(!warnings(["Which database?", "Who hosts it?", "Why now?"]).contains("--tasks-at"));
+    assert!(asks(["Storage", "Server", "Client"]));
+    assert!(!asks(["Storage notes", "Server notes", "Client notes"]));
+    assert!(!asks(["Which database?", "Who hosts it?", "Why now?"]));
 }

@@ -3,7 +3,7 @@
 use crate::plan::draft::{Draft, PlanSource};
 use crate::plan::markdown::names::NodeNames;
 use crate::plan::markdown::stated::StatedOrder;
-use crate::plan::markdown::{Outline, checks, choice, describe, dialect, entries, order};
+use crate::plan::markdown::{Outline, choice, describe, dialect, entries, order};
 
 pub(super) fn read(draft: &mut Draft, file: &PlanSource, outline: &Outline<'_>) {
     let Some(chosen) = choice::choose(draft, &file.path, outline) else { return };
@@ -11,16 +11,13 @@ pub(super) fn read(draft: &mut Draft, file: &PlanSource, outline: &Outline<'_>) 
 
     // The dialect can change the choice of tasks, and the references then have to be found again.
     draft.format = dialect::detect(file, outline, &chosen, &stated);
-    let tasks = dialect::numbered_tasks(draft, &file.path, outline, &chosen);
+    let tasks = dialect::numbered_tasks(draft, outline, &chosen);
     if tasks != chosen {
         (ids, names, stated) = references(outline, &tasks);
     }
 
-    checks::report_possible_checks(draft, &file.path, outline, &tasks);
     entries::add(draft, &file.path, outline, &tasks, &ids, &names);
-    let summary = describe::summary(outline, &tasks, &entries::leaves(draft));
-    draft.selection = Some(summary.join("; "));
-    draft.task_list = summary.into_iter().next().unwrap_or_default();
+    draft.selection = Some(describe::summary(outline, &tasks, &entries::leaves(draft)).join("; "));
     order::add(draft, &file.path, outline, &tasks, &names, &stated);
 }
 

@@ -99,14 +99,12 @@ impl PlanEntry {
     }
 }
 
-/// A list in a Markdown plan that was not chosen as the list of tasks, but might be the right one.
-pub(super) struct RivalList {
+/// A way to choose the tasks of a Markdown plan.
+pub(super) struct Candidate {
     /// The value of `--tasks-at` that selects it.
-    pub(super) line: u32,
-    /// The number of checkboxes that were taken as the tasks, if the list consists of the items above them.
-    pub(super) boxes_below: Option<usize>,
-    /// True if the list deserves a warning even when it is about as much work as the chosen one.
-    pub(super) is_close: bool,
+    pub(super) lines: Vec<u32>,
+    /// The selected items, as in `34 list items (lines 7-120)`.
+    pub(super) description: String,
 }
 
 /// Words of a plan that suggest parallel work.
@@ -125,9 +123,7 @@ pub(super) struct Draft {
     pub(super) entries: Vec<PlanEntry>,
     /// Order that is assumed rather than stated, as (earlier, later) indices of entries. It has no cycle.
     pub(super) assumed: Vec<(usize, usize)>,
-    /// Describes the items that were taken as tasks, as in `34 list items (lines 7-120)`, if the reader had to choose.
-    pub(super) task_list: String,
-    /// Like `task_list`, followed by the items that were left out.
+    /// Describes the items that were taken as tasks and those that were left out, if the reader had to choose.
     pub(super) selection: Option<String>,
     /// The rule behind `assumed` under the default reading.
     pub(super) rule: Option<&'static str>,
@@ -142,7 +138,7 @@ pub(super) struct Draft {
     /// True if `Reading::Tracks` applies.
     pub(super) has_tracks: bool,
     /// Other lists that may be the tasks, the most plausible first.
-    pub(super) rivals: Vec<RivalList>,
+    pub(super) candidates: Vec<Candidate>,
     pub(super) warnings: Vec<Problem>,
     pub(super) errors: Problems,
     /// The statuses that the tool or project defines, by their normalised names.
@@ -161,7 +157,6 @@ impl Draft {
             sized_as: None,
             entries: Vec::new(),
             assumed: Vec::new(),
-            task_list: String::new(),
             selection: None,
             rule: None,
             states_stages: false,
@@ -169,7 +164,7 @@ impl Draft {
             parallel_hint: None,
             has_sections: false,
             has_tracks: false,
-            rivals: Vec::new(),
+            candidates: Vec::new(),
             warnings: Vec::new(),
             errors: Problems::default(),
             statuses: BTreeMap::new(),

@@ -230,6 +230,9 @@ impl FromStr for PlanTag {
     }
 }
 
+/// The maximum number of lines in `--tasks-at`.
+pub(super) const MAX_TASK_LISTS: usize = 16;
+
 /// Which tasks of a plan count, and how they are ordered.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
@@ -238,6 +241,8 @@ pub struct ReadOptions {
     pub all: bool,
     /// Markdown: the line of one task, to take its list as the tasks.
     pub tasks_at: Option<u32>,
+    /// The lines of further lists. Unused places hold 0.
+    more_tasks_at: [u32; MAX_TASK_LISTS - 1],
     /// The rule for the order of tasks.
     pub reading: Reading,
     /// Whether the plan's estimates are meant for a person or an agent.
@@ -253,5 +258,34 @@ impl ReadOptions {
     /// Returns the options of `--all` and `--reading`.
     pub fn new(all: bool, reading: Reading) -> ReadOptions {
         ReadOptions { all, reading, ..ReadOptions::default() }
+    }
+
+    /// Takes the lists of a Markdown plan at all these lines as its tasks.
+    ///
+    /// # Errors
+    ///
+    /// More than 16 lines.
+    pub fn with_task_lines(mut self, lines: &[u32]) -> Result<ReadOptions, String> {
+        if lines.len() > MAX_TASK_LISTS {
+            return Err(format!("expected at most {MAX_TASK_LISTS} lines"));
+        }
+        self.tasks_at = lines.first().copied();
+        self.more_tasks_at = std::array::from_fn(|index| lines.get(index + 1).copied().unwrap_or(0));
+        Ok(self)
+    }
+
+    /// Like [`ReadOptions::with_task_lines`], for the text of `--tasks-at`, such as `5,40`.
+    #[doc(hidden)]
+    pub fn with_typed_task_lines(self, text: &str) -> Result<ReadOptions, String> {
+        let lines: Result<Vec<u32>, _> = text.split(',').map(|line| line.trim().parse()).collect();
+        self.with_task_lines(&lines.map_err(|_| "expected line numbers, such as 5 or 5,40")?)
+    }
+
+    pub(super) fn with_reading(self, reading: Reading) -> ReadOptions {
+        ReadOptions { reading, ..self }
+    }
+
+    pub(super) fn task_lines(&self) -> Vec<u32> {
+        self.tasks_at.into_iter().chain(self.more_tasks_at.into_iter().filter(|line| *line > 0)).collect()
     }
 }

@@ -35,8 +35,6 @@ pub struct PlanTask {
 pub struct Plan {
     pub(super) path: String,
     pub(super) format: PlanFormat,
-    /// The start of `selection`, which describes only the tasks.
-    pub(super) task_list: String,
     pub(super) selection: Option<String>,
     pub(super) options: ReadOptions,
     pub(super) tasks: Vec<PlanTask>,
@@ -52,10 +50,6 @@ pub struct Plan {
     pub parallel_hint: Option<ParallelHint>,
     pub(super) warnings: Vec<Problem>,
     pub(super) alternative: Option<Box<Plan>>,
-    /// The plan with another list as its tasks, where that is plausible and changes the work by more than a factor of
-    /// two.
-    #[doc(hidden)]
-    pub other_tasks: Option<Box<Plan>>,
     /// The times that the plan records for the finished tasks that were left out.
     #[doc(hidden)]
     pub pace: Option<FinishedTasks>,
@@ -83,12 +77,6 @@ impl Plan {
     #[doc(hidden)]
     pub fn selection(&self) -> Option<&str> {
         self.selection.as_deref()
-    }
-
-    /// Returns the line that selected the tasks, if the reader did not choose them.
-    #[doc(hidden)]
-    pub fn tasks_at(&self) -> Option<u32> {
-        self.options.tasks_at
     }
 
     /// Returns the reading that ordered the tasks.

@@ -11,7 +11,7 @@ use crate::plan::paper_file;
 use crate::plan::registry::FormatRow;
 use crate::plan::resolve::resolve;
 use crate::plan::tree::{self, JsonError, Tree, TreeField};
-use crate::plan::{cursor, discover, fields, logs, other_tasks, task_master, task_table};
+use crate::plan::{cursor, discover, fields, logs, question, task_master, task_table};
 use crate::problem::{Problems, plural};
 use crate::table::{extension, inner_extension};
 
@@ -167,8 +167,8 @@ fn read_input(input: &PlanInput<'_>, options: ReadOptions) -> Result<Plan, Probl
     build(input.path, options, &|draft| format_row.fill(draft, input))
 }
 
-/// Builds a plan from the draft that `fill` writes. `fill` is called again for each rival (another list of a Markdown
-/// plan that could be the tasks), and for the alternative reading (the other plausible order of the tasks).
+/// Builds a plan from the draft that `fill` writes. `fill` is called again for each list of a Markdown plan that
+/// could be the tasks, and for the alternative reading (the other plausible order of the tasks).
 fn build(path: &str, options: ReadOptions, fill: &dyn Fn(&mut Draft)) -> Result<Plan, Problems> {
     let mut draft = Draft::new(options);
     fill(&mut draft);
@@ -181,15 +181,18 @@ fn build(path: &str, options: ReadOptions, fill: &dyn Fn(&mut Draft)) -> Result<
         alternatives.push(Reading::Sequential);
     }
     let hint = draft.parallel_hint.take();
-    let rivals = std::mem::take(&mut draft.rivals);
-    let read_at = |line: u32| build(path, ReadOptions { tasks_at: Some(line), ..options }, fill).ok();
-    let mut plan =
-        resolve(path, draft).map_err(|problems| other_tasks::with_hint(problems, path, &rivals, &read_at))?;
-    other_tasks::report(&mut plan, &rivals, &read_at);
+    let candidates = std::mem::take(&mut draft.candidates);
+    let plan = resolve(path, draft);
+    let read_at =
+        |lines: &[u32]| build(path, options.with_task_lines(lines).ok()?.with_reading(Reading::Independent), fill).ok();
+    if let Some(question) = question::ask(path, plan.as_ref().ok(), &candidates, &read_at) {
+        return Err(question);
+    }
+    let mut plan = plan?;
 
     if options.reading == Reading::Default {
         let mut others =
-            alternatives.into_iter().filter_map(|reading| build(path, ReadOptions { reading, ..options }, fill).ok());
+            alternatives.into_iter().filter_map(|reading| build(path, options.with_reading(reading), fill).ok());
         plan.alternative = others.find(|other| other.tasks != plan.tasks).map(Box::new);
     }
     if let Some(hint) = hint {

@@ -87,7 +87,6 @@ pub(super) fn resolve(path: &str, mut draft: Draft) -> Result<Plan, Problems> {
     Ok(Plan {
         path: path.to_owned(),
         format: draft.format,
-        task_list: draft.task_list.clone(),
         selection: draft.selection.clone(),
         options: draft.options,
         tasks,
@@ -98,7 +97,6 @@ pub(super) fn resolve(path: &str, mut draft: Draft) -> Result<Plan, Problems> {
         parallel_hint: None,
         warnings: draft.warnings,
         alternative: None,
-        other_tasks: None,
         pace: if draft.options.all { None } else { draft.pace },
     })
 }

@@ -1,102 +1,193 @@
-//! Chooses the tasks of a Markdown plan.
+//! Chooses the tasks of a Markdown plan, and names the other lists that could be meant.
 //!
-//! A plan has several *sets* of similar nodes, such as its `Phase N` headings or its checkboxes, and each set has a
-//! score for the evidence that it holds the tasks. The choice starts at the best set, goes out to the phases around it,
-//! and then descends to the level of the tasks. A node is an index into `Outline::nodes`, and its *label* is the
-//! numbering at its start, such as `Phase 2`, in which `Phase` is the *prefix*.
+//! A plan has several *sets* of similar nodes, such as its `Phase N` headings or its checkboxes. Nested sets describe
+//! the same work, and give one list. All lists that have the strongest reason to be tasks are *candidates*. If they give
+//! different answers, `plan::question` asks the user. A node is an index into `Outline::nodes`.
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use crate::plan::draft::Draft;
+use crate::plan::draft::{Candidate, Draft};
+use crate::plan::format::MAX_TASK_LISTS;
+use crate::plan::markdown::candidates::{Reason, has_task_id, reads_as_tasks};
 use crate::plan::markdown::describe::describe;
-use crate::plan::markdown::doubt::ListChoice;
-use crate::plan::markdown::evidence::{self, MIN_SCORE, TASK_COLUMN_WEIGHT};
-use crate::plan::markdown::lists::{self, ListRole};
 use crate::plan::markdown::sets::{self, TaskSet};
-use crate::plan::markdown::status::{self, StatusReader};
-use crate::plan::markdown::{Outline, OutlineKind, OutlineNode, parallel, words};
+use crate::plan::markdown::status::StatusReader;
+use crate::plan::markdown::{Outline, OutlineKind, nesting, rivals, words};
 
-/// Headings such as "2. Setup" need at least this score to count as the phases around a few checkboxes.
-const MIN_PLAIN_PHASE_SCORE: f64 = MIN_SCORE / 2.0;
-/// The maximum length of a chain of nested sets, including the innermost. Steps in phases in milestones make three.
-const MAX_NESTING: usize = 8;
+/// Nodes that could be the tasks, ascending.
+struct TaskList {
+    nodes: Vec<usize>,
+    reason: Reason,
+}
 
 /// Returns the nodes that are tasks or containers of tasks, ascending. Reports an error if there are none.
 pub(in crate::plan) fn choose(draft: &mut Draft, file: &str, outline: &Outline<'_>) -> Option<Vec<usize>> {
     let sets = sets::list(outline);
-    if let Some(line) = draft.options.tasks_at {
-        return choose_at_line(draft, file, outline, &sets, line);
+    if draft.options.tasks_at.is_some() {
+        let tasks = at_lines(outline, &sets, &draft.options.task_lines());
+        let expected = "the line of a checkbox, heading, list item or table row that is one of several tasks";
+        let message = "--tasks-at: no task starts on this line";
+        return tasks.map_err(|line| draft.error(file, line, message.to_owned(), expected)).ok();
     }
-
     if is_agent_prompt(file) {
         let expected = "a plan; --tasks-at LINE reads this file as one";
         draft.error(file, 0, "this is a prompt for an agent".to_owned(), expected);
         return None;
     }
 
-    let best = highest_scoring(sets.iter());
-    // A to-do file without a convincing set is read as one flat list.
+    let lists = separate_lists(outline, &sets);
+    // A to-do file without marked tasks is read as one flat list.
     if is_todo_file(file)
-        && best.is_none_or(|set| is_unconvincing(outline, set))
+        && lists.iter().all(|list| outline.nodes[list.nodes[0]].label.is_none() && list.reason == Reason::Context)
         && let Some(items) = sets::whole_list(outline)
     {
         return Some(items);
     }
-    let Some(best) = best.filter(|set| set.score >= MIN_SCORE) else {
+    let Some((chosen, others)) = lists.split_first() else {
         report_no_tasks(draft, file, outline, &sets);
         return None;
     };
 
-    let outermost = outermost_phases(outline, &sets, best);
-    let mut tasks = descend_to_tasks(outline, &sets, outermost);
+    draft.candidates = candidates(outline, &sets, chosen, others);
+    let mut tasks = chosen.nodes.clone();
     drop_repeated(outline, &mut tasks);
-    drop_recap(draft, file, outline, &sets, &mut tasks);
-
-    let choice = ListChoice { outline, sets: &sets, best, tasks: &tasks };
-    let other_checkboxes = choice.stray_checkboxes();
-    if continues_as_checklist(outline, &tasks, &other_checkboxes) {
-        tasks.extend(other_checkboxes);
-        tasks.sort_unstable();
-    } else {
-        choice.report(draft, file);
-    }
     Some(tasks)
 }
 
-/// Returns the tasks that `--tasks-at` selects. Reports an error if no task starts on `line`.
-fn choose_at_line(
-    draft: &mut Draft,
-    file: &str,
-    outline: &Outline<'_>,
-    sets: &[TaskSet],
-    line: u32,
-) -> Option<Vec<usize>> {
-    let tasks = sets::at_line(outline, sets, line);
-    if tasks.is_none() {
-        let expected = "the line of a checkbox, heading, list item or table row that is one of several tasks";
-        draft.error(file, line, "--tasks-at: no task starts on this line".to_owned(), expected);
+/// Returns the tasks that `--tasks-at` selects, or else a line on which no task starts.
+fn at_lines(outline: &Outline<'_>, sets: &[TaskSet], lines: &[u32]) -> Result<Vec<usize>, u32> {
+    let mut selected = BTreeSet::new();
+    for &line in lines {
+        selected.extend(sets::at_line(outline, sets, line).ok_or(line)?);
     }
-    tasks
+    let mut tasks = Vec::from_iter(selected);
+    drop_repeated(outline, &mut tasks);
+    Ok(tasks)
 }
 
-/// Returns the set with the highest score, or the first of them if several are equal.
-fn highest_scoring<'s>(sets: impl DoubleEndedIterator<Item = &'s TaskSet>) -> Option<&'s TaskSet> {
-    // `max_by` returns the last of equal elements.
-    sets.rev().max_by(|a, b| a.score.total_cmp(&b.score))
+/// Returns the lists that do not lie within each other, starting with the strongest reason and the most nodes.
+fn separate_lists(outline: &Outline<'_>, sets: &[TaskSet]) -> Vec<TaskList> {
+    let mut starts: Vec<(Reason, &TaskSet)> = sets.iter().filter_map(|set| Some((set.reason?, set))).collect();
+    // A table of phases often sums up the headings that describe them.
+    starts.sort_by_key(|(reason, set)| {
+        (Reverse(*reason), matches!(set.first(outline).kind, OutlineKind::Row(_)), Reverse(set.nodes.len()))
+    });
+
+    let mut lists: Vec<TaskList> = Vec::new();
+    let mut taken: Vec<usize> = Vec::new();
+    for (reason, set) in starts {
+        if lists.len() == MAX_TASK_LISTS || is_accounted_for(outline, &taken, &set.nodes) {
+            continue;
+        }
+        let mut nodes = nesting::tasks_around(outline, sets, set);
+        if is_accounted_for(outline, &taken, &nodes) {
+            nodes.clone_from(&set.nodes);
+        }
+        taken.extend(&nodes);
+        taken.sort_unstable();
+        lists.push(TaskList { nodes, reason });
+    }
+    lists
 }
 
-/// Returns true if a set has a low score or consists of plain bullets.
-fn is_unconvincing(outline: &Outline<'_>, set: &TaskSet) -> bool {
-    let first = set.first(outline);
-    let is_plain_bullet = first.kind == OutlineKind::Bullet && first.label.is_none();
-    set.score < MIN_SCORE || is_plain_bullet
+/// Returns true if each of the `nodes` is one of the `tasks`, lies within one, or contains one.
+fn is_accounted_for(outline: &Outline<'_>, tasks: &[usize], nodes: &[usize]) -> bool {
+    nodes.iter().all(|&node| outline.is_covered(tasks, node) || !outline.below(node, tasks).is_empty())
 }
 
-/// Returns true if the tasks are headings that log finished work, while some of the `stray` checkboxes are open.
-fn continues_as_checklist(outline: &Outline<'_>, tasks: &[usize], stray: &[usize]) -> bool {
+/// Returns the readings between which the user may have to choose. It is empty if there is only one.
+fn candidates(outline: &Outline<'_>, sets: &[TaskSet], chosen: &TaskList, others: &[TaskList]) -> Vec<Candidate> {
+    let own_line = line_of(outline, &chosen.nodes);
+    let mut alike = vec![own_line];
+    let mut options = Vec::new();
     let mut status = StatusReader::new(outline);
-    let has_open_checkbox = stray.iter().any(|&node| !status.is_finished(node));
-    has_open_checkbox && outline.nodes[tasks[0]].is_heading() && tasks.iter().all(|&task| status.is_finished(task))
+    let texts: BTreeSet<&str> = chosen.nodes.iter().map(|&node| outline.nodes[node].text).collect();
+    for other in others {
+        // A summary that repeats tasks adds no work.
+        let mut leaves = outline.leaves(&other.nodes).into_iter();
+        let has_work = leaves.any(|node| !status.is_finished(node) && !texts.contains(outline.nodes[node].text));
+        if is_same_kind(outline, chosen, other) {
+            alike.extend(has_work.then(|| line_of(outline, &other.nodes)));
+        } else if is_rival(outline, chosen, other) {
+            options.push(vec![line_of(outline, &other.nodes)]);
+        }
+    }
+    options.extend(rivals::find(outline, &chosen.nodes).into_iter().map(|node| vec![outline.nodes[node].line]));
+    if options.is_empty() && alike.len() == 1 {
+        return Vec::new();
+    }
+
+    options.insert(0, vec![own_line]);
+    if alike.len() > 1 {
+        options.extend(alike[1..].iter().map(|&line| vec![line]));
+        alike.sort_unstable();
+        options.insert(1, alike);
+    }
+    describe_options(outline, sets, options)
+}
+
+/// Adds the choice between the `numbered` checkboxes alone, and those together with the checkboxes like `other`.
+pub(super) fn add_left_out_boxes(draft: &mut Draft, outline: &Outline<'_>, numbered: &[usize], other: usize) {
+    let own_line = line_of(outline, numbered);
+    let options = vec![vec![own_line], vec![own_line, outline.nodes[other].line]];
+    draft.candidates.extend(describe_options(outline, &sets::list(outline), options));
+}
+
+/// Describes what each value of `--tasks-at` selects.
+fn describe_options(outline: &Outline<'_>, sets: &[TaskSet], options: Vec<Vec<u32>>) -> Vec<Candidate> {
+    let described = options.into_iter().filter_map(|lines| {
+        let tasks = at_lines(outline, sets, &lines).ok().filter(|tasks| !tasks.is_empty())?;
+        Some(Candidate { description: describe(outline, &outline.leaves(&tasks)), lines })
+    });
+    described.collect()
+}
+
+/// Returns the line that selects a list: that of its first item which is nested most deeply.
+fn line_of(outline: &Outline<'_>, nodes: &[usize]) -> u32 {
+    let depth = |node: usize| outline.ancestors(node).filter(|above| nodes.binary_search(above).is_ok()).count();
+    // A phase without items is a task too, but its line selects the phases.
+    let item = outline.leaves(nodes).into_iter().min_by_key(|&node| {
+        (outline.nodes[node].is_heading(), Reverse(outline.nodes[node].kind.heading_level()), Reverse(depth(node)))
+    });
+    outline.nodes[item.unwrap_or(nodes[0])].line
+}
+
+/// Returns true if `other` may continue `chosen`: both are checkboxes, or headings of one level that are numbered alike.
+fn is_same_kind(outline: &Outline<'_>, chosen: &TaskList, other: &TaskList) -> bool {
+    let [first, second] = [chosen, other].map(|list| &outline.nodes[list.nodes[list.nodes.len() / 2]]);
+    match [first.kind, second.kind] {
+        [OutlineKind::Checkbox, OutlineKind::Checkbox] => true,
+        [OutlineKind::Row(_), OutlineKind::Row(_)] => chosen.reason == other.reason,
+        [a, b] => {
+            a == b
+                && first.prefix().is_empty() == second.prefix().is_empty()
+                && other.reason >= chosen.reason.min(Reason::Marks)
+        }
+    }
+}
+
+/// Returns true if `other` could be the tasks in place of `chosen`.
+fn is_rival(outline: &Outline<'_>, chosen: &TaskList, other: &TaskList) -> bool {
+    let [first, last] = [chosen.nodes[0], chosen.nodes[chosen.nodes.len() - 1]].map(|node| &outline.nodes[node]);
+    let other_first = &outline.nodes[other.nodes[0]];
+    match chosen.reason {
+        // Checkboxes beside `Task N` headings are work that those headings leave out.
+        Reason::TaskIds => other.reason == Reason::TaskIds || other_first.kind == OutlineKind::Checkbox,
+        Reason::Marks => {
+            // One section of checkboxes after another list often holds the acceptance criteria of that list.
+            let may_be_criteria = first.kind == OutlineKind::Checkbox
+                && first.section == last.section
+                && other_first.line < first.line
+                && !words::names_tasks(outline.nodes[first.section].text);
+            // Phases may only group the rows of a longer table.
+            let may_be_grouped = words::is_phase_prefix(first.prefix())
+                && matches!(other_first.kind, OutlineKind::Row(_))
+                && other.nodes.len() > chosen.nodes.len();
+            other.reason == Reason::Marks || may_be_criteria || may_be_grouped
+        }
+        Reason::Context => true,
+    }
 }
 
 /// Recognises paths such as `.claude/commands/review.md`.
@@ -110,199 +201,23 @@ fn is_todo_file(file: &str) -> bool {
     path.rsplit(['/', '\\']).next().is_some_and(|name| name.contains("todo") || name.contains("task"))
 }
 
-/// Reports that no tasks were found, and suggests a value of `--tasks-at` for the likeliest set.
+/// Reports that no tasks were found, and suggests a value of `--tasks-at` for the longest numbered list or checklist.
 fn report_no_tasks(draft: &mut Draft, file: &str, outline: &Outline<'_>, sets: &[TaskSet]) {
-    let candidates = sets.iter().filter(|set| set.first(outline).kind == OutlineKind::Checkbox || set.score > 0.0);
-    let hint = highest_scoring(candidates)
-        .and_then(|set| tasks_at_hint(outline, sets, set))
-        .unwrap_or_else(|| "LINE takes the headings or list items like the one on that line".to_owned());
+    let lists = sets.iter().rev().filter(|set| {
+        let first = set.first(outline);
+        first.kind == OutlineKind::Checkbox
+            || (first.aside.is_none()
+                && (first.label.is_some() || first.is_heading())
+                && reads_as_tasks(outline, &set.nodes))
+    });
+    let line = lists.max_by_key(|set| (set.first(outline).label.is_some(), set.nodes.len()));
+    let line = line.map(|set| set.first(outline).line);
+    let hint = match line.and_then(|line| Some((line, sets::at_line(outline, sets, line)?))) {
+        Some((line, tasks)) => format!("{line} takes the {}", describe(outline, &tasks)),
+        None => "LINE takes the headings or list items like the one on that line".to_owned(),
+    };
     let expected = "checkboxes (- [ ] ..), numbered headings or steps, or a table with an id column";
     draft.error(file, 0, format!("no tasks found; --tasks-at {hint}"), expected);
-}
-
-/// Returns the value of `--tasks-at` that selects `set`, and its effect: `12 takes the 6 headings (lines 12-80)`.
-fn tasks_at_hint(outline: &Outline<'_>, sets: &[TaskSet], set: &TaskSet) -> Option<String> {
-    let line = set.first(outline).line;
-    let tasks = sets::at_line(outline, sets, line)?;
-    Some(format!("{line} takes the {}", describe(outline, &tasks)))
-}
-
-/// Returns the outermost set of phases around `start`, or `start` itself if no phases enclose it.
-fn outermost_phases<'s>(outline: &Outline<'_>, sets: &'s [TaskSet], start: &'s TaskSet) -> &'s TaskSet {
-    let mut outermost = start;
-    for _ in 1..MAX_NESTING {
-        let Some(phases) = enclosing_phases(outline, sets, outermost) else { break };
-        outermost = phases;
-    }
-    outermost
-}
-
-/// Returns the first set of numbered headings, such as `Phase N`, that holds most members of `inner`.
-fn enclosing_phases<'s>(outline: &Outline<'_>, sets: &'s [TaskSet], inner: &TaskSet) -> Option<&'s TaskSet> {
-    // A few checkboxes in one of many numbered sections are details of that section, unless its title announces work.
-    let section = outline.nodes[inner.first(outline).section].text;
-    let may_be_details = inner.first(outline).kind == OutlineKind::Checkbox
-        && !words::is_work(section)
-        && !words::mentions("checklist", section);
-
-    for outer in sets.iter().filter(|set| set.first(outline).is_heading()) {
-        let first = outer.first(outline);
-        let are_phases = if first.prefix().is_empty() {
-            let outnumbers_details = may_be_details && inner.nodes.len() < outer.nodes.len();
-            outnumbers_details && first.label.is_some() && outer.score >= MIN_PLAIN_PHASE_SCORE
-        } else {
-            outer.score >= MIN_SCORE
-        };
-        if are_phases && holds_most_of(outline, outer, inner) {
-            return Some(outer);
-        }
-    }
-    None
-}
-
-/// Returns true if more than half of the members of `inner` lie below a member of `outer`.
-fn holds_most_of(outline: &Outline<'_>, outer: &TaskSet, inner: &TaskSet) -> bool {
-    let count_below: usize = outer.nodes.iter().map(|&node| outline.below(node, &inner.nodes).len()).sum();
-    2 * count_below > inner.nodes.len()
-}
-
-/// Descends from phases to their tasks. A phase that contains no tasks remains a task itself.
-fn descend_to_tasks<'s>(outline: &Outline<'_>, sets: &'s [TaskSet], outermost: &'s TaskSet) -> Vec<usize> {
-    let mut tasks = Vec::new();
-    let mut level = outermost;
-    while level.first(outline).is_heading() {
-        let candidates = sets.iter().filter(|inner| inner.score > 0.0 && are_tasks_within(outline, level, inner));
-        let Some(inner) = candidates.max_by_key(|inner| rank_as_tasks(outline, inner)) else { break };
-
-        // A heading without any of the inner tasks stays a task if it has a prefix such as "Phase", or if the inner
-        // tasks are headings too.
-        let keeps_empty_phases = !level.first(outline).prefix().is_empty() || inner.first(outline).is_heading();
-        if keeps_empty_phases {
-            tasks.extend(level.nodes.iter().filter(|&&node| outline.below(node, &inner.nodes).is_empty()));
-        }
-        level = inner;
-    }
-
-    if level.first(outline).is_heading()
-        && let Some(listed) = listed_tasks(outline, level)
-    {
-        tasks.extend(listed);
-    } else {
-        tasks.extend(&level.nodes);
-    }
-    tasks.sort_unstable();
-    tasks.dedup();
-    tasks
-}
-
-/// Returns a sort key for the sets that could be the tasks of some phases; the greatest wins. Headings such as `Task 1`
-/// come first, then other headings and checkboxes. Among equals, the larger set wins. A checkbox adds only half to the
-/// size, so checkboxes beat headings only if they are about twice as many.
-fn rank_as_tasks(outline: &Outline<'_>, set: &TaskSet) -> (bool, bool, usize) {
-    let first = set.first(outline);
-    let is_task_heading = first.is_heading() && words::is_task_prefix(first.prefix());
-    let is_heading_or_checkbox = first.is_heading() || first.kind == OutlineKind::Checkbox;
-    let size = if first.kind == OutlineKind::Checkbox { set.nodes.len() / 2 } else { set.nodes.len() };
-    (is_task_heading, is_heading_or_checkbox, size)
-}
-
-/// Returns the tasks of phases that list them under "Tasks", or that number them consecutively across phases.
-fn listed_tasks(outline: &Outline<'_>, phases: &TaskSet) -> Option<Vec<usize>> {
-    if words::is_task_prefix(phases.first(outline).prefix()) {
-        return None;
-    }
-    let lists = lists::in_phases(outline, &phases.nodes);
-    lists.iter().find(|list| is_task_list(outline, phases, list)).map(lists::PhaseList::tasks)
-}
-
-/// Returns true if a list is work, at least half of the phases have it, few of their subsections lack it, and it is
-/// labelled as tasks, assigns the work of waves to agents, or is numbered consecutively across the phases.
-fn is_task_list(outline: &Outline<'_>, phases: &TaskSet, list: &lists::PhaseList) -> bool {
-    let phases_without_items = list.bare.len();
-    let phases_with_items = phases.nodes.len() - phases_without_items;
-    let is_work = !matches!(list.role, ListRole::Detail(_)) && !outline.nodes[list.items[0]].is_heading();
-    let leaves_out_much = list.bare_subsections.len() > phases_with_items;
-    if !is_work || phases_with_items < phases_without_items || leaves_out_much {
-        return false;
-    }
-
-    let assigns_work = outline.cells(list.items[0]).is_some_and(|(header, _)| words::is_assignment_table(header));
-    list.role == ListRole::Tasks
-        || (assigns_work && parallel::is_wave(phases.first(outline)))
-        || (phases_with_items > 1 && lists::are_numbered_consecutively(outline, &list.items))
-}
-
-/// Returns true if the members of `inner` are the tasks within the headings `outer`, and not their steps or details.
-fn are_tasks_within(outline: &Outline<'_>, outer: &TaskSet, inner: &TaskSet) -> bool {
-    if !has_form_of_tasks(outline, inner) {
-        return false;
-    }
-
-    let first = inner.first(outline);
-    let headings_with_members = count_containing_headings(outline, outer, inner);
-
-    // Items that are clearly marked as tasks, and at least as many as the headings, need not be spread evenly.
-    let is_named_task = first.kind != OutlineKind::Checkbox && words::is_task_prefix(first.prefix());
-    let is_checkbox_with_id = first.kind == OutlineKind::Checkbox && most_have_task_ids(outline, inner);
-    if (is_named_task || is_checkbox_with_id) && inner.nodes.len() >= outer.nodes.len() {
-        return headings_with_members > 0;
-    }
-
-    // Headings such as "Task 2" are the tasks themselves, so the items within them are steps.
-    let are_headings_tasks = words::is_task_prefix(outer.first(outline).prefix());
-    let restarts_like_steps = !is_named_task && restarts_numbering(outline, inner);
-    let are_steps = are_headings_tasks || restarts_like_steps || repeats_titles(outline, inner);
-    let fills_half_of_headings = 2 * headings_with_members >= outer.nodes.len();
-    fills_half_of_headings && !are_steps
-}
-
-/// Returns true for checkboxes, numbered headings, rows of a table of tasks, and list items that are marked as tasks.
-fn has_form_of_tasks(outline: &Outline<'_>, set: &TaskSet) -> bool {
-    let first = set.first(outline);
-    match first.kind {
-        OutlineKind::Checkbox => true,
-        OutlineKind::Heading(_) => first.label.is_some(),
-        OutlineKind::Row(_) => evidence::header_score(outline, set.nodes[0]) >= TASK_COLUMN_WEIGHT,
-        _ => most_have_task_ids(outline, set) || words::is_task_prefix(first.prefix()),
-    }
-}
-
-/// Counts the members of `outer` that contain a member of `inner`.
-fn count_containing_headings(outline: &Outline<'_>, outer: &TaskSet, inner: &TaskSet) -> usize {
-    let heading_above = |node: usize| outline.ancestors(node).find(|above| outer.nodes.binary_search(above).is_ok());
-    let headings: BTreeSet<usize> = inner.nodes.iter().copied().filter_map(heading_above).collect();
-    headings.len()
-}
-
-/// Returns true if a set has at most half as many distinct titles as members.
-fn repeats_titles(outline: &Outline<'_>, set: &TaskSet) -> bool {
-    let is_table = matches!(set.first(outline).kind, OutlineKind::Row(_));
-    let nodes = set.nodes.iter().map(|&node| &outline.nodes[node]);
-    let titles: BTreeSet<&str> =
-        nodes.map(|node| if is_table { outline.lines[node.first_line].text } else { node.title() }).collect();
-    2 * titles.len() <= set.nodes.len()
-}
-
-/// Returns true if most members have a label such as `Step 1`, and at most two thirds of these labels are distinct.
-fn restarts_numbering(outline: &Outline<'_>, set: &TaskSet) -> bool {
-    let labels: Vec<_> = set
-        .nodes
-        .iter()
-        .filter_map(|&node| outline.nodes[node].label)
-        .filter(|label| !label.prefix.is_empty())
-        .collect();
-    let numbers: BTreeSet<_> = labels.iter().map(|label| (label.prefix, label.number)).collect();
-    let most_have_labels = 2 * labels.len() > set.nodes.len();
-    let numbers_repeat = 3 * numbers.len() <= 2 * labels.len();
-    most_have_labels && numbers_repeat
-}
-
-fn most_have_task_ids(outline: &Outline<'_>, set: &TaskSet) -> bool {
-    2 * set.nodes.iter().filter(|&&node| has_task_id(outline, node)).count() > set.nodes.len()
-}
-
-fn has_task_id(outline: &Outline<'_>, node: usize) -> bool {
-    outline.nodes[node].label.is_some_and(|label| label.is_task_id())
 }
 
 /// Drops checkboxes that repeat earlier tasks.
@@ -324,7 +239,7 @@ fn drop_repeated(outline: &Outline<'_>, tasks: &mut Vec<usize>) {
 
         for (&node, text) in section.iter().zip(texts) {
             let is_new = seen_texts.insert(text);
-            let is_repeated_task = !is_new && is_checklist && has_task_id(outline, node);
+            let is_repeated_task = !is_new && is_checklist && has_task_id(&outline.nodes[node]);
             if !is_summary && !is_repeated_task {
                 kept.push(node);
             }
@@ -345,46 +260,4 @@ fn has_summary_heading(outline: &Outline<'_>, task: usize, seen_texts: &BTreeSet
     } else {
         words::mentions("summary|checklist|progress|tracking|todo|todos|tasks", heading.text)
     }
-}
-
-/// Drops the checkboxes of a recap: a closing section, such as "Next steps" or "Roadmap", that repeats the plan. The
-/// section is kept if it has at least as many open tasks as the rest, because it then holds the actual work.
-fn drop_recap(draft: &mut Draft, file: &str, outline: &Outline<'_>, sets: &[TaskSet], tasks: &mut Vec<usize>) {
-    let recap_len = tasks.iter().rev().take_while(|&&task| is_in_recap(outline, task, tasks[0])).count();
-    let kept_len = tasks.len() - recap_len;
-    if recap_len == 0 || count_open(outline, &tasks[..kept_len]) <= count_open(outline, &tasks[kept_len..]) {
-        return;
-    }
-
-    let recap = tasks.split_off(kept_len);
-    if let Some(first) = recap.iter().map(|&task| &outline.nodes[task]).find(|node| is_open(node)) {
-        let line = first.line;
-        // The flag takes checkboxes of one depth, which may lose nested tasks.
-        let selected = sets::at_line(outline, sets, line).unwrap_or_default();
-        let keeps_tasks = tasks.iter().all(|task| selected.binary_search(task).is_ok());
-        let hint = if keeps_tasks { format!("; --tasks-at {line} includes them") } else { String::new() };
-        draft.warn(file, line, format!("left out as a repetition: {}{hint}", describe(outline, &recap)));
-    }
-}
-
-/// Returns true for a checkbox without a task id in a recap section that starts after `first_task`.
-fn is_in_recap(outline: &Outline<'_>, task: usize, first_task: usize) -> bool {
-    if outline.nodes[task].kind != OutlineKind::Checkbox || has_task_id(outline, task) {
-        return false;
-    }
-    let ancestors = outline.ancestors(task).map(|above| &outline.nodes[above]);
-    let late_headings = ancestors.filter(|above| above.is_heading() && above.line > outline.nodes[first_task].line);
-    // Ancestors come nearest first.
-    let Some(outermost) = late_headings.last() else { return false };
-    outermost.prefix().is_empty() && words::is_recap(outermost.text)
-}
-
-/// Returns true unless the node has a checkbox mark that means finished.
-fn is_open(node: &OutlineNode<'_>) -> bool {
-    let is_finished = status::of_mark(node.mark).unwrap_or(false);
-    !is_finished
-}
-
-fn count_open(outline: &Outline<'_>, tasks: &[usize]) -> usize {
-    tasks.iter().filter(|&&task| is_open(&outline.nodes[task])).count()
 }

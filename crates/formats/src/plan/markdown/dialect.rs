@@ -4,9 +4,8 @@ use crate::plan::draft::{Draft, PlanSource};
 use crate::plan::format::PlanFormat;
 use crate::plan::markdown::label::Label;
 use crate::plan::markdown::stated::StatedOrder;
-use crate::plan::markdown::{Outline, OutlineKind, entries, status};
+use crate::plan::markdown::{Outline, OutlineKind, choice, entries, status};
 use crate::plan::size_notes::SizeNote;
-use crate::problem::plural;
 
 /// In a Spec Kit plan, the top-level tasks outnumber the ids such as `T001` by less than this factor.
 const MAX_TASKS_PER_T_NUMBER: usize = 10;
@@ -99,12 +98,7 @@ fn is_annotated(outline: &Outline<'_>, tasks: &[usize], stated: &StatedOrder) ->
 
 /// Keeps only the numbered tasks of a Spec Kit or Kiro plan. Their other checkboxes are steps or review lists,
 /// unless the user has chosen them.
-pub(in crate::plan) fn numbered_tasks(
-    draft: &mut Draft,
-    file: &str,
-    outline: &Outline<'_>,
-    tasks: &[usize],
-) -> Vec<usize> {
+pub(in crate::plan) fn numbered_tasks(draft: &mut Draft, outline: &Outline<'_>, tasks: &[usize]) -> Vec<usize> {
     if draft.options.tasks_at.is_some() {
         return tasks.to_vec();
     }
@@ -116,26 +110,16 @@ pub(in crate::plan) fn numbered_tasks(
 
     let (numbered, unnumbered): (Vec<usize>, Vec<usize>) =
         tasks.iter().partition(|&&task| outline.nodes[task].label.as_ref().is_some_and(is_task));
-    warn_of_dropped_checkboxes(draft, file, outline, &numbered, unnumbered);
-    numbered
-}
 
-/// Warns about the open checkboxes among the `dropped` nodes, unless they are steps of one of the open `tasks`.
-fn warn_of_dropped_checkboxes(
-    draft: &mut Draft,
-    file: &str,
-    outline: &Outline<'_>,
-    tasks: &[usize],
-    mut dropped: Vec<usize>,
-) {
     let is_open = |node: usize| !status::of_mark(outline.nodes[node].mark).unwrap_or(false);
-    dropped.retain(|&node| {
-        let is_step = outline.ancestors(node).any(|above| tasks.binary_search(&above).is_ok() && is_open(above));
+    let other_work = unnumbered.into_iter().find(|&node| {
+        let is_step = outline.ancestors(node).any(|above| numbered.binary_search(&above).is_ok() && is_open(above));
         outline.nodes[node].kind == OutlineKind::Checkbox && !is_step && is_open(node)
     });
-
-    if let Some(&first) = dropped.first() {
-        let message = format!("{} without a task number left out", plural(dropped.len(), "open item"));
-        draft.warn(file, outline.nodes[first].line, message);
+    if let Some(other) = other_work
+        && !numbered.is_empty()
+    {
+        choice::add_left_out_boxes(draft, outline, &numbered, other);
     }
+    numbered
 }

@@ -6,7 +6,7 @@ use crate::plan::draft::{Draft, EntryState, PlanEntry};
 use crate::plan::format::{PlanEstimates, PlanFormat, Reading};
 use crate::plan::markdown::names::NodeNames;
 use crate::plan::markdown::status::{self, StatusReader};
-use crate::plan::markdown::{Outline, OutlineKind, OutlineNode, TextLine, evidence, files, label, markers, words};
+use crate::plan::markdown::{Outline, OutlineKind, OutlineNode, TextLine, candidates, files, label, markers, words};
 use crate::plan::size_notes::{self, SizeNote};
 use crate::plan::tree::key_of;
 use crate::plan::{fields, file_names, task_table};
@@ -83,7 +83,7 @@ fn id_cell<'o>(outline: &'o Outline<'_>, task: usize) -> Option<&'o str> {
     let (header, cells) = outline.cells(task)?;
     let id_column = fields::ID.iter().find_map(|key| header.iter().position(|name| key_of(name) == *key));
     // The dependencies in a table refer to its first column, whatever that is called.
-    let column = id_column.or(evidence::tracks_work(outline, task).then_some(0))?;
+    let column = id_column.or(candidates::tracks_work(outline, task).then_some(0))?;
     let cell = cells.get(column)?.trim();
 
     // If the cell that names the row starts with a label, as in `T1 Add routes`, the id is only the label. A single
@@ -114,6 +114,12 @@ pub(in crate::plan) fn add(
         let is_open_row = outline.cells(task).is_some() && entry.state == EntryState::Open;
         if is_open_row && status.is_finished(task) {
             entry.state = EntryState::Finished;
+        }
+
+        if entry.state == EntryState::Open && !draft.options.all && status.is_future(task) {
+            entry.state = EntryState::NoWork;
+            let message = "this task and any other that is marked as future work is left out; --all includes them";
+            draft.warn_once(file, node.line, message.to_owned());
         }
 
         entry.id.clone_from(id);
@@ -175,7 +181,7 @@ fn warn_of_doubtful_status(
         if status::of_mark(node.mark).is_none() {
             draft.warn_once(file, node.line, format!("unknown checkbox mark [{}] counts as open", node.mark));
         }
-    } else if !draft.counts(entry) && status.has_open_step(task) {
+    } else if entry.state == EntryState::Finished && !draft.counts(entry) && status.has_open_step(task) {
         let id = &entry.id;
         draft.warn(file, node.line, format!("\"{id}\" is marked as finished but has an open checkbox; it is left out"));
     }

@@ -66,11 +66,6 @@ impl MarkedClause<'_> {
     }
 }
 
-/// Returns true if a line lists dependencies under a label that has a colon or is in brackets.
-pub(super) fn is_labelled(line: &str) -> bool {
-    clauses(line).iter().any(|clause| clause.is_label() && (clause.has_colon || clause.in_brackets))
-}
-
 /// Returns true if a remark in brackets starts with a phrase such as "after".
 pub(super) fn starts_with_marker(remark: &str) -> bool {
     // The opening bracket is at offset 0.

@@ -1,6 +1,7 @@
 //! Markdown plans. This file builds the outline: a tree of headings, list items and table rows.
 //!
-//! `sets` lists the groups of nodes that could be the tasks, `choice` picks one, and `doubt` names its rivals.
+//! `sets` lists the groups of nodes that could be the tasks, `candidates` says which are plausible, and `choice`
+//! picks one with the help of `nesting` and `rivals`.
 //! `statements` collects the stated dependencies, `entries` writes the tasks to the draft, and `order` adds the order
 //! that the plan only implies.
 //! Each line has a *rank*, which decides how nodes nest: a node lies within the nearest node above it that has a lower
@@ -10,21 +11,21 @@
 //! use marks (`[~]`, `[ ]*`) and indentation that are not task lists in standard Markdown.
 
 mod box_label;
-pub(super) mod checks;
+mod candidates;
 pub(super) mod choice;
 pub(super) mod describe;
 pub(super) mod dialect;
-mod doubt;
 pub(super) mod entries;
-mod evidence;
 mod files;
 mod graphs;
 mod label;
 mod lists;
 mod markers;
 pub(super) mod names;
+mod nesting;
 pub(super) mod order;
 mod parallel;
+mod rivals;
 mod sets;
 pub(super) mod stated;
 mod statements;
@@ -69,6 +70,12 @@ enum OutlineKind {
     Bullet,
     /// A row of the table with this index.
     Row(usize),
+}
+
+impl OutlineKind {
+    fn heading_level(self) -> Option<u8> {
+        if let OutlineKind::Heading(level) = self { Some(level) } else { None }
+    }
 }
 
 struct OutlineNode<'a> {
@@ -469,6 +476,11 @@ impl<'a> Outline<'a> {
     /// Returns true if `node` is one of the ascending `tasks` or lies below one.
     fn is_covered(&self, tasks: &[usize], node: usize) -> bool {
         std::iter::once(node).chain(self.ancestors(node)).any(|node| tasks.binary_search(&node).is_ok())
+    }
+
+    /// Returns those of the ascending `nodes` that contain none of the others.
+    fn leaves(&self, nodes: &[usize]) -> Vec<usize> {
+        nodes.iter().copied().filter(|&node| self.below(node, nodes).is_empty()).collect()
     }
 
     /// Returns the part of the sorted list `nodes` that consists of descendants of `node`.

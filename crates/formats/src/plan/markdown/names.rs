@@ -15,6 +15,8 @@ const WORDS_FOR_ALL: &str = "all|everything|alle|todas|todos|toutes|все|所�
 const WORDS_FOR_PREVIOUS: &str = "previous|prior|preceding|above";
 const RANGE_WORDS: &str = "to|through|thru|bis";
 const CONJUNCTIONS: &str = "and|or|und|y|e|et|и|和|与|及|と|및";
+/// Words that say what a task must be, as in "after 1-3 are complete".
+const STATE_WORDS: &str = "is|are|complete|completes|completed|done|finish|finishes|finished|merged";
 /// Words after which a phrase no longer lists dependencies.
 const ENDS_LIST: &str = "parallel|but|not|can|may|should|except|independent|independently";
 /// The maximum number of characters in a noun that is attached to other text, in a script without spaces.
@@ -450,6 +452,7 @@ fn is_unit(word: &str) -> bool {
     word.starts_with(char::is_lowercase)
         && !words::is_listed(CONJUNCTIONS, word)
         && !words::is_listed(RANGE_WORDS, word)
+        && !words::is_listed(STATE_WORDS, word)
 }
 
 /// Chooses among nodes with the same name: the last one before the node `from`, or else the first.

@@ -1,26 +1,26 @@
 //! The sets of nodes that could be the tasks of a plan.
 //!
 //! A set holds nodes of one kind: checkboxes, a numbered series such as `Step 1`, `Step 2`, the unnumbered headings or
-//! bullets of a section, or the rows of tables. Each set gets a score, by which `choice` picks the tasks.
+//! bullets of a section, or the rows of tables.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::plan::markdown::box_label::BoxLabel;
-use crate::plan::markdown::evidence::{is_work_checkbox, score, tracks_work};
+use crate::plan::markdown::candidates::{self, Reason, has_task_id, is_work_checkbox, tracks_work};
 use crate::plan::markdown::label::Label;
 use crate::plan::markdown::{Outline, OutlineKind, OutlineNode, lists, words};
 use crate::plan::task_table;
 
-/// A lead-in can be the title of a list of work if it has fewer bytes than this.
-const WORK_LEAD_IN_BYTES: usize = 32;
+/// Closing checkboxes are a set of their own if their share of all exceeds `1 / CLOSING_BOXES_RATIO`.
+const CLOSING_BOXES_RATIO: usize = 20;
 /// The tables of several phases form one set if this many of their first columns are the same.
 const COMPARED_COLUMNS: usize = 2;
 
 pub(super) struct TaskSet {
     /// The members, ascending. There is at least one.
     pub(super) nodes: Vec<usize>,
-    /// The weight of the evidence that these are the tasks; 0 in a section that is not work.
-    pub(super) score: f64,
+    /// Why these could be the tasks.
+    pub(super) reason: Option<Reason>,
 }
 
 impl TaskSet {
@@ -60,15 +60,7 @@ pub(super) fn list(outline: &Outline<'_>) -> Vec<TaskSet> {
     sets.retain(|nodes| !nodes.is_empty());
     sets.sort_by_key(|nodes| nodes[0]);
 
-    let is_work: Vec<bool> = outline.nodes.iter().map(is_title_of_work).collect();
-    sets.into_iter().map(|nodes| TaskSet { score: score(outline, &is_work, &nodes), nodes }).collect()
-}
-
-/// Returns true for a heading or lead-in such as "Implementation" or "Tasks:".
-fn is_title_of_work(node: &OutlineNode<'_>) -> bool {
-    let is_plain_heading = node.is_heading() && node.prefix().is_empty();
-    let is_short_lead_in = node.kind == OutlineKind::LeadIn && node.text.len() < WORK_LEAD_IN_BYTES;
-    (is_plain_heading || is_short_lead_in) && words::is_work(node.text)
+    sets.into_iter().map(|nodes| TaskSet { reason: candidates::reason(outline, &nodes), nodes }).collect()
 }
 
 /// Returns the tasks that `--tasks-at` selects: the list that has an item on this line, together with the
@@ -81,7 +73,10 @@ pub(super) fn at_line(outline: &Outline<'_>, sets: &[TaskSet], line: u32) -> Opt
     }
     let own_set = sets.iter().find(|set| set.contains(node));
 
-    if let Some(phases) = enclosing_phases(outline, sets, node) {
+    // The list under "9. Implementation steps" is not continued in the other chapters.
+    let section = &outline.nodes[outline.nodes[node].section];
+    let is_announced = section.label.is_some() && section.prefix().is_empty() && words::is_task_list(section.text);
+    if !is_announced && let Some(phases) = enclosing_phases(outline, sets, node) {
         let phase_lists = lists::in_phases(outline, &phases.nodes);
         let own_list = phase_lists.iter().find(|list| list.items.binary_search(&node).is_ok());
         // Unnumbered sections are phases only if several of them have the list.
@@ -117,31 +112,17 @@ fn first_row_below(outline: &Outline<'_>, line: u32) -> Option<u32> {
 /// Returns the checkboxes that are of the same kind as `example` and nested as deeply, and those around them. If the
 /// example's list is numbered, unnumbered checkboxes at its depth are another kind.
 fn checkboxes_like(outline: &Outline<'_>, example: usize) -> Vec<usize> {
-    let kind = non_work_kind(outline, example);
-    let mut boxes = outline.checkboxes.clone();
-    boxes.retain(|&other| non_work_kind(outline, other) == kind);
+    let boxes = checkbox_sets(outline).into_iter().find(|set| set.contains(&example)).unwrap_or_default();
 
     let depths = nesting_depths(outline, &boxes);
     let example_depth = boxes.binary_search(&example).map_or(0, |position| depths[position]);
-    let needs_number = lists::siblings(outline, example).iter().all(|&sibling| outline.nodes[sibling].label.is_some());
+    let needs_number = has_task_id(&outline.nodes[example])
+        || lists::siblings(outline, example).iter().all(|&sibling| outline.nodes[sibling].label.is_some());
     let selected = boxes.into_iter().zip(depths).filter(|&(other, depth)| {
         let is_same_kind = !needs_number || outline.nodes[other].label.is_some();
         depth < example_depth || (depth == example_depth && is_same_kind)
     });
     selected.map(|(other, _)| other).collect()
-}
-
-/// Returns `None` for a checkbox that is work. Otherwise returns the title of its section, which is empty for the
-/// checks of a task.
-fn non_work_kind(outline: &Outline<'_>, checkbox: usize) -> Option<String> {
-    let node = &outline.nodes[checkbox];
-    if is_work_checkbox(node) {
-        None
-    } else if node.box_label == Some(BoxLabel::Checks) {
-        Some(String::new())
-    } else {
-        node.aside.map(|aside| words::normalized(outline.nodes[aside].text))
-    }
 }
 
 /// Returns for each of the ascending `boxes` how many of them enclose it. `4` encloses `4.1` even without indentation.
@@ -211,16 +192,56 @@ fn is_item(node: &OutlineNode<'_>) -> bool {
     matches!(node.kind, OutlineKind::Bullet | OutlineKind::Numbered)
 }
 
-/// Groups the checkboxes. All checkboxes that are work form one set. Each section that is not work has a separate set.
+/// What a group of checkboxes is for.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum BoxGroup {
+    Work,
+    /// They follow the plan proper, and may be further work, its criteria, or the same work again.
+    Closing,
+    /// They are the checks of single tasks.
+    Checks,
+    /// They stand in sections with this title, which are not work.
+    Aside(String),
+}
+
 fn checkbox_sets(outline: &Outline<'_>) -> Vec<Vec<usize>> {
-    // The key is the section that is not work, or `None` for work.
-    let mut sets: BTreeMap<Option<usize>, Vec<usize>> = BTreeMap::new();
+    let work = outline.checkboxes.iter().copied().filter(|&node| is_work_checkbox(&outline.nodes[node]));
+    let closing = closing_boxes(outline, &work.collect::<Vec<_>>());
+
+    let mut sets: BTreeMap<BoxGroup, Vec<usize>> = BTreeMap::new();
     for &index in &outline.checkboxes {
         let node = &outline.nodes[index];
-        let aside = if is_work_checkbox(node) { None } else { node.aside };
-        sets.entry(aside).or_default().push(index);
+        let group = match node.aside {
+            _ if closing.binary_search(&index).is_ok() => BoxGroup::Closing,
+            Some(_) if has_task_id(node) => BoxGroup::Work,
+            Some(_) if node.box_label == Some(BoxLabel::Checks) => BoxGroup::Checks,
+            Some(aside) => BoxGroup::Aside(words::normalized(outline.nodes[aside].text)),
+            None => BoxGroup::Work,
+        };
+        sets.entry(group).or_default().push(index);
     }
     sets.into_values().collect()
+}
+
+/// Returns those of the last `boxes` that have no number, and stand after the numbered phases or in a section such as
+/// "Next steps".
+fn closing_boxes(outline: &Outline<'_>, boxes: &[usize]) -> Vec<usize> {
+    let headings = |node: usize| {
+        let above = outline.ancestors(node).filter(|&above| above != outline.title);
+        above.map(|above| &outline.nodes[above]).filter(|above| above.is_heading())
+    };
+    let is_in_phase = |node: usize| headings(node).any(|heading| words::is_phase_prefix(heading.prefix()));
+    let has_phases = boxes.iter().any(|&node| is_in_phase(node));
+
+    let is_closing = |node: usize| {
+        let Some(outermost) = headings(node).last() else { return false };
+        let is_late = outermost.line > outline.nodes[boxes[0]].line && outline.nodes[node].label.is_none();
+        let is_after_phases =
+            has_phases && !is_in_phase(node) && !headings(node).any(|heading| words::is_work(heading.text));
+        is_late && (is_after_phases || (outermost.prefix().is_empty() && words::is_recap(outermost.text)))
+    };
+    let count = boxes.iter().rev().take_while(|&&node| is_closing(node)).count();
+    if CLOSING_BOXES_RATIO * count > boxes.len() { boxes[boxes.len() - count..].to_vec() } else { Vec::new() }
 }
 
 /// Groups numbered headings and list items by their pattern. A number that comes again starts a new series, unless the

@@ -6,6 +6,7 @@ use crate::plan::markdown::names::{NodeNames, Referent};
 use crate::plan::markdown::{Outline, OutlineKind, statements, words};
 
 const TICKS: [char; 4] = ['✅', '✓', '✔', '☑'];
+const REMARK_STARTS: [char; 6] = ['(', '[', '（', '【', '—', '–'];
 const FINISHED: &str = "done|complete|completed|finished|shipped|implemented|merged|resolved|fixed|closed|cancelled|\
     canceled|dropped|skipped|erledigt|abgeschlossen|umgesetzt|completado|concluído|terminé|готово|выполнено|завершено|\
     完成|已完成|完了|완료";
@@ -16,6 +17,10 @@ const STATUS_LABEL: &str = "status|state|estado|statut|статус|状态|狀�
 const OPEN_MARKS: &str = "|~|-|/|>|!|?|wip|todo|blocked";
 /// Words that cancel a mark of completion in a title, as in "(partially done)".
 const TITLE_NEGATIONS: &str = "not|partial|partially";
+/// Words that make completion a condition, as in "start when 1-2 are complete".
+const CONDITIONS: &str = "when|after|once|until|if|before|requires|needs|depends|blocked";
+/// Remarks and statuses that put a task off.
+const FUTURE: &str = "future|future work|future phase|deferred|postponed|later|post mvp|post launch|out of scope";
 /// Words that may follow a word of `FINISHED` in a remark, as in "(fixed in v2)".
 const REMARK_CONTINUATIONS: &str = "in|on|this|via";
 /// The text before a colon can be a status label if it has fewer bytes than this.
@@ -83,6 +88,15 @@ impl<'o, 'a> StatusReader<'o, 'a> {
             .unwrap_or_else(|| self.inherited_status(node.parent))
     }
 
+    /// Returns true if a node, or a part of the plan around it, is marked as future work.
+    pub(super) fn is_future(&self, index: usize) -> bool {
+        let outline = self.outline;
+        let mut cells = outline.cells(index).into_iter().flat_map(|(_, cells)| cells);
+        let mut nodes = std::iter::once(index).chain(outline.ancestors(index)).filter(|&node| node != outline.title);
+        cells.any(|cell| is_future_remark(cell))
+            || nodes.any(|node| remarks(outline.nodes[node].text).any(is_future_remark))
+    }
+
     /// Returns true if a line such as `Status: done` stands at the top of the document.
     pub(super) fn is_document_finished(&self) -> bool {
         self.status_line(self.outline.title) == Some(true)
@@ -134,8 +148,11 @@ impl<'o, 'a> StatusReader<'o, 'a> {
     /// Returns the status that a progress table, or the node's mark, title or status line, states.
     fn stated_status(&self, index: usize) -> Option<bool> {
         let node = &self.outline.nodes[index];
-        if self.finished_in_tables.contains(&index) || of_mark(node.mark) == Some(true) || is_marked_finished(node.text)
-        {
+        // A tick that is alone in its cell may answer another question, such as "parallel?".
+        let cells = self.outline.cells(index).map_or(&[][..], |(_, cells)| cells);
+        let title = cells.iter().find(|cell| cell.contains(char::is_alphabetic) && cell.contains(' '));
+        let is_marked = is_marked_finished(node.text) || title.is_some_and(|title| is_marked_finished(title));
+        if self.finished_in_tables.contains(&index) || of_mark(node.mark) == Some(true) || is_marked {
             return Some(true);
         }
         self.status_line(index)
@@ -182,12 +199,27 @@ fn is_marked_finished(title: &str) -> bool {
         return true;
     }
 
-    let has_capitals =
-        title.split(|c: char| !c.is_alphabetic()).any(|word| matches!(word, "DONE" | "COMPLETE" | "COMPLETED"));
-    let has_remark = title.split(['(', '[', '（', '【', '—', '–']).skip(1).any(is_finished_remark)
-        || title.rsplit_once(" - ").is_some_and(|(_, remark)| is_finished_remark(remark));
-    let has_mark = title.contains(TICKS) || has_capitals || has_remark;
+    let has_mark = title.split(REMARK_STARTS).any(states_completion) || remarks(title).any(is_finished_remark);
     has_mark && !words::mentions(TITLE_NEGATIONS, title)
+}
+
+/// Returns true if a clause starts with a tick, or has a tick or a word such as `DONE` that is not a condition.
+fn states_completion(clause: &str) -> bool {
+    let clause = clause.trim_start_matches(['*', ' ']);
+    let mut clause_words = clause.split(|c: char| !c.is_alphabetic());
+    let has_capitals = clause_words.any(|word| matches!(word, "DONE" | "COMPLETE" | "COMPLETED"));
+    let is_condition = words::split(clause).take(2).any(|word| words::is_listed(CONDITIONS, &word));
+    clause.starts_with(TICKS) || ((has_capitals || clause.contains(TICKS)) && !is_condition)
+}
+
+/// Returns the parts of a title that follow a bracket or a dash.
+fn remarks(title: &str) -> impl Iterator<Item = &str> {
+    title.split(REMARK_STARTS).skip(1).chain(title.rsplit_once(" - ").map(|(_, remark)| remark))
+}
+
+fn is_future_remark(remark: &str) -> bool {
+    let remark = remark.split([')', ']', ',', '/', ':']).next().unwrap_or(remark);
+    words::is_listed(FUTURE, &words::normalized(remark))
 }
 
 /// Recognises the remarks `done)` and `fixed in v2)`, but not `fixed width)`.

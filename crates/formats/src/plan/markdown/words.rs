@@ -1,4 +1,4 @@
-//! The vocabulary of plans. Numbering finds the candidates for tasks; these words only weigh them.
+//! The vocabulary of plans. Numbering finds the candidates for tasks; these words tell them apart.
 //!
 //! A list holds phrases between `|`. An ASCII phrase matches whole words, and any other phrase matches anywhere.
 
@@ -43,7 +43,7 @@ const TASK_LIST: &str = "implementation steps|implementation phases|implementati
 const RECAP: &str = "next steps|roadmap|timeline|schedule|summary|tracking|quick wins|로드맵|路线图|ロードマップ";
 /// Words before a number that name one task, so that the items below are its steps.
 const TASK_PREFIX: &str =
-    "task|t|story|us|unit|u|ticket|aufgabe|tarea|tarefa|tâche|задача|任务|任務|タスク|작업|태스크";
+    "task|todo|t|story|us|unit|u|ticket|aufgabe|tarea|tarefa|tâche|задача|任务|任務|タスク|작업|태스크";
 /// Words before a number that name a part of the work, which may be one task or several.
 const STAGE_PREFIX: &str = "phase|step|stage|milestone|sprint|wave|epic|group|slice|pr|commit|change|fix";
 /// Words before a number that name more work than one task.
@@ -54,9 +54,6 @@ const TASKS: &str = "tasks|todo|todos|to do|action items|work items|subtasks|auf
     タスク|작업";
 /// Titles of lists that describe a phase.
 const DETAILS: &str = "file|files|why|result|results|output|outputs|outcome|test|tests|commands|exit|done|status";
-/// Short, frequent words that show that a text in the Latin script is not English.
-const PARTICLES: &str =
-    "de|del|la|el|en|para|con|que|um|uma|da|und|der|das|mit|le|les|des|et|pour|di|il|dan|yang|het|een";
 /// Verbs that start the title of a task.
 const VERBS: &str = "add|adjust|apply|audit|build|bump|change|check|clean|commit|configure|connect|convert|create|define|\
     delete|deploy|disable|document|drop|enable|enhance|ensure|expose|extend|extract|finish|fix|generate|handle|\
@@ -184,10 +181,6 @@ pub(super) fn assigned_task_column(header: &[String]) -> Option<usize> {
         return None;
     }
     TASK_COLUMNS.split('|').find_map(|wanted| header.iter().position(|name| normalized(name) == wanted))
-}
-
-pub(super) fn has_foreign_particle(text: &str) -> bool {
-    text.split_whitespace().any(|word| is_listed(PARTICLES, word))
 }
 
 /// Returns true for the title of a section that tends to list the work again, such as "Timeline".

@@ -53,10 +53,6 @@ pub struct Forecast {
     /// The advice under each extreme assumption about edits to shared files, if it differs from the main advice.
     #[doc(hidden)]
     pub by_coupling: Vec<(SharedFiles, TeamForecast)>,
-    /// The advice if the tasks were taken from another list in the plan. Set only if that list is plausible, and is far
-    /// more or far less work.
-    #[doc(hidden)]
-    pub with_other_tasks: Option<TeamForecast>,
     #[doc(hidden)]
     pub handover: Handover,
     #[doc(hidden)]
@@ -85,11 +81,7 @@ impl Forecast {
 
         let alternative = forecast.advice_for_other_reading(plan, settings)?;
         let by_coupling = forecast.advice_by_coupling(plan, settings)?;
-        let with_other_tasks = match &plan.other_tasks {
-            Some(other) => forecast.advice_for_plan(other, settings).ok().flatten(),
-            None => None,
-        };
-        Ok(Forecast { by_coupling, with_other_tasks, alternative, ..forecast })
+        Ok(Forecast { by_coupling, alternative, ..forecast })
     }
 
     /// Forecasts a scenario, such as a saved and edited forecast, for the team sizes and architectures of its sweep.
@@ -167,7 +159,6 @@ impl Forecast {
             choice,
             history: None,
             stalls,
-            with_other_tasks: None,
             by_coupling: Vec::new(),
             teams,
             assumptions,
