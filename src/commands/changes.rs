@@ -130,6 +130,11 @@ impl Changes {
         self.settings.iter().chain(&self.axes).map(|change| change.path.as_str())
     }
 
+    /// Returns the model of `--model`, whose prices replace all others.
+    pub(super) fn model_for_all(&self) -> Option<&str> {
+        self.settings.iter().rfind(|setting| setting.path == MODEL_FOR_ALL).map(|setting| setting.value.as_str())
+    }
+
     /// Returns these changes, followed by `later` ones.
     pub(super) fn followed_by(&self, later: &Changes) -> Changes {
         Changes {

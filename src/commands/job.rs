@@ -19,7 +19,7 @@ use crate::commands::input_kind::InputKind;
 use crate::commands::limits::{self, TypedLimits};
 use crate::commands::opener::{OpenedTraces, open_traces_or_series, reopen};
 use crate::commands::reruns::CauseVisibility;
-use crate::commands::series::SeriesQuestion;
+use crate::commands::series::{SeriesOptions, SeriesQuestion};
 use crate::experiment::advice::{Focus, RealRun, Subject, TeamLimits};
 use crate::experiment::doubts;
 use crate::experiment::measured::MeasuredPoints;
@@ -30,7 +30,7 @@ use crate::experiment::sweep::{ReplicationCount, settings_of};
 use crate::experiment::{PointResult, Sweep, SweepResult, Variant};
 use crate::prediction::answer::Findings;
 use crate::prediction::forecast::TaskSchedule;
-use crate::prediction::series::MeasuredSeries;
+use crate::prediction::series::SeriesCurves;
 use crate::prediction::what_if::{RecordedSession, Recording, Reproduction, WorkflowSweep};
 use crate::problem::{Note, Problem, Problems};
 use crate::report::answer::{SessionAdvice, TeamsAdvice, VotesAdvice, WorkflowAdvice};
@@ -40,7 +40,7 @@ use crate::report::recordings::similar_job;
 use crate::report::recordings::workflow::{WorkflowReport, speed_doubt};
 use crate::report::wording::terms::Terms;
 use crate::scenario::library::Files;
-use crate::scenario::{Node, ScenarioFile};
+use crate::scenario::{Node, PriceFile, ScenarioFile};
 use crate::table::SourceFile;
 use crate::trace::Trace;
 use crate::trace::read::{self, CallerFiles, Memory, Runs};
@@ -217,8 +217,8 @@ impl Job {
         Ok(Job::of_recording(file, recording).with_series(series).with_notes(notes))
     }
 
-    pub(crate) fn with_series(self, series: Option<Arc<MeasuredSeries>>) -> Job {
-        Job { series: series.map(|series| SeriesQuestion { series, has_sizes: false }), ..self }
+    pub(crate) fn with_series(self, series: Option<Arc<SeriesCurves>>) -> Job {
+        Job { series: series.map(SeriesQuestion::new), ..self }
     }
 
     /// Returns the job for a question that needs a simulation. Of a series, it keeps only the largest run.
@@ -226,6 +226,8 @@ impl Job {
         let mut job = self.clone();
         if let Some(question) = job.series.take() {
             job.setting_notes.push(question.series.check_pool(cause)?);
+            let SeriesOptions { deadline, budget, .. } = question.options;
+            return job.with_limits(TypedLimits { deadline, budget });
         }
         Ok(job)
     }
@@ -310,8 +312,11 @@ impl Job {
     ///
     /// If `time` is not a time above 0.
     pub fn with_deadline(&self, time: &str) -> Result<Job, Problems> {
-        self.simulated_for("a deadline")?
-            .with_limits(TypedLimits { deadline: Some(time.to_owned()), ..self.typed_limits.clone() })
+        if let Some(question) = &self.series {
+            return self
+                .with_series_options(SeriesOptions { deadline: Some(time.to_owned()), ..question.options.clone() });
+        }
+        self.clone().with_limits(TypedLimits { deadline: Some(time.to_owned()), ..self.typed_limits.clone() })
     }
 
     /// Returns the job with a limit on the mean cost of a run, as `--budget` does: `2usd`, or `200k tokens` if the job has
@@ -321,8 +326,17 @@ impl Job {
     ///
     /// If `cost` is not an amount above 0 in the job's unit.
     pub fn with_budget(&self, cost: &str) -> Result<Job, Problems> {
-        self.simulated_for("a budget")?
-            .with_limits(TypedLimits { budget: Some(cost.to_owned()), ..self.typed_limits.clone() })
+        if let Some(question) = &self.series {
+            return self
+                .with_series_options(SeriesOptions { budget: Some(cost.to_owned()), ..question.options.clone() });
+        }
+        self.clone().with_limits(TypedLimits { budget: Some(cost.to_owned()), ..self.typed_limits.clone() })
+    }
+
+    fn with_series_options(&self, options: SeriesOptions) -> Result<Job, Problems> {
+        options.limits()?;
+        let series = self.series.clone().map(|question| SeriesQuestion { options, ..question });
+        Ok(Job { series, ..self.clone() })
     }
 
     pub(super) fn with_limits(self, typed_limits: TypedLimits) -> Result<Job, Problems> {
@@ -508,7 +522,7 @@ impl Job {
         if !cfg!(target_family = "wasm")
             && let Some(question) = &self.series
         {
-            let answer = Answer::for_series(question.advice(&self.file, &self.command)?);
+            let answer = Answer::for_series(question.advice(&self.file, PriceFile::built_in(), &self.command)?);
             return Ok(Some(answer.with_input_notes(self.recording_notes.clone())));
         }
         let flag_needing_simulation = None;

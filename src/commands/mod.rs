@@ -73,4 +73,4 @@ pub use run::RunAnswer;
 pub(crate) use selection::{Selected, TriedSizes, default_variants};
 pub(crate) use selection_end::SelectionEnd;
 #[cfg(feature = "cli")]
-pub(crate) use series::SeriesQuestion;
+pub(crate) use series::{SeriesOptions, SeriesQuestion};

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use crate::commands::changes::Changes;
 use crate::experiment::Variant;
 use crate::experiment::result::is_agents;
-use crate::prediction::series::{MeasuredSeries, RunSorter, SortedRuns};
+use crate::prediction::series::{RunSorter, SeriesCurves, SortedRuns};
 use crate::prediction::what_if::{Recording, RunPicker};
 use crate::problem::{Note, Problems};
 use crate::scenario::library::Files;
@@ -71,7 +71,7 @@ pub(super) struct OpenedTraces {
     /// For a series, this is its largest run.
     pub(super) recording: Recording,
     pub(super) price_notes: Vec<Note>,
-    pub(super) series: Option<Arc<MeasuredSeries>>,
+    pub(super) series: Option<Arc<SeriesCurves>>,
 }
 
 /// Like [`open_traces`], for a caller that can show a series.

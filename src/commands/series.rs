@@ -2,40 +2,85 @@
 
 use std::sync::Arc;
 
+use crate::commands::agent_flag::invalid;
 use crate::commands::answer::Answer;
-use crate::commands::changes::Changes;
+use crate::commands::changes::{Changes, MODEL_FOR_ALL};
+use crate::commands::limits::{parse_budget, parse_deadline};
 use crate::experiment::Sweep;
 use crate::experiment::result::is_agents;
-use crate::prediction::series::{MeasuredSeries, SeriesSweep};
+use crate::prediction::series::{Budget, SeriesCurves, SeriesLimits};
 use crate::problem::{Note, Problems};
 use crate::report::sweeps::measured_series::SeriesAdvice;
-use crate::scenario::{Node, ScenarioFile, TEAM_SIZE};
+use crate::scenario::{Node, PriceFile, ScenarioFile, TEAM_SIZE};
 
 /// The keys that only steer a simulation, and so leave the question as it is.
 const SIMULATION_KEYS: [&str; 3] = ["seed", "replications", "adaptive"];
 
-/// A series, and whether the user has asked for sizes.
+/// A series, and what the user has asked of it.
 #[derive(Clone)]
 pub(crate) struct SeriesQuestion {
-    pub(crate) series: Arc<MeasuredSeries>,
+    pub(crate) series: Arc<SeriesCurves>,
     pub(crate) has_sizes: bool,
+    pub(crate) options: SeriesOptions,
+}
+
+/// The values of `--deadline`, `--budget` and `--model`, as they were typed. They need no simulation.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct SeriesOptions {
+    pub(crate) deadline: Option<String>,
+    pub(crate) budget: Option<String>,
+    pub(crate) model: Option<String>,
+}
+
+impl SeriesOptions {
+    pub(crate) fn limits(&self) -> Result<SeriesLimits, Problems> {
+        let deadline = self.deadline.as_deref().map(parse_deadline).transpose();
+        let budget = self.budget.as_deref().map(parse_series_budget).transpose();
+        Ok(SeriesLimits {
+            deadline: deadline.map_err(|why| invalid("deadline", &why))?,
+            budget: budget.map_err(|why| invalid("budget", &why))?,
+        })
+    }
+}
+
+/// A rehearsal reads its budget before it knows its prices, so the text alone decides on the unit.
+fn parse_series_budget(text: &str) -> Result<Budget, String> {
+    let is_dollars = !text.contains("tok");
+    parse_budget(text, is_dollars).map(if is_dollars { Budget::Dollars } else { Budget::Tokens })
 }
 
 impl SeriesQuestion {
+    pub(crate) fn new(series: Arc<SeriesCurves>) -> SeriesQuestion {
+        SeriesQuestion { series, has_sizes: false, options: SeriesOptions::default() }
+    }
+
     /// Returns a key among the changes whose effect only a simulation can show.
     pub(super) fn simulated_key(changes: &Changes) -> Option<&str> {
-        changes.paths().find(|path| !is_agents(path) && !SIMULATION_KEYS.contains(path))
+        changes.paths().find(|path| !is_agents(path) && *path != MODEL_FOR_ALL && !SIMULATION_KEYS.contains(path))
     }
 
     pub(super) fn with(&self, changes: &Changes) -> SeriesQuestion {
-        SeriesQuestion { has_sizes: self.has_sizes || changes.paths().any(is_agents), ..self.clone() }
+        let mut question = self.clone();
+        question.has_sizes |= changes.paths().any(is_agents);
+        if let Some(model) = changes.model_for_all() {
+            question.options.model = Some(model.to_owned());
+        }
+        question
     }
 
-    /// Builds the rows. `pool` is the scenario of the largest run, with the sizes that the user has asked for.
-    pub(crate) fn advice(&self, pool: &ScenarioFile, command: &str) -> Result<SeriesAdvice, Problems> {
+    /// Builds the rows. `pool` is the scenario of the largest run, with the sizes that the user has asked for. Another
+    /// model is looked up in `prices`.
+    pub(crate) fn advice(
+        &self,
+        pool: &ScenarioFile,
+        prices: &PriceFile,
+        command: &str,
+    ) -> Result<SeriesAdvice, Problems> {
+        let repriced = self.options.model.as_ref().map(|model| self.series.priced_as(model, prices)).transpose()?;
+        let series = repriced.as_ref().unwrap_or(&self.series);
         let asked = if self.has_sizes { sizes_of(pool) } else { Vec::new() };
-        let sweep = SeriesSweep::new(Arc::clone(&self.series), &asked, &|sizes| simulate(pool, sizes))?;
-        Ok(SeriesAdvice { sweep, command: command.to_owned(), files: "FILE".to_owned() })
+        let answer = series.answer(&asked, self.options.limits()?, &|sizes| simulate(pool, sizes))?;
+        Ok(SeriesAdvice { answer, command: command.to_owned(), files: "FILE".to_owned() })
     }
 
     /// Returns the warning for a caller that simulates the largest run, instead of asking for the answer.
@@ -43,7 +88,7 @@ impl SeriesQuestion {
         let text = format!(
             "this is a series, and a simulation treats its run at size {} as a pool over fixed work; `brooks sweep` \
              and Python's advise show the measured sizes",
-            self.series.largest().size
+            self.series.first().largest().size
         );
         Note::warning("series-as-pool", text)
     }

@@ -19,7 +19,31 @@ inputs:
     description: For rehearse, the file that brooks record --replies has written
     default: ""
   sizes:
-    description: For rehearse, the sizes that replace {n}, such as "2,4,8"
+    description: For rehearse, the sizes that replace {n}, such as "2,4,8" or "1..32"
+    default: ""
+  axes:
+    description: For rehearse, other arguments to vary, one on each line; "rounds=1,2,4" replaces {rounds}
+    default: ""
+  call-time:
+    description: For rehearse, factors on the time of every reply, such as "1x,2x"
+    default: ""
+  rate-limit:
+    description: For rehearse, the provider's limits, such as "none,60,500"
+    default: ""
+  reps:
+    description: For rehearse, the runs of each combination
+    default: ""
+  deadline:
+    description: For rehearse, a time such as "45s"; the step fails if no size finishes within it
+    default: ""
+  budget:
+    description: For rehearse, a cost such as "0.10usd"; the step fails if every size costs more
+    default: ""
+  model:
+    description: For rehearse, the model whose prices apply to the budget
+    default: ""
+  clock:
+    description: For rehearse, "auto", "real" or "virtual"
     default: ""
   rehearse-arguments:
     description: More arguments for brooks rehearse, one on each line, such as "--prepare=rm -rf cache"
@@ -89,13 +113,23 @@ runs:
       run: |
         "$RUNNER_TEMP/brooks/bin/brooks" record -- "$BASH" -ec "$COMMAND"
     - name: Rehearse the program
-      if: inputs.rehearse != '' || inputs.replies != '' || inputs.sizes != '' || inputs.rehearse-arguments != ''
+      if: >-
+        inputs.rehearse || inputs.replies || inputs.sizes || inputs.axes || inputs.call-time || inputs.rate-limit ||
+        inputs.reps || inputs.deadline || inputs.budget || inputs.model || inputs.clock || inputs.rehearse-arguments
       shell: bash
       working-directory: ${{ inputs.working-directory }}
       env:
         COMMAND: ${{ inputs.rehearse }}
         REPLIES: ${{ inputs.replies }}
         SIZES: ${{ inputs.sizes }}
+        AXES: ${{ inputs.axes }}
+        CALL_TIME: ${{ inputs.call-time }}
+        RATE_LIMIT: ${{ inputs.rate-limit }}
+        REPS: ${{ inputs.reps }}
+        DEADLINE: ${{ inputs.deadline }}
+        BUDGET: ${{ inputs.budget }}
+        MODEL: ${{ inputs.model }}
+        CLOCK: ${{ inputs.clock }}
         ARGUMENTS: ${{ inputs.rehearse-arguments }}
       run: |
         if [[ -z "$COMMAND" || -z "$REPLIES" || -z "$SIZES" ]]; then
@@ -103,6 +137,17 @@ runs:
           exit 2
         fi
         arguments=("$REPLIES" -n "$SIZES")
+        option() { [[ -z "$2" ]] || arguments+=("--$1=$2"); }
+        while read -r axis; do
+          option axis "$axis"
+        done <<<"${AXES//$'\r'/}"
+        option call-time "$CALL_TIME"
+        option rate-limit "$RATE_LIMIT"
+        option reps "$REPS"
+        option deadline "$DEADLINE"
+        option budget "$BUDGET"
+        option model "$MODEL"
+        option clock "$CLOCK"
         while read -r argument; do
           [[ -z "$argument" ]] || arguments+=("$argument")
         done <<<"${ARGUMENTS//$'\r'/}"

@@ -34,6 +34,7 @@ const SPREAD_DOES_NOT_APPLY: &str = "--spread: this job takes its times from its
     recording, or from a profile of coding or learned agents. \
     For times from tokens, add --latency TIME, or use --set variation.call=0.5";
 
+const PRICE_FILE: &str = "prices.file";
 const SET: &str = "set";
 const AXIS: &str = "axis";
 const FORECAST: &str = "forecast";
@@ -170,7 +171,7 @@ fn base_settings(command: &Command, given: &ArgMatches) -> Result<Vec<String>, S
     if let Ok(Some(_)) = given.try_get_one::<String>(AgentFlag::Model.path())
         && let Ok(Some(table)) = given.try_get_one::<PathBuf>("prices")
     {
-        settings.push(format!("prices.file={}", Value::from(table.to_string_lossy())));
+        settings.push(format!("{PRICE_FILE}={}", Value::from(table.to_string_lossy())));
     }
     Ok(settings)
 }
@@ -268,7 +269,18 @@ pub(super) fn is_from_limit_flag(setting: &str) -> bool {
 
 /// Returns true if the user has typed `--model`.
 pub(in crate::cli) fn has_model() -> bool {
-    typed().iter().any(|setting| setting.flag == AgentFlag::Model)
+    model().is_some()
+}
+
+/// Returns the name that the user has typed after `--model`.
+pub(in crate::cli) fn model() -> Option<&'static str> {
+    typed().iter().find(|setting| setting.flag == AgentFlag::Model).map(|setting| setting.value.as_str())
+}
+
+/// Returns true if a value of `--set` stands for `--model`, or for the table in which that model is looked up.
+pub(in crate::cli) fn is_from_model_flag(setting: &str) -> bool {
+    let path = setting.split('=').next().unwrap_or_default();
+    has_model() && [AgentFlag::Model.path(), PRICE_FILE].contains(&path)
 }
 
 /// Returns true if the user has set this key with one of the flags.

@@ -1,5 +1,6 @@
 //! Recordings at several sizes, which `analyze`, `fit` and `sweep --measured` read as a scaling experiment.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use crate::cli::args::{PriceArgs, TraceArgs};
@@ -21,6 +22,7 @@ pub(in crate::cli) fn read(console: &Console, args: &TraceArgs, prices: &PriceAr
     let mut billing = prices::Billing::new(prices)?;
     let mut collector = SizeCollector::default();
     let mut counts = RunCounts::default();
+    let mut curves = BTreeSet::new();
 
     // The checksums tell which requests belong to one recording.
     traces::read_all(console, args, true, &mut |trace| {
@@ -29,8 +31,15 @@ pub(in crate::cli) fn read(console: &Console, args: &TraceArgs, prices: &PriceAr
         run.metrics.cost = billing.cost(&trace);
         collector.add(&trace, run);
         counts.add(&trace);
+        curves.insert(trace.header.axes());
         Ok(())
     })?;
+
+    if curves.len() > 1 {
+        let message = "this rehearsal varies more than the size, and its curves must not be averaged. `brooks sweep FILE \
+                       -v` fits the laws to each curve, and `--format csv` gives their rows";
+        return Err(Failure::Usage(message.to_owned()));
+    }
     Ok(Recordings { sized: collector.finish(), counts, billing })
 }
 

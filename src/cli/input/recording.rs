@@ -7,13 +7,13 @@ use crate::cli::input::prices::{self, Billing};
 use crate::cli::input::traces;
 use crate::cli::terminal::console::{Console, Failure};
 use crate::commands::opener::{Asked, open_runs};
-use crate::prediction::series::{MeasuredSeries, RunSorter, SortedRuns};
+use crate::prediction::series::{RunSorter, SeriesCurves, SortedRuns};
 use crate::prediction::what_if::{self, RunPicker};
 use crate::problem::Note;
 use crate::report::recordings::read_summary::ImportBlock;
 use crate::report::recordings::reproduction::{REPRODUCTION, reproduction_note};
-use crate::scenario::ScenarioFile;
 use crate::scenario::library::Files;
+use crate::scenario::{PriceFile, ScenarioFile};
 use crate::trace::Trace;
 use crate::trace::ledger::ReadSummary;
 use crate::trace::read::{ImportCaller, ImportOutcome};
@@ -23,7 +23,7 @@ pub(in crate::cli) struct Recording {
     /// The scenario that was inferred from the recording, with the recorded session if there is one.
     pub(in crate::cli) scenario: what_if::Recording,
     /// Set for a series. The scenario is then that of its largest run.
-    pub(in crate::cli) series: Option<Arc<MeasuredSeries>>,
+    pub(in crate::cli) series: Option<Arc<SeriesCurves>>,
     import_notes: Vec<Note>,
     /// How the files were read. `None` if the caller has read them, and reports that itself.
     summary: Option<ReadSummary>,
@@ -68,6 +68,10 @@ impl Recording {
             outcome.notes.push(series.check_pool("this command")?);
         }
         Ok(Recording { series, ..Recording::from_import(args, prices, files, asked, picker, outcome)? })
+    }
+
+    pub(in crate::cli) fn prices(&self) -> &PriceFile {
+        &self.billing.table
     }
 
     /// Returns how the importer read the files.
@@ -194,12 +198,15 @@ impl Recording {
         self.print_import_with(console, None, &notes);
     }
 
-    /// Like [`print_import`](Self::print_import), without describing the pool of the largest run.
-    pub(in crate::cli) fn print_import_of_series(&self, console: &Console) {
+    /// Like [`print_import`](Self::print_import), without describing the pool of the largest run. The notes on the
+    /// prices of the recorded models are left out if another model's have replaced them.
+    pub(in crate::cli) fn print_import_of_series(&self, console: &Console, is_repriced: bool) {
         for note in &self.import_notes {
             console.tell(note.clone());
         }
-        self.billing.print_notes(console);
+        if !is_repriced {
+            self.billing.print_notes(console);
+        }
     }
 
     fn print_import_with(&self, console: &Console, name: Option<&str>, notes: &[Note]) {

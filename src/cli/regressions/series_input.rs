@@ -14,7 +14,7 @@ use crate::experiment::baseline::InputDetails;
 use crate::experiment::baseline::RecordedBaseline;
 use crate::experiment::baseline::judging::prices_in;
 use crate::experiment::baseline::run::SeriesRecord;
-use crate::prediction::series::MeasuredSeries;
+use crate::prediction::series::{MeasuredSeries, curves_by_program};
 use crate::problem::{Note, Problem, Problems};
 use crate::scenario::UsedBuiltIns;
 use crate::trace::Trace;
@@ -61,11 +61,11 @@ impl SeriesInput {
         if !is_expected && !Series::is_series(&runs) {
             return Ok(None);
         }
-        let series = Series::new(path, runs)?;
+        let curves = curves_by_program(path, runs)?;
 
         let mut billing = Billing::new(&PriceArgs { prices: prices.map(Path::to_owned) })?;
         let mut models = BTreeSet::new();
-        for run in series.runs() {
+        for run in curves.iter().flat_map(Series::runs) {
             billing.bill(run);
             models.extend(run.steps.iter().filter_map(|step| run.model_of(step)));
         }
@@ -80,14 +80,16 @@ impl SeriesInput {
             }
         }
 
-        let record = SeriesRecord::new(&series, &|model| prices_in(table, model)).map_err(|size| {
+        let record = SeriesRecord::new(&curves, &|model| prices_in(table, model)).map_err(|size| {
             let message = format!("no call at size {size} has a duration");
             Problems::one(Problem::new("series", path, 0, "", message, "the times that brooks record writes"))
         })?;
         let notes = [outcome.notes, billing.caveats()].concat();
         let prices = prices.map(|path| path.display().to_string());
-        let may_repeat_recorded_team = series.is_rehearsed()
-            && MeasuredSeries::new(path, &series, table).is_ok_and(|measured| measured.may_repeat_recorded_team());
+        let may_repeat_recorded_team = record.rehearsed
+            && curves.iter().any(|series| {
+                MeasuredSeries::new(path, series, table).is_ok_and(|measured| measured.may_repeat_recorded_team())
+            });
         Ok(Some(SeriesInput { record, notes, may_repeat_recorded_team, import, prices, built_in }))
     }
 

@@ -1,6 +1,7 @@
 //! Progress with rate and remaining time: a bar on a terminal, otherwise a line every ten seconds. The first line comes
 //! earlier if it can offer a way to shorten a long wait.
 
+use std::fmt::Display;
 use std::io::{IsTerminal, Write};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -52,24 +53,25 @@ impl Progress {
         Progress::with_unit(console, Some(files), "files")
     }
 
-    /// Progress of a rehearsal. The sizes take very different times, so no time left is given.
-    pub(in crate::cli) fn by_sizes(console: &Console, sizes: usize) -> Progress {
-        let template = "{spinner} {bar:20} {pos} of {len} sizes done{msg}";
-        Progress::with_template(console, Some(sizes as u64), "sizes", template)
+    /// Progress of a rehearsal. Its runs take very different times, so no time left is given.
+    pub(in crate::cli) fn by_program_runs(console: &Console, runs: usize) -> Progress {
+        let template = "{spinner} {bar:20} {pos} of {len} runs done{wide_msg}";
+        Progress::with_template(console, Some(runs as u64), "runs", template)
     }
 
-    /// Reports that the run at a size starts, after `done` others.
-    pub(in crate::cli) fn start_size(&self, done: usize, size: u32) {
+    /// Reports that a run of the program starts, after `done` others.
+    pub(in crate::cli) fn start_run(&self, done: usize, run: &dyn Display) {
         self.bar.set_position(done as u64);
-        self.count_calls(size, 0);
+        self.count_calls(run, 0);
         if self.last_line.is_some() {
-            let _ = writeln!(std::io::stderr(), "Rehearsing size {size}");
+            let total = self.bar.length().unwrap_or_default();
+            let _ = writeln!(std::io::stderr(), "Rehearsing {run} (run {} of {total})", done + 1);
         }
     }
 
-    /// Reports the calls so far of the run at a size.
-    pub(in crate::cli) fn count_calls(&self, size: u32, calls: usize) {
-        self.set_suffix(format!(", {} at size {size}", plural(calls, "call")));
+    /// Reports the calls that a run of the program has made so far.
+    pub(in crate::cli) fn count_calls(&self, run: &dyn Display, calls: usize) {
+        self.set_suffix(format!(", {} at {run}", plural(calls, "call")));
     }
 
     /// Advances the progress to an absolute count.

@@ -124,8 +124,8 @@ fn add_series_tables(document: &mut Document, entries: &[CheckResult], length: L
 
         let (table, remark) = series_tables::table(words, MOST_ROWS);
         document.gap().lines(label(entries, entry)).table(table, TableFit::Wrap).lines(remark);
-        for size in words.series.sizes.iter().filter(|size| !is_short || size.size == worst.size) {
-            document.gap().line(format!("{}:", series::agents(&[size.size])));
+        for size in words.series.sizes.iter().filter(|size| !is_short || size.point == worst.point) {
+            document.gap().line(format!("{}:", series::team(&size.point)));
             document.table(run_tables::table(words.at(size)), TableFit::Wrap);
         }
     }

@@ -105,7 +105,7 @@ fn run_cases(entry: &CheckResult, class: &str, words: RunWords<'_>, strict: bool
 fn series_cases(entry: &CheckResult, words: SeriesWords<'_>, strict: bool) -> Vec<TestCase> {
     let mut cases = Vec::new();
     for size in &words.series.sizes {
-        let class = point_name(size.size);
+        let class = point_name(&size.point);
         if size.is_identical {
             cases.push(case(entry, &class, "run", Overall::Pass, "identical", "identical"));
         } else {
@@ -114,7 +114,7 @@ fn series_cases(entry: &CheckResult, words: SeriesWords<'_>, strict: bool) -> Ve
     }
     for size in &words.series.missing_sizes {
         let overall = Overall::new(CheckVerdict::Inconclusive, strict);
-        cases.push(case(entry, &point_name(*size), "run", overall, "missing", "the recording has no run at this size"));
+        cases.push(case(entry, &point_name(size), "run", overall, "missing", "the recording has no run at this size"));
     }
     cases
 }

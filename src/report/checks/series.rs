@@ -1,11 +1,14 @@
 //! Words the comparison of two series: the verdict on the worst size, and the lines below it.
 
-use crate::experiment::baseline::run::{RunMetricKind, SeriesComparison, SizeComparison};
+use crate::experiment::baseline::run::{RunMetricKind, SeriesComparison, SeriesPoint, SizeComparison};
 use crate::experiment::baseline::{CheckVerdict, TimeChange, TimedPart};
-use crate::problem::{listed, plural};
+use crate::problem::{first_few, listed, plural};
 use crate::report::checks::recorded_time;
 use crate::report::checks::run::RunWords;
 use crate::report::render::number;
+
+/// A list of sizes names this many curves at most.
+const MAX_NAMED_CURVES: usize = 4;
 
 /// A comparison of two series, with what its wording depends on.
 #[derive(Clone, Copy)]
@@ -29,7 +32,7 @@ impl<'a> SeriesWords<'a> {
             return "the recording is identical to that of the baseline".to_owned();
         }
         let Some(worst) = self.leading_size() else { return self.describe_missing() };
-        let place = agents(&[worst.size]);
+        let place = team(&worst.point);
         let Some(metric) = self.at(worst).stated_metric().copied() else { return self.describe_pass(worst) };
 
         let is_about_time = matches!(metric.figure, RunMetricKind::Concurrency | RunMetricKind::Time);
@@ -62,7 +65,7 @@ impl<'a> SeriesWords<'a> {
     }
 
     fn describe_pass(&self, worst: &SizeComparison) -> String {
-        let place = agents(&[worst.size]);
+        let place = team(&worst.point);
         let time = time_of(worst);
         if time.is_much_longer() && !self.series.is_rehearsal {
             return format!("no regression found, but at {place}, {}", recorded_time::describe(time));
@@ -76,7 +79,7 @@ impl<'a> SeriesWords<'a> {
     }
 
     fn describe_missing(&self) -> String {
-        format!("the recording has no run at {}", agents(&self.series.missing_sizes))
+        format!("the recording has no run at {}", teams(&self.series.missing_sizes))
     }
 
     /// Returns the lines below the verdict.
@@ -90,8 +93,23 @@ impl<'a> SeriesWords<'a> {
     }
 }
 
-/// Formats `1 agent`, or `2, 4 and 8 agents`.
-pub(crate) fn agents(sizes: &[u32]) -> String {
+/// Formats `4 agents`, or `4 agents (rounds=2)`.
+pub(crate) fn team(point: &SeriesPoint) -> String {
+    teams(std::slice::from_ref(point))
+}
+
+/// Formats `2, 4 and 8 agents`, or `2 and 4 agents (rounds=1); 2 agents (rounds=2)`.
+pub(crate) fn teams(points: &[SeriesPoint]) -> String {
+    let mut curves = Vec::new();
+    for curve in points.chunk_by(|a, b| a.axes == b.axes) {
+        let sizes = agents(&curve.iter().map(|point| point.size).collect::<Vec<_>>());
+        let axes = &curve[0].axes;
+        curves.push(if axes.is_empty() { sizes } else { format!("{sizes} ({axes})") });
+    }
+    first_few(curves, MAX_NAMED_CURVES).join("; ")
+}
+
+fn agents(sizes: &[u32]) -> String {
     if let [size] = sizes {
         return plural(*size as usize, "agent");
     }

@@ -124,6 +124,11 @@ fn action_passes_its_inputs_to_record_and_rehearse_unchanged() {
     assert_eq!(code, Some(0));
     assert_eq!(words, format!("[rehearse][a b.replies][-n][2,8][--prepare=rm -rf cache][--allow-network]{tail}"));
 
+    let varied = [("AXES", "rounds=1,2\r\ndesign=a b\n"), ("CALL_TIME", "2x"), ("REPS", "3"), ("BUDGET", "$0.10")];
+    let (_, words) = run_step("Rehearse", &[&[command, ("REPLIES", "r"), ("SIZES", "2")], &varied[..]].concat());
+    let options = "[--axis=rounds=1,2][--axis=design=a b][--call-time=2x][--reps=3][--budget=$0.10]";
+    assert_eq!(words, format!("[rehearse][r][-n][2]{options}{tail}"));
+
     let (code, message) = run_step("Rehearse", &[command, ("REPLIES", ""), ("SIZES", "2,8"), ("ARGUMENTS", "")]);
     assert!(code == Some(2) && message.starts_with("::error"), "{message}");
 }

@@ -331,5 +331,191 @@ fn library_answers_as_the_command_does() {
 
     assert_eq!(larger.sweep().unwrap().to_json()["rows"], sweep(&folder, "-n 16")["rows"]);
     assert!(job.with(&changes().set("team.profile.error_rate", "0.1")).is_err());
-    assert!(job.with_deadline("10s").is_err());
+
+    let limited = job.with_deadline("10s").unwrap().with_budget("2000tokens").unwrap();
+    assert_eq!(limited.sweep().unwrap().advised_size(), Some(2));
+    assert!(job.with_deadline("soon").is_err());
+}
+
+/// Returns the runs with a value on the axis `name`.
+fn on_axis(runs: &[Vec<Value>], name: &str, value: &str) -> Vec<Value> {
+    with(runs.concat(), "axes", json!({ name: value }))
+}
+
+/// Returns a pool without a lock, and the same with a lock that admits two calls.
+fn two_designs() -> TempDir {
+    let designs = [("free", 99), ("locked", 2)];
+    recorded(&designs.map(|(name, cap)| on_axis(&[pool(2, cap), pool(4, cap), pool(8, cap)], "design", name)))
+}
+
+#[test]
+fn each_value_of_an_axis_has_its_own_curve_and_advice() {
+    let folder = two_designs();
+
+    let answer = sweep(&folder, "");
+
+    assert_eq!(column(&answer, "makespan_s.mean"), [12.0, 6.0, 3.0, 12.0, 12.0, 12.0]);
+    assert_eq!(column(&answer, "speedup.mean"), [1.0, 2.0, 4.0, 1.0, 1.0, 1.0]);
+    assert_eq!(answer["chosen"][0]["axes"], json!({ "agents": "8", "design": "free" }));
+    assert_eq!(answer["chosen"][1]["axes"], json!({ "agents": "2", "design": "locked" }));
+    assert_eq!(answer["chosen"][1]["row"], 3);
+    assert_eq!(answer["rows"][3]["design"], "locked");
+    assert_eq!(answer["rows"][3]["advised"], true);
+    assert_eq!(answer["verdicts"][2]["design"], "locked");
+    assert_eq!(answer["series"]["work"], "fixed");
+}
+
+#[test]
+fn axes_are_in_every_output() {
+    let folder = two_designs();
+
+    let screen = run(&folder, "sweep run.jsonl -o out").done();
+
+    assert!(screen.starts_with("design=free: Use 8 workers"), "{screen}");
+    for name in ["brief.csv", "curve.svg", "points.csv", "report.html", "sweep.csv", "verdicts.csv"] {
+        let text = std::fs::read_to_string(folder.path().join("out").join(name)).unwrap();
+        assert!(text.contains("design") && text.contains("locked"), "{name}");
+    }
+}
+
+#[test]
+fn axis_does_not_take_the_place_of_a_column() {
+    let answer = sweep(&recorded(&[on_axis(&[pool(2, 99), pool(4, 99)], "source", "web")]), "");
+
+    assert_eq!(answer["rows"][0]["source"], "recorded");
+    assert_eq!(answer["rows"][0]["source_axis"], "web");
+}
+
+#[test]
+fn commands_that_need_one_curve_refuse_several() {
+    let folder = two_designs();
+
+    for command in ["fit run.jsonl", "analyze run.jsonl", "optimal run.jsonl", "replay run.jsonl -n 16"] {
+        run(&folder, command).fails(2, "curves");
+    }
+}
+
+#[test]
+fn check_compares_each_curve_with_its_own_baseline() {
+    let rehearsal = |cap| {
+        let designs = [
+            on_axis(&[pool(2, 99), pool(4, 99)], "design", "a"),
+            on_axis(&[pool(2, cap), pool(4, cap)], "design", "b"),
+        ];
+        lines(&with(designs.concat(), "rehearsed", "exact"))
+    };
+    let folder = project(&[("run.jsonl", &rehearsal(99))]);
+    run(&folder, "baseline record run.jsonl").exits(0);
+    run(&folder, "check").exits(0);
+
+    std::fs::write(folder.path().join("run.jsonl"), rehearsal(2)).unwrap();
+    let result = run(&folder, "check --format json").json_with_code(1);
+
+    let series = &result["scenarios"][0]["series"];
+    assert_eq!(series["worst_agents"], 4);
+    assert_eq!(series["worst_axes"], json!({ "design": "b" }));
+    assert_eq!(series["sizes"][1]["verdict"], "identical");
+    assert!(run(&folder, "check").exits(1).stdout.contains("4 agents (design=b)"));
+}
+
+#[test]
+fn deadline_chooses_the_cheapest_measured_size_of_fixed_work() {
+    let folder = recorded(&[pool(2, 99), pool(4, 99), pool(8, 99)]);
+
+    assert_eq!(sweep(&folder, "--deadline 7s")["chosen"][0]["agents"], 4);
+    assert_eq!(sweep(&folder, "--budget 1usd")["chosen"][0]["agents"], 8);
+
+    let missed = run(&folder, "sweep run.jsonl -n 24 --deadline 2s --format json").json_with_code(1);
+    assert_eq!(missed["chosen"], json!([]), "an estimate is never advised");
+}
+
+#[test]
+fn deadline_holds_for_the_slower_repeats_too() {
+    let folder = recorded(&[pool(4, 99), repeated(pool(4, 99), 1.5), pool(8, 99)]);
+
+    assert_eq!(sweep(&folder, "--deadline 8s")["chosen"][0]["agents"], 8);
+}
+
+#[test]
+fn limits_choose_the_largest_team_of_growing_work() {
+    // Each agent makes one call, of 1,100 tokens.
+    let folder = recorded(&[team(2, 2), team(4, 4), team(8, 8)]);
+    let five_calls = 5.0 * (1000.0 * INPUT_PRICE + 100.0 * OUTPUT_PRICE);
+
+    assert_eq!(sweep(&folder, &format!("--budget {five_calls:.6}usd"))["chosen"][0]["agents"], 4);
+    assert_eq!(sweep(&folder, "--budget 5500tokens")["chosen"][0]["agents"], 4);
+    assert_eq!(sweep(&folder, "--deadline 2s")["chosen"][0]["agents"], 8);
+    run(&folder, "sweep run.jsonl --budget 0.0001usd").exits(1);
+}
+
+#[test]
+fn limit_that_one_curve_misses_fails_the_sweep() {
+    let answer = run(&two_designs(), "sweep run.jsonl --deadline 7s --format json").json_with_code(1);
+
+    assert_eq!(answer["chosen"].as_array().unwrap().len(), 1);
+    assert_eq!(answer["chosen"][0]["axes"], json!({ "agents": "4", "design": "free" }));
+}
+
+#[test]
+fn size_that_gave_up_at_the_rate_limit_is_not_within_a_budget() {
+    let mut limited = team(8, 8);
+    for call in &mut limited[5..] {
+        call["status"] = 429.into();
+    }
+    let folder = recorded(&[team(2, 2), team(4, 4), limited].map(|calls| with(calls, "rehearsed", "exact")));
+
+    let answer = sweep(&folder, "--budget 1usd");
+
+    assert_eq!(answer["chosen"][0]["agents"], 4);
+    doubt(&answer, "lost_calls");
+}
+
+#[test]
+fn model_prices_the_same_tokens_and_changes_nothing_else() {
+    let folder = recorded(&[debate(2), debate(4)].map(|calls| with(calls, "model", "in-house")));
+
+    let answer = sweep(&folder, "--model gpt-4o-mini --budget 1usd");
+
+    assert_near(&answer["rows"][1]["cost.mean"], 4800.0 * INPUT_PRICE + 1200.0 * OUTPUT_PRICE, 1e-6);
+    assert_eq!(column(&answer, "makespan_s.mean"), [3.0, 3.0]);
+    assert!(run(&folder, "sweep run.jsonl --model gpt-4o-mini").done().contains("all that changes"));
+    run(&folder, "sweep run.jsonl --budget 1usd").fails(2, "no price");
+    run(&folder, "sweep run.jsonl --model unheard-of").fails(2, "no price for the model");
+}
+
+#[test]
+fn demand_is_that_of_the_busiest_minute() {
+    // Calls of one second, for 90 seconds.
+    let answer = sweep(&recorded(&[team(1, 90), team(2, 180)]), "");
+
+    assert_eq!(column(&answer, "peak_concurrency"), [1.0, 2.0]);
+    assert_eq!(column(&answer, "requests_per_minute"), [60.0, 120.0]);
+    assert_eq!(column(&answer, "tokens_per_minute"), [66_000.0, 132_000.0]);
+}
+
+#[test]
+fn different_programs_or_models_are_shown_side_by_side() {
+    let series = [pool(2, 99), pool(4, 99)].concat();
+    let later = [pool(2, 99), pool(4, 99)].map(|calls| repeated(calls, 1.0)).concat();
+    let more_work = [team(2, 96), team(4, 96)].map(|calls| repeated(calls, 1.0)).concat();
+    let first = lines(&with(series, "program", "p1"));
+
+    for other in [with(later.clone(), "program", "p2"), with(later.clone(), "model", "gpt-4o"), more_work] {
+        let folder = project(&[("a.jsonl", &first), ("b.jsonl", &lines(&other))]);
+        let answer = run(&folder, "sweep a.jsonl b.jsonl --format json").json();
+
+        assert_eq!(column(&answer, "runs"), [1.0; 4]);
+        assert_eq!(answer["rows"][0]["recording"], "a.jsonl");
+        assert_eq!(answer["rows"][3]["recording"], "b.jsonl");
+    }
+
+    let repeats = project(&[("a.jsonl", &first), ("b.jsonl", &lines(&with(later, "program", "p1")))]);
+    assert_eq!(column(&run(&repeats, "sweep a.jsonl b.jsonl --format json").json(), "runs"), [2.0, 2.0]);
+}
+
+#[test]
+fn single_runs_on_different_models_are_not_repeats() {
+    let folder = recorded(&[pool(4, 99), with(repeated(pool(4, 99), 1.0), "model", "gpt-4o")]);
+
+    run(&folder, "sweep run.jsonl").fails(2, "different models");
 }

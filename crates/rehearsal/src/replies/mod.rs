@@ -34,5 +34,5 @@ pub use self::exchange::{Exchange, ReplyCollector};
 pub use self::file::{ReplyFile, ReplyFileError, Run, starts_replies};
 pub use self::limiter::TypedLimits;
 pub use self::mismatch::{Difference, Mismatch};
-pub use self::provider::{Decision, Provider};
+pub use self::provider::{Decision, Provider, RunConditions};
 pub use self::request::Request;

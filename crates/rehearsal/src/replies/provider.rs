@@ -32,22 +32,47 @@ pub enum Decision {
     },
 }
 
+/// How the provider behaves in one run.
+#[derive(Clone, Debug)]
+pub struct RunConditions {
+    pub size: u32,
+    /// The limits that replace the stated ones.
+    pub limits: Option<TypedLimits>,
+    /// The factor on the recorded times of every reply.
+    pub call_time: f64,
+    /// Decides the order in which replies are drawn. Zero is the recorded order.
+    pub seed: u64,
+}
+
+impl RunConditions {
+    pub fn as_recorded(size: u32) -> RunConditions {
+        RunConditions { size, limits: None, call_time: 1.0, seed: 0 }
+    }
+
+    /// Returns true if the provider is faster, slower or otherwise limited than the recorded one.
+    pub fn changes_provider(&self) -> bool {
+        self.limits.is_some() || (self.call_time - 1.0).abs() > f64::EPSILON
+    }
+}
+
 /// The state of the provider that the stand-in plays.
 pub struct Provider {
     chooser: Chooser,
     /// The limiter of all models, which replaces the stated ones.
     typed: Option<Limiter>,
     stated: BTreeMap<String, Limiter>,
+    call_time: f64,
     answered: usize,
     planned_s: f64,
 }
 
 impl Provider {
-    pub fn new(file: &ReplyFile, size: u32, seed: u64, typed: Option<TypedLimits>) -> Provider {
+    pub fn new(file: &ReplyFile, conditions: &RunConditions) -> Provider {
         let stated = file.header.limits.iter().map(|(model, limits)| (model.clone(), Limiter::per_minute(limits)));
         Provider {
-            chooser: Chooser::new(file, size, seed),
-            typed: typed.map(|typed| typed.0),
+            chooser: Chooser::new(file, conditions.size, conditions.seed),
+            typed: conditions.limits.clone().map(|typed| typed.0),
+            call_time: conditions.call_time,
             stated: stated.collect(),
             answered: 0,
             planned_s: 0.0,
@@ -72,7 +97,7 @@ impl Provider {
                 input: f64::from(reply.input_tokens) * reply.scale(request),
                 cached: f64::from(reply.cached_tokens) * reply.scale(request),
                 output: f64::from(reply.output_tokens),
-                duration_s: reply.duration_s,
+                duration_s: reply.duration_s * self.call_time,
             };
             let admitted = limiter.admit(demand, now_s);
             headers = limiter.headers(request.endpoint == "messages");
@@ -84,7 +109,7 @@ impl Provider {
         self.chooser.count_use(file, &choice);
         headers.extend(choice.group().map(|group| ("x-brooks-group".to_owned(), group.to_string())));
         self.answered += 1;
-        self.planned_s += reply.duration_s;
+        self.planned_s += reply.duration_s * self.call_time;
         Decision::Reply { position: choice.reply(), matched: choice.matched(), headers }
     }
 

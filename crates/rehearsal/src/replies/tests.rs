@@ -1,6 +1,6 @@
 use serde_json::{Value, json};
 
-use super::{Decision, Exchange, Provider, ReplyCollector, ReplyFile, Request, TypedLimits};
+use super::{Decision, Exchange, Provider, ReplyCollector, ReplyFile, Request, RunConditions, TypedLimits};
 use crate::trace::recorder::ReplyMatch::{Borrowed, Exact, Similar};
 use crate::trace::recorder::{CallPlace, LimitKind, RecordedProgram, ReplyMatch};
 use crate::trace::secrets::Secrets;
@@ -65,7 +65,8 @@ impl Rehearsal {
         let mut bytes = Vec::new();
         collector.write(&mut bytes).unwrap();
         let file = ReplyFile::read(&mut bytes.as_slice()).unwrap();
-        let provider = Provider::new(&file, runs[runs.len() - 1].0, 0, typed);
+        let conditions = RunConditions { limits: typed, ..RunConditions::as_recorded(runs[runs.len() - 1].0) };
+        let provider = Provider::new(&file, &conditions);
         Rehearsal { text: String::from_utf8(bytes).unwrap(), file, provider }
     }
 

@@ -11,7 +11,7 @@ use serde_json::json;
 
 use super::local_server::{LocalServer, Session};
 use super::wire::{self, Response};
-use crate::replies::{Decision, Mismatch, Provider, ReplyFile, Request, Run, TypedLimits};
+use crate::replies::{Decision, Mismatch, Provider, ReplyFile, Request, Run, RunConditions};
 use crate::trace::recorder::{Frame, RehearsedSteps};
 
 /// A reply whose first and last bytes were closer than this is sent in one piece.
@@ -52,6 +52,7 @@ struct State {
     provider: Mutex<Provider>,
     /// Receives the address that each call was meant for.
     note_address: Box<dyn Fn(&str) + Send + Sync>,
+    call_time: f64,
     started: Instant,
     first_fault: OnceLock<Fault>,
 }
@@ -59,14 +60,13 @@ struct State {
 impl StandIn {
     pub fn start(
         replies: &Arc<Replies>,
-        size: u32,
-        seed: u64,
-        limits: Option<TypedLimits>,
+        conditions: &RunConditions,
         note_address: impl Fn(&str) + Send + Sync + 'static,
     ) -> IoResult<StandIn> {
         let state = Arc::new(State {
             replies: Arc::clone(replies),
-            provider: Mutex::new(Provider::new(&replies.index, size, seed, limits)),
+            provider: Mutex::new(Provider::new(&replies.index, conditions)),
+            call_time: conditions.call_time,
             note_address: Box::new(note_address),
             started: Instant::now(),
             first_fault: OnceLock::new(),
@@ -168,12 +168,14 @@ impl State {
         }
 
         let response = Response { status: reply.status, headers, body };
-        if reply.duration_s - reply.first_byte_s < MIN_STREAM_S {
-            sleep_until(arrived, reply.duration_s);
+        let first_byte_s = reply.first_byte_s * self.call_time;
+        let duration_s = reply.duration_s * self.call_time;
+        if duration_s - first_byte_s < MIN_STREAM_S {
+            sleep_until(arrived, duration_s);
             return response.send(out);
         }
-        sleep_until(arrived, reply.first_byte_s);
-        response.send_in_two_pieces(out, || sleep_until(arrived, reply.duration_s))
+        sleep_until(arrived, first_byte_s);
+        response.send_in_two_pieces(out, || sleep_until(arrived, duration_s))
     }
 
     fn fail(&self, fault: Fault, out: &mut dyn Write) -> IoResult<()> {

@@ -8,6 +8,7 @@ use std::str::FromStr;
 use std::time::{Instant, SystemTime};
 
 use crate::cli::terminal::console::{CommandResult, Failure};
+use crate::engine::Digest;
 use crate::scenario::argument_values;
 use crate::trace::recorder::{MAX_SIZE, RunLabel};
 
@@ -35,8 +36,7 @@ impl FromStr for Sizes {
 impl Sizes {
     /// Refuses different sizes if the command would be the same for all of them.
     pub(in crate::cli) fn check_placeholder(&self, words: &[OsString]) -> CommandResult {
-        let has_placeholder = words.iter().filter_map(|word| word.to_str()).any(|word| word.contains(PLACEHOLDER));
-        if has_placeholder || self.0.iter().all(|&size| size == self.0[0]) {
+        if has_placeholder(words) || self.0.iter().all(|&size| size == self.0[0]) {
             return Ok(());
         }
         Err(Failure::Usage(format!(
@@ -46,16 +46,32 @@ impl Sizes {
     }
 }
 
-pub(in crate::cli) fn with_size(text: &str, size: u32) -> String {
-    text.replace(PLACEHOLDER, &size.to_string())
+/// Returns a digest of a command, which is the same at every size. A command without the placeholder has one size, and
+/// a word that equals it stands for the placeholder.
+pub(in crate::cli) fn program_digest(words: &[OsString], size: u32) -> Digest {
+    let size = if has_placeholder(words) { None } else { Some(size.to_string()) };
+    let mut digest = Digest::default();
+    for word in words {
+        let word = word.to_string_lossy();
+        digest.add_text(if size.as_deref() == Some(&*word) { PLACEHOLDER } else { &word });
+    }
+    digest
+}
+
+fn has_placeholder(words: &[OsString]) -> bool {
+    words.iter().filter_map(|word| word.to_str()).any(|word| word.contains(PLACEHOLDER))
 }
 
 /// Returns the command with the size in all of its words. Without a size, they stay as they are.
-pub(in crate::cli) fn command_at(words: &[OsString], size: Option<u32>) -> Command {
-    let mut words = words.iter().map(|word| match (word.to_str(), size) {
-        (Some(text), Some(size)) => with_size(text, size).into(),
+pub(super) fn command_at(words: &[OsString], size: Option<u32>) -> Command {
+    command(words.iter().map(|word| match (word.to_str(), size) {
+        (Some(text), Some(size)) => text.replace(PLACEHOLDER, &size.to_string()).into(),
         _ => word.clone(),
-    });
+    }))
+}
+
+/// Returns the command that consists of these words.
+pub(in crate::cli) fn command(mut words: impl Iterator<Item = OsString>) -> Command {
     let mut command = Command::new(words.next().unwrap_or_default());
     command.args(words);
     command
@@ -97,6 +113,16 @@ impl RunClock {
     pub(in crate::cli) fn stop(self, size: Option<u32>) -> RunLabel {
         let start = self.date.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default().as_secs_f64();
         let seconds = self.started.elapsed().as_secs_f64();
-        RunLabel { start, seconds, exit_code: 0, is_interrupted: false, size, recorded_peak: None }
+        RunLabel {
+            start,
+            seconds,
+            exit_code: 0,
+            is_interrupted: false,
+            size,
+            recorded_peak: None,
+            program: None,
+            clock: None,
+            queued_seconds: None,
+        }
     }
 }

@@ -226,6 +226,7 @@ impl Recording<'_> {
         // A cut run gets no size, so that it never counts as a fast run.
         let is_cut = *self.program_code != 0 || child::is_interrupted();
         let mut label = clock.stop(if is_cut { None } else { size });
+        label.program = label.size.map(|size| launch::program_digest(&self.args.words, size).value());
         label.exit_code = *self.program_code;
         label.is_interrupted = child::is_interrupted();
 

@@ -1,8 +1,9 @@
 //! Why the run at a size cannot be trusted, and so gets no row, and the warnings on a run that may get one.
 
 use std::collections::BTreeSet;
-use std::fmt::Write as _;
+use std::fmt::{Display, Write as _};
 
+use super::combination::Combination;
 use super::no_reply;
 use super::proxy::Refusals;
 use crate::cli::recordings::record::summary;
@@ -79,9 +80,9 @@ impl Distrust {
         (made * MAX_RECORDED_PER_CALL < recorded).then_some(Distrust::FewCalls { made, recorded })
     }
 
-    pub(super) fn describe(&self, size: u32, file: &ReplyFile) -> String {
+    pub(super) fn describe(&self, run: &Combination, file: &ReplyFile) -> String {
         let reason = match self {
-            Distrust::Stopped(fault) => describe_fault(fault, size, file),
+            Distrust::Stopped(fault) => describe_fault(fault, run.size(), file),
             Distrust::PreparationFailed { code, last_lines } => {
                 format!("the command of --prepare failed with exit code {code}.{}", quoted(last_lines))
             }
@@ -115,7 +116,7 @@ impl Distrust {
                 format!("the program made only {}, and the recording has {recorded}. {CACHE}", plural(*made, "call"))
             }
         };
-        format!("No result at size {size}: {reason}")
+        format!("No result at {run}: {reason}")
     }
 }
 
@@ -142,29 +143,29 @@ fn quoted(last_lines: &[String]) -> String {
 }
 
 /// Compares the summed times of the calls with those that the stand-in had planned.
-pub(super) fn note_on_late_replies(size: u32, calls: usize, [planned, measured]: [f64; 2]) -> Option<Note> {
+pub(super) fn note_on_late_replies(run: &dyn Display, calls: usize, [planned, measured]: [f64; 2]) -> Option<Note> {
     let delay = measured - planned;
     if calls == 0 || delay <= (LATE_SHARE * planned).max(LATE_SECONDS * calls as f64) {
         return None;
     }
     let [planned, measured] = [planned, measured].map(|seconds| number::seconds(seconds / calls as f64));
     let text = format!(
-        "at size {size}, a call took {measured} instead of the recorded {planned}. The machine may have been busy, so \
+        "at {run}, a call took {measured} instead of the recorded {planned}. The machine may have been busy, so \
          that this size seems too slow"
     );
     Some(Note::warning("rehearsal", text))
 }
 
 /// Advises `--allow-network` only for the hosts of tools. If calls have escaped the hook, any host may be the model's.
-pub(super) fn note_on_refusals(size: u32, refusals: &Refusals, has_escaped: bool) -> Option<Note> {
+pub(super) fn note_on_refusals(run: &dyn Display, refusals: &Refusals, has_escaped: bool) -> Option<Note> {
     let Refusals { models, others } = refusals;
     let text = if has_escaped && !(models.is_empty() && others.is_empty()) {
-        format!("at size {size}, refused connections to {}", first_hosts(models.iter().chain(others.keys())))
+        format!("at {run}, refused connections to {}", first_hosts(models.iter().chain(others.keys())))
     } else if others.is_empty() {
         return None;
     } else {
         format!(
-            "at size {size}, refused {} to {}. If the program's tools need the network, add --allow-network",
+            "at {run}, refused {} to {}. If the program's tools need the network, add --allow-network",
             plural(others.values().sum::<usize>(), "connection"),
             first_hosts(others.keys())
         )
@@ -183,7 +184,7 @@ mod tests {
     #[test]
     fn replies_are_late_only_beyond_both_limits() {
         for (seconds, is_late) in [([10.0, 12.0], true), ([10.0, 11.2], false), ([1.0, 1.9], false)] {
-            assert_eq!(note_on_late_replies(8, 10, seconds).is_some(), is_late, "{seconds:?}");
+            assert_eq!(note_on_late_replies(&"size 8", 10, seconds).is_some(), is_late, "{seconds:?}");
         }
     }
 }

@@ -1,17 +1,20 @@
-//! `brooks rehearse`: runs a program at several sizes, and answers its model calls from a file of replies.
+//! `brooks rehearse`: runs a program at several sizes and settings, and answers its model calls from a file of replies.
 //!
 //! The hooks of `brooks record` send each call to the server in `crate::stand_in`, and record it as usual. The result is a
 //! series, which is printed as `brooks sweep` prints it.
 //!
 //! | job | module |
 //! |---|---|
+//! | which runs to make | `grid`, `combination` |
 //! | one run, and whether it counts | `run`, `distrust`, `no_reply` |
 //! | protect the user's files | `working_copy`, `output` |
 //! | keep the program from the provider | `environment`, `proxy`, `providers` |
 //! | read its output, and end its processes | `process`, `process_tree` |
 
+mod combination;
 mod distrust;
 mod environment;
+mod grid;
 mod no_reply;
 mod output;
 mod process;
@@ -21,11 +24,14 @@ mod proxy;
 mod run;
 mod working_copy;
 
+use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::io::BufReader;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
+use self::combination::Combination;
+use self::grid::GridArgs;
 use self::output::Output;
 use self::providers::ProviderHosts;
 use self::proxy::{NetworkPolicy, Routes};
@@ -34,19 +40,22 @@ use self::working_copy::{CopyError, CopyPlan};
 use crate::cli::args::{PageArgs, PriceArgs, file_of};
 use crate::cli::input::prices::Billing;
 use crate::cli::input::regular_file;
-use crate::cli::recordings::record::launch::Sizes;
 use crate::cli::recordings::record::output::{shown, what_is_kept};
 use crate::cli::scaling::sweep::series::{self, SeriesFiles};
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::interrupt;
 use crate::cli::terminal::progress::Progress;
+use crate::commands::SeriesOptions;
 use crate::experiment::scenario_notes::NO_EFFECT;
-use crate::problem::{Note, first_few};
-use crate::replies::{ReplyFile, ReplyFileError, TypedLimits};
-use crate::scenario::MinuteLimits;
+use crate::prediction::series::SeriesCurves;
+use crate::problem::{Note, first_few, plural};
+use crate::replies::{ReplyFile, ReplyFileError};
 use crate::stand_in::Replies;
+use crate::trace::recorder::RunLabel;
 
 const MAX_NAMED_FOLDERS: usize = 10;
+/// The reasons of this many runs without a result are printed.
+const MAX_SHOWN_FAILURES: usize = 10;
 
 #[derive(Debug, clap::Args)]
 #[command(override_usage = "brooks rehearse FILE -n SIZES [OPTIONS] -- COMMAND...", after_help = EXAMPLE)]
@@ -54,22 +63,25 @@ pub(in crate::cli) struct RehearseCommand {
     /// The replies that `brooks record --replies` has kept
     #[arg(value_name = "FILE")]
     replies: PathBuf,
-    /// Run the command once for each size, such as 2,4,8
-    #[arg(short = 'n', long = "agents", value_name = "SIZES")]
-    sizes: Sizes,
     /// File for the calls; only an earlier rehearsal is replaced
     #[arg(short, long, value_name = "FILE", default_value = "rehearsal.jsonl")]
     output: PathBuf,
-    /// Run this shell command before each size, for example to clear a cache
+    /// Run this shell command before each run, for example to clear a cache
     #[arg(long, value_name = "COMMAND")]
     prepare: Option<String>,
-    /// Replace the provider's stated limits: 50 for requests a minute, requests=50,tokens=450k, or none
-    #[arg(long, value_name = "LIMITS", value_parser = parse_limits)]
-    rate_limit: Option<TypedLimits>,
+    /// Choose a team that finishes within this time: 45s, 19m. Exits with 1 if none does
+    #[arg(long, value_name = "TIME")]
+    deadline: Option<String>,
+    /// Choose a team whose run costs at most this: 0.10usd or 200ktokens. Exits with 1 if none does
+    #[arg(long, value_name = "COST")]
+    budget: Option<String>,
+    /// Price the same tokens for another model; the replies and their times stay
+    #[arg(long, value_name = "NAME")]
+    model: Option<String>,
     /// Let the program's tools connect to other machines, except model providers
     #[arg(long)]
     allow_network: bool,
-    /// Run in the working folder itself, instead of a fresh copy for each size
+    /// Run in the working folder itself, instead of a fresh copy for each run
     #[arg(long)]
     in_place: bool,
     /// Print only what the screen shows, with --format csv or json
@@ -85,41 +97,38 @@ pub(in crate::cli) struct RehearseCommand {
     /// The command that starts the program, with its arguments
     #[arg(required = true, last = true, value_name = "COMMAND")]
     words: Vec<OsString>,
+    #[command(flatten)]
+    grid: GridArgs,
+}
+
+impl RehearseCommand {
+    fn series_options(&self) -> SeriesOptions {
+        SeriesOptions { deadline: self.deadline.clone(), budget: self.budget.clone(), model: self.model.clone() }
+    }
 }
 
 /// clap would turn `{n}` into a line break. An empty style prevents that, and is not shown.
 const EXAMPLE: &str = "\
-Example:
+Examples:
   brooks record --replies team.replies -- python team.py 4
   brooks rehearse team.replies -n 2,4,8 -- python team.py {n\x1b[0m}
+  brooks rehearse team.replies -n 1..32 --axis rounds=1,2,4 -- python team.py {n\x1b[0m} {rounds}
 
 The program really runs, in real time, and its tools act. -v shows its output.
 It runs in a copy of the working folder, with dummy keys. Its model calls are
 redirected, and other connections beyond this machine are refused.";
 
-fn parse_limits(text: &str) -> Result<TypedLimits, String> {
-    let mut limits = TypedLimits::default();
-    if text == "none" {
-        return Ok(limits);
-    }
-    for (key, value, typed) in text.parse::<MinuteLimits>()?.settings() {
-        let key = if key == MinuteLimits::CONCURRENT { "concurrent" } else { key };
-        limits.set(key, &value).ok_or_else(|| format!("a rehearsal cannot enforce {typed}"))?;
-    }
-    Ok(limits)
-}
-
 pub(in crate::cli) fn rehearse(console: &Console, args: &RehearseCommand) -> CommandResult {
-    let output = Output::claim(&args.output)?;
-    let result = rehearse_to(console, args, &output);
+    let mut output = Output::claim(&args.output)?;
+    let result = rehearse_to(console, args, &mut output);
     if let Some(path) = output.earlier_rehearsal() {
         console.status(&format!("The earlier rehearsal was moved to {}, so that no check reads it.", shown(path)));
     }
     result
 }
 
-fn rehearse_to(console: &Console, args: &RehearseCommand, output: &Output<'_>) -> CommandResult {
-    args.sizes.check_placeholder(&args.words)?;
+fn rehearse_to(console: &Console, args: &RehearseCommand, output: &mut Output<'_>) -> CommandResult {
+    let combinations = args.grid.combinations(&args.words, args.prepare.as_deref(), console.seed)?;
     let replies = Arc::new(open_replies(&args.replies)?);
     if replies.index.reveals_prompts() {
         let text = format!(
@@ -129,29 +138,38 @@ fn rehearse_to(console: &Console, args: &RehearseCommand, output: &Output<'_>) -
         );
         console.tell(Note::new("rehearsal", text));
     }
-    // A bad file of prices should not be found only after the runs.
-    Billing::new(&args.prices)?;
+    // Bad limits and prices should not be found only after the runs.
+    args.series_options().limits()?;
+    let prices = Billing::new(&args.prices)?.table;
+    if let Some(model) = &args.model {
+        SeriesCurves::check_model(model, &prices)?;
+    }
     let routes = args.allow_network.then(Routes::from_environment).transpose();
     let routes = routes.map_err(|error| Failure::Usage(error.to_string()))?;
 
     let rehearsal = Rehearsal {
         console,
         copy_plan: plan_copy(console, args)?,
-        progress: Progress::by_sizes(console, args.sizes.0.len()),
+        progress: Progress::by_program_runs(console, combinations.len()),
         words: &args.words,
         prepare: args.prepare.as_deref(),
         replies,
-        limits: args.rate_limit.clone(),
         network: Arc::new(NetworkPolicy { providers: Arc::new(ProviderHosts::from_environment()), routes }),
     };
-    let result = interrupt::deferred(|| run_sizes(&rehearsal, args, output));
+    let result = interrupt::deferred(|| {
+        let result = run_all(&rehearsal, args, &combinations, output);
+        output.save().and(result)
+    });
     rehearsal.progress.finish();
 
-    let (finished_runs, mut failures) = result?;
-    if finished_runs == 0 {
+    let mut failures = result?;
+    if output.runs() == 0 {
         failures.push(what_is_kept(&args.output, 0));
     } else {
-        print_series(console, args)?;
+        match print_series(console, args) {
+            Err(Failure::Finding(text) | Failure::Inconclusive(text)) if !failures.is_empty() => failures.push(text),
+            result => result?,
+        }
     }
     if failures.is_empty() { Ok(()) } else { Err(Failure::Finding(failures.join("\n"))) }
 }
@@ -168,7 +186,7 @@ fn plan_copy(console: &Console, args: &RehearseCommand) -> Result<Option<CopyPla
 
     let plan =
         CopyPlan::for_current_folder().map_err(|error| run::cannot_copy(CopyError { path: ".".into(), error }))?;
-    console.status("The program really runs, and its tools act. Each size gets a fresh copy of this folder.");
+    console.status("The program really runs, and its tools act. Each run gets a fresh copy of this folder.");
     let large = first_few(plan.large_folders().into_iter().map(shown), MAX_NAMED_FOLDERS).join(", ");
     if !large.is_empty() {
         let text = format!("large folders are linked instead of copied, so the program can change them: {large}");
@@ -177,34 +195,49 @@ fn plan_copy(console: &Console, args: &RehearseCommand) -> Result<Option<CopyPla
     Ok(Some(plan))
 }
 
-/// Saves the runs as they finish. Returns their number, and the reason for each size that has no result.
-fn run_sizes(
+/// Adds the runs to the output as they finish. Returns the reasons of those that have no result.
+fn run_all(
     rehearsal: &Rehearsal<'_>,
     args: &RehearseCommand,
-    output: &Output<'_>,
-) -> Result<(usize, Vec<String>), Failure> {
-    let mut runs = Vec::new();
+    combinations: &[Combination],
+    output: &mut Output<'_>,
+) -> Result<Vec<String>, Failure> {
+    let program = args.grid.program(&args.words);
+    let mut failed_points = BTreeSet::new();
     let mut failures = Vec::new();
-    for (done, &size) in args.sizes.0.iter().enumerate() {
-        rehearsal.progress.start_size(done, size);
-        match rehearsal.run(size)? {
-            Outcome::Finished(calls) => {
-                runs.push(*calls);
-                output.save(&runs)?;
+    for (done, combination) in combinations.iter().enumerate() {
+        let point = (&combination.axes, combination.size());
+        if failed_points.contains(&point) {
+            continue;
+        }
+
+        rehearsal.progress.start_run(done, combination);
+        match rehearsal.run(combination)? {
+            Outcome::Finished(mut calls) => {
+                calls.axes = combination.axes.clone();
+                calls.label = calls.label.map(|label| RunLabel { program: Some(program), ..label });
+                output.add(&calls)?;
             }
             Outcome::Distrusted(reason) => {
-                failures.push(reason.describe(size, &rehearsal.replies.index));
+                failed_points.insert(point);
+                if failures.len() < MAX_SHOWN_FAILURES || reason.may_have_reached_provider() {
+                    failures.push(reason.describe(combination, &rehearsal.replies.index));
+                }
                 if reason.may_have_reached_provider() {
                     break;
                 }
             }
             Outcome::Interrupted => {
-                failures.push(format!("Interrupted at size {size}. {}", what_is_kept(&args.output, runs.len())));
+                failures.push(format!("Interrupted at {combination}. {}", what_is_kept(&args.output, output.runs())));
                 return Err(Failure::Interrupted(failures.join("\n")));
             }
         }
     }
-    Ok((runs.len(), failures))
+
+    if failed_points.len() > failures.len() {
+        failures.push(format!("No result in {}.", plural(failed_points.len() - failures.len(), "more run")));
+    }
+    Ok(failures)
 }
 
 fn print_series(console: &Console, args: &RehearseCommand) -> CommandResult {
@@ -215,9 +248,9 @@ fn print_series(console: &Console, args: &RehearseCommand) -> CommandResult {
         }
     }
     let files = SeriesFiles { page: args.page.html.as_deref(), figure: args.svg.as_deref(), folder: None };
-    series::print(console, &args.output, &args.prices, files)?;
+    let result = series::print(console, &args.output, &args.prices, args.series_options(), files);
     console.status(&format!("The calls are in {}.", shown(&args.output)));
-    Ok(())
+    result
 }
 
 fn open_replies(path: &Path) -> Result<Replies, Failure> {

@@ -1,7 +1,7 @@
 //! The file of a rehearsal. It replaces only a rehearsal, and an earlier one is never taken for the current one.
 
 use std::fs::File;
-use std::io::{BufRead, BufReader, ErrorKind, Result as IoResult};
+use std::io::{BufRead, BufReader, ErrorKind, Result as IoResult, Write};
 use std::path::{Path, PathBuf};
 
 use serde_json::Value;
@@ -11,10 +11,18 @@ use crate::cli::recordings::record::output::shown;
 use crate::cli::terminal::console::{CommandResult, Failure};
 use crate::trace::recorder::{RecordedProgram, starts_recording};
 
+/// The file is written whole, so it is saved again only once it has grown by this factor. All saves together then take
+/// about ten times as long as the last one, however many runs there are.
+const GROWTH_BETWEEN_SAVES: f64 = 1.1;
+
 pub(super) struct Output<'a> {
     path: &'a Path,
     /// Where the earlier rehearsal is kept until this one has a result.
     stale: PathBuf,
+    /// The rows of the finished runs.
+    rows: Vec<u8>,
+    runs: usize,
+    saved_bytes: usize,
 }
 
 impl Output<'_> {
@@ -36,17 +44,31 @@ impl Output<'_> {
             refuse_other_file(&stale)?;
             atomic_file::rename(earlier, &stale).map_err(io_failure)?;
         }
-        Ok(Output { path, stale })
+        Ok(Output { path, stale, rows: Vec::new(), runs: 0, saved_bytes: 0 })
     }
 
-    pub(super) fn save(&self, runs: &[RecordedProgram]) -> CommandResult {
+    /// Returns the number of finished runs.
+    pub(super) fn runs(&self) -> usize {
+        self.runs
+    }
+
+    /// Adds a finished run. The latest ones may be in the file only after [`Output::save`].
+    pub(super) fn add(&mut self, run: &RecordedProgram) -> CommandResult {
+        run.write(&mut self.rows).map_err(|error| Failure::Io { path: self.path.to_owned(), error })?;
+        self.runs += 1;
+        if self.rows.len() as f64 >= GROWTH_BETWEEN_SAVES * self.saved_bytes as f64 { self.save() } else { Ok(()) }
+    }
+
+    pub(super) fn save(&mut self) -> CommandResult {
+        if self.saved_bytes == self.rows.len() {
+            return Ok(());
+        }
         // The program may have written a file of this name.
         refuse_other_file(self.path)?;
         let mut file = AtomicFile::create(self.path.to_owned())?;
-        for run in runs {
-            run.write(&mut file).map_err(|error| Failure::Io { path: self.path.to_owned(), error })?;
-        }
+        file.write_all(&self.rows).map_err(|error| Failure::Io { path: self.path.to_owned(), error })?;
         file.keep()?;
+        self.saved_bytes = self.rows.len();
 
         if let Some(stale) = self.earlier_rehearsal() {
             std::fs::remove_file(stale).map_err(|error| Failure::Io { path: stale.to_owned(), error })?;

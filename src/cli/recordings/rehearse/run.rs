@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use std::process::Command;
 use std::sync::Arc;
 
+use super::combination::Combination;
 use super::distrust::{self, Distrust};
 use super::environment;
 use super::process::{self, Process};
@@ -18,7 +19,6 @@ use crate::cli::recordings::record::summary;
 use crate::cli::terminal::console::{Console, Failure};
 use crate::cli::terminal::interrupt;
 use crate::cli::terminal::progress::Progress;
-use crate::replies::TypedLimits;
 use crate::stand_in::{Replies, StandIn};
 use crate::trace::recorder::{RecordedProgram, RunLabel};
 
@@ -35,7 +35,6 @@ pub(super) struct Rehearsal<'a> {
     pub(super) words: &'a [OsString],
     pub(super) prepare: Option<&'a str>,
     pub(super) replies: Arc<Replies>,
-    pub(super) limits: Option<TypedLimits>,
     pub(super) network: Arc<NetworkPolicy>,
     /// `None` under `--in-place`.
     pub(super) copy_plan: Option<CopyPlan>,
@@ -59,17 +58,18 @@ struct Execution {
 }
 
 impl Rehearsal<'_> {
-    pub(super) fn run(&self, size: u32) -> Result<Outcome, Failure> {
+    pub(super) fn run(&self, combination: &Combination) -> Result<Outcome, Failure> {
         let mut sandbox = self.sandbox()?;
         if interrupt::is_requested() {
             return Ok(Outcome::Interrupted);
         }
 
-        let preparation = self.prepare.map(|line| preparation(line, size, sandbox.copy.as_ref())).transpose()?;
-        let preparation = preparation.map(|command| self.execute(command, size, &mut sandbox)).transpose()?;
+        let preparation = self.prepare.map(|line| preparation(line, combination, sandbox.copy.as_ref())).transpose()?;
+        let preparation = preparation.map(|command| self.execute(command, combination, &mut sandbox)).transpose()?;
         let mut program = None;
         if preparation.as_ref().is_none_or(|preparation| preparation.code == Some(0)) {
-            program = Some(self.execute(self.command(size, sandbox.copy.as_ref()), size, &mut sandbox)?);
+            program =
+                Some(self.execute(self.command(combination, sandbox.copy.as_ref()), combination, &mut sandbox)?);
         }
         drop(sandbox.processes);
 
@@ -81,12 +81,12 @@ impl Rehearsal<'_> {
             for (host, &connections) in &calls.hooks.refused {
                 refusals.add(host, connections);
             }
-            outcome = if is_program { self.judge(execution, calls, size) } else { judge_preparation(execution) };
+            outcome = if is_program { self.judge(execution, calls, combination) } else { judge_preparation(execution) };
         }
 
         refusals.separate_models(&self.network.providers);
         let has_escaped = matches!(&outcome, Outcome::Distrusted(reason) if reason.may_have_reached_provider());
-        if let Some(note) = distrust::note_on_refusals(size, &refusals, has_escaped) {
+        if let Some(note) = distrust::note_on_refusals(combination, &refusals, has_escaped) {
             self.console.tell(note);
         }
         if refusals.models.is_empty() || has_escaped || interrupt::is_requested() {
@@ -104,19 +104,23 @@ impl Rehearsal<'_> {
         })
     }
 
-    fn command(&self, size: u32, copy: Option<&WorkingCopy<'_>>) -> Command {
-        let Some(copy) = copy else { return launch::command_at(self.words, Some(size)) };
-        let words: Vec<OsString> = self.words.iter().map(|word| copy.argument(word)).collect();
-        launch::command_at(&words, Some(size))
+    fn command(&self, combination: &Combination, copy: Option<&WorkingCopy<'_>>) -> Command {
+        let words = self.words.iter().map(|word| combination.fill_word(word));
+        let Some(copy) = copy else { return launch::command(words) };
+        launch::command(words.map(|word| copy.argument(&word)))
     }
 
     /// Runs a command until it ends, or until the run is known to have no result.
-    fn execute(&self, mut command: Command, size: u32, sandbox: &mut Sandbox<'_>) -> Result<Execution, Failure> {
+    fn execute(
+        &self,
+        mut command: Command,
+        combination: &Combination,
+        sandbox: &mut Sandbox<'_>,
+    ) -> Result<Execution, Failure> {
         let hooks = HookFolder::create()?;
         hooks.add_hooks_to(&mut command)?;
         let providers = Arc::clone(&self.network.providers);
-        let stand_in =
-            StandIn::start(&self.replies, size, 0, self.limits.clone(), move |address| providers.add(address));
+        let stand_in = StandIn::start(&self.replies, &combination.conditions, move |address| providers.add(address));
         let stand_in = stand_in.map_err(cannot_listen)?;
         command.env("BROOKS_STAND_IN", stand_in.server.variable());
         environment::replace_keys(&mut command, &self.replies.index);
@@ -130,22 +134,23 @@ impl Rehearsal<'_> {
         let mut process = Process::start(self.console, command, &mut sandbox.processes)
             .map_err(|error| launch::cannot_start(&program, &error))?;
         let code = process.wait(&mut sandbox.processes, &|| {
-            self.progress.count_calls(size, stand_in.answered());
+            self.progress.count_calls(combination, stand_in.answered());
             stand_in.fault().is_some() || sandbox.proxy.has_refused_model() || interrupt::is_requested()
         });
         let code = code.map_err(|error| Failure::Io { path: program, error })?;
-        let label = clock.stop(Some(size));
+        let label = clock.stop(Some(combination.size()));
         Ok(Execution { hooks, stand_in, last_lines: process.into_last_lines(), code, label })
     }
 
-    fn judge(&self, program: Execution, mut calls: RecordedProgram, size: u32) -> Outcome {
+    fn judge(&self, program: Execution, mut calls: RecordedProgram, combination: &Combination) -> Outcome {
+        let size = combination.size();
         let Execution { stand_in, last_lines, code, mut label, .. } = program;
         label.recorded_peak = self.replies.index.peak_of_other_sizes(size);
         calls.label = Some(label);
         calls.name_rehearsed_steps(&stand_in.steps());
 
         let seconds = [stand_in.planned_seconds(), calls.rehearsed_seconds()];
-        let late_replies = distrust::note_on_late_replies(size, stand_in.answered(), seconds);
+        let late_replies = distrust::note_on_late_replies(combination, stand_in.answered(), seconds);
         for note in summary::notes_on_hooks(&calls.hooks).into_iter().chain(late_replies) {
             self.console.tell(note);
         }
@@ -169,8 +174,8 @@ impl Rehearsal<'_> {
     }
 }
 
-fn preparation(line: &str, size: u32, copy: Option<&WorkingCopy<'_>>) -> Result<Command, Failure> {
-    let line = launch::with_size(line, size);
+fn preparation(line: &str, combination: &Combination, copy: Option<&WorkingCopy<'_>>) -> Result<Command, Failure> {
+    let line = combination.fill(line);
     let Some(copy) = copy else { return Ok(process::in_shell(&line)) };
     let Some(line) = copy.shell_line(&line) else {
         let text = "--prepare has a full path into the project, and would change your real files; use a relative path";

@@ -2,7 +2,7 @@
 
 use crate::cli::args::TraceArgs;
 use crate::cli::terminal::console::{Failure, shell_word};
-use crate::prediction::series::MeasuredSeries;
+use crate::prediction::series::{SeriesCurves, curves_by_program};
 use crate::problem::Note;
 use crate::scenario::PriceFile;
 use crate::trace::Trace;
@@ -19,9 +19,9 @@ pub(in crate::cli) fn keep_shown_run(files: &TraceArgs, runs: &mut Vec<Trace>) -
     let is_one_file = matches!(&files.traces[..], [path] if !path.is_dir());
 
     let text = if Series::is_series(runs.iter()) {
-        let (typical, _) = Series::new(&names.join(", "), std::mem::take(runs))?.into_typical_run();
-        let size = typical.header.launch().size.unwrap_or_default();
-        runs.push(typical);
+        let first = curves_by_program(&names.join(", "), std::mem::take(runs))?.swap_remove(0);
+        let size = first.axes.appended_to(&first.largest().size.to_string());
+        runs.push(first.typical_run().clone());
         format!(
             "this series has {count} runs, and only its largest size, {size}, is shown; FILE#N selects another run, and \
              brooks sweep {} compares the sizes",
@@ -45,8 +45,7 @@ pub(super) fn keep_simulated_run(name: &str, runs: &mut Vec<Trace>) -> Result<Op
     if runs.len() < 2 || !Series::is_series(runs.iter()) {
         return Ok(None);
     }
-    let series = Series::new(name, std::mem::take(runs))?;
-    let note = MeasuredSeries::new(name, &series, PriceFile::built_in())?.check_pool("a prediction by replay")?;
-    runs.push(series.into_typical_run().0);
-    Ok(Some(note))
+    let curves = curves_by_program(name, std::mem::take(runs))?;
+    runs.push(curves[0].typical_run().clone());
+    Ok(Some(SeriesCurves::new(name, curves, PriceFile::built_in())?.check_pool("a prediction by replay")?))
 }

@@ -1,5 +1,6 @@
 //! Makes the baseline of a series, and describes it.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use serde_json::json;
@@ -12,9 +13,9 @@ use crate::cli::regressions::series_input::SeriesInput;
 use crate::cli::regressions::timings_detection::name_of;
 use crate::cli::terminal::console::{Console, Failure, command};
 use crate::experiment::baseline::file;
-use crate::experiment::baseline::run::{RunComparison, RunMetricKind, RunRecord};
+use crate::experiment::baseline::run::{RunComparison, RunMetricKind, RunRecord, SizeRecord};
 use crate::problem::{Note, one_line};
-use crate::report::checks::series::agents;
+use crate::report::checks::series::teams;
 use crate::report::document::Document;
 use crate::report::render::number;
 
@@ -66,7 +67,8 @@ impl SeriesBaseline {
     }
 
     fn sizes(&self) -> Vec<u32> {
-        self.input.record.sizes.iter().map(|size| size.size).collect()
+        let sizes: BTreeSet<u32> = self.input.record.sizes.iter().map(|size| size.size).collect();
+        sizes.into_iter().collect()
     }
 
     fn to_json(&self, path: &Path) -> serde_json::Value {
@@ -84,7 +86,7 @@ impl SeriesBaseline {
     fn describe(&self, check: &str) -> Vec<String> {
         let series = &self.input.record;
         let name = one_line(&self.name);
-        let sizes = agents(&self.sizes());
+        let sizes = teams(&series.sizes.iter().map(SizeRecord::point).collect::<Vec<_>>());
         let kilobytes = self.contents.len().div_ceil(1000);
         let compared = compared_amounts(series.sizes.iter().flat_map(|size| &size.runs));
         if series.rehearsed {

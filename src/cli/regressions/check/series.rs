@@ -15,7 +15,7 @@ use crate::experiment::baseline::run::{RunDoubt, RunMetricKind, SeriesComparison
 use crate::experiment::baseline::{FAILED_REQUESTS, Overall, RecordedBaseline, Settings};
 use crate::report::checks::recorded_time;
 use crate::report::checks::result::CheckResult;
-use crate::report::checks::series::{SeriesWords, agents, time_of};
+use crate::report::checks::series::{SeriesWords, team, teams, time_of};
 use crate::report::checks::terms::{older_model, outdated_built_ins};
 
 const NOT_STRICT: bool = false;
@@ -113,10 +113,10 @@ impl SeriesJob {
         let name = &self.name;
         let new_sizes = &words.series.new_sizes;
         for size in new_sizes {
-            result.skip(&agents(&[*size]), "not in the baseline");
+            result.skip(&team(size), "not in the baseline");
         }
         if !new_sizes.is_empty() {
-            result.mentions.push(format!("not checked: {}", agents(new_sizes)));
+            result.mentions.push(format!("not checked: {}", teams(new_sizes)));
         }
 
         if let Some(worst) = words.worst() {
@@ -154,7 +154,7 @@ impl SeriesJob {
             if time.is_much_longer() && !is_judged {
                 result.warn(format!(
                     "warning: {name}: at {}, {}; the time is not judged, unless you add --tolerance 10%",
-                    agents(&[size.size]),
+                    team(&size.point),
                     recorded_time::describe(time)
                 ));
             }

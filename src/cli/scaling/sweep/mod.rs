@@ -65,14 +65,12 @@ fn expanded(typed: &SweepArgs) -> Result<SweepArgs, Failure> {
     Ok(args)
 }
 
-/// Returns one of the given options whose effect only a simulation can show. `args` are the expanded arguments.
+/// Returns one of the given options whose effect on a series only a simulation can show. `args` are the expanded arguments.
 fn simulating_option(args: &SweepArgs) -> Option<String> {
     let options = [
         (args.adaptive, "--adaptive"),
         (args.job_flags.profile.is_some(), "--profile"),
         (args.architecture.is_some(), "--architecture"),
-        (args.deadline.is_some(), "--deadline"),
-        (args.budget.is_some(), "--budget"),
         (args.measured.is_some(), "--measured"),
     ];
     let given = options.into_iter().find_map(|(is_given, option)| is_given.then_some(option));
@@ -80,7 +78,8 @@ fn simulating_option(args: &SweepArgs) -> Option<String> {
         return Some(option.to_owned());
     }
 
-    let settings = args.scenario.set.iter().map(|setting| ("--set", setting));
+    let settings = args.scenario.set.iter().filter(|setting| !agent_flags::is_from_model_flag(setting));
+    let settings = settings.map(|setting| ("--set", setting));
     let (option, setting) = settings.chain(args.questions.axis.iter().map(|axis| ("--axis", axis))).next()?;
     Some(agent_flags::as_typed(setting).unwrap_or_else(|| option.to_owned()))
 }

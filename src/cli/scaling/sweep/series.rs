@@ -1,17 +1,19 @@
 //! `brooks sweep` on a *series*: a recording of one program at several sizes.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use crate::cli::args::PriceArgs;
-use crate::cli::input::{self, Input, InputOptions};
+use crate::cli::input::recording::Recording;
+use crate::cli::input::{self, Input, InputOptions, agent_flags};
 use crate::cli::scaling::sweep::args::SweepArgs;
 use crate::cli::scaling::sweep::show::{BRIEF_TABLE, write_figure};
 use crate::cli::stored::earlier_sweep;
 use crate::cli::stored::own_files::PAGE;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, shell_os_word};
-use crate::commands::{Answer, SeriesQuestion, Studies};
-use crate::prediction::series::SeriesSweep;
-use crate::report::sweeps::measured_series::data;
+use crate::commands::{Answer, SeriesOptions, SeriesQuestion, Studies};
+use crate::prediction::series::{SeriesAnswer, SizeChoice};
+use crate::report::sweeps::measured_series::{data, headline};
 use crate::report::sweeps::parquet;
 use crate::report::sweeps::rows;
 use crate::report::sweeps::sweep_page::Provenance;
@@ -30,6 +32,7 @@ pub(in crate::cli) fn print(
     console: &Console,
     file: &Path,
     prices: &PriceArgs,
+    series_options: SeriesOptions,
     files: SeriesFiles<'_>,
 ) -> CommandResult {
     let name = file.to_string_lossy();
@@ -37,9 +40,11 @@ pub(in crate::cli) fn print(
     options.asked.takes_series = true;
     let input = Input::open_priced(&name, &options, prices)?;
 
-    let series = input.recording.as_ref().and_then(|recording| recording.series.clone());
-    let series = series.ok_or_else(|| Failure::Usage(format!("{name} is not a series")))?;
-    emit(console, &input, &SeriesQuestion { series, has_sizes: false }, &input.file, &[file], files)
+    let Some(recording @ Recording { series: Some(series), .. }) = &input.recording else {
+        return Err(Failure::Usage(format!("{name} is not a series")));
+    };
+    let question = SeriesQuestion { series: Arc::clone(series), has_sizes: false, options: series_options };
+    emit(console, recording, &question, &input.file, &[file], files)
 }
 
 /// Prints the answer if the input is a series, and returns false if a simulation has to answer. `simulating_option`
@@ -52,7 +57,7 @@ pub(super) fn answer(
     simulating_option: Option<&str>,
     figure: Option<&Path>,
 ) -> Result<bool, Failure> {
-    let Some(series) = input.recording.as_ref().and_then(|recording| recording.series.clone()) else {
+    let Some(recording @ Recording { series: Some(series), .. }) = &input.recording else {
         return Ok(false);
     };
     if let Some(option) = simulating_option {
@@ -68,34 +73,36 @@ pub(super) fn answer(
         ));
     }
     if args.reps.is_some() {
-        console.note("--reps has no effect on a series; to repeat a size, record it again, as in -n 2,2,4,4");
+        console.note("--reps has no effect on a series; to repeat a size, record it again, as in -n 2,2,4,4, or use rehearse -r N");
     }
 
     let files = SeriesFiles { page: args.page.html.as_deref(), figure, folder: args.output.as_deref() };
     let mut recordings = vec![Path::new(&args.scenario.scenario)];
     recordings.extend(more_files.iter().map(PathBuf::as_path));
-    emit(console, input, &SeriesQuestion { series, has_sizes: sizes.is_some() }, &pool, &recordings, files)?;
+    let model = agent_flags::model().map(str::to_owned);
+    let options = SeriesOptions { deadline: args.deadline.clone(), budget: args.budget.clone(), model };
+    let question = SeriesQuestion { series: Arc::clone(series), has_sizes: sizes.is_some(), options };
+    emit(console, recording, &question, &pool, &recordings, files)?;
     Ok(true)
 }
 
 fn emit(
     console: &Console,
-    input: &Input,
+    recording: &Recording,
     question: &SeriesQuestion,
     pool: &ScenarioFile,
     recordings: &[&Path],
     files: SeriesFiles<'_>,
 ) -> CommandResult {
-    if let Some(recording) = &input.recording {
-        recording.print_import_of_series(console);
-    }
+    recording.print_import_of_series(console, question.options.model.is_some());
 
-    let mut advice = question.advice(pool, &command())?;
+    let mut advice = question.advice(pool, recording.prices(), &command())?;
     advice.files = recordings.iter().map(|path| shell_os_word(path.as_os_str())).collect::<Vec<_>>().join(" ");
     let _room = files.folder.map(earlier_sweep::make_room_without_plan).transpose()?;
     if let Some(folder) = files.folder {
-        write_tables(console, &advice.sweep, folder)?;
+        write_tables(console, &advice.answer, folder)?;
     }
+    let limits_met = check_limits_met(&advice.answer);
     let answer = Answer::for_series(advice);
     if let Some(folder) = files.folder {
         console.write(&folder.join(BRIEF_TABLE), answer.brief_csv().as_bytes())?;
@@ -104,14 +111,27 @@ fn emit(
         console.write_html(&folder.join(PAGE), page)?;
     }
     console.emit_answer(&answer, files.page)?;
-    write_figure(console, &answer, files.figure)
+    write_figure(console, &answer, files.figure)?;
+    limits_met
 }
 
-fn write_tables(console: &Console, sweep: &SeriesSweep, folder: &Path) -> CommandResult {
-    let columns = data::columns(sweep);
+/// Fails unless every curve has a size within the deadline and the budget.
+fn check_limits_met(answer: &SeriesAnswer) -> CommandResult {
+    let without_size = answer.curves.iter().filter(|curve| !answer.limits.is_empty() && curve.advised_size().is_none());
+    match without_size.min_by_key(|curve| curve.choice == SizeChoice::InDoubt) {
+        None => Ok(()),
+        Some(curve) if curve.choice == SizeChoice::InDoubt => {
+            Err(Failure::Inconclusive(headline::first_line(answer, curve)))
+        }
+        Some(curve) => Err(Failure::Finding(headline::first_line(answer, curve))),
+    }
+}
+
+fn write_tables(console: &Console, answer: &SeriesAnswer, folder: &Path) -> CommandResult {
+    let columns = data::columns(answer);
     console.write(&folder.join("sweep.csv"), rows::table_csv(&columns).as_bytes())?;
-    console.write(&folder.join("points.csv"), rows::table_csv(&data::points(sweep)).as_bytes())?;
-    console.write(&folder.join("verdicts.csv"), rows::table_csv(&data::verdicts(sweep)).as_bytes())?;
+    console.write(&folder.join("points.csv"), rows::table_csv(&data::points(answer)).as_bytes())?;
+    console.write(&folder.join("verdicts.csv"), rows::table_csv(&data::verdicts(answer)).as_bytes())?;
 
     let path = folder.join("sweep.parquet");
     let written = parquet::Writer::new(Vec::new(), &columns, &[]).and_then(|mut writer| {

@@ -1,78 +1,121 @@
 //! The figure of a series: its time and its cost against the size.
 
+use super::headline;
 use super::law_lines::shown_laws;
 use super::words::{self, Noun};
 use crate::engine::math::pow;
 use crate::experiment::summary::law_test::LawOutcome;
-use crate::prediction::series::{RowSource, SeriesRow, SeriesSweep, WorkKind};
+use crate::prediction::series::{RowSource, SeriesAnswer, SeriesRow, SeriesSweep, WorkKind};
+use crate::problem::{listed, one_line};
 use crate::report::VERSION;
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::caption::{Caption, CaptionPriority};
 use crate::report::render::chart::panel_chart::{ChartLine, ChartMark, ChartPanel, PanelChart, Stroke};
+use crate::report::render::chart::style;
 use crate::report::render::number;
 
 /// The line segments of a law.
 const SEGMENTS: u32 = 40;
+/// The figure has this many curves at most, because more could not be told apart.
+const MAX_CURVES: usize = 8;
 
 type Figure = fn(&SeriesRow) -> Option<f64>;
 
-pub(super) fn chart(sweep: &SeriesSweep) -> PanelChart {
-    let mut time = panel(sweep, "Time", ChartAxis::time("time"), |row| Some(row.figures.seconds()));
-    mark_runs_and_advice(sweep, &mut time);
-    time.lines.splice(0..0, law_line(sweep));
-
-    let spending = if sweep.rows.iter().all(|row| row.figures.cost.is_some()) {
-        panel(sweep, "Cost", ChartAxis::money("cost of a run"), |row| row.figures.cost)
-    } else if sweep.rows.iter().all(|row| row.figures.tokens().is_some()) {
-        panel(sweep, "Tokens", ChartAxis::tokens("tokens of a run"), |row| row.figures.tokens())
-    } else {
-        panel(sweep, "Calls", ChartAxis::new("calls of a run", number::plain), |row| Some(row.figures.calls))
-    };
-
-    let title = words::headline(sweep).swap_remove(0);
-    let title = title.trim_end_matches('.').to_owned();
-    let caption = caption(sweep, &time);
-    PanelChart { title, panels: vec![time, spending], caption }
+/// A curve with its look.
+struct DrawnCurve<'a> {
+    sweep: &'a SeriesSweep,
+    label: String,
+    style: usize,
 }
 
-/// Draws the measured sizes as a solid line, and the estimates as hollow symbols.
-fn panel(sweep: &SeriesSweep, title: &str, y: ChartAxis, figure: Figure) -> ChartPanel {
+pub(super) fn chart(answer: &SeriesAnswer) -> PanelChart {
+    let curves = drawn_curves(answer);
+    let mut time = panel(answer, "Time", ChartAxis::time("time"));
+    for curve in &curves {
+        add_lines(&mut time, curve, curves.len() == 1, |row| Some(row.figures.seconds()));
+        mark_runs_and_advice(curve.sweep, curves.len() == 1, &mut time);
+    }
+    if let [only] = &curves[..] {
+        time.lines.splice(0..0, law_line(only.sweep));
+    }
+
+    let mut rows = curves.iter().flat_map(|curve| &curve.sweep.rows);
+    let (mut spending, figure): (ChartPanel, Figure) = if rows.clone().all(|row| row.figures.cost.is_some()) {
+        (panel(answer, "Cost", ChartAxis::money("cost of a run")), |row| row.figures.cost)
+    } else if rows.all(|row| row.figures.tokens().is_some()) {
+        (panel(answer, "Tokens", ChartAxis::tokens("tokens of a run")), |row| row.figures.tokens())
+    } else {
+        (panel(answer, "Calls", ChartAxis::new("calls of a run", number::plain)), |row| Some(row.figures.calls))
+    };
+    for curve in &curves {
+        add_lines(&mut spending, curve, curves.len() == 1, figure);
+    }
+
+    let caption = caption(answer, &time);
+    PanelChart { title: title(answer), panels: vec![time, spending], caption }
+}
+
+fn title(answer: &SeriesAnswer) -> String {
+    match &answer.curves[..] {
+        [only] => headline::first_line(answer, only).trim_end_matches('.').to_owned(),
+        _ => format!("Time and cost by size and {}", one_line(&listed(&answer.axes))),
+    }
+}
+
+fn drawn_curves(answer: &SeriesAnswer) -> Vec<DrawnCurve<'_>> {
+    if let [only] = &answer.curves[..] {
+        let label = if answer.is_rehearsed() { "rehearsed" } else { "recorded" };
+        return vec![DrawnCurve { sweep: only, label: label.to_owned(), style: 0 }];
+    }
+
+    let sweeps = &answer.curves[..answer.curves.len().min(MAX_CURVES)];
+    let values: Vec<(&str, Vec<&str>)> =
+        sweeps.iter().map(|sweep| ("", sweep.series.axes.0.values().map(String::as_str).collect())).collect();
+    let curves = sweeps.iter().zip(style::for_curves(&values));
+    curves.map(|(sweep, style)| DrawnCurve { sweep, label: sweep.series.axes.to_string(), style }).collect()
+}
+
+fn panel(answer: &SeriesAnswer, title: &str, y: ChartAxis) -> ChartPanel {
+    let x = ChartAxis::chosen(Noun::for_all(answer).plural(), AxisUnit::Number);
+    ChartPanel { title: title.to_owned(), x, y, ..ChartPanel::default() }
+}
+
+/// Draws the estimates as hollow symbols, and then the measured sizes as a solid line.
+fn add_lines(panel: &mut ChartPanel, curve: &DrawnCurve<'_>, is_alone: bool, figure: Figure) {
+    let DrawnCurve { sweep, label, style } = curve;
     let mark = |row: &SeriesRow| {
         let value = figure(row)?;
-        let title = format!("{}: {}", Noun::new(sweep).counted(row.size), (y.shown)(words::rounded(row, value)));
+        let point = sweep.series.axes.appended_to(&Noun::new(sweep).counted(row.size));
+        let title = format!("{point}: {}", (panel.y.shown)(words::rounded(row, value)));
         Some(ChartMark { title, ..ChartMark::at((row.size.into(), value)) })
     };
 
     let mut lines = Vec::new();
     if sweep.has_estimates() {
         let through_all_rows = sweep.rows.iter().filter_map(mark).collect();
-        lines.push(ChartLine::series("", 0, Stroke::Thin, through_all_rows));
+        lines.push(ChartLine::series("", *style, Stroke::Thin, through_all_rows));
     }
     // A line of estimates must not pass over a measured size, so each stretch of them has its own.
-    let mut label = "estimated";
+    let mut label_of_estimates = if is_alone { "estimated" } else { "" };
     for stretch in sweep.rows.chunk_by(|a, b| a.source == b.source).rev() {
         if stretch[0].source == RowSource::Estimated {
             let marks = stretch.iter().filter_map(mark).collect();
-            lines.push(ChartLine::series(std::mem::take(&mut label), 0, Stroke::Guess, marks));
+            lines.push(ChartLine::series(std::mem::take(&mut label_of_estimates), *style, Stroke::Guess, marks));
         }
     }
 
-    let label = if sweep.series.is_rehearsed { "rehearsed" } else { "recorded" };
     let measured = sweep.rows.iter().filter(|row| row.measured.is_some());
-    lines.push(ChartLine::series(label, 0, Stroke::Solid, measured.filter_map(mark).collect()));
-
-    let x = ChartAxis::chosen(Noun::new(sweep).plural(), AxisUnit::Number);
-    ChartPanel { title: title.to_owned(), x, y, lines, ..ChartPanel::default() }
+    lines.push(ChartLine::series(label, *style, Stroke::Solid, measured.filter_map(mark).collect()));
+    panel.lines.extend(lines);
 }
 
-/// Adds the range of repeated runs to the measured times, and circles the advised size.
-fn mark_runs_and_advice(sweep: &SeriesSweep, time: &mut ChartPanel) {
+/// Adds the range of repeated runs to the last line of measured times, and circles the advised size.
+fn mark_runs_and_advice(sweep: &SeriesSweep, is_alone: bool, time: &mut ChartPanel) {
     let Some(measured) = time.lines.last_mut() else { return };
-    let advised_size = sweep.advised.map(|row| sweep.rows[row].size);
     for (mark, size) in measured.marks.iter_mut().zip(sweep.series.sizes()) {
         mark.interval = (size.runs.len() > 1).then(|| size.time_range());
-        if advised_size == Some(size.size) {
-            mark.ring("advised".to_owned());
+        if sweep.advised_size() == Some(size.size) {
+            mark.ring(if is_alone { "advised".to_owned() } else { String::new() });
         }
     }
 }
@@ -96,16 +139,26 @@ fn law_line(sweep: &SeriesSweep) -> Option<ChartLine> {
     })
 }
 
-fn caption(sweep: &SeriesSweep, time: &ChartPanel) -> Caption {
-    let source = if sweep.series.is_rehearsed { "rehearsed with recorded replies" } else { "recorded" };
+fn caption(answer: &SeriesAnswer, time: &ChartPanel) -> Caption {
+    let curves = &answer.curves;
+    let source = if answer.is_rehearsed() { "rehearsed with recorded replies" } else { "recorded" };
     let mut sentences = vec![format!("Filled symbols are runs that were {source}.")];
-    if sweep.has_estimates() {
+    if curves.len() > MAX_CURVES {
+        sentences.push(format!("These are the first {MAX_CURVES} of {} curves.", curves.len()));
+    }
+    if curves.len() > 1 && curves.iter().any(|curve| curve.advised_size().is_some()) {
+        sentences.push("A ring marks the advised size of its curve.".to_owned());
+    }
+    if let Some(model) = &answer.priced_model {
+        sentences.push(format!("The recorded tokens have the prices of {}.", one_line(model)));
+    }
+    if curves.iter().any(SeriesSweep::has_estimates) {
         sentences.push("Hollow symbols are estimates.".to_owned());
     }
     if time.has_whiskers() {
         sentences.push("Whiskers span the repeated runs of a size.".to_owned());
     }
-    sentences.extend(sweep.doubts.iter().map(|doubt| words::doubt(sweep, doubt).text().to_owned()));
+    sentences.extend(headline::doubts(answer).iter().map(|doubt| doubt.text().to_owned()));
     sentences.push(format!("brooks\u{a0}{VERSION}."));
 
     let mut caption = Caption::default();

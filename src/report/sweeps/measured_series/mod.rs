@@ -1,62 +1,87 @@
-//! The answer for a series: the measured time and cost of a program at each of its sizes.
+//! The answer for a series: the measured time and cost of a program at each of its sizes, with a curve for each
+//! combination of values on its other axes.
 
 mod chart;
 pub(crate) mod data;
+pub(crate) mod headline;
 mod law_lines;
 mod table;
 mod words;
 
 use serde_json::Value;
 
-use crate::prediction::series::SeriesSweep;
+use crate::prediction::series::{SeriesAnswer, SeriesSweep};
 use crate::problem::Note;
 use crate::report::answer::{Advice, Audience};
-use crate::report::document::{Detail, Document, Report, TableFit};
+use crate::report::document::{Detail, Document, Report};
 use crate::report::footer_without_seed;
 use crate::report::laws::fit::lines_of_study;
 use crate::report::render::chart::panel_chart::PanelChart;
-use crate::report::sweeps::brief::advised_column;
 use crate::report::sweeps::rows::{Series, table_csv};
 
+/// The screen has the laws of this many curves at most.
+const MAX_CURVES_WITH_LAWS: usize = 3;
+/// A page and `--verbose` have the laws and the fits of this many curves at most. The data formats have all.
+const MAX_CURVES_IN_DETAIL: usize = 24;
+
 pub(crate) struct SeriesAdvice {
-    pub(crate) sweep: SeriesSweep,
+    pub(crate) answer: SeriesAnswer,
     pub(crate) command: String,
     /// The files of the recording, as they are typed in a shell.
     pub(crate) files: String,
 }
 
+impl SeriesAdvice {
+    fn add_laws(&self, document: &mut Document, shows_details: bool) {
+        let curves = &self.answer.curves;
+        if curves.len() > MAX_CURVES_WITH_LAWS && !shows_details {
+            return;
+        }
+        for curve in curves.iter().take(MAX_CURVES_IN_DETAIL) {
+            let lines = law_lines::lines(curve);
+            if lines.is_empty() {
+                continue;
+            }
+            document.gap();
+            if !curve.series.axes.is_empty() {
+                document.paragraphs([format!("With {}:", curve.series.axes)]);
+            }
+            document.labelled_lines(lines);
+        }
+    }
+}
+
+fn add_fit(document: &mut Document, curve: &SeriesSweep) {
+    let Some(study) = law_lines::fitted_times(curve) else { return };
+    let (shape, lines) = lines_of_study(study, words::Noun::new(curve).plural());
+    document.heading(&curve.series.axes.appended_to("Fit")).paragraphs([shape]).gap().labelled_lines(lines).gap();
+}
+
 impl Report for SeriesAdvice {
     fn document(&self, detail: Detail) -> Document {
-        let sweep = &self.sweep;
+        let answer = &self.answer;
         let shows_details = detail.is_verbose || detail.is_page();
-        let mut document = Document::titled(words::title(sweep));
+        let mut document = Document::titled(words::title(answer));
         document.wrapped_headline(self.headline()).gap();
         if detail.is_page() {
             // The page has the title of the figure as its headline.
-            let figure = PanelChart { title: String::new(), ..chart::chart(sweep) };
+            let figure = PanelChart { title: String::new(), ..chart::chart(answer) };
             document.main_figure("Time and cost", &figure.to_html()).heading("Sizes");
         }
 
-        let important = vec!["agents", "time", "cost", "source"];
-        document.table(table::table(sweep, shows_details), TableFit::Drop(important));
-        document.table_note(&table::legend(sweep));
-
-        let lines = law_lines::lines(sweep);
-        if !lines.is_empty() {
-            document.gap().labelled_lines(lines);
-        }
-        let remarks = words::remarks(sweep, detail, &self.files);
+        table::add_to(&mut document, answer, shows_details);
+        self.add_laws(&mut document, shows_details);
+        let remarks = words::remarks(answer, detail, &self.files);
         if !remarks.is_empty() {
             document.gap().paragraphs(remarks);
         }
 
         if shows_details {
             document.gap();
-            if let Some(study) = law_lines::fitted_times(sweep) {
-                let (shape, lines) = lines_of_study(study, words::Noun::new(sweep).plural());
-                document.heading("Fit").paragraphs([shape]).gap().labelled_lines(lines).gap();
+            for curve in answer.curves.iter().take(MAX_CURVES_IN_DETAIL) {
+                add_fit(&mut document, curve);
             }
-            document.heading("Method").paragraphs(words::method(sweep));
+            document.heading("Method").paragraphs(words::method(answer));
         }
         if !detail.is_screen() && !self.command.is_empty() {
             document.gap().footer(&footer_without_seed(&self.command));
@@ -65,49 +90,47 @@ impl Report for SeriesAdvice {
     }
 
     fn json(&self) -> Value {
-        data::json(&self.sweep, &self.headline(), &self.command)
+        data::json(&self.answer, &self.headline(), &self.command)
     }
 
     fn csv(&self) -> String {
-        table_csv(&data::columns(&self.sweep))
+        table_csv(&data::columns(&self.answer))
     }
 }
 
 impl Advice for SeriesAdvice {
     fn headline(&self) -> Vec<String> {
-        words::headline(&self.sweep)
+        headline::headline(&self.answer)
     }
 
     fn doubts(&self) -> Vec<Note> {
-        self.sweep.doubts.iter().map(|doubt| words::doubt(&self.sweep, doubt)).collect()
+        headline::doubts(&self.answer)
     }
 
     fn chosen_json(&self) -> Value {
-        data::chosen(&self.sweep)
+        data::chosen(&self.answer)
     }
 
     fn brief_columns(&self) -> Vec<Series> {
-        let mut columns = data::points(&self.sweep);
-        columns.push(advised_column((0..self.sweep.rows.len()).map(|row| self.sweep.advised == Some(row))));
-        columns
+        data::points(&self.answer)
     }
 
     #[cfg(feature = "cli")]
     fn brief_verdicts(&self) -> Vec<Series> {
-        data::verdicts(&self.sweep)
+        data::verdicts(&self.answer)
     }
 
     fn advised_size(&self) -> Option<u32> {
-        self.sweep.advised.map(|row| self.sweep.rows[row].size)
+        let [only] = &self.answer.curves[..] else { return None };
+        only.advised_size()
     }
 
     fn notes(&self, audience: Audience) -> Vec<String> {
-        let is_for_people = audience == Audience::People;
-        if is_for_people { Vec::new() } else { words::unestimated(&self.sweep).into_iter().collect() }
+        if audience == Audience::People { Vec::new() } else { words::caveats(&self.answer) }
     }
 
     fn chart(&self) -> Option<String> {
         let is_file = true;
-        chart::chart(&self.sweep).to_svg(is_file)
+        chart::chart(&self.answer).to_svg(is_file)
     }
 }

@@ -1,16 +1,19 @@
-//! The sentences on a series: its headline, its doubts, and the remarks below its table.
+//! The sentences on a series: the remarks below its table, and the terms that all parts of its answer share.
 
 use std::ops::Range;
 
 use crate::prediction::series::{
-    CallShape, MAX_ESTIMATED_FACTOR, MeasuredSize, RowSource, SeriesDoubt, SeriesRow, SeriesSweep, WorkKind,
+    CallShape, MAX_ESTIMATED_FACTOR, MeasuredSize, RowSource, SeriesAnswer, SeriesRow, SeriesSweep, WorkKind,
 };
-use crate::problem::{Note, listed, one_line, plural};
+use crate::problem::{first_few, listed, one_line, plural};
 use crate::report::document::Detail;
 use crate::report::render::number;
+use crate::trace::series::ClockKind;
 
 /// Estimates in this range have no decimal, because `22.0 s` would claim a third digit.
 const WHOLE_SECONDS: Range<f64> = 10.0..60.0;
+/// A remark names this many curves at most, and this many of its variants are shown.
+const MAX_NAMED_CURVES: usize = 4;
 
 /// What the size of a series counts.
 #[derive(Clone, Copy)]
@@ -19,6 +22,12 @@ pub(super) struct Noun(WorkKind);
 impl Noun {
     pub(super) fn new(sweep: &SeriesSweep) -> Noun {
         Noun(sweep.series.work())
+    }
+
+    /// Returns the noun for several curves, which count agents unless all do fixed work.
+    pub(super) fn for_all(answer: &SeriesAnswer) -> Noun {
+        let grows = answer.curves.iter().any(|curve| curve.series.work() == WorkKind::Grows);
+        Noun(if grows { WorkKind::Grows } else { WorkKind::Fixed })
     }
 
     pub(super) fn plural(self) -> &'static str {
@@ -31,8 +40,8 @@ impl Noun {
     }
 }
 
-pub(super) fn title(sweep: &SeriesSweep) -> String {
-    format!("{}: time and cost by size", one_line(&sweep.series.name))
+pub(super) fn title(answer: &SeriesAnswer) -> String {
+    format!("{}: time and cost by size", one_line(&answer.first().series.name))
 }
 
 /// Rounds an estimate to two significant digits, and leaves a measured value as it is.
@@ -48,146 +57,49 @@ pub(super) fn time(row: &SeriesRow) -> String {
     number::seconds(seconds)
 }
 
-/// Returns the answer, followed by its doubts.
-pub(super) fn headline(sweep: &SeriesSweep) -> Vec<String> {
-    let mut lines = match (sweep.advised, sweep.fastest) {
-        (Some(advised), Some(fastest)) => advice(sweep, &sweep.rows[advised], &sweep.rows[fastest]),
-        _ if sweep.series.may_repeat_recorded_team() => {
-            vec!["This rehearsal cannot tell how the program scales.".to_owned()]
+pub(super) fn clock_name(size: &MeasuredSize) -> &'static str {
+    size.clock.map_or("mixed", ClockKind::name)
+}
+
+/// Returns a sentence on each curve that has one. Curves with the same sentence share a line, which names their axes
+/// unless it holds for all curves.
+pub(super) fn by_curve(answer: &SeriesAnswer, sentence: impl Fn(&SeriesSweep) -> Option<String>) -> Vec<String> {
+    let mut groups: Vec<(String, Vec<String>)> = Vec::new();
+    for curve in &answer.curves {
+        let Some(text) = sentence(curve) else { continue };
+        let axes = curve.series.axes.to_string();
+        match groups.iter_mut().find(|(known, _)| *known == text) {
+            Some((_, curves)) => curves.push(axes),
+            None => groups.push((text, vec![axes])),
         }
-        _ if sweep.series.work() == WorkKind::Grows => vec![
-            format!("Each agent adds work: {}.", two_sizes(sweep)),
-            "brooks cannot tell whether their answers are better.".to_owned(),
-        ],
-        _ => one_size(sweep),
-    };
-    lines.extend(sweep.doubts.iter().map(|found| doubt(sweep, found).text().to_owned()));
+    }
+
+    let omitted: usize = groups.iter().skip(MAX_NAMED_CURVES).map(|(_, curves)| curves.len()).sum();
+    let mut lines = Vec::new();
+    for (text, curves) in groups.into_iter().take(MAX_NAMED_CURVES) {
+        if curves.len() == answer.curves.len() {
+            return vec![text];
+        }
+        lines.push(format!("{}: {text}", first_few(curves, MAX_NAMED_CURVES).join("; ")));
+    }
+    if omitted > 0 {
+        lines.push(format!("Similar remarks apply to {}.", plural(omitted, "more curve")));
+    }
     lines
 }
 
-/// Returns `take 16.9 s and cost $0.10`, or the same with tokens if the cost is unknown.
-fn time_and_cost(row: &SeriesRow, is_singular: bool) -> String {
-    let is_estimate = row.source == RowSource::Estimated;
-    let about = if is_estimate { "about " } else { "" };
-    let would = if is_estimate { "would " } else { "" };
-    let ending = if is_singular && !is_estimate { "s" } else { "" };
-
-    let spending = match (row.figures.cost, row.figures.tokens()) {
-        (Some(cost), _) => format!("cost{ending} {about}{}", number::money(rounded(row, cost))),
-        (None, Some(tokens)) => format!("use{ending} {about}{} tokens", number::tokens(rounded(row, tokens))),
-        (None, None) => format!("make{ending} {about}{} calls", number::plain(rounded(row, row.figures.calls))),
-    };
-    format!("{would}take{ending} {about}{} and {spending}", time(row))
-}
-
-/// Compares the largest row with the largest measured size or, if they are the same, with the smallest.
-fn two_sizes(sweep: &SeriesSweep) -> String {
-    let last = &sweep.rows[sweep.rows.len() - 1];
-    let series = &sweep.series;
-    let first_size = if last.source == RowSource::Estimated { series.largest().size } else { series.smallest().size };
-    let first = sweep.rows.iter().find(|row| row.size == first_size).unwrap_or(last);
-    let last_size = number::count(last.size.into());
-    format!(
-        "{} {}, and {last_size} {}",
-        Noun::new(sweep).counted(first.size),
-        time_and_cost(first, first.size == 1),
-        time_and_cost(last, false)
-    )
-}
-
-fn one_size(sweep: &SeriesSweep) -> Vec<String> {
-    let row = sweep.rows.iter().find(|row| row.measured.is_some()).unwrap_or(&sweep.rows[0]);
-    vec![
-        format!("At size {}, the program {}.", number::count(row.size.into()), time_and_cost(row, true)),
-        "One size cannot show how it scales, or whether its work is fixed. Rehearse several, as in -n 2,4,8."
-            .to_owned(),
-    ]
-}
-
-fn advice(sweep: &SeriesSweep, advised: &SeriesRow, fastest: &SeriesRow) -> Vec<String> {
-    let noun = Noun::new(sweep);
-    let smallest = sweep.series.smallest().size;
-    let largest = sweep.series.largest().size;
-
-    let cost = advised.figures.cost.map(|cost| format!(" for {}", number::money(cost))).unwrap_or_default();
-    let gain = match sweep.speedup(advised) {
-        Some(speedup) if advised.size > smallest => {
-            let baseline = if smallest == 1 { "one".to_owned() } else { number::count(smallest.into()) };
-            format!(", {} times as fast as {baseline}", number::fixed(speedup, 1))
-        }
-        _ => String::new(),
-    };
-    let first = format!("Use {}: {}{cost}{gain}.", noun.counted(advised.size), time(advised));
-
-    let tolerance = number::percent(sweep.time_tolerance);
-    let subject = if sweep.series.has_notable_time_outside_calls() {
-        "Apart from the time that all sizes share, it"
-    } else {
-        "It"
-    };
-    let mut second = if advised.size == largest {
-        "It is the largest size that was measured, so more workers may be faster.".to_owned()
-    } else if advised.size == fastest.size {
-        format!("{subject} is the fastest of the measured sizes.")
-    } else {
-        format!("{subject} is the smallest measured size within {tolerance} of the fastest.")
-    };
-    if let Some(cap) = sweep.series.concurrency_cap()
-        && advised.size < largest
-    {
-        let calls = plural(cap as usize, "call");
-        second = format!("{second} Even {} never had more than {calls} at once.", noun.counted(largest));
-    }
-    vec![first, second]
-}
-
-pub(super) fn doubt(sweep: &SeriesSweep, doubt: &SeriesDoubt) -> Note {
-    let series = &sweep.series;
-    match doubt {
-        SeriesDoubt::ModelDecidesSize => {
-            let sizes: Vec<u32> = series.sizes().iter().rev().take(2).rev().map(|size| size.size).collect();
-            let text = format!(
-                "Sizes {} made about as many calls, although some requests had not been recorded. The model's replies \
-                 may set the size, as a planner's do, and then every size repeats the recorded team. To find out, \
-                 record each size with the real model: brooks record -n {} --replies FILE -- COMMAND",
-                list_sizes(&sizes),
-                series.sizes().iter().map(|size| size.size.to_string()).collect::<Vec<_>>().join(",")
-            );
-            Note::doubt("model_decides_size", "time", text)
-        }
-        SeriesDoubt::CloseSizes => {
-            let text = format!(
-                "It is unsure whether the work is fixed, because the sizes are less than a doubling apart. Add size {}.",
-                number::count(2 * u64::from(series.smallest().size))
-            );
-            Note::doubt("close_sizes", "time", text)
-        }
-        SeriesDoubt::LostCalls(sizes) => {
-            let subject = if sizes.len() == 1 { "Size" } else { "Sizes" };
-            let text = format!(
-                "{subject} {} had failures and fewer successful calls, and may not have finished the job. Such a size \
-                 is never advised.",
-                list_sizes(sizes)
-            );
-            Note::doubt("lost_calls", "time", text)
-        }
-        SeriesDoubt::UnequalWork { fewest, most } => {
-            let [fewest, most] = [fewest, most].map(|calls| number::plain(*calls));
-            let text = format!("The sizes made {fewest} to {most} calls, so their times may not be for the same work.");
-            Note::doubt("unequal_work", "time", text)
-        }
-    }
-}
-
-fn list_sizes(sizes: &[u32]) -> String {
+pub(super) fn list_sizes(sizes: &[u32]) -> String {
     listed(&sizes.iter().map(|size| number::count((*size).into())).collect::<Vec<_>>())
 }
 
 /// Says why some of the requested sizes have no row.
-pub(super) fn unestimated(sweep: &SeriesSweep) -> Option<String> {
+fn unestimated(sweep: &SeriesSweep) -> Option<String> {
     let reason = match sweep.unestimated[..] {
         [] => return None,
         _ if sweep.series.may_repeat_recorded_team() => "the rehearsed sizes are in doubt".to_owned(),
+        _ if sweep.series.work() == WorkKind::Fixed && !sweep.series.axes.is_empty() => {
+            "only a series without other axes is simulated as a pool".to_owned()
+        }
         _ if sweep.series.work() == WorkKind::Fixed => "the simulated pool does not finish".to_owned(),
         _ => {
             let limit = number::count(u64::from(sweep.series.largest().size) * u64::from(MAX_ESTIMATED_FACTOR));
@@ -201,30 +113,69 @@ pub(super) fn unestimated(sweep: &SeriesSweep) -> Option<String> {
     Some(format!("There is no estimate for {sizes}, because {reason}."))
 }
 
-/// Returns the lines below the laws. `files` names the recording on a command line.
-pub(super) fn remarks(sweep: &SeriesSweep, detail: Detail, files: &str) -> Vec<String> {
-    let mut lines = Vec::from_iter(time_outside_calls(sweep));
-    lines.extend(borrowed_replies(sweep));
-    lines.extend(unestimated(sweep));
-    lines.extend(guessed_shape(sweep));
-    let is_open_to_estimates = !sweep.has_estimates() && sweep.unestimated.is_empty() && sweep.doubts.is_empty();
-    let largest = sweep.series.largest().size;
-    let may_gain = sweep.advised.is_some_and(|row| sweep.rows[row].size == largest);
-    if is_open_to_estimates && !detail.is_page() && (may_gain || sweep.series.work() == WorkKind::Grows) {
-        let sizes = format!("{},{}", 2 * largest, MAX_ESTIMATED_FACTOR * largest);
-        lines.push(format!("To estimate larger sizes: brooks sweep {files} -n {sizes}"));
+/// Returns what a reader of the figures must know, in any format.
+pub(super) fn caveats(answer: &SeriesAnswer) -> Vec<String> {
+    let mut lines = by_curve(answer, unestimated);
+    if let Some(model) = &answer.priced_model {
+        lines.push(format!(
+            "The costs are those of the same tokens at the prices of {}. That is all that changes: the replies, their \
+             lengths and their times are as recorded.",
+            one_line(model)
+        ));
+    }
+    if answer.is_rehearsed() && measured_sizes(answer).any(|size| size.runs.len() > 1) {
+        lines.push(
+            "The repeats draw from the same recorded replies, so their ranges leave out the chance of the recording \
+             itself."
+                .to_owned(),
+        );
     }
     lines
 }
 
+/// Returns the lines below the laws. `files` names the recording on a command line.
+pub(super) fn remarks(answer: &SeriesAnswer, detail: Detail, files: &str) -> Vec<String> {
+    let mut lines = Vec::from_iter(time_outside_calls(answer));
+    lines.extend(borrowed_replies(answer));
+    lines.extend(caveats(answer));
+    lines.extend(by_curve(answer, guessed_shape));
+
+    // A rehearsal had better be repeated at the larger sizes.
+    if let [sweep] = &answer.curves[..]
+        && !answer.is_rehearsed()
+        && !detail.is_page()
+    {
+        let is_open_to_estimates = !sweep.has_estimates() && sweep.unestimated.is_empty() && sweep.doubts.is_empty();
+        let largest = sweep.series.largest().size;
+        let may_gain = sweep.advised_size() == Some(largest) || sweep.series.work() == WorkKind::Grows;
+        if is_open_to_estimates && may_gain {
+            let sizes = format!("{},{}", 2 * largest, MAX_ESTIMATED_FACTOR * largest);
+            lines.push(format!("To estimate larger sizes: brooks sweep {files} -n {sizes}"));
+        }
+    }
+    lines
+}
+
+/// Returns the measured sizes of all curves.
+pub(super) fn measured_sizes(answer: &SeriesAnswer) -> impl Iterator<Item = &MeasuredSize> + Clone {
+    answer.curves.iter().flat_map(|curve| curve.series.sizes())
+}
+
 /// States the time before the first call and after the last, if it is notable at any size.
-fn time_outside_calls(sweep: &SeriesSweep) -> Option<String> {
-    if !sweep.series.has_notable_time_outside_calls() {
+fn time_outside_calls(answer: &SeriesAnswer) -> Option<String> {
+    if !answer.curves.iter().any(|curve| curve.series.has_notable_time_outside_calls()) {
         return None;
     }
-    let [shortest, longest] = <[f64; 2]>::from(sweep.series.outside_range()).map(number::seconds);
-    let range = if shortest == longest { shortest } else { format!("{shortest} to {longest}") };
+    let ranges = answer.curves.iter().map(|curve| curve.series.outside_range());
+    let range = ranges.reduce(|one, other| (one.0.min(other.0), one.1.max(other.1)))?;
+    let range = describe_range(range, number::seconds);
     Some(format!("The times include {range} before the first call and after the last."))
+}
+
+/// Returns `1.6 s to 1.7 s`, or one value if both ends look the same.
+pub(super) fn describe_range((low, high): (f64, f64), show: fn(f64) -> String) -> String {
+    let [low, high] = [low, high].map(show);
+    if low == high { low } else { format!("{low} to {high}") }
 }
 
 fn guessed_shape(sweep: &SeriesSweep) -> Option<String> {
@@ -239,8 +190,8 @@ fn guessed_shape(sweep: &SeriesSweep) -> Option<String> {
     ))
 }
 
-fn borrowed_replies(sweep: &SeriesSweep) -> Option<String> {
-    let sizes = sweep.series.sizes();
+fn borrowed_replies(answer: &SeriesAnswer) -> Option<String> {
+    let sizes: Vec<&MeasuredSize> = measured_sizes(answer).collect();
     let borrowed: u64 = sizes.iter().map(|size| size.replies.borrowed).sum();
     let total: u64 = sizes.iter().map(|size| size.replies.total()).sum();
     let most: &MeasuredSize = sizes.iter().max_by_key(|size| size.replies.borrowed)?;
@@ -249,7 +200,7 @@ fn borrowed_replies(sweep: &SeriesSweep) -> Option<String> {
     }
 
     let place = match sizes.iter().filter(|size| size.replies.borrowed > 0).count() {
-        _ if sizes.len() == 1 => String::new(),
+        _ if sizes.len() == 1 || answer.curves.len() > 1 => String::new(),
         1 => format!(", at size {}", most.size),
         _ => format!(", {} of them at size {}", number::count(most.replies.borrowed), most.size),
     };
@@ -261,31 +212,39 @@ fn borrowed_replies(sweep: &SeriesSweep) -> Option<String> {
     ))
 }
 
-pub(super) fn method(sweep: &SeriesSweep) -> Vec<String> {
-    let series = &sweep.series;
+pub(super) fn method(answer: &SeriesAnswer) -> Vec<String> {
     let mut lines = vec![
         "A time is that of the whole program, and the span runs from its first call to the end of its last. Runs of \
-         one size are averaged, and only successful calls are counted."
+         one size are averaged, and only successful calls are counted. The requests and tokens a minute are those \
+         that start within the busiest minute of any run."
             .to_owned(),
     ];
-    if series.is_rehearsed {
+    if answer.is_rehearsed() {
         lines.push("The program really ran, but its calls got recorded replies after their recorded times.".to_owned());
     }
-    if series.sizes().len() > 1 {
-        let [from, to] = [series.smallest(), series.largest()]
-            .map(|size| format!("{} at size {}", number::plain(size.figures.calls), size.size));
-        let kind = if series.work() == WorkKind::Grows { "growing" } else { "fixed" };
-        lines.push(format!("The work counts as {kind}, because the calls go from {from} to {to}."));
-    }
-    if sweep.has_estimates() {
-        lines.push(match series.work() {
-            WorkKind::Grows => "An estimate extends the growth between the two nearest measured sizes.".to_owned(),
-            WorkKind::Fixed => {
-                "An estimate simulates the largest run as a pool, and is scaled to the nearest measured \
-                                size. It cannot foresee a limit that no run has reached."
-                    .to_owned()
-            }
-        });
-    }
+    lines.extend(by_curve(answer, kind_of_work));
+    lines.extend(by_curve(answer, method_of_estimates));
     lines
+}
+
+fn kind_of_work(sweep: &SeriesSweep) -> Option<String> {
+    let series = &sweep.series;
+    if series.sizes().len() == 1 {
+        return None;
+    }
+    let [from, to] = [series.smallest(), series.largest()]
+        .map(|size| format!("{} at size {}", number::plain(size.figures.calls), size.size));
+    let kind = if series.work() == WorkKind::Grows { "growing" } else { "fixed" };
+    Some(format!("The work counts as {kind}, because the calls go from {from} to {to}."))
+}
+
+fn method_of_estimates(sweep: &SeriesSweep) -> Option<String> {
+    let method = match sweep.series.work() {
+        WorkKind::Grows => "An estimate extends the growth between the two nearest measured sizes.",
+        WorkKind::Fixed => {
+            "An estimate simulates the largest run as a pool, and is scaled to the nearest measured size. It cannot \
+             foresee a limit that no run has reached."
+        }
+    };
+    sweep.has_estimates().then(|| method.to_owned())
 }

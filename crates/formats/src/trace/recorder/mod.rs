@@ -29,10 +29,12 @@ use self::call::Call;
 use self::event::{Event, Status};
 use self::quotes::{QuoteSearch, ReplySample};
 use self::tasks::Placement;
+use crate::trace::series::Axes;
 
 pub use self::event::{Frame, ReplyMatch, UnrecordedApi};
 pub use self::limits::{LimitKind, OtherLimit};
 pub use self::places::CallPlace;
+pub(in crate::trace) use self::rows::PROGRAM_PREFIX;
 pub use self::rows::{MAX_SIZE, RunLabel, starts_recording};
 pub use self::steps::{MAX_OPENINGS, RehearsedSteps, StepLabel, StepNames, is_same_opening};
 pub use self::totals::RecordedTotals;
@@ -78,6 +80,8 @@ pub struct RecordedProgram {
     pub hooks: HookReport,
     /// Only the caller knows when the command ran.
     pub label: Option<RunLabel>,
+    /// The run's values on the other axes of a rehearsal.
+    pub axes: Axes,
 }
 
 impl RecordedProgram {
@@ -131,7 +135,7 @@ impl RecordedProgram {
         let placements = tasks::place(&calls, &search.finish());
         let stated = calls.iter_mut().map(|call| (call.model.as_str(), &mut call.limits)).collect();
         let ignored_limits = limits::keep_those_per_minute(stated);
-        Ok(RecordedProgram { calls, placements, ignored_limits, hooks, label: None })
+        Ok(RecordedProgram { calls, placements, ignored_limits, hooks, label: None, axes: Axes::default() })
     }
 
     /// Returns true if no call was recorded.
@@ -182,7 +186,7 @@ impl RecordedProgram {
     ///
     /// Those of `out`.
     pub fn write(&self, out: &mut dyn Write) -> IoResult<()> {
-        rows::write(&self.calls, &self.placements, self.label, out)
+        rows::write(&self.calls, &self.placements, self.label, &self.axes, out)
     }
 
     /// Returns the figures of the summary.

@@ -8,9 +8,12 @@ use serde_json::{Map, Value, json};
 use super::call::Call;
 use super::event::ReplyMatch;
 use super::tasks::Placement;
+use crate::trace::series::{Axes, ClockKind};
 
 /// The version of the format.
 const VERSION: u32 = 1;
+/// What a digest starts with, so that no spreadsheet takes it for a number.
+pub(in crate::trace) const PROGRAM_PREFIX: &str = "p";
 /// The largest size that a row may state.
 pub const MAX_SIZE: u32 = 1_000_000;
 
@@ -26,6 +29,12 @@ pub struct RunLabel {
     pub size: Option<u32>,
     /// In a rehearsal of a size that was not recorded, the most calls that ran at once in the recording.
     pub recorded_peak: Option<u32>,
+    /// A digest of the command as it was typed, which tells the series of different programs apart.
+    pub program: Option<u64>,
+    /// The clock of a rehearsal.
+    pub clock: Option<ClockKind>,
+    /// How long a rehearsed program waited for a processor core.
+    pub queued_seconds: Option<f64>,
 }
 
 /// Returns true if a file that starts with these bytes was written by `brooks record`.
@@ -38,13 +47,18 @@ pub(super) fn write(
     calls: &[Call],
     placements: &[Placement],
     run: Option<RunLabel>,
+    axes: &Axes,
     out: &mut dyn Write,
 ) -> IoResult<()> {
     let mut thread_numbers = BTreeMap::new();
     for (call, placement) in calls.iter().zip(placements) {
         let next_number = thread_numbers.len() + 1;
         let thread = *thread_numbers.entry(call.thread).or_insert(next_number);
-        writeln!(out, "{}", Value::Object(row(call, placement, thread, run, calls.len())))?;
+        let mut row = row(call, placement, thread, run, calls.len());
+        if !axes.is_empty() {
+            row.insert("axes".to_owned(), json!(axes));
+        }
+        writeln!(out, "{}", Value::Object(row))?;
     }
     Ok(())
 }
@@ -92,6 +106,9 @@ fn row(
         ("size", json!(run.and_then(|run| run.size))),
         ("rehearsed", json!(call.rehearsed.map(ReplyMatch::name))),
         ("recorded_peak", json!(run.and_then(|run| run.recorded_peak))),
+        ("program", json!(run.and_then(|run| run.program).map(|digest| format!("{PROGRAM_PREFIX}{digest:016x}")))),
+        ("clock", json!(run.and_then(|run| run.clock))),
+        ("queued_s", json!(run.and_then(|run| run.queued_seconds).map(rounded))),
     ];
 
     let known = values.into_iter().filter(|(_, value)| !value.is_null());

@@ -33,9 +33,42 @@ pub struct Launch {
     /// True for a rehearsal whose first request had not been recorded.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub starts_with_new_request: bool,
+    /// A digest of the command as it was typed, if it had a size.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub program: Option<u64>,
+    /// The clock of a rehearsal, if the file states it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub clock: Option<ClockKind>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(in crate::trace) queued_us: Option<u64>,
+}
+
+/// The clock by which a rehearsed program ran.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ClockKind {
+    /// It jumped over the waits.
+    Virtual,
+    Real,
+}
+
+impl ClockKind {
+    pub const ALL: [ClockKind; 2] = [ClockKind::Virtual, ClockKind::Real];
+
+    pub fn name(self) -> &'static str {
+        match self {
+            ClockKind::Virtual => "virtual",
+            ClockKind::Real => "real",
+        }
+    }
 }
 
 impl Launch {
+    /// Returns how long a rehearsed program waited for a processor core.
+    pub fn queued(&self) -> Option<Time> {
+        self.queued_us.map(Time::from_us)
+    }
+
     /// Returns the time from the start of the command to its first call, which is time zero of the trace.
     pub fn before_calls(&self) -> Option<Time> {
         self.before_calls_us.map(Time::from_us)

@@ -1,24 +1,29 @@
 //! A *series* is a recording of one program at several stated sizes. `brooks record -n` and `brooks rehearse` write it.
+//! A rehearsal may vary other axes too, and then has a curve for each combination of their values.
 //!
-//! The importer makes a trace of each run, and keeps the stated size in its header. [`Series::new`] groups those traces.
+//! The importer makes a trace of each run, and keeps the stated size and axes in its header. [`Series::curves`] groups
+//! those traces.
 
+mod axes;
 mod launch;
 mod steps;
 mod totals;
 
-pub use launch::{Launch, ProgramEnding, ReplyCounts};
+pub use axes::Axes;
+pub use launch::{ClockKind, Launch, ProgramEnding, ReplyCounts};
 pub(in crate::trace) use steps::StoredStep;
 pub use steps::{ProgramStep, StepChange};
-pub use totals::{RunTotals, is_notable_outside, noise_outside_calls, stretch};
+pub use totals::{MinuteDemand, RunTotals, is_notable_outside, noise_outside_calls, stretch};
 
 use std::collections::BTreeMap;
 
 use crate::problem::{Problem, Problems, one_line};
 use crate::trace::model::Trace;
 
-/// The runs of a program, by size.
+/// The runs of one curve, by size.
 #[derive(Clone, Debug)]
 pub struct Series {
+    pub axes: Axes,
     sizes: Vec<RunsAtSize>,
 }
 
@@ -40,14 +45,31 @@ impl Series {
         })
     }
 
-    /// Groups runs by their stated sizes. `name` is the recording's name in errors.
+    /// Groups runs by their axes, in the order of the recording, and then by their stated sizes. `name` is the recording's name in errors.
     ///
     /// # Errors
     ///
     /// If there is no run, if a run has no size or no successful call, or if only some runs were rehearsed.
-    pub fn new(name: &str, runs: Vec<Trace>) -> Result<Series, Problems> {
+    pub fn curves(name: &str, runs: Vec<Trace>) -> Result<Vec<Series>, Problems> {
         check_same_source(name, &runs)?;
+        if runs.is_empty() {
+            return Err(error(name, "there is no run".to_owned(), "a file of `brooks record -n SIZES`"));
+        }
 
+        let mut positions: BTreeMap<Axes, usize> = BTreeMap::new();
+        let mut curves: Vec<(Axes, Vec<Trace>)> = Vec::new();
+        for run in runs {
+            let axes = run.header.axes();
+            let position = *positions.entry(axes.clone()).or_insert(curves.len());
+            if position == curves.len() {
+                curves.push((axes, Vec::new()));
+            }
+            curves[position].1.push(run);
+        }
+        curves.into_iter().map(|(axes, runs)| Series::new(name, axes, runs)).collect()
+    }
+
+    fn new(name: &str, axes: Axes, runs: Vec<Trace>) -> Result<Series, Problems> {
         let mut by_size: BTreeMap<u32, Vec<Trace>> = BTreeMap::new();
         for run in runs {
             let Some(size) = run.header.launch().size else {
@@ -60,11 +82,20 @@ impl Series {
             }
             by_size.entry(size).or_default().push(run);
         }
+        Ok(Series { axes, sizes: by_size.into_iter().map(|(size, runs)| RunsAtSize { size, runs }).collect() })
+    }
 
-        if by_size.is_empty() {
-            return Err(error(name, "there is no run".to_owned(), "a file of `brooks record -n SIZES`"));
+    /// Returns the same runs with the name of another model on every call, except the embeddings.
+    #[must_use]
+    pub fn with_model(&self, model: &str) -> Series {
+        let mut series = self.clone();
+        for run in series.sizes.iter_mut().flat_map(|size| &mut size.runs) {
+            let name = run.names.add(model);
+            for step in run.steps.iter_mut().filter(|step| !step.is_embedding_call()) {
+                step.model = Some(name);
+            }
         }
-        Ok(Series { sizes: by_size.into_iter().map(|(size, runs)| RunsAtSize { size, runs }).collect() })
+        series
     }
 
     /// Returns the sizes in ascending order. There is at least one.
@@ -76,13 +107,10 @@ impl Series {
         &self.sizes[self.sizes.len() - 1]
     }
 
-    /// Returns the most typical run of the largest size, and all other runs.
-    pub fn into_typical_run(mut self) -> (Trace, Vec<Trace>) {
-        let last = self.sizes.len() - 1;
-        let largest = &mut self.sizes[last].runs;
-        let position = RunTotals::most_typical(largest).unwrap_or_default();
-        let typical = largest.remove(position);
-        (typical, self.sizes.into_iter().flat_map(|size| size.runs).collect())
+    /// Returns the most typical run of the largest size.
+    pub fn typical_run(&self) -> &Trace {
+        let runs = &self.largest().runs;
+        &runs[RunTotals::most_typical(runs).unwrap_or_default()]
     }
 
     /// Returns all runs, from the smallest size to the largest.

@@ -5,6 +5,7 @@ use crate::trace::model::{Trace, TraceStep};
 
 /// Calls that overlap by less than this did not run at once. The recorder rounds its times.
 const ROUNDING: Time = Time::from_us(1000);
+const MINUTE: Time = Time::from_us(60_000_000);
 /// The time outside the calls is stated if it is over this share of a run.
 const NOTABLE_OUTSIDE_SHARE: f64 = 0.1;
 /// The time outside the calls is mostly start-up, which depends on the machine's load and caches. It may differ by
@@ -20,6 +21,48 @@ pub fn is_notable_outside(outside_seconds: f64, span_seconds: f64) -> bool {
 /// Returns by how many seconds this time outside the calls can be longer in another run of the same program.
 pub fn noise_outside_calls(outside_seconds: f64) -> f64 {
     OUTSIDE_NOISE_S + OUTSIDE_NOISE_SHARE * outside_seconds
+}
+
+/// The most successful calls that started within any minute of a run, and likewise the most tokens.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct MinuteDemand {
+    pub requests: u64,
+    /// `None` if a call does not report its tokens.
+    pub tokens: Option<u64>,
+}
+
+impl MinuteDemand {
+    /// The calls must be in the order of their starts.
+    fn new(calls: &[&TraceStep]) -> MinuteDemand {
+        let tokens: Option<Vec<u64>> =
+            calls.iter().map(|call| Some(u64::from(call.usage.input?) + u64::from(call.usage.output?))).collect();
+        MinuteDemand {
+            requests: most_in_a_minute(calls, &vec![1; calls.len()]),
+            tokens: tokens.map(|tokens| most_in_a_minute(calls, &tokens)),
+        }
+    }
+
+    /// Returns the demand that covers both.
+    #[must_use]
+    pub fn covering(self, other: MinuteDemand) -> MinuteDemand {
+        let tokens = self.tokens.zip(other.tokens).map(|(one, other)| one.max(other));
+        MinuteDemand { requests: self.requests.max(other.requests), tokens }
+    }
+}
+
+fn most_in_a_minute(calls: &[&TraceStep], amounts: &[u64]) -> u64 {
+    let mut first = 0;
+    let mut sum = 0;
+    let mut most = 0;
+    for (call, amount) in calls.iter().zip(amounts) {
+        sum += amount;
+        while call.start - calls[first].start >= MINUTE {
+            sum -= amounts[first];
+            first += 1;
+        }
+        most = most.max(sum);
+    }
+    most
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -38,6 +81,7 @@ pub struct RunTotals {
     pub peak_concurrency: u32,
     /// The summed durations of the successful calls.
     pub call_seconds: f64,
+    pub demand: MinuteDemand,
 }
 
 impl RunTotals {
@@ -56,6 +100,7 @@ impl RunTotals {
             output_tokens: sum_tokens(run, |step| step.usage.output),
             peak_concurrency: peak_concurrency(&answered),
             call_seconds: answered.iter().map(|step| (step.end - step.start).as_secs()).sum(),
+            demand: MinuteDemand::new(&answered),
         }
     }
 

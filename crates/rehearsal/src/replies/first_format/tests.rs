@@ -2,7 +2,7 @@ use serde_json::{Value, json};
 
 use super::Hashes;
 use crate::replies::tests::{Rehearsal, SALT, chat, document, parsed, research, with};
-use crate::replies::{Provider, ReplyFile};
+use crate::replies::{Provider, ReplyFile, RunConditions};
 use crate::trace::recorder::ReplyMatch::{Borrowed, Exact, Similar};
 
 /// Returns a rehearsal from a file of format 1, which has a reply to each request.
@@ -22,7 +22,7 @@ fn rehearsal(requests: &[Value]) -> Rehearsal {
     let text = lines.iter().map(Value::to_string).collect::<Vec<_>>().join("\n");
     let file = ReplyFile::read(&mut text.as_bytes()).unwrap();
     assert!(file.reveals_prompts());
-    let provider = Provider::new(&file, 1, 0, None);
+    let provider = Provider::new(&file, &RunConditions::as_recorded(1));
     Rehearsal { text, file, provider }
 }
 

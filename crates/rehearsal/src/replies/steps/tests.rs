@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use crate::replies::first_format::Hashes;
 use crate::replies::hash::word_hash;
 use crate::replies::tests::{Rehearsal, SALT, call, chat, parsed, with};
-use crate::replies::{Decision, Difference, Provider, ReplyFile, ReplyFileError};
+use crate::replies::{Decision, Difference, Provider, ReplyFile, ReplyFileError, RunConditions};
 use crate::trace::recorder::ReplyMatch::{Borrowed, Exact};
 use crate::trace::series::StepChange;
 
@@ -174,7 +174,7 @@ fn reworded_call_continues_the_chain_that_it_quotes() {
 #[test]
 fn seed_shuffles_only_the_reuse_of_replies() {
     let mut rehearsal = Rehearsal::new(&(0..8).map(|number| call(&chat(&speech(number)), "{}")).collect::<Vec<_>>());
-    rehearsal.provider = Provider::new(&rehearsal.file, 1, 5, None);
+    rehearsal.provider = Provider::new(&rehearsal.file, &RunConditions { seed: 5, ..RunConditions::as_recorded(1) });
 
     let first: Vec<usize> = (0..8).map(|_| rehearsal.position(&chat("New"))).collect();
     let mut second: Vec<usize> = (0..8).map(|_| rehearsal.position(&chat("New"))).collect();

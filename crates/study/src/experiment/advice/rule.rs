@@ -38,6 +38,8 @@ pub struct AdviceGoal {
     /// Fraction by which the advised team may be slower than the fastest, without a deadline or a value of time.
     pub time_tolerance: f64,
     eligibility: Eligibility,
+    /// True if the work grows with the team, so that the largest team within the limits is advised.
+    prefers_largest: bool,
 }
 
 /// What [`Candidate::is_eligible`] has already taken into account.
@@ -57,11 +59,17 @@ impl Default for AdviceGoal {
             value_of_hour: None,
             time_tolerance: TIME_TOLERANCE,
             eligibility: Eligibility::IgnoresDeadline,
+            prefers_largest: false,
         }
     }
 }
 
 impl AdviceGoal {
+    /// Returns the goal for work that grows with the team: the largest team within the deadline and the budget.
+    pub(crate) fn largest_team() -> AdviceGoal {
+        AdviceGoal { prefers_largest: true, ..AdviceGoal::default() }
+    }
+
     /// Returns the goal for teams whose eligibility already says whether they meet the deadline, if there is one. The
     /// rule then excludes no further team as late, and advises the cheapest.
     pub(crate) fn among_punctual_teams(has_deadline: bool) -> AdviceGoal {
@@ -275,7 +283,9 @@ impl<'a> Shortlist<'a> {
 
     /// Returns the index of the team that best meets the goal in time and cost. Quality is not considered here.
     fn winner(mut self, goal: &AdviceGoal) -> Option<usize> {
-        if let Some(value_of_hour) = goal.value_of_hour {
+        if goal.prefers_largest {
+            self.keep_near_lowest(|team| 1.0 / f64::from(team.agents), 0.0);
+        } else if let Some(value_of_hour) = goal.value_of_hour {
             self.keep_near_lowest(|team| team.cost + value_of_hour * team.time / SECONDS_PER_HOUR, 0.0);
         } else {
             if !goal.has_deadline() {

@@ -120,9 +120,10 @@ fn detail_fields(details: &InputDetails) -> Vec<String> {
 fn series_field(series: &SeriesRecord) -> String {
     let mut sizes = Vec::new();
     for size in &series.sizes {
-        let SizeRecord { size, borrowed, runs } = size;
+        let SizeRecord { size, axes, borrowed, runs } = size;
+        let axes = if axes.is_empty() { String::new() } else { format!(" \"axes\": {},", json!(axes)) };
         let runs: Vec<String> = runs.iter().map(run_object).collect();
-        sizes.push(format!("{{\"size\": {size}, \"borrowed\": {borrowed}, \"runs\": [{}]}}", runs.join(",\n")));
+        sizes.push(format!("{{\"size\": {size},{axes} \"borrowed\": {borrowed}, \"runs\": [{}]}}", runs.join(",\n")));
     }
     format!("\"series\": {{\"rehearsed\": {}, \"sizes\": [\n{}\n]}}", series.rehearsed, sizes.join(",\n"))
 }

@@ -1,11 +1,14 @@
 //! The figures of a series at each of its sizes, and the kind of work that they show.
 
+use std::collections::BTreeSet;
+
 use crate::engine::math::pow;
 use crate::problem::{Note, Problem, Problems, one_line};
 use crate::scenario::PriceFile;
 use crate::trace::Trace;
 use crate::trace::series::{
-    Launch, ReplyCounts, RunTotals, RunsAtSize, Series, is_notable_outside, noise_outside_calls,
+    Axes, ClockKind, Launch, MinuteDemand, ReplyCounts, RunTotals, RunsAtSize, Series, is_notable_outside,
+    noise_outside_calls,
 };
 
 /// The work grows if the calls rise by at least this factor, which is the cube root of one doubling.
@@ -17,6 +20,10 @@ const SIMILAR_CALLS: f64 = 1.25;
 /// The runs of a series follow each other on one machine, so their time outside the calls has only this share of the
 /// noise that a check allows.
 const SHARE_OF_NOISE: f64 = 0.5;
+/// A size with failed attempts has lost calls if it made less than this share of the most successful calls.
+const MIN_SHARE_OF_CALLS: f64 = 0.95;
+/// The status of a call that a rate limit has refused.
+const RATE_LIMITED: &str = "429";
 /// The position of the output tokens in `Bill::parts`.
 const OUTPUT_PART: usize = 3;
 
@@ -60,6 +67,12 @@ pub struct MeasuredSize {
     pub runs: Vec<RunTotals>,
     /// The sum over all runs; zero unless they were rehearsed.
     pub replies: ReplyCounts,
+    /// The costs of the cheapest and of the most expensive run.
+    pub cost_range: Option<(f64, f64)>,
+    /// The clock of all runs; `None` if they differ in it.
+    pub clock: Option<ClockKind>,
+    /// True if a rehearsed program has given up a call that the rate limit refused.
+    has_abandoned_calls: bool,
     /// The part of the mean cost that output tokens caused.
     pub(super) output_cost: f64,
     /// That of the first run.
@@ -76,7 +89,7 @@ impl MeasuredSize {
         let input_tokens: Option<u64> = runs.iter().map(|run| run.input_tokens).sum();
         let output_tokens: Option<u64> = runs.iter().map(|run| run.output_tokens).sum();
         // A bill leaves out the calls without tokens, so it would be too low.
-        let cost: Option<f64> = input_tokens.and(output_tokens).and(costs.into_iter().sum());
+        let cost: Option<f64> = input_tokens.and(output_tokens).and(costs.iter().copied().sum());
         let figures = SizeFigures {
             span_seconds: runs.iter().map(|run| run.span_seconds).sum::<f64>() / count,
             outside_seconds: runs.iter().map(|run| run.outside_seconds).sum::<f64>() / count,
@@ -87,7 +100,31 @@ impl MeasuredSize {
         };
         let output_cost = output_costs.iter().sum::<f64>() / count;
         let launch = at_size.runs[0].header.launch();
-        MeasuredSize { size: at_size.size, figures, runs, replies: at_size.replies(), output_cost, launch }
+        let clock = clock_of(&at_size.runs[0]);
+        MeasuredSize {
+            size: at_size.size,
+            figures,
+            runs,
+            replies: at_size.replies(),
+            cost_range: cost.map(|_| range(costs.iter().flatten().copied())),
+            clock: at_size.runs.iter().all(|run| clock_of(run) == clock).then_some(clock),
+            has_abandoned_calls: launch.rehearsed.is_some() && at_size.runs.iter().any(has_abandoned_call),
+            output_cost,
+            launch,
+        }
+    }
+
+    /// Returns the requests and the tokens of the busiest minute of any run.
+    pub fn demand(&self) -> MinuteDemand {
+        self.runs.iter().fold(self.runs[0].demand, |demand, run| demand.covering(run.demand))
+    }
+
+    /// Returns the time within which this share of the runs have finished.
+    pub fn seconds_within(&self, share: f64) -> f64 {
+        let mut times: Vec<f64> = self.runs.iter().map(RunTotals::seconds).collect();
+        times.sort_by(f64::total_cmp);
+        let rank = (share * times.len() as f64).ceil() as usize;
+        times[rank.clamp(1, times.len()) - 1]
     }
 
     /// Returns the largest number of calls that ran at once in any run.
@@ -102,8 +139,7 @@ impl MeasuredSize {
 
     /// Returns the times of the fastest and of the slowest run.
     pub fn time_range(&self) -> (f64, f64) {
-        let times = self.runs.iter().map(RunTotals::seconds);
-        (times.clone().fold(f64::INFINITY, f64::min), times.fold(0.0, f64::max))
+        range(self.runs.iter().map(RunTotals::seconds))
     }
 
     pub(super) fn mean_call_seconds(&self) -> f64 {
@@ -112,16 +148,33 @@ impl MeasuredSize {
     }
 }
 
+/// Returns the lowest and the highest of some amounts.
+fn range(amounts: impl Iterator<Item = f64> + Clone) -> (f64, f64) {
+    (amounts.clone().fold(f64::INFINITY, f64::min), amounts.fold(0.0, f64::max))
+}
+
+fn clock_of(run: &Trace) -> ClockKind {
+    run.header.launch().clock.unwrap_or(ClockKind::Real)
+}
+
+/// Returns true if a task ends with a call that the rate limit refused. A retry would belong to the same task.
+fn has_abandoned_call(run: &Trace) -> bool {
+    let mut seen = BTreeSet::new();
+    let mut last_calls = run.steps.iter().rev().filter(|step| seen.insert(step.task));
+    last_calls.any(|step| step.more().error.is_some_and(|error| run.name(error) == RATE_LIMITED))
+}
+
 fn cost_and_output_cost(run: &Trace, prices: &PriceFile) -> (Option<f64>, f64) {
     let bill = prices.bill(run);
     (prices.stated_costs(run, &mut run.steps.iter()).total_with(Some(&bill)), bill.parts[OUTPUT_PART])
 }
 
-/// The figures of a series, without its calls.
+/// The figures of one curve of a series, without its calls.
 #[derive(Clone, Debug)]
 pub struct MeasuredSeries {
     /// The name of the recording.
     pub name: String,
+    pub axes: Axes,
     sizes: Vec<MeasuredSize>,
     pub is_rehearsed: bool,
 }
@@ -136,7 +189,12 @@ impl MeasuredSeries {
             let message = format!("the calls at size {} took no time", untimed.size);
             return Err(Problems::one(Problem::new("series", name, 0, "", message, "calls with durations")));
         }
-        Ok(MeasuredSeries { name: name.to_owned(), sizes, is_rehearsed: series.is_rehearsed() })
+        Ok(MeasuredSeries {
+            name: name.to_owned(),
+            axes: series.axes.clone(),
+            sizes,
+            is_rehearsed: series.is_rehearsed(),
+        })
     }
 
     /// Returns the sizes in ascending order. There is at least one.
@@ -159,8 +217,7 @@ impl MeasuredSeries {
 
     /// Returns the shortest and the longest time outside the calls. All sizes share the shortest.
     pub fn outside_range(&self) -> (f64, f64) {
-        let times = self.sizes.iter().map(|size| size.figures.outside_seconds);
-        (times.clone().fold(f64::INFINITY, f64::min), times.fold(0.0, f64::max))
+        range(self.sizes.iter().map(|size| size.figures.outside_seconds))
     }
 
     pub fn has_notable_time_outside_calls(&self) -> bool {
@@ -195,6 +252,19 @@ impl MeasuredSeries {
         if grows { WorkKind::Grows } else { WorkKind::Fixed }
     }
 
+    pub(super) fn most_calls(&self) -> f64 {
+        self.sizes.iter().map(|size| size.figures.calls).fold(0.0, f64::max)
+    }
+
+    /// Returns the sizes that may not have finished their job, and so look too fast and too cheap.
+    pub(super) fn sizes_with_lost_calls(&self) -> Vec<u32> {
+        let enough_calls = if self.work() == WorkKind::Fixed { MIN_SHARE_OF_CALLS * self.most_calls() } else { 0.0 };
+        let lossy = self.sizes.iter().filter(|size| {
+            size.has_abandoned_calls || (size.failed_calls() > 0.0 && size.figures.calls < enough_calls)
+        });
+        lossy.map(|size| size.size).collect()
+    }
+
     /// Returns false if the work seems fixed, but the sizes are less than a doubling apart.
     pub fn is_work_certain(&self) -> bool {
         self.work() == WorkKind::Grows || self.largest().size / 2 >= self.smallest().size
@@ -227,13 +297,8 @@ impl MeasuredSeries {
             && have_similar_calls(second.figures.calls, largest.figures.calls)
     }
 
-    /// Checks that a question which needs a simulation can use the largest run as a pool, and returns a note that says
-    /// so. `cause` names the question, such as `--set`.
-    ///
-    /// # Errors
-    ///
-    /// If the series shows that the program is not a pool.
-    pub fn check_pool(&self, cause: &str) -> Result<Note, Problems> {
+    /// Refuses a curve that is not that of a pool, or else returns the note that its largest run is simulated.
+    pub(super) fn check_pool(&self, cause: &str) -> Result<Note, Problems> {
         let cause = one_line(cause);
         let size = self.largest().size;
         let difference = match (self.work(), self.concurrency_cap()) {

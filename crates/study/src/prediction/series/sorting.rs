@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use crate::engine::number;
-use crate::prediction::series::measured::{MeasuredSeries, have_similar_calls};
+use crate::prediction::series::curves::SeriesCurves;
+use crate::prediction::series::measured::have_similar_calls;
+use crate::prediction::series::programs::{curves_by_program, describe_other_program};
 use crate::prediction::what_if::{Purpose, RecordingKind, RunPicker};
 use crate::problem::{Note, Problem, Problems};
 use crate::scenario::PriceFile;
@@ -21,9 +23,9 @@ pub struct RunSorter {
 
 /// The runs of a recording, ready for a prediction.
 pub struct SortedRuns {
-    /// Of a series, this has a typical run of the largest size.
+    /// Of a series, this has a typical run of the largest size on the first curve.
     pub picker: RunPicker,
-    pub series: Option<Arc<MeasuredSeries>>,
+    pub series: Option<Arc<SeriesCurves>>,
     pub notes: Vec<Note>,
     /// The error for a caller that takes the runs as one program's, if they are neither a series nor repeats.
     pub mismatch: Option<Problems>,
@@ -77,14 +79,22 @@ impl SortedRuns {
             return Err(error(name, message, "a single run; `brooks sweep FILE` shows a series"));
         }
 
-        let series = Series::new(name, runs)?;
-        self.series = Some(Arc::new(MeasuredSeries::new(name, &series, prices)?));
-        let (typical, others) = series.into_typical_run();
+        let curves = curves_by_program(name, runs)?;
+        let typical = curves[0].typical_run();
+        let others = curves.iter().flat_map(Series::runs).filter(|run| !std::ptr::eq(*run, typical));
+        let others: Vec<&Trace> = others.collect();
+
         // The caller reports on the prices of the picked run. The other runs may have used other models.
-        if prices.bill(&typical).unpriced == 0 && others.iter().any(|run| prices.bill(run).unpriced > 0) {
-            self.notes.extend(prices.caveats(&BilledCalls::of(&others), "--prices FILE"));
+        if prices.bill(typical).unpriced == 0 && others.iter().any(|run| prices.bill(run).unpriced > 0) {
+            let mut calls = BilledCalls::default();
+            let has_user_prices = false;
+            for run in &others {
+                calls.add(run, has_user_prices);
+            }
+            self.notes.extend(prices.caveats(&calls, "--prices FILE"));
         }
-        self.pick(typical, &others);
+        self.pick(typical.clone(), others);
+        self.series = Some(Arc::new(SeriesCurves::new(name, curves, prices)?));
         Ok(())
     }
 
@@ -108,7 +118,7 @@ impl SortedRuns {
         self.pick(typical, &runs);
     }
 
-    fn pick(&mut self, run: Trace, others: &[Trace]) {
+    fn pick<'a>(&mut self, run: Trace, others: impl IntoIterator<Item = &'a Trace>) {
         self.picker.add(run);
         for other in others {
             self.picker.leave_out(other);
@@ -125,6 +135,9 @@ fn describe_difference(runs: &[Trace]) -> Option<String> {
     let mut endings = runs.iter().filter_map(|run| run.header.launch().ending);
     if endings.next().is_some_and(|ending| endings.any(|other| other != ending)) {
         return Some("the program did not end in the same way in all runs".to_owned());
+    }
+    if let Some(difference) = others.iter().find_map(|other| describe_other_program(first, other)) {
+        return Some(difference.to_owned());
     }
     let workers = workers_of(first);
     if let Some(other) = others.iter().map(workers_of).find(|other| *other != workers) {

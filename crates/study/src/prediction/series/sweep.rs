@@ -1,15 +1,13 @@
-//! The rows of a series, with the advised size and the reasons to distrust them.
+//! The rows of one curve of a series, with the advised size and the reasons to distrust them.
 
 use std::sync::Arc;
 
 use crate::experiment::advice::AdviceGoal;
+use crate::prediction::series::choice::{SeriesLimits, SizeChoice};
 use crate::prediction::series::estimate::{self, CallShape};
 use crate::prediction::series::laws::SeriesLaws;
 use crate::prediction::series::measured::{MeasuredSeries, MeasuredSize, SizeFigures, WorkKind, have_similar_calls};
 use crate::problem::Problems;
-
-/// A size with failed attempts has lost calls if it made less than this share of the most successful calls.
-const MIN_SHARE_OF_CALLS: f64 = 0.95;
 
 /// Simulates the largest run as a pool, and returns the span of its calls in seconds at each of these sizes.
 pub type PoolTimes<'a> = &'a dyn Fn(&[u32]) -> Result<Vec<Option<f64>>, Problems>;
@@ -37,7 +35,7 @@ pub enum SeriesDoubt {
     ModelDecidesSize,
     /// The work seems fixed, but the sizes are less than a doubling apart.
     CloseSizes,
-    /// These sizes of fixed work had failures and fewer successful calls, so their times are too short.
+    /// These sizes have lost calls to failures, so their times are too short.
     LostCalls(Vec<u32>),
     /// The work does not grow with the size, but its successful calls range from `fewest` to `most`.
     UnequalWork { fewest: f64, most: f64 },
@@ -47,10 +45,7 @@ pub struct SeriesSweep {
     pub series: Arc<MeasuredSeries>,
     /// The measured and the estimated sizes, in ascending order.
     pub rows: Vec<SeriesRow>,
-    /// The index of the advised row. Only fixed work at several sizes has one.
-    pub advised: Option<usize>,
-    /// The index of the fastest row that could be advised.
-    pub fastest: Option<usize>,
+    pub choice: SizeChoice,
     /// How much slower than the fastest size the advised one may be.
     pub time_tolerance: f64,
     pub laws: SeriesLaws,
@@ -61,11 +56,12 @@ pub struct SeriesSweep {
 
 impl SeriesSweep {
     /// Builds the rows of the measured sizes, and estimates any others among the `asked` sizes.
-    ///
-    /// # Errors
-    ///
-    /// The errors of `pool_times`.
-    pub fn new(series: Arc<MeasuredSeries>, asked: &[u32], pool_times: PoolTimes<'_>) -> Result<SeriesSweep, Problems> {
+    pub(super) fn new(
+        series: Arc<MeasuredSeries>,
+        asked: &[u32],
+        limits: SeriesLimits,
+        pool_times: PoolTimes<'_>,
+    ) -> Result<SeriesSweep, Problems> {
         let source = if series.is_rehearsed { RowSource::Rehearsed } else { RowSource::Recorded };
         let mut rows = Vec::new();
         for size in series.sizes() {
@@ -79,6 +75,8 @@ impl SeriesSweep {
         let estimates = match series.work() {
             _ if missing.is_empty() || series.may_repeat_recorded_team() => vec![None; missing.len()],
             WorkKind::Grows => missing.iter().map(|&size| estimate::growing_work(&series, size)).collect(),
+            // The simulated pool is that of one curve, and knows nothing of its axes.
+            WorkKind::Fixed if !series.axes.is_empty() => vec![None; missing.len()],
             WorkKind::Fixed => predict_as_pool(&series, &missing, pool_times)?,
         };
         let mut unestimated = Vec::new();
@@ -90,37 +88,24 @@ impl SeriesSweep {
         }
         rows.sort_by_key(|row| row.size);
 
-        let mut sweep = SeriesSweep {
+        Ok(SeriesSweep {
             rows,
-            advised: None,
-            fastest: None,
+            choice: SizeChoice::new(&series, limits),
             time_tolerance: AdviceGoal::default().time_tolerance,
             laws: SeriesLaws::new(&series),
             doubts: find_doubts(&series),
             unestimated,
             series,
-        };
-        sweep.advise();
-        Ok(sweep)
+        })
     }
 
-    /// Chooses the smallest measured size that is nearly the fastest, apart from the time that all sizes share.
-    fn advise(&mut self) {
-        let series = &self.series;
-        if series.work() == WorkKind::Grows || series.sizes().len() == 1 || series.may_repeat_recorded_team() {
-            return;
-        }
+    pub fn row(&self, size: u32) -> Option<&SeriesRow> {
+        self.rows.iter().find(|row| row.size == size)
+    }
 
-        let lossy_sizes = sizes_with_lost_calls(series);
-        let candidates = self.rows.iter().enumerate();
-        let mut candidates = candidates.filter(|(_, row)| row.measured.is_some() && !lossy_sizes.contains(&row.size));
-        let seconds = |row: &SeriesRow| series.compared_seconds(&row.figures);
-        let fastest = candidates.clone().min_by(|(_, a), (_, b)| seconds(a).total_cmp(&seconds(b)));
-        let Some((fastest_index, fastest)) = fastest else { return };
-
-        let longest_time = seconds(fastest) * (1.0 + self.time_tolerance);
-        self.advised = candidates.find(|(_, row)| seconds(row) <= longest_time).map(|(index, _)| index);
-        self.fastest = Some(fastest_index);
+    pub fn advised_size(&self) -> Option<u32> {
+        let SizeChoice::Advised { size, .. } = self.choice else { return None };
+        Some(size)
     }
 
     /// Returns how many times as fast as the smallest measured size a row is. Growing work has no speedup.
@@ -180,34 +165,23 @@ fn nearest(series: &MeasuredSeries, size: u32) -> &MeasuredSize {
     series.sizes().iter().min_by(|a, b| factor(a).total_cmp(&factor(b))).unwrap_or(series.largest())
 }
 
-fn most_calls(series: &MeasuredSeries) -> f64 {
-    series.sizes().iter().map(|size| size.figures.calls).fold(0.0, f64::max)
-}
-
-fn sizes_with_lost_calls(series: &MeasuredSeries) -> Vec<u32> {
-    let enough_calls = MIN_SHARE_OF_CALLS * most_calls(series);
-    let lossy = series.sizes().iter().filter(|size| size.failed_calls() > 0.0 && size.figures.calls < enough_calls);
-    lossy.map(|size| size.size).collect()
-}
-
 fn find_doubts(series: &MeasuredSeries) -> Vec<SeriesDoubt> {
     if series.may_repeat_recorded_team() {
         return vec![SeriesDoubt::ModelDecidesSize];
     }
-    let mut doubts = Vec::new();
-    if series.work() == WorkKind::Grows || series.sizes().len() == 1 {
-        return doubts;
-    }
 
-    if !series.is_work_certain() {
-        doubts.push(SeriesDoubt::CloseSizes);
-    }
-    let lossy_sizes = sizes_with_lost_calls(series);
-    let complete = series.sizes().iter().filter(|size| !lossy_sizes.contains(&size.size));
-    let fewest = complete.map(|size| size.figures.calls).fold(f64::INFINITY, f64::min);
-    let most = most_calls(series);
-    if !have_similar_calls(fewest, most) {
-        doubts.push(SeriesDoubt::UnequalWork { fewest, most });
+    let mut doubts = Vec::new();
+    let lossy_sizes = series.sizes_with_lost_calls();
+    if series.work() == WorkKind::Fixed && series.sizes().len() > 1 {
+        if !series.is_work_certain() {
+            doubts.push(SeriesDoubt::CloseSizes);
+        }
+        let complete = series.sizes().iter().filter(|size| !lossy_sizes.contains(&size.size));
+        let most = series.most_calls();
+        let fewest = complete.map(|size| size.figures.calls).fold(most, f64::min);
+        if !have_similar_calls(fewest, most) {
+            doubts.push(SeriesDoubt::UnequalWork { fewest, most });
+        }
     }
     if !lossy_sizes.is_empty() {
         doubts.push(SeriesDoubt::LostCalls(lossy_sizes));

@@ -61,6 +61,10 @@ fn refuse_lost_rows(path: &str, runs: &[Run], context: &mut ImportContext) {
 fn to_trace(path: &str, run: Run, context: &mut ImportContext) -> Trace {
     let mut builder = Builder::new(&run.name, RECORDER_FORMAT, "brooks record");
     builder.header().set_launch(run.launch());
+    builder.header().set_axes(&run.attempts[0].axes);
+    if run.attempts[0].size.is_some() {
+        builder.header().set_series_file(path);
+    }
     let mut attempts = run.attempts;
     continuations::follow_quotations(&mut attempts);
     builder.header().set_application();

@@ -11,14 +11,13 @@ use crate::table::timestamp;
 use crate::trace::import::naming;
 use crate::trace::model::Usage;
 use crate::trace::pool::LimitUnit;
-use crate::trace::recorder::MAX_SIZE;
-use crate::trace::series::ProgramEnding;
-use crate::trace::series::StepChange;
+use crate::trace::recorder::{MAX_SIZE, PROGRAM_PREFIX};
+use crate::trace::series::{Axes, ClockKind, ProgramEnding, StepChange};
 
 /// The newest version of the format that brooks reads.
 pub(super) const VERSION: u64 = 1;
 /// The keys of that version, apart from those of the limits.
-const KEYS: [&str; 32] = [
+const KEYS: &[&str] = &[
     "recorder",
     "start",
     "duration_s",
@@ -51,6 +50,10 @@ const KEYS: [&str; 32] = [
     "size",
     "rehearsed",
     "recorded_peak",
+    "program",
+    "clock",
+    "queued_s",
+    "axes",
 ];
 
 pub(super) struct Attempt {
@@ -86,6 +89,10 @@ pub(super) struct Attempt {
     pub(super) size: Option<u32>,
     pub(super) rehearsed: Option<ReplyChoice>,
     pub(super) recorded_peak: Option<u32>,
+    pub(super) program: Option<u64>,
+    pub(super) clock: Option<ClockKind>,
+    pub(super) queued: Option<Time>,
+    pub(super) axes: Axes,
 }
 
 /// How a rehearsal chose the reply to a call.
@@ -163,6 +170,11 @@ impl Attempt {
             size: optional(row, "size", "a whole number from 1 to 1,000,000", as_size)?,
             rehearsed: optional(row, "rehearsed", "exact, similar or borrowed", as_reply_choice)?,
             recorded_peak: count(row, "recorded_peak")?,
+            program: optional(row, "program", "the digest that brooks has written", as_program)?,
+            clock: optional(row, "clock", "virtual or real", as_clock)?,
+            queued: optional(row, "queued_s", "seconds, zero or more", as_time)?,
+            axes: optional(row, "axes", "an object with a text or a number for each axis", as_axes)?
+                .unwrap_or_default(),
         })
     }
 
@@ -267,6 +279,26 @@ fn as_reply_choice(value: &Value) -> Option<ReplyChoice> {
         "borrowed" => Some(ReplyChoice::Borrowed),
         _ => None,
     }
+}
+
+fn as_program(value: &Value) -> Option<u64> {
+    u64::from_str_radix(value.as_str()?.strip_prefix(PROGRAM_PREFIX)?, 16).ok()
+}
+
+fn as_clock(value: &Value) -> Option<ClockKind> {
+    ClockKind::ALL.into_iter().find(|clock| value == clock.name())
+}
+
+fn as_axes(value: &Value) -> Option<Axes> {
+    let mut axes = Axes::default();
+    for (name, value) in value.as_object()? {
+        axes = match value {
+            Value::String(text) => axes.with(name, text),
+            Value::Number(number) => axes.with(name, &number.to_string()),
+            _ => return None,
+        };
+    }
+    Some(axes)
 }
 
 fn as_names(value: &Value) -> Option<Vec<String>> {

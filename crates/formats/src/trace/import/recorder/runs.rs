@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::row::{Attempt, ReplyChoice};
 use crate::engine::Time;
-use crate::trace::series::{Launch, ReplyCounts};
+use crate::trace::series::{Axes, Launch, ReplyCounts};
 
 /// The attempts of one run, in the order of their starts. There is at least one.
 pub(super) struct Run {
@@ -14,10 +14,10 @@ pub(super) struct Run {
 
 /// Returns the runs in the order of their first rows. A single run is named `stem`, and others as in `debate-n4`.
 pub(super) fn split(stem: &str, attempts: Vec<Attempt>) -> Vec<Run> {
-    let mut positions: BTreeMap<(Option<Time>, Option<u32>), usize> = BTreeMap::new();
+    let mut positions: BTreeMap<(Option<Time>, Option<u32>, Axes), usize> = BTreeMap::new();
     let mut runs: Vec<Run> = Vec::new();
     for attempt in attempts {
-        let position = positions.entry((attempt.run_start, attempt.size)).or_insert(runs.len());
+        let position = positions.entry((attempt.run_start, attempt.size, attempt.axes.clone())).or_insert(runs.len());
         if runs.get(*position).is_some_and(|run| run.starts_again_with(&attempt)) {
             *position = runs.len();
         }
@@ -79,6 +79,9 @@ impl Run {
             rehearsed,
             recorded_peak: first.recorded_peak,
             starts_with_new_request: matches!(first.rehearsed, Some(ReplyChoice::Similar | ReplyChoice::Borrowed)),
+            program: first.program,
+            clock: first.clock,
+            queued_us: first.queued.map(Time::as_us),
         }
     }
 }

@@ -32,5 +32,5 @@ pub use bare_log::{holds_batch, looks_like_one_job};
 pub use comparison::{CostBasis, ModelChange, RunComparison, RunDoubt, RunMetric, RunMetricKind};
 pub use record::RunRecord;
 pub use series::{SeriesComparison, SizeComparison};
-pub use series_record::{SeriesRecord, SizeRecord};
+pub use series_record::{SeriesPoint, SeriesRecord, SizeRecord};
 pub use table_settings::TableSettings;

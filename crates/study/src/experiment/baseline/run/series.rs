@@ -1,8 +1,8 @@
-//! Compares two series. Each size is compared as one logged run.
+//! Compares two series. Each size of each curve is compared as one logged run.
 
 use super::comparison::{RunComparison, RunMetricKind};
 use super::record::RunRecord;
-use super::series_record::{SeriesRecord, SizeRecord};
+use super::series_record::{SeriesPoint, SeriesRecord, SizeRecord};
 use crate::engine::math;
 use crate::experiment::baseline::outcome::{CheckVerdict, Overall};
 use crate::experiment::baseline::requests::Tolerances;
@@ -15,18 +15,18 @@ const BORROWED_TOLERANCE: f64 = 0.1;
 #[derive(Clone, Debug)]
 pub struct SeriesComparison {
     pub is_rehearsal: bool,
-    /// The sizes that both series have, in ascending order.
+    /// The sizes that both series have, in the order of the baseline.
     pub sizes: Vec<SizeComparison>,
     /// The sizes that only the baseline has.
-    pub missing_sizes: Vec<u32>,
+    pub missing_sizes: Vec<SeriesPoint>,
     /// The sizes that the baseline lacks.
-    pub new_sizes: Vec<u32>,
+    pub new_sizes: Vec<SeriesPoint>,
 }
 
 /// The comparison of one size. Arrays of two values are `[before, now]`.
 #[derive(Clone, Debug)]
 pub struct SizeComparison {
-    pub size: u32,
+    pub point: SeriesPoint,
     pub runs: [usize; 2],
     /// The mean time of a run.
     pub seconds: [f64; 2],
@@ -45,14 +45,14 @@ impl SeriesComparison {
         let mut sizes = Vec::new();
         let mut missing_sizes = Vec::new();
         for old in &before.sizes {
-            let Some(new) = now.at(old.size) else {
-                missing_sizes.push(old.size);
+            let Some(new) = now.at(&old.point()) else {
+                missing_sizes.push(old.point());
                 continue;
             };
             let joined = [old.joined(), new.joined()];
             let runs = joined.each_ref();
             sizes.push(SizeComparison {
-                size: old.size,
+                point: old.point(),
                 runs: runs.map(|run| run.runs),
                 seconds: runs.map(RunRecord::seconds),
                 calls: runs.map(|run| run.per_run(|task| task.calls)),
@@ -62,7 +62,7 @@ impl SeriesComparison {
             });
         }
 
-        let new_sizes = now.sizes.iter().map(|new| new.size).filter(|size| before.at(*size).is_none()).collect();
+        let new_sizes = now.sizes.iter().map(SizeRecord::point).filter(|point| before.at(point).is_none()).collect();
         SeriesComparison { is_rehearsal, sizes, missing_sizes, new_sizes }
     }
 

@@ -1,24 +1,35 @@
 //! The section `series` of a baseline: the runs of a program that was recorded or rehearsed at several sizes.
 
+use std::collections::BTreeSet;
+
 use serde::Deserialize;
 
 use super::record::RunRecord;
 use crate::experiment::baseline::requests::PriceOf;
-use crate::trace::series::Series;
+use crate::trace::series::{Axes, Series};
 
 /// The runs of a series, summed up by task.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct SeriesRecord {
     /// True if the replies came from a file.
     pub rehearsed: bool,
-    /// In ascending order.
+    /// Curve by curve, each in ascending order.
     pub sizes: Vec<SizeRecord>,
 }
 
-/// The runs at one size.
+/// A size on one curve of a series.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct SeriesPoint {
+    pub axes: Axes,
+    pub size: u32,
+}
+
+/// The runs at one size of one curve.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct SizeRecord {
     pub size: u32,
+    #[serde(default)]
+    pub axes: Axes,
     /// The number of rehearsed calls whose reply had been used before, or belongs to an unrelated request.
     pub borrowed: u64,
     pub runs: Vec<RunRecord>,
@@ -30,14 +41,20 @@ impl SeriesRecord {
     /// # Errors
     ///
     /// The size of a run in which no call has a duration.
-    pub fn new(series: &Series, prices_of: PriceOf<'_>) -> Result<SeriesRecord, u32> {
+    pub fn new(curves: &[Series], prices_of: PriceOf<'_>) -> Result<SeriesRecord, u32> {
         let mut sizes = Vec::new();
-        for at_size in series.sizes() {
+        for (series, at_size) in curves.iter().flat_map(|series| series.sizes().iter().map(move |size| (series, size)))
+        {
             let runs = at_size.runs.iter().map(|run| RunRecord::new(std::slice::from_ref(run), prices_of));
             let runs = runs.collect::<Option<_>>().ok_or(at_size.size)?;
-            sizes.push(SizeRecord { size: at_size.size, borrowed: at_size.replies().borrowed, runs });
+            sizes.push(SizeRecord {
+                size: at_size.size,
+                axes: series.axes.clone(),
+                borrowed: at_size.replies().borrowed,
+                runs,
+            });
         }
-        Ok(SeriesRecord { rehearsed: series.is_rehearsed(), sizes })
+        Ok(SeriesRecord { rehearsed: curves.iter().any(Series::is_rehearsed), sizes })
     }
 
     /// Returns the number of runs at the size that has the fewest.
@@ -47,17 +64,23 @@ impl SeriesRecord {
 
     pub(in crate::experiment::baseline) fn is_valid(&self) -> bool {
         let has_valid_runs = |size: &SizeRecord| !size.runs.is_empty() && size.runs.iter().all(RunRecord::is_valid);
+        let points: BTreeSet<SeriesPoint> = self.sizes.iter().map(SizeRecord::point).collect();
         !self.sizes.is_empty()
-            && self.sizes.is_sorted_by(|a, b| a.size < b.size)
+            && points.len() == self.sizes.len()
+            && self.sizes.is_sorted_by(|a, b| a.axes != b.axes || a.size < b.size)
             && self.sizes.iter().all(has_valid_runs)
     }
 
-    pub(super) fn at(&self, size: u32) -> Option<&SizeRecord> {
-        self.sizes.iter().find(|record| record.size == size)
+    pub(super) fn at(&self, point: &SeriesPoint) -> Option<&SizeRecord> {
+        self.sizes.iter().find(|record| record.size == point.size && record.axes == point.axes)
     }
 }
 
 impl SizeRecord {
+    pub fn point(&self) -> SeriesPoint {
+        SeriesPoint { axes: self.axes.clone(), size: self.size }
+    }
+
     /// Returns the number of tasks in all runs together.
     pub fn task_count(&self) -> usize {
         self.runs.iter().map(RunRecord::task_count).sum()
