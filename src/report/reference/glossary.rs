@@ -243,8 +243,10 @@ static WORDS: &[Word] = &[
     ),
     word(
         "step",
-        "One busy interval of an agent: it decides on its current view, computes, and commits its action.",
-        &["action", "commit"],
+        "In a recorded program, the calls that do one job, such as a debater's or a judge's: they have the same \
+         settings, code and opening of the prompt. In a simulation, one busy interval of an agent, from its decision \
+         to its commit.",
+        &["rehearsal", "action", "commit"],
     ),
     word("action", "Content of a step: work on tasks, assign tasks, monitor, or wait.", &["step"]),
     word(

@@ -58,8 +58,19 @@ pub(in crate::report) static EVERYDAY: &[(&str, &str, &[&str])] = &[
     (
         "rehearsal",
         "A run of your unchanged program in which the model's replies come from a file, so that it needs no key and \
-         costs no tokens. `brooks record --replies` keeps the replies, and `brooks rehearse` runs any sizes with them. \
-         A reply is borrowed if it was used before, or belongs to an unrelated request.",
-        &["series"],
+         costs no tokens. `brooks record --replies` keeps the replies, and `brooks rehearse` runs any sizes with them.",
+        &["series", "step", "borrowed"],
+    ),
+    (
+        "borrowed",
+        "A reply in a rehearsal that was used before, or was recorded for another step. The real model might have \
+         answered at another length.",
+        &["rehearsal", "step"],
+    ),
+    (
+        "pool",
+        "Workers that take independent tasks from one queue. Its work stays the same with more workers, so one \
+         recording predicts the other sizes.",
+        &["recording", "series"],
     ),
 ];

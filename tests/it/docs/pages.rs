@@ -126,7 +126,8 @@ const GLOSSARY: [(&str, &[&str]); 4] = [
     ),
     ("Sweeps and checks", &["run", "sweep", "axis", "point", "curve", "condition", "baseline", "assertion"]),
     ("Scaling", &["time", "speedup", "critical path", "serial share", "amdahl", "gustafson", "gunther"]),
-    ("Other inputs", &["recording", "workflow", "plan", "pilot"]),
+    ("Real programs", &["recording", "pool", "series", "rehearsal", "step", "borrowed"]),
+    ("Other inputs", &["workflow", "plan", "pilot"]),
 ];
 
 fn glossary_tables() -> String {
