@@ -8,7 +8,7 @@ use std::hint::black_box;
 use std::process::ExitCode;
 use std::time::Instant;
 
-use brooks::internal::replies::{Exchange, Provider, ReplyCollector, ReplyFile, Request};
+use brooks::internal::replies::{Exchange, Provider, ReplyCollector, ReplyFile, Request, RunConditions};
 use brooks::internal::trace::recorder::RecordedProgram;
 use brooks::internal::trace::secrets::Secrets;
 use serde_json::json;
@@ -50,7 +50,7 @@ fn file(replies: usize, words: (usize, usize)) -> ReplyFile {
 /// Returns the median.
 fn milliseconds(replies: usize, words: (usize, usize)) -> f64 {
     let file = file(replies, words);
-    let mut provider = Provider::new(&file, 1, 0, None);
+    let mut provider = Provider::new(&file, &RunConditions::as_recorded(1));
     let mut times = Vec::new();
     for number in (0..replies).step_by(replies / REQUESTS) {
         let body = request(number, words, "Tuesday");
