@@ -235,8 +235,8 @@ fn time_cell(row: &PointResult, time: TimeMetric) -> Cell {
     Cell::interval(row.metric(time.name()).map(Summary::interval), number::interval_seconds)
 }
 
-/// Builds a table with one row per architecture and team size. If `extra_metric` is given, a final column shows it.
-/// An overloaded team gets no times.
+/// Builds a table with one row per architecture and team size. If `extra_metric` is given, a further column shows it,
+/// and for a workflow's requests another one shows their cost. An overloaded team gets no times.
 pub(super) fn table_in_terms(
     comparisons: &[Comparison],
     has_prices: bool,
@@ -269,6 +269,8 @@ pub(super) fn table_in_terms(
     ];
     columns.extend(incidents::columns(&incident_kinds));
     columns.extend(extra_metric.map(|time| Column::number(&format!("{}.mean", time.name()), time_name(time))));
+    let has_request_cost = has_prices && extra_metric == Some(TimeMetric::RequestP95);
+    columns.extend(has_request_cost.then(|| Column::number("request_cost.mean", "cost of a request")));
 
     let mut table = Table::new(columns);
     for entry in comparisons.iter().flat_map(|comparison| &comparison.entries) {
@@ -277,6 +279,9 @@ pub(super) fn table_in_terms(
         cells.extend(incidents::cells(&incident_kinds, &entry.row));
         if let Some(extra_metric) = extra_metric {
             cells.push(if is_overloaded { Cell::none() } else { time_cell(&entry.row, extra_metric) });
+        }
+        if has_request_cost {
+            cells.push(Cell::shown(entry.row.metric("request_cost").map(|cost| cost.mean), number::money));
         }
         table.push(cells);
     }

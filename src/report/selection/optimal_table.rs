@@ -445,6 +445,9 @@ fn team_json(team: &CandidateTeam, answer: &OptimalResult) -> Value {
 
 /// Describes a metric of a row with its interval, which need not be symmetric for a figure of requests.
 fn metric_json(row: &PointResult, name: &str) -> Option<Value> {
+    if name == RequestMetric::Cost.name() && row.lacks_prices() {
+        return None;
+    }
     match RequestMetric::named(name).and_then(|metric| row.request_metric(metric)) {
         Some(estimate) => Some(json!({ "mean": estimate.value, "ci95": [estimate.low, estimate.high] })),
         None => row.metric(name).map(|summary| json_interval(summary.interval())),

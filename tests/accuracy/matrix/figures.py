@@ -180,7 +180,7 @@ def check_readers(t: Trial, source: list[Json], right: Json) -> None:
 
 
 @probe(WRITTEN, 0.6)
-def figures_of_a_run(t: Trial) -> None:
+def counts_of_a_run(t: Trial) -> None:
     words = ["run", *job(t), *QUICK]
     screen = t.run(*words, "--trace-out", "run.steps.jsonl", accept=EXIT_CODES)
     metrics = t.json(*words, accept=EXIT_CODES)["metrics"]
@@ -195,7 +195,7 @@ def figures_of_a_run(t: Trial) -> None:
 
 
 @probe(RECORDED, 1)
-def figures_of_a_recording(t: Trial) -> None:
+def counts_of_a_recording(t: Trial) -> None:
     source, truth = [t.input.path, *t.input.flags], t.input.truth
     right = {name: truth[name] for name in ("calls", "failed_calls", "input_tokens", "output_tokens")}
     check_readers(t, source, right)

@@ -201,8 +201,8 @@ def rewritten_workflow(t: Trial) -> None:
             t.same(
                 "agrees",
                 "parts add up",
-                {"cost": row["request_cost.mean"] * t.input.scenario["workload"]["requests"]["count"]},
-                {"cost": row["cost.mean"]},
+                {"cost": (row["request_cost.mean"] or 0) * t.input.scenario["workload"]["requests"]["count"]},
+                {"cost": row["cost.mean"] or 0},
                 "requests",
                 1e-3,
             )

@@ -28,14 +28,6 @@ from probes import (
 )
 
 
-def counts_hung_calls(scenario: Json) -> bool:
-    """True if hung requests count as calls. In a trace, they are part of the step that repeats them."""
-    scenario = scenario or {}
-    steps = json.dumps(scenario.get("workload", {}).get("workflow", []))
-    handles_failures = any(f'"{key}":' in steps for key in ("timeout", "first_of", "hedge", "fallback"))
-    return handles_failures and bool(scenario.get("api_errors", {}).get("timeout_rate"))
-
-
 def skipped_steps(t: Trial) -> int:
     """The number of tasks in a workflow's trace that no step completes, such as lost races and unused fallbacks."""
     one_run(t, "--trace-out", "skipped.steps.jsonl", *QUICK)
@@ -101,16 +93,6 @@ def trace_of_run(t: Trial) -> None:
                 response = group["response_s"]["mean"]
                 is_within_run = 0 <= response <= figures["makespan_s"] + 1e-6
                 t.check("round trip", "no step takes longer than the run", is_within_run, "analyze", f"{response} s")
-        if counts_hung_calls(t.input.scenario):
-            shared = tuple(name for name in shared if name != "llm_calls")
-            lacking = figures["llm_calls"] - group["llm_calls"]["mean"]
-            t.check(
-                "round trip",
-                "a trace lacks only calls that failed",
-                0 <= lacking <= figures["failed_calls"],
-                "analyze",
-                f"it lacks {lacking}, and {figures['failed_calls']} failed",
-            )
         t.same(
             "round trip",
             "read again, the figures are the same",

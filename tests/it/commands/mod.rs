@@ -4,6 +4,7 @@ mod agreement;
 mod compare_and_sweep;
 mod crossings;
 mod doubts;
+mod figures;
 mod inputs_and_formats;
 mod matrix;
 mod notes;

@@ -19,6 +19,7 @@ pub(super) fn cells(row: &PointResult, likely_time: Option<(f64, f64)>) -> Vec<(
             RequestMetric::Mean | RequestMetric::P50 | RequestMetric::P95 | RequestMetric::P99 => {
                 time_parts(row, metric, likely_time)
             }
+            RequestMetric::Cost if row.lacks_prices() => None,
             RequestMetric::Cost => total_parts(row, &["cost"]),
             RequestMetric::Calls => total_parts(row, &["llm_calls"]),
             RequestMetric::Tokens => total_parts(row, &["input_tokens", "output_tokens"]),
