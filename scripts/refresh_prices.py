@@ -51,6 +51,7 @@ KEYS = {
     "cache_write_1h": "cache_creation_input_token_cost_above_1hr",
     "cached_input": "cache_read_input_token_cost",
     "output": "output_cost_per_token",
+    "reasoning": "output_cost_per_reasoning_token",
     "audio_input": "input_cost_per_audio_token",
     "audio_output": "output_cost_per_audio_token",
 }
@@ -143,8 +144,11 @@ def cache_minimums(catalogue: dict[str, Entry]) -> dict[str, int]:
 
 def prices(entry: Entry, suffix: str = "") -> str:
     """Format the prices of one tier, per million tokens."""
-    listed = ((ours, entry.get(theirs + suffix)) for ours, theirs in KEYS.items())
-    return ", ".join(f"{key}: {price * 1e6:g}" for key, price in listed if isinstance(price, float) and price > 0)
+    found = {ours: entry.get(theirs + suffix) for ours, theirs in KEYS.items()}
+    if found["reasoning"] == found["output"]:
+        del found["reasoning"]
+    listed = {key: price for key, price in found.items() if isinstance(price, float) and price > 0}
+    return ", ".join(f"{key}: {price * 1e6:g}" for key, price in listed.items())
 
 
 def factors(entry: Entry) -> str:

@@ -358,16 +358,17 @@ models:
   qwen-flash: { input: 0.05, cache_write: 0.0625, cache_write_1h: 0.0625, cached_input: 0.01, output: 0.4, tiers: [{ above: 256k, input: 0.25, cache_write: 0.3125, cached_input: 0.05, output: 2 }] }
   qwen-flash-2025-07-28: { input: 0.05, output: 0.4, tiers: [{ above: 256k, input: 0.25, output: 2 }] }
   qwen-max: { input: 1.6, cached_input: 0.32, output: 6.4 }
-  qwen-plus: { input: 0.4, cache_write: 0.5, cache_write_1h: 0.5, cached_input: 0.08, output: 1.2, tiers: [{ above: 256k, input: 1.2, cache_write: 1.5, cached_input: 0.24, output: 3.6 }] }
+  qwen-plus: { input: 0.4, cache_write: 0.5, cache_write_1h: 0.5, cached_input: 0.08, output: 1.2, reasoning: 4, tiers: [{ above: 256k, input: 1.2, cache_write: 1.5, cached_input: 0.24, output: 3.6, reasoning: 12 }] }
   qwen-plus-2025-01-25: { input: 0.4, output: 1.2 }
-  qwen-plus-2025-04-28: { input: 0.4, output: 1.2 }
-  qwen-plus-2025-07-14: { input: 0.4, output: 1.2 }
-  qwen-plus-2025-07-28: { input: 0.4, output: 1.2, tiers: [{ above: 256k, input: 1.2, output: 3.6 }] }
-  qwen-plus-2025-09-11: { input: 0.4, output: 1.2, tiers: [{ above: 256k, input: 1.2, output: 3.6 }] }
-  qwen-plus-2025-12-01: { input: 0.4, output: 1.2, tiers: [{ above: 256k, input: 1.2, output: 3.6 }] }
-  qwen-plus-latest: { input: 0.4, output: 1.2, tiers: [{ above: 256k, input: 1.2, output: 3.6 }] }
-  qwen-turbo: { input: 0.05, output: 0.2 }
-  qwen-turbo-latest: { input: 0.05, output: 0.2 }
+  qwen-plus-2025-04-28: { input: 0.4, output: 1.2, reasoning: 4 }
+  qwen-plus-2025-07-14: { input: 0.4, output: 1.2, reasoning: 4 }
+  qwen-plus-2025-07-28: { input: 0.4, output: 1.2, reasoning: 4, tiers: [{ above: 256k, input: 1.2, output: 3.6, reasoning: 12 }] }
+  qwen-plus-2025-09-11: { input: 0.4, output: 1.2, reasoning: 4, tiers: [{ above: 256k, input: 1.2, output: 3.6, reasoning: 12 }] }
+  qwen-plus-2025-12-01: { input: 0.4, output: 1.2, reasoning: 4, tiers: [{ above: 256k, input: 1.2, output: 3.6, reasoning: 12 }] }
+  qwen-plus-latest: { input: 0.4, output: 1.2, reasoning: 4, tiers: [{ above: 256k, input: 1.2, output: 3.6, reasoning: 12 }] }
+  qwen-turbo: { input: 0.05, output: 0.2, reasoning: 0.5 }
+  qwen-turbo-2024-11-01: { input: 0.05, output: 0.2 }
+  qwen-turbo-latest: { input: 0.05, output: 0.2, reasoning: 0.5 }
   qwen3-coder-flash: { input: 0.3, cache_write: 0.375, cache_write_1h: 0.375, cached_input: 0.06, output: 1.5, tiers: [{ above: 32k, input: 0.5, cache_write: 0.625, cached_input: 0.1, output: 2.5 }, { above: 128k, input: 0.8, cache_write: 1, cached_input: 0.16, output: 4 }, { above: 256k, input: 1.6, cache_write: 2, cached_input: 0.32, output: 9.6 }] }
   qwen3-coder-flash-2025-07-28: { input: 0.3, output: 1.5, tiers: [{ above: 32k, input: 0.5, output: 2.5 }, { above: 128k, input: 0.8, output: 4 }, { above: 256k, input: 1.6, output: 9.6 }] }
   qwen3-coder-plus: { input: 1, cached_input: 0.1, output: 5, tiers: [{ above: 32k, input: 1.8, cached_input: 0.18, output: 9 }, { above: 128k, input: 3, cached_input: 0.3, output: 15 }, { above: 256k, input: 6, cached_input: 0.6, output: 60 }] }

@@ -290,3 +290,26 @@ fn built_in_prices_cover_dated_model_names_and_long_prompts() {
         assert!((billed - cost).abs() < 1e-9, "{model}: {billed}");
     }
 }
+
+#[test]
+fn reasoning_has_its_own_price_in_each_tier() {
+    // qwen-plus has $0.40 for input, $1.20 for output and $4 for reasoning, and three times that above 256k tokens.
+    for (input, factor) in [(100_000, 1.0), (300_000, 3.0)] {
+        let folder = TempDir::new().expect("a folder");
+        let recorded = json!({
+            "recorder": 1, "start": 1_800_000_000, "duration_s": 1, "task": "item-1", "status": 200,
+            "model": "qwen-plus", "input_tokens": input, "output_tokens": 30_000, "reasoning_tokens": 20_000,
+        });
+        let logged = format!(
+            "start,duration_s,model,input_tokens,output_tokens,reasoning_tokens\n\
+             2027-01-01T00:00:00Z,1,qwen-plus,{input},30000,20000\n"
+        );
+
+        for (name, text) in [("run.jsonl", format!("{recorded}\n")), ("calls.csv", logged)] {
+            std::fs::write(folder.path().join(name), text).expect("written");
+            let ran = brooks(format!("replay {name} --format json").as_str()).within(folder.path()).run();
+            let expected = factor * (f64::from(input) * 0.4 + 10_000.0 * 1.2 + 20_000.0 * 4.0) / 1e6;
+            assert_cost(&ran.json()["summary"]["cost"], expected);
+        }
+    }
+}

@@ -29,6 +29,7 @@ mod hints;
 pub mod import;
 mod leads;
 pub mod ledger;
+pub mod maker;
 pub mod model;
 mod names;
 pub mod native;

@@ -54,8 +54,9 @@ impl StatedUsage {
         true
     }
 
-    /// Stores the stated cost in a call, and the stated total if it differs from the sum of the call's tokens.
+    /// Stores the stated cost and reasoning in a call, and the total if it differs from the sum of the call's tokens.
     pub(super) fn store_in_call(mut self, call: &mut TraceStep) {
+        call.set_reasoning_tokens(self.reasoning.unwrap_or(0));
         let read = call.tokens().unwrap_or_default();
         self.total = self.total.filter(|&total| !adds_up(read, total.into()));
         if self.cost.is_some() || self.total.is_some() {

@@ -23,6 +23,8 @@ const SERVICE_TIER: &str = "x.service_tier";
 /// Step keys for the audio among the input and the output tokens.
 const AUDIO_INPUT: &str = "x.audio_input_tokens";
 const AUDIO_OUTPUT: &str = "x.audio_output_tokens";
+/// Step key for the reasoning among the output tokens.
+const REASONING: &str = "x.reasoning_tokens";
 /// Step key that marks a call to a local server.
 const LOCAL: &str = "x.local";
 
@@ -99,6 +101,9 @@ pub struct BillingDetails {
     /// The tokens of the cache write that have a lifetime of 12 hours.
     #[serde(skip_serializing_if = "is_default")]
     pub cache_write_12h: u32,
+    /// The output tokens that are reasoning.
+    #[serde(skip_serializing_if = "is_default")]
+    pub reasoning: u32,
 }
 
 pub(crate) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
@@ -125,6 +130,8 @@ pub struct TokenUsage {
     pub(crate) audio: [u32; 2],
     /// The tokens of a single call that were written to the cache for 12 hours. They are also counted in `cache_write`.
     pub(crate) cache_write_12h: u32,
+    /// The reasoning tokens of a single call. They are also counted in `output`.
+    pub(crate) reasoning: u32,
 }
 
 impl TokenUsage {
@@ -148,6 +155,7 @@ impl TokenUsage {
             tier: details.tier,
             audio: [details.audio_input, details.audio_output],
             cache_write_12h: details.cache_write_12h,
+            reasoning: details.reasoning,
         }
     }
 
@@ -163,8 +171,8 @@ impl TokenUsage {
 
     /// Returns the prices of this call. Every cost of a recorded call comes from here.
     ///
-    /// The prices depend on the size of the prompt, the lifetime of the cache writes, the service tier and the audio.
-    /// If the tokens of a category have several prices, the mean is used.
+    /// The prices depend on the size of the prompt, the lifetime of the cache writes, the service tier, the audio and
+    /// the reasoning. If the tokens of a category have several prices, the mean is used.
     #[doc(hidden)]
     pub fn prices(self, model: &ModelPrices) -> Option<Prices> {
         let one_hour_share = share(self.cache_write_1h, self.cache_write + self.cache_write_1h);
@@ -175,7 +183,7 @@ impl TokenUsage {
         self.prices_from(model, prices)
     }
 
-    /// Applies the service tier and the audio of this call to the model's standard `text_prices`.
+    /// Applies the service tier, the audio and the reasoning of this call to the model's standard `text_prices`.
     #[doc(hidden)]
     pub fn prices_from(self, model: &ModelPrices, text_prices: Prices) -> Option<Prices> {
         // The prices of a provider's API do not apply to a model that ran on a local server.
@@ -188,8 +196,11 @@ impl TokenUsage {
 
         let input_audio_share = share(audio_input, self.fresh_input);
         let output_audio_share = share(audio_output, self.output);
-        let input_price = mean_price_with_audio(text_prices.input, model.terms.audio_input, input_audio_share);
-        let output_price = mean_price_with_audio(text_prices.output, model.terms.audio_output, output_audio_share);
+        let reasoning_share = share(self.reasoning.into(), self.output).min(1.0 - output_audio_share);
+        let input_price = text_prices.input + surcharge(text_prices.input, model.terms.audio_input, input_audio_share);
+        let output_price = text_prices.output
+            + surcharge(text_prices.output, model.terms.audio_output, output_audio_share)
+            + surcharge(text_prices.output, model.reasoning_at(self.input()), reasoning_share);
 
         Some(Prices {
             input: factor * input_price,
@@ -218,9 +229,9 @@ fn share(part: u64, whole: u64) -> f64 {
     part.min(whole) as f64 / whole.max(1) as f64
 }
 
-/// Returns the mean price of tokens of which a share is audio. Without a price for audio, all count as text.
-fn mean_price_with_audio(text_price: f64, audio_price: Option<f64>, audio_share: f64) -> f64 {
-    text_price + audio_price.map_or(0.0, |audio_price| (audio_price - text_price) * audio_share)
+/// Returns what a share of tokens with its own price adds to the mean price. Without such a price, all count as text.
+fn surcharge(text_price: f64, own_price: Option<f64>, share: f64) -> f64 {
+    own_price.map_or(0.0, |own_price| (own_price - text_price) * share)
 }
 
 impl AddAssign for TokenUsage {
@@ -252,6 +263,7 @@ impl TraceStep {
                 (CACHE_WRITE_12H, _) => details.cache_write_12h = count(),
                 (AUDIO_INPUT, _) => details.audio_input = count(),
                 (AUDIO_OUTPUT, _) => details.audio_output = count(),
+                (REASONING, _) => details.reasoning = count(),
                 (FAST, Value::Bool(true)) => details.tier = ServiceTier::Fast,
                 (SERVICE_TIER, Value::String(name)) => details.tier = ServiceTier::from_name(name),
                 (LOCAL, Value::Bool(true)) => is_local = true,
@@ -280,6 +292,13 @@ impl TraceStep {
             if tokens > 0 {
                 self.more_mut().extra.set(key, tokens);
             }
+        }
+    }
+
+    /// Records how many of the output tokens are reasoning.
+    pub(crate) fn set_reasoning_tokens(&mut self, tokens: u32) {
+        if tokens > 0 {
+            self.more_mut().extra.set(REASONING, tokens);
         }
     }
 

@@ -79,6 +79,8 @@ pub struct ListedPrices {
     pub cached_input: Option<f64>,
     /// Output tokens.
     pub output: Option<f64>,
+    /// Output tokens that the model spent on reasoning.
+    pub reasoning: Option<f64>,
 }
 
 impl ListedPrices {
@@ -90,6 +92,7 @@ impl ListedPrices {
             cache_write_1h: price("cache_write_1h"),
             cached_input: price("cached_input"),
             output: price("output"),
+            reasoning: price("reasoning"),
         }
     }
 
@@ -155,16 +158,21 @@ struct Tier {
     prices: Prices,
     /// The price of writing to a prompt cache that lasts one hour.
     cache_write_1h: f64,
+    /// The price of reasoning tokens, if it differs from the price of other output.
+    reasoning: Option<f64>,
 }
 
 impl Tier {
     /// The ratios that fill the gaps in a model's base prices: cached tokens cost as much as other input, and one-hour
     /// writes cost twice as much.
-    const DEFAULT: Tier =
-        Tier { prices: Prices { input: 1.0, cache_write: 1.0, cached_input: 1.0, output: 0.0 }, cache_write_1h: 2.0 };
+    const DEFAULT: Tier = Tier {
+        prices: Prices { input: 1.0, cache_write: 1.0, cached_input: 1.0, output: 0.0 },
+        cache_write_1h: 2.0,
+        reasoning: None,
+    };
 
     /// Fills the gaps in `listed` from this tier. Cache prices keep their ratio to the input price: if `listed` only
-    /// doubles the input price, then the cache prices double too.
+    /// doubles the input price, then the cache prices double too. Reasoning keeps its ratio to the output price.
     fn fill_gaps(&self, listed: ListedPrices) -> Tier {
         let input = listed.input.unwrap_or(self.prices.input);
         let scale = if self.prices.input > 0.0 { input / self.prices.input } else { 1.0 };
@@ -174,15 +182,25 @@ impl Tier {
             cached_input: listed.cached_input.unwrap_or(self.prices.cached_input * scale),
             output: listed.output.unwrap_or(self.prices.output),
         };
-        Tier { prices, cache_write_1h: listed.cache_write_1h.unwrap_or(self.cache_write_1h * scale) }
+        let output_scale = if self.prices.output > 0.0 { prices.output / self.prices.output } else { 1.0 };
+        let reasoning = listed.reasoning.or(self.reasoning.map(|price| price * output_scale));
+        Tier {
+            prices,
+            cache_write_1h: listed.cache_write_1h.unwrap_or(self.cache_write_1h * scale),
+            reasoning: reasoning.filter(|price| price.total_cmp(&prices.output).is_ne()),
+        }
     }
 
     fn to_json(self) -> serde_json::Value {
-        let Tier { prices, cache_write_1h } = self;
-        serde_json::json!({
+        let Tier { prices, cache_write_1h, reasoning } = self;
+        let mut json = serde_json::json!({
             "input": prices.input, "cache_write": prices.cache_write, "cache_write_1h": cache_write_1h,
             "cached_input": prices.cached_input, "output": prices.output,
-        })
+        });
+        if let Some(reasoning) = reasoning {
+            json["reasoning"] = reasoning.into();
+        }
+        json
     }
 }
 
@@ -206,12 +224,22 @@ impl ModelPrices {
     /// Returns the prices of a call with a prompt of `context_tokens`. `hour_share` is the share of the call's cache
     /// writes that last an hour.
     pub fn at(&self, context_tokens: u64, hour_share: f64) -> Prices {
-        let tier = match self.long_context.iter().rfind(|(above, _)| context_tokens > *above) {
-            Some((_, highest_tier_reached)) => highest_tier_reached,
-            None => &self.base,
-        };
+        let tier = self.tier_at(context_tokens);
         let cache_write = tier.prices.cache_write * (1.0 - hour_share) + tier.cache_write_1h * hour_share;
         Prices { cache_write, ..tier.prices }
+    }
+
+    /// Returns the price of reasoning in a call with a prompt of `context_tokens`, if it differs from other output.
+    #[doc(hidden)]
+    pub fn reasoning_at(&self, context_tokens: u64) -> Option<f64> {
+        self.tier_at(context_tokens).reasoning
+    }
+
+    fn tier_at(&self, context_tokens: u64) -> &Tier {
+        match self.long_context.iter().rfind(|(above, _)| context_tokens > *above) {
+            Some((_, highest_tier_reached)) => highest_tier_reached,
+            None => &self.base,
+        }
     }
 
     /// Returns the prices of a simulated call with a prompt of `context_tokens`.
@@ -300,7 +328,8 @@ impl ModelPrices {
 impl From<Prices> for ModelPrices {
     fn from(prices: Prices) -> ModelPrices {
         let cache_write_1h = Tier::DEFAULT.cache_write_1h * prices.input;
-        ModelPrices { base: Tier { prices, cache_write_1h }, long_context: Vec::new(), terms: PriceTerms::default() }
+        let base = Tier { prices, cache_write_1h, reasoning: None };
+        ModelPrices { base, long_context: Vec::new(), terms: PriceTerms::default() }
     }
 }
 

@@ -55,6 +55,8 @@ pub(super) struct ChatCall<'a> {
     pub(super) is_empty: bool,
     /// Number of input tokens that were written to the one-hour cache.
     pub(super) cache_write_1h: u32,
+    /// Number of output tokens that are reasoning.
+    pub(super) reasoning: u32,
 }
 
 /// Facts about a tool call.
@@ -148,6 +150,7 @@ impl ChatRun {
             session::lose_empty(&mut self.builder, &mut step);
         }
         step.set_cache_write_1h(call.cache_write_1h);
+        step.set_reasoning_tokens(call.reasoning);
         if let Some(finish) = call.finish {
             step.more_mut().finish_reasons.push(self.builder.name(&naming::error_type(finish)));
         }

@@ -234,10 +234,11 @@ impl<'a> FamilyReader<'a> {
         let id = text(fields, "id");
         let model = first_text(fields, "modelID", "model.id");
         let finish = text(fields, "finish");
+        let reasoning = tokens(fields, "tokens.reasoning").unwrap_or(0);
         self.run.call(
             agent,
             end,
-            &ChatCall { id, model, usage, finish, start: Some(start), is_empty, ..ChatCall::default() },
+            &ChatCall { id, model, usage, finish, start: Some(start), is_empty, reasoning, ..ChatCall::default() },
         );
 
         for tool in tools {

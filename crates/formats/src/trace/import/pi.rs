@@ -141,6 +141,7 @@ fn chat_call<'a>(entry: &'a Value, message: &'a Value, usage: Usage, end: Time) 
         is_lost: false,
         is_empty: message["content"].as_array().is_some_and(Vec::is_empty),
         cache_write_1h: tokens(message, "usage.cacheWrite1h").unwrap_or(0),
+        ..ChatCall::default()
     }
 }
 

@@ -118,7 +118,17 @@ fn add_answers(run: &mut ChatRun, messages: &[Value]) -> bool {
         let (usage, billing) =
             reported.map(|counts| usage::response_usage(counts, model.unwrap_or_default())).unwrap_or_default();
         let end = now.or(run.until(agent)).unwrap_or(Time::ZERO);
-        run.call(agent, end, &ChatCall { model, usage, cache_write_1h: billing.cache_write_1h, ..ChatCall::default() });
+        run.call(
+            agent,
+            end,
+            &ChatCall {
+                model,
+                usage,
+                cache_write_1h: billing.cache_write_1h,
+                reasoning: billing.reasoning,
+                ..ChatCall::default()
+            },
+        );
         mark_order(run);
     }
     has_times

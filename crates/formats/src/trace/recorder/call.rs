@@ -15,7 +15,7 @@ use crate::trace::usage::{BillingDetails, ServiceTier};
 /// The name of the model is text from the program, so its length is limited.
 const MAX_MODEL_CHARACTERS: usize = 100;
 /// Times from different clocks or processes may disagree by this much.
-const CLOCK_TOLERANCE_S: f64 = 0.002;
+pub(super) const CLOCK_TOLERANCE_S: f64 = 0.002;
 
 /// A process, and the number of a thread or a job within it.
 pub(super) type InProcess = (u64, u64);
@@ -27,6 +27,9 @@ pub(super) struct Call {
     pub(super) duration_s: f64,
     pub(super) status: Status,
     pub(super) body: i64,
+    /// A hash of the reply's text, or zero if that is short.
+    pub(super) reply: u64,
+    pub(super) local_port: Option<u32>,
     pub(super) rehearsed: Option<ReplyMatch>,
     pub(super) stand_in_group: Option<usize>,
     /// Calls with equal sites share one.
@@ -58,6 +61,8 @@ impl Call {
             duration_s: event.duration_s.max(0.0),
             status: event.status,
             body: event.body,
+            reply: event.reply.text.iter().copied().fold(0, u64::wrapping_add),
+            local_port: event.local_port,
             rehearsed: event.rehearsed,
             stand_in_group: event.stand_in_group,
             site: event.site.as_ref().map(|site| shared(site, sites)),

@@ -22,8 +22,18 @@ pub(super) enum Event {
     Skipped(IgnoredAny),
     /// A rehearsal has refused a connection to the named host.
     Refused(String),
+    /// A connection to the named host has failed while replies were recorded.
+    Unreachable(String),
+    Serving(ServedPort),
     Unrecorded(UnrecordedApi),
     Call(Box<CallEvent>),
+}
+
+/// A port on which a recorded process listens.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
+pub(super) struct ServedPort {
+    pub(super) port: u32,
+    pub(super) process: u64,
 }
 
 /// A way of using a model that the hooks notice, but cannot record.
@@ -63,6 +73,8 @@ pub(super) struct CallEvent {
     pub(super) usage: Value,
     pub(super) tier: Option<String>,
     pub(super) server: Server,
+    /// The port of the server, if it is on the same machine.
+    pub(super) local_port: Option<u32>,
     /// The headers on rate limits, with names in lower case.
     pub(super) limits: BTreeMap<String, String>,
     pub(super) rehearsed: Option<ReplyMatch>,
@@ -72,7 +84,7 @@ pub(super) struct CallEvent {
     /// The thread, task or job of a pool that made the call, numbered in the order in which the process created them.
     #[serde(default)]
     pub(super) launch: u64,
-    /// A hash of the path and the body.
+    /// A hash of the model and the body.
     pub(super) body: i64,
     pub(super) request: Hashes,
     pub(super) reply: Hashes,

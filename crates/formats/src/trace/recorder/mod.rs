@@ -4,6 +4,7 @@
 //! |---|---|
 //! | parse an event | `event` |
 //! | decide which stated limits are per minute | `limits` |
+//! | leave out redirects, and the calls that a gateway passes on | `hops` |
 //! | find the replies that a request quotes | `quotes` |
 //! | find retries, and group the calls into tasks | `tasks` |
 //! | group the calls into steps, and name them | `steps` |
@@ -12,6 +13,7 @@
 
 mod call;
 mod event;
+mod hops;
 mod limits;
 mod places;
 mod quotes;
@@ -57,6 +59,8 @@ pub struct HookReport {
     pub damaged: usize,
     /// The number of connections that a rehearsal refused, by host.
     pub refused: BTreeMap<String, usize>,
+    /// The hosts that the program could not reach while its replies were recorded.
+    pub unreachable: BTreeSet<String>,
     pub unrecorded: BTreeSet<UnrecordedApi>,
     /// Why a hook could not write some of its events.
     pub loss: Option<LossCause>,
@@ -77,6 +81,8 @@ pub struct RecordedProgram {
     placements: Vec<Placement>,
     /// The stated limits that were left out, because they are not known to be per minute.
     ignored_limits: BTreeSet<LimitKind>,
+    /// When the requests started that were left out as hops of other calls.
+    hop_starts: Vec<f64>,
     pub hooks: HookReport,
     /// Only the caller knows when the command ran.
     pub label: Option<RunLabel>,
@@ -94,6 +100,7 @@ impl RecordedProgram {
     pub fn from_events(read_events: &mut dyn FnMut(EventSink<'_>) -> IoResult<()>) -> IoResult<RecordedProgram> {
         let mut hooks = HookReport::default();
         let mut found: Vec<(usize, Call, ReplySample)> = Vec::new();
+        let mut served = BTreeSet::new();
         let mut line_count = 0;
         let mut sites = BTreeSet::new();
         read_events(&mut |line| {
@@ -106,6 +113,8 @@ impl RecordedProgram {
                 Some(Event::Failed(error)) => *hooks.failures.entry(error).or_default() += 1,
                 Some(Event::Skipped(_)) => hooks.skipped += 1,
                 Some(Event::Refused(host)) => *hooks.refused.entry(host).or_default() += 1,
+                Some(Event::Unreachable(host)) => drop(hooks.unreachable.insert(host)),
+                Some(Event::Serving(port)) => drop(served.insert(port)),
                 Some(Event::Unrecorded(api)) => drop(hooks.unrecorded.insert(api)),
                 None => hooks.damaged += 1,
             }
@@ -113,10 +122,19 @@ impl RecordedProgram {
         })?;
 
         found.sort_by(|(_, one, _), (_, other, _)| one.start.total_cmp(&other.start));
+        let (mut requests, origins): (Vec<Call>, Vec<_>) =
+            found.into_iter().map(|(line, call, reply)| (call, (line, reply))).unzip();
+        let is_hop = hops::find(&mut requests, &served);
+
         let mut call_of_line = vec![None; line_count];
-        let mut calls = Vec::with_capacity(found.len());
-        let mut replies = Vec::with_capacity(found.len());
-        for (line, call, reply) in found {
+        let mut calls = Vec::with_capacity(requests.len());
+        let mut replies = Vec::with_capacity(requests.len());
+        let mut hop_starts = Vec::new();
+        for ((call, (line, reply)), is_hop) in requests.into_iter().zip(origins).zip(is_hop) {
+            if is_hop {
+                hop_starts.push(call.start);
+                continue;
+            }
             call_of_line[line] = Some(calls.len());
             calls.push(call);
             replies.push(reply);
@@ -135,7 +153,7 @@ impl RecordedProgram {
         let placements = tasks::place(&calls, &search.finish());
         let stated = calls.iter_mut().map(|call| (call.model.as_str(), &mut call.limits)).collect();
         let ignored_limits = limits::keep_those_per_minute(stated);
-        Ok(RecordedProgram { calls, placements, ignored_limits, hooks, label: None, axes: Axes::default() })
+        Ok(RecordedProgram { calls, placements, ignored_limits, hop_starts, hooks, label: None, axes: Axes::default() })
     }
 
     /// Returns true if no call was recorded.
@@ -191,6 +209,7 @@ impl RecordedProgram {
 
     /// Returns the figures of the summary.
     pub fn totals(&self) -> RecordedTotals {
-        RecordedTotals::new(&self.calls, &self.placements, self.ignored_limits.clone())
+        let totals = RecordedTotals::new(&self.calls, &self.placements, self.ignored_limits.clone());
+        RecordedTotals { hop_starts: self.hop_starts.clone(), unreachable: self.hooks.unreachable.clone(), ..totals }
     }
 }

@@ -90,6 +90,7 @@ fn row(
         ("cache_write_tokens", json!(call.usage.cache_write)),
         ("cache_write_1h_tokens", unless_zero(call.billing.cache_write_1h)),
         ("cache_write_12h_tokens", unless_zero(call.billing.cache_write_12h)),
+        ("reasoning_tokens", unless_zero(call.billing.reasoning)),
         ("audio_input_tokens", unless_zero(call.billing.audio_input)),
         ("audio_output_tokens", unless_zero(call.billing.audio_output)),
         ("service_tier", json!(call.tier)),

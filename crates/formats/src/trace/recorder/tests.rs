@@ -307,3 +307,57 @@ fn tasks_are_placed_in_the_order_of_their_launch() {
     let tasks: Vec<usize> = record(&events).places().iter().map(|place| place.task).collect();
     assert_eq!(tasks, [2, 0, 1, 3]);
 }
+
+/// Returns the events of a call of three seconds to a gateway in process 2, and of the requests that it sends on.
+fn through_gateway(hops: &[Value]) -> Vec<Value> {
+    let usage = json!({ "prompt_tokens": 100, "completion_tokens": 20 });
+    let incoming = call(0, json!({ "duration_s": 3.0, "model": "alias", "local_port": 4000, "usage": usage }));
+    [&[json!({ "serving": { "process": 2, "port": 4000 } }), incoming], hops].concat()
+}
+
+#[test]
+fn call_through_a_gateway_counts_once_with_the_real_model() {
+    let usage = json!({ "input_tokens": 100, "output_tokens": 20 });
+    let refused = call(1, json!({ "process": 2, "body": 7, "status": 429, "duration_s": 0.5 }));
+    let answered = call(2, json!({ "process": 2, "body": 7, "duration_s": 0.9, "usage": usage }));
+    let events = through_gateway(&[refused, answered]);
+
+    let [row] = &rows(&events)[..] else { panic!("the program made one call") };
+    assert_eq!((&row["model"], &row["response_model"]), (&json!("alias"), &json!("m")));
+    assert_eq!(row["duration_s"], 3.0);
+    assert_eq!(record(&events).totals().hop_starts, [1.0, 2.0]);
+}
+
+#[test]
+fn other_calls_beside_a_gateway_stay() {
+    let usage = json!({ "prompt_tokens": 100, "completion_tokens": 20 });
+    for other in [
+        call(1, json!({ "process": 1, "body": 0, "usage": usage })),
+        call(1, json!({ "process": 2, "body": 0, "local_port": 4000 })),
+        call(1, json!({ "process": 2, "usage": { "prompt_tokens": 7, "completion_tokens": 1 } })),
+        call(4, json!({ "process": 2, "body": 0 })),
+    ] {
+        assert_eq!(rows(&through_gateway(std::slice::from_ref(&other))).len(), 2, "{other}");
+    }
+
+    let to_servers_of_others = [call(0, json!({ "local_port": 1 })), call(0, json!({ "process": 2, "local_port": 2 }))];
+    assert_eq!(rows(&to_servers_of_others).len(), 2);
+}
+
+#[test]
+fn redirect_is_a_failure_only_if_nobody_follows_it() {
+    let redirect = |start| call(start, json!({ "status": 307, "body": 7 }));
+    let rows = rows(&[redirect(0), redirect(1), call(2, json!({ "body": 7 })), redirect(3)]);
+
+    let found: Vec<Value> = rows.iter().map(|row| json!([row["status"], row["attempt"]])).collect();
+    assert_eq!(found, [json!([200, 1]), json!([307, 1])]);
+}
+
+#[test]
+fn run_has_mostly_failed_only_if_retries_did_not_help() {
+    let failure = |start, body| call(start, json!({ "status": 500, "body": body }));
+    let success = call(9, json!({ "body": 1 }));
+
+    assert!(!record(&[failure(0, 1), failure(2, 1), success.clone()]).totals().has_mostly_failed);
+    assert!(record(&[failure(0, 2), failure(2, 3), success]).totals().has_mostly_failed);
+}

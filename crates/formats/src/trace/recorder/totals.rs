@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::call::{Call, peak_concurrency};
+use super::event::{Failure, Status};
 use super::limits::{LimitKind, OtherLimit};
 use super::tasks::Placement;
 
@@ -12,6 +13,8 @@ pub struct RecordedTotals {
     /// All attempts, including those that failed.
     pub calls: usize,
     pub failed: usize,
+    /// True if most calls failed in the end. A call and its retries count once, and cancelled calls do not count.
+    pub has_mostly_failed: bool,
     /// The successful calls whose reply did not state all of their tokens.
     pub without_tokens: usize,
     pub tasks: usize,
@@ -25,6 +28,10 @@ pub struct RecordedTotals {
     pub ignored_limits: BTreeSet<LimitKind>,
     /// The stated limits that were left out, because they are for another period.
     pub other_limits: BTreeSet<OtherLimit>,
+    /// When the requests started that are only hops of other calls, in order. Their replies must not be kept.
+    pub hop_starts: Vec<f64>,
+    /// The hosts that the program could not reach.
+    pub unreachable: BTreeSet<String>,
 }
 
 impl RecordedTotals {
@@ -37,9 +44,13 @@ impl RecordedTotals {
 
         let start = calls.first().map_or(0.0, |call| call.start);
         let end = calls.iter().map(Call::end).fold(start, f64::max);
+        let succeeded = calls.iter().filter(|call| call.status.is_success()).count();
+        let cancelled = calls.iter().filter(|call| call.status == Status::Failure(Failure::Cancelled)).count();
+        let first_attempts = placements.iter().filter(|placement| placement.attempt == 1).count();
         RecordedTotals {
             calls: calls.len(),
-            failed: calls.iter().filter(|call| !call.status.is_success()).count(),
+            failed: calls.len() - succeeded,
+            has_mostly_failed: 2 * succeeded + cancelled < first_attempts,
             without_tokens: calls.iter().filter(|call| call.status.is_success() && lacks_tokens(call)).count(),
             tasks: placements.iter().map(|placement| placement.task).max().unwrap_or(0),
             peak: peak_concurrency(calls),
@@ -47,6 +58,7 @@ impl RecordedTotals {
             limits,
             ignored_limits,
             other_limits: calls.iter().flat_map(|call| call.other_limits.iter().copied()).collect(),
+            ..RecordedTotals::default()
         }
     }
 }

@@ -21,11 +21,12 @@ use crate::scenario::from_plan::rewrite::{printable, quoted};
 use crate::scenario::from_plan::settings::{PlanSettings, SharedFiles};
 use crate::scenario::from_plan::task_size::{TaskSize, median_share};
 use crate::scenario::library::{self, PROFILES};
-use crate::scenario::price_file::{Maker, PriceFile};
+use crate::scenario::price_file::PriceFile;
 use crate::scenario::syntax::read::read;
 use crate::scenario::work::task_times::pace_of;
 use crate::team::prices::{ModelPrices, Prices};
 use crate::team::tool_loop::{Teamwork, ToolLoop};
+use crate::trace::maker::Maker;
 use crate::workload::contention::contested;
 use crate::workload::{Measure, TaskGraph, TaskSpec};
 

@@ -56,6 +56,7 @@ static LISTED: Section = section(
         ),
         key("flex", FACTOR, "(unknown)", "The same for the flex tier."),
         key("batch", FACTOR, "(unknown)", "The same for the batch tier."),
+        key("reasoning", PRICE, "(as output)", "Recorded output tokens that are reasoning."),
         key("audio_input", PRICE, "(as input)", "Recorded input tokens that are audio."),
         key("audio_output", PRICE, "(as output)", "Recorded output tokens that are audio."),
         key("api_only", Expects::Bool, "false", "True if calls to a local server, such as Ollama, have no price."),
@@ -72,5 +73,6 @@ static TIER: Section = section(
         key("cache_write_1h", PRICE, "(scaled like input)", "Input tokens written to the cache for one hour."),
         key("cached_input", PRICE, "(scaled like input)", "Input tokens read from the cache."),
         key("output", PRICE, "(the base price)", "Output tokens."),
+        key("reasoning", PRICE, "(scaled like output)", "Recorded output tokens that are reasoning."),
     ],
 );

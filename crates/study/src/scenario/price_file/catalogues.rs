@@ -3,8 +3,8 @@
 use serde_json::Value;
 
 use crate::problem::shifted;
-use crate::scenario::price_file::makers::Maker;
 use crate::team::prices::{ListedPrices, ModelPrices, PriceTerms};
+use crate::trace::maker::Maker;
 
 /// A model as one provider sells it.
 struct Offer {
@@ -73,6 +73,7 @@ fn litellm_prices(entry: &Value, suffix: &str) -> ListedPrices {
         cache_write_1h: per_million("cache_creation_input_token_cost_above_1hr"),
         cached_input: per_million("cache_read_input_token_cost"),
         output: per_million("output_cost_per_token"),
+        reasoning: per_million("output_cost_per_reasoning_token").filter(|price| *price > 0.0),
     }
 }
 
@@ -123,6 +124,7 @@ fn models_dev_prices(cost: &Value) -> ListedPrices {
         cache_write_1h: None,
         cached_input: price(&cost["cache_read"]),
         output: price(&cost["output"]),
+        reasoning: price(&cost["reasoning"]).filter(|price| *price > 0.0),
     }
 }
 

@@ -2,20 +2,18 @@
 
 mod built_in;
 mod catalogues;
-mod makers;
 mod notes;
 mod parse;
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-pub(crate) use makers::Maker;
-
 use crate::problem::one_line;
 use crate::problem::suggest::suggestion;
 use crate::scenario::syntax::node::{Node, quoted};
 use crate::team::model_name;
 use crate::team::prices::{ListedPrices, ModelPrices, PriceTerms, Prices};
+use crate::trace::maker::Maker;
 use crate::trace::{Bill, StatedRest, Trace, TraceStep};
 
 /// A table with at most this number of models is copied whole into a generated scenario.

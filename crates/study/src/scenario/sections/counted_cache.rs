@@ -2,13 +2,13 @@
 
 use crate::scenario::default_profile::team_profile;
 use crate::scenario::library::Files;
-use crate::scenario::price_file::Maker;
 use crate::scenario::profile_chain::ProfileChain;
 use crate::scenario::resolver::{Resolver, ScenarioDocument};
 use crate::scenario::sections::stated_limits::{StatedLimit, allowances, named_model};
 use crate::scenario::syntax::node::Node;
 use crate::scenario::workflow::RecordedRuns;
 use crate::team::provider::TokenCounting;
+use crate::trace::maker::Maker;
 
 impl Resolver<'_> {
     /// Resolves which tokens the allowances of the `limits` count.

@@ -3,10 +3,10 @@
 //!
 //! The workers of such a log retried until they got through. So its limits hold calls back instead of failing them.
 
-use crate::scenario::price_file::Maker;
 use crate::scenario::syntax::node::Node;
 use crate::team::provider::{CountedTokens, TokenCounting};
 use crate::team::{Allowed, CountedUse, LimitScope, RateLimit, Renewal, WhenLimited};
+use crate::trace::maker::Maker;
 use crate::trace::pool::{FittedLimit, LimitUnit, StatedLimit, WorkerPool};
 
 const KEY: &str = "rate_limits";
@@ -68,9 +68,9 @@ pub(crate) fn minutes_at_stated_limits(pool: &WorkerPool) -> Option<f64> {
 }
 
 fn counted_tokens(limit: &StatedLimit) -> CountedTokens {
-    let input = limit.unit.counts_input();
-    let cached = input && Maker::counting_cached(&limit.model).is_some();
-    CountedTokens { input, cached, output: limit.unit.counts_output(), ..CountedTokens::DEFAULT }
+    let counted = Maker::counted_tokens(&limit.model, limit.unit.counts_input(), limit.unit.counts_output());
+    // The calls of a pool have no `max_tokens`.
+    CountedTokens { max_tokens: false, ..counted }
 }
 
 /// Returns the limits that profiles bring. `profiles` are the names of all profiles in use, each with its limit.

@@ -336,9 +336,7 @@ impl<'a> StepBuilder<'a> {
             cache_read: Some(counts.cache_read),
             cache_write: (counts.cache_write > 0).then_some(counts.cache_write),
         };
-        if counts.reasoning > 0 {
-            step.more_mut().extra.set("x.reasoning_tokens", counts.reasoning);
-        }
+        step.set_reasoning_tokens(counts.reasoning);
 
         for quota in &mut quotas {
             quota.at = at.as_secs().round();

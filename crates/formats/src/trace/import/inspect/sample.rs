@@ -268,6 +268,7 @@ impl EvalSamples {
         let requested_tier = text(event, "call.request.service_tier").or(text(event, "config.extra_body.service_tier"));
         let tier = details.tier().or(requested_tier);
         details.store_in(step, tier, model.as_deref().unwrap_or_default());
+        step.set_reasoning_tokens(tokens(event, "output.usage.reasoning_tokens").unwrap_or(0));
         if tier.is_some() {
             self.calls_with_tier.insert(step.id.clone());
         }

@@ -174,6 +174,7 @@ fn to_step(attempt: &Attempt, builder: &mut Builder) -> TraceStep {
 
     step.set_cache_write_1h(attempt.cache_write_1h_tokens);
     step.set_cache_write_12h(attempt.cache_write_12h_tokens);
+    step.set_reasoning_tokens(attempt.reasoning_tokens);
     step.set_audio_tokens(attempt.audio_input_tokens, attempt.audio_output_tokens);
     if let Some(tier) = &attempt.service_tier {
         step.set_service_tier(tier, attempt.model.as_deref().unwrap_or_default());

@@ -62,6 +62,7 @@ pub fn response_usage(usage: &Value, model: &str) -> (Usage, BillingDetails) {
     let mut billing = facts.details.billing();
     billing.audio_input = facts.tokens(SpanField::AudioInput).unwrap_or(billing.audio_input);
     billing.audio_output = facts.tokens(SpanField::AudioOutput).unwrap_or(billing.audio_output);
+    billing.reasoning = facts.tokens(SpanField::Reasoning).unwrap_or(0);
     (counts, billing)
 }
 

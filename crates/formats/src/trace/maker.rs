@@ -1,9 +1,12 @@
 //! The companies that make models. Some of them also resell the models of others.
 
 use crate::team::model_name;
+use crate::team::provider::CountedTokens;
 
-pub(crate) struct Maker {
-    pub(crate) name: &'static str,
+/// A maker of models, with the rules of its rate limits.
+pub struct Maker {
+    /// The name of the company.
+    pub name: &'static str,
     /// The maker's names in price catalogues.
     providers: &'static [&'static str],
     /// Further prefixes under which libraries call the maker's own API, in lower case and without punctuation.
@@ -12,10 +15,12 @@ pub(crate) struct Maker {
     families: &'static [&'static str],
     /// True if input that is read from the prompt cache counts toward the maker's limits on tokens.
     counts_cached: bool,
+    /// True if a call counts toward those limits as at least its `max_tokens`.
+    counts_max_tokens: bool,
 }
 
 const fn maker(name: &'static str, providers: &'static [&'static str], families: &'static [&'static str]) -> Maker {
-    Maker { name, providers, prefixes: &[], families, counts_cached: false }
+    Maker { name, providers, prefixes: &[], families, counts_cached: false, counts_max_tokens: false }
 }
 
 static MAKERS: [Maker; 11] = [
@@ -23,6 +28,7 @@ static MAKERS: [Maker; 11] = [
     Maker {
         prefixes: &["openaichat", "openairesponses"],
         counts_cached: true,
+        counts_max_tokens: true,
         ..maker("OpenAI", &["openai"], &["gpt", "chatgpt", "codex", "o1", "o3", "o4"])
     },
     Maker {
@@ -48,26 +54,40 @@ static MAKERS: [Maker; 11] = [
 ];
 
 impl Maker {
-    pub(super) fn from_provider(provider: &str) -> Option<&'static Maker> {
+    /// Returns the maker that has this name in price catalogues.
+    pub fn from_provider(provider: &str) -> Option<&'static Maker> {
         MAKERS.iter().find(|maker| maker.providers.contains(&provider))
     }
 
-    pub(crate) fn from_model(model: &str) -> Option<&'static Maker> {
+    /// Returns the maker of a model, whoever serves it.
+    pub fn from_model(model: &str) -> Option<&'static Maker> {
         MAKERS.iter().find(|maker| maker.makes(model))
     }
 
     /// Returns the maker of a model if cached input counts toward its limits on tokens.
-    pub(crate) fn counting_cached(model: &str) -> Option<&'static Maker> {
+    pub fn counting_cached(model: &str) -> Option<&'static Maker> {
         Maker::from_model(model).filter(|maker| maker.counts_cached)
     }
 
-    pub(super) fn makes(&self, model: &str) -> bool {
+    /// Returns the tokens that a limit on a model's input, its output or both counts under the rules of its maker.
+    pub fn counted_tokens(model: &str, input: bool, output: bool) -> CountedTokens {
+        let maker = Maker::from_model(model);
+        CountedTokens {
+            input,
+            cached: input && maker.is_some_and(|maker| maker.counts_cached),
+            output,
+            max_tokens: output && maker.is_some_and(|maker| maker.counts_max_tokens),
+        }
+    }
+
+    /// Returns true if the name of a model belongs to one of this maker's families.
+    pub fn makes(&self, model: &str) -> bool {
         let model = model_name::normalised(model);
         self.families.iter().any(|family| model.starts_with(family))
     }
 
     /// Returns true if the name of one of this maker's models starts with another provider, as `azure/gpt-4o` does.
-    pub(super) fn is_resold(&self, model: &str) -> bool {
+    pub fn is_resold(&self, model: &str) -> bool {
         let prefix = model.strip_suffix(model_name::without_provider(model)).unwrap_or_default();
         // Only Amazon Bedrock writes a dot after the maker, as in `anthropic.claude-sonnet-5`.
         if prefix.ends_with('.') {
