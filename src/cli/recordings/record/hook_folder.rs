@@ -26,6 +26,7 @@ const HOOKS: &[(&str, &str)] = &[
     ("python/_brooks_record/guard.py", include_str!("hooks/python/_brooks_record/guard.py")),
     ("python/_brooks_record/redirects.py", include_str!("hooks/python/_brooks_record/redirects.py")),
     ("python/_brooks_record/replies.py", include_str!("hooks/python/_brooks_record/replies.py")),
+    ("python/_brooks_record/sockets.py", include_str!("hooks/python/_brooks_record/sockets.py")),
     ("python/_brooks_record/stand_in.py", include_str!("hooks/python/_brooks_record/stand_in.py")),
     ("python/_brooks_record/steps.py", include_str!("hooks/python/_brooks_record/steps.py")),
     ("python/_brooks_record/taps.py", include_str!("hooks/python/_brooks_record/taps.py")),
@@ -40,6 +41,7 @@ const HOOKS: &[(&str, &str)] = &[
     ("node/guard.cjs", include_str!("hooks/node/guard.cjs")),
     ("node/redirects.cjs", include_str!("hooks/node/redirects.cjs")),
     ("node/replies.cjs", include_str!("hooks/node/replies.cjs")),
+    ("node/sockets.cjs", include_str!("hooks/node/sockets.cjs")),
     ("node/stand_in.cjs", include_str!("hooks/node/stand_in.cjs")),
     ("node/steps.cjs", include_str!("hooks/node/steps.cjs")),
 ];

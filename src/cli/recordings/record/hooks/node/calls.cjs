@@ -15,9 +15,10 @@ const IS_REHEARSAL = Boolean(process.env.BROOKS_STAND_IN);
 const LIMIT_HEADER = /^(retry-after(-ms)?|(x|anthropic)-ratelimit-[a-z-]+)$/;
 // A count, or a duration such as 2m59.5s.
 const LIMIT_VALUE = /^[0-9][0-9.hms]{0,19}$/;
+const RETRY_HEADERS = ["retry-after", "retry-after-ms", "x-should-retry"];
 const TIER = /^[A-Za-z_]{1,30}$/;
 const STREAM_TYPE = /^(text\/event-stream|application\/x-ndjson)/;
-const LOCAL_HOST = /^(localhost|127\.[0-9.]+|\[?::1\]?)$/;
+const LOCAL_HOST = /^(localhost|127\.[0-9.]+|0\.0\.0\.0|\[?::1\]?)$/;
 
 /** @typedef {"error" | "error_cancelled"} Failure */
 
@@ -61,11 +62,20 @@ class Call {
   headers = [];
   /** @type {Buffer[]} */
   chunks = [];
+  /**
+   * The seconds after the start at which the headers and each chunk arrived, with the number of bytes of the body.
+   * @type {[number, number][]}
+   */
+  arrivals = [];
+  /** @type {number | null} */
+  port = null;
   /** @type {number | null} */
   status = null;
   server = "other";
   /** @type {Record<string, string>} */
   limits = {};
+  /** @type {Record<string, string>} */
+  retryHeaders = {};
   contentType = "";
   /**
    * How the stand-in of a rehearsal chose the reply.
@@ -108,10 +118,12 @@ class Call {
   answer(status, headers) {
     this.status = status;
     this.clockAtFirstChunk = this.clockAtLastChunk = performance.now();
+    this.noteArrival(0);
 
     this.server = serverKind(this.host, headers.map(([name]) => name));
     for (const [name, value] of headers) {
       if (LIMIT_HEADER.test(name) && LIMIT_VALUE.test(String(value))) this.limits[name] = String(value);
+      if (RETRY_HEADERS.includes(name)) this.retryHeaders[name] = String(value);
       if (name === "content-type") this.contentType = String(value);
       if (name === "x-brooks-rehearsed" && IS_REHEARSAL) this.rehearsed = String(value);
       if (name === "x-brooks-group" && IS_REHEARSAL) this.standInGroup = Number(value);
@@ -124,6 +136,12 @@ class Call {
     this.chunks.push(Buffer.from(chunk));
     this.clockAtLastChunk = performance.now();
     if (this.chunks.length === 1) this.clockAtFirstChunk = this.clockAtLastChunk;
+    this.noteArrival(chunk.length);
+  }
+
+  /** @param {number} size */
+  noteArrival(size) {
+    this.arrivals.push([(this.clockAtLastChunk - this.clockAtStart) / 1000, size]);
   }
 
   /** Finishes the call at the end of its body. */
@@ -156,7 +174,8 @@ class Call {
 
     // A program may drop the connection as soon as it has the last event.
     if (reply.isComplete) failure = undefined;
-    const end = failure || this.status === null ? now : this.clockAtLastChunk;
+    const hasFailedJustNow = this.status === null || (failure && this.status < 300);
+    const end = hasFailedJustNow ? now : this.clockAtLastChunk;
     const tier = reply.tier || request.service_tier || request.serviceTier;
     const asked = new content.Strings();
     asked.addAll(request);
@@ -173,11 +192,12 @@ class Call {
       usage: reply.usage,
       tier: typeof tier === "string" && TIER.test(tier) ? tier : null,
       server: this.server,
+      local_port: LOCAL_HOST.test(this.host) ? this.port : null,
       limits: this.limits,
       rehearsed: this.rehearsed,
       stand_in_group: this.standInGroup,
       site: { code: this.code, shape: steps.shape(model, request), opening: steps.opening(request) },
-      body: content.digest(this.path + body),
+      body: content.digest(model + body),
       request: asked.hashes(),
       reply: reply.strings.hashes(),
     };
@@ -190,6 +210,8 @@ class Call {
       path: this.path,
       content_type: this.contentType,
       first_byte_s: (this.clockAtFirstChunk - this.clockAtStart) / 1000,
+      arrivals: this.arrivals,
+      reply_headers: { ...this.limits, ...this.retryHeaders },
       address: this.address,
       code: this.code,
       headers: this.headers,
@@ -208,6 +230,7 @@ class Call {
     // A body that is streamed or compressed is unknown, and then only the path and the reply are evidence.
     const isKnown = Object.keys(request).length > 0;
     if (isKnown && !endpoints.hasPrompt(this.path, request) && !(hasUsage && reply.model)) return undefined;
+    if (!isKnown && endpoints.isForOtherService(this.path, Buffer.concat(this.request))) return undefined;
 
     if (request.background === true && this.status === 200 && !hasUsage) {
       // The reply only confirms that the work has been queued.

@@ -1,11 +1,14 @@
 // Decides which requests are model calls. endpoints.py does the same for Python.
 "use strict";
 
+const { parse } = require("./content.cjs");
+
 const ENDPOINT = new RegExp(
   "(/completions|/responses|/messages|/embeddings|/api/(chat|generate|embed)|/v1\\w*(/projects/.*)?/interactions" +
     "|:(streamG|g)enerateContent|(?<!/count-tokens):(streamR|r)awPredict|:embedContent|:batchEmbedContents)/?$",
 );
 const EMBEDDING_ENDPOINT = /(\/embeddings|\/embed|[eE]mbedContents?)\/?$/;
+const MESSAGES_ENDPOINT = /\/messages\/?$/;
 // Google and Azure name the model in the path. No other service has these paths.
 const MODEL_IN_PATH = /\/models\/([^/:]+):\w+$|\/deployments\/([^/:]+)\/(?:(?:chat\/)?completions|embeddings)\/?$/;
 // A request to a model has one of these.
@@ -57,8 +60,28 @@ function modelInPath(path) {
  * @param {Record<string, unknown>} request
  */
 function hasPrompt(path, request) {
-  if (/\/messages\/?$/.test(path)) return Array.isArray(request.messages);
-  return PROMPT_KEYS.some((key) => key in request);
+  if (!MESSAGES_ENDPOINT.test(path)) return PROMPT_KEYS.some((key) => key in request);
+  // Chat services also take a list of messages.
+  return Array.isArray(request.messages) && ("model" in request || "max_tokens" in request);
 }
 
-module.exports = { hasPrompt, isEmbedding, isModelCall, modelInPath, unrecordedApi };
+/**
+ * Returns true if the body shows that a request is for a tool, such as an MCP server, a chat or a mail service. A body
+ * that is streamed or compressed shows nothing.
+ * @param {string} path
+ * @param {unknown} body
+ */
+function isForOtherService(path, body) {
+  const kind = Object(body)[Symbol.toStringTag];
+  if (kind === "FormData" || kind === "URLSearchParams") return true;
+
+  const isBytes = body instanceof ArrayBuffer || body instanceof Uint8Array;
+  const text = isBytes ? new TextDecoder().decode(body) : body;
+  if (typeof text !== "string" || text === "") return false;
+  // Compressed data is not valid UTF-8. A multipart form may hold a binary file.
+  if (!/^\s*[{[]/.test(text)) return text.startsWith("--") || !text.includes("\ufffd");
+  if (text.includes('"model"') && !MESSAGES_ENDPOINT.test(path)) return false;
+  return parse(text).some((request) => !hasPrompt(path, request));
+}
+
+module.exports = { hasPrompt, isEmbedding, isForOtherService, isModelCall, modelInPath, unrecordedApi };

@@ -42,7 +42,7 @@ function markLoss(code) {
 
 /**
  * Writes an event that only has a name.
- * @param {"loaded" | "unhooked" | "failed" | "skipped" | "unrecorded" | "refused"} kind
+ * @param {"loaded" | "unhooked" | "failed" | "skipped" | "unrecorded" | "refused" | "unreachable"} kind
  * @param {string} subject
  */
 function report(kind, subject) {

@@ -2,7 +2,7 @@
 "use strict";
 
 const { Socket } = require("node:net");
-const { report } = require("./calls.cjs");
+const { report } = require("./events.cjs");
 
 // A connection to an unspecified address stays on this machine.
 const LOCAL_HOST = /^((.+\.)?localhost\.?|(::ffff:)?127(\.\d+)+|::1?|0\.0\.0\.0)$/i;

@@ -2,6 +2,7 @@
 "use strict";
 
 const { IS_REHEARSAL, begin, finishOpenCalls, report, safely } = require("./calls.cjs");
+const { watchSockets } = require("./sockets.cjs");
 
 /** @typedef {NonNullable<ReturnType<typeof begin>>} Call */
 /** @typedef {import("node:http").ClientRequest} ClientRequest */
@@ -52,10 +53,14 @@ function beginFetch(input, options) {
     return undefined;
   }
 
+  // No model takes a form.
+  if (options?.body instanceof FormData || options?.body instanceof URLSearchParams) return undefined;
+
   const call = begin(options?.method ?? request?.method ?? "GET", url.hostname, url.pathname);
   if (!call) return undefined;
 
   call.address = url.href;
+  call.port = Number(url.port) || null;
   call.headers = headersOf(options?.headers ?? request?.headers);
   if (options?.body) {
     call.request = bytesOf(options.body);
@@ -133,7 +138,8 @@ function resembling(copy, original) {
  */
 function watchFetch(call, response) {
   call.answer(response.status, [...response.headers]);
-  if (!response.ok || !response.body) {
+  // `Response` cannot be constructed with a higher status.
+  if (!response.body || response.status > 599) {
     call.finish();
     return response;
   }
@@ -218,6 +224,7 @@ function watchRequest(call, request) {
       // A wait for a free connection is the client's own queue.
       call.restart();
     } else if (event === "response") {
+      call.port = value.socket?.remotePort ?? null;
       watchResponse(call, value);
       before(value, "destroy", (response, error) => (isAbandoned ||= !error && !response.aborted));
     } else if (event === "error") {
@@ -261,7 +268,7 @@ function watchWebSockets() {
   });
 }
 
-const PATCHES = { fetch: patchFetch, "node:http": patchHttp, WebSocket: watchWebSockets };
+const PATCHES = { fetch: patchFetch, "node:http": patchHttp, "node:net": watchSockets, WebSocket: watchWebSockets };
 for (const [name, patch] of Object.entries(PATCHES)) {
   try {
     patch();

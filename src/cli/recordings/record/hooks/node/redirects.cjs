@@ -9,32 +9,42 @@ const http = require("node:http");
 const https = require("node:https");
 const { syncBuiltinESMExports } = require("node:module");
 const { urlToHttpOptions } = require("node:url");
+const { isForOtherService } = require("./endpoints.cjs");
 const { HOST, ORIGIN, PORT, movedPath } = require("./stand_in.cjs");
 
-/**
- * @param {Request} request
- * @param {string} url
- */
-async function withAddress(request, url) {
-  const { method, headers, signal } = request;
-  return new Request(url, { method, headers, signal, body: await request.arrayBuffer() });
-}
+const STAND_IN = { protocol: "http:", host: HOST, hostname: HOST, port: PORT, socketPath: undefined };
 
 function redirectFetch() {
   const send = globalThis.fetch;
   if (!send) return;
 
+  /**
+   * @param {Request} request
+   * @param {RequestInit | undefined} options
+   * @param {string} path at the stand-in
+   */
+  async function sendRequest(request, options, path) {
+    const { method, headers, signal } = request;
+    const body = options?.body ?? (await request.clone().arrayBuffer());
+    if (isForOtherService(path, body)) return send(request, options);
+    return send(ORIGIN + path, { method, headers, signal, ...withoutProxy(options), body });
+  }
+
   globalThis.fetch = function fetch(input, options = undefined) {
     const request = input instanceof Request ? input : undefined;
     const path = movedPath(options?.method ?? request?.method ?? "GET", request?.url ?? String(input), options?.body);
     if (!path) return send(input, options);
-
-    // Any other dispatcher stays, because it may limit the connections.
-    const isProxied = /Proxy/.test(Object(options).dispatcher?.constructor.name ?? "");
-    const direct = isProxied ? { ...options, dispatcher: undefined } : options;
-    if (!request) return send(ORIGIN + path, direct);
-    return withAddress(request, ORIGIN + path).then((moved) => send(moved, direct));
+    return request ? sendRequest(request, options, path) : send(ORIGIN + path, withoutProxy(options));
   };
+}
+
+/**
+ * Any other dispatcher stays, because it may limit the connections.
+ * @param {RequestInit | undefined} options
+ */
+function withoutProxy(options) {
+  const isProxied = /Proxy/.test(Object(options).dispatcher?.constructor.name ?? "");
+  return isProxied ? { ...options, dispatcher: undefined } : options;
 }
 
 /** @type {WeakMap<object, http.Agent>} */
@@ -52,6 +62,51 @@ function twinOf(agent) {
   return twins.get(agent);
 }
 
+/**
+ * Returns an agent that gives its request no connection until the start of the body shows whether it is a model call.
+ * @param {any} agent the agent of the request
+ * @param {(body: unknown) => string | undefined} pathFor returns the path at the stand-in
+ */
+function waitingAgent(agent, pathFor) {
+  /**
+   * @param {any} request
+   * @param {object} options
+   */
+  function addRequest(request, options) {
+    let isConnecting = false;
+
+    /** @param {unknown} [body] */
+    function connect(body) {
+      if (isConnecting) return;
+      isConnecting = true;
+      const path = pathFor(body);
+      request.agent = path ? twinOf(agent) : agent;
+      request.path = path ?? request.path;
+      request.agent.addRequest(request, path ? { ...options, ...STAND_IN } : options);
+    }
+
+    for (const name of ["write", "end", "flushHeaders"]) {
+      const method = request[name];
+      request[name] = (/** @type {unknown[]} */ ...args) => {
+        connect(args[0]);
+        return method.apply(request, args);
+      };
+    }
+    // The program may wait for the connection before it writes.
+    setImmediate(connect);
+  }
+  return Object.create(agent, { addRequest: { value: addRequest } });
+}
+
+/**
+ * Returns true if the path of a request can still be changed when its body is written.
+ * @param {any} options
+ */
+function canWaitForBody({ headers, createConnection }) {
+  const hasExpect = Object.keys(headers ?? {}).some((name) => name.toLowerCase() === "expect");
+  return !Array.isArray(headers) && !hasExpect && !createConnection;
+}
+
 function redirectHttp() {
   const sendPlain = http.request;
   for (const library of [http, https]) {
@@ -63,13 +118,16 @@ function redirectHttp() {
       const given = args.slice(hasUrl ? 1 : 0).find((arg) => typeof arg === "object");
       const options = { ...(hasUrl ? urlToHttpOptions(new URL(args[0])) : {}), ...given };
       const server = `${library === https ? "https" : "http"}://${options.hostname ?? options.host}`;
-      const path = movedPath(options.method ?? "GET", options.path ?? "/", undefined, server);
+      const pathFor = (/** @type {unknown} */ body) => {
+        return movedPath(options.method ?? "GET", options.path ?? "/", body, server);
+      };
+      const path = pathFor(undefined);
       if (!path) return Reflect.apply(send, library, args);
 
-      const address = { protocol: "http:", host: HOST, hostname: HOST, port: PORT, path, socketPath: undefined };
-      const agent = options.agent === false ? false : twinOf(options.agent ?? library.globalAgent);
+      const agent = options.agent === false ? new library.Agent() : (options.agent ?? library.globalAgent);
       const callback = args.find((arg) => typeof arg === "function");
-      return sendPlain({ ...options, ...address, agent, createConnection: undefined }, callback);
+      if (canWaitForBody(options)) return send({ ...options, agent: waitingAgent(agent, pathFor) }, callback);
+      return sendPlain({ ...options, ...STAND_IN, path, agent: twinOf(agent), createConnection: undefined }, callback);
     }
     Object.assign(library, { request });
   }

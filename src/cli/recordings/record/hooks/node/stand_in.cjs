@@ -2,8 +2,7 @@
 "use strict";
 
 const { callPath } = require("./call_paths.cjs");
-const { parse } = require("./content.cjs");
-const { hasPrompt, isModelCall } = require("./endpoints.cjs");
+const { isForOtherService, isModelCall } = require("./endpoints.cjs");
 
 const HOST = "127.0.0.1";
 const [PORT, TOKEN] = (process.env.BROOKS_STAND_IN ?? "").split("/");
@@ -12,16 +11,6 @@ const ORIGIN = `http://${HOST}:${PORT}`;
 const PREFIX = `/${TOKEN}/`;
 // The path also names the host that the call was meant for, to which brooks then refuses other requests.
 const HTTPS_HOST = /^https:\/\/(?:[^/@]*@)?([\w.-]+)/;
-
-/**
- * MCP servers and chat services have the same paths as models, but their requests have no model and no prompt.
- * @param {string} path
- * @param {unknown} body
- */
-function isForOtherService(path, body) {
-  if (typeof body !== "string" || body.includes('"model"')) return false;
-  return parse(body).some((request) => !hasPrompt(path, request));
-}
 
 /**
  * Returns the path at `ORIGIN` to which a request must go instead, without TLS or a proxy. It returns nothing outside a

@@ -33,6 +33,7 @@ PATCHES = {
     "httpx2": ("clients", "patch_httpx"),
     "lm15.transports": ("clients", "patch_lm15"),
     "opentelemetry.instrumentation.auto_instrumentation": ("clients", "patch_opentelemetry"),
+    "socket": ("sockets", "patch_socket"),
     "urllib3.connectionpool": ("wire", "patch_urllib3"),
     "websockets.uri": ("clients", "patch_websockets"),
 }
@@ -41,6 +42,8 @@ REDIRECTS = {
     "aiohttp": "redirect_aiohttp",
     "dspy._vendor.lm15.transports": "redirect_lm15",
     "http.client": "redirect_http_client",
+    "httpcore": "redirect_httpcore",
+    "httpcore2": "redirect_httpcore",
     "httpx": "redirect_httpx",
     "httpx2": "redirect_httpx",
     "lm15.transports": "redirect_lm15",

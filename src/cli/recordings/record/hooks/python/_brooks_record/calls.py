@@ -21,9 +21,10 @@ T = TypeVar("T")
 LIMIT_HEADER = re.compile(r"retry-after(-ms)?|(x|anthropic)-ratelimit-[a-z-]+")
 # A count, or a duration such as 2m59.5s.
 LIMIT_VALUE = re.compile(r"[0-9][0-9.hms]{0,19}")
+RETRY_HEADERS = ("retry-after", "retry-after-ms", "x-should-retry")
 TIER = re.compile(r"[A-Za-z_]{1,30}")
 STREAM_TYPES = ("text/event-stream", "application/x-ndjson")
-LOCAL_HOST = re.compile(r"localhost|127\.[0-9.]+|\[?::1\]?")
+LOCAL_HOST = re.compile(r"localhost|127\.[0-9.]+|0\.0\.0\.0|\[?::1\]?")
 
 # The call that is being sent. Lower libraries that send it on must not record it again.
 current: contextvars.ContextVar[Call | None] = contextvars.ContextVar("brooks_record", default=None)
@@ -68,8 +69,9 @@ def server_kind(host: str, header_names: list[str]) -> str:
 
 
 class Call:
-    def __init__(self, host: str, path: str) -> None:
+    def __init__(self, host: str, port: int | None, path: str) -> None:
         self.host = host
+        self.port = port
         self.path = path
         self.process = os.getpid()
         self.thread = threading.get_ident()
@@ -84,11 +86,14 @@ class Call:
         self.status: int | None = None
         self.server = "other"
         self.limits: dict[str, str] = {}
+        self.retry_headers: dict[str, str] = {}
         self.content_type = ""
         # How the stand-in of a rehearsal chose the reply.
         self.rehearsed: str | None = None
         self.stand_in_group: int | None = None
         self.chunks: list[bytes] = []
+        # The seconds after the start at which the headers and each chunk arrived, with the number of bytes of the body.
+        self.arrivals: list[tuple[float, int]] = []
         # Undoes the compression and the framing of the chunks.
         self.decode: Callable[[bytes], bytes] = bytes
         # True once the server has ended the body. It stays false if the program stops reading before that.
@@ -113,6 +118,7 @@ class Call:
     def answer(self, status: int, headers: Any) -> None:
         self.status = status
         self.clock_at_first_chunk = self.clock_at_last_chunk = time.perf_counter()
+        self.note_arrival(0)
 
         pairs = [(name.lower(), value) for name, value in headers.items()]
         self.content_type = dict(pairs).get("content-type", "")
@@ -123,6 +129,7 @@ class Call:
         self.limits = {
             name: value for name, value in pairs if LIMIT_HEADER.fullmatch(name) and LIMIT_VALUE.fullmatch(value)
         }
+        self.retry_headers = {name: replies.as_text(value) for name, value in pairs if name in RETRY_HEADERS}
 
     def receive(self, chunk: bytes) -> None:
         if chunk:
@@ -130,6 +137,11 @@ class Call:
             if not self.chunks:
                 self.clock_at_first_chunk = self.clock_at_last_chunk
             self.chunks.append(chunk)
+            self.note_arrival(len(chunk))
+
+    def note_arrival(self, size: int) -> None:
+        if replies.IS_WANTED:
+            self.arrivals.append((self.clock_at_last_chunk - self.clock_at_start, size))
 
     def end(self) -> None:
         """Finishes the call at the end of its body."""
@@ -148,9 +160,15 @@ class Call:
             safely(self.write, error)
         self.request = b""
         self.chunks = []
+        self.arrivals = []
 
     def write(self, error: BaseException | None) -> None:
         now = time.perf_counter()
+        raised_status = getattr(error, "status", None)
+        if self.status is None and isinstance(raised_status, int) and raised_status >= 300:
+            # aiohttp can raise the status instead of returning it.
+            self.answer(raised_status, getattr(error, "headers", None) or {})
+
         request = next(iter(content.parse(self.request)), {})
         reply_body = safely(self.decode, b"".join(self.chunks)) or b""
         reply = content.Reply(reply_body)
@@ -181,12 +199,13 @@ class Call:
             "usage": reply.usage,
             "tier": tier if isinstance(tier, str) and TIER.fullmatch(tier) else None,
             "server": self.server,
+            "local_port": self.port if LOCAL_HOST.fullmatch(self.host) else None,
             "limits": self.limits,
             "rehearsed": self.rehearsed,
             "stand_in_group": self.stand_in_group,
             "site": {"code": self.code, "shape": steps.shape(model, request), "opening": steps.opening(request)},
             "launch": self.launch,
-            "body": content.digest(self.path.encode(errors="ignore") + self.request),
+            "body": content.digest(model.encode(errors="ignore") + self.request),
             "request": asked.hashes(),
             "reply": reply.strings.hashes(),
         }
@@ -196,13 +215,16 @@ class Call:
             exchange: dict[str, Any] = {key: event[key] for key in ("start", "duration_s", "status")}
             first_byte_s = self.clock_at_first_chunk - self.clock_at_start
             exchange.update(path=self.path, content_type=self.content_type, first_byte_s=first_byte_s)
-            exchange.update(address=replies.as_text(self.address), code=self.code)
+            exchange.update(address=replies.as_text(self.address), code=self.code, arrivals=self.arrivals)
+            exchange.update(reply_headers={**self.limits, **self.retry_headers})
             replies.send(exchange, self.headers, self.request, reply_body)
 
     def model_to_record(self, request: dict[str, Any], reply: content.Reply) -> str | None:
         """Returns the model of the request, or None if the request gets no row."""
         # A body that is streamed or compressed is unknown, and then only the path and the reply are evidence.
         if request and not endpoints.has_prompt(self.path, request) and not (reply.usage and reply.model):
+            return None
+        if not request and endpoints.is_for_other_service(self.path, self.request):
             return None
 
         if request.get("background") is True and self.status == 200 and not reply.usage:
@@ -224,10 +246,8 @@ class Call:
         return self.has_ended and is_stream and not reply.has_last_event()
 
     def outcome(self, error: BaseException | None, reply: content.Reply) -> int | str:
-        # aiohttp can raise the status instead of returning it.
-        status = self.status or getattr(error, "status", None)
-        if isinstance(status, int) and status >= 300:
-            return status
+        if self.status is not None and self.status >= 300:
+            return self.status
         if error is not None and not isinstance(error, Exception):
             # CancelledError, KeyboardInterrupt or SystemExit.
             return "error_cancelled"
@@ -236,8 +256,8 @@ class Call:
         return "error_in_stream" if reply.has_error or self.is_cut_off(reply) else self.status
 
 
-def begin(method: str, url: object, host: str = "") -> Call | None:
-    """Returns a new call if the request goes to a model. `host` is needed if the URL is only a path."""
+def begin(method: str, url: object, host: str = "", port: int | None = None) -> Call | None:
+    """Returns a new call if the request goes to a model. `host` and `port` are needed if the URL is only a path."""
     host_in_url, path = endpoints.split_url(url)
     if not endpoints.is_model_call(method, path):
         api = endpoints.unrecorded_api(method, path)
@@ -248,7 +268,7 @@ def begin(method: str, url: object, host: str = "") -> Call | None:
     outer = current.get()
     if outer is not None and outer in open_calls and outer.path == path:
         return None
-    call = Call(host_in_url or host, path)
+    call = Call(host_in_url, endpoints.port_in_url(url), path) if host_in_url else Call(host, port, path)
     call.address = str(url)
     return call
 
@@ -263,7 +283,7 @@ def begin_attempt(url: object) -> Call | None:
     if earlier is not None and (earlier.status or 0) >= 300:
         # The transport may drop a refusal without closing it.
         earlier.finish()
-    outer.last_attempt = outer if earlier is None else Call(outer.host, outer.path)
+    outer.last_attempt = outer if earlier is None else Call(outer.host, outer.port, outer.path)
     outer.last_attempt.address = str(url)
     return outer.last_attempt
 

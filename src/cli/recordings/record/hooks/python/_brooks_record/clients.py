@@ -163,6 +163,20 @@ def patch_httpcore(httpcore: Any) -> None:
     before(httpcore.AsyncHTTPConnection, "handle_async_request", connected)
 
 
+def aiohttp_url(session: Any, url: object) -> object:
+    """Resolves a URL against the `base_url` of a session."""
+    return url if getattr(session, "_base_url", None) is None else session._build_url(url)
+
+
+def aiohttp_body(options: dict[str, Any]) -> bytes:
+    """Returns the body of a request, or no bytes if it is a stream. Of a form, only the fact that it is one matters."""
+    body = options.get("data") if options.get("json") is None else json.dumps(options["json"], default=str)
+    if isinstance(body, (dict, list, tuple, sys.modules["aiohttp"].FormData)):
+        return b"form="
+    body = body.encode(errors="ignore") if isinstance(body, str) else body
+    return body if isinstance(body, bytes) else b""
+
+
 def patch_aiohttp(aiohttp: Any) -> None:
     import asyncio
 
@@ -173,12 +187,10 @@ def patch_aiohttp(aiohttp: Any) -> None:
     # The timeout or cancellation that ended the latest wait of a reader. The program may still wait again.
     interruptions: dict[int, BaseException] = {}
 
-    def begin_request(method: str, url: object, options: dict[str, Any]) -> Call | None:
-        call = begin(method, url)
+    def begin_request(session: Any, method: str, url: object, options: dict[str, Any]) -> Call | None:
+        call = begin(method, aiohttp_url(session, url))
         if call is not None:
-            body = options.get("data") if options.get("json") is None else json.dumps(options["json"], default=str)
-            body = body.encode(errors="ignore") if isinstance(body, str) else body
-            call.request = body if isinstance(body, bytes) else b""
+            call.request = aiohttp_body(options)
         return call
 
     def watch(call: Call, response: Any) -> None:
@@ -227,7 +239,7 @@ def patch_aiohttp(aiohttp: Any) -> None:
 
     @functools.wraps(send)
     async def wrapper(session: Any, method: str, str_or_url: object, **options: Any) -> Any:
-        call = safely(begin_request, method, str_or_url, options)
+        call = safely(begin_request, session, method, str_or_url, options)
         if call is None:
             return await send(session, method, str_or_url, **options)
         with Sending(call):

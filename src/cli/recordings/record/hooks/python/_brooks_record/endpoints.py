@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from typing import Any
 
+from .content import parse
+
 ENDPOINT = re.compile(
     r"(/completions|/responses|/messages|/embeddings|/api/(chat|generate|embed)|/v1\w*(/projects/.*)?/interactions"
     r"|:(streamG|g)enerateContent|(?<!/count-tokens):(streamR|r)awPredict|:embedContent|:batchEmbedContents)/?$"
@@ -23,12 +25,18 @@ BATCH_ENDPOINT = re.compile(
 WEBSOCKET_ENDPOINT = re.compile(r"(/(v1|openai)/(realtime|responses)|BidiGenerate\w+)/?$")
 
 URL = re.compile(r"(?:\w+://(?:[^/@]*@)?(?P<host>\[[^]]*\]|[^/:]*)[^/]*)?(?P<path>[^?#]*)")
+PORT_IN_URL = re.compile(r"\w+://[^/]*:([0-9]{1,5})/")
 
 
 def split_url(url: object) -> tuple[str, str]:
     """Returns the host, which is empty if the URL is only a path, and the path without its query and fragment."""
     parts = URL.match(str(url))
     return (parts["host"] or "", parts["path"]) if parts else ("", "")
+
+
+def port_in_url(url: object) -> int | None:
+    found = PORT_IN_URL.match(str(url))
+    return int(found[1]) if found else None
 
 
 def is_model_call(method: str, path: str) -> bool:
@@ -52,6 +60,35 @@ def model_in_path(path: str) -> str | None:
 
 def has_prompt(path: str, request: dict[str, Any]) -> bool:
     """Returns true if a request has the shape of one to a model. Other services have the same paths."""
-    if path.rstrip("/").endswith("/messages"):
-        return isinstance(request.get("messages"), list)
+    if is_for_messages(path):
+        # Chat services also take a list of messages.
+        return isinstance(request.get("messages"), list) and ("model" in request or "max_tokens" in request)
     return any(key in request for key in PROMPT_KEYS)
+
+
+def is_for_messages(path: str) -> bool:
+    return path.rstrip("/").endswith("/messages")
+
+
+def is_for_other_service(path: str, body: object) -> bool:
+    """Returns true if the body shows that a request is for a tool, such as an MCP server, a chat or a mail service.
+
+    A body that is streamed or compressed shows nothing.
+    """
+    text = body.encode(errors="ignore") if isinstance(body, str) else body
+    if not isinstance(text, bytes) or not text:
+        return False
+    if not text.lstrip().startswith((b"{", b"[")):
+        return is_form_or_text(text)
+    if b'"model"' in text and not is_for_messages(path):
+        return False
+    return any(not has_prompt(path, request) for request in parse(text))
+
+
+def is_form_or_text(body: bytes) -> bool:
+    try:
+        body.decode()
+    except UnicodeDecodeError:
+        # A multipart form may hold a binary file.
+        return body.startswith(b"--")
+    return True

@@ -45,16 +45,23 @@ def host_of(event: str, args: tuple[Any, ...]) -> object:
     return None
 
 
-def audit(event: str, args: tuple[Any, ...]) -> None:
-    host = host_of(event, args)
+def host_name(host: object) -> str:
+    """Returns a host in lower case and without special characters. Anything but a host gives the empty name."""
     if isinstance(host, (bytes, bytearray)):
         host = host.decode(errors="replace")
     if not isinstance(host, str):
+        return ""
+    name = host[:MAX_NAME_CHARACTERS].lower().rstrip(".")
+    return "".join(letter if letter.isalnum() or letter in ".:-_" else "?" for letter in name)
+
+
+def audit(event: str, args: tuple[Any, ...]) -> None:
+    host = host_of(event, args)
+    if host is None:
         return
-    host = host.lower().rstrip(".")
-    if is_local(host) or not any(matches(host, pattern) for pattern in REFUSED_HOSTS):
+    name = host_name(host)
+    if is_local(name) or not any(matches(name, pattern) for pattern in REFUSED_HOSTS):
         return
 
-    name = "".join(letter for letter in host[:MAX_NAME_CHARACTERS] if letter.isalnum() or letter in ".:-_")
     report("refused", name)
     raise ConnectionRefusedError(f"brooks rehearse refused a connection to {name}")

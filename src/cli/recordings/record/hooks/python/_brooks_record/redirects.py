@@ -8,15 +8,23 @@ provider.
 from __future__ import annotations
 
 import contextlib
+import contextvars
 import dataclasses
 import functools
-import json
 import socket
 import weakref
 from collections.abc import Iterator
 from typing import Any
 
+from .clients import aiohttp_body, aiohttp_url
 from .stand_in import HOST, ORIGIN, PORT, is_moved, moved_path
+from .wire import pooled_request
+
+# httpcore opens one connection for HTTP/2, and sends this many requests through it at once.
+HTTP2_STREAMS = 100
+
+# The URL that the request which httpx is sending had before it was moved.
+original_url: contextvars.ContextVar[Any] = contextvars.ContextVar("brooks_original_url", default=None)
 
 
 @contextlib.contextmanager
@@ -26,20 +34,38 @@ def moving(request: Any) -> Iterator[None]:
     path = moved_path(request.method, original, getattr(request, "_content", None))
     if path is not None:
         request.url = type(original)(ORIGIN + path)
+    token = original_url.set(original)
     try:
         yield
     finally:
+        original_url.reset(token)
         request.url = original
 
 
-def bypass_proxies(client_class: Any) -> None:
-    choose = client_class._transport_for_url
+def keep_mounts(httpx: Any) -> None:
+    """Chooses the transport by the original URL, and ignores the mounts that stem from the proxy variables."""
+    proxy_patterns = functools.lru_cache(httpx._utils.get_environment_proxies)
 
-    @functools.wraps(choose)
-    def wrapper(client: Any, url: Any) -> Any:
-        return client._transport if is_moved(url) else choose(client, url)
+    def is_from_environment(pattern: Any, transport: Any) -> bool:
+        is_proxy = "Proxy" in type(getattr(transport, "_pool", None)).__name__
+        return (transport is None or is_proxy) and pattern.pattern in proxy_patterns()
 
-    client_class._transport_for_url = wrapper
+    def keep(client_class: Any) -> None:
+        choose = client_class._transport_for_url
+
+        @functools.wraps(choose)
+        def wrapper(client: Any, url: Any) -> Any:
+            if not is_moved(url):
+                return choose(client, url)
+            for pattern, transport in client._mounts.items():
+                if pattern.matches(original_url.get() or url) and not is_from_environment(pattern, transport):
+                    return transport or client._transport
+            return client._transport
+
+        client_class._transport_for_url = wrapper
+
+    keep(httpx.Client)
+    keep(httpx.AsyncClient)
 
 
 def share_certificates(httpx: Any) -> None:
@@ -78,9 +104,35 @@ def redirect_httpx(httpx: Any) -> None:
 
     httpx.Client._send_single_request = sync_wrapper
     httpx.AsyncClient._send_single_request = async_wrapper
-    bypass_proxies(httpx.Client)
-    bypass_proxies(httpx.AsyncClient)
+    keep_mounts(httpx)
     share_certificates(httpx)
+
+
+def redirect_httpcore(httpcore: Any) -> None:
+    """Makes each pool connect to the stand-in with HTTP/1.1, and without its proxy or its Unix socket."""
+
+    def redirect(pool_class: Any, connection_class: Any) -> None:
+        create = pool_class.create_connection
+
+        @functools.wraps(create)
+        def wrapper(pool: Any, origin: Any) -> Any:
+            if (origin.host, origin.port) != (HOST.encode(), PORT):
+                return create(pool, origin)
+
+            has_tls = getattr(original_url.get(), "scheme", None) == "https"
+            if pool._http2 and (has_tls or not pool._http1):
+                pool._max_connections = HTTP2_STREAMS
+            return connection_class(
+                origin, keepalive_expiry=pool._keepalive_expiry, network_backend=pool._network_backend
+            )
+
+        pool_class.create_connection = wrapper
+
+    for name in ("ConnectionPool", "HTTPProxy", "SOCKSProxy"):
+        for prefix in ("", "Async"):
+            # Without the package for SOCKS or for asynchronous code, these classes are empty.
+            if hasattr(getattr(httpcore, prefix + name), "create_connection"):
+                redirect(getattr(httpcore, prefix + name), getattr(httpcore, prefix + "HTTPConnection"))
 
 
 def redirect_aiohttp(aiohttp: Any) -> None:
@@ -88,8 +140,7 @@ def redirect_aiohttp(aiohttp: Any) -> None:
 
     @functools.wraps(send)
     async def wrapper(session: Any, method: str, str_or_url: object, **options: Any) -> Any:
-        body = options.get("data") if options.get("json") is None else json.dumps(options["json"], default=str)
-        path = moved_path(method, str_or_url, body, getattr(session, "_base_url", ""))
+        path = moved_path(method, aiohttp_url(session, str_or_url), aiohttp_body(options))
         if path is not None:
             str_or_url = ORIGIN + path
         if is_moved(str_or_url):
@@ -137,7 +188,7 @@ def redirect_urllib3(pools: Any) -> None:
 
     @functools.wraps(send)
     def wrapper(pool: Any, method: str, url: str, *args: Any, **options: Any) -> Any:
-        path = moved_path(method, url, options.get("body"), f"{pool.scheme}://{pool.host}")
+        path = moved_path(method, url, args[0] if args else options.get("body"), f"{pool.scheme}://{pool.host}")
         if path is None:
             return send(pool, method, url, *args, **options)
         return send(twin_of(pool), method, path, *args, **options)
@@ -148,12 +199,23 @@ def redirect_urllib3(pools: Any) -> None:
 def redirect_http_client(client: Any) -> None:
     """Covers urllib too. A connection that already has a socket uses it, without TLS or a tunnel."""
     putrequest = client.HTTPConnection.putrequest
+    request = client.HTTPConnection.request
     moved_connections: weakref.WeakSet[Any] = weakref.WeakSet()
+
+    @functools.wraps(request)
+    def request_wrapper(connection: Any, method: str, url: str, body: object = None, *args: Any, **options: Any) -> Any:
+        # `putrequest` needs the body to tell a model from a tool. urllib3 has a `request` of its own.
+        token = pooled_request.set((method, url, body))
+        try:
+            return request(connection, method, url, body, *args, **options)
+        finally:
+            pooled_request.reset(token)
 
     @functools.wraps(putrequest)
     def wrapper(connection: Any, method: str, url: str, *args: Any, **options: Any) -> Any:
         scheme = "https" if connection.default_port == client.HTTPS_PORT else "http"
-        path = moved_path(method, url, server=f"{scheme}://{connection._tunnel_host or connection.host}")
+        server = f"{scheme}://{connection._tunnel_host or connection.host}"
+        path = moved_path(method, url, pooled_request.get()[2], server)
         changes_server = (path is not None) != (connection in moved_connections)
         if changes_server and connection.sock is not None:
             connection.sock.close()
@@ -172,4 +234,5 @@ def redirect_http_client(client: Any) -> None:
             connection.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         return putrequest(connection, method, path, *args, **options)
 
+    client.HTTPConnection.request = request_wrapper
     client.HTTPConnection.putrequest = wrapper

@@ -7,8 +7,7 @@ import os
 import re
 
 from .call_paths import call_path
-from .content import parse
-from .endpoints import has_prompt, is_model_call, split_url
+from .endpoints import is_for_other_service, is_model_call, split_url
 
 HOST = "127.0.0.1"
 _port, _, _token = os.environ.get("BROOKS_STAND_IN", "").partition("/")
@@ -22,14 +21,6 @@ HTTPS_HOST = re.compile(r"https://(?:[^/@]*@)?([\w.-]+)", re.ASCII)
 
 def is_moved(url: object) -> bool:
     return bool(PORT) and split_url(url)[1].startswith(PREFIX)
-
-
-def is_for_other_service(path: str, body: object) -> bool:
-    """MCP servers and chat services have the same paths as models, but their requests have no model and no prompt."""
-    text = body.encode(errors="ignore") if isinstance(body, str) else body
-    if not isinstance(text, bytes) or b'"model"' in text:
-        return False
-    return any(not has_prompt(path, request) for request in parse(text))
 
 
 def moved_path(method: str, url: object, body: object = None, server: object = "") -> str | None:

@@ -117,7 +117,7 @@ def patch_http_client(client: Any) -> None:
 
     def begin_request(connection: Any, method: str = "", url: str = "", *_: Any) -> None:
         sending.pop(connection, None)
-        call = begin(method, url, connection.host)
+        call = begin(method, url, connection.host, connection.port)
         if call is not None:
             sending[connection] = (call, [])
             expect_body(connection, pooled_request.get()[2])
@@ -191,7 +191,7 @@ def patch_urllib3(pools: Any) -> None:
 
     def record_failure(pool: Any, seconds: float, error: BaseException) -> None:
         method, url, body = pooled_request.get()
-        call = begin(method, url, pool.host)
+        call = begin(method, url, pool.host, pool.port)
         if call is not None:
             call.request = as_bytes(body)
             call.start -= seconds
