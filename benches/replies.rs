@@ -55,8 +55,8 @@ fn milliseconds(replies: usize, words: (usize, usize)) -> f64 {
     for number in (0..replies).step_by(replies / REQUESTS) {
         let body = request(number, words, "Tuesday");
         let started = Instant::now();
-        let request = Request::new(SALT, PATH, body.as_bytes()).expect("a valid request");
-        black_box(provider.decide(&file, &request, 0.0));
+        let mut request = Request::new(SALT, PATH, body.as_bytes()).expect("a valid request");
+        black_box(provider.decide(&file, &mut request, 0.0));
         times.push(started.elapsed().as_secs_f64() * 1000.0);
     }
     times.sort_by(f64::total_cmp);

@@ -3,6 +3,7 @@
 Every reply has 100 input tokens, 60 of them cached, and 20 output tokens. Words in the model's name change it:
 
     flaky   the first attempt of each body gets the status 429
+    busy    every attempt gets the status 503, with a code and with advice on retries
     hangs   no reply comes
     stalls  a stream stops halfway, and stays open
     breaks  a stream ends with an error event
@@ -10,6 +11,7 @@ Every reply has 100 input tokens, 60 of them cached, and 20 output tokens. Words
     drops   the connection is closed halfway through a stream
 
 A request with the key `canned` gets that value as its reply, or as its events if it is a list. It is not logged.
+A path that starts with /moved is redirected to the rest of it, and one that starts with /tool accepts any body.
 """
 
 from __future__ import annotations
@@ -137,8 +139,14 @@ class Handler(BaseHTTPRequestHandler):
 
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers["content-length"]))
-        request = json.loads(body)
         path = self.path.partition("?")[0]
+        if path.startswith("/moved"):
+            self.send_head(307, {"location": path.removeprefix("/moved"), "content-length": "0"})
+            return
+        if path.startswith("/tool"):
+            self.send_json(202, {"stored": len(body)})
+            return
+        request = json.loads(body)
         if "canned" in request:
             self.send_canned(request["canned"])
             return
@@ -147,6 +155,9 @@ class Handler(BaseHTTPRequestHandler):
 
         if "flaky" in model and is_first_attempt:
             self.send_json(429, {"error": {"message": f"{SECRET} limit"}})
+            return
+        if "busy" in model:
+            self.send_json(503, {"error": {"message": SECRET, "code": "overloaded_2"}})
             return
         time.sleep(HANG_S if "hangs" in model else LATENCY_S)
 
@@ -169,6 +180,8 @@ class Handler(BaseHTTPRequestHandler):
         limits = {"x-ratelimit-limit-requests": "500", "x-ratelimit-limit-tokens": "200000", "x-request-id": SECRET}
         if status == 429:
             limits["retry-after-ms"] = "20"
+        if status == 503:
+            limits |= {"retry-after": "7", "x-should-retry": "false"}
         for name, value in (headers | limits).items():
             self.send_header(name, value)
         self.end_headers()

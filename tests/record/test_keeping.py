@@ -67,6 +67,14 @@ def test_replies_of_a_bad_run_go_beside_good_ones(recorder: Recorder, source: st
     assert [count_replies(recorder.folder / name) for name in ("job-cut.replies", "job-cut.replies.1")] == [1, 1]
 
 
+def test_replies_of_a_run_whose_calls_mostly_failed_go_beside_good_ones(recorder: Recorder) -> None:
+    record(recorder, "ask(); ask()")
+    result = record(recorder, """import httpx; ask(); [httpx.post(CHAT, json=body("busy", text)) for text in "ab"]""")
+
+    assert "most of its calls failed" in " ".join(result.stderr.split())
+    assert [count_replies(recorder.folder / name) for name in ("job.replies", "job-cut.replies")] == [2, 3]
+
+
 def test_failed_size_keeps_its_calls_and_replies_beside_the_series(recorder: Recorder) -> None:
     for _ in range(2):
         record(recorder, """ask(); sys.argv[1] == "1" or (ask(), sys.exit(3))""", "-n", "1,2")

@@ -327,7 +327,7 @@ def test_python_guard_refuses_and_counts_remote_hosts(rehearser):
     guarded = rehearser.rehearse([*command, "guarded"])
     allowed = rehearser.rehearse([*command, "open"], "--allow-network")
 
-    assert guarded.code == 0 and "refused 10 connections" in guarded.stderr, guarded.stderr
+    assert guarded.code == 1 and "refused 10 connections" in guarded.stderr, guarded.stderr
     assert allowed.code == 0 and "refused" not in allowed.stderr, allowed.stderr
 
 
@@ -361,4 +361,4 @@ def test_node_guard_fails_the_request_and_counts_it(rehearser):
     rehearser.record(command)
     result = rehearser.rehearse([*command, "with-tool"])
 
-    assert result.code == 0 and "refused 1 connection to tool.test" in result.stderr, result.stderr
+    assert result.code == 1 and "refused 1 connection to tool.test" in result.stderr, result.stderr

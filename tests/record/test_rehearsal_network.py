@@ -89,14 +89,14 @@ def test_preparation_is_guarded(rehearser: Rehearser, elsewhere: Elsewhere) -> N
     assert elsewhere.requests == []
 
 
-def test_tool_without_a_hook_is_refused_and_the_size_keeps_its_row(rehearser: Rehearser, elsewhere: Elsewhere) -> None:
+def test_tool_without_a_hook_is_refused_and_the_size_gets_no_row(rehearser: Rehearser, elsewhere: Elsewhere) -> None:
     source = f"""{CURL}
     assert "refused" in curl("http://{elsewhere.address}/search")
     curl("https://tool.test/search")
     """
     result = rehearser.rehearse(rehearser.record_one_call(source))
 
-    assert (result.code, len(result.rows), elsewhere.requests) == (0, 1, [])
+    assert (result.code, result.rows, elsewhere.requests) == (1, [], [])
     message = " ".join(result.stderr.split())
     assert "refused 2 connections to 127.0.0.2, tool.test" in message and "add --allow-network" in message
 

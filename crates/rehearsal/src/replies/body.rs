@@ -2,6 +2,8 @@
 
 use serde_json::{Value, json};
 
+use super::errors;
+use super::lenient::Document;
 use crate::trace::import::response_usage;
 use crate::trace::model::Usage;
 
@@ -22,29 +24,11 @@ const ECHOED_KEYS: [&str; 13] = [
     "prompt_logprobs",
     "texts",
 ];
+/// The keys under which an event of a stream holds the whole reply.
+pub(super) const REPLY_KEYS: [&str; 2] = ["response", "interaction"];
 /// The places of the token counts in an event, as JSON pointers. Ollama has them at the top.
-const USAGE_PLACES: [&str; 7] =
+pub(super) const USAGE_PLACES: [&str; 7] =
     ["/usage", "/message/usage", "/response/usage", "/interaction/usage", "/x_groq/usage", "/usageMetadata", ""];
-/// The counts of the prompt that a total includes.
-const PROMPT_COUNTS: [&str; 5] =
-    ["prompt_tokens", "input_tokens", "total_input_tokens", "promptTokenCount", "prompt_eval_count"];
-const CACHE_COUNTS: [&str; 12] = [
-    "cached_tokens",
-    "cache_write_tokens",
-    "cache_read_input_tokens",
-    "cache_creation_input_tokens",
-    "ephemeral_5m_input_tokens",
-    "ephemeral_1h_input_tokens",
-    "ttl_30m_tokens",
-    "ttl_12h_tokens",
-    "total_cached_tokens",
-    "cachedContentTokenCount",
-    "prompt_cache_hit_tokens",
-    "prompt_cache_miss_tokens",
-];
-const TOTAL_COUNTS: [&str; 2] = ["total_tokens", "totalTokenCount"];
-/// A longer code of an error may be a message.
-const MAX_CODE_BYTES: usize = 40;
 
 /// Returns a body in which `edit` has changed each event. The text of an unchanged event stays as it is.
 pub(super) fn edit_events(body: &str, edit: &mut dyn FnMut(&mut Value)) -> String {
@@ -53,36 +37,59 @@ pub(super) fn edit_events(body: &str, edit: &mut dyn FnMut(&mut Value)) -> Strin
     }
 
     let mut edited = String::with_capacity(body.len());
-    for line in body.split_inclusive('\n') {
-        let content = line.strip_prefix("data:").unwrap_or(line).trim();
+    let mut lines = body.split_inclusive('\n').peekable();
+    while let Some(line) = lines.next() {
+        let content = data(line);
         if !content.starts_with('{') {
             edited.push_str(line);
-        } else if let Some(event) = edit_document(content, edit) {
+            continue;
+        }
+
+        let event = edit_document(content, edit).or_else(|| {
+            // The data of a server-sent event may have several lines.
+            let mut joined = content.to_owned();
+            while let Some(more) = lines.next_if(|line| line.starts_with("data:")) {
+                joined.push_str(data(more));
+            }
+            edit_document(&joined, edit)
+        });
+        // An event that was cut off is left out, because it cannot be searched for the request's text.
+        if let Some(event) = event {
             edited.push_str(&line.replacen(content, &event, 1));
         }
-        // An event that was cut off is left out, because it cannot be searched for the request's text.
     }
     edited
 }
 
+fn data(line: &str) -> &str {
+    line.strip_prefix("data:").unwrap_or(line).trim()
+}
+
+/// Keeps the space around the document, with which some servers hold a connection open.
 fn edit_document(text: &str, edit: &mut dyn FnMut(&mut Value)) -> Option<String> {
-    let original: Value = serde_json::from_str(text).ok()?;
-    let mut edited = original.clone();
-    match &mut edited {
+    let mut document = Document::parse(text.trim())?;
+    let original = document.value.clone();
+    match &mut document.value {
         Value::Array(events) => events.iter_mut().for_each(edit),
         event => edit(event),
     }
-    Some(if edited == original { text.to_owned() } else { edited.to_string() })
+    Some(if document.value == original { text.to_owned() } else { text.replacen(text.trim(), &document.to_text(), 1) })
 }
 
 /// Returns a reply without what it repeats of its request, and its token counts.
 pub(super) fn without_echo(body: &str) -> (String, Usage) {
     let mut usage = Usage::default();
     let body = edit_events(body, &mut |event| {
-        blank_echo(event);
-        for key in ["response", "interaction"] {
+        // The fields of an event such as `response.custom_tool_call_input.done` are the model's output.
+        let is_named_event = event["type"].as_str().is_some_and(|name| name.contains('.'));
+        if !is_named_event {
+            blank_echo(event);
+        }
+        errors::blank_messages(event);
+        for key in REPLY_KEYS {
             if let Some(reply) = event.get_mut(key) {
                 blank_echo(reply);
+                errors::blank_messages(reply);
             }
         }
         add_usage(event, &mut usage);
@@ -107,22 +114,19 @@ fn blank_echo(part: &mut Value) {
     if let Some(choice) = part.get_mut("tool_choice").filter(|choice| choice.is_object()) {
         *choice = json!("required");
     }
-    if let Some(error) = part.get_mut("error").filter(|error| has_content(error)) {
-        *error = without_message(error);
-    }
-    if part["type"] == "error" && part["message"].is_string() {
-        part["message"] = without_message(part)["message"].take();
-    }
 }
 
-/// Some servers send an empty `error` with a successful reply.
-fn has_content(error: &Value) -> bool {
-    match error {
-        Value::Object(fields) => !fields.is_empty(),
-        Value::Array(items) => !items.is_empty(),
-        Value::String(text) => !text.is_empty(),
-        _ => false,
-    }
+/// Returns the token counts of a reply.
+pub(super) fn usage(body: &str) -> Usage {
+    let mut usage = Usage::default();
+    edit_events(body, &mut |event| add_usage(event, &mut usage));
+    usage
+}
+
+/// Returns the first text that `find` finds in an event.
+pub(super) fn first_of(body: &str, find: fn(&Value) -> Option<&str>) -> Option<String> {
+    let mut documents = std::iter::once(body).chain(body.lines().map(data)).filter_map(Document::parse);
+    documents.find_map(|document| find(&document.value).map(str::to_owned))
 }
 
 /// The counts in a stream are running totals, so the largest is kept.
@@ -133,68 +137,12 @@ fn add_usage(event: &Value, total: &mut Usage) {
         total.input = total.input.max(usage.input);
         total.output = total.output.max(usage.output);
         total.cache_read = total.cache_read.max(usage.cache_read);
-    }
-}
-
-/// Returns the body to keep for a reply with the status of an error.
-pub(super) fn failure(body: &str) -> String {
-    let reply: Value = serde_json::from_str(body).unwrap_or_default();
-    json!({ "error": without_message(&reply["error"]) }).to_string()
-}
-
-/// Keeps only the codes of an error, because its message may quote the request or the key.
-fn without_message(error: &Value) -> Value {
-    let mut kept = json!({ "message": "This call failed when it was recorded." });
-    for key in ["type", "code", "status"] {
-        if error[key].is_number() || error[key].as_str().is_some_and(is_code) {
-            kept[key] = error[key].clone();
-        }
-    }
-    kept
-}
-
-fn is_code(text: &str) -> bool {
-    text.len() <= MAX_CODE_BYTES && text.bytes().all(|byte| byte.is_ascii_alphabetic() || byte == b'_')
-}
-
-/// Multiplies the input tokens of a reply by `scale`, and repeats its embeddings until there are `batch`.
-pub(super) fn fitted(body: &str, scale: f64, batch: usize) -> String {
-    edit_events(body, &mut |event| {
-        for place in USAGE_PLACES {
-            if let Some(counts) = event.pointer_mut(place) {
-                let has_details = !place.is_empty();
-                scale_counts(counts, scale, has_details);
-            }
-        }
-        repeat_embeddings(event, batch);
-    })
-}
-
-fn scale_counts(counts: &mut Value, scale: f64, has_details: bool) {
-    let Some(counts) = counts.as_object_mut() else { return };
-    let mut added = 0.0;
-    for (key, value) in counts.iter_mut() {
-        let is_prompt = PROMPT_COUNTS.contains(&key.as_str());
-        if let Some(count) = value.as_f64().filter(|_| is_prompt || CACHE_COUNTS.contains(&key.as_str())) {
-            let scaled = (count * scale).round();
-            *value = (scaled as u64).into();
-            if is_prompt {
-                added = scaled - count;
-            }
-        } else if has_details {
-            scale_counts(value, scale, has_details);
-        }
-    }
-
-    for key in TOTAL_COUNTS {
-        if let Some(total) = counts.get(key).and_then(Value::as_f64) {
-            counts.insert(key.to_owned(), ((total + added) as u64).into());
-        }
+        total.cache_write = total.cache_write.max(usage.cache_write);
     }
 }
 
 /// A program may cut its batches differently in each run.
-fn repeat_embeddings(event: &mut Value, batch: usize) {
+pub(super) fn repeat_embeddings(event: &mut Value, batch: usize) {
     let key = if event.pointer("/data/0/embedding").is_some() { "data" } else { "embeddings" };
     let Some(vectors) = event.get_mut(key).and_then(Value::as_array_mut) else { return };
 

@@ -6,11 +6,14 @@ use std::io::{Result as IoResult, Write};
 use serde::Deserialize;
 use serde_json::Value;
 
+use super::chains::{Chains, History, Link};
 use super::file::{Header, Reply, Run, VERSION};
+use super::hash::short_digest;
+use super::pace::Pace;
 use super::request::Request;
 use super::steps::collector::{RecordedRequest, StepCollector};
 use super::steps::recorded::StepPlace;
-use super::{body, masking};
+use super::{body, dialect, errors, ids, masking};
 use crate::trace::model::Usage;
 use crate::trace::recorder::{CallPlace, Frame, RecordedTotals};
 use crate::trace::secrets::Secrets;
@@ -24,6 +27,9 @@ struct Message {
     start: f64,
     duration_s: f64,
     first_byte_s: f64,
+    /// The seconds at which the headers and each chunk arrived, with the bytes of the chunk.
+    #[serde(default)]
+    arrivals: Vec<(f64, usize)>,
     /// As in the recording: an HTTP status, or a word for a failure.
     status: Value,
     path: String,
@@ -32,6 +38,9 @@ struct Message {
     content_type: String,
     request: String,
     reply: String,
+    /// Those on retries and rate limits.
+    #[serde(default)]
+    reply_headers: BTreeMap<String, String>,
     /// The address and the headers of the request, which hold its credentials.
     #[serde(default)]
     address: String,
@@ -42,6 +51,13 @@ struct Message {
 }
 
 impl Message {
+    fn kept_headers(&self) -> BTreeMap<String, String> {
+        let mut kept = errors::retry_headers(&self.reply_headers, self.start + self.duration_s);
+        let limits = self.reply_headers.iter().filter(|(name, _)| dialect::names_period(name));
+        kept.extend(limits.map(|(name, value)| (name.clone(), value.clone())));
+        kept
+    }
+
     fn secrets(&self) -> Secrets {
         let mut secrets = Secrets::default();
         secrets.add_address(&self.address);
@@ -61,6 +77,7 @@ pub struct Exchange {
     /// Before it is rounded. With the start, it identifies the call.
     duration_s: f64,
     request: RecordedRequest,
+    link: Link,
     reply: Reply,
     /// The names of the environment variables that may hold a key.
     variables: Vec<String>,
@@ -82,7 +99,7 @@ impl Exchange {
 
         let is_error = status >= 400;
         let (body, usage) = if is_error {
-            (body::failure(&message.reply), Usage::default())
+            (errors::failure(&message.reply), Usage::default())
         } else {
             body::without_echo(&message.reply)
         };
@@ -94,11 +111,14 @@ impl Exchange {
             turn: request.turn,
             place: StepPlace::default(),
             request_bytes: request.bytes,
+            size: Some(request.size),
             status,
             failed: is_error || is_error_in_stream,
             content_type: content_type.replace(char::is_control, " "),
             first_byte_s: rounded(message.first_byte_s).min(duration_s),
             duration_s,
+            pace: Some(Pace::from_arrivals(&message.arrivals, &message.reply, duration_s)),
+            headers: message.kept_headers(),
             input_tokens: usage.input.unwrap_or(0),
             cached_tokens: usage.cache_read.unwrap_or(0),
             output_tokens: usage.output.unwrap_or(0),
@@ -108,11 +128,13 @@ impl Exchange {
         let secrets = message.secrets();
         let variables =
             message.environment.into_keys().filter(|name| name.ends_with("_KEY") || name.ends_with("_TOKEN"));
+        let link = request.link.clone();
         let request = RecordedRequest::new(salt, request, &reply.body);
         Some(Exchange {
             start: message.start,
             duration_s: message.duration_s,
             request,
+            link,
             reply,
             variables: variables.collect(),
             secrets,
@@ -121,6 +143,20 @@ impl Exchange {
 
     pub fn is_success(&self) -> bool {
         !self.reply.failed
+    }
+
+    /// Gives the reply its place in a conversation that the provider keeps. The earlier calls must have been added.
+    fn add_to_chain(&mut self, chains: &mut Chains) {
+        let reply = &mut self.reply;
+        if let Some(size) = &mut reply.size {
+            chains.follow(&self.link, &mut reply.turn, size);
+        }
+        if self.link.can_be_continued()
+            && let Some(id) = body::first_of(&reply.body, ids::reply_id)
+        {
+            let history = History { turn: reply.turn, tokens: reply.input_tokens.saturating_add(reply.output_tokens) };
+            chains.add(&self.link, &id, history);
+        }
     }
 }
 
@@ -148,6 +184,7 @@ impl ReplyCollector {
             runs: Vec::new(),
             variables: BTreeSet::new(),
             limits: BTreeMap::new(),
+            unreachable: BTreeSet::new(),
             steps: Vec::new(),
         };
         ReplyCollector { header, replies: Vec::new(), steps: StepCollector::default(), known_variables, secrets }
@@ -165,13 +202,21 @@ impl ReplyCollector {
         places: &[CallPlace],
         mut exchanges: Vec<Exchange>,
     ) {
+        exchanges.retain(|exchange| {
+            let is_hop = totals.hop_starts.binary_search_by(|start| start.total_cmp(&exchange.start)).is_ok();
+            !is_hop || place_of(places, exchange.start, exchange.duration_s).is_some()
+        });
+
         let span_s = Some(rounded(totals.seconds));
         self.header.runs.push(Run { size, peak: totals.peak as u32, replies: exchanges.len(), span_s });
         self.header.limits.extend(totals.limits.clone());
+        self.header.unreachable.extend(totals.unreachable.iter().map(|host| short_digest(&self.header.salt, host)));
 
         exchanges.sort_by(|one, other| one.start.total_cmp(&other.start));
         let mut requests = Vec::new();
-        for exchange in exchanges {
+        let mut chains = Chains::default();
+        for mut exchange in exchanges {
+            exchange.add_to_chain(&mut chains);
             requests.push((exchange.request, place_of(places, exchange.start, exchange.duration_s)));
             let known = exchange.variables.into_iter().filter(|name| self.known_variables.contains(&name.as_str()));
             self.header.variables.extend(known);

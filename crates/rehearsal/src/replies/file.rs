@@ -7,11 +7,11 @@ use std::ops::Range;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::body;
 use super::first_format::Hashes;
-use super::hash::hex;
+use super::hash::{hex, short_digest};
 use super::output::Output;
-use super::request::Request;
+use super::pace::Pace;
+use super::size::InputSize;
 use super::steps::recorded::{Step, StepPlace};
 use crate::trace::recorder::{LimitKind, starts_recording};
 
@@ -44,6 +44,9 @@ pub(super) struct Header {
     pub(super) variables: BTreeSet<String>,
     /// The stated limits per minute, by model.
     pub(super) limits: BTreeMap<String, BTreeMap<LimitKind, u64>>,
+    /// Short hashes of the hosts that the recorded program could not reach.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(super) unreachable: BTreeSet<u16>,
     /// Empty in format 1.
     #[serde(default)]
     pub(super) steps: Vec<Step>,
@@ -79,12 +82,19 @@ pub struct Reply {
     #[serde(default)]
     pub(super) place: StepPlace,
     pub(super) request_bytes: usize,
+    /// Format 1 lacks it.
+    pub(super) size: Option<InputSize>,
     pub status: u16,
     /// True for the status of an error, and for an error within a stream.
     pub(super) failed: bool,
     pub content_type: String,
     pub first_byte_s: f64,
     pub duration_s: f64,
+    /// Format 1 lacks it. Like the headers and the body, it is read again when the reply is sent.
+    pub(super) pace: Option<Pace>,
+    /// The headers on retries and rate limits that the stand-in cannot compute.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) headers: BTreeMap<String, String>,
     pub(super) input_tokens: u32,
     pub(super) cached_tokens: u32,
     pub(super) output_tokens: u32,
@@ -96,20 +106,6 @@ pub struct Reply {
 }
 
 impl Reply {
-    /// Returns how many times as long a request is as the recorded one.
-    pub(super) fn scale(&self, request: &Request) -> f64 {
-        if request.exact == self.exact { 1.0 } else { request.bytes as f64 / self.request_bytes as f64 }
-    }
-
-    /// Returns the body with which to answer a request, given the reply's line. Returns `None` if the file has changed.
-    pub fn body_for(&self, request: &Request, line: &[u8]) -> Option<String> {
-        let stored = serde_json::from_slice::<Reply>(line).ok().filter(|stored| stored.exact == self.exact)?;
-        if request.exact == self.exact {
-            return Some(stored.body);
-        }
-        Some(body::fitted(&stored.body, self.scale(request), request.batch))
-    }
-
     fn check(&self) -> Result<(), &'static str> {
         if !(0.0..=MAX_SECONDS).contains(&self.duration_s) || !(0.0..=self.duration_s).contains(&self.first_byte_s) {
             return Err("the times are impossible");
@@ -205,7 +201,13 @@ impl ReplyFile {
                 let reply = read_reply(number, &line)?;
                 let checked = reply.check().and_then(|()| matching.add(&header, &reply, &line));
                 checked.map_err(|reason| ReplyFileError::Damaged { line: number, reason: reason.to_owned() })?;
-                replies.push(Reply { body: String::new(), line: start..position, ..reply });
+                replies.push(Reply {
+                    pace: None,
+                    headers: BTreeMap::new(),
+                    body: String::new(),
+                    line: start..position,
+                    ..reply
+                });
             }
         }
 
@@ -240,6 +242,11 @@ impl ReplyFile {
 
     pub fn has_successful_reply(&self) -> bool {
         self.replies.iter().any(|reply| !reply.failed)
+    }
+
+    /// Returns true if a connection to this host failed during the recording.
+    pub fn was_unreachable(&self, host: &str) -> bool {
+        self.header.unreachable.contains(&short_digest(self.salt(), &host))
     }
 
     /// Returns true if this variable held a provider's key during the recording.

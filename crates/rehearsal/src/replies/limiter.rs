@@ -1,19 +1,33 @@
-//! Enforces rate limits as providers do: each is a bucket that starts full and refills evenly.
+//! Enforces rate limits as providers do: each is a bucket that starts full and refills evenly. Which tokens
+//! count is decided by the same rules as in a simulation.
 
 use std::collections::BTreeMap;
 
+use crate::trace::maker::Maker;
 use crate::trace::recorder::LimitKind;
 
 const MINUTE_S: f64 = 60.0;
 
 /// What a call takes from the limits.
 #[derive(Clone, Copy)]
-pub(super) struct Demand {
+pub(super) struct Demand<'a> {
+    pub(super) model: &'a str,
     /// It includes the cached tokens.
-    pub(super) input: f64,
-    pub(super) cached: f64,
-    pub(super) output: f64,
+    pub(super) input: u32,
+    pub(super) cached: u32,
+    pub(super) output: u32,
+    /// Zero if the request has no such cap.
+    pub(super) max_tokens: u32,
     pub(super) duration_s: f64,
+}
+
+/// A limit per minute, as the headers of a reply state it.
+pub(super) struct LimitState {
+    pub(super) kind: LimitKind,
+    pub(super) limit: u64,
+    pub(super) remaining: u64,
+    /// The time until the bucket is full again.
+    pub(super) reset_s: f64,
 }
 
 #[derive(Clone, Debug)]
@@ -35,17 +49,19 @@ impl Bucket {
     }
 
     /// A call that is larger than the bucket empties it.
-    fn need(&self, demand: Demand, counts_cached: Option<bool>) -> f64 {
-        // Anthropic limits input and output apart and leaves out cached tokens. OpenAI counts all tokens together.
-        let counts_cached = counts_cached.unwrap_or(self.kind == LimitKind::Tokens);
-        let input = if counts_cached { demand.input } else { (demand.input - demand.cached).max(0.0) };
-        let need = match self.kind {
-            LimitKind::Requests => 1.0,
-            LimitKind::Tokens => input + demand.output,
-            LimitKind::InputTokens => input,
-            LimitKind::OutputTokens => demand.output,
+    fn need(&self, demand: Demand<'_>, counts_cached: Option<bool>) -> f64 {
+        let (input, output) = match self.kind {
+            LimitKind::Requests => return 1.0,
+            LimitKind::Tokens => (true, true),
+            LimitKind::InputTokens => (true, false),
+            LimitKind::OutputTokens => (false, true),
         };
-        need.min(self.capacity)
+        let mut counted = Maker::counted_tokens(demand.model, input, output);
+        counted.cached = counts_cached.map_or(counted.cached, |counts| counts && input);
+
+        let reserved = if counted.max_tokens { demand.max_tokens.into() } else { 0 };
+        let need = counted.count(demand.input, demand.cached, demand.output).max(reserved);
+        (need as f64).min(self.capacity)
     }
 }
 
@@ -90,6 +106,7 @@ impl TypedLimits {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Limiter {
     buckets: Vec<Bucket>,
+    /// It replaces the rule of the model's maker.
     counts_cached: Option<bool>,
     max_open: Option<usize>,
     /// When each open call ends. Empty without `max_open`.
@@ -104,7 +121,7 @@ impl Limiter {
     }
 
     /// Takes a call from the limits, or else returns the seconds until it would fit.
-    pub(super) fn admit(&mut self, demand: Demand, now_s: f64) -> Result<(), f64> {
+    pub(super) fn admit(&mut self, demand: Demand<'_>, now_s: f64) -> Result<(), f64> {
         let elapsed_s = (now_s - self.refilled_at).max(0.0);
         self.refilled_at += elapsed_s;
         self.ends.retain(|&end| end > now_s);
@@ -130,24 +147,15 @@ impl Limiter {
         Ok(())
     }
 
-    /// Returns the headers that state the limits per minute, under the names of Anthropic or of OpenAI.
-    pub(super) fn headers(&self, is_anthropic: bool) -> Vec<(String, String)> {
-        let mut headers = Vec::new();
-        for bucket in self.buckets.iter().filter(|bucket| bucket.period_s <= MINUTE_S) {
-            let kind = bucket.kind.key().replace('_', "-");
-            for (what, count) in [("limit", bucket.amount), ("remaining", bucket.level as u64)] {
-                let name = if is_anthropic {
-                    format!("anthropic-ratelimit-{kind}-{what}")
-                } else {
-                    format!("x-ratelimit-{what}-{kind}")
-                };
-                headers.push((name, count.to_string()));
-            }
-            if !is_anthropic {
-                let reset_s = (bucket.capacity - bucket.level) / bucket.per_second();
-                headers.push((format!("x-ratelimit-reset-{kind}"), format!("{reset_s:.3}s")));
-            }
-        }
-        headers
+    /// Returns the limits per minute, as they were after the last call.
+    pub(super) fn states(&self) -> Vec<LimitState> {
+        let per_minute = self.buckets.iter().filter(|bucket| bucket.period_s <= MINUTE_S);
+        let states = per_minute.map(|bucket| LimitState {
+            kind: bucket.kind,
+            limit: bucket.amount,
+            remaining: bucket.level as u64,
+            reset_s: (bucket.capacity - bucket.level) / bucket.per_second(),
+        });
+        states.collect()
     }
 }

@@ -5,34 +5,48 @@
 //! | read a request: its settings, and its words | `request`, `shape`, `prompt`, `hash` |
 //! | read what the model wrote in a reply | `output` |
 //! | collect the replies of a recording | `exchange` |
-//! | remove a request's text from a reply, and fit a reply to another request | `body` |
+//! | remove a request's text from a reply, and keep the codes of an error | `body`, `errors`, `lenient` |
 //! | mask the secrets in a reply | `masking` |
 //! | write and read the file | `file` |
 //! | choose a reply, or say why there is none | `chooser`, `steps`, `first_format`, `mismatch` |
-//! | enforce rate limits | `limiter` |
+//! | enforce rate limits | `limiter`, `dialect` |
+//! | fit a reply to its call: tokens, ids, history and the times of events | `playback`, `size`, `tokens`, `ids`, `chains`, `pace` |
 //! | decide on the answer to a call | `provider` |
 
 mod body;
+mod chains;
 mod chooser;
+mod dialect;
+mod errors;
 mod exchange;
 mod file;
 mod first_format;
 mod hash;
+mod ids;
+mod lenient;
 mod limiter;
 mod masking;
 mod mismatch;
 mod output;
+mod pace;
+mod playback;
+#[cfg(test)]
+mod playback_tests;
 mod prompt;
 mod provider;
 mod request;
 mod shape;
+mod size;
 mod steps;
 #[cfg(test)]
 mod tests;
+mod tokens;
 
 pub use self::exchange::{Exchange, ReplyCollector};
 pub use self::file::{ReplyFile, ReplyFileError, Run, starts_replies};
 pub use self::limiter::TypedLimits;
 pub use self::mismatch::{Difference, Mismatch};
+pub use self::pace::Piece;
+pub use self::playback::{Fit, Playback};
 pub use self::provider::{Decision, Provider, RunConditions};
 pub use self::request::Request;

@@ -2,11 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use super::chains::{Chains, History};
 use super::chooser::Chooser;
+use super::dialect::Dialect;
 use super::file::{ReplyFile, Run};
 use super::limiter::{Demand, Limiter, TypedLimits};
 use super::mismatch::Mismatch;
+use super::playback::{Fit, Playback};
 use super::request::Request;
+use super::tokens::TokenRates;
 use crate::trace::recorder::{RehearsedSteps, ReplyMatch};
 
 /// A program that makes this many times the recorded calls is probably in a loop that no recorded reply ends.
@@ -19,10 +23,12 @@ pub enum Decision {
     Reply {
         position: usize,
         matched: ReplyMatch,
+        fit: Fit,
         headers: Vec<(String, String)>,
     },
     RateLimited {
         wait_s: f64,
+        body: String,
         headers: Vec<(String, String)>,
     },
     NoReply(Mismatch),
@@ -62,6 +68,12 @@ pub struct Provider {
     typed: Option<Limiter>,
     stated: BTreeMap<String, Limiter>,
     call_time: f64,
+    rates: TokenRates,
+    chains: Chains,
+    /// Whether each reply has been used.
+    is_used: Vec<bool>,
+    /// When the run started, in seconds since 1970.
+    start_date_s: f64,
     answered: usize,
     planned_s: f64,
 }
@@ -74,16 +86,30 @@ impl Provider {
             typed: conditions.limits.clone().map(|typed| typed.0),
             call_time: conditions.call_time,
             stated: stated.collect(),
+            rates: TokenRates::new(&file.replies),
+            chains: Chains::default(),
+            is_used: vec![false; file.replies.len()],
+            start_date_s: 0.0,
             answered: 0,
             planned_s: 0.0,
         }
     }
 
+    /// Sets the date of the run's start, in seconds since 1970. Some providers state the reset of a limit as a date.
+    #[must_use]
+    pub fn starting_at(self, start_date_s: f64) -> Provider {
+        Provider { start_date_s, ..self }
+    }
+
     /// Decides on a call that arrives `now_s` seconds into the run. `file` is the one given to [`Provider::new`].
-    pub fn decide(&mut self, file: &ReplyFile, request: &Request, now_s: f64) -> Decision {
+    pub fn decide(&mut self, file: &ReplyFile, request: &mut Request, now_s: f64) -> Decision {
         let limit = MAX_CALLS_PER_REPLY * file.replies.len();
         if self.answered >= limit {
             return Decision::TooManyCalls { limit };
+        }
+        // A file of format 1 has every continued conversation in turn 1.
+        if file.header.version > 1 {
+            self.chains.follow(&request.link, &mut request.turn, &mut request.size);
         }
         let choice = match self.chooser.choose(file, request) {
             Ok(choice) => choice,
@@ -91,26 +117,43 @@ impl Provider {
         };
 
         let reply = &file.replies[choice.reply()];
+        let input_tokens = self.rates.input_tokens(reply, request);
         let mut headers = Vec::new();
         if let Some(limiter) = self.typed.as_mut().or_else(|| self.stated.get_mut(&reply.model)) {
             let demand = Demand {
-                input: f64::from(reply.input_tokens) * reply.scale(request),
-                cached: f64::from(reply.cached_tokens) * reply.scale(request),
-                output: f64::from(reply.output_tokens),
+                model: &reply.model,
+                input: input_tokens,
+                cached: reply.cached_tokens.min(input_tokens),
+                output: reply.output_tokens,
+                max_tokens: request.cap.unwrap_or(0),
                 duration_s: reply.duration_s * self.call_time,
             };
             let admitted = limiter.admit(demand, now_s);
-            headers = limiter.headers(request.endpoint == "messages");
+            let dialect = Dialect::from_endpoint(&request.endpoint);
+            headers = dialect.limit_headers(&limiter.states(), self.start_date_s + now_s);
             if let Err(wait_s) = admitted {
-                return Decision::RateLimited { wait_s, headers };
+                return Decision::RateLimited { wait_s, body: dialect.rate_limit_error(wait_s).to_string(), headers };
             }
         }
 
+        let was_used = std::mem::replace(&mut self.is_used[choice.reply()], true);
+        let fit = Fit {
+            input_tokens,
+            reused_in: was_used.then_some(self.answered),
+            history: History { turn: request.turn, tokens: input_tokens.saturating_add(reply.output_tokens) },
+        };
         self.chooser.count_use(file, &choice);
         headers.extend(choice.group().map(|group| ("x-brooks-group".to_owned(), group.to_string())));
         self.answered += 1;
         self.planned_s += reply.duration_s * self.call_time;
-        Decision::Reply { position: choice.reply(), matched: choice.matched(), headers }
+        Decision::Reply { position: choice.reply(), matched: choice.matched(), fit, headers }
+    }
+
+    /// Notes the id of a reply before it is sent, so that a later request can continue its conversation.
+    pub fn remember(&mut self, request: &Request, fit: Fit, playback: &Playback) {
+        if let Some(id) = &playback.id {
+            self.chains.add(&request.link, id, fit.history);
+        }
     }
 
     /// Returns the recorded step that each group of calls has taken.

@@ -2,9 +2,13 @@
 
 use serde_json::Value;
 
+use super::chains::Link;
 use super::hash::digest;
+use super::ids;
+use super::lenient::Document;
 use super::prompt::Prompt;
 use super::shape::{self, Shape};
+use super::size::InputSize;
 use crate::trace::recorder::Frame;
 
 /// A call to a model. It has the whole text of the request, and so is never stored.
@@ -24,7 +28,9 @@ pub struct Request {
     pub(super) cap: Option<u32>,
     /// The number of the model's earlier turns in the conversation.
     pub(super) turn: u32,
+    pub(super) link: Link,
     pub(super) bytes: usize,
+    pub(super) size: InputSize,
     /// The number of texts, if this is a request for embeddings.
     pub(super) batch: usize,
 }
@@ -32,10 +38,13 @@ pub struct Request {
 impl Request {
     /// Returns `None` unless the body is a JSON object.
     pub fn new(salt: &str, path: &str, body: &[u8]) -> Option<Request> {
-        let mut value: Value = serde_json::from_str(&String::from_utf8_lossy(body)).ok().filter(Value::is_object)?;
+        let document = Document::parse(&String::from_utf8_lossy(body))?;
+        let mut value = Some(document.value).filter(Value::is_object)?;
+        let endpoint = endpoint(path);
+        let link = Link::new(endpoint, &value);
+        ids::restore(&mut value);
         value.sort_all_objects();
 
-        let endpoint = endpoint(path);
         let model = value["model"].as_str().or_else(|| model_in(path)).unwrap_or_default();
         Some(Request {
             endpoint: endpoint.to_owned(),
@@ -46,7 +55,9 @@ impl Request {
             prompt: Prompt::new(salt, &value),
             cap: shape::cap(&value),
             turn: turn(&value),
+            link,
             bytes: body.len(),
+            size: InputSize::new(&value),
             batch: batch_size(&value),
             body: value,
         })
@@ -67,7 +78,7 @@ fn model_in(path: &str) -> Option<&str> {
     rest.split(['/', ':']).next()
 }
 
-/// Counts the model's earlier turns. A history that the provider keeps counts as one.
+/// Counts the model's earlier turns. A history that the provider keeps counts as one, until `Chains` knows better.
 fn turn(body: &Value) -> u32 {
     let history = ["messages", "contents", "input"].into_iter().find_map(|key| body[key].as_array());
     let mut turns = u32::from(body["previous_response_id"].is_string() || body["previous_interaction_id"].is_string());

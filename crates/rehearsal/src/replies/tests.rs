@@ -1,6 +1,6 @@
 use serde_json::{Value, json};
 
-use super::{Decision, Exchange, Provider, ReplyCollector, ReplyFile, Request, RunConditions, TypedLimits};
+use super::{Decision, Exchange, Playback, Provider, ReplyCollector, ReplyFile, Request, RunConditions, TypedLimits};
 use crate::trace::recorder::ReplyMatch::{Borrowed, Exact, Similar};
 use crate::trace::recorder::{CallPlace, LimitKind, RecordedProgram, ReplyMatch};
 use crate::trace::secrets::Secrets;
@@ -71,7 +71,7 @@ impl Rehearsal {
     }
 
     pub(super) fn decide(&mut self, request: &Value, now_s: f64) -> Decision {
-        self.provider.decide(&self.file, &parsed(request), now_s)
+        self.provider.decide(&self.file, &mut parsed(request), now_s)
     }
 
     pub(super) fn choose(&mut self, request: &Value) -> Option<(usize, ReplyMatch)> {
@@ -82,10 +82,11 @@ impl Rehearsal {
     }
 
     pub(super) fn body(&mut self, request: &Value) -> String {
-        let (position, _) = self.choose(request).unwrap();
+        let Decision::Reply { position, fit, .. } = self.decide(request, 0.0) else { panic!("there is no reply") };
         let reply = &self.file.replies()[position];
         let line = &self.text[reply.line.start as usize..reply.line.end as usize];
-        reply.body_for(&parsed(request), line.as_bytes()).unwrap()
+        let playback = Playback::new(reply, line.as_bytes(), &parsed(request), fit, Vec::new()).unwrap();
+        playback.pieces.into_iter().map(|piece| piece.text).collect()
     }
 
     fn wait_s(&mut self, request: &Value, now_s: f64) -> Option<f64> {
@@ -230,21 +231,6 @@ fn reply_without_an_echo_is_kept_as_it_is() {
     let reply = r#"{"error": "",  "text": "Hi"}"#;
 
     assert_eq!(Rehearsal::new(&[call(&chat("one"), reply)]).body(&chat("one")), reply);
-}
-
-#[test]
-fn input_tokens_grow_with_the_request() {
-    let usage = |prompt: u32, cached: u32| {
-        let counts = json!({
-            "prompt_tokens": prompt, "completion_tokens": 20, "total_tokens": prompt + 20,
-            "prompt_tokens_details": { "cached_tokens": cached },
-        });
-        format!("data: {{\"text\": \"Hi\"}}\n\ndata: {}\n\ndata: [DONE]\n\n", json!({ "usage": counts }))
-    };
-    let mut rehearsal = Rehearsal::new(&[call(&chat(""), &usage(100, 60))]);
-    let twice_as_long = chat(&"x".repeat(chat("").to_string().len()));
-
-    assert_eq!(rehearsal.body(&twice_as_long), usage(200, 120));
 }
 
 #[test]

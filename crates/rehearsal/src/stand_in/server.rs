@@ -5,17 +5,14 @@ use std::io::{BufReader, Read, Result as IoResult, Seek, SeekFrom, Write};
 use std::net::TcpStream;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, UNIX_EPOCH};
 
 use serde_json::json;
 
 use super::local_server::{LocalServer, Session};
 use super::wire::{self, Response};
-use crate::replies::{Decision, Mismatch, Provider, ReplyFile, Request, Run, RunConditions};
+use crate::replies::{Decision, Fit, Mismatch, Playback, Provider, ReplyFile, Request, Run, RunConditions};
 use crate::trace::recorder::{Frame, RehearsedSteps};
-
-/// A reply whose first and last bytes were closer than this is sent in one piece.
-const MIN_STREAM_S: f64 = 0.005;
 
 /// An open file of replies, from which each body is read when it is needed.
 pub struct Replies {
@@ -63,9 +60,10 @@ impl StandIn {
         conditions: &RunConditions,
         note_address: impl Fn(&str) + Send + Sync + 'static,
     ) -> IoResult<StandIn> {
+        let date_s = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs_f64();
         let state = Arc::new(State {
             replies: Arc::clone(replies),
-            provider: Mutex::new(Provider::new(&replies.index, conditions)),
+            provider: Mutex::new(Provider::new(&replies.index, conditions).starting_at(date_s)),
             call_time: conditions.call_time,
             note_address: Box::new(note_address),
             started: Instant::now(),
@@ -133,17 +131,16 @@ impl State {
         };
         request.code = call_path(code).unwrap_or_default();
 
-        let decision = self.provider().decide(index, &request, (arrived - self.started).as_secs_f64());
+        let decision = self.provider().decide(index, &mut request, (arrived - self.started).as_secs_f64());
         match decision {
-            Decision::Reply { position, matched, mut headers } => {
+            Decision::Reply { position, matched, fit, mut headers } => {
                 headers.push(("x-brooks-rehearsed".to_owned(), matched.name().to_owned()));
-                self.play(position, &request, headers, arrived, out)
+                self.play(position, &request, fit, headers, arrived, out)
             }
-            Decision::RateLimited { wait_s, headers } => {
-                let mut response = refusal(429, "Rate limit reached.");
-                response.headers.extend(headers);
-                response.headers.push(("retry-after".to_owned(), wait_s.ceil().to_string()));
-                response.send(out)
+            Decision::RateLimited { wait_s, body, mut headers } => {
+                headers.push(json_header());
+                headers.push(("retry-after".to_owned(), wait_s.ceil().to_string()));
+                Response { status: 429, headers, body }.send(out)
             }
             Decision::NoReply(mismatch) => self.fail(Fault::NoReply(mismatch), out),
             Decision::TooManyCalls { limit } => self.fail(Fault::TooManyCalls { limit }, out),
@@ -155,27 +152,20 @@ impl State {
         &self,
         position: usize,
         request: &Request,
-        mut headers: Vec<(String, String)>,
+        fit: Fit,
+        headers: Vec<(String, String)>,
         arrived: Instant,
         out: &mut dyn Write,
     ) -> IoResult<()> {
         let reply = &self.replies.index.replies()[position];
-        let Some(body) = self.replies.read(&reply.line).ok().and_then(|line| reply.body_for(request, &line)) else {
+        let line = self.replies.read(&reply.line).unwrap_or_default();
+        let Some(playback) = Playback::new(reply, &line, request, fit, headers) else {
             return self.fail(Fault::FileChanged, out);
         };
-        if !reply.content_type.is_empty() {
-            headers.push(("content-type".to_owned(), reply.content_type.clone()));
-        }
+        self.provider().remember(request, fit, &playback);
 
-        let response = Response { status: reply.status, headers, body };
-        let first_byte_s = reply.first_byte_s * self.call_time;
-        let duration_s = reply.duration_s * self.call_time;
-        if duration_s - first_byte_s < MIN_STREAM_S {
-            sleep_until(arrived, duration_s);
-            return response.send(out);
-        }
-        sleep_until(arrived, first_byte_s);
-        response.send_in_two_pieces(out, || sleep_until(arrived, duration_s))
+        let response = Response { status: reply.status, headers: playback.headers, body: String::new() };
+        response.send_in_pieces(playback.pieces, out, &|seconds| sleep_until(arrived, seconds * self.call_time))
     }
 
     fn fail(&self, fault: Fault, out: &mut dyn Write) -> IoResult<()> {
@@ -191,9 +181,12 @@ fn call_path(code: &str) -> Option<Vec<Frame>> {
 }
 
 fn refusal(status: u16, message: &str) -> Response {
-    let kind = if status == 429 { "rate_limit_error" } else { "invalid_request_error" };
-    let body = json!({ "type": "error", "error": { "type": kind, "message": message } }).to_string();
-    Response { status, headers: vec![("content-type".to_owned(), "application/json".to_owned())], body }
+    let body = json!({ "type": "error", "error": { "type": "invalid_request_error", "message": message } }).to_string();
+    Response { status, headers: vec![json_header()], body }
+}
+
+fn json_header() -> (String, String) {
+    ("content-type".to_owned(), "application/json".to_owned())
 }
 
 fn sleep_until(start: Instant, seconds: f64) {

@@ -5,6 +5,8 @@ use std::io::{BufRead, Read, Result as IoResult, Write};
 
 use httparse::Status;
 
+use crate::replies::Piece;
+
 const MAX_HEAD_BYTES: u64 = 1 << 16;
 const MAX_HEADERS: usize = 200;
 /// No provider accepts a larger request.
@@ -89,17 +91,23 @@ impl Response {
         out.write_all((head + &self.body).as_bytes())
     }
 
-    /// Sends the head and about half of the events, calls `pause`, and sends the rest.
-    pub fn send_in_two_pieces(&self, out: &mut dyn Write, pause: impl FnOnce()) -> IoResult<()> {
-        let middle = self.body.floor_char_boundary(self.body.len() / 2);
-        // The last event must wait, because a client may stop reading there.
-        let separator = if self.body.contains("\n\n") { "\n\n" } else { "\n" };
-        let line_end = self.body[..middle].rfind(separator).map(|start| start + separator.len());
-        let (first, rest) = self.body.split_at(line_end.unwrap_or(middle));
+    /// Sends the pieces in place of the body, and the head with the first. `wait_until` gets the time of each piece.
+    pub fn send_in_pieces(self, mut pieces: Vec<Piece>, out: &mut dyn Write, wait_until: &dyn Fn(f64)) -> IoResult<()> {
+        if let [whole] = &mut pieces[..] {
+            wait_until(whole.at_s);
+            return Response { body: std::mem::take(&mut whole.text), ..self }.send(out);
+        }
 
-        out.write_all((self.head("transfer-encoding: chunked") + &chunk(first)).as_bytes())?;
-        pause();
-        out.write_all((chunk(rest) + "0\r\n\r\n").as_bytes())
+        let mut text = self.head("transfer-encoding: chunked");
+        for (number, piece) in (1..).zip(&pieces) {
+            text.push_str(&chunk(&piece.text));
+            if number == pieces.len() {
+                text.push_str("0\r\n\r\n");
+            }
+            wait_until(piece.at_s);
+            out.write_all(std::mem::take(&mut text).as_bytes())?;
+        }
+        Ok(())
     }
 
     fn head(&self, framing: &str) -> String {

@@ -15,7 +15,7 @@ pub(super) struct ReplyFiles {
     /// The file of `--replies`.
     path: PathBuf,
     salt: String,
-    /// The replies of the runs that finished and had a successful call.
+    /// The replies of the runs that finished, and in which at least half of the calls succeeded.
     good: SavedReplies,
     /// Each other run has a file of its own.
     bad: Vec<SavedReplies>,
@@ -74,7 +74,7 @@ impl ReplyFiles {
         if exchanges.is_empty() {
             return Ok(());
         }
-        if !is_cut && exchanges.iter().any(Exchange::is_success) {
+        if !is_cut && !totals.has_mostly_failed && exchanges.iter().any(Exchange::is_success) {
             return self.good.add_run(size, totals, places, exchanges);
         }
 

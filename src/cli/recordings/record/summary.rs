@@ -111,7 +111,7 @@ fn counted_replies(count: usize) -> String {
 /// Says that the replies of a bad run are at `path`, and not in the file `good`.
 pub(super) fn print_replies_beside(console: &Console, path: &Path, count: usize, good: &Path) {
     console.status(&format!(
-        "Kept {} in {}, because the run did not finish or had no successful call. {} still has the good replies.",
+        "Kept {} in {}, because the run did not finish or most of its calls failed. {} still has the good replies.",
         counted_replies(count),
         shown(path),
         shown(good)

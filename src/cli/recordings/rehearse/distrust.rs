@@ -1,6 +1,6 @@
 //! Why the run at a size cannot be trusted, and so gets no row, and the warnings on a run that may get one.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{Display, Write as _};
 
 use super::combination::Combination;
@@ -19,6 +19,21 @@ const MAX_NAMED_HOSTS: usize = 3;
 /// Replies are late if they take this share longer than planned, and this many seconds longer on average.
 const LATE_SHARE: f64 = 0.15;
 const LATE_SECONDS: f64 = 0.1;
+/// Frameworks send usage statistics and traces to these domains in the background, and go on if that fails.
+const TELEMETRY_DOMAINS: [&str; 12] = [
+    "telemetry.crewai.com",
+    "smith.langchain.com",
+    "langfuse.com",
+    "logfire.pydantic.dev",
+    "logfire-us.pydantic.dev",
+    "logfire-eu.pydantic.dev",
+    "os-api.agno.com",
+    "agentops.ai",
+    "posthog.com",
+    "sentry.io",
+    "segment.io",
+    "scarf.sh",
+];
 
 const CACHE: &str = "If the program has a cache or resumes from its own files, clear them before each size with \
     --prepare COMMAND.";
@@ -42,6 +57,8 @@ pub(super) enum Distrust {
     },
     /// The program tried to reach a model at these hosts, in a way that the stand-in cannot answer.
     RefusedModel(BTreeSet<String>),
+    /// Tools could not reach these hosts, so their time and their results are missing.
+    RefusedTools(BTreeMap<String, usize>),
     /// The hooks could not write all calls, so the run would look faster and cheaper than it was.
     LostCalls,
     /// These calls were answered by something other than the stand-in.
@@ -61,6 +78,13 @@ impl Distrust {
         }
         let answers = calls.unrehearsed_answers();
         (answers > 0).then_some(Distrust::NotRedirected(answers))
+    }
+
+    /// Takes the refused connections that may have changed the run out of `refusals`.
+    pub(super) fn of_refusals(refusals: &mut Refusals, file: &ReplyFile) -> Option<Distrust> {
+        let tools = refusals.others.extract_if(.., |host, _| !is_telemetry(host) && !file.was_unreachable(host));
+        let tools: BTreeMap<String, usize> = tools.collect();
+        (!tools.is_empty()).then_some(Distrust::RefusedTools(tools))
     }
 
     /// Returns true if another run could cost money.
@@ -103,6 +127,12 @@ impl Distrust {
                  curl or python -I, or was of a kind that is not recorded, such as for images or a list of models.",
                 first_hosts(hosts.iter())
             ),
+            Distrust::RefusedTools(hosts) => format!(
+                "brooks refused {} to {}, so the program may have skipped work. If its tools need the network, add \
+                 --allow-network.",
+                plural(hosts.values().sum::<usize>(), "connection"),
+                first_hosts(hosts.keys())
+            ),
             Distrust::NotRedirected(calls) => format!(
                 "{} of the program could not be redirected, and got a reply from elsewhere. {STOPPED}",
                 plural(*calls, "call")
@@ -118,6 +148,11 @@ impl Distrust {
         };
         format!("No result at {run}: {reason}")
     }
+}
+
+fn is_telemetry(host: &str) -> bool {
+    let mut subdomains = TELEMETRY_DOMAINS.iter().filter_map(|domain| host.strip_suffix(domain));
+    subdomains.any(|subdomain| subdomain.is_empty() || subdomain.ends_with('.'))
 }
 
 fn describe_fault(fault: &Fault, size: u32, file: &ReplyFile) -> String {

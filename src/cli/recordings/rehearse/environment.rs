@@ -49,6 +49,10 @@ pub(super) fn guard_network(command: &mut Command, policy: &NetworkPolicy, proxy
 
     // The OpenAI Agents SDK uploads traces to the provider by default, which would leave every size without a result.
     command.env("OPENAI_AGENTS_DISABLE_TRACING", "1");
+    if policy.routes.is_none() {
+        // LiteLLM would try to download these tables, which looks like the request of a tool.
+        command.env("LITELLM_LOCAL_MODEL_COST_MAP", "True").env("LITELLM_LOCAL_ANTHROPIC_BETA_HEADERS", "True");
+    }
 }
 
 fn set_in_both_cases(command: &mut Command, name: &str, value: &str) {

@@ -85,6 +85,11 @@ impl Rehearsal<'_> {
         }
 
         refusals.separate_models(&self.network.providers);
+        if matches!(outcome, Outcome::Finished(_))
+            && let Some(distrust) = Distrust::of_refusals(&mut refusals, &self.replies.index)
+        {
+            outcome = Outcome::Distrusted(distrust);
+        }
         let has_escaped = matches!(&outcome, Outcome::Distrusted(reason) if reason.may_have_reached_provider());
         if let Some(note) = distrust::note_on_refusals(combination, &refusals, has_escaped) {
             self.console.tell(note);

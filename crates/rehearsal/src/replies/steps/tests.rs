@@ -131,7 +131,7 @@ fn call_path_finds_the_step_of_a_prompt_without_a_known_word() {
 
     let mut request = parsed(&chat("Anything else"));
     request.code = serde_json::from_value(code("write", 7)).unwrap();
-    let decision = rehearsal.provider.decide(&rehearsal.file, &request, 0.0);
+    let decision = rehearsal.provider.decide(&rehearsal.file, &mut request, 0.0);
     assert!(matches!(decision, Decision::Reply { position: 1, .. }), "{decision:?}");
 }
 
