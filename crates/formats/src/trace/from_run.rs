@@ -136,10 +136,9 @@ impl Trace {
             trace.header.extra.set(leads::LEADS, periods);
         }
 
-        let step_entries = (0..log.entries.len()).filter(|&index| matches!(log.entries[index], Entry::Step(_)));
-        for ((run_step, outcome), entry) in run_steps.iter().zip(step_outcomes(log)).zip(step_entries) {
+        for ((run_step, outcome), surcharge) in run_steps.iter().zip(step_outcomes(log)).zip(surcharges(log)) {
             let mut step = run_step.to_step(run, &mut trace);
-            if let Some(cost) = log.surcharge_at(entry) {
+            if let Some(cost) = surcharge {
                 step.more_mut().extra.set(SURCHARGE, cost);
             }
             step.more_mut().extra.set(CLASSES_US, run_classes::to_json(outcome.times));
@@ -199,6 +198,19 @@ impl Trace {
             StatedUsage { cost, total: None, reasoning: None }.store_in_call(call);
         }
     }
+}
+
+/// Returns the surcharge on each step of a log. It is reported before the entries that end with the step.
+fn surcharges(log: &Log) -> Vec<Option<f64>> {
+    let mut of_steps = Vec::new();
+    let mut pending = None;
+    for (index, entry) in log.entries.iter().enumerate() {
+        pending = pending.or(log.surcharge_at(index));
+        if matches!(entry, Entry::Step(_)) {
+            of_steps.push(pending.take());
+        }
+    }
+    of_steps
 }
 
 /// Returns the step of a workflow that a simulated step ran. On the lane of a slot, a step that is not a call names its

@@ -55,7 +55,7 @@ impl MeasuredScale {
     pub fn note(file: &ScenarioFile) -> Option<Note> {
         let table = usable_table(file)?;
         let text = format!(
-            "times are scaled to the measurements in {}; those of teams that were not measured are estimates",
+            "Times are scaled to the measurements in {}. For teams that were not measured, they are estimates.",
             one_line(&table.source)
         );
         Some(Note::new("measured", text))

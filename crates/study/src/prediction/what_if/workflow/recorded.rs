@@ -132,7 +132,7 @@ impl RecordedWorkflow {
             stats: recorded_stats(runs, count, reproduced.cost),
             compared: recorded_stats(runs, compared_count, unchanged.cost),
             unchanged,
-            calls: runs.mean(|run| run.calls().count() as f64),
+            calls: runs.mean(|run| (run.calls().filter(|call| !call.failed).count() + run.side_calls.calls) as f64),
             tasks: match &runs.pool {
                 Some(pool) => pool.task_count as u64,
                 None => runs.mean(|run| run.tasks.len() as f64).round() as u64,
