@@ -19,7 +19,7 @@ use serde_json::{Map, Value};
 use crate::experiment::measured_curves::{FittedTable, MeasuredCurves, TableLayout};
 use crate::problem::Note;
 use crate::report::document::{Detail, Document, Report, TableFit};
-use crate::report::laws::fit_json::study_json;
+use crate::report::laws::fit_json::{chosen_json, study_json};
 pub(crate) use crate::report::laws::fit_overview::warnings_of;
 use crate::report::laws::fit_overview::{self, CurveView};
 use crate::report::laws::fit_parameters::{drop_empty_note_column, parameter_table};
@@ -81,7 +81,7 @@ impl FitReport {
     }
 
     fn words(&self) -> VerdictWords<'_> {
-        VerdictWords { x: &self.x }
+        VerdictWords { x: &self.x, y: &self.y }
     }
 
     /// Builds a table with one row per team size.
@@ -190,7 +190,12 @@ impl PrintedFit<'_> {
     pub(super) fn curves(&self) -> Vec<CurveView<'_>> {
         let curves = self.fit.curves.iter().enumerate();
         curves
-            .map(|(index, (label, study))| CurveView { label, study, context: self.layout.contexts.get(index) })
+            .map(|(index, (label, study))| CurveView {
+                label,
+                study,
+                context: self.layout.contexts.get(index),
+                advised: self.layout.advised.get(index).copied().flatten(),
+            })
             .collect()
     }
 
@@ -233,6 +238,7 @@ impl PrintedFit<'_> {
     /// Returns the JSON of one curve, with its points and predictions.
     fn curve_json(&self, curve: &CurveView<'_>) -> Map<String, Value> {
         let mut figures = study_json(curve, &self.fit.words());
+        figures.insert("chosen".to_owned(), chosen_json(curve));
         figures.insert("points".to_owned(), self.fit.points_table(curve).to_json());
         if !self.fit.predict.is_empty() {
             let predicted = fit_predict::to_json(curve.study, self.predicted_sizes(curve));
@@ -266,7 +272,7 @@ impl PrintedFit<'_> {
             let scope = if self.layout.sources.is_empty() { "pool different curves" } else { "are of y alone" };
             let doubts = vec![format!("these figures {scope}; see curves")];
             let context = CurveContext { doubts, ..CurveContext::default() };
-            document.extend(self.curve_json(&CurveView { label: "", study, context: Some(&context) }));
+            document.extend(self.curve_json(&CurveView { label: "", study, context: Some(&context), advised: None }));
         }
         let labelled_curves = curves.iter().map(|curve| {
             let mut object = Map::new();
@@ -288,7 +294,8 @@ impl PrintedFit<'_> {
             SCREEN_CURVES_WITH_PREDICTIONS
         };
         let table = fit_overview::table(curves, &self.fit.predict, self.layout.has_named_laws, max_curves);
-        document.wrapped_headline(fit_overview::headline(curves)).gap().paragraphs([self.reading(curves)]).gap();
+        let headline = self.fit.words().sizes_to_use(curves).into_iter().chain([fit_overview::count_by_law(curves)]);
+        document.wrapped_headline(headline.collect::<Vec<_>>()).gap().paragraphs([self.reading(curves)]).gap();
         document.table(with_bars(table, "gain", detail), TableFit::Wrap).gap();
         if detail.is_screen() && curves.len() <= MOST_EXPLAINED_CURVES {
             document.paragraphs(curves.iter().filter_map(fit_law_lines::doubt_in_overview));
@@ -403,7 +410,7 @@ impl Report for PrintedFit<'_> {
         }
 
         for curve in &curves {
-            document.wrapped_headline(self.fit.words().answer(curve, &self.fit.y)).gap();
+            document.wrapped_headline(self.fit.words().answer(curve)).gap();
             if is_single {
                 document.paragraphs([self.reading(&curves)]).gap();
             }
@@ -435,15 +442,19 @@ impl Report for PrintedFit<'_> {
 
 /// Returns the sentence on the shape of a curve, and the lines on its laws. `x` names its sizes.
 pub(in crate::report) fn lines_of_study(study: &Study, x: &str) -> (String, Vec<(&'static str, String)>) {
-    let curve = CurveView { label: "", study, context: None };
-    let words = VerdictWords { x };
+    let curve = CurveView { label: "", study, context: None, advised: None };
+    let words = words_on_series(study, x);
     let lines = fit_law_lines::lines(&curve, &words).into_iter().map(|(label, text)| (label, text.join(" ")));
     (words.shape(&curve), lines.collect())
 }
 
 /// Returns the laws and the verdict of a curve, with the keys of `brooks fit`.
 pub(in crate::report) fn json_of_study(study: &Study, x: &str) -> Value {
-    study_json(&CurveView { label: "", study, context: None }, &VerdictWords { x }).into()
+    study_json(&CurveView { label: "", study, context: None, advised: None }, &words_on_series(study, x)).into()
+}
+
+fn words_on_series<'a>(study: &Study, x: &'a str) -> VerdictWords<'a> {
+    VerdictWords { x, y: if study.sample.kind == MeasurementKind::Time { "seconds" } else { "throughput" } }
 }
 
 fn shows_statistics(detail: Detail) -> bool {
@@ -470,17 +481,16 @@ pub(crate) fn page(report: &dyn Report, title: &str, picture: Option<String>) ->
     page.illustrated(&pictures)
 }
 
-/// Thins out the table of a curve's points to `room` rows: evenly spaced sizes, and the fastest size.
+/// Thins out the table of a curve's points to `room` rows: evenly spaced sizes, and the advised size.
 fn thin_out(points: &mut Table, curve: &CurveView<'_>, room: usize) {
-    // One row is reserved for the fastest size. The others run from the first size to the last.
+    // One row is reserved for the advised size. The others run from the first size to the last.
     let last_row = points.rows().len() - 1;
     let spaced_rows = room - 1;
     let mut kept: Vec<usize> = (0..spaced_rows).map(|index| index * last_row / (spaced_rows - 1)).collect();
-    let fastest = curve.study.fastest_point();
-    if let Some(row) = curve.study.sample.points.iter().position(|point| point.n >= fastest.n)
-        && !kept.contains(&row)
+    if let Some(advised) = curve.advised
+        && !kept.contains(&advised.index)
     {
-        kept.push(row);
+        kept.push(advised.index);
     }
     points.thin_out(room, &kept);
 }

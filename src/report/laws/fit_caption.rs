@@ -46,7 +46,7 @@ pub(super) fn title(curves: &[CurveView<'_>], x: &str, y: &str) -> String {
     // The laws describe the throughput. Response times rise where it levels off.
     let is_response = study.sample.kind == MeasurementKind::Response;
     let subject = if is_response { "The throughputs" } else { "The measurements" };
-    let words = VerdictWords { x };
+    let words = VerdictWords { x, y };
     if let Some(peak) = measured_peak(curve) {
         return format!("{subject} {verdict}, with a peak at {}", words.size_in_words(peak));
     }
@@ -73,9 +73,10 @@ pub(super) fn title(curves: &[CurveView<'_>], x: &str, y: &str) -> String {
     {
         return format!("{subject} {verdict}, with a fitted serial share of {}", number::percent_of(share));
     }
-    let fastest = words.size_in_words(study.fastest_point().n as u64);
-    let best = if is_response { "the highest measured is at" } else { "the fastest size measured is" };
-    format!("{subject} {verdict}; {best} {fastest}")
+    match curve.advised {
+        Some(advised) => format!("{subject} {verdict}; the size to use is {}", words.size(advised.point.n)),
+        None => format!("{subject} {verdict}"),
+    }
 }
 
 /// Names the curves that gain least and most. A high speedup does not mean a short time, so it also names the fastest.

@@ -52,6 +52,18 @@ pub(super) fn study_json(curve: &CurveView<'_>, words: &VerdictWords<'_>) -> Map
     keys
 }
 
+/// Returns the key `chosen`: a list with the size to use, which is empty if there is none.
+pub(super) fn chosen_json(curve: &CurveView<'_>) -> Value {
+    let sizes = curve.advised.map(|advised| {
+        json!({
+            "agents": json_number(advised.point.n),
+            "measured": curve.study.sample.groups[advised.index].mean,
+            "speedup": advised.point.x / curve.study.one,
+        })
+    });
+    sizes.into_iter().collect()
+}
+
 /// Returns the reason for a curve's verdict in one line, for JSON. `is_doubted` is true if the curve has warnings.
 fn verdict_reason(curve: &CurveView<'_>, words: &VerdictWords<'_>, is_doubted: bool) -> String {
     let study = curve.study;

@@ -91,17 +91,19 @@ fn label(law: &'static str) -> &'static str {
     }
 }
 
-/// Returns "It fits every size within 2 %, and peaks at 10 to 11 agents."
+/// Returns "It fits every size within 2 %, and peaks at 10 to 11 agents, with 142 seconds."
 fn closeness(study: &Study, fit: &Fit, words: &VerdictWords<'_>) -> String {
     let factor = Miss::largest(fit, &study.sample.points).map_or(1.0, |miss| miss.factor);
     let miss = at_most(factor - 1.0);
     let fits =
         if factor > FAR_MISS { format!("It is up to {miss} off") } else { format!("It fits every size within {miss}") };
-    let Some(peak) = fit.peak().and(study.peak) else { return format!("{fits}.") };
+    let Some((top, peak)) = fit.peak().zip(study.peak) else { return format!("{fits}.") };
 
     if peak.high.is_finite() {
         let sizes = between(peak.low, peak.high, |size| number::count(size.round() as u64));
-        format!("{fits}, and peaks at {}.", words.with_noun(&sizes))
+        let size = top.agents as f64;
+        let value = words.value(study.sample.kind.convert(size, fit.throughput(size)));
+        format!("{fits}, and peaks at {}, with {value}.", words.with_noun(&sizes))
     } else {
         format!("{fits}, and peaks at {} or more, if at all.", words.size_in_words(peak.low.round() as u64))
     }

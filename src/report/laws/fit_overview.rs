@@ -4,7 +4,8 @@
 //! if the measurements cannot be compared. A point's `n` is the team size and its `x` is the throughput, whereas a
 //! parameter `x` is the name of the column of team sizes.
 
-use crate::problem::{Note, listed, one_line};
+use crate::experiment::measured_size::AdvisedSize;
+use crate::problem::{Note, listed};
 use crate::report::laws::fit_parameters::serial_share;
 use crate::report::laws::fit_words::plain;
 use crate::report::render::number;
@@ -24,6 +25,7 @@ pub(super) struct CurveView<'a> {
     pub(super) label: &'a str,
     pub(super) study: &'a Study,
     pub(super) context: Option<&'a CurveContext>,
+    pub(super) advised: Option<AdvisedSize>,
 }
 
 /// The words for a law or a shape: a name for tables, and a verb with its complement for sentences.
@@ -80,6 +82,11 @@ impl CurveView<'_> {
     /// size.
     pub(super) fn gain(&self) -> f64 {
         if self.omits_lead() { self.study.fastest_point().x / self.study.one } else { self.study.gain() }
+    }
+
+    /// Returns the speedup of the advised size over the smallest one.
+    pub(super) fn advised_gain(&self) -> Option<f64> {
+        Some(self.advised?.point.x / self.study.sample.points.first()?.x)
     }
 
     /// Returns the size that the gain is relative to.
@@ -217,8 +224,8 @@ pub(super) fn warnings(curves: &[CurveView<'_>], x: &str) -> Vec<Note> {
     lines.into_iter().map(|text| Note::warning("fit", text)).collect()
 }
 
-/// Counts the curves by law, and gives the range of their gains.
-pub(super) fn headline(curves: &[CurveView<'_>]) -> Vec<String> {
+/// Counts the curves by law.
+pub(super) fn count_by_law(curves: &[CurveView<'_>]) -> String {
     let mut counts: Vec<(CurveClass, usize)> = Vec::new();
     for class in curves.iter().map(CurveView::class) {
         match counts.iter_mut().find(|(known, _)| *known == class) {
@@ -229,7 +236,7 @@ pub(super) fn headline(curves: &[CurveView<'_>]) -> Vec<String> {
     counts.sort_by(|(_, one), (_, other)| other.cmp(one));
 
     let total = number::count(curves.len() as u64);
-    let laws = match counts[..] {
+    match counts[..] {
         [(class, 2)] => format!("Both curves {}.", class.predicate(curves)),
         [(class, _)] => format!("All {total} curves {}.", class.predicate(curves)),
         _ => {
@@ -237,20 +244,7 @@ pub(super) fn headline(curves: &[CurveView<'_>]) -> Vec<String> {
                 counts.iter().map(|(class, count)| format!("{count} {}", class.predicate(curves))).collect();
             format!("Of the {total} curves, {}.", listed(&clauses))
         }
-    };
-    [laws].into_iter().chain(range_of_gains(curves)).collect()
-}
-
-fn range_of_gains(curves: &[CurveView<'_>]) -> Option<String> {
-    let judged = curves.iter().filter(|curve| curve.withheld().is_none());
-    let least = judged.clone().min_by(|a, b| a.gain().total_cmp(&b.gain()))?;
-    let most = judged.max_by(|a, b| a.gain().total_cmp(&b.gain()))?;
-    let show = speedup_format(curves.iter().map(CurveView::gain));
-    if show(least.gain()) == show(most.gain()) {
-        return None;
     }
-    let [least, most] = [least, most].map(|curve| format!("{} ({})", show(curve.gain()), one_line(curve.name())));
-    Some(format!("Their best measured speedups range from {least} to {most}."))
 }
 
 /// Builds a table with one row per curve. If there are more than `max_curves`, it keeps the curves that gain most
@@ -259,7 +253,7 @@ pub(super) fn table(curves: &[CurveView<'_>], predict: &[f64], has_named_laws: b
     let mut columns =
         vec![Column::text("curve", "curve"), Column::text("law", "law"), Column::text("confidence", "confidence")];
     let numbers =
-        [("serial", "fitted serial share"), ("best", "fastest size"), ("gain", "speedup"), ("smallest", "over size")];
+        [("serial", "fitted serial share"), ("advised", "size to use"), ("gain", "speedup"), ("smallest", "over size")];
     columns.extend(numbers.map(|(key, title)| Column::number(key, title)));
     columns.extend(predict.iter().map(|n| Column::number(&format!("at_{n}"), &format!("predicted at {n}"))));
 
@@ -274,14 +268,13 @@ pub(super) fn table(curves: &[CurveView<'_>], predict: &[f64], has_named_laws: b
     let mut table = Table::new(columns);
     for curve in shown {
         let study = curve.study;
-        let fastest = study.fastest_point();
         let mut row = vec![
             Cell::text(curve.name()),
             Cell::text(curve.class().name),
             Cell::optional(curve.evidence(), |evidence| Cell::text(evidence.level().name())),
             Cell::shown(curve.law().and(study.follows()).and_then(serial_share), number::percent_of),
-            size_cell(curve.agents(fastest.n)),
-            Cell::shown(Some(curve.gain()), show_gain),
+            Cell::optional(curve.advised, |advised| size_cell(advised.point.n)),
+            Cell::shown(Some(curve.advised_gain().unwrap_or(curve.gain())), show_gain),
             size_cell(curve.baseline_size()),
         ];
 
@@ -294,7 +287,7 @@ pub(super) fn table(curves: &[CurveView<'_>], predict: &[f64], has_named_laws: b
     }
     table.retain(|column, cells| match column.key.as_str() {
         "smallest" => cells.iter().any(|cell| cell.raw != "1"),
-        "serial" => cells.iter().any(|cell| !cell.raw.is_empty()),
+        "serial" | "advised" => cells.iter().any(|cell| !cell.raw.is_empty()),
         _ => true,
     });
     table

@@ -1,6 +1,7 @@
-//! The answer of `brooks fit` on one curve: its shape, and its fastest size.
+//! The answer of `brooks fit` on one curve: the size to use, and the shape.
 
-use crate::problem::one_line;
+use crate::experiment::advice::AdviceGoal;
+use crate::problem::{listed, one_line};
 use crate::report::laws::fit_overview::CurveView;
 use crate::report::laws::fit_words::plain;
 use crate::report::render::number;
@@ -12,6 +13,8 @@ use crate::scaling::{Fit, LAWS, MeasurementKind, NoRegime, Point, Study, Verdict
 
 /// Up to this many superlinear sizes are listed. More are given as a range.
 const MAX_LISTED_SIZES: usize = 3;
+/// The sizes to use are listed for up to this many curves. For more, their range is given.
+const MAX_NAMED_CURVES: usize = 3;
 /// A column with one of these names can follow its value, as in "142 seconds".
 const UNITS: [&str; 7] = ["ms", "milliseconds", "s", "secs", "seconds", "minutes", "hours"];
 
@@ -19,23 +22,78 @@ const UNITS: [&str; 7] = ["ms", "milliseconds", "s", "secs", "seconds", "minutes
 pub(super) struct VerdictWords<'a> {
     /// The name of the column of team sizes.
     pub(super) x: &'a str,
+    /// The name of the column of measurements.
+    pub(super) y: &'a str,
 }
 
 impl VerdictWords<'_> {
-    /// Returns the lines of the answer. `y` names the column of measurements.
-    pub(super) fn answer(&self, curve: &CurveView<'_>, y: &str) -> Vec<String> {
-        if let Some(reason) = curve.withheld() {
-            return vec![labelled(curve.label, &sentence(reason))];
-        }
-
-        let mut lines = vec![labelled(curve.label, &self.shape(curve))];
-        if let Some(peak) = self.predicted_peak(curve.study, y) {
-            lines.push(format!("{peak} {}.", fastest_size(curve)));
-        } else if curve.study.has_notable_gain() && curve.study.superlinear().is_empty() {
-            let gain = self.gain(curve.study, curve.gain(), curve.baseline_size());
-            lines.push(format!("{}: {gain}.", fastest_size(curve)));
-        }
+    /// Returns the lines of the answer.
+    pub(super) fn answer(&self, curve: &CurveView<'_>) -> Vec<String> {
+        let mut lines = match curve.withheld() {
+            Some(reason) => vec![sentence(reason)],
+            None => self.size_to_use(curve).into_iter().chain([self.shape(curve)]).collect(),
+        };
+        lines[0] = labelled(curve.label, &lines[0]);
         lines
+    }
+
+    /// Returns "Use 8 workers: 223 seconds, 4.8 times as fast as one. It is the smallest size within 10 % of the fastest."
+    fn size_to_use(&self, curve: &CurveView<'_>) -> Option<String> {
+        let advised = curve.advised?;
+        let study = curve.study;
+
+        let mut figures = Vec::new();
+        if study.sample.kind != MeasurementKind::Speedup {
+            figures.push(self.value(study.sample.groups[advised.index].mean));
+        }
+        // The speedups of a superlinear curve rest on a doubtful baseline.
+        if advised.index > 0 && study.superlinear().is_empty() {
+            figures.push(self.gain(study, curve.advised_gain()?, curve.baseline_size()));
+        }
+        let figures = if figures.is_empty() { String::new() } else { format!(": {}", figures.join(", ")) };
+
+        let reason = if advised.index + 1 == study.sample.points.len() {
+            "It is the largest size measured".to_owned()
+        } else {
+            let noise = if advised.ignores_lucky_size { ", allowing for noise" } else { "" };
+            format!("It is the {}{noise}", rule(std::slice::from_ref(curve)))
+        };
+        Some(format!("Use {}{figures}. {reason}.", self.size(advised.point.n)))
+    }
+
+    /// Returns "Use 8 workers for a and 16 for b. Each is the smallest size within 10 % of the fastest."
+    pub(super) fn sizes_to_use(&self, curves: &[CurveView<'_>]) -> Option<String> {
+        let sizes: Vec<(&str, f64)> =
+            curves.iter().filter_map(|curve| Some((curve.name(), curve.advised?.point.n))).collect();
+        let smallest = sizes.iter().map(|(_, size)| *size).reduce(f64::min)?;
+        let largest = sizes.iter().map(|(_, size)| *size).reduce(f64::max)?;
+
+        let advice = if smallest >= largest && sizes.len() == curves.len() {
+            format!("{} on every curve", self.size(largest))
+        } else if sizes.len() <= MAX_NAMED_CURVES {
+            listed(
+                &sizes
+                    .iter()
+                    .map(|(name, size)| format!("{} for {}", self.size(*size), one_line(name)))
+                    .collect::<Vec<_>>(),
+            )
+        } else if smallest >= largest {
+            format!("{} where the table gives a size", self.size(largest))
+        } else {
+            format!("{}, depending on the curve", self.with_noun(&format!("{} to {}", plain(smallest), plain(largest))))
+        };
+        Some(format!("Use {advice}. Each is the {}.", rule(curves)))
+    }
+
+    /// Formats a measurement: `142 seconds`, or `rate = 142` if the column is not named after a unit.
+    pub(super) fn value(&self, value: f64) -> String {
+        let value = number::significant(value);
+        if UNITS.contains(&self.y) { format!("{value} {}", self.y) } else { format!("{} = {value}", one_line(self.y)) }
+    }
+
+    /// Like `size_in_words`, for a measured size, which need not be a whole number.
+    pub(super) fn size(&self, n: f64) -> String {
+        if n.fract() > 0.0 { self.with_noun(&plain(n)) } else { self.size_in_words(n as u64) }
     }
 
     /// Describes the shape of a curve, and names its law if it has one.
@@ -203,18 +261,6 @@ impl VerdictWords<'_> {
         ))
     }
 
-    /// Returns "The law predicts 142 seconds for 11 agents, 4.3 times as fast as one."
-    fn predicted_peak(&self, study: &Study, y: &str) -> Option<String> {
-        let fit = &study.follows()?.fit;
-        let size = fit.peak()?.agents;
-        let throughput = fit.throughput(size as f64);
-
-        let value = number::significant(study.sample.kind.convert(size as f64, throughput));
-        let value = if UNITS.contains(&y) { format!("{value} {y}") } else { format!("{} = {value}", one_line(y)) };
-        let gain = self.gain(study, throughput / study.one, 1.0);
-        Some(format!("The law predicts {value} for {}, {gain}.", self.size_in_words(size)))
-    }
-
     /// Returns `4.3 times as fast as one`.
     fn gain(&self, study: &Study, factor: f64, baseline_size: f64) -> String {
         let baseline = match baseline_size as u64 {
@@ -243,11 +289,14 @@ impl VerdictWords<'_> {
     }
 }
 
-fn fastest_size(curve: &CurveView<'_>) -> String {
-    let size = plain(curve.agents(curve.study.fastest_point().n));
-    let lead = if curve.omits_lead() { " (with the lead)" } else { "" };
-    let is_best = if curve.study.sample.kind == MeasurementKind::Response { "gets most done" } else { "is fastest" };
-    format!("Of the measured sizes, {size}{lead} {is_best}")
+/// Returns "smallest size within 10 % of the fastest".
+fn rule(curves: &[CurveView<'_>]) -> String {
+    // If the work grows with the size, a larger size does more, but finishes no sooner.
+    let is_growing = curves.iter().any(|curve| curve.study.sample.kind == MeasurementKind::Response);
+    let best = if is_growing { "highest throughput" } else { "fastest" };
+    let has_failures = curves.iter().any(|curve| curve.context.is_some_and(|context| !context.failures.is_empty()));
+    let scope = if has_failures { " without many failures" } else { "" };
+    format!("smallest size within {} of the {best}{scope}", number::percent_of(AdviceGoal::default().time_tolerance))
 }
 
 fn shrinking_gains(study: &Study, fit: &Fit) -> String {

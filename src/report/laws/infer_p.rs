@@ -173,7 +173,7 @@ pub(crate) struct TwoSizes<'a> {
 
 impl Report for TwoSizes<'_> {
     fn document(&self, _: Detail) -> Document {
-        let size = VerdictWords { x: self.column }.size_in_words(self.times.n as u64);
+        let size = VerdictWords { x: self.column, y: "" }.size_in_words(self.times.n as u64);
         let speedup = number::precise_speedup(self.times.speedup());
         let serial = self.times.serial_fraction();
 

@@ -180,10 +180,7 @@ fn fit_reads_time_units_and_repeated_measurements() {
         assert!((point["e"].as_f64().expect("e") - 0.1).abs() < 1e-6, "{point}");
     }
     let (_, text, _) = run("t.csv", &table, "-v");
-    assert!(
-        text.starts_with("The measurements follow Amdahl's law") && text.contains("serial share is 10 %"),
-        "{text}"
-    );
+    assert!(text.contains("\nThe measurements follow Amdahl's law") && text.contains("serial share is 10 %"), "{text}");
     for part in
         ["\nHigh confidence: Gunther's law fits no better", "Karp-Flatt e", "\n      16", "15 measurements at 5 sizes"]
     {
@@ -399,7 +396,7 @@ fn times_are_divided_only_by_counts_of_work() {
         ("workers,requests,seconds", "1:10:10 2:10:6 4:30:10", "--x workers --y seconds", 3.0),
         ("workers,requests,seconds", "1:10:10 2:10:6 4:30:10", "--kind time", 1.0),
         // The work is nearly in proportion to the size.
-        ("workers,calls,seconds", "1:10:10 2:21:12 4:44:20", "", 2.2),
+        ("workers,requests,seconds", "1:10:10 2:21:12 4:44:20", "", 2.2),
         ("workers,tasks_done,seconds", "1:10:60 2:19:60 4:34:60", "", 3.4),
         ("users,requests,duration_s,latency_ms", "1:100:60:500 2:190:61:600 4:330:66:900", "", 3.0),
         // Repeated calls and the chunks of one job are not more work.

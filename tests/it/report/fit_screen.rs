@@ -28,8 +28,8 @@ fn screen(table: &str, options: &str) -> String {
 fn fit_names_the_peak_with_the_noun_of_the_table() {
     let text = screen(&times(&[1, 2, 4, 8, 16, 32], gunther), "");
 
-    assert!(text.starts_with("The measurements follow Gunther's law"), "{text}");
-    for part in ["138 seconds for 10 threads, 4.3 times", "8 is fastest", "σ = 0.05 [", "κ = 0.0095 ["] {
+    assert!(text.starts_with("Use 8 threads: 141 seconds, 4.3 times"), "{text}");
+    for part in ["follow Gunther's law", "peaks at 10 threads, with 138 seconds", "σ = 0.05 [", "κ = 0.0095 ["] {
         assert!(text.contains(part), "{part}: {text}");
     }
     assert!(!text.contains("agent"), "{text}");
@@ -59,18 +59,18 @@ fn statistics_appear_only_in_verbose_output() {
 fn answer_carries_its_doubt() {
     for (sizes, opening) in [(&[1, 4, 8, 16][..], "probably follow"), (&[1, 4, 16], "may follow")] {
         let text = screen(&times(sizes, amdahl), "");
-        assert!(text.starts_with(&format!("The measurements {opening} Amdahl's law")), "{text}");
+        assert!(text.contains(&format!("\nThe measurements {opening} Amdahl's law")), "{text}");
         assert!(text.lines().any(|line| line.starts_with("Doubt ") && line.contains("sizes")), "{text}");
     }
 }
 
 #[test]
-fn long_table_is_thinned_but_keeps_the_fastest_size() {
+fn long_table_is_thinned_but_keeps_the_advised_size() {
     let sizes: Vec<u32> = (1..=60).collect();
     let text = screen(&times(&sizes, gunther), "");
 
     assert!(text.contains("12 of 60 sizes"), "{text}");
-    assert!(text.lines().any(|line| line.trim_start().starts_with("10 ") && line.contains('█')), "{text}");
+    assert!(text.lines().any(|line| line.trim_start().starts_with("7 ") && line.contains('█')), "{text}");
 }
 
 #[test]

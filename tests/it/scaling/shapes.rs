@@ -75,7 +75,7 @@ fn fit_locates_decline_that_matches_no_law() {
 #[test]
 fn fit_headline_states_only_measured_figures() {
     for (rows, expected) in [
-        ("1,365 4,500 8,502 16,496", "by 4 agents.\nOf the measured sizes, 8 is fastest: 1.38 times"),
+        ("1,365 4,500 8,502 16,496", "Use 4 agents: throughput = 500, 1.37 times"),
         ("1,100 2,200 4,400 8,600 16,600 32,600", "from about 6 agents"),
         ("20,2100 25,2280 50,1980 100,1890 150,1780 500,1230 2000,525", "300 % longer"),
     ] {

@@ -330,7 +330,7 @@ fn fit_describes_a_noisy_curve_with_half_the_ideal_speedup_as_sublinear() {
 
     // The line is then 52 % above the last size, which no noise excuses.
     let text = fit(&format!("{table} / 16,900"), "").done();
-    assert!(text.starts_with("The measurements follow no law"), "{text}");
+    assert!(text.contains("\nThe measurements follow no law"), "{text}");
 }
 
 #[test]

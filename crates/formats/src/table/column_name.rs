@@ -452,12 +452,12 @@ impl ColumnName {
         self.has(WORK) && self.has_only(&[WORK, COUNT_WORDS, accompanying_words])
     }
 
-    /// Ranks a count of tasks (0), requests (1) or calls (2). A task may take several calls, so the lowest rank says
-    /// best how much work a run did.
+    /// Ranks a count of tasks (0) or requests (1). A task may take several requests, so the lowest rank says best how
+    /// much work a run did. Calls to a model are no measure of work, because a larger team makes more for the same job.
     pub(super) fn work_count_rank(&self) -> Option<usize> {
         let accompanying_words = "n nb nr num number of no count total done finished complete processed served sent \
-                                  made handled llm api model http";
-        let nouns = ["task", "request req prompt query queries", "call"];
+                                  made handled http";
+        let nouns = ["task", "request req prompt query queries"];
         nouns.iter().position(|noun| self.has(noun) && self.has_only(&[noun, SUCCESSES, accompanying_words]))
     }
 

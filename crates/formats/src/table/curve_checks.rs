@@ -267,7 +267,7 @@ impl Curves<'_> {
             }
 
             let is_work = index != self.x && index != y && name.is_work() && !column.is_label();
-            if !is_work || self.counts_finished_runs(column) {
+            if !is_work || self.counts_finished_runs(column) || self.counts_calls_of_agents(index) {
                 continue;
             }
             let work = self.means(rows, index);
@@ -310,6 +310,7 @@ impl Curves<'_> {
     pub(super) fn proportional_column(&self, rows: &[usize], y: usize) -> Option<&SurveyedColumn> {
         let (_, column) = self
             .other_columns(y)
+            .filter(|(index, _)| !self.counts_calls_of_agents(*index))
             .find(|(index, column)| column.name.size_rank().is_none() && self.is_multiple_of_size(rows, *index))?;
         Some(column)
     }

@@ -498,17 +498,24 @@ impl Curves<'_> {
         self.best_first(&measures)
     }
 
-    /// Returns the column that counts the tasks, requests or calls of a curve, if that count differs between sizes.
-    /// If the tasks are the same, further calls are overhead and not work. Successful work is preferred to all work.
+    /// Returns the column that counts the tasks or requests of a curve, if that count differs between sizes.
+    /// If the tasks are the same, further requests are overhead and not work. Successful work is preferred to all work.
     pub(super) fn varying_work_count(&self, rows: &[usize]) -> Option<usize> {
         let columns = &self.survey.columns;
         let mut counts: Vec<usize> = (0..columns.len()).collect();
         counts.retain(|&index| !columns[index].is_label() && columns[index].numbers != columns[self.x].numbers);
+        counts.retain(|&index| !self.counts_calls_of_agents(index));
         let best_rank = counts.iter().filter_map(|&index| columns[index].name.work_count_rank()).min()?;
         counts.retain(|&index| columns[index].name.work_count_rank() == Some(best_rank));
 
         let all_vary = counts.iter().all(|&index| self.span_of_curve(rows, index).is_some_and(|span| span > 1.0));
         if all_vary { counts.into_iter().min_by_key(|&index| !columns[index].name.is_successes()) } else { None }
+    }
+
+    /// Returns true for a count of the requests that a team sends to a model. They are not work that it was given.
+    pub(super) fn counts_calls_of_agents(&self, index: usize) -> bool {
+        let name = &self.survey.columns[index].name;
+        name.has("request req prompt") && (self.has_agents() || name.has("llm api model"))
     }
 
     /// Returns true for the column of sizes, and for names that repeat the size, as `test_perf[8]` does.

@@ -4,6 +4,7 @@
 //! that are far from their curve.
 
 use crate::engine::number;
+use crate::experiment::measured_size::AdvisedSize;
 use crate::problem::{Note, Problem, Problems};
 use crate::scaling::law::all_laws;
 use crate::scaling::outliers::{Outlier, outliers};
@@ -45,6 +46,8 @@ pub struct TableLayout {
     pub by: Vec<String>,
     /// One for each fitted curve.
     pub contexts: Vec<CurveContext>,
+    /// The size to use on each fitted curve. The list is empty for the folder of a sweep, which has its own advice.
+    pub advised: Vec<Option<AdvisedSize>>,
     /// The columns of a wide table, each of which gives curves of its own.
     pub sources: Vec<String>,
     /// The titles of the columns that were rearranged into the measurements; empty if one column was read as it is.
@@ -182,6 +185,7 @@ pub fn fit_read(
     } else {
         None
     };
+    let advised = curves.iter().zip(&contexts).map(|((_, study), context)| AdvisedSize::new(study, context)).collect();
     // If the user has named the laws, all of them are judged, whatever the trend of the curve.
     let has_named_laws = options.judge_all;
     Ok(FittedTable {
@@ -189,6 +193,7 @@ pub fn fit_read(
         layout: TableLayout {
             by: table.by,
             contexts,
+            advised,
             sources: table.sources,
             stacked_columns: table.stacked_columns,
             pooled,

@@ -35,6 +35,7 @@ pub mod load_test;
 mod logged_run;
 pub mod measured;
 pub mod measured_curves;
+pub mod measured_size;
 pub mod mixed_teams;
 pub mod named_architecture;
 pub mod optimal;

@@ -173,14 +173,14 @@ fn fit_splits_rows_into_curves_by_label_column() {
         let table = table(column, values, factor);
         let (_, note) = fitted(&table, "");
         assert!(note.contains(&format!("differ by {column}, so each gets its own curve")), "{note}");
-        assert!(fitted(&table, "").0.starts_with("Both curves"));
+        assert!(fitted(&table, "").0.contains("Both curves"));
         assert_eq!(fitted(&table, &format!("--by {column}")).1, "");
     }
     // Failed runs are not a curve of their own.
     assert!(fitted(&table("success", ["true", "false"], 0.3), "").1.contains("left out 4 failed runs"));
     // Repetitions are no curves, but setups are, however little they differ.
     assert_eq!(fitted(&table("run", ["1", "2"], 2.0), "").1, "");
-    assert!(fitted(&table("host", ["a", "b"], 1.02), "").0.starts_with("Both curves"));
+    assert!(fitted(&table("host", ["a", "b"], 1.02), "").0.contains("Both curves"));
 }
 
 #[test]

@@ -153,8 +153,8 @@ impl CurveReader<'_> {
         for &row in rows {
             let Some(valid) = &valid_rows[row] else { continue };
             let MeasuredRow { n, value: mean, .. } = valid.row;
-            let sd = columns[spread.standard_deviation].numbers[row].unwrap_or(0.0).max(0.0);
             let runs = columns[spread.run_count].numbers[row].unwrap_or(1.0).clamp(1.0, MAX_RUNS) as usize;
+            let sd = spread.standard_deviation(self.plan.curves.survey, row, mean, runs);
             let group = SizeGroup { n, mean, sd, runs, values: Vec::new() };
             match groups.iter_mut().find(|earlier| earlier.n.total_cmp(&n).is_eq()) {
                 Some(earlier) => *earlier = merge_groups(earlier, &group),

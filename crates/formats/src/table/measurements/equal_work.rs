@@ -1,6 +1,6 @@
 //! Makes the times of runs comparable if the runs did different amounts of work.
 //!
-//! Each time is divided by the run's count of tasks, requests or calls, and multiplied by the count of the smallest
+//! Each time is divided by the run's count of tasks or requests, and multiplied by the count of the smallest
 //! size. The result keeps the unit of its column, and is fitted like the time of a fixed job.
 
 use crate::problem::plural;

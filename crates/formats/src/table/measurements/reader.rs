@@ -1,6 +1,7 @@
 //! The chosen columns of a table, with their numbers in one notation.
 
 use crate::scaling::MeasurementKind;
+use crate::scaling::stats::t95;
 use crate::table::cells::CellValue;
 use crate::table::commas::{Commas, SETTLED_BY, has_same_ratios_in_both_readings};
 use crate::table::measurement_columns::Columns;
@@ -16,8 +17,30 @@ pub(super) const WEIGHT_CELLS: usize = 2;
 /// The columns that accompany a column of means.
 #[derive(Clone, Copy)]
 pub(super) struct SpreadColumns {
-    pub(super) standard_deviation: usize,
+    scatter: ScatterColumn,
     pub(super) run_count: usize,
+}
+
+/// The column that says how much the runs behind a mean vary.
+#[derive(Clone, Copy)]
+enum ScatterColumn {
+    StandardDeviation(usize),
+    /// The upper end of the mean's 95 % interval.
+    UpperEnd(usize),
+}
+
+impl SpreadColumns {
+    /// Returns the standard deviation in a row that has this `mean` of this many `runs`, or 0 if it is not known.
+    pub(super) fn standard_deviation(self, survey: &Survey, row: usize, mean: f64, runs: usize) -> f64 {
+        let deviation = match self.scatter {
+            ScatterColumn::StandardDeviation(column) => survey.columns[column].numbers[row],
+            ScatterColumn::UpperEnd(_) if runs < 2 => None,
+            ScatterColumn::UpperEnd(column) => {
+                survey.columns[column].numbers[row].map(|high| (high - mean) * (runs as f64).sqrt() / t95(runs))
+            }
+        };
+        deviation.unwrap_or(0.0).max(0.0)
+    }
 }
 
 /// Turns the rows of the chosen columns into curves.
@@ -135,10 +158,14 @@ fn normalized_cells(
     Some(normalized)
 }
 
-/// Finds the columns with the standard deviations and the numbers of runs, if `y` is a column of means. The titles are
-/// those of a sweep: `cost.mean` comes with `cost.sd`, and `completed` counts the runs.
+/// Finds the columns with the scatter and the numbers of runs, if `y` is a column of means. The titles are those of a
+/// sweep: `cost.mean` comes with `cost.sd`, `time_s` with `time_high_s`, and `completed` counts the runs.
 fn spread_columns(survey: &Survey, y: &str) -> Option<SpreadColumns> {
     let find = |title: &str| survey.columns.iter().position(|column| column.title == title);
-    let stem = y.strip_suffix(".mean")?;
-    Some(SpreadColumns { standard_deviation: find(&format!("{stem}.sd"))?, run_count: find("completed")? })
+    let scatter = match y {
+        "time_s" => ScatterColumn::UpperEnd(find("time_high_s")?),
+        "speedup" => ScatterColumn::UpperEnd(find("speedup_high")?),
+        _ => ScatterColumn::StandardDeviation(find(&format!("{}.sd", y.strip_suffix(".mean")?))?),
+    };
+    Some(SpreadColumns { scatter, run_count: find("completed")? })
 }
