@@ -172,7 +172,7 @@ impl Resolver<'_> {
         Some(Parts {
             name,
             seed,
-            team: unpriced_team.in_scenario(&prices, task_size),
+            team: unpriced_team.in_scenario(&prices, task_size, given.key("agreement")),
             unpriced_team,
             workload: workload?,
             architecture: architecture::known(root.key("architecture").unwrap_or(&default_architecture), registry)?,

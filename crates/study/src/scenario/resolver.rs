@@ -61,6 +61,8 @@ pub(super) struct Resolver<'a> {
     pub(super) profile_prices: Option<(String, String, Node)>,
     /// Likewise, the profile's `tokens.output`.
     pub(super) task_output: Option<f64>,
+    /// True if the profile that is being read has the key `detection`.
+    pub(super) states_detection: bool,
     /// Likewise, the profile's `server` and `log`.
     pub(super) logged_load: LoggedLoad,
     /// The server and the rate limit of `escalation.profile`, once that has been read.
@@ -96,6 +98,7 @@ impl<'a> Resolver<'a> {
             tool_loop: None,
             profile_prices: None,
             task_output: None,
+            states_detection: false,
             logged_load: LoggedLoad::default(),
             stronger_log: LoggedLoad::default(),
             runs: None,

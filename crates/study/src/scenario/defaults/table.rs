@@ -136,7 +136,9 @@ pub(super) const DEFAULTS: &[AssumedDefault] = &[
         |team| team.has_one_call_per_task() && team.spec.is_team() && team.spec.architecture.spec().sends_messages()),
 
     // Faults.
-    row("team.profile.detection", "0", "agents notice every error", |team| team.has_errors() && !team.has_conflicts()),
+    row("team.profile.detection", "0", "agents notice every error",
+        |team| team.has_errors() && !team.has_conflicts() && !team.leaves_errors_to_vote()),
+    row("team.profile.detection", "1", "only the vote catches errors", |team| team.leaves_errors_to_vote()),
     row("team.profile.detection", "0", "agents notice every conflict",
         |team| !team.has_errors() && team.has_conflicts()),
     row("team.profile.detection", "0", "agents notice every error and conflict",
@@ -445,6 +447,10 @@ impl Point<'_> {
     /// Returns true if tasks are answered several times, and answers can be wrong.
     fn has_fallible_vote(&self) -> bool {
         self.spec.rules.agreement.of > 1 && self.has_fault(|rates| rates.error_rate)
+    }
+
+    fn leaves_errors_to_vote(&self) -> bool {
+        self.is_set("agreement") && self.has_fault(|rates| 1.0 - rates.detection)
     }
 
     fn has_branches(&self) -> bool {

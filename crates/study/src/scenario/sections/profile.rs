@@ -61,6 +61,8 @@ pub(in crate::scenario) struct ResolvedProfile {
     pub(in crate::scenario) prices: Option<StatedPrices>,
     /// The key `tokens.output`, which becomes a verbosity once the size of the tasks is known.
     task_output: Option<f64>,
+    /// True if the profile or one of its bases has the key `detection`.
+    states_detection: bool,
     pub(in crate::scenario) log: LoggedLoad,
 }
 
@@ -92,6 +94,17 @@ impl ResolvedProfile {
             Arc::make_mut(&mut resolved.profile).tokens.verbosity = output / task_size;
         }
         resolved
+    }
+
+    /// Leaves the errors of this agent to a vote, unless the profile states a `detection`. Agents that noticed every
+    /// error would make any vote useless. An agent with conflicts keeps noticing its mistakes, because no vote finds a
+    /// conflict. `has_difficulty` is true if the vote has error rates of its own.
+    pub(in crate::scenario) fn leave_errors_to_vote(&mut self, has_difficulty: bool) {
+        let faults = &self.profile.fallibility;
+        let has_only_errors = (faults.error_rate > 0.0 || has_difficulty) && faults.conflict_probability <= 0.0;
+        if has_only_errors && !self.states_detection && self.tool_loop.is_none() {
+            Arc::make_mut(&mut self.profile).fallibility.detection = 0.0;
+        }
     }
 
     /// Returns the profile with the prices of its tokens, and with the shortest prompt that its model caches.
@@ -172,6 +185,7 @@ impl Resolver<'_> {
             tool_loop: tool_loop.map(Arc::new),
             prices,
             task_output: self.task_output.take(),
+            states_detection: std::mem::take(&mut self.states_detection),
             log: std::mem::take(&mut self.logged_load),
         }
     }
@@ -367,6 +381,7 @@ impl Resolver<'_> {
     fn overlay_faults(&mut self, faults: &mut Fallibility, node: &Node, path: &str) {
         set_number(&mut faults.error_rate, node, "error_rate");
         set_number(&mut faults.detection, node, "detection");
+        self.states_detection |= node.key("detection").is_some();
         set_number(&mut faults.conflict_probability, node, "conflict_probability");
         set_number(&mut faults.premature_completion, node, "premature_completion");
         set_number(&mut faults.no_progress, node, "no_progress");

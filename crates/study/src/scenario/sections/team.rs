@@ -120,14 +120,27 @@ impl TeamTemplate {
         &self.profile
     }
 
-    /// Returns the template as it applies in a scenario with these prices, whose tasks have this mean size.
-    pub(in crate::scenario) fn in_scenario(&self, prices: &ScenarioPrices, task_size: f64) -> TeamTemplate {
-        let profile = self.profile.in_scenario(prices, task_size);
+    /// Returns the template as it applies in a scenario with these prices, whose tasks have this mean size. `agreement`
+    /// is the scenario's key of that name.
+    pub(in crate::scenario) fn in_scenario(
+        &self,
+        prices: &ScenarioPrices,
+        task_size: f64,
+        agreement: Option<&Node>,
+    ) -> TeamTemplate {
+        let adapt = |profile: &ResolvedProfile| {
+            let mut adapted = profile.in_scenario(prices, task_size);
+            if let Some(agreement) = agreement {
+                adapted.leave_errors_to_vote(agreement.key("difficulty").is_some());
+            }
+            adapted
+        };
+
+        let profile = adapt(&self.profile);
         let mut members = self.members.clone();
         for member in &mut members {
             let has_team_profile = Arc::ptr_eq(&member.profile.profile, &self.profile.profile);
-            member.profile =
-                if has_team_profile { profile.clone() } else { member.profile.in_scenario(prices, task_size) };
+            member.profile = if has_team_profile { profile.clone() } else { adapt(&member.profile) };
         }
         TeamTemplate { size: self.size, profile, members }
     }
