@@ -150,14 +150,14 @@ impl<'a> Answer<'a> {
             assumptions = searched.assumptions_with(assumptions);
         }
         let of_headline = searched.map_or(&self.reruns, |searched| &searched.reruns);
-        let spread = if studies.teams == ShownTeams::Rows { None } else { of_headline.caveats.study_spread() };
+        let premise = if studies.teams == ShownTeams::Rows { None } else { of_headline.caveats.study_premise() };
         let refusal = self.refusal.as_ref();
         Rendering {
             advice,
             findings: reruns.findings.as_deref(),
             refusal,
             assumptions,
-            spread,
+            premise,
             searched: beside_rows,
             learned: self.learned.as_ref(),
         }

@@ -4,12 +4,13 @@
 use std::sync::OnceLock;
 
 use crate::experiment::advice::Policy;
-use crate::experiment::assumptions::{Assumption, SpreadEffect, SpreadQuestion, StudiedTeams};
+use crate::experiment::assumptions::{Assumption, ComparedTeams, SpreadEffect, SpreadQuestion, StudiedTeams};
 use crate::experiment::scenario_notes::AskedPoints;
 use crate::experiment::sweep::settings_of;
 use crate::experiment::{SweepResult, Variant};
 use crate::prediction::answer::Findings;
 use crate::problem::Note;
+use crate::report::wording::premise::Premise;
 use crate::scenario::ScenarioFile;
 
 /// The notes and assumptions of an answer. Both take further runs, so each is computed once and then kept.
@@ -22,6 +23,8 @@ pub(super) struct Caveats {
     scenario_notes: OnceLock<Vec<Note>>,
     /// The teams that are simulated again with other defaults to find the `assumptions`.
     teams: Option<StudiedTeams>,
+    /// The teams from which one was chosen, if other defaults may lead to another choice.
+    compared: Option<ComparedTeams>,
     assumptions: OnceLock<Option<Vec<Assumption>>>,
     /// The team that the headline names, if brooks has chosen its size.
     spread_question: Option<SpreadQuestion>,
@@ -36,6 +39,7 @@ impl Caveats {
         Caveats {
             question: Some(AskedPoints::of_rows(file, result)),
             teams: Some(StudiedTeams::of_sweep(file, result, &findings.summary, &advised)),
+            compared: findings.compared_teams(result),
             spread_question: spread_question(file, result, findings),
             ..Caveats::default()
         }
@@ -75,9 +79,14 @@ impl Caveats {
         Caveats { spread_question, ..self }
     }
 
-    /// Returns what constant task times hide, if the headline must say so. Only the first call simulates.
-    pub(super) fn study_spread(&self) -> Option<&SpreadEffect> {
-        self.spread_effect.get_or_init(|| self.spread_question.as_ref()?.study()).as_ref()
+    /// Returns the second line of the headline, if a default changes the advised team or hides much of its time. Only
+    /// the first call simulates.
+    pub(super) fn study_premise(&self) -> Option<Premise> {
+        if self.compared.is_some() {
+            self.study_defaults();
+        }
+        let spread = self.spread_effect.get_or_init(|| self.spread_question.as_ref()?.study());
+        Premise::new(self.assumptions().unwrap_or_default(), spread.as_ref())
     }
 
     pub(super) fn notes(&self) -> Vec<Note> {
@@ -88,7 +97,13 @@ impl Caveats {
 
     /// Simulates the teams again with other defaults. Only the first call does any work.
     pub(super) fn study_defaults(&self) {
-        self.assumptions.get_or_init(|| self.teams.as_ref()?.assumptions());
+        self.assumptions.get_or_init(|| {
+            let mut assumptions = self.teams.as_ref()?.assumptions()?;
+            if let Some(compared) = &self.compared {
+                compared.study(&mut assumptions);
+            }
+            Some(assumptions)
+        });
     }
 
     /// Returns `None` if the defaults were not studied.

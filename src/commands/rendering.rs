@@ -8,7 +8,7 @@ use serde_json::Value;
 use crate::commands::searched::SearchedAnswer;
 use crate::experiment::SweepResult;
 use crate::experiment::advice::TimeMetric;
-use crate::experiment::assumptions::{Assumption, SpreadEffect};
+use crate::experiment::assumptions::Assumption;
 use crate::experiment::doubts::{self, sentences};
 use crate::experiment::measured::MeasuredComparison;
 use crate::prediction::answer::{Findings, LimitEffect, LimitEffectKind};
@@ -21,7 +21,8 @@ use crate::report::measured::{advice, chart, errors};
 use crate::report::recordings::rates;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page::Provenance;
-use crate::report::wording::{assumptions, spread};
+use crate::report::wording::assumptions;
+use crate::report::wording::premise::Premise;
 use crate::scenario::ScenarioFile;
 
 /// The advice with the results of its studies, as `Answer::study` returns it. It shows only what has been studied.
@@ -34,8 +35,8 @@ pub(crate) struct Rendering<'a> {
     pub(super) refusal: Option<&'a Note>,
     /// The defaults that matter; `None` if they were not tested.
     pub(super) assumptions: Option<&'a [Assumption]>,
-    /// What constant task times hide, if that is the second line of the headline.
-    pub(super) spread: Option<&'a SpreadEffect>,
+    /// The second line of the headline, if a default deserves it.
+    pub(super) premise: Option<Premise>,
     /// The teams that a search has added, if `advice` is about the rows alone.
     pub(super) searched: Option<&'a SearchedAnswer>,
 }
@@ -52,24 +53,24 @@ impl<'a> Rendering<'a> {
     }
 
     fn complete_headline(&self, lines_of: fn(&dyn Advice) -> Vec<String>) -> Vec<String> {
-        self.with_spread(match self.searched {
+        self.with_premise(match self.searched {
             Some(searched) => lines_of(&searched.advice),
             None => self.measured_headline().around(lines_of(self.advice)),
         })
     }
 
-    /// Puts the line on constant task times, if there is one, after the first line of a headline.
-    fn with_spread(&self, mut headline: Vec<String>) -> Vec<String> {
-        if let Some(effect) = self.spread {
-            headline.insert(headline.len().min(1), spread::sentence(effect));
+    /// Puts the line on a default, if there is one, after the first line of a headline.
+    fn with_premise(&self, mut headline: Vec<String>) -> Vec<String> {
+        if let Some(premise) = &self.premise {
+            headline.insert(headline.len().min(1), premise.text.clone());
         }
         headline
     }
 
-    /// Like `with_spread`, for a document that opens with the headline.
-    fn add_spread(&self, document: &mut Document) {
-        if let Some(effect) = self.spread {
-            document.insert_second(&spread::sentence(effect));
+    /// Like `with_premise`, for a document that opens with the headline.
+    fn add_premise(&self, document: &mut Document) {
+        if let Some(premise) = &self.premise {
+            document.insert_second(&premise.text);
         }
     }
 
@@ -103,7 +104,7 @@ impl<'a> Rendering<'a> {
 
     /// Ends a document with the assumptions, and adds any learned rates. The headline may get one assumption too.
     pub(crate) fn add_assumptions(&self, document: &mut Document, detail: Detail) {
-        self.add_spread(document);
+        self.add_premise(document);
         if let Some(file) = self.learned {
             rates::words::add_to(document, file, detail);
         }
@@ -112,11 +113,11 @@ impl<'a> Rendering<'a> {
         assumptions::add(document, &shown, detail);
     }
 
-    /// Returns the assumptions that no doubt mentions, nor the lines on constant times and on a paced client.
+    /// Returns the assumptions that no doubt mentions, nor the premise, nor the line on a paced client.
     fn assumptions_not_in_headline(&self) -> Vec<Assumption> {
         let doubts = self.doubts();
         let mut mentioned: Vec<&str> = doubts.iter().filter_map(doubts::assumed_key).collect();
-        mentioned.extend(self.spread.map(|effect| effect.key.as_str()));
+        mentioned.extend(self.premise.iter().flat_map(|premise| &premise.keys).map(String::as_str));
         let effect = self.findings.and_then(|findings| findings.limit_effect.get()?.as_ref());
         if let Some(LimitEffect { kind: LimitEffectKind::OutrunsPace(paced), .. }) = effect {
             mentioned.extend(paced.keys.iter().map(String::as_str));
@@ -179,7 +180,7 @@ impl<'a> Rendering<'a> {
     /// Returns the headline, the main chart, the main table and the notes, for a front end with its own layout.
     pub(crate) fn outline(&self, is_narrow: bool) -> AnswerPage {
         let mut outline = self.advice.outline(is_narrow);
-        outline.verdict = self.with_spread(self.measured_headline().around(outline.verdict));
+        outline.verdict = self.with_premise(self.measured_headline().around(outline.verdict));
         // `method` holds the lines that explain how the figures were obtained.
         if let Some((sweep, measured)) = self.comparison_to_add() {
             outline.method.extend(errors::beside_finding(sweep, measured));
@@ -195,7 +196,7 @@ impl<'a> Rendering<'a> {
     pub(crate) fn screen_json(&self) -> Value {
         let detail = Detail::FRONT_END;
         let mut document = self.advice.document(detail);
-        self.add_spread(&mut document);
+        self.add_premise(&mut document);
         self.add_measurements(&mut document, detail);
         if let Some(file) = self.learned {
             rates::words::add_to(&mut document, file, detail);
@@ -208,13 +209,13 @@ impl<'a> Rendering<'a> {
 
     pub(crate) fn page(&self, origin: &Provenance, is_verbose: bool) -> Document {
         let mut explored = self.advice.explored();
-        if self.spread.is_some() {
+        if self.premise.is_some() {
             explored = explored.map(|answer| answer.with_headline(self.shown_headline()));
         }
         let with_explorer = explored.and_then(|answer| answer.page(origin, self.assumptions()));
         let mut page = with_explorer.unwrap_or_else(|| {
             let mut page = self.advice.page(origin, is_verbose);
-            self.add_spread(&mut page);
+            self.add_premise(&mut page);
             assumptions::add_to_page(&mut page, self.assumptions());
             page
         });
@@ -294,8 +295,8 @@ impl Report for Rendering<'_> {
         if let Some(measured) = self.measured_json() {
             document["measured"] = measured;
         }
-        // Measurements and the spread add lines to the headline, so they replace the one that the advice has written.
-        if (!self.measured_headline().is_empty() || self.spread.is_some()) && document["answer"].is_object() {
+        // Measurements and the premise add lines to the headline, so they replace the one that the advice has written.
+        if (!self.measured_headline().is_empty() || self.premise.is_some()) && document["answer"].is_object() {
             document["answer"]["headline"] = self.headline().into();
         }
         if document["chosen"].is_array() {
@@ -305,10 +306,10 @@ impl Report for Rendering<'_> {
             }
         }
         // The headline of `optimal` is the start of its verdict.
-        if let Some(effect) = self.spread
+        if let Some(premise) = &self.premise
             && let Some(Value::Array(verdict)) = document.get_mut("verdict")
         {
-            verdict.insert(verdict.len().min(1), spread::sentence(effect).into());
+            verdict.insert(verdict.len().min(1), premise.text.clone().into());
         }
         document
     }

@@ -276,10 +276,10 @@ test('"Find a failing run" searches all orders if chance finds nothing', async (
 
 test('a scaling lesson compares its speedup with the law', async () => {
   const { page } = await open(browser, `${server.address}#lesson=amdahl&guess=c`);
-  assert.match(await text(page, 'advice'), /^Amdahl's law: Holds\. Every team is within \d+ % of the speedup that the law allows/);
+  assert.match(await text(page, 'advice'), /^Amdahl's law: Holds\. Every team is within \d+ % of the law/);
   assert.match(await page.locator('#chart svg').first().textContent(), /Amdahl/);
   await click(page, '#version-2');
-  assert.match(await text(page, 'advice'), /^Gustafson's law: Holds\. Every team is within \d+ % of the speedup that the law allows/);
+  assert.match(await text(page, 'advice'), /^Gustafson's law: Holds\. Every team is within \d+ % of the law/);
   await page.close();
 });
 

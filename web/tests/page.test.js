@@ -52,7 +52,7 @@ test('a slider moves the curve, and the link holds the state', async () => {
 
 test('three sliders reshape a speedup stack', async () => {
   const { page, faults } = await open(browser, server.address + RELEASED_SWEEP);
-  assert.match(await text(page, 'laws'), /limits 180 agents to.* without conflicts/s);
+  assert.match(await text(page, 'laws'), /180 agents reach .* of the law's.* without conflicts/s);
   const bands = () => page.locator('#chart path.loss').evaluateAll((all) => all.map((band) => band.getAttribute('d')).join());
   for (const control of ['conflicts', 'errors', 'limit']) {
     const before = await bands();

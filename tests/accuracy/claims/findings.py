@@ -65,7 +65,7 @@ def no_baseline(sweep: Sweep, finding: Json) -> Faults:
 def law_error(sweep: Sweep, index: int) -> float:
     curve = [sweep.truth[at] for at in sweep.alike(sweep.rows[index], ["agents"])]
     tested = [row for row in curve if row["agents"] <= sweep.rows[index]["agents"] and finished(row) >= 0.9]
-    return max((abs(speedup(row) / sweep.law(row) - 1) for row in tested if speedup(row)), default=0)
+    return max((abs(speedup(row) / sweep.expected(row) - 1) for row in tested if speedup(row)), default=0)
 
 
 def law_holds(sweep: Sweep, finding: Json) -> Faults:

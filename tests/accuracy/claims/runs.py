@@ -2,6 +2,7 @@
 
 import copy
 import json
+import math
 import subprocess
 import tempfile
 from pathlib import Path
@@ -83,6 +84,25 @@ class Sweep:
         """Returns the indices of the rows that agree with one on all other axes."""
         axes = [axis for axis in self.axes if axis not in apart_from and axis in row]
         return [at for at, other in enumerate(self.rows) if all(str(other[axis]) == str(row[axis]) for axis in axes)]
+
+    def expected(self, row: Json) -> float:
+        """Returns the speedup closest to the row's that its law gives, if whole tasks are allowed for."""
+        workload, law = self.scenario["workload"], self.law(row)
+        workers = max(row["agents"] - (row["architecture"] in LEADS), 1)
+        if "amdahl" in workload:
+            job = workload["amdahl"]
+            width = round(job["tasks"] * job["parallel_fraction"]) if job["free"] == "after" else job["tasks"]
+            stages, serial = 1, job["tasks"] - width
+        elif "fork_join" in workload:
+            stages, width = workload["fork_join"]["stages"], workload["fork_join"]["width"]
+            serial = stages + 1
+        else:
+            return law
+
+        if workers > width or row.get("scaling", self.scenario.get("scaling")) == "scaled":
+            return law
+        whole = (serial + stages * width) / (serial + stages * math.ceil(width / workers))
+        return float(min(max(speedup(row), whole), law))
 
     def law(self, row: Json, counts_lead: bool = False) -> float:
         """Returns the speedup that Amdahl's or Gustafson's law gives a row. A lead does no tasks."""

@@ -17,7 +17,7 @@ Claim = tuple[str, bool, str]  # its kind, whether it holds, and what was seen
 CHOICES = ["agents", "architecture", "pacing"]
 MOST_POINTS = 30
 NUMBER = r"\d+(?:\.\d+)?"
-LABEL = r"^(?:(?:Amdahl|Gustafson|Gunther)'s law|Bottleneck|Other losses)  +"
+LABEL = r"^(?:(?:Amdahl|Gustafson|Gunther)'s law|Limit|Bottleneck|Other losses)  +"
 
 FALSE = [
     "the advised size on the screen is that of JSON",
@@ -206,7 +206,7 @@ def quotes_ranking(text: str, sweep: Sweep) -> bool:
 
 
 def law_lines(sweep: Sweep, text: str) -> Iterator[Claim]:
-    if found := re.search(r"(?:x of (?:an ideal|the law's)|They reach) [\d.]+x \((\d+) %\)", text):
+    if found := re.search(r"x of (?:an ideal|the law's) [\d.]+x \((\d+) %\)", text):
         shares = [100 * law["share_of_law"] for law in sweep.json["laws"] if law["share_of_law"]]
         is_known = any(abs(int(found[1]) - share) <= 0.51 for share in shares)
         yield "a share of the law is that of a curve", is_known, f"{found[0]}, JSON {shares}"
@@ -239,7 +239,7 @@ def findings(sweep: Sweep) -> Iterator[Claim]:
 
     is_clean = all(finished(row) == 1 for row in sweep.rows) and "stream" not in sweep.scenario["workload"]
     if is_clean and len(sweep.axes.get("agents", [])) >= 3:
-        has_verdict = re.search(r"(Amdahl|Gustafson)('s\s+(law|speedup)|: )", sweep.screen)
+        has_verdict = re.search(r"(Amdahl|Gustafson)('s\s+(law|speedup)|: )|explains\s+the\s+curve", sweep.screen)
         # Without serial work, the table of architectures needs no row for the law.
         has_verdict = has_verdict or re.search("speedup by agents", sweep.screen)
         yield "every curve of three sizes has a verdict", bool(has_verdict), "the screen names no law"

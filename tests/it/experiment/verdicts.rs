@@ -44,7 +44,7 @@ fn all_to_all_messages_give_gunthers_parameters_with_their_causes() {
 fn screen_states_the_share_of_the_law_and_the_peak() {
     let text = flat(&done("sweep gunther"));
 
-    let share = "The serial work limits 48 agents to 16.7x. They reach 4.2x";
+    let share = "48 agents reach 4.2x of the law's 16.7x (25 %). Its limit is 25.0x.";
     for part in [share, "predicts 32 and 48 within 1 %", "16 agents were fastest"] {
         assert!(text.contains(part), "{part}: {text}");
     }

@@ -184,10 +184,10 @@ team: {profile: {latency: {task: 10s, idle: 0s}}}";
 fn law_verdict_is_limited_to_simulated_sizes() {
     // Twelve tasks do not divide among 5 or 11 agents.
     let text = screen(TWELVE_TASKS, "-r 2 -n 1,2,4,12");
-    assert!(text.contains("Every team is within 1 %") && !text.contains("at any size"), "{text}");
+    assert!(text.contains("Every team is within 1 %") && !text.contains("whole tasks"), "{text}");
 
     let text = screen(TWELVE_TASKS, "-r 2 -n 1..12");
-    assert!(!text.contains("Every team is within"), "{text}");
+    assert!(text.contains("Every team is within 1 % of the law, allowing for whole tasks"), "{text}");
 }
 
 #[test]

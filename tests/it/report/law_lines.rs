@@ -38,7 +38,7 @@ fn one_curve_gets_its_speedup_its_agents_and_a_line_for_each_law() {
         &[
             "Use 8 agents: 2m 50s, 4.7 times as fast as one.",
             "Agents: 10s a task. Each takes a free task, and no two take the same (self_claim).",
-            "Amdahl's law Holds. Every team is within 1 % of the speedup that the law allows.",
+            "Amdahl's law Holds. Every team is within 1 % of the law. Its limit is 10.0x.",
             "Gunther's law Holds. It is the same as Amdahl's law at these sizes (contention σ 0.10).",
         ],
     );
@@ -47,12 +47,14 @@ fn one_curve_gets_its_speedup_its_agents_and_a_line_for_each_law() {
 }
 
 #[test]
-fn hard_limit_is_why_both_laws_miss() {
+fn hard_limit_replaces_both_verdicts() {
+    let text = screen(FOUR_SLOTS, "");
+
+    assert!(!text.contains("Misses"), "{text}");
     assert_says(
-        &screen(FOUR_SLOTS, ""),
+        &text,
         &[
-            "Amdahl's law Misses. The shared model server allows no team more than 4.0x.",
-            "Gunther's law Misses. Fitted to 1 to 8 agents, it",
+            "Limit The shared model server allows no team more than 4.0x. That alone explains the curve.",
             "Bottleneck More than 4 agents do not help, because of the shared model server.",
         ],
     );
@@ -138,8 +140,7 @@ fn few_curves_get_a_column_each_and_a_line_for_what_they_share() {
     assert_says(
         &text,
         &[
-            "at 16 agents 2 slots 4 slots Amdahl's law Misses (12 % of it) Misses (25 % of it)",
-            "Gunther's law Misses (",
+            "at 16 agents 2 slots 4 slots limit that explains the curve",
             "time saved without the shared model server 88 % 75 %",
         ],
     );
@@ -204,7 +205,7 @@ fn stated_sizes_get_the_shape_of_their_curve() {
 fn flat_curve_names_its_limit_and_no_parameters() {
     let text = screen(FOUR_SLOTS, "--set servers[0].slots=1");
 
-    assert_says(&text, &["Amdahl's law Misses. The shared model server allows no team more than 1.00x."]);
+    assert_says(&text, &["Limit The shared model server allows no team more than 1.00x."]);
     assert!(!text.contains("ideal") && !text.contains('σ'), "{text}");
 }
 
@@ -226,6 +227,6 @@ fn both_jobs_get_their_own_laws_on_the_screen_and_in_the_verdicts() {
 fn limit_that_refuses_calls_also_keeps_a_curve_flat() {
     let text = brooks("sweep --tasks 100 --latency 3s --rate-limit 10 -n 1,2,4,8,16 -r 3").run().done();
 
-    assert!(text.lines().any(|line| line.starts_with("Amdahl") && line.contains("rate limit")), "{text}");
+    assert!(text.lines().any(|line| line.starts_with("Limit") && line.contains("rate limit")), "{text}");
     assert!(!text.contains("ideal") && !text.contains('σ'), "{text}");
 }

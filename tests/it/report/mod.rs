@@ -13,6 +13,7 @@ mod constant_times;
 mod critical_path;
 mod diagrams;
 mod findings;
+mod first_screen;
 mod fit_screen;
 mod law_lines;
 mod lesson_causes;

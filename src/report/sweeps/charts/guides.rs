@@ -45,12 +45,13 @@ pub(in crate::report) fn of_curve(words: &FindingWords<'_>, curve: &LawVerdict) 
 pub(super) fn quoted_gunther(words: &FindingWords<'_>, curve: &LawVerdict) -> Option<ChartLine> {
     let found = curve.prediction.as_ref()?;
     let is_among_few = words.summary.verdicts.are_few();
-    if !curve.is_telling() || curve.is_scaled || (is_among_few && curve.is_kept_flat()) {
+    if !curve.is_telling()
+        || curve.is_scaled
+        || (is_among_few && (curve.is_kept_flat() || curve.explaining_capacity().is_some()))
+    {
         None
     } else if curve.quoted_prediction().is_some() || !is_among_few {
-        let mut line = prediction(curve, found);
-        line.marks.retain(|mark| !curve.searched_sizes.contains(&(mark.x as u32)));
-        Some(line)
+        Some(prediction(curve, found))
     } else {
         fit(curve, curve.shown_fit()?.law)
     }

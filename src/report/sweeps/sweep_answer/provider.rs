@@ -11,6 +11,7 @@ use crate::report::render::number;
 use crate::report::render::shell::shell_words;
 use crate::report::sweeps::sweep_answer::size_reasons::is_plain_advice;
 use crate::report::sweeps::sweep_answer::view::SweepView;
+use crate::report::wording::findings::under;
 use crate::report::wording::trade_off::amounts;
 use crate::report::wording::{conditions, job, retries};
 
@@ -24,12 +25,15 @@ pub(super) fn demand(view: &SweepView<'_>, row: usize) -> Option<Demand> {
 }
 
 /// Says which rate limit the advised team needs. For several advised teams, it gives the highest. If a limit on requests
-/// sets the time of the only advised team, it gives the pace of that limit instead.
+/// sets the time of the only advised team, it gives the pace of that limit instead. Frequent refusals come before both.
 pub(super) fn demand_line(view: &SweepView<'_>) -> Option<String> {
     if !is_plain_advice(view) {
         return None;
     }
 
+    if let Some(line) = refusals_line(view) {
+        return Some(line);
+    }
     if let Some(row) = view.findings.decision.only
         && let Some(pace) = view.findings.summary.request_pace(row, &view.sweep.rows[row])
     {
@@ -64,6 +68,31 @@ pub(super) fn demand_line(view: &SweepView<'_>) -> Option<String> {
     };
     let limit = if tokens.is_some() { "requests=N,tokens=N" } else { "N" };
     Some(format!("{needs} {rate} a minute. If your provider allows fewer, add --rate-limit {limit}."))
+}
+
+/// Says how often the most refused of the advised teams is refused, and how to avoid that.
+fn refusals_line(view: &SweepView<'_>) -> Option<String> {
+    if waits_for_quota(view) {
+        return None;
+    }
+    let summary = &view.findings.summary;
+    let rows = &view.sweep.rows;
+    let advised = view.starred_rows().into_iter().chain(view.findings.decision.only);
+    let refused = advised.filter_map(|row| Some((row, summary.refusals(row, rows)?)));
+    let (row, refusals) = refused.max_by(|(_, one), (_, other)| one.refused.total_cmp(&other.refused))?;
+
+    let team = plural(rows[row].agents, "agent");
+    let count =
+        format!("about {} in {}", retries::counted(refusals.refused, "time"), retries::counted(refusals.calls, "call"));
+    let mut line = under(&summary.conditions(row), &format!("the limit refuses {team} {count}"));
+
+    let pace = refusals.seconds_per_call.map(|seconds| format!("start a call every {}", job::plain_time(seconds)));
+    let size = refusals.unrefused_row.map(|smaller| format!("use {}", plural(rows[smaller].agents, "agent")));
+    let remedies: Vec<String> = pace.into_iter().chain(size).collect();
+    if !remedies.is_empty() {
+        line = format!("{line}. To avoid that, {}", remedies.join(", or "));
+    }
+    Some(line + ".")
 }
 
 fn limit_effect<'a>(view: &'a SweepView<'_>) -> Option<&'a LimitEffect> {

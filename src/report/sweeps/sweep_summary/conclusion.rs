@@ -4,6 +4,7 @@
 //! Each curve has already been judged. Where a law holds, and why it misses, is left to the findings.
 
 use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawOutcome, LawTest};
+use crate::experiment::summary::verdict::LawVerdict;
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::problem::plural;
 use crate::report::listed;
@@ -43,8 +44,8 @@ pub(in crate::report) fn conclusion(summary: &SweepSummary) -> Option<String> {
 fn serial_law_line(summary: &SweepSummary, is_scaled: bool) -> String {
     let law = serial_law(is_scaled);
     let part = summary.parts.iter().find(|part| part.is_scaled == is_scaled);
-    let records = part.into_iter().flat_map(WorkSummary::records);
-    let tests: Vec<LawTest> = records.filter_map(|(_, record)| record.serial).collect();
+    let tests: Vec<LawTest> =
+        part.into_iter().flat_map(|part| verdicts(summary, part)).filter_map(|curve| curve.serial).collect();
     if !tests.is_empty() {
         return format!("{law}'s law {}.", describe_outcomes(summary, &tests));
     }
@@ -63,13 +64,18 @@ fn serial_law_line(summary: &SweepSummary, is_scaled: bool) -> String {
 /// too rarely.
 fn has_law_but_few_finished_runs(summary: &SweepSummary, part: &WorkSummary) -> bool {
     let has_unfinished_runs = summary.completed < summary.runs;
-    let mut untested = part.records().filter(|(_, record)| record.serial.is_none());
-    has_unfinished_runs && untested.any(|(_, record)| summary.law_at(record.last_point).is_some())
+    let mut untested = verdicts(summary, part).filter(|curve| curve.serial.is_none());
+    has_unfinished_runs && untested.any(|curve| summary.law_at(curve.last_point()).is_some())
+}
+
+/// Returns the verdicts on the curves of a part that have enough sizes to be counted.
+fn verdicts<'a>(summary: &'a SweepSummary, part: &'a WorkSummary) -> impl Iterator<Item = &'a LawVerdict> {
+    part.records().filter_map(|record| summary.verdicts.of_row(record.last_point))
 }
 
 fn gunther_line(summary: &SweepSummary) -> String {
-    let records = summary.parts.iter().flat_map(WorkSummary::records);
-    let tests: Vec<LawTest> = records.filter_map(|(_, record)| Some(record.gunther?.test)).collect();
+    let curves = summary.parts.iter().flat_map(|part| verdicts(summary, part));
+    let tests: Vec<LawTest> = curves.filter_map(|curve| Some(curve.prediction?.test)).collect();
     if tests.is_empty() {
         let is_unfinished = summary.parts.iter().any(|part| has_law_but_few_finished_runs(summary, part));
         let how = if is_unfinished { FEW_FINISHED_RUNS } else { "add sizes, such as -n 1..12" };
@@ -103,7 +109,7 @@ fn describe_outcomes(summary: &SweepSummary, tests: &[LawTest]) -> String {
         });
     }
 
-    let has_single_runs = summary.parts.iter().flat_map(WorkSummary::records).any(|(_, record)| record.has_single_runs);
+    let has_single_runs = summary.verdicts.judged().any(|curve| !curve.has_known_noise);
     listed(&clauses) + if has_single_runs { ", in single runs" } else { "" }
 }
 

@@ -5,7 +5,7 @@ use serde_json::Value;
 use crate::experiment::causes::Cause;
 use crate::experiment::summary::curves::{CurveRecord, FittedLaw};
 use crate::experiment::summary::law_test::{LawOutcome, LawTest};
-use crate::experiment::summary::laws::{CurveAxis, LawRow};
+use crate::experiment::summary::laws::CurveAxis;
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::report::render::number;
@@ -68,7 +68,7 @@ struct ListedCurve<'a> {
     /// One of the curve's rows in the sweep.
     point: usize,
     verdict: Option<&'a LawVerdict>,
-    record: Option<(&'a LawRow, &'a CurveRecord)>,
+    record: Option<&'a CurveRecord>,
 }
 
 fn listed_curves(summary: &SweepSummary) -> Vec<ListedCurve<'_>> {
@@ -77,10 +77,10 @@ fn listed_curves(summary: &SweepSummary) -> Vec<ListedCurve<'_>> {
     for verdict in &verdicts.curves {
         curves.push(ListedCurve { point: verdict.last_point(), verdict: Some(verdict), record: None });
     }
-    for (row, record) in summary.parts.iter().flat_map(WorkSummary::records) {
+    for record in summary.parts.iter().flat_map(WorkSummary::records) {
         match verdicts.of_row(record.last_point) {
-            Some(verdict) => curves[verdict.id].record = Some((row, record)),
-            None => curves.push(ListedCurve { point: record.last_point, verdict: None, record: Some((row, record)) }),
+            Some(verdict) => curves[verdict.id].record = Some(record),
+            None => curves.push(ListedCurve { point: record.last_point, verdict: None, record: Some(record) }),
         }
     }
     curves
@@ -92,7 +92,7 @@ fn condition_axes(axes: &[CurveAxis]) -> impl Iterator<Item = (usize, &CurveAxis
 }
 
 fn curve_cells(summary: &SweepSummary, axes: &[CurveAxis], curve: ListedCurve<'_>) -> Vec<Cell> {
-    let ListedCurve { point, verdict, .. } = curve;
+    let ListedCurve { point, verdict, record } = curve;
     let is_scaled = summary.is_scaled(point);
     let values = summary.curve_values(point);
     let architecture_axis = axes.iter().position(|axis| axis.path == "architecture");
@@ -100,7 +100,6 @@ fn curve_cells(summary: &SweepSummary, axes: &[CurveAxis], curve: ListedCurve<'_
     let mut cells = vec![Cell::text(architecture), Cell::text(if is_scaled { "scaled" } else { "fixed" })];
     cells.extend(condition_axes(axes).map(|(index, _)| Cell::text(values[index])));
 
-    let record = curve.record.map(|(_, record)| record);
     let shape = record.map(|record| record.trend.map_or(("no gain", None), trend_key));
     let fitted = record.and_then(|record| record.fitted);
     cells.extend([
@@ -125,25 +124,12 @@ fn curve_cells(summary: &SweepSummary, axes: &[CurveAxis], curve: ListedCurve<'_
     cells.extend([amdahl, gustafson, gunther].into_iter().flat_map(test_cells));
     cells.push(number_cell(record.and_then(|record| record.dependency_limit)));
 
-    let cause = verdict.and(curve.record).and_then(|(row, record)| cause_of_miss(summary, row, record));
-    cells.push(Cell::optional(cause, verdict_columns::cause_cell));
+    let cause = verdict.and_then(|verdict| summary.known_cause_of_miss(verdict));
+    cells.push(Cell::optional(cause.as_ref(), verdict_columns::cause_cell));
     let decline = record.and_then(|record| summary.declines.causes_at(record.last_point));
     cells.push(Cell::optional(decline, |found| decline_causes(&found.causes)));
     cells.extend(verdict_columns::cells(verdict));
     cells
-}
-
-/// Returns the reason why a curve misses its law. The first cause of the speedup lost at the curve's worst point is
-/// preferred, unless that cause is the catch-all "other".
-fn cause_of_miss<'a>(summary: &'a SweepSummary, row: &'a LawRow, record: &'a CurveRecord) -> Option<&'a Cause> {
-    if let Some(point) = record.worst_point
-        && let Some(stack) = summary.highlights.stack_at(point)
-        && let Some((cause, _)) = stack.lost.first()
-        && !cause.is_other()
-    {
-        return Some(cause);
-    }
-    row.cause_of_miss(record)
 }
 
 fn number_cell(value: Option<f64>) -> Cell {

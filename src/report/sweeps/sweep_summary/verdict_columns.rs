@@ -18,7 +18,7 @@ enum Field {
     Text(fn(&LawVerdict) -> Option<Cell>),
 }
 
-const FIELDS: [(&str, Field); 31] = [
+const FIELDS: [(&str, Field); 32] = [
     ("curve_id", Count(|curve| Some(curve.id as u32))),
     ("follows", Text(|curve| curve.largest().map(|_| Cell::text(curve.follows.key())))),
     ("settled", Text(|curve| Some(Cell::text(curve.is_settled.to_string())))),
@@ -50,6 +50,7 @@ const FIELDS: [(&str, Field); 31] = [
     ("loss", Text(|curve| curve.loss().map(cause_cell))),
     ("speedup_without_loss", Number(LawVerdict::speedup_without_loss)),
     ("share_of_law", Number(LawVerdict::share_of_law)),
+    ("amdahl_limit", Number(LawVerdict::amdahl_limit)),
 ];
 
 pub(super) fn columns() -> impl Iterator<Item = Column> {

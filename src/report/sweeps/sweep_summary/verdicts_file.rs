@@ -21,6 +21,7 @@ pub(crate) fn verdict_series(summary: &SweepSummary) -> Vec<Series> {
         Series::real("simulated_speedup".to_owned(), checks.iter().map(|check| Some(check.team?.speedup.estimate))),
         Series::text("main_cause", causes),
         Series::whole("curve_id", checks.iter().map(|check| check.curve.id)),
+        Series::real("predicted_with_whole_tasks".to_owned(), checks.iter().map(|check| check.with_whole_tasks)),
     ]);
     columns
 }

@@ -3,7 +3,7 @@
 use crate::problem::one_line;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
-use crate::report::sweeps::verdict_table::content::{NotedTable, end_of_test};
+use crate::report::sweeps::verdict_table::content::NotedTable;
 use crate::report::wording::causes;
 use crate::report::wording::findings::FindingWords;
 
@@ -37,11 +37,7 @@ pub(super) fn table(words: &FindingWords<'_>, size: &str) -> Option<NotedTable> 
     let mut notes = Vec::new();
     let fixed = summary.verdicts.judged().filter(|curve| !curve.is_scaled);
     if let Some(up_to) = fixed.filter_map(|curve| Some(curve.prediction?.up_to)).max() {
-        notes.push(format!(
-            "Gunther's law is fitted up to {}{}.",
-            words.terms.in_words(up_to, ""),
-            end_of_test(summary)
-        ));
+        notes.push(format!("Gunther's law is fitted up to {}.", words.terms.in_words(up_to, "")));
     }
     if summary.verdicts.judged().any(|curve| curve.has_lead) {
         notes.push("The laws do not count a lead.".to_owned());

@@ -8,7 +8,7 @@ use crate::experiment::summary::verdict::LawVerdict;
 use crate::problem::one_line;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
-use crate::report::sweeps::verdict_table::content::{VerdictTable, WIDTH, at_largest_sizes, job_name};
+use crate::report::sweeps::verdict_table::content::{LIMIT, VerdictTable, WIDTH, at_largest_sizes, job_name};
 use crate::report::sweeps::verdict_table::{one_curve, shape};
 use crate::report::wording::findings::FindingWords;
 use crate::report::wording::findings::laws::{self, GUNTHER, bounding_law};
@@ -36,9 +36,13 @@ pub(super) fn table(words: &FindingWords<'_>, curves: &[&LawVerdict]) -> Verdict
     let has_all_curves = curves.len() == words.summary.verdicts.curves.len();
     let mut comparison =
         Comparison { words, curves, rows: Vec::new(), verdicts: VerdictTable::default(), has_all_curves };
-    comparison.add_bounding_law(false);
-    comparison.add_bounding_law(true);
-    comparison.add_gunther();
+    if curves.iter().all(|curve| words.explaining_limit(curve).is_some()) {
+        comparison.add_limits();
+    } else {
+        comparison.add_bounding_law(false);
+        comparison.add_bounding_law(true);
+        comparison.add_gunther();
+    }
     comparison.add_losses();
     comparison.add_shapes();
 
@@ -111,6 +115,18 @@ impl Comparison<'_> {
         }
     }
 
+    /// Adds the capacities that explain the curves, in place of the laws.
+    fn add_limits(&mut self) {
+        let words = self.words;
+        match common(self.curves.iter().map(|curve| words.explaining_limit(curve))) {
+            Some(text) if self.has_all_curves => self.verdicts.lines.push((LIMIT, text)),
+            _ => self.add_row("limit that explains the curve", |curve| {
+                let limit = curve.ceiling_below_law().map_or(curve.best()?.speedup.estimate, |bound| bound.speedup);
+                Some(format!("{} {}", causes::label(curve.explaining_capacity()?), words.speedup(limit)))
+            }),
+        }
+    }
+
     /// Adds Gustafson's law for the growing jobs, or Amdahl's for the fixed ones.
     fn add_bounding_law(&mut self, is_scaled: bool) {
         let words = self.words;
@@ -132,7 +148,13 @@ impl Comparison<'_> {
             let fact = laws::within_law(words, &curves, errors.fold(0.0, f64::max));
             self.verdicts.lines.push((law, format!("{}. {fact}", laws::verdict(LawOutcome::Holds))));
         } else {
-            self.add_row(law, |curve| if curve.is_scaled == is_scaled { bound_cell(curve) } else { None });
+            let limit = |curve: &LawVerdict| Some(words.speedup(curve.amdahl_limit()?));
+            let common_limit = common(curves.iter().map(|curve| limit(curve)));
+            let subject = common_limit.as_ref().map_or(law.to_owned(), |limit| format!("{law}, limit {limit}"));
+            self.add_row(&subject, |curve| if curve.is_scaled == is_scaled { bound_cell(curve) } else { None });
+            if common_limit.is_none() && !is_scaled {
+                self.add_row("  its limit", limit);
+            }
             self.add_row("  tighter bound", |curve| {
                 let bound = curve.ceiling_below_law().filter(|_| curve.is_scaled == is_scaled)?;
                 Some(format!("{} {}", laws::bound_label(&bound.kind), words.speedup(bound.speedup)))
@@ -253,6 +275,7 @@ fn bound_cell(curve: &LawVerdict) -> Option<String> {
     let fact = match curve.dip_below_law() {
         _ if curve.above_law.is_some() => "exceeded".to_owned(),
         Some(test) => format!("{} of it at {}", number::whole_percent(1.0 + test.error()), test.agents),
+        None if laws::reaches_law(curve) && curve.needs_whole_tasks() => "with whole tasks".to_owned(),
         None => format!("{} of it", number::percent(curve.share_of_law()?)),
     };
     Some(format!("{} ({fact})", laws::verdict(curve.serial?.outcome)))

@@ -5,9 +5,7 @@ use crate::problem::{alternatives, one_line};
 use crate::report::render::number::{self, count};
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::sweeps::verdict_table::by_architecture;
-use crate::report::sweeps::verdict_table::content::{
-    NotedTable, VerdictTable, at_largest_sizes, end_of_test, job_name,
-};
+use crate::report::sweeps::verdict_table::content::{NotedTable, VerdictTable, at_largest_sizes, job_name};
 use crate::report::wording::findings::laws::{bound_label, bound_name};
 use crate::report::wording::findings::{FindingWords, ToldFinding, under};
 use crate::report::wording::ranking;
@@ -86,7 +84,7 @@ fn brief_table(words: &FindingWords<'_>, groups: &[LawGroup]) -> NotedTable {
         && errors.iter().any(Option::is_some)
     {
         let fitted = words.terms.in_short(up_to, "");
-        let subject = format!("Gunther: error when fitted up to {fitted}{}", end_of_test(words.summary));
+        let subject = format!("Gunther: error when fitted up to {fitted}");
         let mut cells = vec![Cell::text(subject), Cell::default()];
         cells.extend(errors.into_iter().map(|error| Cell::shown(error, number::whole_percent)));
         table.push(cells);

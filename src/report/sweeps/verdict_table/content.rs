@@ -1,6 +1,5 @@
 //! What each layout of the verdicts fills in.
 
-use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::report::render::table::Table;
 use crate::report::wording::findings::ToldFinding;
@@ -8,6 +7,8 @@ use crate::report::wording::findings::ToldFinding;
 /// The width for which the tables are laid out.
 pub(crate) const WIDTH: usize = 100;
 pub(super) const BOTTLENECK: &str = "Bottleneck";
+/// The label of the line that replaces the verdicts if one capacity explains a curve.
+pub(super) const LIMIT: &str = "Limit";
 /// The label of the losses if the line of the law has named the largest one.
 pub(super) const OTHER_LOSSES: &str = "Other losses";
 
@@ -41,19 +42,6 @@ pub(crate) struct VerdictTable {
 
 pub(super) fn job_name(is_scaled: bool) -> &'static str {
     if is_scaled { "growing job" } else { "fixed job" }
-}
-
-/// Returns ", and tested up to 64" if a search has added larger teams, on which Gunther's law is not tested.
-pub(super) fn end_of_test(summary: &SweepSummary) -> String {
-    let teams = summary
-        .verdicts
-        .judged()
-        .flat_map(|curve| curve.teams.iter().map(|team| (team.agents, curve.searched_sizes.contains(&team.agents))));
-    let tested = teams.clone().filter(|(_, is_searched)| !is_searched).map(|(agents, _)| agents).max();
-    match tested {
-        Some(tested) if teams.clone().any(|(agents, _)| agents > tested) => format!(", and tested up to {tested}"),
-        _ => String::new(),
-    }
 }
 
 /// Names the teams that a table is about if its `curves` end at different sizes.

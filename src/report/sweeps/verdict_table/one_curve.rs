@@ -4,7 +4,7 @@ use crate::experiment::summary::gain_end::{CurveBottleneck, GainEnd, GainEndReas
 use crate::experiment::summary::shown_losses::ShownLosses;
 use crate::experiment::summary::verdict::LawVerdict;
 use crate::report::listed;
-use crate::report::sweeps::verdict_table::content::{BOTTLENECK, OTHER_LOSSES, VerdictTable};
+use crate::report::sweeps::verdict_table::content::{BOTTLENECK, LIMIT, OTHER_LOSSES, VerdictTable};
 use crate::report::sweeps::verdict_table::shape;
 use crate::report::wording::findings::FindingWords;
 use crate::report::wording::findings::laws::{GUNTHER, bounding_law};
@@ -27,6 +27,11 @@ pub(super) fn table(words: &FindingWords<'_>, curve: &LawVerdict) -> VerdictTabl
 }
 
 fn add_laws(table: &mut VerdictTable, words: &FindingWords<'_>, curve: &LawVerdict) {
+    if let Some(text) = words.explaining_limit(curve) {
+        table.lines.push((LIMIT, text));
+        return;
+    }
+
     table.lines.extend(words.against_bound(curve).map(|text| (bounding_law(curve.is_scaled), text)));
     table.lines.extend(hint_on_waiting(words, curve));
 

@@ -54,13 +54,8 @@ pub(crate) fn drawn_fit(curve: &LawVerdict) -> Option<&GuntherFit> {
 }
 
 /// Names the line of Gunther's fit, so that it is not taken for the prediction.
-pub(crate) fn fit_label(curve: &LawVerdict, fit: &GuntherFit) -> String {
-    // The error of the fit does not cover the sizes that a search has added.
-    if curve.searched_sizes.is_empty() {
-        format!("Gunther's fit to all sizes, within {}", at_most(fit.error.abs()))
-    } else {
-        "Gunther's fit".to_owned()
-    }
+pub(crate) fn fit_label(fit: &GuntherFit) -> String {
+    format!("Gunther's fit to all sizes, within {}", at_most(fit.error.abs()))
 }
 
 /// Returns the word with which a line on a law starts.
@@ -155,7 +150,24 @@ pub(crate) fn within_law(words: &FindingWords<'_>, curves: &[&LawVerdict], error
     let all_finish = curves.iter().all(|curve| curve.teams.len() == curve.points.len());
     let finishing = if all_finish { "" } else { " that finishes" };
     let about = if all_hold(curves) { "" } else { "about " };
-    format!("Every {subject}{finishing} is within {about}{} of the speedup that the law allows.", at_most(error))
+    let whole_tasks =
+        if curves.iter().any(|curve| curve.needs_whole_tasks()) { ", allowing for whole tasks" } else { "" };
+    let limits = amdahl_limits(words, curves);
+    format!("Every {subject}{finishing} is within {about}{} of the law{whole_tasks}.{limits}", at_most(error))
+}
+
+/// Returns " Its limit is 10.0x.", or the range of the limits of several curves. It is empty if some curve has none.
+fn amdahl_limits(words: &FindingWords<'_>, curves: &[&LawVerdict]) -> String {
+    let limits: Option<Vec<f64>> = curves.iter().map(|curve| curve.amdahl_limit()).collect();
+    let Some(limits) = limits else { return String::new() };
+
+    let lowest = words.speedup(limits.iter().copied().fold(f64::INFINITY, f64::min));
+    let highest = words.speedup(limits.iter().copied().fold(0.0, f64::max));
+    if lowest == highest {
+        format!(" Its limit is {lowest}.")
+    } else {
+        format!(" Its limits are {lowest} to {highest}.")
+    }
 }
 
 /// Returns true if Amdahl's or Gustafson's law holds on all these curves.
@@ -197,6 +209,12 @@ impl FindingWords<'_> {
         with_bound_verdict(curve, &(fact + lead))
     }
 
+    /// Says that one shared capacity explains a curve, if it does. This takes the place of the verdicts on the laws.
+    pub(crate) fn explaining_limit(&self, curve: &LawVerdict) -> Option<String> {
+        curve.explaining_capacity()?;
+        Some(format!("{} That alone explains the curve.", self.reached_limit(curve)?))
+    }
+
     /// Like `share_of_bound`, followed by a tighter bound or a smaller team that falls short, if there is one.
     pub(super) fn share_and_tighter_bound(&self, curve: &LawVerdict) -> Option<String> {
         let mut sentences = vec![self.share_of_bound(curve)?];
@@ -204,7 +222,7 @@ impl FindingWords<'_> {
         Some(sentences.join(" "))
     }
 
-    /// Returns "The serial work limits 64 agents to 8.8x. They reach 7.3x (83 %)."
+    /// Returns "64 agents reach 7.3x of the law's 8.8x (83 %). Its limit is 10.0x."
     fn share_of_bound(&self, curve: &LawVerdict) -> Option<String> {
         let team = curve.largest()?;
         let law = team.law?;
@@ -219,16 +237,12 @@ impl FindingWords<'_> {
         let percent = number::percent(share);
         let first = if share > 1.0 && reached != self.speedup(law) {
             format!("{team_reaches} {reached}, about the law's {bound}.")
-        } else if is_bound && !is_all_parallel {
-            let size = self.terms.in_words(team.agents, "");
-            let they_reach = if self.terms.is_workflow { "It reaches" } else { "They reach" };
-            format!("The serial work limits {size} to {bound}. {they_reach} {reached} ({percent}).")
         } else {
-            let whose = if is_bound { "an ideal" } else { "the law's" };
+            let whose = if is_bound && is_all_parallel { "an ideal" } else { "the law's" };
             format!("{team_reaches} {reached} of {whose} {bound} ({percent}).")
         };
 
-        let mut sentences = vec![first];
+        let mut sentences = vec![first + &amdahl_limits(self, &[curve])];
         if team.point != curve.last_point() {
             sentences.push("Beyond that, too few runs finish.".to_owned());
         }
@@ -324,6 +338,12 @@ impl FindingWords<'_> {
     pub(crate) fn gunther_claim(&self, curve: &LawVerdict) -> Option<String> {
         let prediction = curve.prediction.as_ref().filter(|_| !curve.is_scaled)?;
         let do_both_hold = reaches_law(curve) && prediction.test.outcome == LawOutcome::Holds;
+        if prediction.test.outcome == LawOutcome::Misses && reaches_law(curve) && curve.needs_whole_tasks() {
+            let sizes = self.fitted_sizes(prediction);
+            let error = whole_percent(prediction.test.error().abs());
+            let agents = prediction.test.agents;
+            return Some(format!("Fitted to {sizes}, it is {error} off at {agents}. It ignores whole tasks"));
+        }
         if !do_both_hold || curve.quoted_prediction().is_some() {
             return Some(format!("Fitted to {}, {}", self.fitted_sizes(prediction), outcome(self, curve, prediction)));
         }
@@ -357,7 +377,7 @@ fn outcome(words: &FindingWords<'_>, curve: &LawVerdict, prediction: &GuntherPre
     let test = prediction.test;
     let error = test.error().abs();
     let mut predicted: Vec<u32> = curve.teams.iter().map(|team| team.agents).collect();
-    predicted.retain(|agents| *agents > prediction.up_to && !curve.searched_sizes.contains(agents));
+    predicted.retain(|agents| *agents > prediction.up_to);
     let off = format!("it is {} off at {}", whole_percent(error), test.agents);
 
     match (test.outcome, &predicted[..]) {

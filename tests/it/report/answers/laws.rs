@@ -206,7 +206,10 @@ fn sweep_blames_dependencies_when_a_few_long_chains_limit_the_speedup() {
 #[test]
 fn law_summary_blames_task_granularity_for_uneven_stage() {
     let scenario = "workload: {fork_join: {stages: 2, width: 13}}\nteam: {profile: {latency: 10s}}";
-    assert_eq!(sweep_json(scenario, "-n 1,4,12 -r 2")["laws"][0]["cause"], "whole_tasks");
+    let sweep = sweep_json(scenario, "-n 1,4,12 -r 2");
+
+    assert_eq!(sweep["laws"][0]["amdahl"], "holds");
+    assert_eq!(sweep["summary"]["fixed"]["laws"][0]["sizes"][2]["causes"][0]["cause"], "whole_tasks");
 }
 
 #[test]
@@ -324,10 +327,8 @@ fn plan_command_gives_the_gustafson_bound_when_work_scales_with_the_team() {
 fn sweep_explains_the_team_size_that_falls_furthest_below_the_law() {
     let scenario =
         "workload: {amdahl: {tasks: 12, parallel_fraction: 1}}\nteam: {profile: {latency: {task: 20s, idle: 0s}}}";
-    // Eleven agents need two rounds, and twelve follow the law.
-    assert_eq!(sweep_json(scenario, "-n 1,11,12 -r 2")["laws"][0]["cause"], "whole_tasks");
-    let text = screen(scenario, "-n 1,11,12 -r 2");
-    assert!(text.contains("Misses. 11 agents reach only 55 % of what the law allows at that size"), "{text}");
+    // Eleven agents need two rounds, which is no miss.
+    assert_eq!(sweep_json(scenario, "-n 1,11,12 -r 2")["laws"][0]["amdahl"], "holds");
 
     // Five agents are a lead, two group leads and two workers.
     let options = "-n 1,5,16 -r 2 -a hierarchical";

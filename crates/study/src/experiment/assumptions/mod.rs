@@ -4,6 +4,7 @@
 //! assumption if the change moves a figure such as the time or the cost.
 
 mod comparison;
+mod other_team;
 mod spread;
 mod study;
 mod teams;
@@ -12,6 +13,9 @@ use std::cmp::Ordering;
 
 use serde_json::{Value, json};
 
+use crate::scenario::Node;
+
+pub use other_team::{ComparedTeams, OtherTeam};
 pub use spread::{DeadlineWithSpread, SpreadEffect, SpreadQuestion};
 pub use teams::{StudiedTeams, fastest_of_largest, works_alone};
 
@@ -24,9 +28,10 @@ pub struct Assumption {
     key: String,
     text: String,
     other_value: String,
-    /// The settings that were tried, as `--set` takes them.
-    set: Vec<String>,
+    /// The paths and values of the settings that were tried.
+    settings: Vec<(String, Node)>,
     effects: Vec<AssumptionEffect>,
+    other_team: Option<OtherTeam>,
     /// The same settings in their short form, as the words of a command. There are none if the command refuses them.
     arguments: Vec<String>,
     /// True if the default decides how architectures rank.
@@ -184,6 +189,12 @@ impl Assumption {
         &self.arguments
     }
 
+    /// Returns the team of the table that would be advised under the other value, if that is clearly another one.
+    #[doc(hidden)]
+    pub fn other_team(&self) -> Option<&OtherTeam> {
+        self.other_team.as_ref()
+    }
+
     /// Returns true if the default decides how architectures rank.
     #[doc(hidden)]
     pub fn decides_order(&self) -> bool {
@@ -210,13 +221,21 @@ impl Assumption {
         effects
     }
 
-    /// Returns an object with the keys `key`, `text`, `other_value`, `effects` and `set`.
+    /// Returns an object with the keys `key`, `text`, `other_value`, `effects`, `set` and `other_team`.
     pub fn to_json(&self) -> Value {
         let effects: Value = self.effects.iter().map(AssumptionEffect::to_json).collect();
         // The command may refuse the settings, or take them only as an axis.
         let is_settable = !self.arguments.is_empty() && self.arguments.iter().step_by(2).all(|word| word == "--set");
-        let set = if is_settable { &self.set[..] } else { &[] };
-        json!({ "key": self.key, "text": self.text, "other_value": self.other_value, "effects": effects, "set": set })
+        let settings = if is_settable { &self.settings[..] } else { &[] };
+        let set: Value = settings.iter().map(|(path, value)| format!("{path}={value}")).collect();
+        let other_team = self
+            .other_team
+            .as_ref()
+            .map(|team| json!({ "row": team.row, "agents": team.agents, "time_s": team.seconds }));
+        json!({
+            "key": self.key, "text": self.text, "other_value": self.other_value, "effects": effects, "set": set,
+            "other_team": other_team,
+        })
     }
 }
 

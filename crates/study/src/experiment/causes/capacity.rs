@@ -119,7 +119,7 @@ impl Capacity {
     }
 
     /// Returns the time in which a rate limit renews what the team of a `row` uses of it.
-    pub(super) fn paced_seconds(&self, row: &PointResult) -> Option<f64> {
+    pub(crate) fn paced_seconds(&self, row: &PointResult) -> Option<f64> {
         let Supply::Allowance { tokens, per_second, window_s: None, .. } = self.supply else { return None };
         Some(Usage::new(row, 1.0).demand(tokens) / per_second)
     }

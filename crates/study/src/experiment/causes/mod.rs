@@ -28,6 +28,7 @@ mod team_gap;
 mod team_outline;
 mod trial;
 mod tuned;
+mod whole_tasks;
 mod work;
 
 pub use agent_outline::AgentOutline;
@@ -50,3 +51,4 @@ pub use switches::Cause;
 pub use team_gap::{GapCause, GapPart, TeamGap};
 pub use trial::{PairedEffect, RemedyGoal};
 pub(crate) use trial::{Trial, TrialRun};
+pub(crate) use whole_tasks::WholeTasks;

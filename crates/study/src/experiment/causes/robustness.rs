@@ -110,6 +110,10 @@ struct TeamRuns {
 }
 
 impl TeamRuns {
+    fn candidate(&self) -> Candidate {
+        self.trial.candidate(&self.runs)
+    }
+
     fn time(&self) -> f64 {
         mean_time(&self.runs).unwrap_or(f64::INFINITY)
     }
@@ -369,7 +373,7 @@ impl RobustnessStudy<'_> {
     /// Applies the rule of the advice. Returns its choice, and the share by which the first entry, the advised team, is
     /// slower than the fastest one.
     fn judge(entries: &[TeamRuns]) -> Option<(TeamChoice, Interval)> {
-        let teams: Vec<Candidate> = entries.iter().map(candidate).collect();
+        let teams: Vec<Candidate> = entries.iter().map(TeamRuns::candidate).collect();
         let choice = choose(&teams, &AdviceGoal::default())?;
         if !teams[0].is_eligible {
             return Some((choice, Interval { estimate: f64::INFINITY, half_width: 0.0 }));
@@ -388,7 +392,7 @@ impl RobustnessStudy<'_> {
 impl Change<'_> {
     /// Returns true if no team could be advised.
     fn defeats_all(&self) -> bool {
-        self.is_overloaded || !self.entries.iter().any(|entry| candidate(entry).is_eligible)
+        self.is_overloaded || !self.entries.iter().any(|entry| entry.candidate().is_eligible)
     }
 
     /// Returns true if the entry at `index` takes at least `CLEAR_LOSS` longer than the advised team, beyond chance.
@@ -400,7 +404,7 @@ impl Change<'_> {
     fn holds_against(&self, indices: &[usize]) -> bool {
         let advised = &self.entries[0];
         let mut losses = indices.iter().filter_map(|&index| loss(&advised.runs, &self.entries[index].runs));
-        candidate(advised).is_eligible && losses.all(|loss| loss.estimate < CLEAR_LOSS && loss.high() < LARGE_LOSS)
+        advised.candidate().is_eligible && losses.all(|loss| loss.estimate < CLEAR_LOSS && loss.high() < LARGE_LOSS)
     }
 
     /// Returns true if the runs allow the advised team to be this much slower than a rival.
@@ -451,18 +455,20 @@ fn mean_of(runs: &[&TrialRun], read: fn(&TrialRun) -> f64) -> Option<Interval> {
     paired_difference(runs.iter().map(|run| (read(run), 0.0)))
 }
 
-/// Summarises the runs of a team for the rule of the advice.
-fn candidate(entry: &TeamRuns) -> Candidate {
-    let complete: Vec<&TrialRun> = entry.runs.iter().filter(|run| run.is_complete).collect();
-    let time = mean_of(&complete, |run| run.time).map_or(f64::INFINITY, |mean| mean.estimate);
-    let cost = mean_of(&complete, |run| run.cost).map_or(f64::INFINITY, |mean| mean.estimate);
-    let quality = mean_of(&complete, |run| run.quality).unwrap_or(Interval { estimate: 0.0, half_width: 0.0 });
-    // The mean stands in for the 90th percentile.
-    let time_p90 = time;
-    Candidate {
-        quality: quality.estimate,
-        quality_margin: quality.half_width,
-        is_eligible: complete.len() as f64 >= RELIABLE_SHARE * entry.runs.len() as f64,
-        ..Candidate::new(entry.trial.scenario.team.len() as u32, time, time_p90, cost)
+impl Trial {
+    /// Summarises some `runs` of this team for the rule of the advice.
+    pub(crate) fn candidate(&self, runs: &[TrialRun]) -> Candidate {
+        let complete: Vec<&TrialRun> = runs.iter().filter(|run| run.is_complete).collect();
+        let time = mean_of(&complete, |run| run.time).map_or(f64::INFINITY, |mean| mean.estimate);
+        let cost = mean_of(&complete, |run| run.cost).map_or(f64::INFINITY, |mean| mean.estimate);
+        let quality = mean_of(&complete, |run| run.quality).unwrap_or(Interval { estimate: 0.0, half_width: 0.0 });
+        // The mean stands in for the 90th percentile.
+        let time_p90 = time;
+        Candidate {
+            quality: quality.estimate,
+            quality_margin: quality.half_width,
+            is_eligible: complete.len() as f64 >= RELIABLE_SHARE * runs.len() as f64,
+            ..Candidate::new(self.scenario.team.len() as u32, time, time_p90, cost)
+        }
     }
 }

@@ -67,7 +67,7 @@ impl<'a> Subject<'a> {
 
     /// Returns the team with further settings, or `None` if they make the scenario invalid. The `settings` override
     /// the settings of the point that have the same path.
-    pub(super) fn with(&self, settings: &[(&str, &Node)]) -> Option<Trial> {
+    pub(crate) fn with(&self, settings: &[(&str, &Node)]) -> Option<Trial> {
         Trial::at(self.file, self.point, settings)
     }
 

@@ -12,6 +12,8 @@ const SECONDS_PER_MINUTE: f64 = 60.0;
 const NOTABLE_REQUESTS: u64 = 40;
 /// If a smaller share of the calls may come at once, the pace of a limit explains the time well enough.
 const NOTABLE_BURST: f64 = 0.1;
+/// A team is refused often if it has this many refusals for each call that is served.
+const FREQUENT_REFUSALS: f64 = 0.1;
 /// Keeps an error in the last digits of a mean from adding a whole request.
 const ROUNDING_SLACK: f64 = 1e-6;
 
@@ -37,7 +39,42 @@ pub struct RequestPace {
     pub burst: Option<u64>,
 }
 
+/// The refusals of a team that a rate limit often turns away, and the two ways to avoid them.
+#[derive(Clone, Copy, Debug)]
+pub struct Refusals {
+    /// The mean number in a run.
+    pub refused: f64,
+    /// The mean number of calls that are served.
+    pub calls: f64,
+    /// The time between the starts of two calls at which the tightest limit refuses none.
+    pub seconds_per_call: Option<f64>,
+    /// The row of the largest smaller team that is not refused.
+    pub unrefused_row: Option<usize>,
+}
+
 impl SweepSummary {
+    /// Returns the refusals of the team at an `index` of the `rows`, if they are frequent.
+    pub fn refusals(&self, index: usize, rows: &[PointResult]) -> Option<Refusals> {
+        let row = &rows[index];
+        let refused = mean_refusals(row);
+        let calls = row.served_calls()?;
+        if !self.is_about_whole_jobs || refused < (FREQUENT_REFUSALS * calls).max(1.0) {
+            return None;
+        }
+
+        let paced_seconds = self.store.inspect(index, |team| {
+            team.capacities()?.iter().filter_map(|capacity| capacity.paced_seconds(row)).reduce(f64::max)
+        });
+        let smaller = self.verdicts.of_row(index).into_iter().flat_map(|curve| &curve.teams);
+        let mut smaller = smaller.filter(|team| team.agents < row.agents).map(|team| team.point);
+        Some(Refusals {
+            refused,
+            calls,
+            seconds_per_call: paced_seconds.map(|seconds| seconds / calls).filter(|pace| pace.is_normal()),
+            unrefused_row: smaller.rfind(|&other| mean_refusals(&rows[other]) < 1.0),
+        })
+    }
+
     /// Returns the demand of a team, given as its `row` and that row's `index`. Returns `None` under a rate limit, for
     /// work that keeps arriving, and unless each task is one call.
     pub fn demand(&self, index: usize, row: &PointResult) -> Option<Demand> {
@@ -92,6 +129,10 @@ impl SweepSummary {
         let errors = row.incident(IncidentKind::CallFailed as usize).unwrap_or(0.0);
         if refusals > errors { self.store.inspect(index, |team| team.waiting_client()) } else { None }
     }
+}
+
+fn mean_refusals(row: &PointResult) -> f64 {
+    row.incident(IncidentKind::CallRefused as usize).unwrap_or(0.0)
 }
 
 fn rounded_up(amount: f64) -> u64 {

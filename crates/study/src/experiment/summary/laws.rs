@@ -4,13 +4,12 @@
 //! curve if there are few curves, and otherwise one for each architecture. A gap is the amount by which a team's
 //! speedup falls short of the law. A lead is an agent that coordinates the team and does no tasks.
 
-use crate::experiment::causes::Cause;
 use crate::experiment::replication::runner;
 use crate::experiment::result::evenly;
 use crate::experiment::summary::curves::CurveRecord;
 use crate::experiment::summary::gap::LawGap;
 use crate::experiment::summary::law_line::LawLine;
-use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawTest};
+use crate::experiment::summary::law_test::{LawOutcome, LawTest};
 use crate::experiment::summary::points::{AxisRole, PointStore, by_size};
 use crate::experiment::summary::verdict::{FEW_CURVES, GuntherPrediction, Verdicts};
 use crate::scaling::ranks;
@@ -47,15 +46,16 @@ impl ValueRange {
 pub struct PredictionTest {
     pub error: ValueRange,
     pub curves: usize,
-    /// The number of curves on which the law holds: their estimated error is within `HOLDS_WITHIN`, whatever its noise.
+    /// The number of curves on which the law holds.
     pub holds: usize,
 }
 
 impl PredictionTest {
     fn of(tests: impl Iterator<Item = LawTest>) -> Option<PredictionTest> {
-        let errors: Vec<f64> = tests.map(|test| test.error().abs()).collect();
-        let holds = errors.iter().filter(|error| **error <= HOLDS_WITHIN).count();
-        Some(PredictionTest { error: ValueRange::of(errors.iter().copied())?, curves: errors.len(), holds })
+        let tests: Vec<LawTest> = tests.collect();
+        let error = ValueRange::of(tests.iter().map(|test| test.error().abs()))?;
+        let holds = tests.iter().filter(|test| test.outcome == LawOutcome::Holds).count();
+        Some(PredictionTest { error, curves: tests.len(), holds })
     }
 }
 
@@ -89,9 +89,6 @@ pub struct LawRow {
     pub(crate) records: Vec<CurveRecord>,
     /// The figures of each team size, in ascending order. Never empty.
     pub sizes: Vec<SizeSpeedups>,
-    /// The gap of the team that `gap_at_worst_point` picks. It is `None` if no team falls short, or if the last entry
-    /// of `sizes` already holds that gap.
-    worst_point_gap: Option<LawGap>,
     /// The errors of the law that predicts from the serial share: Amdahl's for fixed work, Gustafson's for scaled work.
     pub serial_share: Option<PredictionTest>,
     /// The errors of Gunther's law.
@@ -107,18 +104,6 @@ pub struct LawRow {
 impl LawRow {
     pub fn largest(&self) -> &SizeSpeedups {
         &self.sizes[self.sizes.len() - 1]
-    }
-
-    /// Returns the gap that explains why the row's speedups fall short of the law. This is the worst shortfall on one
-    /// representative curve, or else the gap of the largest team.
-    pub fn miss(&self) -> &LawGap {
-        self.worst_point_gap.as_ref().unwrap_or(&self.largest().gap)
-    }
-
-    /// Returns the main reason for the largest shortfall of a curve. Only one shortfall per row is studied, so this
-    /// returns `None` for the other curves.
-    pub fn cause_of_miss(&self, record: &CurveRecord) -> Option<&Cause> {
-        if self.miss().point == record.worst_point { self.miss().largest_cause() } else { None }
     }
 }
 
@@ -189,17 +174,17 @@ pub(super) fn rows(store: &PointStore, points: &[usize], verdicts: &Verdicts) ->
 /// Builds the row for some curves, each given as a list of points.
 fn build_row(store: &PointStore, name: String, curves: &[Vec<usize>], verdicts: &Verdicts) -> LawRow {
     let has_lead = curves[0].iter().any(|&point| store.points[point].has_lead);
-    let records = runner::map(curves, |curve| CurveRecord::new(store, curve, has_lead, verdicts));
-    let gunther_fits: Vec<GuntherPrediction> = records.iter().filter_map(|record| record.gunther).collect();
+    let records = runner::map(curves, |curve| CurveRecord::new(store, curve, has_lead));
+    let judged = records.iter().filter_map(|record| verdicts.of_row(record.last_point));
+    let gunther_fits: Vec<GuntherPrediction> = judged.clone().filter_map(|curve| curve.prediction).collect();
 
     let sizes = speedups_by_size(store, curves, &gunther_fits);
     LawRow {
-        worst_point_gap: gap_at_worst_point(store, &records, &sizes),
         name,
         architecture: store.architecture(curves[0][0]).to_owned(),
         has_lead,
         curves: curves.len(),
-        serial_share: PredictionTest::of(records.iter().filter_map(|record| record.serial)),
+        serial_share: PredictionTest::of(judged.filter_map(|curve| curve.serial)),
         gunther: PredictionTest::of(gunther_fits.iter().map(|fit| fit.test)),
         gunther_up_to: gunther_fits.iter().map(|fit| fit.up_to).max().unwrap_or(0),
         shapes: count_shapes(records.iter()),
@@ -236,23 +221,6 @@ fn speedups_by_size(
         });
     }
     sizes
-}
-
-/// Returns the gap that explains why a row misses its law, unless that is the gap of the largest team.
-fn gap_at_worst_point(store: &PointStore, records: &[CurveRecord], sizes: &[SizeSpeedups]) -> Option<LawGap> {
-    // The points of a sampled sweep form no real curves.
-    if store.is_sampled {
-        return None;
-    }
-
-    // The curve closest to the middle of the sweep represents the row. If that curve follows the law, the first curve
-    // that falls short is taken instead.
-    let middle_point = sizes.last().and_then(|size| size.gap.point);
-    let middle_record = records.iter().find(|record| Some(record.last_point) == middle_point);
-    let worst_of_middle = middle_record.and_then(|record| record.worst_point);
-    let worst = worst_of_middle.or_else(|| records.iter().find_map(|record| record.worst_point))?;
-
-    if Some(worst) == middle_point { None } else { LawGap::new(store, &[worst]) }
 }
 
 /// Returns the number of curves of each shape, the most frequent first.

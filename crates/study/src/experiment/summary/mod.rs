@@ -141,9 +141,9 @@ pub struct WorkSummary {
 }
 
 impl WorkSummary {
-    /// Returns the judgement of every curve, with the entry of `laws` that holds it.
-    pub fn records(&self) -> impl Iterator<Item = (&LawRow, &curves::CurveRecord)> {
-        self.laws.iter().flat_map(|row| row.records.iter().map(move |record| (row, record)))
+    /// Returns the record of every curve.
+    pub fn records(&self) -> impl Iterator<Item = &curves::CurveRecord> {
+        self.laws.iter().flat_map(|row| &row.records)
     }
 }
 
@@ -185,7 +185,7 @@ impl SweepSummary {
     /// Runs all simulations that explain the summary: those of `study_text`, and those behind figures and files, such
     /// as the speedup stacks and the gaps between the speedups and the scaling laws.
     ///
-    /// The gaps are studied for the largest team and the worst shortfall of each `LawRow`. With `every_size`, they are
+    /// The gaps are studied for the largest team of each `LawRow`. With `every_size`, they are
     /// studied for the other team sizes too.
     pub fn study_gaps(&self, every_size: bool) {
         self.study_text();
@@ -197,10 +197,6 @@ impl SweepSummary {
     }
 
     fn study_law_row(&self, law_row: &LawRow, every_size: bool) {
-        // No law predicts response times, so a stream has no shortfall to explain.
-        if !self.is_stream {
-            self.study_gap(law_row.miss());
-        }
         let sizes = if every_size { &law_row.sizes[..] } else { std::slice::from_ref(law_row.largest()) };
         for size in sizes {
             self.study_gap(&size.gap);

@@ -3,7 +3,7 @@
 use crate::experiment::causes::Cause;
 use crate::experiment::summary::gain_end::NEAR_CAPACITY;
 use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawOutcome, LawTest};
-use crate::experiment::summary::verdict::{BoundKind, LawVerdict};
+use crate::experiment::summary::verdict::{BoundKind, Follows, LawVerdict};
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::scaling::shapes::trend::Trend;
 
@@ -20,7 +20,13 @@ impl LawVerdict {
     /// Returns the test of the law if a smaller team clearly falls short of it, although the largest team reaches it.
     pub fn dip_below_law(&self) -> Option<LawTest> {
         let test = self.serial.filter(|test| test.outcome == LawOutcome::Misses && test.error() < 0.0)?;
-        (self.share_of_law()? >= 1.0 - HOLDS_WITHIN && test.agents != self.largest()?.agents).then_some(test)
+        (self.above_law.is_none() && !self.is_largest_short() && test.agents != self.largest()?.agents).then_some(test)
+    }
+
+    /// Returns true if the law is a bound, and the largest team is too far below it even allowing for whole tasks.
+    pub(super) fn is_largest_short(&self) -> bool {
+        let share = self.largest().and_then(|team| Some(team.speedup.estimate / team.law_with_whole_tasks?));
+        self.above_law.is_none() && share.is_some_and(|share| share < 1.0 - HOLDS_WITHIN)
     }
 
     /// Returns true if the curve approaches a limit, and stays far below Amdahl's or Gustafson's law.
@@ -41,6 +47,19 @@ impl LawVerdict {
         }
         let first = self.ranking()?.causes.first()?;
         (first.cause.is_shared_limit() && first.effect.time.estimate >= DOMINANT_SAVING).then_some(&first.cause)
+    }
+
+    /// Returns the shared capacity that explains why the curve misses Amdahl's or Gustafson's law, if one does so alone.
+    /// The curve then rises to that capacity's limit and stays there, so no law adds anything.
+    pub fn explaining_capacity(&self) -> Option<&Cause> {
+        let is_missed = self.serial?.outcome == LawOutcome::Misses && self.above_law.is_none();
+        let has_peak = self.fit.is_some_and(|fit| fit.peak.is_some());
+        let ends_at_limit = self.follows == Follows::Limit
+            && self.ceiling_below_law().is_some_and(|bound| {
+                matches!(bound.kind, BoundKind::Capacity(_))
+                    && self.limit.as_ref().is_some_and(|limit| limit.kind == bound.kind)
+            });
+        if is_missed && !has_peak && (ends_at_limit || self.is_kept_flat()) { self.binding_capacity() } else { None }
     }
 
     /// Returns true if a shared capacity keeps the curve so flat that the laws say nothing about it.
@@ -69,7 +88,7 @@ impl SweepSummary {
         if !is_stated || curve.teams.len() < curve.points.len() {
             return None;
         }
-        let mut records = self.parts.iter().flat_map(WorkSummary::records).map(|(_, record)| record);
+        let mut records = self.parts.iter().flat_map(WorkSummary::records);
         records.find(|record| record.last_point == curve.last_point())?.trend
     }
 }

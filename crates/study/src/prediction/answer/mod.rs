@@ -9,7 +9,8 @@ mod limit_effect;
 
 use std::sync::{Arc, OnceLock};
 
-use crate::experiment::advice::{Contest, Focus, Policy, RunEvidence, SweepAdvice, is_reliable};
+use crate::experiment::advice::{Contest, Focus, Policy, RunEvidence, SweepAdvice, TimeMetric, is_reliable};
+use crate::experiment::assumptions::ComparedTeams;
 use crate::experiment::causes::Diagnosis;
 use crate::experiment::doubts;
 use crate::experiment::measured::{Agreement, MeasuredAdvice, MeasuredComparison};
@@ -299,6 +300,24 @@ impl Findings {
         {
             self.summary.rank_advised_team(row, diagnosis);
         }
+    }
+
+    /// Returns the teams of the `sweep` if the usual rule has chosen one of them by the time of a fixed job, so that the
+    /// choice can be repeated under other defaults.
+    pub fn compared_teams(&self, sweep: &SweepResult) -> Option<ComparedTeams> {
+        let advised = self.decision.only?;
+        let focus = &self.focus;
+        let is_job =
+            focus.subject.is_teams() && focus.time() == TimeMetric::Makespan && !self.summary.is_scaled(advised);
+        let is_simulated =
+            self.decision.policy == Policy::Teams && !self.decision.is_overruled() && !focus.has_corrections();
+        let has_usual_goal = focus.limits.is_empty()
+            && !self.summary.is_open(advised)
+            && matches!(focus.metric.as_deref(), None | Some("quality"));
+        if !is_job || !is_simulated || !has_usual_goal {
+            return None;
+        }
+        ComparedTeams::new(focus.source.scenario()?, sweep, &self.summary, advised)
     }
 
     /// Finds out what a quota or a rate limit means for the advised teams of `sweep`, which these findings are about.

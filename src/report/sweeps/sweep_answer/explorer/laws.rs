@@ -28,7 +28,7 @@ impl CurveLaws {
         }
         // The legend has room to say how close the fit is.
         if let Some((line, fit)) = lines.iter_mut().find(|line| line.stroke == Stroke::Fitted).zip(drawn_fit(curve)) {
-            line.label = fit_label(curve, fit);
+            line.label = fit_label(fit);
         }
         CurveLaws { lines }
     }

@@ -68,9 +68,6 @@ impl Source {
     }
 }
 
-/// Gives the capacities that the team of a point shares.
-pub(super) type CapacitiesAt<'a> = &'a dyn Fn(usize) -> Vec<Capacity>;
-
 /// The bounds that all teams of a curve respect.
 pub(super) struct CurveBounds<'a> {
     store: &'a PointStore,
@@ -81,17 +78,20 @@ pub(super) struct CurveBounds<'a> {
 }
 
 impl<'a> CurveBounds<'a> {
-    pub(super) fn new(store: &'a PointStore, teams: &[JudgedTeam], capacities: CapacitiesAt<'_>) -> CurveBounds<'a> {
+    /// `capacities` are those that the largest team shares.
+    pub(super) fn new(store: &'a PointStore, teams: &[JudgedTeam], capacities: Vec<Capacity>) -> CurveBounds<'a> {
         let mut curve = CurveBounds { store, sources: Vec::new(), usage: least_usage(store, teams) };
         // The bounds are on the speedup over one agent.
-        let Some(largest) = teams.last().filter(|team| team.law.is_some()) else { return curve };
+        if teams.last().is_none_or(|team| team.law.is_none()) {
+            return curve;
+        }
 
         let mut sources = vec![Source::TeamSize];
         if teams.iter().all(|team| !store.points[team.point].has_tasks_beside_serial) {
             sources.push(Source::SerialShare);
         }
         sources.push(Source::CriticalPath);
-        sources.extend(capacities(largest.point).into_iter().map(Source::Capacity));
+        sources.extend(capacities.into_iter().map(Source::Capacity));
 
         sources.retain(|source| teams.iter().all(|team| team.speedup.low() <= CLEAR_EXCESS * curve.at(source, team)));
         curve.sources = sources;

@@ -14,8 +14,9 @@ mod team;
 
 use std::sync::OnceLock;
 
+use crate::engine::ROUNDING_ERROR;
 use crate::experiment::advice::{Focus, TimeMetric};
-use crate::experiment::causes::{Capacity, Cause, NOTABLE, Trial};
+use crate::experiment::causes::{Cause, NOTABLE, Trial, WholeTasks};
 use crate::experiment::replication::runner;
 use crate::experiment::result::{PointResult, SweepResult};
 use crate::experiment::summary::law_line::LawLine;
@@ -23,7 +24,7 @@ use crate::experiment::summary::law_test::{HOLDS_WITHIN, LawOutcome, LawTest};
 use crate::experiment::summary::points::{AxisRole, PointStore, StoredPoint, by_size};
 use crate::scaling::Interval;
 use crate::simulation::Scenario;
-use bounds::{CapacitiesAt, CurveBounds, NEGLIGIBLE_SERIAL_SHARE};
+use bounds::{CurveBounds, NEGLIGIBLE_SERIAL_SHARE};
 
 pub use bounds::{Bound, BoundKind, Limit};
 pub use causes::SigmaCause;
@@ -90,11 +91,9 @@ pub struct LawVerdict {
     pub has_tasks_beside_serial: bool,
     /// The teams that finish, in ascending order. There are none if the baseline does not finish.
     pub teams: Vec<JudgedTeam>,
-    /// The sizes among them that a search has added. Gunther's law is neither fitted to these nor tested on them.
-    pub searched_sizes: Vec<u32>,
     /// The share of the work behind Amdahl's or Gustafson's law.
     pub serial_share: Option<f64>,
-    /// The test of that law at every size.
+    /// The test of that law at every size, allowing for whole tasks.
     pub serial: Option<LawTest>,
     /// The team that is furthest above that law, if one is clearly above it and the law does not hold.
     pub above_law: Option<JudgedTeam>,
@@ -127,10 +126,11 @@ impl LawVerdict {
             rows,
         };
         let store = store_of(&sweep, &Focus::default());
-        LawVerdict::new(&store, 0, (0..sweep.rows.len()).collect(), &|_| Trial::new(largest.clone()).capacities())
+        LawVerdict::new(&store, 0, (0..sweep.rows.len()).collect(), &|_| Some(Trial::new(largest.clone())))
     }
 
-    fn new(store: &PointStore, id: usize, points: Vec<usize>, capacities: CapacitiesAt<'_>) -> LawVerdict {
+    /// `team_at` gives the scenario of a point, if it is available.
+    fn new(store: &PointStore, id: usize, points: Vec<usize>, team_at: &dyn Fn(usize) -> Option<Trial>) -> LawVerdict {
         let stored = || points.iter().map(|&point| &store.points[point]);
         let smallest = &store.points[points[0]];
         let has_baseline = smallest.agents > 1 || smallest.finishes();
@@ -143,16 +143,20 @@ impl LawVerdict {
         let has_known_noise = teams.iter().all(|team| store.has_known_noise(team.point));
         let has_certain_sizes = !stored().any(StoredPoint::is_finishing_open);
 
-        let bounds = CurveBounds::new(store, &teams, capacities);
+        let largest = teams.last().filter(|team| team.law.is_some()).and_then(|team| team_at(team.point));
+        let bounds = CurveBounds::new(store, &teams, largest.iter().flat_map(Trial::capacities).collect());
+        // A job that grows with the team has other tasks at each size.
+        let tasks = if smallest.is_scaled { None } else { largest.as_ref().and_then(WholeTasks::new) };
         for team in &mut teams {
+            if let Some(tasks) = &tasks {
+                team.allow_for(tasks, has_lead);
+            }
             team.ceiling = bounds.lowest_at(team).map(|bound| bound.speedup);
         }
-        let serial = LawTest::new(teams.iter().filter_map(|team| Some((team.agents, team.speedup, team.law?))));
-        let may_be_beaten = has_known_noise && serial.is_some_and(|test| test.outcome != LawOutcome::Holds);
 
-        // A search picks its sizes by their results, which would bias a fit.
-        let (searched, on_grid): (Vec<JudgedTeam>, Vec<JudgedTeam>) =
-            teams.iter().partition(|team| store.searched_sizes.contains(&team.agents));
+        let serial =
+            LawTest::new(teams.iter().filter_map(|team| Some((team.agents, team.speedup, team.expected_speedup()?))));
+        let may_be_beaten = has_known_noise && serial.is_some_and(|test| test.outcome != LawOutcome::Holds);
 
         let mut verdict = LawVerdict {
             id,
@@ -161,14 +165,13 @@ impl LawVerdict {
             has_known_noise,
             has_tasks_beside_serial: stored().any(|point| point.has_tasks_beside_serial),
             serial_share: LawLine::new(store, &points).and_then(|line| serial_share(&line)),
-            searched_sizes: searched.iter().map(|team| team.agents).collect(),
             serial,
             above_law: if may_be_beaten { furthest_above_law(store, &teams) } else { None },
             ceiling: teams.last().and_then(|team| bounds.lowest_at(team)),
             limit: bounds.limit(&teams),
             tightest_capacity: bounds.tightest_capacity(&teams),
-            prediction: GuntherPrediction::new(store, &on_grid, leads),
-            fit: GuntherFit::new(store, &on_grid, leads),
+            prediction: GuntherPrediction::new(store, &teams, leads),
+            fit: GuntherFit::new(store, &teams, leads),
             follows: Follows::None,
             is_settled: false,
             ranking: OnceLock::new(),
@@ -226,7 +229,7 @@ impl LawVerdict {
     /// Returns the relative error of Amdahl's or Gustafson's law at the team where its upper end is highest.
     pub fn serial_error(&self) -> Option<Interval> {
         let errors = self.teams.iter().filter_map(|team| {
-            let law = team.law?;
+            let law = team.expected_speedup()?;
             let estimate = (team.speedup.estimate / law - 1.0).abs();
             Some(Interval { estimate, half_width: team.speedup.half_width / law })
         });
@@ -241,6 +244,21 @@ impl LawVerdict {
         }
         let largest = self.largest()?;
         Some(largest.speedup.estimate / largest.law?)
+    }
+
+    /// Returns the speedup that Amdahl's law allows a team of any size, which is one over the serial share. Returns
+    /// `None` without serial work, and if the law is no bound.
+    pub fn amdahl_limit(&self) -> Option<f64> {
+        let is_bound = !self.is_scaled && self.above_law.is_none() && !self.has_tasks_beside_serial;
+        let share = self.serial_share?;
+        (is_bound && share > 0.0).then(|| share.recip())
+    }
+
+    /// Returns true if some team is further from the law than the test's error, because its tasks divide unevenly.
+    pub fn needs_whole_tasks(&self) -> bool {
+        let tested_shortfall = self.serial.map_or(0.0, |test| test.error().abs());
+        let mut shortfalls = self.teams.iter().filter_map(|team| Some(1.0 - team.speedup.estimate / team.law?));
+        shortfalls.any(|shortfall| shortfall > tested_shortfall + ROUNDING_ERROR)
     }
 
     /// Returns Gunther's prediction if its error is worth quoting. It is not if the curve follows a simpler law or ends
@@ -318,11 +336,6 @@ fn store_of(sweep: &SweepResult, focus: &Focus) -> PointStore {
     store
 }
 
-#[expect(clippy::redundant_closure_for_method_calls, reason = "the method alone has too narrow a lifetime")]
-fn capacities_at(store: &PointStore, point: usize) -> Vec<Capacity> {
-    store.inspect(point, |team| team.capacities()).unwrap_or_default()
-}
-
 fn serial_share(line: &LawLine) -> Option<f64> {
     let share = 1.0 - line.parallel_fraction;
     share.is_finite().then_some(if share < NEGLIGIBLE_SERIAL_SHARE { 0.0 } else { share.min(1.0) })
@@ -377,7 +390,7 @@ impl Verdicts {
             }
         }
         let curves = runner::map(&curves, |(id, points)| {
-            LawVerdict::new(store, *id, points.clone(), &|point| capacities_at(store, point))
+            LawVerdict::new(store, *id, points.clone(), &|point| store.inspect(point, |team| team.with(&[])))
         });
         Verdicts { curves, places }
     }

@@ -1,6 +1,6 @@
 //! One team of a judged curve.
 
-use crate::experiment::causes::NOTABLE;
+use crate::experiment::causes::{NOTABLE, WholeTasks};
 use crate::experiment::summary::law_test::HOLDS_WITHIN;
 use crate::experiment::summary::points::PointStore;
 use crate::scaling::Interval;
@@ -23,6 +23,8 @@ pub struct JudgedTeam {
     pub speedup: Interval,
     /// The speedup by Amdahl's or Gustafson's law; `None` unless the baseline is one agent.
     pub law: Option<f64>,
+    /// What is left of that speedup if the tasks do not divide evenly among the workers.
+    pub law_with_whole_tasks: Option<f64>,
     /// The lowest bound at this size.
     pub ceiling: Option<f64>,
 }
@@ -34,7 +36,30 @@ impl JudgedTeam {
         let half_width = if stored.scatter.runs > 1 { speedup.half_width } else { 0.0 };
         let speedup = Interval { half_width, ..speedup };
         let workers = stored.leads.workers(stored.agents);
-        Some(JudgedTeam { point, agents: stored.agents, workers, speedup, law: stored.predicted, ceiling: None })
+        let law = stored.predicted;
+        Some(JudgedTeam {
+            point,
+            agents: stored.agents,
+            workers,
+            speedup,
+            law,
+            law_with_whole_tasks: law,
+            ceiling: None,
+        })
+    }
+
+    /// Lowers `law_with_whole_tasks` to what the `tasks` of a fixed job allow.
+    pub(super) fn allow_for(&mut self, tasks: &WholeTasks, has_lead: bool) {
+        let workers = self.agents - u32::from(has_lead);
+        if let Some((law, whole)) = self.law.zip(tasks.speedup(workers as usize)) {
+            self.law_with_whole_tasks = Some(law.min(whole));
+        }
+    }
+
+    /// Returns the speedup against which the law is tested. Errors and varying times smooth the steps of whole tasks, so
+    /// any speedup between `law_with_whole_tasks` and `law` agrees with the law.
+    pub(super) fn expected_speedup(&self) -> Option<f64> {
+        Some(self.speedup.estimate.max(self.law_with_whole_tasks?).min(self.law?))
     }
 
     /// Returns the lower end of the speedup's interval as a share of the law's speedup, if it is clearly above the law.

@@ -1,0 +1,83 @@
+//! The second line of an answer: the default on which the advised team or its time rests most.
+
+use crate::experiment::assumptions::{Assumption, DeadlineWithSpread, OtherTeam, SpreadEffect};
+use crate::problem::{one_line, plural};
+use crate::report::render::number;
+use crate::report::render::shell::shell_words;
+use crate::report::wording::conditions;
+use crate::report::wording::job::plain_time;
+
+/// The line has room for this many defaults.
+const MOST_NAMED: usize = 2;
+
+/// The line, and the defaults that it covers.
+pub(crate) struct Premise {
+    pub(crate) text: String,
+    pub(crate) keys: Vec<String>,
+}
+
+impl Premise {
+    /// Names the `assumptions` that change the advised team. If none does, it says what constant task times hide.
+    pub(crate) fn new(assumptions: &[Assumption], spread: Option<&SpreadEffect>) -> Option<Premise> {
+        let mut changes: Vec<(&Assumption, &OtherTeam)> =
+            assumptions.iter().filter_map(|assumption| Some((assumption, assumption.other_team()?))).collect();
+        // Real task times always vary, so that default comes first.
+        changes.sort_by_key(|(assumption, _)| spread.is_none_or(|effect| effect.key != assumption.key()));
+        changes.truncate(MOST_NAMED);
+        let Some((&(first, team), others)) = changes.split_first() else {
+            return spread.map(|effect| Premise { text: spread_sentence(effect), keys: vec![effect.key.clone()] });
+        };
+
+        // The time of a team that gets tasks wrong would make the other value look like a remedy.
+        let time =
+            if team.wrong_share.is_some() { String::new() } else { format!(": {}", number::seconds(team.seconds)) };
+        let advice = format!("use {}{time}", team_in_words(team));
+        let mut sentences = vec![match spread.filter(|effect| effect.key == first.key()) {
+            Some(effect) => with_spread(effect, &advice),
+            None => {
+                format!("That assumes that {}. Otherwise, {advice} ({}).", first.text(), shell_words(first.arguments()))
+            }
+        }];
+        for (other, team) in others {
+            sentences.push(format!("With {}, use {}.", shell_words(other.arguments()), team_in_words(team)));
+        }
+        let keys = changes.iter().map(|(assumption, _)| assumption.key().to_owned()).collect();
+        Some(Premise { text: sentences.join(" "), keys })
+    }
+}
+
+/// Returns "about 32 agents with 3 votes per task". The size is rough, because only those of the table were tried.
+fn team_in_words(team: &OtherTeam) -> String {
+    let about = if team.agents > 1 { "about " } else { "" };
+    let mut words = format!("{about}{}", plural(team.agents, "agent"));
+    if !team.settings.is_empty() {
+        words = format!("{words} with {}", one_line(&conditions::phrase(&team.settings)));
+    }
+    match team.wrong_share {
+        Some(share) => format!("{words} and expect {} wrong", number::whole_percent(share)),
+        None => words,
+    }
+}
+
+/// Returns "That assumes exactly 10 s a task. If times vary by 50 %, it takes about 22.3 s (--spread 50%)."
+fn spread_sentence(effect: &SpreadEffect) -> String {
+    let team_takes = if effect.is_one_of_several { format!("{} take", effect.agents) } else { "it takes".to_owned() };
+    let takes = format!("{team_takes} about {}", number::seconds(effect.seconds));
+    let outcome = match effect.deadline {
+        None => takes,
+        Some(DeadlineWithSpread::StillMet) => format!("{takes} and is still on time"),
+        Some(DeadlineWithSpread::Needs { agents, is_certain }) => {
+            format!("it needs {}{}", if is_certain { "" } else { "about " }, plural(agents, "agent"))
+        }
+        Some(DeadlineWithSpread::Missed) => format!("{takes}, and neither it nor a larger team is reliably on time"),
+    };
+    with_spread(effect, &outcome)
+}
+
+fn with_spread(effect: &SpreadEffect, outcome: &str) -> String {
+    let assumed = match effect.task_seconds {
+        Some(seconds) => format!("exactly {} a task", plain_time(seconds)),
+        None => "that task times never vary".to_owned(),
+    };
+    format!("That assumes {assumed}. If times vary by 50 %, {outcome} ({}).", shell_words(&effect.arguments))
+}
