@@ -70,7 +70,7 @@ fn frequent_refusals_come_with_the_pace_that_avoids_them() {
     let job = "sweep --tasks 40 --latency 15s --input-tokens 8000 --output-tokens 500 -n 1,2,4 -r 3";
     let text = screen(&format!("{job} --rate-limit input=20k"));
     assert!(text.contains("The limit refuses 1 agent about 3"), "{text}");
-    assert!(text.contains(" times in 40 calls. To avoid that, start a call every 24 s."), "{text}");
+    assert!(text.contains(" times in 40 calls. To avoid that, call every 24 s."), "{text}");
 
     for options in ["--rate-limit input=900k", "--rate-limit input=20k --set rate_limits.when_limited=wait"] {
         assert!(!screen(&format!("{job} {options}")).contains("refuses"), "{options}");
@@ -82,7 +82,7 @@ fn refusals_name_the_largest_team_that_has_none() {
     // Two agents make 12 calls a minute.
     let text = screen("sweep --tasks 100 --latency 10s --rate-limit 15 -n 1,2,4,8 -r 3");
 
-    assert!(text.starts_with("Use 4 agents") && text.contains("start a call every 4 s, or use 2 agents."), "{text}");
+    assert!(text.starts_with("Use 4 agents") && text.contains("call every 4 s or use 2 agents."), "{text}");
 }
 
 #[test]

@@ -86,11 +86,11 @@ fn refusals_line(view: &SweepView<'_>) -> Option<String> {
         format!("about {} in {}", retries::counted(refusals.refused, "time"), retries::counted(refusals.calls, "call"));
     let mut line = under(&summary.conditions(row), &format!("the limit refuses {team} {count}"));
 
-    let pace = refusals.seconds_per_call.map(|seconds| format!("start a call every {}", job::plain_time(seconds)));
+    let pace = refusals.seconds_per_call.map(|seconds| format!("call every {}", job::plain_time(seconds)));
     let size = refusals.unrefused_row.map(|smaller| format!("use {}", plural(rows[smaller].agents, "agent")));
     let remedies: Vec<String> = pace.into_iter().chain(size).collect();
     if !remedies.is_empty() {
-        line = format!("{line}. To avoid that, {}", remedies.join(", or "));
+        line = format!("{line}. To avoid that, {}", remedies.join(" or "));
     }
     Some(line + ".")
 }
