@@ -226,7 +226,7 @@ pub mod internal {
     pub use brooks_formats::{plan, table, trace};
     pub use brooks_laws::scaling;
     #[cfg(feature = "cli")]
-    pub use brooks_rehearsal::{replies, stand_in};
+    pub use brooks_rehearsal::{clock, replies, stand_in};
     pub use brooks_sim::{architecture, record, simulation, team, workload};
     pub use brooks_study::{corpus, experiment, prediction, scenario};
 
@@ -249,7 +249,7 @@ use brooks_base::{engine, problem};
 use brooks_formats::{plan, table, trace};
 use brooks_laws::scaling;
 #[cfg(feature = "cli")]
-use brooks_rehearsal::{replies, stand_in};
+use brooks_rehearsal::{clock, replies, stand_in};
 use brooks_sim::{record, simulation, spec, team, workload};
 use brooks_study::{corpus, experiment, prediction, scenario};
 

@@ -77,6 +77,14 @@ impl RunWords<'_> {
                 format!("{} cannot tell a change from chance", plural(before.min(now), self.unit()))
             }
             Some(RunDoubt::Suspected) => format!("{}, which may be chance", self.change(metric)),
+            Some(RunDoubt::BusyMachine) => {
+                let queued = number::seconds(self.run.queueing[1].seconds_in(metric.figure));
+                format!("{}, but the machine was busy: it waited {queued} for a core", self.change(metric))
+            }
+            Some(RunDoubt::BusyBaseline) => {
+                let queued = number::seconds(self.run.queueing[0].seconds_in(metric.figure));
+                format!("{}, but the baseline's machine was busy: it waited {queued} for a core", self.change(metric))
+            }
             Some(RunDoubt::Noisy) => {
                 let loss = self.largest_loss(metric).unwrap_or_else(|| "a regression".to_owned());
                 format!("the {}s vary too much to rule out {loss}", self.unit())
@@ -303,6 +311,8 @@ impl RunWords<'_> {
             RunDoubt::FewTasks => {
                 format!("log {} or more {}s, and record the baseline again", RunRecord::FEWEST_TASKS, self.unit())
             }
+            RunDoubt::BusyMachine => "rehearse again when the machine is less busy".to_owned(),
+            RunDoubt::BusyBaseline => "rehearse and record the baseline again when the machine is less busy".to_owned(),
             RunDoubt::Suspected | RunDoubt::Noisy => {
                 "run the program again, or record the baseline with more tasks".to_owned()
             }

@@ -103,6 +103,31 @@ fn missing_size_is_inconclusive_unless_another_size_fails() {
     assert_eq!(series(&real, "", 4)["missing_sizes"], json!([8]));
 }
 
+/// Returns a rehearsal whose run has waited for a core.
+fn queued(program: Program, key: &str, seconds: f64) -> String {
+    program.log(&[2]).replace("{\"recorder\":1,", &format!("{{\"recorder\":1,\"{key}\":{seconds},"))
+}
+
+#[test]
+fn busy_machine_makes_the_time_inconclusive() {
+    // The runs take 8 and 12 s.
+    let slow = Program { call_s: 3.0, ..REHEARSED };
+    let quiet = REHEARSED.log(&[2]);
+
+    let folder = rewritten("job.jsonl", &quiet, &queued(slow, "queued_s", 3.5));
+    let screen = run(&folder, "check").exits(4).stdout;
+    assert!(screen.split_whitespace().collect::<Vec<_>>().join(" ").contains("machine was busy"), "{screen}");
+
+    series(&rewritten("job.jsonl", &quiet, &queued(slow, "queued_s", 1.0)), "", 1);
+    series(&rewritten("job.jsonl", &quiet, &queued(slow, "queued_outside_s", 3.5)), "", 1);
+    series(&rewritten("job.jsonl", &quiet, &queued(Program { prompt: 900, ..slow }, "queued_s", 3.5)), "", 1);
+    series(&rewritten("job.jsonl", &quiet, &queued(REHEARSED, "queued_s", 3.5)), "", 0);
+
+    // A baseline from a busy machine neither shows a gain nor hides a loss.
+    series(&rewritten("job.jsonl", &queued(slow, "queued_s", 4.0), &quiet), "", 4);
+    series(&rewritten("job.jsonl", &queued(slow, "queued_s", 4.0), &Program { call_s: 3.1, ..slow }.log(&[2])), "", 4);
+}
+
 #[test]
 fn repeats_of_a_size_are_averaged() {
     for program in [REAL, REHEARSED] {

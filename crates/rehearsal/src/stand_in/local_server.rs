@@ -45,6 +45,10 @@ impl LocalServer {
         Ok(LocalServer { address, session, acceptor: Some(acceptor) })
     }
 
+    pub fn port(&self) -> u16 {
+        self.address.port()
+    }
+
     /// Returns the port and the secret as the hooks read them.
     pub fn variable(&self) -> String {
         format!("{}/{}", self.address.port(), self.session.secret)

@@ -5,12 +5,12 @@ use std::io::{BufReader, Read, Result as IoResult, Seek, SeekFrom, Write};
 use std::net::TcpStream;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
-use std::time::{Duration, Instant, UNIX_EPOCH};
 
 use serde_json::json;
 
 use super::local_server::{LocalServer, Session};
 use super::wire::{self, Response};
+use crate::clock::Clock;
 use crate::replies::{Decision, Fit, Mismatch, Playback, Provider, ReplyFile, Request, Run, RunConditions};
 use crate::trace::recorder::{Frame, RehearsedSteps};
 
@@ -50,7 +50,7 @@ struct State {
     /// Receives the address that each call was meant for.
     note_address: Box<dyn Fn(&str) + Send + Sync>,
     call_time: f64,
-    started: Instant,
+    clock: Clock,
     first_fault: OnceLock<Fault>,
 }
 
@@ -60,18 +60,22 @@ impl StandIn {
         conditions: &RunConditions,
         note_address: impl Fn(&str) + Send + Sync + 'static,
     ) -> IoResult<StandIn> {
-        let date_s = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs_f64();
+        let clock = Clock::default();
         let state = Arc::new(State {
             replies: Arc::clone(replies),
-            provider: Mutex::new(Provider::new(&replies.index, conditions).starting_at(date_s)),
+            provider: Mutex::new(Provider::new(&replies.index, conditions).starting_at(clock.date())),
             call_time: conditions.call_time,
             note_address: Box::new(note_address),
-            started: Instant::now(),
+            clock,
             first_fault: OnceLock::new(),
         });
         let shared = Arc::clone(&state);
         let server = LocalServer::start(move |stream, session| shared.serve(stream, session))?;
         Ok(StandIn { server, state })
+    }
+
+    pub fn clock(&self) -> &Clock {
+        &self.state.clock
     }
 
     pub fn answered(&self) -> usize {
@@ -105,9 +109,9 @@ impl State {
     fn serve(&self, mut stream: &TcpStream, session: &Session) {
         let _ = stream.set_nodelay(true);
         let prefix = format!("/{}/", session.secret);
-        let mut reader = BufReader::new(stream);
+        let mut reader = BufReader::new(self.clock.watch(stream));
         while let Some(head) = wire::read_head(&mut reader) {
-            let arrived = Instant::now();
+            let arrived = self.clock.now();
             let Some(address) = head.path().strip_prefix(&prefix).filter(|_| !session.is_over()) else {
                 let _ = refusal(403, "This server answers only the program that it rehearses.").send(&mut stream);
                 return;
@@ -124,14 +128,14 @@ impl State {
         }
     }
 
-    fn answer(&self, path: &str, code: &str, body: &[u8], arrived: Instant, out: &mut dyn Write) -> IoResult<()> {
+    fn answer(&self, path: &str, code: &str, body: &[u8], arrived: f64, out: &mut dyn Write) -> IoResult<()> {
         let index = &self.replies.index;
         let Some(mut request) = Request::new(index.salt(), path, body) else {
             return self.fail(Fault::UnreadableRequest, out);
         };
         request.code = call_path(code).unwrap_or_default();
 
-        let decision = self.provider().decide(index, &mut request, (arrived - self.started).as_secs_f64());
+        let decision = self.provider().decide(index, &mut request, arrived);
         match decision {
             Decision::Reply { position, matched, fit, mut headers } => {
                 headers.push(("x-brooks-rehearsed".to_owned(), matched.name().to_owned()));
@@ -154,7 +158,7 @@ impl State {
         request: &Request,
         fit: Fit,
         headers: Vec<(String, String)>,
-        arrived: Instant,
+        arrived: f64,
         out: &mut dyn Write,
     ) -> IoResult<()> {
         let reply = &self.replies.index.replies()[position];
@@ -165,7 +169,8 @@ impl State {
         self.provider().remember(request, fit, &playback);
 
         let response = Response { status: reply.status, headers: playback.headers, body: String::new() };
-        response.send_in_pieces(playback.pieces, out, &|seconds| sleep_until(arrived, seconds * self.call_time))
+        response
+            .send_in_pieces(playback.pieces, out, &|seconds| self.clock.sleep_until(arrived + seconds * self.call_time))
     }
 
     fn fail(&self, fault: Fault, out: &mut dyn Write) -> IoResult<()> {
@@ -187,8 +192,4 @@ fn refusal(status: u16, message: &str) -> Response {
 
 fn json_header() -> (String, String) {
     ("content-type".to_owned(), "application/json".to_owned())
-}
-
-fn sleep_until(start: Instant, seconds: f64) {
-    std::thread::sleep(Duration::from_secs_f64(seconds).saturating_sub(start.elapsed()));
 }

@@ -20,6 +20,11 @@ const HOOKS: &[(&str, &str)] = &[
     ("python/_brooks_record/call_paths.py", include_str!("hooks/python/_brooks_record/call_paths.py")),
     ("python/_brooks_record/calls.py", include_str!("hooks/python/_brooks_record/calls.py")),
     ("python/_brooks_record/clients.py", include_str!("hooks/python/_brooks_record/clients.py")),
+    ("python/_brooks_record/clock/__init__.py", include_str!("hooks/python/_brooks_record/clock/__init__.py")),
+    ("python/_brooks_record/clock/board.py", include_str!("hooks/python/_brooks_record/clock/board.py")),
+    ("python/_brooks_record/clock/contacts.py", include_str!("hooks/python/_brooks_record/clock/contacts.py")),
+    ("python/_brooks_record/clock/readings.py", include_str!("hooks/python/_brooks_record/clock/readings.py")),
+    ("python/_brooks_record/clock/waits.py", include_str!("hooks/python/_brooks_record/clock/waits.py")),
     ("python/_brooks_record/content.py", include_str!("hooks/python/_brooks_record/content.py")),
     ("python/_brooks_record/endpoints.py", include_str!("hooks/python/_brooks_record/endpoints.py")),
     ("python/_brooks_record/events.py", include_str!("hooks/python/_brooks_record/events.py")),
@@ -35,6 +40,12 @@ const HOOKS: &[(&str, &str)] = &[
     ("node/preload.cjs", include_str!("hooks/node/preload.cjs")),
     ("node/call_paths.cjs", include_str!("hooks/node/call_paths.cjs")),
     ("node/calls.cjs", include_str!("hooks/node/calls.cjs")),
+    ("node/clock/board.cjs", include_str!("hooks/node/clock/board.cjs")),
+    ("node/clock/contacts.cjs", include_str!("hooks/node/clock/contacts.cjs")),
+    ("node/clock/index.cjs", include_str!("hooks/node/clock/index.cjs")),
+    ("node/clock/readings.cjs", include_str!("hooks/node/clock/readings.cjs")),
+    ("node/clock/schedule.cjs", include_str!("hooks/node/clock/schedule.cjs")),
+    ("node/clock/timers.cjs", include_str!("hooks/node/clock/timers.cjs")),
     ("node/content.cjs", include_str!("hooks/node/content.cjs")),
     ("node/endpoints.cjs", include_str!("hooks/node/endpoints.cjs")),
     ("node/events.cjs", include_str!("hooks/node/events.cjs")),
@@ -68,7 +79,7 @@ impl HookFolder {
         created.map_err(|error| Failure::Io { path: parent, error })
     }
 
-    pub(super) fn path(&self) -> &Path {
+    pub(in crate::cli) fn path(&self) -> &Path {
         self.folder.path()
     }
 

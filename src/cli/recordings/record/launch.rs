@@ -123,6 +123,7 @@ impl RunClock {
             program: None,
             clock: None,
             queued_seconds: None,
+            queued_outside_seconds: None,
         }
     }
 }

@@ -7,10 +7,12 @@
 //! |---|---|
 //! | which runs to make | `grid`, `combination` |
 //! | one run, and whether it counts | `run`, `distrust`, `no_reply` |
+//! | whether it takes virtual or real time | `clock` |
 //! | protect the user's files | `working_copy`, `output` |
 //! | keep the program from the provider | `environment`, `proxy`, `providers` |
 //! | read its output, and end its processes | `process`, `process_tree` |
 
+mod clock;
 mod combination;
 mod distrust;
 mod environment;
@@ -30,6 +32,7 @@ use std::io::BufReader;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
+use self::clock::{ClockChoice, Timekeeper};
 use self::combination::Combination;
 use self::grid::GridArgs;
 use self::output::Output;
@@ -78,6 +81,9 @@ pub(in crate::cli) struct RehearseCommand {
     /// Price the same tokens for another model; the replies and their times stay
     #[arg(long, value_name = "NAME")]
     model: Option<String>,
+    /// Whether the program's clock jumps over its waits
+    #[arg(long, value_enum, default_value_t = ClockChoice::Auto)]
+    clock: ClockChoice,
     /// Let the program's tools connect to other machines, except model providers
     #[arg(long)]
     allow_network: bool,
@@ -114,7 +120,8 @@ Examples:
   brooks rehearse team.replies -n 2,4,8 -- python team.py {n\x1b[0m}
   brooks rehearse team.replies -n 1..32 --axis rounds=1,2,4 -- python team.py {n\x1b[0m} {rounds}
 
-The program really runs, in real time, and its tools act. -v shows its output.
+The program really runs, and its tools act. -v shows its output. On Linux, its
+clock jumps whenever it only waits.
 It runs in a copy of the working folder, with dummy keys. Its model calls are
 redirected, and other connections beyond this machine are refused.";
 
@@ -151,6 +158,7 @@ fn rehearse_to(console: &Console, args: &RehearseCommand, output: &mut Output<'_
         console,
         copy_plan: plan_copy(console, args)?,
         progress: Progress::by_program_runs(console, combinations.len()),
+        timekeeper: Timekeeper::new(console, args.clock),
         words: &args.words,
         prepare: args.prepare.as_deref(),
         replies,
@@ -166,7 +174,9 @@ fn rehearse_to(console: &Console, args: &RehearseCommand, output: &mut Output<'_
     if output.runs() == 0 {
         failures.push(what_is_kept(&args.output, 0));
     } else {
-        match print_series(console, args) {
+        let printed = print_series(console, args);
+        console.status(&rehearsal.timekeeper.describe_duration());
+        match printed {
             Err(Failure::Finding(text) | Failure::Inconclusive(text)) if !failures.is_empty() => failures.push(text),
             result => result?,
         }
@@ -226,6 +236,10 @@ fn run_all(
                 if reason.may_have_reached_provider() {
                     break;
                 }
+            }
+            Outcome::ClocksDisagree => {
+                output.discard_runs()?;
+                return run_all(rehearsal, args, combinations, output);
             }
             Outcome::Interrupted => {
                 failures.push(format!("Interrupted at {combination}. {}", what_is_kept(&args.output, output.runs())));

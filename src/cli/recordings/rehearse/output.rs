@@ -59,6 +59,13 @@ impl Output<'_> {
         if self.rows.len() as f64 >= GROWTH_BETWEEN_SAVES * self.saved_bytes as f64 { self.save() } else { Ok(()) }
     }
 
+    /// Removes the finished runs, also from the file.
+    pub(super) fn discard_runs(&mut self) -> CommandResult {
+        self.rows.clear();
+        self.runs = 0;
+        self.save()
+    }
+
     pub(super) fn save(&mut self) -> CommandResult {
         if self.saved_bytes == self.rows.len() {
             return Ok(());

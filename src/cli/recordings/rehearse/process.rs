@@ -19,6 +19,7 @@ const MAX_LINE_BYTES: u64 = 2000;
 const MAX_WAITING_LINES: usize = 4096;
 
 pub(super) struct Process<'a> {
+    pub(super) id: u32,
     console: &'a Console,
     lines: Receiver<String>,
     last_lines: VecDeque<String>,
@@ -31,8 +32,8 @@ impl<'a> Process<'a> {
         std::thread::Builder::new().spawn(move || send_lines(reader, &sender))?;
 
         command.stdin(Stdio::null()).stdout(writer.try_clone()?).stderr(writer);
-        tree.spawn(&mut command)?;
-        Ok(Process { console, lines, last_lines: VecDeque::new() })
+        let id = tree.spawn(&mut command)?;
+        Ok(Process { id, console, lines, last_lines: VecDeque::new() })
     }
 
     /// Waits for the end and returns the exit code, or returns `None` once `must_stop` is true.

@@ -33,8 +33,10 @@ pub struct RunLabel {
     pub program: Option<u64>,
     /// The clock of a rehearsal.
     pub clock: Option<ClockKind>,
-    /// How long a rehearsed program waited for a processor core.
+    /// How long a rehearsed program waited for a processor core during its calls.
     pub queued_seconds: Option<f64>,
+    /// How long it waited for a core before its first call and after its last.
+    pub queued_outside_seconds: Option<f64>,
 }
 
 /// Returns true if a file that starts with these bytes was written by `brooks record`.
@@ -110,6 +112,7 @@ fn row(
         ("program", json!(run.and_then(|run| run.program).map(|digest| format!("{PROGRAM_PREFIX}{digest:016x}")))),
         ("clock", json!(run.and_then(|run| run.clock))),
         ("queued_s", json!(run.and_then(|run| run.queued_seconds).map(rounded))),
+        ("queued_outside_s", json!(run.and_then(|run| run.queued_outside_seconds).map(rounded))),
     ];
 
     let known = values.into_iter().filter(|(_, value)| !value.is_null());

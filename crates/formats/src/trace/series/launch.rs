@@ -41,6 +41,8 @@ pub struct Launch {
     pub clock: Option<ClockKind>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::trace) queued_us: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(in crate::trace) queued_outside_us: Option<u64>,
 }
 
 /// The clock by which a rehearsed program ran.
@@ -64,9 +66,14 @@ impl ClockKind {
 }
 
 impl Launch {
-    /// Returns how long a rehearsed program waited for a processor core.
+    /// Returns how long a rehearsed program waited for a processor core during its calls.
     pub fn queued(&self) -> Option<Time> {
         self.queued_us.map(Time::from_us)
+    }
+
+    /// Returns how long it waited for a core before its first call and after its last.
+    pub fn queued_outside_calls(&self) -> Option<Time> {
+        self.queued_outside_us.map(Time::from_us)
     }
 
     /// Returns the time from the start of the command to its first call, which is time zero of the trace.

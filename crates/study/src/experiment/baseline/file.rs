@@ -14,7 +14,7 @@ use crate::experiment::baseline::outcome::Held;
 use crate::experiment::baseline::recorded::{
     CurveParameter, MODEL, RecordedBaseline, RecordedCurve, RecordedPoint, SCHEMA, ScenarioSource,
 };
-use crate::experiment::baseline::run::{RunRecord, SeriesRecord, SizeRecord};
+use crate::experiment::baseline::run::{Queueing, RunRecord, SeriesRecord, SizeRecord};
 use crate::experiment::baseline::timings::TimingTable;
 use crate::experiment::baseline::values::MetricValues;
 use crate::problem::{Problem, Problems, one_line};
@@ -120,10 +120,15 @@ fn detail_fields(details: &InputDetails) -> Vec<String> {
 fn series_field(series: &SeriesRecord) -> String {
     let mut sizes = Vec::new();
     for size in &series.sizes {
-        let SizeRecord { size, axes, borrowed, runs } = size;
+        let SizeRecord { size, axes, borrowed, queued, runs } = size;
+        let queued =
+            if *queued == Queueing::default() { String::new() } else { format!(" \"queued\": {},", json!(queued)) };
         let axes = if axes.is_empty() { String::new() } else { format!(" \"axes\": {},", json!(axes)) };
         let runs: Vec<String> = runs.iter().map(run_object).collect();
-        sizes.push(format!("{{\"size\": {size},{axes} \"borrowed\": {borrowed}, \"runs\": [{}]}}", runs.join(",\n")));
+        sizes.push(format!(
+            "{{\"size\": {size},{axes} \"borrowed\": {borrowed},{queued} \"runs\": [{}]}}",
+            runs.join(",\n")
+        ));
     }
     format!("\"series\": {{\"rehearsed\": {}, \"sizes\": [\n{}\n]}}", series.rehearsed, sizes.join(",\n"))
 }

@@ -43,11 +43,13 @@ impl ProcessTree {
     }
 
     /// Starts a command under the user's limit of open files, which a real run would have too. brooks then raises its
-    /// own limit, because it needs a descriptor for each open call.
-    pub(in crate::cli) fn spawn(&mut self, command: &mut Command) -> IoResult<()> {
+    /// own limit, because it needs a descriptor for each open call. Returns the id of the process.
+    pub(in crate::cli) fn spawn(&mut self, command: &mut Command) -> IoResult<u32> {
         self.restore_file_limits()?;
-        self.latest = Some(command.process_group(self.group().as_raw()).spawn()?);
-        rlimit::increase_nofile_limit(u64::MAX).map(drop)
+        let child = command.process_group(self.group().as_raw()).spawn()?;
+        let id = self.latest.insert(child).id();
+        rlimit::increase_nofile_limit(u64::MAX)?;
+        Ok(id)
     }
 
     /// Returns the status of the latest command, if it has ended.

@@ -18,13 +18,13 @@ impl ProcessTree {
         Ok(ProcessTree { job: Job::create_with_limit_info(&limits).map_err(Error::other)?, latest: None })
     }
 
-    pub(in crate::cli) fn spawn(&mut self, command: &mut Command) -> IoResult<()> {
+    pub(in crate::cli) fn spawn(&mut self, command: &mut Command) -> IoResult<u32> {
         let child = self.latest.insert(command.spawn()?);
         if let Err(error) = self.job.assign_process(child.as_raw_handle() as isize) {
             let _ = child.kill();
             return Err(Error::other(error));
         }
-        Ok(())
+        Ok(child.id())
     }
 
     /// Returns the status of the latest command, if it has ended.

@@ -84,6 +84,11 @@ impl Proxy {
         format!("http://{login}127.0.0.1:{port}")
     }
 
+    /// Returns the port, unless the proxy passes requests on.
+    pub(super) fn refusing_port(&self) -> Option<u16> {
+        self.state.policy.routes.is_none().then(|| self.server.port())
+    }
+
     pub(super) fn has_refused_model(&self) -> bool {
         !self.state.refusals().models.is_empty()
     }

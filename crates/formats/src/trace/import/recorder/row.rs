@@ -54,6 +54,7 @@ const KEYS: &[&str] = &[
     "program",
     "clock",
     "queued_s",
+    "queued_outside_s",
     "axes",
 ];
 
@@ -94,6 +95,7 @@ pub(super) struct Attempt {
     pub(super) program: Option<u64>,
     pub(super) clock: Option<ClockKind>,
     pub(super) queued: Option<Time>,
+    pub(super) queued_outside: Option<Time>,
     pub(super) axes: Axes,
 }
 
@@ -176,6 +178,7 @@ impl Attempt {
             program: optional(row, "program", "the digest that brooks has written", as_program)?,
             clock: optional(row, "clock", "virtual or real", as_clock)?,
             queued: optional(row, "queued_s", "seconds, zero or more", as_time)?,
+            queued_outside: optional(row, "queued_outside_s", "seconds, zero or more", as_time)?,
             axes: optional(row, "axes", "an object with a text or a number for each axis", as_axes)?
                 .unwrap_or_default(),
         })

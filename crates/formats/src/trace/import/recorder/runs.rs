@@ -82,6 +82,7 @@ impl Run {
             program: first.program,
             clock: first.clock,
             queued_us: first.queued.map(Time::as_us),
+            queued_outside_us: first.queued_outside.map(Time::as_us),
         }
     }
 }

@@ -1,5 +1,6 @@
 //! The result of comparing two runs. Arrays of two values are `[before, now]`.
 
+use super::queueing::Queueing;
 use super::record::RunRecord;
 use crate::engine::math;
 use crate::experiment::baseline::outcome::{COMPLETED, CheckVerdict, Overall};
@@ -85,6 +86,10 @@ pub enum RunDoubt {
     Suspected,
     /// The interval allows a loss that a pass must rule out.
     Noisy,
+    /// The rehearsed program has waited for a core for long enough to explain the loss.
+    BusyMachine,
+    /// The baseline's rehearsal has waited for a core for long enough to explain a gain, or to hide a loss.
+    BusyBaseline,
 }
 
 /// The comparison of one metric.
@@ -179,6 +184,7 @@ pub struct RunComparison {
     pub is_from_recorder: bool,
     /// True if both runs got their replies from a file. Nothing is then left to chance, so the totals are compared.
     pub is_rehearsal: bool,
+    pub queueing: [Queueing; 2],
 }
 
 impl RunComparison {

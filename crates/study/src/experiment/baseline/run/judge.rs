@@ -2,6 +2,7 @@
 
 use super::comparison::{CostBasis, ModelChange, RunComparison, RunDoubt, RunMetric, RunMetricKind, models_only_in};
 use super::estimate::{Amount, PairedTasks};
+use super::queueing::Queueing;
 use super::record::{NANODOLLARS_PER_DOLLAR, RunRecord};
 use super::{outside_calls, quotes};
 use crate::engine::math;
@@ -82,6 +83,7 @@ impl RunComparison {
             model_change: ModelChange::find(runs),
             is_from_recorder: now.numbered,
             is_rehearsal,
+            queueing: [Queueing::default(); 2],
         };
         // A rehearsal is compared by its totals, from which no task can be left out.
         let counted_pairs = if is_rehearsal { None } else { pairs.with_token_counts() };

@@ -21,6 +21,7 @@ mod estimate;
 mod judge;
 mod outside_calls;
 mod pairing;
+mod queueing;
 mod quotes;
 mod record;
 mod series;
@@ -30,6 +31,7 @@ mod tally;
 
 pub use bare_log::{holds_batch, looks_like_one_job};
 pub use comparison::{CostBasis, ModelChange, RunComparison, RunDoubt, RunMetric, RunMetricKind};
+pub use queueing::Queueing;
 pub use record::RunRecord;
 pub use series::{SeriesComparison, SizeComparison};
 pub use series_record::{SeriesPoint, SeriesRecord, SizeRecord};

@@ -1,6 +1,7 @@
 //! Compares two series. Each size of each curve is compared as one logged run.
 
 use super::comparison::{RunComparison, RunMetricKind};
+use super::queueing;
 use super::record::RunRecord;
 use super::series_record::{SeriesPoint, SeriesRecord, SizeRecord};
 use crate::engine::math;
@@ -51,6 +52,8 @@ impl SeriesComparison {
             };
             let joined = [old.joined(), new.joined()];
             let runs = joined.each_ref();
+            let mut run = RunComparison::between(runs, &with_defaults([old, new], tolerances), is_rehearsal);
+            queueing::doubt_times(&mut run, [old.queued, new.queued]);
             sizes.push(SizeComparison {
                 point: old.point(),
                 runs: runs.map(|run| run.runs),
@@ -58,7 +61,7 @@ impl SeriesComparison {
                 calls: runs.map(|run| run.per_run(|task| task.calls)),
                 cost: runs.map(RunRecord::complete_cost),
                 is_identical: old.is_repeated_by(new),
-                run: RunComparison::between(runs, &with_defaults([old, new], tolerances), is_rehearsal),
+                run,
             });
         }
 

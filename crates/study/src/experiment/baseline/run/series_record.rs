@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use serde::Deserialize;
 
+use super::queueing::Queueing;
 use super::record::RunRecord;
 use crate::experiment::baseline::requests::PriceOf;
 use crate::trace::series::{Axes, Series};
@@ -32,6 +33,8 @@ pub struct SizeRecord {
     pub axes: Axes,
     /// The number of rehearsed calls whose reply had been used before, or belongs to an unrelated request.
     pub borrowed: u64,
+    #[serde(default)]
+    pub queued: Queueing,
     pub runs: Vec<RunRecord>,
 }
 
@@ -47,10 +50,12 @@ impl SeriesRecord {
         {
             let runs = at_size.runs.iter().map(|run| RunRecord::new(std::slice::from_ref(run), prices_of));
             let runs = runs.collect::<Option<_>>().ok_or(at_size.size)?;
+            let launches: Vec<_> = at_size.runs.iter().map(|run| run.header.launch()).collect();
             sizes.push(SizeRecord {
                 size: at_size.size,
                 axes: series.axes.clone(),
                 borrowed: at_size.replies().borrowed,
+                queued: Queueing::mean(&launches),
                 runs,
             });
         }

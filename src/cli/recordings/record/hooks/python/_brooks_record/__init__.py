@@ -17,7 +17,7 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from importlib.machinery import ModuleSpec
     from types import ModuleType
-    from typing import Any
+    from typing import Any, Callable
 
 OLDEST_PYTHON = (3, 8)
 
@@ -57,6 +57,8 @@ LAUNCHERS = {
 }
 IS_REHEARSAL = bool(os.environ.get("BROOKS_STAND_IN"))
 LIBRARIES = {*PATCHES, *LAUNCHERS, *(REDIRECTS if IS_REHEARSAL else ())}
+# The function that puts each library on the virtual clock, if the rehearsal has one.
+clock_patches: dict[str, Callable[[Any], None]] = {}
 
 
 def put_first_in_python_path() -> None:
@@ -69,6 +71,8 @@ def put_first_in_python_path() -> None:
 
 def patch(name: str, module: ModuleType) -> None:
     try:
+        if name in clock_patches:
+            clock_patches[name](module)
         if name in LAUNCHERS:
             from . import call_paths
 
@@ -109,7 +113,7 @@ class Finder:
 
     def find_spec(self, name: str, path: Any = None, target: Any = None) -> ModuleSpec | None:
         search = (_thread.get_ident(), name)
-        if name not in LIBRARIES or search in self._searches:
+        if (name not in LIBRARIES and name not in clock_patches) or search in self._searches:
             return None
 
         self._searches.add(search)
@@ -125,6 +129,20 @@ class Finder:
         return spec
 
 
+def start_virtual_clock() -> None:
+    try:
+        from . import clock
+
+        clock.install()
+        clock_patches.update(clock.PATCHES)
+    except Exception:
+        import contextlib
+
+        # The calls must still be redirected. Without this file, the judge uses real time.
+        with contextlib.suppress(OSError):
+            os.unlink(os.path.join(FOLDER, "clock", "reports"))
+
+
 def install() -> None:
     if os.environ.get("BROOKS_REFUSED_HOSTS"):
         from . import guard
@@ -134,9 +152,11 @@ def install() -> None:
         from . import working_copy
 
         working_copy.redirect_imports()
+    if os.path.isdir(os.path.join(FOLDER, "clock")):
+        start_virtual_clock()
 
     sys.meta_path.insert(0, Finder())
-    for name in sorted(LIBRARIES):
+    for name in sorted({*LIBRARIES, *clock_patches}):
         # A .pth file may have imported it already.
         if name in sys.modules:
             patch(name, sys.modules[name])

@@ -1,0 +1,146 @@
+//! The threads of all processes of a run. What is known about a thread is kept until it runs again.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::Result as IoResult;
+
+use super::own_children;
+use super::proc::{self, Counters, ThreadFiles};
+
+/// Each thread takes two descriptors, and the stand-in needs one for each call.
+const DESCRIPTORS_PER_THREAD: u64 = 4;
+
+pub(super) struct Thread {
+    pub(super) files: ThreadFiles,
+    /// As of the last refresh.
+    pub(super) counters: Counters,
+    /// The date at which its wait ends, if the wait is known. It may be infinite.
+    pub(super) deadline: Option<f64>,
+    children: Option<Vec<u32>>,
+}
+
+#[derive(Default)]
+pub(super) struct Process {
+    pub(super) threads: BTreeMap<u32, Thread>,
+    pub(super) children: Vec<u32>,
+}
+
+/// The waits for a core that have ended.
+#[derive(Default)]
+pub(super) struct Delays {
+    pub(super) sum_seconds: f64,
+    pub(super) longest_seconds: f64,
+}
+
+pub(super) struct Threads {
+    /// The process that brooks has started.
+    pub(super) program: u32,
+    pub(super) processes: BTreeMap<u32, Process>,
+    bystanders: Vec<u32>,
+    /// The children of brooks at the last refresh.
+    own_children: Vec<u32>,
+    delays: Delays,
+    max_threads: usize,
+}
+
+impl Threads {
+    pub(super) fn new(program: u32, bystanders: Vec<u32>) -> Threads {
+        let max_threads =
+            proc::open_files_limit().map_or(usize::MAX, |limit| (limit / DESCRIPTORS_PER_THREAD) as usize);
+        let delays = Delays::default();
+        Threads { program, processes: BTreeMap::new(), bystanders, own_children: Vec::new(), delays, max_threads }
+    }
+
+    /// Reads the counters of all threads, and finds new ones. Returns false if some may have been missed.
+    pub(super) fn refresh(&mut self) -> bool {
+        self.own_children = own_children();
+        let mut unvisited = vec![self.program];
+        unvisited.extend(self.own_children.iter().filter(|child| !self.bystanders.contains(child)));
+
+        let mut is_complete = true;
+        let mut visited = BTreeSet::new();
+        let mut room = self.max_threads;
+        while let Some(id) = unvisited.pop() {
+            if visited.insert(id) {
+                let process = self.processes.entry(id).or_default();
+                is_complete &= process.refresh(id, room, &mut self.delays).is_ok();
+                room = room.saturating_sub(process.threads.len());
+                unvisited.extend(&process.children);
+            }
+        }
+        self.processes.retain(|id, _| visited.contains(id));
+        is_complete
+    }
+
+    /// Returns true if brooks has adopted or collected a process since the last refresh.
+    pub(super) fn has_other_children(&self) -> bool {
+        own_children() != self.own_children
+    }
+
+    pub(super) fn descendants(&self, process: u32) -> Vec<u32> {
+        let mut found = vec![process];
+        let mut next = 0;
+        while let Some(&parent) = found.get(next) {
+            let children = self.processes.get(&parent).map_or(&[][..], |process| &process.children);
+            let new: Vec<u32> = children.iter().copied().filter(|child| !found.contains(child)).collect();
+            found.extend(new);
+            next += 1;
+        }
+        found.split_off(1)
+    }
+
+    pub(super) fn take_delays(&mut self) -> Delays {
+        std::mem::take(&mut self.delays)
+    }
+}
+
+impl Process {
+    fn refresh(&mut self, id: u32, max_threads: usize, delays: &mut Delays) -> IoResult<()> {
+        self.threads.retain(|_, thread| thread.refresh(delays).is_ok());
+
+        let count = self.threads.values().next().map(|thread| thread.files.state()).transpose()?;
+        if count.is_none_or(|state| state.threads_in_process != self.threads.len()) {
+            for thread_id in proc::threads(id)?.into_iter().take(max_threads) {
+                if !self.threads.contains_key(&thread_id) {
+                    self.threads.insert(thread_id, Thread::new(id, thread_id, delays)?);
+                }
+            }
+        }
+
+        // The children are read after the counters, so a thread that starts one later is seen to have run.
+        self.children.clear();
+        for (&thread_id, thread) in &mut self.threads {
+            // The first thread inherits the children of those that end.
+            if thread.children.is_none() || thread_id == id {
+                thread.children = Some(proc::children(id, thread_id)?);
+            }
+            self.children.extend(thread.children.iter().flatten());
+            // A child can also be collected by another thread.
+            thread.children.take_if(|children| !children.is_empty());
+        }
+        Ok(())
+    }
+}
+
+impl Thread {
+    fn new(process: u32, id: u32, delays: &mut Delays) -> IoResult<Thread> {
+        let files = ThreadFiles::open(process, id)?;
+        let mut thread = Thread { files, counters: Counters::default(), deadline: None, children: None };
+        thread.refresh(delays)?;
+        Ok(thread)
+    }
+
+    fn refresh(&mut self, delays: &mut Delays) -> IoResult<()> {
+        let counters = self.files.counters()?;
+        if counters == self.counters {
+            return Ok(());
+        }
+
+        let seconds = counters.queued_ns.saturating_sub(self.counters.queued_ns) as f64 / 1e9;
+        delays.sum_seconds += seconds;
+        delays.longest_seconds = delays.longest_seconds.max(seconds);
+        self.counters = counters;
+        self.deadline = None;
+        self.children = None;
+        Ok(())
+    }
+}

@@ -1,0 +1,47 @@
+// The files that are shared with the judge. crates/rehearsal/src/clock/linux/board.rs describes them.
+"use strict";
+
+const { appendFileSync, constants, openSync, readSync, readlinkSync, rmSync, writeSync } = require("node:fs");
+const { basename, join } = require("node:path");
+
+const HOOKS = join(__dirname, "..", "..");
+const FOLDER = join(HOOKS, "clock");
+const THREAD = Number(basename(readlinkSync("/proc/thread-self")));
+const HEADER_SLOTS = 4;
+
+const board = openSync(join(FOLDER, "board"), "r+");
+const header = new Float64Array(HEADER_SLOTS);
+
+/** Returns the offset in milliseconds. */
+function offset() {
+  readSync(board, header, 0, header.byteLength, 0);
+  return header[0] * 1000;
+}
+
+offset();
+const [, STARTED, STAND_IN_PORT, REFUSING_PORT] = header;
+
+/**
+ * @param {number} thread
+ * @param {number} value
+ */
+function setSlot(thread, value) {
+  const slot = Float64Array.of(value);
+  writeSync(board, slot, 0, slot.byteLength, slot.byteLength * (HEADER_SLOTS + thread));
+}
+
+/**
+ * Appends a line of JSON to the reports, or else deletes them, which needs no descriptor and no space.
+ * @param {object} line
+ */
+function report(line) {
+  const path = join(FOLDER, "reports");
+  try {
+    const flag = /** @type {any} */ (constants.O_WRONLY | constants.O_APPEND);
+    appendFileSync(path, `${JSON.stringify(line)}\n`, { flag });
+  } catch {
+    rmSync(path, { force: true });
+  }
+}
+
+module.exports = { FOLDER, HOOKS, REFUSING_PORT, STAND_IN_PORT, STARTED, THREAD, offset, report, setSlot };
