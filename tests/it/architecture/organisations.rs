@@ -12,7 +12,7 @@ use crate::support::scenarios;
 
 const WORK: &str = "\
 workload: { tasks: [{ id: a, writes: [x] }, { id: b, writes: [x] }, { id: c, depends_on: [a] }, { id: d }] }
-team: { agents: 4, profile: { latency: \"uniform(low=10s, high=30s)\", error_rate: 0.3 } }
+team: { agents: 4, profile: { latency: \"uniform(low=10s, high=30s)\", error_rate: 0.3, detection: 1 } }
 ";
 
 fn parse(text: &str) -> ScenarioFile {

@@ -175,7 +175,7 @@ fn fit_summarises_many_curves() {
         }
     }
     let text = fit(&table, "").done();
-    assert!(text.lines().next().is_some_and(|answer| answer.contains(" 30 curves")), "{text}");
+    assert!(text.lines().nth(1).is_some_and(|answer| answer.contains(" 30 curves")), "{text}");
     assert!(text.contains("  s1 ") && text.contains("  s30 ") && !text.contains("  s15 "), "{text}");
 }
 
@@ -326,7 +326,7 @@ fn rejects_number_with_full_width_digits() {
 fn fit_describes_a_noisy_curve_with_half_the_ideal_speedup_as_sublinear() {
     let table = "threads,tps / 1,100 / 2,190 / 4,350 / 8,600 / 8,610 / 8,900 / 8,1200";
     let text = fit(&format!("{table} / 16,980"), "").done();
-    assert!(text.starts_with("The speedup rises less than linearly"), "{text}");
+    assert!(text.contains("\nThe speedup rises less than linearly"), "{text}");
 
     // The line is then 52 % above the last size, which no noise excuses.
     let text = fit(&format!("{table} / 16,900"), "").done();

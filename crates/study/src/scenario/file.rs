@@ -349,7 +349,13 @@ impl ScenarioFile {
         let expanded = complete_workload(named_plan.as_ref(), document, &registry)?;
         let document = ScenarioDocument { root: &expanded, ..document };
 
-        let reusable = original.map(|file| ReusableParts { graph: None, team: None, file, changes_only_pool: false });
+        let reusable = original.map(|file| ReusableParts {
+            graph: None,
+            team: None,
+            file,
+            changes_only_pool: false,
+            is_in_sweep_of_votes: false,
+        });
         let parts = resolve::parts(document, &root, reusable, (&registry, recording.as_ref()));
         let (parts, axes) = both_or_all_problems(parts, axes::axes(file, &root, &registry))?;
         // The file itself is a point. Building it finds errors of combinations of values.

@@ -53,6 +53,8 @@ pub(super) struct Parts {
     dependency_check: DependencyCheck,
     resources: Vec<Resource>,
     rules: Mechanisms,
+    /// True if the scenario sweeps the number of votes.
+    pub(super) sweeps_votes: bool,
     /// True if the document has the key `servers`, which replaces the servers of its profiles.
     has_stated_servers: bool,
     /// True if the document has the key `rate_limits`, which replaces the limits that were fitted to a log.
@@ -107,6 +109,8 @@ pub(super) struct ReusableParts<'a> {
     pub(super) file: &'a Parts,
     /// True if the workload differs from that of `file` at most in the number of a workflow's workers.
     pub(super) changes_only_pool: bool,
+    /// True for a point of a sweep of votes, whose own document has no axes.
+    pub(super) is_in_sweep_of_votes: bool,
 }
 
 /// Resolves the sections of a document.
@@ -131,6 +135,10 @@ pub(super) fn parts(
         Some(parts) => problems.or(parts),
         None => Err(problems),
     }
+}
+
+fn has_axis_of_votes(root: &Node) -> bool {
+    root.key("sweep").is_some_and(|axes| axes.key("agreement.of").or(axes.key("agreement")).is_some())
 }
 
 impl Resolver<'_> {
@@ -168,11 +176,15 @@ impl Resolver<'_> {
         }
         self.check_asserts();
 
+        // A single answer is no vote, unless it is compared with votes.
+        let sweeps_votes = keep.is_some_and(|keep| keep.is_in_sweep_of_votes) || has_axis_of_votes(given);
+        let vote = if sweeps_votes || rules.agreement.of > 1 { given.key("agreement") } else { None };
+
         let default_architecture = Node::new(NodeKind::Text("self_claim".to_owned()));
         Some(Parts {
             name,
             seed,
-            team: unpriced_team.in_scenario(&prices, task_size, given.key("agreement")),
+            team: unpriced_team.in_scenario(&prices, task_size, vote),
             unpriced_team,
             workload: workload?,
             architecture: architecture::known(root.key("architecture").unwrap_or(&default_architecture), registry)?,
@@ -185,6 +197,7 @@ impl Resolver<'_> {
             },
             resources,
             rules,
+            sweeps_votes,
             has_stated_servers: root.key("servers").is_some(),
             has_stated_limits: root.key("rate_limits").is_some(),
             stronger_log: self.stronger_log,

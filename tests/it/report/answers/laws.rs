@@ -332,8 +332,8 @@ fn sweep_explains_the_team_size_that_falls_furthest_below_the_law() {
 
     // Five agents are a lead, two group leads and two workers.
     let options = "-n 1,5,16 -r 2 -a hierarchical";
-    let document = sweep_json(scenario, options);
-    assert_eq!(document["laws"][0]["cause"], "group_leads");
+    let sizes = sweep_json(scenario, options)["summary"]["fixed"]["laws"][0]["sizes"].take();
+    assert_eq!(sizes[1]["causes"][0]["cause"], "group_leads");
     assert!(screen(scenario, options).contains("The law does not count the lead."));
 }
 

@@ -205,6 +205,7 @@ impl ScenarioFile {
             graph: if has_own_workload { earlier_parts } else { Some(&self.parts) },
             team: if has_own_team { None } else { Some(&self.parts) },
             file: &self.parts,
+            is_in_sweep_of_votes: self.parts.sweeps_votes,
             changes_only_pool: self.root.get(POOL).is_some()
                 && settings.iter().all(|(path, _)| path == POOL || !self.changes_workload(path)),
         };

@@ -98,7 +98,7 @@ pub static PROFILE: Section = section(
             "detection",
             Expects::Probability,
             "1",
-            "Probability that a wrong output is detected and redone; otherwise it stays wrong. With agreement and no conflicts, the default is 0.",
+            "Probability that a wrong output is detected and redone; otherwise it stays wrong. With a vote under agreement and no conflicts, the default is 0.",
         ),
         key(
             "conflict_probability",

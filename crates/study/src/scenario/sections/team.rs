@@ -121,7 +121,7 @@ impl TeamTemplate {
     }
 
     /// Returns the template as it applies in a scenario with these prices, whose tasks have this mean size. `agreement`
-    /// is the scenario's key of that name.
+    /// is the scenario's key of that name, if the errors are left to a vote.
     pub(in crate::scenario) fn in_scenario(
         &self,
         prices: &ScenarioPrices,
