@@ -107,8 +107,8 @@ class Table:
     def reps(self) -> int:
         """Replications per point."""
     @property
-    def numbers(self) -> list[int]:
-        """Point number of each row."""
+    def numbers(self) -> list[int | None]:
+        """Point number of each row; None for a team that the search for the best size has added."""
     @property
     def points(self) -> int:
         """Number of points of the whole sweep."""
@@ -131,9 +131,9 @@ class Table:
         For a pilot, `headline` and `advice` are those of `brooks.advise`.
         """
     def chosen(self) -> list[dict[str, Any]]:
-        """The team to use under each condition: `answer.chosen` of `brooks sweep --format json`.
+        """The team to use under each condition: `chosen` of `brooks sweep --format json`.
 
-        Unless the sizes were stated, this searches those between the rows, which takes further runs. `open` is true if
+        `open` is true if
         more agents keep helping. There is no team if none meets the `deadline` and the `budget`.
         """
     def to_csv(self, path: str | os.PathLike[str]) -> None:
@@ -151,8 +151,7 @@ class Table:
     def brief(self) -> Any:
         """The teams on the screen of `brooks sweep`, which `--brief` prints, as a `pandas.DataFrame`.
 
-        It has the columns of `to_points()`, and a last one, `advised`. Unless the sizes were stated, this searches
-        those between the rows, which takes further runs.
+        It has the columns of `to_points()`, with the figures of the screen, rounded to six digits.
         """
     def __arrow_c_stream__(self, requested_schema: object | None = None) -> object: ...
 

@@ -135,7 +135,11 @@ impl Sweep {
                 }
             })?;
             let result = SweepResult { rows, ..sweep.head() };
-            Ok(Table::new(&result, numbers, Plan::new(&sweep, this.job(), scenario.files()), source))
+            let plan = Plan::new(&sweep, this.job(), scenario.files());
+            if numbers.len() < sweep.points() {
+                return Ok(Table::new(&result, &numbers, plan, source));
+            }
+            Ok(Table::of_answer(&this.job().answer(&sweep, result)?, plan, source))
         });
 
         scenario.protocols().raise_failure(py)?;

@@ -11,14 +11,13 @@ use arrow_array::{ArrayRef, Float64Array, Int64Array, RecordBatch, RecordBatchIt
 use arrow_schema::{ArrowError, DataType, Field, Schema};
 use brooks::internal::commands::NoteScope;
 use brooks::internal::engine::Digest;
-use brooks::internal::experiment::advice::Focus;
-use brooks::internal::experiment::summary::verdict::Verdicts;
+use brooks::internal::experiment::advice::{Focus, TeamLimits};
 use brooks::internal::experiment::sweep::fingerprint::fingerprint;
 use brooks::internal::experiment::sweep::table_reader;
-use brooks::internal::experiment::{Sweep, SweepResult};
+use brooks::internal::experiment::{PointResult, Sweep, SweepResult};
 use brooks::internal::report::sweeps::parquet::{self, GROUP};
 use brooks::internal::report::sweeps::rows::{
-    Series, Values, add_curve_columns, clear_unknown_costs, csv_head, csv_rows, is_curve_column, series,
+    Series, Values, clear_unknown_costs, csv_head, csv_rows, is_decided_column, series,
 };
 use brooks::internal::report::{PointTable, VERSION, overload_note};
 use pyo3::exceptions::{PyKeyError, PyOSError, PyValueError};
@@ -103,33 +102,33 @@ struct Column {
 #[pyclass(frozen, module = "brooks._brooks")]
 pub(crate) struct Table {
     columns: Vec<Series>,
-    /// Point number of each row.
-    numbers: Vec<usize>,
+    /// Point number of each row; `None` for a team that the search for the best size has added.
+    numbers: Vec<Option<usize>>,
     plan: Plan,
     /// The sweep of the rows. Pickles of earlier versions lack it, as do later shards and sweeps of Python protocols.
     source: Option<Py<sweep::Sweep>>,
 }
 
 impl Table {
-    pub(crate) fn new(
-        result: &SweepResult,
-        numbers: Vec<usize>,
-        plan: Plan,
-        source: Option<Py<sweep::Sweep>>,
-    ) -> Table {
+    /// Creates the table of some planned points.
+    pub(crate) fn new(result: &SweepResult, numbers: &[usize], plan: Plan, source: Option<Py<sweep::Sweep>>) -> Table {
+        let numbers = numbers.iter().copied().map(Some).collect();
         let mut table = Table { columns: series(result), numbers, plan, source };
         let focus = table.focus();
         clear_unknown_costs(&mut table.columns, result, &focus);
-        if table.numbers.len() == table.plan.points {
-            table.add_curve_columns(result);
-        }
         table
     }
 
-    /// Adds the columns that a row takes from the verdict on its curve. `result` has all rows of the sweep.
-    fn add_curve_columns(&mut self, result: &SweepResult) {
-        let verdicts = Verdicts::of_sweep(result, &self.focus());
-        add_curve_columns(&mut self.columns, &verdicts, 0..result.rows.len());
+    /// Creates the table of a whole sweep, which has the rows of its answer.
+    pub(crate) fn of_answer(answer: &brooks::Answer<'_>, plan: Plan, source: Option<Py<sweep::Sweep>>) -> Table {
+        let searched = answer.searched_rows().unwrap_or_default();
+        let mut planned = 0..;
+        let numbers = (0..answer.rows().len()).map(|row| if searched.contains(&row) { None } else { planned.next() });
+        Table { columns: answer.columns(), numbers: numbers.collect(), plan, source }
+    }
+
+    fn is_complete(&self) -> bool {
+        self.numbers.iter().flatten().count() == self.plan.points
     }
 
     fn focus(&self) -> Focus {
@@ -147,7 +146,7 @@ impl Table {
     fn groups(&self) -> impl Iterator<Item = Vec<Series>> + '_ {
         (0..self.numbers.len()).step_by(GROUP).map(|first| {
             let rows = first..(first + GROUP).min(self.numbers.len());
-            self.columns.iter().map(|series| slice_rows(series, rows.clone())).collect()
+            self.columns.iter().map(|series| series.of_rows(rows.clone())).collect()
         })
     }
 
@@ -195,41 +194,55 @@ impl Table {
 
     /// Draws the main chart of the sweep as SVG. A shard has only parts of the curves, and so gets none.
     fn chart(&self) -> Result<Option<String>, String> {
-        if self.numbers.len() < self.plan.points {
+        if !self.is_complete() {
             return Ok(None);
         }
-        let focus = self.focus();
-        if focus.has_open_sizes || !focus.limits.is_empty() {
-            return Ok(self.answer()?.curves().and_then(|curves| curves.chart()));
-        }
-        Ok(brooks::Answer::from_stored(self.result()?, &focus, "").chart_of_rows())
+        let answer = self.answer()?;
+        Ok(answer.curves().map_or_else(|| answer.chart_of_rows(), |curves| curves.chart()))
     }
 
     /// Returns the answer to a table that has all rows of its sweep.
     fn answer(&self) -> Result<brooks::Answer<'_>, String> {
-        if self.numbers.len() < self.plan.points {
+        if !self.is_complete() {
             return Err("this table has only some points of its sweep; merge all shards first".to_owned());
         }
 
-        let result = self.result()?;
+        let mut planned = self.result()?;
+        let mut searched: Vec<PointResult> = Vec::new();
+        for (mut row, number) in std::mem::take(&mut planned.rows).into_iter().zip(&self.numbers) {
+            if number.is_some() {
+                planned.rows.push(row);
+                continue;
+            }
+            // The search gives a sweep without axes one for the size.
+            if row.axes.is_empty() {
+                row.axes.push(row.agents.to_string());
+            }
+            searched.push(row);
+        }
+        // Parts that have just been merged, and pickles of earlier versions, have not been searched.
+        let is_searched = self.focus().has_open_sizes && self.columns.iter().any(|series| series.name == "advised");
+        let searched = is_searched.then_some(searched);
+
         let Some(source) = self.source.as_ref().map(Py::get) else {
-            return Ok(brooks::Answer::from_stored(result, &self.focus(), ""));
+            return Ok(brooks::Answer::from_stored(planned, searched, &self.focus(), ""));
         };
         let plan = source.sweep();
-        let answer = source.job().answer(&plan, SweepResult { rows: result.rows, ..plan.head() });
+        let answer = source.job().answer_searched(&plan, SweepResult { rows: planned.rows, ..plan.head() }, searched);
         answer.map_err(|problems| problems.to_string())
     }
 
     /// Returns the summary of the rows as JSON text.
     fn summary_text(&self) -> Result<String, String> {
-        let is_complete = self.numbers.len() == self.plan.points;
-        let source = if is_complete { self.source.as_ref().map(Py::get) } else { None };
-        let Some(source) = source else {
-            let focus = Focus::from_text(&self.plan.focus).unwrap_or_default();
-            return Ok(brooks::Answer::from_stored(self.result()?, &focus, "").summary_json().to_string());
-        };
+        if !self.is_complete() {
+            let mut focus = Focus::from_text(&self.plan.focus).unwrap_or_default();
+            focus.has_open_sizes = false;
+            focus.limits = TeamLimits::default();
+            return Ok(brooks::Answer::from_stored(self.result()?, None, &focus, "").summary_json().to_string());
+        }
 
         let answer = self.answer()?;
+        let Some(source) = self.source.as_ref().map(Py::get) else { return Ok(answer.summary_json().to_string()) };
         let mut summary = answer.summary_json();
         if let Some(measured) = answer.measured_json() {
             summary["measured"] = measured;
@@ -246,13 +259,20 @@ impl Table {
         Ok(summary.to_string())
     }
 
+    /// Returns the columns that a row has even in a part of its sweep.
+    fn undecided_columns(&self) -> impl Iterator<Item = &Series> {
+        self.columns.iter().filter(|series| !is_decided_column(&series.name))
+    }
+
     /// Returns true if a row equals one of another table.
     fn row_equals(&self, row: usize, other: &Table, other_row: usize) -> bool {
-        self.columns.iter().zip(&other.columns).all(|(own, others)| match (&own.values, &others.values) {
-            (Values::Text(own), Values::Text(others)) => own.get(row) == others.get(other_row),
-            (Values::Whole(own), Values::Whole(others)) => own.get(row) == others.get(other_row),
-            (Values::Real(own), Values::Real(others)) => own.get(row) == others.get(other_row),
-            _ => false,
+        self.undecided_columns().zip(other.undecided_columns()).all(|(own, others)| {
+            match (&own.values, &others.values) {
+                (Values::Text(own), Values::Text(others)) => own.get(row) == others.get(other_row),
+                (Values::Whole(own), Values::Whole(others)) => own.get(row) == others.get(other_row),
+                (Values::Real(own), Values::Real(others)) => own.get(row) == others.get(other_row),
+                _ => false,
+            }
         })
     }
 
@@ -275,16 +295,6 @@ fn to_lists(py: Python<'_>, table: Vec<Series>) -> PyResult<Bound<'_, pyo3::type
         }
     }
     Ok(columns)
-}
-
-/// Copies a range of the rows of a column.
-fn slice_rows(series: &Series, rows: std::ops::Range<usize>) -> Series {
-    let values = match &series.values {
-        Values::Text(values) => Values::Text(values[rows].to_vec()),
-        Values::Whole(values) => Values::Whole(values[rows].to_vec()),
-        Values::Real(values) => Values::Real(values[rows].to_vec()),
-    };
-    Series { name: series.name.clone(), values }
 }
 
 fn to_arrow_field(series: &Series) -> Field {
@@ -335,9 +345,9 @@ impl Table {
         self.plan.reps
     }
 
-    /// Point number of each row.
+    /// Point number of each row; None for a team that the search for the best size has added.
     #[getter]
-    fn numbers(&self) -> Vec<usize> {
+    fn numbers(&self) -> Vec<Option<usize>> {
         self.numbers.clone()
     }
 
@@ -401,9 +411,9 @@ impl Table {
         py.import("json")?.getattr("loads")?.call1((text,))
     }
 
-    /// The team to use under each condition: `answer.chosen` of `brooks sweep --format json`.
+    /// The team to use under each condition: `chosen` of `brooks sweep --format json`.
     ///
-    /// Unless the sizes were stated, this searches those between the rows, which takes further runs. `open` is true if
+    /// `open` is true if
     /// more agents keep helping. There is no team if none meets the `deadline` and the `budget`.
     fn chosen<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
         let text = work::run(py, 0, None, |_| self.answer().map(|answer| answer.chosen_json().to_string()))?;
@@ -461,8 +471,7 @@ impl Table {
 
     /// The teams on the screen of `brooks sweep`, which `--brief` prints, as a `pandas.DataFrame`.
     ///
-    /// It has the columns of `to_points()`, and a last one, `advised`. Unless the sizes were stated, this searches those
-    /// between the rows, which takes further runs.
+    /// It has the columns of `to_points()`, with the figures of the screen, rounded to six digits.
     fn brief<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
         let table = work::run(py, 0, None, |_| self.brief_table())?.map_err(PyValueError::new_err)?;
         py.import("brooks._frames")?.getattr("data_frame")?.call1((to_lists(py, table)?,))
@@ -494,7 +503,7 @@ impl Table {
         let rows = self.numbers.len();
         let columns = self.columns.len();
         let points = self.plan.points;
-        let part = if rows == points { String::new() } else { format!(" of {points}") };
+        let part = if self.is_complete() { String::new() } else { format!(" of {points}") };
         format!("<brooks.Table {}: {rows}{part} rows, {columns} columns, digest {}>", self.plan.scenario, self.digest())
     }
 
@@ -509,7 +518,7 @@ impl Table {
     /// Inverse of `__reduce__`.
     #[staticmethod]
     #[pyo3(signature = (columns, numbers, plan, source = None))]
-    fn _of(columns: Vec<Column>, numbers: Vec<usize>, plan: Plan, source: Option<Py<sweep::Sweep>>) -> Table {
+    fn _of(columns: Vec<Column>, numbers: Vec<Option<usize>>, plan: Plan, source: Option<Py<sweep::Sweep>>) -> Table {
         Table { columns: columns.into_iter().map(Column::into_series).collect(), numbers, plan, source }
     }
 }
@@ -554,11 +563,10 @@ pub(crate) fn merge(py: Python<'_>, parts: Vec<Bound<'_, Table>>) -> PyResult<Ta
     }
 
     // Rows in order of their points: (point, part, row of the part).
-    let all = parts
-        .iter()
-        .enumerate()
-        .flat_map(|(part, table)| table.numbers.iter().enumerate().map(move |(row, number)| (*number, part, row)));
-    let mut rows: Vec<(usize, usize, usize)> = all.collect();
+    let mut rows: Vec<(usize, usize, usize)> = Vec::new();
+    for (part, table) in parts.iter().enumerate() {
+        rows.extend(table.numbers.iter().enumerate().filter_map(|(row, number)| Some(((*number)?, part, row))));
+    }
     rows.sort_unstable();
     for pair in rows.windows(2).filter(|pair| pair[0].0 == pair[1].0) {
         let (number, a, row_in_a) = pair[0];
@@ -582,29 +590,28 @@ pub(crate) fn merge(py: Python<'_>, parts: Vec<Bound<'_, Table>>) -> PyResult<Ta
         return Err(PyValueError::new_err(format!("{count} of {points} points are missing: {shown}{more}")));
     }
 
-    // Only a complete part has the columns of the curves. They are computed again below.
-    let row_columns: Vec<Vec<&Series>> = parts
-        .iter()
-        .map(|part| part.columns.iter().filter(|series| !is_curve_column(&series.name)).collect())
-        .collect();
+    // Only a complete part has the searched teams and the columns of the answer. They are computed again below.
+    let row_columns: Vec<Vec<&Series>> = parts.iter().map(|part| part.undecided_columns().collect()).collect();
     let columns = row_columns[0].iter().enumerate().map(|(index, series)| {
         let parts: Vec<&Values> = row_columns.iter().map(|columns| &columns[index].values).collect();
         Series { name: series.name.clone(), values: gather(&series.values, &parts, &rows) }
     });
     let columns = columns.collect();
-    let numbers = rows.iter().map(|row| row.0).collect();
-    let mut table = Table {
+    let numbers = rows.iter().map(|row| Some(row.0)).collect();
+    let table = Table {
         columns,
         numbers,
         plan: first.plan.clone(),
         source: parts.iter().find_map(|part| part.source.as_ref()).map(|source| source.clone_ref(py)),
     };
     // Parts that an earlier version has pickled keep the columns of that version.
-    if table.plan.version == VERSION {
-        let result = py.detach(|| table.result()).map_err(PyValueError::new_err)?;
-        py.detach(|| table.add_curve_columns(&result));
+    if table.plan.version != VERSION {
+        return Ok(table);
     }
-    Ok(table)
+    let source = table.source.as_ref().map(|source| source.clone_ref(py));
+    let decided =
+        work::run(py, 0, None, |_| table.answer().map(|answer| Table::of_answer(&answer, table.plan.clone(), source)))?;
+    decided.map_err(PyValueError::new_err)
 }
 
 /// Collects the values of a column from the part of each row.

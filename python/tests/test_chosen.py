@@ -7,11 +7,11 @@ import pytest
 JOB = {"tasks": 50, "serial": 0.2, "latency": "20s"}
 
 
-def test_advise_names_the_chosen_team_beside_the_best_row():
+def test_advise_names_the_chosen_team_under_every_key():
     answer = brooks.advise(**JOB)
     assert answer["text"].startswith("Use 20 agents")
     assert answer["answer"]["chosen"][0]["agents"] == 20
-    assert answer["answer"]["advised"][0]["agents"] == 32
+    assert answer["answer"]["advised"][0]["agents"] == 20
 
 
 def test_only_merged_shards_have_a_chosen_team():
@@ -31,9 +31,9 @@ def test_batch_without_a_limit_is_open():
 
 
 @pytest.mark.parametrize("deadline", ["10m", 600])
-def test_deadline_chooses_a_team_and_keeps_the_rows(deadline):
+def test_deadline_chooses_a_team_and_adds_its_row(deadline):
     table = brooks.sweep(**BATCH, deadline=deadline)
-    assert table["agents"] == [1, 2, 4, 8, 16, 32, 64]
+    assert {1, 2, 4, 8, 11, 16, 32, 64} <= set(table["agents"])
     assert [(team["agents"], team["open"]) for team in table.chosen()] == [(11, False)]
     assert brooks.advise(**BATCH, deadline=deadline)["text"].startswith("Use 11 agents")
 
@@ -52,8 +52,9 @@ def test_budget_without_a_unit_still_limits_retries():
 def test_brief_has_the_searched_team_and_marks_it():
     table = brooks.sweep(**JOB)
     brief = table.brief()
-    assert list(brief.columns) == [*table.to_points().columns, "advised"]
-    assert 20 not in table["agents"]
+    assert list(brief.columns) == list(table.to_points().columns)
+    assert [row["agents"] for row in table.rows() if row["advised"] == "true"] == [20]
+    assert table.numbers == [0, 1, 2, 3, 4, None, 5, 6]
     assert brief[brief.advised].agents.tolist() == [20]
     assert brief[brief.advised].time_s.tolist() == [240]
 

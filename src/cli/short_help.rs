@@ -30,13 +30,13 @@ The job, the agents and the cost (a list of numbers, such as 0,0.1, tries each):
 The teams, any other setting (see `brooks explain KEY`), and the results:
   -n, --agents SIZES            Team sizes: 1,2,4 or 1..8, or auto to search
   -a, --architecture NAMES      self_claim, lead_dynamic and others, or all
+      --deadline TIME           Time within which 95% of the runs must end: 10m
+      --budget COST             Highest mean cost of a run: 5usd
       --set KEY=VALUE           Change a setting: crash_rate=0.01
       --axis KEY=VALUES         Sweep a setting: scaling=fixed,scaled
   -r, --reps N                  Runs of each team
   -o, --output DIR              Save tables, a chart and an HTML report
-      --format FORMAT           json, csv, markdown; --brief: the screen's rows
-
-The same job works in `run`, `new` and, with a deadline, `brooks optimal`.
+      --format FORMAT           json, csv, markdown; --brief: fewer columns
 ",
 ];
 

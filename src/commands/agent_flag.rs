@@ -2,10 +2,10 @@
 //!
 //! Each is a flag of the command line, a method of `EqualTasks` and a keyword in Python.
 
-use crate::commands::changes::{Changes, MODEL_FOR_ALL};
+use crate::commands::changes::{Changes, MODEL_FOR_ALL, SPREAD, scenario_key};
 use crate::commands::{typed_counts, typed_spread};
 use crate::problem::{Note, Problem, Problems};
-use crate::scenario::{MinuteLimits, has_several_values, missing_step};
+use crate::scenario::{MinuteLimits, argument_values, has_several_values, missing_step};
 
 /// The flags, in the order of their axes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -37,7 +37,8 @@ impl FlagSetting {
     /// Returns true if nothing is left of an `earlier` setting of a flag after this one.
     #[cfg(feature = "cli")]
     pub(crate) fn replaces(&self, earlier: &FlagSetting) -> bool {
-        MinuteLimits::replaces(self.path, earlier.path)
+        let replaces_models = self.path == MODEL_FOR_ALL && earlier.flag == AgentFlag::Model;
+        replaces_models || MinuteLimits::replaces(self.path, earlier.path)
     }
 }
 
@@ -75,7 +76,7 @@ impl AgentFlag {
     pub(crate) fn path(self) -> &'static str {
         match self {
             AgentFlag::Latency => "team.profile.latency.task",
-            AgentFlag::Spread => "team.profile.latency.cv",
+            AgentFlag::Spread => SPREAD,
             AgentFlag::ErrorRate => "team.profile.error_rate",
             AgentFlag::ConflictProbability => "team.profile.conflict_probability",
             AgentFlag::Model => MODEL_FOR_ALL,
@@ -89,7 +90,13 @@ impl AgentFlag {
     /// Returns the settings or the axis that the flag stands for, or the reason why `value` is invalid.
     pub(crate) fn settings(self, value: &str) -> Result<Vec<FlagSetting>, String> {
         if self == AgentFlag::Model && has_several_values(value) {
-            return Err("expected one name; brooks sweep compares several with --axis prices.model=A,B".to_owned());
+            // The first model replaces the scenario's own prices, and the axis then varies it.
+            let first = argument_values(value)?.into_iter().next().unwrap_or_default();
+            let settings = [(self.path(), first), (scenario_key(self.path()), value.to_owned())];
+            let typed = value.to_owned();
+            return Ok(settings
+                .map(|(path, value)| FlagSetting { flag: self, path, value, typed: typed.clone() })
+                .into());
         }
         let plain = match self {
             AgentFlag::RateLimit => match MinuteLimits::bare_requests(value) {

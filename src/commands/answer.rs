@@ -3,7 +3,7 @@
 //! Every output takes two steps. `Answer::study` runs the further simulations that the output needs (`reruns.rs`), and
 //! returns a `Rendering`, which turns the results into text or data (`rendering.rs`).
 
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 use serde_json::Value;
 
@@ -11,8 +11,7 @@ use crate::commands::caveats::Caveats;
 use crate::commands::chosen::ChosenTeam;
 use crate::commands::curve_laws::CurveLaws;
 use crate::commands::rendering::Rendering;
-use crate::commands::reruns::{CauseVisibility, Reruns, ShownTeams, Studies};
-use crate::commands::searched::SearchedAnswer;
+use crate::commands::reruns::{CauseVisibility, Reruns, Studies};
 use crate::commands::selection_end::SelectionEnd;
 use crate::experiment::advice::{Focus, Subject};
 use crate::experiment::assumptions::Assumption;
@@ -34,8 +33,8 @@ use crate::scenario::ScenarioFile;
 
 /// The answer to a [`Job`](crate::Job). All formats give the same advice, or the same refusal.
 ///
-/// The best of the rows is known when the answer is created. Searching the sizes between them, and finding the causes
-/// behind the advice, take further runs. They run only once, when the first format that shows them is requested.
+/// Its rows are final, and its team is chosen once, when it is created. Finding the causes behind the advice takes further
+/// runs. They run only once, when the first format that shows them is requested.
 pub struct Answer<'a> {
     advice: Box<dyn Advice + 'a>,
     /// Why no advice is given. The headline shows this reason.
@@ -43,9 +42,6 @@ pub struct Answer<'a> {
     /// The command line that repeats the answer; may be empty.
     pub(super) command: String,
     reruns: Reruns,
-    /// The outcome of the search for the best size; `None` if it has added no team.
-    searched: OnceLock<Option<SearchedAnswer>>,
-    is_searched: bool,
     /// The scenario, if it was learned from a recording of attempts.
     learned: Option<ScenarioFile>,
     /// How the choice of a workflow's concurrency ended, if there is a deadline or a budget.
@@ -59,17 +55,23 @@ impl<'a> Answer<'a> {
             refusal: None,
             command: command.to_owned(),
             reruns: Reruns::default(),
-            searched: OnceLock::new(),
-            is_searched: false,
+
             learned: None,
             end_of_workflow: None,
         }
     }
 
-    /// Answers from the rows of a sweep and what was stored beside them.
+    /// Answers from the planned rows of a sweep and what was stored beside them. `searched` has the teams that an earlier
+    /// search has added to those rows.
     #[doc(hidden)]
-    pub fn from_stored(result: SweepResult, focus: &Focus, command: &str) -> Answer<'a> {
-        let findings = Findings::of_teams(&result, &focus.with_overloads(&result));
+    pub fn from_stored(
+        planned: SweepResult,
+        searched: Option<Vec<PointResult>>,
+        focus: &Focus,
+        command: &str,
+    ) -> Answer<'a> {
+        let SearchedSweep { table: result, focus, outcome } = SearchedSweep::new(planned, focus, searched);
+        let findings = Findings::after_search(&result, &focus.with_overloads(&result), outcome);
         let advice = TeamsAdvice { result, findings: findings.clone(), command: command.to_owned() };
         if let Some(run) = focus.subject.real_run().filter(|run| run.is_repeated) {
             let answer = Answer::new(UnpredictedAdvice { teams: advice, run }, command);
@@ -86,7 +88,7 @@ impl<'a> Answer<'a> {
             }
             None => Answer::new(advice, command).with_findings(findings, CauseVisibility::Everywhere),
         };
-        Answer { is_searched: focus.has_open_sizes || !focus.limits.is_empty(), ..answer.with_caveats_from_rows() }
+        answer.with_caveats_from_rows()
     }
 
     /// Sets the source of the answer's notes and assumptions.
@@ -133,105 +135,49 @@ impl<'a> Answer<'a> {
 
     /// Runs the further simulations that an output needs, and returns the answer ready for rendering.
     pub(crate) fn study(&self, studies: Studies) -> Rendering<'_> {
-        let searched = if studies.teams == ShownTeams::Rows { None } else { self.searched() };
-        let (advice, reruns, beside_rows): (&dyn Advice, _, _) = match searched {
-            Some(searched) if studies.teams == ShownTeams::Searched => (&searched.advice, &searched.reruns, None),
-            _ => (&*self.advice, &self.reruns, searched),
-        };
-        reruns.run(studies);
-        if studies.teams != ShownTeams::Rows {
+        self.reruns.run(studies);
+        let mut premise = None;
+        if studies.has_headline {
             self.study_limits();
+            premise = self.reruns.caveats.study_premise();
         }
 
-        let mut assumptions = reruns.caveats.assumptions();
-        if studies.tests_defaults
-            && let Some(searched) = beside_rows
-        {
-            assumptions = searched.assumptions_with(assumptions);
-        }
-        let of_headline = searched.map_or(&self.reruns, |searched| &searched.reruns);
-        let premise = if studies.teams == ShownTeams::Rows { None } else { of_headline.caveats.study_premise() };
-        let refusal = self.refusal.as_ref();
         Rendering {
-            advice,
-            findings: reruns.findings.as_deref(),
-            refusal,
-            assumptions,
+            advice: &*self.advice,
+            findings: self.reruns.findings.as_deref(),
+            refusal: self.refusal.as_ref(),
+            assumptions: self.reruns.caveats.assumptions(),
             premise,
-            searched: beside_rows,
             learned: self.learned.as_ref(),
         }
     }
 
     /// Finds out what a quota or a rate limit means for the teams that the headline names.
     fn study_limits(&self) {
-        let shown = self.searched().map(|searched| searched.advice.answer()).or_else(|| self.curves_of_rows());
-        if let Some(shown) = shown {
-            shown.findings().study_limits(shown.sweep());
+        if let Some(teams) = self.plain_teams() {
+            let findings = teams.findings();
+            findings.study_limits(teams.sweep());
+            // If no team meets the deadline, the headline names the bottleneck.
+            if findings.focus.limits.deadline.is_some() && findings.decision.advised.is_empty() {
+                findings.study_bottleneck();
+            }
         }
     }
 
-    /// Searches for the best size, unless that has been done. Returns `None` if the rows are the whole answer.
-    fn searched(&self) -> Option<&SearchedAnswer> {
-        self.searched_by(SearchedSweep::search)
-    }
-
-    fn searched_by(
-        &self,
-        search: impl FnOnce(&SweepResult, &Focus) -> Option<SearchedSweep>,
-    ) -> Option<&SearchedAnswer> {
-        if !self.is_searched {
-            return None;
-        }
-        let searched = self.searched.get_or_init(|| {
-            let findings = self.reruns.findings.as_ref()?;
-            SearchedAnswer::new(search(self.advice.sweep()?.sweep(), &findings.focus)?, findings, &self.command)
-        });
-        searched.as_ref()
-    }
-
-    #[cfg(feature = "cli")]
-    pub(crate) fn is_searched(&self) -> bool {
-        self.is_searched
-    }
-
-    /// Takes the teams that an earlier search has `added`, instead of searching again.
-    #[cfg(feature = "cli")]
-    pub(crate) fn restore_search(&self, added: Vec<PointResult>) {
-        // The runs behind a choice within limits are not stored, so that selection is repeated.
-        if self.reruns.findings.as_ref().is_some_and(|findings| findings.focus.limits.is_empty()) {
-            self.searched_by(|sweep, focus| Some(SearchedSweep::new(sweep, focus, added)));
-        }
-    }
-
-    /// Returns the teams that the search has added, or `None` if the sizes are not searched.
-    #[cfg(feature = "cli")]
-    pub(crate) fn searched_teams(&self) -> Option<SweepResult> {
-        if !self.is_searched {
-            return None;
-        }
-        let table = self.curves()?.sweep();
-        let added = self.searched().into_iter().flat_map(SearchedAnswer::added_rows);
-        let rows = added.map(|row| table.rows[row].clone()).collect();
-        Some(SweepResult { rows, axes: SearchedSweep::axes(table), ..table.clone() })
+    /// Returns the indices of the rows that the search for the best size has added, or `None` if there was no search.
+    #[doc(hidden)]
+    pub fn searched_rows(&self) -> Option<&[usize]> {
+        self.reruns.findings.as_ref()?.search.added.as_deref()
     }
 
     /// Returns what the user should know about the input and the scenario, such as a key that has no effect.
     pub fn notes(&self) -> Vec<Note> {
-        let caveats = &self.reruns.caveats;
-        let of_input = match self.searched() {
-            // Settings that do nothing for a single agent matter once the search has added teams.
-            Some(searched) if self.rows().len() == 1 => {
-                [caveats.input_notes.clone(), searched.reruns.caveats.notes()].concat()
-            }
-            _ => caveats.notes(),
-        };
-        [of_input, self.notes_on_advice(), self.measured_warnings()].concat()
+        [self.reruns.caveats.notes(), self.notes_on_advice(), self.measured_warnings()].concat()
     }
 
     /// Returns the notes that depend on which team is advised.
     pub(crate) fn notes_on_advice(&self) -> Vec<Note> {
-        Vec::from_iter(self.study(Studies::HEADLINE).sweep().and_then(|sweep| sweep.best_minute_note()))
+        Vec::from_iter(self.advice.sweep().and_then(|sweep| sweep.best_minute_note()))
     }
 
     /// Returns the warnings on the measurements that arise only from comparing them with the simulation.
@@ -246,7 +192,7 @@ impl<'a> Answer<'a> {
     ///
     /// It is empty under `diagnosis.runs: 0`, and for a job that is too large for further runs.
     pub fn assumptions(&self) -> &[Assumption] {
-        self.study(Studies::DEFAULTS_AS_DATA).assumptions()
+        self.study(Studies::DEFAULTS).assumptions()
     }
 
     /// Returns the key `measured` of the JSON document, if the sweep has measurements.
@@ -260,13 +206,10 @@ impl<'a> Answer<'a> {
         self.study(Studies::HEADLINE).headline()
     }
 
-    /// Returns the team that the headline names, or one for each condition of the sweep. Unless the sizes were stated,
-    /// the first call searches those between the rows. There is none if nothing is advised, or if the answer has no rows.
+    /// Returns the team that the headline names, or one for each condition of the sweep. There is none if nothing is
+    /// advised, or if the answer has no rows.
     pub fn chosen(&self) -> Vec<ChosenTeam> {
-        match self.searched() {
-            Some(searched) => ChosenTeam::all(&searched.advice.answer(), &|row| searched.sweep_rows[row]),
-            None => self.advice.sweep().map(|rows| ChosenTeam::all(&rows, &Some)).unwrap_or_default(),
-        }
+        self.advice.sweep().map(|rows| ChosenTeam::all(&rows)).unwrap_or_default()
     }
 
     /// Returns how the choice within a deadline or a budget ended. Of several conditions, the worst counts.
@@ -282,19 +225,20 @@ impl<'a> Answer<'a> {
         ends.min_by_key(|end| !matches!(end, SelectionEnd::NoTeamQualifies(_))).unwrap_or(SelectionEnd::Chosen)
     }
 
-    /// Returns the key `answer.chosen` of the JSON document.
+    /// Returns the key `chosen` of the JSON document.
     #[doc(hidden)]
     pub fn chosen_json(&self) -> Value {
-        self.study(Studies::DEFAULTS_AS_DATA.without_defaults()).chosen_json()
+        self.study(Studies::HEADLINE).advice.chosen_json()
     }
 
-    /// Returns the best team size, concurrency or number of votes among the rows; [`Answer::chosen`] may find a better
-    /// size between them. It is `None` if nothing is advised, or if the sweep covers several conditions.
+    /// Returns the advised team size, concurrency or number of votes. It is `None` if nothing is advised, or if the sweep
+    /// covers several conditions.
     pub fn advised_size(&self) -> Option<u32> {
         self.advice.advised_size()
     }
 
-    /// Returns one row for each simulated team. There are none if the answer needed no sweep, as for most pilots.
+    /// Returns one row for each team of the table, including those that the search for the best size has added. There are
+    /// none if the answer needed no sweep, as for most pilots.
     pub fn rows(&self) -> &[PointResult] {
         self.advice.sweep().map_or(&[], |answer| &answer.sweep().rows)
     }
@@ -373,28 +317,26 @@ impl<'a> Answer<'a> {
     #[doc(hidden)]
     pub fn curves(&self) -> Option<SweepAnswer<'_>> {
         self.study_limits();
-        self.searched().map(|searched| searched.advice.answer()).or_else(|| self.curves_of_rows())
+        self.plain_teams()
     }
 
     /// Returns the key `summary` of the JSON document.
     #[doc(hidden)]
     pub fn summary_json(&self) -> Value {
-        match self.curves_of_rows() {
+        match self.curves() {
             // The rows of a large sweep of teams would not fit into memory as JSON.
             Some(curves) => curves.summary_json(),
             None => self.to_json()["summary"].take(),
         }
     }
 
-    /// Draws the main chart of the rows as a self-contained SVG, without the teams that a search adds.
+    /// Draws the main chart of the rows as a self-contained SVG.
     #[doc(hidden)]
     pub fn chart_of_rows(&self) -> Option<String> {
         self.advice.sweep()?.chart()
     }
 
-    /// Like `curves`, without the teams that a search adds.
-    #[doc(hidden)]
-    pub fn curves_of_rows(&self) -> Option<SweepAnswer<'_>> {
+    fn plain_teams(&self) -> Option<SweepAnswer<'_>> {
         let sweep = self.advice.sweep()?;
         // Only the answer about plain teams shows curves, and it is the only one that shows causes in every format.
         (self.reruns.causes_shown == CauseVisibility::Everywhere).then_some(sweep)

@@ -1,25 +1,31 @@
-//! What the screen of a sweep shows, as data: `sweep --brief`, `brief.csv` and Python's `Table.brief`.
+//! The rows of an answer as columns: all of them for `sweep.csv`, and a few for `--brief` and Python's `Table.brief`.
 
 #[cfg(feature = "cli")]
 use serde_json::{Value, json};
 
 use crate::commands::answer::Answer;
 use crate::commands::reruns::Studies;
-use crate::report::sweeps::brief;
 #[cfg(feature = "cli")]
 use crate::report::sweeps::rows;
 use crate::report::sweeps::rows::Series;
+use crate::report::sweeps::{answer_rows, brief};
 use crate::report::{sweeps::sweep_summary, with_header};
 
 impl Answer<'_> {
-    /// Returns the teams of the screen with the columns of `points.csv`, and a last column `advised`.
+    /// Returns the columns of `sweep.csv`. There are none if the answer does not rest on a sweep.
+    #[doc(hidden)]
+    pub fn columns(&self) -> Vec<Series> {
+        self.study(Studies::NONE).sweep().map(|answer| answer_rows::columns(&answer)).unwrap_or_default()
+    }
+
+    /// Returns the columns of `points.csv` with rounded figures.
     #[doc(hidden)]
     pub fn brief_columns(&self) -> Vec<Series> {
-        let rendering = self.study(Studies::HEADLINE);
-        match rendering.advice.shown_sweep() {
+        let rendering = self.study(Studies::NONE);
+        brief::rounded(match rendering.sweep() {
             Some(answer) => brief::columns(&answer),
             None => rendering.advice.brief_columns(),
-        }
+        })
     }
 }
 

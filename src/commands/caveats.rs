@@ -119,8 +119,7 @@ fn spread_question(file: &ScenarioFile, result: &SweepResult, findings: &Finding
     }
 
     let advised = findings.decision.only?;
-    let search = findings.search.get();
-    let open = search.and_then(|search| search.open_at(advised));
+    let open = findings.search.open_at(advised);
     let team = &result.rows[open.map_or(advised, |open| open.row)];
     let settings = settings_of(file, &result.axes, &team.axes)?;
     let point: Vec<_> = settings.iter().map(|(path, value)| (path.as_str(), value)).collect();
@@ -129,7 +128,7 @@ fn spread_question(file: &ScenarioFile, result: &SweepResult, findings: &Finding
     }
 
     let question = SpreadQuestion::new(file, &point, team.agents, team.makespan()?.mean);
-    Some(match search.and_then(|search| search.limited_at(advised)) {
+    Some(match findings.search.limited_at(advised) {
         Some(contest) => {
             let limits = &contest.selection.result.question;
             question.with_deadline(limits.deadline, limits.on_time)

@@ -7,6 +7,7 @@
 
 use crate::architecture::organisation;
 use crate::commands::paper_names::decentralized_note;
+use crate::engine::math;
 use crate::experiment::{Variant, named_architecture};
 use crate::problem::{Note, Problems};
 use crate::scenario::{Axis, MinuteLimits, Node, ScenarioFile, TEAM_SIZE, given_by};
@@ -21,6 +22,9 @@ pub(crate) const LIMIT_FLAG: &str = "--rate-limit";
 /// The path of the setting that `--model` stands for, and that a baseline stores. It is not a key of a scenario: it sets
 /// `prices.model`, and replaces all prices that would conflict with that key or win over it.
 pub(super) const MODEL_FOR_ALL: &str = "prices.model_for_all";
+
+/// The path of the setting that `--spread` stands for.
+pub(super) const SPREAD: &str = "team.profile.latency.cv";
 
 /// Returns the key of a scenario that a setting of `path` is about.
 pub(crate) fn scenario_key(path: &str) -> &str {
@@ -205,8 +209,12 @@ impl Changes {
             return Ok(file);
         }
 
-        let mut settings: Vec<_> =
-            self.settings.iter().map(|setting| (setting.path.clone(), setting_value(&file, setting))).collect();
+        let mut settings: Vec<_> = self
+            .settings
+            .iter()
+            .map(|setting| for_steps(&file, setting))
+            .map(|setting| (setting.path.clone(), setting_value(&file, &setting)))
+            .collect();
         if let Some((_, model)) = settings.extract_if(.., |(path, _)| path == MODEL_FOR_ALL).last() {
             settings.extend(file.model_settings(&model, &settings, &other_teams(&file).axes));
         }
@@ -269,7 +277,7 @@ impl Changes {
         }
 
         for axis in &self.axes {
-            file = with_axis(&file, axis)?;
+            file = with_axis(&file, &for_steps(&file, axis))?;
         }
         file.with_typed_inside_axes()
     }
@@ -327,6 +335,23 @@ impl OtherTeams {
             }
         }
         Err(problems)
+    }
+}
+
+/// Translates `--spread` for a handwritten workflow, whose steps have their own times. It becomes a lognormal factor on
+/// each call, with the same ratio of standard deviation to mean. Any other change is returned as it is.
+fn for_steps(file: &ScenarioFile, change: &KeyChange) -> KeyChange {
+    let is_handwritten = file.workflow().is_some_and(|workflow| workflow.recording().is_none());
+    if !is_handwritten || change.path != SPREAD {
+        return change.clone();
+    }
+
+    let sigma = |text: &str| Some(math::ln(1.0 + text.trim().parse::<f64>().ok()?.powi(2)).sqrt());
+    let sigmas: Option<Vec<String>> =
+        change.value.split(',').map(|text| Some(format!("{:.3}", sigma(text)?))).collect();
+    match sigmas {
+        Some(sigmas) => KeyChange::new("team.profile.variation.call", &sigmas.join(","), change.option.as_deref()),
+        None => change.clone(),
     }
 }
 

@@ -3,11 +3,12 @@
 use crate::experiment::PointResult;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 
-/// The team that a sweep recommends under one condition. Its size may lie between those of the rows.
+/// The team that a sweep recommends under one condition.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct ChosenTeam {
-    /// Its index in [`Answer::rows`](crate::Answer::rows); `None` if it is not one of the rows.
+    /// Its index in [`Answer::rows`](crate::Answer::rows). It is `None` only for a size that measurements advise, and
+    /// that the sweep lacks.
     pub row: Option<usize>,
     /// The size of the team.
     pub agents: u32,
@@ -27,14 +28,12 @@ pub struct ChosenTeam {
 }
 
 impl ChosenTeam {
-    /// Returns the advised teams of a table. `sweep_row` translates an index in that table to one in the sweep.
-    pub(super) fn all(table: &SweepAnswer<'_>, sweep_row: &dyn Fn(usize) -> Option<usize>) -> Vec<ChosenTeam> {
+    pub(super) fn all(table: &SweepAnswer<'_>) -> Vec<ChosenTeam> {
         let mut teams = Vec::new();
-        for advised in &table.findings().decision.advised {
-            let ties = advised.ties.iter().filter(|&&tie| !table.is_same_team(tie, advised.row));
+        for advised in table.chosen_rows() {
             teams.push(ChosenTeam {
-                row: sweep_row(advised.row),
-                tied_rows: ties.filter_map(|&tie| sweep_row(tie)).collect(),
+                row: Some(advised.row),
+                tied_rows: advised.ties,
                 is_settled: advised.is_settled,
                 is_open: table.summary().is_open(advised.row),
                 ..ChosenTeam::new(table, &table.sweep().rows[advised.row])

@@ -21,11 +21,13 @@ use crate::commands::opener::{OpenedTraces, open_traces_or_series, reopen};
 use crate::commands::reruns::CauseVisibility;
 use crate::commands::series::{SeriesOptions, SeriesQuestion};
 use crate::experiment::advice::{Focus, RealRun, Subject, TeamLimits};
+use crate::experiment::causes::SweepSource;
 use crate::experiment::doubts;
 use crate::experiment::measured::MeasuredPoints;
 use crate::experiment::pilot::PilotSweep;
 use crate::experiment::requests::open_ended_kind;
 use crate::experiment::scenario_notes::AskedPoints;
+use crate::experiment::size_search::{SearchOutcome, SearchedSweep};
 use crate::experiment::sweep::{ReplicationCount, settings_of};
 use crate::experiment::{PointResult, Sweep, SweepResult, Variant};
 use crate::prediction::answer::Findings;
@@ -305,7 +307,7 @@ impl Job {
         job.with_notes(notes).with_limits(self.typed_limits.clone())
     }
 
-    /// Returns the job with a deadline such as `10m`, as `--deadline` does. Its sweep keeps its rows, and chooses the
+    /// Returns the job with a deadline such as `10m`, as `--deadline` does. Its sweep chooses the
     /// cheapest team that finishes in time in 95 % of the runs. If there is none, [`Answer::chosen`] is empty.
     ///
     /// # Errors
@@ -320,7 +322,7 @@ impl Job {
     }
 
     /// Returns the job with a limit on the mean cost of a run, as `--budget` does: `2usd`, or `200k tokens` if the job has
-    /// no prices. Its sweep keeps its rows, and chooses among the teams within the budget.
+    /// no prices. Its sweep chooses among the teams within the budget.
     ///
     /// # Errors
     ///
@@ -554,37 +556,77 @@ impl Job {
         }
     }
 
-    /// Answers from the rows of all points of a sweep of this job.
+    /// Answers from the rows of all points of a sweep of this job. Unless the sizes were stated, this searches for the best
+    /// size, and adds the teams that it finds to the rows.
     ///
     /// # Errors
     ///
     /// If a point is invalid.
     pub fn answer(&self, sweep: &Sweep<'_>, result: SweepResult) -> Result<Answer<'_>, Problems> {
+        self.answer_searched(sweep, result, None)
+    }
+
+    /// Like [`Job::answer`], but takes the teams that an earlier search has added, instead of searching again.
+    ///
+    /// # Errors
+    ///
+    /// If a point is invalid.
+    #[doc(hidden)]
+    pub fn answer_searched(
+        &self,
+        sweep: &Sweep<'_>,
+        planned: SweepResult,
+        searched: Option<Vec<PointResult>>,
+    ) -> Result<Answer<'_>, Problems> {
         self.check_limits(sweep)?;
-        let answer = self.answer_with_focus(sweep, result, &self.focus(sweep))?;
+        let answer = self.answer_with_focus(sweep, planned, searched, &self.focus(sweep))?;
         Ok(answer.with_input_notes(self.input_and_measurement_notes()))
     }
 
     /// Builds the answer in the terms of the input: a workflow, a recorded session, or plain teams of agents.
-    fn answer_with_focus(&self, sweep: &Sweep<'_>, result: SweepResult, focus: &Focus) -> Result<Answer<'_>, Problems> {
-        if let Some(mut workflow) = WorkflowSweep::new(&self.file, sweep, &result)? {
-            let end = limits::choose_concurrency(&self.file, &mut workflow, focus.limits)?;
-            let mut answer = self.answer_for_workflow(workflow, focus);
-            answer.end_of_workflow = end;
-            return Ok(answer);
+    fn answer_with_focus(
+        &self,
+        sweep: &Sweep<'_>,
+        result: SweepResult,
+        searched: Option<Vec<PointResult>>,
+        focus: &Focus,
+    ) -> Result<Answer<'_>, Problems> {
+        if self.subject.is_workflow() {
+            return self.answer_for_workflow(sweep, result, searched, focus);
         }
         match &self.session {
             Some(session) => self.answer_for_session(session, sweep, result, focus),
             // For plain teams, the rows and the focus are enough, just as if they had been read from a sweep's folder.
-            None => Ok(Answer::from_stored(result, focus, &self.command)),
+            None => Ok(Answer::from_stored(result, searched, focus, &self.command)),
         }
     }
 
     /// Builds the answer that advises a concurrency for a workflow.
-    fn answer_for_workflow(&self, workflow: WorkflowSweep, focus: &Focus) -> Answer<'_> {
-        let advice = self.workflow_advice(workflow, focus);
+    fn answer_for_workflow(
+        &self,
+        sweep: &Sweep<'_>,
+        planned: SweepResult,
+        searched: Option<Vec<PointResult>>,
+        focus: &Focus,
+    ) -> Result<Answer<'_>, Problems> {
+        let mut search = SearchOutcome::default();
+        let mut focus = focus.clone();
+        let workflow = if focus.has_open_sizes {
+            let SearchedSweep { table, outcome, .. } = SearchedSweep::new(planned, &focus, searched);
+            search.added = outcome.added;
+            focus.source = SweepSource::new(&self.scenario_over_sizes(&table.rows, None)?);
+            self.workflow_from_rows(table.rows, None, sweep.replications())?
+        } else {
+            WorkflowSweep::new(&self.file, sweep, &planned)?
+        };
+        let mut workflow = workflow.expect("a sweep of a workflow has rows");
+
+        let end = limits::choose_concurrency(&self.file, &mut workflow, focus.limits, &mut search)?;
+        let advice = self.workflow_advice(workflow, &focus, search);
         let findings = advice.findings.clone();
-        Answer::new(advice, &self.command).with_findings(findings, CauseVisibility::JsonOnly).with_caveats_from_rows()
+        let mut answer = Answer::new(advice, &self.command).with_findings(findings, CauseVisibility::JsonOnly);
+        answer.end_of_workflow = end;
+        Ok(answer.with_caveats_from_rows())
     }
 
     /// Builds the answer that predicts how other teams would do the work of a recorded session.
@@ -609,12 +651,13 @@ impl Job {
     pub(crate) fn answer_stored(
         &self,
         result: SweepResult,
+        searched: Option<Vec<PointResult>>,
         focus: &Focus,
         replications: u64,
     ) -> Result<Answer<'_>, Problems> {
         // If any row does not match the scenario, answer from the rows alone.
         let points: Option<Vec<_>> = result.rows.iter().map(|row| self.axis_values(&result, row)).collect();
-        let Some(points) = points else { return Ok(Answer::from_stored(result, focus, &self.command)) };
+        let Some(points) = points else { return Ok(Answer::from_stored(result, searched, focus, &self.command)) };
 
         let sweep = Sweep::new(&self.file, replications).of_points(points);
         // The focus is derived from the scenario again, but the rows are compared with the measurements stored with
@@ -622,7 +665,8 @@ impl Job {
         let mut current_focus = self.focus(&sweep);
         current_focus.measured.clone_from(&focus.measured);
         current_focus.limits = focus.limits;
-        self.answer_with_focus(&sweep, result, &current_focus)
+        current_focus.has_open_sizes = focus.has_open_sizes;
+        self.answer_with_focus(&sweep, result, searched, &current_focus)
     }
 
     /// Returns the scenario's value on each axis for a stored row, or `None` if the row cannot be matched to the
@@ -675,15 +719,14 @@ impl Job {
     }
 
     /// Builds the advice and the report for the answer about a workflow.
-    pub(super) fn workflow_advice(&self, answer: WorkflowSweep, focus: &Focus) -> WorkflowAdvice {
-        let findings = Findings::of_workflow(&answer, focus);
-        let is_withheld = answer.is_unreproduced() && !answer.is_unreliable();
-        let shown_findings = if is_withheld { Findings::without_advice(&answer, focus) } else { Arc::clone(&findings) };
-        WorkflowAdvice {
-            report: WorkflowReport::new(answer, &findings, self.command.clone()),
-            findings,
-            shown_findings,
-        }
+    pub(super) fn workflow_advice(
+        &self,
+        answer: WorkflowSweep,
+        focus: &Focus,
+        search: SearchOutcome,
+    ) -> WorkflowAdvice {
+        let findings = Findings::of_workflow(&answer, focus, search);
+        WorkflowAdvice { report: WorkflowReport::new(answer, &findings, self.command.clone()), findings }
     }
 
     /// Returns the `Focus`: what an answer needs besides the rows of a sweep. It is stored beside the rows, so that
@@ -691,7 +734,7 @@ impl Job {
     pub(crate) fn focus(&self, sweep: &Sweep<'_>) -> Focus {
         let mut focus = sweep.focus();
         focus.subject = self.subject_of(sweep);
-        focus.has_open_sizes &= focus.subject == Subject::Teams;
+        focus.has_open_sizes &= focus.subject == Subject::Teams || focus.subject.is_workflow();
         focus.limits = self.limits;
         focus
     }

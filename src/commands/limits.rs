@@ -4,7 +4,7 @@ use crate::commands::agent_flag::invalid;
 use crate::commands::selection_end::SelectionEnd;
 use crate::experiment::advice::{Focus, Subject, TeamLimits, TimeMetric};
 use crate::experiment::optimal::{DeadlineOf, MOST_TEAMS, OptimalProgress, SweepRuns, is_stream, optimal_with_rows};
-use crate::experiment::size_search::question_within;
+use crate::experiment::size_search::{LimitStanding, SearchOutcome, question_within};
 use crate::experiment::sweep::{MOST_SEARCHED_CURVES, fixed_curves};
 use crate::experiment::{Sweep, compare};
 use crate::prediction::what_if::WorkflowSweep;
@@ -107,11 +107,13 @@ fn obstacle(file: &ScenarioFile, sweep: &Sweep<'_>, focus: &Focus) -> Option<Str
     Some(why)
 }
 
-/// Advises the concurrency that `optimal` selects within the `limits`. Returns how that ended, or `None` without limits.
+/// Advises the concurrency that `optimal` selects within the `limits`, and records in `search` how each row stands.
+/// Returns how that ended, or `None` without limits.
 pub(super) fn choose_concurrency(
     file: &ScenarioFile,
     workflow: &mut WorkflowSweep,
     limits: TeamLimits,
+    search: &mut SearchOutcome,
 ) -> Result<Option<SelectionEnd>, Problems> {
     if limits.is_empty() {
         return Ok(None);
@@ -127,9 +129,12 @@ pub(super) fn choose_concurrency(
     let progress = OptimalProgress { ahead: &|_| (), done: &|_| () };
     let (result, _) = optimal_with_rows(file, question, DeadlineOf::Run, progress, SweepRuns::Default(runs))?;
 
+    let only_variant = 0;
+    search.standings = rows.iter().map(|row| LimitStanding::new(&result, only_variant, row)).collect();
+
     let terms = Terms::of_workflow(workflow);
     if let Some((_, team)) = result.advised() {
-        workflow.choose(team.agents, concurrency::reason(&result, terms));
+        workflow.impose(team.agents, concurrency::reason(&result, terms));
         return Ok(Some(SelectionEnd::Chosen));
     }
     let mut lines = concurrency::verdict(&result, None, None, terms);

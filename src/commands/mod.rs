@@ -30,7 +30,6 @@ mod reruns;
 mod response_search;
 mod run;
 mod run_setting;
-mod searched;
 mod selection;
 mod selection_end;
 mod series;

@@ -5,7 +5,6 @@
 
 use serde_json::Value;
 
-use crate::commands::searched::SearchedAnswer;
 use crate::experiment::SweepResult;
 use crate::experiment::advice::TimeMetric;
 use crate::experiment::assumptions::Assumption;
@@ -13,7 +12,7 @@ use crate::experiment::doubts::{self, sentences};
 use crate::experiment::measured::MeasuredComparison;
 use crate::prediction::answer::{Findings, LimitEffect, LimitEffectKind};
 use crate::problem::Note;
-use crate::report::answer::{Advice, Audience, data};
+use crate::report::answer::{Advice, Audience};
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
 use crate::report::measured::advice::MeasuredHeadline;
@@ -37,8 +36,6 @@ pub(crate) struct Rendering<'a> {
     pub(super) assumptions: Option<&'a [Assumption]>,
     /// The second line of the headline, if a default deserves it.
     pub(super) premise: Option<Premise>,
-    /// The teams that a search has added, if `advice` is about the rows alone.
-    pub(super) searched: Option<&'a SearchedAnswer>,
 }
 
 impl<'a> Rendering<'a> {
@@ -53,10 +50,7 @@ impl<'a> Rendering<'a> {
     }
 
     fn complete_headline(&self, lines_of: fn(&dyn Advice) -> Vec<String>) -> Vec<String> {
-        self.with_premise(match self.searched {
-            Some(searched) => lines_of(&searched.advice),
-            None => self.measured_headline().around(lines_of(self.advice)),
-        })
+        self.with_premise(self.measured_headline().around(lines_of(self.advice)))
     }
 
     /// Puts the line on a default, if there is one, after the first line of a headline.
@@ -71,14 +65,6 @@ impl<'a> Rendering<'a> {
     fn add_premise(&self, document: &mut Document) {
         if let Some(premise) = &self.premise {
             document.insert_second(&premise.text);
-        }
-    }
-
-    /// Returns the teams that the headline names, as JSON.
-    pub(crate) fn chosen_json(&self) -> Value {
-        match self.searched {
-            Some(searched) => searched.chosen_json(),
-            None => self.sweep().map_or(Value::Array(Vec::new()), |rows| data::advised_teams(&rows, &Some)),
         }
     }
 
@@ -260,7 +246,7 @@ impl crate::report::laws::fit_of_sweep::SweepJudgement for Rendering<'_> {
 
     fn judgement_json(&self) -> Value {
         let mut sweep = self.advice.json();
-        serde_json::json!({ "laws": sweep["laws"].take(), "advice": sweep["advice"].take(), "chosen": self.chosen_json() })
+        serde_json::json!({ "laws": sweep["laws"].take(), "advice": sweep["advice"].take(), "chosen": sweep["chosen"].take() })
     }
 }
 
@@ -276,12 +262,6 @@ impl Report for Rendering<'_> {
         let mut document = self.advice.json();
         document["doubts"] = self.doubts().iter().map(Note::doubt_json).collect();
         document["assumed"] = self.assumed_json();
-        if let Some(searched) = self.searched {
-            document["answer"]["headline"] = self.headline().into();
-            document["answer"]["chosen"] = searched.chosen_json();
-            searched.mark_open_rows(&mut document["answer"]["advised"]);
-            document["searched"] = searched.added_json();
-        }
         if let Some(learned) = self.learned.and_then(ScenarioFile::rates) {
             rates::data::add_to_answer(&mut document, learned);
         }
@@ -301,9 +281,6 @@ impl Report for Rendering<'_> {
         }
         if document["chosen"].is_array() {
             document["headline"] = self.shown_headline().into();
-            if let Some(searched) = self.searched {
-                document["chosen"] = searched.chosen_json();
-            }
         }
         // The headline of `optimal` is the start of its verdict.
         if let Some(premise) = &self.premise

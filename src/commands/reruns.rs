@@ -22,18 +22,8 @@ pub(crate) struct Studies {
     causes: Causes,
     /// True if the output names the defaults that matter.
     pub(super) tests_defaults: bool,
-    pub(super) teams: ShownTeams,
-}
-
-/// The teams that an output is about, if the sizes of its sweep are searched.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum ShownTeams {
-    /// The rows alone, so that no search is needed.
-    Rows,
-    /// The rows, with the chosen team beside them.
-    RowsAndChosen,
-    /// The table with the teams that the search has added.
-    Searched,
+    /// True if the output has the headline, which mentions rate limits and constant task times.
+    pub(super) has_headline: bool,
 }
 
 /// The causes to search for, by the output that shows them.
@@ -53,21 +43,19 @@ enum Causes {
 
 impl Studies {
     /// For CSV and measurements, which follow from the rows alone.
-    pub(crate) const NONE: Studies = Studies::new(Causes::None, ShownTeams::Rows).without_defaults();
+    pub(crate) const NONE: Studies = Studies { causes: Causes::None, tests_defaults: false, has_headline: false };
     pub(crate) const HEADLINE: Studies = Studies::DEFAULTS.without_defaults();
-    pub(crate) const DEFAULTS: Studies = Studies::new(Causes::None, ShownTeams::Searched);
-    pub(crate) const DEFAULTS_AS_DATA: Studies = Studies::new(Causes::None, ShownTeams::RowsAndChosen);
-    pub(crate) const NOTES_BESIDE_CSV: Studies = Studies::new(Causes::StreamWarning, ShownTeams::Rows);
-    pub(crate) const TEXT: Studies = Studies::new(Causes::Text, ShownTeams::Searched);
+    pub(crate) const DEFAULTS: Studies = Studies::new(Causes::None);
+    pub(crate) const NOTES_BESIDE_CSV: Studies = Studies { has_headline: false, ..Studies::new(Causes::StreamWarning) };
+    pub(crate) const TEXT: Studies = Studies::new(Causes::Text);
     pub(crate) const CHART: Studies = Studies::PAGE.without_defaults();
-    pub(crate) const PAGE: Studies = Studies::new(Causes::Figures, ShownTeams::Searched);
-    pub(crate) const FOLDER: Studies = Studies::new(Causes::StoredTables, ShownTeams::RowsAndChosen);
-    pub(crate) const VERDICTS: Studies = Studies::new(Causes::StoredTables, ShownTeams::Searched).without_defaults();
-    pub(crate) const NOTES_BESIDE_BRIEF: Studies = Studies::new(Causes::StreamWarning, ShownTeams::Searched);
-    pub(crate) const JSON: Studies = Studies::new(Causes::Json, ShownTeams::RowsAndChosen);
+    pub(crate) const PAGE: Studies = Studies::new(Causes::Figures);
+    pub(crate) const FOLDER: Studies = Studies::new(Causes::StoredTables);
+    pub(crate) const VERDICTS: Studies = Studies::FOLDER.without_defaults();
+    pub(crate) const JSON: Studies = Studies::new(Causes::Json);
 
-    const fn new(causes: Causes, teams: ShownTeams) -> Studies {
-        Studies { causes, tests_defaults: true, teams }
+    const fn new(causes: Causes) -> Studies {
+        Studies { causes, tests_defaults: true, has_headline: true }
     }
 
     /// Returns the same studies for an output that names no defaults.

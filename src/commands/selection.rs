@@ -29,6 +29,7 @@ use crate::experiment::optimal::{
     SweepRuns, TeamStanding, is_stream, optimal_with_rows, search,
 };
 use crate::experiment::requests::Bottleneck;
+use crate::experiment::size_search::SearchOutcome;
 use crate::experiment::sweep::{describe, label};
 use crate::experiment::{PointResult, Sweep, SweepResult, Variant, doubts};
 use crate::prediction::answer::{Findings, workflow_policy};
@@ -528,7 +529,7 @@ impl Job {
         focus: &Focus,
     ) -> WorkflowView {
         WorkflowView {
-            advice: workflow.map(|answer| self.workflow_advice(answer, focus)),
+            advice: workflow.map(|answer| self.workflow_advice(answer, focus, SearchOutcome::default())),
             is_answer: shows_workflow,
             other_doubts: Vec::new(),
         }
@@ -594,7 +595,7 @@ fn comparison_findings(
 fn selected_team_index(result: &OptimalResult) -> Option<usize> {
     // `OptimalResult` knows nothing of the policy, so the team that it calls advised is the selected team.
     let (winner, _) = result.advised()?;
-    Some(winner.team)
+    Some(winner)
 }
 
 /// Returns the policy that turns the result of a selection into advice.
@@ -691,7 +692,7 @@ fn reconcile_with_selection(workflow: &mut WorkflowSweep, result: &OptimalResult
         return true;
     }
     let terms = Terms::of_workflow(workflow);
-    workflow.choose(result.teams[selected_index].agents, concurrency::reason(result, terms))
+    workflow.impose(result.teams[selected_index].agents, concurrency::reason(result, terms))
 }
 
 /// Returns true if a team of this size completes its runs too rarely.

@@ -82,10 +82,10 @@ pub(crate) fn answer(question: &CurveQuestion, parts: &[u8]) -> Result<Value, Fa
         command: Some(command.clone()),
         ..Provenance::default()
     };
-    let report = SweepReport { sweep: &result, origin };
     let answer = job.answer(&sweep, result.clone())?;
     let outline = answer.outline(question.is_narrow);
     let curves = answer.curves();
+    let report = SweepReport { sweep: curves.as_ref().map_or(&result, SweepAnswer::sweep), origin };
 
     let adaptive_note = (file.is_adaptive() && question.runs.is_none()).then_some(ADAPTIVE_NOTE);
     let law_chart = curves.as_ref().and_then(|curves| curves.law_chart(question.is_narrow));

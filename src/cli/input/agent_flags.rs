@@ -30,7 +30,7 @@ const LATENCY_DOES_NOT_APPLY: &str = "--latency: this job takes its times from i
     or from a profile of coding or learned agents. \
     To scale them, use --set roles.ROLE.time_factor=2 for a workflow, or --set workload.scale=2 for a plan";
 
-const SPREAD_DOES_NOT_APPLY: &str = "--spread: this job takes its times from its tokens, its steps, its plan or its \
+const SPREAD_DOES_NOT_APPLY: &str = "--spread: this job takes its times from its tokens, its plan or its \
     recording, or from a profile of coding or learned agents. \
     For times from tokens, add --latency TIME, or use --set variation.call=0.5";
 

@@ -154,8 +154,8 @@ pub(in crate::cli) fn forecast(console: &Console, args: &ForecastArgs) -> Comman
         for assumption in forecast.assumptions() {
             console.print_note(&Note::new("assumed", format!("Assumed: {assumption}")));
         }
-        let is_about_rows = false;
-        for note in assumed_notes(forecast.assumed_defaults().unwrap_or_default(), is_about_rows) {
+
+        for note in assumed_notes(forecast.assumed_defaults().unwrap_or_default()) {
             console.print_note(&note);
         }
     }

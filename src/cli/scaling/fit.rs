@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use crate::architecture::{self, ArchitectureLabel};
 use crate::cli::args::{FitArgs, FitErrorChoice, FitKind, Format, PriceArgs};
 use crate::cli::input::{recorded_sizes, table_file};
-use crate::cli::stored::gather::gather;
+use crate::cli::stored::gather::{Gathered, gather};
 use crate::cli::stored::plan::PlanFile;
 use crate::cli::stored::stored_scenario;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, repeat, shell_word};
@@ -13,7 +13,7 @@ use crate::commands::{Answer, Studies};
 use crate::corpus::RecordedRun;
 use crate::experiment::growth::{self, Growth};
 use crate::experiment::measured_curves::{self, FittedTable, MeasuredCurves};
-use crate::experiment::{SweepResult, load_test, swept_curves};
+use crate::experiment::{load_test, swept_curves};
 use crate::problem::{Note, plural};
 use crate::report;
 use crate::report::document::Report;
@@ -79,28 +79,23 @@ fn fit_sweep(console: &Console, args: &FitArgs, laws: Vec<&'static Law>) -> Comm
     if !names_columns && !changes_weights && PlanFile::read(&args.table)?.is_some_and(|plan| plan.complete) {
         let gathered = gather(&args.table)?;
         if swept_curves::has_curves(&gathered.result) {
-            return fit_swept_curves(console, args, laws, &gathered.plan, gathered.result);
+            return fit_swept_curves(console, args, laws, gathered);
         }
     }
     fit_table(console, args, laws, &table_file::read(&args.table.join(SWEEP_TABLE))?, &chosen_columns(args))
 }
 
-fn fit_swept_curves(
-    console: &Console,
-    args: &FitArgs,
-    laws: Vec<&'static Law>,
-    plan: &PlanFile,
-    result: SweepResult,
-) -> CommandResult {
-    let options = study_options(console, args, laws, result.curves().len());
-    let fitted = swept_curves::fit(&args.table.display().to_string(), &result, &options)?;
-    if options.judge_all {
-        return print_fit(console, args, fitted, options.seed, None, false);
-    }
+fn fit_swept_curves(console: &Console, args: &FitArgs, laws: Vec<&'static Law>, gathered: Gathered) -> CommandResult {
+    let Gathered { plan, result, searched, .. } = gathered;
+    let job = stored_scenario::open(&args.table, &plan, &command())?;
+    let planned = result.clone();
+    let answer = stored_scenario::answer(job.as_ref(), &plan, result, searched, &command())?;
+    let table = answer.curves().map_or(&planned, |curves| curves.sweep());
 
-    let job = stored_scenario::open(&args.table, plan, &command())?;
-    let answer = stored_scenario::answer(job.as_ref(), plan, result, &args.table, &command())?;
-    print_fit(console, args, fitted, options.seed, Some(&answer), false)
+    let options = study_options(console, args, laws, table.curves().len());
+    let fitted = swept_curves::fit(&args.table.display().to_string(), table, &options)?;
+    let judged = if options.judge_all { None } else { Some(&answer) };
+    print_fit(console, args, fitted, options.seed, judged, false)
 }
 
 /// Fits the scaling laws to the duration of recorded runs as a function of their team size or concurrency.

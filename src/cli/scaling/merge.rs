@@ -8,14 +8,14 @@ use std::path::{Path, PathBuf};
 use crate::cli::args::{Format, MergeArgs};
 use crate::cli::atomic_file;
 use crate::cli::scaling::sweep;
-use crate::cli::stored::assemble::{Assembled, assemble};
+use crate::cli::stored::assemble::Assembly;
 use crate::cli::stored::earlier_sweep::EarlierSweep;
 use crate::cli::stored::editable_scenario;
 use crate::cli::stored::folder_lock::FolderLock;
 use crate::cli::stored::own_files::PAGE;
 use crate::cli::stored::plan::PlanFile;
 use crate::cli::stored::shard::{Shard, ranges};
-use crate::cli::stored::{listing, stored_model, stored_scenario};
+use crate::cli::stored::{listing, searched_rows, stored_model, stored_scenario};
 use crate::cli::terminal::console::{CommandResult, Console, Failure, repeat};
 use crate::commands::{Job, Studies};
 use crate::report::document::Report as _;
@@ -39,25 +39,38 @@ pub(in crate::cli) fn merge(console: &Console, args: &MergeArgs) -> CommandResul
     EarlierSweep::find(&args.output, Some(&plan))?;
     // An unfinished copy of a finished shard is not needed.
     let folders: Vec<PathBuf> = shards.into_iter().filter(|(_, plan)| plan.complete).map(|(path, _)| path).collect();
-    let assembled = assemble(console, &plan, &folders, &args.output, &mut |_, _| ())?;
-    if assembled.duplicates > 0 {
-        console.status(&format!("{} duplicate points had identical results", assembled.duplicates));
+    let assembly = Assembly::new(&plan, &folders, &mut |_, _| ())?;
+    if assembly.duplicates > 0 {
+        console.status(&format!("{} duplicate points had identical results", assembly.duplicates));
     }
+
+    let command = repeat(plan.seed);
+    let job = find_scenario(args, &plan, &command)?;
+    let mut answer = None;
+    if !assembly.result.rows.is_empty() {
+        // Only a sweep that is not split into shards has been searched already.
+        let searched = if plan.shard == Shard::WHOLE { searched_rows::read(&plan, &folders[0])? } else { None };
+        answer = Some(stored_scenario::answer(job.as_ref(), &plan, assembly.result.clone(), searched, &command)?);
+    }
+    let _list = assembly.write(console, &plan, answer.as_ref(), &args.output)?;
     save_plan(plan.clone(), &args.output)?;
     editable_scenario::carry_over(console, &scenario_folders(args), &args.output, &plan)?;
 
-    let Assembled { result, total, list: _list, .. } = assembled;
-    let command = repeat(plan.seed);
+    let total = &assembly.total;
     let page = args.output.join(PAGE);
-    if result.rows.is_empty() {
-        sweep::show_totals(console, &result, &total, Some(&args.output), &command, Some(&page))?;
+    let Some(answer) = answer else {
+        sweep::show_totals(console, &assembly.result, total, Some(&args.output), &command, Some(&page))?;
         return total.check_complete(args.require_complete);
-    }
+    };
 
-    let job = carry_over_scenario(console, args, &plan, &command)?;
+    if let Some(job) = &job
+        && !stored_scenario::exists(&args.output, &plan)
+    {
+        stored_scenario::write(console, job.scenario(), &args.output, &plan)?;
+    }
     stored_scenario::note_missing_runs(console, job.as_ref(), &plan);
-    let answer = stored_scenario::answer(job.as_ref(), &plan, result, &args.output, &command)?;
-    if answer.is_searched() && !plan.focus.source.is_known() {
+    let needs_search = plan.focus.has_open_sizes || !plan.focus.limits.is_empty();
+    if needs_search && job.is_none() && !plan.focus.source.is_known() {
         console
             .note("sizes between the rows were not searched, because the shards do not hold all files of the scenario");
     }
@@ -70,7 +83,8 @@ pub(in crate::cli) fn merge(console: &Console, args: &MergeArgs) -> CommandResul
         Format::Csv => console.print_notes_beside_csv(&answer),
         Format::Json => {
             let json = answer.study(Studies::JSON).json();
-            console.print_json(&stored_model::to_json(json, &plan.head(), plan.model_version));
+            let new_rows = stored_model::new_rows(&plan, answer.searched_rows());
+            console.print_json(&stored_model::to_json(json, &plan.head(), plan.model_version, new_rows));
         }
         _ => sweep::show(console, &answer)?,
     }
@@ -133,19 +147,10 @@ fn check_all_finished(shards: &[(PathBuf, PlanFile)], plan: &PlanFile) -> Comman
     Err(Failure::Incomplete(format!("{shards} {numbers} of {shard_count} {are} missing or unfinished; {advice}")))
 }
 
-/// Returns the scenario that was stored with the shards, if any. Copies it into the output folder unless it is there.
-fn carry_over_scenario(
-    console: &Console,
-    args: &MergeArgs,
-    plan: &PlanFile,
-    command: &str,
-) -> Result<Option<Job>, Failure> {
-    if let Some(job) = stored_scenario::open(&args.output, plan, command)? {
-        return Ok(Some(job));
-    }
-    for folder in scenario_folders(args) {
+/// Returns the scenario that was stored in the output folder or with the shards, if any.
+fn find_scenario(args: &MergeArgs, plan: &PlanFile, command: &str) -> Result<Option<Job>, Failure> {
+    for folder in std::iter::once(args.output.clone()).chain(scenario_folders(args)) {
         if let Some(job) = stored_scenario::open(&folder, plan, command)? {
-            stored_scenario::write(console, job.scenario(), &args.output, plan)?;
             return Ok(Some(job));
         }
     }

@@ -42,7 +42,7 @@ pub(in crate::cli) fn report(console: &Console, args: &ReportArgs) -> CommandRes
 
     let origin = provenance(&plan, &gathered.missing_shards);
     let missing_warning = missing_points_warning(&gathered.result, &origin);
-    let answer = stored_scenario::answer(job.as_ref(), &plan, gathered.result, &args.folder, &command())?;
+    let answer = stored_scenario::answer(job.as_ref(), &plan, gathered.result, gathered.searched, &command())?;
     console.tell_later(stored_notes::read(&args.folder).unwrap_or_else(|| answer.notes()));
 
     let is_verbose = false;
@@ -123,7 +123,7 @@ fn print_prose_summary(console: &Console, answer: &Answer<'_>, page: &WrittenPag
         console.show(rendering.document(console.detail()).warn_first(page.missing_warning));
         return Ok(());
     };
-    let sweep_result = answer.curves_of_rows().map_or(sweep_answer.sweep(), |rows| rows.sweep());
+    let sweep_result = sweep_answer.sweep();
 
     let mut sections = sweep_answer.parts(console.detail());
     // Unless the curves are condensed into an overview, the legend also says how the runs ended.
@@ -203,7 +203,8 @@ fn add_page_fields(json: &mut Value, answer: &Rendering<'_>, page: &WrittenPage<
     if let Some(measured) = answer.measured_json() {
         fields.insert("measured".to_owned(), measured);
     }
-    fields.insert("chosen".to_owned(), answer.chosen_json());
+    let chosen = fields["answer"]["chosen"].clone();
+    fields.insert("chosen".to_owned(), chosen);
     fields.insert("assumed".to_owned(), answer.assumed_json());
     fields.insert("page".to_owned(), page.path.display().to_string().into());
     fields.insert("doubts".to_owned(), answer.doubts().iter().map(Note::doubt_json).collect());

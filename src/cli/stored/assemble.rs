@@ -1,8 +1,10 @@
 //! Writes the result files of a sweep (CSV, Parquet and JSON Lines) from its parts, with the points in order.
 //!
 //! A *part* is a file of finished points that a running sweep has saved. A *row group* is a batch of rows that are
-//! written together. Memory holds one row group, and one part per folder. The result files do not depend on how the
-//! sweep was split into shards and parts.
+//! written together. The result files do not depend on how the sweep was split into shards and parts.
+//!
+//! The tables of a sweep with an answer have the rows of that answer. A larger sweep is read twice, for its summary and
+//! for its tables, so that memory holds only one row group, and one part per folder.
 
 use std::path::{Path, PathBuf};
 
@@ -11,223 +13,209 @@ use crate::cli::stored::merged_points::MergedPoints;
 use crate::cli::stored::own_files::ResultList;
 use crate::cli::stored::plan::PlanFile;
 use crate::cli::stored::row_file::{RowFile, RunFile};
-use crate::cli::stored::totals::{HELD, SHOWN as MAX_SHOWN_POINTS, SUMMARISED, Total};
-use crate::cli::stored::{earlier_sweep, stored_model};
-use crate::cli::terminal::console::{Console, Failure};
+use crate::cli::stored::totals::{HELD, SHOWN, Total};
+use crate::cli::stored::{earlier_sweep, searched_rows, stored_model};
+use crate::cli::terminal::console::{CommandResult, Console, Failure};
+use crate::commands::{Answer, Studies};
 use crate::experiment::advice::Focus;
-use crate::experiment::summary::SummaryBuilder;
-use crate::experiment::summary::verdict::Verdicts;
-use crate::experiment::sweep::{Finished, QueueNames};
+use crate::experiment::summary::SweepSummary;
+use crate::experiment::sweep::QueueNames;
 use crate::experiment::{PointResult, SweepResult};
 use crate::report::PointTable;
-use crate::report::recordings::rates::data::fill_request_columns;
+use crate::report::sweeps::answer_rows;
 use crate::report::sweeps::parquet::GROUP as ROWS_PER_GROUP;
-use crate::report::sweeps::rows;
+use crate::report::sweeps::rows::{self, Series};
 
-/// Assembled sweep.
-pub(in crate::cli) struct Assembled {
-    /// The result, without rows if there are more than a table shows.
+/// The saved points of a whole sweep.
+pub(in crate::cli) struct Assembly<'a> {
+    folders: &'a [PathBuf],
+    /// The planned rows. There are none if they are more than a table shows.
     pub(in crate::cli) result: SweepResult,
     pub(in crate::cli) total: Total,
     /// Points that were in more than one part.
     pub(in crate::cli) duplicates: usize,
-    /// Keep this until the other results of the sweep are written.
-    pub(in crate::cli) list: ResultList,
-}
-
-/// Writes the points saved in `folders` to result files in `output`. Also passes every row to `on_row`, and prints the
-/// rows if the format is CSV.
-///
-/// # Errors
-///
-/// Fails if a file cannot be read or written, or if points are missing. With missing points, no file is written.
-pub(in crate::cli) fn assemble(
-    console: &Console,
-    plan: &PlanFile,
-    folders: &[PathBuf],
-    output: &Path,
-    on_row: &mut dyn FnMut(&PointResult, &Focus),
-) -> Result<Assembled, Failure> {
-    let survey = Survey::new(plan, folders)?;
-    let mut points = MergedPoints::new(folders, plan)?;
-    let mut assembly = Assembly::new(console, plan, survey, output, on_row)?;
-    while let Some(point) = points.next()? {
-        assembly.add(point)?;
-    }
-
-    let missing = points.missing(plan.points);
-    if missing > 0 {
-        let all = plan.points;
-        return Err(Failure::Incomplete(format!("{missing} of {all} points are missing; {}", plan.how_to_finish())));
-    }
-    // The earlier results stay until now, because the parts of a merge may be damaged or gone.
-    let list = earlier_sweep::make_room(output, Some(plan))?;
-    let (result, total) = assembly.finish()?;
-    Ok(Assembled { result, total, duplicates: points.duplicates, list })
-}
-
-/// What the rows need to know about the whole sweep. It is read in a first pass over the saved points.
-struct Survey {
     /// The queues of all points, because every row group needs the same columns.
     queues: QueueNames,
-    verdicts: Verdicts,
 }
 
-impl Survey {
-    fn new(plan: &PlanFile, folders: &[PathBuf]) -> Result<Survey, Failure> {
-        let has_verdicts = plan.model_version >= stored_model::FIRST_WITH_VERDICTS && plan.points <= SUMMARISED;
-        let mut builder = has_verdicts.then(|| SummaryBuilder::new(&plan.head(), &plan.focus, plan.points));
+impl<'a> Assembly<'a> {
+    /// Reads the points in `folders`, and passes every row to `on_row`. Its `Focus` says which teams are overloaded,
+    /// that is, cannot keep up with a stream of tasks.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a part cannot be read, or if points are missing.
+    pub(in crate::cli) fn new(
+        plan: &PlanFile,
+        folders: &'a [PathBuf],
+        on_row: &mut dyn FnMut(&PointResult, &Focus),
+    ) -> Result<Assembly<'a>, Failure> {
+        let mut result = plan.head();
+        let mut total = Total::new(&result, &plan.focus, plan.points);
+        total.keep_rows_for_page(&result, &plan.focus, plan.points, plan.command.as_deref());
         let mut queues = QueueNames::default();
 
         let mut points = MergedPoints::new(folders, plan)?;
-        while let Some(point) = points.next()? {
-            queues.add_row(&point.row);
-            if let Some(builder) = &mut builder {
-                builder.add(&point.row, &plan.focus);
+        while let Some(group) = next_group(&mut points, plan)? {
+            let focus = plan.focus.with_overloads(&group);
+            for row in &group.rows {
+                queues.add_row(row);
+                total.add(row, &focus);
+                on_row(row, &focus);
+            }
+            if plan.points <= SHOWN {
+                result.rows.extend(group.rows);
             }
         }
-        let builder = builder.filter(|_| points.missing(plan.points) == 0);
-        Ok(Survey { queues, verdicts: builder.map(SummaryBuilder::into_verdicts).unwrap_or_default() })
+
+        let missing = points.missing(plan.points);
+        if missing > 0 {
+            let all = plan.points;
+            return Err(Failure::Incomplete(format!(
+                "{missing} of {all} points are missing; {}",
+                plan.how_to_finish()
+            )));
+        }
+        total.finish();
+        Ok(Assembly { folders, result, total, duplicates: points.duplicates, queues })
+    }
+
+    /// Writes the result files to `output`, and prints the rows if the format is CSV. Keep the returned list until the
+    /// other results of the sweep are written.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a file cannot be read or written.
+    pub(in crate::cli) fn write(
+        &self,
+        console: &Console,
+        plan: &PlanFile,
+        answer: Option<&Answer<'_>>,
+        output: &Path,
+    ) -> Result<ResultList, Failure> {
+        let mut tables = Tables::create(console, plan, output)?;
+        let decided = answer.and_then(|answer| answer.study(Studies::NONE).sweep());
+        match &decided {
+            Some(decided) => {
+                let findings = decided.findings();
+                let new_rows = stored_model::new_rows(plan, findings.search.added.as_deref());
+                tables.add(answer_rows::columns(decided), decided.sweep(), &findings.focus, new_rows)?;
+            }
+            None => self.add_row_groups(plan, &mut tables)?,
+        }
+        let runs = self.write_runs(plan, output)?;
+
+        // The earlier results stay until now, because the parts of a merge may be damaged or gone.
+        let list = earlier_sweep::make_room(output, Some(plan))?;
+        for file in [tables.csv, tables.parquet, tables.points].into_iter().chain(runs) {
+            file.keep(console)?;
+        }
+        if let Some(decided) = &decided {
+            searched_rows::write(decided, output)?;
+        }
+        Ok(list)
+    }
+
+    /// Writes the rows of a sweep that is too large for an answer.
+    fn add_row_groups(&self, plan: &PlanFile, tables: &mut Tables<'_>) -> CommandResult {
+        let summary = self.total.summary.as_ref();
+        let advised = summary.map(SweepSummary::advised_rows).unwrap_or_default();
+
+        let mut points = MergedPoints::new(self.folders, plan)?;
+        let mut first_row = 0;
+        while let Some(group) = next_group(&mut points, plan)? {
+            let indices = first_row..first_row + group.rows.len();
+            first_row = indices.end;
+
+            let mut columns = answer_rows::undecided_columns(&group, &self.queues, &plan.focus);
+            if let Some(summary) = summary {
+                rows::add_curve_columns(&mut columns, &summary.verdicts, indices.clone());
+                let start = advised.partition_point(|&row| row < indices.start);
+                let end = advised.partition_point(|&row| row < indices.end);
+                rows::add_advised_column(&mut columns, &advised[start..end], indices);
+            }
+            tables.add(columns, &group, &plan.focus.with_overloads(&group), &[])?;
+        }
+        Ok(())
+    }
+
+    /// Writes the file with one row for each run of the planned points, if the sweep has `--per-run`.
+    fn write_runs(&self, plan: &PlanFile, output: &Path) -> Result<Option<RowFile>, Failure> {
+        let Some(format) = plan.per_run.as_deref().and_then(PerRun::from_name) else { return Ok(None) };
+        let path = output.join(format!("runs.{}", format.name()));
+        let mut runs = RunFile::new(RowFile::create(path, format, stored_model::about(plan))?, plan.model_version);
+
+        let head = plan.head();
+        let mut points = MergedPoints::new(self.folders, plan)?;
+        while let Some(point) = points.next()? {
+            runs.add(&head, &plan.focus, point.row, point.runs)?;
+        }
+        runs.flush(&head)?;
+        Ok(Some(runs.file))
     }
 }
 
-/// Open result files, the current row group, and the rows kept for the terminal.
-struct Assembly<'a> {
+/// Reads the next row group. Returns `None` after the last.
+fn next_group(points: &mut MergedPoints, plan: &PlanFile) -> Result<Option<SweepResult>, Failure> {
+    let mut group = plan.head();
+    while group.rows.len() < ROWS_PER_GROUP
+        && let Some(point) = points.next()?
+    {
+        group.rows.push(point.row);
+    }
+    Ok((!group.rows.is_empty()).then_some(group))
+}
+
+/// The open files that have one row for each point.
+struct Tables<'a> {
     console: &'a Console,
-    /// The description of the sweep, without any rows.
-    head: SweepResult,
-    /// The version of the model that simulated the sweep.
-    model_version: u32,
-    point_count: usize,
-    survey: Survey,
-    /// `sweep.csv`: all columns, one row per point.
+    plan: &'a PlanFile,
+    /// `sweep.csv`: all columns.
     csv: RowFile,
     /// `sweep.parquet`: the same table as `sweep.csv`.
     parquet: RowFile,
     /// `points.csv`: the columns that `layout` selects.
     points: RowFile,
-    /// The columns of `points`, which the first row group decides.
+    /// The columns of `points`, which the first rows decide.
     layout: Option<PointTable>,
-    /// What the sweep is judged by, such as the metric that its scenario asks about.
-    focus: Focus,
-    /// The file with one row per run, if the sweep has `--per-run`.
-    runs: Option<RunFile>,
-    total: Total,
-    /// The rows that have not been written yet.
-    group: Vec<PointResult>,
-    /// The rows for the terminal. No more are added once there are too many to show.
-    kept: Vec<PointResult>,
-    /// Called with every row. The `Focus` argument also says which teams of the row's group are overloaded, that is,
-    /// cannot keep up with a stream of tasks.
-    on_row: &'a mut dyn FnMut(&PointResult, &Focus),
 }
 
-impl<'a> Assembly<'a> {
-    fn new(
-        console: &'a Console,
-        plan: &PlanFile,
-        survey: Survey,
-        output: &Path,
-        on_row: &'a mut dyn FnMut(&PointResult, &Focus),
-    ) -> Result<Assembly<'a>, Failure> {
-        let head = plan.head();
-        let metadata = stored_model::about(plan);
-        // `PerRun` only names the file format here. These three files have one row per point.
-        let csv = RowFile::create(output.join("sweep.csv"), PerRun::Csv, Vec::new())?;
-        let parquet = RowFile::create(output.join("sweep.parquet"), PerRun::Parquet, metadata.clone())?;
-        let points = RowFile::create(output.join("points.csv"), PerRun::Csv, Vec::new())?;
-
-        let runs = match plan.per_run.as_deref().and_then(PerRun::from_name) {
-            Some(format) => {
-                let path = output.join(format!("runs.{}", format.name()));
-                Some(RunFile::new(RowFile::create(path, format, metadata)?, plan.model_version))
-            }
-            None => None,
-        };
-
-        let mut total = Total::new(&head, &plan.focus, plan.points);
-        total.keep_rows_for_page(&head, &plan.focus, plan.points, plan.command.as_deref());
-        Ok(Assembly {
+impl<'a> Tables<'a> {
+    fn create(console: &'a Console, plan: &'a PlanFile, output: &Path) -> Result<Tables<'a>, Failure> {
+        // `PerRun` only names the file format here.
+        Ok(Tables {
             console,
-            head,
-            model_version: plan.model_version,
-            point_count: plan.points,
-            survey,
-            csv,
-            parquet,
-            points,
+            plan,
+            csv: RowFile::create(output.join("sweep.csv"), PerRun::Csv, Vec::new())?,
+            parquet: RowFile::create(output.join("sweep.parquet"), PerRun::Parquet, stored_model::about(plan))?,
+            points: RowFile::create(output.join("points.csv"), PerRun::Csv, Vec::new())?,
             layout: None,
-            focus: plan.focus.clone(),
-            runs,
-            total,
-            group: Vec::new(),
-            kept: Vec::new(),
-            on_row,
         })
     }
 
-    fn add(&mut self, point: Finished) -> Result<(), Failure> {
-        let Finished { row, runs, .. } = point;
-        if let Some(file) = &mut self.runs {
-            file.add(&self.head, &self.focus, row.clone(), runs)?;
-        }
-        self.group.push(row);
-        if self.group.len() >= ROWS_PER_GROUP { self.flush() } else { Ok(()) }
-    }
-
-    /// Writes the current row group to the result files, adds it to the totals, and prints or keeps it for display.
-    fn flush(&mut self) -> Result<(), Failure> {
-        let first_row = self.total.points;
-        let chunk = SweepResult { rows: std::mem::take(&mut self.group), ..self.head.clone() };
-        let mut series = stored_model::series(&chunk, &self.survey.queues, self.model_version);
-        if self.focus.is_one_request {
-            fill_request_columns(&mut series, &chunk);
-        }
-        rows::clear_unknown_costs(&mut series, &chunk, &self.focus);
-        rows::add_curve_columns(&mut series, &self.survey.verdicts, first_row..first_row + chunk.rows.len());
+    /// Appends the `columns` of some rows. `focus` knows which of their teams are overloaded.
+    fn add(&mut self, columns: Vec<Series>, sweep: &SweepResult, focus: &Focus, new_rows: &[usize]) -> CommandResult {
+        let mut columns = stored_model::adapt_to_model(columns, sweep, self.plan.model_version, new_rows);
         if self.console.format == Format::Csv && !self.console.is_brief() {
             // The printed columns are the same as those of a sweep without a folder.
-            let mut printed = series.clone();
-            if self.point_count > HELD {
-                printed.retain(|series| !rows::is_curve_column(&series.name));
+            let mut printed = columns.clone();
+            if self.plan.points > HELD {
+                printed.retain(|column| !rows::is_decided_column(&column.name));
             }
-            let header = if first_row == 0 { rows::csv_head(&printed) } else { String::new() };
+            let header = if self.layout.is_none() { rows::csv_head(&printed) } else { String::new() };
             self.console.print(&(header + &rows::csv_rows(&printed)));
         }
-        self.csv.write(&series)?;
-        self.parquet.write(&series)?;
 
-        let focus_with_overloads = self.focus.with_overloads(&chunk);
-        for row in &chunk.rows {
-            self.total.add(row, &focus_with_overloads);
-            (self.on_row)(row, &focus_with_overloads);
+        self.csv.write(&columns)?;
+        let row_count = sweep.rows.len();
+        for first in (0..row_count).step_by(ROWS_PER_GROUP) {
+            let group = first..row_count.min(first + ROWS_PER_GROUP);
+            self.parquet.write(&columns.iter().map(|column| column.of_rows(group.clone())).collect::<Vec<_>>())?;
         }
 
         // `points.csv` selects from the columns of `sweep.csv` and from the columns on overloads.
-        series.extend(PointTable::overloads(&chunk, &focus_with_overloads));
-        let layout = self.layout.get_or_insert_with(|| PointTable::new(&chunk.axes, &series));
-        self.points.write(&layout.select(&series))?;
-        if self.total.points <= MAX_SHOWN_POINTS {
-            self.kept.extend(chunk.rows);
-        }
-        Ok(())
-    }
-
-    /// Writes the last row groups and moves the temporary files to their final names.
-    fn finish(mut self) -> Result<(SweepResult, Total), Failure> {
-        if !self.group.is_empty() {
-            self.flush()?;
-        }
-        self.csv.keep(self.console)?;
-        self.parquet.keep(self.console)?;
-        self.points.keep(self.console)?;
-        if let Some(mut runs) = self.runs {
-            runs.flush(&self.head)?;
-            runs.file.keep(self.console)?;
-        }
-
-        self.total.finish();
-        let rows = if self.total.points > MAX_SHOWN_POINTS { Vec::new() } else { self.kept };
-        Ok((SweepResult { rows, ..self.head }, self.total))
+        columns.extend(PointTable::overloads(sweep, focus));
+        let layout = self.layout.get_or_insert_with(|| PointTable::new(&sweep.axes, &columns));
+        self.points.write(&layout.select(&columns))
     }
 }

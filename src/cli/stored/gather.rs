@@ -7,6 +7,7 @@ use crate::cli::input::regular_file;
 use crate::cli::stored::listing::shards;
 use crate::cli::stored::merged_points::MergedPoints;
 use crate::cli::stored::plan::PlanFile;
+use crate::cli::stored::searched_rows;
 use crate::cli::stored::shard::Shard;
 use crate::cli::terminal::console::Failure;
 use crate::experiment::sweep::table_reader;
@@ -21,7 +22,10 @@ const MAX_POINTS: usize = 200_000;
 /// Points of a folder.
 pub(in crate::cli) struct Gathered {
     pub(in crate::cli) plan: PlanFile,
+    /// The planned points.
     pub(in crate::cli) result: SweepResult,
+    /// The teams that a search has added to them; `None` if the folder has no record of a search.
+    pub(in crate::cli) searched: Option<Vec<PointResult>>,
     /// Number of missing points.
     pub(in crate::cli) missing: usize,
     /// Missing or unfinished shards.
@@ -40,7 +44,7 @@ pub(in crate::cli) fn gather(folder: &Path) -> Result<Gathered, Failure> {
         && plan.shard == Shard::WHOLE
         && table.is_file()
     {
-        return read_assembled(plan, &table);
+        return read_assembled(plan, folder, &table);
     }
 
     let mut plans: Vec<(PathBuf, PlanFile)> = Vec::new();
@@ -70,7 +74,7 @@ pub(in crate::cli) fn gather(folder: &Path) -> Result<Gathered, Failure> {
         return Err(Failure::Incomplete(format!("{path}: none of {points} points is finished: {advice}")));
     }
     let result = SweepResult { rows, ..plan.head() };
-    Ok(Gathered { plan, result, missing, missing_shards, is_in_parts: true })
+    Ok(Gathered { plan, result, searched: None, missing, missing_shards, is_in_parts: true })
 }
 
 fn check_is_folder(path: &Path) -> Result<(), Failure> {
@@ -102,14 +106,22 @@ fn advice_without_points(plan: &PlanFile) -> &'static str {
 }
 
 /// Reads the table of an assembled sweep.
-fn read_assembled(plan: PlanFile, table: &Path) -> Result<Gathered, Failure> {
+fn read_assembled(plan: PlanFile, folder: &Path, table: &Path) -> Result<Gathered, Failure> {
     if plan.points > MAX_POINTS {
         return Err(too_many(plan.points));
     }
 
     let file = regular_file::peek(table).map_err(|error| Failure::Io { path: table.to_owned(), error })?;
     let head = plan.head();
-    let rows = table_reader::read(&head, &table.display().to_string(), file, MAX_POINTS)?;
+    let mut rows = table_reader::read(&head, &table.display().to_string(), file, MAX_POINTS)?;
+
+    let searched = searched_rows::read(&plan, folder)?;
+    if rows.len() > plan.points && plan.focus.has_open_sizes {
+        match &searched {
+            Some(searched) => rows.retain(|row| !row.is_among(searched)),
+            None => rows = plan.focus.planned_rows(rows),
+        }
+    }
     if rows.len() != plan.points {
         let table = table.display();
         let rows = rows.len();
@@ -117,7 +129,7 @@ fn read_assembled(plan: PlanFile, table: &Path) -> Result<Gathered, Failure> {
         return Err(Failure::Usage(format!("{table}: {rows} rows; expected {points}, the number in plan.json")));
     }
     let result = SweepResult { rows, ..head };
-    Ok(Gathered { plan, result, missing: 0, missing_shards: Vec::new(), is_in_parts: false })
+    Ok(Gathered { plan, result, searched, missing: 0, missing_shards: Vec::new(), is_in_parts: false })
 }
 
 /// Reads points from parts, with the precision of the table that the finished sweep will have.

@@ -2,17 +2,15 @@
 //! labelled with that version, and has only the columns that the version recorded.
 
 use crate::cli::stored::plan::PlanFile;
+use crate::cli::stored::shard::Shard;
 use crate::experiment::requests::{LOAD_COLUMNS, STEADY_COLUMN};
+use crate::experiment::sweep::model1;
 use crate::experiment::sweep::table_reader::EXTRAPOLATED_COLUMN;
-use crate::experiment::sweep::{QueueNames, model1};
 use crate::experiment::{PointResult, SweepResult};
 use crate::record::Metrics;
 use crate::report::sweeps::appended_columns;
 use crate::report::sweeps::parquet;
 use crate::report::sweeps::rows::{self, Series};
-
-/// The first model version whose rows have the columns of their curve's verdict.
-pub(in crate::cli) const FIRST_WITH_VERDICTS: u32 = 10;
 
 /// The model versions that appended columns to the tables, each with the first of its columns. An earlier model has
 /// neither that column nor any after it. A metric that is newer than all of these has empty cells in a stored sweep
@@ -26,14 +24,14 @@ const FIRST_APPENDED_COLUMNS: [(u32, &str); 6] = [
     (12, EXTRAPOLATED_COLUMN),
 ];
 
-/// Returns the columns of the table of points.
-pub(in crate::cli) fn series(sweep: &SweepResult, queues: &QueueNames, model: u32) -> Vec<Series> {
-    adapt_to_model(rows::series_with_queues(sweep, queues), sweep, model)
+/// Returns the rows that the current model has simulated for a stored sweep: those that a merge of shards has searched.
+pub(in crate::cli) fn new_rows<'a>(plan: &PlanFile, searched: Option<&'a [usize]>) -> &'a [usize] {
+    if plan.shard == Shard::WHOLE { &[] } else { searched.unwrap_or_default() }
 }
 
 /// Returns the columns of the table of single runs.
 pub(in crate::cli) fn run_series(head: &SweepResult, points: &[(&PointResult, &[Metrics])], model: u32) -> Vec<Series> {
-    let mut columns = adapt_to_model(rows::run_series(head, points), head, model);
+    let mut columns = adapt_to_model(rows::run_series(head, points), head, model, &[]);
     // Model 1 computed the digest of a run differently.
     if model == 1
         && let Some(digests) = columns.iter_mut().find(|series| series.name == "digest")
@@ -46,16 +44,23 @@ pub(in crate::cli) fn run_series(head: &SweepResult, points: &[(&PointResult, &[
 
 /// Labels the JSON document of a sweep with `model`, and removes the columns that this model did not record. Only the
 /// axes of `sweep` are used.
-pub(in crate::cli) fn to_json(mut document: serde_json::Value, sweep: &SweepResult, model: u32) -> serde_json::Value {
+pub(in crate::cli) fn to_json(
+    mut document: serde_json::Value,
+    sweep: &SweepResult,
+    model: u32,
+    new_rows: &[usize],
+) -> serde_json::Value {
     document["model_version"] = model.into();
     let Some(rows) = document["rows"].as_array_mut() else { return document };
-    for row in rows.iter_mut().filter_map(serde_json::Value::as_object_mut) {
+    for (index, row) in rows.iter_mut().filter_map(serde_json::Value::as_object_mut).enumerate() {
         // The answer for a workflow computes the load from the scenario, whatever the model.
         let has_computed_load = row.contains_key("failed_share");
         row.retain(|column, _| {
             is_recorded(column, sweep, model) || (has_computed_load && LOAD_COLUMNS.contains(&column.as_str()))
         });
-        row.insert("model_version".to_owned(), model.into());
+        if !new_rows.contains(&index) {
+            row.insert("model_version".to_owned(), model.into());
+        }
     }
     document
 }
@@ -90,12 +95,19 @@ pub(in crate::cli) fn about(plan: &PlanFile) -> Vec<(String, String)> {
     about
 }
 
-/// Removes the columns that `model` did not record, and fills the column `model_version` with `model`.
-fn adapt_to_model(mut columns: Vec<Series>, head: &SweepResult, model: u32) -> Vec<Series> {
+/// Removes the columns that `model` did not record, and labels all but the `new_rows` with `model`.
+pub(in crate::cli) fn adapt_to_model(
+    mut columns: Vec<Series>,
+    head: &SweepResult,
+    model: u32,
+    new_rows: &[usize],
+) -> Vec<Series> {
     columns.retain(|series| is_recorded(&series.name, head, model));
     for series in &mut columns {
         if let ("model_version", rows::Values::Whole(values)) = (series.name.as_str(), &mut series.values) {
-            values.fill(model.into());
+            for (_, version) in values.iter_mut().enumerate().filter(|(row, _)| !new_rows.contains(row)) {
+                *version = model.into();
+            }
         }
     }
     columns

@@ -5,11 +5,10 @@ use std::path::{Path, PathBuf};
 
 use crate::cli::input::Input;
 use crate::cli::stored::plan::PlanFile;
-use crate::cli::stored::searched_rows;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::commands::{Answer, Job};
 use crate::engine::MODEL_VERSION;
-use crate::experiment::SweepResult;
+use crate::experiment::{PointResult, SweepResult};
 use crate::plan::ReadOptions;
 use crate::report::checks::terms::outdated_built_ins;
 use crate::scenario::{Node, ScenarioFile, UsedBuiltIns, to_yaml};
@@ -27,6 +26,10 @@ pub(super) fn files(folder: &Path, plan: &PlanFile) -> [PathBuf; 2] {
     let scenario = path(folder, plan);
     let recording = scenario.with_extension("steps.jsonl");
     [scenario, recording]
+}
+
+pub(in crate::cli) fn exists(folder: &Path, plan: &PlanFile) -> bool {
+    path(folder, plan).is_file()
 }
 
 /// Opens the scenario that a sweep has stored in `folder`, if there is one.
@@ -72,26 +75,21 @@ fn note_outdated_built_ins(console: &Console, file: &ScenarioFile) {
     }
 }
 
-/// Answers from the rows in `folder`. `job` is their stored scenario, if there is one.
+/// Answers from the planned rows of a stored sweep, and the teams that its search has added, if they were stored too.
+/// `job` is the stored scenario, if there is one.
 pub(in crate::cli) fn answer<'a>(
     job: Option<&'a Job>,
     plan: &PlanFile,
     result: SweepResult,
-    folder: &Path,
+    searched: Option<Vec<PointResult>>,
     command: &str,
 ) -> Result<Answer<'a>, Failure> {
-    if let Some(job) = job {
-        return Ok(job.answer_stored(result, &plan.focus, plan.replications)?);
-    }
-
     let mut focus = plan.focus.clone();
     focus.has_open_sizes &= result.rows.len() == plan.points;
-    let answer = Answer::from_stored(result, &focus, command);
-    // Unless the rows have been assembled here, any stored teams belong to an earlier sweep.
-    if PlanFile::read(folder)?.is_some_and(|own| own.complete && own.plan == plan.plan) {
-        searched_rows::restore(&answer, &plan.head(), folder)?;
+    match job {
+        Some(job) => Ok(job.answer_stored(result, searched, &focus, plan.replications)?),
+        None => Ok(Answer::from_stored(result, searched, &focus, command)),
     }
-    Ok(answer)
 }
 
 /// Stores a scenario beside the rows of its sweep, so that `report` and `merge` can give the same answer.

@@ -299,11 +299,10 @@ impl Console {
             self.print(&answer.brief_csv());
         } else {
             let document = answer.brief_json();
-            let rendering = answer.study(Studies::NOTES_BESIDE_BRIEF);
-            let is_about_rows = false;
+            let rendering = answer.study(Studies::NOTES_BESIDE_CSV);
             let mut all_notes = self.notes();
             all_notes.extend(rendering.stream_warning());
-            all_notes.extend(assumed_notes(rendering.assumptions(), is_about_rows));
+            all_notes.extend(assumed_notes(rendering.assumptions()));
             self.print_bare_json(&notes::add_to_json(document, &all_notes));
         }
     }
@@ -329,8 +328,7 @@ impl Console {
     ) -> CommandResult {
         self.emit_with_footer(&WithAssumptions { report, assumptions }, seed, page)?;
         if self.has_notes_beside_csv() {
-            let is_about_rows = false;
-            self.print_assumptions(assumptions.unwrap_or_default(), is_about_rows);
+            self.print_assumptions(assumptions.unwrap_or_default());
         }
         self.print_waiting_notes();
         Ok(())
@@ -345,17 +343,16 @@ impl Console {
     /// even computed.
     pub(in crate::cli) fn print_notes_beside_csv(&self, answer: &Answer<'_>) {
         if self.has_notes_beside_csv() {
-            let studies = if self.is_brief() { Studies::NOTES_BESIDE_BRIEF } else { Studies::NOTES_BESIDE_CSV };
-            let rendering = answer.study(studies);
+            let rendering = answer.study(Studies::NOTES_BESIDE_CSV);
             if let Some(warning) = rendering.stream_warning() {
                 self.print_note(&warning);
             }
-            self.print_assumptions(rendering.assumptions(), answer.is_searched() && !self.is_brief());
+            self.print_assumptions(rendering.assumptions());
         }
     }
 
-    fn print_assumptions(&self, assumptions: &[Assumption], is_about_rows: bool) {
-        for note in assumed_notes(assumptions, is_about_rows) {
+    fn print_assumptions(&self, assumptions: &[Assumption]) {
+        for note in assumed_notes(assumptions) {
             self.print_note(&note);
         }
     }

@@ -1,5 +1,5 @@
-//! Builds the JSON document of `brooks sweep`. Its keys `advice`, `answer` and `summary` all describe one decision, the
-//! best among the `rows`. `headline` and `chosen` are the answer of the screen, whose team may lie between the rows.
+//! Builds the JSON document of `brooks sweep`. Its keys `chosen`, `advice`, `answer` and `summary` all describe one
+//! decision.
 //!
 //! A *contest* is a pair: the indices of the rows that compete with each other, and the index of the advised row, if
 //! there is one.
@@ -10,11 +10,11 @@ use crate::experiment::advice::{Contest, Policy};
 use crate::experiment::result::{curve_of, is_agents};
 use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::experiment::{Curve, PointResult, SweepResult};
-use crate::prediction::answer::AdvisedRow;
+use crate::prediction::answer::{AdvisedRow, Findings};
 use crate::problem::Note;
 use crate::report::measured::advice::overruling_among;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
-use crate::report::sweeps::{fits, rows, sweep_summary};
+use crate::report::sweeps::{answer_rows, fits, rows, sweep_summary};
 use crate::report::with_header;
 use crate::report::wording::terms::Terms;
 use crate::report::wording::{causes, explanations};
@@ -40,10 +40,14 @@ pub(crate) fn sweep(
     });
     contents["headline"] = answer.headline().into();
     contents["chosen"] = chosen(answer);
-    let contests = &findings.decision.by_settings;
-    contents["advice"] = contests.iter().map(entry).collect();
-    contents["rows"] = rows::objects(sweep, &answer.summary().verdicts);
-    contents["searched"] = json!([]);
+    // Like `chosen`, this has no entry for a condition under which no team meets the deadline and the budget.
+    let contests = findings.decision.by_settings.iter();
+    let contests = contests.filter(|(_, advised)| advised.is_some() || findings.focus.limits.is_empty());
+    contents["advice"] = contests.map(entry).collect();
+
+    let table = rows::table_json(&answer_rows::columns(answer));
+    contents["searched"] = findings.search.added.iter().flatten().map(|&row| table[row].clone()).collect();
+    contents["rows"] = table;
     contents["fits"] = sweep.curves().iter().map(|curve| curve_fits(answer, curve)).collect();
     contents["laws"] = sweep_summary::curve_json(answer.summary());
     contents["speedup_stacks"] = sweep_summary::stacks_json(answer.summary());
@@ -110,7 +114,7 @@ fn overloaded_rows(answer: &SweepAnswer<'_>) -> Value {
 /// combination of the axes that the advice takes as given.
 pub(crate) fn advised(answer: &SweepAnswer<'_>) -> Value {
     let findings = answer.findings();
-    let teams = advised_teams(answer, &Some);
+    let teams = chosen(answer);
     json!({
         "headline": answer.headline(),
         "metric": findings.decision.metric,
@@ -125,57 +129,28 @@ pub(crate) fn advised(answer: &SweepAnswer<'_>) -> Value {
     })
 }
 
-/// Returns the teams that the headline of an answer names. If shared slots are swept, their advice includes the
-/// concurrency.
+/// Returns the teams that the headline of an answer names.
 pub(crate) fn chosen(answer: &SweepAnswer<'_>) -> Value {
-    if answer.advised_slots.is_empty() {
-        return advised_teams(answer, &Some);
-    }
-    let rows = answer.advised_slots.iter().map(|&row| AdvisedRow { row, ties: Vec::new(), is_settled: true });
-    rows.map(|row| advised_team(answer, &row, &Some)).collect()
-}
-
-/// Returns the advised team under each condition. `sweep_row` translates an index in the answer's table to one in the
-/// key `rows`.
-pub(crate) fn advised_teams(answer: &SweepAnswer<'_>, sweep_row: &dyn Fn(usize) -> Option<usize>) -> Value {
-    let findings = answer.findings();
-    let unrivalled = unrivalled_rows(answer);
-    let rows = findings.decision.advised.iter().chain(&unrivalled);
-    let simulated = rows.map(|row| advised_team(answer, row, sweep_row));
-    let measured = findings.added_advice(answer.sweep()).into_iter().map(|(_, team)| added_team(answer.sweep(), team));
-    simulated.chain(measured).collect()
-}
-
-/// Returns the rows of a table with conflicts that is swept at one size. The JSON of a pool lists such rows as advised,
-/// and the same script has to read both.
-fn unrivalled_rows(answer: &SweepAnswer<'_>) -> Vec<AdvisedRow> {
-    let findings = answer.findings();
-    let is_table = findings.rates().is_some_and(|rates| rates.job.is_table());
-    if !is_table || !findings.decision.advised.is_empty() {
-        return Vec::new();
-    }
-    let contests = findings.decision.by_settings.iter().filter(|(rows, _)| rows.len() == 1);
-    contests.filter_map(|(_, row)| Some(AdvisedRow { row: (*row)?, ties: Vec::new(), is_settled: true })).collect()
+    let simulated = answer.chosen_rows().into_iter().map(|row| advised_team(answer, &row));
+    let measured = answer.findings().added_advice(answer.sweep());
+    simulated.chain(measured.into_iter().map(|(_, team)| added_team(answer.sweep(), team))).collect()
 }
 
 /// Returns one advised team, with the rows of the other teams that tie with it.
-fn advised_team(answer: &SweepAnswer<'_>, advised: &AdvisedRow, sweep_row: &dyn Fn(usize) -> Option<usize>) -> Value {
+fn advised_team(answer: &SweepAnswer<'_>, advised: &AdvisedRow) -> Value {
     let sweep = answer.sweep();
     let index = advised.row;
     let row = &sweep.rows[index];
     let axes: Value = sweep.axes.iter().cloned().zip(row.axes.iter().cloned()).collect();
     let time = answer.findings().teams.outcomes[index]
         .map(|team| json!({ "mean": team.time.mean, "p10": team.time.p10, "p90": team.time.p90 }));
-    let ties = advised.ties.iter().filter(|&&tie| !answer.is_same_team(tie, index));
-    let tied_rows: Vec<usize> = ties.filter_map(|&tie| sweep_row(tie)).collect();
-
     let demand = answer.demand(index).map(|demand| {
         json!({ "requests_per_minute": demand.requests_per_minute, "tokens_per_minute": demand.tokens_per_minute })
     });
 
     json!({
-        "row": sweep_row(index), "agents": row.agents, "architecture": sweep.architecture(row), "axes": axes,
-        "time_s": time, "tied_rows": tied_rows, "settled": advised.is_settled, "demand": demand,
+        "row": index, "agents": row.agents, "architecture": sweep.architecture(row), "axes": axes,
+        "time_s": time, "tied_rows": advised.ties, "settled": advised.is_settled, "demand": demand,
         "open": answer.summary().is_open(index),
     })
 }
@@ -192,17 +167,18 @@ fn added_team(sweep: &SweepResult, team: &PointResult) -> Value {
 /// Returns the key `summary`: the best team under each condition, and each architecture beside the scaling laws.
 pub(crate) fn summary(answer: &SweepAnswer<'_>) -> Value {
     let summary = answer.summary();
-    let decision = &answer.findings().decision;
+    let Findings { decision, search, .. } = answer.findings();
+
     // The summary's conclusion is about simulated teams of agents. It does not apply to a workflow's concurrency, or if
     // measurements have overruled the advice.
     let omits_conclusion = decision.is_overruled() || matches!(decision.policy, Policy::Concurrency { .. });
     let mut json = if omits_conclusion {
         sweep_summary::json_with_words(summary, &answer.headline(), None)
-    } else if matches!(decision.policy, Policy::Teams) {
+    } else if matches!(decision.policy, Policy::Teams) && search.open.is_empty() && search.limited.is_empty() {
         // An ordinary sweep of teams uses the summary's own words.
-        sweep_summary::to_json(summary, answer.scope_of_rows())
+        sweep_summary::to_json(summary)
     } else {
-        // Any other policy has a headline of its own, but keeps the summary's conclusion.
+        // Any other advice has a headline of its own, but keeps the summary's conclusion.
         sweep_summary::json_with_words(summary, &answer.headline(), sweep_summary::conclusion(summary).as_deref())
     };
     json["findings"] = answer.findings_json();

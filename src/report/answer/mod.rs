@@ -92,14 +92,9 @@ pub(crate) trait Advice: Report + Send + Sync {
         None
     }
 
-    /// Returns the sweep with the advice that people see, which may be less than the data formats have.
-    fn shown_sweep(&self) -> Option<SweepAnswer<'_>> {
-        self.sweep()
-    }
-
     /// Returns the teams that the headline names, for the key `chosen` at the top of a sweep's JSON.
     fn chosen_json(&self) -> Value {
-        self.shown_sweep().map_or(Value::Array(Vec::new()), |answer| data::chosen(&answer))
+        self.sweep().map_or(Value::Array(Vec::new()), |answer| data::chosen(&answer))
     }
 
     /// Returns the seed behind the answer of a sweep.
@@ -133,7 +128,10 @@ pub(crate) trait Advice: Report + Send + Sync {
         {
             return Some(team.agents);
         }
-        let only_advised_row = decision.only;
+        let only_advised_row = match answer.advised_slots[..] {
+            [row] => Some(row),
+            _ => decision.only,
+        };
         decision.size(answer.sweep(), only_advised_row)
     }
 

@@ -16,7 +16,7 @@ use crate::report::measured::advice::MeasuredHeadline;
 use crate::report::recordings::rates;
 use crate::report::sweeps::charts::caption;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
-use crate::report::sweeps::{rows, sweep};
+use crate::report::sweeps::{answer_rows, rows, sweep};
 
 pub(crate) struct TeamsAdvice {
     pub(crate) result: SweepResult,
@@ -42,10 +42,10 @@ impl Report for TeamsAdvice {
     }
 
     fn csv(&self) -> String {
-        let mut series = rows::series(&self.result);
+        let mut series = answer_rows::columns(&self.answer());
         // All recordings share their columns, which do not include these.
-        if self.findings.rates().is_none() {
-            rows::add_curve_columns(&mut series, &self.findings.summary.verdicts, 0..self.result.rows.len());
+        if self.findings.rates().is_some() {
+            series.retain(|column| !rows::is_curve_column(&column.name));
         }
         rates::data::extend_csv(&mut series, &self.result, &self.findings);
         rows::csv_head(&series) + &rows::csv_rows(&series)

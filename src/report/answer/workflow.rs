@@ -16,25 +16,19 @@ use crate::report::sweeps::sweep_answer::SweepAnswer;
 pub(crate) struct WorkflowAdvice {
     pub(crate) report: WorkflowReport,
     pub(crate) findings: Arc<Findings>,
-    /// What people see. It lacks the advice if the simulation of a pool misses the recorded time, while the
-    /// data formats keep theirs.
-    pub(crate) shown_findings: Arc<Findings>,
 }
 
 impl WorkflowAdvice {
     fn answer(&self) -> SweepAnswer<'_> {
-        self.answer_with(&self.findings).with_headline(self.headline())
-    }
-
-    fn shown_answer(&self) -> SweepAnswer<'_> {
-        self.answer_with(&self.shown_findings).with_headline(self.shown_headline())
-    }
-
-    fn answer_with<'a>(&'a self, findings: &'a Arc<Findings>) -> SweepAnswer<'a> {
         let workflow = &self.report.answer;
-        let mut answer = SweepAnswer::of(&workflow.result, findings);
+        let mut answer = SweepAnswer::of(&workflow.result, &self.findings).with_headline(self.headline());
         answer.advised_slots = workflow.slots.advice.iter().filter_map(|advice| advice.advised).collect();
         answer
+    }
+
+    /// Returns the answer with its headline in the order of the screen.
+    fn shown_answer(&self) -> SweepAnswer<'_> {
+        self.answer().with_headline(self.shown_headline())
     }
 }
 
@@ -93,13 +87,13 @@ impl Report for WorkflowAdvice {
         let advice_text = |(rows, advised_row): &Contest| Some(self.report.advice(rows, *advised_row));
         let mut document = data::sweep(&self.answer(), &advice_text, &self.report.command);
         self.report.extend_json(&mut document);
-        document["chosen"] = self.chosen_json();
+
         document["answer"]["stream_warning"] = self.stream_warning().as_ref().map(Note::text).into();
         document
     }
 
     fn csv(&self) -> String {
-        self.report.csv()
+        self.report.csv(&self.answer())
     }
 }
 
@@ -118,10 +112,6 @@ impl Advice for WorkflowAdvice {
 
     fn sweep(&self) -> Option<SweepAnswer<'_>> {
         Some(self.answer())
-    }
-
-    fn shown_sweep(&self) -> Option<SweepAnswer<'_>> {
-        Some(self.shown_answer())
     }
 
     fn explored(&self) -> Option<Explored<'_>> {

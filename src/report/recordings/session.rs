@@ -299,7 +299,7 @@ impl Report for SessionReport<'_> {
     }
 
     fn csv(&self) -> String {
-        self.teams.to_csv()
+        self.teams.to_csv(&self.answer().marked_rows())
     }
 
     fn json(&self) -> Value {

@@ -363,8 +363,9 @@ impl WhatIfReport<'_> {
     }
 
     /// Returns the columns of the sweep as CSV, with prediction intervals.
-    pub(crate) fn to_csv(&self) -> String {
+    pub(crate) fn to_csv(&self, advised: &[usize]) -> String {
         let mut series = rows::series(&self.answer.result);
+        rows::add_advised_column(&mut series, advised, 0..self.answer.result.rows.len());
         for column in &mut series {
             let name = column.name.clone();
             let rows::Values::Real(values) = &mut column.values else { continue };

@@ -79,14 +79,24 @@ impl OptimalWords<'_> {
         lines
     }
 
-    /// States the rule by which a team is chosen under each of several conditions.
-    pub(in crate::report) fn rule_for_each(self) -> String {
+    /// States the rule by which a team is chosen under each condition, given the number of advised `teams`.
+    pub(in crate::report) fn rule_for_each(self, teams: usize) -> String {
+        if teams == 1 {
+            return self.rule_for_one();
+        }
+
         let limits = limits(self.result).unwrap_or_default();
         if self.result.question.deadline.is_some() {
             return format!("Each is the cheapest team that was shown to meet {limits}{}.", on_average(self.result));
         }
         let tolerance = number::percent_of(AdviceGoal::default().time_tolerance);
         format!("Of the teams that meet {limits}, each is the cheapest within {tolerance} of the fastest.")
+    }
+
+    fn rule_for_one(self) -> String {
+        let limits = limits(self.result).unwrap_or_default();
+        let best = if self.result.question.deadline.is_some() { "cheapest" } else { "best" };
+        format!("It is the {best} team that was shown to meet {limits}{}.", on_average(self.result))
     }
 
     /// Says that no team qualifies under some `conditions`, such as "with 3 slots".

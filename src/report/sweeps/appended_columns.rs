@@ -1,6 +1,4 @@
-//! The last columns of the tables of a sweep, in their order.
-//!
-//! Programs rely on the positions of columns, so the list only grows at its end. Every format takes its order from here.
+//! The columns that stored sweeps may lack, in the order in which they were introduced.
 
 use crate::experiment::PointResult;
 use crate::experiment::requests::{LOAD_COLUMNS, Load, STEADY_COLUMN};
@@ -11,7 +9,7 @@ use crate::report::sweeps::series::Values;
 use crate::scenario::MODEL_AXIS;
 
 /// A metric needs no entry: the metrics without one follow all listed columns. To add another kind of column, first
-/// list those metrics, so that they keep their positions.
+/// list those metrics, so that the order stays that of their introduction.
 pub(crate) static APPENDED_COLUMNS: &[AppendedColumn] = &[
     metric("quota_wait_s"),
     metric("person_tasks"),

@@ -1,8 +1,9 @@
-//! The brief table of a sweep: the teams of the screen with the columns of `points.csv`, and which of them are advised.
+//! The brief table of a sweep: the columns of `points.csv`, with the figures that the screen shows.
 
 use crate::experiment::SweepResult;
 use crate::experiment::summary::verdict::RowVerdict;
-use crate::report::recordings::rates::data::fill_request_columns;
+use crate::experiment::sweep::QueueNames;
+use crate::report::sweeps::answer_rows::{on_time_column, undecided_columns};
 use crate::report::sweeps::point_table::PointTable;
 use crate::report::sweeps::rows::{self, Series, Values};
 use crate::report::sweeps::series::ADVISED_COLUMN;
@@ -31,14 +32,24 @@ pub(crate) fn columns(answer: &SweepAnswer<'_>) -> Vec<Series> {
         }));
     }
 
-    let mut columns = point_columns(answer, &sweep, row_verdicts.into_iter().collect());
+    let mut columns = point_columns(answer, &sweep, &advised, row_verdicts.into_iter().collect());
     for (row, outcome) in findings.teams.outcomes.iter().enumerate() {
         if let Some(factor) = outcome.and_then(|outcome| outcome.correction) {
             scale(&mut columns, &TIMES, row, factor);
             scale(&mut columns, &SPEEDUPS, row, factor.recip());
         }
     }
-    columns.push(advised_column((0..sweep.rows.len()).map(|row| advised.contains(&row))));
+    columns
+}
+
+/// Rounds all figures to six significant digits.
+pub(crate) fn rounded(mut columns: Vec<Series>) -> Vec<Series> {
+    for column in &mut columns {
+        let Values::Real(values) = &mut column.values else { continue };
+        for value in values.iter_mut().flatten() {
+            *value = format!("{value:.5e}").parse().unwrap_or(*value);
+        }
+    }
     columns
 }
 
@@ -47,16 +58,19 @@ pub(crate) fn advised_column(flags: impl Iterator<Item = bool>) -> Series {
     Series::text(ADVISED_COLUMN, flags.map(|flag| flag.to_string()))
 }
 
-fn point_columns(answer: &SweepAnswer<'_>, sweep: &SweepResult, verdicts: Option<Vec<RowVerdict>>) -> Vec<Series> {
+fn point_columns(
+    answer: &SweepAnswer<'_>,
+    sweep: &SweepResult,
+    advised: &[usize],
+    verdicts: Option<Vec<RowVerdict>>,
+) -> Vec<Series> {
     let focus = &answer.findings().focus;
-    let mut full = rows::series(sweep);
-    if focus.is_one_request {
-        fill_request_columns(&mut full, sweep);
-    }
-    rows::clear_unknown_costs(&mut full, sweep, focus);
+    let mut full = undecided_columns(sweep, &QueueNames::from_rows(&sweep.rows), focus);
+    rows::add_advised_column(&mut full, advised, 0..sweep.rows.len());
     if let Some(verdicts) = verdicts {
         rows::add_verdict_columns(&mut full, &verdicts);
     }
+    full.extend(on_time_column(answer));
     full.extend(PointTable::overloads(sweep, focus));
     PointTable::new(&sweep.axes, &full).select(&full)
 }

@@ -3,6 +3,7 @@
 //! `screen` orders the parts of the screen, and `sweep_answer` and `verdict_table` word them. A page adds `sweep_page`.
 //! `charts` has the panels of the chart, and `appended_columns` the order of the columns in files.
 
+pub(crate) mod answer_rows;
 pub(crate) mod appended_columns;
 mod both_jobs;
 pub(crate) mod brief;

@@ -9,11 +9,11 @@ use crate::experiment::result::{axis_name, is_agents};
 use crate::problem::quantity::Unit;
 use crate::report::sweeps::appended_columns::{APPENDED_COLUMNS, InPoints};
 use crate::report::sweeps::rows::{Series, Values, load_columns};
-use crate::scenario::MODEL_AXIS;
+use crate::report::sweeps::series::{ADVISED_COLUMN, ON_TIME_COLUMN};
 use crate::scenario::keys::{Expects, expected_at};
 
 /// The most columns before those of requests.
-const MAX_COLUMNS: usize = 25;
+const MAX_COLUMNS: usize = 26;
 /// At most this many axes get a separate column. Any others share the column [`OTHER_AXES`].
 const MAX_AXES: usize = 16;
 const OTHER_AXES: &str = "other_axes";
@@ -24,14 +24,15 @@ const NO_VALUE: &str = "none";
 const OVERLOAD: &str = "overload";
 
 /// The columns after the axes, as (name here, name in the full table). With many axes, the last ones are left out.
-const FIGURES: [(&str, &str); 20] = [
+const FIGURES: [(&str, &str); 21] = [
     ("architecture", "architecture"),
     ("agents", "agents"),
-    ("runs", "runs"),
-    ("completed", "completed"),
+    (ADVISED_COLUMN, ADVISED_COLUMN),
     ("time_s", "makespan_s.mean"),
     ("speedup", "speedup.mean"),
     ("cost", "cost.mean"),
+    ("runs", "runs"),
+    ("completed", "completed"),
     ("quality", "quality.mean"),
     (OVERLOAD, OVERLOAD),
     ("response_s", "response_s.mean"),
@@ -106,10 +107,7 @@ impl PointTable {
         }
 
         columns.truncate(MAX_COLUMNS);
-        // The model axis is newer than the other columns, and programs rely on their positions.
-        if let Some(index) = separate.iter().position(|axis| axis.path == MODEL_AXIS) {
-            columns[index..].rotate_left(1);
-        }
+        columns.extend(full.iter().find(|series| series.name == ON_TIME_COLUMN).cloned());
         if self.has_requests {
             columns.extend(request_columns(full));
         }

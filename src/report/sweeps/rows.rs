@@ -1,5 +1,6 @@
 //! Columns of a sweep's rows in files; CSV, JSON and Parquet are written from the same list.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use serde_json::{Map, Value};
@@ -13,12 +14,16 @@ use crate::experiment::sweep::QueueNames;
 use crate::experiment::sweep::model1;
 use crate::experiment::time_shares::TimeShares;
 use crate::experiment::{PointResult, SweepResult};
-use crate::record::{INCIDENTS, INNER_METRICS, METRICS, Metric, Metrics, TimeBudget};
+use crate::record::{INCIDENTS, INNER_METRICS, MAKESPAN_KEY, METRICS, Metric, Metrics, TimeBudget};
 use crate::report::render::table;
 use crate::report::sweeps::appended_columns::{self, APPENDED_COLUMNS, Source};
 use crate::scaling::{Interval, Summary};
 
+use crate::report::sweeps::series::{ADVISED_COLUMN, ON_TIME_COLUMN};
 pub use crate::report::sweeps::series::{Series, Values};
+
+/// The figures whose columns come first, after those that name the team.
+const LEADING_FIGURES: [&str; 3] = [MAKESPAN_KEY, "speedup", "cost"];
 
 /// Part of a metric's summary: its name in files and its accessor.
 pub(in crate::report) type SummaryPart<S> = (&'static str, fn(&S) -> f64);
@@ -50,10 +55,8 @@ pub fn series(sweep: &SweepResult) -> Vec<Series> {
 /// columns, however they are divided into blocks.
 pub(crate) fn series_with_queues(sweep: &SweepResult, queues: &QueueNames) -> Vec<Series> {
     let rows = || sweep.rows.iter();
-    let mut columns = axis_columns(sweep);
-    columns.extend(run_count_columns(sweep));
-    // Only the first `INNER_METRICS` metrics stand here. The others are appended below.
-    columns.extend((0..INNER_METRICS).flat_map(|index| summary_columns(sweep, index)));
+    let mut columns = Vec::from(run_count_columns(sweep));
+    columns.extend((0..METRICS.len()).flat_map(|index| summary_columns(sweep, index)));
     for (kind, incident) in INCIDENTS.iter().enumerate() {
         columns.push(Series::real(format!("{}.mean", incident.name), rows().map(move |row| row.incident(kind))));
     }
@@ -68,16 +71,29 @@ pub(crate) fn series_with_queues(sweep: &SweepResult, queues: &QueueNames) -> Ve
     }
     columns.push(Series::whole("model_version", rows().map(|_| MODEL_VERSION as usize)));
 
-    // Programs rely on the positions of the columns above, so a new column is an entry of `APPENDED_COLUMNS`.
-    columns.extend((INNER_METRICS..METRICS.len()).flat_map(|index| summary_columns(sweep, index)));
     columns.extend(load_columns(&rows().map(|row| row.load).collect::<Vec<_>>()));
     for entry in APPENDED_COLUMNS {
         if let Source::Rows(values) = entry.source {
             columns.push(Series { name: entry.name.to_owned(), values: values(&sweep.rows) });
         }
     }
-    sort_appended_columns(&mut columns);
+
+    columns.sort_by_key(|column| {
+        let figure = column.name.split('.').next();
+        LEADING_FIGURES.iter().position(|leading| figure == Some(leading)).unwrap_or(LEADING_FIGURES.len())
+    });
+    columns.splice(..0, axis_columns(sweep));
     columns
+}
+
+/// Replaces the columns of the same names, and appends the others.
+pub(crate) fn set_columns(columns: &mut Vec<Series>, new_columns: Vec<Series>) {
+    for new in new_columns {
+        match columns.iter_mut().find(|column| column.name == new.name) {
+            Some(column) => *column = new,
+            None => columns.push(new),
+        }
+    }
 }
 
 /// Returns true for the columns in money.
@@ -194,11 +210,22 @@ pub(super) fn add_verdict_columns(columns: &mut Vec<Series>, rows: &[RowVerdict]
             columns.push(Series { name: entry.name.to_owned(), values: values(rows) });
         }
     }
-    sort_appended_columns(columns);
 }
 
-/// Returns true for a column that [`add_curve_columns`] adds.
-pub fn is_curve_column(column: &str) -> bool {
+/// Adds the column `advised` after the team size. `advised` and `rows` are indices among all rows of the sweep.
+pub(crate) fn add_advised_column(columns: &mut Vec<Series>, advised: &[usize], rows: Range<usize>) {
+    let advised: BTreeSet<usize> = advised.iter().copied().collect();
+    let flags = rows.map(|row| advised.contains(&row).to_string());
+    let place = columns.iter().position(|column| column.name == "agents").map_or(columns.len(), |agents| agents + 1);
+    columns.insert(place, Series::text(ADVISED_COLUMN, flags));
+}
+
+/// Returns true for a column that needs all rows of the sweep: `advised`, `on_time`, and those that [`add_curve_columns`] adds.
+pub fn is_decided_column(column: &str) -> bool {
+    [ADVISED_COLUMN, ON_TIME_COLUMN].contains(&column) || is_curve_column(column)
+}
+
+pub(crate) fn is_curve_column(column: &str) -> bool {
     appended_columns::find(column).is_some_and(|entry| matches!(entry.source, Source::Curves(_)))
 }
 
@@ -330,13 +357,6 @@ fn row_count(series: &[Series]) -> usize {
 
 fn row_object(series: &[Series], row: usize) -> Map<String, Value> {
     series.iter().map(|series| (series.name.clone(), series.json(row))).collect()
-}
-
-/// Returns the rows as JSON objects; unknown values are null.
-pub(crate) fn objects(sweep: &SweepResult, verdicts: &Verdicts) -> Value {
-    let mut series = series(sweep);
-    add_curve_columns(&mut series, verdicts, 0..sweep.rows.len());
-    table_json(&series)
 }
 
 #[cfg(test)]

@@ -11,8 +11,10 @@ use crate::table::csv_cell;
 
 /// The column of flags, which are 0 or 1 in a table and Boolean in JSON.
 const OVERLOADED: &str = LOAD_COLUMNS[2];
-/// The column of a brief table that marks the advised teams.
+/// The column that marks the advised teams.
 pub(super) const ADVISED_COLUMN: &str = "advised";
+/// The column of the share of runs that meet the deadline.
+pub(super) const ON_TIME_COLUMN: &str = "on_time";
 /// The columns of flags that may be unknown. They are text in a table, and Boolean or null in JSON.
 const TEXT_FLAGS: [&str; 3] = [STEADY_COLUMN, EXTRAPOLATED_COLUMN, ADVISED_COLUMN];
 
@@ -55,6 +57,17 @@ impl Series {
     pub(in crate::report) fn real(name: String, values: impl Iterator<Item = Option<f64>>) -> Series {
         let finite = values.map(|value| value.filter(|value| value.is_finite()));
         Series { name, values: Values::Real(finite.collect()) }
+    }
+
+    /// Copies the values of some rows.
+    #[must_use]
+    pub fn of_rows(&self, rows: impl Iterator<Item = usize>) -> Series {
+        let values = match &self.values {
+            Values::Text(values) => Values::Text(rows.map(|row| values[row].clone()).collect()),
+            Values::Whole(values) => Values::Whole(rows.map(|row| values[row]).collect()),
+            Values::Real(values) => Values::Real(rows.map(|row| values[row]).collect()),
+        };
+        Series { name: self.name.clone(), values }
     }
 
     /// Writes the value of a row as a cell of a CSV file; empty if unknown.

@@ -65,11 +65,9 @@ pub(crate) fn assumed_line(assumptions: &[Assumption]) -> Option<String> {
 }
 
 /// Names all assumptions with their effects, one line each, for a format that has no place for them.
-///
-/// `is_about_rows` is true if they were tested on the rows of a sweep whose advised team may be another one.
-pub(crate) fn assumed_notes(assumptions: &[Assumption], is_about_rows: bool) -> Vec<Note> {
+pub(crate) fn assumed_notes(assumptions: &[Assumption]) -> Vec<Note> {
     let (rows, _) = select(assumptions, usize::MAX);
-    let lines = scoped_sentences(&rows, if is_about_rows { ", of the sizes in rows" } else { "" }).into_iter();
+    let lines = sentences(&rows).into_iter();
     lines.map(|line| Note::new("assumed", format!("{LABEL} {line}"))).collect()
 }
 
@@ -196,23 +194,13 @@ fn short_key(assumption: &Assumption) -> String {
 }
 
 fn sentences(rows: &[AssumedRow<'_>]) -> Vec<String> {
-    scoped_sentences(rows, "")
-}
-
-/// `scope` follows the name of each team.
-fn scoped_sentences(rows: &[AssumedRow<'_>], scope: &str) -> Vec<String> {
     let mut sentences = Vec::new();
     for row in rows {
         let change = match &row.setting {
             Some(setting) => format!("With {setting}"),
             None => "Otherwise".to_owned(),
         };
-        sentences.push(format!(
-            "{}. {change}: roughly {} ({}{scope}).",
-            row.assumption.text(),
-            row.effect,
-            row.team_name()
-        ));
+        sentences.push(format!("{}. {change}: roughly {} ({}).", row.assumption.text(), row.effect, row.team_name()));
     }
     sentences
 }

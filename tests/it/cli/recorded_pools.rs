@@ -189,7 +189,7 @@ fn debate_is_warned_of_first_and_a_plain_pool_states_its_assumption() {
 }
 
 #[test]
-fn missed_recorded_time_withholds_advice_except_from_the_released_keys() {
+fn missed_recorded_time_withholds_advice_under_every_key() {
     // A third worker joins only for the last third of the run, but is simulated from the start.
     let late = (0..6).map(|index| call(14.0 + index as f64, 100 + index, 3));
     let folder = recorded(&pool(40, 2).into_iter().chain(late).collect::<Vec<_>>());
@@ -198,7 +198,8 @@ fn missed_recorded_time_withholds_advice_except_from_the_released_keys() {
     let sweep = sweep(&folder);
 
     assert!(text.starts_with("No advice") && !text.contains("advised"), "{text}");
-    assert!(sweep["advice"][0]["agents"].is_u64() && sweep["answer"]["advised"][0].is_object());
+    assert!(sweep["advice"][0]["agents"].is_null());
+    assert_eq!(sweep["answer"]["advised"], json!([]));
     assert_eq!(sweep["chosen"], json!([]));
     assert!(sweep["doubts"].to_string().contains("unreproduced"));
 }

@@ -183,7 +183,13 @@ fn assert_same_tables(folder: &Path, [stored, merged]: [&str; 2], model: u32) {
         }
 
         let before = table(&path);
-        let after = table(&folder.join(merged).join(file));
+        let mut after = table(&folder.join(merged).join(file));
+        // The teams that the stored search has added are now ordinary rows.
+        let searched = folder.join(stored).join("searched.csv");
+        if searched.is_file() && file != "runs.csv" {
+            let searched = table(&searched);
+            after.retain(|row| searched.iter().all(|team| team.get("agents") != row.get("agents")));
+        }
         assert!(!before.is_empty() && before.len() == after.len(), "model {model}, {stored}/{file}");
         for (before, after) in before.iter().zip(&after) {
             assert!(after.get("model_version").is_none_or(|version| *version == model.to_string()), "{stored}/{file}");

@@ -31,34 +31,79 @@ fn edit(folder: &TempDir, name: &str, from: &str, to: &str) {
 }
 
 #[test]
-fn searched_team_has_the_runs_of_a_stated_one_and_leaves_the_rows_alone() {
+fn searched_team_is_a_row_with_the_runs_of_a_stated_one() {
     let job = format!("sweep {STAIRCASE} --error-rate 0.05 -r 10");
     let searched = json(&job);
-    let on_grid = json(&format!("{job} -n 1,2,4,8,16,32,40"));
-    for key in ["rows", "laws", "advice", "summary"] {
-        let as_advice = searched[key].to_string().replace("Of the sizes in rows, the best is", "Use");
-        let as_advice = as_advice.replace("The best team in rows", "The advised team");
-        assert_eq!(as_advice, on_grid[key].to_string(), "{key}");
+    let listed: Vec<String> = sizes(&searched["rows"]).iter().map(u64::to_string).collect();
+    let stated = json(&format!("{job} -n {}", listed.join(",")));
+    assert!(!sizes(&searched["searched"]).is_empty());
+    for key in ["chosen", "advice"] {
+        assert_eq!(searched[key], stated[key], "{key}");
     }
 
-    let chosen = &searched["answer"]["chosen"][0];
+    let chosen = &searched["chosen"][0];
     let every_size = json(&format!("{job} -n 1..40"));
-    assert!(chosen["row"].is_null());
     for key in ["agents", "time_s", "demand"] {
-        assert_eq!(chosen[key], every_size["answer"]["advised"][0][key], "{key}");
+        assert_eq!(chosen[key], every_size["chosen"][0][key], "{key}");
     }
 }
 
 #[test]
-fn rust_answer_names_the_chosen_team_beside_the_best_row() {
+fn every_key_and_table_has_the_team_of_the_screen() {
+    let folder = tempfile::tempdir().unwrap();
+    for (limit, team) in [("", vec![20]), ("--deadline 5m", vec![8]), ("--deadline 1m", vec![])] {
+        let line = format!("sweep {STAIRCASE} -r 3 {limit}");
+        let ran = run_outside_ci(&folder, &format!("{line} -o out --format json")).exits(team.is_empty().into());
+        let answer: Value = serde_json::from_str(&ran.stdout).unwrap();
+        for teams in [&answer["chosen"], &answer["advice"], &answer["answer"]["advised"]] {
+            assert_eq!(sizes(teams), team, "{limit}");
+        }
+        for chosen in answer["chosen"].as_array().unwrap() {
+            let row = &answer["rows"][chosen["row"].as_u64().unwrap() as usize];
+            assert_eq!((&row["agents"], &row["advised"]), (&chosen["agents"], &Value::Bool(true)), "{limit}");
+            assert_eq!(answer["summary"]["headline"][0].as_str().map(|line| line.starts_with("Use ")), Some(true));
+        }
+
+        let printed = run_outside_ci(&folder, &format!("{line} --format csv")).stdout;
+        let stored = ["sweep.csv", "points.csv", "brief.csv"]
+            .map(|name| std::fs::read_to_string(folder.path().join("out").join(name)).unwrap());
+        for table in stored.iter().chain([&printed]) {
+            assert!(table.starts_with("architecture,agents,advised,"), "{table}");
+            let rows = table.lines().map(|line| line.split(',').collect::<Vec<_>>());
+            let advised: Vec<u64> = rows.filter(|row| row[2] == "true").map(|row| row[1].parse().unwrap()).collect();
+            assert_eq!(advised, team, "{limit}");
+            assert_eq!(table.lines().count(), 1 + sizes(&answer["rows"]).len(), "{limit}");
+        }
+    }
+}
+
+#[test]
+fn laws_are_tested_on_the_searched_rows_in_every_format() {
+    let answer = json(&format!("sweep {STAIRCASE} -r 2"));
+    assert!(sizes(&answer["rows"]).contains(&20));
+
+    let job = EqualTasks::new(50).serial(0.2).latency("20s").job().unwrap();
+    let in_rust = job.sweep().unwrap();
+    assert_eq!(in_rust.laws()[0].rows, Vec::from_iter(0..in_rust.rows().len()));
+
+    let brief = json(&format!("sweep {STAIRCASE} -r 2 --brief"));
+    let amdahl = brief["verdicts"].as_array().unwrap().iter().find(|verdict| verdict["law"] == "amdahl").unwrap();
+    assert_eq!(answer["laws"][0]["amdahl"], amdahl["verdict"]);
+}
+
+#[test]
+fn rust_answer_has_the_chosen_team_among_its_rows() {
     let job = EqualTasks::new(50).serial(0.2).latency("20s").job().unwrap();
     let answer = job.sweep().unwrap();
     let chosen = &answer.chosen()[0];
-    assert_eq!((chosen.agents, chosen.row, answer.advised_size()), (20, None, Some(32)));
+    assert_eq!((chosen.agents, chosen.row, answer.advised_size()), (20, Some(5), Some(20)));
     assert!(answer.headline()[0].starts_with("Use 20 agents"));
 
     let wider = job.with(&Changes::default().set("workload.amdahl.tasks", "60")).unwrap();
-    assert_eq!(wider.sweep().unwrap().rows().last().unwrap().agents, 40);
+    // The grid stays that of the first job, and the search goes beyond it.
+    let wider = wider.sweep().unwrap();
+    let largest: Vec<u32> = wider.rows().iter().map(|row| row.agents).filter(|&size| size > 32).collect();
+    assert_eq!(largest, [40, 48]);
 }
 
 #[test]
@@ -71,9 +116,15 @@ fn folder_keeps_the_searched_teams() {
         assert!(report.starts_with(&format!("Use {size} agents")), "{report}");
     }
 
-    // Without its stored team, the folder falls back on the grid, which shows that nothing is searched again.
-    std::fs::copy(folder.path().join("grid/searched.csv"), folder.path().join("flags/searched.csv")).unwrap();
-    assert!(run_outside_ci(&folder, "report flags").done().starts_with("Use 32 agents"));
+    // The stored row is read, and not simulated again.
+    let stored = run_outside_ci(&folder, "report flags --format json").json();
+    assert_eq!(stored["chosen"][0]["time_s"]["mean"], 240.0);
+    edit(&folder, "flags/searched.csv", ",true,240,", ",true,239,");
+    let edited = run_outside_ci(&folder, "report flags --format json").json();
+    assert_eq!(edited["chosen"][0]["time_s"]["mean"], 239.0);
+
+    std::fs::remove_file(folder.path().join("flags/searched.csv")).unwrap();
+    assert!(run_outside_ci(&folder, "report flags").done().starts_with("Use 20 agents"));
 }
 
 #[test]

@@ -139,7 +139,7 @@ fn rows_keep_the_columns_of_a_team_and_mark_larger_pools() {
         let csv = brooks(&format!("sweep log.csv -n 4 -r 2 --format csv {option}")).within(&folder).run().done();
         csv.lines().next().unwrap().to_owned()
     });
-    assert!(pool.starts_with(&team) && pool != team, "{pool}");
+    assert!(team.split(',').all(|column| pool.split(',').any(|own| own == column)) && pool != team, "{pool}");
 
     let rows = &json(&folder, "sweep log.csv -n 4,5")["rows"];
     assert!(rows[0]["makespan_s.ci95_low"].is_number());

@@ -20,7 +20,9 @@ fn brief_table_is_the_same_in_csv_json_and_the_folder() {
     let csv = brooks(&format!("{FIVE_SLOTS} --brief --format csv -o out")).within(&folder).run().done();
     let read = |name: &str| std::fs::read_to_string(folder.path().join("out").join(name)).unwrap();
     assert_eq!(csv, read("brief.csv"));
-    assert_eq!(csv.lines().next().unwrap(), format!("{},advised", read("points.csv").lines().next().unwrap()));
+    assert_eq!(csv.lines().next().unwrap(), read("points.csv").lines().next().unwrap());
+
+    assert!(column(&csv, "gunther_fitted").iter().all(|cell| cell.chars().filter(char::is_ascii_digit).count() <= 7));
     assert_eq!(column(&csv, "agents"), ["1", "2", "4", "5", "8", "16", "32", "40"]);
     assert_eq!(column(&csv, "advised").iter().position(|flag| *flag == "true"), Some(3));
 
@@ -32,14 +34,14 @@ fn brief_table_is_the_same_in_csv_json_and_the_folder() {
 }
 
 #[test]
-fn whole_json_starts_with_the_answer_and_advises_no_row() {
+fn whole_json_starts_with_the_answer_and_its_summary_agrees() {
     let document = brooks(&format!("{FIVE_SLOTS} --format json")).run().json();
     let keys: Vec<&str> = document.as_object().unwrap().keys().map(String::as_str).collect();
 
     assert!(keys.windows(3).any(|keys| keys == ["headline", "chosen", "advice"]), "{keys:?}");
     assert_eq!(document["chosen"], document["answer"]["chosen"]);
-    assert_eq!(document["summary"]["headline"][0], "Of the sizes in rows, the best is 8 agents.");
-    assert!(document["summary"]["headline"][1].as_str().unwrap().starts_with("The best team in rows "));
+    assert_eq!(document["summary"]["headline"][0], "Use 5 agents.");
+    assert!(document["summary"]["headline"][1].as_str().unwrap().starts_with("The advised team "));
     let stated = brooks(&format!("{FIVE_SLOTS} -n 1,4,8 --format json")).run().json();
     assert_eq!(stated["summary"]["headline"][0], "Use 8 agents.");
 }

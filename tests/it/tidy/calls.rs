@@ -13,6 +13,10 @@ pub(super) const ADVICE: [&str; 4] = ["Sweep::new", "SweepAnswer::new", "Workflo
 /// The functions of an importer, which only `trace::read` calls.
 pub(super) const IMPORTER_FIELDS: [&str; 2] = ["(.sniff)", "(.read)"];
 
+/// The rule that chooses a team, and the functions that apply it to rows.
+pub(super) const CHOICES: [&str; 6] =
+    ["choose", "advice::choose", ".choose_in_order", "TeamDecision::new", "SweepAdvice::new", ".impose"];
+
 /// Everything that starts a simulation.
 pub(super) const SIMULATIONS: [&str; 21] = [
     "simulate",

@@ -172,6 +172,11 @@ fn reports_do_not_run_simulations() {
 }
 
 #[test]
+fn reports_do_not_choose_a_team() {
+    assert_none(&calls::of(&sources(&["src/report"]), &calls::CHOICES));
+}
+
+#[test]
 fn mechanisms_use_only_the_kernel_api() {
     assert_none(&rules::leaks_of_mechanisms(tree()));
 }

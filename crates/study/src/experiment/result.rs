@@ -153,6 +153,12 @@ impl Baseline<'_> {
 }
 
 impl PointResult {
+    /// Returns true if one of these rows of the same sweep has this row's team. A row without axes has only a size.
+    #[doc(hidden)]
+    pub fn is_among(&self, rows: &[PointResult]) -> bool {
+        rows.iter().any(|row| row.agents == self.agents && row.axes.iter().zip(&self.axes).all(|(a, b)| a == b))
+    }
+
     /// Returns true if the row has a cost, and one of the `axes` of its sweep supplies prices or models.
     pub(crate) fn is_priced_by_axis(&self, axes: &[String]) -> bool {
         let varies_prices = axes.iter().any(|path| path.contains("prices") || path.rsplit('.').next() == Some("model"));

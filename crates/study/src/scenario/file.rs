@@ -15,6 +15,7 @@
 
 mod auto_sizes;
 mod changes;
+mod exact_times;
 mod opening;
 mod points;
 mod precedence;

@@ -11,7 +11,7 @@ use crate::cli::stored::plan::PlanFile;
 use crate::cli::stored::shard::Shard;
 use crate::cli::stored::totals::{SHOWN as MAX_SHOWN_POINTS, SUMMARISED as MAX_PAGE_POINTS, Total};
 use crate::cli::terminal::console::{CommandResult, Failure, repeat_without};
-use crate::commands::{SelectionEnd, Studies};
+use crate::commands::{Answer, SelectionEnd, Studies};
 use crate::experiment::SweepResult;
 use crate::problem::Note;
 use crate::report::render::number;
@@ -49,11 +49,19 @@ pub(super) fn check_outputs(planned: PlannedSweep<'_>) -> CommandResult {
     Ok(())
 }
 
+/// Searches for the best size and chooses the team. Returns `None` for a sweep whose rows were too many to keep.
+pub(super) fn decide(planned: PlannedSweep<'_>, result: SweepResult) -> Result<Option<Answer<'_>>, Failure> {
+    if planned.sweep.points() > MAX_SHOWN_POINTS {
+        return Ok(None);
+    }
+    Ok(Some(planned.job.answer(planned.sweep, result)?))
+}
+
 /// Prints the answer of a sweep and writes its pages. `output` is the sweep's folder, if it has one; the findings and a
 /// page are written there too. Returns how the choice within a deadline or a budget ended, if there is either.
-pub(super) fn answer(
+pub(super) fn present(
     planned: PlannedSweep<'_>,
-    result: SweepResult,
+    answer: Option<&Answer<'_>>,
     total: &Total,
     output: Option<&Path>,
 ) -> Result<Option<SelectionEnd>, Failure> {
@@ -65,14 +73,14 @@ pub(super) fn answer(
     }
 
     // A sweep with too many points to show one by one gets only its totals.
-    if total.points > MAX_SHOWN_POINTS {
-        let command = repeat_without(result.seed, &["--resume"]);
-        show_totals(console, &result, total, output, &command, page.or(folder_page.as_deref()))?;
+    let Some(report) = answer else {
+        let head = sweep.head();
+        let command = repeat_without(head.seed, &["--resume"]);
+        show_totals(console, &head, total, output, &command, page.or(folder_page.as_deref()))?;
         return Ok(None);
-    }
+    };
 
-    let correction = sweep.learned().and_then(|learned| corrected_speedups::of_points(&learned, &result.rows));
-    let report = job.answer(sweep, result)?;
+    let correction = sweep.learned().and_then(|learned| corrected_speedups::of_points(&learned, report.rows()));
     // The corrected speedups become a note, except in CSV and in the default table, which already shows them.
     let is_default_table = console.format == Format::Table && !console.verbose;
     if console.format != Format::Csv && !is_default_table {
@@ -80,19 +88,15 @@ pub(super) fn answer(
     }
 
     if let Some(folder) = output {
-        write_findings(console, &report, folder)?;
+        write_findings(console, report, folder)?;
     }
     let end = (!job.limits().is_empty()).then(|| report.end_within_limits());
     if planned.streams_csv() {
-        // The rows have already been printed, but the team within the limits need not be among them.
-        if matches!(end, Some(SelectionEnd::Chosen)) {
-            console.note(&report.headline()[0]);
-        }
-        console.print_notes_beside_csv(&report);
+        console.print_notes_beside_csv(report);
     } else {
-        show(console, &report)?;
+        show(console, report)?;
     }
-    write_figure(console, &report, planned.figure)?;
+    write_figure(console, report, planned.figure)?;
 
     let pages: Vec<&Path> = [folder_page.as_deref(), page].into_iter().flatten().collect();
     if pages.is_empty() {

@@ -3,9 +3,9 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use crate::cli::scaling::sweep::answer::answer;
+use crate::cli::scaling::sweep::answer::{decide, present};
 use crate::cli::scaling::sweep::stream::PlannedSweep;
-use crate::cli::stored::assemble::assemble;
+use crate::cli::stored::assemble::Assembly;
 use crate::cli::stored::folder::{self, Folder};
 use crate::cli::stored::plan::PlanFile;
 use crate::cli::stored::shard::{self, Shard};
@@ -87,10 +87,12 @@ fn assemble_and_answer(planned: PlannedSweep<'_>, folder: &mut Folder, output: &
     let mut totals = SweepTotals::default();
     let plan = folder.plan();
     let folders = [PathBuf::from(output)];
-    let assembled = assemble(console, plan, &folders, output, &mut |row, focus| totals.add(row, focus, args))?;
-
+    let assembly = Assembly::new(plan, &folders, &mut |row, focus| totals.add(row, focus, args))?;
+    let answer = decide(planned, assembly.result.clone())?;
+    let _list = assembly.write(console, plan, answer.as_ref(), output)?;
     mark_complete(folder)?;
-    totals.end = answer(planned, assembled.result, &assembled.total, Some(output))?;
+
+    totals.end = present(planned, answer.as_ref(), &assembly.total, Some(output))?;
     Ok(totals)
 }
 

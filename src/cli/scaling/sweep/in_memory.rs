@@ -1,20 +1,17 @@
 //! `brooks sweep` without `-o`: rows are kept for the table, or printed as CSV when their points finish.
 
-use crate::cli::scaling::sweep::answer::answer;
+use crate::cli::scaling::sweep::answer::{decide, present};
 use crate::cli::scaling::sweep::args::SweepArgs;
 use crate::cli::scaling::sweep::stream::PlannedSweep;
 use crate::cli::stored::plan::repeatable_command;
-use crate::cli::stored::totals::{
-    HELD as MAX_HELD_POINTS, SHOWN as MAX_KEPT_POINTS, SUMMARISED as MAX_SUMMARY_POINTS, SweepTotals, Total,
-};
+use crate::cli::stored::totals::{SHOWN as MAX_KEPT_POINTS, SUMMARISED as MAX_SUMMARY_POINTS, SweepTotals, Total};
 use crate::cli::terminal::console::{Console, Failure};
 use crate::experiment::advice::Focus;
-use crate::experiment::result::is_agents;
-use crate::experiment::summary::verdict::Verdicts;
+
 use crate::experiment::sweep::QueueNames;
 use crate::experiment::{PointResult, SweepResult};
-use crate::report::recordings::rates::data::fill_request_columns;
 use crate::report::render::number;
+use crate::report::sweeps::answer_rows::undecided_columns;
 use crate::report::sweeps::rows;
 
 /// What is made of the rows of a sweep, apart from any CSV that is printed while it runs.
@@ -41,12 +38,8 @@ impl RowUse {
             check_fits_summary(points)?;
             return Ok(if can_keep_rows { RowUse::Answer } else { RowUse::Summary });
         }
-        let has_limits = !planned.job.limits().is_empty();
-        Ok(if can_keep_rows && (has_limits || planned.console.has_notes_beside_csv()) {
-            RowUse::NotesBesideCsv
-        } else {
-            RowUse::CsvOnly
-        })
+        let has_notes = can_keep_rows && planned.console.has_notes_beside_csv();
+        Ok(if has_notes { RowUse::NotesBesideCsv } else { RowUse::CsvOnly })
     }
 
     fn keeps_rows(self) -> bool {
@@ -63,33 +56,13 @@ pub(super) fn run(planned: PlannedSweep<'_>) -> Result<SweepTotals, Failure> {
     let row_use = RowUse::choose(&planned)?;
     let (kept_rows, mut totals) = simulate(planned, row_use)?;
     let result = SweepResult { rows: kept_rows, ..planned.sweep.head() };
-    if holds_csv(&planned) {
-        let focus = planned.job.focus(planned.sweep);
-        let verdicts = Verdicts::of_sweep(&result, &focus);
-        let mut series = rows::series(&result);
-        if focus.is_one_request {
-            fill_request_columns(&mut series, &result);
-        }
-        rows::clear_unknown_costs(&mut series, &result, &focus);
-        rows::add_curve_columns(&mut series, &verdicts, 0..result.rows.len());
-        planned.console.print(&(rows::csv_head(&series) + &rows::csv_rows(&series)));
-        if row_use.is_csv_the_main_output() {
-            planned.console.check_stdout()?;
-        }
-    }
-
     totals.total.finish();
     if row_use != RowUse::CsvOnly {
         let no_folder = None;
-        totals.end = answer(planned, result, &totals.total, no_folder)?;
+        let answer = decide(planned, result)?;
+        totals.end = present(planned, answer.as_ref(), &totals.total, no_folder)?;
     }
     Ok(totals)
-}
-
-/// Returns true if the rows are printed as CSV only at the end, with the columns of their curves.
-fn holds_csv(planned: &PlannedSweep<'_>) -> bool {
-    let has_curves = planned.sweep.head().axes.iter().any(|axis| is_agents(axis));
-    planned.streams_csv() && has_curves && planned.sweep.points() <= MAX_HELD_POINTS
 }
 
 /// Simulates all points, and prints CSV as they finish if that is the format. Returns the kept rows and the totals.
@@ -97,9 +70,7 @@ fn simulate(planned: PlannedSweep<'_>, row_use: RowUse) -> Result<(Vec<PointResu
     let PlannedSweep { console, args, sweep, .. } = planned;
     let point_count = sweep.points();
     // The columns are fixed before the first row, because the size of a block depends on the clock.
-    let is_held = holds_csv(&planned);
-    let is_streamed = planned.streams_csv() && !is_held;
-    let csv_queues = is_streamed.then(|| QueueNames::from_sweep(sweep));
+    let csv_queues = planned.streams_csv().then(|| QueueNames::from_sweep(sweep));
     let csv_layout = csv_queues.map(|queues| (queues, planned.job.focus(sweep)));
     let mut kept_rows = Vec::new();
     let mut totals = SweepTotals::default();
@@ -126,7 +97,7 @@ fn simulate(planned: PlannedSweep<'_>, row_use: RowUse) -> Result<(Vec<PointResu
             // There is no point in going on once stdout has failed.
             console.check_stdout()?;
         }
-        if row_use.keeps_rows() || is_held {
+        if row_use.keeps_rows() {
             kept_rows.extend(chunk.rows);
         }
         Ok(())
@@ -160,11 +131,7 @@ fn add_to_totals(totals: &mut SweepTotals, chunk: &SweepResult, focus: Option<&F
 
 /// Prints the rows of `chunk` as CSV. The first chunk of a sweep is preceded by the header.
 fn print_csv(console: &Console, chunk: &SweepResult, queues: &QueueNames, focus: &Focus, is_first: bool) {
-    let mut series = rows::series_with_queues(chunk, queues);
-    if focus.is_one_request {
-        fill_request_columns(&mut series, chunk);
-    }
-    rows::clear_unknown_costs(&mut series, chunk, focus);
+    let series = undecided_columns(chunk, queues, focus);
     let header = if is_first { rows::csv_head(&series) } else { String::new() };
     console.print(&(header + &rows::csv_rows(&series)));
 }

@@ -23,7 +23,7 @@ mod verify;
 
 use std::path::Path;
 
-use crate::cli::args::{Format, ScenarioArgs};
+use crate::cli::args::ScenarioArgs;
 use crate::cli::input::agent_flags;
 use crate::cli::input::idle_settings;
 use crate::cli::input::job_flags::JobCommand;
@@ -241,8 +241,8 @@ fn scenario_notes(console: &Console, input: &Input, args: &SweepArgs) -> Vec<Not
         let file = input.scenario_under(console, settings, args.sweep_options())?;
         let job = prepare::with_axes(&input.job(file.clone()), &args)?;
         let sweep = prepare::with_design(prepare::sweep(&job, &args)?, job.scenario(), &args)?;
-        // The answer to a file without sizes shows a whole curve, but its CSV has only the one row.
-        if sweep.axes().is_empty() && console.format != Format::Csv && job.focus(&sweep).has_open_sizes {
+        // The answer to a file without sizes shows a whole curve.
+        if sweep.axes().is_empty() && job.focus(&sweep).has_open_sizes {
             return Ok(AskedPoints::of_file(&job.scenario().with_auto_sizes()?));
         }
         let question = AskedPoints::of_sweep(job.scenario(), &sweep);

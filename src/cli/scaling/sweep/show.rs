@@ -5,8 +5,8 @@ use std::path::Path;
 use serde_json::{Value, json};
 
 use crate::cli::args::Format;
+use crate::cli::stored::stored_notes;
 use crate::cli::stored::totals::{SUMMARISED, Total};
-use crate::cli::stored::{searched_rows, stored_notes};
 use crate::cli::terminal::console::{CommandResult, Console};
 use crate::commands::{Answer, Studies};
 use crate::experiment::scenario_notes::is_last_attempt_note;
@@ -67,8 +67,6 @@ pub(super) fn write_figure(console: &Console, answer: &Answer<'_>, path: Option<
 /// Writes the findings of a sweep into its folder: the brief table, the comparison with measurements, the notes, the main
 /// chart, the scaling laws of each curve, and the *speedup stacks*, which split the lost speedup of a team by cause.
 pub(in crate::cli) fn write_findings(console: &Console, answer: &Answer<'_>, folder: &Path) -> CommandResult {
-    searched_rows::write(answer, folder)?;
-
     // The chart shows no causes that only the tables need, so it is drawn first.
     let chart = answer.study(Studies::PAGE).chart();
     let rendering = answer.study(Studies::FOLDER);
@@ -79,18 +77,10 @@ pub(in crate::cli) fn write_findings(console: &Console, answer: &Answer<'_>, fol
     stored_notes::write(console, rendering.assumed_json(), folder)?;
     console.write(&folder.join(BRIEF_TABLE), answer.brief_csv().as_bytes())?;
 
-    // The verdicts are those of the screen, so they cover the teams that a search has added.
-    if let Some(shown) = answer.study(Studies::VERDICTS).sweep() {
-        write_verdicts(console, shown.summary(), folder)?;
-    }
     write_files(console, chart, rendering.sweep().as_ref().map(SweepAnswer::summary), folder)
 }
 
-fn write_verdicts(console: &Console, summary: &SweepSummary, folder: &Path) -> CommandResult {
-    console.write(&folder.join("verdicts.csv"), rows::table_csv(&sweep_summary::verdict_series(summary)).as_bytes())
-}
-
-/// Writes `curve.svg` from the chart, and `laws.csv` and `stacks.csv` from the summary.
+/// Writes `curve.svg` from the chart, and `verdicts.csv`, `laws.csv` and `stacks.csv` from the summary.
 fn write_files(
     console: &Console,
     chart: Option<String>,
@@ -101,6 +91,7 @@ fn write_files(
         console.write(&folder.join("curve.svg"), chart.as_bytes())?;
     }
     let Some(summary) = summary else { return Ok(()) };
+    console.write(&folder.join("verdicts.csv"), rows::table_csv(&sweep_summary::verdict_series(summary)).as_bytes())?;
     console.write(&folder.join("laws.csv"), sweep_summary::curve_table(summary).to_csv().as_bytes())?;
     if !summary.highlights.has_stacks {
         return Ok(());
@@ -129,7 +120,7 @@ pub(in crate::cli) fn show_totals(
             let is_narrow = false;
             let is_file = true;
             let chart = sweep_summary::main_picture(summary, is_narrow, is_file);
-            write_verdicts(console, summary, folder)?;
+
             write_files(console, chart, Some(summary), folder)?;
         }
     }
@@ -198,7 +189,7 @@ fn totals_json(result: &SweepResult, total: &Total, command: &str) -> Value {
     document["fastest"] = best_point_json(result, total.fastest.as_ref(), "makespan_s");
     document["cheapest"] = best_point_json(result, total.cheapest.as_ref(), "cost");
     document["speedup_stacks"] = total.summary.as_ref().map(sweep_summary::stacks_json).into();
-    document["summary"] = total.summary.as_ref().map(|summary| sweep_summary::to_json(summary, None)).into();
+    document["summary"] = total.summary.as_ref().map(|summary| sweep_summary::to_json(summary)).into();
     document
 }
 

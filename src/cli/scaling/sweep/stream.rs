@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use crate::cli::args::Format;
 use crate::cli::input::Input;
 use crate::cli::scaling::sweep::args::SweepArgs;
-use crate::cli::stored::totals::SHOWN;
+use crate::cli::stored::totals::{HELD, SHOWN};
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::interrupt;
 use crate::cli::terminal::long_wait::Shortcuts;
@@ -122,20 +122,19 @@ impl PlannedSweep<'_> {
         }
     }
 
-    /// Returns true if CSV rows are printed as soon as their points finish.
+    /// Returns true if CSV is printed as the rows finish or are stored, and not by the answer.
     pub(super) fn streams_csv(&self) -> bool {
         // Other inputs, such as workflows, print a CSV table of their own, which is built from all rows at the end.
         // With `-o`, or with too many points to keep, they print the plain rows too.
-        let is_streamed = self.job.has_plain_rows() || self.args.output.is_some() || self.sweep.points() > SHOWN;
+        let most_held = if self.job.has_plain_rows() { HELD } else { SHOWN };
+        let is_streamed = self.args.output.is_some() || self.sweep.points() > most_held;
         self.console.format == Format::Csv && is_streamed && !self.console.is_brief()
     }
 
     /// Estimates the simulations that follow the rows, relative to the work of the rows.
     fn analysis_share(&self) -> f64 {
         // Only a few teams are studied, which is little beside a sweep with many curves.
-        let has_answer =
-            self.args.shard.is_none() && (!self.streams_csv() || self.args.output.is_some() || self.figure.is_some());
-        if !has_answer || self.sweep.points() > MOST_POINTS_WITH_LONG_ANALYSIS {
+        if self.args.shard.is_some() || self.sweep.points() > MOST_POINTS_WITH_LONG_ANALYSIS {
             return 0.0;
         }
 

@@ -9,11 +9,8 @@ use crate::experiment::requests::RequestMetric;
 use crate::experiment::{PointResult, SweepResult};
 use crate::prediction::what_if::RANGED;
 use crate::report::recordings::rates::request_cells;
-use crate::report::sweeps::rows::{Series, Values};
-use crate::scenario::{AttemptFormat, RecordedJob, RecordedRates};
-
-/// In the CSV of requests, their own columns come before this one.
-const FIRST_LATER_COLUMN: &str = "response_p95_s.mean";
+use crate::report::sweeps::rows::{Series, Values, set_columns};
+use crate::scenario::{RecordedJob, RecordedRates};
 
 /// Returns the cells that a pool adds to a row, in the order of its columns.
 fn cells(row: &PointResult, job: &RecordedJob) -> Vec<(String, Value)> {
@@ -51,18 +48,7 @@ pub(super) fn extend_csv(series: &mut Vec<Series>, sweep: &SweepResult, job: &Re
         added.push(Series { name: name.clone(), values });
     }
 
-    if job.format == AttemptFormat::RequestTable {
-        series.retain(|column| added.iter().all(|new| new.name != column.name));
-        let place = series.iter().position(|column| column.name == FIRST_LATER_COLUMN).unwrap_or(series.len());
-        series.splice(place..place, added);
-        return;
-    }
-    for new in added {
-        match series.iter_mut().find(|column| column.name == new.name) {
-            Some(column) => *column = new,
-            None => series.push(new),
-        }
-    }
+    set_columns(series, added);
 }
 
 pub(super) fn extend_json(document: &mut Value, sweep: &SweepResult, rates: &RecordedRates) {

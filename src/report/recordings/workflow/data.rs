@@ -2,12 +2,13 @@
 
 use serde_json::{Value, json};
 
-use crate::experiment::requests::LOAD_COLUMNS;
 use crate::prediction::what_if::{RANGED, RecordedWorkflow, TimeRanges, WorkflowRow, WorkflowSweep};
 use crate::report::recordings::reproduction::mark_unreliable;
 use crate::report::recordings::workflow::alternative;
 use crate::report::recordings::workflow::{application, pool, servers, suggestions};
+use crate::report::sweeps::answer_rows;
 use crate::report::sweeps::rows::{self, Series};
+use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::wording::{causes, ledger};
 
 /// Returns the columns that a workflow adds to the rows of a sweep. In the CSV they come before the flags.
@@ -58,34 +59,20 @@ fn range_columns(
 }
 
 /// Returns the columns of any sweep, and then those of a workflow.
-pub(super) fn csv(answer: &WorkflowSweep) -> String {
+pub(super) fn csv(answer: &WorkflowSweep, decided: &SweepAnswer<'_>) -> String {
     let mut series = rows::series(&answer.result);
     rows::clear_costs(&mut series, &answer.is_unpriced);
-    let team_columns: Vec<String> = series.iter().map(|column| column.name.clone()).collect();
+    rows::add_advised_column(&mut series, &decided.marked_rows(), 0..answer.rows.len());
 
-    // Programs rely on the positions of the columns, and the workflow's own columns are older than these.
-    let first_newer = series.iter().position(|series| series.name == "response_p95_s.mean").unwrap_or(series.len());
-    let newer = series.split_off(first_newer);
+    series.extend(answer_rows::on_time_column(decided));
 
-    series.extend(workflow_columns(answer));
-    series.push(flag_column(answer, "order_unknown", &|row| row.doubt.is_some()));
-    series.push(flag_column(answer, "unreliable", &|_| answer.is_unreliable()));
-    series.extend(bound_columns(answer));
-    series.push(flag_column(answer, "overloaded", &WorkflowRow::is_overloaded));
-
-    // The other two columns on the load are among the workflow's own.
-    for column in newer {
-        if column.name == LOAD_COLUMNS[0] {
-            series.push(utilisation_column(answer));
-        } else if !LOAD_COLUMNS.contains(&column.name.as_str()) {
-            series.push(column);
-        }
-    }
-
-    // Programs that read a pool's log as a team rely on the positions of a team's columns.
-    if answer.workflow.recording().is_some_and(|runs| runs.traces[0].header.is_pool_from_team()) {
-        series.sort_by_key(|column| team_columns.iter().position(|name| *name == column.name).unwrap_or(usize::MAX));
-    }
+    let mut own = workflow_columns(answer);
+    own.push(flag_column(answer, "order_unknown", &|row| row.doubt.is_some()));
+    own.push(flag_column(answer, "unreliable", &|_| answer.is_unreliable()));
+    own.extend(bound_columns(answer));
+    own.push(flag_column(answer, "overloaded", &WorkflowRow::is_overloaded));
+    own.push(utilisation_column(answer));
+    rows::set_columns(&mut series, own);
     rows::csv_head(&series) + &rows::csv_rows(&series)
 }
 

@@ -368,7 +368,7 @@ impl WorkflowReport {
         }
     }
 
-    pub(crate) fn csv(&self) -> String {
-        data::csv(&self.answer)
+    pub(crate) fn csv(&self, decided: &SweepAnswer<'_>) -> String {
+        data::csv(&self.answer, decided)
     }
 }

@@ -98,12 +98,15 @@ fn failure_column(answer: &WorkflowSweep, show: fn(f64) -> String) -> Option<Gri
 fn marks(answer: &WorkflowSweep, findings: &Findings) -> Vec<PointMark> {
     let mut marks = vec![PointMark::None; answer.rows.len()];
 
+    for (mark, standing) in marks.iter_mut().zip(&findings.search.standings) {
+        *mark = PointMark::for_standing(standing);
+    }
+
     // If slots are swept, their advice includes the concurrency.
     if answer.slots.advice.is_empty() {
         for (curve, advised) in &answer.curves {
             if let Some(row) = *advised
                 && curve.len() > 1
-                && !answer.is_unreproduced()
                 && !findings.summary.is_open(row)
             {
                 marks[row] = PointMark::Advised;

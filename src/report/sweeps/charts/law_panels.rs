@@ -42,9 +42,26 @@ pub(super) fn typical_curve(work: &DrawnCurves<'_>) -> ChartPanel {
     }
     panel.lines = work.guides(curve);
     panel.lines.retain(|line| line.stroke.is_bound());
+    panel.lines.extend(deadline(work, &line));
     panel.lines.push(line);
     panel.lines.extend(work.measurements(curve));
     panel
+}
+
+/// Draws the speedup at which the mean time of a `simulated` curve equals the deadline, if that fits beside the curve.
+fn deadline(work: &DrawnCurves<'_>, simulated: &ChartLine) -> Option<ChartLine> {
+    /// A line that is this many times as high as the curve would flatten it.
+    const MOST_HEIGHT: f64 = 3.0;
+
+    let seconds = work.summary.limits.deadline?;
+    let needed = work.summary.baseline_seconds(row_of(&work.law.typical)) / seconds;
+    let highest = simulated.marks.iter().map(|mark| mark.y).fold(0.0, f64::max);
+    if !(1.0..=MOST_HEIGHT * highest).contains(&needed) {
+        return None;
+    }
+
+    let label = format!("deadline {}", number::seconds(seconds));
+    Some(ChartLine::new(label, Stroke::Limit, simulated.marks.iter().map(|mark| (mark.x, needed)).collect()))
 }
 
 /// There are no bands for a gap that the measurements do not have, or that would squeeze the curve against the x axis.

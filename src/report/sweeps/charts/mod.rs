@@ -7,7 +7,7 @@
 //! | any other | all curves, unless they are too many; the bands of the typical curve; Gunther's fit to a falling one |
 //!
 //! Without a falling curve, Gunther's law is drawn on the typical one, or else gets a panel of its own.
-//! Finished runs and quality follow if they vary. Cost follows if it varies and completes a row.
+//! Finished runs and quality follow if they vary. Cost follows if it varies, and completes a row or has a budget.
 
 mod bands;
 pub(in crate::report) mod caption;
@@ -114,7 +114,7 @@ impl Parts {
 
         parts.add_each(outcome_panels::finished_runs(first));
         parts.add_each(outcome_panels::quality(first));
-        if !has_costs && !parts.panels.len().is_multiple_of(2) {
+        if !has_costs && (summary.limits.budget.is_some() || !parts.panels.len().is_multiple_of(2)) {
             parts.add_each(outcome_panels::cost(first));
         }
         parts.add_measurements(first);

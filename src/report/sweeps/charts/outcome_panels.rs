@@ -3,7 +3,7 @@
 use crate::experiment::advice::QUALITY_TOLERANCE;
 use crate::experiment::summary::shown_curve::{ShownCurve, ShownTeam};
 use crate::report::render::chart::axis::ChartAxis;
-use crate::report::render::chart::panel_chart::{ChartLine, ChartMark, ChartPanel};
+use crate::report::render::chart::panel_chart::{ChartLine, ChartMark, ChartPanel, Stroke};
 use crate::report::render::number;
 use crate::report::sweeps::charts::comparison::Comparison;
 use crate::report::sweeps::charts::curves::DrawnCurves;
@@ -68,6 +68,14 @@ fn cost_beside(work: &DrawnCurves<'_>, curve: &ShownCurve) -> Option<ChartPanel>
     let mut panel = panel(work, &title, axis, curve, &|curve| marks_of(work, curve, |team| team.cost));
     if let [line] = &mut panel.lines[..] {
         line.label.push_str(" a run");
+    }
+    if let Some(budget) = summary.limits.budget
+        && has_varying_cost(&panel)
+        && panel.marks().any(|mark| mark.y > budget)
+        && let Some(line) = panel.lines.first()
+    {
+        let points = line.marks.iter().map(|mark| (mark.x, budget)).collect();
+        panel.lines.push(ChartLine::new(format!("budget {}", (panel.y.shown)(budget)), Stroke::Limit, points));
     }
     // The steps of a workflow can have prices of their own.
     if !summary.is_workflow

@@ -1,6 +1,7 @@
 //! The metric columns of a table of points, and the columns for the scaling laws that all kinds of sweep share.
 
 use crate::experiment::SweepResult;
+use crate::experiment::size_search::LimitStanding;
 use crate::experiment::summary::SweepSummary;
 use crate::report::render::number;
 use crate::report::render::table::Cell;
@@ -46,6 +47,15 @@ pub(crate) enum SpareColumn {
     SecondTime,
     Speedup,
     Cost,
+}
+
+/// Returns the share of each team's runs that meet the deadline, unless the marks say it all: every team is on time
+/// either always or never.
+pub(crate) fn on_time_column(standings: &[LimitStanding]) -> Option<GridColumn> {
+    let shares = standings.iter().map(|standing| standing.on_time);
+    let is_telling = shares.clone().flatten().any(|share| share > 0.0 && share < 1.0);
+    let cells = shares.map(|share| share.map(|share| Cell::shown(Some(share), number::percent_of)).unwrap_or_default());
+    is_telling.then(|| GridColumn::new("on_time", "on time", ColumnRole::Kept, cells.collect()))
 }
 
 impl GridColumn {

@@ -16,7 +16,9 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::experiment::SweepResult;
 use crate::experiment::advice::group_rows;
+use crate::experiment::optimal::Shortfall;
 use crate::experiment::result::{axis_name, is_agents};
+use crate::experiment::size_search::LimitStanding;
 use crate::experiment::sweep::table_reader::EXTRAPOLATED_COLUMN;
 use crate::problem::one_line;
 use crate::report::document::{Detail, Document, TableFit};
@@ -28,7 +30,9 @@ use crate::report::wording::terms::Terms;
 use crate::report::wording::{conditions, team_names};
 use arrangement::{Arrangement, VaryingAxes, first_row};
 pub(crate) use bars::{CurveBars, SpeedupBar, with_bars};
-pub(crate) use columns::{ColumnRole, GridColumn, SpareColumn, gunther_column, law_columns, speedup_format};
+pub(crate) use columns::{
+    ColumnRole, GridColumn, SpareColumn, gunther_column, law_columns, on_time_column, speedup_format,
+};
 
 /// The line limit of a table that fits a screen.
 const MOST_LINES: usize = 30;
@@ -69,6 +73,51 @@ pub(crate) enum PointMark {
     /// The last point of a curve on which more agents keep helping.
     Open,
     Overloaded,
+    Late,
+    OverBudget,
+    /// The runs cannot tell whether the team meets the deadline and the budget.
+    Undecided,
+}
+
+impl PointMark {
+    /// Returns the mark of a team that misses a limit, or comes close to that.
+    pub(crate) fn for_standing(standing: &LimitStanding) -> PointMark {
+        match standing.shortfall {
+            Some(Shortfall::Late) => PointMark::Late,
+            Some(Shortfall::OverBudget) => PointMark::OverBudget,
+            Some(Shortfall::CloseToDeadline | Shortfall::CloseToBudget) => PointMark::Undecided,
+            Some(Shortfall::Incomplete) | None => PointMark::None,
+        }
+    }
+
+    /// Explains those `marks` that occur. `advised` is the meaning of the star.
+    pub(crate) fn legend(marks: &[PointMark], advised: &str) -> Vec<String> {
+        let advised = format!("* {advised}.");
+        let meanings = [
+            (PointMark::Advised, advised.as_str()),
+            (PointMark::Open, "+ more agents keep helping."),
+            (PointMark::Overloaded, "! overloaded."),
+            (PointMark::Late, "! late."),
+            (PointMark::OverBudget, "$ over budget."),
+            (PointMark::Undecided, "? too close to call."),
+        ];
+        let used = meanings.into_iter().filter(|(mark, _)| marks.contains(mark));
+        used.map(|(_, meaning)| meaning.to_owned()).collect()
+    }
+
+    /// Appends the sign to a cell. An unmarked cell is padded to the same width, so that the figures line up.
+    pub(crate) fn add_to(self, cell: &mut Cell) {
+        let (sign, tint) = match self {
+            PointMark::None => ("  ", cell.tint),
+            PointMark::Advised => (" *", Tint::Good),
+            PointMark::Open => (" +", cell.tint),
+            PointMark::Overloaded | PointMark::Late => (" !", Tint::Bad),
+            PointMark::OverBudget => (" $", Tint::Bad),
+            PointMark::Undecided => (" ?", cell.tint),
+        };
+        cell.shown.push_str(sign);
+        cell.tint = tint;
+    }
 }
 
 /// The points of a sweep with their metrics, before they are laid out.
@@ -318,17 +367,9 @@ impl GridData<'_> {
 
         let marks: Vec<PointMark> = rows.iter().map(|row| row.map_or(PointMark::None, |row| self.marks[row])).collect();
         if figure.role == ColumnRole::Main && marks.iter().any(|mark| *mark != PointMark::None) {
-            // Unmarked cells are padded to the width of a mark, so that the metrics line up.
             column.title.push_str("  ");
             for (cell, mark) in cells.iter_mut().zip(marks) {
-                let (sign, tint) = match mark {
-                    PointMark::None => ("  ", cell.tint),
-                    PointMark::Advised => (" *", Tint::Good),
-                    PointMark::Open => (" +", cell.tint),
-                    PointMark::Overloaded => (" !", Tint::Bad),
-                };
-                cell.shown.push_str(sign);
-                cell.tint = tint;
+                mark.add_to(cell);
             }
         }
         PlacedColumn { column, group, cells }
@@ -393,17 +434,7 @@ impl GridData<'_> {
 
     /// Explains the marks that occur. `advised` is the meaning of the star.
     pub(crate) fn legend(&self, advised: &str) -> Vec<String> {
-        let mut parts = Vec::new();
-        if self.marks.contains(&PointMark::Advised) {
-            parts.push(format!("* {advised}."));
-        }
-        if self.marks.contains(&PointMark::Open) {
-            parts.push("+ more agents keep helping.".to_owned());
-        }
-        if self.marks.contains(&PointMark::Overloaded) {
-            parts.push("! overloaded.".to_owned());
-        }
-        parts
+        PointMark::legend(&self.marks, advised)
     }
 }
 

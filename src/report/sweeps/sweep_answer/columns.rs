@@ -13,7 +13,8 @@ use crate::report::render::number;
 use crate::report::render::table::Cell;
 use crate::report::sweeps::point_grid::ColumnRole::{Kept, Main, SingleAxis, Spare};
 use crate::report::sweeps::point_grid::{
-    CurveBars, GridColumn, GridData, PointMark, SpareColumn, SpeedupBar, gunther_column, law_columns, speedup_format,
+    CurveBars, GridColumn, GridData, PointMark, SpareColumn, SpeedupBar, gunther_column, law_columns, on_time_column,
+    speedup_format,
 };
 use crate::report::sweeps::request_table::{self, RequestRow};
 use crate::report::sweeps::sweep_answer::spending::{Spending, choices_by_cost};
@@ -51,6 +52,7 @@ pub(super) fn grid_data<'a>(view: &SweepView<'a>, is_detailed: bool) -> GridData
         ],
     };
 
+    columns.extend(on_time_column(&view.findings.search.standings));
     columns.extend(likely_range_column(view));
     columns.extend(measured::columns::of(sweep, &view.findings));
 
@@ -234,13 +236,15 @@ fn marks(view: &SweepView<'_>) -> Vec<PointMark> {
             *mark = PointMark::Overloaded;
         }
     }
+    for (mark, standing) in marks.iter_mut().zip(&view.findings.search.standings) {
+        *mark = PointMark::for_standing(standing);
+    }
     for row in view.starred_rows() {
         marks[row] = PointMark::Advised;
     }
     // The headline says enough about a single condition.
-    if let Some(search) = view.findings.search.get()
-        && view.advice.groups.len() > 1
-    {
+    if view.advice.groups.len() > 1 {
+        let search = &view.findings.search;
         let curves = search.open.iter().filter_map(|open| view.curves.iter().find(|curve| curve.contains(&open.row)));
         for &largest in curves.filter_map(|curve| curve.last()) {
             marks[largest] = PointMark::Open;

@@ -76,13 +76,16 @@ fn searched_conditions(view: &SweepView<'_>) -> Option<Vec<String>> {
     advised.retain(|&row| !view.findings.summary.is_scaled(row));
     if advised.len() == group_count {
         lines.push(advice_across_conditions(view, &advised, false));
+    } else if let [row] = advised[..] {
+        let condition = searched::conditions_of(view, &advised);
+        lines.push(format!("Use {} {condition}: {}.", view.team_in_words(row), figures(view, row)));
     } else if !advised.is_empty() {
         lines.push(format!("Use {} {}.", range_of_teams(view, &advised), searched::conditions_of(view, &advised)));
     }
     if let Some(contest) = limited.first() {
         let words = searched::selection_words(view, contest);
         let missed: Vec<usize> = fixed_groups.filter(|(_, choice)| choice.is_none()).map(|(rows, _)| rows[0]).collect();
-        lines.extend((!advised.is_empty()).then(|| words.rule_for_each()));
+        lines.extend((!advised.is_empty()).then(|| words.rule_for_each(advised.len())));
         lines.extend((!missed.is_empty()).then(|| words.none_shown(&searched::conditions_of(view, &missed))));
     }
 
@@ -209,33 +212,14 @@ fn explain_lower_work_rate(view: &SweepView<'_>, advised: usize) -> Option<Strin
     })
 }
 
-/// Returns the advice on rows that share their conditions.
-pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<TeamChoice>) -> Vec<String> {
-    for_group_provided(view, rows, choice, view.proviso.as_deref())
-}
-
-/// Names the best of some rows without advising it. `scope` opens the sentence.
-pub(super) fn among_rows(
-    view: &SweepView<'_>,
-    rows: &[usize],
-    choice: Option<TeamChoice>,
-    scope: &str,
-) -> Option<String> {
-    for_group_provided(view, rows, choice, Some(scope)).into_iter().next()
-}
-
 /// Returns true if one agent was not tried, but is faster than the `advised` team.
 pub(super) fn loses_to_untried_agent(view: &SweepView<'_>, advised: usize) -> bool {
     let rows: Vec<usize> = (0..view.sweep.rows.len()).collect();
     speedup_over_untried_single_agent(view, &rows, advised, None).is_some_and(loses_to_one_agent)
 }
 
-fn for_group_provided(
-    view: &SweepView<'_>,
-    rows: &[usize],
-    choice: Option<TeamChoice>,
-    proviso: Option<&str>,
-) -> Vec<String> {
+/// Returns the advice on rows that share their conditions.
+pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<TeamChoice>) -> Vec<String> {
     // Measurements of real teams can overrule the simulation.
     if let Some(lines) = overruling_among(view.sweep, &view.findings, rows) {
         return lines;
@@ -245,6 +229,9 @@ fn for_group_provided(
     }
     let Some(choice) = choice else { return explain_no_advice(view, rows) };
     let Some(team) = view.advice.outcomes[choice.team] else { return explain_no_advice(view, rows) };
+    if adds_only_work(view, choice.team) {
+        return cost_of_each_size(view, rows);
+    }
     let summary = format!("{}: {}", view.team_in_words(choice.team), figures(view, choice.team));
     if rows.len() == 1 {
         // The percentiles of a stream already show how much its tasks vary.
@@ -263,7 +250,7 @@ fn for_group_provided(
     let speedup = speedup_over_untried_single_agent(view, rows, choice.team, team.correction);
     let first_line = if speedup.is_some_and(loses_to_one_agent) {
         format!("One agent is faster than the best team tried. That team is {summary}")
-    } else if let Some(proviso) = proviso {
+    } else if let Some(proviso) = &view.proviso {
         format!("{proviso}, the best is {summary}")
     } else if view.findings.focus.subject.real_run().is_some() {
         format!("The best guess from one run is {summary}")
@@ -290,21 +277,53 @@ fn for_group_provided(
     lines
 }
 
+/// Returns true if one agent is `advised` only because the job is a single piece, to which each further agent adds calls.
+/// Such a team, like a debate, is meant to give better answers, and the simulation shows only what it costs.
+pub(super) fn adds_only_work(view: &SweepView<'_>, advised: usize) -> bool {
+    let [curve] = &view.curves[..] else { return false };
+    let is_single_piece = view.sweep.width == Some(1) && view.is_along_agents() && curve.len() > 1;
+    let is_about_time = view.metric == "makespan_s" && view.findings.focus.limits.is_empty();
+    if !is_single_piece || !is_about_time || view.sweep.rows[advised].agents > 1 {
+        return false;
+    }
+
+    let tokens: Option<Vec<f64>> = curve.iter().map(|&row| Some(view.advice.outcomes[row]?.tokens)).collect();
+    tokens.is_some_and(|tokens| tokens.windows(2).all(|pair| pair[1] > (1.0 + NOTABLE) * pair[0]))
+}
+
+/// Returns "Each agent adds work. 1 agent: 15.0 s and $0.0090; 3 agents: ...", for the first sizes and the last.
+fn cost_of_each_size(view: &SweepView<'_>, rows: &[usize]) -> Vec<String> {
+    let mut named = rows.to_vec();
+    named.sort_by_key(|&row| view.sweep.rows[row].agents);
+    let last = named.len() - 1;
+    named.drain(last.min(MOST_NAMED - 1)..last);
+
+    let sizes = named.iter().map(|&row| format!("{} for {}", figures(view, row), view.sweep.rows[row].agents));
+    vec![
+        format!("Each agent adds work: {}.", sizes.collect::<Vec<_>>().join("; ")),
+        "No team is faster than one agent. Whether a team answers better is not simulated.".to_owned(),
+    ]
+}
+
 /// Returns the trade-off of an open curve, or the outcome of a selection within limits.
 fn for_searched_group(view: &SweepView<'_>, rows: &[usize], choice: Option<TeamChoice>) -> Option<Vec<String>> {
-    let search = view.findings.search.get()?;
+    let search = &view.findings.search;
     let first_row = *rows.first()?;
     let beyond_log = choice.map(|choice| beyond_log::lines(view, choice.team)).unwrap_or_default();
     if let Some(open) = search.open_at(first_row) {
         return Some([searched::trade_off_words(view, open).lines(), beyond_log].concat());
     }
 
-    let words = searched::selection_words(view, search.limited_at(first_row)?);
-    let Some(TeamChoice { team, .. }) = choice else { return Some(words.answer()) };
+    let contest = search.limited_at(first_row)?;
+    let words = searched::selection_words(view, contest);
+    let exact_times = searched::exact_times_line(contest);
+    let Some(TeamChoice { team, .. }) = choice else {
+        return Some(searched::without_team(view, rows, words).into_iter().chain(exact_times).collect());
+    };
     let speedup = speedup_clause(view, team, view.advice.outcomes[team]?.correction).unwrap_or_default();
     let advice = format!("Use {}: {}{speedup}.", view.team_in_words(team), figures(view, team));
     let reason: Vec<String> = [words.reason()].into_iter().chain(words.other_sizes()).collect();
-    Some([vec![advice, reason.join(" ")], beyond_log].concat())
+    Some([vec![advice], Vec::from_iter(exact_times), vec![reason.join(" ")], beyond_log].concat())
 }
 
 /// Returns ", 6.6 times as fast as one" for the `advised` team of a single curve, if it is faster than one agent.
@@ -568,11 +587,33 @@ fn advice_across_conditions(view: &SweepView<'_>, advised: &[usize], has_gaps: b
     if has_gaps {
         return format!("Use {team}{ties}.");
     }
+    if let Some(costs) = costs_of_models(view, advised, first) {
+        return format!("Use {team}: {costs}{ties}.");
+    }
     if axis_names.iter().copied().all(conditions::is_singular_noun) {
         return format!("Use {team} for every {conditions} tried{ties}.");
     }
     let keys: Vec<String> = axis_names.iter().copied().map(conditions::title).collect();
     format!("Use {team} for all tested values of {}{ties}.", listed(&keys))
+}
+
+/// Returns "24.0 s, for $0.13 with model A or $0.27 with model B", if only the prices differ between a few `advised`
+/// rows, which all have the team of the row `first`.
+fn costs_of_models(view: &SweepView<'_>, advised: &[usize], first: usize) -> Option<String> {
+    let [axis] = varied_conditions(view)[..] else { return None };
+    let is_same_team = advised.iter().all(|&row| view.team(row) == view.team(first));
+    if view.sweep.axes[axis] != "prices.model" || !is_same_team || advised.len() > MOST_NAMED || view.has_guessed_cost()
+    {
+        return None;
+    }
+
+    let mut costs = Vec::new();
+    for &row in advised {
+        let cost = number::money(view.advice.outcomes[row]?.cost?.mean);
+        costs.push(format!("{cost} {}", searched::conditions_of(view, &[row])));
+    }
+    let time = outcome::time_and_quality(view.advice.outcomes[first].as_ref()?, "");
+    Some(format!("{time}, for {}", costs.join(" or ")))
 }
 
 /// Returns the condition axes that the sweep varies, except for `scaling`.

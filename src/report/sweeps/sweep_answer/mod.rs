@@ -39,7 +39,7 @@ use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::demand::Demand;
 use crate::experiment::summary::findings::{Claim, Finding};
 use crate::experiment::{PointResult, SweepResult};
-use crate::prediction::answer::{Findings, VerdictBasis};
+use crate::prediction::answer::{AdvisedRow, Findings, VerdictBasis};
 use crate::problem::Note;
 use crate::report::document::{Detail, Document};
 use crate::report::measured::advice::overruling;
@@ -352,11 +352,9 @@ impl<'a> SweepAnswer<'a> {
     /// Returns the title of the chart of a single curve, if the simulation alone advises one of its teams.
     fn title_with_advice(&self) -> Option<String> {
         let [row] = self.view.starred_rows()[..] else { return None };
-        if size_reasons::is_plain_advice(&self.view) && !headline::loses_to_untried_agent(&self.view, row) {
-            self.title_advising(row)
-        } else {
-            None
-        }
+        let leads_with_team =
+            !headline::loses_to_untried_agent(&self.view, row) && !headline::adds_only_work(&self.view, row);
+        if size_reasons::is_plain_advice(&self.view) && leads_with_team { self.title_advising(row) } else { None }
     }
 
     /// Returns a title that advises a row, if the sweep is a single curve that rests on the simulation alone.
@@ -541,8 +539,7 @@ impl<'a> SweepAnswer<'a> {
 
     fn note_on_search(&self) -> Option<String> {
         let findings = self.findings();
-        let is_searched =
-            findings.search.get().is_some_and(|search| search.covers_gaps) && !findings.decision.advised.is_empty();
+        let is_searched = findings.search.covers_gaps && !findings.decision.advised.is_empty();
         is_searched.then(|| advice::SIZES_WERE_SEARCHED.to_owned())
     }
 
@@ -638,26 +635,29 @@ impl<'a> SweepAnswer<'a> {
             let advised = self.view.advised_rows().into_iter().find(|row| rows.contains(row))?;
             return Some(headline::advice_by_work_rate(&self.view, advised));
         }
-        let choice = self.view.advice.choose(rows);
-        match self.scope_of_rows() {
-            Some(scope) => headline::among_rows(&self.view, rows, choice, scope),
-            None => headline::for_group(&self.view, rows, choice).into_iter().next(),
-        }
+        let choice = self.view.advice.choice(rows);
+        headline::for_group(&self.view, rows, choice).into_iter().next()
     }
 
-    /// Returns the words that must open a sentence on the best of the rows, because a search, a deadline or a budget
-    /// decides which team is advised. Returns `None` if the best of the rows is the advice.
-    pub(crate) fn scope_of_rows(&self) -> Option<&'static str> {
-        let focus = &self.findings().focus;
-        if focus.subject != Subject::Teams {
-            return None;
+    /// Returns the team that the headline names under each condition, with the other teams that tie with it. If shared
+    /// slots are swept, their advice includes the concurrency.
+    pub(crate) fn chosen_rows(&self) -> Vec<AdvisedRow> {
+        if !self.advised_slots.is_empty() {
+            return self.advised_slots.iter().copied().map(AdvisedRow::imposed).collect();
         }
-        match (focus.limits.deadline, focus.limits.budget) {
-            (None, None) => focus.has_open_sizes.then_some("Of the sizes in rows"),
-            (Some(_), None) => Some("Of the sizes in rows, and without the deadline"),
-            (None, Some(_)) => Some("Of the sizes in rows, and without the budget"),
-            (Some(_), Some(_)) => Some("Of the sizes in rows, and without the deadline and the budget"),
+
+        let findings = self.findings();
+        let mut chosen = findings.decision.advised.clone();
+        // The JSON of a pool lists a row without rivals as advised, and the same script has to read a table with conflicts.
+        if chosen.is_empty() && findings.rates().is_some_and(|rates| rates.job.is_table()) {
+            let unrivalled = findings.decision.by_settings.iter().filter(|(rows, _)| rows.len() == 1);
+            chosen.extend(unrivalled.filter_map(|(_, row)| row.map(AdvisedRow::imposed)));
         }
+        for AdvisedRow { row, ties, .. } in &mut chosen {
+            // One agent is the same team under every architecture.
+            ties.retain(|&tie| self.view.team(tie) != self.view.team(*row));
+        }
+        chosen
     }
 
     /// Returns the rows that the table marks as advised.
@@ -667,16 +667,22 @@ impl<'a> SweepAnswer<'a> {
 
     /// Returns each selection under a deadline or a budget that has found no team, with the sentence that says so.
     pub(crate) fn missed_limits(&self) -> Vec<(&OptimalResult, String)> {
-        let contests = searched::limited_contests(&self.view).iter();
-        let missed = contests.filter(|contest| contest.selection.result.advised().is_none());
-        missed
-            .map(|contest| (&contest.selection.result, searched::selection_words(&self.view, contest).why_no_team()))
-            .collect()
-    }
+        let contests = searched::limited_contests(&self.view);
+        let missed: Vec<_> = contests.iter().filter(|contest| contest.selection.result.advised().is_none()).collect();
+        let rows: Vec<usize> = missed.iter().map(|contest| contest.rows[0]).collect();
 
-    /// Returns true if the teams of two rows have the same name, as one agent has under every architecture.
-    pub(crate) fn is_same_team(&self, one: usize, other: usize) -> bool {
-        self.view.team(one) == self.view.team(other)
+        let mut sentences = Vec::new();
+        for contest in &missed {
+            let words = searched::selection_words(&self.view, contest);
+            // If a team is advised under another condition, the sentence must say where there is none.
+            let sentence = if missed.len() < contests.len() {
+                words.none_shown(&searched::conditions_of(&self.view, &rows))
+            } else {
+                words.why_no_team()
+            };
+            sentences.push((&contest.selection.result, sentence));
+        }
+        sentences
     }
 }
 

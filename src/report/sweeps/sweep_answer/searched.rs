@@ -1,6 +1,8 @@
 //! The headline where a search departs from the usual rule: more agents keep helping, or a deadline or a budget decides.
 
 use crate::experiment::advice::{Subject, TimeMetric};
+use crate::experiment::causes::RemedyGoal;
+use crate::experiment::optimal::LargerTeams;
 use crate::experiment::size_search::{LimitedContest, OpenContest};
 use crate::problem::plural;
 use crate::report::listed;
@@ -8,20 +10,20 @@ use crate::report::render::number;
 use crate::report::selection::optimal_answer::{AskedBy, OptimalWords};
 use crate::report::sweeps::sweep_answer::size_reasons::is_plain_advice;
 use crate::report::sweeps::sweep_answer::view::SweepView;
-use crate::report::wording::conditions;
 use crate::report::wording::outcome::between;
 use crate::report::wording::trade_off::TradeOffWords;
+use crate::report::wording::{causes, conditions};
 use crate::scenario::ScenarioFile;
 
 /// A sentence names at most this many conditions.
 const MOST_NAMED: usize = 2;
 
 pub(super) fn open_contests<'a>(view: &'a SweepView<'_>) -> &'a [OpenContest] {
-    view.findings.search.get().map_or(&[], |search| &search.open)
+    &view.findings.search.open
 }
 
 pub(super) fn limited_contests<'a>(view: &'a SweepView<'_>) -> &'a [LimitedContest] {
-    view.findings.search.get().map_or(&[], |search| &search.limited)
+    &view.findings.search.limited
 }
 
 pub(super) fn trade_off_words<'a>(view: &SweepView<'_>, open: &'a OpenContest) -> TradeOffWords<'a> {
@@ -41,6 +43,26 @@ pub(super) fn selection_words<'a>(view: &SweepView<'_>, contest: &'a LimitedCont
         quotes_spending: result.question.budget.is_some() || !(view.hides_tokens || view.has_guessed_cost()),
         omits_architecture: result.question.variants.len() == 1,
     }
+}
+
+/// Says that no team of these `rows` meets the limits, which team comes closest, and what holds the largest one back.
+pub(super) fn without_team(view: &SweepView<'_>, rows: &[usize], words: OptimalWords<'_>) -> Vec<String> {
+    let is_cause_unnamed = matches!(words.larger_teams, Some(LargerTeams::NoMoreTasks | LargerTeams::LevelledOff));
+    let diagnosis = view.findings.diagnosis().filter(|(row, _)| is_cause_unnamed && rows.contains(row));
+    let bottleneck = diagnosis.and_then(|(_, diagnosis)| diagnosis.largest(RemedyGoal::Time));
+    let Some((_, finding)) = bottleneck.filter(|(_, finding)| !finding.cause.is_about_tasks()) else {
+        return words.answer();
+    };
+
+    let mut lines = OptimalWords { larger_teams: None, ..words }.answer();
+    lines.push(format!("Larger teams are unlikely to help. The bottleneck is {}.", causes::name(&finding.cause)));
+    lines
+}
+
+/// Names the smaller team that is on time if the stated times of the tasks are exact.
+pub(super) fn exact_times_line(contest: &LimitedContest) -> Option<String> {
+    let team = plural(contest.size_with_exact_times?, "agent");
+    Some(format!("That assumes that the stated times vary by 50 %. If they are exact, use {team} (--spread 0)."))
 }
 
 /// Says that more agents keep helping under every condition, with the range of the times at each size.

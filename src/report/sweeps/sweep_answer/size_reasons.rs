@@ -18,7 +18,7 @@ pub(super) fn is_plain_advice(view: &SweepView<'_>) -> bool {
 pub(super) fn of_choice(view: &SweepView<'_>, choice: TeamChoice) -> Option<SizeReason> {
     let is_by_time = choice.among == FastestAmong::All && !view.advice.minimises_metric();
     let summary = &view.findings.summary;
-    let follows_usual_rule = !summary.has_limits && !summary.is_open(choice.team);
+    let follows_usual_rule = summary.limits.is_empty() && !summary.is_open(choice.team);
     if is_by_time && follows_usual_rule && is_plain_advice(view) {
         summary.size_reason(choice.team, choice.fastest)
     } else {

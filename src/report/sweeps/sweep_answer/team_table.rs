@@ -1,7 +1,7 @@
 //! The table that sets a few teams side by side, one in each row. `compare` and a sweep of architectures share it.
 
 use crate::problem::one_line;
-use crate::report::render::table::{Cell, Column, Table, Tint};
+use crate::report::render::table::{Cell, Column, Table};
 use crate::report::sweeps::point_grid::{ColumnRole, GridColumn, GridData, PointMark};
 use crate::report::sweeps::sweep_answer::columns::describe_calls;
 use crate::report::sweeps::sweep_answer::view::SweepView;
@@ -35,17 +35,10 @@ impl TeamTable<'_> {
 
     fn marked_cell(&self, figure: &GridColumn, row: usize) -> Cell {
         let mut cell = figure.cells[row].clone();
-        if figure.role != ColumnRole::Main {
-            return cell;
+        if figure.role == ColumnRole::Main {
+            self.points.marks[row].add_to(&mut cell);
         }
-        let (mark, tint) = match self.points.marks[row] {
-            PointMark::Advised => (" *", Tint::Good),
-            PointMark::Open => (" +", cell.tint),
-            PointMark::Overloaded => (" !", Tint::Bad),
-            PointMark::None => ("  ", cell.tint),
-        };
-        cell.shown.push_str(mark);
-        cell.tinted(tint)
+        cell
     }
 
     /// Adds the column of the causes that delay a team but not the fastest one, if there are any.
@@ -69,12 +62,8 @@ impl TeamTable<'_> {
 
     /// Returns the sentences that explain the mark and the calls of the `table`.
     pub(crate) fn legend(&self, table: &Table) -> Vec<String> {
-        let mut legend = Vec::new();
-        for (mark, meaning) in [(PointMark::Advised, "* advised."), (PointMark::Overloaded, "! overloaded.")] {
-            if self.rows.iter().any(|&row| self.points.marks[row] == mark) {
-                legend.push(meaning.to_owned());
-            }
-        }
+        let marks: Vec<PointMark> = self.rows.iter().map(|&row| self.points.marks[row]).collect();
+        let mut legend = PointMark::legend(&marks, "advised");
         if table.columns().iter().any(|column| column.key == "calls") {
             legend.extend(describe_calls(self.view.sweep));
         }

@@ -50,8 +50,8 @@ pub(super) fn add_to_caption(view: &SweepView<'_>, chart: &mut PanelChart) {
     let mut ringed: Vec<_> = view.findings.decision.advised.iter().collect();
     ringed.retain(|advice| verdicts.of_row(advice.row).is_some_and(|verdict| curves.contains(&verdict.id)));
 
-    let open = view.findings.search.get().map_or(&[][..], |search| &search.open);
-    if let [contest] = open
+    let open = &view.findings.search.open;
+    if let [contest] = &open[..]
         && view.advice.groups.len() == 1
     {
         let sizes = searched::trade_off_words(view, contest).sizes();

@@ -66,7 +66,7 @@ impl SweepReport<'_> {
             "scenario": self.sweep.scenario,
             "verdict": verdict,
             "points": self.sweep.rows.len(),
-            "of_points": self.origin.points,
+            "of_points": self.origin.points.max(self.sweep.rows.len()),
             "missing_shards": self.origin.missing_shards.as_ref().map(|(shards, _)| shards),
             "runs": counts.runs,
             "completed": counts.completed,
@@ -138,7 +138,7 @@ impl SweepReport<'_> {
         assumed.extend(answer.tested_assumptions());
         assumed.push(words::SIMULATED_AGENTS.to_owned());
         sections.push(Section::open(assumptions::HEADING, list_of(&assumed)));
-        let method = list_of(&words::describe_method(self.sweep, &self.origin, answer.summary().has_limits));
+        let method = list_of(&words::describe_method(self.sweep, &self.origin, !answer.summary().limits.is_empty()));
         sections.push(Section { heading: "Method", body: method, is_folded: true });
         sections.push(Section::open("How to repeat it", self.how_to_repeat()));
         page.sections(sections);

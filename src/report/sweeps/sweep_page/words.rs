@@ -34,7 +34,7 @@ pub(super) fn team_to_show<'a>(sweep: &'a SweepResult, findings: &Findings, rows
 
     let teams = rows.iter().map(|&row| &sweep.rows[row]);
     let is_scaled = teams.clone().any(|row| sweep.is_scaled(row));
-    if !is_scaled && let Some(choice) = findings.teams.choose(rows) {
+    if !is_scaled && let Some(choice) = findings.teams.choice(rows) {
         return Some(&sweep.rows[choice.team]);
     }
     // An unreliable team is shown only if no team is reliable.

@@ -34,24 +34,24 @@ const MIN_RATIO_AS_FACTOR: f64 = 2.0;
 /// Returns the advice, its cost, how often each team wins, the axis that matters most, and the best team for scaled
 /// work. Last come a warning if more runs could change the advice, and the parameters of the advised architectures.
 pub(crate) fn headline(summary: &SweepSummary) -> Vec<String> {
-    headline_lines(summary, summary.states_tokens(), None)
+    headline_lines(summary, summary.states_tokens())
 }
 
 /// Like [`headline`], but gives the tokens even if the scenario states none, because programs find lines by position.
-pub(super) fn json_headline(summary: &SweepSummary, scope: Option<&str>) -> Vec<String> {
+pub(super) fn json_headline(summary: &SweepSummary) -> Vec<String> {
     let shows_tokens = true;
-    headline_lines(summary, shows_tokens, scope)
+    headline_lines(summary, shows_tokens)
 }
 
-fn headline_lines(summary: &SweepSummary, shows_tokens: bool, scope: Option<&str>) -> Vec<String> {
+fn headline_lines(summary: &SweepSummary, shows_tokens: bool) -> Vec<String> {
     let Some(main) = summary.parts.first() else { return vec!["The sweep has no finished point.".to_owned()] };
     let mut lines = Vec::new();
 
-    let general_advice = advice_for_varying_winners(main, scope);
+    let general_advice = advice_for_varying_winners(main);
     let has_varying_winners = general_advice.is_some();
-    lines.extend(general_advice.or_else(|| leader_advice(summary, main, scope)));
+    lines.extend(general_advice.or_else(|| leader_advice(summary, main)));
     if (main.best.has_prices || shows_tokens)
-        && let Some(cost) = cost(main, scope)
+        && let Some(cost) = cost(main)
     {
         lines.push(match cheaper_team_sentence(main) {
             Some(cheaper) => format!("{cost} {cheaper}"),
@@ -65,7 +65,7 @@ fn headline_lines(summary: &SweepSummary, shows_tokens: bool, scope: Option<&str
 
     lines.extend(effects(main, summary.is_sampled));
     if let Some(scaled_part) = summary.parts.get(1) {
-        lines.extend(leader_advice(summary, scaled_part, scope));
+        lines.extend(leader_advice(summary, scaled_part));
     }
     let has_marks = false;
     lines.extend(unsettled(summary, has_marks));
@@ -77,7 +77,7 @@ fn headline_lines(summary: &SweepSummary, shows_tokens: bool, scope: Option<&str
 /// agents. Depending on the conditions, `self_claim` or `preassigned` is best."
 ///
 /// The advice does not count the wins, because the counts vary with the seed.
-fn advice_for_varying_winners(part: &WorkSummary, scope: Option<&str>) -> Option<String> {
+fn advice_for_varying_winners(part: &WorkSummary) -> Option<String> {
     let best = &part.best;
     let leader = best.standings.first()?;
     let wins_everywhere = leader.wins >= best.advised.len();
@@ -90,8 +90,8 @@ fn advice_for_varying_winners(part: &WorkSummary, scope: Option<&str>) -> Option
     let most_agents = size_ranges.map(|(_, most)| most).max()?;
     let sizes = range_start(fewest_agents, most_agents) + &plural(most_agents, "agent");
     let mut sentences = vec![match size_trend(best) {
-        Some(trend) => format!("{} {sizes}: {trend}.", opening_words(part, scope)),
-        None => format!("{} {sizes}.", opening_words(part, scope)),
+        Some(trend) => format!("{} {sizes}: {trend}.", opening_words(part)),
+        None => format!("{} {sizes}.", opening_words(part)),
     }];
 
     // If some kind of team is good nearly everywhere, the best choice hardly depends on the conditions.
@@ -178,32 +178,25 @@ fn size_trend(best: &BestTeams) -> Option<String> {
 }
 
 /// Returns the words that precede the advised team.
-fn opening_words(part: &WorkSummary, scope: Option<&str>) -> String {
-    match scope {
-        _ if part.is_scaled => "For the highest scaled speedup, where the work grows with the team, use".to_owned(),
-        Some(scope) => format!("{scope}, the best is"),
-        None => "Use".to_owned(),
-    }
+fn opening_words(part: &WorkSummary) -> &'static str {
+    if part.is_scaled { "For the highest scaled speedup, where the work grows with the team, use" } else { "Use" }
 }
 
 /// Names the team with the most wins, or says that no team is advised. Returns `None` if the sweep offers no choice.
 ///
 /// For example: "Use 4 to 8 agents: `self_claim` and `preassigned` tie in all 6 conditions."
-fn leader_advice(summary: &SweepSummary, part: &WorkSummary, scope: Option<&str>) -> Option<String> {
+fn leader_advice(summary: &SweepSummary, part: &WorkSummary) -> Option<String> {
     let best = &part.best;
     let Some(leader) = best.standings.first() else {
         let work = if part.is_scaled { " of scaled work" } else { "" };
         let requirement = streams::requirement(part.has_overloads);
-        return Some(match scope {
-            Some(scope) => format!("{scope}, no team {requirement}{work}."),
-            None => format!("No team {requirement}{work}, so none is advised."),
-        });
+        return Some(format!("No team {requirement}{work}, so none is advised."));
     };
     if !best.has_choice {
         return None;
     }
 
-    let opening = opening_words(part, scope);
+    let opening = opening_words(part);
     let team = describe_team(leader, summary.architectures.len() > 1);
     let has_one_kind = leader.kinds.len() == 1;
     if best.conditions == 1 && has_one_kind {
@@ -234,7 +227,6 @@ fn leader_advice(summary: &SweepSummary, part: &WorkSummary, scope: Option<&str>
     };
     let advice = format!("{opening} {team}: {verdict}{extent}.");
     match size_trend(best) {
-        Some(trend) if scope.is_some() => Some(format!("{advice} The best teams need {trend}.")),
         Some(trend) => Some(format!("{advice} Use {trend}.")),
         None => Some(advice),
     }
@@ -305,19 +297,14 @@ fn describe_wins(part: &WorkSummary, first_rank: usize) -> String {
 }
 
 /// States the cost of the advised team: "The advised team costs $4.00 per run, 2.0 times as much as one agent."
-/// If there is a `scope`, another team may be advised.
-fn cost(part: &WorkSummary, scope: Option<&str>) -> Option<String> {
+fn cost(part: &WorkSummary) -> Option<String> {
     let best = &part.best;
     let comparison = match best.cost.as_ref()?.times_one_agent {
         Some((low, high)) if !part.is_scaled => compare_with_one_agent(low, high),
         _ => String::new(),
     };
-    let subject = if best.is_overruled && scope.is_some() {
-        "In the simulation, the best team in rows"
-    } else if best.is_overruled {
+    let subject = if best.is_overruled {
         "In the simulation, the advised team"
-    } else if best.has_choice && scope.is_some() {
-        "The best team in rows"
     } else if best.has_choice {
         "The advised team"
     } else {

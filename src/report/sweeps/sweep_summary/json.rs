@@ -41,9 +41,9 @@ fn loss_name(cause: &Cause) -> &'static str {
     if cause.resource.is_some() { "queues" } else { "other_waiting" }
 }
 
-/// Returns the value of the key `summary`. If there is a `scope`, the headline opens with it and gives no advice.
-pub(crate) fn to_json(summary: &SweepSummary, scope: Option<&str>) -> Value {
-    json_with_words(summary, &json_headline(summary, scope), conclusion(summary).as_deref())
+/// Returns the value of the key `summary`.
+pub(crate) fn to_json(summary: &SweepSummary) -> Value {
+    json_with_words(summary, &json_headline(summary), conclusion(summary).as_deref())
 }
 
 /// Returns the value of the key `summary`, with the given headline and conclusion.

@@ -101,8 +101,8 @@ fn check(files: impl Iterator<Item = ScenarioFile>) -> usize {
         };
         let mut short = long.clone();
         short.rows.retain(|row| row.agents <= 8);
-        let early = Answer::from_stored(short, &Focus::default(), "").to_json();
-        let late = Answer::from_stored(long.clone(), &Focus::default(), "").to_json();
+        let early = Answer::from_stored(short, None, &Focus::default(), "").to_json();
+        let late = Answer::from_stored(long.clone(), None, &Focus::default(), "").to_json();
         for (index, curve) in long.curves().iter().enumerate() {
             let fit = &early["fits"][index];
             let (top, last) = top_and_last(curve, 128);

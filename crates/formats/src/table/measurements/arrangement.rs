@@ -15,7 +15,7 @@ use crate::table::wanted_titles::WantedTitles;
 use crate::table::wide::{self, Preamble};
 use crate::table::{format, long};
 
-/// The only axis of a sweep whose column comes after the measured columns.
+/// The only axis of a sweep whose column can come after the measured columns.
 const SWEEP_MODEL: &str = "team.model";
 /// The column of a sweep that is fitted by default.
 const SWEEP_TIME: &str = "makespan_s.mean";
@@ -263,8 +263,7 @@ impl Producer {
     fn curve_columns(self, titles: &[String]) -> Option<Vec<String>> {
         match self {
             Producer::Hyperfine { .. } => Some(vec![hyperfine::COMMAND.to_owned()]),
-            Producer::Sweep | Producer::SweepPoints => Some(sweep_axes(titles, "runs")),
-            Producer::SweepRuns => Some(sweep_axes(titles, RUNS_REPLICATION)),
+            Producer::Sweep | Producer::SweepPoints | Producer::SweepRuns => Some(sweep_axes(titles)),
             Producer::Unknown => None,
         }
     }
@@ -444,11 +443,12 @@ fn check_fixed_work(
     }
 }
 
-/// Returns the columns of the settings that a sweep varies: the columns before `first_result`, and the model.
-fn sweep_axes(titles: &[String], first_result: &str) -> Vec<String> {
-    let leading = titles.iter().take_while(|title| *title != first_result);
-    let model = titles.iter().filter(|title| *title == SWEEP_MODEL);
-    leading.chain(model).cloned().collect()
+/// Returns the axes of a sweep's table. They end with the team size, except that the model may follow the results.
+fn sweep_axes(titles: &[String]) -> Vec<String> {
+    let is_last = |title: &String| ["agents", "runs", RUNS_REPLICATION].contains(&title.as_str());
+    let end = titles.iter().position(is_last).map_or(titles.len(), |last| last + usize::from(titles[last] == "agents"));
+    let (leading, results) = titles.split_at(end);
+    leading.iter().chain(results.iter().filter(|title| *title == SWEEP_MODEL)).cloned().collect()
 }
 
 /// Chooses the makespan over the number of agents, as far as the user has chosen nothing else.

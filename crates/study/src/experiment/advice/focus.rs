@@ -132,6 +132,16 @@ impl Focus {
         }
     }
 
+    /// Returns the rows of a searched sweep that it had planned. Without its scenario, it returns all of them.
+    #[doc(hidden)]
+    pub fn planned_rows(&self, mut rows: Vec<PointResult>) -> Vec<PointResult> {
+        if let Some(file) = self.source.scenario() {
+            let sizes = if file.has_auto_sizes() { file.size_grid() } else { vec![1] };
+            rows.retain(|row| sizes.contains(&row.agents));
+        }
+        rows
+    }
+
     /// Returns true if a row has fewer runs than usual because its time and cost were already known.
     pub(crate) fn has_stopped_early(&self, row: &PointResult) -> bool {
         self.most_runs.is_some_and(|most_runs| (row.runs as u64) < most_runs)

@@ -127,15 +127,12 @@ impl SweepAdvice {
         teams.is_some_and(|(chosen, fastest)| fastest.team.cost > (1.0 + INDIFFERENCE) * chosen.team.cost)
     }
 
-    /// Applies the rule to some rows. The indices of the result are those of the sweep's rows.
-    pub fn choose(&self, rows: &[usize]) -> Option<TeamChoice> {
-        if let Some(decision) = self.decision(rows) {
-            return Some(decision.choice);
-        }
-        self.choose_in_order(rows)
+    /// Returns the choice in the group that consists of exactly these rows.
+    pub fn choice(&self, rows: &[usize]) -> Option<TeamChoice> {
+        self.decision(rows).map(|decision| decision.choice)
     }
 
-    /// Like `choose`, but an exact tie goes to the team that comes first in `rows`.
+    /// Applies the rule to some rows. An exact tie goes to the team that comes first in `rows`.
     pub(crate) fn choose_in_order(&self, rows: &[usize]) -> Option<TeamChoice> {
         let (contender_rows, contenders) = select_contenders(rows, &self.contenders);
         let teams: Vec<Candidate> = contenders.iter().map(|contender| contender.team).collect();

@@ -38,8 +38,20 @@ pub struct AdviceGoal {
     /// Fraction by which the advised team may be slower than the fastest, without a deadline or a value of time.
     pub time_tolerance: f64,
     eligibility: Eligibility,
-    /// True if the work grows with the team, so that the largest team within the limits is advised.
-    prefers_largest: bool,
+    priority: Priority,
+}
+
+/// The figure that narrows the choice first, after the limits.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum Priority {
+    /// Quality, then time, then cost.
+    Time,
+    /// Cost, then time. Figures that differ by at most this fraction are equal.
+    Cost(f64),
+    /// Only quality. Figures that differ by at most this fraction are equal.
+    Quality(f64),
+    /// The work grows with the team, so the largest team within the limits is advised.
+    Size,
 }
 
 /// What [`Candidate::is_eligible`] has already taken into account.
@@ -59,7 +71,7 @@ impl Default for AdviceGoal {
             value_of_hour: None,
             time_tolerance: TIME_TOLERANCE,
             eligibility: Eligibility::IgnoresDeadline,
-            prefers_largest: false,
+            priority: Priority::Time,
         }
     }
 }
@@ -67,7 +79,7 @@ impl Default for AdviceGoal {
 impl AdviceGoal {
     /// Returns the goal for work that grows with the team: the largest team within the deadline and the budget.
     pub(crate) fn largest_team() -> AdviceGoal {
-        AdviceGoal { prefers_largest: true, ..AdviceGoal::default() }
+        AdviceGoal { priority: Priority::Size, ..AdviceGoal::default() }
     }
 
     /// Returns the goal for teams whose eligibility already says whether they meet the deadline, if there is one. The
@@ -75,6 +87,10 @@ impl AdviceGoal {
     pub(crate) fn among_punctual_teams(has_deadline: bool) -> AdviceGoal {
         let eligibility = if has_deadline { Eligibility::RequiresPunctuality } else { Eligibility::IgnoresDeadline };
         AdviceGoal { eligibility, ..AdviceGoal::default() }
+    }
+
+    pub(crate) fn with_priority(priority: Priority) -> AdviceGoal {
+        AdviceGoal { priority, ..AdviceGoal::default() }
     }
 
     /// Returns true if there is a deadline, whether the rule or the caller applies it.
@@ -185,7 +201,11 @@ pub fn choose(teams: &[Candidate], goal: &AdviceGoal) -> Option<TeamChoice> {
         misses_deadline = !shortlist.apply_limit(|team| team.time_p90, deadline, INDIFFERENCE);
     }
 
-    let good_quality = shortlist.with_good_quality();
+    let good_quality = if matches!(goal.priority, Priority::Time | Priority::Size) {
+        shortlist.with_good_quality()
+    } else {
+        shortlist.clone()
+    };
     let team = good_quality.clone().winner(goal)?;
 
     let winner_ignoring_quality = shortlist.winner(goal);
@@ -256,7 +276,8 @@ impl<'a> Shortlist<'a> {
     fn keep_near_lowest(&mut self, figure: impl Fn(&Candidate) -> f64, tolerance: f64) {
         let Some(best) = self.lowest(&figure) else { return };
         // The 1e-9 absorbs rounding errors.
-        let limit = figure(best.team) * (1.0 + tolerance + 1e-9);
+        let lowest = figure(best.team);
+        let limit = lowest + lowest.abs() * (tolerance + 1e-9);
         self.entries.retain(|entry| figure(entry.team) <= limit);
     }
 
@@ -281,17 +302,28 @@ impl<'a> Shortlist<'a> {
         Shortlist { entries }
     }
 
-    /// Returns the index of the team that best meets the goal in time and cost. Quality is not considered here.
+    /// Returns the index of the team that best meets the goal. The caller has ruled out the teams of poor quality.
     fn winner(mut self, goal: &AdviceGoal) -> Option<usize> {
-        if goal.prefers_largest {
-            self.keep_near_lowest(|team| 1.0 / f64::from(team.agents), 0.0);
-        } else if let Some(value_of_hour) = goal.value_of_hour {
-            self.keep_near_lowest(|team| team.cost + value_of_hour * team.time / SECONDS_PER_HOUR, 0.0);
-        } else {
-            if !goal.has_deadline() {
-                self.keep_near_lowest(|team| team.time, goal.time_tolerance);
+        match (goal.priority, goal.value_of_hour) {
+            (Priority::Cost(tolerance), _) => {
+                self.keep_near_lowest(|team| team.cost, tolerance);
+                self.keep_near_lowest(|team| team.time, tolerance);
             }
-            self.keep_near_lowest(|team| team.cost, INDIFFERENCE);
+            (Priority::Quality(tolerance), _) => {
+                self.keep_near_lowest(|team| -team.quality, tolerance);
+                self.keep_near_lowest(|team| f64::from(team.agents), 0.0);
+                self.keep_near_lowest(|team| -team.quality, 0.0);
+            }
+            (Priority::Size, _) => self.keep_near_lowest(|team| 1.0 / f64::from(team.agents), 0.0),
+            (Priority::Time, Some(value_of_hour)) => {
+                self.keep_near_lowest(|team| team.cost + value_of_hour * team.time / SECONDS_PER_HOUR, 0.0);
+            }
+            (Priority::Time, None) => {
+                if !goal.has_deadline() {
+                    self.keep_near_lowest(|team| team.time, goal.time_tolerance);
+                }
+                self.keep_near_lowest(|team| team.cost, INDIFFERENCE);
+            }
         }
 
         // Of the teams that are left, the smallest wins, and then the fastest.

@@ -131,11 +131,6 @@ impl AssumptionEffect {
         self.team == other.team && self.scenario == other.scenario
     }
 
-    fn repeats(&self, other: &AssumptionEffect) -> bool {
-        let is_same_team = self.agents == other.agents && self.architecture == other.architecture;
-        is_same_team && self.settings == other.settings && self.figure == other.figure
-    }
-
     /// Orders effects by their size, the largest first. Tokens without a price come last, as no advice rests on them.
     fn rank(&self, other: &AssumptionEffect) -> Ordering {
         let by_kind = (self.figure == MovedFigure::Tokens).cmp(&(other.figure == MovedFigure::Tokens));
@@ -258,16 +253,4 @@ fn ranked(all: Vec<Assumption>) -> Vec<Assumption> {
         by_kind.then(one.effects[0].rank(&other.effects[0]))
     });
     joined
-}
-
-/// Adds the effects of a second study to `first`, except those on a team and a figure that it already has.
-pub fn merged(first: &[Assumption], second: &[Assumption]) -> Vec<Assumption> {
-    let mut all = first.to_vec();
-    for mut assumption in second.iter().cloned() {
-        if let Some(known) = first.iter().find(|known| known.key == assumption.key) {
-            assumption.effects.retain(|effect| !known.effects.iter().any(|other| other.repeats(effect)));
-        }
-        all.push(assumption);
-    }
-    ranked(all)
 }

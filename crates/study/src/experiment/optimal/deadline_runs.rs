@@ -150,10 +150,10 @@ impl TeamRunner<'_> {
                 }
             }
 
-            let Some((advice, _)) = result.advised() else { return };
-            let index = match result.teams[advice.team].standing {
+            let Some((advised, _)) = result.advised() else { return };
+            let index = match result.teams[advised].standing {
                 TeamStanding::Twin(original) => original,
-                _ => advice.team,
+                _ => advised,
             };
             let team = &result.teams[index];
             let OptimalQuestion { deadline, on_time, .. } = result.question;

@@ -273,7 +273,13 @@ impl OptimalResult {
                 wanted = (WORK_MARGIN * by_work).max(EXTRAPOLATION_MARGIN * by_runs).ceil() as u64;
             }
         }
-        let Some(offer) = limits.offer(largest, wanted) else { return Some(LargerTeams::NoMoreTasks) };
+        let Some(offer) = limits.offer(largest, wanted) else {
+            return Some(if self.hits_rate_limit(largest) {
+                LargerTeams::RateLimited
+            } else {
+                LargerTeams::NoMoreTasks
+            });
+        };
 
         let shortest = self.shortest_time_up_to(largest)?;
         let last_gain = self.shortest_time_up_to(limits.half_size).map_or(f64::INFINITY, |time| time - shortest);

@@ -2,8 +2,7 @@
 
 use crate::engine::SECONDS_PER_HOUR;
 use crate::experiment::advice::{
-    AdviceGoal, COMPLETING, Contender, TeamAdvice, TeamChoice, TeamDecision, TeamOutcome, TimeMetric, TriedTeam,
-    advise, advise_chosen,
+    AdviceGoal, COMPLETING, Candidate, Contender, Priority, TeamChoice, TeamDecision, TeamOutcome, TimeMetric, choose,
 };
 use crate::experiment::optimal::runs::{Objective, Runs};
 use crate::experiment::optimal::steps::{self, SizedRuns, stops};
@@ -12,21 +11,6 @@ use crate::scaling::{Interval, Variances};
 
 /// A team may exceed a budget in this share of its runs without a remark, as it may miss a deadline.
 const RARELY_OVER_BUDGET: f64 = 0.05;
-
-/// A team, given by its index, with the figures that decide among equally cheap teams.
-struct TimedTeam {
-    index: usize,
-    agents: u32,
-    mean_time: f64,
-}
-
-/// Returns the indices of the eligible teams that cost at most `zone` more than the cheapest. The `value` of each team
-/// must be its extra cost over the best team.
-fn cheapest_teams(teams: &[TriedTeam<'_>], zone: f64) -> Vec<usize> {
-    let extra_cost = |index: usize| if teams[index].is_eligible { teams[index].value } else { None };
-    let Some(least) = (0..teams.len()).filter_map(extra_cost).reduce(f64::min) else { return Vec::new() };
-    (0..teams.len()).filter(|&index| extra_cost(index).is_some_and(|extra| extra <= least + zone)).collect()
-}
 
 impl OptimalResult {
     /// Returns the share of the advised team's completed runs that cost more than the budget, which limits only the mean.
@@ -110,48 +94,46 @@ impl OptimalResult {
         self.steps = size_steps;
     }
 
-    /// Returns the advised team. If the objective involves time, `rule_choice` decides. If the objective is quality,
-    /// the advised team is the smallest that is indistinguishable from the best; if it is cost, the fastest such team.
-    pub fn advised(&self) -> Option<(TeamAdvice, &CandidateTeam)> {
+    /// Returns the advised team with its index.
+    pub fn advised(&self) -> Option<(usize, &CandidateTeam)> {
         let best = self.team(self.best?)?;
-        let teams: Vec<TriedTeam<'_>> = self.teams.iter().map(|team| self.as_tried_team(team)).collect();
-        let mean = best.runs.summary(self.question.objective).map_or(0.0, |value| value.mean.abs());
-        let zone = self.question.indifference_zone * mean;
-
-        let advice = if let Some(choice) = self.rule_choice() {
-            advise_chosen(&teams, choice.team)
-        } else {
-            let advice = match self.fastest_of_cheapest(&teams, zone) {
-                Some(chosen) => advise_chosen(&teams, chosen),
-                None => advise(&teams, zone)?,
-            };
-            TeamAdvice { team: self.own_team_like(advice.team).unwrap_or(advice.team), ..advice }
+        let tolerance = self.question.indifference_zone;
+        let index = match self.question.objective {
+            Objective::Cost => self.choose_by(Priority::Cost(tolerance), best)?,
+            Objective::Quality => self.choose_by(Priority::Quality(tolerance), best)?,
+            _ => self.rule_choice().map(|choice| choice.team).or(self.best)?,
         };
-        Some((advice, self.team(advice.team)?))
+        Some((index, &self.teams[index]))
     }
 
-    /// If the objective is cost, considers the teams within `zone` of the cheapest, and returns the fastest of them. If
-    /// several are about equally fast, returns the smallest.
-    fn fastest_of_cheapest(&self, teams: &[TriedTeam<'_>], zone: f64) -> Option<usize> {
-        if self.question.objective != Objective::Cost {
-            return None;
+    /// Applies the rule for an objective other than time. A team's value of that objective is that of the `best` team plus
+    /// their paired difference, which has less noise than its own mean.
+    fn choose_by(&self, priority: Priority, best: &CandidateTeam) -> Option<usize> {
+        let objective = self.question.objective;
+        let best_value = best.runs.summary(objective)?.mean;
+
+        let mut candidates = Vec::new();
+        for team in &self.teams {
+            // A twin is as good as the team that it equals.
+            let original = self.original(team);
+            let worse_by = match original.standing {
+                TeamStanding::Best => Some(0.0),
+                _ => original.worse_by.map(|difference| difference.estimate),
+            };
+            let time = team.runs.figure(Objective::Time).map_or(f64::INFINITY, |time| time.mean);
+
+            let mut candidate = Candidate::new(team.agents, time, time, 0.0);
+            candidate.is_eligible = self.is_eligible(team) && worse_by.is_some();
+            if objective == Objective::Cost {
+                candidate.cost = best_value + worse_by.unwrap_or_default();
+            } else {
+                candidate.quality = best_value - worse_by.unwrap_or_default();
+            }
+            candidates.push(candidate);
         }
 
-        let timed_teams: Vec<TimedTeam> =
-            cheapest_teams(teams, zone).into_iter().filter_map(|index| self.timed_team(index)).collect();
-        let shortest_time = timed_teams.iter().map(|team| team.mean_time).reduce(f64::min)?;
-        let time_limit = shortest_time * (1.0 + self.question.indifference_zone);
-
-        let fast_teams = timed_teams.into_iter().filter(|team| team.mean_time <= time_limit);
-        let smallest = fast_teams.min_by(|a, b| a.agents.cmp(&b.agents).then(a.mean_time.total_cmp(&b.mean_time)))?;
-        Some(smallest.index)
-    }
-
-    /// Returns a team with its mean time over the runs behind the advice, or `None` if none of these runs completed.
-    fn timed_team(&self, index: usize) -> Option<TimedTeam> {
-        let team = &self.teams[index];
-        let mean_time = team.runs.figure(Objective::Time)?.mean;
-        Some(TimedTeam { index, agents: team.agents, mean_time })
+        let chosen = choose(&candidates, &AdviceGoal::with_priority(priority))?.team;
+        Some(self.own_team_like(chosen).unwrap_or(chosen))
     }
 
     /// Applies the advice rule that all commands share to the teams within the limits. Returns `None` if the objective
@@ -196,28 +178,16 @@ impl OptimalResult {
 
     /// Returns a team's figures over the runs behind the advice: the pilot, and more if the decision was close.
     pub fn outcome(&self, team: &CandidateTeam) -> Option<TeamOutcome> {
-        let mut outcome = TeamOutcome::new(team.runs.row()?, team.runs.time, self.as_tried_team(team).is_eligible)?;
+        let mut outcome = TeamOutcome::new(team.runs.row()?, team.runs.time, self.is_eligible(team))?;
         if team.runs.is_one_request {
             outcome.time = team.runs.figure(Objective::Time)?;
         }
         Some(outcome.corrected(team.runs.correction))
     }
 
-    /// Returns a team in the form that `advise` takes. Its value is how much worse it is than the best team.
-    fn as_tried_team<'t>(&'t self, team: &'t CandidateTeam) -> TriedTeam<'t> {
-        // A twin is as good as the team that it equals.
-        let original = self.original(team);
-        let mut worse = original.worse_by;
-        if worse.is_none() && original.standing == TeamStanding::Best {
-            worse = Some(Interval { estimate: 0.0, half_width: 0.0 });
-        }
-        TriedTeam {
-            agents: team.agents,
-            architecture: &team.architecture,
-            value: worse.map(|worse| worse.estimate),
-            half_width: worse.map_or(0.0, |worse| worse.half_width),
-            is_eligible: matches!(original.standing, TeamStanding::Best | TeamStanding::Alike | TeamStanding::Worse),
-        }
+    /// Returns true if a team is reliable and within the limits.
+    fn is_eligible(&self, team: &CandidateTeam) -> bool {
+        matches!(self.original(team).standing, TeamStanding::Best | TeamStanding::Alike | TeamStanding::Worse)
     }
 
     /// Returns the time by which the teams are judged.

@@ -46,7 +46,7 @@ impl SearchedSelection {
             return Some(open.trade_off.doubled_size);
         }
         let result = &self.result;
-        let main_team = result.advised().map(|(advice, _)| advice.team).or_else(|| result.closest_team())?;
+        let main_team = result.advised().map(|(index, _)| index).or_else(|| result.closest_team())?;
         Some(result.teams[main_team].agents)
     }
 }

@@ -1,40 +1,42 @@
 //! Searches the sizes between and beyond the rows of a finished sweep.
 //!
-//! The sweep keeps its rows. The search returns a second table for people to read, in which each curve also has the
-//! sizes that were chosen under its own condition.
+//! The teams that support the advice become ordinary rows. Each curve gets the sizes that were chosen under its own
+//! condition.
 
 use std::collections::BTreeSet;
 
 use crate::experiment::advice::{AdviceGoal, Focus, SweepAdvice, group_rows};
 use crate::experiment::causes::SweepSource;
-use crate::experiment::optimal::SearchedSelection;
 use crate::experiment::result::{PointResult, SweepResult, curve_of, is_agents};
 use crate::experiment::size_search::curve_limits::CurveLimits;
 use crate::experiment::size_search::driver::{Growth, SizeSearch, Trials};
 use crate::experiment::size_search::steps::{TriedSize, TriedTeams};
 use crate::experiment::size_search::trade_off::TradeOff;
-use crate::experiment::size_search::within_limits::{LimitedContest, question_within, select};
+use crate::experiment::size_search::within_limits::{LimitStanding, LimitedChoice, LimitedContest, question_within};
 use crate::experiment::sweep::{FurtherPoints, Sweep, settings_of};
 use crate::experiment::variant::Variant;
 use crate::scenario::{Node, ScenarioFile};
 
-/// The rows of a sweep together with the teams that its search has added.
+/// The final rows of a sweep: its planned points, and the teams that its search has added.
 pub struct SearchedSweep {
     pub table: SweepResult,
     pub focus: Focus,
-    /// For each row of the table, its index in the sweep; `None` for an added team.
-    pub sweep_rows: Vec<Option<usize>>,
+
     pub outcome: SearchOutcome,
 }
 
 /// What a search has found besides further teams. Indices refer to the rows of its table.
 #[derive(Default)]
 pub struct SearchOutcome {
+    /// The rows that the search has added; `None` if there was no search.
+    pub added: Option<Vec<usize>>,
     /// True if the table skips sizes, and the search has covered them under every condition that has a best size.
     pub covers_gaps: bool,
     pub open: Vec<OpenContest>,
     /// The selection under each condition, if the sweep has a deadline or a budget.
     pub limited: Vec<LimitedContest>,
+    /// One for each row if the sweep has a deadline or a budget, and otherwise none.
+    pub standings: Vec<LimitStanding>,
     /// The rows of the conditions under which the largest size that a search may try is still gaining.
     pub(crate) cut_off: Vec<usize>,
 }
@@ -49,8 +51,23 @@ pub struct OpenContest {
 }
 
 impl SearchedSweep {
+    /// Completes the planned rows of a sweep. It searches if the sizes are open or there is a deadline or a budget,
+    /// unless the `stored` teams of an earlier search make that unnecessary.
+    pub fn new(sweep: SweepResult, focus: &Focus, stored: Option<Vec<PointResult>>) -> SearchedSweep {
+        // The runs behind a choice within limits are not stored, so that selection is repeated.
+        let needs_search = !focus.limits.is_empty() || (focus.has_open_sizes && stored.is_none());
+        if needs_search && let Some(searched) = SearchedSweep::search(&sweep, focus) {
+            return searched;
+        }
+
+        match stored {
+            Some(added) => SearchedSweep::join(&sweep, focus, added, Vec::new()),
+            None => SearchedSweep { table: sweep, focus: focus.clone(), outcome: SearchOutcome::default() },
+        }
+    }
+
     /// Runs the search. Returns `None` if the scenario is not available, or refuses a size of the grid.
-    pub fn search(sweep: &SweepResult, focus: &Focus) -> Option<SearchedSweep> {
+    pub(crate) fn search(sweep: &SweepResult, focus: &Focus) -> Option<SearchedSweep> {
         let scenario = focus.source.scenario()?;
         // Stated sizes are not searched, but a deadline or a budget still chooses among them.
         let file = if focus.has_open_sizes { scenario.with_auto_sizes().ok()? } else { scenario.clone() };
@@ -73,46 +90,49 @@ impl SearchedSweep {
                 sizes
             };
             let rows = trials.rows_of(condition).into_iter().map(|row| &trials.tried.rows[row]);
-            added.extend(rows.filter(|row| sizes.contains(&row.agents) && index_in(sweep, row).is_none()).cloned());
+            added.extend(rows.filter(|row| sizes.contains(&row.agents)).cloned());
         }
-        Some(SearchedSweep::with_selections(sweep, focus, added, selections))
+        Some(SearchedSweep::join(sweep, focus, added, selections))
     }
 
-    /// Joins a sweep with the teams that a search has `added`. The sweep must have no deadline and no budget.
-    pub fn new(sweep: &SweepResult, focus: &Focus, added: Vec<PointResult>) -> SearchedSweep {
-        SearchedSweep::with_selections(sweep, focus, added, Vec::new())
-    }
-
-    fn with_selections(
+    /// Adds those of the `found` teams that the sweep lacks.
+    fn join(
         sweep: &SweepResult,
         focus: &Focus,
-        added: Vec<PointResult>,
-        selections: Vec<SearchedSelection>,
+        mut found: Vec<PointResult>,
+        selections: Vec<LimitedChoice>,
     ) -> SearchedSweep {
         let mut focus = focus.clone();
         let mut table = sweep.clone();
         let mut grid: Vec<u32> = sweep.rows.iter().map(|row| row.agents).collect();
-        if sweep.axes.is_empty() && !added.is_empty() {
-            // The search has run the whole grid, including the sweep's only team.
-            table = SweepResult { axes: SearchedSweep::axes(sweep), rows: Vec::new(), ..table };
+        found.retain(|team| !team.is_among(&sweep.rows));
+        if sweep.axes.is_empty() && !found.is_empty() {
+            // The sweep has planned only one team, and the search has run the whole grid.
+            table.axes = SearchedSweep::axes(sweep);
+            for row in &mut table.rows {
+                row.axes = vec![row.agents.to_string()];
+            }
             let file = focus.source.scenario().and_then(|file| file.with_auto_sizes().ok());
-            grid = file.as_ref().map_or_else(|| added.iter().map(|row| row.agents).collect(), ScenarioFile::size_grid);
+            grid = file.as_ref().map_or_else(|| found.iter().map(|row| row.agents).collect(), ScenarioFile::size_grid);
             focus.source = file.as_ref().map(SweepSource::new).unwrap_or_default();
         }
 
-        focus.searched_sizes = added.iter().map(|row| row.agents).filter(|size| !grid.contains(size)).collect();
-        table.rows.extend(added);
-        sort_like_grid(&mut table);
-        let sweep_rows = table.rows.iter().map(|row| index_in(sweep, row)).collect();
+        focus.searched_sizes = found.iter().map(|row| row.agents).filter(|size| !grid.contains(size)).collect();
+        if !found.is_empty() {
+            table.rows.extend(found);
+            sort_like_grid(&mut table);
+        }
+        let added = (0..table.rows.len()).filter(|&row| !table.rows[row].is_among(&sweep.rows)).collect();
 
-        let mut searched = SearchedSweep { table, focus, sweep_rows, outcome: SearchOutcome::default() };
+        let mut searched = SearchedSweep { table, focus, outcome: SearchOutcome::default() };
         searched.conclude(&SizeSearch::new(grid.into_iter()), selections);
+        searched.outcome.added = Some(added);
         searched
     }
 
     /// Fills in the outcome, and tells the focus which rows are open and which must not be advised. Without
     /// `selections`, all this follows from the table, so a stored table gives the same answer.
-    fn conclude(&mut self, search: &SizeSearch, selections: Vec<SearchedSelection>) {
+    fn conclude(&mut self, search: &SizeSearch, selections: Vec<LimitedChoice>) {
         let Some(file) = self.focus.source.scenario() else { return };
         let Some(mut trials) = SweepTrials::new(file, self.table.clone(), &self.focus) else { return };
         let rows = &self.table.rows;
@@ -135,9 +155,17 @@ impl SearchedSweep {
                 }
             }
         }
-        for (condition, selection) in selections.into_iter().enumerate() {
+        for (condition, choice) in selections.into_iter().enumerate() {
+            let LimitedChoice { selection, size_with_exact_times, .. } = choice;
             let competing_rows = trials.rows_of(condition);
             let curves: Vec<&SearchedCurve> = trials.curves_of(condition).collect();
+            outcome.standings.resize(rows.len(), LimitStanding::default());
+            for (variant, curve) in curves.iter().enumerate() {
+                for row in curve.rows() {
+                    outcome.standings[row] = LimitStanding::new(&selection.result, variant, &rows[row]);
+                }
+            }
+
             let advised = match &selection.open {
                 // A budget that leaves the curve open does not change the team that programs get.
                 Some(open) => curves[open.trade_off.curve].row_at(search.grid_end),
@@ -150,7 +178,12 @@ impl SearchedSweep {
                 outcome.open.push(OpenContest { rows: competing_rows.clone(), row, trade_off: open.trade_off.clone() });
             }
             let is_searched = self.focus.has_open_sizes;
-            outcome.limited.push(LimitedContest { rows: competing_rows, selection, is_searched });
+            outcome.limited.push(LimitedContest {
+                rows: competing_rows,
+                selection,
+                is_searched,
+                size_with_exact_times,
+            });
         }
 
         let has_best_size = outcome.open.len() < trials.condition_count;
@@ -182,10 +215,6 @@ impl SearchOutcome {
 fn skips_sizes(table: &SweepResult) -> bool {
     let sizes: BTreeSet<u32> = table.rows.iter().map(|row| row.agents).collect();
     sizes.iter().max().is_some_and(|&largest| largest as usize > sizes.len())
-}
-
-fn index_in(sweep: &SweepResult, team: &PointResult) -> Option<usize> {
-    sweep.rows.iter().position(|row| row.axes == team.axes)
 }
 
 /// Orders rows as a sweep over all their sizes would.
@@ -351,18 +380,18 @@ impl ConditionTrials<'_, '_> {
     }
 
     /// Selects a team as `optimal` does. Returns the sizes of the table, and the selection.
-    fn select_within_limits(mut self) -> Option<(BTreeSet<u32>, SearchedSelection)> {
+    fn select_within_limits(mut self) -> Option<(BTreeSet<u32>, LimitedChoice)> {
         let SweepTrials { file, focus, grid_sizes, grid_runs, .. } = &*self.sweep;
         let variants = self.sweep.variants(self.condition);
         let question = question_within(focus.limits, variants, grid_sizes.iter().copied().collect(), *grid_runs);
-        let selection = select(file, question, focus.has_open_sizes)?;
+        let choice = LimitedChoice::new(file, &question, focus.has_open_sizes, self.sweep.condition_count == 1)?;
 
         let mut sizes = grid_sizes.clone();
-        if let Some(size) = selection.quoted_size() {
+        for size in choice.named_sizes() {
             self.run_all_curves(size);
             sizes.insert(size);
         }
-        Some((sizes, selection))
+        Some((sizes, choice))
     }
 }
 

@@ -20,4 +20,4 @@ pub use in_sweep::{OpenContest, SearchOutcome, SearchedSweep};
 pub(crate) use steps::{TriedSize, TriedTeams};
 pub use trade_off::{AgentDemand, LongCalls, ShownSize, StatedCapacity, TradeOff};
 pub(crate) use trade_off::{OPEN_SAVING, SMALLER_SHOWN};
-pub use within_limits::{LimitedContest, question_within};
+pub use within_limits::{LimitStanding, LimitedContest, question_within};

@@ -57,7 +57,8 @@ impl SweepSummary {
     pub fn plain_rule_tolerance(&self) -> Option<f64> {
         let is_by_time = self.criterion.metric == TimeMetric::Makespan.name();
         let is_fixed = self.parts.iter().all(|part| !part.is_scaled);
-        let is_plain = is_by_time && is_fixed && !self.has_ruling && !self.has_limits && self.completed == self.runs;
+        let is_plain =
+            is_by_time && is_fixed && !self.has_ruling && self.limits.is_empty() && self.completed == self.runs;
         is_plain.then(|| AdviceGoal::default().time_tolerance)
     }
 }

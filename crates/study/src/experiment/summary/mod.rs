@@ -44,7 +44,7 @@ pub mod verdict;
 use std::sync::OnceLock;
 
 use crate::experiment::Spend;
-use crate::experiment::advice::{Criterion, Focus, TimeMetric};
+use crate::experiment::advice::{Criterion, Focus, TeamLimits, TimeMetric};
 use crate::experiment::causes::{AgentOutline, Diagnosis};
 use crate::experiment::result::{PointResult, SweepResult};
 use crate::scaling::stats;
@@ -109,8 +109,8 @@ pub struct SweepSummary {
     pub is_workflow: bool,
     /// True if that workflow is the log of a worker pool.
     pub is_pool: bool,
-    /// True if a deadline or a budget chooses the team.
-    pub has_limits: bool,
+    /// The deadline and the budget under which the team is chosen.
+    pub limits: TeamLimits,
     /// True if a search chooses the size, so that a changed job may get a size that is not among the points.
     pub has_open_sizes: bool,
     /// True if the teams are judged by the time of the whole job, which is what the laws predict.
@@ -401,6 +401,11 @@ impl SweepSummary {
         advice
     }
 
+    /// Returns the advised rows in ascending order.
+    pub fn advised_rows(&self) -> Vec<usize> {
+        self.advised().into_iter().map(|advice| advice.point).collect()
+    }
+
     /// Returns true if all work grows with the team, and teams are ranked by the work that they do per hour.
     pub fn ranks_by_rate(&self) -> bool {
         self.parts.first().is_some_and(|part| {
@@ -467,12 +472,6 @@ impl SummaryBuilder {
         self.finish_with(None)
     }
 
-    /// Judges the curves, without the rest of the summary.
-    pub fn into_verdicts(mut self) -> Verdicts {
-        self.store.arrange();
-        Verdicts::new(&self.store, &self.focus)
-    }
-
     fn finish_with(self, ruling: Option<&Ruling>) -> SweepSummary {
         let SummaryBuilder { seed, mut store, focus, has_overloads, runs, runs_for_studies, completed, unfinished } =
             self;
@@ -536,7 +535,7 @@ impl SummaryBuilder {
             is_workflow: focus.subject.is_workflow(),
             is_pool: focus.subject.is_pool(),
             is_about_whole_jobs: focus.time() == TimeMetric::Makespan,
-            has_limits: !focus.limits.is_empty(),
+            limits: focus.limits,
             has_open_sizes: focus.has_open_sizes,
             has_ruling: ruling.is_some(),
             failing: FailingPoint::new(&store),

@@ -6,9 +6,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::engine::ROUNDING_ERROR;
 use crate::experiment::advice::QUALITY_TOLERANCE;
-use crate::experiment::advice::{AdviceGoal, Candidate, Contender, Criterion, TeamDecision};
+use crate::experiment::advice::{AdviceGoal, Candidate, Contender, Criterion, TeamDecision, choose};
 use crate::experiment::causes::{NOTABLE, Subject};
 use crate::experiment::summary::points::PointStore;
 pub use crate::experiment::summary::points::TeamKind;
@@ -87,6 +86,14 @@ struct PooledTeam {
     value: f64,
     /// `value`, converted so that more is better.
     merit: f64,
+}
+
+impl PooledTeam {
+    /// The reciprocal of the merit stands in for the time. Costs are not pooled.
+    fn candidate(&self) -> Candidate {
+        let time = self.merit.max(f64::MIN_POSITIVE).recip();
+        Candidate::new(self.agents, time, time, 0.0)
+    }
 }
 
 /// Compares the points of a sweep.
@@ -234,11 +241,12 @@ impl Ranking<'_> {
     fn best_of_samples(&self, group: &[usize], tolerance: f64) -> Option<ConditionAdvice> {
         let groups = self.store.groups(group, &self.choices);
         let teams: Vec<PooledTeam> = groups.iter().filter_map(|points| self.pool(points)).collect();
-        let best_merit = teams.iter().map(|team| team.merit).reduce(f64::max)?;
-        let close = teams.iter().filter(|team| team.merit * (1.0 + tolerance + ROUNDING_ERROR) >= best_merit);
-        // The smallest team wins, and among equal sizes the best.
-        let winner = close.min_by(|a, b| a.agents.cmp(&b.agents).then(b.merit.total_cmp(&a.merit)))?;
+        let candidates: Vec<Candidate> = teams.iter().map(PooledTeam::candidate).collect();
 
+        let mut goal = AdviceGoal::default();
+        goal.time_tolerance = tolerance;
+        let choice = choose(&candidates, &goal)?;
+        let winner = &teams[choice.team];
         Some(ConditionAdvice {
             point: winner.first_point,
             value: winner.value,
@@ -246,7 +254,7 @@ impl Ranking<'_> {
             is_settled: self.choices.is_empty(),
             alone: None,
             cheaper: None,
-            fastest: teams.iter().find(|team| team.merit >= best_merit)?.first_point,
+            fastest: teams[choice.fastest].first_point,
         })
     }
 

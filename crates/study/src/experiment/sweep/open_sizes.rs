@@ -8,7 +8,12 @@ pub const MOST_SEARCHED_CURVES: usize = 16;
 
 /// Returns true if the scenario leaves the size of its team open, and a search can choose it.
 pub(super) fn has_open_sizes(file: &ScenarioFile, focus: &Focus) -> bool {
-    let is_job = focus.subject == Subject::Teams && focus.time() == TimeMetric::Makespan && !focus.has_arrivals;
+    // The sizes of a recording are those that its log can support.
+    let is_handwritten = file.workflow().is_some_and(|workflow| workflow.recording().is_none());
+    let is_lone_workflow = is_handwritten && file.axes().iter().all(|axis| axis.path == TEAM_SIZE);
+    let is_job = (focus.subject == Subject::Teams || is_lone_workflow)
+        && focus.time() == TimeMetric::Makespan
+        && !focus.has_arrivals;
     if !is_job || focus.measured.is_some() || !(file.has_auto_sizes() || file.omits_sizes()) {
         return false;
     }

@@ -34,6 +34,7 @@ pub struct Decision {
 }
 
 /// The winner of a contest.
+#[derive(Clone)]
 pub struct AdvisedRow {
     pub row: usize,
     /// The rows that are as good as the advised row.
@@ -44,7 +45,7 @@ pub struct AdvisedRow {
 
 impl AdvisedRow {
     /// Creates advice that a policy or a measurement imposes, so that it has no ties and needs no further runs.
-    fn imposed(row: usize) -> AdvisedRow {
+    pub fn imposed(row: usize) -> AdvisedRow {
         AdvisedRow { row, ties: Vec::new(), is_settled: true }
     }
 }
@@ -177,7 +178,7 @@ fn advised_teams(sweep: &SweepResult, team_advice: &SweepAdvice, summary: &Sweep
     }
     for ((rows, _), decision) in team_advice.groups.iter().zip(&team_advice.decisions) {
         let Some(advice) = decision else { continue };
-        let has_rivals = rows.len() > 1 || summary.has_limits;
+        let has_rivals = rows.len() > 1 || !summary.limits.is_empty();
         if has_rivals && !is_advised_by_summary(rows[0]) {
             advised.push(AdvisedRow {
                 row: advice.choice.team,

@@ -42,8 +42,8 @@ pub struct Findings {
     /// What the model leaves out of these teams, where it matters.
     pub doubts: Vec<Note>,
     pub measured: Option<MeasuredComparison>,
-    /// What a search for the best size has found, once it has run.
-    pub search: OnceLock<SearchOutcome>,
+    /// What the search for the best size has found.
+    pub search: SearchOutcome,
     /// What a quota or a rate limit means for the advised team, once that has been studied.
     pub limit_effect: OnceLock<Option<LimitEffect>>,
     /// For the sweep of a recording of attempts, the likely range of each row's time. Otherwise it is empty.
@@ -115,9 +115,19 @@ pub enum VerdictBasis {
 impl Findings {
     /// Decides on teams of agents.
     pub fn of_teams(sweep: &SweepResult, focus: &Focus) -> Arc<Findings> {
+        Findings::after_search(sweep, focus, SearchOutcome::default())
+    }
+
+    /// Decides on teams of agents, whose rows include those of a `search`.
+    pub fn after_search(sweep: &SweepResult, focus: &Focus, search: SearchOutcome) -> Arc<Findings> {
         let speedups = sweep.rows.iter().filter(|row| row.agents > 1).filter_map(|row| Some(row.speedup?.estimate));
         let mut findings = Findings::decide(sweep, focus, Policy::for_teams(focus.subject, speedups));
         findings.likely_times = focus.source.scenario().map(|file| likely_times(file, sweep)).unwrap_or_default();
+
+        findings.search = search;
+        for open in &mut findings.search.open {
+            open.trade_off.add_demand(&findings.summary, open.row);
+        }
         Arc::new(findings)
     }
 
@@ -127,19 +137,19 @@ impl Findings {
     }
 
     /// Adopts the decision on a workflow that `answer` already holds.
-    pub fn of_workflow(answer: &WorkflowSweep, focus: &Focus) -> Arc<Findings> {
+    pub fn of_workflow(answer: &WorkflowSweep, focus: &Focus, search: SearchOutcome) -> Arc<Findings> {
         let policy = workflow_policy(answer, answer.curves.clone());
         let mut focus = focus.clone();
         if answer.trade_off().is_some() {
             focus.open_rows = answer.result.rows.iter().map(|row| row.axes.clone()).collect();
         }
-        let mut findings = Findings::decide(&answer.result, &focus, policy);
+        let mut findings = Findings { search, ..Findings::decide(&answer.result, &focus, policy) };
         let has_uncertain_times = answer.rows.iter().any(|row| row.range().is_some());
         let has_guesses =
             !answer.graph_warnings.guesses.is_empty() || answer.graph_warnings.may_have_pools || has_uncertain_times;
         // `widest` is the largest number of steps that can run at once.
         let is_sequential = answer.widest == 1;
-        if answer.is_unreliable() {
+        if answer.is_unreproduced() {
             findings.support = SupportedFindings::None;
         } else if has_guesses || is_sequential {
             findings.support = SupportedFindings::WithoutLaws;
@@ -150,15 +160,6 @@ impl Findings {
         findings.row_to_diagnose = answer.focus_row().map(|row| StudiedRow::new(&answer.result, row));
         findings.diagnosis = OnceLock::from(answer.diagnosis.clone());
         findings.summary.study_verdicts_after(findings.diagnosis());
-        Arc::new(findings)
-    }
-
-    /// Returns the findings on a workflow without any advice or verdict.
-    pub fn without_advice(answer: &WorkflowSweep, focus: &Focus) -> Arc<Findings> {
-        let curves = answer.curves.iter().map(|(rows, _)| (rows.clone(), None)).collect();
-        let mut findings = Findings::decide(&answer.result, focus, workflow_policy(answer, curves));
-        findings.support = SupportedFindings::None;
-        findings.summary.study_failures();
         Arc::new(findings)
     }
 
@@ -193,7 +194,7 @@ impl Findings {
             refuted_rows: measured.as_ref().map(|measured| measured.refuted_rows(sweep)).unwrap_or_default(),
             single_agent_rows: (0..sweep.rows.len()).filter(|&row| sweep.rows[row].agents == 1).collect(),
             measured,
-            search: OnceLock::new(),
+            search: SearchOutcome::default(),
             limit_effect: OnceLock::new(),
             likely_times: Vec::new(),
             focus: focus.clone(),

@@ -42,7 +42,7 @@ use self::graph_warnings::GraphWarnings;
 use self::question::Question;
 use self::servers::ServerFindings;
 use self::stamps::StampErrors;
-use crate::experiment::advice::{AdviceGoal, Contest, QUALITY_TOLERANCE};
+use crate::experiment::advice::{AdviceGoal, Candidate, Contest, QUALITY_TOLERANCE, choose};
 use crate::experiment::causes::Diagnosis;
 use crate::experiment::replication::runner;
 use crate::experiment::result::is_agents;
@@ -60,7 +60,7 @@ use std::sync::Arc;
 
 /// Relative differences below this read as "the same".
 const SAME_TOLERANCE: f64 = 0.005;
-/// People get no advice on a pool whose simulation misses the recorded time by more than this share. On recordings of
+/// There is no advice on a pool whose simulation misses the recorded time by more than this share. On recordings of
 /// real tools, this limit blocked no right answer.
 const MAX_POOL_ERROR: f64 = 0.15;
 
@@ -84,7 +84,7 @@ pub struct WorkflowSweep {
     /// The highest concurrency of a row that can be compared with a measurement. The report fills this in.
     pub widest_measured: Option<u32>,
     pub gustafson: Option<GustafsonCheck>,
-    /// The reason for the advice, if `choose` replaced the advised row to meet the user's own goal.
+    /// The reason for the advice, if `impose` replaced the advised row to meet the user's own goal.
     pub reason: Option<String>,
     /// True if no size meets that goal, which the `reason` then says.
     pub misses_goal: bool,
@@ -209,7 +209,7 @@ impl WorkflowSweep {
             return;
         }
 
-        if self.depends_on_unknown_sharing() {
+        if self.is_unreproduced() || self.depends_on_unknown_sharing() {
             self.withhold_advice();
         }
         self.suggestions = self.suggest(question);
@@ -282,7 +282,7 @@ impl WorkflowSweep {
     ///
     /// Returns false and changes nothing if there is not exactly one curve, if the curve has no such row, or if the row
     /// is under load. Under load, a row is judged by the time of a request and not by the time of the whole run.
-    pub fn choose(&mut self, concurrency: u32, reason: String) -> bool {
+    pub fn impose(&mut self, concurrency: u32, reason: String) -> bool {
         let [(curve, advised)] = &mut self.curves[..] else { return false };
         let row = curve.iter().copied().find(|&row| self.result.rows[row].agents == concurrency);
         let Some(row) = row.filter(|&row| self.rows[row].rate.is_none()) else { return false };
@@ -362,8 +362,8 @@ impl WorkflowSweep {
         traces.filter_map(|trace| trace.header.launch().ending).find(|ending| *ending != ProgramEnding::SUCCESS)
     }
 
-    /// Returns true if people get no advice, because the simulation misses the recorded time. The limit for a pool is
-    /// stricter than that of [`Self::is_unreliable`], which also removes the advice from JSON and CSV.
+    /// Returns true if there is no advice, because the simulation misses the recorded time. The limit for a pool is
+    /// stricter than that of [`Self::is_unreliable`], which also marks the rows.
     pub fn is_unreproduced(&self) -> bool {
         let Some((recorded, simulated)) = self.reproduction_of_calls().map(|reproduction| reproduction.seconds) else {
             return false;
@@ -541,11 +541,17 @@ fn first_fast_enough(
     recorded_row: usize,
     time: impl Fn(&WorkflowRow) -> Option<f64>,
 ) -> Option<usize> {
-    let fastest = candidates.iter().filter_map(|&row| time(&rows[row])).reduce(f64::min)?;
-    let near_fastest = fastest * (1.0 + AdviceGoal::default().time_tolerance);
     let as_recorded = time(&rows[recorded_row])? * (1.0 + SAME_TOLERANCE);
-    let time_limit = near_fastest.min(as_recorded);
-    candidates.iter().position(|&row| time(&rows[row]).is_some_and(|seconds| seconds <= time_limit))
+
+    // The rows are in the order of their concurrency, and a higher one makes the same calls, so costs do not count.
+    let mut teams = Vec::new();
+    for (position, &row) in (0..).zip(candidates) {
+        let seconds = time(&rows[row]).unwrap_or(f64::INFINITY);
+        let mut team = Candidate::new(position, seconds, seconds, 0.0);
+        team.is_eligible = seconds <= as_recorded;
+        teams.push(team);
+    }
+    Some(choose(&teams, &AdviceGoal::default())?.team)
 }
 
 /// Returns the mean time of a request, or `None` under load.

@@ -2,13 +2,16 @@
 //! be served by a pool of workers.
 
 use crate::experiment::SweepResult;
-use crate::experiment::advice::{AdviceGoal, group_rows};
+use crate::experiment::advice::{AdviceGoal, Candidate, choose, group_rows};
 use crate::experiment::replication::runner;
 use crate::experiment::requests::Bottleneck;
 use crate::experiment::result::is_agents;
 use crate::prediction::what_if::workflow::question::Question;
 use crate::prediction::what_if::workflow::row::{WorkflowRow, main_time};
 use crate::scenario::Node;
+
+/// What a lifted limit counts as. It leaves room to add the slots of other axes.
+const NO_LIMIT: u32 = 1 << 28;
 
 /// The advice among rows that differ only in their slots and their concurrency.
 #[derive(Clone, Debug)]
@@ -84,9 +87,9 @@ struct Adviser<'a> {
 impl Adviser<'_> {
     /// Returns the sum of the swept slots of a row. The value `none`, which lifts a limit, counts as more than any
     /// number.
-    fn swept_slots(&self, row: usize) -> u64 {
+    fn swept_slots(&self, row: usize) -> u32 {
         let values = self.findings.axes.iter().map(|(axis, _)| &self.result.rows[row].axes[*axis]);
-        values.map(|value| u64::from(value.parse().unwrap_or(u32::MAX))).sum()
+        values.map(|value| value.parse().unwrap_or(NO_LIMIT)).fold(0, u32::saturating_add)
     }
 
     /// Returns the time of a row that can be advised.
@@ -115,16 +118,18 @@ impl Adviser<'_> {
         // The fastest row that was tried may still wait long, so the yardstick is a run without limits.
         advice.unlimited = self.seconds_without_limits(fastest);
         let yardstick = advice.unlimited.map_or(best_seconds, |seconds| seconds.min(best_seconds));
-        let time_limit = yardstick * (1.0 + AdviceGoal::default().time_tolerance);
-        let sufficient = timed.iter().filter(|(_, seconds)| *seconds <= time_limit).map(|(row, _)| *row);
-        let fewest = sufficient.min_by_key(|&row| self.swept_slots(row));
-        let advised = fewest.unwrap_or(fastest);
+        let mut goal = AdviceGoal::default();
+        goal.deadline = Some(yardstick * (1.0 + goal.time_tolerance));
+        let candidates: Vec<Candidate> =
+            timed.iter().map(|&(row, seconds)| Candidate::new(self.swept_slots(row), seconds, seconds, 0.0)).collect();
+        let Some(choice) = choose(&candidates, &goal) else { return advice };
+        let advised = if choice.misses_deadline { fastest } else { timed[choice.team].0 };
 
         let smaller =
             timed.iter().map(|(row, _)| *row).filter(|&row| self.swept_slots(row) < self.swept_slots(advised));
         advice.fewer = smaller.max_by_key(|&row| self.swept_slots(row));
         advice.advised = Some(advised);
-        advice.is_enough = fewest.is_some();
+        advice.is_enough = !choice.misses_deadline;
         advice
     }
 }
