@@ -26,6 +26,7 @@ mod response_time;
 mod retries;
 mod sensitivity_and_crossover;
 mod serial_share;
+mod shortcuts;
 mod stacks;
 mod steady_state;
 mod stored_hashes;

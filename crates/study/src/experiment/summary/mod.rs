@@ -165,7 +165,13 @@ impl SweepSummary {
         let quoted =
             if self.verdicts.are_few() { self.shown_verdicts() } else { Vec::from_iter(self.typical_verdict()) };
         for verdict in quoted.into_iter().chain(self.typical_curves_of_architectures()) {
-            verdict.rank_causes(&self.store, self.runs_for_studies, diagnosed);
+            // Among three or more architectures, a screen only names the causes of the other ones.
+            let is_typical = self.typical_verdict().is_some_and(|typical| typical.id == verdict.id);
+            if is_typical || self.architectures.len() < 3 {
+                verdict.rank_causes(&self.store, self.runs_for_studies, diagnosed);
+            } else {
+                verdict.rank_causes_on(1, &self.store, self.runs_for_studies, diagnosed);
+            }
         }
 
         // Only a speedup stack can tell why a team beats its law, unless the task graph already does.

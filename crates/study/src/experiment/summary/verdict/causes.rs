@@ -21,11 +21,23 @@ impl LawVerdict {
         runs: u64,
         diagnosed: Option<(usize, &Diagnosis)>,
     ) {
+        let row_runs = self.largest().map_or(1, |team| store.points[team.point].runs.into());
+        self.rank_causes_on(row_runs, store, runs, diagnosed);
+    }
+
+    /// Like `rank_causes`, but measures the main causes again on only `row_runs` runs of the row.
+    pub(in crate::experiment::summary) fn rank_causes_on(
+        &self,
+        row_runs: u64,
+        store: &PointStore,
+        runs: u64,
+        diagnosed: Option<(usize, &Diagnosis)>,
+    ) {
         self.ranking.get_or_init(|| {
             let team = self.largest().filter(|_| self.has_known_noise)?;
             let diagnosis = match diagnosed {
                 Some((row, known)) if row == team.point && known.runs > 0 && !known.has_arrivals => known.clone(),
-                _ => study_teams(store, &[*team], runs, |known| known[0].team.find_causes(known[0].runs))?,
+                _ => study_teams(store, &[*team], runs, |known| known[0].team.find_causes(row_runs))?,
             };
             Some(CauseRanking::new(team, diagnosis))
         });
