@@ -1,8 +1,9 @@
 //! Decides when the clock jumps, and how far.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::{Error, ErrorKind};
 use std::time::{Duration, Instant};
+
+use procfs::ProcError;
 
 use super::alarms::Alarms;
 use super::board::{Board, Report};
@@ -20,15 +21,17 @@ const MIN_PAUSE_SECONDS: f64 = 0.000_1;
 const MAX_PAUSE_SECONDS: f64 = 0.005;
 /// The pause between two looks is this share of the time since the last jump. Looking late costs no accuracy.
 const PAUSE_SHARE: f64 = 0.1;
+/// When there has been no jump for long, the looks take at most one part in this many of the time.
+const LOOK_COST_FACTOR: u32 = 50;
 /// The search for the connections of native code takes at most one part in this many of the time.
-const SEARCH_COST_FACTOR: u32 = 10;
+const SEARCH_COST_FACTOR: u32 = 20;
 /// Programs without hooks that may wait for their input beside the program, as in `python job.py | tee log`.
 const FILTERS: [&str; 5] = ["cat", "grep", "sed", "tail", "tee"];
 
-impl From<Error> for Obstacle {
+impl From<ProcError> for Obstacle {
     /// Most errors mean that a thread has just ended.
-    fn from(error: Error) -> Obstacle {
-        if error.kind() == ErrorKind::PermissionDenied { Obstacle::Hidden } else { Obstacle::Computing }
+    fn from(error: ProcError) -> Obstacle {
+        if matches!(error, ProcError::PermissionDenied(_)) { Obstacle::Hidden } else { Obstacle::Computing }
     }
 }
 
@@ -42,7 +45,8 @@ pub(super) struct Jumper<'a> {
     suspect: Option<(u32, u32)>,
     /// The real time that each obstacle has cost.
     lost_seconds: BTreeMap<Obstacle, f64>,
-    last_step: Instant,
+    last_look: Instant,
+    next_look: Instant,
     last_jump: Instant,
     next_search: Instant,
 }
@@ -58,7 +62,8 @@ impl<'a> Jumper<'a> {
             has_server: false,
             suspect: None,
             lost_seconds: BTreeMap::new(),
-            last_step: now,
+            last_look: now,
+            next_look: now,
             last_jump: now,
             next_search: now,
         }
@@ -73,13 +78,9 @@ impl<'a> Jumper<'a> {
     /// Jumps to the next event if that is safe, and wakes whatever is due. Returns the time until the next step.
     pub(super) fn step(&mut self, threads: &mut Threads) -> Duration {
         self.read_reports();
-        if self.contact.is_none() {
-            self.search_native_contacts(threads);
-            if let Err(obstacle) = self.jump(threads) {
-                *self.lost_seconds.entry(obstacle).or_default() += self.last_step.elapsed().as_secs_f64();
-            }
+        if self.contact.is_none() && Instant::now() >= self.next_look {
+            self.look(threads);
         }
-        self.last_step = Instant::now();
 
         let clock = &self.setup.clock;
         clock.wake_due_handlers();
@@ -89,6 +90,19 @@ impl<'a> Jumper<'a> {
         Duration::from_secs_f64(
             until_look.min(until_alarm).min(until_reply).clamp(MIN_PAUSE_SECONDS, MAX_PAUSE_SECONDS),
         )
+    }
+
+    fn look(&mut self, threads: &mut Threads) {
+        self.search_native_contacts(threads);
+        let started = Instant::now();
+        if let Err(obstacle) = self.jump(threads) {
+            *self.lost_seconds.entry(obstacle).or_default() += self.last_look.elapsed().as_secs_f64();
+        }
+
+        // Looks that find nothing must not take the core from the program.
+        self.last_look = Instant::now();
+        let pause = self.last_jump.elapsed().mul_f64(PAUSE_SHARE).min(started.elapsed() * LOOK_COST_FACTOR);
+        self.next_look = self.last_look + pause;
     }
 
     fn jump(&mut self, threads: &mut Threads) -> Result<(), Obstacle> {
@@ -104,7 +118,7 @@ impl<'a> Jumper<'a> {
         let seconds = (clock.next_deadline() - clock.now()).min(earliest - clock.date());
         if seconds.is_finite() && seconds > MIN_JUMP_SECONDS {
             // The program must see the new time before it gets a reply.
-            self.board.set_offset(clock.skipped_seconds() + seconds)?;
+            self.board.set_offset(clock.skipped_seconds() + seconds).map_err(ProcError::from)?;
             clock.skip(seconds);
             self.alarms.set(deadlines);
             self.last_jump = Instant::now();
@@ -123,7 +137,9 @@ impl<'a> Jumper<'a> {
             return Err(Obstacle::Computing);
         }
         self.check_processes(threads)?;
-        let calls = sockets::settled_connections(self.setup.stand_in_port)?.ok_or(Obstacle::Computing)?;
+        let calls = sockets::settled_connections(self.setup.stand_in_port)
+            .map_err(|_| Obstacle::Hidden)?
+            .ok_or(Obstacle::Computing)?;
 
         let waits = Waits { board: &self.board, calls: &calls, has_server: self.has_server };
         let mut deadlines = Vec::new();

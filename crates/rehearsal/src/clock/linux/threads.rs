@@ -1,7 +1,8 @@
 //! The threads of all processes of a run. What is known about a thread is kept until it runs again.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::Result as IoResult;
+
+use procfs::ProcResult;
 
 use super::own_children;
 use super::proc::{self, Counters, ThreadFiles};
@@ -94,7 +95,7 @@ impl Threads {
 }
 
 impl Process {
-    fn refresh(&mut self, id: u32, max_threads: usize, delays: &mut Delays) -> IoResult<()> {
+    fn refresh(&mut self, id: u32, max_threads: usize, delays: &mut Delays) -> ProcResult<()> {
         self.threads.retain(|_, thread| thread.refresh(delays).is_ok());
 
         let count = self.threads.values().next().map(|thread| thread.files.state()).transpose()?;
@@ -122,14 +123,14 @@ impl Process {
 }
 
 impl Thread {
-    fn new(process: u32, id: u32, delays: &mut Delays) -> IoResult<Thread> {
+    fn new(process: u32, id: u32, delays: &mut Delays) -> ProcResult<Thread> {
         let files = ThreadFiles::open(process, id)?;
         let mut thread = Thread { files, counters: Counters::default(), deadline: None, children: None };
         thread.refresh(delays)?;
         Ok(thread)
     }
 
-    fn refresh(&mut self, delays: &mut Delays) -> IoResult<()> {
+    fn refresh(&mut self, delays: &mut Delays) -> ProcResult<()> {
         let counters = self.files.counters()?;
         if counters == self.counters {
             return Ok(());
@@ -142,5 +143,32 @@ impl Thread {
         self.deadline = None;
         self.children = None;
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::{BufRead, BufReader};
+    use std::process::{Command, Stdio};
+
+    use super::super::{can_jump, own_children};
+    use super::Threads;
+
+    #[test]
+    fn finds_the_descendants_of_the_program() {
+        assert!(can_jump());
+        let bystanders = own_children();
+        let mut command = Command::new("sh");
+        command.args(["-c", "sh -c 'echo $$; exec cat'; true"]).stdin(Stdio::piped()).stdout(Stdio::piped());
+        let mut program = command.spawn().unwrap();
+        let mut line = String::new();
+        BufReader::new(program.stdout.as_mut().unwrap()).read_line(&mut line).unwrap();
+
+        let mut threads = Threads::new(program.id(), bystanders);
+        assert!(threads.refresh());
+        assert_eq!(threads.descendants(program.id()), [line.trim().parse::<u32>().unwrap()]);
+
+        program.wait().unwrap();
+        assert!(!threads.refresh());
     }
 }

@@ -4,7 +4,8 @@
 //! native threads therefore need no hooks.
 
 use std::collections::BTreeSet;
-use std::io::Result as IoResult;
+
+use procfs::ProcResult;
 
 use super::board::{Board, Slot};
 use super::proc::{self, Target};
@@ -52,7 +53,7 @@ pub(super) struct Waits<'a> {
 }
 
 impl Waits<'_> {
-    pub(super) fn of_thread(&self, process: u32, thread: u32) -> IoResult<Wait> {
+    pub(super) fn of_thread(&self, process: u32, thread: u32) -> ProcResult<Wait> {
         let Some((number, arguments)) = proc::system_call(process, thread)? else { return Ok(Wait::Running) };
         let descriptor = arguments[0] as i32;
         let timeout = arguments[3];
@@ -74,7 +75,7 @@ impl Waits<'_> {
     }
 
     /// Returns true if only the program or the stand-in can make any of these descriptors ready.
-    fn are_internal(&self, process: u32, descriptors: &[i32]) -> IoResult<bool> {
+    fn are_internal(&self, process: u32, descriptors: &[i32]) -> ProcResult<bool> {
         for &descriptor in descriptors {
             let is_internal = match proc::target(process, descriptor)? {
                 Target::Internal => true,

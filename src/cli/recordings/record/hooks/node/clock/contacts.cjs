@@ -6,6 +6,7 @@ const fs = require("node:fs");
 const { Server, Socket } = require("node:net");
 const { basename } = require("node:path");
 const { HOOKS, REFUSING_PORT, STAND_IN_PORT, STARTED, report } = require("./board.cjs");
+const { withoutTimers } = require("./schedule.cjs");
 const { holdRealTime } = require("./timers.cjs");
 
 const FILE_TIMES = ["atime", "mtime", "ctime", "birthtime"].flatMap((name) => [name, `${name}Ms`, `${name}Ns`]);
@@ -78,7 +79,7 @@ function watchCommands() {
       const options = args.slice(1).find((arg) => arg && !Array.isArray(arg)) ?? {};
       const isLine = name === "execSync" || options.shell;
       reportCommand(isLine ? ["sh", "-c", words.join(" ")] : words, options.env ?? process.env);
-      return call(...args);
+      return withoutTimers(() => call(...args));
     });
   }
 }

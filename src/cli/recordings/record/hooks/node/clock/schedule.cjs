@@ -174,6 +174,21 @@ class Timeout {
   }
 }
 
+/**
+ * Runs an action that blocks the event loop. No timer can fire meanwhile, so none may hold the clock back.
+ * @template T
+ * @param {() => T} action
+ */
+function withoutTimers(action) {
+  if (bell) setSlot(THREAD, Infinity);
+  try {
+    return action();
+  } finally {
+    declaredDue = undefined;
+    declare();
+  }
+}
+
 /** Without a bell, all timers are real, and the judge takes the process for one without hooks. */
 function openBell() {
   const path = join(FOLDER, String(THREAD));
@@ -191,4 +206,4 @@ function openBell() {
   declare();
 }
 
-module.exports = { MAX_DELAY_MS, Timeout, openBell };
+module.exports = { MAX_DELAY_MS, Timeout, openBell, withoutTimers };
