@@ -148,7 +148,8 @@ def test_counts_are_read_like_the_flags() -> None:
             brooks.prepare(tasks=4, latency="30s", agents=4, reps=2, **keywords)
         return [str(warning.message) for warning in caught]
 
-    assert any("write 2500" in text for text in warnings_of(input_tokens="2,500"))
+    with pytest.raises(brooks.ScenarioError, match="write 2500"):
+        warnings_of(input_tokens="2,500")
     assert not warnings_of(input_tokens=[2, 500])
     assert brooks.prepare(tasks="1,000", agents=4, rate_limit="50rpm").points == 1
     with pytest.raises(ValueError, match="at most 100000000"):

@@ -101,7 +101,10 @@ impl AgentFlag {
         let plain = match self {
             AgentFlag::RateLimit => match MinuteLimits::bare_requests(value) {
                 Some(requests) => typed_counts::without_thousands(&requests)?,
-                None => return Ok(named_limits(&value.parse()?)),
+                None => {
+                    typed_counts::refuse_thousands_after_point(value)?;
+                    return Ok(named_limits(&value.parse()?));
+                }
             },
             AgentFlag::InputTokens | AgentFlag::OutputTokens => typed_counts::without_thousands(value)?,
             AgentFlag::Spread => typed_spread::as_numbers(value)?,
@@ -130,7 +133,7 @@ impl AgentFlag {
 
     /// Returns a warning if the value may be meant as another number than it is read as.
     pub(crate) fn warning(self, value: &str) -> Option<Note> {
-        if self == AgentFlag::Spread { typed_spread::warning(value) } else { typed_counts::warning(self.name(), value) }
+        if self == AgentFlag::Spread { typed_spread::warning(value) } else { None }
     }
 }
 

@@ -262,7 +262,7 @@ impl EqualTasks {
 
     /// Returns the changes to the bare scenario, in the order in which the command line applies them.
     fn all_changes(&self, teams: DefaultTeams) -> Result<Changes, Problems> {
-        let mut changes = Changes::default().with_warning(typed_counts::warning("tasks", &self.tasks));
+        let mut changes = Changes::default();
         if let Some(profile) = &self.profile {
             check_single("profile", profile, teams)?;
             changes = if has_several_values(profile) {

@@ -4,7 +4,6 @@ use clap::ArgMatches;
 
 use crate::commands::agent_flag::AgentFlag;
 use crate::commands::paper_names::decentralized_note;
-use crate::commands::typed_counts;
 use crate::problem::Note;
 
 /// The arguments that can name an architecture.
@@ -12,7 +11,6 @@ const ARCHITECTURE_ARGUMENTS: [&str; 5] = ["architecture", "architectures", "bet
 
 pub(super) fn notes(given: &ArgMatches) -> Vec<Note> {
     let mut notes = Vec::new();
-    notes.extend(values(given, "tasks").into_iter().filter_map(|value| typed_counts::warning("tasks", value)));
     for flag in AgentFlag::ALL {
         notes.extend(values(given, flag.path()).into_iter().filter_map(|value| flag.warning(value)));
     }

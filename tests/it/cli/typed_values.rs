@@ -86,3 +86,34 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn count_that_may_be_one_number_or_two_is_refused_with_both_spellings() {
+    let sweep = |tokens: &str| {
+        let flags = ["sweep", "--tasks=2", "-n=1", "-r=2", "--latency=3s", "--format=json", "--input-tokens", tokens];
+        brooks(&flags[..]).run()
+    };
+    sweep("2,500").fails(2, "write 2500 for one number, or '2, 500' for two values");
+    sweep("6.000").fails(2, "write 6000 or 6");
+    for (tokens, rows) in [("2500", 1), ("2, 500", 2)] {
+        assert_eq!(sweep(tokens).json()["rows"].as_array().map(Vec::len), Some(rows));
+    }
+}
+
+#[test]
+fn short_key_one_letter_from_a_common_one_is_refused() {
+    let run = |setting: &str| brooks(&format!("run --tasks 8 --latency 20s --set {setting}")).run();
+    run("agent=4").fails(2, "did you mean \"agents\"? If not, write team.profile.variation.agent");
+    run("task=4").fails(2, "did you mean \"tasks\"?");
+    run("variation.agent=0.1").exits(0);
+}
+
+#[test]
+fn unknown_key_of_a_step_gets_a_suggestion_from_the_keys_of_steps() {
+    let run = |key: &str| {
+        let scenario = format!("workload: {{ workflow: [{{ role: a, {key}: 2, time: 10s }}] }}");
+        brooks("run -").stdin(scenario.as_bytes()).run()
+    };
+    run("count").fails(2, "did you mean \"items\"?");
+    assert!(!run("seed").exits(2).stderr.contains("did you mean"));
+}

@@ -12,12 +12,12 @@ const SYNONYMS: [(&[&str], &[&str]); 27] = [
     (&["size", "team_size", "n", "n_agents", "num_agents", "workers", "agents"], &["agents", "count"]),
     (&["runs", "reps", "repeats", "repetitions", "replicates", "trials", "iterations", "samples"], &["replications"]),
     (
-        &["duration", "task_time", "service_time", "response_time", "time", "delay", "speed"],
+        &["duration", "task_time", "service_time", "response_time", "time", "latency", "delay", "speed"],
         &["time", "latency", "makespan_s"],
     ),
     (&["after", "deps", "dependencies", "depends", "needs", "requires"], &["depends_on"]),
     (&["name"], &["id"]),
-    (&["count", "n", "n_tasks", "num_tasks"], &["tasks"]),
+    (&["count", "n", "n_tasks", "num_tasks", "tasks"], &["tasks", "items"]),
     (&["p", "parallel", "parallelism"], &["parallel_fraction"]),
     (&["parallel", "independent"], &["amdahl"]),
     (&["serial", "sequential"], &["chain"]),
@@ -173,6 +173,12 @@ fn hint_outside_parent(name: &str, synonyms: &[&str], parent: Parent<'_>) -> Key
         return KeyHint::Suggestion(format!("; did you mean rate_limits: [{{ {limit}: .. }}]?"));
     }
 
+    // An item of a list, such as a step, means its own property, and not a setting of the whole scenario.
+    if parent.path.contains('[') {
+        return KeyHint::Remark(String::new());
+    }
+    // A key may be misplaced, or it may be a guess at a key of its section, but hardly both.
+    let synonyms = if parent.path.is_empty() { synonyms } else { &[] };
     let mut elsewhere = find_in_usual_sections(name, synonyms, parent.has_steps);
     if elsewhere.is_none() && parent.path.is_empty() {
         elsewhere = find_similar_anywhere(name, synonyms);

@@ -21,6 +21,9 @@ const MAX_LISTED_KEYS: usize = 6;
 const CONFLICT: &str = "conflict";
 const CONFLICT_PROBABILITY: &str = "team.profile.conflict_probability";
 
+/// Each of these is also the name of a rare key without its last letter, such as `variation.agent`.
+const COMMON_PLURALS: [&str; 5] = ["agents", "tasks", "runs", "rounds", "calls"];
+
 /// Completes a path. A path that is already complete, or for which no completion is found, stays as it is.
 ///
 /// If several keys have this ending, the one whose section exists in `root` is taken, or else the one that `root` sets.
@@ -29,6 +32,17 @@ const CONFLICT_PROBABILITY: &str = "team.profile.conflict_probability";
 ///
 /// The path is ambiguous. `line` is where it stands in `file`, or 0 for the command line.
 pub(in crate::scenario) fn completed(root: &Node, path: &str, file: &str, line: u32) -> Result<String, Problems> {
+    if line == 0
+        && let Some(common) = COMMON_PLURALS.iter().find(|common| common.strip_suffix('s') == Some(path))
+    {
+        let others = keys_ending_in(root, path).join(" or ");
+        let message = format!("did you mean \"{common}\"? If not, write {others}");
+        return Err(Problems::one(Problem::new("path", file_at(file, line), line, path, message, "")));
+    }
+    complete_key(root, path, file, line)
+}
+
+fn complete_key(root: &Node, path: &str, file: &str, line: u32) -> Result<String, Problems> {
     let full = canonical(path);
 
     // A role may share its name with a section, as in `requests.count`. The role wins if a step has such a key, or if
@@ -81,7 +95,7 @@ fn complete_from_candidates(
 fn complete_unmatched(root: &Node, path: &str, file: &str, line: u32) -> Result<String, Problems> {
     // In `delay.mean`, the key is `delay`, and `mean` is a property of its distribution.
     if let Some((short_key, property)) = reshaped_key(path) {
-        let key = completed(root, short_key, file, line)?;
+        let key = complete_key(root, short_key, file, line)?;
         return Ok(if distribution_at(&key).is_some() { format!("{key}.{property}") } else { path.to_owned() });
     }
 
