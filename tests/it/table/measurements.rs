@@ -404,3 +404,23 @@ fn fit_finds_one_curve_in_the_folder_of_a_sweep_and_in_its_single_runs() {
     });
     assert!((of_folder - of_means).abs() < 1e-12 && (of_runs - of_means).abs() < 0.01, "{of_means} {of_runs}");
 }
+
+#[test]
+fn fit_takes_a_measured_concurrency_for_the_size_and_never_suggests_a_total() {
+    let rows = "60,30,0.5,1.0 / 60,105,1.75,3.9 / 60,184,3.07,7.8 / 60,295,4.92,15.6 / 60,424,7.07,31.2";
+    for size in ["concurrency_mean", "avg_users", "peak_workers"] {
+        let table = format!("duration_s,total_requests,rps_mean,{size} / {rows}");
+        assert_eq!(fit(&table, "--format json").json()["x"], size);
+    }
+
+    let refused = fit(&format!("duration_s,total_requests,rps_mean,level / {rows}"), "").exits(2);
+    assert!(!refused.stderr.contains("--x total_requests"), "{}", refused.stderr);
+}
+
+#[test]
+fn fit_reads_a_no_break_space_as_a_space() {
+    let table =
+        "system,team size,seconds / old code,1,100 / old code,2,55 / old code,4,30 / new,1,80 / new,2,45 / new,4,25";
+    let pasted = table.replacen("old code", "old\u{a0}code", 1).replace("team size", "team\u{202f}size");
+    assert_eq!(reading(&pasted, ""), reading(table, ""));
+}

@@ -1,5 +1,7 @@
 //! A table in memory, with the cells of the requested columns.
 
+use std::borrow::Cow;
+
 use crate::engine::{Digest, Time};
 use crate::problem::quantity;
 use crate::table::timestamp;
@@ -49,11 +51,20 @@ pub struct DataTable {
     text: usize,
 }
 
+/// Replaces the no-break spaces that spreadsheets and web pages leave in a text.
+pub(crate) fn with_plain_spaces(text: &str) -> Cow<'_, str> {
+    const NO_BREAK_SPACES: [char; 3] = ['\u{a0}', '\u{2007}', '\u{202f}'];
+    if text.is_ascii() { Cow::Borrowed(text) } else { Cow::Owned(text.replace(NO_BREAK_SPACES, " ")) }
+}
+
 impl CellValue {
     /// Returns a cell with the trimmed text, or [`CellValue::Nothing`] if the text is empty or too long.
     pub fn from_text(text: &str) -> CellValue {
         let text = text.trim();
-        if text.is_empty() || text.len() > MAX_CELL_TEXT { CellValue::Nothing } else { CellValue::Text(text.into()) }
+        if text.is_empty() || text.len() > MAX_CELL_TEXT {
+            return CellValue::Nothing;
+        }
+        CellValue::Text(with_plain_spaces(text).into())
     }
 
     /// Like [`CellValue::from_text`], but a long text becomes a stand-in.
@@ -68,7 +79,7 @@ impl CellValue {
         CellValue::Text(format!("{STAND_IN}{digest}").into())
     }
 
-    pub(super) fn is_stand_in(&self) -> bool {
+    pub(crate) fn is_stand_in(&self) -> bool {
         matches!(self, CellValue::Text(text) if text.starts_with(STAND_IN))
     }
 
@@ -173,7 +184,7 @@ impl DataTable {
     }
 
     /// Empties the cells that stand in for prose and lists.
-    pub(super) fn without_stand_ins(mut self) -> DataTable {
+    pub(crate) fn without_stand_ins(mut self) -> DataTable {
         for cell in self.columns.iter_mut().flatten().filter(|cell| cell.is_stand_in()) {
             *cell = CellValue::Nothing;
         }

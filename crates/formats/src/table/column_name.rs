@@ -50,6 +50,7 @@ const MEMBERS: &str = "user request req client stream session connection conn ag
     process proc worker device chip seq sequence slot replica instance watt dollar";
 const MEANS: &str = "mean avg average";
 const MEDIANS: &str = "median med p50 50th";
+const REACHED: &str = "peak actual observed measured achieved effective";
 const EXTREMES: &str = "min max minimum maximum best worst peak percentile pct";
 const SPREADS: &str =
     "std stddev stdev sd dev deviation stderr sem se ci ci95 cv var variance spread iqr margin jitter";
@@ -224,9 +225,16 @@ impl ColumnName {
     /// | 5 | `render_threads` |
     /// | 6 | `batch_size` |
     /// | 7 to 9 | `p`, `n`, `jobs` |
-    /// | 10 | any other name with a word for a worker or a batch |
+    /// | 10 | `concurrency_mean`, or any other name with a word for a worker or a batch |
     pub(super) fn size_rank(&self) -> Option<u8> {
         let counts_rounds = self.words.last().is_some_and(|word| word == "rounds" || word == "turns");
+        // A load test that sets a rate reports the concurrency that it reached.
+        let is_measured_size = self.has_any(&[CONCURRENCY, CLIENTS, WORKERS])
+            && (!self.has("cpu gpu core user") || self.has("users"))
+            && self.has_only(&[CONCURRENCY, CLIENTS, WORKERS, COUNT_WORDS, QUALIFIERS, MEANS, MEDIANS, REACHED]);
+        if self.is_figure() && is_measured_size {
+            return Some(RANK_OTHER);
+        }
         if counts_rounds || self.is_figure() || self.has("id idx index name version type layer") {
             return None;
         }

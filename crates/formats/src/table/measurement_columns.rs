@@ -253,7 +253,9 @@ pub(super) fn guessed_size(survey: &Survey, used: &[usize]) -> Option<usize> {
     (0..survey.columns.len()).find(|index| {
         let column = &survey.columns[*index];
         let has_other_role = used.contains(index) || column.name.is_repetition() || column.name.is_figure();
-        !has_other_role && column.sizes() >= Some(LEAST_SIZES) && !counts_samples(survey, *index)
+        // A total is a result, which grows with the throughput and so would always seem to scale linearly.
+        let is_total = column.name.has("total sum cumulative");
+        !has_other_role && !is_total && column.sizes() >= Some(LEAST_SIZES) && !counts_samples(survey, *index)
     })
 }
 

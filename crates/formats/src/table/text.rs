@@ -9,6 +9,7 @@ use serde::de::{Deserializer, Error, SeqAccess, Visitor};
 use serde_json::{Map, Value};
 
 use super::cells::{CellValue, DataTable, MAX_COLUMNS};
+use crate::table::cells::with_plain_spaces;
 use crate::table::encoding::{SAVE_AS_UTF8, UTF8_MARK, unmarked};
 use crate::table::json::{MAX_LINE, first_whole_line, message_of, value_of, without_nan};
 use crate::table::source::{ImportContext, SourceFile};
@@ -38,7 +39,7 @@ pub(super) fn csv_names(bytes: &[u8]) -> Result<Vec<String>, String> {
     if names.iter().all(<[u8]>::is_empty) {
         return Err("the file is empty".to_owned());
     }
-    Ok(names.iter().map(|name| String::from_utf8_lossy(name).trim().to_owned()).collect())
+    Ok(names.iter().map(|name| with_plain_spaces(String::from_utf8_lossy(name).trim()).into_owned()).collect())
 }
 
 /// CSV text in UTF-8, with the position of its header (the line with the names of the columns).
