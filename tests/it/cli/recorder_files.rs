@@ -97,6 +97,35 @@ fn threads_that_never_overlap_get_no_speedup_unless_the_user_asks() {
 }
 
 #[test]
+fn calls_that_share_a_job_get_both_answers_and_no_advice() {
+    let with_jobs = |key: &str| {
+        let mut calls = pool(28, 4);
+        for (number, call) in (1..).zip(&mut calls) {
+            call["job"] = if key == "thread" { call[key].clone() } else { json!(number) };
+        }
+        recorded(&calls)
+    };
+    let advised = |folder: &TempDir, options: &str| {
+        let sweep = run(folder, &format!("sweep run.jsonl -n 4,28 --format json {options}")).json();
+        sweep["chosen"][0]["agents"].as_u64()
+    };
+    let chains = with_jobs("thread");
+
+    assert_eq!(advised(&chains, ""), None);
+    let screen = run(&chains, "sweep run.jsonl -n 4,28").done().replace('\n', " ");
+    for fact in ["28 workers take 1.3 s", "--columns as=pool", "stays at 7.", "brooks rehearse"] {
+        assert!(screen.contains(fact), "{fact}: {screen}");
+    }
+    run(&chains, "sweep run.jsonl --deadline 3s").fails(2, "--columns as=pool");
+    run(&chains, "optimal run.jsonl --deadline 3s").fails(2, "--columns as=pool");
+
+    assert_eq!(advised(&chains, "--columns as=pool"), Some(28));
+    assert!(advised(&chains, "--columns as=requests").is_none_or(|workers| workers == 4));
+    assert_eq!(advised(&with_jobs("number"), ""), Some(28));
+    assert_eq!(advised(&recorded(&pool(28, 4)), ""), Some(28));
+}
+
+#[test]
 fn loops_with_several_threads_are_not_taken_for_locks() {
     let process_per_item: fn(usize) -> usize = |index| index + 1;
     let one_worker_after_main: fn(usize) -> usize = |index| if index % 11 == 0 { 1 } else { 2 };

@@ -6,19 +6,38 @@ use crate::prediction::what_if::{AlternativeAnswer, WorkflowSweep};
 use crate::problem::plural;
 use crate::report::render::number;
 use crate::report::wording::ledger::counted;
-use crate::trace::pool::{PoolDoubt, PoolForm, TaskOrder};
+use crate::trace::pool::{PoolDoubt, PoolForm, TaskOrder, WorkerPool};
 
 /// Returns "If the 40 tasks are independent", for a pool whose times are no evidence of that.
 pub(super) fn condition(answer: &WorkflowSweep) -> Option<String> {
     if answer.pool()?.order() == Some(TaskOrder::MayArrive) {
         return Some("If all tasks are ready at the start".to_owned());
     }
-    let pool = answer.pool().filter(|pool| pool.is_assumed && (pool.workers == 1 || pool.form == PoolForm::Batches))?;
+    let pool = answer.pool()?;
+    let may_be_ordered = pool.workers == 1 || pool.form == PoolForm::Batches || may_be_chains(answer);
+    if !pool.is_assumed || !may_be_ordered {
+        return None;
+    }
     if has_other_items(answer) {
         return Some("If the tasks are independent".to_owned());
     }
     let tasks = pool.stages.iter().map(|stage| stage.tasks.len()).max()?.min(pool.task_count);
     Some(format!("If the {} are independent", counted(tasks, "task")))
+}
+
+fn may_be_chains(answer: &WorkflowSweep) -> bool {
+    answer.pool().and_then(WorkerPool::order) == Some(TaskOrder::MayBeChains)
+}
+
+/// Gives both answers in the place of the advice, if that would rest on calls that may form chains.
+pub(super) fn both_answers(answer: &WorkflowSweep) -> Option<String> {
+    let row = answer.best_unless_chained()?;
+    let workers = plural(answer.result.rows[row].agents, "worker");
+    let independent = number::seconds(answer.result.rows[row].makespan()?.mean);
+    Some(format!(
+        "No size is advised, because each call of a thread may need the one before. If the calls are independent, \
+         {workers} take {independent}; add --columns as=pool."
+    ))
 }
 
 /// Gives the second answer with its reason, and the option that selects it.
@@ -28,6 +47,11 @@ pub(super) fn sentence(answer: &WorkflowSweep) -> Option<String> {
         if answer.is_changed || answer.states_limits || has_other_items(answer) { " without your changes" } else { "" };
     let time = format!("{}{proviso}", number::seconds(other.seconds));
 
+    if answer.best_unless_chained().is_some() {
+        return Some(format!(
+            "If they are not, it stays at {time}. To find out, run the program with brooks rehearse."
+        ));
+    }
     let statement = if let Some(doubt) = other.doubt {
         let verb = if other.workers == 1 { "takes" } else { "take" };
         format!("{}, {} {verb} {time}", describe_doubt(doubt), plural(other.workers, "worker"))
@@ -37,7 +61,7 @@ pub(super) fn sentence(answer: &WorkflowSweep) -> Option<String> {
         format!(
             "The starts suggest that a timer paces the tasks, or that they arrive over time. If so, it stays at {time}"
         )
-    } else if other.workers == 1 {
+    } else if other.workers == 1 || may_be_chains(answer) {
         format!("If each task needs the one before, it stays at {time}")
     } else {
         format!("The pauses between tasks are uneven. If the tasks arrived over time, it stays at {time}")

@@ -102,7 +102,7 @@ pub(super) fn explain_sequence(answer: &WorkflowSweep) -> Option<&'static str> {
             Some("More workers do not help, because something in the program, such as a lock, serialises the calls")
         }
         TaskOrder::Chain => Some("More workers do not help, because each call needs the reply before it"),
-        TaskOrder::Free | TaskOrder::MayArrive => None,
+        TaskOrder::Free | TaskOrder::MayArrive | TaskOrder::MayBeChains => None,
     }
 }
 

@@ -1,7 +1,9 @@
 //! The sentences that precede, replace or follow the advice on the concurrency.
 
 use crate::prediction::what_if::WorkflowSweep;
-use crate::report::recordings::workflow::{doubt, graph_warnings, load, paths, recovery, servers, slots, steps};
+use crate::report::recordings::workflow::{
+    alternative, doubt, graph_warnings, load, paths, recovery, servers, slots, steps,
+};
 
 const UNKNOWN_QUALITY: &str =
     "The quality of the answers is not predicted; test it before you change a model or a loop.";
@@ -21,7 +23,8 @@ pub(super) fn alarms(answer: &WorkflowSweep) -> Vec<String> {
 /// Returns the sentence that takes the place of the advice, if there is one.
 pub(super) fn replacement_advice(answer: &WorkflowSweep) -> Option<String> {
     let sharing = if answer.depends_on_unknown_sharing() { servers::unknown_sharing_sentence(answer) } else { None };
-    sharing
+    alternative::both_answers(answer)
+        .or(sharing)
         .or_else(|| slots::advice(answer))
         .or_else(|| recovery::describe_choice(answer))
         .or_else(|| paths::describe_means(answer))

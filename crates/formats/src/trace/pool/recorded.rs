@@ -31,6 +31,9 @@ const OPENING_SHARE: f64 = 0.5;
 const PACED_GAP_SHARE: f64 = 0.7;
 /// Fewer starts can be evenly spaced by chance.
 const FEWEST_PACED_TASKS: usize = 10;
+/// Tasks may form chains if more than this share follow another task of their job. In Node, the first tasks that wait for
+/// a semaphore seem to do so too.
+const CHAINED_SHARE: f64 = 0.25;
 /// So few other calls are only the plan and the report of a pool that makes embeddings.
 const MOST_CALLS_AROUND_EMBEDDINGS: usize = 2;
 
@@ -38,6 +41,8 @@ const MOST_CALLS_AROUND_EMBEDDINGS: usize = 2;
 pub(in crate::trace) struct RecordedProgram {
     /// The thread of each step.
     pub(in crate::trace) threads: Vec<usize>,
+    /// The job of each step, if the file states it.
+    pub(in crate::trace) jobs: Vec<Option<u32>>,
     pub(in crate::trace) limits: Vec<StatedLimit>,
     /// True if the user has said that the tasks could run side by side from the start.
     pub(in crate::trace) is_forced: bool,
@@ -53,7 +58,7 @@ struct Layout {
 
 /// Stores the pool of a recording in its header.
 pub(in crate::trace) fn store_recorded_pool(trace: &mut Trace, program: RecordedProgram) {
-    let RecordedProgram { threads, mut limits, is_forced } = program;
+    let RecordedProgram { threads, jobs, mut limits, is_forced } = program;
     let has_side_embeddings = do_embeddings_raise_peak(trace);
     let calls = calls_of_workers(trace, has_side_embeddings);
     let slack = usual_slack(&calls);
@@ -97,7 +102,10 @@ pub(in crate::trace) fn store_recorded_pool(trace: &mut Trace, program: Recorded
     if is_open && !is_sequential && may_arrive {
         order = TaskOrder::MayArrive;
     }
-    let is_assumed = is_open && (is_sequential || fit.form == PoolForm::Batches || order == TaskOrder::MayArrive);
+    if is_open && may_be_chains(&tasks, &fit.barriers, &jobs) {
+        order = TaskOrder::MayBeChains;
+    }
+    let is_assumed = is_open && (is_sequential || fit.form == PoolForm::Batches || order != TaskOrder::Free);
 
     let labels = threads.iter().map(|thread| Some(format!("worker {thread}")));
     let joining = Joining {
@@ -158,6 +166,20 @@ fn is_chain(calls: &[PoolCall], links: &Links) -> bool {
     let answers: Vec<usize> = calls.iter().filter(|call| !call.has_failed).map(|call| call.step).collect();
     answers.len() > 1
         && answers.windows(2).all(|pair| links.get(&pair[1]).is_some_and(|needed| needed.contains(&pair[0])))
+}
+
+/// Returns true if many items follow another item of their job, with no barrier between them. A pool would run such
+/// items side by side, but each may need the reply before it.
+fn may_be_chains(tasks: &[PoolTask], barriers: &[usize], jobs: &[Option<u32>]) -> bool {
+    let mut items_by_job: BTreeMap<(usize, u32), BTreeSet<usize>> = BTreeMap::new();
+    for (index, task) in tasks.iter().enumerate() {
+        let stage = barriers.partition_point(|&barrier| barrier <= index);
+        if let Some(job) = jobs[task.calls[0].step] {
+            items_by_job.entry((stage, job)).or_default().insert(task.item);
+        }
+    }
+    let items: usize = items_by_job.values().map(BTreeSet::len).sum();
+    (items - items_by_job.len()) as f64 > CHAINED_SHARE * items as f64
 }
 
 /// Returns true if several threads were at work during the same period. `threads` has the thread of each call.

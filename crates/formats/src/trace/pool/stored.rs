@@ -131,6 +131,8 @@ pub enum TaskOrder {
     Serialised { threads: usize },
     /// The starts were evenly spaced, or the workers started late and paused unevenly, so the tasks may have arrived over time.
     MayArrive,
+    /// One thread or job made the calls of several tasks, so each may need the reply before it.
+    MayBeChains,
 }
 
 impl TaskOrder {

@@ -23,6 +23,7 @@ pub(super) type InProcess = (u64, u64);
 pub(super) struct Call {
     pub(super) thread: InProcess,
     pub(super) job: Option<InProcess>,
+    pub(super) flow: Option<u64>,
     pub(super) start: f64,
     pub(super) duration_s: f64,
     pub(super) status: Status,
@@ -57,6 +58,7 @@ impl Call {
         Call {
             thread: (event.process, event.thread),
             job: event.job.map(|job| (event.process, job)),
+            flow: event.flow,
             start: event.start,
             duration_s: event.duration_s.max(0.0),
             status: event.status,

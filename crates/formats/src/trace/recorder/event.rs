@@ -59,8 +59,10 @@ impl Event {
 pub(super) struct CallEvent {
     pub(super) process: u64,
     pub(super) thread: u64,
-    /// The asyncio task, or the function of a thread pool, numbered within the process.
+    /// The asyncio task, the function of a pool or the item of a queue, numbered within the process.
     pub(super) job: Option<u64>,
+    /// In Node, which has no jobs, the calls that the program may have awaited one after another share this number.
+    pub(super) flow: Option<u64>,
     /// Seconds since 1970.
     pub(super) start: f64,
     pub(super) duration_s: f64,

@@ -53,10 +53,14 @@ pub(super) fn write(
     out: &mut dyn Write,
 ) -> IoResult<()> {
     let mut thread_numbers = BTreeMap::new();
+    let mut job_numbers = BTreeMap::new();
     for (call, placement) in calls.iter().zip(placements) {
         let next_number = thread_numbers.len() + 1;
         let thread = *thread_numbers.entry(call.thread).or_insert(next_number);
-        let mut row = row(call, placement, thread, run, calls.len());
+        // The calls of a thread that have no mark count as one job.
+        let next_number = job_numbers.len() + 1;
+        let job = *job_numbers.entry((call.thread, call.job, call.flow)).or_insert(next_number);
+        let mut row = row(call, placement, thread, job, run, calls.len());
         if !axes.is_empty() {
             row.insert("axes".to_owned(), json!(axes));
         }
@@ -69,6 +73,7 @@ fn row(
     call: &Call,
     placement: &Placement,
     thread: usize,
+    job: usize,
     run: Option<RunLabel>,
     run_rows: usize,
 ) -> Map<String, Value> {
@@ -99,6 +104,7 @@ fn row(
         ("provider", json!(call.is_ollama.then_some("ollama"))),
         ("attempt", json!(placement.attempt)),
         ("thread", json!(thread)),
+        ("job", json!(job)),
         ("after", if after.is_empty() { Value::Null } else { json!(after) }),
         ("retry_after_s", json!(call.retry_after_s)),
         ("run", json!(run.map(|run| rounded(run.start)))),

@@ -54,7 +54,7 @@ fn sorts_calls_and_leaves_out_unknown_values() {
 
     let first = json!({
         "recorder": 1, "start": 2.0, "duration_s": 1.0, "task": "item-1", "status": "error_cancelled", "model": "m",
-        "attempt": 1, "thread": 1,
+        "attempt": 1, "thread": 1, "job": 1,
     });
     assert_eq!(rows[0], first);
     assert_eq!(rows[1]["thread"], 2);

@@ -41,7 +41,7 @@ use crate::experiment::requests::{FIRST_LONG_RUNS, LongRunBudget, RequestPoint};
 use crate::experiment::sweep::{Sweep, baseline_settings, with};
 use crate::experiment::variant::Variant;
 use crate::experiment::{PointResult, Replications, WorkBounds, work_bounds};
-use crate::problem::Problems;
+use crate::problem::{Problem, Problems};
 use crate::scaling::kim_nelson::{Selection, SelectionConfig, select};
 use crate::scaling::stats::{self, paired_ratio};
 use crate::scaling::{Interval, Proportion, Variances};
@@ -297,7 +297,19 @@ pub fn optimal_with_rows(
     }
     result.set_front();
     result.set_steps();
+    check_independence(file, &result)?;
     Ok((result, rows))
+}
+
+/// Fails if the advised team rests on an independence of calls that the recording does not show.
+fn check_independence(file: &ScenarioFile, result: &OptimalResult) -> Result<(), Problems> {
+    let Some((runs, (_, team))) = file.recording().zip(result.advised()) else { return Ok(()) };
+    if !runs.relies_on_independence(team.agents) {
+        return Ok(());
+    }
+    let message = "the answer depends on whether each call of a thread needs the one before; brooks rehearse can tell";
+    let expected = "--columns as=pool if the calls are independent, or --columns as=requests if they are not";
+    Err(Problems::one(Problem::new("trace", file.name(), 0, "", message, expected)))
 }
 
 /// Gives the row of each team the figures of the steady state, if its work keeps arriving. `rows` is empty, or has one

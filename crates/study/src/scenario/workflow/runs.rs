@@ -15,7 +15,7 @@ use crate::scenario::syntax::node::Node;
 use crate::scenario::workflow::sharing::RecordedSharing;
 use crate::team::ServerSpec;
 use crate::trace::ledger::{Ledger, ReadSummary};
-use crate::trace::pool::{FittedLimit, WorkerPool};
+use crate::trace::pool::{FittedLimit, TaskOrder, WorkerPool};
 use crate::trace::read::{self, CallerFiles};
 use crate::trace::workflow::{Handovers, StepOrdering, Workflow, WorkflowStep};
 use crate::trace::{BilledCalls, Trace};
@@ -259,6 +259,13 @@ impl RecordedRuns {
         let run = pool_orderings(&self.traces[0], &pool, self.omits_refusals);
         let sharing = self.sharing.for_servers(&[&run], self.sharing.servers.clone());
         Some(RecordedRuns { runs: vec![run], sharing, pool: Some(Arc::new(pool)), ..self.clone() })
+    }
+
+    /// Returns true if `workers` are faster than the recorded ones only if no thread's calls form a chain. A scenario
+    /// that names its recording has settled that.
+    pub(crate) fn relies_on_independence(&self, workers: u32) -> bool {
+        let pool = self.pool.as_ref().filter(|pool| pool.order() == Some(TaskOrder::MayBeChains));
+        self.summary.is_none() && pool.is_some_and(|pool| workers as usize > pool.workers)
     }
 
     /// Returns the logged rate of a pool whose calls slowed down, unless a fitted server explains that.

@@ -98,7 +98,8 @@ fn to_trace(path: &str, run: Run, context: &mut ImportContext) -> Trace {
     if matches!(stated_kind, None | Some(StatedKind::Pool)) {
         let limits = stated_limits(path, &attempts, context);
         let threads = attempts.iter().map(|attempt| attempt.thread as usize).collect();
-        store_recorded_pool(&mut trace, RecordedProgram { threads, limits, is_forced: stated_kind.is_some() });
+        let jobs = attempts.iter().map(|attempt| attempt.job).collect();
+        store_recorded_pool(&mut trace, RecordedProgram { threads, jobs, limits, is_forced: stated_kind.is_some() });
     }
     trace
 }

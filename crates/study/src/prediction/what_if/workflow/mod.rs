@@ -209,7 +209,7 @@ impl WorkflowSweep {
             return;
         }
 
-        if self.is_unreproduced() || self.depends_on_unknown_sharing() {
+        if self.is_unreproduced() || self.depends_on_unknown_sharing() || self.best_unless_chained().is_some() {
             self.withhold_advice();
         }
         self.suggestions = self.suggest(question);
@@ -225,6 +225,12 @@ impl WorkflowSweep {
         let best_size = self.best_rows().map(|row| self.result.rows[row].agents).min().unwrap_or(0);
         let mut rows = self.rows.iter().zip(&self.result.rows);
         self.pool().is_none() || rows.any(|(row, point)| point.agents >= best_size && row.range().is_some())
+    }
+
+    /// Returns a best row that is only faster than the recording if the calls of a thread do not form a chain.
+    pub fn best_unless_chained(&self) -> Option<usize> {
+        let runs = self.workflow.recording().filter(|_| self.alternative.is_some())?;
+        self.best_rows().find(|&row| runs.relies_on_independence(self.result.rows[row].agents))
     }
 
     /// Marks the sizes beyond the log of a pool. Only the rows of a sweep come with that mark.

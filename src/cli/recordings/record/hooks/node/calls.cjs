@@ -7,6 +7,7 @@ const { callPath } = require("./call_paths.cjs");
 const content = require("./content.cjs");
 const endpoints = require("./endpoints.cjs");
 const { append, report } = require("./events.cjs");
+const flows = require("./flows.cjs");
 const replies = require("./replies.cjs");
 const steps = require("./steps.cjs");
 
@@ -92,6 +93,7 @@ class Call {
   decode = (raw) => raw;
   // True once the server has ended the body. It stays false if the program stops reading before that.
   hasEnded = false;
+  flow = flows.begin();
   clockAtStart = performance.now();
   clockAtFirstChunk = this.clockAtStart;
   clockAtLastChunk = this.clockAtStart;
@@ -156,6 +158,7 @@ class Call {
    */
   finish(failure) {
     if (!openCalls.delete(this)) return;
+    this.flow.finish();
     safely("write", () => this.write(failure));
     this.request = [];
     this.chunks = [];
@@ -182,7 +185,7 @@ class Call {
     const call = {
       process: process.pid,
       thread: threadId,
-      job: null,
+      flow: this.flow.number,
       start: (performance.timeOrigin + this.clockAtStart) / 1000,
       duration_s: (end - this.clockAtStart) / 1000,
       status: this.outcome(failure, reply.hasError || this.isCutOff(reply)),

@@ -24,7 +24,8 @@ OLDEST_PYTHON = (3, 8)
 # The module and the function that hook each library.
 PATCHES = {
     "aiohttp": ("clients", "patch_aiohttp"),
-    "concurrent.futures.thread": ("taps", "patch_thread_pool"),
+    "asyncio.queues": ("jobs", "patch_asyncio_queue"),
+    "concurrent.futures.thread": ("jobs", "patch_thread_pool"),
     "dspy._vendor.lm15.transports": ("clients", "patch_lm15"),
     "http.client": ("wire", "patch_http_client"),
     "httpcore": ("clients", "patch_httpcore"),
@@ -32,7 +33,10 @@ PATCHES = {
     "httpx": ("clients", "patch_httpx"),
     "httpx2": ("clients", "patch_httpx"),
     "lm15.transports": ("clients", "patch_lm15"),
+    "multiprocessing.pool": ("jobs", "patch_process_pool"),
+    "multiprocessing.queues": ("jobs", "patch_process_queues"),
     "opentelemetry.instrumentation.auto_instrumentation": ("clients", "patch_opentelemetry"),
+    "queue": ("jobs", "patch_queue"),
     "socket": ("sockets", "patch_socket"),
     "urllib3.connectionpool": ("wire", "patch_urllib3"),
     "websockets.uri": ("clients", "patch_websockets"),

@@ -4,16 +4,14 @@ from __future__ import annotations
 
 import atexit
 import contextvars
-import itertools
 import json
 import os
 import re
 import threading
 import time
-import weakref
 from typing import Any, Callable, TypeVar
 
-from . import IS_REHEARSAL, call_paths, content, endpoints, replies, steps
+from . import IS_REHEARSAL, call_paths, content, endpoints, jobs, replies, steps
 from .events import append, keep_spare_descriptor, report
 
 T = TypeVar("T")
@@ -30,10 +28,6 @@ LOCAL_HOST = re.compile(r"localhost|127\.[0-9.]+|0\.0\.0\.0|\[?::1\]?")
 current: contextvars.ContextVar[Call | None] = contextvars.ContextVar("brooks_record", default=None)
 open_calls: set[Call] = set()
 
-job_numbers = itertools.count(1)
-asyncio_jobs: weakref.WeakKeyDictionary[Any, int] = weakref.WeakKeyDictionary()
-pool_job = threading.local()
-
 
 def safely(function: Callable[..., T], *args: Any) -> T | None:
     """Calls a function of the recorder. A failure is reported to brooks, and never reaches the program."""
@@ -43,18 +37,6 @@ def safely(function: Callable[..., T], *args: Any) -> T | None:
         name = getattr(function, "func", function).__name__
         report("failed", f"{type(error).__name__} in {name}")
         return None
-
-
-def start_pool_job(*_: Any) -> None:
-    pool_job.number = next(job_numbers)
-
-
-def current_job() -> int | None:
-    """Returns the number of the asyncio task, or of the function that a thread pool is running."""
-    task = call_paths.current_task()
-    if task is None:
-        return getattr(pool_job, "number", None)
-    return asyncio_jobs.setdefault(task, next(job_numbers))
 
 
 def server_kind(host: str, header_names: list[str]) -> str:
@@ -75,7 +57,7 @@ class Call:
         self.path = path
         self.process = os.getpid()
         self.thread = threading.get_ident()
-        self.job = current_job()
+        self.job = jobs.current()
         self.code = call_paths.call_path()
         self.launch = call_paths.current_launch().number
 

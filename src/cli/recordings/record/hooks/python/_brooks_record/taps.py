@@ -5,7 +5,7 @@ from __future__ import annotations
 import functools
 from typing import Any, Callable
 
-from .calls import Call, safely, start_pool_job
+from .calls import Call, safely
 
 
 def before(owner: Any, name: str, action: Callable[..., object]) -> None:
@@ -18,10 +18,6 @@ def before(owner: Any, name: str, action: Callable[..., object]) -> None:
         return method(*args, **options)
 
     setattr(owner, name, wrapper)
-
-
-def patch_thread_pool(module: Any) -> None:
-    before(module._WorkItem, "run", start_pool_job)
 
 
 class Tap:
