@@ -238,7 +238,7 @@ fn a_lone_duration_keeps_the_unit_in_its_name_and_needs_no_model() {
 #[test]
 fn a_status_is_a_failure_if_it_contains_a_word_for_one() {
     let failures = ["RateLimitError", "rate-limited", "HTTP 429", "APIError", "throttled", "read_timed_out"];
-    let successes = ["ok", "no_error", "runtime_done", "cached", "ok"];
+    let successes = ["ok", "no_error", "done", "cached", "ok"];
     let mut log = "start,duration_s,model,status\n".to_owned();
     for (index, status) in failures.iter().chain(&successes).enumerate() {
         writeln!(log, "{},2,m,{status}", EPOCH + 5.0 * index as f64).unwrap();
@@ -246,7 +246,9 @@ fn a_status_is_a_failure_if_it_contains_a_word_for_one() {
 
     let (_, report) = learned(&log);
     assert_eq!(report["failed_calls"], failures.len());
-    Notes::from_json(&report).assert_has("several-successes", &["successes: runtime_done (1 row);"]);
+
+    let folder = project(&[("calls.csv", &log.replace("done", "runtime_done"))]);
+    brooks("replay calls.csv").within(&folder).run().fails(2, "unknown values: runtime_done (1 row);");
 }
 
 #[test]
@@ -260,11 +262,10 @@ fn a_sweep_of_calls_without_requests_or_agents_says_that_their_order_is_a_guess(
 }
 
 #[test]
-fn unused_columns_that_may_mark_failures_come_first() {
+fn an_unused_column_that_may_mark_failures_is_named() {
     let log =
         "start,end,model,a,b,c,d,e,f,g,h,i,upstream_error_kind\n0,2,m,1,1,1,1,1,1,1,1,1,\n3,5,m,1,1,1,1,1,1,1,1,1,x\n";
-    let ran = run(&project(&[("calls.csv", log)]), "replay calls.csv").exits(0);
-    assert!(ran.stderr.contains("Not used: upstream_error_kind, a"), "{}", ran.stderr);
+    run(&project(&[("calls.csv", log)]), "replay calls.csv").fails(2, "error=upstream_error_kind");
 }
 
 #[test]

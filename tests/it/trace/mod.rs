@@ -15,6 +15,7 @@ mod ledger;
 mod mappings;
 mod overlaps;
 mod provider_usage;
+mod questions;
 mod read;
 mod readers;
 mod replay;

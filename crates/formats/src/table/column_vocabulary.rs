@@ -112,7 +112,7 @@ static NAMES: &[(ColumnRole, NameScope, &[&str])] = &[
     ]),
     (ColumnRole::CacheReadTokens, NameScope::CallTable, &[
         "cachedtokens", "cachereadtokens", "cachereadinputtokens", "cachedinputtokens",
-        "genaiusagecachereadinputtokens", "usagecachereadinputtokens", "inputcachedtokens",
+        "genaiusagecachereadinputtokens", "usagecachereadinputtokens", "inputcachedtokens", "cacheread", "cachereads",
     ]),
     (ColumnRole::CacheReadTokens, NameScope::Reply, &[
         "cache_read_input_tokens", "input_token_details.cache_read", "prompt_tokens_details.cached_tokens",
@@ -137,6 +137,9 @@ static NAMES: &[(ColumnRole, NameScope, &[&str])] = &[
         "gen_ai.usage.cache_creation.ephemeral_1h_input_tokens",
     ]),
     (ColumnRole::CacheWriteHourTokens, NameScope::SpanColumn, &["usage.cache_creation.ephemeral_1h_input_tokens"]),
+    (ColumnRole::CacheWriteTokens, NameScope::CallTable, &[
+        "cachewrite", "cachewrites", "cachewritten", "cachecreate", "cachecreated", "cachecreation",
+    ]),
     (ColumnRole::CacheWriteTokens, NameScope::Reply, &[
         "cache_creation_input_tokens", "input_token_details.cache_creation",
     ]),

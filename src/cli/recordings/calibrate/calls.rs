@@ -12,7 +12,7 @@ use crate::trace::read::{ImportOutcome, missing_durations};
 const NOTES_ON_REQUESTS: [&str; 6] =
     ["long-pause", "one-request-assumed", "order-assumed", "request-split", "reused-run-id", "split-requests"];
 /// The codes of the notes on doubtful time stamps. They matter if the times of the profile rest on the stamps.
-const NOTES_ON_STAMPS: [&str; 3] = ["start-fits-as-end", "times-read-as-ends", "unclear-stamps"];
+const NOTES_ON_STAMPS: [&str; 2] = ["start-fits-as-end", "times-read-as-ends"];
 /// The codes of the notes that never matter for this profile.
 const NEEDLESS_NOTES: [&str; 2] = ["time-zone-assumed", "unknown-agents"];
 /// The code of the importers' note on calls without a duration. The profile has a note of its own on them.

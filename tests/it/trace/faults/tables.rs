@@ -208,7 +208,7 @@ fn rows_of_totals_are_left_out() {
 fn table_import_infers_latency_unit_that_avoids_overlapping_calls() {
     let table = |columns: &str, rows: [&str; 3]| {
         let rows = rows.iter().zip([0, 5, 9]).map(|(row, at)| format!("2026-07-01T10:00:0{at}Z,{row}\n"));
-        format!("timestamp,{columns}\n{}", rows.collect::<String>())
+        format!("start,{columns}\n{}", rows.collect::<String>())
     };
     let latencies = table("agent,latency,ttft", ["main,2300,300", "main,1850,200", "main,4100,400"]);
     let (trace, notes) = only("table", &[file("t.csv", latencies)]);

@@ -331,7 +331,7 @@ fn infers_time_unit_from_magnitude_and_column_name() {
     }
     let nanos = "start_time_unix_nano,end_time_unix_nano\n1700000000000001000,1700000000000004000\n";
     assert_eq!(only("table", "t.csv", nanos.as_bytes()).steps[0].end.as_us(), 3);
-    let trace = only("table", "t.csv", b"ts;latency_ms\n0.5;250\n1;100\n");
+    let trace = only("table", "t.csv", b"start;latency_ms\n0.5;250\n1;100\n");
     assert_eq!((trace.header.origin.as_str(), trace.steps[1].end.as_us()), ("start", 600_000));
 }
 

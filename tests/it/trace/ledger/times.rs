@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::Value;
 
-use super::{SLOTS, alarms, answer, calls, csv, generations, mean_time};
+use super::{SLOTS, alarms, answer, calls, csv, generations, mean_time, run};
 use crate::support::json::{column, doubt, text_of};
 
 const SIZES: [usize; 3] = [1, SLOTS, 8];
@@ -54,9 +54,10 @@ fn logging_delays_add_no_slot() {
 }
 
 #[test]
-fn whole_seconds_that_form_a_chain_only_as_ends_are_ends() {
+fn whole_seconds_that_are_ends_form_a_chain() {
     let log = "timestamp,model,elapsed_seconds\n1772000053,m,3.74\n1772000054,m,1.118\n1772000055,m,0.817\n";
-    assert_eq!(answer("sweep", log)["recorded"]["agents"], 1);
+    run("sweep", log).fails(2, "5.7 s or 3.7 s");
+    assert_eq!(answer("sweep --columns end=timestamp", log)["recorded"]["agents"], 1);
 }
 
 /// Returns a log whose only stamp is named `timestamp`. `stamp` gets the number of a call and its true end.
@@ -111,13 +112,13 @@ fn exact_ends_are_left_alone() {
 
 #[test]
 fn a_stamp_that_fits_as_start_and_as_end_gets_a_range_over_both() {
-    let log = "run_id,timestamp,model,latency_ms\nr,1772000000.137,m,2013\nr,1772000020.291,m,9047\n";
+    let log = "run_id,timestamp,model,latency_ms\nr,1772000000.137,m,2013\nr,1772000020.291,m,3647\n";
     let sweep = answer("sweep -n 1", log);
-    assert!(alarms(&sweep).contains(&"unclear-stamps"));
+    assert!(alarms(&sweep).contains(&"uncertain_stamps"));
 
     let range = column(&sweep, "makespan_s.range_low")[0]..=column(&sweep, "makespan_s.range_high")[0];
-    assert!(range.contains(&22.2) && range.contains(&29.2), "{range:?}");
-    assert!(!alarms(&answer("sweep -n 1 --columns start=timestamp", log)).contains(&"unclear-stamps"));
+    assert!(range.contains(&22.2) && range.contains(&23.7), "{range:?}");
+    assert!(!alarms(&answer("sweep -n 1 --columns start=timestamp", log)).contains(&"uncertain_stamps"));
 }
 
 #[test]

@@ -18,7 +18,7 @@ pub struct TableColumns {
     pub file: String,
     /// The reading as a value of `--columns`, with the units of the times.
     pub mapping: String,
-    /// The columns that hold no field. Those that are named like an error or a status come first.
+    /// The columns that hold no field.
     pub unused: Vec<String>,
     /// True if a column that was matched to the start is read as the end.
     pub has_swapped_stamps: bool,

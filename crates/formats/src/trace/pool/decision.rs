@@ -30,6 +30,8 @@ pub(in crate::trace) struct Decision<'a> {
     /// `None` if each call is an item.
     pub(in crate::trace) items: Option<&'a LabelColumn>,
     pub(in crate::trace) workers: Option<&'a LabelColumn>,
+    /// A column such as `round` whose groups ran one after another, but would run at once in this pool.
+    pub(in crate::trace) possible_batches: Option<&'a LabelColumn>,
     pub(in crate::trace) corrected_side: Option<StampSide>,
     pub(in crate::trace) shape: PoolShape,
     pub(in crate::trace) doubt: Option<PoolDoubt>,
@@ -39,13 +41,6 @@ pub(in crate::trace) struct Decision<'a> {
 impl Decision<'_> {
     pub(in crate::trace) fn is_steady_pool(&self) -> bool {
         self.doubt.is_none() && self.fit.is_steady
-    }
-
-    /// Returns true if the calls fill their slots evenly once their stamps are read as ends, but the pool does not lead.
-    /// The leading reading then takes those stamps for starts.
-    pub(in crate::trace) fn has_misread_ends(&self) -> bool {
-        let is_even = self.fit.is_full && self.fit.is_steady;
-        self.doubt.is_some() && is_even && matches!(self.corrected_side, Some(StampSide::End))
     }
 
     /// Returns true if an item has several of the `calls`, but none has several that succeed.
@@ -140,17 +135,31 @@ impl CallTable {
             best = Some((FormFit::queue(Vec::new(), &Slots::new(&spans_of(&tasks), slack), 0), tasks));
         }
 
-        let (fit, tasks) = best?;
+        let (mut fit, tasks) = best?;
         let doubt = if self.is_forced { None } else { self.find_doubt(&columns, &fit, &tasks) };
+        let mut possible_batches = None;
+        for column in self.columns.iter().filter(|column| column.names_batches()) {
+            let barriers = barriers_between(column, &tasks, slack);
+            let are_known = fit.form.depends_on_size() || barriers.iter().all(|task| fit.barriers.contains(task));
+            if column.used_as == LabelUse::Batch && !are_known {
+                fit.add_barriers(barriers);
+            } else if !are_known && doubt.is_none() && !self.is_forced && barriers.len() + 1 == column.value_count() {
+                possible_batches = possible_batches.or((!is_same(columns.items, column)).then_some(column));
+            }
+        }
         let is_assumed = !self.is_forced && (fit.slots == 1 || fit.form == PoolForm::Batches || !fit.is_steady);
         let barriers = fit.barriers.clone();
         let shape = PoolShape { form: fit.form, slack_us: slack.as_us(), barriers, is_assumed, recorded: None };
-        Some(Decision { items: columns.items, workers, corrected_side: None, shape, doubt, fit })
+        Some(Decision { items: columns.items, workers, possible_batches, corrected_side: None, shape, doubt, fit })
     }
 
     /// Returns `None` if the table has runs or stated tasks that cannot be items.
     fn assign_columns(&self, calls: &[PoolCall], slack: Time) -> Option<ColumnRoles<'_>> {
-        let serial: Vec<&LabelColumn> = self.columns.iter().filter(|column| column.is_serial(calls, slack)).collect();
+        let serial: Vec<&LabelColumn> = self
+            .columns
+            .iter()
+            .filter(|column| column.used_as != LabelUse::Batch && column.is_serial(calls, slack))
+            .collect();
         let spans: Vec<TaskSpan> = calls.iter().map(PoolCall::span).collect();
         let is_parallel = Slots::fewest(&spans, slack).count() > 1;
         let workers = serial.iter().copied().find(|column| is_parallel && self.may_name_workers(column));
@@ -189,7 +198,7 @@ impl CallTable {
     fn may_name_workers(&self, column: &LabelColumn) -> bool {
         match column.used_as {
             _ if column.blanks > 0 => false,
-            LabelUse::Task | LabelUse::Run => false,
+            LabelUse::Task | LabelUse::Run | LabelUse::Batch => false,
             LabelUse::Agent => column.names_workers() || (column.is_stated && self.column(LabelUse::Task).is_some()),
             // A name such as `cache_key` or `shard` can also label single items.
             LabelUse::Other => column.names_workers() && 2 * column.value_count() < self.calls.len(),
@@ -229,6 +238,20 @@ impl CallTable {
             None
         }
     }
+}
+
+/// Returns the tasks that have another label than the task before, and start after all earlier tasks have ended.
+fn barriers_between(column: &LabelColumn, tasks: &[PoolTask], slack: Time) -> Vec<usize> {
+    let mut barriers = Vec::new();
+    let mut busy_until = Time::ZERO;
+    for (index, pair) in tasks.windows(2).enumerate() {
+        busy_until = busy_until.max(pair[0].span().end);
+        let [label, next_label] = [&pair[0], &pair[1]].map(|task| column.label(task.calls[0].step));
+        if label != next_label && busy_until <= pair[1].span().start + slack {
+            barriers.push(index + 1);
+        }
+    }
+    barriers
 }
 
 fn typical_call(calls: &[PoolCall]) -> Time {

@@ -10,9 +10,8 @@ use crate::trace::model::{Operation, Quality, Trace, TraceStep};
 
 /// The agent of all calls in a log that names no workers.
 const UNNAMED_WORKER: &str = "worker";
-/// The codes of the importer's notes on how calls form requests, and on the side of their time stamps.
-const NOTES_ON_REQUESTS: [&str; 3] = ["one-request-assumed", "unknown-agents", "stamps-fit-as-ends"];
-const NOTES_ON_SIDE: [&str; 2] = ["times-read-as-ends", "unclear-stamps"];
+/// The codes of the importer's notes on how calls form requests.
+const NOTES_ON_REQUESTS: [&str; 2] = ["one-request-assumed", "unknown-agents"];
 
 impl Joining {
     /// Returns all calls on one clock, with their items and workers. `runs` must be all runs of the table.
@@ -77,7 +76,7 @@ impl Joining {
             Some(StampSide::End) => "end",
             None => return,
         };
-        notes.retain(|note| !NOTES_ON_SIDE.contains(&note.code()));
+        notes.retain(|note| note.code() != "times-read-as-ends");
         let text =
             format!("each time stamp is read as the {side} of its call, because the tasks then follow each other");
         notes.push(Note::new("pool-stamps", text));

@@ -8,6 +8,7 @@ use crate::engine::Time;
 const REQUEST_WORDS: &str = "request req run trace session conversation conv chat thread correlation";
 const STEP_WORDS: &str = "call response completion message msg event span step turn iteration iter round seq attempt";
 const WORKER_WORDS: &str = "worker thread pid process slot shard gpu host key agent actor";
+const BATCH_WORDS: &str = "round batch wave epoch generation iteration";
 const COUNTER_WORDS: &str = "id uuid idx index i n no num number";
 const MEASURE_WORDS: &str =
     "tokens chars words length len count size bytes score cost ms latency duration elapsed time timestamp ts at date";
@@ -29,6 +30,7 @@ pub(in crate::trace) enum LabelUse {
     Task,
     Run,
     Agent,
+    Batch,
     Other,
 }
 
@@ -126,6 +128,10 @@ impl LabelColumn {
 
     pub(super) fn names_calls(&self) -> bool {
         self.has_any(STEP_WORDS) || self.has_only("id uuid")
+    }
+
+    pub(super) fn names_batches(&self) -> bool {
+        self.used_as == LabelUse::Batch || self.has_any(BATCH_WORDS)
     }
 
     pub(super) fn names_counter(&self) -> bool {

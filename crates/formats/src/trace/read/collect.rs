@@ -194,7 +194,9 @@ impl Collector {
         let mut known = BTreeSet::new();
         outcome.notes.retain(|note| known.insert(note.line()));
 
-        if !outcome.skipped.is_empty() && !self.skips_bad {
+        // Skipping does not answer a question, whose options are in the details.
+        let has_only_questions = self.seen.is_empty() && !outcome.skipped.details().is_empty();
+        if !outcome.skipped.is_empty() && (!self.skips_bad || has_only_questions) {
             return Err(ReadError::Invalid(outcome.skipped));
         }
         if self.seen.is_empty() && outcome.skipped.is_empty() {

@@ -217,6 +217,10 @@ fn read_files(
         traces = as_table;
         *context = table_context;
     }
+    // The options that answer a question take the place of a draft, which would pick one reading.
+    if !context.problems.details().is_empty() {
+        return (traces, Some(context.problems.details().to_owned()));
+    }
     let mapping = Mapping::parse(&options.columns).unwrap_or_default();
     if mapping.is_pool() && SPAN_FORMATS.contains(&format) && !traces.is_empty() {
         read_spans_as_pool(&main.path, &mut traces, context);

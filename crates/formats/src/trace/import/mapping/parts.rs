@@ -185,6 +185,11 @@ impl Mapping {
         !self.fields.is_empty() || !self.statuses.is_empty() || self.changes_rows()
     }
 
+    /// Returns true if a part gives a field a source, or says that it is not read.
+    pub(in crate::trace::import) fn states(&self, field: &str) -> bool {
+        self.fields.iter().any(|part| fields::in_tables(&part.name) == field)
+    }
+
     pub(in crate::trace) fn is_pool(&self) -> bool {
         self.stated_kind == Some(StatedKind::Pool)
     }

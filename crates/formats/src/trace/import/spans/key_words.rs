@@ -27,6 +27,12 @@ pub(in crate::trace::import) fn counts_tokens(key: &str) -> bool {
     words_of_count(key).is_some_and(|words| has_any(&words, "token tokens tok toks"))
 }
 
+/// Returns true for a key that may count cached tokens, with or without that word.
+pub(in crate::trace::import) fn counts_cached_tokens(key: &str) -> bool {
+    let words = words(key);
+    has_any(&words, "cache cached") && !has_any(&words, NON_COUNT_WORDS) && !has_any(&words, "ttl key size age pct")
+}
+
 /// Returns the field of tokens that a key names, such as the input for `llm_tokens_in`.
 pub(in crate::trace::import) fn token_field(key: &str) -> Option<SpanField> {
     // These are the names that Ollama uses.
@@ -49,7 +55,11 @@ pub(in crate::trace::import) fn token_field(key: &str) -> Option<SpanField> {
     } else if has("audio") {
         Some(if is_input { SpanField::AudioInput } else { SpanField::AudioOutput })
     } else if has("cache cached") {
-        Some(if has("write written creation") { SpanField::CacheWrite } else { SpanField::CacheRead })
+        Some(if has("write writes written create created creation") {
+            SpanField::CacheWrite
+        } else {
+            SpanField::CacheRead
+        })
     } else if has("reasoning thinking thought thoughts") {
         Some(SpanField::Reasoning)
     } else if has("details") && !has("usage") {

@@ -4,19 +4,21 @@
 //! for the whole table.
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::api_results::ApiFailures;
 use super::durations::{self, CallGaps, MAX_COMPARED};
 use super::event_name::EventName;
 use super::map::{self, Map, StepField, TablePreset, TimeNotation};
+use super::questions::Question;
 use super::statuses;
 use super::usage_columns::UsageColumns;
 use crate::engine::Time;
 use crate::problem::{Note, TimeUnit, quantity};
 use crate::table::json::as_tokens;
 use crate::table::timestamp::LATEST;
-use crate::table::{CellValue, DataTable, ImportContext, SourceFile};
+use crate::table::{self, CellValue, DataTable, ImportContext, SourceFile};
+use crate::trace::import::mapping::parts::Mapping;
 use crate::trace::import::naming;
 use crate::trace::import::observations::durations::{agree, agree_in_any_unit, contradiction};
 use crate::trace::import::reported_usage::ReportedUsage;
@@ -34,6 +36,7 @@ pub(super) struct MappedTable<'a> {
     pub(super) source_file: &'a SourceFile,
     pub(super) names: &'a [String],
     pub(super) table: &'a DataTable,
+    pub(super) mapping: &'a Mapping,
     pub(super) map: &'a Map,
     /// Index of the column of each field.
     pub(super) columns: BTreeMap<StepField, usize>,
@@ -44,6 +47,9 @@ pub(super) struct MappedTable<'a> {
     pub(super) is_application: bool,
     /// The rows of `table` that do not become steps.
     pub(super) removed: RefCell<RemovedRows>,
+    pub(super) questions: RefCell<Vec<Question>>,
+    /// The models whose input leaves out the cached tokens, as a row with more of those than input shows.
+    pub(super) models_with_separate_cache: BTreeSet<Option<String>>,
 }
 
 /// Units and origin of the times of a table.
@@ -113,8 +119,7 @@ impl MappedTable<'_> {
 
     /// Returns the type of the error of a row.
     pub(super) fn error(&self, row: usize) -> Option<String> {
-        let is_unsuccessful =
-            self.text(row, StepField::Success).is_some_and(|text| text == "0" || text.eq_ignore_ascii_case("false"));
+        let is_unsuccessful = is_false(self.cell(row, StepField::Success));
         error_in_cell(self.cell(row, StepField::Error))
             .or_else(|| statuses::error_in(self.cell(row, StepField::Status)))
             .or_else(|| self.api_failures.error(row).map(str::to_owned))
@@ -135,6 +140,42 @@ impl MappedTable<'_> {
 
     pub(super) fn text(&self, row: usize, field: StepField) -> Option<String> {
         self.cell(row, field).text()
+    }
+
+    /// Reads further columns in a pass of their own, so that a fault in one of them cannot reject the log.
+    pub(super) fn read_columns(&self, names: &[String]) -> Vec<Vec<CellValue>> {
+        if names.is_empty() {
+            return Vec::new();
+        }
+        let whole = table::read(self.source_file, names, &mut ImportContext::default());
+
+        // The mapped table may have lost rows, such as repeated headers.
+        let has_same_rows = whole.positions == self.table.positions;
+        let mut columns = vec![Vec::new(); names.len()];
+        for (row, position) in self.table.positions.iter().enumerate() {
+            let row = if has_same_rows { row } else { whole.positions.binary_search(position).unwrap_or(usize::MAX) };
+            for (index, column) in columns.iter_mut().enumerate() {
+                column.push(whole.cell(row, index).clone());
+            }
+        }
+        columns
+    }
+
+    /// Returns the text of each row in any column.
+    pub(super) fn labels(&self, name: &str) -> Vec<Option<String>> {
+        match self.columns.iter().find(|(field, _)| self.column(**field) == name) {
+            Some((_, index)) => self.table.column(*index).iter().map(CellValue::text).collect(),
+            None => self.read_columns(&[name.to_owned()])[0].iter().map(CellValue::text).collect(),
+        }
+    }
+
+    pub(super) fn find_models_with_separate_cache(&self) -> BTreeSet<Option<String>> {
+        let count = |row, field| self.cell(row, field).number().unwrap_or(0.0);
+        let rows = (0..self.table.rows()).filter(|&row| {
+            let cached = count(row, StepField::CachedTokens) + count(row, StepField::CacheWriteTokens);
+            cached > 0.0 && (1.0..cached).contains(&count(row, StepField::InputTokens))
+        });
+        rows.map(|row| self.text(row, StepField::Model)).collect()
     }
 
     /// Reports an invalid cell, with its line and its column.
@@ -500,10 +541,12 @@ impl MappedTable<'_> {
         // Anthropic does not include cached tokens in the input, and Google does not include thoughts in the output.
         // An input that the user has mapped to a sum of columns, such as `a+b`, is taken to be complete.
         let is_input_summed = self.column(StepField::InputTokens).contains('+');
-        let excludes_cache = usage.cache_read.is_some()
+        let has_anthropic_names = usage.cache_read.is_some()
             && self.has_provider_name(StepField::CachedTokens, "cachereadinputtokens")
-            && self.has_provider_name(StepField::InputTokens, "inputtokens")
-            && !is_input_summed;
+            && self.has_provider_name(StepField::InputTokens, "inputtokens");
+        let has_separate_cache = !self.models_with_separate_cache.is_empty()
+            && self.models_with_separate_cache.contains(&self.text(row, StepField::Model));
+        let excludes_cache = has_separate_cache || (has_anthropic_names && !is_input_summed);
         let excludes_reasoning =
             reasoning.is_some() && self.has_provider_name(StepField::ReasoningTokens, "thoughtstokencount");
         let reported = ReportedUsage { usage, reasoning, total, excludes_cache, excludes_reasoning };
@@ -598,13 +641,22 @@ pub(super) fn whole_count(cell: &CellValue) -> Option<u32> {
     cell.number().filter(|number| number.fract() == 0.0).and_then(as_tokens)
 }
 
+pub(super) fn is_false(cell: &CellValue) -> bool {
+    match cell {
+        CellValue::Text(text) if text.starts_with(char::is_alphabetic) => {
+            ["false", "f", "no", "n", "fail", "failed"].iter().any(|word| text.eq_ignore_ascii_case(word))
+        }
+        _ => cell.number() == Some(0.0),
+    }
+}
+
 /// Returns the error type in a cell, or `None` for `no`, 0, 200 and the like.
-fn error_in_cell(cell: &CellValue) -> Option<String> {
+pub(super) fn error_in_cell(cell: &CellValue) -> Option<String> {
     match cell {
         CellValue::Nothing | CellValue::Time(_) => None,
         CellValue::Text(text) if text.parse::<f64>().is_err() => {
-            let is_none = ["false", "no", "ok", "success"].contains(&&*text.to_lowercase());
-            (!is_none).then(|| naming::error_type(text))
+            let is_none = ["false", "f", "no", "n", "ok", "success"].contains(&&*text.to_lowercase());
+            (!is_none && !is_blank(cell)).then(|| naming::error_type(text))
         }
         number => {
             let number = number.number()?;

@@ -9,7 +9,6 @@ use super::map::{self, MappedColumn, StepField, TimeNotation};
 use super::reshape::{COUNTER, FIRST, PAIR};
 use super::rows::SettledTimes;
 use crate::trace::import::mapping::parts::{FieldPart, Mapping};
-use crate::trace::import::spans::key_words::{has_any, words};
 use crate::trace::ledger::TableColumns;
 
 /// Returns the reading of a table. `merged` names the columns whose values were copied into a mapped column.
@@ -77,15 +76,5 @@ fn unused_columns(source: &MappedTable<'_>, mapping: &Mapping, merged: &[String]
         used.extend(path.split(['|', '+']).map(str::trim));
     }
 
-    // Only the first few are shown, and a column that marks failures matters most.
-    let unused = source.names.iter().filter(|name| !name.is_empty() && !used.contains(name.as_str())).cloned();
-    let (outcomes, others): (Vec<String>, Vec<String>) = unused.partition(|name| may_mark_failures(name));
-    [outcomes, others].concat()
-}
-
-/// Returns true for a column that is named like an error or a status.
-fn may_mark_failures(name: &str) -> bool {
-    let folded = map::plain(name);
-    ["error", "status", "fail", "exception", "success"].iter().any(|word| folded.contains(word))
-        || has_any(&words(name), "err exc ok outcome")
+    source.names.iter().filter(|name| !name.is_empty() && !used.contains(name.as_str())).cloned().collect()
 }

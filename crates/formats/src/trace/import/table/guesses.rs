@@ -195,10 +195,14 @@ impl Guesses {
         remap_end_to_duration(table, map);
     }
 
-    /// Chooses the column of costs alone, for a table whose other columns are matched by name.
-    pub(super) fn choose_cost(&self, table: &DataTable, names: &[String]) -> Option<MappedColumn> {
+    /// Adds the columns of tokens, the model and the cost to the map of a team, which gets no other guessed columns.
+    pub(super) fn choose_bill(&self, table: &DataTable, names: &[String], map: &mut Map) {
         let table = NamedTable { table, names };
-        self.of(StepField::Cost).iter().find(|column| first_value_fits(StepField::Cost, table.cells(column))).cloned()
+        for field in TOKEN_FIELDS.map(|(field, _)| field).into_iter().chain([StepField::Model, StepField::Cost]) {
+            if let Some(column) = self.of(field).iter().find(|column| first_value_fits(field, table.cells(column))) {
+                map.entry(field).or_insert_with(|| column.clone());
+            }
+        }
     }
 
     /// Chooses the column of request ids among the usable candidates with a listed name. Returns `None` unless the ids

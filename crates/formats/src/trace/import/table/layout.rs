@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::call_ids::{CallColumns, is_response_id};
 use super::cells::{is_blank, whole_count};
 use super::guesses::{Guesses, is_session, unit_of_duration};
+use super::lone_stamps::names_start;
 use super::map::{self, Map, MappedColumn, StepField, TablePreset, TimeNotation};
 use super::reshape::{COUNTER, FIRST, PAIR};
 use super::usage_columns::{self, UsageColumns};
@@ -15,7 +16,6 @@ use super::{api_results, merging, outcomes, sendings, subject};
 use crate::problem::plural;
 use crate::table::{self, CellValue, DataTable, ImportContext, SourceFile};
 use crate::trace::import::mapping::parts::Mapping;
-use crate::trace::import::usage_details::parent_path;
 use crate::trace::ledger::{Removal, RemovedRows};
 use crate::trace::pool::StatedKind;
 
@@ -58,7 +58,7 @@ impl Layout {
             outcomes::map_columns(rows.file, rows.names, mapping, &mut map, &mut guesses);
         }
 
-        let maps_phase = mapping.fields.iter().any(|part| part.name == StepField::Phase.name());
+        let maps_phase = mapping.states(StepField::Phase.name());
         let should_guess_phase = guesses.has_model_or_tokens() && !maps_phase && !mapping.pairs_rows();
         let mut wanted: Vec<String> = map.values().map(|column| &column.name).chain(guesses.names()).cloned().collect();
         if should_guess_phase {
@@ -83,7 +83,12 @@ impl Layout {
         wanted.sort_unstable();
         wanted.dedup();
 
-        let table = table::read(rows.file, &wanted, context);
+        let mut table = table::read_comparable(rows.file, &wanted, context);
+        if let Some(column) = map.get(&StepField::Error).and_then(|error| wanted.binary_search(&error.name).ok()) {
+            // A message that is too long to keep still marks a failure.
+            table.replace(column, |cell| if cell.is_stand_in() { CellValue::from_text("error") } else { cell.clone() });
+        }
+        let table = table.without_stand_ins();
         let mut layout = Layout {
             map,
             wanted,
@@ -115,19 +120,15 @@ impl Layout {
                     .insert(StepField::Run, MappedColumn { name, unit: TimeNotation::Unknown, is_explicit: true });
             }
             layout.unmap_needless_event_names(mapping);
-        } else if preset.is_none()
-            && let Some(column) = layout.guesses.choose_cost(&layout.table, &layout.wanted)
-        {
-            layout.map.insert(StepField::Cost, column);
+        } else {
+            layout.guesses.choose_bill(&layout.table, &layout.wanted, &mut layout.map);
         }
+        layout.unmap_second_stamp();
         layout.choose_usage_columns(mapping);
         layout
     }
 
     fn choose_usage_columns(&mut self, mapping: &Mapping) {
-        if self.is_team && !self.map.contains_key(&StepField::InputTokens) {
-            self.map_usage_object();
-        }
         let Some(input) = self.map.get(&StepField::InputTokens) else { return };
         let candidates = self.guesses.of(StepField::InputTokens).iter();
         let merged = candidates.filter(|column| self.merged.contains(&column.name));
@@ -135,26 +136,11 @@ impl Layout {
         self.usage_columns = UsageColumns::new(&self.wanted, &inputs, mapping);
     }
 
-    /// Maps the counts in a provider's usage object, and the model. A team's log gets no other guessed columns.
-    fn map_usage_object(&mut self) {
-        let counts = [
-            StepField::InputTokens,
-            StepField::OutputTokens,
-            StepField::TotalTokens,
-            StepField::CachedTokens,
-            StepField::ReasoningTokens,
-        ];
-        for field in counts {
-            if let Some(column) =
-                self.guesses.of(field).iter().find(|column| parent_path(&column.name).contains("usage"))
-            {
-                self.map.entry(field).or_insert_with(|| column.clone());
-            }
-        }
-        if self.map.contains_key(&StepField::InputTokens)
-            && let Some(column) = self.guesses.of(StepField::Model).first()
-        {
-            self.map.entry(StepField::Model).or_insert_with(|| column.clone());
+    /// With a stated end and a duration, another stamp is only the time of writing, unless it is named like a start.
+    fn unmap_second_stamp(&mut self) {
+        if self.is_explicit(StepField::End) && self.map.contains_key(&StepField::Duration) {
+            self.map
+                .retain(|field, column| *field != StepField::Start || column.is_explicit || names_start(&column.name));
         }
     }
 
@@ -252,8 +238,7 @@ impl Layout {
             call_id = Some(MappedColumn { name: name.clone(), unit: TimeNotation::Unknown, is_explicit: false });
         }
 
-        let is_id_settled = mapping.fields.iter().any(|part| part.name == StepField::Id.name())
-            || self.map.contains_key(&StepField::Parent);
+        let is_id_settled = mapping.states(StepField::Id.name()) || self.map.contains_key(&StepField::Parent);
         if let Some(column) = call_id
             && !is_id_settled
         {
@@ -432,7 +417,7 @@ fn map_columns(rows: &FlatRows<'_>, preset: Option<&TablePreset>, mapping: &Mapp
         // of a run would count as copies of one.
         if field == StepField::Run {
             map.retain(|field, other| *field != StepField::Id || other.name != name || other.is_explicit);
-        } else {
+        } else if field != StepField::Clock {
             guesses.exclude(&name);
             map.retain(|_, other| other.name != name || other.is_explicit);
         }
@@ -447,16 +432,17 @@ fn map_columns(rows: &FlatRows<'_>, preset: Option<&TablePreset>, mapping: &Mapp
     (map, guesses)
 }
 
-/// Maps a column named `tokens` or `total_tokens` to the total, if no column has the input or the output.
+/// Maps a column such as `tokens` or `tokens_used` to the total, if no column has the input or the output.
 fn map_lone_total(names: &[String], guesses: &Guesses, mapping: &Mapping, map: &mut Map) {
     let parts = [StepField::InputTokens, StepField::OutputTokens];
     let has_parts = parts.iter().any(|field| map.contains_key(field) || !guesses.of(*field).is_empty());
-    if has_parts || mapping.fields.iter().any(|part| part.name == StepField::TotalTokens.name()) {
+    if has_parts || mapping.states(StepField::TotalTokens.name()) {
         return;
     }
 
-    let total =
-        ["totaltokens", "tokens"].into_iter().find_map(|wanted| names.iter().find(|name| map::plain(name) == wanted));
+    let total = ["totaltokens", "tokens", "tokensused", "tokencount"]
+        .into_iter()
+        .find_map(|wanted| names.iter().find(|name| map::plain(name) == wanted));
     if let Some(name) = total
         && map.values().all(|column| column.name != *name)
     {

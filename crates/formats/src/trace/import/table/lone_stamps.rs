@@ -1,17 +1,27 @@
-//! Decides whether the stamp in a log with one stamp and a duration per step is the start or the end, and tells the user.
+//! Decides whether the stamp in a log with one stamp and a duration per step is the start or the end.
+//!
+//! Most programs write a row after its call, so the stamp is the end, unless the durations show otherwise.
 
 use super::cells::MappedTable;
 use super::event_name::RowKind;
 use super::map::{self, MappedColumn, StepField};
-use super::requests::{self, TimedRow};
+use super::questions::Question;
+use super::requests::{SLACK, TimedRow};
 use super::suspects;
 use crate::engine::Time;
 use crate::problem::Note;
 use crate::table::ImportContext;
 use crate::trace::import::times::{self, SideFinding, WrittenRequest, WrittenStep};
 
+/// The user is asked if the side of the stamps changes the total time by more than this factor.
+const NOTABLE_FACTOR: f64 = 1.1;
+/// Steps of different requests follow each other by chance too, so they must give this many times the usual evidence.
+const EVIDENCE_ACROSS_REQUESTS: f64 = 2.0;
+/// Fewer steps can have one origin by chance.
+const FEWEST_STEPS_OF_ORIGIN: usize = 5;
+
 /// How the stamps of a log were read.
-#[derive(Clone, Copy, Default)]
+#[derive(Default)]
 pub(super) struct StampMeaning {
     /// True if the column of starts is read as the end of each step that has a duration.
     pub(super) are_ends: bool,
@@ -19,6 +29,8 @@ pub(super) struct StampMeaning {
     pub(super) has_only_ends: bool,
     /// The time by which a request may change if the stamps are on the other side of their steps.
     pub(super) doubt: Time,
+    /// Set if that matters. The slots of a pool may still answer it.
+    pub(super) question: Option<Question>,
 }
 
 /// Returns the column of starts if the table has durations but no ends. Such a column may really hold ends.
@@ -33,26 +45,38 @@ pub(super) fn is_side_open(source: &MappedTable<'_>) -> bool {
 }
 
 /// Returns true if the name of a column shows that it holds starts.
-fn names_start(column: &str) -> bool {
-    ["start", "begin", "arriv", "request"].iter().any(|word| map::plain(column).contains(word))
+pub(super) fn names_start(column: &str) -> bool {
+    ["start", "begin", "arriv", "request", "sent"].iter().any(|word| map::plain(column).contains(word))
 }
 
-/// Makes the stamps the ends of their steps if they fit better that way. If the user has mapped them to the start, it
-/// only suggests that.
+/// Returns true if the stamps minus the durations are nearly the same in all steps, although the durations differ.
+pub(super) fn have_one_origin(rows: &[TimedRow]) -> bool {
+    let durations = rows.iter().map(|row| (row.end - row.start).as_secs());
+    let stamps = rows.iter().map(|row| if row.is_stamped_at_end { row.end } else { row.start });
+    let origins = stamps.zip(durations.clone()).map(|(stamp, duration)| stamp.as_secs() - duration);
+    rows.len() >= FEWEST_STEPS_OF_ORIGIN && 10.0 * spread(origins) < spread(durations)
+}
+
+fn spread(values: impl Iterator<Item = f64> + Clone) -> f64 {
+    values.clone().fold(f64::NEG_INFINITY, f64::max) - values.fold(f64::INFINITY, f64::min)
+}
+
+/// Makes the stamps the ends of their steps, unless they are starts. If the user has mapped them to the start, it only
+/// says when they clearly fit as ends.
 pub(super) fn settle(
     source: &MappedTable<'_>,
     groups: &mut [Vec<TimedRow>],
-    are_rounded: bool,
     context: &mut ImportContext,
 ) -> StampMeaning {
-    let Some(stamp) = column(source).filter(|stamp| !names_start(&stamp.name)) else { return StampMeaning::default() };
-    let SideFinding { are_ends, doubt, is_noticeable } = find_side(source, groups);
-    let are_ends = are_ends.unwrap_or_else(|| requests::are_stamped_at_end(groups, are_rounded));
+    let stamp = column(source).filter(|stamp| source.preset.is_none() && !names_start(&stamp.name));
+    let Some(stamp) = stamp else { return StampMeaning::default() };
+    let finding = judge(source, groups.iter().map(|rows| rows.iter()));
+    let proven_ends = find_proof(source, groups, &finding);
 
     let file = source.file;
     let name = &stamp.name;
     if stamp.is_explicit {
-        if are_ends {
+        if proven_ends == Some(true) {
             let message = format!(
                 "{file}: {name} is mapped to the start of each call, but would fit their order better as end={name}"
             );
@@ -60,63 +84,71 @@ pub(super) fn settle(
         }
         return StampMeaning::default();
     }
-
     if source.is_application {
         suspects::warn_of_shared_stamps(source, groups, context);
     }
-    if is_noticeable {
-        let side = if are_ends { "end" } else { "start" };
-        let message = format!(
-            "{file}: {name} may be the start or the end of each call, which changes a request by about {doubt}; it is \
-             read as the {side}, and --columns start={name} or end={name} settles that"
-        );
-        context.tell(Note::warning("unclear-stamps", message).with_key("--columns"));
-    } else if are_ends {
-        let message = format!(
-            "{file}: {name} is read as the end of each call, which fits the order of the calls better; for their \
-             start use --columns start={name}"
-        );
-        context.tell(Note::new("times-read-as-ends", message).with_key("--columns"));
-    }
 
-    if are_ends {
+    let mut meaning =
+        StampMeaning { are_ends: proven_ends.or(finding.leaning).unwrap_or(true), ..StampMeaning::default() };
+    if proven_ends.is_none() {
+        meaning.doubt = finding.doubt;
+        meaning.question = question(source, &finding);
+    }
+    if meaning.are_ends {
+        let message =
+            format!("{file}: {name} is read as the end of each call; for the start, use --columns start={name}");
+        context.tell(Note::new("times-read-as-ends", message).with_key("--columns"));
         for row in groups.iter_mut().flatten() {
             *row = row.ending_at_stamp();
         }
+        meaning.has_only_ends = groups.iter().flatten().all(|row| row.event.opening.is_none());
     }
-    let has_only_ends = are_ends && groups.iter().flatten().all(|row| row.event.opening.is_none());
-    StampMeaning { are_ends, has_only_ends, doubt }
+    meaning
 }
 
-/// Warns if the stamps of a team's log, which are always read as starts, fit better as ends.
-pub(super) fn warn_of_ends(source: &MappedTable<'_>, groups: &[Vec<TimedRow>], context: &mut ImportContext) {
-    let are_rounded = requests::have_rounded_starts(groups);
-    if !is_side_open(source) || !requests::are_stamped_at_end(groups, are_rounded) {
-        return;
-    }
-    context.tell(ends_warning(source));
-}
-
-pub(super) fn ends_warning(source: &MappedTable<'_>) -> Note {
-    let (file, name) = (source.file, source.stamp_column());
-    let message = format!("{file}: {name} is read as the start of each call, but fits better as --columns end={name}");
-    Note::warning("stamps-fit-as-ends", message).with_key("--columns")
-}
-
-/// Judges by the names of the events, or else by the times.
-fn find_side(source: &MappedTable<'_>, groups: &[Vec<TimedRow>]) -> SideFinding {
-    let calls = groups.iter().flatten().filter(|row| row.event.kind == RowKind::Call);
+/// Returns true if the log shows that its stamps are ends, false if it shows that they are starts, and otherwise `None`.
+fn find_proof(source: &MappedTable<'_>, groups: &[Vec<TimedRow>], finding: &SideFinding) -> Option<bool> {
+    let rows = groups.iter().flatten();
+    let calls = rows.clone().filter(|row| row.event.kind == RowKind::Call);
     let are_named_ends = 2 * calls.clone().filter(|row| row.event.is_end).count() > calls.count();
-    if are_named_ends || !source.is_application {
-        return SideFinding { are_ends: are_named_ends.then_some(true), doubt: Time::ZERO, is_noticeable: false };
+    if are_named_ends || groups.iter().all(|rows| have_one_origin(rows)) {
+        return Some(true);
     }
+    if finding.evidence.abs() > 1.0 {
+        return Some(finding.evidence > 0.0);
+    }
+    // On a clock that starts with the run, no step can end before it has lasted its time.
+    if rows.clone().any(|row| row.end - row.start > row.start + SLACK) {
+        return Some(false);
+    }
+    let evidence = judge(source, std::iter::once(rows)).evidence;
+    (evidence.abs() > EVIDENCE_ACROSS_REQUESTS).then_some(evidence > 0.0)
+}
 
-    let mut as_starts = Vec::with_capacity(groups.len());
-    let mut as_ends = Vec::with_capacity(groups.len());
-    for rows in groups {
-        let mut steps = Vec::with_capacity(rows.len());
-        let mut shifted_steps = Vec::with_capacity(rows.len());
-        for row in rows.iter().filter(|row| row.event.kind != RowKind::Timed && !row.is_untimed) {
+fn question(source: &MappedTable<'_>, finding: &SideFinding) -> Option<Question> {
+    let [as_starts, as_ends] = finding.seconds;
+    if as_starts.max(as_ends) <= NOTABLE_FACTOR * as_starts.min(as_ends) {
+        return None;
+    }
+    let [as_starts, as_ends] = finding.seconds.map(Time::from_secs);
+    let cause =
+        format!("may be the end or the start of each call, which makes the total time {as_ends} or {as_starts}");
+    let question = Question::new(source.stamp_column(), cause)
+        .with_reading("it was taken after the call", source.part(StepField::End, StepField::Start))
+        .with_reading("it was taken before the call", source.part(StepField::Start, StepField::Start));
+    Some(question)
+}
+
+fn judge<'a>(
+    source: &MappedTable<'_>,
+    requests: impl Iterator<Item = impl Iterator<Item = &'a TimedRow>>,
+) -> SideFinding {
+    let mut as_starts = Vec::new();
+    let mut as_ends = Vec::new();
+    for rows in requests {
+        let mut steps = Vec::new();
+        let mut shifted_steps = Vec::new();
+        for row in rows.filter(|row| row.event.kind != RowKind::Timed && !row.is_untimed) {
             let step = source.written_step(row);
             let TimedRow { start, end, .. } = row.ending_at_stamp();
             steps.push(step);

@@ -54,6 +54,10 @@ pub(super) enum StepField {
     Cost,
     /// Distinguishes the row that logs a request from the row that logs its reply.
     Phase,
+    /// A label whose tasks wait for all tasks with the label before it.
+    Batch,
+    /// The machine or the worker whose clock stamped the row, if the clocks differ.
+    Clock,
 }
 
 use StepField::{
@@ -105,6 +109,7 @@ pub(super) static FIELDS: &[(StepField, &str, Option<ColumnRole>)] = &[
     (InputTokens, "input_tokens", Some(ColumnRole::InputTokens)),
     (OutputTokens, "output_tokens", Some(ColumnRole::OutputTokens)),
     (CachedTokens, "cached_tokens", Some(ColumnRole::CacheReadTokens)),
+    (StepField::CacheWriteTokens, "cache_write_tokens", Some(ColumnRole::CacheWriteTokens)),
     (Model, "model", Some(ColumnRole::Model)),
     (Task, "task", Some(ColumnRole::Task)),
     (Round, "round", Some(ColumnRole::Round)),
@@ -116,7 +121,6 @@ pub(super) static FIELDS: &[(StepField, &str, Option<ColumnRole>)] = &[
     // Only `guesses` matches these.
     (StepField::Kind, "kind", None),
     (StepField::Success, "success", None),
-    (StepField::CacheWriteTokens, "cache_write_tokens", None),
     (StepField::ReasoningTokens, "reasoning_tokens", None),
     (StepField::TotalTokens, "total_tokens", None),
     (StepField::AudioInputTokens, "audio_input_tokens", None),
@@ -126,6 +130,9 @@ pub(super) static FIELDS: &[(StepField, &str, Option<ColumnRole>)] = &[
     (StepField::CacheHit, "cache_hit", None),
     (StepField::Cost, "cost", None),
     (StepField::Phase, "phase", None),
+    // Only a mapping gives these.
+    (StepField::Batch, "batch", None),
+    (StepField::Clock, "clock", None),
 ];
 
 /// A known format, recognized by its columns.
@@ -242,12 +249,12 @@ fn unused_column(
     })
 }
 
-/// Returns true if calls can be priced from the fields for which `has` is true. That takes a model, and either input
-/// and output tokens, or any count of tokens and a time stamp.
+/// Returns true if calls can be billed from the fields for which `has` is true. That takes input and output
+/// tokens with a model or a time stamp, or any count of tokens with both.
 pub(super) fn can_price(has: impl Fn(StepField) -> bool) -> bool {
     let has_count = has(InputTokens) || has(OutputTokens) || has(StepField::TotalTokens);
     let has_both_counts = has(InputTokens) && has(OutputTokens);
-    has(Model) && (has_both_counts || (has_count && has(Start)))
+    if has_both_counts { has(Model) || has(Start) } else { has_count && has(Model) && has(Start) }
 }
 
 /// Returns the unit if the folded column name `plain` is `wanted`, or for a time, `wanted` plus a unit. For example,

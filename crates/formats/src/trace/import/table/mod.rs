@@ -19,6 +19,7 @@
 //! - `event_name` interprets names such as `llm_start`.
 //! - `events` picks the rows that are calls, `clock_changes`, `lone_stamps`, `requests` and `untimed` settle their
 //!   times, and `rows` makes the steps.
+//! - `unused`, `contradictions`, `statuses` and `lone_stamps` may find a second reading, which `questions` reports.
 //! - `final_columns` writes down the reading that was used, and `pools` whether the table is a worker pool.
 
 mod api_results;
@@ -26,6 +27,7 @@ mod call_ids;
 mod cells;
 mod claude_stream;
 mod clock_changes;
+mod contradictions;
 mod dates;
 mod draft;
 mod durations;
@@ -44,6 +46,7 @@ mod nested;
 mod outcomes;
 mod pairs;
 mod pools;
+mod questions;
 mod repeated;
 mod requests;
 mod reshape;
@@ -56,6 +59,7 @@ mod subject;
 mod suspects;
 mod torn_line;
 mod untimed;
+mod unused;
 mod usage_columns;
 mod wrappers;
 
@@ -73,6 +77,7 @@ use reshape::Selection;
 
 use crate::problem::Note;
 use crate::table::commas::{Commas, SETTLED_BY};
+use crate::table::name_words::{has_any, words};
 use crate::table::{self, CellValue, DataTable, ImportContext, SourceFile};
 use crate::trace::import::mapping::parts::{FieldPart, Mapping};
 use crate::trace::import::mapping::{headerless, records};
@@ -351,21 +356,34 @@ fn read_table(
         return Vec::new();
     }
     dates.convert_serials(context);
+    scale_counts(&mut layout);
     if mapping.has_running_totals() {
         running_totals::subtract(file, &mut layout, mapping, context);
     }
 
     let outcome_columns = api_results::outcome_columns(names);
     let api_failures = ApiFailures::find(&layout.table, &layout.wanted, &outcome_columns);
-    let source = mapped_table(flat, &layout, columns, &api_failures);
+    let mut source = mapped_table(flat, &layout, mapping, &api_failures);
+    source.models_with_separate_cache = source.find_models_with_separate_cache();
     let (mut traces, times) = rows::read(&source, context);
+
+    let successes = times.call_rows.iter().filter(|&&row| source.is_success(row));
+    let statuses = successes.map(|&row| source.cell(row, StepField::Status));
+    source.questions.borrow_mut().extend(statuses::question(source.column(StepField::Status), statuses));
     if layout.preset.is_none()
         && let Some(first) = traces.first_mut()
     {
-        final_columns::describe(&source, &times, mapping, &layout.merged).store_in(first);
+        let columns = final_columns::describe(&source, &times, mapping, &layout.merged);
+        unused::check(&source, &columns.unused, &times.call_rows);
+        columns.store_in(first);
     }
-
     pools::store_reading(&source, mapping, &times.runs, times.has_only_ends, &mut traces, context);
+
+    let questions = source.questions.take();
+    if !questions.is_empty() {
+        questions::report(file, &questions, context);
+        return Vec::new();
+    }
 
     let removed = source.removed.into_inner();
     let step_count: usize = traces.iter().map(|trace| trace.steps.len()).sum();
@@ -378,7 +396,7 @@ fn read_table(
 fn mapped_table<'a>(
     flat: &FlatRows<'a>,
     layout: &'a Layout,
-    columns: BTreeMap<StepField, usize>,
+    mapping: &'a Mapping,
     api_failures: &'a ApiFailures,
 ) -> MappedTable<'a> {
     MappedTable {
@@ -386,13 +404,16 @@ fn mapped_table<'a>(
         source_file: flat.file,
         names: flat.names,
         table: &layout.table,
+        mapping,
         map: &layout.map,
-        columns,
+        columns: layout.indices(),
         usage_columns: &layout.usage_columns,
         api_failures,
         preset: layout.preset,
         is_application: !layout.is_team && describes_calls(&layout.map),
         removed: RefCell::default(),
+        questions: RefCell::default(),
+        models_with_separate_cache: BTreeSet::new(),
     }
 }
 
@@ -527,6 +548,24 @@ fn drop_totals(file: &str, columns: &BTreeMap<StepField, usize>, layout: &mut La
     }
 }
 
+/// Returns the tokens in one unit of a column such as `input_tokens_k`.
+fn tokens_per_unit(name: &str) -> Option<f64> {
+    let words = words(name);
+    let units = [("k thousand thousands", 1e3), ("m million millions", 1e6)];
+    units.into_iter().find(|(list, _)| has_any(&words, list)).map(|(_, tokens)| tokens)
+}
+
+fn scale_counts(layout: &mut Layout) {
+    let counts = layout.indices().into_iter().filter(|(field, _)| field.name().ends_with("_tokens"));
+    for column in counts.map(|(_, column)| column).collect::<BTreeSet<_>>() {
+        let Some(factor) = tokens_per_unit(&layout.wanted[column]) else { continue };
+        layout.table.replace(column, |cell| match cell.number() {
+            Some(number) => CellValue::from_number((number * factor).round()),
+            None => cell.clone(),
+        });
+    }
+}
+
 /// Resolves the commas and points in the numbers of a table. Returns false if the user must state the decimal mark.
 fn settle_numbers(
     file: &str,
@@ -551,11 +590,11 @@ fn settle_numbers(
     let mut is_settled = true;
     for (column, inferred) in numeric.into_iter().zip(notations) {
         let holds_times = columns.iter().any(|(field, index)| *index == column && field.is_time());
-        let is_final = holds_times || context.decimal.is_some();
+        let name = names.get(column).map_or("", String::as_str);
+        let is_final = holds_times || tokens_per_unit(name).is_some() || context.decimal.is_some();
         let notation =
             if is_final { inferred } else { notation_of_counts(inferred, table, column, are_points_unclear) };
 
-        let name = names.get(column).map_or("", String::as_str);
         if !report_notation(file, name, notation, context) {
             is_settled = false;
         }

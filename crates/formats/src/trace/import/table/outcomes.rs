@@ -1,29 +1,42 @@
-//! Finds the column that reports the conflicts of a table, if it is not called `status`.
+//! Finds the columns that report the failures and conflicts of calls under other names than `status` and `error`.
 //!
 //! A name such as `result` is not enough, because that column often holds replies or grades. Its values decide.
 
 use std::collections::BTreeSet;
 
 use super::guesses::Guesses;
-use super::map::{self, Map, MappedColumn, StepField, TimeNotation};
+use super::map::{Map, MappedColumn, StepField, TimeNotation};
 use super::statuses;
-use crate::table::name_words::words;
+use crate::table::name_words::{has_any, is_listed, words};
 use crate::table::{self, CellValue, ImportContext, SourceFile};
 use crate::trace::import::mapping::parts::Mapping;
 
 /// A column with more distinct values than this does not hold statuses.
-pub(super) const MOST_STATUSES: usize = 8;
-/// The name of a column of outcomes ends in one of these words.
-const OUTCOME_NAMES: [&str; 4] = ["outcome", "result", "state", "status"];
-/// One of its values starts with one of these, which tells it from a column of topics or other labels.
-const ACCEPTED: [&str; 9] = ["ok", "succe", "merged", "done", "pass", "complete", "accepted", "committed", "clean"];
-/// The name of a column that flags conflicts has no other words than these.
-const FLAG_WORDS: [&str; 7] = ["conflict", "conflicted", "merge", "had", "has", "is", "was"];
-/// The names of a column that flags the accepted attempts.
-const SUCCESS_NAMES: [&str; 3] = ["success", "succeeded", "ok"];
+const MOST_STATUSES: usize = 8;
+const ERROR_WORDS: &str =
+    "error errors err errored exception exc fail failed failure timeout timed conflict conflicted";
+const SUCCESS_WORDS: &str = "success succeeded successful ok";
+const STATUS_WORDS: &str = "outcome result state status reason";
+/// Words that leave no doubt that a column is about the call itself, unlike `parse` in `parse_error`.
+const NEUTRAL_WORDS: &str = "is has had was call api llm request merge message msg type class kind text detail out";
+/// Words of columns that count failures, or describe earlier attempts.
+const OTHER_SUBJECTS: &str = "count n num rate max retry retries previous prev prior last expected ms s sec seconds";
 
-/// Maps the column with the conflicts to the status, unless the table has one. A flag of conflicts does not show the
-/// other failures, so a flag of successes is mapped with it.
+/// Returns the field that a column's name suggests: the error, the success or the status.
+pub(super) fn field_of(name: &str) -> Option<StepField> {
+    let words = words(name);
+    if has_any(&words, OTHER_SUBJECTS) || has_any(&words, "token tokens") {
+        None
+    } else if has_any(&words, ERROR_WORDS) {
+        Some(StepField::Error)
+    } else if is_listed(words.last()?, SUCCESS_WORDS) {
+        Some(StepField::Success)
+    } else {
+        is_listed(words.last()?, STATUS_WORDS).then_some(StepField::Status)
+    }
+}
+
+/// Maps the columns that clearly hold one of those fields, unless it has a column. `unused` asks about the others.
 pub(super) fn map_columns(
     file: &SourceFile,
     names: &[String],
@@ -31,42 +44,47 @@ pub(super) fn map_columns(
     map: &mut Map,
     guesses: &mut Guesses,
 ) {
-    let is_stated = |field: StepField| mapping.fields.iter().any(|part| part.name == field.name());
-    if map.contains_key(&StepField::Status) || is_stated(StepField::Status) {
+    let is_unused = |name: &&String| map.values().all(|column| column.name != **name);
+    let candidates: Vec<String> =
+        names.iter().filter(is_unused).filter(|name| field_of(name).is_some()).cloned().collect();
+    if candidates.is_empty() {
         return;
     }
-    let unused: Vec<&String> = names.iter().filter(|name| map.values().all(|column| column.name != **name)).collect();
-    let Some(status) = column_with_conflicts(file, &unused) else { return };
-
-    let mut found = vec![(StepField::Status, status)];
-    if !is_stated(StepField::Success) {
-        let success = unused.into_iter().find(|name| SUCCESS_NAMES.contains(&map::plain(name).as_str()));
-        found.extend(success.map(|name| (StepField::Success, name.clone())));
-    }
-    for (field, name) in found {
-        guesses.exclude(&name);
-        guesses.forget(field);
-        map.insert(field, MappedColumn { name, unit: TimeNotation::Unknown, is_explicit: false });
-    }
-}
-
-/// Returns the first column that marks some attempts as conflicts.
-fn column_with_conflicts(file: &SourceFile, names: &[&String]) -> Option<String> {
-    let mut candidates: Vec<String> =
-        names.iter().copied().filter(|name| is_outcome_name(name) || is_flag_name(name)).cloned().collect();
-    if candidates.is_empty() {
-        return None;
-    }
-    candidates.sort_unstable();
-    candidates.dedup();
 
     // A fault in a column that turns out to be unused must not reject the log.
     let table = table::read(file, &candidates, &mut ImportContext::default());
-    let (_, name) = candidates.iter().enumerate().find(|(column, name)| {
-        let cells = || (0..table.rows()).map(|row| table.cell(row, *column));
-        holds_outcomes(cells()) || cells().any(|cell| flags_conflict(name, cell))
-    })?;
-    Some(name.clone())
+    for (index, name) in candidates.into_iter().enumerate() {
+        let Some(field) = clear_field(&name, table.column(index)) else { continue };
+        if !map.contains_key(&field) && !mapping.states(field.name()) {
+            guesses.exclude(&name);
+            guesses.forget(field);
+            map.insert(field, MappedColumn { name, unit: TimeNotation::Unknown, is_explicit: false });
+        }
+    }
+}
+
+fn clear_field(name: &str, cells: &[CellValue]) -> Option<StepField> {
+    let words = words(name);
+    let lists = [ERROR_WORDS, SUCCESS_WORDS, STATUS_WORDS, NEUTRAL_WORDS];
+    let is_about_call = words.iter().all(|word| lists.iter().any(|list| is_listed(word, list)));
+    let is_clear = match field_of(name)? {
+        _ if cells.iter().any(|cell| flags_conflict(name, cell)) => return is_about_call.then_some(StepField::Status),
+        StepField::Status => {
+            // A result may be the grade of an answer, which fails without a fault of the call.
+            let reports_failures = is_about_call && has_any(&words, "outcome status");
+            let statuses = statuses_in(cells.iter())?;
+            statuses
+                .iter()
+                .any(|status| statuses::names_conflict(status) || reports_failures && statuses::names_failure(status))
+        }
+        _ => is_about_call && !statuses::names_conflict(name) && cells.iter().all(is_flag_or_text),
+    };
+    if is_clear { field_of(name) } else { None }
+}
+
+/// Returns false for a number that is neither a flag nor an HTTP error, and so counts or measures something.
+pub(super) fn is_flag_or_text(cell: &CellValue) -> bool {
+    cell.number().is_none_or(|number| number == 0.0 || number == 1.0 || statuses::error_in(cell).is_some())
 }
 
 /// Returns true for a true value in a column such as `had_conflict`.
@@ -76,25 +94,17 @@ pub(super) fn flags_conflict(column: &str, cell: &CellValue) -> bool {
         CellValue::Text(text) => ["true", "yes", "1"].iter().any(|word| text.eq_ignore_ascii_case(word)),
         _ => false,
     };
-    is_set && is_flag_name(column)
+    is_set && statuses::names_conflict(column)
 }
 
-fn is_flag_name(name: &str) -> bool {
-    statuses::names_conflict(name) && words(name).iter().all(|word| FLAG_WORDS.contains(&word.as_str()))
-}
-
-fn is_outcome_name(name: &str) -> bool {
-    words(name).last().is_some_and(|word| OUTCOME_NAMES.contains(&word.as_str()))
-}
-
-fn holds_outcomes<'a>(cells: impl Iterator<Item = &'a CellValue>) -> bool {
+/// Returns the values of a column if they are few and one names a success, which tells statuses from other labels.
+pub(super) fn statuses_in<'a>(cells: impl Iterator<Item = &'a CellValue>) -> Option<BTreeSet<String>> {
     let mut values = BTreeSet::new();
     for value in cells.filter_map(CellValue::text) {
         values.insert(value.to_lowercase());
         if values.len() > MOST_STATUSES {
-            return false;
+            return None;
         }
     }
-    let has_success = values.iter().any(|value| ACCEPTED.iter().any(|word| value.starts_with(word)));
-    has_success && values.iter().any(|value| statuses::names_conflict(value))
+    values.iter().any(|value| statuses::names_success(value)).then_some(values)
 }

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use super::cells::MappedTable;
+use super::lone_stamps;
 use super::map::{self, StepField};
-use super::outcomes::MOST_STATUSES;
-use super::{lone_stamps, statuses};
+use super::questions::Question;
 use crate::engine::Time;
 use crate::problem::Note;
-use crate::table::{self, ImportContext};
+use crate::table::ImportContext;
 use crate::trace::import::mapping::parts::Mapping;
 use crate::trace::import::naming;
 use crate::trace::import::spans::key_words::words;
@@ -24,11 +24,12 @@ use crate::workload::TaskId;
 const DEPENDENCY_COLUMNS: [&str; 4] = ["dependson", "dependencies", "deps", "blockedby"];
 /// At most this many unmapped columns are searched for labels, which bounds the memory for a wide export.
 const MOST_UNMAPPED_COLUMNS: usize = 32;
-const LABEL_FIELDS: [(StepField, LabelUse); 4] = [
+const LABEL_FIELDS: [(StepField, LabelUse); 5] = [
     (StepField::Task, LabelUse::Task),
     (StepField::Run, LabelUse::Run),
     (StepField::Agent, LabelUse::Agent),
     (StepField::Id, LabelUse::Other),
+    (StepField::Batch, LabelUse::Batch),
 ];
 
 /// The place of a run in its table.
@@ -37,16 +38,6 @@ pub(super) struct RunRows {
     pub(super) start: Time,
     /// The row of each step.
     pub(super) rows: Vec<usize>,
-}
-
-/// Returns true for the log of a single team with enough timed tasks for a pool.
-pub(super) fn has_team_tasks(source: &MappedTable<'_>) -> bool {
-    let has_tasks = !source.is_application && source.has(StepField::Task) && !source.has(StepField::Run);
-    has_tasks && source.table.rows() >= FEWEST_TASKS && has_columns_of_pool(source)
-}
-
-fn has_columns_of_pool(source: &MappedTable<'_>) -> bool {
-    source.has_ends() && obstacle_in_columns(source).is_none()
 }
 
 /// Says why the columns of a table rule out a pool.
@@ -157,9 +148,7 @@ pub(super) fn store_reading(
     }
 
     let mut table = CallTable { is_forced, ..call_table(source, runs, has_only_ends, traces) };
-    if !may_be_attempts {
-        warn_of_unread_conflicts(source, runs, &table, context);
-    } else if !is_forced {
+    if may_be_attempts && !is_forced {
         // Tasks that are repeated after conflicts form one job, however their times fit together.
         table.is_forced = true;
         if let Some(decision) = table.decide().filter(|decision| decision.repeats_only_failures(&table.calls)) {
@@ -171,9 +160,13 @@ pub(super) fn store_reading(
     if is_forced {
         warn_of_unused_ids(source.file, &table, &decision, context);
     }
-    // A team's log has been tested for that already.
-    if decision.has_misread_ends() && !has_team_tasks(source) {
-        context.tell(lone_stamps::ends_warning(source));
+    if let Some(LabelColumn { name, .. }) = decision.possible_batches
+        && !mapping.states(StepField::Batch.name())
+    {
+        let question = Question::new(name, "divides the calls into groups that ran one after another")
+            .with_reading("each group needs the one before", format!("batch={name}"))
+            .with_reading("the groups could run at once", "batch=".to_owned());
+        source.ask(question);
     }
     store_decision(source.has(StepField::Task), decision, runs, traces);
 }
@@ -185,7 +178,8 @@ pub(super) fn is_steady_pool(
     has_only_ends: bool,
     traces: &[Trace],
 ) -> bool {
-    has_columns_of_pool(source)
+    source.has_ends()
+        && obstacle_in_columns(source).is_none()
         && steps(traces).all(is_independent_call)
         && call_table(source, runs, has_only_ends, traces).decide().is_some_and(|decision| decision.is_steady_pool())
 }
@@ -227,31 +221,6 @@ fn warn_of_unused_ids(file: &str, table: &CallTable, decision: &Decision<'_>, co
     }
 }
 
-/// Warns of an unused column with few values, such as `result`, in which a value reports a conflict.
-fn warn_of_unread_conflicts(
-    source: &MappedTable<'_>,
-    runs: &[RunRows],
-    table: &CallTable,
-    context: &mut ImportContext,
-) {
-    // A column of results often holds replies, so it is not among the labels.
-    let rows: Vec<usize> = runs.iter().flat_map(|run| &run.rows).copied().collect();
-    let results = unmapped_columns(source, &rows, |words| words.last().is_some_and(|word| word == "result"));
-
-    let file = source.file;
-    for column in table.columns.iter().chain(&results) {
-        let may_be_status = column.used_as == LabelUse::Other && column.value_count() <= MOST_STATUSES;
-        if may_be_status && (0..table.calls.len()).filter_map(|call| column.label(call)).any(statuses::names_conflict) {
-            let name = &column.name;
-            let text = format!(
-                "{file}: {name} mentions conflicts, but is not read; if it holds the outcomes of attempts, add --columns \
-                 status={name}"
-            );
-            context.tell(Note::warning("conflicts-not-learned", text).with_key("--columns"));
-        }
-    }
-}
-
 fn words_of(column: &str) -> Vec<String> {
     words(column.rsplit('.').next().unwrap_or(column))
 }
@@ -267,36 +236,24 @@ fn label_columns(source: &MappedTable<'_>, runs: &[RunRows]) -> Vec<LabelColumn>
         column.is_stated = mapped.is_explicit;
         columns.push(column);
     }
-    columns.extend(unmapped_columns(source, &rows, may_hold_labels));
+    columns.extend(unmapped_columns(source, &rows));
     columns
 }
 
-/// Reads the other columns in a pass of their own, so that a fault in one of them cannot reject the log.
-fn unmapped_columns(source: &MappedTable<'_>, rows: &[usize], is_wanted: fn(&[String]) -> bool) -> Vec<LabelColumn> {
+fn unmapped_columns(source: &MappedTable<'_>, rows: &[usize]) -> Vec<LabelColumn> {
     let unmapped = source.names.iter().filter(|name| source.map.values().all(|column| column.name != **name));
     let mut names: Vec<String> = unmapped
-        .filter(|name| !name.is_empty() && is_wanted(&words_of(name)))
+        .filter(|name| !name.is_empty() && may_hold_labels(&words_of(name)))
         .take(MOST_UNMAPPED_COLUMNS)
         .cloned()
         .collect();
     names.sort_unstable();
     names.dedup();
-    if names.is_empty() {
-        return Vec::new();
-    }
 
-    let whole = table::read(source.source_file, &names, &mut ImportContext::default());
-    // The mapped table may have lost rows, such as repeated headers.
-    let has_same_rows = whole.positions == source.table.positions;
-    let find_row = |&row: &usize| {
-        if has_same_rows { Some(row) } else { whole.positions.binary_search(source.table.positions.get(row)?).ok() }
-    };
-    let rows: Vec<Option<usize>> = rows.iter().map(find_row).collect();
-
-    let columns = names.iter().enumerate().map(|(index, name)| {
-        LabelColumn::new(name, words_of(name), rows.iter().map(|&row| whole.cell(row?, index).text()))
-    });
-    columns.filter(LabelColumn::has_labels).collect()
+    let columns = names.iter().zip(source.read_columns(&names));
+    let labels =
+        columns.map(|(name, cells)| LabelColumn::new(name, words_of(name), rows.iter().map(|&row| cells[row].text())));
+    labels.filter(LabelColumn::has_labels).collect()
 }
 
 fn store_decision(has_tasks: bool, decision: Decision<'_>, runs: &[RunRows], traces: &mut [Trace]) {

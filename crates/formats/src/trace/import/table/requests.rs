@@ -1,8 +1,7 @@
 //! Works out what the time stamps in an application's log mean, and where one request ends and the next begins.
 //!
 //! Many logs have one time stamp and a duration per call, without saying whether the stamp is the start or the end.
-//! `lone_stamps` decides that. If its evidence is weak, the reading with fewer overlaps and shorter pauses wins. A
-//! *group* holds the steps that share a run id. Subtraction of times stops at zero.
+//! `lone_stamps` decides that. A *group* holds the steps that share a run id. Subtraction of times stops at zero.
 
 use std::ops::Range;
 
@@ -11,7 +10,7 @@ use super::event_name::RowKind;
 use super::events::Event;
 use super::map::StepField;
 use super::sendings;
-use crate::engine::{Time, math};
+use crate::engine::Time;
 use crate::table::timestamp::LATEST;
 use crate::trace::import::times::{LONGEST_PAUSE, WrittenStep, role_key};
 use crate::trace::ledger::Removal;
@@ -19,11 +18,6 @@ use crate::trace::ledger::Removal;
 /// Times that differ by less than this count as equal.
 pub(super) const SLACK: Time = Time::from_us(20_000);
 const SECOND: Time = Time::from_us(1_000_000);
-/// Stamps are read as ends if that lowers the sum of the logarithms of the pauses by more than this much per pair of
-/// consecutive steps, plus `LOG_PAUSE_MARGIN`.
-const MIN_LOG_PAUSE_GAIN: f64 = 0.4;
-/// The further gain that is required once for the whole log, which matters when the log has few steps.
-const LOG_PAUSE_MARGIN: f64 = 1.0;
 /// Limit on the calls inside a row that are added up to see whether the row is their sum.
 const MAX_SUMMED: usize = 500;
 /// Limit on the steps at the start of a request whose roles are compared with those of another request.
@@ -110,63 +104,6 @@ pub(super) fn have_rounded_starts(groups: &[Vec<TimedRow>]) -> bool {
 pub(super) fn have_rounded_ends(groups: &[Vec<TimedRow>]) -> bool {
     let mut rows = groups.iter().flatten();
     rows.clone().all(|row| is_whole_second(row.end)) && rows.any(|row| !is_whole_second(row.start))
-}
-
-/// Returns true if the time stamps, which have been read as starts so far, are really ends. Most programs write a row
-/// after the call. Under the right reading, a call starts when another call ends or starts.
-pub(super) fn are_stamped_at_end(groups: &[Vec<TimedRow>], are_rounded: bool) -> bool {
-    let slack = if are_rounded { SECOND } else { SLACK };
-    let as_starts = Misfit::measure(groups, slack, |row| row);
-    let as_ends = Misfit::measure(groups, slack, TimedRow::ending_at_stamp);
-
-    let pairs: usize = groups.iter().map(|group| group.len().saturating_sub(1)).sum();
-    let has_far_fewer_overlaps = 2 * as_ends.overlaps < as_starts.overlaps;
-    let has_shorter_pauses =
-        as_starts.log_pauses - as_ends.log_pauses > LOG_PAUSE_MARGIN + MIN_LOG_PAUSE_GAIN * pairs as f64;
-    // Rounded starts of short calls all seem to come together with another start, which hides their overlaps.
-    let only_ends_form_chains = are_rounded && as_ends.concurrent == 0 && as_starts.concurrent > 0;
-    has_far_fewer_overlaps || only_ends_form_chains || (as_ends.overlaps <= as_starts.overlaps && has_shorter_pauses)
-}
-
-/// How badly one reading of the time stamps fits a log.
-struct Misfit {
-    /// Steps that start while another runs, but not together with the start or end of another.
-    overlaps: usize,
-    /// All steps that start while another runs.
-    concurrent: usize,
-    /// Sum of the logarithms of the pauses before the steps.
-    log_pauses: f64,
-}
-
-impl Misfit {
-    /// Measures the misfit after `read` has been applied to every row. Times within `slack` count as equal.
-    fn measure(groups: &[Vec<TimedRow>], slack: Time, read: fn(TimedRow) -> TimedRow) -> Misfit {
-        let mut misfit = Misfit { overlaps: 0, concurrent: 0, log_pauses: 0.0 };
-        for group in groups {
-            let timed_steps = group.iter().filter(|row| row.event.kind != RowKind::Timed && !row.is_untimed);
-            let steps = timed_steps.map(|row| read(*row));
-            let (mut starts, mut ends): (Vec<Time>, Vec<Time>) = steps.map(|row| (row.start, row.end)).unzip();
-            starts.sort_unstable();
-            ends.sort_unstable();
-
-            for started_before in 1..starts.len() {
-                let start = starts[started_before];
-                let previous_start = starts[started_before - 1];
-                let ended_before = ends.partition_point(|end| *end <= start + slack);
-
-                // The pause is the time since another step last started or ended.
-                let since_end = ends[..ended_before].last().map_or(LONGEST_PAUSE, |end| start - *end);
-                let pause = since_end.min(start - previous_start);
-                let is_other_running = ended_before < started_before;
-                misfit.concurrent += usize::from(is_other_running);
-                if is_other_running && pause > slack {
-                    misfit.overlaps += 1;
-                }
-                misfit.log_pauses += math::ln((pause.min(LONGEST_PAUSE) + slack).as_secs());
-            }
-        }
-        misfit
-    }
 }
 
 /// Puts steps without time stamps one after another. Before this, the `end` of each row is its duration.

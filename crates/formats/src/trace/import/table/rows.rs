@@ -3,7 +3,6 @@
 //! The rows are first given a start and an end, and grouped by the id of their run. The log of an application needs
 //! more cleaning than other tables: it also has rows that are not calls, and its time stamps may mark starts or ends.
 
-use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -17,7 +16,7 @@ use super::lone_stamps::{self, StampMeaning};
 use super::map::{MappedColumn, StepField};
 use super::pools::RunRows;
 use super::requests::{self, CutGroup, TimedRow};
-use super::{clock_changes, outcomes, pools, repeated, statuses, suspects, untimed, wrappers};
+use super::{clock_changes, contradictions, outcomes, pools, repeated, statuses, suspects, untimed, wrappers};
 use crate::engine::Time;
 use crate::engine::cycles::parent_cycles;
 use crate::problem::{Note, plural};
@@ -73,6 +72,8 @@ pub(super) struct SettledTimes {
     pub(super) has_only_ends: bool,
     /// Where each run is in the table.
     pub(super) runs: Vec<RunRows>,
+    /// The rows of the model calls.
+    pub(super) call_rows: Vec<usize>,
 }
 
 /// Returns the traces of a table, one per run, in order of their first rows.
@@ -82,20 +83,25 @@ pub(super) fn read(source: &MappedTable<'_>, context: &mut ImportContext) -> (Ve
     let earlier_problems = context.problems.list().len();
     source.check_durations(&clock, context);
 
-    let steps = if source.is_application {
+    let mut steps = if source.is_application {
         source.application_steps(&clock, context)
     } else {
         let events = (0..source.table.rows()).map(|row| Event::from_row(source, row)).collect();
         let mut steps = source.group_by_run(events, &clock, context);
+        contradictions::check(source, &mut steps.groups);
+        steps.stamps = lone_stamps::settle(source, &mut steps.groups, context);
         untimed::estimate(source, &mut steps.groups, context);
-        source.warn_of_unknown_statuses(&steps.groups, context);
-        if pools::has_team_tasks(source) {
-            lone_stamps::warn_of_ends(source, &steps.groups, context);
-        }
         steps
     };
-    let StampMeaning { are_ends, has_only_ends, doubt } = steps.stamps;
+    let calls = steps.groups.iter().flatten().filter(|row| row.event.kind == RowKind::Call);
+    let call_rows = calls.map(|call| call.event.row).collect();
+    let StampMeaning { are_ends, has_only_ends, doubt, question } = std::mem::take(&mut steps.stamps);
     let mut requests = source.split_runs(steps, context);
+    if let Some(question) = question
+        && !source.is_steady_pool(&requests, has_only_ends, &clock)
+    {
+        source.ask(question);
+    }
     if source.is_application && source.has_timed_stamps(&requests) {
         source.repair_times(&mut requests, has_only_ends, &clock, context);
     }
@@ -119,7 +125,7 @@ pub(super) fn read(source: &MappedTable<'_>, context: &mut ImportContext) -> (Ve
 
     // The times of all rows were checked before the other cells, so the problems are out of order.
     context.problems.order_by_line(earlier_problems);
-    (traces, SettledTimes { clock, are_ends, has_only_ends, runs })
+    (traces, SettledTimes { clock, are_ends, has_only_ends, runs, call_rows })
 }
 
 impl MappedTable<'_> {
@@ -129,24 +135,21 @@ impl MappedTable<'_> {
         let unfinished_calls = self.removed.borrow().count(Removal::Unfinished);
         self.drop_announcements(&mut events, context);
         let mut steps = self.group_by_run(events, clock, context);
-        let has_warned_of_repeats = self.is_application && repeated::merge(self, &mut steps.groups, context);
+        let has_warned_of_repeats = repeated::merge(self, &mut steps.groups, context);
         self.drop_cached(&mut steps.groups, context);
 
         self.check_totals(&steps.groups, context);
-        if self.is_application {
-            clock_changes::undo(self, &mut steps.groups, context);
-        }
+        clock_changes::undo(self, &mut steps.groups, context);
+        contradictions::check(self, &mut steps.groups);
         steps.stamps = self.settle_times(&mut steps.groups, context);
-        if self.is_application {
-            let calls = suspects::answered_calls(self, &steps.groups);
-            suspects::warn_of_fast_replies(self, &calls, context);
-            suspects::warn_of_slow_replies(self, &calls, context);
-            if !has_warned_of_repeats {
-                suspects::warn_of_look_alikes(self, &calls, context);
-            }
+
+        let calls = suspects::answered_calls(self, &steps.groups);
+        suspects::warn_of_fast_replies(self, &calls, context);
+        suspects::warn_of_slow_replies(self, &calls, context);
+        if !has_warned_of_repeats {
+            suspects::warn_of_look_alikes(self, &calls, context);
         }
         self.note_embeddings(&steps.groups, context);
-        self.warn_of_unknown_statuses(&steps.groups, context);
         self.report_omissions(&steps.groups, unfinished_calls, context);
         steps
     }
@@ -183,9 +186,11 @@ impl MappedTable<'_> {
     }
 
     fn is_steady_pool(&self, requests: &[TableRequest], has_only_ends: bool, clock: &Clock) -> bool {
-        let trial = MappedTable { columns: self.columns.clone(), removed: RefCell::default(), ..*self };
-        let (traces, runs) = trial.build_traces(requests.to_vec(), has_only_ends, clock, &mut ImportContext::default());
-        pools::is_steady_pool(&trial, &runs, has_only_ends, &traces)
+        // The rows that this trial removes are removed again when the traces are built.
+        let removed = self.removed.take();
+        let (traces, runs) = self.build_traces(requests.to_vec(), has_only_ends, clock, &mut ImportContext::default());
+        self.removed.replace(removed);
+        pools::is_steady_pool(self, &runs, has_only_ends, &traces)
     }
 
     fn repair_times(
@@ -255,6 +260,10 @@ impl MappedTable<'_> {
             built.extend(self.finish(run, clock, context));
         }
         built
+    }
+
+    pub(super) fn is_success(&self, row: usize) -> bool {
+        self.error(row).is_none() && !self.is_conflict(row)
     }
 
     fn is_conflict(&self, row: usize) -> bool {
@@ -532,18 +541,6 @@ impl MappedTable<'_> {
         }
     }
 
-    fn warn_of_unknown_statuses(&self, groups: &[Vec<TimedRow>], context: &mut ImportContext) {
-        if !self.has(StepField::Status) {
-            return;
-        }
-        let calls = groups.iter().flatten().filter(|row| row.event.kind == RowKind::Call).map(|row| row.event.row);
-        let successes = calls.filter(|&row| self.error(row).is_none() && !self.is_conflict(row));
-        let successes = successes.map(|row| self.cell(row, StepField::Status));
-        if let Some(note) = statuses::warning_on_unknown(self.file, self.column(StepField::Status), successes) {
-            context.tell(note);
-        }
-    }
-
     /// Notes that embeddings are not among the calls.
     fn note_embeddings(&self, groups: &[Vec<TimedRow>], context: &mut ImportContext) {
         let embeddings = groups.iter().flatten().filter(|row| row.event.kind == RowKind::Embedding).count();
@@ -566,7 +563,7 @@ impl MappedTable<'_> {
         }
 
         let are_rounded = self.are_stamps_rounded(groups);
-        let meaning = lone_stamps::settle(self, groups, are_rounded, context);
+        let meaning = lone_stamps::settle(self, groups, context);
 
         if !self.lacks_stamps() {
             untimed::estimate(self, groups, context);

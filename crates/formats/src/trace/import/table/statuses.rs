@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::problem::{Note, first_few, plural};
+use super::questions::Question;
+use crate::problem::{first_few, plural};
 use crate::table::name_words::words;
 use crate::table::{CellValue, DataTable, ImportContext};
 use crate::trace::import::mapping::parts::Mapping;
@@ -12,13 +13,15 @@ use crate::trace::import::naming;
 const FAILURES: [&str; 8] = ["error", "fail", "timeout", "timed", "exception", "throttl", "ratelimit", "429"];
 /// A status that begins with one of these words is a success, whatever follows.
 const SUCCESSES: [&str; 4] = ["no", "noerror", "ok", "success"];
-/// Further statuses that need no warning, without separators. The last ones are the reasons why a model stops.
+/// Further statuses that are successes, without separators. The last ones are the reasons why a model stops.
 const OTHER_SUCCESSES: &str = "done complete completed finished pass passed merged accepted committed clean true unset \
-    cached cachehit stop endturn stopsequence toolcalls tooluse length maxtokens";
+    cached cachehit stop endturn stopsequence eos functioncall toolcalls tooluse length maxtokens";
 /// Stands for a status that is a whole message.
 const OTHER_TEXT: &str = "other text";
+/// The pattern in a mapping that covers every unknown status.
+pub(super) const OTHERS: &str = "(other)";
 const CONFLICT: &[u8] = b"conflict";
-/// The most statuses that a note lists.
+/// The most statuses that a question lists.
 const MAX_LISTED: usize = 5;
 
 /// Returns the error type in a status: an HTTP status from 400 to 599, or a word for a failure, such as `timeout`.
@@ -50,7 +53,7 @@ fn as_words(cell: &CellValue) -> Option<&str> {
     }
 }
 
-fn names_failure(status: &str) -> bool {
+pub(super) fn names_failure(status: &str) -> bool {
     let words = words(status);
     if words.first().is_some_and(|first| SUCCESSES.contains(&first.as_str())) {
         return false;
@@ -79,50 +82,57 @@ pub(super) fn classify(
     };
 
     // This is not an error, because the next run of a program may have no failures.
-    for part in &mapping.statuses {
+    for part in mapping.statuses.iter().filter(|part| !part.covers(OTHERS)) {
         if !table.column(column).iter().filter_map(CellValue::text).any(|status| part.covers(&status)) {
             context.remark("mapping-unused", format!("{file}: {} matches no row", part.written()));
         }
     }
+    let find_part = |status: &str| mapping.statuses.iter().find(|part| part.covers(status));
     table.replace(column, |cell| {
-        let part = cell.text().and_then(|status| mapping.statuses.iter().find(|part| part.covers(&status)));
+        let part = cell.text().and_then(|status| find_part(&status));
+        let part = if part.is_none() && is_unknown(cell) { find_part(OTHERS) } else { part };
         part.map_or_else(|| cell.clone(), |part| CellValue::from_text(&part.meaning))
     });
     true
 }
 
-/// Warns of unknown words among the `statuses` of the calls that count as successes. If all have the same word, that
-/// is the program's word for a success.
-pub(super) fn warning_on_unknown<'a>(
-    file: &str,
-    column: &str,
-    statuses: impl Iterator<Item = &'a CellValue>,
-) -> Option<Note> {
+pub(super) fn is_unknown(cell: &CellValue) -> bool {
+    let is_known = cell.is_word_for_nothing() || error_in(cell).is_some() || is_conflict(cell);
+    !is_known && cell.text().is_some_and(|status| !names_success(&status))
+}
+
+/// Asks about the unknown `statuses` among those of the calls that would count as successes.
+pub(super) fn question<'a>(column: &str, statuses: impl Iterator<Item = &'a CellValue>) -> Option<Question> {
     let mut counts: BTreeMap<String, usize> = BTreeMap::new();
     for status in statuses.filter_map(CellValue::text) {
-        *counts.entry(label(&status)).or_default() += 1;
+        *counts.entry(if names_success(&status) { "ok".to_owned() } else { label(&status) }).or_default() += 1;
     }
-    if counts.len() < 2 {
-        return None;
-    }
-
+    let value_count = counts.len();
     let mut unknown: Vec<(String, usize)> = counts.into_iter().filter(|(status, _)| !names_success(status)).collect();
     unknown.sort_by_key(|(_, count)| *count);
-    let (rarest, _) = unknown.first()?;
-    let example = if rarest == OTHER_TEXT { "VALUE".to_owned() } else { rarest.clone() };
-    let quote = if example.contains(' ') { "'" } else { "" };
-    let listed =
-        first_few(unknown.iter().map(|(status, count)| format!("{status} ({})", plural(*count, "row"))), MAX_LISTED);
-    let text = format!(
-        "{file}: unknown values of {column} count as successes: {}; say what they mean with --columns \
-         {quote}status:failed={example}{quote}, or with status:conflict or status:ok",
-        listed.join(", ")
-    );
-    Some(Note::warning("several-successes", text).with_key("--columns"))
+
+    // A single 0 or 1 is an exit code or a flag that never changes.
+    let (commonest, _) = unknown.last()?;
+    if value_count == 1 && commonest.parse::<f64>().is_ok() {
+        return None;
+    }
+    let listed = unknown.iter().map(|(status, count)| format!("{status} ({})", plural(*count, "row")));
+    let cause = format!("has unknown values: {}", first_few(listed, MAX_LISTED).join(", "));
+
+    let names: Vec<&str> = unknown.iter().map(|(status, _)| status.as_str()).collect();
+    let can_be_named = names.len() <= MAX_LISTED && !names.contains(&OTHER_TEXT);
+    let all = if can_be_named { names.join("|") } else { OTHERS.to_owned() };
+    let mut question = Question::new(column, cause);
+    if names.len() == value_count && value_count > 1 && commonest != OTHER_TEXT {
+        let parts = format!("status:ok={commonest},status:failed={OTHERS}");
+        question = question.with_reading("only the commonest is a success", parts);
+    }
+    question = question.with_reading("they are failures", format!("status:failed={all}"));
+    Some(question.with_reading("they are successes", format!("status:ok={all}")))
 }
 
 /// Returns true for an HTTP status below 400, or a usual word for a success.
-fn names_success(status: &str) -> bool {
+pub(super) fn names_success(status: &str) -> bool {
     let code = status.split(' ').next().and_then(|first| first.parse::<f64>().ok());
     let joined = words(status).concat();
     code.is_some_and(|code| (100.0..400.0).contains(&code))
@@ -133,5 +143,6 @@ fn names_success(status: &str) -> bool {
 /// Returns a status in lower case. A whole message may hold private text, and is not shown.
 fn label(status: &str) -> String {
     let joined = status.trim().to_lowercase().replacen(' ', "_", 2);
-    if naming::error_type(&joined) == joined { status.trim().to_lowercase() } else { OTHER_TEXT.to_owned() }
+    let can_be_shown = naming::error_type(&joined) == joined;
+    if can_be_shown { status.trim().to_lowercase() } else { OTHER_TEXT.to_owned() }
 }

@@ -5,8 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::map::{self, Map, StepField};
 use crate::problem::Note;
 use crate::table::{CellValue, DataTable, ImportContext};
-use crate::trace::import::spans::dialects::SpanField;
-use crate::trace::import::spans::key_words::{counts_tokens, token_field};
 use crate::trace::workflow::is_editor;
 
 /// Columns that only a list of whole traces has.
@@ -91,7 +89,7 @@ pub(super) fn can_chain(map: &Map) -> bool {
 }
 
 /// Returns false, after reporting an error, if the rows are whole traces and not calls. Also warns of rows that are
-/// sums, and of a column of tokens that is not read.
+/// sums, and of tokens that are known only in total.
 pub(super) fn has_calls(file: &str, names: &[String], map: &Map, context: &mut ImportContext) -> bool {
     let has = |field| map.contains_key(&field);
     let user_gave_mapping = !context.columns.is_empty();
@@ -114,19 +112,19 @@ pub(super) fn has_calls(file: &str, names: &[String], map: &Map, context: &mut I
             ),
         );
     }
-    warn_of_unread_tokens(file, names, map, context);
+    warn_of_lone_total(file, map, context);
     true
 }
 
-/// Warns if input or output tokens have no column, although a column of tokens is left unread.
-fn warn_of_unread_tokens(file: &str, names: &[String], map: &Map, context: &mut ImportContext) {
+/// Warns if a column of totals stands in for the input or the output tokens.
+fn warn_of_lone_total(file: &str, map: &Map, context: &mut ImportContext) {
     let missing = [StepField::InputTokens, StepField::OutputTokens].into_iter().find(|field| !map.contains_key(field));
-    let Some(field) = missing else { return };
-    let Some(column) = names.iter().find(|name| has_unread_tokens(name, map)) else { return };
+    let Some((field, total)) = missing.zip(map.get(&StepField::TotalTokens)) else { return };
 
     let message = format!(
-        "{file}: {column} gave no {}, so tokens and costs are missing or too low; if a column has them, use \
+        "{file}: {} gave no {}, so tokens and costs are missing or too low; if a column has them, use \
          --columns {}=NAME",
+        total.name,
         field.name().replace('_', " "),
         field.name()
     );
@@ -136,11 +134,4 @@ fn warn_of_unread_tokens(file: &str, names: &[String], map: &Map, context: &mut 
 /// Returns the first column that is in a list of names separated by spaces.
 fn find_listed<'a>(names: &'a [String], list: &str) -> Option<&'a String> {
     names.iter().find(|name| list.split(' ').any(|listed| listed == map::plain(name)))
-}
-
-/// Returns true for a column of tokens that is unmapped or mapped only as the total, and whose name does not state a
-/// specific kind of tokens.
-fn has_unread_tokens(name: &str, map: &Map) -> bool {
-    let is_mapped = map.iter().any(|(field, column)| column.name == name && *field != StepField::TotalTokens);
-    counts_tokens(name) && !is_mapped && token_field(name).is_none_or(|field| field == SpanField::Total)
 }

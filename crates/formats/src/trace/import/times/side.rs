@@ -26,13 +26,14 @@ const NOTICEABLE_SHARE: f64 = 0.05;
 
 /// What the times say about the stamps.
 pub(in crate::trace::import) struct SideFinding {
-    /// True if the stamps fit better as ends, and `None` if they fit about equally well.
-    pub(in crate::trace::import) are_ends: Option<bool>,
-    /// The time by which the other reading may change a request. It is zero if the evidence is decisive, and if an exact
-    /// log hardly depends on the reading.
+    /// Above 1 if the stamps clearly fit better as ends, and below -1 if they clearly fit better as starts.
+    pub(in crate::trace::import) evidence: f64,
+    /// For coarse stamps with weaker evidence, true if it points to ends.
+    pub(in crate::trace::import) leaning: Option<bool>,
+    /// The total time of the requests if the stamps are starts, and if they are ends.
+    pub(in crate::trace::import) seconds: [f64; 2],
+    /// The time by which the other reading may change a request. It is zero if an exact log hardly depends on it.
     pub(in crate::trace::import) doubt: Time,
-    /// True if that doubt deserves a warning.
-    pub(in crate::trace::import) is_noticeable: bool,
 }
 
 /// Compares the two readings of the same requests.
@@ -45,19 +46,15 @@ pub(in crate::trace::import) fn judge_side(as_starts: &[WrittenRequest], as_ends
     let starts = Misfit::measure(as_starts, margin);
     let ends = Misfit::measure(as_ends, margin);
 
-    let gain = starts.charge - ends.charge;
     let spread = if is_coarse { COARSE_SPREAD_PER_START } else { SPREAD_PER_START };
-    let decisive_gain = 1.0 + spread * starts.charged_starts.sqrt();
-    if gain.abs() > decisive_gain {
-        return SideFinding { are_ends: Some(gain > 0.0), doubt: Time::ZERO, is_noticeable: false };
-    }
+    let evidence = (starts.charge - ends.charge) / (1.0 + spread * starts.charged_starts.sqrt());
+    let is_leaning = is_coarse && starts.charged_starts >= MIN_LEANING_STARTS && evidence.abs() > LEANING_SHARE;
 
     let difference = (starts.seconds - ends.seconds).abs().max((starts.waits - ends.waits).abs());
     let is_noticeable = difference > NOTICEABLE_SHARE * starts.seconds.min(ends.seconds);
     let doubt = if is_noticeable || is_coarse { difference / starts.requests.max(1.0) } else { 0.0 };
-    let is_leaning =
-        is_coarse && starts.charged_starts >= MIN_LEANING_STARTS && gain.abs() > LEANING_SHARE * decisive_gain;
-    SideFinding { are_ends: is_leaning.then_some(gain > 0.0), doubt: Time::from_secs(doubt), is_noticeable }
+    let seconds = [starts.seconds, ends.seconds];
+    SideFinding { evidence, leaning: is_leaning.then_some(evidence > 0.0), seconds, doubt: Time::from_secs(doubt) }
 }
 
 /// How badly one reading fits a log, and the times that it gives.
