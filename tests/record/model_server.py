@@ -3,7 +3,7 @@
 Every reply has 100 input tokens, 60 of them cached, and 20 output tokens. Words in the model's name change it:
 
     flaky   the first attempt of each body gets the status 429
-    busy    every attempt gets the status 503, with a code and with advice on retries
+    down    every attempt gets the status 503, with a code and with advice on retries
     hangs   no reply comes
     stalls  a stream stops halfway, and stays open
     breaks  a stream ends with an error event
@@ -156,7 +156,7 @@ class Handler(BaseHTTPRequestHandler):
         if "flaky" in model and is_first_attempt:
             self.send_json(429, {"error": {"message": f"{SECRET} limit"}})
             return
-        if "busy" in model:
+        if "down" in model:
             self.send_json(503, {"error": {"message": SECRET, "code": "overloaded_2"}})
             return
         time.sleep(HANG_S if "hangs" in model else LATENCY_S)

@@ -69,7 +69,7 @@ def test_replies_of_a_bad_run_go_beside_good_ones(recorder: Recorder, source: st
 
 def test_replies_of_a_run_whose_calls_mostly_failed_go_beside_good_ones(recorder: Recorder) -> None:
     record(recorder, "ask(); ask()")
-    result = record(recorder, """import httpx; ask(); [httpx.post(CHAT, json=body("busy", text)) for text in "ab"]""")
+    result = record(recorder, """import httpx; ask(); [httpx.post(CHAT, json=body("down", text)) for text in "ab"]""")
 
     assert "most of its calls failed" in " ".join(result.stderr.split())
     assert [count_replies(recorder.folder / name) for name in ("job.replies", "job-cut.replies")] == [2, 3]

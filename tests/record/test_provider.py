@@ -16,15 +16,15 @@ PYTHON_ERRORS = """
     for _ in range(3):
         ask()
     try:
-        openai.OpenAI().chat.completions.create(**body("openai-busy"))
+        openai.OpenAI().chat.completions.create(**body("openai-down"))
     except openai.InternalServerError as error:
         check(error.response.headers, error.code)
-    reply = requests.post(CHAT, json=body("requests-busy"))
+    reply = requests.post(CHAT, json=body("requests-down"))
     check(reply.headers, reply.json()["error"]["code"])
     async def main():
         async with aiohttp.ClientSession(raise_for_status=True) as session:
             try:
-                await session.post(CHAT, json=body("aiohttp-busy"))
+                await session.post(CHAT, json=body("aiohttp-down"))
             except aiohttp.ClientResponseError as error:
                 check(error.headers)
     asyncio.run(main())
@@ -37,9 +37,9 @@ NODE_ERRORS = """
       assert.deepEqual(found, ["7", "false", "overloaded_2"]);
     };
     for (const model of ["a", "b"]) await (await fetch(CHAT, post(model))).text();
-    const error = await new OpenAI().chat.completions.create(body("openai-busy")).catch((error) => error);
+    const error = await new OpenAI().chat.completions.create(body("openai-down")).catch((error) => error);
     check(error.headers, error.code);
-    const { response } = await axios.post(CHAT, body("axios-busy")).catch((error) => error);
+    const { response } = await axios.post(CHAT, body("axios-down")).catch((error) => error);
     check(response.headers, response.data.error.code);
 """
 

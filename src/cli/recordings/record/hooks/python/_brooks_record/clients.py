@@ -105,6 +105,12 @@ def hooked_async(send: Any, begin_call: Callable[[Any], Call | None], watch: Cal
     return wrapper
 
 
+def httpx_body(request: Any) -> bytes:
+    """Returns the body of a request, or no bytes if it is streamed. After a redirect, only the stream has the bytes."""
+    body = getattr(request, "_content", None) or getattr(request.stream, "_stream", None)
+    return body if isinstance(body, bytes) else b""
+
+
 def patch_httpx(httpx: Any) -> None:
     """Covers the SDKs of OpenAI, Anthropic and Google, and the frameworks that are built on them."""
     # httpx checks the class of a stream.
@@ -114,15 +120,14 @@ def patch_httpx(httpx: Any) -> None:
     def begin_request(request: Any) -> Call | None:
         call = begin(request.method, request.url)
         if call is not None:
-            # A body that is streamed has no content.
-            call.request = getattr(request, "_content", b"")
+            call.request = httpx_body(request)
             call.add_headers(request.headers)
         return call
 
     def begin_transport_request(request: Any) -> Call | None:
         call = begin_attempt(request.url)
         if call is not None:
-            call.request = getattr(request, "_content", b"")
+            call.request = httpx_body(request)
             call.add_headers(request.headers)
         return call
 

@@ -16,7 +16,7 @@ import weakref
 from collections.abc import Iterator
 from typing import Any
 
-from .clients import aiohttp_body, aiohttp_url
+from .clients import aiohttp_body, aiohttp_url, httpx_body
 from .stand_in import HOST, ORIGIN, PORT, is_moved, moved_path
 from .wire import pooled_request
 
@@ -31,7 +31,7 @@ original_url: contextvars.ContextVar[Any] = contextvars.ContextVar("brooks_origi
 def moving(request: Any) -> Iterator[None]:
     """Gives a request of httpx the address of the stand-in while it is sent, if it is a model call."""
     original = request.url
-    path = moved_path(request.method, original, getattr(request, "_content", None))
+    path = moved_path(request.method, original, httpx_body(request))
     if path is not None:
         request.url = type(original)(ORIGIN + path)
     token = original_url.set(original)
