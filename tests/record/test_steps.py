@@ -97,7 +97,7 @@ def test_tool_for_each_agent_needs_a_recording_of_each_size(rehearser):
     rehearser.record([*command, "2"])
     environment = rehearser.environment.copy()
     refused = rehearser.rehearse([*command, "{n}"], sizes="3")
-    assert "3 tools instead of 2" in refused.stderr and "record -n 3" in refused.stderr
+    assert "3 tools instead of 2" in refused.stderr and "record -n SIZES" in refused.stderr
 
     rehearser.environment = environment
     rehearser.result(rehearser.brooks("record", "-n", "2,3", "--replies", REPLIES, "--", *command, "{n}"))

@@ -13,6 +13,7 @@ mod merged_rows;
 mod mermaid;
 pub(crate) mod metrics;
 pub(crate) mod point_names;
+mod program_steps;
 pub(crate) mod recorded_time;
 mod reservations;
 pub(crate) mod result;

@@ -10,6 +10,7 @@ use crate::problem::Note;
 use crate::report::checks::curve_change::{self, CurveChange};
 use crate::report::checks::metrics::metric_names;
 use crate::report::checks::point_names::{PointNames, ValueNames};
+use crate::report::checks::program_steps;
 use crate::report::checks::run::RunWords;
 use crate::report::checks::scenario::{summary_of_curve, verdict_of_claims};
 use crate::report::checks::series::SeriesWords;
@@ -293,6 +294,7 @@ impl CheckResult {
         let mut lines = Vec::from_iter(self.lost_concurrency.map(recorded_time::describe_loss));
         if let Some(words) = self.run_words() {
             if self.run_leads() {
+                lines.extend(program_steps::causes(words.run, self.allowed.better, ""));
                 lines.extend(words.explanation());
             } else if words.run.overall(self.allowed.better) == Overall::Fail {
                 lines.push(words.summary());

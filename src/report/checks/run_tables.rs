@@ -7,6 +7,7 @@ use crate::experiment::baseline::{CheckVerdict, DifferenceMethod};
 use crate::report::checks::run::RunWords;
 use crate::report::checks::timing_tables::CsvRow;
 use crate::report::checks::timings::Change;
+use crate::report::recordings::program_steps;
 use crate::report::render::table::{Cell, Column, Table, Tint};
 
 const NOT_JUDGED: &str = "not judged";
@@ -104,5 +105,6 @@ pub(super) fn to_json(run: &RunComparison) -> Value {
         "tasks": run.tasks, "refusals": run.refusals, "workers": run.workers, "has_ids": run.has_ids,
         "mock": run.is_mock, "cost_in_tokens": run.cost_basis == CostBasis::Tokens, "metrics": metrics,
         "cost_omits_unpriced_calls": run.omits_unpriced_calls, "uncounted_share": run.uncounted_share,
+        "program_steps": run.steps.steps.each_ref().map(program_steps::to_json),
     })
 }

@@ -3,8 +3,9 @@
 use crate::experiment::baseline::run::{RunMetricKind, SeriesComparison, SeriesPoint, SizeComparison};
 use crate::experiment::baseline::{CheckVerdict, TimeChange, TimedPart};
 use crate::problem::{first_few, listed, plural};
-use crate::report::checks::recorded_time;
 use crate::report::checks::run::RunWords;
+use crate::report::checks::{program_steps, recorded_time};
+use crate::report::recordings::program_steps::describe_changes;
 use crate::report::render::number;
 
 /// A list of sizes names this many curves at most.
@@ -84,8 +85,12 @@ impl<'a> SeriesWords<'a> {
 
     /// Returns the lines below the verdict.
     pub(super) fn explanation(&self) -> Vec<String> {
-        let Some(worst) = self.leading_size().filter(|size| !size.is_identical) else { return Vec::new() };
-        let mut lines = self.at(worst).explanation();
+        let changes = describe_changes(self.series.sizes.iter().map(|size| &size.run.steps.steps[1]));
+        let Some(worst) = self.leading_size().filter(|size| !size.is_identical) else { return changes };
+        let place = format!(" at {}", team(&worst.point));
+        let mut lines = program_steps::causes(&worst.run, self.allows_better, &place);
+        lines.extend(self.at(worst).explanation());
+        lines.extend(changes);
         if !self.series.missing_sizes.is_empty() {
             lines.push(self.describe_missing());
         }

@@ -5,6 +5,7 @@ pub(crate) mod application;
 pub mod calibrate;
 pub(crate) mod import;
 pub mod paper;
+pub(crate) mod program_steps;
 pub(crate) mod rates;
 pub(crate) mod read_summary;
 pub(crate) mod real_run;

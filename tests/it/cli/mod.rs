@@ -44,6 +44,7 @@ mod open_jobs;
 mod output_files;
 mod pasted_settings;
 mod precedence;
+mod program_steps;
 mod recorded;
 mod recorded_pools;
 mod recorded_workloads;

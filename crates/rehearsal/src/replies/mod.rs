@@ -21,6 +21,7 @@ mod errors;
 mod exchange;
 mod file;
 mod first_format;
+mod forced_tool;
 mod hash;
 mod ids;
 mod lenient;

@@ -6,6 +6,7 @@ use super::body::{self, REPLY_KEYS};
 use super::chains::History;
 use super::dialect::{self, Headers};
 use super::file::Reply;
+use super::forced_tool;
 use super::ids;
 use super::pace::{Pace, Piece};
 use super::request::Request;
@@ -60,6 +61,7 @@ fn fitted(body: &str, request: &Request, fit: Fit, reply: &Reply) -> String {
     body::edit_events(body, &mut |event| {
         recount.apply(event);
         body::repeat_embeddings(event, request.batch);
+        forced_tool::rename_calls(event, &request.body);
         if let Some(call) = fit.reused_in {
             ids::renew(event, call);
         }

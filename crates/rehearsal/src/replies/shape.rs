@@ -130,13 +130,14 @@ pub(super) struct Shape {
 impl Shape {
     pub(super) fn new(salt: &str, endpoint: &str, model: &str, body: &Value) -> Shape {
         let mut outlines: BTreeMap<String, String> = BTreeMap::new();
+        let has_names = forced_tool(body).is_none();
         for (key, value) in settings(body) {
             let (name, text) = match key.as_str() {
-                key if TOOL_KEYS.contains(&key) => (TOOLS, masked(&outline(value, true))),
+                key if TOOL_KEYS.contains(&key) => (TOOLS, masked(&outline(value, has_names))),
                 key if SCHEMA_KEYS.contains(&key) => (SCHEMA, schema_outline(value)),
                 key if SWITCHES.contains(&key) && !value.is_null() => (key, "set".to_owned()),
                 key if TRUE_BY_DEFAULT.contains(&key) && value == false => (key, "false".to_owned()),
-                key if NUMBERED.contains(&key) => (key, masked(&outline(value, true))),
+                key if NUMBERED.contains(&key) => (key, masked(&outline(value, has_names))),
                 key if SETTINGS.contains(&key) => (key, outline(value, true)),
                 _ => continue,
             };
@@ -208,6 +209,13 @@ pub(super) fn tool_names(body: &Value) -> Vec<&str> {
         }
     }
     names
+}
+
+/// Returns the name of the request's only tool, if the request forces a call of it by that name.
+pub(super) fn forced_tool(body: &Value) -> Option<&str> {
+    let [tool] = tool_names(body)[..] else { return None };
+    let choices = [&body["tool_choice"], &body["tool_choice"]["function"], &body["function_call"]];
+    choices.iter().any(|choice| choice["name"] == tool).then_some(tool)
 }
 
 /// Returns the keys of a request and of its containers.

@@ -14,6 +14,7 @@
 //! | find where two curves cross | [`crossover`] |
 //! | attribute the variance of a figure to its inputs | [`sensitivity`] |
 //! | compare a scenario with a recorded baseline | [`baseline`] |
+//! | add up and compare the steps of a recorded program | [`program_steps`] |
 //! | run one agent alone on the work of a run | [`solo_baseline`] |
 //! | bound the speedup of any team before a run | [`work_bounds`] |
 //! | fit scaling laws to a table of measurements | [`measured_curves`] |
@@ -25,6 +26,7 @@ pub mod attribution;
 pub mod baseline;
 pub(crate) mod batches;
 pub mod causes;
+mod clock_shares;
 pub mod compare;
 pub mod crossover;
 pub mod doubts;
@@ -41,6 +43,7 @@ pub mod named_architecture;
 pub mod optimal;
 pub mod oversized_calls;
 pub mod pilot;
+pub mod program_steps;
 pub mod refused;
 pub mod replication;
 pub mod requests;

@@ -37,6 +37,7 @@ use crate::scenario::library::{BuiltIn, Files};
 use crate::scenario::memo::Memo;
 use crate::scenario::model_axis;
 use crate::scenario::pilot::{Pilot, PilotQuestion};
+use crate::scenario::price_file::PriceFile;
 use crate::scenario::recorded_rates::RecordedRates;
 use crate::scenario::resolve::{self, Parts, ReusableParts};
 use crate::scenario::resolver::ScenarioDocument;
@@ -258,6 +259,11 @@ impl ScenarioFile {
     #[doc(hidden)]
     pub fn built_ins(&self) -> &BuiltIns {
         &self.built_ins
+    }
+
+    /// Returns the prices of the recorded models.
+    pub(crate) fn recording_prices(&self) -> Cow<'_, PriceFile> {
+        workflow::price_table(&self.root, &self.built_ins)
     }
 
     /// Resolves the document again. A plan and a pilot were priced when they were read, so they are priced anew.

@@ -9,6 +9,7 @@ pub(super) mod launch;
 pub(super) mod output;
 pub(super) mod replies;
 mod reply_files;
+mod steps;
 pub(super) mod summary;
 
 use std::ffi::OsString;

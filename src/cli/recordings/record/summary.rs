@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use super::output::{OutputFile, shown};
+use super::steps::StepsBySize;
 use crate::cli::args::{PriceArgs, TraceArgs};
 use crate::cli::input::prices::Billing;
 use crate::cli::input::traces;
@@ -165,7 +166,7 @@ pub(super) fn print(console: &Console, path: &Path, runs: Vec<RecordedTotals>) {
     }
 
     // Other commands report the cost of the file in the same way. If it cannot be read, they also say why.
-    let bill = read_bill(path).unwrap_or_default();
+    let (bill, steps) = read_costs(path).unwrap_or_default();
     let is_known =
         totals.without_tokens == 0 && bill.unknown.is_empty() && (bill.calls > 0 || bill.has_only_embeddings());
     let cost = if is_known { number::money(bill.cost()) } else { "cost unknown".to_owned() };
@@ -175,6 +176,7 @@ pub(super) fn print(console: &Console, path: &Path, runs: Vec<RecordedTotals>) {
     } else {
         format!("Recorded {calls} in {run_count} runs to {}: {cost}.", shown(path))
     });
+    steps.print(console);
     if totals.failed > 0 {
         let other_call = if totals.failed < totals.calls { "other call" } else { "call" };
         console.status(&format!("{} failed or did not finish.", counted(totals.failed, other_call)));
@@ -195,15 +197,17 @@ pub(super) fn print_sweep_hint(console: &Console, path: &Path, run_count: usize)
     console.status(&format!("To {purpose}: brooks sweep {}", shell_os_word(path.as_os_str())));
 }
 
-fn read_bill(path: &Path) -> Result<Bill, Failure> {
+fn read_costs(path: &Path) -> Result<(Bill, StepsBySize), Failure> {
     let mut billing = Billing::new(&PriceArgs { prices: None })?;
     let mut total = Bill::default();
+    let mut steps = StepsBySize::default();
     let args = TraceArgs { traces: vec![path.to_owned()], ..TraceArgs::default() };
     traces::each(&Console::silent(), &args, |trace| {
         total.add(&billing.bill(&trace).unwrap_or_default());
+        steps.add(&trace);
         Ok(())
     })?;
-    Ok(total)
+    Ok((total, steps))
 }
 
 /// Says why the cost is unknown, and which limits the file lacks.

@@ -3,8 +3,6 @@
 use crate::problem::{listed, one_line, plural};
 use crate::replies::{Difference, Mismatch, ReplyFile};
 
-const RECORD_AGAIN: &str = "Record the program again with --replies.";
-
 pub(super) fn describe(mismatch: &Mismatch, size: u32, file: &ReplyFile) -> String {
     let model = if mismatch.model.is_empty() { "an unnamed model".into() } else { one_line(&mismatch.model) };
     let step = mismatch.step.as_deref().map(|step| format!(" The nearest step is \"{}\".", one_line(step)));
@@ -44,22 +42,13 @@ fn cause(difference: &Difference) -> String {
 }
 
 /// Recording again at the old size does not help if the difference comes from the size.
-fn remedy(differences: &[Difference], size: u32, file: &ReplyFile) -> String {
-    let mut sizes: Vec<u32> = file.runs().iter().filter_map(|run| run.size).collect();
-    let is_recorded_size = sizes.contains(&size);
+fn remedy(differences: &[Difference], size: u32, file: &ReplyFile) -> &'static str {
+    let is_recorded_size = file.runs().iter().any(|run| run.size == Some(size));
     if is_recorded_size || !differences.iter().all(may_follow_size) {
-        return RECORD_AGAIN.to_owned();
+        return "Record the program again with --replies.";
     }
-
-    sizes.push(size);
-    sizes.sort_unstable();
-    sizes.dedup();
-    let sizes: Vec<String> = sizes.iter().map(u32::to_string).collect();
-    format!(
-        "If that depends on the size, record each size that you rehearse: brooks record -n {} --replies FILE -- \
-         COMMAND. After an edit, record the program again.",
-        sizes.join(",")
-    )
+    "If that depends on the size, record each size that you rehearse: brooks record -n SIZES --replies FILE -- COMMAND. \
+     After an edit, record the program again."
 }
 
 fn may_follow_size(difference: &Difference) -> bool {

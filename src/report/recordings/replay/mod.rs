@@ -32,12 +32,15 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 
 use crate::experiment::causes::{Diagnosis, SweepSource};
+use crate::experiment::program_steps::ProgramSteps;
 use crate::problem::plural;
 use crate::record::Metrics;
 use crate::report::document::{Detail, Document, Report};
 use crate::report::footer_without_seed;
+use crate::report::recordings::program_steps;
 use crate::report::render::html::by_width;
-use crate::report::render::table::{Column, TERMINAL_WIDTH, Table};
+use crate::report::render::number;
+use crate::report::render::table::{Cell, Column, TERMINAL_WIDTH, Table};
 use crate::report::wording::ledger;
 use crate::scaling::stats::quantile;
 use crate::scenario::PriceFile;
@@ -138,6 +141,7 @@ impl ReplayReport {
             stated: StatedRest::default(),
             has_tokens: trace.steps.iter().any(|step| step.tokens().is_some()),
             spending: spending::is_log(trace).then(|| Spending::of(trace)),
+            program_steps: ProgramSteps::default(),
             workflow,
             source: if is_analysed && is_timed_workflow { workflow_source(trace) } else { SweepSource::default() },
             diagnosis: None,
@@ -177,6 +181,7 @@ impl ReplayReport {
         let Some(run) = self.runs.last_mut() else { return };
         run.stated = prices.stated_costs(trace, &mut trace.steps.iter());
         self.ledger.stated.add(run.stated);
+        run.program_steps = ProgramSteps::new(std::slice::from_ref(trace), prices);
         if let Some(spending) = &mut run.spending {
             spending.price(trace, prices);
         }
@@ -330,7 +335,15 @@ impl ReplayReport {
 
     /// Builds the table of all runs, in the order in which they were added.
     pub(crate) fn full_table(&self) -> Table {
-        self.table(usize::MAX)
+        let mut table = self.table(usize::MAX);
+        let steps: Vec<_> = self.runs.iter().map(|run| Some(&run.program_steps)).collect();
+        for (name, values) in program_steps::columns(&steps) {
+            table.push_column(
+                Column::number(&name, &name),
+                values.into_iter().map(|value| Cell::shown(value, number::plain)),
+            );
+        }
+        table
     }
 
     /// Returns JSON for programs, as a pair: the list of runs, and their summary.

@@ -4,11 +4,13 @@ use serde_json::{Value, json};
 
 use crate::engine::Time;
 use crate::experiment::causes::{Diagnosis, SweepSource};
+use crate::experiment::program_steps::ProgramSteps;
 use crate::prediction::what_if::Reproduction;
 use crate::problem::one_line;
 use crate::record::Ending;
 use crate::report::document::Detail;
 use crate::report::json_seconds;
+use crate::report::recordings::program_steps;
 use crate::report::recordings::replay::cost::priced_cost;
 use crate::report::recordings::replay::lanes::RunPicture;
 use crate::report::recordings::replay::spending::{ACTIVITIES, Spending, Times, time_cell};
@@ -47,6 +49,8 @@ pub(super) struct ReplayedRun {
     pub(super) has_tokens: bool,
     /// Where time and money went. This is set only for logs of real agents.
     pub(super) spending: Option<Spending>,
+    /// The steps of a program of `brooks record`. Empty until the run is itemized.
+    pub(super) program_steps: ProgramSteps,
     /// The run as a workflow. This is set only for recordings of frameworks.
     pub(super) workflow: Option<WorkflowRun>,
     /// The scenario that is simulated to rank the roles. It is empty unless this is the first run with calls, has at most
@@ -124,7 +128,7 @@ impl ReplayedRun {
     pub(super) fn to_json(&self) -> Value {
         let replay = &self.replay;
         let timed = (!self.is_untimed).then_some(replay);
-        json!({
+        let mut run = json!({
             "trace": self.trace,
             "recorded_s": timed.and_then(|replay| replay.recorded).map(json_seconds),
             "replayed_s": timed.map(|replay| json_seconds(replay.replayed)),
@@ -141,7 +145,11 @@ impl ReplayedRun {
             "unpriced_models": self.bill.as_ref().map(|bill| &bill.unknown),
             "wall_clock": self.spending.as_ref().map(|spending| self.if_timed(times_json(&spending.elapsed))),
             "workflow": self.workflow.as_ref().map(|workflow| self.if_timed(workflow.to_json())),
-        })
+        });
+        if !self.program_steps.0.is_empty() {
+            run["program_steps"] = program_steps::to_json(&self.program_steps);
+        }
+        run
     }
 
     /// Replaces all times in `value` by null if the log records no durations.

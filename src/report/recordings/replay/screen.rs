@@ -10,6 +10,7 @@ use super::workflow::{self, WorkflowRun};
 use crate::engine::Time;
 use crate::record::Ending;
 use crate::report::document::{Detail, Document, TableFit};
+use crate::report::recordings::program_steps;
 use crate::report::render::lane_chart::LaneChart;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
@@ -64,6 +65,12 @@ impl ReplayScreen<'_> {
         }
         if chart.is_none() || !self.detail.is_screen() {
             self.add_tables(&mut document);
+        }
+
+        if let Some(table) =
+            self.only_run().and_then(|run| program_steps::table(&run.program_steps, max_rows(self.detail)))
+        {
+            document.end_section().table(table, TableFit::Wrap);
         }
 
         document.end_section();

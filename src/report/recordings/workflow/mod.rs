@@ -42,6 +42,7 @@ use crate::report::document::{Detail, Document, TableFit};
 use crate::report::footer;
 use crate::report::measured::advice::overruling;
 use crate::report::recordings::application::recorded_figures;
+use crate::report::recordings::program_steps;
 use crate::report::render::chart::panel_chart::PanelChart;
 use crate::report::render::table::Table;
 use crate::report::sweeps::screen::Screen;
@@ -146,6 +147,9 @@ impl WorkflowReport {
         steps::extend_json(document, &self.answer);
         slots::extend_json(document, &self.answer);
         graph_warnings::extend_json(document, &self.answer);
+        if !self.answer.program_steps.0.is_empty() {
+            document["program_steps"] = program_steps::to_json(&self.answer.program_steps);
+        }
         document["assumptions"] = self.method().into();
     }
 
@@ -176,7 +180,9 @@ impl WorkflowReport {
         let shows_steps = shows_everything || steps::are_on_screen(&self.answer);
 
         let mut tables = Vec::new();
-        if shows_steps && let Some((caption, table)) = steps::table(&self.answer, max_rows) {
+        if let Some(table) = program_steps::table(&self.answer.program_steps, max_rows) {
+            tables.push(("Steps of the recorded run:".to_owned(), table, TableFit::Wrap));
+        } else if shows_steps && let Some((caption, table)) = steps::table(&self.answer, max_rows) {
             let caption = match steps::legend(&self.answer) {
                 Some(legend) => format!("{caption}. {legend}"),
                 None => format!("{caption}:"),

@@ -5,6 +5,7 @@ mod chart;
 pub(crate) mod data;
 pub(crate) mod headline;
 mod law_lines;
+mod steps;
 mod table;
 mod words;
 
@@ -70,6 +71,7 @@ impl Report for SeriesAdvice {
         }
 
         table::add_to(&mut document, answer, shows_details);
+        steps::add_to(&mut document, answer, shows_details);
         self.add_laws(&mut document, shows_details);
         let remarks = words::remarks(answer, detail, &self.files);
         if !remarks.is_empty() {
@@ -90,11 +92,15 @@ impl Report for SeriesAdvice {
     }
 
     fn json(&self) -> Value {
-        data::json(&self.answer, &self.headline(), &self.command)
+        let mut json = data::json(&self.answer, &self.headline(), &self.command);
+        json["program_steps"] = steps::to_json(&self.answer);
+        json
     }
 
     fn csv(&self) -> String {
-        table_csv(&data::columns(&self.answer))
+        let mut columns = data::columns(&self.answer);
+        columns.extend(steps::columns(&self.answer));
+        table_csv(&columns)
     }
 }
 

@@ -235,6 +235,19 @@ fn no_reply_names_the_one_thing_that_differs() {
 }
 
 #[test]
+fn forced_tool_may_be_renamed_with_its_class() {
+    let request = |class: &str| {
+        let tool = json!({ "name": class, "input_schema": { "properties": { "name": {}, "input": {} } } });
+        with(with(chat("Plan"), "tools", json!([tool])), "tool_choice", json!({ "type": "tool", "name": class }))
+    };
+    let reply =
+        |class: &str| json!({ "content": [{ "name": class, "input": { "name": "Ann", "input": 1 } }] }).to_string();
+    let mut rehearsal = Rehearsal::new(&[call(&request("Plan"), &reply("Plan"))]);
+
+    assert_eq!(rehearsal.body(&request("StudyPlan")), reply("StudyPlan"));
+}
+
+#[test]
 fn credentials_of_tools_are_not_a_part_of_the_step() {
     let request = |token: &str| {
         let hosted =

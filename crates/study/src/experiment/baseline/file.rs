@@ -147,6 +147,7 @@ fn run_object(run: &RunRecord) -> String {
         ending,
         outside_us,
         quoted_tokens,
+        steps,
         tasks,
         runs: _,
     } = run;
@@ -168,6 +169,9 @@ fn run_object(run: &RunRecord) -> String {
     fields.extend(ending.map(|ending| format!("\"ending\": {}", json!(ending))));
     fields.extend(outside_us.map(|time| format!("\"outside_us\": {time}")));
     fields.extend(quoted_tokens.map(|tokens| format!("\"quoted_tokens\": {tokens}")));
+    if !steps.0.is_empty() {
+        fields.push(list_field("steps", steps.0.iter().map(|step| json!(step))));
+    }
     fields.push(list_field("tasks", tasks.iter().map(|task| json!(task))));
     format!("{{{}}}", fields.join(", "))
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::engine::math::pow;
+use crate::experiment::program_steps::{ProgramSteps, StepGrowth};
 use crate::problem::{Note, Problem, Problems, one_line};
 use crate::scenario::PriceFile;
 use crate::trace::Trace;
@@ -67,6 +68,7 @@ pub struct MeasuredSize {
     pub runs: Vec<RunTotals>,
     /// The sum over all runs; zero unless they were rehearsed.
     pub replies: ReplyCounts,
+    pub steps: ProgramSteps,
     /// The costs of the cheapest and of the most expensive run.
     pub cost_range: Option<(f64, f64)>,
     /// The clock of all runs; `None` if they differ in it.
@@ -106,6 +108,7 @@ impl MeasuredSize {
             figures,
             runs,
             replies: at_size.replies(),
+            steps: ProgramSteps::new(&at_size.runs, prices),
             cost_range: cost.map(|_| range(costs.iter().flatten().copied())),
             clock: at_size.runs.iter().all(|run| clock_of(run) == clock).then_some(clock),
             has_abandoned_calls: launch.rehearsed.is_some() && at_size.runs.iter().any(has_abandoned_call),
@@ -204,6 +207,11 @@ impl MeasuredSeries {
 
     pub fn smallest(&self) -> &MeasuredSize {
         &self.sizes[0]
+    }
+
+    pub fn fastest_step(&self) -> Option<StepGrowth> {
+        let ends = [self.smallest(), self.largest()];
+        StepGrowth::fastest(ends.map(|end| end.size), ends.map(|end| &end.steps))
     }
 
     pub fn largest(&self) -> &MeasuredSize {

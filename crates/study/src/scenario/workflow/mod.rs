@@ -18,6 +18,7 @@ mod totals;
 
 pub(crate) use changes::role_key;
 pub use names::NamedStep;
+pub(super) use prices::price_table;
 pub(super) use reader::{add_defaults, known_runs};
 pub(crate) use resolved::MAX_LOAD_STEPS;
 pub use resolved::ResolvedWorkflow;

@@ -5,6 +5,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use crate::scenario::built_ins::BuiltIns;
 use crate::scenario::default_profile::team_profile;
 use crate::scenario::price_file::PriceFile;
 use crate::scenario::profile_chain::ProfileChain;
@@ -42,8 +43,7 @@ pub(super) struct RolePrices {
 impl<'a> Resolver<'a> {
     /// Returns `workload.prices`, or else the built-in table.
     pub(super) fn price_table(&self) -> Cow<'a, PriceFile> {
-        let own = self.root.get("workload.prices").map(PriceFile::of_models);
-        own.map_or(Cow::Borrowed(self.built_ins.prices()), Cow::Owned)
+        price_table(self.root, self.built_ins)
     }
 
     /// Reads the prices of the scenario and of its roles. The caller adds those of the models.
@@ -156,4 +156,10 @@ impl StepPricing {
         }
         tokens.prices(list)
     }
+}
+
+/// Returns the scenario's own prices of models, or else the built-in ones.
+pub(in crate::scenario) fn price_table<'a>(root: &Node, built_ins: &'a BuiltIns) -> Cow<'a, PriceFile> {
+    let own = root.get("workload.prices").map(PriceFile::of_models);
+    own.map_or(Cow::Borrowed(built_ins.prices()), Cow::Owned)
 }

@@ -5,6 +5,7 @@ use super::record::RunRecord;
 use crate::engine::math;
 use crate::experiment::baseline::outcome::{COMPLETED, CheckVerdict, Overall};
 use crate::experiment::baseline::timings::TimingTolerances;
+use crate::experiment::program_steps::{StepCause, StepComparison, StepFigure};
 use crate::team::model_name;
 use crate::trace::series::ProgramEnding;
 
@@ -185,6 +186,7 @@ pub struct RunComparison {
     /// True if both runs got their replies from a file. Nothing is then left to chance, so the totals are compared.
     pub is_rehearsal: bool,
     pub queueing: [Queueing; 2],
+    pub steps: StepComparison,
 }
 
 impl RunComparison {
@@ -207,6 +209,22 @@ impl RunComparison {
         let better = if allows_better { None } else { self.first_with(CheckVerdict::Better) };
         let doubtful = self.metrics.iter().filter(|metric| metric.doubt.is_some()).min_by_key(|metric| metric.doubt);
         self.first_with(CheckVerdict::Worse).or(better).or(doubtful)
+    }
+
+    /// Returns the steps of a recorded program that account for the change which decides the verdict.
+    pub fn steps_behind_verdict(&self, allows_better: bool) -> Vec<StepCause> {
+        let decisive =
+            self.decisive(allows_better).filter(|metric| metric.verdict.is_some_and(CheckVerdict::is_change));
+        let Some(metric) = decisive else { return Vec::new() };
+        let figure = match metric.figure {
+            RunMetricKind::Calls => StepFigure::Calls,
+            RunMetricKind::Cost => StepFigure::Cost,
+            RunMetricKind::InputTokens => StepFigure::InputTokens,
+            RunMetricKind::OutputTokens => StepFigure::OutputTokens,
+            RunMetricKind::Concurrency | RunMetricKind::Time | RunMetricKind::CallTime => StepFigure::Time,
+            RunMetricKind::Ending | RunMetricKind::Completed | RunMetricKind::OutsideCalls => return Vec::new(),
+        };
+        self.steps.causes(figure, metric.verdict == Some(CheckVerdict::Worse))
     }
 
     pub fn first_with(&self, verdict: CheckVerdict) -> Option<&RunMetric> {

@@ -9,6 +9,7 @@ use crate::engine::math;
 use crate::experiment::baseline::outcome::{CheckVerdict, DEFAULT_TOLERANCE, FAILING_SLOWDOWN};
 use crate::experiment::baseline::requests::{Shift, Tolerances, shift_of_share};
 use crate::experiment::baseline::timings::TimingTolerances;
+use crate::experiment::program_steps::StepComparison;
 use crate::trace::series::ProgramEnding;
 
 /// The one-sided levels of a clear loss, a clear gain and a suspected loss. With these, under 1 % of the harmless pairs
@@ -63,6 +64,8 @@ impl RunComparison {
         let has_ids = runs.map(RunRecord::has_ids);
         let is_regrouped = before.numbered && now.numbered && are_other_sizes(tasks);
         let is_priced = before.has_cost() && now.priced;
+        let counts_all_calls = has_ids == [false; 2] || is_regrouped || is_rehearsal;
+        let scale = if counts_all_calls { 1.0 } else { tasks[0] as f64 / tasks[1] as f64 };
 
         let facts = RunComparison {
             metrics: Vec::new(),
@@ -74,7 +77,7 @@ impl RunComparison {
             refusals: runs.map(|run| run.refusals.div_ceil(run.runs as u64)),
             workers: runs.map(|run| run.workers),
             has_ids,
-            counts_all_calls: has_ids == [false; 2] || is_regrouped || is_rehearsal,
+            counts_all_calls,
             is_mock: pairs.is_mock || is_rehearsal,
             has_jitter: pairs.has_jitter,
             cost_basis: if is_priced { basis_in_dollars(runs) } else { CostBasis::Tokens },
@@ -84,6 +87,7 @@ impl RunComparison {
             is_from_recorder: now.numbered,
             is_rehearsal,
             queueing: [Queueing::default(); 2],
+            steps: StepComparison { steps: runs.map(|run| run.steps.clone()), scale },
         };
         // A rehearsal is compared by its totals, from which no task can be left out.
         let counted_pairs = if is_rehearsal { None } else { pairs.with_token_counts() };

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::table_settings::TableSettings;
+use crate::experiment::program_steps::ProgramSteps;
 use crate::trace::series::ProgramEnding;
 
 pub(super) const NANODOLLARS_PER_DOLLAR: f64 = 1e9;
@@ -42,6 +43,9 @@ pub struct RunRecord {
     /// The input tokens that repeat the replies of other tasks, if they were counted.
     #[serde(default)]
     pub(in crate::experiment::baseline) quoted_tokens: Option<u64>,
+    /// Empty unless `brooks record` has named the steps.
+    #[serde(default)]
+    pub(in crate::experiment::baseline) steps: ProgramSteps,
     /// Sorted by id. Tasks without an id come first, in the order of the log.
     pub(in crate::experiment::baseline) tasks: Vec<TaskRecord>,
     /// The number of runs that the tasks come from. A baseline stores each run separately.
@@ -185,6 +189,7 @@ impl RunRecord {
             ending: self.ending.and(now.ending),
             outside_us: self.outside_us.and(now.outside_us),
             quoted_tokens: self.quoted_tokens.and(now.quoted_tokens),
+            steps: self.steps.clone(),
             tasks: self.tasks.clone(),
             ..now.clone()
         };

@@ -7,6 +7,7 @@ use serde::Deserialize;
 use super::queueing::Queueing;
 use super::record::RunRecord;
 use crate::experiment::baseline::requests::PriceOf;
+use crate::experiment::program_steps::ProgramSteps;
 use crate::trace::series::{Axes, Series};
 
 /// The runs of a series, summed up by task.
@@ -113,6 +114,7 @@ impl SizeRecord {
             joined.tasks.extend_from_slice(&run.tasks);
             joined.runs += 1;
         }
+        joined.steps = ProgramSteps::mean(&self.runs.iter().map(|run| run.steps.clone()).collect::<Vec<_>>());
         joined.sort_tasks();
         joined
     }

@@ -6,6 +6,8 @@ use super::quotes::quoted_tokens;
 use super::record::{NANODOLLARS_PER_DOLLAR, RunRecord, TaskRecord};
 use crate::engine::{Digest, Time};
 use crate::experiment::baseline::requests::PriceOf;
+use crate::experiment::clock_shares::{Event, clock_shares};
+use crate::experiment::program_steps::ProgramSteps;
 use crate::team::prices::ModelPrices;
 use crate::trace::model::{Operation, TaskNoteKind};
 use crate::trace::pool::is_refusal;
@@ -32,9 +34,12 @@ impl RunRecord {
                 }
             }
         }
-        tally.share_clock();
 
-        let Tally { mut tasks, refusals, unpriced_tokens, uncounted_calls, models, .. } = tally;
+        let Tally { mut tasks, events, refusals, unpriced_tokens, uncounted_calls, models, .. } = tally;
+        let clocks = clock_shares(events, tasks.len());
+        for (task, clock_us) in tasks.iter_mut().zip(clocks) {
+            task.clock_us = clock_us;
+        }
         let numbered = traces.iter().all(|trace| trace.header.is_from_recorder());
         if numbered {
             for task in &mut tasks {
@@ -53,6 +58,7 @@ impl RunRecord {
             ending: None,
             outside_us: None,
             quoted_tokens: Some(0),
+            steps: ProgramSteps::default(),
             tasks,
             runs: 1,
         };
@@ -60,19 +66,11 @@ impl RunRecord {
             run.ending = trace.header.launch().ending;
             run.outside_us = trace.time_outside_calls().map(|[before, after]| (before + after).as_us());
             run.quoted_tokens = Some(quoted_tokens(trace));
+            run.steps = ProgramSteps::of_run(trace, prices_of);
         }
         run.sort_tasks();
         run.is_valid().then_some(run)
     }
-}
-
-/// The start or the end of a call, with the index of its task, or of a wait for a person.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Event {
-    CallStarts(usize),
-    CallEnds(usize),
-    WaitStarts,
-    WaitEnds,
 }
 
 #[derive(Default)]
@@ -163,45 +161,6 @@ impl<'a> Tally<'a> {
             *sum = sum.saturating_add((dollars * NANODOLLARS_PER_DOLLAR).round() as u64);
         }
         true
-    }
-
-    /// Divides the time from the first call to the last among the tasks. A wait for a person belongs to none of them.
-    fn share_clock(&mut self) {
-        self.events.sort_unstable();
-        let mut clocks = vec![0.0; self.tasks.len()];
-        let mut running = 0_u32;
-        let mut waiting = 0_u32;
-        // The share of a call that had run from the beginning. A real call gets the growth of this sum while it runs.
-        let mut shared = 0.0;
-        let mut pause = 0.0;
-        let mut previous = self.events.first().map_or(Time::ZERO, |(time, _)| *time);
-
-        for &(time, event) in &self.events {
-            let elapsed = (time - previous).as_us() as f64;
-            previous = time;
-            if running > 0 {
-                shared += elapsed / f64::from(running);
-            } else if waiting == 0 {
-                pause += elapsed;
-            }
-
-            match event {
-                Event::CallStarts(task) => {
-                    clocks[task] += std::mem::take(&mut pause) - shared;
-                    running += 1;
-                }
-                Event::CallEnds(task) => {
-                    clocks[task] += shared;
-                    running -= 1;
-                }
-                Event::WaitStarts => waiting += 1,
-                Event::WaitEnds => waiting -= 1,
-            }
-        }
-
-        for (task, clock) in self.tasks.iter_mut().zip(clocks) {
-            task.clock_us = f64::round(clock) as u64;
-        }
     }
 }
 

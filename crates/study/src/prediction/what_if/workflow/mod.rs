@@ -44,6 +44,7 @@ use self::servers::ServerFindings;
 use self::stamps::StampErrors;
 use crate::experiment::advice::{AdviceGoal, Candidate, Contest, QUALITY_TOLERANCE, choose};
 use crate::experiment::causes::Diagnosis;
+use crate::experiment::program_steps::ProgramSteps;
 use crate::experiment::replication::runner;
 use crate::experiment::result::is_agents;
 use crate::experiment::{PointResult, Sweep, SweepResult};
@@ -101,6 +102,8 @@ pub struct WorkflowSweep {
     pub slow_requests: Option<SlowRequests>,
     /// The time and cost of each step, if only the concurrency varies.
     pub steps: Option<StepTotals>,
+    /// The steps of a program of `brooks record`, as they were recorded.
+    pub program_steps: ProgramSteps,
     /// The warnings about the assumptions that were made to turn the recording into a graph of steps.
     pub graph_warnings: GraphWarnings,
     pub servers: ServerFindings,
@@ -184,6 +187,9 @@ impl WorkflowSweep {
             bill: file.check_bill(),
             ledger,
             steps: if varies_only_concurrency { workflow.totals() } else { None },
+            program_steps: recording
+                .map(|runs| ProgramSteps::new(&runs.traces, &file.recording_prices()))
+                .unwrap_or_default(),
             graph_warnings: recording.map(|runs| GraphWarnings::new(question, runs)).unwrap_or_default(),
             servers,
             slots,
