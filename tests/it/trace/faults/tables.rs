@@ -110,7 +110,6 @@ fn fit_computes_serial_fraction_from_two_team_sizes() {
     );
 }
 
-/// The first line of a fit, and the notes.
 /// Returns the line with the verdict, which follows the size to use, and the notes.
 fn fitted(table: &str, flags: &str) -> (String, String) {
     let ran = run(&[("t.csv", table.as_bytes())], &format!("fit t.csv {flags}"));
