@@ -52,6 +52,10 @@ impl Joining {
         {
             builder.header().set_stamps(stamps);
         }
+        if let [run] = runs {
+            let steps = run.program_steps_of_copies(builder.steps());
+            builder.header().set_program_steps(&steps);
+        }
 
         let mut trace = builder.finish(is_dated);
         removed.move_to(std::slice::from_mut(&mut trace));

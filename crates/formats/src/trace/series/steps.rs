@@ -44,6 +44,18 @@ impl Header {
 }
 
 impl Trace {
+    /// Returns the steps for a trace whose calls are `copies` of this one's, in the same order but with other ids.
+    pub(in crate::trace) fn program_steps_of_copies(&self, copies: &[TraceStep]) -> Vec<StoredStep> {
+        let ids: BTreeMap<&str, &str> =
+            self.steps.iter().zip(copies).map(|(call, copy)| (call.id.as_str(), copy.id.as_str())).collect();
+        let mut stored = Vec::new();
+        for ProgramStep { name, change, calls } in self.program_steps() {
+            let calls = calls.iter().filter_map(|call| ids.get(call.id.as_str())).map(|&id| id.to_owned()).collect();
+            stored.push(StoredStep { name, change, calls });
+        }
+        stored
+    }
+
     /// Returns the steps in the order of their first calls. There are none if the recording does not name them.
     #[doc(hidden)]
     pub fn program_steps(&self) -> Vec<ProgramStep<'_>> {
