@@ -107,7 +107,7 @@ fn importers() -> String {
 }
 
 /// The terms of docs/reference/glossary.md, by topic. `brooks explain` has their definitions.
-const GLOSSARY: [(&str, &[&str]); 4] = [
+const GLOSSARY: [(&str, &[&str]); 5] = [
     (
         "The model",
         &[
