@@ -132,7 +132,8 @@ fn an_embedding_without_a_price_makes_the_cost_unknown() {
 
 #[test]
 fn a_log_without_durations_has_no_times() {
-    let folder = Folder::with("log.csv", "task,model,input_tokens\na,gpt-6-sol,1000\nb,gpt-6-sol,1000\n");
+    let log = "task,model,input_tokens,output_tokens\na,gpt-6-sol,1000,100\nb,gpt-6-sol,1000,100\n";
+    let folder = Folder::with("log.csv", log);
 
     let run = &folder.json("replay log.csv")["runs"][0];
 
@@ -160,8 +161,16 @@ fn a_job_without_prices_or_requests_has_no_cost_and_no_figures_of_requests() {
 
 #[test]
 fn json_offers_only_settings_that_the_command_takes() {
-    let plan = "- [ ] a: Build in `f.rs` (time: 4m)\n- [ ] b: Build in `g.rs` (time: 11m)\n\
-                - [ ] c: Build in `g.rs` (time: 20m)\n- [ ] d: Build in `f.rs` (after: c) (time: 11m)\n";
+    // Only some of the architectures that are tried for a plan have the resource whose default matters here.
+    let plan = "\
+- [ ] t0: Build part 0 in `src/f2.rs` (time: 4m)
+- [ ] t1: Build part 1 in `src/f5.rs` (time: 11m)
+- [ ] t2: Build part 2 in `src/f5.rs` (time: 20m)
+- [ ] t3: Build part 3 in `src/f2.rs` (after: t2) (time: 11m)
+- [ ] t4: Build part 4 in `src/f5.rs` (after: t3) (time: 18m)
+- [ ] t5: Build part 5 in `src/f1.rs` (after: t1) (time: 16m)
+- [ ] t6: Build part 6 in `src/f2.rs` (after: t1) (time: 20m)
+";
     let folder = Folder::with("plan.md", plan);
     let sweep = "sweep plan.md -n 1,2 -r 10";
 

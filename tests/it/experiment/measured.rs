@@ -315,8 +315,10 @@ fn optimal_judges_teams_by_their_measured_times() {
     let optimal = |options: &str| brooks(&format!("optimal keyed.yaml {options}")).within(&folder).run();
 
     let answer = optimal("-n 1,2,4,8 -a self_claim --format json").json();
-    let times = answer["teams"].as_array().unwrap().iter().map(|team| team["makespan_s"]["mean"].as_f64().unwrap());
-    assert_eq!(times.map(|seconds| seconds.round() as u32).collect::<Vec<_>>(), [300, 180, 150, 150]);
+    for (agents, seconds) in [(1, 300.0), (2, 180.0), (4, 150.0), (8, 150.0)] {
+        let team = answer["teams"].as_array().unwrap().iter().find(|team| team["agents"] == agents).unwrap();
+        assert!((team["makespan_s"]["mean"].as_f64().unwrap() - seconds).abs() < 1e-6, "{team}");
+    }
 
     // No other size or architecture is promised to beat the measured plateau.
     optimal("--deadline 140s").exits(1);
