@@ -7,9 +7,9 @@ use compact_str::CompactString;
 
 use super::event::{CallEvent, ReplyMatch, Site, Status};
 use super::limits::{self, OtherLimit, StatedLimits};
-use super::steps::StepLabel;
 use crate::trace::import::response_usage;
 use crate::trace::model::Usage;
+use crate::trace::series::StepChange;
 use crate::trace::usage::{BillingDetails, ServiceTier};
 
 /// The name of the model is text from the program, so its length is limited.
@@ -19,6 +19,13 @@ pub(super) const CLOCK_TOLERANCE_S: f64 = 0.002;
 
 /// A process, and the number of a thread or a job within it.
 pub(super) type InProcess = (u64, u64);
+
+/// What a row says about the step of its call.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StepLabel {
+    pub name: String,
+    pub change: Option<StepChange>,
+}
 
 pub(super) struct Call {
     pub(super) thread: InProcess,

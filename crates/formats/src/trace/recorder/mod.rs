@@ -33,12 +33,13 @@ use self::quotes::{QuoteSearch, ReplySample};
 use self::tasks::Placement;
 use crate::trace::series::Axes;
 
+pub use self::call::StepLabel;
 pub use self::event::{Frame, ReplyMatch, UnrecordedApi};
 pub use self::limits::{LimitKind, OtherLimit};
 pub use self::places::CallPlace;
 pub(in crate::trace) use self::rows::PROGRAM_PREFIX;
 pub use self::rows::{MAX_SIZE, RunLabel, starts_recording};
-pub use self::steps::{MAX_OPENINGS, RehearsedSteps, StepLabel, StepNames, is_same_opening};
+pub use self::steps::{MAX_OPENINGS, RehearsedSteps, StepNames, is_same_opening};
 pub use self::totals::RecordedTotals;
 
 /// Receives the events of the hooks, each a line of JSON.

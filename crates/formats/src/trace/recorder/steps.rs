@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::call::Call;
+use super::call::{Call, StepLabel};
 use super::event::{Frame, Site};
 use crate::trace::series::StepChange;
 
@@ -17,13 +17,6 @@ const MAX_NAME_CHARACTERS: usize = 100;
 pub fn is_same_opening<T: PartialEq>(one: &[T], other: &[T]) -> bool {
     let shared = one.iter().filter(|word| other.contains(word)).count();
     one == other || 2 * shared > one.len().max(other.len())
-}
-
-/// What a row says about the step of its call.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct StepLabel {
-    pub name: String,
-    pub change: Option<StepChange>,
 }
 
 /// The steps as the stand-in of a rehearsal has matched them with the recorded ones.
