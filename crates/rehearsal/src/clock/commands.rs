@@ -9,7 +9,7 @@ const HOOKED: &str = "node nodejs npm npx pytest mypy";
 const TIMELESS: &str = ": [ ag base64 basename cargo cat cc cd chmod clang cmp cp cut diff dirname done echo exit export \
     false fi file for g++ gcc getconf git grep gzip head hostname id jq ld ldconfig ln lsb_release lscpu md5sum mkdir \
     mkfifo mktemp mv nproc objdump pandoc patch pdftotext printf pwd realpath rg rm rmdir ruff rustc sed seq set \
-    sha256sum sleep sort tail tar tee test touch tr true uname uniq unzip wait wc which whoami zip }";
+    sha256sum sleep sort tail tar tee test touch tr trap true uname uniq unzip wait wc which whoami zip }";
 /// The command that counts follows these words.
 const PREFIXES: &str = "! command do elif else env exec if nice nohup then until while {";
 /// An argument with one of these reads the time or reaches a server, whatever the command is.

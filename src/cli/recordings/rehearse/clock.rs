@@ -1,6 +1,8 @@
 //! Chooses the clock of each run, and says why a run takes real time. `crate::clock` is the clock itself.
 
 use std::cell::{Cell, RefCell};
+use std::ffi::OsString;
+use std::path::Path;
 use std::time::Instant;
 
 use crate::cli::terminal::console::Console;
@@ -157,6 +159,16 @@ impl<'a> Timekeeper<'a> {
             given.push(reason);
         }
     }
+}
+
+/// Adds a flag to a command that starts with `node`, which Node accepts neither in `NODE_OPTIONS` nor later. Without it,
+/// V8 sets a timer of 8 s after a full garbage collection, and that time passes really.
+pub(super) fn without_v8_timer(mut words: Vec<OsString>, jumps: Jumps) -> Vec<OsString> {
+    let is_node = words.first().is_some_and(|program| Path::new(program).ends_with("node"));
+    if is_node && jumps != Jumps::Never {
+        words.insert(1, "--no-memory-reducer".into());
+    }
+    words
 }
 
 fn describe(reason: &Reason) -> String {

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::process::Command;
 use std::sync::Arc;
 
-use super::clock::{Span, Timekeeper};
+use super::clock::{Span, Timekeeper, without_v8_timer};
 use super::combination::Combination;
 use super::distrust::{self, Distrust};
 use super::environment;
@@ -125,7 +125,7 @@ impl Rehearsal<'_> {
         let preparation = preparation.transpose()?;
         let mut program = None;
         if preparation.as_ref().is_none_or(|preparation| preparation.code == Some(0)) {
-            let command = self.command(combination, sandbox.copy.as_ref());
+            let command = self.command(combination, jumps, sandbox.copy.as_ref());
             program = Some(self.execute(command, combination, jumps, &mut sandbox)?);
         }
         drop(sandbox.processes);
@@ -170,8 +170,9 @@ impl Rehearsal<'_> {
         })
     }
 
-    fn command(&self, combination: &Combination, copy: Option<&WorkingCopy<'_>>) -> Command {
-        let words = self.words.iter().map(|word| combination.fill_word(word));
+    fn command(&self, combination: &Combination, jumps: Jumps, copy: Option<&WorkingCopy<'_>>) -> Command {
+        let words = self.words.iter().map(|word| combination.fill_word(word)).collect();
+        let words = without_v8_timer(words, jumps).into_iter();
         let Some(copy) = copy else { return launch::command(words) };
         launch::command(words.map(|word| copy.argument(&word)))
     }

@@ -10,7 +10,9 @@ const HOUSEKEEPING = -1;
 
 /** V8 has timers of its own, which would prevent all jumps. */
 function exemptV8() {
-  // This one would keep a timer of 8 s in the event loop.
+  // brooks may have added this flag, and a worker would refuse it.
+  process.execArgv = process.execArgv.filter((flag) => flag !== "--no-memory-reducer");
+  // Without that flag, this at least prevents the timer of 8 s that V8 sets at the start.
   require("node:v8").setFlagsFromString("--no-memory-reducer-for-small-heaps");
 
   // The second thread runs the delayed tasks. The folder lists the threads in the order of their creation.
