@@ -127,6 +127,20 @@ impl Table {
         Table { columns: answer.columns(), numbers: numbers.collect(), plan, source }
     }
 
+    /// Restores the cells of the `planned` rows. They were read back for the answer, which can change a last digit.
+    fn with_cells_of(mut self, planned: &Table) -> Table {
+        let mut rows = Vec::new();
+        for (row, &number) in self.numbers.iter().enumerate() {
+            rows.push(number.map_or((row, 0, row), |number| (row, 1, number)));
+        }
+        for column in &mut self.columns {
+            if let Some(original) = planned.columns.iter().find(|original| original.name == column.name) {
+                column.values = gather(&column.values, &[&column.values, &original.values], &rows);
+            }
+        }
+        self
+    }
+
     fn is_complete(&self) -> bool {
         self.numbers.iter().flatten().count() == self.plan.points
     }
@@ -152,12 +166,16 @@ impl Table {
 
     /// Reads the columns back into results.
     fn result(&self) -> Result<SweepResult, String> {
+        let baseline = match self.columns.iter().find(|series| series.name == "baseline") {
+            Some(Series { values: Values::Text(names), .. }) => names.first().cloned().unwrap_or_default(),
+            _ => String::new(),
+        };
         let mut sweep = SweepResult {
             scenario: self.plan.scenario.clone(),
             question: None,
             seed: self.plan.seed,
             axes: self.plan.axes.clone(),
-            baseline: String::new(),
+            baseline,
             scaled: self.plan.scaled,
             width: None,
             rows: Vec::new(),
@@ -413,8 +431,7 @@ impl Table {
 
     /// The team to use under each condition: `chosen` of `brooks sweep --format json`.
     ///
-    /// `open` is true if
-    /// more agents keep helping. There is no team if none meets the `deadline` and the `budget`.
+    /// `open` is true if more agents keep helping. There is no team if none meets the `deadline` and the `budget`.
     fn chosen<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
         let text = work::run(py, 0, None, |_| self.answer().map(|answer| answer.chosen_json().to_string()))?;
         py.import("json")?.getattr("loads")?.call1((text.map_err(PyValueError::new_err)?,))
@@ -611,7 +628,7 @@ pub(crate) fn merge(py: Python<'_>, parts: Vec<Bound<'_, Table>>) -> PyResult<Ta
     let source = table.source.as_ref().map(|source| source.clone_ref(py));
     let decided =
         work::run(py, 0, None, |_| table.answer().map(|answer| Table::of_answer(&answer, table.plan.clone(), source)))?;
-    decided.map_err(PyValueError::new_err)
+    Ok(decided.map_err(PyValueError::new_err)?.with_cells_of(&table))
 }
 
 /// Collects the values of a column from the part of each row.
