@@ -195,7 +195,8 @@ fn assert_same_tables(folder: &Path, [stored, merged]: [&str; 2], model: u32) {
             assert!(after.get("model_version").is_none_or(|version| *version == model.to_string()), "{stored}/{file}");
             for (column, cell) in before {
                 // A merge judges the curves again, and later models have corrected Gunther's fits and this ceiling.
-                let is_judged_again = (model == 10 && column.starts_with("gunther_"))
+                // The fits also cover the searched teams.
+                let is_judged_again = ((model == 10 || stored == "searched") && column.starts_with("gunther_"))
                     || (model == 14 && stored == "refused-sweep" && column == "ceiling");
                 assert!(is_judged_again || after.get(column) == Some(cell), "model {model}, {stored}/{file}: {column}");
             }

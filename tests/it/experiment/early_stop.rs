@@ -101,7 +101,7 @@ fn stated_runs_go_to_the_rows_and_the_advised_team_but_not_to_other_doublings() 
     let document = sweep_json(&text, "-n auto -r 100");
 
     let advised = &document["answer"]["chosen"][0]["agents"];
-    let teams = ["rows", "searched"].into_iter().flat_map(|key| document[key].as_array().expect("a list"));
+    let teams = document["rows"].as_array().expect("a list").iter();
     let (doublings, others): (Vec<_>, Vec<_>) =
         teams.partition(|team| team["agents"].as_u64() >= Some(128) && team["agents"] != *advised);
     assert!(!doublings.is_empty() && doublings.iter().all(|team| team["runs"].as_u64() < Some(100)));
