@@ -9,7 +9,7 @@ use crate::trace::recorder::{RehearsedSteps, ReplyMatch};
 
 pub(super) enum Chooser {
     Phrases(first_format::Chooser),
-    Steps(by_step::Chooser),
+    Steps(Box<by_step::Chooser>),
 }
 
 /// A reply that counts as used only once it is passed to [`Chooser::count_use`].
@@ -48,7 +48,7 @@ impl Chooser {
     pub(super) fn new(file: &ReplyFile, size: u32, seed: u64) -> Chooser {
         match &file.matching {
             Matching::Phrases(hashes) => Chooser::Phrases(first_format::Chooser::new(file, hashes, size)),
-            Matching::Steps(outputs) => Chooser::Steps(by_step::Chooser::new(file, outputs, size, seed)),
+            Matching::Steps(outputs) => Chooser::Steps(Box::new(by_step::Chooser::new(file, outputs, size, seed))),
         }
     }
 

@@ -16,6 +16,7 @@ use crate::workload::{TaskGraph, TaskId};
 
 /// The part of a simulation that is constant during a run.
 #[derive(Clone)]
+#[expect(clippy::struct_excessive_bools, reason = "each is an independent fact about the scenario")]
 pub(crate) struct Model<'s> {
     scenario: Spec<'s>,
     graph: Arc<TaskGraph>,

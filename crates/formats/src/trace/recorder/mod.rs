@@ -107,7 +107,7 @@ impl RecordedProgram {
         read_events(&mut |line| {
             match Event::parse(line) {
                 Some(Event::Call(event)) => {
-                    found.push((line_count, Call::new(&event, &mut sites), ReplySample::new(&event)))
+                    found.push((line_count, Call::new(&event, &mut sites), ReplySample::new(&event)));
                 }
                 Some(Event::Loaded(_)) => hooks.is_loaded = true,
                 Some(Event::Unhooked(library)) => drop(hooks.unhooked.insert(library)),

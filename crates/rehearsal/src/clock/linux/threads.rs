@@ -1,5 +1,6 @@
 //! The threads of all processes of a run. What is known about a thread is kept until it runs again.
 
+use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
 use procfs::ProcResult;
@@ -40,15 +41,14 @@ pub(super) struct Threads {
     /// The children of brooks at the last refresh.
     own_children: Vec<u32>,
     delays: Delays,
-    max_threads: usize,
+    limit: usize,
 }
 
 impl Threads {
     pub(super) fn new(program: u32, bystanders: Vec<u32>) -> Threads {
-        let max_threads =
-            proc::open_files_limit().map_or(usize::MAX, |limit| (limit / DESCRIPTORS_PER_THREAD) as usize);
+        let limit = proc::open_files_limit().map_or(usize::MAX, |limit| (limit / DESCRIPTORS_PER_THREAD) as usize);
         let delays = Delays::default();
-        Threads { program, processes: BTreeMap::new(), bystanders, own_children: Vec::new(), delays, max_threads }
+        Threads { program, processes: BTreeMap::new(), bystanders, own_children: Vec::new(), delays, limit }
     }
 
     /// Reads the counters of all threads, and finds new ones. Returns false if some may have been missed.
@@ -59,7 +59,7 @@ impl Threads {
 
         let mut is_complete = true;
         let mut visited = BTreeSet::new();
-        let mut room = self.max_threads;
+        let mut room = self.limit;
         while let Some(id) = unvisited.pop() {
             if visited.insert(id) {
                 let process = self.processes.entry(id).or_default();
@@ -95,14 +95,14 @@ impl Threads {
 }
 
 impl Process {
-    fn refresh(&mut self, id: u32, max_threads: usize, delays: &mut Delays) -> ProcResult<()> {
+    fn refresh(&mut self, id: u32, limit: usize, delays: &mut Delays) -> ProcResult<()> {
         self.threads.retain(|_, thread| thread.refresh(delays).is_ok());
 
         let count = self.threads.values().next().map(|thread| thread.files.state()).transpose()?;
         if count.is_none_or(|state| state.threads_in_process != self.threads.len()) {
-            for thread_id in proc::threads(id)?.into_iter().take(max_threads) {
-                if !self.threads.contains_key(&thread_id) {
-                    self.threads.insert(thread_id, Thread::new(id, thread_id, delays)?);
+            for thread_id in proc::threads(id)?.into_iter().take(limit) {
+                if let Entry::Vacant(entry) = self.threads.entry(thread_id) {
+                    entry.insert(Thread::new(id, thread_id, delays)?);
                 }
             }
         }

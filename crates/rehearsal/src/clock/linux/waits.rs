@@ -57,7 +57,8 @@ impl Waits<'_> {
         let Some((number, arguments)) = proc::system_call(process, thread)? else { return Ok(Wait::Running) };
         let descriptor = arguments[0] as i32;
         let timeout = arguments[3];
-        let is_endless_epoll = (timeout as i32) < 0;
+        // The argument is a C `int`, and a negative one means no timeout.
+        let is_endless_epoll = (timeout as u32).cast_signed().is_negative();
 
         let is_internal = match (call(number), self.board.slot(thread)) {
             (Call::Poll, Slot::Until(date)) => return Ok(Wait::Until(date)),

@@ -89,7 +89,8 @@ impl StepCollector {
             let place = &mut replies[position].place;
             let others = &requests_of_step[&place.step];
             let picks = &requests[position - first].0.picks;
-            place.names = picks.offered_by_all(others.iter().map(|request| request.names.as_slice()));
+            place.names =
+                picks.offered_by_all(&others.iter().map(|request| request.names.as_slice()).collect::<Vec<_>>());
             place.rank = rank;
         }
         self.requests.extend(requests.into_iter().map(|(request, _)| (self.runs, request.parts)));

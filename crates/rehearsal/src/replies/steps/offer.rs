@@ -41,8 +41,8 @@ impl Picks {
 
     /// Returns the names that all requests of the step have, given the sorted hashes of their names. Any other was
     /// copied from the data of one request. A step with one call cannot show that, so its names need a sibling.
-    pub(super) fn offered_by_all<'a>(&self, requests: impl ExactSizeIterator<Item = &'a [u32]> + Clone) -> Vec<String> {
-        let is_in_all = |word: &str| requests.clone().all(|names| names.binary_search(&word_hash(word)).is_ok());
+    pub(super) fn offered_by_all(&self, requests: &[&[u32]]) -> Vec<String> {
+        let is_in_all = |word: &str| requests.iter().all(|names| names.binary_search(&word_hash(word)).is_ok());
         let certain = self.0.iter().filter(|(_, has_sibling)| *has_sibling || requests.len() > 1);
         certain.map(|(name, _)| name).filter(|name| split_names(name).all(is_in_all)).cloned().collect()
     }

@@ -107,7 +107,9 @@ impl Layout {
         }
         let may_be_team = mapping.stated_kind != Some(StatedKind::Requests);
         layout.is_team = preset.is_some() || mapping.is_team() || (may_be_team && layout.looks_like_team(rows));
-        if !layout.is_team {
+        if layout.is_team {
+            layout.guesses.choose_bill(&layout.table, &layout.wanted, &mut layout.map);
+        } else {
             layout.choose_columns(should_guess_phase);
             if should_find_call_ids {
                 layout.find_call_ids(mapping);
@@ -120,8 +122,6 @@ impl Layout {
                     .insert(StepField::Run, MappedColumn { name, unit: TimeNotation::Unknown, is_explicit: true });
             }
             layout.unmap_needless_event_names(mapping);
-        } else {
-            layout.guesses.choose_bill(&layout.table, &layout.wanted, &mut layout.map);
         }
         layout.unmap_second_stamp();
         layout.choose_usage_columns(mapping);

@@ -84,7 +84,7 @@ fn clear_field(name: &str, cells: &[CellValue]) -> Option<StepField> {
 
 /// Returns false for a number that is neither a flag nor an HTTP error, and so counts or measures something.
 pub(super) fn is_flag_or_text(cell: &CellValue) -> bool {
-    cell.number().is_none_or(|number| number == 0.0 || number == 1.0 || statuses::error_in(cell).is_some())
+    cell.number().is_none_or(|number| [0.0, 1.0].contains(&number) || statuses::error_in(cell).is_some())
 }
 
 /// Returns true for a true value in a column such as `had_conflict`.

@@ -72,7 +72,7 @@ fn unread_tokens(source: &MappedTable<'_>, name: &str, cells: &[CellValue], call
     };
     // Zeros add nothing, and ones are flags.
     let counts = calls.iter().filter_map(|&row| Some((row, cells[row].number().filter(|count| *count > 1.0)?)));
-    let repeats = |fields: &[StepField]| counts.clone().all(|(row, tokens)| tokens == count(row, fields));
+    let repeats = |fields: &[StepField]| counts.clone().all(|(row, tokens)| (tokens - count(row, fields)).abs() < 0.5);
     let is_copy = source.columns.keys().any(|field| repeats(&[*field])) || repeats(&[INPUT, OUTPUT]);
     if is_copy || has_any(&words(name), INCLUDED_WORDS) {
         return None;
@@ -93,7 +93,7 @@ fn unread_tokens(source: &MappedTable<'_>, name: &str, cells: &[CellValue], call
 
     let is_complete = counts.clone().all(|(row, _)| {
         let parts = [count(row, &[INPUT]), count(row, &[OUTPUT])];
-        count(row, &[StepField::TotalTokens]) == parts[0] + parts[1] && !parts.contains(&0.0)
+        (count(row, &[StepField::TotalTokens]) - parts[0] - parts[1]).abs() < 0.5 && !parts.contains(&0.0)
     });
     if is_complete || source.mapping.states(INPUT.name()) || source.mapping.states(OUTPUT.name()) {
         return None;

@@ -179,7 +179,7 @@ impl Case {
     /// Returns true if brooks has derived the sizes from the job, both for the baseline and now. Other sizes are then
     /// not an edit of the sweep.
     pub fn has_sizes_of_job(&self) -> bool {
-        self.now.file.has_auto_sizes() && self.stored.as_ref().is_some_and(|stored| stored.has_auto_sizes())
+        self.now.file.has_auto_sizes() && self.stored.as_ref().is_some_and(RecordedBaseline::has_auto_sizes)
     }
 
     /// Returns true if an older model recorded the baseline, and none of its inputs has changed as far as it shows.
