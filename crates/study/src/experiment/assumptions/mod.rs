@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 
 use crate::scenario::Node;
 
-pub use other_team::{ComparedTeams, OtherTeam};
+pub use other_team::ComparedTeams;
 pub use spread::{DeadlineWithSpread, SpreadEffect, SpreadQuestion};
 pub use teams::{StudiedTeams, fastest_of_largest, works_alone};
 
@@ -38,6 +38,20 @@ pub struct Assumption {
     decides_order: bool,
     /// True if the scenario says anything about tokens or prices.
     are_tokens_stated: bool,
+}
+
+/// The team to use if a default does not hold.
+#[derive(Clone, Debug)]
+pub struct OtherTeam {
+    /// The index of its row.
+    pub row: usize,
+    pub agents: u32,
+    /// Its settings that the advised team does not have, each as `name value`.
+    pub settings: Vec<String>,
+    /// Its mean time under the other value of the default.
+    pub seconds: f64,
+    /// The share of its tasks that then end up wrong, if that is notable.
+    pub wrong_share: Option<f64>,
 }
 
 /// What another value of a default does to one figure of one team.

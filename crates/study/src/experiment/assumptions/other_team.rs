@@ -5,7 +5,7 @@
 
 use crate::engine::Samplers;
 use crate::experiment::advice::{AdviceGoal, Candidate, QUALITY_TOLERANCE, choose};
-use crate::experiment::assumptions::{Assumption, LARGE_CHANGE};
+use crate::experiment::assumptions::{Assumption, LARGE_CHANGE, OtherTeam};
 use crate::experiment::causes::Trial;
 use crate::experiment::doubts::PointSettings;
 use crate::experiment::summary::SweepSummary;
@@ -44,20 +44,6 @@ struct ComparedTeam {
     point: PointSettings,
     /// What sets the team apart from others of its size, each as `name value`.
     settings: Vec<String>,
-}
-
-/// The team to use if a default does not hold.
-#[derive(Clone, Debug)]
-pub struct OtherTeam {
-    /// The index of its row.
-    pub row: usize,
-    pub agents: u32,
-    /// Its settings that the advised team does not have, each as `name value`.
-    pub settings: Vec<String>,
-    /// Its mean time under the other value of the default.
-    pub seconds: f64,
-    /// The share of its tasks that then end up wrong, if that is notable.
-    pub wrong_share: Option<f64>,
 }
 
 impl ComparedTeams {
