@@ -1,7 +1,8 @@
-"""A stand-in model server with realistic replies and latency: mock.py PORT LOG.
+"""A stand-in model server with realistic replies and latency: mock.py PORT LOG [SLOWDOWN].
 
 The API key is the seed. A reply depends on the key, on the request and on how often
 this server has seen the two together, so a fresh server can replay a run.
+It answers ten times as fast as a hosted model, unless SLOWDOWN multiplies its latency.
 """
 
 import hashlib
@@ -161,7 +162,7 @@ class Handler(BaseHTTPRequestHandler):
         except (KeyError, TypeError, ValueError) as error:
             return self.reply(400, {"error": {"message": repr(error)}})
         tokens_out = response["usage"].get("completion_tokens", 0)
-        latency = BASE_SECONDS + SECONDS_PER_TOKEN * tokens_out
+        latency = (BASE_SECONDS + SECONDS_PER_TOKEN * tokens_out) * self.server.slowdown
         latency *= rng.lognormvariate(-(NOISE**2) / 2, NOISE)
         time.sleep(max(0, start + latency - time.time()))
         self.server.record(
@@ -189,9 +190,10 @@ class Handler(BaseHTTPRequestHandler):
 class Server(ThreadingHTTPServer):
     request_queue_size = 4096
 
-    def __init__(self, port: int, log: TextIO) -> None:
+    def __init__(self, port: int, log: TextIO, slowdown: float = 1) -> None:
         super().__init__(("127.0.0.1", port), Handler)
         self.log = log
+        self.slowdown = slowdown
         self.lock = threading.Lock()
         self.seen: Counter[tuple[str, str]] = Counter()
 
@@ -207,6 +209,7 @@ class Server(ThreadingHTTPServer):
 
 
 if __name__ == "__main__":
-    with open(sys.argv[2], "a") as log, Server(int(sys.argv[1]), log) as server:
+    slowdown = float(sys.argv[3]) if len(sys.argv) > 3 else 1
+    with open(sys.argv[2], "a") as log, Server(int(sys.argv[1]), log, slowdown) as server:
         print(f"http://127.0.0.1:{server.server_port}/v1", flush=True)
         server.serve_forever()
