@@ -5,8 +5,8 @@
     >>> answer["answer"]["chosen"][0]["agents"]
     32
 
-`advise` gives the advice on such a job, a scenario, a plan, a trace or a pilot.
-`simulate` runs one simulation, `sweep` every point
+`advise` gives the advice on such a job, a scenario, a plan, a trace or a pilot. `rehearse` measures a real program
+with recorded replies. `simulate` runs one simulation, `sweep` every point
 of a scenario many times, `compare` compares designs, `fit` fits scaling laws to measurements, and `brooks.ray.sweep`
 distributes a sweep over a Ray cluster. The same scenario, seed and version give the same numbers on every machine and
 for any split.
@@ -38,6 +38,7 @@ from brooks._host import protocols_in, with_names
 from brooks._job import CURVE, ONE_TEAM, Numbers, Profile, RateLimit, job_keywords, limit_keywords, split_keywords
 from brooks._notes import BrooksWarning, raise_warnings
 from brooks._protocol import Context, Protocol, ProtocolError
+from brooks._rehearse import RehearsalError, rehearse
 from brooks._replay import FRAME_FILE, Columns, columns_text, frame_file, replay
 from brooks._results import ComparedDesign, Comparison, Note
 from brooks._story import Exploration, Story
@@ -54,6 +55,7 @@ __all__ = [
     "Problem",
     "Protocol",
     "ProtocolError",
+    "RehearsalError",
     "Scenario",
     "ScenarioError",
     "Story",
@@ -70,6 +72,7 @@ __all__ = [
     "merge",
     "narrate",
     "prepare",
+    "rehearse",
     "replay",
     "simulate",
     "states",
