@@ -1,5 +1,6 @@
 """Follows the rehearsals in the README and the guide, and compares their output except for measured figures."""
 
+import json
 import os
 import re
 import shlex
@@ -12,15 +13,19 @@ import pytest
 from recording import BROOKS, OFFLINE, TIMEOUT_S
 
 ROOT = Path(__file__).resolve().parents[2]
+EXAMPLES = ROOT / "docs/guide/examples"
 # Times vary with the machine, and costs and tokens with the order in which replies are borrowed.
-MEASURED = re.compile(r"\d+\.\d+|\d+(?= k)")
+MEASURED = re.compile(r"\d+m \d+s|\d+\.\d+|\d+(?= k| %)")
 
 
 @pytest.fixture
-def model_url(tmp_path):
+def environment(tmp_path):
+    """Points the team at a mock model, which logs its calls to served.jsonl."""
     command = [sys.executable, ROOT / "tests/accuracy/teams/mock.py", "0", tmp_path / "served.jsonl"]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as mock:
-        yield mock.stdout.readline().strip()
+        environment = os.environ | OFFLINE | {"OPENAI_BASE_URL": mock.stdout.readline().strip()}
+        environment.pop("OPENAI_API_KEY", None)
+        yield environment
         mock.terminate()
 
 
@@ -29,9 +34,7 @@ def stable(text):
 
 
 def run(line, folder, environment):
-    words = [sys.executable if word == "python" else word for word in shlex.split(line)]
-    if words[0] == "record":
-        environment = environment | {"OPENAI_API_KEY": "guide"}
+    words = [sys.executable if word == "python3" else word for word in shlex.split(line)]
     done = subprocess.run(
         [*BROOKS, *words], cwd=folder, env=environment, capture_output=True, text=True, timeout=TIMEOUT_S
     )
@@ -39,11 +42,18 @@ def run(line, folder, environment):
     return done.stdout
 
 
+def copy_team(folder):
+    folder.mkdir()
+    for name in ("team.py", "team.replies"):
+        shutil.copy(EXAMPLES / name, folder)
+    return folder
+
+
 @pytest.mark.parametrize("page", ["README.md", "docs/guide/ci.md"])
-def test_the_page_records_rehearses_and_fails_a_check(page, tmp_path, model_url):
-    program = Path(shutil.copy(ROOT / "docs/guide/examples/team.py", tmp_path))
-    environment = os.environ | OFFLINE | {"OPENAI_BASE_URL": model_url}
-    environment.pop("OPENAI_API_KEY", None)
+def test_the_page_records_rehearses_and_fails_a_check(page, tmp_path, environment):
+    # The rehearsals use the replies of the clone, as a reader without a model does.
+    folder = copy_team(tmp_path / "clone")
+    program = folder / "team.py"
 
     outputs = []
     for language, block in re.findall(r"^```(\w+)\n(.*?)^```", (ROOT / page).read_text(), re.DOTALL | re.MULTILINE):
@@ -54,8 +64,20 @@ def test_the_page_records_rehearses_and_fails_a_check(page, tmp_path, model_url)
         elif language == "shell":
             for transcript in block.split("$ brooks ")[1:]:
                 line, _, quoted = transcript.partition("\n")
-                outputs.append(run(line, tmp_path, environment))
+                if line.startswith("record"):
+                    run(line, copy_team(tmp_path / "recorded"), environment | {"OPENAI_API_KEY": "guide"})
+                    continue
+                outputs.append(run(line, folder, environment))
                 assert stable(outputs[-1]).startswith(stable(quoted.removesuffix("...\n"))), outputs[-1]
 
-    assert outputs[-1].startswith("fail: rehearsal: at 8 agents")
+    assert outputs[-1].startswith("fail: rehearsal: at 32 agents")
     assert len((tmp_path / "served.jsonl").read_text().splitlines()) == 13, "only the recording calls the model"
+
+
+def test_the_replies_of_the_clone_belong_to_its_team(tmp_path, environment):
+    folder = copy_team(tmp_path / "clone")
+
+    run("rehearse team.replies -n 4 --call-time 0.01x -- python3 team.py {n}", folder, environment)
+
+    rows = [json.loads(line) for line in (folder / "rehearsal.jsonl").read_text().splitlines()]
+    assert [row["rehearsed"] for row in rows] == ["exact"] * 13, "run scripts/record_team.py"
