@@ -99,13 +99,13 @@ impl AgentFlag {
                 .into());
         }
         let plain = match self {
-            AgentFlag::RateLimit => match MinuteLimits::bare_requests(value) {
-                Some(requests) => typed_counts::without_thousands(&requests)?,
-                None => {
+            AgentFlag::RateLimit => {
+                let Some(requests) = MinuteLimits::bare_requests(value) else {
                     typed_counts::refuse_thousands_after_point(value)?;
                     return Ok(named_limits(&value.parse()?));
-                }
-            },
+                };
+                typed_counts::without_thousands(&requests)?
+            }
             AgentFlag::InputTokens | AgentFlag::OutputTokens => typed_counts::without_thousands(value)?,
             AgentFlag::Spread => typed_spread::as_numbers(value)?,
             _ => value.to_owned(),

@@ -346,7 +346,7 @@ fn for_steps(file: &ScenarioFile, change: &KeyChange) -> KeyChange {
         return change.clone();
     }
 
-    let sigma = |text: &str| Some(math::ln(1.0 + text.trim().parse::<f64>().ok()?.powi(2)).sqrt());
+    let sigma = |text: &str| text.trim().parse::<f64>().ok().map(|cv| math::ln(1.0 + cv * cv).sqrt());
     let sigmas: Option<Vec<String>> =
         change.value.split(',').map(|text| Some(format!("{:.3}", sigma(text)?))).collect();
     match sigmas {

@@ -73,10 +73,11 @@ pub(crate) fn describe_growth(growth: &StepGrowth) -> String {
 }
 
 /// Returns a sentence, without its full stop, on the steps with other prompts, and one on the new steps.
-pub(crate) fn describe_changes<'a>(runs: impl Iterator<Item = &'a ProgramSteps> + Clone) -> Vec<String> {
+pub(crate) fn describe_changes<'a>(runs: impl Iterator<Item = &'a ProgramSteps>) -> Vec<String> {
+    let steps: Vec<_> = runs.flat_map(|run| &run.0).collect();
     let mut sentences = Vec::new();
     for change in [StepChange::Prompt, StepChange::New] {
-        let changed = runs.clone().flat_map(|run| &run.0).filter(|step| step.change == Some(change));
+        let changed = steps.iter().filter(|step| step.change == Some(change));
         let names: BTreeSet<String> = changed.map(|step| one_line(&step.name).into_owned()).collect();
         let is_one = names.len() == 1;
         let list = listed(&first_few(names, MAX_LISTED_STEPS));

@@ -189,7 +189,7 @@ fn totals_json(result: &SweepResult, total: &Total, command: &str) -> Value {
     document["fastest"] = best_point_json(result, total.fastest.as_ref(), "makespan_s");
     document["cheapest"] = best_point_json(result, total.cheapest.as_ref(), "cost");
     document["speedup_stacks"] = total.summary.as_ref().map(sweep_summary::stacks_json).into();
-    document["summary"] = total.summary.as_ref().map(|summary| sweep_summary::to_json(summary)).into();
+    document["summary"] = total.summary.as_ref().map(sweep_summary::to_json).into();
     document
 }
 
