@@ -120,7 +120,7 @@ fn calls_that_share_a_job_get_both_answers_and_no_advice() {
     run(&chains, "optimal run.jsonl --deadline 3s").fails(2, "--columns as=pool");
 
     assert_eq!(advised(&chains, "--columns as=pool"), Some(28));
-    assert!(advised(&chains, "--columns as=requests").is_none_or(|workers| workers == 4));
+    assert_eq!(advised(&chains, "--columns as=requests"), Some(4));
     assert_eq!(advised(&with_jobs("number"), ""), Some(28));
     assert_eq!(advised(&recorded(&pool(28, 4)), ""), Some(28));
 }

@@ -67,6 +67,11 @@ fn to_trace(path: &str, run: Run, context: &mut ImportContext) -> Trace {
     }
     let mut attempts = run.attempts;
     continuations::follow_quotations(&mut attempts);
+    let mut stated_kind = Mapping::parse(&context.columns).unwrap_or_default().stated_kind;
+    if stated_kind == Some(StatedKind::Requests) && chain_jobs(&mut attempts) {
+        // The chains are now the independent tasks of a pool.
+        stated_kind = Some(StatedKind::Pool);
+    }
     builder.header().set_application();
     builder.qualities(&[("start_us", Quality::Recorded), ("end_us", Quality::Recorded)]);
     for field in ["gen_ai.agent.name", "task.events", "files.write", "tests", "after"] {
@@ -91,7 +96,6 @@ fn to_trace(path: &str, run: Run, context: &mut ImportContext) -> Trace {
 
     let is_dated = true;
     let mut trace = builder.finish(is_dated);
-    let stated_kind = Mapping::parse(&context.columns).unwrap_or_default().stated_kind;
     if let Some(stated_kind) = stated_kind {
         trace.header.set_stated_kind(stated_kind);
     }
@@ -118,6 +122,31 @@ fn program_steps(attempts: &[Attempt], calls: &[TraceStep]) -> Vec<StoredStep> {
         steps[position].calls.push(call.id.to_string());
     }
     steps
+}
+
+/// Makes the calls of each job one task, so that they keep their order. Returns false and changes nothing unless most
+/// tasks share their job with another.
+fn chain_jobs(attempts: &mut [Attempt]) -> bool {
+    let jobs: BTreeMap<String, u32> =
+        attempts.iter().filter_map(|attempt| Some((attempt.task.clone(), attempt.job?))).collect();
+    let mut tasks_by_job: BTreeMap<u32, usize> = BTreeMap::new();
+    for &job in jobs.values() {
+        *tasks_by_job.entry(job).or_default() += 1;
+    }
+    let sharing_tasks: usize = tasks_by_job.into_values().filter(|tasks| *tasks > 1).sum();
+    if 2 * sharing_tasks <= jobs.len() {
+        return false;
+    }
+
+    for attempt in attempts {
+        for task in attempt.after.iter_mut().chain([&mut attempt.task]) {
+            if let Some(job) = jobs.get(task.as_str()) {
+                *task = format!("job-{job}");
+            }
+        }
+        attempt.after.retain(|task| *task != attempt.task);
+    }
+    true
 }
 
 /// Returns the valid attempts of a file, or `None` if there are none, or the file is of a newer format.
