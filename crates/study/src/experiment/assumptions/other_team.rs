@@ -20,6 +20,11 @@ const BASE_EVENTS: f64 = 600_000.0;
 const SHARE_OF_SWEEP: f64 = 1.0 / 16.0;
 /// A call takes about this many events.
 const EVENTS_PER_CALL: f64 = 3.0;
+/// Under another default, a run is cut off after this many calls for each event that it had: about twelve times its
+/// calls. Such a team is too wasteful to advise, and 900 agents that all take one task would exceed the budget by far.
+const MOST_CALLS_PER_EVENT: f64 = 4.0;
+/// Runs of up to this many calls are never cut off.
+const ALWAYS_ALLOWED_CALLS: f64 = 10_000.0;
 /// With fewer runs of each team, a default is not tested.
 const FEWEST_RUNS: u64 = 3;
 const MOST_RUNS: u64 = 40;
@@ -44,6 +49,7 @@ struct ComparedTeam {
     point: PointSettings,
     /// What sets the team apart from others of its size, each as `name value`.
     settings: Vec<String>,
+    most_calls: u64,
 }
 
 impl ComparedTeams {
@@ -62,7 +68,8 @@ impl ComparedTeams {
         let mut teams = Vec::new();
         for (index, row) in result.rows.iter().enumerate() {
             let point = settings_of(file, &result.axes, &row.axes)?;
-            teams.push(ComparedTeam { point, settings: summary.curve_settings(index) });
+            let most_calls = ALWAYS_ALLOWED_CALLS.max(MOST_CALLS_PER_EVENT * events_of_run(row)) as u64;
+            teams.push(ComparedTeam { point, settings: summary.curve_settings(index), most_calls });
         }
 
         let events_per_run = result.rows.iter().map(events_of_run).sum();
@@ -93,7 +100,8 @@ impl ComparedTeams {
         for team in &self.teams {
             let point: Vec<_> = team.point.iter().map(|(path, value)| (path.as_str(), value)).collect();
             // A setting that a team refuses, such as one of another architecture, does not concern that team.
-            let trial = Trial::at(&self.file, &point, &settings).or_else(|| Trial::at(&self.file, &point, &[]))?;
+            let mut trial = Trial::at(&self.file, &point, &settings).or_else(|| Trial::at(&self.file, &point, &[]))?;
+            trial.scenario.limits.calls = trial.scenario.limits.calls.min(team.most_calls);
             candidates.push(trial.candidate(&trial.run(0..runs, &samplers)));
         }
 
