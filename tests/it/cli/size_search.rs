@@ -84,7 +84,7 @@ fn laws_are_tested_on_the_searched_rows_in_every_format() {
 
     let job = EqualTasks::new(50).serial(0.2).latency("20s").job().unwrap();
     let in_rust = job.sweep().unwrap();
-    assert_eq!(in_rust.laws()[0].rows, Vec::from_iter(0..in_rust.rows().len()));
+    assert_eq!(in_rust.laws()[0].rows, (0..in_rust.rows().len()).collect::<Vec<_>>());
 
     let brief = json(&format!("sweep {STAIRCASE} -r 2 --brief"));
     let amdahl = brief["verdicts"].as_array().unwrap().iter().find(|verdict| verdict["law"] == "amdahl").unwrap();

@@ -27,16 +27,12 @@ use self::board::Board;
 use self::jumper::Jumper;
 use self::queueing::Queueing;
 use self::threads::Threads;
+pub use self::threads::own_children;
 use super::{Contact, Findings, Jumps, Setup};
 
 /// Returns true if the kernel shows everything that a jump depends on.
 pub fn can_jump() -> bool {
     waits::KNOWS_PROCESSOR && proc::is_complete() && sockets::are_described()
-}
-
-/// Returns the children of the main thread, which also adopts the orphans.
-pub fn own_children() -> Vec<u32> {
-    proc::children(std::process::id(), std::process::id()).unwrap_or_default()
 }
 
 #[derive(Default)]

@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use procfs::ProcResult;
 
-use super::own_children;
 use super::proc::{self, Counters, ThreadFiles};
 
 /// Each thread takes two descriptors, and the stand-in needs one for each call.
@@ -146,13 +145,19 @@ impl Thread {
     }
 }
 
+/// Returns the children of the main thread, which also adopts the orphans.
+pub fn own_children() -> Vec<u32> {
+    proc::children(std::process::id(), std::process::id()).unwrap_or_default()
+}
+
 #[cfg(test)]
 mod tests {
     use std::io::{BufRead, BufReader};
     use std::process::{Command, Stdio};
 
-    use super::super::{can_jump, own_children};
+    use super::super::can_jump;
     use super::Threads;
+    use super::own_children;
 
     #[test]
     fn finds_the_descendants_of_the_program() {

@@ -82,6 +82,17 @@ struct RowTimes {
 }
 
 impl MappedTable<'_> {
+    pub(super) fn ask(&self, question: Question) {
+        self.questions.borrow_mut().push(question);
+    }
+
+    /// Returns the part of a mapping that gives `field` the present column of `origin`, such as `end:ms=t`.
+    pub(super) fn part(&self, field: StepField, origin: StepField) -> String {
+        let unit = self.map.get(&origin).map_or("", |column| column.unit.name());
+        let colon = if unit.is_empty() { "" } else { ":" };
+        format!("{}{colon}{unit}={}", field.name(), self.column(origin))
+    }
+
     pub(super) fn has(&self, field: StepField) -> bool {
         self.map.contains_key(&field)
     }

@@ -1,7 +1,5 @@
 //! Asks the user which reading is right, if a log has several that give different answers.
 
-use super::cells::MappedTable;
-use super::map::StepField;
 use crate::problem::one_line;
 use crate::table::ImportContext;
 
@@ -28,19 +26,6 @@ impl Question {
     pub(super) fn with_reading(mut self, condition: &'static str, parts: String) -> Question {
         self.readings.push(Reading { condition, parts });
         self
-    }
-}
-
-impl MappedTable<'_> {
-    pub(super) fn ask(&self, question: Question) {
-        self.questions.borrow_mut().push(question);
-    }
-
-    /// Returns the part of a mapping that gives `field` the present column of `origin`, such as `end:ms=t`.
-    pub(super) fn part(&self, field: StepField, origin: StepField) -> String {
-        let unit = self.map.get(&origin).map_or("", |column| column.unit.name());
-        let colon = if unit.is_empty() { "" } else { ":" };
-        format!("{}{colon}{unit}={}", field.name(), self.column(origin))
     }
 }
 

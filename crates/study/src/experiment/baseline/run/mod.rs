@@ -16,6 +16,7 @@
 //! | do so for each size of a series | `series_record`, `series` |
 
 mod bare_log;
+mod busy_machine;
 mod comparison;
 mod estimate;
 mod judge;

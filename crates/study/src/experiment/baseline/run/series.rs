@@ -1,7 +1,7 @@
 //! Compares two series. Each size of each curve is compared as one logged run.
 
+use super::busy_machine;
 use super::comparison::{RunComparison, RunMetricKind};
-use super::queueing;
 use super::record::RunRecord;
 use super::series_record::{SeriesPoint, SeriesRecord, SizeRecord};
 use crate::engine::math;
@@ -53,7 +53,7 @@ impl SeriesComparison {
             let joined = [old.joined(), new.joined()];
             let runs = joined.each_ref();
             let mut run = RunComparison::between(runs, &with_defaults([old, new], tolerances), is_rehearsal);
-            queueing::doubt_times(&mut run, [old.queued, new.queued]);
+            busy_machine::doubt_times(&mut run, [old.queued, new.queued]);
             sizes.push(SizeComparison {
                 point: old.point(),
                 runs: runs.map(|run| run.runs),
