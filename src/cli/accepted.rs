@@ -204,8 +204,9 @@ fn own_output(path: &Path, head: &str) -> Option<Found> {
     let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
     let is_in_sweep = path.parent().is_some_and(is_sweep_folder);
     let header = head.lines().next().unwrap_or_default();
-    let has_columns_of_sweep =
-        header.contains("agents,runs,completed,") || header.contains("agents,replication,ending,");
+    let has_columns_of_sweep = ["agents,advised,", "agents,runs,completed,", "agents,replication,ending,"]
+        .iter()
+        .any(|columns| header.contains(columns));
     if has_columns_of_sweep || (is_in_sweep && ["sweep.parquet", "runs.parquet", "runs.jsonl"].contains(&name)) {
         return Some(Found { noun: "the table of a sweep", kind: Some(Kind::Measurements) });
     }

@@ -121,7 +121,7 @@ fn check_of_one_point_lists_its_figures_and_explains_a_failure_by_improvement() 
 fn check_says_when_no_point_can_be_advised_any_more() {
     let (screen, summary) = failed_check(POOL, &POOL.replace("9s", "30s"));
 
-    let advice = screen.lines().nth(1).unwrap();
+    let advice = screen.lines().nth(2).unwrap();
     assert!(advice.contains("was 5 workers") && advice.contains("none"), "{screen}");
     assert!(summary.contains("x-axis \"slots\" [\"5\", \"8\", \"12\"]"), "{summary}");
 }

@@ -46,7 +46,7 @@ fn team_beyond_the_width_is_not_promised_a_saving_from_splitting_the_serial_task
 
 #[test]
 fn sweep_over_rate_limits_does_not_suggest_setting_one() {
-    let line = "sweep --tasks 60 --latency 10s --axis requests_per_minute=none,20 -n 1,8 --set diagnosis.runs=0 -r 5";
+    let line = "sweep --tasks 60 --latency 10s --axis requests_per_minute=none,100 -n 1,8 --set diagnosis.runs=0 -r 5";
 
     let screen = brooks(line).run().done();
 

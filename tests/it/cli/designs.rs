@@ -165,7 +165,9 @@ fn compare_shows_measured_figures_for_recording() {
 #[test]
 fn settings_without_effect_get_a_note() {
     let notes = |settings: &str| run(&format!("sweep short.yaml -r 2 {settings}")).exits(0).stderr;
-    assert!(notes("--set write.items=3").contains("team.agents: not set"));
+    // A sweep searches the concurrency, but a single run has none.
+    assert!(!notes("--set write.items=3").contains("team.agents: not set"));
+    assert!(run("run short.yaml --set write.items=3").exits(0).stderr.contains("team.agents: not set"));
     assert!(!notes("--set write.items=3 -n 1").contains("team.agents"));
     assert!(notes("--set write.repeats=3 --axis write.max_rounds=2,5").contains("already ends after 3 rounds"));
 }

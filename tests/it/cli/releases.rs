@@ -198,6 +198,12 @@ fn assert_same_tables(folder: &Path, [stored, merged]: [&str; 2], model: u32) {
                 // The fits also cover the searched teams.
                 let is_judged_again = ((model == 10 || stored == "searched") && column.starts_with("gunther_"))
                     || (model == 14 && stored == "refused-sweep" && column == "ceiling");
+                // These releases wrote 0 for a cost without prices, and for the figures of requests in a job without any.
+                let may_be_unknown =
+                    ["request_", "cost", "unfinished_cost"].iter().any(|start| column.starts_with(start));
+                if may_be_unknown && cell == "0" && after.get(column).is_some_and(String::is_empty) {
+                    continue;
+                }
                 assert!(is_judged_again || after.get(column) == Some(cell), "model {model}, {stored}/{file}: {column}");
             }
         }

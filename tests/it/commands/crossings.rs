@@ -289,7 +289,7 @@ retry: { attempts: 1 }
 
     let group = &analysis["groups"][0];
     assert_eq!(group["quality"]["mean"].as_f64(), run["metrics"]["quality"].as_f64());
-    assert_eq!(group["request_calls"]["mean"], 0.0);
+    assert!(group["request_calls"]["mean"].is_null(), "{group}");
 }
 
 #[test]

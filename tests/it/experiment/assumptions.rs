@@ -314,14 +314,12 @@ fn sweep_of_recorded_workflow_prints_one_list_of_assumptions() {
 
 #[test]
 fn one_line_names_the_further_defaults_in_words_or_by_their_keys() {
-    let job = "--tasks 12 --error-rate 0.3 --conflict-probability 0.2 -n 1,12 -r 4";
+    let job = "--tasks 12 --error-rate 0.3 --conflict-probability 0.2 -r 4";
     let prices = "--set tokens.system=2000 --set prices.model=claude-sonnet-5";
+    // With one size, no default can change the advised team, so all of them are listed here.
     for (size, hint) in [
-        ("", "-v lists 2 more: tokens.cache_lifetime, latency.cv."),
-        (
-            "--set workload.size=1000tokens",
-            "-v lists 1 more: tasks do not all share a cached prompt (team.profile.tokens.cache_lifetime).",
-        ),
+        ("-n 12", "-v lists 2 more: tokens.cache_lifetime, latency.cv."),
+        ("-n 1,12", "-v lists 1 more: task times never vary (team.profile.latency.cv)."),
     ] {
         let screen = flat(&brooks(&format!("sweep {job} {prices} {size}")).run().stdout);
         assert!(screen.contains(hint), "{screen}");

@@ -37,10 +37,8 @@ fn advice_is_rescaled_by_geometric_mean_of_measured_ratios() {
 
     // The ratios are 1, 2 and 4.
     let time = &advised["scaled_time_s"];
-    assert_eq!(
-        [&time["factor"], &time["value"], &time["range"][0], &time["range"][1]].map(number).to_vec(),
-        [2.0, 60.0, 30.0, 120.0]
-    );
+    assert_eq!([&time["factor"], &time["value"]].map(number).to_vec(), [2.0, 60.0]);
+    assert!(time["range"].is_null(), "{time}");
     let cost = number(&document["rows"][3]["cost.mean"]) * number(&advised["scaled_cost"]["factor"]);
     assert!((number(&advised["scaled_cost"]["value"]) / cost - 1.0).abs() < 1e-3);
 }

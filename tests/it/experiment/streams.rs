@@ -123,7 +123,7 @@ fn slow_a_sweep_suggests_a_smaller_team_when_a_large_team_thrashes() {
 fn scaling_laws_are_not_tested_for_a_stream_of_tasks() {
     let json = run("sweep", "-n 10,12,16 --set diagnosis.runs=0 --format json").json();
     assert_eq!(json["laws"][0]["amdahl"], "not tested");
-    assert_eq!(json["summary"]["fixed"]["laws"][0]["prediction"]["curves"], 1, "released keys stay");
+    assert_eq!(json["summary"]["fixed"]["laws"][0].get("prediction"), Some(&serde_json::Value::Null));
 }
 
 #[test]

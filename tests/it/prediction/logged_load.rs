@@ -111,8 +111,9 @@ fn teams_beyond_the_logged_load_are_marked_in_every_format() {
 
     run(&folder, &format!("{SWEEP} -n 1,4,16 -o out --html page.html")).exits(0);
     let table = std::fs::read_to_string(folder.path().join("out/sweep.csv")).unwrap();
-    let last_cells: Vec<&str> = table.lines().map(|line| line.rsplit(',').next().unwrap()).collect();
-    assert_eq!(last_cells, ["extrapolated", "false", "false", "true"]);
+    let from_end = table.lines().next().unwrap().rsplit(',').position(|title| title == "extrapolated").unwrap();
+    let cells: Vec<&str> = table.lines().map(|line| line.rsplit(',').nth(from_end).unwrap()).collect();
+    assert_eq!(cells, ["extrapolated", "false", "false", "true"]);
     assert!(words(run(&folder, "report out")).contains("beyond the log"));
     let page = std::fs::read_to_string(folder.path().join("page.html")).unwrap();
     assert!(page.contains("\"beyond\":[2]") && page.contains("mark pale"));

@@ -233,9 +233,10 @@ fn replay_counts_only_the_served_calls() {
 }
 
 #[test]
-fn conflicts_in_an_unread_column_get_a_warning() {
+fn conflicts_in_an_unread_column_get_a_question() {
     let folder = folder_with(&log(HEADER, "conflict", 0).replace("status", "git"));
-    assert!(has_note(&sweep(&folder, "-n 1"), "conflicts-not-learned"));
+    brooks("sweep log.csv -n 1").within(&folder).run().fails(2, "--columns 'status=git'");
+    assert_eq!(sweep(&folder, "-n 1 --columns status=")["rates"], Value::Null);
     assert_eq!(sweep(&folder, "-n 1 --columns status=git")["rates"]["conflicts"], 4);
 }
 

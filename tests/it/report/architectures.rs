@@ -27,8 +27,8 @@ fn each_architecture_has_one_row_at_the_advised_size_and_one_of_speedups() {
 fn defaults_that_decide_the_order_are_quoted_with_their_times() {
     let text = flat("-a all");
 
-    // With late claims, all four agents do the same task, so they are no faster than one.
-    let claims = "self_claim take about 4.0 times as long. --set architecture.self_claim.claims=at_commit";
+    // With late claims, all four agents do the same task, so another architecture is better.
+    let claims = "use about 4 agents with preassigned: 20.0 s (--set architecture.self_claim.claims=at_commit)";
     assert!(text.contains(claims), "{text}");
     assert!(text.contains("4 agents with lead_dynamic take about 45 % less time. --set latency.idle=2s"), "{text}");
     assert!(!flat("").contains("self_claim.claims"));

@@ -84,5 +84,5 @@ fn diff_counts_calls_as_run_does() {
     assert!(screen.contains("llm calls 60.0 60.0"), "{screen}");
 
     let json = brooks(&format!("{diff} --format json")).run().json();
-    assert!(json["further"][0]["means"][0].as_f64().unwrap() > 500.0, "{json}");
+    assert_eq!(json["further"][0]["means"][0].as_f64(), Some(60.0), "{json}");
 }

@@ -26,20 +26,21 @@ fn points(flags: &str) -> Vec<Vec<String>> {
 fn points_csv_writes_axis_values_as_numbers() {
     let axes = "--axis latency.mean=1m --axis amdahl.size=2k --axis limits.time=none,1h --axis pacing=async";
     let table = points(&format!("-n 1 {axes}"));
-    let names = ["latency_mean_s", "size_tokens", "limits_time_s", "pacing", "architecture", "agents", "runs"];
+    let names = ["latency_mean_s", "size_tokens", "limits_time_s", "pacing", "architecture", "agents", "advised"];
     assert_eq!(table[0][..7], names);
-    assert_eq!(table[1][..10], ["60", "2000", "", "async", "self_claim", "1", "2", "2", "480", "1"]);
-    assert_eq!((table.len(), table[2][2].as_str(), table[0][8].as_str()), (3, "3600", "time_s"));
+    assert_eq!(table[1][..6], ["60", "2000", "", "async", "self_claim", "1"]);
+    assert_eq!(table[1][7..9], ["480", "1"]);
+    assert_eq!((table.len(), table[2][2].as_str(), table[0][7].as_str()), (3, "3600", "time_s"));
 }
 
 #[test]
-fn points_csv_stays_within_25_columns() {
+fn points_csv_stays_within_26_columns() {
     let keys = "error_rate detection conflict_probability premature_completion no_progress orphan_rate crash_rate \
         stall_rate duplicate_spawn omission variation.run variation.agent variation.call tokens.system tokens.briefing \
         tokens.overhead tokens.per_message tokens.per_artifact";
     let axes: Vec<String> = keys.split_whitespace().map(|key| format!("--axis team.profile.{key}=0")).collect();
     let table = points(&axes.join(" "));
-    assert_eq!((table[0].len(), table[0][16].as_str(), table[0][22].as_str()), (25, "other_axes", "speedup"));
+    assert_eq!((table[0].len(), table[0][16].as_str(), table[0][21].as_str()), (26, "other_axes", "speedup"));
     assert_eq!(table[1][16], "team.profile.tokens.per_message=0; team.profile.tokens.per_artifact=0");
 }
 
@@ -146,7 +147,10 @@ fn library_and_command_write_the_same_points_csv_for_a_stream() {
     let table = table.unwrap();
     let text = rows::csv_head(&table) + &rows::csv_rows(&table);
     assert!(text.contains(",overload,") && text.contains(",1.25,"), "{text}");
-    assert_eq!(text, fs::read_to_string(folder.path().join("out/points.csv")).unwrap());
+
+    // Only an answer knows which team is advised.
+    let written = fs::read_to_string(folder.path().join("out/points.csv")).unwrap();
+    assert_eq!(text, written.replace(",advised,", ",").replace(",true,", ",").replace(",false,", ","));
 }
 
 #[test]

@@ -57,7 +57,7 @@ fn fitted_limit_is_never_below_a_measurement() {
     assert_eq!(run(table, "--format json").json()["limit"], 203);
 
     let screen = run(table, "").done();
-    assert!(screen.lines().next().unwrap().contains("2.03"), "{screen}");
+    assert!(screen.lines().nth(1).unwrap().contains("2.03"), "{screen}");
 }
 
 #[test]

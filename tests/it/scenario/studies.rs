@@ -256,7 +256,7 @@ fn parser_suggests_the_correct_form_of_a_wrong_or_misplaced_key() {
         ("prices: gpt-4.1", "{ model: gpt-4.1 }"),
         ("team: { size: 4, agents: 2 }", "did you mean \"agents\"?"),
         ("prices: { model: gpt-4.1 }\nrate_limits: [{ model: gpt-4.1, requests_per_minute: 6 }]", "leave this key out"),
-        ("servers: [{ name: gpu }]", "no such key here, only at the top level; expected one of model, slots"),
+        ("servers: [{ name: gpu }]", "no such key; expected one of model, slots"),
         ("team: { seed: 3 }", "team.seed: no such key here, only at the top level"),
         ("check: { tolerance: { time: 0.2 } }", "did you mean \"makespan_s\""),
         ("rpm: 60", "rate_limits: [{ requests_per_minute: .. }]"),

@@ -119,7 +119,7 @@ fn number_of_attempts_per_call_matches_a_truncated_geometric_distribution() {
         let mut retries = 0;
         let mut abandoned = 0;
         for metrics in worlds::replicate(&world, if worlds::is_slow() { 2_000 } else { 80 }) {
-            calls += u64::from(metrics.llm_calls);
+            calls += metrics.begun_calls();
             retries += count(&metrics, IncidentKind::CallRetried);
             abandoned += count(&metrics, IncidentKind::RetriesExhausted);
         }
@@ -151,7 +151,7 @@ fn timed_out_calls_add_to_makespan() {
         assert_eq!(metrics.budget.lost, seconds(30 * failed));
         assert_eq!(metrics.budget.waiting_by_cause.backoff, seconds(5 * failed));
         assert_eq!(metrics.budget.work, seconds(300 * 10));
-        (failures, calls) = (failures + failed, calls + u64::from(metrics.llm_calls));
+        (failures, calls) = (failures + failed, calls + metrics.begun_calls());
     }
     // The expected number of failures of a call: e + e^2 + e^3.
     let mean = failures as f64 / calls as f64;
@@ -260,7 +260,7 @@ fn retry_budget_caps_retries_per_call() {
         let errors = ApiErrors { rate: 0.6, ..ApiErrors::default() };
         let retry = RetryPolicy { attempts: 10, budget, ..RetryPolicy::default() };
         let (_, metrics) = run(&world(500, 5, 1.0, Provider { errors, retry, ..Provider::default() }));
-        let calls = f64::from(metrics.llm_calls);
+        let calls = metrics.begun_calls() as f64;
         let retries = count(&metrics, IncidentKind::CallRetried) as f64;
         assert!(retries <= budget * calls, "{retries} retries of {calls} calls");
         assert!(retries > 0.98 * budget * calls - 10.0, "it is used up: {retries} retries of {calls} calls");
@@ -294,7 +294,7 @@ fn rate_limit_counts_every_kind_of_call() {
             let mut world = worlds::scenario(&plain.graph.to_specs(), 4, &plain.team[0].profile, &variant, pacing);
             world.mechanisms.provider = provider;
             let (_, metrics) = run(&world);
-            let sent = u64::from(metrics.llm_calls) + count(&metrics, IncidentKind::CallRetried);
+            let sent = metrics.begun_calls() + count(&metrics, IncidentKind::CallRetried);
             assert!(
                 metrics.makespan >= seconds(sent - 4),
                 "{architecture}, {pacing:?}: {sent} in {}",
@@ -334,7 +334,7 @@ fn run_ends_as_out_of_time_when_the_provider_always_fails() {
             assert_eq!((metrics.ending, metrics.attempts), (Ending::OutOfTime, 0), "{what}");
             // Three attempts a call; the end cuts off calls of the others.
             let failed = count(&metrics, IncidentKind::CallFailed);
-            let calls = u64::from(metrics.llm_calls);
+            let calls = metrics.begun_calls();
             assert!((3 * calls..=3 * calls + 2 * 2).contains(&failed), "{what}: {failed} failures of {calls} calls");
         }
     }

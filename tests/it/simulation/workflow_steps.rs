@@ -54,7 +54,7 @@ fn retry_after_a_timeout_draws_a_new_time() {
     let call = scenario(&format!("{{ role: a, {SLOW}, timeout: 10s }}"), "", TWO_ATTEMPTS);
     let success = 1.0 - Q * Q;
     let tokens = 1000.0 * (1.0 + Q) + 100.0 * success;
-    let expected = [("mean_s", 10.0 * success + Q), ("success", success), ("calls", 1.0 + Q), ("tokens", tokens)];
+    let expected = [("mean_s", 10.0 * success + Q), ("success", success), ("calls", success), ("tokens", tokens)];
     assert_figures(&row(&call, 1500), &expected);
 
     // The factor applies to the retry too.
@@ -68,7 +68,8 @@ fn step_that_takes_exactly_its_timeout_is_in_time() {
     let step =
         |timeout: &str| scenario(&format!("{{ role: a, time: 4s, output: 9, timeout: {timeout} }}"), "", TWO_ATTEMPTS);
     assert_exactly(&step("4s"), &[("mean_s", 4.0), ("success", 1.0), ("calls", 1.0)]);
-    assert_exactly(&step("3s"), &[("mean_s", 7.0), ("success", 0.0), ("calls", 2.0), ("tokens", 0.0)]);
+    assert_exactly(&step("3s"), &[("mean_s", 7.0), ("success", 0.0), ("calls", 0.0), ("tokens", 0.0)]);
+    assert_eq!(row(&step("3s"), 2)["failed_calls.mean"].as_f64(), Some(2.0));
 }
 
 #[test]
@@ -376,6 +377,7 @@ fn branches_share_only_the_history_from_before_their_fan_out() {
 fn calls_that_hang_and_fallbacks_are_counted() {
     let entry = "{ role: a, time: 1s, input: 10, timeout: 5s, fallback: [{ role: b, time: 1s }] }";
     let hanging = scenario(entry, "", &format!("api_errors: {{ timeout_rate: 1 }}\n{TWO_ATTEMPTS}"));
-    assert_exactly(&hanging, &[("calls", 2.0), ("success", 1.0)]);
+    assert_exactly(&hanging, &[("calls", 0.0), ("success", 1.0)]);
+    assert_eq!(row(&hanging, 2)["failed_calls.mean"].as_f64(), Some(2.0));
     assert!(ask(&hanging, "sweep - -t 1 -r 2").done().contains("fallbacks a request"));
 }

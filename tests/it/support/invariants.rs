@@ -101,7 +101,7 @@ fn agents_do_one_thing_at_a_time(log: &Log, metrics: &Metrics, world: &str) {
     assert!(begun.iter().all(Vec::is_empty), "{world}: in flight after the end: {begun:?}");
     let whole = metrics.makespan;
     assert!(until.iter().all(|&sum| sum == whole), "{world}: steps and waits {until:?} do not make up {whole}");
-    assert_eq!(log.steps().filter(|step| !step.is_cut).count(), metrics.llm_calls as usize, "{world}");
+    assert_eq!(log.steps().filter(|step| !step.is_cut).count(), metrics.begun_calls() as usize, "{world}");
 }
 
 /// Whether every task that is done must have been preceded by all that it needs.
@@ -280,7 +280,7 @@ fn the_ending_has_a_reason(scenario: &Scenario, log: &Log, metrics: &Metrics, wo
                 // Steps in flight have spent tokens that are not counted.
                 || limits.tokens < u64::MAX
                 || metrics.cost > limits.cost
-                || u64::from(metrics.llm_calls) >= limits.calls,
+                || metrics.begun_calls() >= limits.calls,
             "{world}: given up without a reason: {metrics:?}"
         ),
         Ending::Stalled => {

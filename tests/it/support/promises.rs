@@ -291,7 +291,7 @@ fn there_is_progress(scenario: &Scenario, metrics: &Metrics, replication: u64, w
         return;
     }
     assert_ne!(metrics.ending, Ending::Stalled, "{world}: stalled without a permanent fault");
-    if u64::from(metrics.llm_calls) < scenario.limits.calls {
+    if metrics.begun_calls() < scenario.limits.calls {
         return;
     }
     let limits = Limits { calls: 400_000, ..Limits::generous(scenario.graph.len()) };

@@ -167,7 +167,7 @@ fn reads_cline_task() {
     let broken = [messages.to_vec(), vec![say(66, "api_req_started", &asks), say(90, "error_retry", &words)]].concat();
     let trace = read("cline", "ui_messages.json", &json!(broken).to_string()).0;
     let last = trace.steps.last().expect("a step");
-    assert_eq!((TraceSummary::of(&trace).llm_calls, last.class), (4, Some(brooks::internal::trace::Class::Wait)));
+    assert_eq!((TraceSummary::of(&trace).llm_calls, last.class), (3, Some(brooks::internal::trace::Class::Wait)));
 }
 
 #[test]

@@ -266,7 +266,9 @@ fn rows_of_first_source(samples: &[(String, Sample)], contexts: &[CurveContext])
             continue;
         }
         for group in &sample.groups {
-            rows.extend(group.values.iter().map(|value| (group.n, *value)));
+            // A table of means has no single runs.
+            let values = if group.values.is_empty() { &[group.mean][..] } else { &group.values };
+            rows.extend(values.iter().map(|value| (group.n, *value)));
         }
     }
     rows

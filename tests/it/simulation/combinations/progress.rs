@@ -32,7 +32,7 @@ knowledge: messages_only";
 #[test]
 fn provider_that_never_answers_ends_the_run_early() {
     let run = run("workload: { tasks: [{ id: a }] }\nteam: { agents: 1 }\napi_errors: { rate: 0.99999999 }", 0);
-    assert_eq!((run.ending, run.llm_calls), (Ending::Stalled, 1_100));
+    assert_eq!((run.ending, run.llm_calls, run.begun_calls()), (Ending::Stalled, 0, 1_100));
 }
 
 #[test]

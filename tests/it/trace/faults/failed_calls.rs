@@ -82,7 +82,7 @@ fn failed_calls_count_as_lost_time_in_every_format() {
 fn failed_call_with_reply_counts_as_work() {
     let (trace, _) = only("otlp", &[spans(Some(4))]);
     assert_eq!(work_and_loss(&trace), (90.0, 0.0));
-    assert_eq!((counts(&trace), TraceSummary::of(&trace).failed_calls), ((2, 0, 9, 5), 0));
+    assert_eq!((counts(&trace), TraceSummary::of(&trace).failed_calls), ((1, 0, 9, 5), 1));
 }
 
 #[test]

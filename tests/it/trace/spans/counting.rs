@@ -115,7 +115,7 @@ fn import_treats_retrievers_embeddings_and_empty_nodes_as_tools() {
         node("t/r/n", 1, (3.0, 4.0)),
         call("t/r/a", (4.0, 6.0)),
     ]);
-    assert_eq!((tools(&traces[0]), totals(&traces)), (vec!["search", "index", "work"], vec![(1, 1000, 6000)]));
+    assert_eq!((tools(&traces[0]), totals(&traces)), (vec!["search", "index", "work"], vec![(1, 51_000, 6000)]));
     let embeddings: Vec<_> = traces[0].steps.iter().filter_map(|step| step.more().extra.get("x.embeddings")).collect();
     assert_eq!(embeddings, [&json!([["", 50_000]])]);
 }

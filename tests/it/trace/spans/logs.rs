@@ -79,7 +79,7 @@ fn non_llm_events_are_not_calls() {
                  r,embedding,103.5,a,text-embedding-3-small,70,500,\nr,llm_response,107,b,m,10,3500,\n\
                  r,run_finished,107,,m,20,7000,\n";
     let (traces, notes) = read_text("t.csv", table);
-    assert_eq!((totals(&traces), traces[0].steps.len()), (vec![(2, 20, 7000)], 4), "{notes}");
+    assert_eq!((totals(&traces), traces[0].steps.len()), (vec![(2, 90, 7000)], 4), "{notes}");
     assert_eq!(traces[0].steps[2].more().extra.get("x.embeddings"), Some(&json!([["text-embedding-3-small", 70]])));
     notes.assert_has("other-events", &["2 rows"]);
     assert!(!notes.has_warning(), "{notes}");

@@ -74,9 +74,11 @@ pub(super) struct ColumnRoles<'a> {
 /// bounds, which need no remark. The axes come before them, and columns that the user has added come after them.
 fn sweep_results(table: &ResultTable) -> &[ResultColumn] {
     let position = |title: &str| table.columns.iter().position(|column| column.title == title);
-    // A stored table may end before that column.
-    let end = position("extrapolated").map_or(table.columns.len(), |last| last + 1);
-    match (position("runs"), position("makespan_s.ci95_low"), position("digest")) {
+    // The first and the last column differ between releases, and a stored table may have neither last one.
+    let first = position("advised").into_iter().chain(position("runs")).min();
+    let end = position("extrapolated")
+        .map_or(table.columns.len(), |last| position("gunther_fitted").map_or(last, |other| other.max(last)) + 1);
+    match (first, position("makespan_s.ci95_low"), position("digest")) {
         (Some(first), Some(_), Some(_)) if first < end => &table.columns[first..end],
         _ => &[],
     }

@@ -369,7 +369,11 @@ fn read_table(
 
     let successes = times.call_rows.iter().filter(|&&row| source.is_success(row));
     let statuses = successes.map(|&row| source.cell(row, StepField::Status));
-    source.questions.borrow_mut().extend(statuses::question(source.column(StepField::Status), statuses));
+    let status_column = source.column(StepField::Status);
+    // A column such as `had_conflict` holds flags, and any other value is a success.
+    if !statuses::names_conflict(status_column) {
+        source.questions.borrow_mut().extend(statuses::question(status_column, statuses));
+    }
     if layout.preset.is_none()
         && let Some(first) = traces.first_mut()
     {

@@ -12,7 +12,7 @@ use crate::table::{self, CellValue, ImportContext, SourceFile};
 use crate::trace::import::mapping::parts::Mapping;
 
 /// A column with more distinct values than this does not hold statuses.
-const MOST_STATUSES: usize = 8;
+pub(super) const MOST_STATUSES: usize = 8;
 const ERROR_WORDS: &str =
     "error errors err errored exception exc fail failed failure timeout timed conflict conflicted";
 const SUCCESS_WORDS: &str = "success succeeded successful ok";

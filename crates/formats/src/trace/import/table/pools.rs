@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 
 use super::cells::MappedTable;
-use super::lone_stamps;
 use super::map::{self, StepField};
+use super::outcomes::MOST_STATUSES;
 use super::questions::Question;
+use super::{lone_stamps, statuses};
 use crate::engine::Time;
 use crate::problem::Note;
 use crate::table::ImportContext;
@@ -148,6 +149,9 @@ pub(super) fn store_reading(
     }
 
     let mut table = CallTable { is_forced, ..call_table(source, runs, has_only_ends, traces) };
+    if !may_be_attempts && !mapping.states(StepField::Status.name()) {
+        ask_about_unread_conflicts(source, &table);
+    }
     if may_be_attempts && !is_forced {
         // Tasks that are repeated after conflicts form one job, however their times fit together.
         table.is_forced = true;
@@ -218,6 +222,21 @@ fn warn_of_unused_ids(file: &str, table: &CallTable, decision: &Decision<'_>, co
         let text =
             format!("{file}: calls with the same {} overlap, so each call counts as an independent task", column.name);
         context.tell(Note::warning("overlapping-items", text).with_key("--columns"));
+    }
+}
+
+/// Asks about an unused column with few values, in which one reports a conflict and another a success.
+fn ask_about_unread_conflicts(source: &MappedTable<'_>, table: &CallTable) {
+    for column in &table.columns {
+        let may_be_status = column.used_as == LabelUse::Other && column.value_count() <= MOST_STATUSES;
+        let labels = (0..table.calls.len()).filter_map(|call| column.label(call));
+        if may_be_status && labels.clone().any(statuses::names_conflict) && labels.clone().any(statuses::names_success)
+        {
+            let question = Question::new(&column.name, "mentions conflicts")
+                .with_reading("it holds the outcomes of attempts", format!("status={}", column.name))
+                .with_reading("it does not", source.part(StepField::Status, StepField::Status));
+            source.ask(question);
+        }
     }
 }
 
