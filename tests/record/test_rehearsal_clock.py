@@ -254,6 +254,12 @@ def test_virtual_clock_ignores_contacts(rehearser: Rehearser) -> None:
     assert_skipped(rehearser.rehearse(command, "--clock", "virtual"), HOUR)
 
 
+def test_open_network_has_real_time_unless_the_virtual_clock_is_chosen(rehearser: Rehearser) -> None:
+    command = python(rehearser, "time.sleep(int(sys.argv[1]))")
+    assert_real(rehearser.rehearse([*command, "0"], "--allow-network"), "--allow-network")
+    assert_skipped(rehearser.rehearse([*command, "3600"], "--allow-network", "--clock", "virtual"), HOUR)
+
+
 def test_real_clock_leaves_the_program_alone(rehearser: Rehearser) -> None:
     command = python(rehearser, "assert type(time.sleep) is type(len)")
     result = rehearser.rehearse(command, "--clock", "real")

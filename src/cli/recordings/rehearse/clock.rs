@@ -53,6 +53,8 @@ impl Span {
 #[derive(Clone, Debug, PartialEq)]
 enum Reason {
     Platform,
+    /// A run that started again would repeat what its tools have done on other machines.
+    Network,
     Contact(Contact),
     Obstacle(Obstacle),
     /// The spans of a run and of the recording that it repeats.
@@ -74,7 +76,7 @@ pub(super) struct Timekeeper<'a> {
 }
 
 impl<'a> Timekeeper<'a> {
-    pub(super) fn new(console: &'a Console, choice: ClockChoice) -> Timekeeper<'a> {
+    pub(super) fn new(console: &'a Console, choice: ClockChoice, allows_network: bool) -> Timekeeper<'a> {
         let jumps = match choice {
             ClockChoice::Auto => Jumps::UntilContact,
             ClockChoice::Real => Jumps::Never,
@@ -91,6 +93,9 @@ impl<'a> Timekeeper<'a> {
         if jumps != Jumps::Never && !can_jump() {
             timekeeper.jumps.set(Jumps::Never);
             timekeeper.explain(Reason::Platform);
+        } else if jumps == Jumps::UntilContact && allows_network {
+            timekeeper.jumps.set(Jumps::Never);
+            timekeeper.explain(Reason::Network);
         }
         timekeeper
     }
@@ -177,6 +182,11 @@ fn describe(reason: &Reason) -> String {
             "the rehearsal takes real time, because this Linux does not show what a program waits for".to_owned()
         }
         Reason::Platform => "the rehearsal takes real time, because the virtual clock needs Linux".to_owned(),
+        Reason::Network => {
+            "the rehearsal takes real time, because of --allow-network. If other machines do not affect the \
+             program's timing, add --clock virtual"
+                .to_owned()
+        }
         Reason::Contact(contact) => format!(
             "a run takes real time, because the program {}. If that does not affect its timing, add --clock virtual",
             describe_contact(contact)

@@ -158,7 +158,7 @@ fn rehearse_to(console: &Console, args: &RehearseCommand, output: &mut Output<'_
         console,
         copy_plan: plan_copy(console, args)?,
         progress: Progress::by_program_runs(console, combinations.len()),
-        timekeeper: Timekeeper::new(console, args.clock),
+        timekeeper: Timekeeper::new(console, args.clock, args.allow_network),
         words: &args.words,
         prepare: args.prepare.as_deref(),
         replies,
