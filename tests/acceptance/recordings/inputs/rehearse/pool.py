@@ -1,6 +1,7 @@
 """pool.py WORKERS [CHANGE..]: a thread pool summarises documents, and fails if it gets another document's reply."""
 
 import contextlib
+import json
 import sys
 import threading
 import time
@@ -27,7 +28,7 @@ def summarise(number: int) -> None:
         options["reasoning_effort"] = "high"
     with lock:
         reply = ask(template, stamp, f"{document} doc{number}", **options)
-    assert reply.startswith(f"About doc{number}:"), reply
+    assert json.loads(reply)["id"] == f"doc{number}", reply
 
 
 if "fragile" in changes and workers > 4:

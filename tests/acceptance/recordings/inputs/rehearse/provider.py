@@ -24,8 +24,9 @@ class Handler(BaseHTTPRequestHandler):
         time.sleep(LATENCY_S)
         answered.append(prompt)
 
-        # The reply repeats the last word of the prompt, so that a program can tell whose reply it got.
-        text = f"About {prompt.split()[-1]}: " + " ".join(random.choices(WORDS, k=40))
+        # The reply's id is the last word of the prompt, so that a program can tell whose reply it got.
+        item = prompt.split()[-1]
+        text = json.dumps({"id": item, "summary": f"About {item}: " + " ".join(random.choices(WORDS, k=40))})
         usage = {"prompt_tokens": len(prompt) // 4, "completion_tokens": 60}
         reply = {"model": request["model"], "choices": [{"message": {"content": text}}], "usage": usage}
         body = json.dumps(reply).encode()
