@@ -1,5 +1,6 @@
 import type { Catalogue } from './answers';
 import { byId } from './dom';
+import * as focus from './focus';
 import { ForecastView } from './forecast/view';
 import * as header from './header';
 import { JobView } from './job/view';
@@ -66,6 +67,7 @@ async function start(): Promise<void> {
     void session.run(async () => results.showErrors([{ line: null, text }]));
   };
   results.connect(catalogue);
+  focus.connect();
   header.connect(session);
   scenario.connect(session, overrides, () => view().refresh());
   guide.connect(session);

@@ -1,6 +1,7 @@
 // What the views share: the state with its link, and the simulator.
 import type { Catalogue, Experiment, Lesson, Version } from './answers';
 import { byId } from './dom';
+import * as focus from './focus';
 import { parse } from './lesson/command';
 import type { Simulator } from './simulator';
 import { type State, fresh, toLink } from './state';
@@ -24,11 +25,16 @@ export class Session {
   hasRecording = false;
   private jobs = 0;
   private linkTimer = 0;
+  /** A link that is not in the address yet, and the address that it replaces. */
+  private unsaved: { link: string; before: string } | undefined;
 
   constructor(
     readonly simulator: Simulator,
     readonly catalogue: Catalogue,
-  ) {}
+  ) {
+    // A click may leave this entry of the history, which must hold the last change by then.
+    document.addEventListener('click', () => this.writeLink(), true);
+  }
 
   get lesson(): Lesson | undefined {
     return this.catalogue.lessons.find(({ name }) => name === this.state.lesson);
@@ -52,20 +58,27 @@ export class Session {
     this.saveLink();
     await this.simulator.free(PATIENCE);
     if (isCurrent()) await job(isCurrent);
-    if (isCurrent()) byId('main').ariaBusy = 'false';
+    if (!isCurrent()) return;
+    focus.restore();
+    byId('main').ariaBusy = 'false';
   }
 
   saveLink(): void {
-    const [link, before] = [toLink(this.state), location.hash];
+    const link = toLink(this.state);
     byId<HTMLAnchorElement>(`tab-${this.state.view}`).href = link;
     clearTimeout(this.linkTimer);
-    this.linkTimer = setTimeout(() => {
-      if (location.hash === before) history.replaceState(null, '', link);
-    }, LINK_DELAY);
+    this.unsaved = { link, before: location.hash };
+    this.linkTimer = setTimeout(() => this.writeLink(), LINK_DELAY);
+  }
+
+  private writeLink(): void {
+    if (this.unsaved?.before === location.hash) history.replaceState(null, '', this.unsaved.link);
+    this.unsaved = undefined;
   }
 
   /** Opens a state or a link as a new entry of the browser's history. */
   go(next: State | string, keepsScroll = false): void {
+    this.writeLink();
     history.pushState(null, '', typeof next === 'string' ? next : toLink(next));
     dispatchEvent(new HashChangeEvent('hashchange'));
     if (!keepsScroll) scrollTo(0, 0);

@@ -183,7 +183,7 @@ function linkOf(entries: Entry[]): string {
 
 /** Returns the part of the link after `#`. */
 export function toLink(state: State): string {
-  if (state.view === 'forecast') return '#view=forecast';
+  if (state.view === 'forecast') return linkOf([['view', 'forecast'], ...Object.entries(state.controls)]);
   const changes = [...state.settings.map((setting) => ['set', setting.join('=')]), ...state.axes.map((axis) => ['axis', axis.join('=')])];
   if (state.view === 'job') return linkOf([['view', 'job'], ...Object.entries(state.controls), ...changes]);
 

@@ -77,7 +77,7 @@ test('a dropped plan gets the forecast of the CLI, and stays in the browser', as
   await setOption(page, 'deadline', '20h');
   assert.match(await text(page, 'advice'), /^Use 1 agent/);
   await assertSameAsCli(page);
-  await page.waitForURL(/#view=forecast$/);
+  await page.waitForURL(/#view=forecast&deadline=20h$/);
   await page.click('#watch-team');
   await page.locator('#stage .agent').waitFor();
   assert.equal(await page.locator('#stage .task').count(), 4);
@@ -214,5 +214,25 @@ test('a broken plan shows its error, and pasted text replaces it', async () => {
     await received(page, name);
     await assertSameAsCli(page);
   }
+  assert.deepEqual(faults, []);
+});
+
+test('the link holds the options of a forecast, and removing a file keeps the focus nearby', async () => {
+  const { page, faults } = await open(browser, `${server.address}#view=forecast&max-agents=2`);
+  await page.check('[name=all]');
+  await setOption(page, 'deadline', '20h');
+  const command = await text(page, 'command');
+  assert.match(command, /--all --deadline 20h --max-agents 2$/);
+
+  await page.waitForURL(/deadline=20h/);
+  await page.reload();
+  await finished(page);
+  assert.equal(await text(page, 'command'), command);
+  assert.equal(await page.inputValue('[name=deadline]'), '20h');
+
+  await drop(page, 'my plan.md');
+  await page.getByRole('button', { name: 'Remove my plan.md' }).press('Enter');
+  await finished(page);
+  assert(await page.evaluate(() => document.activeElement.closest('#controls') !== null));
   assert.deepEqual(faults, []);
 });

@@ -129,10 +129,10 @@ test('each bad value gets its error beside its field, and the last answer stays'
 test('a button tries an assumption, and its chip takes it back', async () => {
   await visit(page, '#view=job&tasks=20&latency=30s&error-rate=0.1&reps=20');
   const advice = await text(page, 'advice');
-  await page.locator('#assumed li', { hasText: 'notice every error' }).getByRole('button').click();
+  await page.locator('#assumed li', { hasText: 'never vary' }).getByRole('button').click();
   await finished(page);
   assert.notEqual(await text(page, 'advice'), advice);
-  await assertScreen(page, sweep('--tasks', '20', '--latency', '30s', '--error-rate', '0.1', '-r', '20', '--set', 'detection=0'));
+  await assertScreen(page, sweep('--tasks', '20', '--latency', '30s', '--error-rate', '0.1', '-r', '20', '--set', 'latency.cv=0.5'));
 
   await page.click('#tried button');
   await finished(page);
@@ -191,4 +191,41 @@ test('a button under Assumed passes the focus on to the next answer', async () =
   await finished(page);
   assert.match(page.url(), /set=|spread=/);
   assert(await page.evaluate(() => document.activeElement.closest('#assumed') !== null));
+});
+
+test('the keyboard keeps its place after a suggestion is tried and taken back', async () => {
+  await visit(page, '#view=job&tasks=20&latency=30s&error-rate=0.1&reps=5');
+  await page.locator('#reason').getByRole('button', { name: 'detection=0' }).press('Enter');
+  await finished(page);
+  assert.equal(await page.evaluate(() => document.activeElement.id), 'reason');
+  assert.match(await text(page, 'command'), / --set detection=0$/);
+
+  await page.locator('#tried button').press('Enter');
+  await finished(page);
+  assert.equal(await page.evaluate(() => document.activeElement.id), 'answer');
+});
+
+test('the budgets that the form suggests are accepted', async () => {
+  await visit(page, '#view=job&tasks=4&latency=30s&model=claude-sonnet-5&input-tokens=6000&output-tokens=800&reps=2');
+  const [, dollars, tokens] = /^Such as (\S+)\. Without prices, (.+)\.$/.exec(await text(page, 'job-budget-hint'));
+  for (const values of [{ budget: dollars }, { model: '', budget: tokens }]) {
+    await type(values);
+    assert.equal(await text(page, 'errors'), '');
+    assert((await text(page, 'command')).includes(values.budget));
+  }
+  assert.doesNotMatch(await text(page, 'job-form'), /pick a row/);
+});
+
+test('Back returns to an edit that was made just before changing tabs', async () => {
+  await visit(page, '#view=job&tasks=4&latency=30s&reps=2');
+  // One script does both, so that no timer can fire in between.
+  await page.locator('#job-tasks').evaluate((field) => {
+    field.value = '7';
+    field.dispatchEvent(new Event('change'));
+    document.getElementById('tab-watch').click();
+  });
+  await page.locator('#job-form').waitFor({ state: 'hidden' });
+  await page.goBack();
+  await page.locator('#job-form').waitFor();
+  assert.equal(await page.inputValue('#job-tasks'), '7');
 });

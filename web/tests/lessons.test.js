@@ -274,6 +274,17 @@ test('"Find a failing run" searches all orders if chance finds nothing', async (
   await page.close();
 });
 
+test('crashes: a random run that stalls breaks the invariant', async () => {
+  const { page } = await open(browser, `${server.address}#lesson=crashes&guess=b`);
+  await click(page, '#run-timed');
+  assert.match(await text(page, 'advice'), /stalled/);
+  assert.equal(await text(page, 'question'), 'Invariant broken in this run');
+  await click(page, '#versions .correct');
+  await click(page, '#run-timed');
+  assert.equal(await text(page, 'question'), 'Invariant holds in this run');
+  await page.close();
+});
+
 test('a scaling lesson compares its speedup with the law', async () => {
   const { page } = await open(browser, `${server.address}#lesson=amdahl&guess=c`);
   assert.match(await text(page, 'advice'), /^Amdahl's law: Holds\. Every team is within \d+ % of the law/);

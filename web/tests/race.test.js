@@ -373,6 +373,36 @@ test('either side takes an architecture, a setting or a recording', async () => 
   assert.deepEqual(faults, []);
 });
 
+test('a tie is no exception if most runs are ties', async () => {
+  const { page } = await show(`${RACE}&a=architecture=preassigned&b=architecture=work_stealing`);
+  await explained(page);
+  assert.match(await text(page, 'race-sentence'), /^A tie/);
+  assert.match(await text(page, 'race-run'), /a typical one/);
+  assert.match(await text(page, 'luck'), /^No\. Of 60 runs, \d+ were ties\./);
+});
+
+test('Reset returns to the race that was chosen', async () => {
+  const { page } = await show(RACE);
+  await change(page, () => page.getByRole('link', { name: 'Shared files' }).click());
+  const digest = await text(page, 'digest');
+  await change(page, () => page.fill('#race-agents', '2'));
+  await change(page, () => page.click('#race-reset'));
+  assert.equal(await text(page, 'digest'), digest);
+});
+
+test('the error of a setting outlasts its menu, and the old verdict is gone', async () => {
+  const { page } = await show(RACE);
+  await page.click('#change-b summary');
+  await page.fill('#setting-b', 'team.agnets=6');
+  await page.press('#setting-b', 'Enter');
+  await page.locator('#change-b #errors li').first().waitFor();
+  await page.keyboard.press('Escape');
+  await page.locator('#error-slot #errors li', { hasText: 'agnets' }).first().waitFor();
+
+  await page.click('#race-end');
+  assert(await page.locator('#race-note').isHidden());
+});
+
 test('four lessons open on a race, and their other links keep their views', async () => {
   const { page, faults } = await show(RACE);
   await page.click('#lessons-open');

@@ -19,6 +19,7 @@ const OPTION_LABELS = new Map([['set', '--set'], ['axis', '--axis'], ['agents', 
 const FLAG_KEYS = new Map([['agents', 'agents'], ['spread', 'latency.cv']]);
 
 const editor = byId<HTMLTextAreaElement>('plan');
+const fields = [...byId('options').querySelectorAll<HTMLInputElement | HTMLSelectElement>('[name]')];
 const rootOf = ({ path }: InputFile) => path.split('/')[0]!;
 
 export class ForecastView implements View {
@@ -47,6 +48,14 @@ export class ForecastView implements View {
     byId('save-plan').onclick = () => download(this.plan?.path ?? nameOf(editor.value), editor.value);
     byId('watch-team').onclick = () => session.go({ ...fresh('watch', ''), text: this.forecast?.scenario ?? '' });
     onWidthChange(byId('teams'), () => this.forecast && drawTeams(byId('teams'), this.forecast.teams));
+  }
+
+  open(): void {
+    const { controls } = this.session.state;
+    for (const field of fields) {
+      if (field.type === 'checkbox') (field as HTMLInputElement).checked = field.name in controls;
+      else field.value = controls[field.name] ?? '';
+    }
   }
 
   private connectFiles(): void {
@@ -80,7 +89,7 @@ export class ForecastView implements View {
       return showErrors([{ line: null, text: `Cannot read the files: ${(error as Error).message}` }]);
     }
     this.tried = { settings: [], axes: [] };
-    if (this.session.state.view !== 'forecast') return this.session.go('#view=forecast');
+    if (this.session.state.view !== 'forecast') return this.session.go({ ...fresh('forecast'), controls: filledOptions() });
     clear('Your files');
     this.refresh();
   }
@@ -112,8 +121,8 @@ export class ForecastView implements View {
       this.refresh();
     });
     const parts = this.files.length > 0 ? this.files : [EXAMPLE];
-    const fields = [...new FormData(byId<HTMLFormElement>('controls'))].map(([name, value]) => [name, String(value).trim()]);
-    const options = Object.fromEntries(fields.filter(([, value]) => value));
+    const options = filledOptions();
+    this.session.state.controls = options;
     const files = parts.map(({ path, bytes }): [string, number] => [path, bytes.length]);
     const contents = parts.map(({ bytes }) => bytes);
     void this.session.run(async (isCurrent) => {
@@ -168,6 +177,12 @@ export class ForecastView implements View {
     drawTeams(byId('teams'), []);
     showGraph(graph);
   }
+}
+
+/** Returns the flags of `brooks forecast` whose fields are not empty. */
+function filledOptions(): Record<string, string> {
+  const entries = [...new FormData(byId<HTMLFormElement>('controls'))].map(([name, value]) => [name, String(value).trim()]);
+  return Object.fromEntries(entries.filter(([, value]) => value));
 }
 
 function showGraph(graph: string): void {

@@ -103,7 +103,7 @@ export const GROUPS: Group[] = [
         isWide: true,
       },
       { name: 'deadline', label: 'Deadline', hint: 'Such as 10m or 2h', placeholder: 'none' },
-      { name: 'budget', label: 'Budget', hint: 'Such as $5, or 200k tokens', placeholder: 'none' },
+      { name: 'budget', label: 'Budget', hint: 'Such as $5. Without prices, 200k tokens.', placeholder: 'none' },
     ],
   },
   {

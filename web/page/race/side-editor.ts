@@ -1,6 +1,6 @@
 // The controls that change one team: its architecture, any setting, or a recording in its place.
 import type { Architecture, Pair } from '../answers';
-import { chip, make } from '../dom';
+import { byId, chip, make } from '../dom';
 import { type InputFile, fromTransfer, read } from '../forecast/files';
 import type { Team } from './answers';
 import { LETTERS } from './names';
@@ -56,6 +56,9 @@ export class SideEditor {
     const summary = make('summary', { ariaLabel: `Change team ${letter}` }, 'Change');
     this.element = make('details', { id: id('change'), className: 'change' }, summary, menu);
 
+    this.element.ontoggle = () => {
+      if (!this.element.open && this.element.contains(byId('errors'))) byId('error-slot').append(byId('errors'));
+    };
     this.element.onkeydown = ({ key }) => {
       if (key !== 'Escape') return;
       this.element.open = false;

@@ -132,8 +132,12 @@ export function luck(race: Race, shown: number | undefined): string {
   const more = hasRoles(race) ? `${quality} ${meanRequest(teams)}` : quality;
 
   if (wins[0] + wins[1] === 0) return `Neither team was faster in any of ${plural(runs, 'run')}.${more}`;
+  const ties = winners.filter((winner, run) => winner === undefined && Number.isFinite(times[0]![run])).length;
+  const others = `A was faster in ${wins[0]} and B in ${wins[1]}.${more}`;
+  if (ties > runs / 2) return `${shown === undefined ? 'No.' : 'Yes: this run is an exception.'} Of ${plural(runs, 'run')}, ${ties} were ties. ${others}`;
+  if (shown === undefined && ties > 0) return `It may be. Of ${plural(runs, 'run')}, ${ties} ${ties === 1 ? 'was a tie' : 'were ties'}. ${others}`;
   if (Math.abs(wins[0] - wins[1]) < DECISIVE * Math.sqrt(wins[0] + wins[1])) {
-    return `It may be. Of ${plural(runs, 'run')}, A was faster in ${wins[0]} and B in ${wins[1]}.${more}`;
+    return `It may be. Of ${plural(runs, 'run')}, ${others}`;
   }
   const share = wins[leader] === runs ? `all ${runs}` : `${wins[leader]} of ${runs}`;
   return `${shown === leader ? 'No.' : 'Yes: this run is an exception.'} ${LETTERS[leader]} was faster in ${share} runs.${more}`;

@@ -5,6 +5,7 @@ import type { InputFile } from '../forecast/files';
 import { showErrors, showSummary } from '../results';
 import { showMistakes } from '../scenario';
 import type { Session, View } from '../session';
+import type { State } from '../state';
 import type { Gap, Race, Remedy } from './answers';
 import * as callout from './callout';
 import { drawDots } from './dots';
@@ -74,11 +75,7 @@ export class RaceView implements View {
     yourTurn.connect(() => session.state, () => this.restart());
     byId('race-typical').onclick = () => this.replay(undefined);
     byId('race-recording').onclick = () => this.editors[1]!.chooseRecording();
-    byId('race-reset').onclick = () => {
-      const { lesson, guess = 'none', preset, race } = session.state;
-      if (race.rival) session.go(`#${new URLSearchParams({ view: 'race', scenario: preset, rival: race.rival })}`);
-      else session.go(lesson ? `#${new URLSearchParams({ lesson, guess })}` : '#view=race');
-    };
+    byId('race-reset').onclick = () => session.go(unchangedRace(session.state));
 
     onWidthChange(byId('race-teams'), () => this.layOut());
     matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => this.layOut());
@@ -367,6 +364,16 @@ export class RaceView implements View {
   private offer({ race, moment, remedy }: Shown): Offer | undefined {
     return remedy && { remedy, apply: () => this.applyRemedy(race, moment?.side === 0 ? 0 : 1, remedy) };
   }
+}
+
+/** Returns the link of the chosen race without the reader's changes. */
+function unchangedRace({ lesson, guess = 'none', preset, race: { rival } }: State): string {
+  if (rival) return `#${new URLSearchParams({ view: 'race', scenario: preset, rival })}`;
+  if (lesson) return `#${new URLSearchParams({ lesson, guess })}`;
+  if (!preset) return '#view=race';
+
+  const listed = [...byId('other-races').querySelectorAll('a')].find(({ hash }) => new URLSearchParams(hash).get('scenario') === preset);
+  return listed?.hash ?? `#${new URLSearchParams({ view: 'race', scenario: preset })}`;
 }
 
 /** Shows or hides what would give away the winner. */

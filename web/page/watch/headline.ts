@@ -12,6 +12,9 @@ export interface Headline {
   verdict?: 'holds' | 'broken';
 }
 
+/** The lessons whose invariant is that the job finishes. In the others, a team that is stuck is still safe. */
+const ABOUT_PROGRESS = ['crashes'];
+
 function guided({ fault, completed, scene, guided: run }: Run, invariant = 'No violation so far.'): Headline {
   const { events, property } = run!;
   const after = events.length > 0 ? `after ${plural(events.length, 'event')}` : 'at the start';
@@ -42,6 +45,9 @@ export function headline(run: Run, { lesson, version, experiment, state }: Sessi
     (invariant && run.overwritten ? `${plural(run.overwritten, 'finished edit')} overwritten` : undefined) ??
     (isRepeated ? `${plural(run.repeated!, 'call')} spent on a task that another agent also did` : undefined);
   if (fault) return { question: 'Invariant broken in this run', advice: [fault, ...run.advice], notes, verdict: 'broken' };
+  if (lesson && ABOUT_PROGRESS.includes(lesson.name) && !run.completed) {
+    return { question: 'Invariant broken in this run', advice: run.advice, notes, verdict: 'broken' };
+  }
   if (invariant && run.completed) return { question: 'Invariant holds in this run', advice: [invariant, ...run.advice], notes, verdict: 'holds' };
 
   const advice = run.law ? [...run.advice, run.law] : run.advice;
