@@ -30,7 +30,7 @@ pub struct Stats {
     /// What long prompts have cost on top of `prices`.
     surcharges: f64,
     /// The agents whose next step ends with a failed call.
-    failing: Vec<AgentId>,
+    failing: Vec<(AgentId, IncidentKind)>,
     /// The cost of a workflow, whose calls have prices of their own.
     workflow_cost: Option<f64>,
     /// The number of a workflow's correct steps that program code did. They are left out of the quality.
@@ -243,7 +243,7 @@ impl Stats {
     /// Returns true if the step that `agent` ends now has failed, and forgets the failure.
     #[cold]
     fn take_failure(&mut self, agent: AgentId) -> bool {
-        let position = self.failing.iter().position(|&failing| failing == agent);
+        let position = self.failing.iter().position(|&(failing, _)| failing == agent);
         position.map(|position| self.failing.swap_remove(position)).is_some()
     }
 
@@ -394,8 +394,11 @@ impl Observer for Stats {
 
     fn incident(&mut self, incident: &Incident) {
         self.metrics.incidents.add(incident.kind);
-        if incident.kind.fails_step() && !self.failing.contains(&incident.agent) {
-            self.failing.push(incident.agent);
+        // Incidents of different kinds describe one failure. The same kind twice means that two steps end at once.
+        let is_same_failure =
+            |&(agent, kind): &(AgentId, IncidentKind)| agent == incident.agent && kind != incident.kind;
+        if incident.kind.fails_step() && !self.failing.iter().any(is_same_failure) {
+            self.failing.push((incident.agent, incident.kind));
         }
 
         match incident.kind {
