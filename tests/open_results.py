@@ -36,7 +36,7 @@ for name in ("sweep", "runs"):
 
 text, columns = pd.read_csv(f"{folder}/sweep.csv"), pd.read_parquet(f"{folder}/sweep.parquet")
 # These flags are text in Parquet, but pandas reads them from CSV as Booleans and missing values.
-for name in ("steady", "extrapolated"):
+for name in ("advised", "steady", "extrapolated"):
     text[name] = ["" if pd.isna(flag) else str(flag).lower() for flag in text[name]]
 assert list(text.columns) == list(columns.columns)
 for column in columns.columns:

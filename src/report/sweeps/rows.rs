@@ -374,8 +374,8 @@ mod tests {
     fn the_documented_columns_are_present_and_no_name_repeats() {
         let series = series(&sweep());
         let names: Vec<&str> = series.iter().map(|series| series.name.as_str()).collect();
-        let start = ["architecture", "workload.kind", "agents", "runs", "completed", "stalled", "timed_out"];
-        assert_eq!(names[..7], start);
+        assert_eq!(names[..4], ["architecture", "workload.kind", "agents", "makespan_s.mean"]);
+        assert!(names.windows(4).any(|four| four == ["runs", "completed", "stalled", "timed_out"]), "{names:?}");
 
         for metric in METRICS {
             for part in ["mean", "sd", "ci95_low", "ci95_high", "p10", "p50", "p90"] {

@@ -320,11 +320,13 @@ fn slow_a_large_sweep_prints_a_summary_and_writes_all_rows() {
     let printed_answer: Vec<&str> = in_memory.split("\n\n").take(3).collect();
     assert_eq!(stored_answer, printed_answer);
     let (_, csv, _) = run("--format csv");
-    // Streamed rows lack the four columns of their curve, which come before the last two columns.
+    // Streamed rows lack `advised`, and the last four columns, which describe their curve.
     let stored = std::fs::read_to_string(path.join("sweep.csv")).expect("rows");
     for (streamed, line) in csv.lines().zip(stored.lines()) {
-        let cells: Vec<&str> = line.rsplitn(7, ',').collect();
-        assert_eq!(streamed, format!("{},{},{}", cells[6], cells[1], cells[0]));
+        let mut cells: Vec<&str> = line.split(',').collect();
+        cells.truncate(cells.len() - 4);
+        cells.remove(3);
+        assert_eq!(streamed, cells.join(","));
     }
     assert_eq!([csv.lines().count(), stored.lines().count()], [1 + 24 * 448; 2]);
 }

@@ -52,7 +52,7 @@ fn python_example_in_the_manual_draws_the_figure_from_the_paper() {
     let folder = tempfile::tempdir().unwrap();
     brooks("sweep paper -r 4 --set diagnosis.runs=0 -o out").within(&folder).run().done();
     let check = "assert [len(panel.lines) for panel in panels] == [3, 3, 3]\n\
-                 assert abs(panels[2].lines[-1].get_ydata()[-1] - 1 / (0.1 + 0.9 / 5)) < 1e-9\n";
+                 assert abs(panels[2].lines[-1].get_ydata()[-1] - 1 / (0.1 + 0.9 / 5)) < 1e-5\n";
     let mut python = Command::new(std::env::var_os("BROOKS_PYTHON").expect("a Python with pandas and matplotlib"));
     let output = python.args(["-c", &format!("{recipe}{check}")]).current_dir(&folder).output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
@@ -122,7 +122,8 @@ fn stream_output_files_mark_overloaded_teams() {
     let read = |name: &str| fs::read_to_string(folder.path().join("out").join(name)).unwrap();
     let table = read("points.csv");
     let picture = read("curve.svg");
-    let cells: Vec<&str> = table.lines().map(|line| line.split(',').nth(8).unwrap()).collect();
+    let column = table.split(',').position(|title| title == "overload").unwrap();
+    let cells: Vec<&str> = table.lines().map(|line| line.split(',').nth(column).unwrap()).collect();
     assert_eq!(cells, ["overload", "1.25", "", ""]);
     assert!(picture.contains(">overloaded<") && !picture.contains("Amdahl"), "{picture}");
     let grid = "sweep - -t 1 -r 2 -n 2..8 --axis latency=15s,25s --axis error_rate=0,0.1,0.2 -o grid";

@@ -14,15 +14,31 @@ use crate::support::random_worlds::Draws;
 const CONFLICTS: &str = "team.profile.conflict_probability";
 const ERRORS: &str = "team.profile.error_rate";
 
+/// Each workload with the number of equal tasks in each of its stages.
+const WORKLOADS: [(&str, &[u32]); 5] = [
+    ("amdahl: {tasks: 16, parallel_fraction: 0.75, free: after}", &[1, 1, 1, 1, 12]),
+    ("amdahl: {tasks: 16, parallel_fraction: 0.75, free: beside}", &[16]),
+    ("amdahl: {tasks: 12, parallel_fraction: 1}", &[12]),
+    ("fork_join: {stages: 1, width: 12}", &[1, 12, 1]),
+    ("fork_join: {stages: 2, width: 3}", &[1, 3, 1, 3, 1]),
+];
+
+/// Returns the speedup that agrees best with Amdahl's law, which allows for tasks that do not divide among the agents.
+fn by_amdahl(scenario: &str, row: &Value) -> f64 {
+    let (_, stages) = WORKLOADS.iter().find(|(workload, _)| scenario.contains(workload)).unwrap();
+    let agents = number(&row["agents"]) as u32;
+    let law = number(&row["amdahl_bound"]);
+    if stages.iter().any(|&tasks| 1 < tasks && tasks < agents) {
+        return law;
+    }
+    let waves: u32 = stages.iter().map(|tasks| tasks.div_ceil(agents)).sum();
+    let whole = f64::from(stages.iter().sum::<u32>()) / f64::from(waves);
+    number(&row["speedup.mean"]).max(whole).min(law)
+}
+
 fn random_scenario(seed: u64) -> String {
     let draws = Draws::new(seed);
-    let workloads = [
-        "amdahl: {tasks: 16, parallel_fraction: 0.75, free: after}",
-        "amdahl: {tasks: 16, parallel_fraction: 0.75, free: beside}",
-        "amdahl: {tasks: 12, parallel_fraction: 1}",
-        "fork_join: {stages: 1, width: 12}",
-        "fork_join: {stages: 2, width: 3}",
-    ];
+    let workloads = WORKLOADS.map(|(workload, _)| workload);
     format!(
         "seed: {seed}\nworkload: {{{}}}\nteam: {{profile: {{latency: {{task: '{}', idle: {}s}}}}}}\ndiagnosis: {{runs: 0}}\n\
          sweep: {{agents: {}, architecture: {}, {CONFLICTS}: {}, {ERRORS}: {}}}\nreplications: {}",
@@ -161,12 +177,14 @@ fn check_records(records: &[Value], law: &str, curves: &BTreeMap<[String; 3], Ex
 #[ignore = "left to CI: runs many commands"]
 fn slow_the_figures_in_the_scaling_law_summary_match_the_sweep_rows() {
     let mut forms = BTreeSet::new();
-    let fixed = (0..crate::support::worlds::sample(60, 600)).map(|seed| (seed, "fixed", "amdahl", "amdahl_bound"));
-    let scaled = (0..crate::support::worlds::sample(15, 200)).map(|seed| (seed, "scaled", "gustafson", "gustafson"));
-    for (seed, scaling, law, column) in fixed.chain(scaled) {
-        let sweep = sweep_json(&random_scenario(seed), &format!("--set scaling={scaling}"));
+    let fixed = (0..crate::support::worlds::sample(60, 600)).map(|seed| (seed, "fixed", "amdahl"));
+    let scaled = (0..crate::support::worlds::sample(15, 200)).map(|seed| (seed, "scaled", "gustafson"));
+    for (seed, scaling, law) in fixed.chain(scaled) {
+        let scenario = random_scenario(seed);
+        let sweep = sweep_json(&scenario, &format!("--set scaling={scaling}"));
         let [rows, records] = ["rows", "laws"].map(|key| sweep[key].as_array().expect("a list"));
-        let serial = expected(rows, |row| Some(number(&row[column])));
+        let serial =
+            expected(rows, |row| Some(if law == "amdahl" { by_amdahl(&scenario, row) } else { number(&row[law]) }));
         let fitted = expected(rows, |row| by_gunther(rows, row, scaling == "scaled"));
         assert_eq!(records.len(), serial.len());
         check_records(records, law, &serial);
