@@ -104,7 +104,11 @@ fn reason_for_table(outline: &Outline<'_>, rows: &[usize]) -> Option<Reason> {
         return Some(Reason::Marks);
     }
     let is_placed_as_work = is_top_level || is_title_of_work(section);
-    (names_work || (is_placed_as_work && tracks_progress)).then_some(Reason::Context)
+    // Numbered rows under a heading such as "Stage index" are the stages, whatever the columns are called.
+    let is_index = first.label.is_some()
+        && section.label.is_none()
+        && words::mentions("stage|stages|phase|phases|milestone|milestones", section.text);
+    (names_work || is_index || (is_placed_as_work && tracks_progress)).then_some(Reason::Context)
 }
 
 /// Returns true for a heading or lead-in such as "Implementation" or "Tasks:".
