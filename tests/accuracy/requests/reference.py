@@ -138,7 +138,7 @@ def expect(scenario: Entry) -> dict[str, float]:
 @dataclass(slots=True)
 class Request:
     time: float = math.nan  # From its arrival to its answer or failure.
-    calls: int = 0  # Billed calls, answered or not.
+    calls: int = 0  # Answered or cancelled. A call that times out has failed.
     tokens: int = 0
     cost: float = 0
     success: bool = True
@@ -385,7 +385,8 @@ class Run:
         """A call that times out or is cancelled is billed its input, but no output."""
         seconds, sent = draw(step["time"], self.rng), self.now
         timeout = law(step["timeout"])[1] if "timeout" in step else math.inf
-        is_answered = (yield self.sleep(min(seconds, timeout), at.scope)) and seconds <= timeout
+        is_cancelled = not (yield self.sleep(min(seconds, timeout), at.scope))
+        is_answered = not is_cancelled and seconds <= timeout
         if is_call(step):
             prices, output = self.scenario["prices"], step["output"] * is_answered
             prompt = step["input"] + sum(tokens for _, tokens in read)
@@ -397,7 +398,7 @@ class Run:
                 price = cached * prices["cached_input"] + (prompt - cached) * prices["cache_write"]
                 if is_answered:
                     at.cache = at.cache | {step["role"]: (read, sent)}
-            at.request.calls += 1
+            at.request.calls += is_answered or is_cancelled
             at.request.tokens += prompt + output
             at.request.cost += (price + output * prices["output"]) / 1e6
         return is_answered
