@@ -320,6 +320,13 @@ impl<'a> Answer<'a> {
         self.plain_teams()
     }
 
+    /// Returns the sentences with which the screen opens, if this kind of answer shows curves.
+    #[doc(hidden)]
+    pub fn opening(&self) -> Option<Vec<String>> {
+        let sentences = self.curves()?.opening();
+        Some(self.study(Studies::DEFAULTS).with_premise(sentences))
+    }
+
     /// Returns the key `summary` of the JSON document.
     #[doc(hidden)]
     pub fn summary_json(&self) -> Value {

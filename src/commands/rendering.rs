@@ -54,7 +54,7 @@ impl<'a> Rendering<'a> {
     }
 
     /// Puts the line on a default, if there is one, after the first line of a headline.
-    fn with_premise(&self, mut headline: Vec<String>) -> Vec<String> {
+    pub(super) fn with_premise(&self, mut headline: Vec<String>) -> Vec<String> {
         if let Some(premise) = &self.premise {
             headline.insert(headline.len().min(1), premise.text.clone());
         }

@@ -122,7 +122,7 @@ pub(crate) fn answer(question: &CurveQuestion, parts: &[u8]) -> Result<Value, Fa
         "name": file.name(),
         "question": file.question(),
         "about": file.about(),
-        "advice": curves.as_ref().map_or(outline.verdict, SweepAnswer::opening),
+        "advice": answer.opening().unwrap_or(outline.verdict),
         "finding": curves.as_ref().and_then(SweepAnswer::finding),
         "law_chart": law_chart,
         "stack": stack,
