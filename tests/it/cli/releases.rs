@@ -204,6 +204,11 @@ fn assert_same_tables(folder: &Path, [stored, merged]: [&str; 2], model: u32) {
                 if may_be_unknown && cell == "0" && after.get(column).is_some_and(String::is_empty) {
                     continue;
                 }
+                // A workflow has a concurrency, not agents, and its baseline is now named accordingly.
+                if column == "baseline" && after.get(column).is_some_and(|name| name == "self: a concurrency of 1") {
+                    assert_eq!(cell, "self: one agent under the same architecture", "model {model}, {stored}/{file}");
+                    continue;
+                }
                 assert!(is_judged_again || after.get(column) == Some(cell), "model {model}, {stored}/{file}: {column}");
             }
         }

@@ -14,7 +14,7 @@ const CASES: &[(&[&str], &str, &str)] = &[
     (&["architecture=peer_review"], "error_rate", "error_rate=0.3"),
     (&["verification.by=peer", "error_rate=0.3"], "detection", "detection=0"),
     (&["architecture=independent"], "error_rate", "error_rate=0.3"),
-    (&["agreement.of=3", "error_rate=0.3", "detection=1"], "detection", "detection=0"),
+    (&["agreement.of=3", "error_rate=0.3", "conflict_probability=0.1"], "detection", "detection=0"),
     (&[CHAIN, "propagation=1", "error_rate=0.5"], "detection", "detection=0"),
     (&["propagation=1"], "workload.chain", CHAIN),
     (&["escalation={after: 1, person: 1m}"], "error_rate", "error_rate=0.3"),

@@ -242,6 +242,15 @@ impl PendingEvents {
         }
     }
 
+    /// Emits the events that come before the end of `step`. As in a simulation, these include the failure that ends it.
+    pub(super) fn emit_before_end<O: Observer>(&mut self, step: &TraceStep, end: Time, observer: &mut O) {
+        if step.incident_kinds().any(IncidentKind::fails_step) {
+            self.emit_until(end, observer);
+        } else {
+            self.emit_before(end, observer);
+        }
+    }
+
     /// Emits the events up to and including a time.
     pub(super) fn emit_until<O: Observer>(&mut self, time: Time, observer: &mut O) {
         self.emit_before(time + Time::from_us(1), observer);

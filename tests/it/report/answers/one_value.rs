@@ -215,8 +215,7 @@ replications: 3
     brooks("sweep job.yaml -o out").within(&folder).run().done();
     let text = brooks("fit out/sweep.csv").within(&folder).run().done();
     // One agent takes 74 s. A lead and two workers take the critical path of 50 s and three assignments of 2 s.
-    assert!(text.contains("3 agents with lead_dynamic: 56.0 s"), "{text}");
-    assert!(text.contains("rises to 3") && text.contains("1.32x"), "{text}");
+    assert!(text.contains("3 agents for lead_dynamic") && text.contains("3    1.32x"), "{text}");
 }
 
 #[test]

@@ -99,7 +99,7 @@ pub(super) fn replay<O: Observer>(
             Edge::End => {
                 let self_time = self_times[step_index];
                 let landing = Landing { start: node.start, arrived: now, taken_up: now, end: now };
-                pending.emit_before(now, observer);
+                pending.emit_before_end(step, now, observer);
                 effects::land(trace, step, landing, self_time, observer);
                 if let Some(agent) = replay.agents.get_mut(step.agent.index()) {
                     add_step_time(agent, step, landing, self_time);

@@ -176,7 +176,7 @@ fn replay_round<O: Observer>(
             pending.emit_until(event.time(), observer);
             effects::start(trace, entry.step, event.time(), observer);
         } else {
-            pending.emit_before(event.time(), observer);
+            pending.emit_before_end(entry.step, event.time(), observer);
             let landing = progress.process_reply(entry, event.time());
             effects::land(trace, entry.step, landing, entry.self_time + entry.test_time(), observer);
             add_step_time(&mut replay.agents, entry);
