@@ -196,7 +196,7 @@ fn assert_same_tables(folder: &Path, [stored, merged]: [&str; 2], model: u32) {
             for (column, cell) in before {
                 // A merge judges the curves again, and later models have corrected Gunther's fits and this ceiling.
                 // The fits also cover the searched teams.
-                let is_judged_again = ((model == 10 || stored == "searched") && column.starts_with("gunther_"))
+                let is_judged_again = ((model == 10 || searched.is_file()) && column.starts_with("gunther_"))
                     || (model == 14 && stored == "refused-sweep" && column == "ceiling");
                 // These releases wrote 0 for a cost without prices, and for the figures of requests in a job without any.
                 let may_be_unknown =
@@ -204,9 +204,16 @@ fn assert_same_tables(folder: &Path, [stored, merged]: [&str; 2], model: u32) {
                 if may_be_unknown && cell == "0" && after.get(column).is_some_and(String::is_empty) {
                     continue;
                 }
-                // A workflow has a concurrency, not agents, and its baseline is now named accordingly.
-                if column == "baseline" && after.get(column).is_some_and(|name| name == "self: a concurrency of 1") {
+                // Workflows and pools have no agents, and their baselines are now named accordingly.
+                let renamed = ["self: a concurrency of 1", "self: one worker"];
+                if column == "baseline" && after.get(column).is_some_and(|name| renamed.contains(&name.as_str())) {
                     assert_eq!(cell, "self: one agent under the same architecture", "model {model}, {stored}/{file}");
+                    continue;
+                }
+                // The table has the percentiles of the answer, which allow for the number of recorded requests.
+                if stored == "mapped-sweep" && column.starts_with("request_p") && after.get(column) != Some(cell) {
+                    let [old, new] = [cell, &after[column]].map(|cell| cell.parse::<f64>().unwrap());
+                    assert!((new / old - 1.0).abs() < 0.02, "model {model}, {column}: {old} became {new}");
                     continue;
                 }
                 assert!(is_judged_again || after.get(column) == Some(cell), "model {model}, {stored}/{file}: {column}");
