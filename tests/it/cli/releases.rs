@@ -210,10 +210,16 @@ fn assert_same_tables(folder: &Path, [stored, merged]: [&str; 2], model: u32) {
                     assert_eq!(cell, "self: one agent under the same architecture", "model {model}, {stored}/{file}");
                     continue;
                 }
-                // The table has the percentiles of the answer, which allow for the number of recorded requests.
-                if stored == "mapped-sweep" && column.starts_with("request_p") && after.get(column) != Some(cell) {
+                let tolerance = match stored {
+                    // The table has the percentiles of the answer, which allow for the number of recorded requests.
+                    "mapped-sweep" if column.starts_with("request_p") => 0.02,
+                    // The ceiling also covers the searched teams, which changes its rounding.
+                    "rate-limit-sweep" if column == "ceiling" => 1e-12,
+                    _ => 0.0,
+                };
+                if tolerance > 0.0 && after.get(column) != Some(cell) {
                     let [old, new] = [cell, &after[column]].map(|cell| cell.parse::<f64>().unwrap());
-                    assert!((new / old - 1.0).abs() < 0.02, "model {model}, {column}: {old} became {new}");
+                    assert!((new / old - 1.0).abs() < tolerance, "model {model}, {column}: {old} became {new}");
                     continue;
                 }
                 assert!(is_judged_again || after.get(column) == Some(cell), "model {model}, {stored}/{file}: {column}");

@@ -114,7 +114,8 @@ fn public_recordings_match_counts_of_independent_readers() {
         ("gemini-cli/session-a.json", (31, 1, Some(1_053_589), Some(21_861 + 7_489))),
         ("opencode/session-a.json", (21, 1, Some(2_059_786), Some(71_366))),
         ("copilot-cli/events-a.jsonl", (6, 1, None, Some(2848))),
-        ("cline/ui_messages-a.json", (53, 1, Some(6_696_517), Some(51_905))),
+        // One of its 53 requests failed while streaming.
+        ("cline/ui_messages-a.json", (52, 1, Some(6_696_517), Some(51_905))),
         ("pi/session-a.jsonl", (156, 1, Some(41_317_765), Some(104_373))),
         ("swe-agent/a.traj", (13, 1, None, None)),
         ("swe-agent/mini-a.traj.json", (10, 1, None, None)),
