@@ -144,6 +144,7 @@ pub(crate) mod tests {
             digest.add(u64::from(agents));
             digest.add(architecture.len() as u64);
             PointResult {
+                counts_abandoned_calls: false,
                 axes: vec![architecture.to_owned(), agents.to_string(), "a <b> & \"c\"".to_owned()],
                 agents,
                 architecture: architecture.to_owned(),

@@ -114,6 +114,9 @@ fn read_assembled(plan: PlanFile, folder: &Path, table: &Path) -> Result<Gathere
     let file = regular_file::peek(table).map_err(|error| Failure::Io { path: table.to_owned(), error })?;
     let head = plan.head();
     let mut rows = table_reader::read(&head, &table.display().to_string(), file, MAX_POINTS)?;
+    for row in &mut rows {
+        row.counts_abandoned_calls = plan.counts_abandoned_calls();
+    }
 
     let searched = searched_rows::read(&plan, folder)?;
     if rows.len() > plan.points && plan.focus.has_open_sizes {

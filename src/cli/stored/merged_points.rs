@@ -53,12 +53,19 @@ pub(in crate::cli) struct MergedPoints {
     missing: usize,
     /// Points that exist more than once, with equal contents.
     pub(in crate::cli) duplicates: usize,
+    counts_abandoned_calls: bool,
 }
 
 impl MergedPoints {
     pub(in crate::cli) fn new(folders: &[PathBuf], plan: &PlanFile) -> Result<MergedPoints, Failure> {
         let folders = folders.iter().map(|folder| FolderPoints::new(folder, plan)).collect::<Result<_, _>>()?;
-        Ok(MergedPoints { folders, expected: 0, missing: 0, duplicates: 0 })
+        Ok(MergedPoints {
+            folders,
+            expected: 0,
+            missing: 0,
+            duplicates: 0,
+            counts_abandoned_calls: plan.counts_abandoned_calls(),
+        })
     }
 
     /// Returns the next point.
@@ -83,6 +90,9 @@ impl MergedPoints {
         self.duplicates += copies - 1;
         self.missing += number - self.expected;
         self.expected = number + 1;
+        if let Some(point) = &mut point {
+            point.row.counts_abandoned_calls = self.counts_abandoned_calls;
+        }
         Ok(point)
     }
 

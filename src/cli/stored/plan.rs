@@ -84,6 +84,11 @@ const FLAGS_WITHOUT_EFFECT: [&str; 10] = [
 ];
 
 impl PlanFile {
+    /// Returns true if the sweep's `llm_calls` include the calls that ran out of retries, as they did up to model 16.
+    pub(in crate::cli) fn counts_abandoned_calls(&self) -> bool {
+        self.model_version <= 16
+    }
+
     /// Creates the plan of a sweep. `files` holds the name and the SHA-256 sum of each file that the scenario names.
     /// Check the sweep first, so that this list is complete.
     pub(in crate::cli) fn new(

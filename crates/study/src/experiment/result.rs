@@ -74,6 +74,10 @@ pub struct PointResult {
     /// What the long runs have found. `None` unless work arrives without a stated count.
     #[doc(hidden)]
     pub steadiness: Option<Steadiness>,
+    /// True for a stored row whose `llm_calls` include the calls that ran out of retries.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub counts_abandoned_calls: bool,
 }
 
 /// Theoretical speedups of a team of this size on this work, over one agent of the same profile.
@@ -210,6 +214,7 @@ impl PointResult {
 
         let [completed, stalled, timed_out] = accumulator.endings;
         PointResult {
+            counts_abandoned_calls: false,
             axes,
             agents: samples.agents,
             architecture: architecture.to_owned(),
@@ -328,10 +333,11 @@ impl PointResult {
         self.incident(IncidentKind::RetriesExhausted as usize).filter(|calls| *calls >= NOTABLE_CALLS)
     }
 
-    /// Returns the mean of `llm_calls`, which are the calls that the provider answered.
+    /// Returns the mean number of calls that the provider answered.
     #[doc(hidden)]
     pub fn served_calls(&self) -> Option<f64> {
-        Some(self.llm_calls()?.mean)
+        let abandoned = self.incident(IncidentKind::RetriesExhausted as usize).filter(|_| self.counts_abandoned_calls);
+        Some((self.llm_calls()?.mean - abandoned.unwrap_or(0.0)).max(0.0))
     }
 
     /// Returns true if work keeps arriving and the team keeps up, but the runs could not pin down its times.

@@ -88,6 +88,7 @@ impl TeamRuns {
         let unknown_laws = Laws { amdahl: f64::NAN, gustafson: f64::NAN, work_span: f64::NAN, greedy: f64::NAN };
 
         let mut row = PointResult {
+            counts_abandoned_calls: false,
             axes: point.axes.clone(),
             agents: point.agents,
             architecture: point.architecture.clone(),

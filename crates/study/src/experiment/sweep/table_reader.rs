@@ -201,6 +201,7 @@ impl ColumnIndex {
         let is_steady = cells.text(self.steady).parse().ok();
 
         let mut row = PointResult {
+            counts_abandoned_calls: false,
             axes: self.read_axes(&cells, agents),
             agents,
             architecture: csv_cell::text(cells.text(self.architecture)).to_owned(),

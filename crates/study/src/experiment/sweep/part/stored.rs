@@ -166,6 +166,7 @@ fn value_at<T: Copy>(values: &[T], position: Option<usize>) -> Option<T> {
 impl StoredPoint {
     pub(super) fn new(point: Finished) -> StoredPoint {
         let PointResult {
+            counts_abandoned_calls: _,
             axes,
             agents,
             architecture,
@@ -235,6 +236,7 @@ impl StoredRow {
             positions.incidents[..INCIDENTS.len()].iter().map_while(|&position| value_at(&self.incidents, position));
 
         PointResult {
+            counts_abandoned_calls: false,
             axes: self.axes,
             agents: self.agents,
             architecture: self.architecture,
