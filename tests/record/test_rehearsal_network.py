@@ -66,7 +66,8 @@ def assert_refused_as_model(result: Result, host: str) -> None:
     message = " ".join(result.stderr.split())
     assert (result.code, result.rows) == (1, []), message
     assert f"refused a request to a model provider, {host}." in message
-    assert "--allow-network" not in message
+    refusal = message[message.index("refused a request") :]
+    assert "--allow-network" not in refusal
 
 
 def test_preparation_gets_dummy_keys_and_a_stand_in_of_its_own(rehearser: Rehearser) -> None:

@@ -33,6 +33,19 @@ impl State {
         self.busy_handlers += 1;
         self.wakeups += 1;
     }
+
+    fn next_deadline(&self) -> f64 {
+        self.sleepers.values().map(|&(deadline, _)| deadline).fold(f64::INFINITY, f64::min)
+    }
+}
+
+/// The stand-in at an instant at which no handler ran. Two of these are equal if none has run in between.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) struct Idle {
+    wakeups: u64,
+    /// A jump must use this deadline. One that is read later may belong to the next reply, while a handler that was
+    /// due is still sending its own.
+    pub(super) next_deadline: f64,
 }
 
 impl Default for Clock {
@@ -92,10 +105,10 @@ impl Clock {
         state.start_work();
     }
 
-    /// Returns `None` while a handler is busy. Otherwise it returns a number that changes whenever a handler runs.
-    pub(super) fn idle_mark(&self) -> Option<u64> {
+    /// Returns `None` while a handler is busy.
+    pub(super) fn idle(&self) -> Option<Idle> {
         let state = self.state();
-        (state.busy_handlers == 0).then_some(state.wakeups)
+        (state.busy_handlers == 0).then(|| Idle { wakeups: state.wakeups, next_deadline: state.next_deadline() })
     }
 
     pub(super) fn has_served(&self) -> bool {
@@ -108,7 +121,7 @@ impl Clock {
 
     /// Returns the earliest deadline of a sleeping handler, which may have passed.
     pub(super) fn next_deadline(&self) -> f64 {
-        self.state().sleepers.values().map(|&(deadline, _)| deadline).fold(f64::INFINITY, f64::min)
+        self.state().next_deadline()
     }
 
     pub(super) fn skip(&self, seconds: f64) {
@@ -167,25 +180,26 @@ mod tests {
         let (stream, _) = listener.accept().unwrap();
         let clock = Clock::default();
         let mut reader = clock.watch(&stream);
-        assert_eq!(clock.idle_mark(), None);
+        assert_eq!(clock.idle(), None);
 
         client.write_all(b"x").unwrap();
         reader.read_exact(&mut [0]).unwrap();
-        assert_eq!(clock.idle_mark(), None);
+        assert_eq!(clock.idle(), None);
 
         std::thread::scope(|scope| {
             scope.spawn(|| clock.sleep_until(86_400.0));
-            while clock.idle_mark().is_none() {
+            while clock.idle().is_none() {
                 std::thread::yield_now();
             }
-            assert!(clock.next_deadline().is_finite());
             clock.skip(86_400.0);
+            // The handler is due but has not run, so its own deadline forbids a further jump.
+            assert!(clock.idle().is_some_and(|idle| idle.next_deadline <= clock.now()));
             clock.wake_due_handlers();
         });
         assert!(clock.next_deadline().is_infinite());
-        assert_eq!(clock.idle_mark(), None);
+        assert_eq!(clock.idle(), None);
 
         drop(reader);
-        assert!(clock.idle_mark().is_some());
+        assert!(clock.idle().is_some());
     }
 }

@@ -12,6 +12,7 @@ use super::sockets;
 use super::threads::{Thread, Threads};
 use super::waits::{Wait, Waits};
 use crate::clock::commands::program_with_own_clock;
+use crate::clock::shared::Idle;
 use crate::clock::{Contact, Findings, Jumps, Obstacle, Setup};
 
 /// A shorter wait is over before a jump could save anything.
@@ -106,7 +107,8 @@ impl<'a> Jumper<'a> {
     }
 
     fn jump(&mut self, threads: &mut Threads) -> Result<(), Obstacle> {
-        let deadlines = self.confirm_waits(threads)?;
+        let idle = self.setup.clock.idle().ok_or(Obstacle::Computing)?;
+        let deadlines = self.confirm_waits(threads, idle)?;
         // The program may have had a contact just before it fell asleep.
         self.read_reports();
         if self.contact.is_some() {
@@ -115,7 +117,7 @@ impl<'a> Jumper<'a> {
 
         let clock = &self.setup.clock;
         let earliest = deadlines.iter().map(|&(_, deadline)| deadline).fold(f64::INFINITY, f64::min);
-        let seconds = (clock.next_deadline() - clock.now()).min(earliest - clock.date());
+        let seconds = (idle.next_deadline - clock.now()).min(earliest - clock.date());
         if seconds.is_finite() && seconds > MIN_JUMP_SECONDS {
             // The program must see the new time before it gets a reply.
             self.board.set_offset(clock.skipped_seconds() + seconds).map_err(ProcError::from)?;
@@ -130,8 +132,7 @@ impl<'a> Jumper<'a> {
     ///
     /// The threads are read one after the other. One that is woken after it was read must have been woken by bytes in
     /// flight, by the stand-in, or by a thread whose counters have changed since the refresh. All three are ruled out.
-    fn confirm_waits(&mut self, threads: &mut Threads) -> Result<Vec<(u32, f64)>, Obstacle> {
-        let idle_mark = self.setup.clock.idle_mark().ok_or(Obstacle::Computing)?;
+    fn confirm_waits(&mut self, threads: &mut Threads, idle: Idle) -> Result<Vec<(u32, f64)>, Obstacle> {
         self.check_suspect(threads)?;
         if !threads.refresh() {
             return Err(Obstacle::Computing);
@@ -157,7 +158,7 @@ impl<'a> Jumper<'a> {
             }
         }
 
-        if threads.has_other_children() || self.setup.clock.idle_mark() != Some(idle_mark) {
+        if threads.has_other_children() || self.setup.clock.idle() != Some(idle) {
             return Err(Obstacle::Computing);
         }
         Ok(deadlines)
