@@ -48,6 +48,54 @@ fn list_of_the_same_kind_is_not_left_out() {
 }
 
 #[test]
+fn numbered_instructions_beside_the_tasks_are_not_left_out() {
+    let text = "# Plan\n## Backend\n1. Add the API\n2. Write the migration\n3. Update the docs\n## Other\n\
+        | id | task | status |\n|--|--|--|\n| T1 | Design | todo |\n| T2 | Build | todo |\n";
+    assert_eq!(offered_counts(text), [2, 5, 3]);
+}
+
+#[test]
+fn work_of_the_same_form_under_a_title_like_criteria_is_not_left_out() {
+    let boxes = "# Tasks\n## 1. Api\n- [ ] a\n- [ ] b\n## 2. Ui\n- [ ] c\n## 3. Quality gates\n- [ ] d\n- [ ] e\n";
+    assert_eq!(offered_counts(boxes), [3, 5, 2]);
+
+    let head = "| id | task | status |\n|--|--|--|\n";
+    let rows = format!(
+        "## Build\n{head}| T1 | a | todo |\n| T2 | b | todo |\n## Acceptance testing\n{head}| U1 | c | todo |\n"
+    );
+    assert_eq!(offered_counts(&rows), [2, 3, 1]);
+}
+
+#[test]
+fn next_steps_do_not_hide_the_numbered_items_before_them() {
+    let text = "# Status\n## Priority issues\n### 1. A hang\n### 2. The back button\n### 3. Lost data\n\
+        ## Next steps\n1. Test the release\n2. Fix the issues above\n";
+    assert_eq!(offered_counts(text), [2, 5, 3]);
+}
+
+#[test]
+fn variable_in_brackets_is_no_tick() {
+    assert_eq!(titles("# TODO\n- Plot sin(x)\n- Trace (x, y)\n- Zoom [x]\n"), "Plot sin(x) Trace (x, y)");
+}
+
+#[test]
+fn story_that_lists_its_tasks_gets_a_question() {
+    let text = "## Story 1: Read\n### Tasks\n- a\n- b\n## Story 2: Write\n### Tasks\n- c\n- d\n- e\n";
+    assert_eq!(offered_counts(text), [2, 5]);
+}
+
+#[test]
+fn lists_are_read_as_people_type_them() {
+    assert_eq!(titles("Sprint\n======\n[x] a\n[] b\n[ ] c\n- [ ] d\n"), "b c d");
+    assert_eq!(titles("# TODO\n* a\n* b\n# Wishes\n* c\n# Won't do\n* d\n# DONE\n* e\n"), "a b c");
+    assert_eq!(titles("# TODO\n- a\n- b (done 3 Nov)\n- c (fixed width)\n"), "a c (fixed width)");
+
+    let sections = "# Ideas\n## Data\n- a\n- b\n## Screens\n- c\n";
+    let refusal = Plan::parse("p.md", sections.as_bytes(), ReadOptions::default()).unwrap_err().to_string();
+    assert!(refusal.contains("--tasks-at 3,6 takes the 3 list items"), "{refusal}");
+}
+
+#[test]
 fn priorities_are_not_the_numbers_of_steps() {
     let text = "### P1 - Crashes\n- [ ] P1: a\n- [ ] P1: b\n### P2 - Wording\n- [ ] P2: c\n- [ ] P2: d\n";
     assert_eq!(read(text).tasks().len(), 4);

@@ -42,6 +42,10 @@ pub(super) fn on_line(line: &str) -> Option<SizeNote> {
 
 /// Parses one note, such as `20 min`, `est. 1h` or `12 calls`. Returns `None` for text that is not about a size.
 pub(super) fn parse(text: &str) -> Option<SizeNote> {
+    // "3M" counts millions or months.
+    if text.trim().strip_suffix('M').is_some_and(|count| count.ends_with(|last: char| last.is_ascii_digit())) {
+        return None;
+    }
     let text = text.to_lowercase().replace(['*', '_', '`'], "");
     let text = text.trim();
     if let Some(calls) = text.strip_suffix("calls").or(text.strip_prefix("calls:")) {

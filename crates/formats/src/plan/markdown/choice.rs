@@ -11,6 +11,7 @@ use crate::plan::draft::{Candidate, Draft};
 use crate::plan::format::MAX_TASK_LISTS;
 use crate::plan::markdown::candidates::{Reason, has_task_id, reads_as_tasks};
 use crate::plan::markdown::describe::describe;
+use crate::plan::markdown::left_out::{self, is_accounted_for};
 use crate::plan::markdown::sets::{self, TaskSet};
 use crate::plan::markdown::status::StatusReader;
 use crate::plan::markdown::{Outline, OutlineKind, nesting, rivals, words};
@@ -38,7 +39,7 @@ pub(in crate::plan) fn choose(draft: &mut Draft, file: &str, outline: &Outline<'
 
     let lists = separate_lists(outline, &sets);
     // A to-do file without marked tasks is read as one flat list.
-    if is_todo_file(file)
+    if (is_todo_file(file) || words::names_tasks(outline.nodes[outline.title].text))
         && lists.iter().all(|list| outline.nodes[list.nodes[0]].label.is_none() && list.reason == Reason::Context)
         && let Some(items) = sets::whole_list(outline)
     {
@@ -91,11 +92,6 @@ fn separate_lists(outline: &Outline<'_>, sets: &[TaskSet]) -> Vec<TaskList> {
     lists
 }
 
-/// Returns true if each of the `nodes` is one of the `tasks`, lies within one, or contains one.
-fn is_accounted_for(outline: &Outline<'_>, tasks: &[usize], nodes: &[usize]) -> bool {
-    nodes.iter().all(|&node| outline.is_covered(tasks, node) || !outline.below(node, tasks).is_empty())
-}
-
 /// Returns the readings between which the user may have to choose. It is empty if there is only one.
 fn candidates(outline: &Outline<'_>, sets: &[TaskSet], chosen: &TaskList, others: &[TaskList]) -> Vec<Candidate> {
     let own_line = line_of(outline, &chosen.nodes);
@@ -111,6 +107,11 @@ fn candidates(outline: &Outline<'_>, sets: &[TaskSet], chosen: &TaskList, others
             alike.extend(has_work.then(|| line_of(outline, &other.nodes)));
         } else if is_rival(outline, chosen, other) {
             options.push(vec![line_of(outline, &other.nodes)]);
+        }
+    }
+    for line in left_out::find(outline, sets, &chosen.nodes) {
+        if !alike.contains(&line) && !options.contains(&vec![line]) {
+            alike.push(line);
         }
     }
     options.extend(rivals::find(outline, &chosen.nodes).into_iter().map(|node| vec![outline.nodes[node].line]));
@@ -212,12 +213,27 @@ fn report_no_tasks(draft: &mut Draft, file: &str, outline: &Outline<'_>, sets: &
     });
     let line = lists.max_by_key(|set| (set.first(outline).label.is_some(), set.nodes.len()));
     let line = line.map(|set| set.first(outline).line);
-    let hint = match line.and_then(|line| Some((line, sets::at_line(outline, sets, line)?))) {
-        Some((line, tasks)) => format!("{line} takes the {}", describe(outline, &tasks)),
-        None => "LINE takes the headings or list items like the one on that line".to_owned(),
-    };
+    let options = vec![Vec::from_iter(line), first_lines_of_lists(outline)];
+    let mut hints = Vec::new();
+    for Candidate { lines, description } in describe_options(outline, sets, options) {
+        let lines: Vec<String> = lines.iter().map(u32::to_string).collect();
+        hints.push(format!("{} takes the {description}", lines.join(",")));
+    }
+    hints.dedup();
+    if hints.is_empty() {
+        hints.push("LINE takes the headings or list items like the one on that line".to_owned());
+    }
+    let hint = hints.join(", and --tasks-at ");
     let expected = "checkboxes (- [ ] ..), numbered headings or steps, or a table with an id column";
     draft.error(file, 0, format!("no tasks found; --tasks-at {hint}"), expected);
+}
+
+/// Returns the line of each list in a file that is nothing but lists, if `--tasks-at` can take them all.
+fn first_lines_of_lists(outline: &Outline<'_>) -> Vec<u32> {
+    let items = sets::whole_list(outline).unwrap_or_default();
+    let lists = items.chunk_by(|&one, &next| outline.nodes[one].parent == outline.nodes[next].parent);
+    let lines: Vec<u32> = lists.map(|list| outline.nodes[list[0]].line).collect();
+    if lines.len() <= MAX_TASK_LISTS { lines } else { Vec::new() }
 }
 
 /// Drops checkboxes that repeat earlier tasks.

@@ -19,6 +19,7 @@ pub(super) mod entries;
 mod files;
 mod graphs;
 mod label;
+mod left_out;
 mod lists;
 mod markers;
 pub(super) mod names;
@@ -534,6 +535,10 @@ fn nesting_rank(content: &str, kind: LineKind, indent: usize, start: Option<Node
 fn classify<'a>(content: &'a str, kind: LineKind, indent: usize, series: &HeadingSeries<'_>) -> Option<NodeStart<'a>> {
     let item = without_bullet(content);
     if let Some((mark, text)) = item.and_then(checkbox) {
+        return Some(NodeStart { kind: OutlineKind::Checkbox, mark, text });
+    }
+    // A box without a bullet must be a plain one, because `[a]` or `[*]` can start any line.
+    if let Some((mark @ ("" | "x" | "X"), text)) = checkbox(content).filter(|(_, text)| !text.is_empty()) {
         return Some(NodeStart { kind: OutlineKind::Checkbox, mark, text });
     }
     if let LineKind::Heading(level) = kind {

@@ -26,9 +26,16 @@ pub(super) fn find(outline: &Outline<'_>, tasks: &[usize]) -> Vec<usize> {
 fn finer_list(outline: &Outline<'_>, tasks: &[usize]) -> Option<usize> {
     let nodes = &outline.nodes;
     let phases: Vec<usize> = tasks.iter().copied().filter(|&task| nodes[task].is_heading()).collect();
-    // A list in `Task 2` only holds its details.
-    if 2 * phases.len() <= tasks.len() || words::is_task_prefix(nodes[phases[0]].prefix()) {
+    if 2 * phases.len() <= tasks.len() {
         return None;
+    }
+    // A list in `Task 2` only holds its details, but a story may list its tasks.
+    let prefix = nodes[phases[0]].prefix();
+    if words::is_task_prefix(prefix) {
+        let mut within = phases.iter().flat_map(|&phase| phase + 1..nodes[phase].end);
+        let is_listed =
+            |node: usize| !phases.contains(&nodes[node].parent) && words::names_tasks(nodes[nodes[node].parent].text);
+        return within.find(|&node| words::is_story_prefix(prefix) && is_listed(node));
     }
 
     let mut boxes = phases.iter().flat_map(|&phase| outline.below(phase, &outline.checkboxes)).copied();

@@ -98,7 +98,7 @@ pub(super) fn at_line(outline: &Outline<'_>, sets: &[TaskSet], line: u32) -> Opt
         return None;
     }
     let siblings = lists::siblings(outline, node);
-    (siblings.len() > 1).then_some(siblings)
+    (siblings.len() > 1 || is_item(&outline.nodes[node])).then_some(siblings)
 }
 
 /// Returns the line of the first row of a table, if `line` is in the table's header.

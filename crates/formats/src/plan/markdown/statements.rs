@@ -210,8 +210,10 @@ impl StatedOrder {
 
         // "Do not start Phase 3 before Phase 2" means the opposite of its marker, so a negated part is not a subject.
         // "don" is the first word of "don't".
-        let mut parts =
-            text[..first.start].split([':', '：']).filter(|part| !words::mentions("not|never|don|cannot", part));
+        // The sentence of the marker comes first, because an earlier one may be about other tasks.
+        let sentences = text[..first.start].rsplit(". ");
+        let parts = sentences.flat_map(|sentence| sentence.split([':', '：']));
+        let mut parts = parts.filter(|part| !words::mentions("not|never|don|cannot", part));
         let subjects = parts.find_map(|part| {
             let found = mentions_in_list(names, part, ROOT).found;
             (!found.is_empty()).then_some(found)

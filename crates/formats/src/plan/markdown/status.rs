@@ -23,6 +23,9 @@ const CONDITIONS: &str = "when|after|once|until|if|before|requires|needs|depends
 const FUTURE: &str = "future|future work|future phase|deferred|postponed|later|post mvp|post launch|out of scope";
 /// Words that may follow a word of `FINISHED` in a remark, as in "(fixed in v2)".
 const REMARK_CONTINUATIONS: &str = "in|on|this|via";
+/// Words that start a date in such a remark, as in "(done 3 Nov)".
+const DATES: &str = "today|yesterday|last|jan|january|feb|february|mar|march|apr|april|may|jun|june|jul|july|aug|august|\
+    sep|sept|september|oct|october|nov|november|dec|december";
 /// The text before a colon can be a status label if it has fewer bytes than this.
 const STATUS_LABEL_BYTES: usize = 40;
 
@@ -199,7 +202,9 @@ fn is_marked_finished(title: &str) -> bool {
         return true;
     }
 
-    let has_mark = title.split(REMARK_STARTS).any(states_completion) || remarks(title).any(is_finished_remark);
+    let has_mark = title.split(REMARK_STARTS).any(states_completion)
+        || remarks(title).any(is_finished_remark)
+        || title.split_whitespace().any(|word| word.eq_ignore_ascii_case("[x]"));
     has_mark && !words::mentions(TITLE_NEGATIONS, title)
 }
 
@@ -226,6 +231,8 @@ fn is_future_remark(remark: &str) -> bool {
 fn is_finished_remark(remark: &str) -> bool {
     let remark = remark.split([')', ']', ',']).next().unwrap_or(remark);
     let mut words = words::split(remark).filter(|word| word.starts_with(char::is_alphabetic));
-    words.next().is_some_and(|word| word == "x" || words::is_listed(FINISHED, &word))
-        && words.next().is_none_or(|word| words::is_listed(REMARK_CONTINUATIONS, &word))
+    words.next().is_some_and(|word| words::is_listed(FINISHED, &word))
+        && words
+            .next()
+            .is_none_or(|word| words::is_listed(REMARK_CONTINUATIONS, &word) || words::is_listed(DATES, &word))
 }

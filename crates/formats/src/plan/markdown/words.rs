@@ -6,7 +6,8 @@ use crate::plan::markdown::label::Label;
 
 /// Sections that are not work, wherever the phrase occurs in the title.
 const NOT_WORK: &str = "criteria|acceptance|definition of done|done when|success metrics|risk|risks|open questions|\
-    out of scope|non goals|not doing|references|appendix|table of contents|alternatives|quality gate|quality gates|\
+    out of scope|non goals|not doing|won t do|wont do|will not do|won t fix|wontfix|not planned|\
+    references|appendix|table of contents|alternatives|quality gate|quality gates|\
     readiness|self review|rollback|decision log|testing strategy|test strategy|test plan|testing plan|\
     testing checklist|test checklist|verification checklist|validation checklist|review checklist|qa checklist|\
     manual testing|manual verification|manual tests|manual qa|test scenarios|test cases|constitution check|rationale|\
@@ -205,6 +206,10 @@ pub(super) fn is_task_prefix(prefix: &str) -> bool {
 /// Returns true if a prefix numbers something other than tasks, such as requirements or risks.
 pub(super) fn is_other_prefix(prefix: &str) -> bool {
     is_listed(NOT_TASK_PREFIX, &noun(prefix)) || is_listed(NOT_WORK_PREFIX, &noun(prefix))
+}
+
+pub(super) fn is_story_prefix(prefix: &str) -> bool {
+    is_listed("story|us", &noun(prefix))
 }
 
 pub(super) fn is_stage_prefix(prefix: &str) -> bool {
