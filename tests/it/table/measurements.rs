@@ -424,3 +424,12 @@ fn fit_reads_a_no_break_space_as_a_space() {
     let pasted = table.replacen("old code", "old\u{a0}code", 1).replace("team size", "team\u{202f}size");
     assert_eq!(reading(&pasted, ""), reading(table, ""));
 }
+
+#[test]
+fn title_of_a_column_says_how_its_times_are_written() {
+    for (title, seconds) in [("Wall time (mm:ss)", 2400.0), ("Wall time (h:mm)", 144_000.0)] {
+        let table = format!("agents,{title},Cost,Notes / 1,40:00,$1.20,baseline / 2,21:10,$1.25, / 4,12:05,$1.41,");
+        let fitted = fit(&table, "--format json").json();
+        assert_eq!((fitted["y"].as_str(), fitted["points"][0]["measured"].as_f64()), (Some(title), Some(seconds)));
+    }
+}

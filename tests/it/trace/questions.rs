@@ -169,6 +169,38 @@ fn further_tokens_get_a_question_unless_the_total_accounts_for_them() {
 }
 
 #[test]
+fn calls_are_found_under_the_names_of_benchmarks_and_without_a_split_of_tokens() {
+    let calls = pool(4);
+    let benchmark = table(&calls, "arrival_ts,ttft_ms,e2e_ms,finish", |call| {
+        format!("{:.3},120,{:.0},stop", call.start, 1000.0 * call.seconds)
+    });
+    assert_near(&replay(&benchmark)["runs"][0]["recorded_s"], total_time(&calls), 0.01);
+
+    let bill = table(&calls, "Timestamp,Model,Tokens,Cost", |call| format!("{:.3},gpt-4.1,300,0.01", call.end()));
+    assert_eq!(sum_of_roles(&replay(&bill), "calls"), 60);
+}
+
+#[test]
+fn cache_hits_are_left_out_only_if_they_are_far_quicker_than_other_calls() {
+    let calls_with_hits_of = |milliseconds: u32| {
+        let log = table(&pool(4), &format!("task,start,end_to_end_latency_ms,cache_hit,{TOKENS}"), |call| {
+            let is_hit = call.number % 3 == 0;
+            format!("t{},{:.3},{},{is_hit},{USAGE}", call.number, call.start, if is_hit { milliseconds } else { 180 })
+        });
+        sum_of_roles(&replay(&log), "calls")
+    };
+    assert_eq!([calls_with_hits_of(2), calls_with_hits_of(140)], [40, 60]);
+}
+
+#[test]
+fn error_in_a_column_of_successes_is_a_failure() {
+    let log = log(&format!("ok,{TOKENS}"), |call| {
+        format!("{},{USAGE}", if call.number == 7 { "error:max_turns" } else { "ok" })
+    });
+    assert_eq!(failures(&replay(&log)), 1);
+}
+
+#[test]
 fn running_totals_get_a_question() {
     let log = log(TOKENS, |call| format!("gpt-4.1,{},{}", 1000 * (call.number + 1), 100 * (call.number + 1)));
 
@@ -176,6 +208,19 @@ fn running_totals_get_a_question() {
 
     let inputs: Vec<u64> = answers.iter().map(|answer| sum_of_roles(answer, "input_tokens")).collect();
     assert_eq!(inputs, [60_000, 1_830_000]);
+}
+
+#[test]
+fn batches_that_are_logged_as_they_end_are_no_running_totals() {
+    let calls = (0..60).map(|number| {
+        let start = EPOCH + f64::from(number / 20 * 11);
+        Call { number, worker: 0, start, seconds: 0.5 * f64::from(number % 20 + 1) }
+    });
+    let log = table(&calls.collect::<Vec<_>>(), &format!("start,duration_s,task,{TOKENS}"), |call| {
+        format!("{},{},t{},gpt-4.1,1000,{}", call.start, call.seconds, call.number, 100.0 * call.seconds)
+    });
+
+    assert_eq!(sum_of_roles(&replay(&log), "input_tokens"), 60_000);
 }
 
 #[test]

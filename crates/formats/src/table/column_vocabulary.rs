@@ -178,7 +178,7 @@ static NAMES: &[(ColumnRole, NameScope, &[&str])] = &[
     ]),
     (ColumnRole::Error, NameScope::CallTable, &["error", "errortype", "errorcode", "errorname", "exceptiontype"]),
     (ColumnRole::FirstChunk, NameScope::CallTable, &[
-        "ttft", "timetofirsttoken", "timetofirstchunk", "firsttokenlatency", "firstchunk",
+        "ttft", "ttfc", "timetofirsttoken", "timetofirstchunk", "firsttokenlatency", "firstchunk",
         "genairesponsetimetofirstchunk", "prefilltime",
     ]),
     (ColumnRole::Id, NameScope::CallTable, &[

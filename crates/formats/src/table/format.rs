@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use crate::problem::Problems;
-use crate::table::cells::{DataTable, PARQUET};
+use crate::table::cells::{CellValue, DataTable, PARQUET};
 use crate::table::encoding::{self, UTF8_MARK};
 #[cfg(feature = "parquet")]
 use crate::table::parquet_table;
@@ -78,6 +78,21 @@ pub fn read(file: &SourceFile, wanted: &[String], context: &mut ImportContext) -
 
 /// Like [`read`], but prose and lists become cells that can be compared, instead of empty ones.
 pub(crate) fn read_comparable(file: &SourceFile, wanted: &[String], context: &mut ImportContext) -> DataTable {
+    let mut table = read_cells(file, wanted, context);
+    for (column, name) in wanted.iter().enumerate() {
+        if let Some(unit) = super::units::of_clock(name) {
+            table.replace(column, |cell| match cell {
+                CellValue::Text(text) if text.matches(':').count() == 1 && !text.contains(char::is_alphabetic) => {
+                    CellValue::Text(format!("{text} {unit}").into())
+                }
+                other => other.clone(),
+            });
+        }
+    }
+    table
+}
+
+fn read_cells(file: &SourceFile, wanted: &[String], context: &mut ImportContext) -> DataTable {
     match TableFormat::infer(&file.bytes) {
         TableFormat::Csv => {
             as_csv(file, context).map(|file| text::read_csv(&file, wanted, context)).unwrap_or_default()

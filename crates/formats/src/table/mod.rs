@@ -42,7 +42,7 @@ mod sized_title;
 mod source;
 pub mod summary_figures;
 mod survey;
-pub(crate) mod team_runs;
+pub mod team_runs;
 mod text;
 pub mod timestamp;
 pub mod totals;

@@ -14,7 +14,7 @@ pub(crate) const COMMANDS: &str = "brooks fit FILE finds the scaling law of such
 const WORKER_COUNT_RANK: u8 = 4;
 
 /// Returns a sentence that says why the rows are runs of teams, if they are.
-pub(crate) fn evidence(file: &SourceFile) -> Option<String> {
+pub fn evidence(file: &SourceFile) -> Option<String> {
     // Problems of the file are not reported here.
     let mut discarded = ImportContext::default();
     let titles = format::names(file, &mut discarded)?;

@@ -32,6 +32,17 @@ pub(crate) fn stated_in(words: &[String]) -> Option<TimeUnit> {
     TimeUnit::from_word(last_word)
 }
 
+/// Returns the unit of the first field of cells such as `40:00`, if the name of a time says `mm:ss` or `h:mm`.
+pub(super) fn of_clock(name: &str) -> Option<&'static str> {
+    let name = name.to_lowercase();
+    if name.contains("m:ss") && !name.contains("h:mm") {
+        return Some("min");
+    }
+    // A time of day is written like a duration.
+    let is_duration = has_any(&words(&name), "duration elapsed runtime wall took");
+    (is_duration && name.contains("h:mm") && !name.contains("m:ss")).then_some("h")
+}
+
 /// Returns the unit that follows `stem` in a name: `ms` for `durationms` and `durationinms`. Both are folded, so they
 /// have only lower-case letters and digits.
 pub(crate) fn after_stem(name: &str, stem: &str) -> Option<TimeUnit> {

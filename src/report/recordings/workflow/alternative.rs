@@ -31,9 +31,9 @@ fn may_be_chains(answer: &WorkflowSweep) -> bool {
 
 /// Gives both answers in the place of the advice, if that would rest on calls that may form chains.
 pub(super) fn both_answers(answer: &WorkflowSweep) -> Option<String> {
-    let row = answer.best_unless_chained()?;
-    let workers = plural(answer.result.rows[row].agents, "worker");
-    let independent = number::seconds(answer.result.rows[row].makespan()?.mean);
+    let both = answer.both_answers()?;
+    let workers = plural(both.workers, "worker");
+    let independent = number::seconds(both.independent_s);
     Some(format!(
         "No size is advised, because each call of a thread may need the one before. If the calls are independent, \
          {workers} take {independent}; add --columns as=pool."
@@ -45,13 +45,14 @@ pub(super) fn sentence(answer: &WorkflowSweep) -> Option<String> {
     let other = answer.alternative?;
     let proviso =
         if answer.is_changed || answer.states_limits || has_other_items(answer) { " without your changes" } else { "" };
-    let time = format!("{}{proviso}", number::seconds(other.seconds));
-
-    if answer.best_unless_chained().is_some() {
+    if let Some(both) = answer.both_answers() {
         return Some(format!(
-            "If they are not, it stays at {time}. To find out, run the program with brooks rehearse."
+            "If they are not, it stays at {}{proviso}. To find out, run the program with brooks rehearse.",
+            number::seconds(both.chained_s)
         ));
     }
+
+    let time = format!("{}{proviso}", number::seconds(other.seconds));
     let statement = if let Some(doubt) = other.doubt {
         let verb = if other.workers == 1 { "takes" } else { "take" };
         format!("{}, {} {verb} {time}", describe_doubt(doubt), plural(other.workers, "worker"))

@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::prediction::what_if::{RANGED, RecordedWorkflow, TimeRanges, WorkflowRow, WorkflowSweep};
+use crate::report::recordings::program_steps;
 use crate::report::recordings::reproduction::mark_unreliable;
 use crate::report::recordings::workflow::alternative;
 use crate::report::recordings::workflow::{application, pool, servers, suggestions};
@@ -58,6 +59,13 @@ fn range_columns(
     columns
 }
 
+/// Returns the figures of a program's steps, on the rows that have the recorded size.
+fn recorded_step_columns(answer: &WorkflowSweep) -> Vec<Series> {
+    let is_recorded = |row: usize| !answer.is_changed && answer.current_row() == Some(row);
+    let steps: Vec<_> = (0..answer.rows.len()).map(|row| is_recorded(row).then_some(&answer.program_steps)).collect();
+    program_steps::columns(&steps).into_iter().map(|(name, values)| Series::real(name, values.into_iter())).collect()
+}
+
 /// Returns the columns of any sweep, and then those of a workflow.
 pub(super) fn csv(answer: &WorkflowSweep, decided: &SweepAnswer<'_>) -> String {
     let mut series = rows::series(&answer.result);
@@ -72,6 +80,7 @@ pub(super) fn csv(answer: &WorkflowSweep, decided: &SweepAnswer<'_>) -> String {
     own.extend(bound_columns(answer));
     own.push(flag_column(answer, "overloaded", &WorkflowRow::is_overloaded));
     own.push(utilisation_column(answer));
+    own.extend(recorded_step_columns(answer));
     rows::set_columns(&mut series, own);
     rows::csv_head(&series) + &rows::csv_rows(&series)
 }

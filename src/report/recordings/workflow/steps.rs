@@ -63,12 +63,6 @@ fn sum<'a>(steps: impl Iterator<Item = &'a StepEntry>) -> StepTotal {
     steps.fold(StepTotal::default(), |sum, (_, total)| sum.plus(*total))
 }
 
-/// Returns the share of a request's time that halving a step saves, if that was simulated.
-fn saving(answer: &WorkflowSweep, step: &NamedStep) -> Option<f64> {
-    let (_, effect) = answer.diagnosis.as_ref()?.roles.iter().find(|(other, _)| other == step)?;
-    Some(effect.time.estimate.max(0.0))
-}
-
 /// Returns the step that costs the most, or that uses the most tokens if there are no prices. The first wins a tie.
 fn most_expensive(totals: &StepTotals) -> Option<&StepEntry> {
     let weight = |total: &StepTotal| if totals.has_prices { total.cost } else { total.tokens };
@@ -139,7 +133,7 @@ fn build_table(answer: &WorkflowSweep, totals: &StepTotals, max_rows: usize) -> 
     columns.extend(titles.map(|title| Column::number(title, title)));
     let mut table = Table::new(columns);
 
-    let request_seconds = answer.focus_row().and_then(|row| answer.rows[row].stats.mean());
+    let request_seconds = answer.row_of_savings().and_then(|row| answer.rows[row].stats.mean());
     let cells = |name: &str, kind: &str, total: StepTotal, saved_share: Option<f64>| {
         let saved_seconds = saved_share.zip(request_seconds).map(|(share, seconds)| share * seconds);
         vec![
@@ -156,7 +150,7 @@ fn build_table(answer: &WorkflowSweep, totals: &StepTotals, max_rows: usize) -> 
 
     let (named, rest) = select_steps(totals, overall, max_rows);
     for (step, total) in named {
-        table.push(cells(&step.name, kind_name(step), *total, saving(answer, step)));
+        table.push(cells(&step.name, kind_name(step), *total, answer.saving(step)));
     }
 
     let rest = sum(rest.into_iter());
@@ -189,8 +183,7 @@ pub(super) fn remarks(answer: &WorkflowSweep) -> Vec<String> {
 fn largest_steps(answer: &WorkflowSweep, totals: &StepTotals, measure: &str) -> Option<String> {
     let (step, total) = totals.steps.first()?;
     let overall = sum(totals.steps.iter());
-    let saving_clause =
-        saving(answer, step).map(|share| format!("; halving it saves {}", number::whole_percent(share)));
+    let saving_clause = answer.saving(step).map(|share| format!("; halving it saves {}", number::whole_percent(share)));
     let time = number::whole_percent(total.seconds / whole_time(answer, overall));
 
     Some(format!(

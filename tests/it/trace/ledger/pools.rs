@@ -32,6 +32,26 @@ fn a_possible_pool_is_doubted_at_any_sizes() {
 }
 
 #[test]
+fn threads_without_items_get_both_answers() {
+    for name in ["thread", "worker", "agent"] {
+        let mut rows = vec![format!("{name},start,end,input_tokens,output_tokens")];
+        for (thread, call) in (0..4).flat_map(|thread| (0..10).map(move |call| (thread, call))) {
+            let start = 2.01 * f64::from(call) + 0.1 * f64::from(thread);
+            rows.push(format!("t{thread},{start:.2},{:.2},500,{}", start + 2.0, 100 + (7 * call + thread) % 9));
+        }
+        let log = rows.join("\n");
+
+        assert!(answer("sweep", &log)["chosen"].as_array().unwrap().is_empty(), "{name}");
+        let screen = run("sweep", &log).done().replace('\n', " ");
+        for words in ["40 workers take 2.0 s", "--columns as=pool", "it stays at 20.4 s", "brooks rehearse"] {
+            assert!(screen.contains(words), "{screen}");
+        }
+        assert_near(&answer("sweep -n 40 --columns as=pool", &log)["rows"][0]["makespan_s.mean"], 2.0, 0.02);
+        assert_near(&answer("sweep -n 40 --columns as=requests", &log)["rows"][0]["makespan_s.mean"], 20.4, 0.02);
+    }
+}
+
+#[test]
 fn choosing_a_reading_settles_a_possible_pool() {
     let sweep = answer("sweep -n 8 --set workload.reading=independent", &without_roles(&calls()));
     assert!(alarms(&sweep).is_empty());

@@ -243,6 +243,14 @@ impl Header {
             || TaskOrder::deserialize(&pool["shape"]["recorded"]["order"]).is_ok_and(TaskOrder::is_sequential)
     }
 
+    /// Returns true for the first run of a table that names the worker of each call, but not its item.
+    #[doc(hidden)]
+    pub fn has_workers_without_items(&self) -> bool {
+        let Some(pool) = self.extra.get(TABLE_POOL) else { return false };
+        matches!(PoolDoubt::deserialize(&pool["doubt"]), Ok(PoolDoubt::NoItems))
+            && !pool["joining"]["worker_column"].is_null()
+    }
+
     /// Returns true for a run that `brooks record` has written.
     #[doc(hidden)]
     pub fn is_from_recorder(&self) -> bool {

@@ -16,8 +16,18 @@ const WORKER: &str = "worker";
 /// The index of the span under which pauses are reported.
 const PROGRAM_SPAN: Option<usize> = Some(0);
 
-/// Returns the steps of a pool. The workers of its largest stage share one role.
+/// Returns the steps of a pool. The roles are the steps of a recorded program, if it has several. Otherwise the workers
+/// of the largest stage share one role.
 pub(super) fn steps(trace: &Trace, stages: &[PoolStage]) -> FlatSteps {
+    let program_steps = trace.program_steps();
+    if program_steps.len() > 1 {
+        let mut roles = BTreeMap::new();
+        for step in &program_steps {
+            roles.extend(step.calls.iter().map(|call| (call.id.as_str(), step.name.as_str())));
+        }
+        return FlatSteps::new(trace, |call| roles.get(call.id.as_str()).copied().unwrap_or(WORKER));
+    }
+
     let main_calls = stages.iter().max_by_key(|stage| stage.tasks.len()).into_iter().flat_map(PoolStage::calls);
     let workers: BTreeSet<&str> = main_calls.map(|call| agent(trace, &trace.steps[call.step])).collect();
     let stems: BTreeSet<&str> = workers.iter().map(|name| role_stem(name)).collect();

@@ -304,7 +304,7 @@ pub fn optimal_with_rows(
 /// Fails if the advised team rests on an independence of calls that the recording does not show.
 fn check_independence(file: &ScenarioFile, result: &OptimalResult) -> Result<(), Problems> {
     let Some((runs, (_, team))) = file.recording().zip(result.advised()) else { return Ok(()) };
-    if !runs.relies_on_independence(team.agents) {
+    if !runs.relies_on_independence(team.agents) || file.root().get("workload.reading").is_some() {
         return Ok(());
     }
     let message = "the answer depends on whether each call of a thread needs the one before; brooks rehearse can tell";

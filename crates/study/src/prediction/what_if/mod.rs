@@ -31,9 +31,9 @@ pub use uncertainty::{BETWEEN_RUNS, PREDICTION_LOG_SD, PredictionInterval, RESAM
 pub use uncertainty::{REAL_RUN_LOG_SD, TEAMWORK_LOG_SD, range_of_real_run};
 pub(crate) use workflow::advise_rows;
 pub use workflow::{
-    AlternativeAnswer, Capacity, Doubt, FEWEST_FOR_INTERVAL, LoadTrial, MAX_ADVISED_FAILURES, NARROW, Overload, RANGED,
-    RecordedWorkflow, RecoveryChoice, RequestStats, SlotAdvice, SlotFindings, SlowRequests, SlowStep, Suggestion,
-    Suggestions, TOLERATED_FAILURES, TimeRanges, WorkflowChange, WorkflowRow, WorkflowSweep, is_same,
+    AlternativeAnswer, BothAnswers, Capacity, Doubt, FEWEST_FOR_INTERVAL, LoadTrial, MAX_ADVISED_FAILURES, NARROW,
+    Overload, RANGED, RecordedWorkflow, RecoveryChoice, RequestStats, SlotAdvice, SlotFindings, SlowRequests, SlowStep,
+    Suggestion, Suggestions, TOLERATED_FAILURES, TimeRanges, WorkflowChange, WorkflowRow, WorkflowSweep, is_same,
 };
 
 use crate::experiment::advice::{Mismatch, Subject};

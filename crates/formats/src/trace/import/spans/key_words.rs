@@ -45,7 +45,7 @@ pub(in crate::trace::import) fn token_field(key: &str) -> Option<SpanField> {
     let words = words_of_count(key)?;
     let has = |list| has_any(&words, list);
     let is_input = has("in input prompt");
-    let is_output = has("out output completion candidates generated response");
+    let is_output = has("out output completion candidates generated response reply");
     // These words mark a subset of the tokens that no field stands for, as in `uncached_input_tokens` or
     // `image_tokens`.
     let is_other_category = has("no non miss uncached 5m 1h text image video prediction tool system embedding");

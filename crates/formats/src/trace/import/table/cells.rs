@@ -133,6 +133,7 @@ impl MappedTable<'_> {
         let is_unsuccessful = is_false(self.cell(row, StepField::Success));
         error_in_cell(self.cell(row, StepField::Error))
             .or_else(|| statuses::error_in(self.cell(row, StepField::Status)))
+            .or_else(|| statuses::error_in(self.cell(row, StepField::Success)))
             .or_else(|| self.api_failures.error(row).map(str::to_owned))
             .or_else(|| (is_unsuccessful || self.is_named_as_failure(row)).then(|| "error".to_owned()))
     }

@@ -32,9 +32,17 @@ pub(super) fn check(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>]) {
     if calls.first().zip(calls.last()).is_some_and(|(first, last)| last.end < first.start) {
         calls.reverse();
     }
-    let questions =
-        [running_totals(source, &calls), running_clock(source, groups).or_else(|| different_clocks(source, &calls))];
+    let clock = running_clock(source, groups);
+    let totals = running_totals(source, &calls).filter(|_| clock.is_some() || !end_in_order_of_length(&calls));
+    let questions = [totals, clock.or_else(|| different_clocks(source, &calls))];
     source.questions.borrow_mut().extend(questions.into_iter().flatten());
+}
+
+/// Returns true if the calls were mostly sent together and logged as they ended, so that the longer replies come later.
+fn end_in_order_of_length(calls: &[&TimedRow]) -> bool {
+    let overlap_and_grow =
+        |pair: &&[&TimedRow]| pair[1].start < pair[0].end && pair[1].end - pair[1].start > pair[0].end - pair[0].start;
+    4 * calls.windows(2).filter(overlap_and_grow).count() > 3 * calls.len()
 }
 
 /// Looks at the output, because the prompts of a conversation grow too.

@@ -58,7 +58,9 @@ pub(crate) fn lone_duration(head: &Head<'_>) -> Option<String> {
 
 /// Returns true if the bytes mention a model or tokens. The fragment `odel` matches both `model` and `Model`.
 fn mentions_calls(bytes: &[u8]) -> bool {
-    ["odel", "tok", "Tok", "llm", "LLM"].iter().any(|word| memchr::memmem::find(bytes, word.as_bytes()).is_some())
+    ["odel", "tok", "Tok", "llm", "LLM", "ttft"]
+        .iter()
+        .any(|word| memchr::memmem::find(bytes, word.as_bytes()).is_some())
 }
 
 fn has_several_rows(file: &SourceFile, context: &mut ImportContext) -> bool {
@@ -88,10 +90,18 @@ fn may_list_calls(file: &SourceFile, names: &[String], context: &mut ImportConte
 }
 
 /// Returns true if the rows, or the lists inside them, are calls with a model and tokens.
-fn has_priced_calls(head: &Head<'_>, file: &SourceFile, guesses: &Guesses, context: &mut ImportContext) -> bool {
+fn has_priced_calls(
+    head: &Head<'_>,
+    file: &SourceFile,
+    names: &[String],
+    guesses: &Guesses,
+    context: &mut ImportContext,
+) -> bool {
     let is_json = TableFormat::infer(head.start) == TableFormat::Json;
     let is_list = !is_json || head.path.ends_with("jsonl") || has_several_rows(file, context);
-    let can_price_rows = is_list && guesses.can_price();
+    let has =
+        |field| !guesses.of(field).is_empty() || (field == StepField::TotalTokens && map::lone_total(names).is_some());
+    let can_price_rows = is_list && map::can_price(has);
     can_price_rows || nested::from_lists(file, nested::is_priced_call, context).is_some()
 }
 
@@ -125,7 +135,7 @@ fn sniff_log(head: &Head<'_>, head_names: Vec<String>, is_other_format: fn(&Head
         return Some(LOG_EVIDENCE);
     }
 
-    has_priced_calls(head, &file, &columns.guesses, ignored).then_some(WITHOUT_DURATIONS)
+    has_priced_calls(head, &file, &names, &columns.guesses, ignored).then_some(WITHOUT_DURATIONS)
 }
 
 /// Evidence for a log that can only be priced. Summaries, pilots and plans can have such columns too.

@@ -41,7 +41,7 @@ const REUSABLE_ID_WORDS: &str = "task turn question query";
 const OTHER_WORK_WORDS: &str = "retrieval retrieve search embed embedding rerank tool db";
 /// Column names that are tried after the common names of each field, the best first. They are folded, and also match
 /// the last part of a nested name.
-const EXTRA_NAMES: [(StepField, &str); 11] = [
+const EXTRA_NAMES: [(StepField, &str); 12] = [
     (
         StepField::Run,
         "requestid reqid correlationid invocationid executionid workflowid workflowrunid pipelineid jobid queryid turnid \
@@ -56,10 +56,14 @@ const EXTRA_NAMES: [(StepField, &str); 11] = [
         StepField::Kind,
         "eventtype event eventname type kind spantype spankind runtype steptype recordtype calltype action operation name msg",
     ),
-    (StepField::Start, "started starttimeutc startts tsstart tstart loggedat calledat recordedat created eventtime at"),
+    (
+        StepField::Start,
+        "started began when starttimeutc startts tsstart tstart loggedat calledat recordedat created eventtime at",
+    ),
     (StepField::End, "ended finished endts tsend tend"),
     // The empty list makes `listed_meanings` try the common names of the field.
     (StepField::Tool, ""),
+    (StepField::FirstChunk, ""),
     (StepField::Success, "success ok succeeded"),
     (StepField::Tier, "servicetier"),
     (StepField::Provider, "provider llmprovider customllmprovider"),
@@ -163,11 +167,17 @@ impl Guesses {
         self.0.values().flatten().map(|column| &column.name)
     }
 
-    /// Returns true if a column names a model or counts tokens.
+    /// Returns true if a column names a model, counts tokens, or has the time to the first token.
     pub(super) fn has_model_or_tokens(&self) -> bool {
-        [StepField::Model, StepField::InputTokens, StepField::OutputTokens, StepField::TotalTokens]
-            .iter()
-            .any(|field| !self.of(*field).is_empty())
+        [
+            StepField::Model,
+            StepField::InputTokens,
+            StepField::OutputTokens,
+            StepField::TotalTokens,
+            StepField::FirstChunk,
+        ]
+        .iter()
+        .any(|field| !self.of(*field).is_empty())
     }
 
     /// Returns true if the columns show calls that can be priced, even without their durations.
@@ -191,6 +201,14 @@ impl Guesses {
             }
         }
 
+        // A column such as `finish` may hold the reason why a reply ended.
+        let is_word = |column: &MappedColumn| {
+            table
+                .first_value(column)
+                .and_then(CellValue::text)
+                .is_some_and(|text| text.chars().all(char::is_alphabetic))
+        };
+        map.retain(|field, column| *field != StepField::End || column.is_explicit || !is_word(column));
         remap_tool_to_agent(table, map);
         remap_end_to_duration(table, map);
     }
@@ -482,12 +500,14 @@ fn names_duration(all_words: &[String], last_words: &[String]) -> bool {
     let has_duration_word = has_any(all_words, "latency duration elapsed took runtime");
     let is_time_taken = has_any(last_words, "time")
         && has_any(last_words, "taken spent execution exec processing inference generation response llm wall");
-    let has_call_word = has_any(last_words, "time llm call api model total wall dur generation inference response");
+    let has_call_word =
+        has_any(last_words, "time llm call api model total wall dur generation inference response service e2e");
     let has_unit = last_words.iter().any(|word| units::unambiguous(word).is_some());
     let is_call_with_unit = has_unit && (has_call_word || last_words.len() == 1);
     let is_minimum = has_any(last_words, "min") && units::stated_in(last_words) != Some(TimeUnit::Minute);
+    let qualifiers = last_words.get(3..).filter(|_| last_words[..3] == ["end", "to", "end"]).unwrap_or(last_words);
     (has_duration_word || is_time_taken || is_call_with_unit)
-        && !has_any(last_words, NOT_WHOLE_CALL_WORDS)
+        && !has_any(qualifiers, NOT_WHOLE_CALL_WORDS)
         && !is_minimum
 }
 
@@ -514,7 +534,8 @@ fn may_name_request(all_words: &[String], last_words: &[String]) -> bool {
 /// Returns the start or the end for the words of a time stamp, such as `ts_iso` or `response_created_at`.
 fn stamp_field(words: &[String]) -> Option<StepField> {
     const STAMPS: &str = "ts date datetime asctime at utc iso unix start started end ended";
-    const FILLERS: &str = "time call llm api request response log event created sent finished epoch local";
+    const FILLERS: &str =
+        "time call llm api request response log event created sent finished arrival submit submitted epoch local";
     let is_known =
         |word: &[String]| has_any(word, STAMPS) || has_any(word, FILLERS) || units::unambiguous(&word[0]).is_some();
     let has_only_stamp_words = has_any(words, STAMPS) && words.chunks(1).all(is_known);

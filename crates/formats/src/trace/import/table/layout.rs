@@ -440,10 +440,7 @@ fn map_lone_total(names: &[String], guesses: &Guesses, mapping: &Mapping, map: &
         return;
     }
 
-    let total = ["totaltokens", "tokens", "tokensused", "tokencount"]
-        .into_iter()
-        .find_map(|wanted| names.iter().find(|name| map::plain(name) == wanted));
-    if let Some(name) = total
+    if let Some(name) = map::lone_total(names)
         && map.values().all(|column| column.name != *name)
     {
         map.insert(

@@ -249,6 +249,12 @@ fn unused_column(
     })
 }
 
+/// Returns a column such as `tokens_used`, which has the total if no column has the input or the output.
+pub(super) fn lone_total(names: &[String]) -> Option<&String> {
+    let wanted = ["totaltokens", "tokens", "tokensused", "tokencount"];
+    wanted.into_iter().find_map(|wanted| names.iter().find(|name| plain(name) == wanted))
+}
+
 /// Returns true if calls can be billed from the fields for which `has` is true. That takes input and output
 /// tokens with a model or a time stamp, or any count of tokens with both.
 pub(super) fn can_price(has: impl Fn(StepField) -> bool) -> bool {

@@ -124,7 +124,7 @@ pub(super) fn store_reading(
     if let Some(kind) = mapping.stated_kind {
         first.header.set_stated_kind(kind);
         if !is_forced {
-            return;
+            return keep_chains_of_workers(source, runs, has_only_ends, traces);
         }
     }
 
@@ -173,6 +173,32 @@ pub(super) fn store_reading(
         source.ask(question);
     }
     store_decision(source.has(StepField::Task), decision, runs, traces);
+}
+
+/// If a table of one job names workers but no items, and is said not to be a pool, each worker follows a chain.
+fn keep_chains_of_workers(source: &MappedTable<'_>, runs: &[RunRows], has_only_ends: bool, traces: &mut [Trace]) {
+    let may_be_pool = traces.len() == 1
+        && !source.has(StepField::Task)
+        && source.has_ends()
+        && obstacle_in_columns(source).is_none()
+        && steps(traces).all(is_independent_call);
+    if !may_be_pool {
+        return;
+    }
+    let mut table = call_table(source, runs, has_only_ends, traces);
+    let workers = table.decide().filter(|decision| decision.items.is_none()).and_then(|decision| decision.workers);
+    let Some(name) = workers.map(|column| column.name.clone()) else { return };
+
+    // The chains are the independent tasks of a pool.
+    table.is_forced = true;
+    table.columns.retain(|column| column.name == name);
+    table.columns[0].used_as = LabelUse::Task;
+    table.columns[0].is_stated = true;
+    if let Some(decision) = table.decide() {
+        set_tasks(&mut traces[0], listed_labels(&table.columns[0], table.calls.len(), true));
+        traces[0].header.set_stated_kind(StatedKind::Pool);
+        store_decision(true, decision, runs, traces);
+    }
 }
 
 /// Returns true if the runs are a pool whose tasks follow each other evenly.

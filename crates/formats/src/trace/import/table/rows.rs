@@ -498,8 +498,20 @@ impl MappedTable<'_> {
 
     /// Removes the calls that a cache of the client answered.
     fn drop_cached(&self, groups: &mut [Vec<TimedRow>], context: &mut ImportContext) {
-        let cached: usize =
-            groups.iter_mut().map(|rows| self.remove_rows(rows, Removal::CacheHit, |row| self.is_cached(row))).sum();
+        if !self.has(StepField::CacheHit) || !self.has_ends() {
+            return;
+        }
+
+        // A marked call that is not far quicker than the others only hit a cache of the server.
+        let calls = groups.iter().flatten().filter(|row| row.event.kind == RowKind::Call);
+        let mut others: Vec<Time> =
+            calls.filter(|row| !self.has_cache_mark(row)).map(|row| row.end - row.start).collect();
+        others.sort_unstable();
+        let quarter = others.get(others.len() / 2).map(|typical| Time::from_us(typical.as_us() / 4));
+        let limit = quarter.map_or(SLOWEST_CACHE, |quarter| quarter.min(SLOWEST_CACHE));
+        let is_cached = |row: &TimedRow| self.has_cache_mark(row) && row.end - row.start <= limit;
+
+        let cached: usize = groups.iter_mut().map(|rows| self.remove_rows(rows, Removal::CacheHit, is_cached)).sum();
         if cached > 0 {
             let calls = plural(cached, "call");
             let name = self.column(StepField::CacheHit);
@@ -510,11 +522,10 @@ impl MappedTable<'_> {
         }
     }
 
-    fn is_cached(&self, row: &TimedRow) -> bool {
+    fn has_cache_mark(&self, row: &TimedRow) -> bool {
         let mark = self.text(row.event.row, StepField::CacheHit);
         let is_marked = mark.is_some_and(|mark| mark == "1" || mark.eq_ignore_ascii_case("true"));
-        // A slow call with this mark only hit the provider's prompt cache.
-        is_marked && row.event.kind == RowKind::Call && self.has_ends() && row.end - row.start < SLOWEST_CACHE
+        is_marked && row.event.kind == RowKind::Call
     }
 
     /// Warns of calls whose tokens are only in the column of totals.

@@ -17,6 +17,8 @@ pub struct GraphWarnings {
     pub guesses: Vec<GuessedFanOut>,
     /// True if calls are read as chains, but may have queued for a pool of slots, and the user has chosen no ordering.
     pub may_have_pools: bool,
+    /// True if the user has set `workload.reading`.
+    pub(super) is_order_stated: bool,
     /// Set if branches started notably later than the graph allows, which suggests a missing dependency. Holds the mean
     /// delay of a request in seconds, and the role that waited longest.
     pub late_starts: Option<(f64, String)>,
@@ -36,6 +38,7 @@ impl GraphWarnings {
         GraphWarnings {
             guesses: if uses_likely_ordering { find_guessed_fan_outs(runs) } else { Vec::new() },
             may_have_pools: ordering.is_none() && runs.may_have_pools(),
+            is_order_stated: ordering.is_some(),
             late_starts: find_late_starts(runs, negligible_s),
             retries: if has_user_set_retry_time { None } else { find_retries(runs, negligible_s) },
         }

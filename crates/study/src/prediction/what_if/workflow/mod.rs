@@ -51,7 +51,7 @@ use crate::experiment::{PointResult, Sweep, SweepResult};
 use crate::prediction::what_if::Reproduction;
 use crate::problem::Problems;
 use crate::scaling::proportion::MAJORITY;
-use crate::scenario::{Baseline, Node, RecordedRuns, ResolvedWorkflow, ScenarioFile, StepTotals, TEAM_SIZE};
+use crate::scenario::{Baseline, NamedStep, Node, RecordedRuns, ResolvedWorkflow, ScenarioFile, StepTotals, TEAM_SIZE};
 use crate::trace::BillCheck;
 use crate::trace::ledger::Ledger;
 use crate::trace::pool::{FittedLimit, WorkerPool};
@@ -126,6 +126,14 @@ pub struct WorkflowSweep {
 pub struct GustafsonCheck {
     pub items: [u32; 2],
     pub seconds: [f64; 2],
+}
+
+/// The time of a job whose threads may either take independent tasks or follow chains.
+pub struct BothAnswers {
+    /// The best number of workers if the calls are independent.
+    pub workers: u32,
+    pub independent_s: f64,
+    pub chained_s: f64,
 }
 
 impl WorkflowSweep {
@@ -215,7 +223,7 @@ impl WorkflowSweep {
             return;
         }
 
-        if self.is_unreproduced() || self.depends_on_unknown_sharing() || self.best_unless_chained().is_some() {
+        if self.is_unreproduced() || self.depends_on_unknown_sharing() || self.both_answers().is_some() {
             self.withhold_advice();
         }
         self.suggestions = self.suggest(question);
@@ -233,10 +241,20 @@ impl WorkflowSweep {
         self.pool().is_none() || rows.any(|(row, point)| point.agents >= best_size && row.range().is_some())
     }
 
-    /// Returns a best row that is only faster than the recording if the calls of a thread do not form a chain.
-    pub fn best_unless_chained(&self) -> Option<usize> {
-        let runs = self.workflow.recording().filter(|_| self.alternative.is_some())?;
-        self.best_rows().find(|&row| runs.relies_on_independence(self.result.rows[row].agents))
+    /// Returns both answers if the advice depends on whether the calls of a thread form a chain.
+    pub fn both_answers(&self) -> Option<BothAnswers> {
+        let (runs, other) = self.workflow.recording().zip(self.alternative)?;
+        let size = |row: usize| self.result.rows[row].agents;
+        let best = self.best_rows().find(|&row| runs.relies_on_independence(size(row)));
+        if self.pool().is_some() {
+            let independent_s = self.result.rows[best?].makespan()?.mean;
+            return Some(BothAnswers { workers: size(best?), independent_s, chained_s: other.seconds });
+        }
+
+        let may_be_pool = self.graph_warnings.may_have_pools && runs.relies_on_independence(other.workers);
+        let is_open = !self.graph_warnings.is_order_stated && (best.is_some() || may_be_pool);
+        let chained_s = self.recorded.as_ref()?.stats.mean()?;
+        is_open.then_some(BothAnswers { workers: other.workers, independent_s: other.seconds, chained_s })
     }
 
     /// Marks the sizes beyond the log of a pool. Only the rows of a sweep come with that mark.
@@ -261,12 +279,28 @@ impl WorkflowSweep {
         })
     }
 
+    /// Returns the row to which [`WorkflowSweep::saving`] applies. It is that of the suggestions, so that both agree.
+    pub fn row_of_savings(&self) -> Option<usize> {
+        self.suggestions.as_ref().map(|suggestions| suggestions.row).or_else(|| self.focus_row())
+    }
+
+    /// Returns the share of a request's time that halving a step saves, if that was simulated.
+    pub fn saving(&self, step: &NamedStep) -> Option<f64> {
+        let effects = match &self.suggestions {
+            Some(suggestions) => &suggestions.halved_steps,
+            None => &self.diagnosis.as_ref()?.roles,
+        };
+        let (_, effect) = effects.iter().find(|(other, _)| other == step)?;
+        Some(effect.time.estimate.max(0.0))
+    }
+
     /// Tries single changes on the current row. A higher concurrency is among them only if no row's time is in doubt.
     fn suggest(&self, question: Question<'_>) -> Option<Suggestions> {
         let row = self.current_row().filter(|&row| !self.rows[row].has_growing_queue())?;
         let has_doubts = self.rows.iter().any(|row| row.range().is_some());
         // The table of a pool already shows its larger sizes.
-        let higher_concurrency = if has_doubts || self.pool().is_some() { None } else { self.concurrency_above(row) };
+        let offers_none = has_doubts || self.pool().is_some() || self.both_answers().is_some();
+        let higher_concurrency = if offers_none { None } else { self.concurrency_above(row) };
         Suggestions::new(question, (row, &self.rows[row]), &self.result.rows[row], higher_concurrency)
     }
 
