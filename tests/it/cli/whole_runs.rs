@@ -132,6 +132,13 @@ fn start_up_that_grows_with_the_size_counts_in_advice_and_estimates() {
 }
 
 #[test]
+fn one_slow_start_is_not_extended_to_larger_sizes() {
+    let answer = sweep(&series(&[(2, 0.25), (4, 0.75)]), "-n 12");
+
+    assert_times(&column(&answer, "makespan_s.mean"), &[12.25, 6.75, 2.75]);
+}
+
+#[test]
 fn check_fails_time_outside_the_calls_only_above_its_noise() {
     // A start-up of 3 s may rise by 0.5 s plus half of its length.
     for (before_s, now_s, code) in [(0.1, 0.5, 0), (0.1, 1.1, 1), (3.0, 4.9, 0), (3.0, 5.2, 1), (9.0, 0.1, 0)] {

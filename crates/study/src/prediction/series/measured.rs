@@ -249,7 +249,9 @@ impl MeasuredSeries {
 
         let from = small.figures.outside_seconds;
         let to = large.figures.outside_seconds;
-        let rise = if size < large.size { to - from } else { clear_rise(from, to) };
+        // Extending the line multiplies its noise, so this takes stronger evidence than the advice does.
+        let is_followed = size < large.size || to - from > noise_outside_calls(from);
+        let rise = if is_followed { to - from } else { 0.0 };
         to + rise * (f64::from(size) - f64::from(large.size)) / f64::from(large.size - small.size)
     }
 
