@@ -12,6 +12,7 @@ Every reply has 100 input tokens, 60 of them cached, and 20 output tokens. Words
 
 A request with the key `canned` gets that value as its reply, or as its events if it is a list. It is not logged.
 A path that starts with /moved is redirected to the rest of it, and one that starts with /tool accepts any body.
+One that starts with /later is answered with a 303, after which a GET fetches the canned reply.
 """
 
 from __future__ import annotations
@@ -137,11 +138,20 @@ class Handler(BaseHTTPRequestHandler):
     disable_nagle_algorithm = True
     server: ModelServer
 
+    def do_GET(self) -> None:
+        request = json.loads(self.server.waiting[self.path.removeprefix("/result")])
+        self.send_canned(request["canned"])
+
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers["content-length"]))
         path = self.path.partition("?")[0]
         if path.startswith("/moved"):
             self.send_head(307, {"location": path.removeprefix("/moved"), "content-length": "0"})
+            return
+        if path.startswith("/later"):
+            self.server.waiting[path] = body
+            time.sleep(LATENCY_S)
+            self.send_head(303, {"location": f"/result{path}", "content-length": "0"})
             return
         if path.startswith("/tool"):
             self.send_json(202, {"stored": len(body)})
@@ -228,6 +238,8 @@ class ModelServer(ThreadingHTTPServer):
         self.url = f"http://127.0.0.1:{self.server_port}"
         # The model of each request, in order of arrival.
         self.models: list[str] = []
+        # The requests whose replies have yet to be fetched, by their paths.
+        self.waiting: dict[str, bytes] = {}
         self._bodies: set[bytes] = set()
         threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
 

@@ -3,6 +3,7 @@
 import json
 
 import pytest
+from model_server import LATENCY_S, Json
 from recording import Recorder, Result
 from rehearsing import REPLIES, Rehearser
 
@@ -148,6 +149,82 @@ def test_followed_redirect_is_not_a_call(recorder: Recorder, language: str) -> N
     rows = recorder.run_cleanly(program(recorder, language, python, node)).rows
 
     assert {(row["status"], row["attempt"]) for row in rows} == {(200, 1)}
+
+
+def test_reply_behind_a_303_belongs_to_its_call(recorder: Recorder) -> None:
+    source = """
+        import httpx, requests
+        path = "/later/v1/chat/completions"
+        canned = dict(usage=dict(prompt_tokens=9, completion_tokens=2))
+        httpx.post(URL + path, json=body("httpx", canned=canned), follow_redirects=True)
+        requests.post(URL + path, json=body("requests", canned=canned))
+        urllib.request.urlopen(URL + path, json.dumps(body("urllib", canned=canned)).encode()).read()
+    """
+    rows = recorder.run(recorder.python(source)).rows
+
+    assert [(row["model"], row["status"], row["input_tokens"]) for row in rows] == [
+        (client, 200, 9) for client in ("httpx", "requests", "urllib")
+    ]
+    assert all(row["duration_s"] >= LATENCY_S for row in rows)
+
+
+@LANGUAGES
+def test_call_that_timed_out_times_out_again(rehearser: Rehearser, language: str) -> None:
+    python = """
+        try:
+            urllib.request.urlopen(CHAT, json.dumps(body("hangs")).encode(), timeout=1)
+        except TimeoutError:
+            ask("fallback")
+    """
+    node = """
+        await fetch(CHAT, { ...post("hangs"), signal: AbortSignal.timeout(1000) })
+          .catch(async () => (await fetch(CHAT, post("fallback"))).text());
+    """
+    command = program(rehearser, language, python, node)
+    recorded, rehearsed = rehearser.record(command), rehearser.rehearse(command)
+
+    for result in (recorded, rehearsed):
+        assert [(row["model"], row["status"]) for row in result.rows] == [("hangs", "error"), ("fallback", 200)]
+
+
+def undici_program(recorder: Recorder, set_up: str) -> list[str]:
+    """Returns a program that makes four calls at once, after `set_up` has defined their `dispatcher`."""
+    source = f"""
+        import {{ Agent, ProxyAgent, setGlobalDispatcher }} from "undici";
+        let dispatcher;
+        {set_up};
+        const ask = async () => (await fetch(CHAT, {{ ...post("m"), dispatcher }})).text();
+        await Promise.all([ask(), ask(), ask(), ask()]);
+    """
+    return recorder.node(source)
+
+
+def most_at_once(rows: list[Json]) -> int:
+    middles = [row["start"] + row["duration_s"] / 2 for row in rows]
+    return max(sum(row["start"] <= at <= row["start"] + row["duration_s"] for row in rows) for at in middles)
+
+
+def test_wait_for_a_connection_of_undici_is_not_part_of_the_call(rehearser: Rehearser) -> None:
+    command = undici_program(rehearser, "dispatcher = new Agent({ connections: 1 })")
+
+    assert most_at_once(rehearser.record(command).rows) == 1
+    assert most_at_once(rehearser.rehearse(command, "--call-time", "100x").rows) == 1
+
+
+@pytest.mark.parametrize(
+    "set_up",
+    [
+        "dispatcher = new Agent({ connections: 1, allowH2: true, pipelining: 100 })",
+        "setGlobalDispatcher(new ProxyAgent(process.env.HTTPS_PROXY))",
+    ],
+    ids=["http2", "proxy"],
+)
+def test_stand_in_is_reached_without_the_limits_of_the_way_to_the_provider(rehearser: Rehearser, set_up: str) -> None:
+    command = undici_program(rehearser, f"if (process.argv.includes('set-up')) {set_up}")
+    rehearser.record(command)
+    rows = rehearser.rehearse([*command, "set-up"], "--call-time", "100x").rows
+
+    assert most_at_once(rows) == 4
 
 
 def test_aiohttp_resolves_paths_against_its_base_url(rehearser: Rehearser) -> None:

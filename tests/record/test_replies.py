@@ -135,6 +135,12 @@ def test_batches_and_background_responses_are_named(recorder, language):
     assert "saw no request" not in result.stderr
 
 
+def test_compaction_is_named(recorder, language):
+    result = post(recorder, language, ("/v1/responses/compact", {"model": "m", "input": "SECRET", "canned": {}}))
+
+    assert "warning: the program asked a model for a compaction" in result.stderr
+
+
 def test_advisor_is_named(recorder, language):
     advisor = {"type": "advisor_message", "model": "claude-opus-5", "input_tokens": 5000, "output_tokens": 300}
     result = post(recorder, language, claude_stream({"input_tokens": 9}, {"output_tokens": 2, "iterations": [advisor]}))

@@ -134,7 +134,7 @@ pub(crate) struct FitArgs {
     #[command(flatten)]
     pub page: PageArgs,
     /// Bootstrap resamples for the interval of the peak
-    #[arg(long, default_value_t = 2000, value_parser = TypedCount(clap::value_parser!(u32).range(0..=1_000_000)))]
+    #[arg(long, default_value_t = crate::experiment::measured_curves::RESAMPLES, value_parser = TypedCount(clap::value_parser!(u32).range(0..=1_000_000)))]
     pub resamples: u32,
 }
 

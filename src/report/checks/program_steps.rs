@@ -10,7 +10,7 @@ use crate::report::render::number;
 pub(super) fn causes(run: &RunComparison, allows_better: bool, place: &str) -> Vec<String> {
     let describe = |StepCause { name, figure, values: [before, now] }| {
         let change = if before == 0.0 {
-            format!("{} {} instead of none", number::count(f64::ceil(now) as u64), noun(figure))
+            format!("{} 0 -> {}", noun(figure), number::count(f64::ceil(now) as u64))
         } else {
             format!("{} {}", noun(figure), number::signed_percent(now / before - 1.0, 0))
         };

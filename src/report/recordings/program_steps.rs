@@ -86,8 +86,8 @@ pub(crate) fn describe_changes<'a>(runs: impl Iterator<Item = &'a ProgramSteps>)
             StepChange::Prompt => {
                 format!("the prompts of {list} have changed since the recording, so the real replies may differ")
             }
-            StepChange::New if is_one => format!("the new step {list} has borrowed the replies of another"),
-            StepChange::New => format!("the new steps {list} have borrowed the replies of others"),
+            StepChange::New if is_one => format!("{list} is new, and has borrowed the replies of another step"),
+            StepChange::New => format!("{list} are new, and have borrowed the replies of other steps"),
         });
     }
     sentences

@@ -80,6 +80,20 @@ fn series_has_its_steps_in_every_format() {
 }
 
 #[test]
+fn steps_are_the_roles_of_a_sweep() {
+    for (names, judge) in [(&["debate", "judge"], "judge"), (&["team.py:16", "team.py:17"], "team_py_17")] {
+        let log = Debate { names, ..DEBATE }.log(&[8]).replace(r#""rehearsed":"exact","#, "");
+        let folder = project(&[("job.jsonl", &log)]);
+
+        let sweep =
+            run(&folder, &format!("sweep job.jsonl -n 8 --set roles.{judge}.time_factor=3 --format json")).json();
+        assert_eq!(sweep["rows"][0]["makespan_s.mean"], 6.0);
+        let table = run(&folder, "sweep job.jsonl -n 8 --format csv").done();
+        assert!(table.contains(&format!(",step.{}.time_share", names[1])), "{table}");
+    }
+}
+
+#[test]
 fn single_run_has_its_steps_in_replay_and_sweep() {
     let folder = project(&[("job.jsonl", &DEBATE.log(&[8]).replace(r#""rehearsed":"exact","#, ""))]);
 

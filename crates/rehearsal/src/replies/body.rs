@@ -9,7 +9,7 @@ use crate::trace::model::Usage;
 
 /// The keys under which an API repeats the request. Most belong to OpenAI's Responses API. Ollama's `context` and
 /// vLLM's `prompt_` keys hold the tokens of the prompt.
-const ECHOED_KEYS: [&str; 13] = [
+const ECHOED_KEYS: [&str; 17] = [
     "instructions",
     "system_instruction",
     "input",
@@ -23,6 +23,10 @@ const ECHOED_KEYS: [&str; 13] = [
     "prompt_token_ids",
     "prompt_logprobs",
     "texts",
+    "environment",
+    "response_format",
+    "labels",
+    "webhook_config",
 ];
 /// The keys under which an event of a stream holds the whole reply.
 pub(super) const REPLY_KEYS: [&str; 2] = ["response", "interaction"];
@@ -85,10 +89,12 @@ pub(super) fn without_echo(body: &str) -> (String, Usage) {
         if !is_named_event {
             blank_echo(event);
         }
+        blank_found_tools(event);
         errors::blank_messages(event);
         for key in REPLY_KEYS {
             if let Some(reply) = event.get_mut(key) {
                 blank_echo(reply);
+                blank_found_tools(reply);
                 errors::blank_messages(reply);
             }
         }
@@ -114,6 +120,33 @@ fn blank_echo(part: &mut Value) {
     if let Some(choice) = part.get_mut("tool_choice").filter(|choice| choice.is_object()) {
         *choice = json!("required");
     }
+}
+
+/// The items of a tool search repeat the definitions of the request's tools, with their addresses and credentials.
+fn blank_found_tools(part: &mut Value) {
+    let items = match part.get_mut("output") {
+        Some(Value::Array(items)) => items.as_mut_slice(),
+        _ => part.get_mut("item").map(std::slice::from_mut).unwrap_or_default(),
+    };
+    for item in
+        items.iter_mut().filter(|item| item["type"] == "tool_search_output" || item["type"] == "additional_tools")
+    {
+        item["tools"] = json!([]);
+    }
+}
+
+/// Removes the prompt that a completion repeats under `echo`, from the start of each text.
+pub(super) fn without_prompt(body: &str, prompts: &[&str]) -> String {
+    edit_events(body, &mut |event| {
+        for choice in event.get_mut("choices").and_then(Value::as_array_mut).into_iter().flatten() {
+            let text = choice["text"].as_str().unwrap_or_default();
+            if let Some(own) = prompts.iter().find_map(|prompt| text.strip_prefix(prompt)) {
+                choice["text"] = own.into();
+                // These list the tokens of the prompt too.
+                choice["logprobs"] = Value::Null;
+            }
+        }
+    })
 }
 
 /// Returns the token counts of a reply.

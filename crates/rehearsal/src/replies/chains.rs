@@ -19,14 +19,20 @@ pub(super) struct Link {
     can_be_continued: bool,
 }
 
+/// Returns the id of the reply that a request continues.
+pub(super) fn previous_reply(body: &Value) -> Option<&str> {
+    let places =
+        [&body["previous_response_id"], &body["previous_interaction_id"], &body["thread"]["previous_message_id"]];
+    places.into_iter().find_map(Value::as_str)
+}
+
 impl Link {
     pub(super) fn new(endpoint: &str, body: &Value) -> Link {
-        let previous = body["previous_response_id"].as_str().or(body["previous_interaction_id"].as_str());
         let conversation = body["conversation"].as_str().or(body["conversation"]["id"].as_str());
         Link {
-            previous: previous.map(str::to_owned),
+            previous: previous_reply(body).map(str::to_owned),
             conversation: conversation.map(str::to_owned),
-            can_be_continued: CHAINED_ENDPOINTS.contains(&endpoint),
+            can_be_continued: CHAINED_ENDPOINTS.contains(&endpoint) || body["thread"].is_object(),
         }
     }
 

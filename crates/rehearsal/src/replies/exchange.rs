@@ -10,10 +10,11 @@ use super::chains::{Chains, History, Link};
 use super::file::{Header, Reply, Run, VERSION};
 use super::hash::short_digest;
 use super::pace::Pace;
+use super::prompt_cache::{Prefixes, PromptCache, RecordedCache};
 use super::request::Request;
 use super::steps::collector::{RecordedRequest, StepCollector};
 use super::steps::recorded::StepPlace;
-use super::{body, dialect, errors, ids, masking};
+use super::{body, dialect, errors, ids, masking, shape, unanswered};
 use crate::trace::model::Usage;
 use crate::trace::recorder::{CallPlace, Frame, RecordedTotals};
 use crate::trace::secrets::Secrets;
@@ -58,7 +59,7 @@ impl Message {
         kept
     }
 
-    fn secrets(&self) -> Secrets {
+    fn secrets(&self, request: &Value) -> Secrets {
         let mut secrets = Secrets::default();
         secrets.add_address(&self.address);
         for (name, value) in &self.headers {
@@ -66,6 +67,10 @@ impl Message {
         }
         for (name, value) in &self.environment {
             secrets.add_variable(name, value);
+        }
+        // The definition of an MCP server holds its credentials.
+        for (name, value) in shape::definitions(request).into_iter().flat_map(shape::objects).flatten() {
+            secrets.add_field(name, value.as_str().unwrap_or_default());
         }
         secrets
     }
@@ -78,7 +83,10 @@ pub struct Exchange {
     duration_s: f64,
     request: RecordedRequest,
     link: Link,
+    prefixes: Prefixes,
     reply: Reply,
+    /// True if the program has given up the call, or lost its connection.
+    is_unanswered: bool,
     /// The names of the environment variables that may hold a key.
     variables: Vec<String>,
     secrets: Secrets,
@@ -89,7 +97,13 @@ impl Exchange {
     pub fn parse(salt: &str, message: &[u8]) -> Option<Exchange> {
         let message: Message = serde_json::from_slice(message).ok()?;
         let is_error_in_stream = message.status == "error_in_stream";
-        let status = if is_error_in_stream { 200 } else { u16::try_from(message.status.as_u64()?).ok()? };
+        let is_unanswered = message.status.is_string() && !is_error_in_stream;
+        let status = match message.status.as_u64() {
+            Some(status) => u16::try_from(status).ok()?,
+            None if is_error_in_stream => 200,
+            None if message.duration_s >= unanswered::MIN_WAIT_S => unanswered::GATEWAY_TIMEOUT,
+            None => return None,
+        };
         if status == RATE_LIMITED || !matches!(status, 200..300 | 400..600) {
             return None;
         }
@@ -98,13 +112,20 @@ impl Exchange {
         request.code.clone_from(&message.code);
 
         let is_error = status >= 400;
-        let (body, usage) = if is_error {
+        let (mut body, usage) = if is_error {
             (errors::failure(&message.reply), Usage::default())
         } else {
             body::without_echo(&message.reply)
         };
+        if request.body["echo"] == true {
+            let prompt = &request.body["prompt"];
+            let prompts = prompt.as_array().map_or(std::slice::from_ref(prompt), Vec::as_slice);
+            body = body::without_prompt(&body, &prompts.iter().filter_map(Value::as_str).collect::<Vec<_>>());
+        }
         let content_type = if is_error { "application/json" } else { &message.content_type };
-        let duration_s = rounded(message.duration_s);
+        let duration_s =
+            rounded(if is_unanswered { unanswered::due_after(message.duration_s) } else { message.duration_s });
+        let arrivals = if is_unanswered { &[][..] } else { &message.arrivals };
         let reply = Reply {
             model: request.model.clone(),
             exact: request.exact,
@@ -117,25 +138,29 @@ impl Exchange {
             content_type: content_type.replace(char::is_control, " "),
             first_byte_s: rounded(message.first_byte_s).min(duration_s),
             duration_s,
-            pace: Some(Pace::from_arrivals(&message.arrivals, &message.reply, duration_s)),
+            pace: Some(Pace::from_arrivals(arrivals, &message.reply, duration_s)),
             headers: message.kept_headers(),
             input_tokens: usage.input.unwrap_or(0),
             cached_tokens: usage.cache_read.unwrap_or(0),
+            cache: Some(RecordedCache { written_tokens: usage.cache_write.unwrap_or(0), known_bytes: 0 }),
             output_tokens: usage.output.unwrap_or(0),
             body,
             line: 0..0,
         };
-        let secrets = message.secrets();
+        let secrets = message.secrets(&request.body);
         let variables =
             message.environment.into_keys().filter(|name| name.ends_with("_KEY") || name.ends_with("_TOKEN"));
         let link = request.link.clone();
+        let prefixes = std::mem::take(&mut request.prefixes);
         let request = RecordedRequest::new(salt, request, &reply.body);
         Some(Exchange {
             start: message.start,
             duration_s: message.duration_s,
             request,
             link,
+            prefixes,
             reply,
+            is_unanswered,
             variables: variables.collect(),
             secrets,
         })
@@ -156,6 +181,44 @@ impl Exchange {
         {
             let history = History { turn: reply.turn, tokens: reply.input_tokens.saturating_add(reply.output_tokens) };
             chains.add(&self.link, &id, history);
+        }
+    }
+}
+
+/// Gives each unanswered call a reply of its step, if possible from the same turn. `first` is the position of the first
+/// reply in the file.
+fn fill_unanswered(exchanges: &mut [Exchange], places: &[CallPlace], first: usize) {
+    let step_of = |exchange: &Exchange| place_of(places, exchange.start, exchange.duration_s).map(|place| &place.step);
+    let mut answers = BTreeMap::new();
+    for (position, exchange) in exchanges.iter().enumerate().filter(|(_, exchange)| exchange.is_success()) {
+        for turn in [Some(exchange.reply.turn), None] {
+            answers.entry((step_of(exchange), exchange.reply.model.clone(), turn)).or_insert(position);
+        }
+    }
+
+    for position in 0..exchanges.len() {
+        let exchange = &exchanges[position];
+        let answer = |turn| answers.get(&(step_of(exchange), exchange.reply.model.clone(), turn));
+        if exchange.is_unanswered
+            && let Some(&other) = answer(Some(exchange.reply.turn)).or_else(|| answer(None))
+        {
+            let other = exchanges[other].reply.clone();
+            unanswered::fill(&mut exchanges[position].reply, &other, first + position);
+        }
+    }
+}
+
+/// Notes how much of each prompt the earlier calls had sent. The `exchanges` are in order of start.
+fn note_known_prefixes(exchanges: &mut [Exchange]) {
+    let uses_cache = exchanges.iter().any(|Exchange { reply, .. }| {
+        reply.cached_tokens > 0 || reply.cache.is_some_and(|cache| cache.written_tokens > 0)
+    });
+    let mut cache = PromptCache::default();
+    for Exchange { reply, prefixes, start, .. } in exchanges {
+        reply.cache.take_if(|_| !uses_cache || reply.failed);
+        if let Some(recorded) = &mut reply.cache {
+            recorded.known_bytes = cache.known_bytes(prefixes, *start);
+            cache.add(prefixes, *start + reply.first_byte_s);
         }
     }
 }
@@ -213,6 +276,8 @@ impl ReplyCollector {
         self.header.unreachable.extend(totals.unreachable.iter().map(|host| short_digest(&self.header.salt, host)));
 
         exchanges.sort_by(|one, other| one.start.total_cmp(&other.start));
+        fill_unanswered(&mut exchanges, places, self.replies.len());
+        note_known_prefixes(&mut exchanges);
         let mut requests = Vec::new();
         let mut chains = Chains::default();
         for mut exchange in exchanges {

@@ -11,6 +11,7 @@ use super::first_format::Hashes;
 use super::hash::{hex, short_digest};
 use super::output::Output;
 use super::pace::Pace;
+use super::prompt_cache::RecordedCache;
 use super::size::InputSize;
 use super::steps::recorded::{Step, StepPlace};
 use crate::trace::recorder::{LimitKind, starts_recording};
@@ -85,7 +86,7 @@ pub struct Reply {
     /// Format 1 lacks it.
     pub(super) size: Option<InputSize>,
     pub status: u16,
-    /// True for the status of an error, and for an error within a stream.
+    /// True for the status of an error, for an error within a stream, and for a call that the program has given up.
     pub(super) failed: bool,
     pub content_type: String,
     pub first_byte_s: f64,
@@ -97,6 +98,9 @@ pub struct Reply {
     pub(super) headers: BTreeMap<String, String>,
     pub(super) input_tokens: u32,
     pub(super) cached_tokens: u32,
+    /// Format 1 lacks it, and so does a run in which no call has used a cache.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) cache: Option<RecordedCache>,
     pub(super) output_tokens: u32,
     /// Empty in a file that has been read, because the bodies may not fit in memory.
     pub(super) body: String,

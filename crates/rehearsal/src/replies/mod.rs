@@ -34,6 +34,7 @@ mod playback;
 #[cfg(test)]
 mod playback_tests;
 mod prompt;
+mod prompt_cache;
 mod provider;
 mod request;
 mod shape;
@@ -42,6 +43,7 @@ mod steps;
 #[cfg(test)]
 mod tests;
 mod tokens;
+mod unanswered;
 
 pub use self::exchange::{Exchange, ReplyCollector};
 pub use self::file::{ReplyFile, ReplyFileError, Run, starts_replies};

@@ -9,6 +9,7 @@ use super::file::Reply;
 use super::forced_tool;
 use super::ids;
 use super::pace::{Pace, Piece};
+use super::prompt_cache::CacheUse;
 use super::request::Request;
 use super::tokens::Recount;
 use crate::trace::model::Usage;
@@ -17,6 +18,8 @@ use crate::trace::model::Usage;
 #[derive(Clone, Copy, Debug)]
 pub struct Fit {
     pub(super) input_tokens: u32,
+    /// Set if the call uses the cache in another way than the recorded one.
+    pub(super) cache_use: Option<CacheUse>,
     /// The number of the call, if the reply has been used before and so needs new ids.
     pub(super) reused_in: Option<usize>,
     /// The conversation, including this reply.
@@ -42,7 +45,8 @@ impl Playback {
 
         let mut body = stored.body;
         let is_other_request = request.exact != reply.exact || request.link.previous.is_some();
-        if is_other_request || fit.reused_in.is_some() || fit.input_tokens != reply.input_tokens {
+        let has_other_tokens = fit.input_tokens != reply.input_tokens || fit.cache_use.is_some();
+        if is_other_request || fit.reused_in.is_some() || has_other_tokens {
             body = fitted(&body, request, fit, reply);
         }
         let id = if request.link.can_be_continued() { body::first_of(&body, ids::reply_id) } else { None };
@@ -53,10 +57,10 @@ impl Playback {
 }
 
 fn fitted(body: &str, request: &Request, fit: Fit, reply: &Reply) -> String {
-    let is_shorter = fit.input_tokens < reply.input_tokens;
+    let may_change_writes = fit.input_tokens < reply.input_tokens || fit.cache_use.is_some();
     let recorded = Usage { input: Some(reply.input_tokens), cache_read: Some(reply.cached_tokens), ..Usage::default() };
-    // The cache writes are only in the body, and matter only if some of them are cut off.
-    let recount = Recount::new(if is_shorter { body::usage(body) } else { recorded }, fit.input_tokens);
+    let recorded = if may_change_writes { body::usage(body) } else { recorded };
+    let recount = Recount::new(recorded, fit.input_tokens, fit.cache_use, &request.body);
 
     body::edit_events(body, &mut |event| {
         recount.apply(event);

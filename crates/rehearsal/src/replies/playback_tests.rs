@@ -43,6 +43,8 @@ struct StandIn {
     text: String,
     file: ReplyFile,
     provider: Provider,
+    /// When the next call arrives.
+    now_s: f64,
 }
 
 impl StandIn {
@@ -67,12 +69,12 @@ impl StandIn {
         collector.write(&mut bytes).unwrap();
         let file = ReplyFile::read(&mut bytes.as_slice()).unwrap();
         let provider = Provider::new(&file, &RunConditions::as_recorded(1));
-        StandIn { path, text: String::from_utf8(bytes).unwrap(), file, provider }
+        StandIn { path, text: String::from_utf8(bytes).unwrap(), file, provider, now_s: 0.0 }
     }
 
     fn decide(&mut self, body: &Value) -> (Request, Decision) {
         let mut request = Request::new(SALT, self.path, body.to_string().as_bytes()).unwrap();
-        let decision = self.provider.decide(&self.file, &mut request, 0.0);
+        let decision = self.provider.decide(&self.file, &mut request, self.now_s);
         (request, decision)
     }
 
@@ -154,6 +156,95 @@ fn chain_keeps_its_turn_and_the_growth_of_its_history() {
         assert_eq!(third["previous_response_id"], second["id"]);
         assert_eq!([&second["usage"]["input_tokens"], &third["usage"]["input_tokens"]], [10_450, 10_900]);
     }
+}
+
+#[test]
+fn thread_that_the_provider_keeps_has_its_turns() {
+    let request = |previous: &Value| {
+        let mut request = chat("m", text(100));
+        request["thread"] = json!({ "previous_message_id": previous });
+        request
+    };
+    let mut calls = Vec::new();
+    let mut previous = Value::Null;
+    for (turn, input_tokens) in [100, 250].into_iter().enumerate() {
+        let usage = json!({ "input_tokens": input_tokens, "output_tokens": 50 });
+        let reply = json!({ "id": format!("msg_{turn}"), "usage": usage });
+        calls.push(call(&request(&previous), &reply, &[("start", turn.into())]));
+        previous = reply["id"].clone();
+    }
+    let mut stand_in = StandIn::new(MESSAGES, &calls);
+
+    let mut reply = Value::Null;
+    let inputs = [(); 4].map(|()| {
+        reply = stand_in.json(&request(&reply["id"]));
+        reply["usage"]["input_tokens"].as_u64().unwrap()
+    });
+    assert!(inputs.iter().zip([100, 250, 400, 550]).all(|(input, real)| input.abs_diff(real) <= 1), "{inputs:?}");
+}
+
+fn ticket(preamble: &str, number: usize) -> Value {
+    let mut request = chat("m", format!("ticket {number}"));
+    request["system"] = format!("{preamble}{}", text(2_000)).into();
+    request
+}
+
+/// Records four tickets at these seconds. Those that start after the first reply read the system prompt from the cache.
+fn recorded_tickets(path: &'static str, starts: [u32; 4]) -> StandIn {
+    let calls = starts.iter().enumerate().map(|(number, &start)| {
+        let read = if start > 0 { 2_000 } else { 0 };
+        let usage = if path == MESSAGES {
+            json!({ "input_tokens": 9, "cache_read_input_tokens": read, "cache_creation_input_tokens": 2_000 - read })
+        } else {
+            json!({ "prompt_tokens": 2_009, "prompt_tokens_details": { "cached_tokens": read } })
+        };
+        call(&ticket("", number), &json!({ "usage": usage }), &[("start", start.into())])
+    });
+    StandIn::new(path, &calls.collect::<Vec<_>>())
+}
+
+/// Sends 12 requests, `at_once` at a time, and returns how many read the cache and how many write it.
+fn reads_and_writes(mut stand_in: StandIn, at_once: usize, request: fn(usize) -> Value) -> (usize, usize) {
+    let mut counts = (0, 0);
+    for number in 0..12 {
+        stand_in.now_s = 2.0 * (number / at_once) as f64;
+        let usage = super::body::usage(&stand_in.json(&request(number)).to_string());
+        assert!(usage.input.unwrap().abs_diff(2_009) < 9, "{usage:?}");
+        counts.0 += usize::from(usage.cache_read == Some(2_000));
+        counts.1 += usize::from(usage.cache_write == Some(2_000));
+    }
+    counts
+}
+
+#[test]
+fn cache_is_read_only_after_an_earlier_call_has_sent_the_prefix() {
+    let same = |number| ticket("", number);
+    let with_own_start = |number| ticket(&format!("{number} "), number);
+    let in_turn = [0, 2, 4, 6];
+
+    assert_eq!(reads_and_writes(recorded_tickets(MESSAGES, in_turn), 1, same), (11, 1));
+    assert_eq!(reads_and_writes(recorded_tickets(MESSAGES, in_turn), 12, same), (0, 12));
+    assert_eq!(reads_and_writes(recorded_tickets(MESSAGES, in_turn), 1, with_own_start), (0, 12));
+    assert_eq!(reads_and_writes(recorded_tickets(MESSAGES, [0; 4]), 2, same), (10, 2));
+    assert_eq!(reads_and_writes(recorded_tickets(CHAT, in_turn), 4, same), (8, 0));
+    assert_eq!(reads_and_writes(recorded_tickets(CHAT, in_turn), 1, with_own_start), (0, 0));
+}
+
+#[test]
+fn found_tools_credentials_and_echoed_prompts_are_not_stored() {
+    let tool = json!({ "type": "mcp", "server_url": "https://SECRET.example", "authorization": "SECRET-token-1234" });
+    let item = json!({ "type": "tool_search_output", "tools": [tool] });
+    let request = json!({ "model": "m", "input": "find", "tools": [tool] });
+    let events =
+        [json!({ "type": "response.output_item.done", "item": item }), json!({ "response": { "output": [item] } })];
+    let replies = [json!({ "output": [item], "error": "SECRET-token-1234" }).to_string(), stream(&events)];
+    let stand_in = StandIn::new(RESPONSES, &replies.map(|reply| call(&request, &reply, &[])));
+    assert!(stand_in.text.contains("tool_search_output") && !stand_in.text.contains("SECRET"), "{}", stand_in.text);
+
+    let request = json!({ "model": "m", "prompt": "SECRET question", "echo": true });
+    let reply = json!({ "choices": [{ "text": "SECRET question, answered", "logprobs": { "tokens": ["SECRET"] } }] });
+    let stand_in = StandIn::new("/v1/completions", &[call(&request, &reply, &[])]);
+    assert!(stand_in.text.contains(", answered") && !stand_in.text.contains("SECRET"), "{}", stand_in.text);
 }
 
 #[test]

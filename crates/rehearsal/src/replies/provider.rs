@@ -9,6 +9,7 @@ use super::file::{ReplyFile, Run};
 use super::limiter::{Demand, Limiter, TypedLimits};
 use super::mismatch::Mismatch;
 use super::playback::{Fit, Playback};
+use super::prompt_cache::{CacheHabits, PromptCache};
 use super::request::Request;
 use super::tokens::TokenRates;
 use crate::trace::recorder::{RehearsedSteps, ReplyMatch};
@@ -70,6 +71,8 @@ pub struct Provider {
     call_time: f64,
     rates: TokenRates,
     chains: Chains,
+    cache: PromptCache,
+    cache_habits: CacheHabits,
     /// Whether each reply has been used.
     is_used: Vec<bool>,
     /// When the run started, in seconds since 1970.
@@ -88,6 +91,8 @@ impl Provider {
             stated: stated.collect(),
             rates: TokenRates::new(&file.replies),
             chains: Chains::default(),
+            cache: PromptCache::default(),
+            cache_habits: CacheHabits::new(&file.replies),
             is_used: vec![false; file.replies.len()],
             start_date_s: 0.0,
             answered: 0,
@@ -118,12 +123,13 @@ impl Provider {
 
         let reply = &file.replies[choice.reply()];
         let input_tokens = self.rates.input_tokens(reply, request);
+        let cache_use = self.cache_habits.other_use(reply, self.cache.known_bytes(&request.prefixes, now_s));
         let mut headers = Vec::new();
         if let Some(limiter) = self.typed.as_mut().or_else(|| self.stated.get_mut(&reply.model)) {
             let demand = Demand {
                 model: &reply.model,
                 input: input_tokens,
-                cached: reply.cached_tokens.min(input_tokens),
+                cached: cache_use.map_or(reply.cached_tokens, |other| other.read).min(input_tokens),
                 output: reply.output_tokens,
                 max_tokens: request.cap.unwrap_or(0),
                 duration_s: reply.duration_s * self.call_time,
@@ -136,9 +142,13 @@ impl Provider {
             }
         }
 
+        if reply.cache.is_some() {
+            self.cache.add(&request.prefixes, now_s + reply.first_byte_s * self.call_time);
+        }
         let was_used = std::mem::replace(&mut self.is_used[choice.reply()], true);
         let fit = Fit {
             input_tokens,
+            cache_use,
             reused_in: was_used.then_some(self.answered),
             history: History { turn: request.turn, tokens: input_tokens.saturating_add(reply.output_tokens) },
         };

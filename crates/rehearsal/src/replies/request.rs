@@ -2,11 +2,12 @@
 
 use serde_json::Value;
 
-use super::chains::Link;
+use super::chains::{Link, previous_reply};
 use super::hash::digest;
 use super::ids;
 use super::lenient::Document;
 use super::prompt::Prompt;
+use super::prompt_cache::Prefixes;
 use super::shape::{self, Shape};
 use super::size::InputSize;
 use crate::trace::recorder::Frame;
@@ -24,6 +25,7 @@ pub struct Request {
     pub(super) exact: u64,
     pub(super) shape: Shape,
     pub(super) prompt: Prompt,
+    pub(super) prefixes: Prefixes,
     /// The most tokens that the reply may have.
     pub(super) cap: Option<u32>,
     /// The number of the model's earlier turns in the conversation.
@@ -53,6 +55,7 @@ impl Request {
             exact: digest(&[salt, endpoint, model, &value.to_string()]),
             shape: Shape::new(salt, endpoint, model, &value),
             prompt: Prompt::new(salt, &value),
+            prefixes: Prefixes::new(model, &value),
             cap: shape::cap(&value),
             turn: turn(&value),
             link,
@@ -81,7 +84,7 @@ fn model_in(path: &str) -> Option<&str> {
 /// Counts the model's earlier turns. A history that the provider keeps counts as one, until `Chains` knows better.
 fn turn(body: &Value) -> u32 {
     let history = ["messages", "contents", "input"].into_iter().find_map(|key| body[key].as_array());
-    let mut turns = u32::from(body["previous_response_id"].is_string() || body["previous_interaction_id"].is_string());
+    let mut turns = u32::from(previous_reply(body).is_some());
     let mut follows_model = false;
     for item in history.into_iter().flatten() {
         // The Responses API has an item without a role for each thought and each tool call of a turn.

@@ -40,6 +40,7 @@ const SETTINGS: &[&str] = &[
     "enable_search",
     "enable_thinking",
     "encoding_format",
+    "fallbacks",
     "function_call",
     "guided_choice",
     "guided_regex",
@@ -53,6 +54,7 @@ const SETTINGS: &[&str] = &[
     "media_resolution",
     "modalities",
     "models",
+    "moderation",
     "n",
     "output_dimension",
     "output_dimensionality",
@@ -89,7 +91,7 @@ const SETTINGS: &[&str] = &[
     "web_search_options",
 ];
 /// Of these, only the presence counts, because the value is an id or a text.
-const SWITCHES: [&str; 2] = ["cached_content", "prediction"];
+const SWITCHES: [&str; 3] = ["cached_content", "compaction", "prediction"];
 /// For any other setting, `false` is the same as leaving it out.
 const TRUE_BY_DEFAULT: [&str; 3] = ["think", "enable_thinking", "parallel_tool_calls"];
 /// These name agents or tools, which are often numbered.

@@ -183,8 +183,38 @@ fn turns_are_counted_in_every_dialect() {
 }
 
 #[test]
-fn failure_is_played_once_unless_its_form_never_succeeded() {
-    let failed = with(call(&chat("one"), "{}"), "status", json!(500));
+fn failures_of_the_server_keep_their_share_of_a_larger_run() {
+    let item = |number: usize| chat(&format!("item {number}"));
+    let mut calls = vec![with(call(&item(0), "{}"), "status", json!(500))];
+    calls.extend((0..3).map(|number| call(&item(number), "{}")));
+    let mut rehearsal = Rehearsal::new(&calls);
+
+    let mut has_failed = |number| rehearsal.choose(&item(number)).unwrap().0 == 0;
+    let mut failures = 0;
+    for number in 0..30 {
+        if has_failed(number) {
+            failures += 1;
+            assert!(!has_failed(number));
+        }
+    }
+    assert_eq!(failures, 10);
+}
+
+#[test]
+fn call_that_was_given_up_gets_another_reply_after_that_time() {
+    let given_up =
+        |seconds: f64| with(with(call(&chat("slow"), ""), "status", json!("error")), "duration_s", json!(seconds));
+    let mut rehearsal = Rehearsal::new(&[given_up(0.01), given_up(7.0), call(&chat("quick"), r#"{"text":"done"}"#)]);
+
+    assert_eq!(rehearsal.file.replies().len(), 2);
+    assert_eq!(rehearsal.body(&chat("slow")), r#"{"text":"done"}"#);
+    assert!((7.2..8.0).contains(&rehearsal.file.replies()[0].duration_s));
+    assert_eq!(Rehearsal::new(&[given_up(7.0)]).file.replies()[0].status, 504);
+}
+
+#[test]
+fn refusal_is_played_once_unless_its_form_never_succeeded() {
+    let failed = with(call(&chat("one"), "{}"), "status", json!(400));
     let limited = with(call(&chat("one"), "{}"), "status", json!(429));
     let mut retried = Rehearsal::new(&[limited, failed.clone(), call(&chat("one"), "{}")]);
     let mut hopeless = Rehearsal::new(&[failed]);

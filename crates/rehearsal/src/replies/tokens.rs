@@ -10,7 +10,9 @@ use serde_json::Value;
 
 use super::body::USAGE_PLACES;
 use super::file::Reply;
+use super::prompt_cache::CacheUse;
 use super::request::Request;
+use super::shape::objects;
 use super::size::{BYTES_PER_TOKEN, InputSize};
 use crate::trace::model::Usage;
 
@@ -155,59 +157,71 @@ impl InputTokens {
 pub(super) struct Recount {
     before: InputTokens,
     after: InputTokens,
+    /// The key under which Anthropic counts this request's writes by their lifetime.
+    lifetime_key: &'static str,
 }
 
 impl Recount {
     /// Added tokens are fresh input. A shorter prompt loses its end first, and so its cached prefix last.
-    pub(super) fn new(recorded: Usage, input: u32) -> Recount {
+    pub(super) fn new(recorded: Usage, input: u32, cache_use: Option<CacheUse>, request: &Value) -> Recount {
         let read = i64::from(recorded.cache_read.unwrap_or(0));
         let written = i64::from(recorded.cache_write.unwrap_or(0));
         let before = InputTokens { fresh: i64::from(recorded.input.unwrap_or(0)) - read - written, written, read };
 
         let input = i64::from(input);
+        let (read, written) = cache_use.map_or((read, written), |other| (other.read.into(), other.written.into()));
         let read = read.min(input);
         let written = written.min(input - read);
-        Recount { before, after: InputTokens { fresh: input - read - written, written, read } }
+        let lasts_an_hour = cache_use.is_some()
+            && objects(request).iter().any(|fields| fields.get("ttl").is_some_and(|ttl| ttl == "1h"));
+        let lifetime_key = if lasts_an_hour { "ephemeral_1h_input_tokens" } else { "ephemeral_5m_input_tokens" };
+        Recount { before, after: InputTokens { fresh: input - read - written, written, read }, lifetime_key }
     }
 
     pub(super) fn apply(&self, event: &mut Value) {
         for place in USAGE_PLACES {
             if let Some(counts) = event.pointer_mut(place) {
                 let has_details = !place.is_empty();
-                self.apply_to_counts(counts, has_details);
+                self.apply_to_counts(counts, has_details, false);
             }
         }
     }
 
-    fn apply_to_counts(&self, counts: &mut Value, has_details: bool) {
+    /// `are_details` is true within an object that states the input.
+    fn apply_to_counts(&self, counts: &mut Value, has_details: bool, are_details: bool) {
         let Some(counts) = counts.as_object_mut() else { return };
         // Some servers fill the counts that an event does not state with zeros.
-        let states_input = counts.iter().any(|(key, count)| {
-            let key = key.as_str();
-            let is_input = PROMPT_COUNTS.contains(&key) || READ_COUNTS.contains(&key) || WRITE_COUNTS.contains(&key);
-            is_input && count.as_i64().is_some_and(|count| count > 0)
-        });
+        let states_input = are_details
+            || counts.iter().any(|(key, count)| {
+                let key = key.as_str();
+                let is_input =
+                    PROMPT_COUNTS.contains(&key) || READ_COUNTS.contains(&key) || WRITE_COUNTS.contains(&key);
+                is_input && count.as_i64().is_some_and(|count| count > 0)
+            });
 
         for (key, value) in counts {
             match value.as_i64() {
                 Some(count) if states_input => *value = self.count(key, count).max(0).into(),
-                None if has_details => self.apply_to_counts(value, has_details),
+                None if has_details => self.apply_to_counts(value, has_details, states_input),
                 _ => {}
             }
         }
     }
 
     fn count(&self, key: &str, count: i64) -> i64 {
-        let Recount { before, after } = *self;
+        let Recount { before, after, lifetime_key } = *self;
         let added = after.total() - before.total();
         let added_reads = after.read - before.read;
         match key {
             _ if PROMPT_COUNTS.contains(&key) && count < before.total() => count + after.fresh - before.fresh,
             _ if PROMPT_COUNTS.contains(&key) || TOTAL_COUNTS.contains(&key) => count.saturating_add(added),
+            _ if READ_COUNTS.contains(&key) && added_reads > 0 => after.read,
             _ if READ_COUNTS.contains(&key) => count.min(after.read),
             _ if WRITE_COUNTS.contains(&key) && before.written > 0 => {
                 count.saturating_mul(after.written) / before.written
             }
+            "cache_write_tokens" | "cache_creation_input_tokens" => count.max(after.written),
+            _ if key == lifetime_key => count.max(after.written),
             "prompt_cache_miss_tokens" => count.saturating_add(added - added_reads),
             _ => count,
         }

@@ -52,6 +52,7 @@ const HOOKS: &[(&str, &str)] = &[
     ("node/events.cjs", include_str!("hooks/node/events.cjs")),
     ("node/flows.cjs", include_str!("hooks/node/flows.cjs")),
     ("node/guard.cjs", include_str!("hooks/node/guard.cjs")),
+    ("node/dispatchers.cjs", include_str!("hooks/node/dispatchers.cjs")),
     ("node/redirects.cjs", include_str!("hooks/node/redirects.cjs")),
     ("node/replies.cjs", include_str!("hooks/node/replies.cjs")),
     ("node/sockets.cjs", include_str!("hooks/node/sockets.cjs")),

@@ -84,6 +84,10 @@ fn unrecorded_warning(api: UnrecordedApi) -> Note {
         UnrecordedApi::WebSocket => "the program opened a WebSocket to a model; the calls over it are not recorded",
         UnrecordedApi::Batch => "the program submitted a batch; the calls in it are not recorded",
         UnrecordedApi::Background => "the program asked for background responses, which are not recorded",
+        UnrecordedApi::Other => {
+            "the program asked a model for a compaction, a decision, an image or audio; such calls and their cost are \
+             not recorded"
+        }
         UnrecordedApi::Advisor => "Claude consulted an advisor model, whose tokens and cost are not recorded",
     };
     Note::warning("recorder", text)

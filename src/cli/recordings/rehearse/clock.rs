@@ -108,10 +108,19 @@ impl<'a> Timekeeper<'a> {
     /// Returns true if a run that repeats the recording takes another time, so that the virtual clock must be tested.
     pub(super) fn needs_real_run(&self, span: Span, recorded_seconds: f64) -> bool {
         let recorded = Span { seconds: recorded_seconds, queued_seconds: 0.0 };
-        if self.jumps() != Jumps::UntilContact || self.has_compared.get() || span.agrees_with(recorded) {
+        if self.jumps() == Jumps::Never || self.has_compared.get() || span.agrees_with(recorded) {
             return false;
         }
         self.has_compared.set(true);
+        if self.jumps() == Jumps::Always {
+            let [now, recorded] = [span.seconds, recorded_seconds].map(number::seconds);
+            let text = format!(
+                "a run made the recorded calls in {now} instead of {recorded}. Unless the program has changed, it \
+                 depends on a clock that brooks cannot shift, and --clock virtual gives wrong times"
+            );
+            self.console.tell(Note::warning("rehearsal", text));
+            return false;
+        }
         self.explain(Reason::OtherSpan([span.seconds, recorded_seconds]));
         true
     }

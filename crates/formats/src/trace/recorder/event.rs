@@ -46,6 +46,8 @@ pub enum UnrecordedApi {
     Background,
     /// Anthropic's advisor tool, whose tokens belong to another model than the call does.
     Advisor,
+    /// A compaction, a decision, an image or speech.
+    Other,
 }
 
 impl Event {

@@ -215,9 +215,11 @@ pub(super) fn firm_end(start: Time, end: Time) -> Time {
     end - MAX_ROUNDING_OVERLAP.min(Time::from_us((end - start).as_us() / ROUNDING_DIVISOR))
 }
 
-/// Returns a role without its number: `worker3`, `worker_3` and `worker 3` are all `worker`.
+/// Returns a role without its number: `worker3`, `worker_3` and `worker 3` are all `worker`. The number in
+/// `team.py:16` is a line, and stays.
 pub fn role_stem(role: &str) -> &str {
     let unnumbered = role.trim_end_matches(|letter: char| letter.is_ascii_digit());
     let stem = unnumbered.trim_end_matches(|letter: char| !letter.is_alphanumeric());
-    if unnumbered.len() == role.len() || stem.is_empty() { role } else { stem }
+    let is_line_of_file = unnumbered.ends_with(':') && stem.contains('.');
+    if unnumbered.len() == role.len() || stem.is_empty() || is_line_of_file { role } else { stem }
 }

@@ -25,6 +25,8 @@ pub(in crate::replies) struct Choice {
     pub(in crate::replies) matched: ReplyMatch,
     pub(in crate::replies) group: usize,
     is_own: bool,
+    /// The hash of the request.
+    exact: u64,
 }
 
 pub(in crate::replies) struct Chooser {
@@ -41,6 +43,8 @@ pub(in crate::replies) struct Chooser {
     caps: BTreeSet<(usize, Option<u32>)>,
     /// The steps in which a call has got a reply that is not its own.
     mixed_steps: BTreeSet<usize>,
+    /// How often each request has failed without having been sent again.
+    open_failures: BTreeMap<u64, u32>,
 }
 
 impl Chooser {
@@ -63,6 +67,7 @@ impl Chooser {
             following_steps,
             caps: file.replies.iter().map(|reply| (reply.place.step, reply.place.cap)).collect(),
             mixed_steps: BTreeSet::new(),
+            open_failures: BTreeMap::new(),
         }
     }
 
@@ -91,13 +96,15 @@ impl Chooser {
 
         let fits = |&position: &usize| conflict(position).is_none();
         // The model itself may have broken the schema.
-        let own = self.own_reply(step, request).filter(|own| file.replies[*own].exact == request.exact || fits(own));
-        let is_fresh = |&position: &usize| !self.rotation.is_played_failure(position);
+        let own =
+            self.own_reply(file, step, request).filter(|own| file.replies[*own].exact == request.exact || fits(own));
+        let is_fresh = |&position: &usize| self.is_fresh(file, position, request);
         let reply = own
             .or_else(|| self.replies_about_items(file, step, request).into_iter().find(fits))
             .or_else(|| self.following_replies(file, step, request).into_iter().filter(is_fresh).find(fits))
             .or_else(|| self.rotation.replies(Pool::Turn(step, request.turn)).filter(is_fresh).find(fits))
             // The conversation of a larger team may be longer than any recorded one.
+            .or_else(|| self.rotation.replies(Pool::Step(step)).filter(is_fresh).find(fits))
             .or_else(|| self.rotation.replies(Pool::Step(step)).find(fits));
         let Some(reply) = reply else {
             return Err((Some(step), self.rotation.replies(Pool::Step(step)).take(1).filter_map(conflict).collect()));
@@ -110,13 +117,20 @@ impl Chooser {
         } else {
             ReplyMatch::Similar
         };
-        Ok(Choice { reply, matched, group, is_own: own.is_some() })
+        Ok(Choice { reply, matched, group, is_own: own.is_some(), exact: request.exact })
     }
 
-    fn own_reply(&self, step: usize, request: &Request) -> Option<usize> {
-        let own = self.rotation.replies(Pool::Prompt(step, request.prompt.whole)).next()?;
-        let may_reuse = !self.mixed_steps.contains(&step) && !self.rotation.is_played_failure(own);
-        (self.rotation.uses(own) == 0 || may_reuse).then_some(own)
+    /// A failure of the server comes round again, but not for a retry, so no request fails more often than recorded.
+    fn is_fresh(&self, file: &ReplyFile, position: usize, request: &Request) -> bool {
+        let is_played_failure = file.replies[position].failed && self.rotation.uses(position) > 0;
+        let is_retry = self.open_failures.get(&request.exact).is_some_and(|&count| count > 0);
+        !(self.rotation.is_spent(position) || (is_played_failure && is_retry))
+    }
+
+    fn own_reply(&self, file: &ReplyFile, step: usize, request: &Request) -> Option<usize> {
+        let mut replies = self.rotation.replies(Pool::Prompt(step, request.prompt.whole));
+        let own = replies.find(|&position| self.is_fresh(file, position, request))?;
+        (self.rotation.uses(own) == 0 || !self.mixed_steps.contains(&step)).then_some(own)
     }
 
     fn replies_about_items(&self, file: &ReplyFile, step: usize, request: &Request) -> Vec<usize> {
@@ -145,6 +159,8 @@ impl Chooser {
 
     pub(in crate::replies) fn count_use(&mut self, file: &ReplyFile, choice: &Choice) {
         self.rotation.count_use(choice.reply);
+        let failures = self.open_failures.entry(choice.exact).or_default();
+        *failures = failures.saturating_sub(1) + u32::from(file.replies[choice.reply].failed);
         self.groups.all[choice.group].words.calls += 1;
         if !choice.is_own {
             self.mixed_steps.insert(file.replies[choice.reply].place.step);

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::replies::file::ReplyFile;
 use crate::replies::hash::mix;
 
-/// A recorded failure is played once. It then counts as used this often, so that any success comes before it.
-const USES_OF_PLAYED_FAILURE: u64 = 1 << 40;
+/// A reply that is played only once then counts as used this often, so that any other comes before it.
+const USES_OF_SPENT_REPLY: u64 = 1 << 40;
 
 /// A set of replies. The first field is their step.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -24,7 +24,8 @@ struct Entry {
     /// Its place in the first round of uses.
     order: u64,
     uses: u64,
-    is_failure: bool,
+    /// True for the refusal of one request. A failure of the server can meet any request.
+    plays_once: bool,
 }
 
 pub(super) struct Rotation {
@@ -54,7 +55,7 @@ impl Rotation {
             let mut pools = vec![Pool::Turn(step, reply.turn), Pool::Step(step)];
             pools.retain(|&pool| *best_fits.entry(pool).or_insert(fit) == fit);
             pools.push(Pool::Prompt(step, reply.place.prompt));
-            entries.insert(position, Entry { pools, order, uses: 0, is_failure: reply.failed });
+            entries.insert(position, Entry { pools, order, uses: 0, plays_once: (400..500).contains(&reply.status) });
         }
 
         let mut rotation = Rotation { seed, entries: entries.into_values().collect(), queue: BTreeSet::new() };
@@ -73,8 +74,8 @@ impl Rotation {
         self.entries[position].uses
     }
 
-    pub(super) fn is_played_failure(&self, position: usize) -> bool {
-        self.entries[position].is_failure && self.uses(position) > 0
+    pub(super) fn is_spent(&self, position: usize) -> bool {
+        self.entries[position].plays_once && self.uses(position) > 0
     }
 
     pub(super) fn count_use(&mut self, position: usize) {
@@ -96,6 +97,6 @@ impl Rotation {
     fn turn(&self, position: usize) -> (u64, u64) {
         let Entry { order, uses, .. } = self.entries[position];
         let order = if uses == 0 || self.seed == 0 { order } else { mix(mix(mix(self.seed, 0), uses), order) };
-        (if self.is_played_failure(position) { USES_OF_PLAYED_FAILURE + uses } else { uses }, order)
+        (if self.is_spent(position) { USES_OF_SPENT_REPLY + uses } else { uses }, order)
     }
 }

@@ -264,8 +264,11 @@ impl RecordedRuns {
     /// Returns true if `workers` are faster than the recorded ones only if no thread's calls form a chain. A scenario
     /// that names its recording has settled that.
     pub(crate) fn relies_on_independence(&self, workers: u32) -> bool {
-        let pool = self.pool.as_ref().filter(|pool| pool.order() == Some(TaskOrder::MayBeChains));
-        self.summary.is_none() && pool.is_some_and(|pool| workers as usize > pool.workers)
+        let may_be_chains = match &self.pool {
+            Some(pool) => pool.order() == Some(TaskOrder::MayBeChains) && workers as usize > pool.workers,
+            None => self.traces[0].header.has_workers_without_items() && workers > self.width(),
+        };
+        self.summary.is_none() && may_be_chains
     }
 
     /// Returns the logged rate of a pool whose calls slowed down, unless a fitted server explains that.

@@ -9,6 +9,7 @@ const TEXT_KEYS = new Set(["content", "text", "delta", "arguments", "partial_jso
 const ARGUMENT_KEYS = new Set(["input", "args", "arguments"]);
 const ID_KEYS = new Set([
   "id", "call_id", "tool_call_id", "tool_use_id", "previous_response_id", "previous_interaction_id",
+  "previous_message_id",
 ]);
 // Definitions, labels and binary data cannot quote a reply.
 const IGNORED_KEYS = new Set([

@@ -20,6 +20,7 @@ const BATCH_ENDPOINT = new RegExp(
   "(/(v1|openai)/(messages/)?batches|/v1/batch/jobs|/batchPredictionJobs" +
     "|:batchGenerateContent|:asyncBatchEmbedContent)/?$",
 );
+const OTHER_ENDPOINT = /(\/responses\/compact|\/v1\/(decisions|images\/\w+|audio\/\w+)|\/models\/[^/]+:predict)\/?$/;
 // These paths accept a GET only to open a WebSocket.
 const WEBSOCKET_ENDPOINT = /(\/(v1|openai)\/(realtime|responses)|BidiGenerate\w+)\/?$/;
 
@@ -44,6 +45,7 @@ function isEmbedding(path) {
  */
 function unrecordedApi(method, path) {
   if (method.toUpperCase() === "POST" && BATCH_ENDPOINT.test(path)) return "batch";
+  if (method.toUpperCase() === "POST" && OTHER_ENDPOINT.test(path)) return "other";
   if (method.toUpperCase() === "GET" && WEBSOCKET_ENDPOINT.test(path)) return "websocket";
   return undefined;
 }

@@ -2,6 +2,7 @@
 "use strict";
 
 const { IS_REHEARSAL, begin, finishOpenCalls, report, safely } = require("./calls.cjs");
+const { watchingQueue } = require("./dispatchers.cjs");
 const { watchSockets } = require("./sockets.cjs");
 
 /** @typedef {NonNullable<ReturnType<typeof begin>>} Call */
@@ -153,10 +154,11 @@ function patchFetch() {
 
   globalThis.fetch = function fetch(input, options = undefined) {
     const call = safely("fetch", () => beginFetch(input, options));
-    const answer = original(input, options);
-    if (!call) return answer;
+    if (!call) return original(input, options);
 
-    return answer.then(
+    // A wait for a free connection is the client's own queue.
+    const watched = safely("fetch", () => watchingQueue(options, () => call.restart()));
+    return original(input, watched ?? options).then(
       (response) => safely("fetch", () => watchFetch(call, response)) ?? response,
       (error) => {
         call.finish(failureOf(error));

@@ -9,6 +9,7 @@ const http = require("node:http");
 const https = require("node:https");
 const { syncBuiltinESMExports } = require("node:module");
 const { urlToHttpOptions } = require("node:url");
+const { forStandIn } = require("./dispatchers.cjs");
 const { isForOtherService } = require("./endpoints.cjs");
 const { HOST, ORIGIN, PORT, movedPath } = require("./stand_in.cjs");
 
@@ -27,24 +28,15 @@ function redirectFetch() {
     const { method, headers, signal } = request;
     const body = options?.body ?? (await request.clone().arrayBuffer());
     if (isForOtherService(path, body)) return send(request, options);
-    return send(ORIGIN + path, { method, headers, signal, ...withoutProxy(options), body });
+    return send(ORIGIN + path, { method, headers, signal, ...forStandIn(options), body });
   }
 
   globalThis.fetch = function fetch(input, options = undefined) {
     const request = input instanceof Request ? input : undefined;
     const path = movedPath(options?.method ?? request?.method ?? "GET", request?.url ?? String(input), options?.body);
     if (!path) return send(input, options);
-    return request ? sendRequest(request, options, path) : send(ORIGIN + path, withoutProxy(options));
+    return request ? sendRequest(request, options, path) : send(ORIGIN + path, forStandIn(options));
   };
-}
-
-/**
- * Any other dispatcher stays, because it may limit the connections.
- * @param {RequestInit | undefined} options
- */
-function withoutProxy(options) {
-  const isProxied = /Proxy/.test(Object(options).dispatcher?.constructor.name ?? "");
-  return isProxied ? { ...options, dispatcher: undefined } : options;
 }
 
 /** @type {WeakMap<object, http.Agent>} */

@@ -27,6 +27,9 @@ LOCAL_HOST = re.compile(r"localhost|127\.[0-9.]+|0\.0\.0\.0|\[?::1\]?")
 # The call that is being sent. Lower libraries that send it on must not record it again.
 current: contextvars.ContextVar[Call | None] = contextvars.ContextVar("brooks_record", default=None)
 open_calls: set[Call] = set()
+# The calls that a 303 has sent to another path for their reply, by that path.
+awaiting_result: dict[str, Call] = {}
+SEE_OTHER = 303
 
 
 def safely(function: Callable[..., T], *args: Any) -> T | None:
@@ -62,6 +65,8 @@ class Call:
         self.launch = call_paths.current_launch().number
 
         self.request = b""
+        # The body of the first request, once the call has gone on with a GET for its result.
+        self.posted: bytes | None = None
         # These hold the credentials of the request.
         self.address = ""
         self.headers: list[tuple[object, object]] = []
@@ -92,6 +97,15 @@ class Call:
         self.clock_at_start = time.perf_counter()
         self.clock_at_first_chunk = self.clock_at_last_chunk = self.clock_at_start
 
+    def resume(self) -> Call:
+        """Continues the call with the request for its result."""
+        self.posted = self.posted or self.request
+        self.status = self.last_attempt = None
+        self.has_ended = False
+        self.chunks = []
+        self.arrivals = []
+        return self
+
     def add_headers(self, headers: Any) -> None:
         """Takes a mapping, a list of pairs, or None."""
         if replies.IS_WANTED and headers:
@@ -103,6 +117,8 @@ class Call:
         self.note_arrival(0)
 
         pairs = [(name.lower(), value) for name, value in headers.items()]
+        if status == SEE_OTHER and "location" in dict(pairs):
+            awaiting_result[endpoints.split_url(dict(pairs)["location"])[1]] = self
         self.content_type = dict(pairs).get("content-type", "")
         self.rehearsed = dict(pairs).get("x-brooks-rehearsed") if IS_REHEARSAL else None
         if self.rehearsed and "x-brooks-group" in dict(pairs):
@@ -132,6 +148,8 @@ class Call:
 
     def finish(self, error: BaseException | None = None) -> None:
         """Writes the event of the call. Only the first of several attempts to finish it counts."""
+        if error is None and self.status == SEE_OTHER:
+            return
         try:
             open_calls.remove(self)
         except KeyError:
@@ -146,6 +164,7 @@ class Call:
 
     def write(self, error: BaseException | None) -> None:
         now = time.perf_counter()
+        self.request = self.posted or self.request
         raised_status = getattr(error, "status", None)
         if self.status is None and isinstance(raised_status, int) and raised_status >= 300:
             # aiohttp can raise the status instead of returning it.
@@ -241,6 +260,8 @@ class Call:
 def begin(method: str, url: object, host: str = "", port: int | None = None) -> Call | None:
     """Returns a new call if the request goes to a model. `host` and `port` are needed if the URL is only a path."""
     host_in_url, path = endpoints.split_url(url)
+    if method.upper() == "GET" and path in awaiting_result:
+        return awaiting_result.pop(path).resume()
     if not endpoints.is_model_call(method, path):
         api = endpoints.unrecorded_api(method, path)
         if api is not None:
@@ -289,7 +310,7 @@ class Sending:
 def connected(*_: Any) -> None:
     """Restarts the current call, because a wait for a free connection is the client's own queue."""
     call = current.get()
-    if call is not None and call.status is None:
+    if call is not None and call.status is None and call.posted is None:
         call.restart()
 
 

@@ -18,7 +18,8 @@ SALT = zlib.crc32(os.environ.get("BROOKS_RECORD_SALT", "").encode())
 TEXT_KEYS = {"content", "text", "delta", "arguments", "partial_json", "response"}
 # The keys of tool arguments that are objects. Every string in them is text.
 ARGUMENT_KEYS = {"input", "args", "arguments"}
-ID_KEYS = {"id", "call_id", "tool_call_id", "tool_use_id", "previous_response_id", "previous_interaction_id"}
+PREVIOUS_ID_KEYS = {"previous_response_id", "previous_interaction_id", "previous_message_id"}
+ID_KEYS = {"id", "call_id", "tool_call_id", "tool_use_id", *PREVIOUS_ID_KEYS}
 # Definitions, labels and binary data cannot quote a reply.
 IGNORED_KEYS = {"tools", "role", "type", "data", "url", "image_url", "signature", "encrypted_content", "embedding"}
 END_OF_STREAM = re.compile(rb"\ndata: \[DONE\]|\nevent: (message_stop|response\.completed|interaction\.completed)")

@@ -21,6 +21,7 @@ BATCH_ENDPOINT = re.compile(
     r"(/(v1|openai)/(messages/)?batches|/v1/batch/jobs|/batchPredictionJobs"
     r"|:batchGenerateContent|:asyncBatchEmbedContent)/?$"
 )
+OTHER_ENDPOINT = re.compile(r"(/responses/compact|/v1/(decisions|images/\w+|audio/\w+)|/models/[^/]+:predict)/?$")
 # These paths accept a GET only to open a WebSocket.
 WEBSOCKET_ENDPOINT = re.compile(r"(/(v1|openai)/(realtime|responses)|BidiGenerate\w+)/?$")
 
@@ -48,6 +49,8 @@ def unrecorded_api(method: str, path: str) -> str | None:
     """Names the way of using a model that this request starts, if it is one that cannot be recorded."""
     if method.upper() == "POST" and BATCH_ENDPOINT.search(path):
         return "batch"
+    if method.upper() == "POST" and OTHER_ENDPOINT.search(path):
+        return "other"
     if method.upper() == "GET" and WEBSOCKET_ENDPOINT.search(path):
         return "websocket"
     return None
