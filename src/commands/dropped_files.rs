@@ -7,7 +7,7 @@ use crate::commands::input_kind::InputKind;
 use crate::problem::{Note, Problems};
 use crate::scenario::ScenarioFile;
 use crate::scenario::library::no_files;
-use crate::table::SourceFile;
+use crate::table::{SourceFile, team_runs};
 use crate::trace::Trace;
 use crate::trace::read::{self, ImportOptions, Memory, TraceInput};
 
@@ -55,6 +55,16 @@ impl SortedFiles {
     pub fn is_scenario(file: &SourceFile) -> bool {
         let source = Memory::new(std::slice::from_ref(file));
         InputKind::in_source(&source, Path::new(&file.path)) == InputKind::Scenario
+    }
+
+    /// Returns true for a table that `brooks sweep` refuses, because its rows are the timings of whole runs.
+    pub fn is_timings(file: &SourceFile) -> bool {
+        let source = Memory::new(std::slice::from_ref(file));
+        match InputKind::in_source(&source, Path::new(&file.path)) {
+            InputKind::Timings => true,
+            InputKind::PlanOrRecording => team_runs::evidence(file).is_some(),
+            _ => false,
+        }
     }
 }
 

@@ -95,8 +95,7 @@ fn is_timings_file(source: &dyn Source, path: &Path) -> bool {
 
     let name = path.to_string_lossy().into_owned();
     let may_be_table = matches!(inner_extension(&name).as_str(), "md" | "markdown" | "csv" | "tsv" | "json" | "jsonl");
-    // The playground has no use for timings, and should not load their reader.
-    if cfg!(target_family = "wasm") || !may_be_table {
+    if !may_be_table {
         return false;
     }
 

@@ -24,6 +24,7 @@ pub(crate) mod limits;
 pub(crate) mod opener;
 pub(crate) mod paper_names;
 mod race;
+mod race_tally;
 mod recording;
 mod rendering;
 mod reruns;
@@ -63,6 +64,7 @@ pub use job::Job;
 pub use job::NoteScope;
 pub use opener::open_traces;
 pub use race::{Entrant, RaceRuns};
+pub use race_tally::{RaceTally, faster_of};
 pub(crate) use recording::{Question, Questions};
 #[cfg(feature = "cli")]
 pub(crate) use rendering::Rendering;

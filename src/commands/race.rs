@@ -1,6 +1,7 @@
 //! A *race* runs several teams on the same random draws. This module picks one typical replication, and draws the
 //! teams' runs of it side by side.
 
+use crate::commands::race_tally::RaceTally;
 use crate::experiment::LoggedRun;
 use crate::experiment::requests::Load;
 use crate::record::{Ending, Metrics, Observer, Stats, WorkflowTotals};
@@ -33,7 +34,7 @@ impl Entrant {
 
     /// Simulates one run. The tasks of a workflow are only parts of its requests, so under load the response time is
     /// that of a whole request.
-    fn measure(&self, replication: u64) -> Metrics {
+    pub fn measure(&self, replication: u64) -> Metrics {
         if !self.has_load() {
             return simulate(&self.scenario, replication);
         }
@@ -115,6 +116,20 @@ impl RaceRuns {
             figures.push(runs.iter().map(wasted_share).collect());
         }
         most_central(&figures) as u64
+    }
+
+    /// Returns the seconds by which a run of this race is ranked.
+    pub fn time_of(&self, run: &Metrics) -> f64 {
+        judged_time(run, self.is_stream())
+    }
+
+    /// Compares the runs of the teams, if there are two.
+    pub fn tally(&self) -> Option<RaceTally> {
+        let [first, second] = &self.runs[..] else { return None };
+        let is_stream = self.is_stream();
+        let times =
+            first.iter().zip(second).map(|runs| [judged_time(runs.0, is_stream), judged_time(runs.1, is_stream)]);
+        Some(RaceTally::new(&times.collect::<Vec<_>>()))
     }
 
     /// Draws the typical run as SVG.

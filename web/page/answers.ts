@@ -46,6 +46,8 @@ export interface Mistake {
   line: number | null;
   /** The flag of a job, or the option of a forecast, that is wrong. */
   field?: string;
+  /** The kind of a problem in a file, as in the JSON of the command line. */
+  code?: string;
   text: string;
 }
 
@@ -150,8 +152,8 @@ export interface JobScreen extends Screen {
 /** The answer to dropped files that hold no plan. */
 export interface SweptFiles {
   plan: null;
-  /** The files and folders that the answer is about. */
-  inputs: string[];
+  /** The file or folder that the answer is about. */
+  input: string;
   unused: string[];
   /** SVG, or empty. */
   graph: string;

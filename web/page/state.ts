@@ -96,7 +96,7 @@ function raceState(state: State, link: URLSearchParams, pairing: Pairing, run: n
     settings: link.getAll('set').map(pair),
     axes: [],
     run: { ...state.run, agents: state.run.agents ?? (hasScenario ? undefined : pairing.agents) },
-    race: { sides, rival, run },
+    race: { sides, rival, run: link.has('a') ? run : (run ?? pairing.run) },
   };
 }
 

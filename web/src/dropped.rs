@@ -3,7 +3,7 @@
 use std::sync::{Arc, Mutex};
 
 use brooks::internal::commands::SortedFiles;
-use brooks::internal::problem::Problems;
+use brooks::internal::problem::{Note, Problems, listed};
 use brooks::internal::table::SourceFile;
 use brooks::{Changes, Files, Job, ScenarioFile, no_files};
 use serde_json::{Value, json};
@@ -15,11 +15,11 @@ use crate::progress;
 use crate::question::ForecastQuestion;
 use crate::screen::{option_words, screen, with_options};
 
-/// A job, and the dropped files and folders that it comes from.
+/// A job, and the dropped file or folder that it comes from.
 pub(crate) struct DroppedJob {
     job: Job,
-    /// The inputs of the command.
-    roots: Vec<String>,
+    /// The input of the command.
+    root: String,
     /// The files that the job does not need.
     unused: Vec<String>,
 }
@@ -66,20 +66,35 @@ impl DroppedJob {
         job.check_measurements()?;
 
         let unused = unused.lock().map(|paths| paths.clone()).unwrap_or_default();
-        Ok(DroppedJob { job, roots: vec![main.path.clone()], unused })
+        Ok(DroppedJob { job, root: main.path.clone(), unused })
     }
 
-    /// Opens the recorded runs among the files.
-    pub(crate) fn from_logs(logs: Logs) -> Result<DroppedJob, Failure> {
-        if logs.traces.is_empty() {
+    /// Opens the recording that was added last. The `logs` are those of all `files`, and a sweep takes only one input.
+    pub(crate) fn from_logs(mut logs: Logs, mut files: Vec<SourceFile>) -> Result<DroppedJob, Failure> {
+        let Some(root) = logs.roots.pop().filter(|_| !logs.traces.is_empty()) else {
             let text =
                 "found no plan file and no recorded work; for a plan that is a folder, run: brooks forecast FOLDER";
             return Err(text.to_owned().into());
+        };
+
+        let Logs { mut traces, mut notes, roots: earlier_roots, other_files } = logs;
+        if !earlier_roots.is_empty() {
+            files.retain(|file| file.path.split('/').next() == Some(&root));
+            Logs { traces, notes, .. } = Logs::read(files)?;
+            let text = format!(
+                "Only {root} is swept. {} will count once you add a plan. To sweep several logs together, drop their folder.",
+                listed(&earlier_roots)
+            );
+            notes.push(Note::warning("one-input", text));
         }
 
-        let job = Job::from_traces(&logs.roots.join(" "), logs.traces, logs.notes, no_files())?;
-        let unused = logs.other_files.into_iter().map(|file| file.path).collect();
-        Ok(DroppedJob { job, roots: logs.roots, unused })
+        // A pool gives the columns other meanings than the importer has, and its answer states them.
+        if traces.first().is_some_and(|run| run.header.begins_decided_pool()) {
+            notes.retain(|note| note.code() != "columns-matched");
+        }
+
+        let job = Job::from_traces(&root, traces, notes, no_files())?;
+        Ok(DroppedJob { job, root, unused: other_files.into_iter().map(|file| file.path).collect() })
     }
 
     pub(crate) fn answer(self, question: &ForecastQuestion) -> Result<Value, Failure> {
@@ -88,22 +103,14 @@ impl DroppedJob {
         let job = if has_changes { self.job.with(&changes)? } else { self.job };
         let answer = progress::sweep(&job, None)?;
 
-        let mut words: Vec<String> = self.roots.iter().map(|root| path_argument(root)).collect();
-        // A sweep takes only one input.
-        if self.roots.len() > 1 {
-            let sizes: Vec<String> = answer.rows().iter().map(|row| row.agents.to_string()).collect();
-            words.insert(0, "brooks replay".to_owned());
-            words.push(format!("--agents {}", sizes.join(",")));
-        } else {
-            words.insert(0, "brooks sweep".to_owned());
-        }
+        let mut words = vec!["brooks sweep".to_owned(), path_argument(&self.root)];
         words.extend(option_words(&question.settings, &question.axes));
 
         let mut screen = screen(&answer, Vec::new(), question.is_narrow);
         screen["command"] = words.join(" ").into();
         screen["similar_job"] = json!(job.flags_of_similar_job());
         let graph = job.recorded_task_graph().unwrap_or_default();
-        Ok(json!({ "plan": null, "inputs": self.roots, "unused": self.unused, "graph": graph, "screen": screen }))
+        Ok(json!({ "plan": null, "input": self.root, "unused": self.unused, "graph": graph, "screen": screen }))
     }
 }
 

@@ -33,7 +33,10 @@ impl From<Problems> for Failure {
     fn from(problems: Problems) -> Failure {
         let list = problems.list().iter();
         let mut errors: Vec<Value> = list
-            .map(|problem| json!({ "line": (problem.line > 0).then_some(problem.line), "text": problem.to_string() }))
+            .map(|problem| {
+                let line = (problem.line > 0).then_some(problem.line);
+                json!({ "line": line, "code": problem.code, "text": problem.to_string() })
+            })
             .collect();
         if problems.more() > 0 {
             errors.push(json!({ "line": null, "text": format!("and {} more", problems.more()) }));

@@ -5,12 +5,13 @@ use brooks::internal::experiment::advice::AdviceGoal;
 use brooks::internal::plan::{Plan, ReadOptions};
 use brooks::internal::prediction::calibration::tool_loop::{LoggedSession, calibrate};
 use brooks::internal::prediction::forecast::{Forecast, TeamForecast};
-use brooks::internal::problem::{Note, plural, quantity};
+use brooks::internal::problem::{Note, listed, plural, quantity};
 use brooks::internal::report::diagrams::task_graph;
 use brooks::internal::report::forecast::{findings, headline, short_table};
 use brooks::internal::report::render::shell::shell_word;
 use brooks::internal::scenario::{PlanSettings, PriceFile};
 use brooks::internal::table::SourceFile;
+use brooks::internal::table::encoding::decode;
 use serde_json::{Value, json};
 
 use crate::command::path_argument;
@@ -18,19 +19,38 @@ use crate::dropped::DroppedJob;
 use crate::failure::Failure;
 use crate::logs::{Logs, attached_files};
 use crate::question::ForecastQuestion;
+use crate::timings;
 
 /// Answers for the files in `bytes`, which follow each other in the order of the question.
 pub(crate) fn answer(question: &ForecastQuestion, mut bytes: &[u8]) -> Result<Value, Failure> {
     let files = attached_files(&question.files, &mut bytes)?;
+    if let [others @ .., last] = &files[..]
+        && !last.path.contains('/')
+        && SortedFiles::is_timings(last)
+    {
+        return timings::answer(last, others);
+    }
     if let Some(dropped) = DroppedJob::open(&files)? {
         return dropped.answer(question);
     }
-    let mut logs = Logs::read(files)?;
+
+    // A table of timings is the input only of its own answer.
+    let (old_timings, files): (Vec<_>, Vec<_>) =
+        files.into_iter().partition(|file| !file.path.contains('/') && SortedFiles::is_timings(file));
+    let mut answer = answer_for_plan_or_logs(question, files)?;
+    if let Some(unused) = answer["unused"].as_array_mut() {
+        unused.extend(old_timings.into_iter().map(|file| file.path.into()));
+    }
+    Ok(answer)
+}
+
+fn answer_for_plan_or_logs(question: &ForecastQuestion, files: Vec<SourceFile>) -> Result<Value, Failure> {
+    let mut logs = Logs::read(files.clone())?;
 
     // The plan is the file that was added last. Folders are searched for logs only.
     let plan = logs.other_files.iter().rposition(|file| !file.path.contains('/') && !SortedFiles::is_scenario(file));
     let Some(plan) = plan.map(|index| logs.other_files.remove(index)) else {
-        return DroppedJob::from_logs(logs)?.answer(question);
+        return DroppedJob::from_logs(logs, files)?.answer(question);
     };
 
     let mut answer = plan_answer(question, &plan, &logs)?;
@@ -48,6 +68,7 @@ fn plan_answer(question: &ForecastQuestion, file: &SourceFile, logs: &Logs) -> R
         command.push(if name == "all" { "--all".to_owned() } else { format!("--{name} {}", shell_word(text)) });
     }
 
+    decode(&file.path, &file.bytes)?;
     let plan = Plan::parse(&file.path, &file.bytes, options)?;
     let mut warnings: Vec<String> = logs.notes.iter().map(Note::line).collect();
     warnings.extend(plan.warnings().iter().map(ToString::to_string));
@@ -55,6 +76,9 @@ fn plan_answer(question: &ForecastQuestion, file: &SourceFile, logs: &Logs) -> R
     let mut forecast = Forecast::new(&plan, &settings, goal)?;
     if let Some(origin) = origin {
         forecast.assume(origin);
+        let logs_used = listed(&logs.roots);
+        warnings
+            .insert(0, format!("The agent's speed and cost come from {logs_used}. Remove the plan to sweep a log."));
         command.push(format!("--sessions {}", roots(logs)));
     }
 

@@ -29,3 +29,4 @@ mod scene;
 mod screen;
 mod setup;
 mod stated;
+mod timings;

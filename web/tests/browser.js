@@ -72,8 +72,12 @@ export async function screenshot(page, name) {
 export const text = (page, id) => page.locator(`#${id}`).textContent();
 
 /** Runs the command that the page shows with the native binary, and returns what it prints. */
-export async function repeat(page, { cwd, format = 'json', verbose = false } = {}) {
-  const command = (await text(page, 'command')).replaceAll(/(?<=^|; )brooks/g, '"$0"');
+export async function repeat(page, options) {
+  return run(await text(page, 'command'), options);
+}
+
+export function run(shown, { cwd, format = 'json', verbose = false } = {}) {
+  const command = shown.replaceAll(/(?<=^|; )brooks/g, '"$0"');
   const options = { cwd, maxBuffer: 1 << 28, encoding: 'utf8' };
   const { stdout, stderr } = spawnSync('sh', ['-c', `${command} --format ${format}${verbose ? ' -v' : ''}`, binary], options);
   if (!stdout) throw new Error(`${command}: ${stderr}`);

@@ -216,3 +216,24 @@ test('markup in names stays text, on the page and in the command', async () => {
     assert.ok(saved.every((row) => row.includes(`"${MARKUP.replaceAll('"', '""')} 2"`)), saved[0]);
   });
 });
+
+test('a condition of a flag with a list is rerun alone', async () => {
+  for (const [flag, values] of [['--rate-limit', '60,6'], ['--input-tokens', '1k,2k']]) {
+    sweep('--tasks', '16', flag, values, '-n', '1,4', ...QUICK, '-o', `list${flag}`);
+    await visit(`list${flag}`, {}, async (page) => {
+      await page.locator('.tile').last().click();
+      rerun(await text(page, 'command'), `alone${flag}`);
+      const figures = (rows) => rows.map(({ agents, time_s, input_tokens }) => [agents, time_s, input_tokens]);
+      assert.deepEqual(figures(points(`alone${flag}`)), figures(points(`list${flag}`).filter(({ curve_id }) => curve_id === '1')));
+    });
+  }
+});
+
+test('both tables of a recording say what a faster step saves at the same size', async () => {
+  sweep(new URL('../../traces/run.jsonl', import.meta.url).pathname, '-o', 'recording');
+  await visit('recording', {}, async (page) => {
+    const seconds = async (row, cell) => Number.parseFloat(await page.locator('tr', { hasText: row }).locator('td, th').nth(cell).textContent());
+    const [saved, left] = await Promise.all([seconds(/^\s*worker\s*model/, 5), seconds('worker twice as fast', 1)]);
+    assert(Math.abs(saved + left - 47.7) < 0.2, `${saved} and ${left}`);
+  });
+});

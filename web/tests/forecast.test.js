@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, afterEach, before, test } from 'node:test';
 
-import { assertScreen, binary, closePages, finished, launch, open, repeat, serve, text } from './browser.js';
+import { assertScreen, binary, closePages, finished, launch, open, repeat, screenshot, serve, text } from './browser.js';
 
 const PLAN = `- [ ] schema: Design the <img src=x> tables (10 min)
 - [ ] api: Serve them (after: schema; 40 min)
@@ -92,6 +92,7 @@ test('a dropped log is simulated with other teams, and then calibrates a plan', 
   assert(await page.locator('#graph svg').isVisible());
   await drop(page, 'my plan.md');
   assert.match(await text(page, 'command'), /--sessions session$/);
+  assert.match(await text(page, 'warnings'), /^The agent's speed and cost come from session\./);
   await assertSameAsCli(page);
   assert.deepEqual(faults, []);
 });
@@ -214,6 +215,55 @@ test('a broken plan shows its error, and pasted text replaces it', async () => {
     await received(page, name);
     await assertSameAsCli(page);
   }
+  assert.deepEqual(faults, []);
+});
+
+test('a table of timings gets the laws of `brooks fit`, with or without a column of ids', async () => {
+  const rows = [[1, 100], [2, 55], [4, 32.5], [8, 21.25], [16, 15.6]];
+  writeFileSync(join(cwd, 'ids.csv'), ['id,agents,seconds', ...rows.map((row, id) => `run-${id},${row}`)].join('\n'));
+  writeFileSync(join(cwd, 'times.csv'), ['agents,seconds', ...rows].join('\n'));
+  const { page, faults } = await open(browser, `${server.address}#view=forecast`);
+  for (const name of ['ids.csv', 'times.csv']) {
+    await drop(page, name);
+    assert.equal(await text(page, 'command'), `brooks fit ${name}`);
+    assert.match(await text(page, 'reason'), /Amdahl's law/);
+    await assertSameAsSweep(page);
+  }
+  await screenshot(page, 'timings');
+
+  await drop(page, 'my plan.md');
+  await assertSameAsCli(page);
+  assert.deepEqual(faults, []);
+});
+
+test('a picture gets one sentence, and does not spoil the next drop', async () => {
+  cpSync(new URL('../../docs/lessons/playground/playground.png', import.meta.url), join(cwd, 'picture.png'));
+  writeFileSync(join(cwd, 'broken.jsonl'), '{"recorder":1,"start":"soon"}\n');
+  const { page, faults } = await open(browser, `${server.address}#view=forecast`);
+  await drop(page, 'picture.png');
+  assert.deepEqual(await page.locator('#errors li').allTextContents(), ['picture.png:1: byte 0 is not UTF-8 text; save the file as UTF-8']);
+  await drop(page, 'research.steps.jsonl');
+  await assertSameAsSweep(page);
+
+  await drop(page, 'broken.jsonl');
+  assert.match(await text(page, 'errors'), /^broken\.jsonl/);
+  await drop(page, 'my plan.md');
+  await assertSameAsCli(page);
+  assert.deepEqual(faults, []);
+});
+
+test('of two logs, the last one is swept, and the page says so', async () => {
+  const { page, faults } = await open(browser, `${server.address}#view=forecast`);
+  for (const name of ['run.jsonl', 'pool.csv']) {
+    cpSync(new URL(`../../traces/${name}`, import.meta.url), join(cwd, name));
+    await drop(page, name);
+  }
+  assert.equal(await text(page, 'question'), 'The answer for pool.csv');
+  assert.equal(await text(page, 'command'), 'brooks sweep pool.csv');
+  assert.match(await text(page, 'warnings'), /Only pool\.csv is swept\. run\.jsonl will count once you add a plan/);
+  await assertSameAsSweep(page);
+  assert.doesNotMatch(await text(page, 'screen-notes'), /columns matched/);
+  await screenshot(page, 'two-logs');
   assert.deepEqual(faults, []);
 });
 

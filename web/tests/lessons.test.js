@@ -414,6 +414,14 @@ test('an open exercise has its answer folded above the result', async () => {
   await page.close();
 });
 
+test('talk: the link of the exercise answers its question', async () => {
+  const { page } = await open(browser, `${server.address}#lesson=talk&guess=c`);
+  await click(page, '#explanation p:has(> b:text-is("Try:")) a');
+  assert.match(await text(page, 'exercise'), /Which takes the longest/);
+  assert.match(await text(page, 'advice'), /^The mean time is .* but \w+ \w+ with contract_net/);
+  await page.close();
+});
+
 test('Raft: Play needs no scrolling, every message has its label, and the log grows to four entries', async () => {
   const { page, faults } = await open(browser, `${server.address}#lesson=replicated-log&guess=c`, { viewport: { width: 1280, height: 720 } });
   const { y, height } = await page.locator('#play').boundingBox();

@@ -381,6 +381,32 @@ test('a tie is no exception if most runs are ties', async () => {
   assert.match(await text(page, 'luck'), /^No\. Of 60 runs, \d+ were ties\./);
 });
 
+test('a tie gets no reason, and no gap is "1.0 times"', async () => {
+  const { page } = await show(`${RACE}&a=architecture=preassigned&b=architecture=work_stealing`);
+  await explained(page);
+  assert(await page.locator('#why').isHidden());
+
+  await visit(page, `${RACE}&scenario=stragglers&a=latency.task=20s&b=latency.task=20.6s`);
+  await explained(page);
+  assert.match(await page.locator('#race').textContent(), /B takes 1\.03 times as long/);
+  assert.doesNotMatch(await page.locator('#race').textContent(), /1\.0( times|x)/);
+});
+
+test('a lesson races the run that its text describes, and a phone shows that race after the guess', async () => {
+  const { page, faults } = await open(browser, `${server.address}#lesson=stragglers`, { viewport: { width: 390, height: 844 }, isMobile: true });
+  await page.click('#guess-c');
+  await page.locator('#race-fix').waitFor();
+  await screenshot(page, 'lesson-race-phone');
+  const [reply, team] = await Promise.all(['#reply', '#team-b'].map((selector) => page.locator(selector).boundingBox()));
+  assert(reply.y >= -1 && team.y + team.height <= page.viewportSize().height, `${reply.y} to ${team.y + team.height}`);
+
+  await page.click('#race-end');
+  const [, time] = /In this run, 8 agents take (\w+ \w+)\./.exec(await text(page, 'explanation'));
+  assert.match(await text(page, 'race-sentence'), new RegExp(`^A wins this run: .* against ${time}\\.`));
+  assert.deepEqual(faults, []);
+  await page.close();
+});
+
 test('Reset returns to the race that was chosen', async () => {
   const { page } = await show(RACE);
   await change(page, () => page.getByRole('link', { name: 'Shared files' }).click());

@@ -29,9 +29,6 @@ use crate::table::measurements::runs::{RunTable, Titles};
 use crate::table::measurements::{Columns, MeasuredTable, has_team_sizes};
 use crate::table::{SourceFile, inner_extension};
 
-/// Default seed of the bootstrap.
-const SEED: u64 = 42;
-
 /// The file with the rows of a sweep, in its folder.
 const SWEEP_TABLE: &str = "sweep.csv";
 
@@ -243,7 +240,7 @@ fn study_options(console: &Console, args: &FitArgs, laws: Vec<&'static Law>, cur
     let is_for_screen = console.is_prose() && console.detail().is_screen();
     let is_overview = is_for_screen && curves > 1 && args.page.html.is_none();
     let resamples = if is_overview { 0 } else { args.resamples };
-    StudyOptions { laws, judge_all: are_laws_named, seed: console.seed.unwrap_or(SEED), resamples }
+    StudyOptions { laws, judge_all: are_laws_named, seed: console.seed.unwrap_or(measured_curves::SEED), resamples }
 }
 
 /// Returns the two times of a table that holds only the time of one agent and the time of one team, if both are usable.

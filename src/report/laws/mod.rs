@@ -11,6 +11,7 @@ mod fit_parameters;
 pub(crate) mod fit_picture;
 pub(super) mod fit_predict;
 mod fit_reading;
+pub mod fit_screen;
 mod fit_verdict;
 pub(super) mod fit_words;
 pub(crate) mod growth;

@@ -1,4 +1,4 @@
-// The Forecast view: a plan gets the answer of `brooks forecast`, and any other file that of `brooks sweep`.
+// The Forecast view: a plan gets the answer of `brooks forecast`, timings that of `brooks fit`, and any other file that of `brooks sweep`.
 import exampleText from '../../../scenarios/plans/web-shop.md?raw';
 import type { Forecast, SweptFiles } from '../answers';
 import { byId, chip, download, list, onWidthChange } from '../dom';
@@ -24,6 +24,10 @@ const rootOf = ({ path }: InputFile) => path.split('/')[0]!;
 
 export class ForecastView implements View {
   private files: InputFile[] = [];
+  /** The files of the last drop. */
+  private added: InputFile[] = [];
+  /** True if the answer has refused those files. The next drop then replaces them. */
+  private isRefused = false;
   /** The file that is in the editor. */
   private plan: InputFile | undefined;
   private forecast: Forecast | undefined;
@@ -84,7 +88,9 @@ export class ForecastView implements View {
   private async add(reading: Promise<InputFile[]>): Promise<void> {
     try {
       const added = await reading;
-      this.files = [...this.files.filter(({ path }) => added.every((file) => file.path !== path)), ...added];
+      const replaced = this.isRefused ? [...this.added, ...added] : added;
+      this.files = [...this.files.filter(({ path }) => replaced.every((file) => file.path !== path)), ...added];
+      this.added = added;
     } catch (error) {
       return showErrors([{ line: null, text: `Cannot read the files: ${(error as Error).message}` }]);
     }
@@ -101,6 +107,7 @@ export class ForecastView implements View {
     const plan = fromText(isDropped ? old.path : nameOf(editor.value), editor.value);
     this.files = [...this.files.filter((file) => file !== old && file.path !== plan.path), plan];
     this.plan = plan;
+    this.added = [plan];
     this.refresh();
   }
 
@@ -129,6 +136,8 @@ export class ForecastView implements View {
       const question = { ask: 'forecast', files, options, ...this.tried, is_narrow: phone.matches } as const;
       const answer = await askWithProgress<Forecast | SweptFiles>(this.session.simulator, question, contents, isCurrent);
       if (!answer || !isCurrent()) return;
+      // A wrong option is not the fault of a file, and a scenario may only be waiting for a file that it names.
+      this.isRefused = answer.errors?.some(({ field, code }) => field === undefined && code !== 'missing-file') ?? false;
       const isLog = !answer.errors && answer.plan === null;
       byId('options').hidden = byId('save-plan').hidden = isLog;
       byId('log-only').hidden = !isLog || !answer.graph;
@@ -170,10 +179,10 @@ export class ForecastView implements View {
     showGraph(forecast.graph);
   }
 
-  private showSweep({ inputs, unused, graph, screen }: SweptFiles): void {
+  private showSweep({ input, unused, graph, screen }: SweptFiles): void {
     const warnings = [...this.dropUnused(unused, undefined), ...screen.warnings];
     this.forecast = undefined;
-    showScreen(`The answer for ${inputs.join(', ')}`, { ...screen, warnings }, this.options);
+    showScreen(`The answer for ${input}`, { ...screen, warnings }, this.options);
     drawTeams(byId('teams'), []);
     showGraph(graph);
   }

@@ -3,6 +3,7 @@ import type { Lesson } from '../answers';
 import { byId, make } from '../dom';
 import { capitalised } from '../format';
 import { raceButton } from '../race/lessons';
+import { phone } from '../screen/screen';
 import type { Session } from '../session';
 import { parse } from './command';
 import { explanation, openExercise } from './explanation';
@@ -31,7 +32,9 @@ export function show(session: Session, figures: Figures, reveal: () => void): bo
     session.saveLink();
     show(session, figures, reveal);
     byId('reply').focus({ preventScroll: true });
-    if (isFirst) reveal();
+    if (!isFirst) return;
+    reveal();
+    if (phone.matches) showStage();
   };
   const { lessons } = session.catalogue;
   const [index, next] = [lessons.indexOf(lesson), lessons[lessons.indexOf(lesson) + 1]];
@@ -43,6 +46,11 @@ export function show(session: Session, figures: Figures, reveal: () => void): bo
   byId('exercise').replaceChildren(...openExercise(session, text.explanation, lesson.answer));
   byId('next-lesson').replaceChildren(...(next ? ['Next: ', make('a', { href: `#lesson=${next.name}`, onclick: () => scrollTo(0, 0) }, next.title)] : []));
   return !isAsking;
+}
+
+/** On a phone, the question fills the screen. This keeps the reply in view, and makes room for the experiment below it. */
+function showStage(): void {
+  byId('reply').scrollIntoView();
 }
 
 function showGuess({ question, options }: LessonText, chosen: string | undefined, guess: (letter: string) => void): void {

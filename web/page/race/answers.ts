@@ -5,6 +5,12 @@ export interface Race {
   teams: [Team, Team];
   replication: number;
   typical: number;
+  /** The time by which each team's shown run is ranked. Null if the run did not finish. */
+  times: [number | null, number | null];
+  /** The winner of that run. Null for a tie, or if neither team finished. */
+  faster: number | null;
+  /** Null beside a recording. */
+  tally: Tally | null;
   /** True if tasks keep arriving. The teams are then judged by their response time. */
   stream: boolean;
   agents: number;
@@ -13,6 +19,15 @@ export interface Race {
   notes: string[];
   /** Null beside a recording. */
   command: string | null;
+}
+
+export interface Tally {
+  wins: [number, number];
+  ties: number;
+  /** True if most runs are ties. */
+  is_tied: boolean;
+  /** The team that wins more often, if its lead is more than chance. */
+  leader: number | null;
 }
 
 export interface Team {
@@ -57,9 +72,8 @@ export interface TeamSetup {
 }
 
 export interface RunResult {
-  completed: boolean;
-  end: number;
-  response: number;
+  /** The time by which the run is ranked. Null if it did not finish. */
+  time: number | null;
   quality: number;
   calls: number;
   /** In dollars. */

@@ -3,7 +3,7 @@ import { byId, setAttributes, svg } from '../dom';
 import { duration, roundDuration, timeTicks } from '../format';
 import type { Race } from './answers';
 import { LETTERS } from './names';
-import { judgedTime, median } from './verdict';
+import { median, timeOf } from './verdict';
 
 const LEFT = 100;
 const ROW = 46;
@@ -22,7 +22,7 @@ const host = byId('dots');
 
 /** Draws the runs. `recorded` has the time of each team that is a recording. */
 export function drawDots(race: Race, recorded: (number | undefined)[], choose: (run: number) => void): void {
-  const times = race.teams.map(({ runs }) => runs.map((run) => judgedTime(run, race.stream)));
+  const times = race.teams.map(({ runs }) => runs.map(timeOf));
   const width = host.clientWidth;
   const hasUnfinished = times.flat().includes(Infinity);
   const right = width - 16 - (hasUnfinished ? UNFINISHED : 0);

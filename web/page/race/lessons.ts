@@ -8,6 +8,8 @@ export interface Pairing {
   preset: string;
   sides: [Pair[], Pair[]];
   agents?: number;
+  /** The run that plays first, if not the typical one. */
+  run?: number;
 }
 
 /** Lessons whose correct version races their broken one. */
@@ -31,7 +33,8 @@ export function pairingOf(lesson: Lesson | undefined, presets: Catalogue['preset
   // The size is left to the slider, which moves both teams.
   const size = correct.settings.find(isSize);
   const own = (settings: Pair[]) => settings.filter((setting) => !isSize(setting));
-  return { preset: correct.preset, sides: [own(correct.settings), own(broken.settings)], agents: size && Number(size[1]) };
+  // The text of the lesson is about the first run.
+  return { preset: correct.preset, sides: [own(correct.settings), own(broken.settings)], agents: size && Number(size[1]), run: 0 };
 }
 
 /** What the button needs of the session. */

@@ -6,7 +6,10 @@ import { LETTERS } from './names';
 
 export const MEASURING = 'Rerunning both teams to find out why…';
 
-export const times = (factor: number): string => `${factor.toFixed(1)} times`;
+/** A factor near 1 gets a second decimal, so that a small gap does not read as "1.0 times". */
+const rounded = (factor: number): string => factor.toFixed(factor.toFixed(1) === '1.0' ? 2 : 1);
+
+export const times = (factor: number): string => `${rounded(factor)} times`;
 
 /** Plain words for the causes that the simulator names by key. Each takes the letter of the slower team. */
 export const CAUSES: Record<string, (letter: string) => string> = {
@@ -36,7 +39,7 @@ function causeOf({ factor, clear, causes: [first] }: GapPart, slower: number): s
 }
 
 function asLong(letter: string, factor: number): string {
-  return times(factor) === times(1) ? 'the gap is gone' : `${letter} takes ${times(factor)} as long`;
+  return factor.toFixed(1) === '1.0' ? 'the gap is gone' : `${letter} takes ${times(factor)} as long`;
 }
 
 /** Words the reruns behind a reason. Its factors are those of the teams' times, like the figure beside it. */
@@ -82,7 +85,7 @@ export function showReasons(gap: Gap | null | undefined, namesTeamCause: boolean
     const isKept = part === gap.added && !namesTeamCause;
     const heading = make('b', {}, [size, isKept ? 'see the next step' : cause].filter(Boolean).join(': '));
     const evidence = make('p', { className: 'faint' }, isKept ? '' : evidenceOf(reason, gap));
-    return make('li', {}, make('b', { className: 'factor' }, `${factor.toFixed(1)}x`), make('div', {}, heading, evidence));
+    return make('li', {}, make('b', { className: 'factor' }, `${rounded(factor)}x`), make('div', {}, heading, evidence));
   });
   byId('why-title').textContent = `On average, ${LETTERS[gap.slower]} takes ${times(gap.factor)} as long. Why?`;
   byId('why-runs').textContent = `Each figure comes from ${plural(gap.runs, 'run')} of each team, without the unfinished ones.`;

@@ -13,28 +13,16 @@ export interface Verdict {
   reason: string;
 }
 
-/** Times that differ by less than this share are a tie. */
-const TIE = 0.01;
 /** The least difference between two shares that is named. */
 const NOTABLE = 0.05;
-/** A lead of this many standard deviations of a fair coin is not luck. */
-const DECISIVE = 2;
 
-export const judgedTime = ({ completed, end, response }: Pick<RunResult, 'completed' | 'end' | 'response'>, isStream: boolean): number =>
-  !completed ? Infinity : isStream ? response : end;
+export const timeOf = ({ time }: RunResult): number => time ?? Infinity;
 
-function fasterOf([first, second]: number[]): number | undefined {
-  if (first === second || Math.abs(first! - second!) < TIE * Math.min(first!, second!)) return undefined;
-  return first! < second! ? 0 : 1;
-}
-
-export function verdict({ teams, stream }: Race, histories: History[]): Verdict {
+export function verdict(race: Race, histories: History[]): Verdict {
+  const { teams, stream } = race;
   const finals = histories.map((history) => history.at(history.team.end));
-  const times = teams.map(({ ending, end }, side) => {
-    return judgedTime({ completed: ending === 'completed', end, response: finals[side]!.response ?? 0 }, stream);
-  });
-
-  const faster = fasterOf(times);
+  const times = race.times.map((time) => time ?? Infinity);
+  const faster = race.faster ?? undefined;
   const recorded = teams.findIndex(({ recording }) => recording !== undefined);
   if (recorded >= 0 && teams[1 - recorded]!.setup && times.every(Number.isFinite)) {
     const sentence = `Simulated: ${duration(times[1 - recorded]!)}. Recorded: ${duration(times[recorded]!)}.`;
@@ -93,8 +81,8 @@ export function median(times: number[]): number {
   return (sorted[(sorted.length - 1) >> 1]! + sorted[sorted.length >> 1]!) / 2;
 }
 
-export function medianTime({ teams, stream }: Race, side: number): number {
-  return median(teams[side]!.runs.map((run) => judgedTime(run, stream)));
+export function medianTime({ teams }: Race, side: number): number {
+  return median(teams[side]!.runs.map(timeOf));
 }
 
 /** A team's median time just before a remedy was applied to it. */
@@ -112,19 +100,16 @@ export function remedyResult(race: Race, before: BeforeRemedy): string {
   return `With the fix, ${LETTERS[before.side]}’s ${figure} went from ${duration(before.median)} to ${duration(after)}.`;
 }
 
-/** Answers "Was that luck?" from all runs. `shown` is the faster team of the run on the screen. */
-export function luck(race: Race, shown: number | undefined): string {
-  const { teams, stream } = race;
-  const times = teams.map(({ runs }) => runs.map((run) => judgedTime(run, stream)));
-  const runs = Math.max(...times.map(({ length }) => length));
+/** Answers "Was that luck?" from all runs. */
+export function luck(race: Race): string {
+  const { teams, tally, faster } = race;
+  const runs = Math.max(...teams.map((team) => team.runs.length));
   if (runs === 0) return 'Each recording is one run, so there is no way to tell.';
-  if (times.some(({ length }) => length === 0)) return `A recording is one run. The dots are ${plural(runs, 'simulated run')} of the same work.`;
+  if (!tally) return `A recording is one run. The dots are ${plural(runs, 'simulated run')} of the same work.`;
 
-  const winners = times[0]!.map((time, run) => fasterOf([time, times[1]![run]!]));
-  const wins = [0, 1].map((side) => winners.filter((winner) => winner === side).length) as [number, number];
-  const leader = Number(wins[1] > wins[0]);
+  const { wins, ties, leader } = tally;
   const qualities = teams.map((team) => sum(team.runs.map(({ quality }) => quality)) / runs) as [number, number];
-  const areAllDone = times.flat().every(Number.isFinite);
+  const areAllDone = teams.every((team) => team.runs.every(({ time }) => time !== null));
   const quality =
     areAllDone && Math.abs(qualities[0] - qualities[1]) >= NOTABLE
       ? ` On average, ${percent(qualities[0])} of A’s tasks are right in the end, and ${percent(qualities[1])} of B’s.`
@@ -132,15 +117,12 @@ export function luck(race: Race, shown: number | undefined): string {
   const more = hasRoles(race) ? `${quality} ${meanRequest(teams)}` : quality;
 
   if (wins[0] + wins[1] === 0) return `Neither team was faster in any of ${plural(runs, 'run')}.${more}`;
-  const ties = winners.filter((winner, run) => winner === undefined && Number.isFinite(times[0]![run])).length;
   const others = `A was faster in ${wins[0]} and B in ${wins[1]}.${more}`;
-  if (ties > runs / 2) return `${shown === undefined ? 'No.' : 'Yes: this run is an exception.'} Of ${plural(runs, 'run')}, ${ties} were ties. ${others}`;
-  if (shown === undefined && ties > 0) return `It may be. Of ${plural(runs, 'run')}, ${ties} ${ties === 1 ? 'was a tie' : 'were ties'}. ${others}`;
-  if (Math.abs(wins[0] - wins[1]) < DECISIVE * Math.sqrt(wins[0] + wins[1])) {
-    return `It may be. Of ${plural(runs, 'run')}, ${others}`;
-  }
+  if (tally.is_tied) return `${faster === null ? 'No.' : 'Yes: this run is an exception.'} Of ${plural(runs, 'run')}, ${ties} were ties. ${others}`;
+  if (faster === null && ties > 0) return `It may be. Of ${plural(runs, 'run')}, ${ties} ${ties === 1 ? 'was a tie' : 'were ties'}. ${others}`;
+  if (leader === null) return `It may be. Of ${plural(runs, 'run')}, ${others}`;
   const share = wins[leader] === runs ? `all ${runs}` : `${wins[leader]} of ${runs}`;
-  return `${shown === leader ? 'No.' : 'Yes: this run is an exception.'} ${LETTERS[leader]} was faster in ${share} runs.${more}`;
+  return `${faster === leader ? 'No.' : 'Yes: this run is an exception.'} ${LETTERS[leader]} was faster in ${share} runs.${more}`;
 }
 
 /** Compares what a request takes in each workflow. */

@@ -231,17 +231,17 @@ export class RaceView implements View {
     return describeScenario(team.setup, side === 0 && rival ? rival : unedited, sides[side]);
   }
 
-  private showRuns({ race, histories, verdict: { faster } }: Shown): void {
+  private showRuns({ race, histories }: Shown): void {
     const runs = Math.max(...race.teams.map((team) => team.runs.length));
     const isKept = this.step?.remedy !== undefined && this.session.state.race.run === undefined;
     const isTypical = isKept || race.replication === race.typical;
     const rule = isKept ? ', the same as before the remedy' : isTypical ? ', a typical one: it is near both teams’ median time and waste' : '';
-    const hasUnfinished = race.teams.some((team) => team.runs.some(({ completed }) => !completed));
+    const hasUnfinished = race.teams.some((team) => team.runs.some(({ time }) => time === null));
     const why = this.step ? 'an agent took a task and then forgot it, so nobody ever did it' : 'the team got stuck or reached a limit';
     const unfinished = hasUnfinished ? ` In an unfinished run, ${why}.` : '';
     // The last step of the guided path cites the paper's other runs itself.
     byId('many-runs').hidden = Boolean(this.step?.isRecorded);
-    byId('luck').textContent = luck(race, faster);
+    byId('luck').textContent = luck(race);
     byId('race-run').textContent = runs > 1 ? `Each dot is a run: click one to play it. The ring marks run ${race.replication + 1}${rule}.${unfinished}` : '';
     byId('race-typical').hidden = isTypical;
     byId('dots').hidden = runs === 0;

@@ -5,9 +5,9 @@ mod remedy;
 mod sides;
 mod team;
 
-use brooks::internal::commands::{Entrant, RaceRuns};
+use brooks::internal::commands::{Entrant, RaceRuns, faster_of};
 use brooks::internal::experiment::LoggedRun;
-use brooks::internal::record::{Ending, Metrics};
+use brooks::internal::record::Metrics;
 use brooks::internal::scenario::{Node, ScenarioFile};
 use serde_json::{Value, json};
 
@@ -50,18 +50,20 @@ pub(crate) fn answer(question: &RaceQuestion, attached: &[u8]) -> Result<Value, 
 
     let mut simulated = runs.teams();
     let mut teams = Vec::new();
-    for side in &sides {
-        let team = match side {
+    let mut times = [f64::INFINITY; 2];
+    for (side, time) in sides.iter().zip(&mut times) {
+        let (team, shown_run) = match side {
             Side::Recorded(trace) => team::recorded(trace)?,
             Side::Simulated(file) => {
                 let Some((entrant, all)) = simulated.next() else { continue };
                 let run = LoggedRun::simulate(entrant.scenario(), replication);
                 let mut team = team::simulated(file, entrant.scenario(), run, replication)?;
-                team["runs"] = all.iter().map(dot).collect();
-                team
+                team["runs"] = all.iter().map(|run| dot(run, runs.time_of(run))).collect();
+                (team, entrant.measure(replication))
             }
         };
         teams.push(team);
+        *time = runs.time_of(&shown_run);
     }
 
     let scenario = common.scenario()?;
@@ -75,6 +77,9 @@ pub(crate) fn answer(question: &RaceQuestion, attached: &[u8]) -> Result<Value, 
         "teams": teams,
         "replication": replication,
         "typical": typical,
+        "times": times,
+        "faster": faster_of(times),
+        "tally": runs.tally(),
         "stream": runs.is_stream(),
         "agents": scenario.team.len(),
         "controls": controls::values(&common, &scenario),
@@ -84,12 +89,10 @@ pub(crate) fn answer(question: &RaceQuestion, attached: &[u8]) -> Result<Value, 
     }))
 }
 
-/// Returns the result of one of many runs.
-fn dot(run: &Metrics) -> Value {
+/// Returns the result of one of many runs. An infinite time becomes null.
+fn dot(run: &Metrics, time: f64) -> Value {
     json!({
-        "completed": run.ending == Ending::Completed,
-        "end": run.makespan.as_secs(),
-        "response": run.response_s,
+        "time": time,
         "quality": run.quality,
         "calls": run.llm_calls,
         "cost": run.cost,

@@ -44,7 +44,7 @@ pub(super) fn simulated(
     Ok(team)
 }
 
-pub(super) fn recorded(trace: &Trace) -> Result<Value, Failure> {
+pub(super) fn recorded(trace: &Trace) -> Result<(Value, Metrics), Failure> {
     let mut log = Log::default();
     let metrics = replay::replay(trace, &mut log).metrics;
 
@@ -53,7 +53,7 @@ pub(super) fn recorded(trace: &Trace) -> Result<Value, Failure> {
     team["edits"] = edits(trace, &facts, &log).into();
     team["recording"] = trace.header.trace.as_str().into();
     team["runs"] = json!([]);
-    Ok(team)
+    Ok((team, metrics))
 }
 
 /// Returns each write to a file that belongs to a task. Some recordings do not say otherwise which tasks a call did.

@@ -108,6 +108,11 @@ pub fn fit(
     Ok(measured)
 }
 
+/// The default seed of the bootstrap.
+pub const SEED: u64 = 42;
+/// The default number of its resamples.
+pub const RESAMPLES: u32 = 2000;
+
 /// Like [`fit`], and keeps the grouping and the warnings of each curve.
 ///
 /// # Errors

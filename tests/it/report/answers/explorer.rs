@@ -58,6 +58,24 @@ fn rerun_command_replaces_the_options_that_define_conditions() {
 }
 
 #[test]
+fn rerun_command_gives_the_rows_of_its_condition_for_every_flag_with_a_list() {
+    let flags = ["--rate-limit 60,6", "--input-tokens 1k,2k", "--output-tokens 10,30", "--model gpt-4o-mini,gpt-4o"];
+    for flag in flags.into_iter().chain(["--serial 0,20%", "--latency 5s,9s", "--spread 0,50%"]) {
+        let command = format!("sweep --tasks 16 {flag} -n 1,4 -r 2");
+        let data = data(&page(&command));
+        let [start, options] =
+            [&data["rerun"]["command"], &data["conditions"][1]["options"]].map(|text| text.as_str().unwrap());
+        let rerun = format!("{start}{options}").replacen("brooks ", "", 1).replace('\'', "");
+
+        let [all, alone] = [command, rerun].map(|command| brooks(&format!("{command} --format json")).run().json());
+        assert_eq!(items(&alone["rows"]).len(), 2, "{flag}");
+        for key in ["makespan_s.mean", "cost.mean", "input_tokens.mean", "output_tokens.mean"] {
+            assert_eq!(alone["rows"][1][key], all["rows"][3][key], "{flag}: {key}");
+        }
+    }
+}
+
+#[test]
 fn each_curve_has_its_own_laws() {
     let data = data(&page("sweep --tasks 120 --serial 0,10% -a self_claim,lead_dynamic -n 1,2,4 -r 2"));
     let conditions = items(&data["conditions"]).iter();

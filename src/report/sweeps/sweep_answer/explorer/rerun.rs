@@ -12,7 +12,11 @@ use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::scenario::{Node, NodeKind};
 
 /// The flags that make an axis, each with the path of that axis.
-const AXIS_FLAGS: [(&str, &str); 4] = [
+const AXIS_FLAGS: [(&str, &str); 8] = [
+    ("--model", "prices.model"),
+    ("--input-tokens", "team.profile.tokens.system"),
+    ("--output-tokens", "team.profile.tokens.output"),
+    ("--rate-limit", "requests_per_minute"),
     ("--latency", "team.profile.latency.task"),
     ("--spread", "team.profile.latency.cv"),
     ("--error-rate", "team.profile.error_rate"),
