@@ -218,13 +218,13 @@ test('markup in names stays text, on the page and in the command', async () => {
 });
 
 test('a condition of a flag with a list is rerun alone', async () => {
-  for (const [flag, values] of [['--rate-limit', '60,6'], ['--input-tokens', '1k,2k']]) {
+  for (const [flag, values] of [['--rate-limit', '6,60'], ['--input-tokens', '1k,2k']]) {
     sweep('--tasks', '16', flag, values, '-n', '1,4', ...QUICK, '-o', `list${flag}`);
     await visit(`list${flag}`, {}, async (page) => {
-      await page.locator('.tile').last().click();
+      await page.locator('.tile').first().click();
       rerun(await text(page, 'command'), `alone${flag}`);
       const figures = (rows) => rows.map(({ agents, time_s, input_tokens }) => [agents, time_s, input_tokens]);
-      assert.deepEqual(figures(points(`alone${flag}`)), figures(points(`list${flag}`).filter(({ curve_id }) => curve_id === '1')));
+      assert.deepEqual(figures(points(`alone${flag}`)), figures(points(`list${flag}`).filter(({ curve_id }) => curve_id === '0')));
     });
   }
 });
