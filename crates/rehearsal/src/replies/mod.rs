@@ -10,10 +10,12 @@
 //! | write and read the file | `file` |
 //! | choose a reply, or say why there is none | `chooser`, `steps`, `first_format`, `mismatch` |
 //! | enforce rate limits | `limiter`, `dialect` |
+//! | follow the prompt cache | `prompt_cache`, `cache_habits` |
 //! | fit a reply to its call: tokens, ids, history and the times of events | `playback`, `size`, `tokens`, `ids`, `chains`, `pace` |
 //! | decide on the answer to a call | `provider` |
 
 mod body;
+mod cache_habits;
 mod chains;
 mod chooser;
 mod dialect;

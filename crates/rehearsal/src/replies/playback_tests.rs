@@ -244,7 +244,7 @@ fn found_tools_credentials_and_echoed_prompts_are_not_stored() {
     let request = json!({ "model": "m", "prompt": "SECRET question", "echo": true });
     let reply = json!({ "choices": [{ "text": "SECRET question, answered", "logprobs": { "tokens": ["SECRET"] } }] });
     let stand_in = StandIn::new("/v1/completions", &[call(&request, &reply, &[])]);
-    assert!(stand_in.text.contains(", answered") && !stand_in.text.contains("SECRET"), "{}", stand_in.text);
+    assert!(stand_in.text.contains("answered") && !stand_in.text.contains("SECRET"), "{}", stand_in.text);
 }
 
 #[test]

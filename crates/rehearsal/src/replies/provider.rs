@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::cache_habits::CacheHabits;
 use super::chains::{Chains, History};
 use super::chooser::Chooser;
 use super::dialect::Dialect;
@@ -9,7 +10,7 @@ use super::file::{ReplyFile, Run};
 use super::limiter::{Demand, Limiter, TypedLimits};
 use super::mismatch::Mismatch;
 use super::playback::{Fit, Playback};
-use super::prompt_cache::{CacheHabits, PromptCache};
+use super::prompt_cache::PromptCache;
 use super::request::Request;
 use super::tokens::TokenRates;
 use crate::trace::recorder::{RehearsedSteps, ReplyMatch};
