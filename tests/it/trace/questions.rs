@@ -201,6 +201,14 @@ fn error_in_a_column_of_successes_is_a_failure() {
 }
 
 #[test]
+fn stated_model_does_not_turn_rows_without_tokens_into_calls() {
+    let log = "stage,in,out\nbegin,0,0\nsearch,80,72\nsearch,81,42\nend,0,0\n";
+    let columns = "input_tokens=in,output_tokens=out,model:=gpt-4.1";
+    let replay = run(log, "replay --format json", &["--columns", columns]).json();
+    assert_eq!(sum_of_roles(&replay, "calls"), 2);
+}
+
+#[test]
 fn running_totals_get_a_question() {
     let log = log(TOKENS, |call| format!("gpt-4.1,{},{}", 1000 * (call.number + 1), 100 * (call.number + 1)));
 

@@ -239,8 +239,10 @@ impl<'a> EventLog<'a> {
             return true;
         }
         // An event such as `config_loaded` may name a model too. So in a log with event names, a model is not enough
-        // without a duration.
-        let may_be_other_event = self.has_event_names() && !self.has_nonzero_duration(row);
+        // without a duration. Nor does a model that the user has stated for all rows tell calls from other rows.
+        let is_stated_for_all =
+            self.source.mapping.constant_model().is_some() && self.source.has(StepField::InputTokens);
+        let may_be_other_event = (self.has_event_names() || is_stated_for_all) && !self.has_nonzero_duration(row);
         self.has_value(row, StepField::Model) && !may_be_other_event
     }
 
