@@ -139,7 +139,10 @@ impl<'a> Answer<'a> {
         let mut premise = None;
         if studies.has_headline {
             self.study_limits();
-            premise = self.reruns.caveats.study_premise();
+            premise = self
+                .reruns
+                .caveats
+                .study_premise(self.reruns.findings.as_ref().map_or(&[], |found| found.paced_keys()));
         }
 
         Rendering {

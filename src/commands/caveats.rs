@@ -80,13 +80,15 @@ impl Caveats {
     }
 
     /// Returns the second line of the headline, if a default changes the advised team or hides much of its time. Only
-    /// the first call simulates.
-    pub(super) fn study_premise(&self) -> Option<Premise> {
+    /// the first call simulates. Another line is about the `covered_keys`.
+    pub(super) fn study_premise(&self, covered_keys: &[String]) -> Option<Premise> {
         if self.compared.is_some() {
             self.study_defaults();
         }
         let spread = self.spread_effect.get_or_init(|| self.spread_question.as_ref()?.study());
-        Premise::new(self.assumptions().unwrap_or_default(), spread.as_ref())
+        let mut assumptions = self.assumptions().unwrap_or_default().to_vec();
+        assumptions.retain(|assumption| covered_keys.iter().all(|key| key != assumption.key()));
+        Premise::new(&assumptions, spread.as_ref())
     }
 
     pub(super) fn notes(&self) -> Vec<Note> {

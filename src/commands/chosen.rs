@@ -7,8 +7,7 @@ use crate::report::sweeps::sweep_answer::SweepAnswer;
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct ChosenTeam {
-    /// Its index in [`Answer::rows`](crate::Answer::rows). It is `None` only for a size that measurements advise, and
-    /// that the sweep lacks.
+    /// Its index in [`Answer::rows`](crate::Answer::rows). It is never `None`.
     pub row: Option<usize>,
     /// The size of the team.
     pub agents: u32,
@@ -29,33 +28,21 @@ pub struct ChosenTeam {
 
 impl ChosenTeam {
     pub(super) fn all(table: &SweepAnswer<'_>) -> Vec<ChosenTeam> {
+        let sweep = table.sweep();
         let mut teams = Vec::new();
         for advised in table.chosen_rows() {
+            let team = &sweep.rows[advised.row];
             teams.push(ChosenTeam {
                 row: Some(advised.row),
+                agents: team.agents,
+                architecture: sweep.architecture(team).to_owned(),
+                axes: sweep.axes.iter().cloned().zip(team.axes.iter().cloned()).collect(),
                 tied_rows: advised.ties,
                 is_settled: advised.is_settled,
                 is_open: table.summary().is_open(advised.row),
-                ..ChosenTeam::new(table, &table.sweep().rows[advised.row])
+                result: team.clone(),
             });
         }
-
-        let measured_sizes = table.findings().added_advice(table.sweep());
-        teams.extend(measured_sizes.into_iter().map(|(_, team)| ChosenTeam::new(table, team)));
         teams
-    }
-
-    fn new(table: &SweepAnswer<'_>, team: &PointResult) -> ChosenTeam {
-        let sweep = table.sweep();
-        ChosenTeam {
-            row: None,
-            agents: team.agents,
-            architecture: sweep.architecture(team).to_owned(),
-            axes: sweep.axes.iter().cloned().zip(team.axes.iter().cloned()).collect(),
-            tied_rows: Vec::new(),
-            is_settled: true,
-            is_open: false,
-            result: team.clone(),
-        }
     }
 }

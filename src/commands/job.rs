@@ -591,13 +591,25 @@ impl Job {
         searched: Option<Vec<PointResult>>,
         focus: &Focus,
     ) -> Result<Answer<'_>, Problems> {
-        if self.subject.is_workflow() {
-            return self.answer_for_workflow(sweep, result, searched, focus);
-        }
-        match &self.session {
-            Some(session) => self.answer_for_session(session, sweep, result, focus),
+        if self.session.is_none() && !self.subject.is_workflow() {
             // For plain teams, the rows and the focus are enough, just as if they had been read from a sweep's folder.
-            None => Ok(Answer::from_stored(result, searched, focus, &self.command)),
+            return Ok(Answer::from_stored(result, searched, focus, &self.command));
+        }
+
+        let SearchedSweep { table, outcome, .. } = if focus.may_add_rows() {
+            SearchedSweep::new(result, focus, searched)
+        } else {
+            SearchedSweep { table: result, focus: focus.clone(), outcome: SearchOutcome::default() }
+        };
+        let search = SearchOutcome::with_added(outcome.added);
+        let has_measured_sizes = search.added.is_some() && !focus.has_open_sizes;
+        let extended = if has_measured_sizes { self.sweep_of_rows(&table, sweep.replications()) } else { None };
+        let sweep = extended.as_ref().unwrap_or(sweep);
+        match &self.session {
+            Some(session) if !self.subject.is_workflow() => {
+                self.answer_for_session(session, sweep, table, search, focus)
+            }
+            _ => self.answer_for_workflow(sweep, table, search, focus),
         }
     }
 
@@ -605,19 +617,16 @@ impl Job {
     fn answer_for_workflow(
         &self,
         sweep: &Sweep<'_>,
-        planned: SweepResult,
-        searched: Option<Vec<PointResult>>,
+        table: SweepResult,
+        mut search: SearchOutcome,
         focus: &Focus,
     ) -> Result<Answer<'_>, Problems> {
-        let mut search = SearchOutcome::default();
         let mut focus = focus.clone();
         let workflow = if focus.has_open_sizes {
-            let SearchedSweep { table, outcome, .. } = SearchedSweep::new(planned, &focus, searched);
-            search.added = outcome.added;
             focus.source = SweepSource::new(&self.scenario_over_sizes(&table.rows, None)?);
             self.workflow_from_rows(table.rows, None, sweep.replications())?
         } else {
-            WorkflowSweep::new(&self.file, sweep, &planned)?
+            WorkflowSweep::new(&self.file, sweep, &table)?
         };
         let mut workflow = workflow.expect("a sweep of a workflow has rows");
 
@@ -635,11 +644,12 @@ impl Job {
         session: &'a Arc<RecordedSession>,
         sweep: &Sweep<'_>,
         result: SweepResult,
+        search: SearchOutcome,
         focus: &Focus,
     ) -> Result<Answer<'a>, Problems> {
         let command = &self.command;
         let prediction_ranges = session.what_if.answer(&self.file, sweep, result.clone())?;
-        let findings = Findings::of_teams(&result, focus);
+        let findings = Findings::after_search(&result, focus, search);
         let teams = TeamsAdvice { result, findings: findings.clone(), command: command.clone() };
         let anchor = sweep.anchor().cloned();
         let advice =
@@ -656,10 +666,10 @@ impl Job {
         replications: u64,
     ) -> Result<Answer<'_>, Problems> {
         // If any row does not match the scenario, answer from the rows alone.
-        let points: Option<Vec<_>> = result.rows.iter().map(|row| self.axis_values(&result, row)).collect();
-        let Some(points) = points else { return Ok(Answer::from_stored(result, searched, focus, &self.command)) };
+        let Some(sweep) = self.sweep_of_rows(&result, replications) else {
+            return Ok(Answer::from_stored(result, searched, focus, &self.command));
+        };
 
-        let sweep = Sweep::new(&self.file, replications).of_points(points);
         // The focus is derived from the scenario again, but the rows are compared with the measurements stored with
         // them.
         let mut current_focus = self.focus(&sweep);
@@ -669,11 +679,14 @@ impl Job {
         self.answer_with_focus(&sweep, result, searched, &current_focus)
     }
 
-    /// Returns the scenario's value on each axis for a stored row, or `None` if the row cannot be matched to the
-    /// scenario.
-    fn axis_values(&self, result: &SweepResult, row: &PointResult) -> Option<Vec<Node>> {
-        let settings = settings_of(&self.file, &result.axes, &row.axes)?;
-        Some(settings.into_iter().map(|(_, value)| value).collect())
+    /// Returns the sweep whose points are these rows, or `None` if a row cannot be matched to the scenario.
+    fn sweep_of_rows(&self, result: &SweepResult, replications: u64) -> Option<Sweep<'_>> {
+        let mut points: Vec<Vec<Node>> = Vec::new();
+        for row in &result.rows {
+            let settings = settings_of(&self.file, &result.axes, &row.axes)?;
+            points.push(settings.into_iter().map(|(_, value)| value).collect());
+        }
+        Some(Sweep::new(&self.file, replications).of_points(points))
     }
 
     /// Builds the answer for a workflow from another command's runs. The `rows` share one `variant` and differ in

@@ -10,9 +10,9 @@ use crate::experiment::advice::TimeMetric;
 use crate::experiment::assumptions::Assumption;
 use crate::experiment::doubts::{self, sentences};
 use crate::experiment::measured::MeasuredComparison;
-use crate::prediction::answer::{Findings, LimitEffect, LimitEffectKind};
+use crate::prediction::answer::Findings;
 use crate::problem::Note;
-use crate::report::answer::{Advice, Audience};
+use crate::report::answer::{Advice, Audience, Frame};
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
 use crate::report::measured::advice::MeasuredHeadline;
@@ -51,6 +51,15 @@ impl<'a> Rendering<'a> {
 
     fn complete_headline(&self, lines_of: fn(&dyn Advice) -> Vec<String>) -> Vec<String> {
         self.with_premise(self.measured_headline().around(lines_of(self.advice)))
+    }
+
+    fn frame(&self) -> Frame {
+        Frame {
+            headline: self.headline(),
+            shown_headline: self.shown_headline(),
+            premise: self.premise.as_ref().map(|premise| premise.text.clone()),
+            stream_warning: self.advice.stream_warning(),
+        }
     }
 
     /// Puts the line on a default, if there is one, after the first line of a headline.
@@ -104,10 +113,7 @@ impl<'a> Rendering<'a> {
         let doubts = self.doubts();
         let mut mentioned: Vec<&str> = doubts.iter().filter_map(doubts::assumed_key).collect();
         mentioned.extend(self.premise.iter().flat_map(|premise| &premise.keys).map(String::as_str));
-        let effect = self.findings.and_then(|findings| findings.limit_effect.get()?.as_ref());
-        if let Some(LimitEffect { kind: LimitEffectKind::OutrunsPace(paced), .. }) = effect {
-            mentioned.extend(paced.keys.iter().map(String::as_str));
-        }
+        mentioned.extend(self.findings.iter().flat_map(|findings| findings.paced_keys()).map(String::as_str));
         self.assumptions().iter().filter(|assumption| !mentioned.contains(&assumption.key())).cloned().collect()
     }
 
@@ -140,7 +146,7 @@ impl<'a> Rendering<'a> {
     /// Returns the key `measured` of the JSON document, if the sweep has measurements.
     pub(crate) fn measured_json(&self) -> Option<Value> {
         let (sweep, measured) = self.comparison()?;
-        let mut document = errors::to_json(sweep, measured);
+        let mut document = errors::to_json(sweep, measured, self.findings?.search.added.as_deref().unwrap_or_default());
         document["advice"] = advice::to_json(sweep, self.findings?);
         Some(document)
     }
@@ -245,7 +251,7 @@ impl crate::report::laws::fit_of_sweep::SweepJudgement for Rendering<'_> {
     }
 
     fn judgement_json(&self) -> Value {
-        let mut sweep = self.advice.json();
+        let mut sweep = self.advice.json(&self.frame());
         serde_json::json!({ "laws": sweep["laws"].take(), "advice": sweep["advice"].take(), "chosen": sweep["chosen"].take() })
     }
 }
@@ -259,7 +265,8 @@ impl Report for Rendering<'_> {
     }
 
     fn json(&self) -> Value {
-        let mut document = self.advice.json();
+        let frame = self.frame();
+        let mut document = self.advice.json(&frame);
         document["doubts"] = self.doubts().iter().map(Note::doubt_json).collect();
         document["assumed"] = self.assumed_json();
         if let Some(learned) = self.learned.and_then(ScenarioFile::rates) {
@@ -268,25 +275,12 @@ impl Report for Rendering<'_> {
 
         // A sweep and a comparison have this warning under `answer`.
         if self.advice.sweep().is_none()
-            && let Some(warning) = self.advice.stream_warning()
+            && let Some(warning) = &frame.stream_warning
         {
             document["stream_warning"] = warning.text().into();
         }
         if let Some(measured) = self.measured_json() {
             document["measured"] = measured;
-        }
-        // Measurements and the premise add lines to the headline, so they replace the one that the advice has written.
-        if (!self.measured_headline().is_empty() || self.premise.is_some()) && document["answer"].is_object() {
-            document["answer"]["headline"] = self.headline().into();
-        }
-        if document["chosen"].is_array() {
-            document["headline"] = self.shown_headline().into();
-        }
-        // The headline of `optimal` is the start of its verdict.
-        if let Some(premise) = &self.premise
-            && let Some(Value::Array(verdict)) = document.get_mut("verdict")
-        {
-            verdict.insert(verdict.len().min(1), premise.text.clone().into());
         }
         document
     }

@@ -119,7 +119,7 @@ fn read_assembled(plan: PlanFile, folder: &Path, table: &Path) -> Result<Gathere
     }
 
     let searched = searched_rows::read(&plan, folder)?;
-    if rows.len() > plan.points && plan.focus.has_open_sizes {
+    if rows.len() > plan.points && plan.focus.may_add_rows() {
         match &searched {
             Some(searched) => rows.retain(|row| !row.is_among(searched)),
             None => rows = plan.focus.planned_rows(rows),

@@ -27,7 +27,7 @@ pub(super) fn write(answer: &SweepAnswer<'_>, folder: &Path) -> CommandResult {
 /// Reads the stored teams. Returns `None` if the folder has no record of a search.
 pub(in crate::cli) fn read(plan: &PlanFile, folder: &Path) -> Result<Option<Vec<PointResult>>, Failure> {
     let path = folder.join(FILE);
-    if !plan.focus.has_open_sizes || !path.is_file() {
+    if !plan.focus.may_add_rows() || !path.is_file() {
         return Ok(None);
     }
 

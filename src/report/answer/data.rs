@@ -6,60 +6,98 @@
 
 use serde_json::{Value, json};
 
+use crate::experiment::Curve;
 use crate::experiment::advice::{Contest, Policy};
 use crate::experiment::result::{curve_of, is_agents};
 use crate::experiment::sweep::law_fits::CurveVerdict;
-use crate::experiment::{Curve, PointResult, SweepResult};
 use crate::prediction::answer::{AdvisedRow, Findings};
 use crate::problem::Note;
 use crate::report::measured::advice::overruling_among;
+use crate::report::sweeps::rows::Series;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
-use crate::report::sweeps::{answer_rows, fits, rows, sweep_summary};
+use crate::report::sweeps::{fits, rows, sweep_summary};
 use crate::report::with_header;
 use crate::report::wording::terms::Terms;
 use crate::report::wording::{causes, explanations};
 
-/// Returns the document of `brooks sweep`. `advice_text` words the advice on one contest.
-pub(crate) fn sweep(
-    answer: &SweepAnswer<'_>,
-    advice_text: &dyn Fn(&Contest) -> Option<String>,
-    command: &str,
-) -> Value {
-    let sweep = answer.sweep();
-    let findings = answer.findings();
-    let entry = |contest: &Contest| {
-        // If measurements overrule the simulated advice, their first sentence replaces it.
-        let (rows, _) = contest;
-        let measured_text = overruling_among(sweep, findings, rows).and_then(|lines| lines.into_iter().next());
-        let text = measured_text.or_else(|| advice_text(contest));
-        contest_json(answer, contest, text.as_deref())
-    };
-
-    let mut contents = json!({
-        "scenario": sweep.scenario, "question": sweep.question, "axes": sweep.axes, "baseline": sweep.baseline,
-    });
-    contents["headline"] = answer.headline().into();
-    contents["chosen"] = chosen(answer);
-    // Like `chosen`, this has no entry for a condition under which no team meets the deadline and the budget.
-    let contests = findings.decision.by_settings.iter();
-    let contests = contests.filter(|(_, advised)| advised.is_some() || findings.focus.limits.is_empty());
-    contents["advice"] = contests.map(entry).collect();
-
-    let table = rows::table_json(&answer_rows::columns(answer));
-    contents["searched"] = findings.search.added.iter().flatten().map(|&row| table[row].clone()).collect();
-    contents["rows"] = table;
-    contents["fits"] = sweep.curves().iter().map(|curve| curve_fits(answer, curve)).collect();
-    contents["laws"] = sweep_summary::curve_json(answer.summary());
-    contents["speedup_stacks"] = sweep_summary::stacks_json(answer.summary());
-    contents["answer"] = advised(answer);
-    contents["causes"] = causes::to_json(findings.diagnosis().map(|(_, diagnosis)| diagnosis));
-    contents["summary"] = summary(answer);
-    with_header(Some(sweep.seed), command, contents)
+/// The sentences around an answer, complete with what the studies and the measurements add to them.
+pub(crate) struct Frame {
+    pub(crate) headline: Vec<String>,
+    /// The same lines in the order of the screen.
+    pub(crate) shown_headline: Vec<String>,
+    /// The line on a default, which is the second of both.
+    pub(crate) premise: Option<String>,
+    pub(crate) stream_warning: Option<Note>,
 }
 
-/// Returns the document of a sweep of teams.
-pub(crate) fn teams(answer: &SweepAnswer<'_>, command: &str) -> Value {
-    sweep(answer, &|(rows, _)| answer.advice_on(rows), command)
+impl Frame {
+    /// Returns the frame of an answer to which nothing is added.
+    pub(crate) fn of_rows(answer: &SweepAnswer<'_>) -> Frame {
+        let headline = answer.headline();
+        Frame { shown_headline: headline.clone(), headline, premise: None, stream_warning: answer.stream_warning() }
+    }
+}
+
+/// The parts of a sweep's document that depend on the kind of its input.
+pub(crate) struct SweepDocument<'a> {
+    pub(crate) answer: &'a SweepAnswer<'a>,
+    pub(crate) frame: &'a Frame,
+    /// The table that the CSV has too.
+    pub(crate) columns: &'a [Series],
+    /// For a recording, true if its simulation misses the recorded time.
+    pub(crate) is_unreliable: Option<bool>,
+    pub(crate) command: &'a str,
+}
+
+impl SweepDocument<'_> {
+    /// Returns the document of a sweep of teams.
+    pub(crate) fn of_teams(&self) -> Value {
+        self.to_json(&|(rows, _)| self.answer.advice_on(rows))
+    }
+
+    /// `advice_text` words the advice on one contest.
+    pub(crate) fn to_json(&self, advice_text: &dyn Fn(&Contest) -> Option<String>) -> Value {
+        let answer = self.answer;
+        let sweep = answer.sweep();
+        let findings = answer.findings();
+
+        let mut advice = Vec::new();
+        for contest @ (rows, advised) in &findings.decision.by_settings {
+            // Like `chosen`, this has no entry for a condition under which no team meets the deadline and the budget.
+            if advised.is_none() && !findings.focus.limits.is_empty() {
+                continue;
+            }
+            // If measurements overrule the simulated advice, their first sentence replaces it.
+            let measured_text = overruling_among(sweep, findings, rows).and_then(|lines| lines.into_iter().next());
+            let text = measured_text.or_else(|| advice_text(contest));
+            advice.push(self.with_reliability(contest_json(answer, contest, text.as_deref())));
+        }
+
+        let table = rows::table_json(self.columns);
+        let searched: Value = findings.search.added.iter().flatten().map(|&row| table[row].clone()).collect();
+        let contents = json!({
+            "scenario": sweep.scenario, "question": sweep.question, "axes": sweep.axes, "baseline": sweep.baseline,
+            "headline": self.frame.shown_headline,
+            "chosen": chosen(answer),
+            "advice": advice,
+            "searched": searched,
+            "rows": table,
+            "fits": sweep.curves().iter().map(|curve| curve_fits(answer, curve)).collect::<Value>(),
+            "laws": sweep_summary::curve_json(answer.summary()),
+            "speedup_stacks": sweep_summary::stacks_json(answer.summary()),
+            "answer": advised(answer, self.frame),
+            "causes": causes::to_json(findings.diagnosis().map(|(_, diagnosis)| diagnosis)),
+            "summary": summary(answer),
+        });
+        with_header(Some(sweep.seed), self.command, self.with_reliability(contents))
+    }
+
+    fn with_reliability(&self, mut object: Value) -> Value {
+        if let Some(is_unreliable) = self.is_unreliable {
+            object["unreliable"] = is_unreliable.into();
+        }
+        object
+    }
 }
 
 /// Returns the verdict of the scaling laws on one curve.
@@ -88,10 +126,8 @@ fn contest_json(answer: &SweepAnswer<'_>, (rows, advised): &Contest, text: Optio
         }
     }
 
-    let mut added_advice = answer.findings().added_advice(sweep).into_iter();
-    let added_team = added_advice.find(|(replaced, _)| rows.contains(replaced)).map(|(_, team)| team);
-    let agents = added_team.map(|team| team.agents).or(decision.size(sweep, *advised));
-    let architecture = added_team.or(advised.map(|row| &sweep.rows[row])).map(|team| sweep.architecture(team));
+    let agents = decision.size(sweep, *advised);
+    let architecture = advised.map(|row| sweep.architecture(&sweep.rows[row]));
     // The format has the key `agents_least`, which always equals `agents`.
     json!({
         "for": curve_of(&paths, &values), "agents": agents, "agents_least": agents, "architecture": architecture,
@@ -112,17 +148,17 @@ fn overloaded_rows(answer: &SweepAnswer<'_>) -> Value {
 
 /// Returns the value of the key `answer`: the headline, and the advised team under each condition. A condition is a
 /// combination of the axes that the advice takes as given.
-pub(crate) fn advised(answer: &SweepAnswer<'_>) -> Value {
+pub(crate) fn advised(answer: &SweepAnswer<'_>, frame: &Frame) -> Value {
     let findings = answer.findings();
     let teams = chosen(answer);
     json!({
-        "headline": answer.headline(),
+        "headline": frame.headline,
         "metric": findings.decision.metric,
         "advised": teams,
         "chosen": teams,
         "causes_of_row": findings.diagnosis().map(|(row, _)| row),
         "overloaded": overloaded_rows(answer),
-        "stream_warning": answer.stream_warning().as_ref().map(Note::text),
+        "stream_warning": frame.stream_warning.as_ref().map(Note::text),
         "rests_on": explanations::rests_on_json(&findings.summary),
         "tested_assumptions": explanations::tested_json(&findings.summary),
         "findings": answer.findings_json(),
@@ -131,9 +167,7 @@ pub(crate) fn advised(answer: &SweepAnswer<'_>) -> Value {
 
 /// Returns the teams that the headline of an answer names.
 pub(crate) fn chosen(answer: &SweepAnswer<'_>) -> Value {
-    let simulated = answer.chosen_rows().into_iter().map(|row| advised_team(answer, &row));
-    let measured = answer.findings().added_advice(answer.sweep());
-    simulated.chain(measured.into_iter().map(|(_, team)| added_team(answer.sweep(), team))).collect()
+    answer.chosen_rows().iter().map(|row| advised_team(answer, row)).collect()
 }
 
 /// Returns one advised team, with the rows of the other teams that tie with it.
@@ -152,15 +186,6 @@ fn advised_team(answer: &SweepAnswer<'_>, advised: &AdvisedRow) -> Value {
         "row": index, "agents": row.agents, "architecture": sweep.architecture(row), "axes": axes,
         "time_s": time, "tied_rows": advised.ties, "settled": advised.is_settled, "demand": demand,
         "open": answer.summary().is_open(index),
-    })
-}
-
-/// Returns an advised team whose size was measured, but is not among the rows of the sweep.
-fn added_team(sweep: &SweepResult, team: &PointResult) -> Value {
-    let axes: Value = sweep.axes.iter().cloned().zip(team.axes.iter().cloned()).collect();
-    json!({
-        "row": null, "agents": team.agents, "architecture": sweep.architecture(team), "axes": axes, "time_s": null,
-        "tied_rows": [], "settled": true, "demand": null, "open": false,
     })
 }
 

@@ -15,13 +15,14 @@ use serde_json::Value;
 use crate::experiment::assumptions::Assumption;
 use crate::problem::Note;
 use crate::report::answer_page::AnswerPage;
-use crate::report::document::{Detail, Document, Report};
+use crate::report::document::{Detail, Document};
 use crate::report::recordings::workflow::WorkflowReport;
 use crate::report::sweeps::rows::Series;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page::{Provenance, SweepReport, missing};
 use crate::report::wording::assumptions;
 
+pub(crate) use data::Frame;
 pub(crate) use paper::PaperAdvice;
 pub(crate) use run::RunAdvice;
 pub(crate) use session::SessionAdvice;
@@ -74,7 +75,15 @@ impl Explored<'_> {
 }
 
 /// A report that advises.
-pub(crate) trait Advice: Report + Send + Sync {
+pub(crate) trait Advice: Send + Sync {
+    /// Returns the document for people.
+    fn document(&self, detail: Detail) -> Document;
+
+    /// Returns the JSON document, whose sentences come from the `frame`.
+    fn json(&self, frame: &Frame) -> Value;
+
+    fn csv(&self) -> String;
+
     /// Returns the advice, or the reason why none can be given, followed by any caveats.
     fn headline(&self) -> Vec<String>;
 
@@ -123,11 +132,6 @@ pub(crate) trait Advice: Report + Send + Sync {
     fn advised_size(&self) -> Option<u32> {
         let answer = self.sweep()?;
         let decision = &answer.findings().decision;
-        if decision.is_only_overruled
-            && let [(_, team)] = answer.findings().added_advice(answer.sweep())[..]
-        {
-            return Some(team.agents);
-        }
         let only_advised_row = match answer.advised_slots[..] {
             [row] => Some(row),
             _ => decision.only,

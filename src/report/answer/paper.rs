@@ -8,8 +8,8 @@ use serde_json::Value;
 use crate::experiment::measured::{PaperGap, PaperReproduction};
 use crate::problem::Note;
 use crate::report::answer::teams::TeamsAdvice;
-use crate::report::answer::{Advice, data};
-use crate::report::document::{Detail, Document, Report, TableFit};
+use crate::report::answer::{Advice, Frame};
+use crate::report::document::{Detail, Document, TableFit};
 use crate::report::footer;
 use crate::report::measured::paper_words::{self, CAPTION, FITTED, HEADLINE_CAPTION, METHOD, TITLE};
 use crate::report::measured::{errors, paper_charts, paper_gap};
@@ -36,7 +36,7 @@ impl PaperAdvice {
     }
 }
 
-impl Report for PaperAdvice {
+impl Advice for PaperAdvice {
     fn document(&self, detail: Detail) -> Document {
         let paper = &self.paper;
         let mut document = Document::titled(format!("{TITLE}, reproduced"));
@@ -74,8 +74,8 @@ impl Report for PaperAdvice {
         document
     }
 
-    fn json(&self) -> Value {
-        let mut document = data::teams(&self.answer(), &self.teams.command);
+    fn json(&self, frame: &Frame) -> Value {
+        let mut document = self.teams.json_of(&self.answer(), frame);
         document["findings"] = paper_words::to_json(&self.paper);
         document["headline_figures"] = paper_words::headline_json(&self.paper);
         document["team_gaps"] = paper_gap::to_json(&self.paper.models, &self.gaps);
@@ -85,9 +85,7 @@ impl Report for PaperAdvice {
     fn csv(&self) -> String {
         self.teams.csv()
     }
-}
 
-impl Advice for PaperAdvice {
     fn headline(&self) -> Vec<String> {
         let mut sentences = paper_words::headline(&self.paper);
         if self.paper.has_few_runs() {

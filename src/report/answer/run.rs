@@ -5,7 +5,7 @@ use serde_json::Value;
 use crate::experiment::doubts::sentences;
 use crate::problem::Note;
 use crate::report::DiagnosedRun;
-use crate::report::answer::{Advice, Audience, WorkflowView};
+use crate::report::answer::{Advice, Audience, Frame, WorkflowView};
 use crate::report::diagrams::timeline::Timeline;
 use crate::report::document::{Detail, Document, Report};
 use crate::report::runs::run::RunReport;
@@ -29,7 +29,7 @@ impl RunAdvice<'_> {
     }
 }
 
-impl Report for RunAdvice<'_> {
+impl Advice for RunAdvice<'_> {
     fn document(&self, detail: Detail) -> Document {
         if let Some(workflow) = self.workflow.shown() {
             let mut document = workflow.document(detail);
@@ -45,7 +45,7 @@ impl Report for RunAdvice<'_> {
         document
     }
 
-    fn json(&self) -> Value {
+    fn json(&self, _: &Frame) -> Value {
         let mut document = self.diagnosed.json();
         for &metric in self.unknown_metrics() {
             document["metrics"][metric] = Value::Null;
@@ -60,9 +60,7 @@ impl Report for RunAdvice<'_> {
         }
         table.to_csv()
     }
-}
 
-impl Advice for RunAdvice<'_> {
     fn doubts(&self) -> Vec<Note> {
         let mut doubts = self.workflow.doubts();
         doubts.extend_from_slice(&self.doubts);

@@ -7,10 +7,11 @@ use serde_json::Value;
 use crate::experiment::anchor::Anchor;
 use crate::prediction::what_if::{RecordedSession, Reproduction, WhatIfAnswer};
 use crate::problem::Note;
-use crate::report::answer::{Advice, TeamsAdvice};
-use crate::report::document::{Detail, Document, Report};
+use crate::report::answer::{Advice, Frame, TeamsAdvice};
+use crate::report::document::{Detail, Document};
 use crate::report::recordings::session::SessionReport;
 use crate::report::recordings::what_if::WhatIfReport;
+use crate::report::sweeps::rows;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 
 pub(crate) struct SessionAdvice<'a> {
@@ -37,21 +38,19 @@ impl SessionAdvice<'_> {
     }
 }
 
-impl Report for SessionAdvice<'_> {
+impl Advice for SessionAdvice<'_> {
     fn document(&self, detail: Detail) -> Document {
         self.report().document(detail)
     }
 
-    fn json(&self) -> Value {
-        self.report().json()
+    fn json(&self, frame: &Frame) -> Value {
+        self.report().json(frame)
     }
 
     fn csv(&self) -> String {
-        self.report().csv()
+        rows::table_csv(&self.report().columns())
     }
-}
 
-impl Advice for SessionAdvice<'_> {
     fn doubts(&self) -> Vec<Note> {
         self.report().doubts()
     }

@@ -9,12 +9,14 @@ use crate::experiment::advice::TimeMetric;
 use crate::experiment::assumptions::Assumption;
 use crate::prediction::answer::Findings;
 use crate::problem::Note;
-use crate::report::answer::{Advice, Explored, data};
+use crate::report::answer::data::SweepDocument;
+use crate::report::answer::{Advice, Explored, Frame};
 use crate::report::answer_page::AnswerPage;
-use crate::report::document::{Detail, Document, Report};
+use crate::report::document::{Detail, Document};
 use crate::report::measured::advice::MeasuredHeadline;
 use crate::report::recordings::rates;
 use crate::report::sweeps::charts::caption;
+use crate::report::sweeps::rows::Series;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::{answer_rows, rows, sweep};
 
@@ -28,31 +30,39 @@ impl TeamsAdvice {
     pub(crate) fn answer(&self) -> SweepAnswer<'_> {
         SweepAnswer::of(&self.result, &self.findings)
     }
-}
 
-impl Report for TeamsAdvice {
-    fn document(&self, detail: Detail) -> Document {
-        sweep::document(&self.answer(), &self.command, detail)
+    fn columns(&self) -> Vec<Series> {
+        let mut columns = answer_rows::columns(&self.answer());
+        rates::data::complete_columns(&mut columns, &self.result, &self.findings);
+        columns
     }
 
-    fn json(&self) -> Value {
-        let mut document = data::teams(&self.answer(), &self.command);
-        rates::data::extend_json(&mut document, &self.result, &self.findings);
-        document
-    }
-
-    fn csv(&self) -> String {
-        let mut series = answer_rows::columns(&self.answer());
-        // All recordings share their columns, which do not include these.
-        if self.findings.rates().is_some() {
-            series.retain(|column| !rows::is_curve_column(&column.name));
+    /// Returns the JSON of an `answer` about these rows, which may have a headline of its own.
+    pub(super) fn json_of(&self, answer: &SweepAnswer<'_>, frame: &Frame) -> Value {
+        let recorded = self.findings.rates();
+        let is_unreliable = recorded.map(|rates| rates.job.check.is_unreliable());
+        let mut document =
+            SweepDocument { answer, frame, columns: &self.columns(), is_unreliable, command: &self.command }.of_teams();
+        if let Some(rates) = recorded {
+            rates::data::add_recording(&mut document, rates);
         }
-        rates::data::extend_csv(&mut series, &self.result, &self.findings);
-        rows::csv_head(&series) + &rows::csv_rows(&series)
+        document
     }
 }
 
 impl Advice for TeamsAdvice {
+    fn document(&self, detail: Detail) -> Document {
+        sweep::document(&self.answer(), &self.command, detail)
+    }
+
+    fn json(&self, frame: &Frame) -> Value {
+        self.json_of(&self.answer(), frame)
+    }
+
+    fn csv(&self) -> String {
+        rows::table_csv(&self.columns())
+    }
+
     fn doubts(&self) -> Vec<Note> {
         self.findings.doubts.clone()
     }

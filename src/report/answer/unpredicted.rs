@@ -4,8 +4,8 @@ use serde_json::Value;
 
 use crate::experiment::advice::RealRun;
 use crate::problem::Note;
-use crate::report::answer::{Advice, TeamsAdvice};
-use crate::report::document::{Detail, Document, Report};
+use crate::report::answer::{Advice, Frame, TeamsAdvice};
+use crate::report::document::{Detail, Document};
 use crate::report::recordings::real_run::UnpredictedReport;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 
@@ -20,21 +20,19 @@ impl UnpredictedAdvice {
     }
 }
 
-impl Report for UnpredictedAdvice {
+impl Advice for UnpredictedAdvice {
     fn document(&self, detail: Detail) -> Document {
         self.report().document(detail)
     }
 
-    fn json(&self) -> Value {
-        self.teams.json()
+    fn json(&self, frame: &Frame) -> Value {
+        self.teams.json(frame)
     }
 
     fn csv(&self) -> String {
         self.teams.csv()
     }
-}
 
-impl Advice for UnpredictedAdvice {
     fn doubts(&self) -> Vec<Note> {
         self.teams.doubts()
     }

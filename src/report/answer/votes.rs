@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use crate::experiment::pilot::PilotSweep;
 use crate::problem::Note;
-use crate::report::answer::Advice;
+use crate::report::answer::{Advice, Frame};
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
 use crate::report::pilot::PilotReport;
@@ -23,21 +23,19 @@ impl VotesAdvice<'_> {
     }
 }
 
-impl Report for VotesAdvice<'_> {
+impl Advice for VotesAdvice<'_> {
     fn document(&self, detail: Detail) -> Document {
         self.report().document(detail)
     }
 
-    fn json(&self) -> Value {
+    fn json(&self, _: &Frame) -> Value {
         self.report().json()
     }
 
     fn csv(&self) -> String {
         self.report().csv()
     }
-}
 
-impl Advice for VotesAdvice<'_> {
     fn doubts(&self) -> Vec<Note> {
         self.report().doubts()
     }

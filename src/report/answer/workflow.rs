@@ -8,9 +8,11 @@ use crate::experiment::advice::Contest;
 use crate::experiment::doubts::sentences;
 use crate::prediction::answer::Findings;
 use crate::problem::Note;
-use crate::report::answer::{Advice, Audience, Explored, data};
+use crate::report::answer::data::SweepDocument;
+use crate::report::answer::{Advice, Audience, Explored, Frame};
 use crate::report::document::{Detail, Document, Report};
 use crate::report::recordings::workflow::{CapacityReport, WorkflowReport};
+use crate::report::sweeps::rows;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 
 pub(crate) struct WorkflowAdvice {
@@ -78,26 +80,26 @@ impl WorkflowView {
     }
 }
 
-impl Report for WorkflowAdvice {
+impl Advice for WorkflowAdvice {
     fn document(&self, detail: Detail) -> Document {
         self.report.document(&self.shown_answer(), detail)
     }
 
-    fn json(&self) -> Value {
+    fn json(&self, frame: &Frame) -> Value {
         let advice_text = |(rows, advised_row): &Contest| Some(self.report.advice(rows, *advised_row));
-        let mut document = data::sweep(&self.answer(), &advice_text, &self.report.command);
+        let answer = &self.answer();
+        let columns = &self.report.columns(answer);
+        let is_unreliable = Some(self.report.answer.is_unreliable());
+        let sweep = SweepDocument { answer, frame, columns, is_unreliable, command: &self.report.command };
+        let mut document = sweep.to_json(&advice_text);
         self.report.extend_json(&mut document);
-
-        document["answer"]["stream_warning"] = self.stream_warning().as_ref().map(Note::text).into();
         document
     }
 
     fn csv(&self) -> String {
-        self.report.csv(&self.answer())
+        rows::table_csv(&self.report.columns(&self.answer()))
     }
-}
 
-impl Advice for WorkflowAdvice {
     fn doubts(&self) -> Vec<Note> {
         self.report.doubts()
     }
@@ -129,6 +131,18 @@ impl Advice for WorkflowAdvice {
 }
 
 impl Advice for CapacityReport {
+    fn document(&self, detail: Detail) -> Document {
+        Report::document(self, detail)
+    }
+
+    fn json(&self, _: &Frame) -> Value {
+        Report::json(self)
+    }
+
+    fn csv(&self) -> String {
+        Report::csv(self)
+    }
+
     fn doubts(&self) -> Vec<Note> {
         CapacityReport::doubts(self)
     }

@@ -410,7 +410,7 @@ impl Report for PrintedFit<'_> {
         }
 
         for curve in &curves {
-            document.wrapped_headline(self.fit.words().answer(curve)).gap();
+            document.wrapped_headline(self.fit.words().answer(curve, self.predicted_sizes(curve))).gap();
             if is_single {
                 document.paragraphs([self.reading(&curves)]).gap();
             }

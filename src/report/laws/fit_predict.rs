@@ -9,15 +9,15 @@ use crate::scaling::{Fit, MeasurementKind, Study};
 
 /// Prediction of a fitted curve at one team size.
 pub(in crate::report) struct Prediction {
-    n: f64,
+    pub(super) n: f64,
     /// The estimate, in the unit of the measurements.
-    value: f64,
+    pub(super) value: f64,
     /// The ends of the estimate's interval, ascending.
     ci95: Option<[f64; 2]>,
     speedup: f64,
     shares: TimeShares,
     /// True if `n` is outside the measured sizes.
-    is_extrapolated: bool,
+    pub(super) is_extrapolated: bool,
 }
 
 /// How a team spends its time, in the terms of the Universal Scalability Law (USL). The shares add up to 1.

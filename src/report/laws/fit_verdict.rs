@@ -3,6 +3,7 @@
 use crate::experiment::advice::AdviceGoal;
 use crate::problem::{listed, one_line};
 use crate::report::laws::fit_overview::CurveView;
+use crate::report::laws::fit_predict::predict;
 use crate::report::laws::fit_words::plain;
 use crate::report::render::number;
 use crate::report::wording::conditions::sentence;
@@ -11,11 +12,11 @@ use crate::scaling::curve_features::{Linearity, MeasuredPlateau, PeakEvidence};
 use crate::scaling::law_evidence::ConfidenceLevel;
 use crate::scaling::{Fit, LAWS, MeasurementKind, NoRegime, Point, Study, Verdict};
 
-/// Up to this many superlinear sizes are listed. More are given as a range.
+/// Up to this many superlinear or predicted sizes are listed.
 const MAX_LISTED_SIZES: usize = 3;
 /// The sizes to use are listed for up to this many curves. For more, their range is given.
 const MAX_NAMED_CURVES: usize = 3;
-/// A column with one of these names can follow its value, as in "142 seconds".
+/// The name of a column can end in one of these units, which then follows its value, as in "142 seconds".
 const UNITS: [&str; 7] = ["ms", "milliseconds", "s", "secs", "seconds", "minutes", "hours"];
 
 /// Words the verdicts on the curves of one table.
@@ -27,14 +28,27 @@ pub(super) struct VerdictWords<'a> {
 }
 
 impl VerdictWords<'_> {
-    /// Returns the lines of the answer.
-    pub(super) fn answer(&self, curve: &CurveView<'_>) -> Vec<String> {
+    /// Returns the lines of the answer. It starts with the predictions at a few `sizes`, because the user asked for those.
+    pub(super) fn answer(&self, curve: &CurveView<'_>, sizes: &[f64]) -> Vec<String> {
         let mut lines = match curve.withheld() {
             Some(reason) => vec![sentence(reason)],
             None => self.size_to_use(curve).into_iter().chain([self.shape(curve)]).collect(),
         };
+        lines.splice(..0, self.predictions(curve.study, sizes));
         lines[0] = labelled(curve.label, &lines[0]);
         lines
+    }
+
+    /// Returns "Predicted for 16 workers: 15.5 seconds."
+    fn predictions(&self, study: &Study, sizes: &[f64]) -> Option<String> {
+        let predicted = predict(study, sizes);
+        if !(1..=MAX_LISTED_SIZES).contains(&predicted.len()) || predicted.iter().any(|each| !each.value.is_finite()) {
+            return None;
+        }
+        let parts: Vec<String> =
+            predicted.iter().map(|each| format!("{}: {}", self.size(each.n), self.value(each.value))).collect();
+        let caveat = if predicted.iter().any(|each| each.is_extrapolated) { " That is beyond the data." } else { "" };
+        Some(format!("Predicted for {}.{caveat}", parts.join("; for ")))
     }
 
     /// Returns "Use 8 workers: 223 seconds, 4.8 times as fast as one. It is the smallest size within 10 % of the fastest."
@@ -88,7 +102,10 @@ impl VerdictWords<'_> {
     /// Formats a measurement: `142 seconds`, or `rate = 142` if the column is not named after a unit.
     pub(super) fn value(&self, value: f64) -> String {
         let value = number::significant(value);
-        if UNITS.contains(&self.y) { format!("{value} {}", self.y) } else { format!("{} = {value}", one_line(self.y)) }
+        match self.y.rsplit('_').next().filter(|unit| UNITS.contains(unit) && !self.y.contains("per_")) {
+            Some(unit) => format!("{value} {unit}"),
+            None => format!("{} = {value}", one_line(self.y)),
+        }
     }
 
     /// Like `size_in_words`, for a measured size, which need not be a whole number.

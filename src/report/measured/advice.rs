@@ -27,9 +27,6 @@ use crate::report::document::Document;
 use crate::report::render::number;
 use crate::report::wording::team_names::short_name;
 
-/// A headline names the advice under at most this many conditions whose best size the sweep lacks.
-const MAX_ADDED_ADVICE: usize = 3;
-
 /// The sentences that measurements add to a headline.
 #[derive(Default)]
 pub(crate) struct MeasuredHeadline {
@@ -106,10 +103,6 @@ pub(crate) fn overruling(sweep: &SweepResult, findings: &Findings) -> Option<Vec
 
     // With a single contest, or with no advised team at all, there is no range of sizes to state.
     let has_single_contest = decision.is_only_overruled;
-    let added: Vec<usize> = decision.overruled().filter_map(|contest| contest.advised_added).collect();
-    if !has_single_contest && !added.is_empty() {
-        return Some(wording.advice_with_added_rows(&added, !decision.advised.is_empty()));
-    }
     if has_single_contest || decision.advised.is_empty() {
         return Some(wording.measured_advice(first_overruled));
     }
@@ -156,7 +149,7 @@ impl<'a> Wording<'a> {
     fn new(sweep: &'a SweepResult, findings: &'a Findings) -> Option<Wording<'a>> {
         let measured = findings.measured.as_ref()?;
         Some(Wording {
-            sweep: measured.with_added(sweep),
+            sweep,
             measured,
             time_key: findings.focus.time().name(),
             is_workflow: findings.focus.subject.is_workflow(),
@@ -166,7 +159,7 @@ impl<'a> Wording<'a> {
     /// Returns the advice that follows from the measurements, and the rule behind it.
     fn measured_advice(&self, contest: &MeasuredAdvice) -> Vec<String> {
         let noun = if self.is_workflow { "concurrency" } else { "team" };
-        let Some(row) = contest.advised.or(contest.advised_added) else {
+        let Some(row) = contest.advised else {
             return vec![format!("No {noun} is advised, because no other was measured to be reliable.")];
         };
 
@@ -183,24 +176,6 @@ impl<'a> Wording<'a> {
             format!("Use {team}: as measured, it {figures}."),
             format!("It is the {smallest} {noun} within {tolerance} of {best}."),
         ]
-    }
-
-    /// Returns the advice on a sweep with several contests, some of which are won by the `added` rows.
-    fn advice_with_added_rows(&self, added: &[usize], has_other_advice: bool) -> Vec<String> {
-        let mut lines = Vec::new();
-        for &row in added.iter().take(MAX_ADDED_ADVICE) {
-            let condition = self.list_axis_values(row, |axis| self.is_shared_condition(axis, row, row));
-            let figures = self.measured_figures(row);
-            lines.push(format!("With {condition}, use {}: as measured, it {figures}.", self.size_name(row)));
-        }
-        if added.len() > MAX_ADDED_ADVICE {
-            let others = plural(added.len() - MAX_ADDED_ADVICE, "more condition");
-            lines.push(format!("Under {others}, the best measured size is also missing from the table."));
-        }
-        if has_other_advice {
-            lines.push("Under the other conditions, follow the table.".to_owned());
-        }
-        lines
     }
 
     /// Returns what was measured of a row, such as `takes 40 s and costs $1.20`.
@@ -299,7 +274,7 @@ impl<'a> Wording<'a> {
         if let [contest] = contests {
             // The name sets the favoured team apart from the advised team. If no team is advised, the favoured team is
             // compared with itself, so that only its size is named.
-            let compared_row = contest.advised.or(contest.advised_added).unwrap_or(contest.row);
+            let compared_row = contest.advised.unwrap_or(contest.row);
             let favoured = self.team_name_versus(contest.row, compared_row);
             if matches!(contest.contradiction, Some(Contradiction::Unmeasured { .. })) {
                 let other = self.team_name_versus(rival, row);
@@ -307,12 +282,6 @@ impl<'a> Wording<'a> {
                     "The sweep favours {favoured}, but that size was not measured, and those that were give no reason \
                      to prefer it to {other}."
                 ));
-            }
-            if contest.is_gap_in_sweep {
-                let is_slower = matches!(contest.contradiction, Some(Contradiction::Slower(_)));
-                let size =
-                    if is_slower { "a faster size that was measured" } else { "a smaller size that was as fast" };
-                return Some(format!("The sweep favours {favoured}, but lacks {size}: {clause}."));
             }
             return Some(format!("The measurements contradict the simulation, which favours {favoured}: {clause}."));
         }
@@ -502,18 +471,13 @@ fn takes_and_costs(time: Option<String>, cost: Option<String>) -> String {
     takes.into_iter().chain(costs).collect::<Vec<_>>().join(" and ")
 }
 
-/// Returns the outcomes of the contests as a JSON array. A team whose size the sweep lacks has no row, so all teams are
-/// also given by their size.
+/// Returns the outcomes of the contests as a JSON array.
 pub(crate) fn to_json(sweep: &SweepResult, findings: &Findings) -> Value {
     let Some(wording) = Wording::new(sweep, findings) else { return json!([]) };
     findings.decision.measured.iter().map(|contest| wording.contest_json(contest)).collect()
 }
 
 impl Wording<'_> {
-    fn row_in_sweep(&self, row: usize) -> Option<usize> {
-        (!self.measured.is_added(row)).then_some(row)
-    }
-
     fn contest_json(&self, contest: &MeasuredAdvice) -> Value {
         json!({
             "row": contest.row,
@@ -521,8 +485,8 @@ impl Wording<'_> {
             "scaled_cost": contest.cost.map(scaled_json),
             "contradiction": contest.contradiction.map(|contradiction| self.contradiction_json(contradiction)),
             "advised_row": contest.advised,
-            "as_fast_row": contest.as_fast.and_then(|rivals| self.row_in_sweep(rivals.rival)),
-            "advised_agents": contest.advised.or(contest.advised_added).map(|row| self.sweep.rows[row].agents),
+            "as_fast_row": contest.as_fast.map(|rivals| rivals.rival),
+            "advised_agents": contest.advised.map(|row| self.sweep.rows[row].agents),
             "left_out": contest.left_out.as_ref().map(|team| json!({ "team": team.name, "time_s": team.seconds })),
         })
     }
@@ -531,9 +495,9 @@ impl Wording<'_> {
         let has_times = rivals.basis != RivalBasis::Speedups;
         json!({
             "kind": kind,
-            "row": self.row_in_sweep(rivals.row),
+            "row": rivals.row,
             "time_s": has_times.then_some(rivals.time),
-            "rival_row": self.row_in_sweep(rivals.rival),
+            "rival_row": rivals.rival,
             "rival_time_s": has_times.then_some(rivals.rival_time),
             "agents": self.sweep.rows[rivals.row].agents,
             "rival_agents": self.sweep.rows[rivals.rival].agents,
@@ -546,11 +510,11 @@ impl Wording<'_> {
             Contradiction::Slower(rivals) => self.rivals_json("slower", rivals),
             Contradiction::NoFaster(rivals) => self.rivals_json("no_faster", rivals),
             Contradiction::Fails { row, completion, runs } => json!({
-                "kind": "fails", "row": self.row_in_sweep(row), "completion": completion, "runs": runs,
+                "kind": "fails", "row": row, "completion": completion, "runs": runs,
                 "agents": self.sweep.rows[row].agents,
             }),
             Contradiction::Unmeasured { row, rival } => json!({
-                "kind": "unmeasured", "row": row, "rival_row": self.row_in_sweep(rival),
+                "kind": "unmeasured", "row": row, "rival_row": rival,
                 "agents": self.sweep.rows[row].agents, "rival_agents": self.sweep.rows[rival].agents,
             }),
         }

@@ -70,7 +70,7 @@ pub(super) fn y_axis(metric: &str, title: &str) -> ChartAxis {
 
 /// Builds the whole picture, with one panel for each measured quantity.
 fn build_picture(sweep: &SweepResult, measured: &MeasuredComparison) -> PanelChart {
-    let mut plot = MeasuredCurves::new(measured.with_added(sweep), measured);
+    let mut plot = MeasuredCurves::new(sweep, measured);
     let mut caption = format!("Lines are simulated. Symbols are means measured in {}.", measured.table.source);
     if plot.curves.len() > MAX_LINES {
         let _ = write!(caption, " Shown are {MAX_LINES} of {} measured curves.", plot.curves.len());

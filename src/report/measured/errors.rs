@@ -10,8 +10,7 @@ use crate::experiment::SweepResult;
 use crate::experiment::measured::{
     Agreement, COMPLETION, MeasuredComparison, MetricError, SetupError, TIME, simulated,
 };
-use crate::experiment::result::curve_of;
-use crate::problem::{one_line, plural};
+use crate::problem::plural;
 use crate::report::document::{Detail, Document, TableFit};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
@@ -24,8 +23,6 @@ const MAX_FIGURES: usize = 4;
 const MAX_PAPER_FIGURES: usize = 1;
 /// The number of values that a shortened list names.
 const NAMED_VALUES: usize = 3;
-/// The longest list of measured teams that the sweep lacks.
-const MAX_ADDED_TEAMS: usize = 5;
 pub(crate) const CAPTION: &str = "Median errors; \"no change\" predicts every team by the measured single agent:";
 
 /// Returns the name of a metric for people.
@@ -94,7 +91,6 @@ fn remarks(sweep: &SweepResult, measured: &MeasuredComparison) -> Vec<String> {
     if compares_paper_models {
         remarks.push("All models have the scenario's prices, so costs only compare their tokens.".to_owned());
     }
-    remarks.extend(added_sizes(sweep, measured));
     for note in table.note_values() {
         let level = if note.is_warning() { "Warning: " } else { "" };
         remarks.push(format!("{level}{}: {}.", table.source, note.text()));
@@ -103,29 +99,6 @@ fn remarks(sweep: &SweepResult, measured: &MeasuredComparison) -> Vec<String> {
         remarks.push(errors);
     }
     remarks
-}
-
-/// Gives the measured and simulated times of the sizes that the table of the sweep lacks.
-fn added_sizes(sweep: &SweepResult, measured: &MeasuredComparison) -> Option<String> {
-    let sweep = measured.with_added(sweep);
-    let mut added: Vec<usize> = measured.rows.keys().copied().filter(|&row| measured.is_added(row)).collect();
-    added.sort_by_key(|&row| sweep.rows[row].agents);
-
-    let mut teams = Vec::new();
-    for row in added {
-        let point = &sweep.rows[row];
-        if let (Some(time), Some(prediction)) = (measured.value(row, TIME), simulated(point, TIME)) {
-            let curve = curve_of(&sweep.axes, &point.axes);
-            let curve = if curve.is_empty() { curve } else { format!(" and {}", one_line(&curve)) };
-            let [time, prediction] = [time, prediction].map(number::seconds);
-            teams.push(format!("{time} with {}{curve} (simulated {prediction})", plural(point.agents, "agent")));
-        }
-    }
-    if teams.len() > MAX_ADDED_TEAMS {
-        let others = teams.split_off(MAX_ADDED_TEAMS - 1).len();
-        teams.push(format!("{others} more"));
-    }
-    (!teams.is_empty()).then(|| format!("Also measured: {}.", listed(&teams)))
 }
 
 /// Describes the errors, and the values of the axes that have no measurement.
@@ -229,7 +202,7 @@ pub(super) fn finite(value: Option<f64>) -> Value {
     value.filter(|value| value.is_finite()).map_or(Value::Null, json_number)
 }
 
-pub(crate) fn to_json(sweep: &SweepResult, measured: &MeasuredComparison) -> Value {
+pub(crate) fn to_json(sweep: &SweepResult, measured: &MeasuredComparison, added_rows: &[usize]) -> Value {
     let mut figures = Map::new();
     for metric in &measured.metrics {
         let [error, no_change, bias] = [metric.error, metric.no_change, metric.bias].map(finite);
@@ -240,16 +213,15 @@ pub(crate) fn to_json(sweep: &SweepResult, measured: &MeasuredComparison) -> Val
     let mut values = Vec::new();
     let mut added_values = Vec::new();
     for (&row, means) in &measured.rows {
-        let point = &measured.with_added(sweep).rows[row];
+        let point = &sweep.rows[row];
         for (metric, &mean) in means {
             let [mean, prediction] = [Some(mean), simulated(point, metric)].map(finite);
-            if measured.is_added(row) {
+            values.push(json!({ "row": row, "figure": metric, "measured": mean, "simulated": prediction }));
+            if added_rows.contains(&row) {
                 let axes: Value = sweep.axes.iter().cloned().zip(point.axes.iter().cloned()).collect();
                 added_values.push(json!({
                     "agents": point.agents, "axes": axes, "figure": metric, "measured": mean, "simulated": prediction,
                 }));
-            } else {
-                values.push(json!({ "row": row, "figure": metric, "measured": mean, "simulated": prediction }));
             }
         }
     }

@@ -1,7 +1,5 @@
 //! How closely the simulation of a recorded team repeats its recording.
 
-use serde_json::Value;
-
 use crate::prediction::what_if::{RecordedSession, Reproduction};
 use crate::problem::{Note, plural};
 use crate::report::render::number;
@@ -37,16 +35,6 @@ fn time_and_cost(seconds: f64, cost: Option<f64>) -> String {
 /// words before the recorded size, such as "a concurrency of".
 pub(super) fn unreliable(reproduction: &Reproduction, team: &str) -> String {
     advice::unreproduced(&reproduction.as_mismatch(), team)
-}
-
-/// Sets the field `unreliable` in the JSON of a sweep, in its rows and in its advice.
-pub(super) fn mark_unreliable(document: &mut Value, is_unreliable: bool) {
-    for key in ["rows", "advice"] {
-        for entry in document[key].as_array_mut().into_iter().flatten() {
-            entry["unreliable"] = is_unreliable.into();
-        }
-    }
-    document["unreliable"] = is_unreliable.into();
 }
 
 /// The code of [`reproduction_note`].

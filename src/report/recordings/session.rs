@@ -14,18 +14,19 @@ use crate::experiment::doubts::sentences;
 use crate::prediction::answer::Findings;
 use crate::prediction::what_if::{REAL_RUN_LOG_SD, Reproduction};
 use crate::problem::{Note, plural};
-use crate::report::answer::data;
-use crate::report::document::{Detail, Document, Report, TableFit};
+use crate::report::answer::data::{Frame, SweepDocument};
+use crate::report::document::{Detail, Document, TableFit};
 use crate::report::footer;
 use crate::report::recordings::real_run::{CURVE_EVIDENCE, UnpredictedReport, describe_repeats, describe_scaling};
-use crate::report::recordings::reproduction::mark_unreliable;
 use crate::report::recordings::session_chart::{self, RecordedTeam};
 use crate::report::recordings::what_if::{LOST_CLAIMS_ASSUMPTION, WhatIfReport, real_run_ranges};
 use crate::report::render::chart::panel_chart::PanelChart;
 use crate::report::render::chart::shares;
 use crate::report::render::number;
 use crate::report::render::table::Cell;
+use crate::report::sweeps::answer_rows;
 use crate::report::sweeps::point_grid::{ColumnRole, GridColumn, SpareColumn};
+use crate::report::sweeps::rows::Series;
 use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::wording::{assumptions, job, ledger};
@@ -281,8 +282,8 @@ impl SessionReport<'_> {
     }
 }
 
-impl Report for SessionReport<'_> {
-    fn document(&self, detail: Detail) -> Document {
+impl SessionReport<'_> {
+    pub(crate) fn document(&self, detail: Detail) -> Document {
         if let Some(report) = self.unpredicted() {
             return report.document(detail);
         }
@@ -298,13 +299,22 @@ impl Report for SessionReport<'_> {
         document
     }
 
-    fn csv(&self) -> String {
-        self.teams.to_csv(&self.answer().marked_rows())
+    fn misses_recording(&self) -> bool {
+        self.anchor.is_none() && self.reproduction.is_some_and(|result| result.misses())
     }
 
-    fn json(&self) -> Value {
-        let answer = self.answer().with_headline(self.headline());
-        let mut document = self.teams.extend_sweep_json(data::teams(&answer, self.command));
+    pub(crate) fn columns(&self) -> Vec<Series> {
+        let answer = self.answer();
+        let mut columns = self.teams.complete_columns(answer_rows::columns(&answer));
+        columns.push(Series::flags("unreliable", answer.sweep().rows.iter().map(|_| self.misses_recording())));
+        columns
+    }
+
+    pub(crate) fn json(&self, frame: &Frame) -> Value {
+        let answer = &self.answer().with_headline(self.headline());
+        let is_unreliable = Some(self.misses_recording());
+        let sweep = SweepDocument { answer, frame, columns: &self.columns(), is_unreliable, command: self.command };
+        let mut document = self.teams.extend_sweep_json(sweep.of_teams());
         let (recorded_seconds, simulated_seconds) = self.reproduction.map(|reproduction| reproduction.seconds).unzip();
         document["recorded"]["active_s"] = recorded_seconds.into();
         document["recorded"]["simulated_s"] = simulated_seconds.into();
@@ -318,9 +328,6 @@ impl Report for SessionReport<'_> {
             });
             document["learned"]["sigma_of_ranges"] = json!(REAL_RUN_LOG_SD);
         }
-
-        let misses_recording = self.anchor.is_none() && self.reproduction.is_some_and(|result| result.misses());
-        mark_unreliable(&mut document, misses_recording);
         document
     }
 }

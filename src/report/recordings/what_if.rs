@@ -26,6 +26,7 @@ use crate::problem::{one_line, plural};
 use crate::record::METRICS;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Table};
+use crate::report::sweeps::rows::Series;
 use crate::report::sweeps::{rows, sweep_table};
 use crate::report::wording::advice::baseline_in_words;
 use crate::report::wording::conditions::capitalised;
@@ -362,10 +363,9 @@ impl WhatIfReport<'_> {
         summaries.any(|summary| summary.mean > 0.0)
     }
 
-    /// Returns the columns of the sweep as CSV, with prediction intervals.
-    pub(crate) fn to_csv(&self, advised: &[usize]) -> String {
-        let mut series = rows::series(&self.answer.result);
-        rows::add_advised_column(&mut series, advised, 0..self.answer.result.rows.len());
+    /// Replaces the confidence intervals in the columns of a sweep by prediction intervals, and adds the chance of being
+    /// faster.
+    pub(super) fn complete_columns(&self, mut series: Vec<Series>) -> Vec<Series> {
         for column in &mut series {
             let name = column.name.clone();
             let rows::Values::Real(values) = &mut column.values else { continue };
@@ -375,7 +375,9 @@ impl WhatIfReport<'_> {
                 }
             }
         }
-        rows::csv_head(&series) + &rows::csv_rows(&series)
+        let chances = (0..self.answer.result.rows.len()).map(|row| self.answer.faster.get(row).copied().flatten());
+        series.push(Series::real("faster_than_baseline".to_owned(), chances));
+        series
     }
 
     /// Returns the end of the prediction interval that replaces the value in a column such as `cost.ci95_low`.
@@ -397,27 +399,11 @@ impl WhatIfReport<'_> {
         }
     }
 
-    /// Adds the prediction intervals, the recording and the model to the JSON of a sweep.
+    /// Adds the recording and the model to the JSON of a sweep.
     pub(super) fn extend_sweep_json(&self, mut document: Value) -> Value {
-        self.put_intervals_in_rows(&mut document);
         document["recorded"] = self.recording_json();
         document["learned"] = self.learning_json();
         document
-    }
-
-    /// Replaces the confidence intervals in each row by prediction intervals, and adds the chance of being faster.
-    fn put_intervals_in_rows(&self, document: &mut Value) {
-        let Some(json_rows) = document["rows"].as_array_mut() else { return };
-        for (row_index, json_row) in json_rows.iter_mut().enumerate() {
-            if let Some(fields) = json_row.as_object_mut() {
-                for (name, value) in fields {
-                    if let Some(end) = self.interval_end(row_index, name) {
-                        *value = crate::report::json_number(end);
-                    }
-                }
-            }
-            json_row["faster_than_baseline"] = self.answer.faster.get(row_index).copied().flatten().into();
-        }
     }
 
     fn recording_json(&self) -> Value {

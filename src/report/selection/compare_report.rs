@@ -12,8 +12,8 @@ use crate::experiment::sweep::law_fits::has_lead;
 use crate::experiment::{PointResult, SweepResult};
 use crate::prediction::answer::{Findings, VerdictBasis};
 use crate::problem::{Note, plural};
-use crate::report::answer::{Advice, Audience, WorkflowView, data};
-use crate::report::document::{Detail, Document, Report, TableFit};
+use crate::report::answer::{Advice, Audience, Frame, WorkflowView, data};
+use crate::report::document::{Detail, Document, TableFit};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::runs::setting::RunSetting;
@@ -216,7 +216,7 @@ fn sizes_argument(sizes: &[i128]) -> String {
     }
 }
 
-impl Report for CompareReport {
+impl Advice for CompareReport {
     fn document(&self, detail: Detail) -> Document {
         if let Some(workflow) = self.workflow.shown() {
             return workflow.document(detail);
@@ -276,10 +276,13 @@ impl Report for CompareReport {
         document
     }
 
-    fn json(&self) -> Value {
+    fn json(&self, frame: &Frame) -> Value {
         let comparisons = compare::json_for_metric(&self.comparisons, self.terms().time);
-        let answer = data::advised(&self.answer());
-        let contents = json!({ "scenario": self.rows.scenario, "comparisons": comparisons, "answer": answer });
+        let answer = self.answer();
+        let contents = json!({
+            "scenario": self.rows.scenario, "headline": frame.shown_headline, "chosen": data::chosen(&answer),
+            "comparisons": comparisons, "answer": data::advised(&answer, frame),
+        });
         with_header(Some(self.rows.seed), &self.command, contents)
     }
 
@@ -287,11 +290,13 @@ impl Report for CompareReport {
         // The main time column of the CSV is always the makespan, so any other metric needs a column of its own.
         let time = self.terms().time;
         let extra_time_metric = if time == TimeMetric::Makespan { None } else { Some(time) };
-        self.table(&self.comparisons, Terms::default(), extra_time_metric).to_csv()
+        let mut table = self.table(&self.comparisons, Terms::default(), extra_time_metric);
+        let marked = self.shown_answer().marked_rows();
+        let flags = (0..table.rows().len()).map(|row| Cell::text(marked.contains(&row).to_string()));
+        table.push_column(Column::text("advised", "advised"), flags);
+        table.to_csv()
     }
-}
 
-impl Advice for CompareReport {
     fn doubts(&self) -> Vec<Note> {
         [self.workflow.doubts(), self.findings.doubts.clone()].concat()
     }

@@ -1,6 +1,6 @@
 //! The opening sentences of `brooks optimal`: the advised team and the reason for it, or why there is none.
 
-use crate::engine::SECONDS_PER_HOUR;
+use crate::engine::{SECONDS_PER_HOUR, SECONDS_PER_MINUTE};
 use crate::experiment::advice::{AdviceGoal, TeamOutcome};
 use crate::experiment::optimal::{
     CandidateTeam, FIRST, LargerTeams, MOST_TEAMS, Objective, OptimalResult, TeamStanding,
@@ -10,8 +10,8 @@ use crate::report::listed;
 use crate::report::render::number;
 use crate::report::selection::optimal_table::{cost, short_organisation};
 use crate::report::wording::advice::ReasonWords;
+use crate::report::wording::trade_off::amounts;
 use crate::report::wording::{advice, outcome, team_names};
-use crate::scaling::kim_nelson::End;
 
 /// A suggested number of replications is rounded up to a multiple of this.
 const REPLICATION_STEP: u64 = 1000;
@@ -75,8 +75,25 @@ impl OptimalWords<'_> {
         if is_beside_the_point {
             return lines;
         }
-        lines.extend(self.larger_teams.map(|larger| describe_larger_teams(self.result, larger, self.asked_by)));
+        let larger_teams = self.larger_teams.map(|larger| describe_larger_teams(self.result, larger, self.asked_by));
+        lines.extend(self.needed_rate().or(larger_teams));
         lines
+    }
+
+    /// Says how much the provider must allow, if its rate limit makes every team late.
+    fn needed_rate(self) -> Option<String> {
+        let result = self.result;
+        if !matches!(self.larger_teams, Some(LargerTeams::RateLimited)) || result.response_limit().is_some() {
+            return None;
+        }
+        let team = result.team(result.closest_team()?).filter(|team| team.standing == TeamStanding::Late)?;
+        let row = team.runs.row().filter(|_| result.best.is_none())?;
+
+        let minutes = result.question.deadline? / SECONDS_PER_MINUTE;
+        let per_minute = |total: f64| (total / minutes).ceil() as u64;
+        let tokens = row.input_tokens()?.mean + row.output_tokens()?.mean;
+        let rate = amounts(per_minute(row.served_calls()?), self.quotes_spending.then(|| per_minute(tokens)));
+        Some(format!("The rate limit holds back every larger team. The deadline needs about {rate} a minute."))
     }
 
     /// States the rule by which a team is chosen under each condition, given the number of advised `teams`.
@@ -124,7 +141,7 @@ impl OptimalWords<'_> {
         let (_, team) = result.advised()?;
         let figures = result.outcome(team)?;
 
-        // Ties and the certainty of the decision apply only to a search for the shortest time.
+        // Ties apply only to a search for the shortest time.
         let is_only_about_time = result.question.objective == Objective::Time && result.question.deadline.is_none();
         let decision = if is_only_about_time { result.decision() } else { None };
         let ties = match &decision {
@@ -151,8 +168,7 @@ impl OptimalWords<'_> {
         let outcomes: Vec<_> = result.teams.iter().filter_map(|team| result.outcome(team)).collect();
         lines.extend(outcome::correction_note(outcomes.iter()));
 
-        let has_run_out = result.selection.as_ref().is_some_and(|selection| selection.end == End::RanOut);
-        if has_run_out || decision.is_some_and(|decision| !decision.is_settled) {
+        if !result.is_settled() {
             lines.push("The limit on runs was reached before the best team was certain (raise --max-reps).".to_owned());
         }
         Some(lines)
@@ -241,6 +257,10 @@ impl OptimalWords<'_> {
         if team.standing == TeamStanding::Dear {
             let which = if result.question.deadline.is_some() { " that is on time" } else { "" };
             let amount = cost(team.runs.figure(Objective::Cost)?.mean, result.has_prices);
+            let costs = result.teams.iter().filter_map(|other| other.runs.figure(Objective::Cost));
+            if result.teams.len() > 1 && costs.into_iter().all(|other| cost(other.mean, result.has_prices) == amount) {
+                return Some(format!("Every team costs {amount} a run, so only fewer or cheaper tokens help."));
+            }
             return Some(format!("The cheapest team{which} is {name}, at {amount} a run."));
         }
 

@@ -11,10 +11,11 @@ use crate::experiment::causes::Diagnosis;
 use crate::experiment::doubts::sentences;
 use crate::experiment::optimal::{CandidateTeam, LargerTeams, Objective, OpenSelection, OptimalResult};
 use crate::problem::{Note, plural};
-use crate::report::answer::{Advice, Audience, WorkflowView};
+use crate::report::answer::{Advice, Audience, Frame, WorkflowView};
 use crate::report::document::{Detail, Document, Report, TableFit, TableReport};
 use crate::report::render::chart::panel_chart::PanelChart;
 use crate::report::render::number;
+use crate::report::render::table::{Cell, Column};
 use crate::report::runs::setting::RunSetting;
 use crate::report::selection::front_panel::FrontPanel;
 use crate::report::selection::front_picture::FrontPicture;
@@ -73,6 +74,12 @@ impl OptimalReport {
 
     fn open(&self) -> Option<&OpenSelection> {
         self.search.as_ref()?.open.as_ref()
+    }
+
+    /// Returns true if more agents or workers keep helping.
+    fn is_open(&self) -> bool {
+        let is_open_pool = self.workflow.shown().is_some_and(|workflow| workflow.report.answer.trade_off().is_some());
+        self.open().is_some() || is_open_pool
     }
 
     /// Returns the words that replace the advice if more agents keep helping.
@@ -270,7 +277,7 @@ impl OptimalReport {
     }
 }
 
-impl Report for OptimalReport {
+impl Advice for OptimalReport {
     fn document(&self, detail: Detail) -> Document {
         if let Some(workflow) = self.workflow.shown() {
             return workflow.document(detail);
@@ -319,24 +326,32 @@ impl Report for OptimalReport {
         document
     }
 
-    fn json(&self) -> Value {
+    fn json(&self, frame: &Frame) -> Value {
         let subject = self.scenario.clone();
         let (all, advised) = self.every_team();
         let mut json = optimal_table::json_with(all, advised);
-        let is_open_pool = self.workflow.shown().is_some_and(|workflow| workflow.report.answer.trade_off().is_some());
-        json["open"] = (self.open().is_some() || is_open_pool).into();
+        let is_open = self.is_open();
+        json["open"] = is_open.into();
         json["findings"] = findings::of_team_json(self.diagnosis.as_ref());
-        let report = TableReport { subject, verdict: self.verdict(true), json, ..TableReport::default() };
+        json["headline"] = frame.shown_headline.clone().into();
+        json["chosen"] = optimal_table::chosen_json(all, advised, self.result.is_settled(), is_open);
+
+        let mut verdict = self.verdict(true);
+        let second = verdict.len().min(1);
+        verdict.splice(second..second, frame.premise.clone());
+        let report = TableReport { subject, verdict, json, ..TableReport::default() };
         with_header(Some(self.seed), &self.command, report.json())
     }
 
     fn csv(&self) -> String {
         let (all, advised) = self.every_team();
-        optimal_table::full_with(all, advised).to_csv()
+        let mut table = optimal_table::full_with(all, advised);
+        let marked = if self.is_open() { None } else { optimal_table::rank_of(all, advised) };
+        let flags = (0..table.rows().len()).map(|row| Cell::text((marked == Some(row)).to_string()));
+        table.push_column(Column::text("advised", "advised"), flags);
+        table.to_csv()
     }
-}
 
-impl Advice for OptimalReport {
     fn doubts(&self) -> Vec<Note> {
         [self.workflow.doubts(), self.doubts.clone()].concat()
     }

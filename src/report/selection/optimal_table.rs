@@ -362,6 +362,31 @@ pub(super) fn json_with(answer: &OptimalResult, advised: Option<&CandidateTeam>)
     })
 }
 
+/// Returns the place of a team in the key `teams` and in the CSV.
+pub(super) fn rank_of(answer: &OptimalResult, team: Option<&CandidateTeam>) -> Option<usize> {
+    ranked_teams(answer).iter().position(|other| team.is_some_and(|team| std::ptr::eq(team, *other)))
+}
+
+/// Returns the key `chosen`, in the form that a sweep gives it.
+pub(super) fn chosen_json(
+    answer: &OptimalResult,
+    advised: Option<&CandidateTeam>,
+    is_settled: bool,
+    is_open: bool,
+) -> Value {
+    let Some(team) = advised else { return json!([]) };
+    let time = answer.outcome(team).map(|outcome| outcome.time);
+    let decision =
+        answer.decision().filter(|decision| std::ptr::eq(&raw const answer.teams[decision.choice.team], team));
+    let ties = decision.iter().flat_map(|decision| &decision.ties).filter_map(|&tie| rank_of(answer, answer.team(tie)));
+    json!([{
+        "row": rank_of(answer, advised), "agents": team.agents, "architecture": team.architecture,
+        "axes": { "agents": team.agents.to_string(), "architecture": team.architecture },
+        "time_s": time.map(|time| json!({ "mean": time.mean, "p10": time.p10, "p90": time.p90 })),
+        "tied_rows": ties.collect::<Vec<_>>(), "settled": is_settled, "demand": null, "open": is_open,
+    }])
+}
+
 /// Describes the procedure that selected the best team; `None` if no selection took place.
 fn selection_json(answer: &OptimalResult) -> Option<Value> {
     let selection = answer.selection.as_ref()?;

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use crate::experiment::requests::{RequestMetric, ResponseSearch, SizeOutcome, TriedSize};
 use crate::problem::{Note, one_line, plural};
-use crate::report::answer::Advice;
+use crate::report::answer::{Advice, Frame};
 use crate::report::document::{Detail, Document, ProseReport, Report, TableReport};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
@@ -213,23 +213,21 @@ fn outcome_name(outcome: SizeOutcome) -> &'static str {
     }
 }
 
-impl Report for ResponseSearchReport {
+impl Advice for ResponseSearchReport {
     fn document(&self, detail: Detail) -> Document {
         let mut document = ProseReport::new(self.table_report(detail)).document(detail);
         document.footer(&footer(self.seed, &self.command));
         document
     }
 
-    fn json(&self) -> Value {
+    fn json(&self, _: &Frame) -> Value {
         with_header(Some(self.seed), &self.command, self.table_report(Detail::PAGE).json())
     }
 
     fn csv(&self) -> String {
         self.full_table().to_csv()
     }
-}
 
-impl Advice for ResponseSearchReport {
     fn headline(&self) -> Vec<String> {
         let doubts = self.doubts.iter().map(|doubt| doubt.text().to_owned());
         std::iter::once(self.verdict()).chain(self.remarks()).chain(doubts).collect()

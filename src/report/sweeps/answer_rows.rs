@@ -19,7 +19,7 @@ pub(crate) fn columns(answer: &SweepAnswer<'_>) -> Vec<Series> {
 }
 
 /// Returns the share of each team's runs that meet the deadline, if there is one.
-pub(crate) fn on_time_column(answer: &SweepAnswer<'_>) -> Option<Series> {
+fn on_time_column(answer: &SweepAnswer<'_>) -> Option<Series> {
     let standings = &answer.findings().search.standings;
     let shares = standings.iter().map(|standing| standing.on_time);
     shares.clone().any(|share| share.is_some()).then(|| Series::real(ON_TIME_COLUMN.to_owned(), shares))

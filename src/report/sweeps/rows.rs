@@ -9,7 +9,7 @@ use crate::engine::MODEL_VERSION;
 use crate::experiment::advice::Focus;
 use crate::experiment::requests::{Estimate, Load, RequestMetric};
 use crate::experiment::result::is_agents;
-use crate::experiment::summary::verdict::{RowVerdict, Verdicts};
+use crate::experiment::summary::verdict::Verdicts;
 use crate::experiment::sweep::QueueNames;
 use crate::experiment::sweep::model1;
 use crate::experiment::time_shares::TimeShares;
@@ -97,7 +97,7 @@ pub(crate) fn set_columns(columns: &mut Vec<Series>, new_columns: Vec<Series>) {
 }
 
 /// Returns true for the columns in money.
-pub(crate) fn is_cost(column: &str) -> bool {
+fn is_cost(column: &str) -> bool {
     column.split('.').next().is_some_and(|metric| metric == "cost" || metric.ends_with("_cost"))
 }
 
@@ -199,15 +199,10 @@ pub(crate) fn load_columns(loads: &[Option<Load>]) -> Vec<Series> {
 
 /// Adds the columns that some rows take from the verdicts on their curves. A sweep without verdicts gets none.
 pub fn add_curve_columns(columns: &mut Vec<Series>, verdicts: &Verdicts, rows: Range<usize>) {
-    if let Some(rows) = rows.map(|row| verdicts.row(row)).collect::<Option<Vec<_>>>() {
-        add_verdict_columns(columns, &rows);
-    }
-}
-
-pub(super) fn add_verdict_columns(columns: &mut Vec<Series>, rows: &[RowVerdict]) {
+    let Some(rows) = rows.map(|row| verdicts.row(row)).collect::<Option<Vec<_>>>() else { return };
     for entry in APPENDED_COLUMNS {
         if let Source::Curves(values) = entry.source {
-            columns.push(Series { name: entry.name.to_owned(), values: values(rows) });
+            columns.push(Series { name: entry.name.to_owned(), values: values(&rows) });
         }
     }
 }
@@ -225,7 +220,7 @@ pub fn is_decided_column(column: &str) -> bool {
     [ADVISED_COLUMN, ON_TIME_COLUMN].contains(&column) || is_curve_column(column)
 }
 
-pub(crate) fn is_curve_column(column: &str) -> bool {
+fn is_curve_column(column: &str) -> bool {
     appended_columns::find(column).is_some_and(|entry| matches!(entry.source, Source::Curves(_)))
 }
 
@@ -367,7 +362,9 @@ mod tests {
     use crate::report::tests::sweep;
 
     fn to_json(sweep: &SweepResult, command: &str) -> Value {
-        data::teams(&SweepAnswer::without_diagnosis(sweep), command)
+        let answer = &SweepAnswer::without_diagnosis(sweep);
+        let frame = &data::Frame::of_rows(answer);
+        data::SweepDocument { answer, frame, columns: &series(sweep), is_unreliable: None, command }.of_teams()
     }
 
     #[test]

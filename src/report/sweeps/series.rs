@@ -16,7 +16,8 @@ pub(super) const ADVISED_COLUMN: &str = "advised";
 /// The column of the share of runs that meet the deadline.
 pub(super) const ON_TIME_COLUMN: &str = "on_time";
 /// The columns of flags that may be unknown. They are text in a table, and Boolean or null in JSON.
-const TEXT_FLAGS: [&str; 3] = [STEADY_COLUMN, EXTRAPOLATED_COLUMN, ADVISED_COLUMN];
+const TEXT_FLAGS: [&str; 6] =
+    [STEADY_COLUMN, EXTRAPOLATED_COLUMN, ADVISED_COLUMN, OVERLOADED, "order_unknown", "unreliable"];
 
 /// A column of a file.
 #[derive(Clone, Debug, PartialEq)]
@@ -48,6 +49,10 @@ impl Values {
 impl Series {
     pub(in crate::report) fn text(name: &str, values: impl Iterator<Item = String>) -> Series {
         Series { name: name.to_owned(), values: Values::Text(values.collect()) }
+    }
+
+    pub(in crate::report) fn flags(name: &str, flags: impl Iterator<Item = bool>) -> Series {
+        Series::text(name, flags.map(|flag| flag.to_string()))
     }
 
     pub(in crate::report) fn whole(name: &str, values: impl Iterator<Item = usize>) -> Series {

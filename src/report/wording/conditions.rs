@@ -132,7 +132,6 @@ pub(in crate::report) fn phrase(settings: &[String]) -> String {
 pub(in crate::report) fn chart_label(settings: &[String]) -> String {
     let labels = settings.iter().map(|setting| match setting.split_once(' ') {
         Some((axis, "none")) if rate_limit_unit(axis).is_some() => "no limit".to_owned(),
-        Some((axis, text)) if let Some(unit) = rate_limit_unit(axis) => format!("{} {unit}", one_line(text)),
         // "2m tasks" could be two million.
         Some(("latency.task" | "latency", time)) if let Some(minutes) = time.strip_suffix('m') => {
             format!("{}min tasks", one_line(minutes))
@@ -178,6 +177,9 @@ fn setting_in_words(setting: &str, space: char) -> String {
     match axis {
         "architecture" => value(axis, text),
         PARALLEL_FRACTION => format!("{} serial work", value(axis, text)),
+        "agreement.of" => format!("{} per task", plural(one_line(text), "vote")),
+        _ if text == "none" && rate_limit_unit(axis).is_some() => "no rate limit".to_owned(),
+        _ if let Some(unit) = rate_limit_unit(axis) => format!("{} {unit}", one_line(text)),
         SPREAD if text == "0" => format!("no{space}spread"),
         SPREAD => format!("{}{space}spread", value(axis, text).replace(' ', &space.to_string())),
         "latency.task" | "latency" if quantity::duration(text).is_ok() => format!("{text} tasks"),

@@ -1,6 +1,6 @@
 //! The second line of an answer: the default on which the advised team or its time rests most.
 
-use crate::experiment::assumptions::{Assumption, DeadlineWithSpread, OtherTeam, SpreadEffect};
+use crate::experiment::assumptions::{Assumption, DeadlineWithSpread, OtherSize, OtherTeam, SpreadEffect};
 use crate::problem::{one_line, plural};
 use crate::report::render::number;
 use crate::report::render::shell::shell_words;
@@ -29,8 +29,12 @@ impl Premise {
         };
 
         // The time of a team that gets tasks wrong would make the other value look like a remedy.
-        let time =
-            if team.wrong_share.is_some() { String::new() } else { format!(": {}", number::seconds(team.seconds)) };
+        let time = match team.size {
+            _ if team.wrong_share.is_some() => String::new(),
+            OtherSize::About if team.agents > 1 => format!(": {}", number::seconds(team.seconds)),
+            OtherSize::AtLeast => format!(": at most {}", number::seconds(team.seconds)),
+            _ => format!(": about {}", number::seconds(team.seconds)),
+        };
         let advice = format!("use {}{time}", team_in_words(team));
         let mut sentences = vec![match spread.filter(|effect| effect.key == first.key()) {
             Some(effect) => with_spread(effect, &advice),
@@ -46,13 +50,16 @@ impl Premise {
     }
 }
 
-/// Returns "about 32 agents with 3 votes per task". The size is rough, because only those of the table were tried.
+/// Returns "about 32 agents with 3 votes per task".
 fn team_in_words(team: &OtherTeam) -> String {
-    let about = if team.agents > 1 { "about " } else { "" };
-    let mut words = format!("{about}{}", plural(team.agents, "agent"));
-    if !team.settings.is_empty() {
-        words = format!("{words} with {}", one_line(&conditions::phrase(&team.settings)));
-    }
+    let size = match team.size {
+        OtherSize::Stated => None,
+        OtherSize::About if team.agents == 1 => Some("1 agent".to_owned()),
+        OtherSize::About => Some(format!("about {} agents", team.agents)),
+        OtherSize::AtLeast => Some(format!("{} agents or more", team.agents)),
+    };
+    let settings = (!team.settings.is_empty()).then(|| one_line(&conditions::phrase(&team.settings)).into_owned());
+    let words = size.into_iter().chain(settings).collect::<Vec<_>>().join(" with ");
     match team.wrong_share {
         Some(share) => format!("{words} and expect {} wrong", number::whole_percent(share)),
         None => words,

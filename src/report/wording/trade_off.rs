@@ -17,22 +17,25 @@ pub(in crate::report) struct TradeOffWords<'a> {
     pub(in crate::report) scope: Option<String>,
     /// False if the costs rest only on defaults.
     pub(in crate::report) quotes_cost: bool,
+    /// The cost of a recording whose models or prices were changed.
+    pub(in crate::report) recorded_cost: Option<f64>,
 }
 
 impl<'a> TradeOffWords<'a> {
     /// `kind` names the kind of team, such as its architecture. It is empty if no other kind was tried.
     pub(in crate::report) fn of_agents(trade_off: &'a TradeOff, kind: &str, quotes_cost: bool) -> TradeOffWords<'a> {
         let scope = (!kind.is_empty()).then(|| format!("with {kind}"));
-        TradeOffWords { trade_off, member: "agent", group: "team", scope, quotes_cost }
+        TradeOffWords { trade_off, member: "agent", group: "team", scope, quotes_cost, recorded_cost: None }
     }
 
     /// Returns the sizes with their figures, what a provider's limit has to do with them, and how to get one size.
     pub(in crate::report) fn lines(&self) -> Vec<String> {
-        let mut sizes = vec![format!("{}.", self.sizes())];
-        sizes.extend(self.common_cost());
+        let mut sizes = Vec::new();
         if self.trade_off.is_within_budget {
             sizes.push(format!("Even {} stay within the budget.", plural(self.trade_off.doubled_size, self.member)));
         }
+        sizes.push(format!("{}.", self.sizes()));
+        sizes.extend(self.common_cost());
         sizes.extend(self.caps());
         [Some(sizes.join(" ")), self.limit(), Some(self.how_to_settle())].into_iter().flatten().collect()
     }
@@ -65,7 +68,9 @@ impl<'a> TradeOffWords<'a> {
         }
         let cost = number::money(self.trade_off.largest().cost()?);
         let is_exact = self.trade_off.teams.iter().filter_map(ShownSize::cost).all(|own| number::money(own) == cost);
-        Some(format!("Each {} costs {}{cost}.", self.group, if is_exact { "" } else { "about " }))
+        let recorded = self.recorded_cost.map(number::money).filter(|recorded| *recorded != cost);
+        let comparison = recorded.map(|recorded| format!(", versus {recorded} as recorded")).unwrap_or_default();
+        Some(format!("Each {} costs {}{cost}{comparison}.", self.group, if is_exact { "" } else { "about " }))
     }
 
     fn caps(&self) -> Vec<String> {

@@ -41,7 +41,8 @@ fn rust_job_keeps_its_deadline_under_changes() {
 fn each_condition_gets_its_team_and_any_miss_fails() {
     let line = "sweep --tasks 60 --latency 10s,20s,3m --deadline 2m --set diagnosis.runs=0";
     let screen = brooks(line).run().exits(1).stdout;
-    assert!(screen.starts_with("Use 5 to 10 agents") && screen.contains("No team was shown to meet"), "{screen}");
+    let advice = "Use 5 agents with 10s tasks: 2m 00s.\nUse 10 agents with 20s tasks: 2m 00s.";
+    assert!(screen.starts_with(advice) && screen.contains("No team was shown to meet"), "{screen}");
 }
 
 #[test]

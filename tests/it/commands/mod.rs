@@ -8,3 +8,4 @@ mod figures;
 mod inputs_and_formats;
 mod matrix;
 mod notes;
+mod one_table;

@@ -240,3 +240,17 @@ fn stopped_sweep_keeps_its_finished_points_with_their_speedups() {
     let kept: Vec<PointResult> = kept.into_iter().map(|point| point.row).collect();
     assert_eq!(kept, rows(&sweep)[..2]);
 }
+
+#[test]
+fn team_with_a_lead_stops_early_unless_its_calls_can_be_very_long() {
+    let led = job(&format!("{BATCH}sweep: {{ agents: [8], architecture: [lead_dynamic, hierarchical] }}"));
+    let all_runs = rows(&led.plan(Some(ReplicationCount::Fixed(100)), 100));
+    for (early, full) in rows(&led.plan(None, 100)).iter().zip(&all_runs) {
+        let [early_time, full_time] = [early, full].map(|row| row.metric("makespan_s").expect("a time").mean);
+        assert!(early.runs <= 20 && (early_time / full_time - 1.0).abs() < 0.01, "{} runs", early.runs);
+    }
+
+    let long_tail =
+        led.with(&Changes::default().set("team.profile.latency", "lognormal(mean=5s,cv=3)")).expect("valid");
+    assert!(rows(&long_tail.plan(None, 100)).iter().all(|row| row.runs == 100));
+}

@@ -286,8 +286,13 @@ fn measured_sizes_outside_the_sweep_are_simulated_as_a_sweep_would_simulate_them
     let added = &measured["measured"]["added_values"][0];
     assert_eq!((&added["agents"], &added["simulated"]), (&json!(3), &direct["rows"][0]["makespan_s.mean"]));
     assert_eq!(measured["measured"]["points"], 2);
-    assert_eq!(measured["rows"], plain["rows"]);
-    Notes::from_json(&measured).assert_warns("measured", &["agents 3"]);
+    let digests = |sweep: &serde_json::Value| -> Vec<_> {
+        sweep["rows"].as_array().unwrap().iter().map(|row| row["digest"].clone()).collect()
+    };
+    let mut expected = digests(&plain);
+    expected.insert(2, direct["rows"][0]["digest"].clone());
+    assert_eq!(digests(&measured), expected, "the measured size is a row in its place on the curve");
+    assert!(!Notes::from_json(&measured).has_warning());
 }
 
 #[test]

@@ -236,8 +236,10 @@ fn best_measured_size_is_advised_even_if_the_sweep_lacks_it() {
             &document["measured"]["advice"][0]["advised_agents"],
         ];
         assert!(sizes.iter().all(|advised| **advised == size), "{sizes:?}");
-        assert_eq!(document["rows"].as_array().unwrap().len(), 4);
-        assert_eq!(fs::read_to_string(folder.path().join("out/sweep.csv")).unwrap().lines().count(), 5);
+        let row = &document["rows"][document["chosen"][0]["row"].as_u64().expect("a row") as usize];
+        assert!(row["agents"] == size && row["advised"] == true, "{row}");
+        assert_eq!(document["rows"].as_array().unwrap().len(), 5);
+        assert_eq!(fs::read_to_string(folder.path().join("out/sweep.csv")).unwrap().lines().count(), 6);
 
         let order = format!("Use {size} agents");
         assert!(brooks("report out").within(&folder).run().done().contains(&order));

@@ -133,10 +133,10 @@ fn full_table_marks_the_advice_if_quality_rules_out_the_fastest_team() {
     let csv = ask(VOTES, "optimal - --format csv").exits(0).stdout;
     let text = ask(VOTES, "optimal - -v").exits(0).stdout;
 
-    assert!(csv.lines().next().is_some_and(|header| header.ends_with(",advice")), "{csv}");
-    for (architecture, advice) in [("self_claim", "lower quality"), ("independent", "advised")] {
-        for output in [&csv, &text] {
-            assert!(output.lines().any(|line| line.contains(architecture) && line.ends_with(advice)), "{output}");
+    assert!(csv.lines().next().is_some_and(|header| header.ends_with(",advice,advised")), "{csv}");
+    for (architecture, advice, flag) in [("self_claim", "lower quality", false), ("independent", "advised", true)] {
+        for (output, end) in [(&csv, format!("{advice},{flag}")), (&text, advice.to_owned())] {
+            assert!(output.lines().any(|line| line.contains(architecture) && line.ends_with(&end)), "{output}");
         }
     }
 }

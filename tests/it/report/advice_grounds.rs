@@ -109,7 +109,7 @@ fn list_of_serial_shares_is_shown_as_typed() {
 
 #[test]
 fn legend_says_what_calls_count_under_a_limit_that_refuses_them() {
-    let legend = "Refused and failed calls are not counted.";
+    let legend = "Refused and failed calls are not counted: up to ";
     assert!(
         sweep("--tasks 40 --latency 1s -n 1,16 --conflict-probability 0.1 --set requests_per_minute=10")
             .contains(legend)

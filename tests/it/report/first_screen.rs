@@ -1,5 +1,7 @@
 //! What the first screen says about whole tasks, refusals, defaults and votes, and the size that `fit` leads with.
 
+use std::fmt::Write as _;
+
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
@@ -92,7 +94,7 @@ fn second_line_names_the_team_that_another_default_would_choose() {
 
     let line = sweep["headline"][1].as_str().expect("a second line");
     assert!(
-        line.starts_with("That assumes that agents notice every conflict. Otherwise, use 1 agent: 4m 00s"),
+        line.starts_with("That assumes that agents notice every conflict. Otherwise, use 1 agent: about 4m 00s"),
         "{line}"
     );
     let assumed = sweep["assumed"].as_array().expect("assumptions");
@@ -185,4 +187,61 @@ fn fit_reads_the_same_runs_from_both_tables_of_a_sweep() {
     assert_eq!(short["verdict"], whole["verdict"]);
     let lack_of_fit = |fit: &Value| fit["lack_of_fit"]["f"].as_f64().expect("a test");
     assert!((lack_of_fit(&short) / lack_of_fit(&whole) - 1.0).abs() < 1e-3);
+}
+
+#[test]
+fn late_job_at_a_rate_limit_gets_the_rate_that_its_deadline_needs() {
+    // 1,000 calls in 5 minutes are 200 a minute. Five agents already use the 100 that are allowed.
+    let ran = brooks("sweep --tasks 1000 --latency 3s --rate-limit 100 --deadline 5m").run().exits(1);
+
+    assert!(ran.stdout.contains("The deadline needs about 200 requests a minute."), "{}", ran.stdout);
+    assert!(ran.stdout.contains("The closest team is 8 agents"), "{}", ran.stdout);
+}
+
+#[test]
+fn budget_is_answered_first_if_every_team_costs_the_same() {
+    let job =
+        "sweep --tasks 300 --latency 10s --model claude-sonnet-4-5 --input-tokens 2000 --output-tokens 500 --budget";
+
+    assert!(screen(&format!("{job} 5usd")).starts_with("Even 128 agents stay within the budget."));
+    let over = brooks(&format!("{job} 3usd")).run().exits(1).stdout;
+    assert!(over.contains("Every team costs $4.05 a run"), "{over}");
+}
+
+#[test]
+fn refused_team_gets_one_remedy_for_the_burst() {
+    let text = screen("sweep --tasks 200 --latency 4s --rate-limit 60");
+
+    assert_eq!(text.matches("rate_limits.burst=1").count(), 1, "{text}");
+    assert!(text.find("The limit refuses").unwrap() < text.find("A client that keeps").unwrap(), "{text}");
+}
+
+#[test]
+fn team_under_another_default_may_be_larger_than_the_table() {
+    let limit = "--rate-limit tokens=400k --model claude-sonnet-4-5 --input-tokens 3000 --output-tokens 400";
+    let text = screen(&format!("sweep --tasks 2000 --latency 8s {limit}"));
+
+    assert!(text.contains("use 64 agents or more: at most"), "{text}");
+}
+
+#[test]
+fn repriced_pool_is_compared_with_its_recorded_cost() {
+    let mut log = "start,end,model,input_tokens,output_tokens\n".to_owned();
+    for call in 0..200 {
+        writeln!(log, "{},{},claude-haiku-4-5,1000,200", call / 4 * 3, call / 4 * 3 + 3).unwrap();
+    }
+    let folder = TempDir::new().expect("a folder");
+    std::fs::write(folder.path().join("calls.csv"), log).expect("written");
+    let text = brooks("sweep calls.csv --columns as=pool --model claude-sonnet-4-5").within(&folder).run().done();
+
+    // A call costs $0.002 with Haiku, and three times as much with Sonnet.
+    assert!(text.replace('\n', " ").contains("Each pool costs $1.20, versus $0.40 as recorded."), "{text}");
+}
+
+#[test]
+fn fit_starts_with_the_prediction_that_was_asked_for() {
+    // Amdahl's law with a serial share of 20 % gives 25 s for 16 workers.
+    let text = fit("workers,time_s\n1,100\n2,60\n4,40\n8,30\n", "--predict 16");
+
+    assert!(text.starts_with("Predicted for 16 workers: 25.0 s. That is beyond the data."), "{text}");
 }

@@ -75,7 +75,7 @@ fn answer_warns_of_used_up_retries_in_place_of_the_note() {
     let ran = brooks(line).run().exits(0);
     let text = flat(&ran.stdout);
 
-    assert!(text.contains("The advised team loses about"), "{text}");
+    assert!(text.contains("so that calls use up their retries about"), "{text}");
     assert!(text.contains("A client that keeps to the limit's pace needs 16 agents and 2m 03s"), "{text}");
     assert!(!ran.stderr.contains("attempts"), "{}", ran.stderr);
 

@@ -32,8 +32,8 @@ pub use number::ROUNDING_ERROR;
 pub use queue::EventQueue;
 pub use rng::{Keys, Purpose, Stream, key_of};
 pub use sampler::{Sampler, Samplers};
-pub use time::SECONDS_PER_HOUR;
 pub use time::Time;
+pub use time::{SECONDS_PER_HOUR, SECONDS_PER_MINUTE};
 
 /// Version of this crate. The same scenario, seed and version give the same bytes.
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");

@@ -4,6 +4,7 @@ use std::fmt;
 use std::iter::Sum;
 use std::ops::{Add, AddAssign, Sub};
 
+pub const SECONDS_PER_MINUTE: f64 = 60.0;
 pub const SECONDS_PER_HOUR: f64 = 3600.0;
 
 /// Time since the start of the run, or a duration, in whole microseconds.

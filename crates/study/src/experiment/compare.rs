@@ -3,6 +3,8 @@
 //! The times in this module are makespans, unless `compare_by` is given a focus on another time. The callback `done`
 //! reports the progress of the runs.
 
+use std::collections::BTreeMap;
+
 use crate::experiment::Replications;
 use crate::experiment::advice::{Focus, RuleMetrics, TimeMetric, is_reliable};
 use crate::experiment::batches::BatchSums;
@@ -12,7 +14,7 @@ use crate::experiment::replication::precise;
 use crate::experiment::replication::runner;
 use crate::experiment::requests::{LongRunBudget, RequestMetric, RequestPoint};
 use crate::experiment::result::PointResult;
-use crate::experiment::sweep::{baseline_settings, with};
+use crate::experiment::sweep::{baseline_settings, key_of, with};
 use crate::experiment::variant::Variant;
 use crate::experiment::work_bounds::WorkBounds;
 use crate::problem::Problems;
@@ -144,26 +146,27 @@ pub fn compare_by(
     done: &(dyn Fn(u64) + Sync),
 ) -> Result<Vec<Comparison>, Problems> {
     let SearchedTeams { admitted, refused } = refused::teams(file, sizes, variants)?;
-    let mut baselines: Vec<Option<Scenario>> = Vec::new();
+    let settings = baseline_settings(&file.baseline());
+    let mut baseline_keys = Vec::new();
+    let mut baselines = BTreeMap::new();
     for team in &admitted {
-        let size_setting = [("team.agents", &sizes[team.size])];
-        baselines.push(baseline_scenario(file, &variants[team.variant].at(&size_setting)));
+        let point = with(&variants[team.variant].at(&[("team.agents", &sizes[team.size])]), &settings);
+        // Many teams share a baseline. A team whose baseline is invalid has no speedup.
+        baseline_keys.push(key_of(&point));
+        baselines.entry(key_of(&point)).or_insert_with(|| file.at(&point).ok());
     }
+    let baselines: Vec<(String, Scenario)> =
+        baselines.into_iter().filter_map(|(key, scenario)| Some((key, scenario?))).collect();
 
-    // The samples come back in this order: each team, followed by its baseline if it has one.
-    let mut scenarios: Vec<&Scenario> = Vec::new();
-    for (team, baseline) in admitted.iter().zip(&baselines) {
-        scenarios.push(&team.scenario);
-        scenarios.extend(baseline);
-    }
-    let mut samples = runner::run(&scenarios, replications, done).into_iter();
+    let teams = admitted.iter().map(|team| &team.scenario);
+    let scenarios: Vec<&Scenario> = teams.chain(baselines.iter().map(|(_, scenario)| scenario)).collect();
+    let mut samples = runner::run(&scenarios, replications, done);
+    let baseline_samples = samples.split_off(admitted.len());
 
     let mut results = Vec::new();
-    for (team, baseline) in admitted.iter().zip(&baselines) {
-        let sample = samples.next().unwrap_or_default();
-        let baseline_sample = if baseline.is_some() { samples.next() } else { None };
-        let baseline_work = baseline.as_ref().map(WorkBounds::new);
-        let baseline_results = baseline_sample.as_ref().zip(baseline_work);
+    for ((team, key), sample) in admitted.iter().zip(&baseline_keys).zip(samples) {
+        let baseline = baselines.iter().zip(&baseline_samples).find(|((other, _), _)| other == key);
+        let baseline_results = baseline.map(|((_, scenario), sample)| (sample, WorkBounds::new(scenario)));
         let label = &variants[team.variant].label;
         let work = WorkBounds::new(&team.scenario);
         let row = PointResult::from_sample(Vec::new(), label, &sample, baseline_results, &work)
@@ -216,11 +219,6 @@ fn rank_each_size(
         comparisons.push(rank_teams(agents, &points, refused_at_size, has_prices, time));
     }
     comparisons
-}
-
-/// Returns the scenario that the speedup at a point is measured against, or `None` if that scenario is invalid.
-fn baseline_scenario(file: &ScenarioFile, point: &[(&str, &Node)]) -> Option<Scenario> {
-    file.at(&with(point, &baseline_settings(&file.baseline()))).ok()
 }
 
 /// Ranks the results of one team size, and compares each with the fastest.

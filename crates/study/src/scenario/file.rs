@@ -16,6 +16,7 @@
 mod auto_sizes;
 mod changes;
 mod exact_times;
+mod known_runs;
 mod opening;
 mod points;
 mod precedence;
@@ -28,6 +29,7 @@ use std::sync::{Arc, OnceLock};
 use crate::architecture::Registry;
 use crate::plan::{Plan, ReadOptions};
 use crate::problem::{Note, Problems};
+use crate::record::Metrics;
 use crate::scenario::axes::{self, Axis};
 use crate::scenario::built_ins::BuiltIns;
 use crate::scenario::checks::{check, idle_mechanisms, job_kinds, partial_profiles, scaled_output, unused_keys};
@@ -106,6 +108,8 @@ pub struct ScenarioFile {
     resolved: Memo<String, Arc<ResolvedSettings>>,
     /// Resolved documents, keyed only by the settings that the workload depends on.
     workloads: Memo<String, Arc<ResolvedSettings>>,
+    /// The first runs of recent points, keyed by their paths and values.
+    known_runs: Memo<Vec<(String, String)>, Arc<[Metrics]>>,
 }
 
 /// Everything besides its document that is needed to build a `ScenarioFile`.
@@ -387,6 +391,7 @@ impl ScenarioFile {
             measured_decimal: None,
             resolved: Memo::default(),
             workloads: Memo::default(),
+            known_runs: Memo::default(),
         })
     }
 

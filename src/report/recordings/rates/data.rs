@@ -5,10 +5,8 @@ use serde_json::{Value, json};
 use crate::experiment::SweepResult;
 use crate::prediction::answer::Findings;
 use crate::prediction::rates::chance_of_being_faster;
-use crate::report::json_number;
 use crate::report::recordings::rates::{flags, pool_keys, request_cells, words};
-use crate::report::recordings::reproduction::mark_unreliable;
-use crate::report::sweeps::rows::{Series, Values};
+use crate::report::sweeps::rows::{Series, Values, set_columns};
 use crate::report::wording::ledger;
 use crate::scenario::{AgentRates, RateEstimate, RecordedJob, RecordedRates};
 
@@ -71,28 +69,23 @@ pub(crate) fn fill_request_columns(series: &mut [Series], sweep: &SweepResult) {
 }
 
 /// Completes the columns of a sweep, if it is that of a recording of attempts.
-pub(crate) fn extend_csv(series: &mut Vec<Series>, sweep: &SweepResult, findings: &Findings) {
+pub(crate) fn complete_columns(series: &mut Vec<Series>, sweep: &SweepResult, findings: &Findings) {
     let Some(rates) = findings.rates() else { return };
     for index in 0..sweep.rows.len() {
         set_cells(series, index, replaced_cells(sweep, findings, index));
     }
     if rates.job.is_table() {
-        pool_keys::extend_csv(series, sweep, &rates.job);
+        pool_keys::add_columns(series, sweep, &rates.job);
     }
+
+    let likely_time = |index: usize| findings.likely_times.get(index).copied().flatten();
+    let chances = sweep.rows.iter().enumerate().map(|(index, row)| chance_of_being_faster(row, likely_time(index)));
+    series.push(Series::real("faster_than_baseline".to_owned(), chances));
+    set_columns(series, vec![Series::flags("unreliable", sweep.rows.iter().map(|_| rates.job.check.is_unreliable()))]);
 }
 
-/// Completes the JSON of such a sweep with the keys that every recording has.
-pub(crate) fn extend_json(document: &mut Value, sweep: &SweepResult, findings: &Findings) {
-    let Some(rates) = findings.rates() else { return };
-    for (index, row) in sweep.rows.iter().enumerate() {
-        let json_row = &mut document["rows"][index];
-        for (name, value) in replaced_cells(sweep, findings, index) {
-            json_row[name] = value.map_or(Value::Null, json_number);
-        }
-        let likely_time = findings.likely_times.get(index).copied().flatten();
-        json_row["faster_than_baseline"] = chance_of_being_faster(row, likely_time).into();
-    }
-
+/// Adds the keys that every recording has to the JSON of such a sweep.
+pub(crate) fn add_recording(document: &mut Value, rates: &RecordedRates) {
     let RecordedRates { agents, job, .. } = rates;
     document["recorded"] = json!({
         "trace": job.trace, "agents": job.agents, "tasks": job.tasks,
@@ -107,7 +100,6 @@ pub(crate) fn extend_json(document: &mut Value, sweep: &SweepResult, findings: &
     document["assumptions"] = words::assumptions(job, agents).into();
     document["ledger"] = rates.ledger.as_ref().map_or(Value::Null, ledger::to_json);
     if job.is_table() {
-        pool_keys::extend_json(document, sweep, rates);
+        pool_keys::extend_json(document, rates);
     }
-    mark_unreliable(document, job.check.is_unreliable());
 }

@@ -5,61 +5,41 @@
 
 use serde_json::{Value, json};
 
+use crate::experiment::SweepResult;
 use crate::experiment::requests::RequestMetric;
-use crate::experiment::{PointResult, SweepResult};
 use crate::prediction::what_if::RANGED;
 use crate::report::recordings::rates::request_cells;
-use crate::report::sweeps::rows::{Series, Values, set_columns};
+use crate::report::sweeps::rows::{Series, set_columns};
 use crate::scenario::{RecordedJob, RecordedRates};
 
-/// Returns the cells that a pool adds to a row, in the order of its columns.
-fn cells(row: &PointResult, job: &RecordedJob) -> Vec<(String, Value)> {
-    let failed_share = 1.0 - row.completed as f64 / row.runs as f64;
-    let mut cells = vec![("failed_share".to_owned(), json!(failed_share))];
-    cells.push(("sustained_requests_per_minute".to_owned(), Value::Null));
-    cells.extend(bounds(row, ["independent", "as_recorded"]));
-    cells.push(("order_unknown".to_owned(), json!(false)));
-    cells.push(("unreliable".to_owned(), json!(job.check.is_unreliable())));
-    cells.extend(bounds(row, ["range_low", "range_high"]));
-    cells.push(("overloaded".to_owned(), json!(false)));
-    cells
-}
+/// Adds the columns of a pool, in their order.
+pub(super) fn add_columns(series: &mut Vec<Series>, sweep: &SweepResult, job: &RecordedJob) {
+    let unknown = |name: &str| Series::real(name.to_owned(), sweep.rows.iter().map(|_| None));
+    let flag = |name: &str, value: bool| Series::flags(name, sweep.rows.iter().map(|_| value));
+    let failed_shares = sweep.rows.iter().map(|row| Some(1.0 - row.completed as f64 / row.runs as f64));
 
-/// Returns the bounds of each time over the possible orders of the tasks. There is one order, so both are equal.
-fn bounds(row: &PointResult, ends: [&str; 2]) -> Vec<(String, Value)> {
-    let mut cells = Vec::new();
-    for metric in RANGED {
-        let time = request_cells::time(row, RequestMetric::named(metric).unwrap_or(RequestMetric::Mean));
-        cells.extend(ends.map(|end| (format!("{metric}.{end}"), json!(time))));
-    }
-    cells
-}
-
-pub(super) fn extend_csv(series: &mut Vec<Series>, sweep: &SweepResult, job: &RecordedJob) {
-    let rows: Vec<_> = sweep.rows.iter().map(|row| cells(row, job)).collect();
-    let mut added = Vec::new();
-    for (index, (name, first)) in rows.first().into_iter().flatten().enumerate() {
-        let column = rows.iter().map(|row| &row[index].1);
-        let values = if first.is_boolean() {
-            Values::Text(column.map(Value::to_string).collect())
-        } else {
-            Values::Real(column.map(Value::as_f64).collect())
-        };
-        added.push(Series { name: name.clone(), values });
-    }
-
+    let mut added =
+        vec![Series::real("failed_share".to_owned(), failed_shares), unknown("sustained_requests_per_minute")];
+    added.extend(bounds(sweep, ["independent", "as_recorded"]));
+    added.extend([flag("order_unknown", false), flag("unreliable", job.check.is_unreliable())]);
+    added.extend(bounds(sweep, ["range_low", "range_high"]));
+    added.extend([flag("overloaded", false), unknown("cut_off_share")]);
     set_columns(series, added);
 }
 
-pub(super) fn extend_json(document: &mut Value, sweep: &SweepResult, rates: &RecordedRates) {
-    let RecordedRates { agents, job, .. } = rates;
-    for (index, row) in sweep.rows.iter().enumerate() {
-        for (name, value) in cells(row, job) {
-            document["rows"][index][name] = value;
-        }
-        document["rows"][index]["cut_off_share"] = Value::Null;
+/// Returns the bounds of each time over the possible orders of the tasks. There is one order, so both are equal.
+fn bounds(sweep: &SweepResult, ends: [&str; 2]) -> Vec<Series> {
+    let mut columns = Vec::new();
+    for name in RANGED {
+        let metric = RequestMetric::named(name).unwrap_or(RequestMetric::Mean);
+        let times = sweep.rows.iter().map(|row| request_cells::time(row, metric));
+        columns.extend(ends.map(|end| Series::real(format!("{name}.{end}"), times.clone())));
     }
+    columns
+}
 
+pub(super) fn extend_json(document: &mut Value, rates: &RecordedRates) {
+    let RecordedRates { agents, job, .. } = rates;
     let limit = agents.rate_limit.map(|(rate, burst)| json!({ "requests_per_minute": rate, "burst": burst }));
     let recorded = json!({
         "calls": job.calls, "runs": 1, "failed_runs": 0, "runs_without_calls": 0, "failed_share": 0.0,

@@ -4,13 +4,12 @@ use serde_json::{Value, json};
 
 use crate::prediction::what_if::{RANGED, RecordedWorkflow, TimeRanges, WorkflowRow, WorkflowSweep};
 use crate::report::recordings::program_steps;
-use crate::report::recordings::reproduction::mark_unreliable;
 use crate::report::recordings::workflow::alternative;
 use crate::report::recordings::workflow::{application, pool, servers, suggestions};
 use crate::report::sweeps::answer_rows;
 use crate::report::sweeps::rows::{self, Series};
 use crate::report::sweeps::sweep_answer::SweepAnswer;
-use crate::report::wording::{causes, ledger};
+use crate::report::wording::ledger;
 
 /// Returns the columns that a workflow adds to the rows of a sweep. In the CSV they come before the flags.
 fn workflow_columns(answer: &WorkflowSweep) -> Vec<Series> {
@@ -34,14 +33,11 @@ fn utilisation_column(answer: &WorkflowSweep) -> Series {
 }
 
 fn column(answer: &WorkflowSweep, name: String, read: &dyn Fn(&WorkflowRow) -> Option<f64>) -> Series {
-    Series { name, values: rows::Values::Real(answer.rows.iter().map(read).collect()) }
+    Series::real(name, answer.rows.iter().map(read))
 }
 
 fn flag_column(answer: &WorkflowSweep, name: &str, read: &dyn Fn(&WorkflowRow) -> bool) -> Series {
-    Series {
-        name: name.to_owned(),
-        values: rows::Values::Text(answer.rows.iter().map(|row| read(row).to_string()).collect()),
-    }
+    Series::flags(name, answer.rows.iter().map(read))
 }
 
 /// Returns two columns for each time in [`RANGED`]: the low and the high end of its range.
@@ -67,12 +63,9 @@ fn recorded_step_columns(answer: &WorkflowSweep) -> Vec<Series> {
 }
 
 /// Returns the columns of any sweep, and then those of a workflow.
-pub(super) fn csv(answer: &WorkflowSweep, decided: &SweepAnswer<'_>) -> String {
-    let mut series = rows::series(&answer.result);
-    rows::clear_costs(&mut series, &answer.is_unpriced);
-    rows::add_advised_column(&mut series, &decided.marked_rows(), 0..answer.rows.len());
-
-    series.extend(answer_rows::on_time_column(decided));
+pub(super) fn columns(answer: &WorkflowSweep, decided: &SweepAnswer<'_>) -> Vec<Series> {
+    // A workflow has no prediction error, so its chance of being faster is either 0 or 1.
+    let faster = answer.result.rows.iter().map(|row| row.speedup.map(|speedup| f64::from(speedup.estimate > 1.0)));
 
     let mut own = workflow_columns(answer);
     own.push(flag_column(answer, "order_unknown", &|row| row.doubt.is_some()));
@@ -80,28 +73,22 @@ pub(super) fn csv(answer: &WorkflowSweep, decided: &SweepAnswer<'_>) -> String {
     own.extend(bound_columns(answer));
     own.push(flag_column(answer, "overloaded", &WorkflowRow::is_overloaded));
     own.push(utilisation_column(answer));
+    own.push(column(answer, "cut_off_share".to_owned(), &|row| row.cut_off_share));
+    own.push(Series::real("faster_than_baseline".to_owned(), faster));
     own.extend(recorded_step_columns(answer));
-    rows::set_columns(&mut series, own);
-    rows::csv_head(&series) + &rows::csv_rows(&series)
+
+    let mut columns = answer_rows::columns(decided);
+    rows::set_columns(&mut columns, own);
+    columns
 }
 
 /// Adds the figures of a workflow to the JSON of a sweep.
 pub(super) fn extend_json(document: &mut Value, answer: &WorkflowSweep) {
-    extend_rows(document, answer);
-
     document["ledger"] = answer.ledger.as_ref().map_or(Value::Null, ledger::to_json);
     document["servers"] = servers::to_json(answer);
     document["suggestions"] = suggestions::to_json(answer);
     document["slow_requests"] = answer.slow_requests.as_ref().map_or(Value::Null, application::slow_json);
-    document["causes"] = causes::to_json(answer.diagnosis.as_ref());
-    document["answer"]["causes_of_row"] = answer.focus_row().into();
     document["recorded"] = answer.recorded.as_ref().map_or(Value::Null, |recorded| recorded_json(answer, recorded));
-
-    // The report on a recorded session has the keys `faster_than_baseline` and `learned`, so a workflow has them too. A
-    // workflow has no prediction error, which makes the chance of being faster either 0 or 1.
-    for (values, row) in json_rows(document).zip(&answer.result.rows) {
-        values["faster_than_baseline"] = row.speedup.map(|speedup| f64::from(speedup.estimate > 1.0)).into();
-    }
     document["learned"] = answer.recorded.as_ref().map_or(Value::Null, learned_json);
 
     if let Some(ledger) = &answer.ledger
@@ -113,36 +100,6 @@ pub(super) fn extend_json(document: &mut Value, answer: &WorkflowSweep) {
     document["roles"] = answer.roles.clone().into();
     document["gustafson"] =
         answer.gustafson.as_ref().map(|check| json!({ "items": check.items, "time_s": check.seconds })).into();
-    mark_unreliable(document, answer.is_unreliable());
-}
-
-fn json_rows(document: &mut Value) -> impl Iterator<Item = &mut Value> {
-    document["rows"].as_array_mut().into_iter().flatten()
-}
-
-/// Adds the flags and the workflow's columns to each row, and clears the costs of unpriced rows.
-fn extend_rows(document: &mut Value, answer: &WorkflowSweep) {
-    for (values, row) in json_rows(document).zip(&answer.rows) {
-        values["order_unknown"] = row.doubt.is_some().into();
-        values["overloaded"] = row.is_overloaded().into();
-    }
-
-    for (values, &is_unpriced) in json_rows(document).zip(&answer.is_unpriced) {
-        for (column, value) in values.as_object_mut().into_iter().flatten() {
-            if is_unpriced && rows::is_cost(column) {
-                *value = Value::Null;
-            }
-        }
-    }
-
-    for Series { name, values } in
-        workflow_columns(answer).into_iter().chain(bound_columns(answer)).chain([utilisation_column(answer)])
-    {
-        let rows::Values::Real(values) = values else { continue };
-        for (row, value) in json_rows(document).zip(values) {
-            row[&name] = value.into();
-        }
-    }
 }
 
 fn recorded_json(answer: &WorkflowSweep, recorded: &RecordedWorkflow) -> Value {

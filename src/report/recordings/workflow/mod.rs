@@ -45,6 +45,7 @@ use crate::report::recordings::application::recorded_figures;
 use crate::report::recordings::program_steps;
 use crate::report::render::chart::panel_chart::PanelChart;
 use crate::report::render::table::Table;
+use crate::report::sweeps::rows::Series;
 use crate::report::sweeps::screen::Screen;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_answer::explorer::Explorer;
@@ -71,7 +72,7 @@ pub(crate) struct WorkflowReport {
 impl WorkflowReport {
     pub(crate) fn new(mut answer: WorkflowSweep, findings: &Findings, command: String) -> WorkflowReport {
         answer.widest_measured = findings.measured.as_ref().and_then(|measured| {
-            let rows = &measured.with_added(&answer.result).rows;
+            let rows = &answer.result.rows;
             measured.rows.keys().map(|&row| rows[row].agents).max()
         });
 
@@ -374,7 +375,7 @@ impl WorkflowReport {
         }
     }
 
-    pub(crate) fn csv(&self, decided: &SweepAnswer<'_>) -> String {
-        data::csv(&self.answer, decided)
+    pub(crate) fn columns(&self, decided: &SweepAnswer<'_>) -> Vec<Series> {
+        data::columns(&self.answer, decided)
     }
 }

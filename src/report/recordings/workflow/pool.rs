@@ -175,7 +175,8 @@ pub(super) fn trade_off_words<'a>(
 ) -> TradeOffWords<'a> {
     // A cost that leaves out some calls needs the qualifications that the table gives it.
     let is_whole_bill = bounded_cost(1.0, &answer.bill) == number::money(1.0) && !answer.is_unpriced.contains(&true);
-    TradeOffWords { trade_off, member: "worker", group: "pool", scope, quotes_cost: is_whole_bill }
+    let recorded_cost = answer.recorded.as_ref().filter(|_| answer.is_changed).and_then(|recorded| recorded.stats.cost);
+    TradeOffWords { trade_off, member: "worker", group: "pool", scope, quotes_cost: is_whole_bill, recorded_cost }
 }
 
 /// Says what the advice assumes, if it is for more workers than the log had.

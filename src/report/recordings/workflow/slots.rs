@@ -98,13 +98,8 @@ fn advice_in_full(answer: &WorkflowSweep, advice: &SlotAdvice) -> Option<String>
     Some(sentences.join(" "))
 }
 
-/// Adds the advice on slots, and the demand on each resource in each row. Each row also gets its `cut_off_share`, the share of
-/// the requests in which a loop is stopped by its cap.
+/// Adds the advice on slots, and the demand on each resource in each row.
 pub(super) fn extend_json(document: &mut Value, answer: &WorkflowSweep) {
-    for (row, values) in document["rows"].as_array_mut().into_iter().flatten().enumerate() {
-        values["cut_off_share"] = answer.rows.get(row).and_then(|row| row.cut_off_share).into();
-    }
-
     let mut loads = Vec::new();
     for (row, figures) in answer.rows.iter().enumerate() {
         let demands = figures.demands.iter().filter(|demand| demand.utilisation.is_some());

@@ -33,9 +33,9 @@ impl MeasuredTeam {
 }
 
 impl Measurements<'_> {
-    /// Returns the measured teams on the curve of a row, ascending. They include sizes that the sweep does not list.
+    /// Returns the measured teams on the curve of a row, ascending.
     pub(super) fn on_curve_of(self, row: usize) -> Vec<MeasuredTeam> {
-        let sweep = self.comparison.with_added(self.sweep);
+        let sweep = self.sweep;
         let curve = curve_of(&sweep.axes, &sweep.rows[row].axes);
 
         let mut teams = Vec::new();

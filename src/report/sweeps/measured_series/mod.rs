@@ -13,8 +13,8 @@ use serde_json::Value;
 
 use crate::prediction::series::{SeriesAnswer, SeriesSweep};
 use crate::problem::Note;
-use crate::report::answer::{Advice, Audience};
-use crate::report::document::{Detail, Document, Report};
+use crate::report::answer::{Advice, Audience, Frame};
+use crate::report::document::{Detail, Document};
 use crate::report::footer_without_seed;
 use crate::report::laws::fit::lines_of_study;
 use crate::report::render::chart::panel_chart::PanelChart;
@@ -58,7 +58,7 @@ fn add_fit(document: &mut Document, curve: &SeriesSweep) {
     document.heading(&curve.series.axes.appended_to("Fit")).paragraphs([shape]).gap().labelled_lines(lines).gap();
 }
 
-impl Report for SeriesAdvice {
+impl Advice for SeriesAdvice {
     fn document(&self, detail: Detail) -> Document {
         let answer = &self.answer;
         let shows_details = detail.is_verbose || detail.is_page();
@@ -91,8 +91,8 @@ impl Report for SeriesAdvice {
         document
     }
 
-    fn json(&self) -> Value {
-        let mut json = data::json(&self.answer, &self.headline(), &self.command);
+    fn json(&self, frame: &Frame) -> Value {
+        let mut json = data::json(&self.answer, &frame.headline, &self.command);
         json["program_steps"] = steps::to_json(&self.answer);
         json
     }
@@ -102,9 +102,7 @@ impl Report for SeriesAdvice {
         columns.extend(steps::columns(&self.answer));
         table_csv(&columns)
     }
-}
 
-impl Advice for SeriesAdvice {
     fn headline(&self) -> Vec<String> {
         headline::headline(&self.answer)
     }

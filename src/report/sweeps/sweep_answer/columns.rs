@@ -207,9 +207,10 @@ pub(super) fn whole_count(mean: f64) -> String {
 
 /// Says what the column of calls counts, if the provider refused or failed some of them.
 pub(super) fn describe_calls(sweep: &SweepResult) -> Option<String> {
-    let has_failed_calls =
-        sweep.rows.iter().any(|row| row.metric("failed_calls").is_some_and(|calls| calls.mean > 0.0));
-    has_failed_calls.then(|| "Refused and failed calls are not counted.".to_owned())
+    let most = sweep.rows.iter().filter_map(|row| Some(row.metric("failed_calls")?.mean)).fold(0.0, f64::max);
+    let amount = if sweep.rows.len() == 1 { "about" } else { "up to" };
+    (most > 0.0)
+        .then(|| format!("Refused and failed calls are not counted: {amount} {} a run.", number::mean_count(most)))
 }
 
 /// Returns the share of finished runs, if any run does not finish.

@@ -33,13 +33,18 @@ pub(super) fn lines(view: &SweepView<'_>) -> Vec<String> {
     {
         *reason = format!("{reason} {caveat}");
     }
-    if let Some(line) = provider::limit_line(view) {
+    // The paced client is the remedy for refusals, so it follows the line that counts them.
+    let mut limit_line = provider::limit_line(view);
+    if !provider::reports_refusals(view)
+        && let Some(line) = limit_line.take()
+    {
         lines.insert(lines.len().min(1), line);
     }
     // The lines on a team beyond its log take the place of the demand.
     if view.findings.decision.only.is_none_or(|row| beyond_log::lines(view, row).is_empty()) {
         lines.extend(provider::demand_line(view));
     }
+    lines.extend(limit_line);
     lines.extend(provider::retries_line(view));
     lines.extend(unsettled_warning(view));
     lines.extend(outcome::correction_note(view.advice.outcomes.iter().flatten()));
@@ -76,10 +81,12 @@ fn searched_conditions(view: &SweepView<'_>) -> Option<Vec<String>> {
     advised.retain(|&row| !view.findings.summary.is_scaled(row));
     if advised.len() == group_count {
         lines.push(advice_across_conditions(view, &advised, false));
-    } else if let [row] = advised[..] {
-        let condition = searched::conditions_of(view, &advised);
-        lines.push(format!("Use {} {condition}: {}.", view.team_in_words(row), figures(view, row)));
-    } else if !advised.is_empty() {
+    } else if advised.len() <= MOST_NAMED {
+        for &row in &advised {
+            let condition = searched::conditions_of(view, &[row]);
+            lines.push(format!("Use {} {condition}: {}.", view.team_in_words(row), figures(view, row)));
+        }
+    } else {
         lines.push(format!("Use {} {}.", range_of_teams(view, &advised), searched::conditions_of(view, &advised)));
     }
     if let Some(contest) = limited.first() {
@@ -91,6 +98,11 @@ fn searched_conditions(view: &SweepView<'_>) -> Option<Vec<String>> {
 
     if open.len() == group_count {
         lines.extend(searched::all_open(view));
+    } else if let [only] = open {
+        let mut words = searched::trade_off_words(view, only);
+        let condition = searched::conditions_of(view, &[only.row]);
+        words.scope = Some(words.scope.map_or(condition.clone(), |kind| format!("{condition} and {kind}")));
+        lines.push(words.sizes() + ".");
     } else if !open.is_empty() {
         let rows: Vec<usize> = open.iter().map(|contest| contest.row).collect();
         lines.push(format!("More agents keep helping {}.", searched::conditions_of(view, &rows)));
@@ -176,9 +188,7 @@ pub(super) fn advice_by_work_rate(view: &SweepView<'_>, advised: usize) -> Strin
     }
     let rate = factor.map(|factor| format!(": {factor:.1} times as much as {baseline}")).unwrap_or_default();
 
-    let tried = view.findings.measured.as_ref().map_or(view.sweep, |measured| measured.with_added(view.sweep));
-    let has_larger_measured_team = tried.rows.iter().skip(view.sweep.rows.len()).any(|team| team.agents > row.agents);
-    let is_largest = view.findings.summary.largest_team == Some(row.agents) && !has_larger_measured_team;
+    let is_largest = view.findings.summary.largest_team == Some(row.agents);
     let limit = if is_largest { " It is the largest team tried." } else { "" };
     format!("Use {team} for the most work per hour{rate}.{limit}")
 }

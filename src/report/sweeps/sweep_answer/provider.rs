@@ -4,7 +4,7 @@
 use crate::experiment::PointResult;
 use crate::experiment::advice::Subject;
 use crate::experiment::causes::QuotaEnd;
-use crate::experiment::summary::demand::{Demand, RequestPace};
+use crate::experiment::summary::demand::{Demand, Refusals, RequestPace};
 use crate::prediction::answer::{LimitEffect, LimitEffectKind, PacedAdvice};
 use crate::problem::plural;
 use crate::report::render::number;
@@ -70,21 +70,40 @@ pub(super) fn demand_line(view: &SweepView<'_>) -> Option<String> {
     Some(format!("{needs} {rate} a minute. If your provider allows fewer, add --rate-limit {limit}."))
 }
 
-/// Says how often the most refused of the advised teams is refused, and how to avoid that.
-fn refusals_line(view: &SweepView<'_>) -> Option<String> {
-    if waits_for_quota(view) {
+/// Returns the most refused of the advised teams, if it is refused often.
+fn most_refused(view: &SweepView<'_>) -> Option<(usize, Refusals)> {
+    if !is_plain_advice(view) || waits_for_quota(view) {
         return None;
     }
     let summary = &view.findings.summary;
     let rows = &view.sweep.rows;
     let advised = view.starred_rows().into_iter().chain(view.findings.decision.only);
     let refused = advised.filter_map(|row| Some((row, summary.refusals(row, rows)?)));
-    let (row, refusals) = refused.max_by(|(_, one), (_, other)| one.refused.total_cmp(&other.refused))?;
+    refused.max_by(|(_, one), (_, other)| one.refused.total_cmp(&other.refused))
+}
 
+/// Returns true if `demand_line` counts the refusals of the team that `limit_line` is about.
+pub(super) fn reports_refusals(view: &SweepView<'_>) -> bool {
+    most_refused(view).zip(limit_effect(view)).is_some_and(|((row, _), effect)| row == effect.row)
+}
+
+/// Returns the conditions of a row, except for its prices, which change nothing about a limit.
+fn limit_conditions(view: &SweepView<'_>, row: usize) -> Vec<String> {
+    let varies_only_prices = view.advice.conditions.iter().all(|&axis| view.sweep.axes[axis] == "prices.model");
+    if varies_only_prices { Vec::new() } else { view.findings.summary.conditions(row) }
+}
+
+/// Says how often the most refused of the advised teams is refused, and how to avoid that.
+fn refusals_line(view: &SweepView<'_>) -> Option<String> {
+    let (row, refusals) = most_refused(view)?;
+    let rows = &view.sweep.rows;
     let team = plural(rows[row].agents, "agent");
     let count =
         format!("about {} in {}", retries::counted(refusals.refused, "time"), retries::counted(refusals.calls, "call"));
-    let mut line = under(&summary.conditions(row), &format!("the limit refuses {team} {count}"));
+    let mut line = under(&limit_conditions(view, row), &format!("the limit refuses {team} {count}"));
+    if let Some(calls) = rows[row].abandoned_calls().filter(|_| reports_refusals(view)) {
+        line = format!("{line}, so that calls use up their retries about {} a run", retries::counted(calls, "time"));
+    }
 
     let pace = refusals.seconds_per_call.map(|seconds| format!("call every {}", job::plain_time(seconds)));
     let size = refusals.unrefused_row.map(|smaller| format!("use {}", plural(rows[smaller].agents, "agent")));
@@ -111,7 +130,7 @@ pub(super) fn limit_line(view: &SweepView<'_>) -> Option<String> {
     if view.findings.decision.only != Some(*row) && waits_for_quota(view) {
         scope.push(plural(view.sweep.rows[*row].agents, "agent"));
     }
-    let conditions = view.findings.summary.conditions(*row);
+    let conditions = limit_conditions(view, *row);
     if !conditions.is_empty() {
         scope.push(conditions::phrase(&conditions));
     }
@@ -138,8 +157,11 @@ fn quota_clause(team: &PointResult, end: &QuotaEnd) -> String {
 
 fn pace_clause(view: &SweepView<'_>, row: usize, paced: &PacedAdvice) -> String {
     let problem = match view.sweep.rows[row].abandoned_calls() {
-        Some(calls) => format!("loses about {} a run, which it sends again", retries::counted(calls, "call")),
-        None => "relies on an opening burst of calls".to_owned(),
+        Some(_) if reports_refusals(view) => String::new(),
+        Some(calls) => {
+            format!(". The advised team loses about {} a run, which it sends again", retries::counted(calls, "call"))
+        }
+        None => ". The advised team relies on an opening burst of calls".to_owned(),
     };
     let outcome = match paced.team {
         Some((agents, seconds)) => format!("needs {} and {}", plural(agents, "agent"), number::seconds(seconds)),
@@ -148,7 +170,7 @@ fn pace_clause(view: &SweepView<'_>, row: usize, paced: &PacedAdvice) -> String 
     };
     let option =
         if paced.arguments.is_empty() { String::new() } else { format!(" ({})", shell_words(&paced.arguments)) };
-    format!("a client that keeps to the limit's pace {outcome}{option}. The advised team {problem}")
+    format!("a client that keeps to the limit's pace {outcome}{option}{problem}")
 }
 
 /// Returns true if `retries_line` warns, or if it need not because the user chooses only a size and the advised teams

@@ -75,7 +75,7 @@ impl SweepReport<'_> {
             "plan": self.origin.plan,
             "digest": self.digest().to_string(),
             "best": self.table_of(answer).to_json(),
-            "answer": data::advised(answer),
+            "answer": data::advised(answer, &data::Frame::of_rows(answer)),
             "summary": data::summary(answer),
         })
     }

@@ -132,6 +132,12 @@ impl Focus {
         }
     }
 
+    /// Returns true if the answer can have more rows than the sweep has planned: searched sizes, or measured ones.
+    #[doc(hidden)]
+    pub fn may_add_rows(&self) -> bool {
+        self.has_open_sizes || self.measured.is_some()
+    }
+
     /// Returns the rows of a searched sweep that it had planned. Without its scenario, it returns all of them.
     #[doc(hidden)]
     pub fn planned_rows(&self, mut rows: Vec<PointResult>) -> Vec<PointResult> {

@@ -46,12 +46,23 @@ pub struct OtherTeam {
     /// The index of its row.
     pub row: usize,
     pub agents: u32,
+    pub size: OtherSize,
     /// Its settings that the advised team does not have, each as `name value`.
     pub settings: Vec<String>,
     /// Its mean time under the other value of the default.
     pub seconds: f64,
     /// The share of its tasks that then end up wrong, if that is notable.
     pub wrong_share: Option<f64>,
+}
+
+/// What the size of an [`OtherTeam`] means. It is rough, because only the sizes of the table were tried.
+#[derive(Clone, Copy, Debug)]
+pub enum OtherSize {
+    /// The sweep has only one size.
+    Stated,
+    About,
+    /// It is the largest size in the table.
+    AtLeast,
 }
 
 /// What another value of a default does to one figure of one team.

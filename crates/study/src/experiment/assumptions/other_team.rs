@@ -5,7 +5,7 @@
 
 use crate::engine::Samplers;
 use crate::experiment::advice::{AdviceGoal, Candidate, QUALITY_TOLERANCE, choose};
-use crate::experiment::assumptions::{Assumption, LARGE_CHANGE, OtherTeam};
+use crate::experiment::assumptions::{Assumption, LARGE_CHANGE, OtherSize, OtherTeam};
 use crate::experiment::causes::Trial;
 use crate::experiment::doubts::PointSettings;
 use crate::experiment::summary::SweepSummary;
@@ -27,6 +27,8 @@ const MOST_CALLS_PER_EVENT: f64 = 4.0;
 const ALWAYS_ALLOWED_CALLS: f64 = 10_000.0;
 /// With fewer runs of each team, a default is not tested.
 const FEWEST_RUNS: u64 = 3;
+/// No default is tested unless the budget covers this many runs of each team.
+const LEAST_RUNS_IN_BUDGET: u64 = 2;
 const MOST_RUNS: u64 = 40;
 /// Only the defaults with the largest effects are tested.
 const MOST_DEFAULTS: usize = 4;
@@ -39,6 +41,8 @@ pub struct ComparedTeams {
     teams: Vec<ComparedTeam>,
     /// The index of the advised team.
     advised: usize,
+    /// True if a search could choose a larger team than any of these.
+    has_larger_teams: bool,
     /// The events of one run of every team.
     events_per_run: f64,
     /// The events that the study may simulate.
@@ -75,13 +79,18 @@ impl ComparedTeams {
         let events_per_run = result.rows.iter().map(events_of_run).sum();
         let events_of_sweep: f64 = result.rows.iter().map(|row| row.runs as f64 * events_of_run(row)).sum();
         let budget = BASE_EVENTS.max(SHARE_OF_SWEEP * events_of_sweep);
-        Some(ComparedTeams { file: file.clone(), teams, advised, events_per_run, budget })
+        let has_larger_teams = summary.has_open_sizes
+            && result.rows.iter().all(|row| result.width.is_none_or(|width| width > row.agents.into()));
+        Some(ComparedTeams { file: file.clone(), teams, advised, has_larger_teams, events_per_run, budget })
     }
 
     /// Sets the other team of each assumption that has one. The `assumptions` are ranked, and the last ones are left out
     /// if the budget is too small for all.
     pub fn study(&self, assumptions: &mut [Assumption]) {
         let affordable_runs = (self.budget / self.events_per_run.max(1.0)) as u64;
+        // The default with the largest effect may exceed the budget, because the rows of a large batch have few runs.
+        let affordable_runs =
+            if affordable_runs >= LEAST_RUNS_IN_BUDGET { affordable_runs.max(FEWEST_RUNS) } else { 0 };
         let affordable_defaults = ((affordable_runs / FEWEST_RUNS) as usize).min(MOST_DEFAULTS);
         let testable =
             assumptions.iter_mut().filter(|each| !each.arguments.is_empty() && !each.moves_only_unstated_tokens());
@@ -99,9 +108,14 @@ impl ComparedTeams {
         let mut candidates = Vec::new();
         for team in &self.teams {
             let point: Vec<_> = team.point.iter().map(|(path, value)| (path.as_str(), value)).collect();
-            // A setting that a team refuses, such as one of another architecture, does not concern that team.
-            let mut trial = Trial::at(&self.file, &point, &settings).or_else(|| Trial::at(&self.file, &point, &[]))?;
-            trial.scenario.limits.calls = trial.scenario.limits.calls.min(team.most_calls);
+            let trial = match Trial::at(&self.file, &point, &settings) {
+                Some(mut changed) => {
+                    changed.scenario.limits.calls = changed.scenario.limits.calls.min(team.most_calls);
+                    changed
+                }
+                // A setting that a team refuses, such as one of another architecture, does not concern that team.
+                None => Trial::at(&self.file, &point, &[])?,
+            };
             candidates.push(trial.candidate(&trial.run(0..runs, &samplers)));
         }
 
@@ -116,7 +130,14 @@ impl ComparedTeams {
         let mut settings = self.teams[choice.team].settings.clone();
         settings.retain(|setting| !self.teams[self.advised].settings.contains(setting));
         let wrong_share = Some(1.0 - chosen.quality).filter(|share| *share > QUALITY_TOLERANCE);
-        Some(OtherTeam { row: choice.team, agents: chosen.agents, settings, seconds: chosen.time, wrong_share })
+        let size = if candidates.iter().all(|team| team.agents == chosen.agents) {
+            OtherSize::Stated
+        } else if candidates.iter().all(|team| team.agents <= chosen.agents) && self.has_larger_teams {
+            OtherSize::AtLeast
+        } else {
+            OtherSize::About
+        };
+        Some(OtherTeam { row: choice.team, agents: chosen.agents, size, settings, seconds: chosen.time, wrong_share })
     }
 }
 

@@ -3,7 +3,7 @@
 //! A job cannot end before a capacity has served all of the job's demand. So one agent's time, divided by the least time
 //! in which the capacity does that, is an upper bound on the speedup.
 
-use crate::engine::Dist;
+use crate::engine::{Dist, SECONDS_PER_MINUTE};
 use crate::experiment::PointResult;
 use crate::experiment::causes::subject::Subject;
 use crate::experiment::causes::switches::Cause;
@@ -17,7 +17,6 @@ use crate::workload::ScriptStep;
 
 /// The most random jobs over which the shares of a workflow's steps are averaged.
 const MOST_DRAWS: u64 = 32;
-const SECONDS_PER_MINUTE: f64 = 60.0;
 /// A limit sets the time of a team if it allows no less than this share of that time. An advised team may be a tenth
 /// slower than the fastest.
 const BINDING_SHARE: f64 = 0.85;

@@ -1,6 +1,6 @@
 //! How a team uses its provider's limits: whether it outruns their pace, and when it has used up a quota.
 
-use crate::engine::{Samplers, Time};
+use crate::engine::{SECONDS_PER_MINUTE, Samplers, Time};
 use crate::experiment::PointResult;
 use crate::experiment::causes::capacity::allowances;
 use crate::experiment::causes::subject::Subject;
@@ -11,7 +11,6 @@ use crate::simulation::Simulator;
 use crate::spec::Spec;
 use crate::team::{CountedUse, RateLimit, Renewal, WhenLimited};
 
-const SECONDS_PER_MINUTE: f64 = 60.0;
 /// A quota counts as used up if the tasks of its first window need at least this share of it.
 const USED_UP: f64 = 0.8;
 

@@ -166,6 +166,9 @@ fn measure_briefly(team: &Trial, causes: Vec<Cause>, unchanged_runs: &[TrialRun]
 
 struct CauseStudy<'a> {
     subject: Subject<'a>,
+    /// The team as it is.
+    unchanged: Trial,
+    /// The team from which variants are made. Their runs are cut off if they are far longer than its own.
     team: Trial,
     causes: Vec<Cause>,
     roles: Vec<NamedStep>,
@@ -230,8 +233,9 @@ impl<'a> CauseStudy<'a> {
         let total_runs = CONFIRMING_FACTOR * runs;
         unchanged_runs.extend(team.run(planned_runs..total_runs, &samplers));
         unchanged_runs.truncate(total_runs as usize);
+        let unchanged = team.clone();
         team.limit_calls(&unchanged_runs);
-        Some(CauseStudy { subject, team, causes, roles, runs, unchanged_runs, samplers })
+        Some(CauseStudy { subject, unchanged, team, causes, roles, runs, unchanged_runs, samplers })
     }
 
     /// Returns the number of screening runs. `planned_runs` was chosen from the cost of the first run alone. That cost
@@ -300,7 +304,7 @@ impl<'a> CauseStudy<'a> {
         }
 
         let count = self.affordable_row_runs(suspects, &chosen).min(row_runs);
-        let unchanged_runs = self.team.first_runs(count, &self.unchanged_runs);
+        let unchanged_runs = self.unchanged.first_runs(count, &self.unchanged_runs);
         let has_more_runs = unchanged_runs.len() >= self.unchanged_runs.len();
         for index in chosen {
             let suspect = &mut suspects[index];

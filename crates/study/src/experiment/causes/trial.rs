@@ -36,6 +36,13 @@ pub(crate) struct Trial {
     pub(super) has_arrivals: bool,
     /// The index of the member that a speedup is measured against. Other members count as slow or fast relative to it.
     pub(super) baseline_member: Option<usize>,
+    /// The runs that a sweep has made of the scenario before any edit.
+    pub(super) known: Option<Arc<KnownRuns>>,
+}
+
+pub(super) struct KnownRuns {
+    scenario: Scenario,
+    runs: Arc<[Metrics]>,
 }
 
 /// The outcome of one run.
@@ -93,7 +100,9 @@ impl Trial {
         let is_kept = |(path, _): &(&str, &Node)| settings.iter().all(|(replaced, _)| !is_within(path, replaced));
         let values: Vec<(&str, &Node)> =
             point.iter().copied().filter(is_kept).chain(settings.iter().copied()).collect();
-        file.at(&values).ok().map(Trial::new)
+        let scenario = file.at(&values).ok()?;
+        let known = file.known_runs(&values).map(|runs| Arc::new(KnownRuns { scenario: scenario.clone(), runs }));
+        Some(Trial { known, ..Trial::new(scenario) })
     }
 
     pub(crate) fn new(scenario: Scenario) -> Trial {
@@ -103,7 +112,7 @@ impl Trial {
         let is_stream = 2 * late_tasks > tasks.len();
         let is_workflow = scenario.graph.script().is_some();
         let has_arrivals = if is_workflow { scenario.mechanisms.requests.is_some() } else { is_stream };
-        Trial { scenario, has_arrivals, baseline_member: None }
+        Trial { scenario, has_arrivals, baseline_member: None, known: None }
     }
 
     /// Prepares the team for a comparison of its speedup over `baseline` with a scaling law.
@@ -281,13 +290,19 @@ impl Trial {
         runs
     }
 
-    /// Simulates some replications on all threads, and applies `read` to the metrics of each.
+    /// Applies `read` to the metrics of some replications. It simulates those that are not known, on all threads.
     pub(crate) fn measure<T: Send>(
         &self,
         replications: Range<u64>,
         samplers: &Samplers,
         read: impl Fn(&Metrics) -> T + Sync,
     ) -> Vec<T> {
+        let known = self.known.as_ref().filter(|known| is_unedited_copy(&self.scenario, &known.scenario));
+        let known = known.map_or(&[][..], |known| &known.runs);
+        let known = known.iter().take(replications.end as usize).skip(replications.start as usize);
+        let mut runs: Vec<T> = known.map(&read).collect();
+        let replications = replications.start + runs.len() as u64..replications.end;
+
         let edited_pool;
         let mut spec = Spec::of(&self.scenario);
         // A workflow's pool consists of copies of the first agent, so it must follow an edit of that agent.
@@ -306,7 +321,8 @@ impl Trial {
             });
             runs
         });
-        runs_of_shares.into_iter().flatten().collect()
+        runs.extend(runs_of_shares.into_iter().flatten());
+        runs
     }
 
     /// Returns the time by which runs are compared: the 95th percentile of the times of requests, the response time of
@@ -346,6 +362,41 @@ impl Trial {
             events: u64::from(steps) + u64::from(run.agents) + run.deliveries,
         }
     }
+}
+
+/// Returns true if no edit has touched a `copy` of a scenario, so that both have the same runs.
+fn is_unedited_copy(copy: &Scenario, original: &Scenario) -> bool {
+    // Every field is named, so that a new one does not compile until it is compared here.
+    let Scenario {
+        name: _,
+        architecture_name: _,
+        parallel_fraction: _,
+        graph,
+        graphs,
+        team,
+        architecture,
+        pacing,
+        consistency,
+        dependency_check,
+        resources,
+        mechanisms,
+        limits,
+        prices,
+        seed,
+    } = original;
+    let has_same_source = match (&copy.graphs, graphs) {
+        (Some(own), Some(other)) => Arc::ptr_eq(own, other),
+        (own, other) => own.is_none() && other.is_none(),
+    };
+
+    has_same_source
+        && Arc::ptr_eq(&copy.graph, graph)
+        && Arc::ptr_eq(&copy.architecture, architecture)
+        && (copy.pacing, copy.consistency, copy.dependency_check) == (*pacing, *consistency, *dependency_check)
+        && (copy.limits, copy.prices, copy.seed) == (*limits, *prices, *seed)
+        && copy.resources == *resources
+        && copy.mechanisms == *mechanisms
+        && copy.team == *team
 }
 
 fn profile_of(agent: &mut Agent) -> &mut Arc<Profile> {
@@ -470,4 +521,34 @@ fn or_unknown(interval: Option<Interval>) -> Interval {
 /// Returns the mean time of the runs that finish. Returns `None` if no run finishes, or if the mean is 0.
 pub(super) fn mean_time(runs: &[TrialRun]) -> Option<f64> {
     mean(runs.iter().filter(|run| run.is_complete).map(|run| run.time)).filter(|time| *time > 0.0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::experiment::Sweep;
+    use crate::scenario::library::no_files;
+
+    const JOB: &str = "
+workload: { amdahl: { tasks: 100, parallel_fraction: 0.9 } }
+team: { profile: { latency: 10s, error_rate: 0.2 } }
+sweep: { agents: [4] }
+";
+
+    #[test]
+    fn reuses_the_runs_of_a_sweep_only_while_it_is_unedited() {
+        let file = ScenarioFile::parse("job.yaml", JOB.as_bytes(), &no_files()).expect("valid");
+        let size = Node::from(4_u32);
+        let trial = || Trial::at(&file, &[("team.agents", &size)], &[]).expect("valid");
+        let runs = |trial: &Trial| trial.run(3..8, &Samplers::default());
+        let simulated = runs(&trial());
+
+        Sweep::new(&file, 5).run(&|_| ()).expect("valid");
+        let mut after_sweep = trial();
+        assert_eq!(after_sweep.known.as_ref().map(|known| known.runs.len()), Some(5));
+        assert_eq!(runs(&after_sweep), simulated);
+
+        after_sweep.edit_profiles(|profile| profile.fallibility.error_rate = 0.0);
+        assert!(runs(&after_sweep).iter().zip(&simulated).all(|(edited, run)| edited.calls() < run.calls()));
+    }
 }

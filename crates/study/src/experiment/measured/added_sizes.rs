@@ -1,15 +1,23 @@
-//! Simulates the team sizes that were measured but are not in the sweep. These rows serve only the comparison and the
-//! advice, and never appear among the rows of the sweep.
+//! Simulates the team sizes that were measured but are not in the sweep. They become ordinary rows.
 
 use std::collections::BTreeSet;
 
-use crate::experiment::measured::points::MeasuredPoints;
+use crate::experiment::measured::points::{MeasuredPoints, PointMeans};
 use crate::experiment::result::{PointResult, SweepResult, curve_of, is_agents};
 use crate::experiment::sweep::{Sweep, settings_of};
 use crate::scenario::{Node, ScenarioFile};
 
-/// Returns the indices of the measured points that lie on a curve of the sweep, at a size that the sweep lacks.
-pub(super) fn points(sweep: &SweepResult, table: &MeasuredPoints) -> Vec<usize> {
+impl MeasuredPoints {
+    /// Simulates the measured teams that a sweep of `file` lacks.
+    pub(crate) fn missing_rows(&self, sweep: &SweepResult, file: &ScenarioFile) -> Vec<PointResult> {
+        let labels: Vec<&[String]> = points(sweep, self).into_iter().map(|(labels, _)| &labels[..]).collect();
+        let runs = sweep.rows.iter().map(|row| row.runs as u64).min().unwrap_or(1);
+        simulate(file, &sweep.axes, &labels, runs)
+    }
+}
+
+/// Returns the measured points that lie on a curve of the sweep, at a size that the sweep lacks.
+pub(super) fn points<'a>(sweep: &SweepResult, table: &'a MeasuredPoints) -> Vec<&'a PointMeans> {
     let Some(size_axis) = sweep.axes.iter().position(|axis| is_agents(axis)) else { return Vec::new() };
     if table.added_sizes.is_empty() {
         return Vec::new();
@@ -19,8 +27,9 @@ pub(super) fn points(sweep: &SweepResult, table: &MeasuredPoints) -> Vec<usize> 
     let is_added = |labels: &[String]| {
         labels.get(size_axis).is_some_and(|size| table.added_sizes.contains(size))
             && curves.contains(&curve_of(&sweep.axes, labels))
+            && sweep.rows.iter().all(|row| row.axes != labels)
     };
-    (0..table.points.len()).filter(|&point| is_added(&table.points[point].0)).collect()
+    table.points.iter().filter(|(labels, _)| is_added(labels)).collect()
 }
 
 /// Simulates those of the points with these labels that the scenario allows.
@@ -30,7 +39,7 @@ pub(super) fn simulate(file: &ScenarioFile, axes: &[String], labels: &[&[String]
         return Vec::new();
     }
 
-    let result = Sweep::new(file, runs).of_points(valid).run(&|_| ());
+    let result = Sweep::new(file, runs).with_ties().of_points(valid).run(&|_| ());
     result.map(|added| added.rows).unwrap_or_default()
 }
 

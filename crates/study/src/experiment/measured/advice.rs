@@ -96,12 +96,7 @@ pub struct MeasuredAdvice {
     pub cost: Option<ScaledValue>,
     pub contradiction: Option<Contradiction>,
     /// The row to use. It is `row` unless that is contradicted, and otherwise the best reliable measured row, if any.
-    /// A row that is not in the sweep is in `advised_added` instead.
     pub advised: Option<usize>,
-    /// The row to use, if it has a measured size that the sweep lacks.
-    pub advised_added: Option<usize>,
-    /// True if the simulation agrees with the measurements of the rival, and the sweep only lacked its size.
-    pub is_gap_in_sweep: bool,
     /// A measured team that was not simulated, and that could change the advice.
     pub left_out: Option<LeftOutTeam>,
     /// A smaller team that was about as fast, or else a faster team, where the runs are too few to contradict the
@@ -114,7 +109,6 @@ pub struct MeasuredAdvice {
 impl MeasuredComparison {
     /// Judges the advice for `row`, which was chosen from the rows of `contest` by the figure `time`.
     pub(crate) fn judge(&self, sweep: &SweepResult, row: usize, contest: &[usize], time: &str) -> MeasuredAdvice {
-        let sweep = self.with_added(sweep);
         let contest = self.widened_contest(sweep, contest);
 
         let has_only_speedups = time == TIME && !self.has_metric(TIME);
@@ -124,27 +118,21 @@ impl MeasuredComparison {
         let contradiction = overruling.map(|(contradiction, _)| contradiction);
         let is_upheld = contradiction.is_none();
         let advised = overruling.map_or(Some(row), |(_, advised)| advised);
-        let is_gap_in_sweep = match contradiction {
-            Some(Contradiction::Slower(pair) | Contradiction::NoFaster(pair)) => judge.is_gap_in_sweep(&pair),
-            _ => false,
-        };
 
         MeasuredAdvice {
             row,
             time: self.scale_to_measurements(sweep, row, time),
             cost: self.scale_to_measurements(sweep, row, "cost"),
             contradiction,
-            advised: advised.filter(|&advised| !self.is_added(advised)),
-            advised_added: advised.filter(|&advised| self.is_added(advised)),
-            is_gap_in_sweep,
+            advised,
             left_out: if time == TIME { self.left_out_rival(sweep, advised.unwrap_or(row)) } else { None },
             as_fast: if is_upheld { judge.undecided_rival(&contest) } else { None },
             nearest: judge.nearest_size().filter(|&nearest| nearest != row),
         }
     }
 
-    /// Returns the rows of a contest, and the other measured rows on their curves. These are the added sizes, and all
-    /// other sizes if the work grows with the team, because such a contest has only one size.
+    /// Returns the rows of a contest, and the other measured rows on their curves. There are such rows if the work grows
+    /// with the team, because its contests have only one size.
     fn widened_contest(&self, sweep: &SweepResult, contest: &[usize]) -> Vec<usize> {
         let curve = |row: usize| curve_of(&sweep.axes, &sweep.rows[row].axes);
         let curves: BTreeSet<String> = contest.iter().map(|&row| curve(row)).collect();
@@ -180,7 +168,6 @@ impl MeasuredComparison {
         if !self.table.changes.is_empty() {
             return Vec::new();
         }
-        let sweep = self.with_added(sweep);
         let curve = |row: usize| curve_of(&sweep.axes, &sweep.rows[row].axes);
         let mut is_refuted = BTreeMap::new();
         for &row in self.rows.keys() {
@@ -325,18 +312,18 @@ impl Judge<'_> {
             }
         }
 
-        // Among the teams of the sweep, the advice may knowingly rest on a small gain.
+        // The advice may knowingly rest on a small gain.
         let simulated = self.simulated_ratio(smaller, self.simulated_choice)?;
-        let expects_small_gain = !self.measured.is_added(smaller) && simulated <= tolerated_slowdown();
+        let expects_small_gain = simulated <= tolerated_slowdown();
         let least_ratio = if expects_small_gain { 1.0 } else { tolerated_slowdown() };
         Some(self.ratio_to_choice(smaller)? > least_ratio)
     }
 
     /// Returns true if the simulated choice, which was not measured, should be about as fast as a measured team. The
-    /// advice may knowingly accept a slower team, but only among the teams of the sweep.
+    /// advice may knowingly accept a slower team.
     fn keeps_up_with(&self, rival: usize) -> Option<bool> {
         let simulated = self.simulated_ratio(self.simulated_choice, rival)?;
-        let accepted = if self.measured.is_added(rival) { 1.0 } else { simulated.max(1.0) };
+        let accepted = simulated.max(1.0);
         Some(1.0 / self.ratio_to_choice(rival)? <= tolerated_slowdown() * accepted)
     }
 
@@ -530,25 +517,10 @@ impl Judge<'_> {
         self.exceeds(pair, self.accepted_ratio(pair))
     }
 
-    /// Returns how many times as long as its rival a row may take. The advice may knowingly accept a slower team, but
-    /// only among the teams of the sweep. A row that stands in for a larger one is expected to be slower.
+    /// Returns how many times as long as its rival a row may take. The advice may knowingly accept a slower team, and a
+    /// row that stands in for a larger one is expected to be slower.
     fn accepted_ratio(&self, pair: &MeasuredRivals) -> f64 {
-        if self.is_choice_against_added(pair) { 1.0 } else { self.expected_slowdown(pair) }
-    }
-
-    fn expected_slowdown(&self, pair: &MeasuredRivals) -> f64 {
         self.simulated_ratio(pair.row, pair.rival).unwrap_or(1.0).max(1.0)
-    }
-
-    fn is_choice_against_added(&self, pair: &MeasuredRivals) -> bool {
-        pair.row == self.simulated_choice && self.measured.is_added(pair.rival)
-    }
-
-    /// Returns true if the rival wins as the simulation predicts, and only was not among the sizes of the sweep.
-    fn is_gap_in_sweep(&self, pair: &MeasuredRivals) -> bool {
-        self.is_choice_against_added(pair)
-            && !self.exceeds(pair, self.expected_slowdown(pair))
-            && !self.lacks_gain(pair, pair.row)
     }
 
     /// Returns true if the row clearly takes more than `ratio` times as long as its rival. Without repeated runs,
@@ -560,11 +532,11 @@ impl Judge<'_> {
     }
 
     /// Returns true if a smaller team was about as fast, and the measurements rule out the gain that the simulation
-    /// promises over it. A size that the sweep lacks may have no such gain to rule out.
+    /// promises over it.
     fn is_no_faster(&self, pair: &MeasuredRivals) -> bool {
         let Some(ratio) = self.simulated_ratio(pair.row, pair.rival) else { return false };
         if !self.lacks_gain(pair, pair.row) {
-            return self.is_choice_against_added(pair) && self.is_rival_smaller_and_as_fast(pair);
+            return false;
         }
 
         let expected_time = ratio * pair.rival_pace();

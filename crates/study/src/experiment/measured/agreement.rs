@@ -39,7 +39,6 @@ pub struct OtherSpeedup {
 impl Agreement {
     /// Returns `None` if nothing was measured, or only under other settings.
     pub fn new(sweep: &SweepResult, measured: &MeasuredComparison) -> Option<Agreement> {
-        let sweep = measured.with_added(sweep);
         let table = &measured.table;
         if !table.changes.is_empty() {
             return None;
@@ -94,8 +93,8 @@ fn relative_errors(sweep: &SweepResult, measured: &MeasuredComparison, rows: &[u
 fn other_speedup(sweep: &SweepResult, measured: &MeasuredComparison) -> Option<OtherSpeedup> {
     // A speedup that was taken from the simulation says nothing about the simulation.
     let is_assumed = |row: usize| measured.assumed_baseline(row) == Some(row);
-    let swept_rows = measured.rows.keys().filter(|&&row| !measured.is_added(row) && !is_assumed(row));
-    let speedups = swept_rows.filter_map(|&row| OtherSpeedup::at_row(sweep, measured, row));
+    let rows = measured.rows.keys().filter(|&&row| !is_assumed(row));
+    let speedups = rows.filter_map(|&row| OtherSpeedup::at_row(sweep, measured, row));
     let furthest = speedups.max_by(|a, b| a.factor().total_cmp(&b.factor()))?;
 
     measured.refutes_curve(sweep, furthest.row).then_some(furthest)

@@ -11,7 +11,6 @@ use crate::experiment::measured::points::{MeasuredPoints, PointMeans, SetupMeans
 use crate::experiment::result::{SweepResult, axis_number, is_agents};
 use crate::problem::Note;
 use crate::scaling::median;
-use crate::scenario::ScenarioFile;
 
 /// An error is too high or too low only if the bias is at least this share of the error.
 const ONE_SIDED_SHARE: f64 = 0.9;
@@ -27,8 +26,6 @@ const METRIC_UNITS: [[&str; 4]; 3] = [
 ];
 
 /// How well a sweep agrees with its measurements.
-///
-/// Rows are identified by their index in [`MeasuredComparison::with_added`].
 #[derive(Clone, Default)]
 pub struct MeasuredComparison {
     /// The measurements as they were read from their table.
@@ -41,10 +38,6 @@ pub struct MeasuredComparison {
     pub apart: Vec<SetupError>,
     /// The runs behind the means, by row of the sweep.
     pub(super) runs: BTreeMap<usize, PointRuns>,
-    /// The sweep with further rows for the measured sizes that it lacks, if there are any.
-    extended: Option<SweepResult>,
-    /// The number of rows in the sweep itself.
-    swept_rows: usize,
     /// See [`MeasuredComparison::assumed_baseline`].
     assumed_baselines: BTreeMap<usize, usize>,
     /// For each row whose speedup is derived from times or rates, the half-width of its interval as a share of it.
@@ -91,26 +84,12 @@ pub(crate) fn relative_error(measured: f64, predicted: f64) -> f64 {
 }
 
 impl MeasuredComparison {
-    /// Compares a sweep with measurements. `file` is its scenario, from which the missing team sizes are simulated.
-    pub fn new(sweep: &SweepResult, table: &MeasuredPoints, file: Option<&ScenarioFile>) -> MeasuredComparison {
-        let swept_rows = sweep.rows.len();
-        let missing = added_sizes::points(sweep, table);
-        let labels: Vec<&[String]> = missing.iter().map(|&point| &table.points[point].0[..]).collect();
-        let runs = sweep.rows.iter().map(|row| row.runs as u64).min().unwrap_or(1);
-        let added = file.map(|file| added_sizes::simulate(file, &sweep.axes, &labels, runs)).unwrap_or_default();
-        let extended =
-            (!added.is_empty()).then(|| SweepResult { rows: [&sweep.rows[..], &added[..]].concat(), ..sweep.clone() });
-        let sweep = extended.as_ref().unwrap_or(sweep);
-
+    /// Compares a sweep with measurements.
+    pub fn new(sweep: &SweepResult, table: &MeasuredPoints) -> MeasuredComparison {
         let mut comparison = MeasuredComparison::of_points(sweep, &table.points, &table.runs);
         comparison.table = table.clone();
-        comparison.swept_rows = swept_rows;
         comparison.apart = table.apart.iter().map(|setup| SetupError::new(sweep, setup)).collect();
-
-        let unsimulated = missing.iter().map(|&point| &table.points[point]);
-        let unsimulated: Vec<_> =
-            unsimulated.filter(|(labels, _)| added.iter().all(|row| row.axes != *labels)).collect();
-        comparison.leave_out(sweep, &unsimulated);
+        comparison.leave_out(sweep, &added_sizes::points(sweep, table));
         comparison.ask_about_units();
 
         let note = comparison.baseline_note(sweep);
@@ -120,17 +99,7 @@ impl MeasuredComparison {
         if has_growing_times || !comparison.has_metric(SPEEDUP) {
             comparison.add_speedups(sweep);
         }
-        MeasuredComparison { extended, ..comparison }
-    }
-
-    /// Returns the sweep, followed by the rows that were simulated for the measured sizes that it lacks.
-    pub fn with_added<'a>(&'a self, sweep: &'a SweepResult) -> &'a SweepResult {
-        self.extended.as_ref().unwrap_or(sweep)
-    }
-
-    /// Returns true for a row that is not in the sweep itself.
-    pub fn is_added(&self, row: usize) -> bool {
-        row >= self.swept_rows
+        comparison
     }
 
     fn warn(&mut self, text: String) {

@@ -55,7 +55,7 @@ impl MatchedRows {
         let unmatched = matched.match_rows(table, roles, file);
         matched.account_for_unmatched(&unmatched, roles, file);
         matched.leave_out_other_work(table, roles, file);
-        matched.warn_of_added_sizes(roles);
+        matched.drop_unused_sizes(roles);
         matched.warn_of_missing_times(roles);
         matched
     }
@@ -172,17 +172,10 @@ impl MatchedRows {
         self.points.retain(|_, rows| !rows.is_empty());
     }
 
-    /// Drops the added sizes at which no row is left, and names the others.
-    fn warn_of_added_sizes(&mut self, roles: &ColumnRoles<'_>) {
+    /// Drops the added sizes at which no row is left.
+    fn drop_unused_sizes(&mut self, roles: &ColumnRoles<'_>) {
         let Some(axis) = roles.settings.iter().position(|setting| setting.path == TEAM_SIZE) else { return };
         self.added_sizes.retain(|size| self.points.keys().any(|labels| labels[axis] == *size));
-        if !self.added_sizes.is_empty() {
-            let sizes = listed(self.added_sizes.iter().map(String::as_str).collect());
-            self.warnings.push(format!(
-                "the sweep lacks the measured agents {sizes}, which count only for the comparison and the advice; \
-                 --agents adds them to the table"
-            ));
-        }
     }
 
     fn warn_of_missing_times(&mut self, roles: &ColumnRoles<'_>) {

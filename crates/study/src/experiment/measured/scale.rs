@@ -38,7 +38,7 @@ impl MeasuredScale {
         let mut rows = added_sizes::simulate(file, &head.axes, &labels, file.replications());
         rows.sort_by_key(|row| row.agents);
         let sweep = SweepResult { rows, ..head };
-        let measured = MeasuredComparison::new(&sweep, &table, None);
+        let measured = MeasuredComparison::new(&sweep, &table);
 
         let mut scale = MeasuredScale::default();
         for (index, row) in sweep.rows.iter().enumerate().filter(|(index, _)| measured.did_all_work(*index)) {

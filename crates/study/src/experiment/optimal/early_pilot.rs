@@ -51,6 +51,8 @@ impl TeamRunner<'_> {
         let runs_so_far = runs.advice_run_count() as u64;
         let most_runs = most_runs.min(self.pilot_limit(question, index, runs));
         let rule = if self.stops_early { EarlyStop::new(&self.scenarios[index]) } else { None };
+        // Without a bound on the deviation, only counted runs can show that a team is on time.
+        let rule = rule.filter(|rule| question.deadline.is_none() || rule.deviation_bound().is_finite());
         let Some(mut rule) = rule else { return runs_so_far..most_runs };
         if runs_so_far > 0 {
             rule.add(&self.advice_samples[index]);

@@ -2,6 +2,9 @@
 
 use crate::experiment::optimal::{CandidateTeam, Objective, OptimalResult, TeamStanding};
 
+/// Teams whose lateness differs by less than this share are equally close to the deadline.
+const SAME_LATENESS: f64 = 0.002;
+
 /// Why a team cannot be advised.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Shortfall {
@@ -51,8 +54,14 @@ impl OptimalResult {
         let late = with_standing(TeamStanding::Late);
         let unbeaten =
             late.clone().filter(|&index| !late.clone().any(|other| beats(&self.teams[other], &self.teams[index])));
-        self.lowest(with_standing(TeamStanding::Dear), |team| loss(team, Objective::Cost))
-            .or_else(|| self.lowest(unbeaten, |team| self.lateness(team)))
+        if let Some(cheapest) = self.lowest(with_standing(TeamStanding::Dear), |team| loss(team, Objective::Cost)) {
+            return Some(cheapest);
+        }
+
+        // At a rate limit, all larger teams are equally late.
+        let least = self.lateness(&self.teams[self.lowest(unbeaten.clone(), |team| self.lateness(team))?]);
+        let equally_late = unbeaten.filter(|&index| self.lateness(&self.teams[index]) <= (1.0 + SAME_LATENESS) * least);
+        self.lowest(equally_late, |team| team.agents.into())
     }
 
     /// Orders teams by how far they are from being on time. With a limit on the response time, this is the share of

@@ -7,6 +7,7 @@ use crate::experiment::advice::{
 use crate::experiment::optimal::runs::{Objective, Runs};
 use crate::experiment::optimal::steps::{self, SizedRuns, stops};
 use crate::experiment::optimal::{CandidateTeam, ELIGIBLE, OptimalResult, TeamStanding, front, indices_where};
+use crate::scaling::kim_nelson::End;
 use crate::scaling::{Interval, Variances};
 
 /// A team may exceed a budget in this share of its runs without a remark, as it may miss a deadline.
@@ -150,6 +151,14 @@ impl OptimalResult {
         let (indices, teams) = self.contenders();
         let decision = TeamDecision::new(&teams, &self.goal())?.reindexed(&indices);
         Some(self.decide_tie(&decision).unwrap_or(decision))
+    }
+
+    /// Returns false if the limit on runs was reached before the advice was certain.
+    pub fn is_settled(&self) -> bool {
+        let has_run_out = self.selection.as_ref().is_some_and(|selection| selection.end == End::RanOut);
+        // Only a search for the shortest time adds runs to close calls.
+        let is_only_about_time = self.question.objective == Objective::Time && self.question.deadline.is_none();
+        !has_run_out && (!is_only_about_time || self.decision().is_none_or(|decision| decision.is_settled))
     }
 
     /// Returns the goal of the advice rule. The standings already reflect the limits, at the confidence that was asked for.

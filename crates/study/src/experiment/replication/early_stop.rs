@@ -8,7 +8,7 @@
 //! The decision depends only on the scenario's own runs, so it is the same for any number of threads or shards.
 
 use crate::experiment::Replications;
-use crate::experiment::replication::identical_runs::is_plain_batch;
+use crate::experiment::replication::identical_runs::{is_equal_batch, is_plain_batch};
 use crate::experiment::replication::stated_deviation::StatedDeviation;
 use crate::record::Ending;
 use crate::scaling::Welford;
@@ -68,7 +68,8 @@ impl EarlyStop {
         Some(EarlyStop { stated: StatedDeviation::new(&spec)?, ..EarlyStop::default() })
     }
 
-    /// Returns an upper bound on the standard deviation that the stated times give the time of a run.
+    /// Returns an upper bound on the standard deviation that the stated times give the time of a run. It is infinite for
+    /// a team with a lead.
     pub(crate) fn deviation_bound(&self) -> f64 {
         self.stated.bound
     }
@@ -155,7 +156,7 @@ fn has_no_rare_events(spec: &Spec<'_>) -> bool {
         && has_only_errors_and_conflicts(&agent.profile)
         && has_only_provider_limits(spec.rules)
         && spec.limits == Limits::generous(spec.graph.len())
-        && is_plain_batch(spec)
+        && if spec.architecture.spec().has_lead { is_equal_batch(spec) } else { is_plain_batch(spec) }
 }
 
 fn has_only_errors_and_conflicts(profile: &Profile) -> bool {

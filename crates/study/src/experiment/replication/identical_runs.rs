@@ -9,8 +9,7 @@ use crate::record::{Ending, IncidentKind, Metrics};
 use crate::simulation::{DependencyCheck, Pacing};
 use crate::spec::Spec;
 use crate::team::{
-    Agent, Batching, Consistency, Fallibility, Latency, LimitScope, Mechanisms, Profile, Role, Tokens, Variation,
-    WhenLimited,
+    Batching, Consistency, Fallibility, Latency, LimitScope, Mechanisms, Profile, Role, Tokens, Variation, WhenLimited,
 };
 use crate::workload::{Task, TaskGraph};
 
@@ -47,10 +46,16 @@ fn has_identical_runs_unless_refused(spec: &Spec<'_>) -> bool {
 /// Returns true for equal agents that work on equal tasks without any coordination. Rules and resources are not examined.
 pub(super) fn is_plain_batch(spec: &Spec<'_>) -> bool {
     spec.architecture.is_indifferent_to_order()
-        && spec.pacing == Pacing::Async
+        && spec.team.iter().all(|agent| agent.role == Role::Worker)
+        && is_equal_batch(spec)
+}
+
+/// Returns true for equal agents that work on equal tasks, however they divide them.
+pub(super) fn is_equal_batch(spec: &Spec<'_>) -> bool {
+    spec.pacing == Pacing::Async
         && spec.consistency == Consistency::LastWriterWins
         && spec.dependency_check == DependencyCheck::Claim
-        && has_equal_workers(spec.team)
+        && spec.team.iter().all(|agent| agent.profile == spec.team[0].profile)
         && spec.graphs.is_none()
         && has_equal_tasks(spec.graph)
         && is_chain_then_parallel(spec.graph)
@@ -67,11 +72,6 @@ fn has_only_refusing_limits(rules: &Mechanisms) -> bool {
     let mut limits = rules.provider.limits.iter();
     *rules == limits_alone
         && limits.all(|limit| limit.scope == LimitScope::Team && limit.when_limited == WhenLimited::Error)
-}
-
-fn has_equal_workers(team: &[Agent]) -> bool {
-    let Some(first) = team.first() else { return false };
-    team.iter().all(|agent| agent.role == Role::Worker && agent.profile == first.profile)
 }
 
 /// Returns true if every call of an agent takes the same time and tokens, whatever the agent has done before.

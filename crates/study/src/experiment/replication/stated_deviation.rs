@@ -23,11 +23,26 @@ pub(crate) struct StatedDeviation {
 }
 
 impl StatedDeviation {
-    /// Returns `None` if the deviation is unknown or infinite. The job must be a plain batch.
+    /// Returns `None` if the deviation is unknown or infinite. The job must be a batch of equal tasks.
     pub(crate) fn new(spec: &Spec<'_>) -> Option<StatedDeviation> {
+        if !spec.architecture.spec().has_lead {
+            return StatedDeviation::of_workers(spec, spec.team.len());
+        }
+
+        // At least half of the agents work. At worst, the whole team waits for one call of a lead before each attempt.
+        let of_workers = StatedDeviation::of_workers(spec, spec.team.len().div_ceil(2))?;
+        let times = TaskTimes::of_batch(spec)?;
+        let calls = spec.graph.len() as f64 / (1.0 - spec.team[0].profile.fallibility.error_rate);
+        let variance_of_call = (times.mean_of(square) - square(times.mean_of(|seconds| seconds))).max(0.0);
+        let estimate = (square(of_workers.estimate) + calls * variance_of_call).sqrt();
+        // Graham's bound does not hold for a schedule that a lead makes.
+        Some(StatedDeviation { estimate, bound: f64::INFINITY })
+    }
+
+    fn of_workers(spec: &Spec<'_>, workers: usize) -> Option<StatedDeviation> {
         let profile = &spec.team.first()?.profile;
         let tasks = spec.graph.tasks();
-        let times = TaskTimes::new(profile, profile.expected_seconds(tasks.first()?, tasks[0].size))?;
+        let times = TaskTimes::of_batch(spec)?;
         let error_rate = profile.fallibility.error_rate;
         let has_conflicts = profile.fallibility.conflict_probability > 0.0 && spec.team.len() > 1;
         if times.is_constant() && error_rate == 0.0 && !has_conflicts {
@@ -37,7 +52,7 @@ impl StatedDeviation {
         let serial = tasks.iter().take_while(|task| !task.dependents.is_empty()).count() as f64;
         let parallel = tasks.len() as f64 - serial;
         let caps = spec.resources.iter().map(|resource| f64::from(resource.capacity));
-        let agents = caps.fold(spec.team.len() as f64, f64::min).min(parallel);
+        let agents = caps.fold(workers as f64, f64::min).min(parallel);
 
         // The attempts at a task are geometric, and all take equally long.
         let mean_attempts = 1.0 / (1.0 - error_rate);
@@ -100,6 +115,12 @@ impl Moments {
 }
 
 impl TaskTimes {
+    fn of_batch(spec: &Spec<'_>) -> Option<TaskTimes> {
+        let profile = &spec.team.first()?.profile;
+        let task = spec.graph.tasks().first()?;
+        TaskTimes::new(profile, profile.expected_seconds(task, task.size))
+    }
+
     /// Returns `None` if calls share a random factor, or if idle calls have a random time of their own.
     fn new(profile: &Profile, mean_seconds: f64) -> Option<TaskTimes> {
         let sigma = profile.variation.call;

@@ -52,8 +52,12 @@ pub struct OpenContest {
 
 impl SearchedSweep {
     /// Completes the planned rows of a sweep. It searches if the sizes are open or there is a deadline or a budget,
-    /// unless the `stored` teams of an earlier search make that unnecessary.
+    /// unless the `stored` teams of an earlier search make that unnecessary. With measurements, it adds their sizes.
     pub fn new(sweep: SweepResult, focus: &Focus, stored: Option<Vec<PointResult>>) -> SearchedSweep {
+        if focus.measured.is_some() {
+            return SearchedSweep::with_measured_sizes(sweep, focus, stored);
+        }
+
         // The runs behind a choice within limits are not stored, so that selection is repeated.
         let needs_search = !focus.limits.is_empty() || (focus.has_open_sizes && stored.is_none());
         if needs_search && let Some(searched) = SearchedSweep::search(&sweep, focus) {
@@ -64,6 +68,22 @@ impl SearchedSweep {
             Some(added) => SearchedSweep::join(&sweep, focus, added, Vec::new()),
             None => SearchedSweep { table: sweep, focus: focus.clone(), outcome: SearchOutcome::default() },
         }
+    }
+
+    /// Adds the teams that were measured, but not planned. They are simulated unless they are `stored`.
+    fn with_measured_sizes(mut table: SweepResult, focus: &Focus, stored: Option<Vec<PointResult>>) -> SearchedSweep {
+        // Further teams would not be scaled to a real run as the rows are.
+        let file = if focus.subject.real_run().is_some() { None } else { focus.source.scenario() };
+        let simulate = || Some(focus.measured.as_ref()?.missing_rows(&table, file?));
+        let found = stored.or_else(simulate).unwrap_or_default();
+
+        let mut outcome = SearchOutcome::default();
+        if !found.is_empty() {
+            table.rows.extend_from_slice(&found);
+            sort_like_grid(&mut table);
+            outcome.added = Some((0..table.rows.len()).filter(|&row| table.rows[row].is_among(&found)).collect());
+        }
+        SearchedSweep { table, focus: focus.clone(), outcome }
     }
 
     /// Runs the search. Returns `None` if the scenario is not available, or refuses a size of the grid.
@@ -202,6 +222,11 @@ impl SearchedSweep {
 }
 
 impl SearchOutcome {
+    /// Returns the outcome of a search that has only added these rows.
+    pub fn with_added(added: Option<Vec<usize>>) -> SearchOutcome {
+        SearchOutcome { added, ..SearchOutcome::default() }
+    }
+
     /// Returns the trade-off that replaces the advice under the condition of a row.
     pub fn open_at(&self, row: usize) -> Option<&OpenContest> {
         self.open.iter().find(|contest| contest.rows.contains(&row))

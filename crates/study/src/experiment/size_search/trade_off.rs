@@ -1,5 +1,6 @@
 //! What an answer gives instead of a size if nothing in the job sets one.
 
+use crate::engine::SECONDS_PER_MINUTE;
 use crate::experiment::PointResult;
 use crate::experiment::causes::{Cause, NOTABLE};
 use crate::experiment::summary::SweepSummary;
@@ -8,7 +9,6 @@ use crate::experiment::summary::demand::Demand;
 /// A curve is open if the first doubling beyond the grid saves at least this share of the time. In a sample of ordinary
 /// jobs, that found all those whose advised size was only the end of the grid.
 pub(crate) const OPEN_SAVING: f64 = 0.15;
-const SECONDS_PER_MINUTE: f64 = 60.0;
 /// The sizes that a trade-off shows before its largest.
 pub(crate) const SMALLER_SHOWN: [u32; 2] = [4, 16];
 

@@ -3,11 +3,11 @@
 //! The *demand* of a team is the rate limit, as a refilling bucket, at which the team does not have to wait. Every
 //! agent can send a call at the start, and another whenever a call returns. An attempt counts as one request.
 
+use crate::engine::SECONDS_PER_MINUTE;
 use crate::experiment::PointResult;
 use crate::experiment::summary::SweepSummary;
 use crate::record::IncidentKind;
 
-const SECONDS_PER_MINUTE: f64 = 60.0;
 /// A lower demand is within the lowest tiers of the large providers.
 const NOTABLE_REQUESTS: u64 = 40;
 /// If a smaller share of the calls may come at once, the pace of a limit explains the time well enough.

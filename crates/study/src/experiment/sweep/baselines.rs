@@ -170,7 +170,7 @@ impl<'a> BlockBaselines<'a> {
             missing_jobs.push(PointJob::new(scenario, PointAccumulator::for_baseline(earlier_runs), need.replications));
         }
 
-        if !advance(&mut missing_jobs, samplers, &JobControl { keep_runs: false, ..*control }) {
+        if !advance(&mut missing_jobs, samplers, control) {
             return None;
         }
         for (key, job) in missing_keys.into_iter().zip(missing_jobs) {

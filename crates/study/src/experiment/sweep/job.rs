@@ -81,7 +81,9 @@ pub(super) struct PointJob {
     pub(super) sums: PointAccumulator,
     /// Number of replications to reach.
     pub(super) want: u64,
+    /// The figures of its first runs, of which it keeps at most `kept_runs`.
     pub(super) runs: Vec<Metrics>,
+    pub(super) kept_runs: u64,
     /// For a point that competes with others for the advice: the metrics that are compared, and their sums so far.
     pub(super) batches: Option<(RuleMetrics, BatchSums)>,
     /// True if an adaptive sweep has stopped this point early, because its team has clearly lost.
@@ -99,6 +101,7 @@ impl PointJob {
             sums,
             want,
             runs: Vec::new(),
+            kept_runs: 0,
             batches: None,
             is_dropped: false,
             early_stop: None,
@@ -157,7 +160,7 @@ fn run_piece(
     let mut progress = PieceProgress::new(&Spec::of(scenario), control);
     let keep = &mut |metrics: &Metrics, stats: &Stats| {
         progress.add(metrics, stats);
-        if control.keep_runs {
+        if runs.len() < piece.kept_runs {
             runs.push(*metrics);
         }
     };
@@ -196,7 +199,8 @@ fn run_piece_on_all_threads(
     }
 
     let sample = Replications::from_runs(&spec, &all.runs, all.events, all.works, piece.digest);
-    Some(FinishedPiece { sample, runs: if control.keep_runs { all.runs } else { Vec::new() }, effort: all.effort })
+    all.runs.truncate(piece.kept_runs);
+    Some(FinishedPiece { sample, runs: all.runs, effort: all.effort })
 }
 
 /// One thread's share of a piece.
@@ -312,7 +316,7 @@ fn add_to_jobs(jobs: &mut [PointJob], pieces: &[JobPiece], results: Vec<Option<F
 
 struct FinishedPiece {
     sample: Replications,
-    /// The figures of each single run; empty unless `Control::keep_runs` is set.
+    /// The figures of the runs that the job keeps.
     runs: Vec<Metrics>,
     /// The events that the runs took to simulate.
     effort: u64,
@@ -325,6 +329,8 @@ struct JobPiece {
     replications: Range<u64>,
     /// The digest to continue, if earlier replications have already begun this piece.
     digest: Digest,
+    /// The number of its first runs whose figures the job keeps.
+    kept_runs: usize,
 }
 
 /// Returns the pieces to run next, up to about `round()` runs in all.
@@ -340,7 +346,8 @@ fn next_pieces(jobs: &[PointJob]) -> Vec<JobPiece> {
             // A piece ends at the next multiple of `PIECE`, or at the job's last replication.
             let end = (start / PIECE * PIECE + PIECE).min(job.want);
             runs_left = runs_left.saturating_sub(end - start);
-            pieces.push(JobPiece { job: index, replications: start..end, digest });
+            let kept_runs = job.kept_runs.min(end).saturating_sub(start) as usize;
+            pieces.push(JobPiece { job: index, replications: start..end, digest, kept_runs });
             start = end;
             digest = Digest::default();
         }

@@ -31,7 +31,7 @@ pub use definition::{ReplicationCount, Sweep};
 pub use job::{Control, Finished};
 pub use open_sizes::{MOST_SEARCHED_CURVES, fixed_curves};
 pub use points::settings_of;
-pub(crate) use points::{baseline_settings, with};
+pub(crate) use points::{baseline_settings, key_of, with};
 pub use points::{describe, label, name_of};
 pub use queue_names::QueueNames;
 pub(crate) use stream::FurtherPoints;

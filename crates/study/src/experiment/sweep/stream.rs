@@ -43,6 +43,12 @@ const PRECISE_RUNS_FACTOR: u64 = 20;
 /// If a watched sweep has at most this many points, each starts with one run, from which the remaining work is
 /// estimated. In a larger sweep only the first block does so, because the finished blocks then predict the others.
 const FEW_POINTS: usize = 256;
+/// The studies after a sweep reuse this many runs of each point.
+const RUNS_FOR_STUDIES: u64 = 100;
+/// They reuse none in a sweep with more points, beside which they take little time.
+const MOST_POINTS_WITH_KNOWN_RUNS: usize = 128;
+/// Nor do they reuse the runs of a job with fewer tasks, which are quick to repeat.
+const FEWEST_TASKS_WITH_KNOWN_RUNS: usize = 100;
 
 /// The state that lasts from one block to the next.
 struct StreamState<'c> {
@@ -323,7 +329,15 @@ impl Sweep<'_> {
         let mut indexed_jobs: Vec<_> = jobs.iter_mut().enumerate().collect();
         let rows = runner::map_mut(&mut indexed_jobs, |(index, job)| {
             let row = self.take_row(&points[*index], job, baselines[*index].as_ref()?);
-            Some(Finished { number: plan.numbers[*index], row, runs: std::mem::take(&mut job.runs) })
+            let runs = std::mem::take(&mut job.runs);
+            if self.shares_runs_with_studies(job) {
+                self.file.keep_runs(&points[*index], &runs[..runs.len().min(RUNS_FOR_STUDIES as usize)]);
+            }
+            Some(Finished {
+                number: plan.numbers[*index],
+                row,
+                runs: if control.keep_runs { runs } else { Vec::new() },
+            })
         });
 
         // Long runs take much memory, so the points get them one after another, each on all threads.
@@ -399,7 +413,18 @@ impl Sweep<'_> {
         if self.stops_early && !keeps_runs && !self.is_scaled_at(point) {
             job.early_stop = EarlyStop::new(&job.scenario);
         }
+        if keeps_runs {
+            job.kept_runs = u64::MAX;
+        } else if self.shares_runs_with_studies(&job) {
+            job.kept_runs = RUNS_FOR_STUDIES;
+        }
         Ok(job)
+    }
+
+    fn shares_runs_with_studies(&self, job: &PointJob) -> bool {
+        !self.is_independent
+            && self.points() <= MOST_POINTS_WITH_KNOWN_RUNS
+            && job.scenario.graph.len() >= FEWEST_TASKS_WITH_KNOWN_RUNS
     }
 
     /// Runs the races of a block, if the sweep is adaptive and has rivals. Returns false if stopped.

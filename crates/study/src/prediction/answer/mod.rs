@@ -9,6 +9,7 @@ mod limit_effect;
 
 use std::sync::{Arc, OnceLock};
 
+use crate::experiment::SweepResult;
 use crate::experiment::advice::{Contest, Focus, Policy, RunEvidence, SweepAdvice, TimeMetric, is_reliable};
 use crate::experiment::assumptions::ComparedTeams;
 use crate::experiment::causes::Diagnosis;
@@ -18,7 +19,6 @@ use crate::experiment::size_search::SearchOutcome;
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::findings::{self, Claim, Finding};
 use crate::experiment::variant::settings_of_row;
-use crate::experiment::{PointResult, SweepResult};
 use crate::prediction::answer::limit_effect::LimitStudy;
 use crate::prediction::rates::likely_times;
 use crate::prediction::what_if::WorkflowSweep;
@@ -180,9 +180,7 @@ impl Findings {
         let (mut decision, mut summary) =
             Decision::new(sweep, policy, &teams, |ruling| SweepSummary::new(sweep, focus, ruling));
 
-        // Further team sizes would not be scaled to a real run as the rows are, so none are simulated for it.
-        let file = if focus.subject.real_run().is_some() { None } else { focus.source.scenario() };
-        let measured = focus.measured.as_ref().map(|table| MeasuredComparison::new(sweep, table, file));
+        let measured = focus.measured.as_ref().map(|table| MeasuredComparison::new(sweep, table));
         let comparisons = measured.as_ref().map(|measured| compare_advice(sweep, measured, &decision, &teams, focus));
         if let Some(ruling) = decision.apply_measurements(comparisons.unwrap_or_default()) {
             summary = SweepSummary::new(sweep, focus, Some(&ruling));
@@ -214,13 +212,6 @@ impl Findings {
     /// workflow is sequential.
     pub fn supports_laws(&self) -> bool {
         self.support == SupportedFindings::All
-    }
-
-    /// Returns the advised teams whose sizes the sweep lacks, each with the row of the sweep that it replaces.
-    pub fn added_advice<'a>(&'a self, sweep: &'a SweepResult) -> Vec<(usize, &'a PointResult)> {
-        let Some(measured) = &self.measured else { return Vec::new() };
-        let rows = &measured.with_added(sweep).rows;
-        self.decision.measured.iter().filter_map(|advice| Some((advice.row, &rows[advice.advised_added?]))).collect()
     }
 
     /// Returns how far the verdicts on the curves can be trusted; `None` if they must not be shown.
@@ -329,6 +320,14 @@ impl Findings {
         self.limit_effect.get_or_init(|| if self.rates().is_some() { None } else { study.effect() });
     }
 
+    /// Returns the keys that make the client keep to the pace of a rate limit, if `study_limits` has offered them.
+    pub fn paced_keys(&self) -> &[String] {
+        match self.limit_effect.get() {
+            Some(Some(LimitEffect { kind: LimitEffectKind::OutrunsPace(paced), .. })) => &paced.keys,
+            _ => &[],
+        }
+    }
+
     /// Runs the further simulations behind the text of a report, which needs no speedup stacks.
     pub fn study_text(&self) {
         self.study_bottleneck();
@@ -423,7 +422,7 @@ fn agreement_finding(sweep: &SweepResult, measured: &MeasuredComparison) -> Opti
     let [low, high] = agreement.range;
     let figure = Ranged { estimate: agreement.metrics.first()?.error.unwrap_or(f64::NAN), low, high };
 
-    let rows = measured.rows.keys().copied().filter(|&row| !measured.is_added(row)).collect();
+    let rows = measured.rows.keys().copied().collect();
     Some(Finding { claim: Claim::Measured(agreement), rows, figure })
 }
 

@@ -1,13 +1,12 @@
 //! Narrows the range of a predicted time under a rate limit, which holds however fast the real agents are.
 
+use crate::engine::SECONDS_PER_MINUTE;
 use crate::experiment::PointResult;
 use crate::simulation::Scenario;
 use crate::spec::Spec;
 use crate::team::provider::CountedTokens;
 use crate::team::{CountedUse, LimitScope, Renewal};
 use crate::workload::Script;
-
-const SECONDS_PER_MINUTE: f64 = 60.0;
 
 /// Narrows the `range` around the `mean` time of a row whose calls and tokens are the same in every real run.
 pub(super) fn narrow(range: (f64, f64), mean: f64, row: &PointResult, scenario: &Scenario) -> (f64, f64) {

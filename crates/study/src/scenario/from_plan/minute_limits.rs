@@ -3,13 +3,13 @@
 use std::fmt::Display;
 use std::str::FromStr;
 
+use crate::engine::SECONDS_PER_MINUTE;
 use crate::problem::quantity;
 use crate::scenario::sections::stated_limits::is_amount_key;
 use crate::scenario::syntax::digit_groups::DigitGroups;
 
 const REQUESTS: &str = "requests_per_minute";
 const BURST: &str = "burst";
-const SECONDS_PER_MINUTE: f64 = 60.0;
 
 /// What a typed limit counts.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -1,10 +1,9 @@
 //! Decides whether the advised size of a worker pool is only the end of its default sizes.
 
+use crate::engine::SECONDS_PER_MINUTE;
 use crate::experiment::size_search::{AgentDemand, OPEN_SAVING, SMALLER_SHOWN, ShownSize, TradeOff};
 use crate::prediction::what_if::recording::sizes_of_pool;
 use crate::prediction::what_if::workflow::WorkflowSweep;
-
-const SECONDS_PER_MINUTE: f64 = 60.0;
 
 impl WorkflowSweep {
     /// Returns true if each curve has the sizes that a pool gets unless the user states any.
