@@ -155,6 +155,23 @@ fn karp_flatt_at(study: &Study, size: f64) -> Option<f64> {
     Some(serial_fraction)
 }
 
+/// Adds the predictions at `sizes` to a table of points, as rows without a measurement.
+fn add_predicted_rows(table: &mut Table, curve: &CurveView<'_>, sizes: &[f64]) {
+    for prediction in fit_predict::predict(curve.study, sizes) {
+        let cells = table.columns().iter().map(|column| match column.key.as_str() {
+            "curve" => Cell::text(curve.label),
+            "agents" => Cell::shown(Some(curve.agents(prediction.n)), plain),
+            "measurements" => Cell::count(0),
+            "fitted" => Cell::shown(Some(prediction.value), plain),
+            "speedup" => Cell::shown(Some(prediction.speedup), plain),
+            "law" => Cell::text(curve.law().unwrap_or_default()),
+            "advised" => Cell::text("false"),
+            _ => Cell::none(),
+        });
+        table.push(cells.collect());
+    }
+}
+
 fn signed_percent(value: f64) -> String {
     number::signed_percent(value, 1)
 }
@@ -432,10 +449,20 @@ impl Report for PrintedFit<'_> {
 
     fn csv(&self) -> String {
         let curves = self.curves();
-        let table = match &curves[..] {
+        let mut table = match &curves[..] {
             [only] => self.fit.points_table(only),
             _ => self.combined_points_table(&curves),
         };
+        let mut flags = Vec::new();
+        for curve in &curves {
+            let advised = curve.advised.map(|advised| advised.index);
+            let indices = 0..curve.study.sample.points.len();
+            flags.extend(indices.map(|index| Cell::text((advised == Some(index)).to_string())));
+        }
+        table.push_column(Column::text("advised", "advised"), flags);
+        for curve in &curves {
+            add_predicted_rows(&mut table, curve, self.predicted_sizes(curve));
+        }
         without_escapes(&table.to_csv())
     }
 }

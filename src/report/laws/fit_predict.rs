@@ -14,7 +14,7 @@ pub(in crate::report) struct Prediction {
     pub(super) value: f64,
     /// The ends of the estimate's interval, ascending.
     ci95: Option<[f64; 2]>,
-    speedup: f64,
+    pub(super) speedup: f64,
     shares: TimeShares,
     /// True if `n` is outside the measured sizes.
     pub(super) is_extrapolated: bool,

@@ -335,7 +335,7 @@ fn standard_cells(
         tokens,
         Cell::ratio(row.token_multiplier),
         cost,
-        sweep_table::mean(row, "quality", number::percent),
+        sweep_table::mean(row, "quality", number::quality),
         time_share("lost"),
         time_share("waiting"),
         Cell::number(row.completed as f64, format!("{}/{}", row.completed, row.runs)),

@@ -135,7 +135,7 @@ pub(super) fn summary_with(
             Cell::shown(figures.and_then(outcome::mean_cost), number::money),
             Cell::shown(figures.and_then(outcome::tokens_if_unpriced), number::tokens),
             Cell::optional(calls, |calls| Cell::count(calls.round() as u64)),
-            Cell::shown(figures.map(|figures| figures.quality.mean), number::percent),
+            Cell::shown(figures.map(|figures| figures.quality.mean), number::quality),
             Cell::shown(Some(team.runs.completing()), number::percent_of),
             Cell::shown(team.on_time.map(|share| share.estimate()), |share| share_on_time(answer, share)),
             Cell::text(remark(answer, team)),

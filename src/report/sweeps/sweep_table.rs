@@ -174,7 +174,7 @@ fn cells(row: &PointResult, focus: &Focus, is_fastest: bool, is_cheapest: bool) 
         tokens(row),
         mean_cell("cost", number::money).tinted(good_if(is_cheapest)),
         Cell::shown(row.cost_per_completed(), number::money),
-        mean_cell("quality", number::percent),
+        mean_cell("quality", number::quality),
         mean_cell("lost_claims", number::mean_count),
         mean_cell("conflicts", number::mean_count),
         mean_cell("conflicts_noticed", number::mean_count),

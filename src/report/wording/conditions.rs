@@ -101,10 +101,12 @@ pub(in crate::report) fn labelled(axis: &str, text: &str) -> String {
     }
 }
 
-/// Formats a setting that the user chooses, given as `axis value`. It keeps its key: `pick=random` or `timeout 20s`.
+/// Formats a setting that the user chooses, given as `axis value`. It keeps its key, as in `pick=random`
+/// or `timeout 20s`, unless it counts votes.
 pub(in crate::report) fn choice(setting: &str) -> String {
     match setting.split_once(' ') {
         Some((axis, text)) if is_keyword(axis, text) => format!("{axis}={text}"),
+        Some(("agreement.of", _)) => setting_in_words(setting, ' '),
         _ => setting.to_owned(),
     }
 }

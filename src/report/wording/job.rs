@@ -163,6 +163,7 @@ fn agent_figures(agents: &AgentOutline) -> Vec<String> {
         (agents.conflict_probability, "conflicts"),
         (agents.stall_rate, "stalls"),
         (agents.crash_rate, "crashes"),
+        (agents.failure_rate, "failed calls"),
     ];
     for (rate, events) in faults {
         if let Some(rate) = rate.filter(|rate| *rate > 0.0) {

@@ -40,7 +40,7 @@ pub(in crate::report) fn time_and_quality(team: &TeamOutcome, spending: &str) ->
         None => String::new(),
     };
     let quality =
-        if shows_quality(team) { format!(", quality {}", number::percent(team.quality.mean)) } else { String::new() };
+        if shows_quality(team) { format!(", quality {}", number::quality(team.quality.mean)) } else { String::new() };
     format!("{}{time_label}{spending}{quality}", number::seconds(time.mean))
 }
 

@@ -7,9 +7,6 @@ use crate::report::render::shell::shell_words;
 use crate::report::wording::conditions;
 use crate::report::wording::job::plain_time;
 
-/// The line has room for this many defaults.
-const MOST_NAMED: usize = 2;
-
 /// The line, and the defaults that it covers.
 pub(crate) struct Premise {
     pub(crate) text: String,
@@ -23,8 +20,7 @@ impl Premise {
             assumptions.iter().filter_map(|assumption| Some((assumption, assumption.other_team()?))).collect();
         // Real task times always vary, so that default comes first.
         changes.sort_by_key(|(assumption, _)| spread.is_none_or(|effect| effect.key != assumption.key()));
-        changes.truncate(MOST_NAMED);
-        let Some((&(first, team), others)) = changes.split_first() else {
+        let Some(&(first, team)) = changes.first() else {
             return spread.map(|effect| Premise { text: spread_sentence(effect), keys: vec![effect.key.clone()] });
         };
 
@@ -36,17 +32,13 @@ impl Premise {
             _ => format!(": about {}", number::seconds(team.seconds)),
         };
         let advice = format!("use {}{time}", team_in_words(team));
-        let mut sentences = vec![match spread.filter(|effect| effect.key == first.key()) {
+        let text = match spread.filter(|effect| effect.key == first.key()) {
             Some(effect) => with_spread(effect, &advice),
             None => {
                 format!("That assumes that {}. Otherwise, {advice} ({}).", first.text(), shell_words(first.arguments()))
             }
-        }];
-        for (other, team) in others {
-            sentences.push(format!("With {}, use {}.", shell_words(other.arguments()), team_in_words(team)));
-        }
-        let keys = changes.iter().map(|(assumption, _)| assumption.key().to_owned()).collect();
-        Some(Premise { text: sentences.join(" "), keys })
+        };
+        Some(Premise { text, keys: vec![first.key().to_owned()] })
     }
 }
 

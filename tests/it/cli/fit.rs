@@ -188,7 +188,10 @@ fn fit_reads_time_units_and_repeated_measurements() {
     }
     let (_, csv, _) = run("t.csv", &table, "--format csv");
     assert_eq!(csv.lines().count(), 6, "{csv}");
-    assert!(csv.starts_with("agents,measurements,measured,fitted,residual,speedup,efficiency,karp_flatt\n"), "{csv}");
+    assert!(
+        csv.starts_with("agents,measurements,measured,fitted,residual,speedup,efficiency,karp_flatt,advised\n"),
+        "{csv}"
+    );
 }
 
 #[test]

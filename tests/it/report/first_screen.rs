@@ -84,7 +84,7 @@ fn refusals_name_the_largest_team_that_has_none() {
     // Two agents make 12 calls a minute.
     let text = screen("sweep --tasks 100 --latency 10s --rate-limit 15 -n 1,2,4,8 -r 3");
 
-    assert!(text.starts_with("Use 4 agents") && text.contains("call every 4 s or use 2 agents."), "{text}");
+    assert!(text.starts_with("Use 4 agents") && text.contains("call every 4 s or use 2 agents (8m 20s)."), "{text}");
 }
 
 #[test]
@@ -210,7 +210,7 @@ fn budget_is_answered_first_if_every_team_costs_the_same() {
 
 #[test]
 fn refused_team_gets_one_remedy_for_the_burst() {
-    let text = screen("sweep --tasks 200 --latency 4s --rate-limit 60");
+    let text = screen("sweep --tasks 100 --latency 10s --rate-limit 15 -n 1,2,4,8 -r 3");
 
     assert_eq!(text.matches("rate_limits.burst=1").count(), 1, "{text}");
     assert!(text.find("The limit refuses").unwrap() < text.find("A client that keeps").unwrap(), "{text}");
@@ -244,4 +244,101 @@ fn fit_starts_with_the_prediction_that_was_asked_for() {
     let text = fit("workers,time_s\n1,100\n2,60\n4,40\n8,30\n", "--predict 16");
 
     assert!(text.starts_with("Predicted for 16 workers: 25.0 s. That is beyond the data."), "{text}");
+}
+
+#[test]
+fn a_size_that_avoids_refusals_is_offered_once_with_its_time() {
+    // Four agents send exactly 60 calls of 4 s a minute.
+    let text = screen("sweep --tasks 500 --latency 4s --rate-limit 60 -r 2");
+    assert!(text.contains("or use 4 agents (8m 20s)."), "{text}");
+    assert!(!text.contains("keeps to the limit's pace"), "{text}");
+}
+
+#[test]
+fn models_lead_with_their_costs_if_more_agents_keep_helping() {
+    let job = "sweep --tasks 1000 --latency 4s --input-tokens 2000 --output-tokens 500";
+    let text = screen(&format!("{job} --model gpt-4o-mini,haiku"));
+    // 2 million tokens at $0.15, and half a million at $0.60.
+    assert!(text.starts_with("The job costs $0.60 with model gpt-4o-mini and $"), "{text}");
+    assert!(text.contains(" with model haiku (claude-haiku-"), "{text}");
+}
+
+#[test]
+fn an_open_curve_names_its_only_rival() {
+    let scenario = "name: two
+workload: { tasks: 640 }
+sweep:
+  agents: auto
+  team.profile:
+    - { name: small, latency: 3s, tokens: { system: 1000, output: 0 }, prices: { input: 1, output: 1 } }
+    - { name: big, latency: 9s, tokens: { system: 1000, output: 0 }, prices: { input: 10, output: 1 } }
+";
+    let text = brooks("sweep -").stdin(scenario.as_bytes()).run().done();
+    let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(text.contains("Each team costs $0.64. With profile big, 64 take 1m 30s for $6.40."), "{text}");
+}
+
+#[test]
+fn gunthers_law_is_left_out_where_whole_tasks_explain_the_curve() {
+    let text = screen("sweep --tasks 10 --latency 20s");
+    assert!(text.contains("Amdahl's law Holds.") && !text.contains("Gunther"), "{text}");
+}
+
+#[test]
+fn dropping_a_vote_is_never_said_to_raise_the_quality() {
+    // Five votes are right in 94 % of the tasks, and one answer in 80 %.
+    let text = screen("sweep --tasks 100 --error-rate 0.2 --set agreement.of=5 -n 8,16");
+    let remedy = text.split("Try ").find(|rest| rest.starts_with("--set agreement.of=1")).unwrap_or_default();
+    assert!(!remedy.split(". ").next().unwrap().contains("higher"), "{text}");
+    assert!(!text.contains("--set agreement.of=1:"), "{text}");
+}
+
+#[test]
+fn line_on_the_agents_has_the_failed_calls() {
+    let text = screen("sweep --tasks 20 --latency 4s --set api_errors.rate=0.08 -n 1,2 -r 2");
+    assert!(text.contains("Agents: 4s a task, 8 % failed calls."), "{text}");
+}
+
+#[test]
+fn csv_of_a_fit_marks_the_size_to_use() {
+    let csv = fit("agents,seconds\n1,600\n2,320\n4,180\n8,115\n16,95\n32,110\n", "--format csv");
+    let advised: Vec<&str> = csv.lines().filter(|line| line.ends_with(",true")).collect();
+    assert!(matches!(advised[..], [row] if row.starts_with("16,")), "{csv}");
+}
+
+#[test]
+fn pool_with_more_tasks_than_its_log_says_how_many() {
+    let folder = TempDir::new().unwrap();
+    let mut log = "task,start,duration_s,input_tokens,output_tokens\n".to_owned();
+    for task in 0..40 {
+        writeln!(log, "t{task},{},5,1000,200", 1_700_000_000 + task / 4 * 5).unwrap();
+    }
+    let path = folder.path().join("log.csv");
+    std::fs::write(&path, log).unwrap();
+
+    let text = screen(&format!("sweep {} --columns as=pool --set workload.items=400 -n 20", path.display()));
+    assert!(text.contains("1m 40s for 400 tasks versus 50.0 s as recorded"), "{text}");
+    assert!(!text.contains("if the work stays the same"), "{text}");
+}
+
+#[test]
+fn csv_of_a_fit_has_the_predictions() {
+    // A tenth of 400 s is serial, so 16 agents take 40 + 360 / 16 s.
+    let csv = fit("agents,seconds\n1,400\n2,220\n4,130\n8,85\n", "--predict 16 --format csv");
+    let cells: Vec<&str> = csv.lines().last().unwrap().split(',').collect();
+    assert_eq!(cells[..2], ["16", ""], "{csv}");
+    assert!((cells[2].parse::<f64>().unwrap() - 62.5).abs() < 1e-6, "{csv}");
+}
+
+#[test]
+fn comparison_says_that_its_team_is_refused_often() {
+    let text = screen("compare --tasks 200 --latency 8s --rate-limit 60 -n 50 -a self_claim,preassigned -r 3");
+    assert!(text.contains("The limit refuses 50 agents about "), "{text}");
+}
+
+#[test]
+fn quality_just_below_99_percent_is_not_rounded_up() {
+    // The majority of seven answers, of which 85 % are right, is right in 98.8 % of the tasks.
+    let text = screen("sweep --tasks 1000 --error-rate 0.15 --axis agreement.of=1,7 -n 16 -r 10");
+    assert!(text.contains("quality 98.8 %") || text.contains("quality 98.7 %"), "{text}");
 }

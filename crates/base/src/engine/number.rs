@@ -60,6 +60,11 @@ pub fn percent(share: f64) -> String {
     }
 }
 
+/// Formats a share of right results. Targets such as 99 % are common, so a share near them keeps a decimal: `98.8 %`.
+pub fn quality(share: f64) -> String {
+    if (0.985..0.9995).contains(&share) { format!("{} %", fixed(share * 100.0, 1)) } else { percent(share) }
+}
+
 /// Formats a share with enough digits to differ from 0 and 1: `95 %`, `99.9 %`, `0.42 %`, `2.5 %`.
 pub fn percent_of(share: f64) -> String {
     if !share.is_finite() {

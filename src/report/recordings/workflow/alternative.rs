@@ -43,8 +43,13 @@ pub(super) fn both_answers(answer: &WorkflowSweep) -> Option<String> {
 /// Gives the second answer with its reason, and the option that selects it.
 pub(super) fn sentence(answer: &WorkflowSweep) -> Option<String> {
     let other = answer.alternative?;
-    let proviso =
-        if answer.is_changed || answer.states_limits || has_other_items(answer) { " without your changes" } else { "" };
+    let proviso = if answer.is_changed || answer.states_limits {
+        " without your changes"
+    } else if has_other_items(answer) {
+        " for only the recorded calls"
+    } else {
+        ""
+    };
     if let Some(both) = answer.both_answers() {
         return Some(format!(
             "If they are not, it stays at {}{proviso}. To find out, run the program with brooks rehearse.",

@@ -16,6 +16,7 @@ use crate::report::recordings::workflow::{
 use crate::report::render::number;
 use crate::report::wording::bill_check::{bounded_cost, mismatches};
 use crate::report::wording::conditions::{capitalised, tied_points};
+use crate::report::wording::ledger::counted;
 use crate::report::wording::terms::Terms;
 
 /// Turns the answer to a sweep of a workflow into sentences.
@@ -100,7 +101,7 @@ impl WorkflowWording<'_> {
             return HeadlineParts { opening, current_state: Vec::new(), caveats };
         }
 
-        let summary = application::summary(answer);
+        let mut summary = application::summary(answer);
         let bill_warnings = mismatches(&answer.bill);
         if let Some(measured_advice) = self.measured_advice {
             let opening = [measured_advice, &alarms, &bill_warnings].concat();
@@ -111,8 +112,13 @@ impl WorkflowWording<'_> {
         let beyond_log = if replacement.is_none() { pool::advice_beyond_log(answer) } else { None };
         let mut advice = replacement.map_or_else(|| self.concurrency_advice(), |text| vec![text]);
         let on_alternative = [alternative::describe_single_calls(answer), alternative::sentence(answer)];
-        let place = advice.len().min(1);
-        advice.splice(place..place, on_alternative.into_iter().flatten());
+        // Single calls have no concurrency of their own, so only the number of workers is left to ask about.
+        if on_alternative.iter().all(Option::is_some) && advice.is_empty() {
+            summary.insert(0, on_alternative.into_iter().flatten().collect::<Vec<_>>().join(" "));
+        } else {
+            let place = advice.len().min(1);
+            advice.splice(place..place, on_alternative.into_iter().flatten());
+        }
         advice.extend(pool::offer_parallel_calls(answer));
         advice.extend(pool::describe_hidden_limit(answer));
         advice.extend(beyond_log);
@@ -163,7 +169,8 @@ impl WorkflowWording<'_> {
             lines.extend(self.advice_beside_summary(curve, *advised));
         }
         if let Some(reason) = &self.answer.reason {
-            lines.push(reason.clone());
+            // A reason needs the advice that it explains, unless it says that there is none.
+            lines.extend((self.answer.misses_goal || !self.leaves_size_to_pool()).then(|| reason.clone()));
         } else if let Some(row) = *advised
             && self.answer.hidden_limit.is_none()
         {
@@ -181,16 +188,20 @@ impl WorkflowWording<'_> {
         if curve.len() == 1 {
             // There is no concurrency to choose, so only a guess is left to mention.
             self.independence_caveat(row)
-        } else if self.is_chain()
-            && (self.answer.alternative.is_some() || alternative::describe_single_calls(self.answer).is_some())
-        {
-            // The second answer is about the concurrency that can help: that among the requests.
+        } else if self.leaves_size_to_pool() {
             None
         } else if row == summarised_row {
             Some(format!("{}.", self.advice_opening(curve, row)))
         } else {
             Some(self.advice(curve, advised))
         }
+    }
+
+    /// Returns true if only the second answer is about a concurrency that can help: that among the requests.
+    fn leaves_size_to_pool(&self) -> bool {
+        let has_second_answer =
+            self.answer.alternative.is_some() || alternative::describe_single_calls(self.answer).is_some();
+        self.is_chain() && has_second_answer
     }
 
     /// Returns a caveat if the times of a row rest on the guess that repeated calls are independent.
@@ -378,7 +389,8 @@ impl WorkflowWording<'_> {
         let has_same_time = reference.as_ref().is_none_or(|other| is_same_time(other.seconds, self.seconds(row)));
         let versus = if self.answer.is_changed { "instead of" } else { "versus" };
 
-        let time = self.labelled_time(row);
+        let other_items = pool::other_items(self.answer).map(|items| format!(" for {}", counted(items, "task")));
+        let time = self.labelled_time(row) + other_items.as_deref().unwrap_or_default();
         let time_part = match &reference {
             None => time,
             Some(other) if has_same_time => format!("{time}, {}", other.origin),
@@ -387,7 +399,13 @@ impl WorkflowWording<'_> {
 
         let is_pool = self.answer.pool().is_some();
         let has_other_size = self.recorded_concurrency() != Some(self.point(row).agents);
-        let proviso = if is_pool && (has_other_size || !has_same_time) { ", if the work stays the same" } else { "" };
+        let proviso = if !is_pool || (!has_other_size && has_same_time) {
+            ""
+        } else if self.answer.gustafson.is_some() {
+            ", if the work for each task stays the same"
+        } else {
+            ", if the work stays the same"
+        };
         let Some(cost) = self.cost(row) else { return format!("{time_part}{proviso}") };
         let money = self.format_cost(cost);
         let cost_part = match reference.and_then(|other| other.cost) {

@@ -233,3 +233,10 @@ pub(super) fn to_json(answer: &WorkflowSweep) -> Value {
         "after_calls_s": outside_calls.map(|[_, after]| after.as_secs()),
     })
 }
+
+/// Returns the number of tasks of a pool that is simulated with one other number than its log has.
+pub(super) fn other_items(answer: &WorkflowSweep) -> Option<usize> {
+    let recorded = answer.pool().filter(|_| answer.curves.len() == 1)?.task_count;
+    let [fewest, most] = answer.gustafson.as_ref()?.items.map(|items| items as usize);
+    if fewest == recorded { Some(most) } else { (most == recorded).then_some(fewest) }
+}

@@ -70,7 +70,7 @@ pub(super) fn grid_data<'a>(view: &SweepView<'a>, is_detailed: bool) -> GridData
     if let Some(rows) = &requests {
         columns.extend(request_table::load_columns(rows));
     } else if outcomes.iter().flatten().any(|team| team.quality.mean < 1.0) {
-        columns.push(column(("quality", "quality"), Kept, |team| Some(team.quality.mean), number::percent));
+        columns.push(column(("quality", "quality"), Kept, |team| Some(team.quality.mean), number::quality));
     }
     if view.has_extra_metric() && !matches!(view.advice.metric.as_str(), "speedup" | "completed") {
         let values = (0..sweep.rows.len()).map(|row| Some(view.value(row)?.estimate));

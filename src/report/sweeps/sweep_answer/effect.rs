@@ -118,7 +118,7 @@ fn varying_figures(view: &SweepView<'_>) -> Vec<Series> {
 
     let completed_shares = rows.iter().map(|row| Some(row.completed as f64 / row.runs.max(1) as f64)).collect();
     let completion = Series { title: COMPLETION, show: number::percent, values: completed_shares };
-    let quality = team_series(view, "quality", number::percent, |team| team.quality.mean);
+    let quality = team_series(view, "quality", number::quality, |team| team.quality.mean);
     for series in [completion, quality] {
         if series.spread() >= NOTABLE_SHARE {
             figures.push(series);

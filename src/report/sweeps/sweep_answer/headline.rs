@@ -38,7 +38,9 @@ pub(super) fn lines(view: &SweepView<'_>) -> Vec<String> {
     if !provider::reports_refusals(view)
         && let Some(line) = limit_line.take()
     {
-        lines.insert(lines.len().min(1), line);
+        // The advice on several conditions stays together.
+        let place = if view.advice.groups.len() > 1 { lines.len() } else { lines.len().min(1) };
+        lines.insert(place, line);
     }
     // The lines on a team beyond its log take the place of the demand.
     if view.findings.decision.only.is_none_or(|row| beyond_log::lines(view, row).is_empty()) {
@@ -97,6 +99,7 @@ fn searched_conditions(view: &SweepView<'_>) -> Option<Vec<String>> {
     }
 
     if open.len() == group_count {
+        lines.extend(searched::cost_of_each_condition(view));
         lines.extend(searched::all_open(view));
     } else if let [only] = open {
         let mut words = searched::trade_off_words(view, only);
@@ -321,7 +324,11 @@ fn for_searched_group(view: &SweepView<'_>, rows: &[usize], choice: Option<TeamC
     let first_row = *rows.first()?;
     let beyond_log = choice.map(|choice| beyond_log::lines(view, choice.team)).unwrap_or_default();
     if let Some(open) = search.open_at(first_row) {
-        return Some([searched::trade_off_words(view, open).lines(), beyond_log].concat());
+        let mut lines = searched::trade_off_words(view, open).lines();
+        if let Some(rival) = searched::only_rival(view, open) {
+            lines[0] = format!("{} {rival}", lines[0]);
+        }
+        return Some([lines, beyond_log].concat());
     }
 
     let contest = search.limited_at(first_row)?;
@@ -619,8 +626,7 @@ fn costs_of_models(view: &SweepView<'_>, advised: &[usize], first: usize) -> Opt
 
     let mut costs = Vec::new();
     for &row in advised {
-        let cost = number::money(view.advice.outcomes[row]?.cost?.mean);
-        costs.push(format!("{cost} {}", searched::conditions_of(view, &[row])));
+        costs.push(searched::cost_with_conditions(view, row, view.advice.outcomes[row]?.cost?.mean));
     }
     let time = outcome::time_and_quality(view.advice.outcomes[first].as_ref()?, "");
     Some(format!("{time}, for {}", costs.join(" or ")))

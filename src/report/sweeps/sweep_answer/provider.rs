@@ -27,13 +27,13 @@ pub(super) fn demand(view: &SweepView<'_>, row: usize) -> Option<Demand> {
 /// Says which rate limit the advised team needs. For several advised teams, it gives the highest. If a limit on requests
 /// sets the time of the only advised team, it gives the pace of that limit instead. Frequent refusals come before both.
 pub(super) fn demand_line(view: &SweepView<'_>) -> Option<String> {
+    if let Some(line) = refusals_line(view) {
+        return Some(line);
+    }
     if !is_plain_advice(view) {
         return None;
     }
 
-    if let Some(line) = refusals_line(view) {
-        return Some(line);
-    }
     if let Some(row) = view.findings.decision.only
         && let Some(pace) = view.findings.summary.request_pace(row, &view.sweep.rows[row])
     {
@@ -72,7 +72,8 @@ pub(super) fn demand_line(view: &SweepView<'_>) -> Option<String> {
 
 /// Returns the most refused of the advised teams, if it is refused often.
 fn most_refused(view: &SweepView<'_>) -> Option<(usize, Refusals)> {
-    if !is_plain_advice(view) || waits_for_quota(view) {
+    let compares_teams = view.is_comparison && view.findings.focus.subject == Subject::Teams;
+    if !(is_plain_advice(view) || compares_teams) || waits_for_quota(view) {
         return None;
     }
     let summary = &view.findings.summary;
@@ -106,7 +107,10 @@ fn refusals_line(view: &SweepView<'_>) -> Option<String> {
     }
 
     let pace = refusals.seconds_per_call.map(|seconds| format!("call every {}", job::plain_time(seconds)));
-    let size = refusals.unrefused_row.map(|smaller| format!("use {}", plural(rows[smaller].agents, "agent")));
+    let size = refusals.unrefused_row.map(|smaller| {
+        let time = view.advice.outcomes[smaller].map(|team| format!(" ({})", number::seconds(team.time.mean)));
+        format!("use {}{}", plural(rows[smaller].agents, "agent"), time.unwrap_or_default())
+    });
     let remedies: Vec<String> = pace.into_iter().chain(size).collect();
     if !remedies.is_empty() {
         line = format!("{line}. To avoid that, {}", remedies.join(" or "));
@@ -126,6 +130,12 @@ pub(super) fn waits_for_quota(view: &SweepView<'_>) -> bool {
 /// Says when a quota runs out, or what a client needs that keeps to the pace of a rate limit.
 pub(super) fn limit_line(view: &SweepView<'_>) -> Option<String> {
     let LimitEffect { row, kind } = limit_effect(view)?;
+    if let LimitEffectKind::OutrunsPace(paced) = kind
+        && repeats_remedy(view, paced)
+    {
+        return None;
+    }
+
     let mut scope = Vec::new();
     if view.findings.decision.only != Some(*row) && waits_for_quota(view) {
         scope.push(plural(view.sweep.rows[*row].agents, "agent"));
@@ -141,6 +151,13 @@ pub(super) fn limit_line(view: &SweepView<'_>) -> Option<String> {
     };
     let scope = if scope.is_empty() { String::new() } else { format!("with {}, ", scope.join(" and ")) };
     Some(conditions::sentence(&format!("{scope}{clause}")))
+}
+
+/// Returns true if the line on refusals already offers the size that a paced client needs.
+fn repeats_remedy(view: &SweepView<'_>, paced: &PacedAdvice) -> bool {
+    let offered = most_refused(view).and_then(|(_, refusals)| refusals.unrefused_row);
+    let is_same_size = offered.zip(paced.team).is_some_and(|(row, (agents, _))| view.sweep.rows[row].agents == agents);
+    is_same_size && reports_refusals(view)
 }
 
 fn quota_clause(team: &PointResult, end: &QuotaEnd) -> String {

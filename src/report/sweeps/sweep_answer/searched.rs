@@ -1,7 +1,7 @@
 //! The headline where a search departs from the usual rule: more agents keep helping, or a deadline or a budget decides.
 
 use crate::experiment::advice::{Subject, TimeMetric};
-use crate::experiment::causes::RemedyGoal;
+use crate::experiment::causes::{NOTABLE, RemedyGoal};
 use crate::experiment::optimal::LargerTeams;
 use crate::experiment::size_search::{LimitedContest, OpenContest};
 use crate::problem::plural;
@@ -13,10 +13,12 @@ use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::wording::outcome::between;
 use crate::report::wording::trade_off::TradeOffWords;
 use crate::report::wording::{causes, conditions};
-use crate::scenario::ScenarioFile;
+use crate::scenario::{PriceFile, ScenarioFile};
 
 /// A sentence names at most this many conditions.
 const MOST_NAMED: usize = 2;
+/// A sentence gives the costs of at most this many conditions.
+const MOST_COSTS: usize = 4;
 
 pub(super) fn open_contests<'a>(view: &'a SweepView<'_>) -> &'a [OpenContest] {
     &view.findings.search.open
@@ -63,6 +65,49 @@ pub(super) fn without_team(view: &SweepView<'_>, rows: &[usize], words: OptimalW
 pub(super) fn exact_times_line(contest: &LimitedContest) -> Option<String> {
     let team = plural(contest.size_with_exact_times?, "agent");
     Some(format!("That assumes that the stated times vary by 50 %. If they are exact, use {team} (--spread 0)."))
+}
+
+/// Returns "With profile big, 64 take 2m 05s for $6.40.", if an open curve has won against exactly one other.
+pub(super) fn only_rival(view: &SweepView<'_>, open: &OpenContest) -> Option<String> {
+    let agents = open.trade_off.largest().row.agents;
+    let mut axes = view.axes_without_size();
+    axes.retain(|axis| view.advice.choices.contains(axis));
+    let is_rival =
+        |row: usize| view.sweep.rows[row].agents == agents && view.label(row, &axes) != view.label(open.row, &axes);
+    let rivals: Vec<usize> = open.rows.iter().copied().filter(|&row| is_rival(row)).collect();
+    let [rival] = rivals[..] else { return None };
+
+    let team = view.advice.outcomes[rival]?;
+    let cost = team.cost.filter(|_| !view.has_guessed_cost()).map(|cost| format!(" for {}", number::money(cost.mean)));
+    let time = number::seconds(team.time.mean);
+    Some(format!("With {}, {agents} take {time}{}.", view.label(rival, &axes), cost.unwrap_or_default()))
+}
+
+/// Returns "The job costs $0.45 with model A and $9.00 with model B.", if the cost depends on a few conditions, and not
+/// on the size.
+pub(super) fn cost_of_each_condition(view: &SweepView<'_>) -> Option<String> {
+    let contests = open_contests(view);
+    let varies_with_size = contests.iter().any(|open| open.trade_off.has_different_costs());
+    if contests.len() > MOST_COSTS || varies_with_size || view.has_guessed_cost() {
+        return None;
+    }
+
+    let costs: Vec<f64> = contests.iter().map(|open| open.trade_off.largest().cost()).collect::<Option<_>>()?;
+    let lowest = costs.iter().copied().fold(f64::INFINITY, f64::min);
+    if costs.iter().all(|&cost| cost <= (1.0 + NOTABLE) * lowest) {
+        return None;
+    }
+    let each = contests.iter().zip(costs).map(|(open, cost)| cost_with_conditions(view, open.row, cost));
+    Some(format!("The job costs {}.", listed(&each.collect::<Vec<_>>())))
+}
+
+/// Returns "$0.45 with model haiku (claude-haiku-4-5)". An alias is followed by the model that it stands for.
+pub(super) fn cost_with_conditions(view: &SweepView<'_>, row: usize, cost: f64) -> String {
+    let axis = view.sweep.axes.iter().position(|axis| axis == "prices.model");
+    let alias = axis.map(|axis| view.sweep.rows[row].axes[axis].as_str()).filter(|model| PriceFile::is_alias(model));
+    let model = alias.and_then(|alias| view.findings.focus.source.scenario()?.built_ins().prices().find(alias));
+    let full_name = model.map(|model| format!(" ({})", model.name)).unwrap_or_default();
+    format!("{} {}{full_name}", number::money(cost), conditions_of(view, &[row]))
 }
 
 /// Says that more agents keep helping under every condition, with the range of the times at each size.

@@ -332,7 +332,7 @@ fn title_and_format(metric: &str) -> (&'static str, fn(f64) -> String) {
         "makespan_s" => ("mean time", number::seconds),
         "response_s" => ("response time", number::seconds),
         "request_p95_s" => ("p95 of a request", number::seconds),
-        "quality" => ("quality", number::percent),
+        "quality" => ("quality", number::quality),
         "all_right" => ("success rate", number::percent),
         "completed" => ("completion rate", number::percent),
         "cost" => ("cost", number::money),

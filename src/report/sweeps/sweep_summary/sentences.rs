@@ -25,7 +25,7 @@ pub(super) fn yardstick(part: &WorkSummary) -> (&'static str, fn(f64) -> String)
         Yardstick::Speedup if part.is_scaled => ("scaled speedup", speedup),
         Yardstick::Speedup => ("speedup", speedup),
         Yardstick::Time => ("time", number::seconds),
-        Yardstick::Quality => ("quality", number::percent),
+        Yardstick::Quality => ("quality", number::quality),
     }
 }
 

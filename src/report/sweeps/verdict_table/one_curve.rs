@@ -7,7 +7,7 @@ use crate::report::listed;
 use crate::report::sweeps::verdict_table::content::{BOTTLENECK, LIMIT, OTHER_LOSSES, VerdictTable};
 use crate::report::sweeps::verdict_table::shape;
 use crate::report::wording::findings::FindingWords;
-use crate::report::wording::findings::laws::{GUNTHER, bounding_law};
+use crate::report::wording::findings::laws::{GUNTHER, bounding_law, misses_only_whole_tasks};
 use crate::report::wording::{causes, conditions, explanations, ranking};
 
 pub(super) fn table(words: &FindingWords<'_>, curve: &LawVerdict) -> VerdictTable {
@@ -35,6 +35,10 @@ fn add_laws(table: &mut VerdictTable, words: &FindingWords<'_>, curve: &LawVerdi
     table.lines.extend(words.against_bound(curve).map(|text| (bounding_law(curve.is_scaled), text)));
     table.lines.extend(hint_on_waiting(words, curve));
 
+    // Whole tasks explain the curve, so that the miss of a smooth law says nothing about the team.
+    if misses_only_whole_tasks(curve) {
+        return;
+    }
     if let Some(mut text) = words.gunther(curve) {
         if let Some(fall) = words.fall_after_peak(curve) {
             text = format!("{text} {fall}");

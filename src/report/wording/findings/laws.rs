@@ -180,6 +180,12 @@ pub(crate) fn reaches_law(curve: &LawVerdict) -> bool {
     matches!(curve.follows, Follows::Amdahl | Follows::Gustafson) && curve.above_law.is_none()
 }
 
+/// Returns true if Gunther's law misses a curve that follows Amdahl's law with whole tasks.
+pub(crate) fn misses_only_whole_tasks(curve: &LawVerdict) -> bool {
+    let misses = curve.prediction.is_some_and(|prediction| prediction.test.outcome == LawOutcome::Misses);
+    misses && reaches_law(curve) && curve.needs_whole_tasks()
+}
+
 impl FindingWords<'_> {
     /// Formats a speedup with the precision of the table of points.
     pub(crate) fn speedup(&self, speedup: f64) -> String {
@@ -338,7 +344,7 @@ impl FindingWords<'_> {
     pub(crate) fn gunther_claim(&self, curve: &LawVerdict) -> Option<String> {
         let prediction = curve.prediction.as_ref().filter(|_| !curve.is_scaled)?;
         let do_both_hold = reaches_law(curve) && prediction.test.outcome == LawOutcome::Holds;
-        if prediction.test.outcome == LawOutcome::Misses && reaches_law(curve) && curve.needs_whole_tasks() {
+        if misses_only_whole_tasks(curve) {
             let sizes = self.fitted_sizes(prediction);
             let error = whole_percent(prediction.test.error().abs());
             let agents = prediction.test.agents;

@@ -127,6 +127,12 @@ impl ComparedTeams {
             return None;
         }
 
+        // With so few runs, the margin of the quality can let a worse kind of team pass as equal to the advised one.
+        let is_other_kind = self.teams[choice.team].settings != self.teams[self.advised].settings;
+        if is_other_kind && candidates[self.advised].quality - chosen.quality > QUALITY_TOLERANCE {
+            return None;
+        }
+
         let mut settings = self.teams[choice.team].settings.clone();
         settings.retain(|setting| !self.teams[self.advised].settings.contains(setting));
         let wrong_share = Some(1.0 - chosen.quality).filter(|share| *share > QUALITY_TOLERANCE);

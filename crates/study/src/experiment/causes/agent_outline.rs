@@ -29,6 +29,8 @@ pub struct AgentOutline {
     pub conflict_probability: Option<f64>,
     pub stall_rate: Option<f64>,
     pub crash_rate: Option<f64>,
+    /// The chance that the provider fails a call, at once or by never answering.
+    pub failure_rate: Option<f64>,
     /// True if two agents never work on the same task.
     pub has_exclusive_tasks: bool,
     /// True if the agent of the baseline, which is the team's first, has another profile than some worker.
@@ -55,6 +57,7 @@ impl AgentOutline {
             conflict_probability: if_equal(self.conflict_probability, other.conflict_probability),
             stall_rate: if_equal(self.stall_rate, other.stall_rate),
             crash_rate: if_equal(self.crash_rate, other.crash_rate),
+            failure_rate: if_equal(self.failure_rate, other.failure_rate),
             has_exclusive_tasks: self.has_exclusive_tasks && other.has_exclusive_tasks,
             differs_from_baseline: self.differs_from_baseline && other.differs_from_baseline,
             has_lead: self.has_lead && other.has_lead,
@@ -78,6 +81,7 @@ impl Subject<'_> {
         workers.dedup_by(|a, b| agents[*a].profile == agents[*b].profile);
         let differs_from_baseline = workers.iter().any(|&worker| agents[worker].profile != agents[0].profile);
         let prices = common_prices(&team);
+        let api_errors = &team.scenario.mechanisms.provider.errors;
 
         let outlines = workers.iter().map(|&worker| {
             let profile = &agents[worker].profile;
@@ -92,6 +96,7 @@ impl Subject<'_> {
                 conflict_probability: Some(profile.fallibility.conflict_probability),
                 stall_rate: Some(profile.fallibility.stall_rate),
                 crash_rate: Some(profile.fallibility.crash_rate),
+                failure_rate: Some(api_errors.rate + api_errors.timeout_rate),
                 has_exclusive_tasks: team.has_exclusive_tasks(),
                 differs_from_baseline,
                 has_lead: team.has_lead(),

@@ -158,6 +158,8 @@ fn usual_candidates(cause: &Cause, team: &Trial, goal: RemedyGoal) -> Vec<String
         ("cache_expiry", _) => to_strings(&[&format!("{cache}=5m"), &format!("{cache}=1h")]),
         ("context_growth", _) if has_loops => to_strings(&["team.profile.tool_loop.keep_context=0"]),
         ("verification", _) => to_strings(&["verification.by=self", "verification.at=end"]),
+        // Without a vote, the default would be that agents notice every error.
+        ("voting", _) if overlooks_errors(team) => to_strings(&["agreement.of=1+team.profile.detection=0"]),
         ("voting", _) => to_strings(&["agreement.of=1"]),
         ("escalation", _) => {
             let rules = &team.scenario.mechanisms.hard_tasks;
@@ -181,6 +183,12 @@ fn usual_candidates(cause: &Cause, team: &Trial, goal: RemedyGoal) -> Vec<String
         ("dependencies" | "uneven_tasks", _) => to_strings(&["order=critical_path_first"]),
         _ => Vec::new(),
     }
+}
+
+/// Returns true if no worker notices its own errors.
+fn overlooks_errors(team: &Trial) -> bool {
+    let mut faults = team.workers().map(|worker| &team.scenario.team[worker].profile.fallibility);
+    faults.all(|faults| faults.detection <= 0.0)
 }
 
 fn doubled_quotas(team: &Trial) -> Vec<String> {

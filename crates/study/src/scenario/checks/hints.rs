@@ -8,7 +8,7 @@ use crate::scenario::syntax::node::{Node, NodeKind};
 use crate::scenario::syntax::step_paths::role_key;
 
 /// Each row holds names that people guess, and the keys that they may mean, the likeliest first.
-const SYNONYMS: [(&[&str], &[&str]); 27] = [
+const SYNONYMS: [(&[&str], &[&str]); 28] = [
     (&["size", "team_size", "n", "n_agents", "num_agents", "workers", "agents"], &["agents", "count"]),
     (&["runs", "reps", "repeats", "repetitions", "replicates", "trials", "iterations", "samples"], &["replications"]),
     (
@@ -26,6 +26,7 @@ const SYNONYMS: [(&[&str], &[&str]); 27] = [
     (&["conflicts", "conflict_rate"], &["conflict_probability"]),
     (&["sd", "std", "stddev", "sigma", "spread", "variance"], &["cv"]),
     (&["distribution", "dist"], &["task"]),
+    (&["retries", "max_retries", "max_attempts"], &["attempts", "retry"]),
     (&["rpm"], &["requests_per_minute"]),
     (&["tpm"], &["tokens_per_minute"]),
     (&["rpd"], &["requests_per_day"]),

@@ -150,7 +150,7 @@ impl PriceFile {
     }
 
     /// Returns true for the short names of Claude Code, which mean the latest model of a family.
-    pub(super) fn is_alias(model: &str) -> bool {
+    pub fn is_alias(model: &str) -> bool {
         matches!(model_name::normalised(model).as_str(), "opus" | "sonnet" | "haiku")
     }
 
