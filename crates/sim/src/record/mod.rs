@@ -13,6 +13,7 @@ pub mod log;
 pub mod metrics;
 pub mod observer;
 mod outage;
+mod past_writes;
 mod response_times;
 mod sink;
 pub mod snapshot;

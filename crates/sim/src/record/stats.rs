@@ -14,6 +14,7 @@ use crate::record::entry::{
 use crate::record::incident::{Incident, IncidentKind};
 use crate::record::metrics::Metrics;
 use crate::record::observer::Observer;
+use crate::record::past_writes::{PastWrite, PastWrites};
 use crate::record::response_times::ResponseTimes;
 use crate::record::workflow_totals::WorkflowTotals;
 use crate::team::{AgentId, BilledTokens, TeamPrices};
@@ -62,9 +63,8 @@ pub struct Stats {
     /// How far the slowest replies lagged behind in the finished rounds.
     gaps: StragglerSums,
     artifacts: InlineVec<ArtifactId, ArtifactWrites>,
-    /// In a run without rounds, every write except the last write to each artifact. The writes to one artifact form a
-    /// linked list, from the newest to the oldest.
-    landings: Vec<PastWrite>,
+    /// In a run without rounds, every write except the last write to each artifact.
+    past_writes: PastWrites,
     /// The number of events that the simulator took from its queue in the last run that it measured.
     pub(crate) events: u64,
 }
@@ -94,7 +94,7 @@ struct ArtifactWrites {
     last_at: Time,
     /// [`NOBODY`] before the first write.
     last_writer: AgentId,
-    /// The index in [`Stats::landings`] of the write before the last, or `NO_EARLIER_WRITE`.
+    /// The number of its list in [`Stats::past_writes`], or `NO_LIST` before the second write.
     earlier: u32,
     first_round: u32,
     last_round: u32,
@@ -102,13 +102,12 @@ struct ArtifactWrites {
     counted_round: u32,
 }
 
-/// Ends the linked list of an artifact's writes. It is an index beyond the end of `Stats::landings`.
-const NO_EARLIER_WRITE: u32 = u32::MAX;
+const NO_LIST: u32 = u32::MAX;
 const NOBODY: AgentId = AgentId::MAX;
 const UNTOUCHED: ArtifactWrites = ArtifactWrites {
     last_at: Time::ZERO,
     last_writer: NOBODY,
-    earlier: NO_EARLIER_WRITE,
+    earlier: NO_LIST,
     first_round: 0,
     last_round: 0,
     counted_round: 0,
@@ -118,15 +117,6 @@ impl Default for ArtifactWrites {
     fn default() -> ArtifactWrites {
         UNTOUCHED
     }
-}
-
-/// A write that has been committed.
-#[derive(Clone, Copy, Debug)]
-struct PastWrite {
-    at: Time,
-    agent: AgentId,
-    /// The index in [`Stats::landings`] of the previous write to the same artifact, or `NO_EARLIER_WRITE`.
-    earlier: u32,
 }
 
 impl Stats {
@@ -264,17 +254,14 @@ impl Stats {
             self.metrics.rewrites_any += 1;
             self.metrics.rewrites_cross_agent += u32::from(artifact.last_writer != write.agent);
 
-            let previous_write =
-                PastWrite { at: artifact.last_at, agent: artifact.last_writer, earlier: artifact.earlier };
-            artifact.earlier = self.landings.len() as u32;
-            self.landings.push(previous_write);
-
-            // Walk back through the artifact's writes, and count the writes of other agents during this step.
-            let newest_first =
-                std::iter::successors(Some(&previous_write), |past| self.landings.get(past.earlier as usize));
-            let during_step = newest_first.take_while(|past| past.at > write.start);
-            let overlaps = during_step.filter(|past| past.agent != write.agent);
-            self.metrics.concurrent_writes += overlaps.count() as u32;
+            if artifact.earlier == NO_LIST {
+                artifact.earlier = self.past_writes.new_list();
+            }
+            self.past_writes.push(artifact.earlier, PastWrite { at: artifact.last_at, agent: artifact.last_writer });
+            if artifact.last_at > write.start {
+                self.metrics.concurrent_writes +=
+                    self.past_writes.count_by_others(artifact.earlier, write.agent, write.start);
+            }
         }
 
         artifact.last_at = write.at;
@@ -328,7 +315,7 @@ impl Observer for Stats {
         self.round = RoundSums::default();
         self.gaps = StragglerSums::default();
         self.artifacts.fill(artifacts, UNTOUCHED);
-        self.landings.clear();
+        self.past_writes.clear();
     }
 
     #[inline(always)]
