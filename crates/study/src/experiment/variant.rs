@@ -24,7 +24,7 @@ impl Variant {
         Variant { label, settings: vec![("architecture".to_owned(), architecture)], mix: None }
     }
 
-    /// Parses settings of the form `PATH=VALUE`, joined by `+`, such as `consistency=lock+team.agents=4`.
+    /// Parses settings of the form `PATH=VALUE`, joined by `+` or a space, such as `consistency=lock+team.agents=4`.
     ///
     /// # Errors
     ///
@@ -33,7 +33,8 @@ impl Variant {
         let mut settings = Vec::new();
         let mut problems = Problems::default();
         // A `+` can also be part of a value, as in `1e+3`, so it only separates if `PATH=` follows.
-        for part in split_outside_brackets(text, '+', starts_with_setting) {
+        for part in split_outside_brackets(text.trim(), &['+', ' '], starts_with_setting) {
+            let part = part.trim_end_matches(['+', ' ']);
             let Some((path, value)) = part.split_once('=') else {
                 let message = format!("{part:?} is no setting");
                 let expected = "PATH=VALUE, such as consistency=lock";
@@ -99,11 +100,11 @@ pub(crate) fn settings_of_row(file: &ScenarioFile, axes: &[String], labels: &[St
 
 /// Splits a list of variants at its commas. Commas inside brackets belong to a value.
 pub fn split(list: &str) -> Vec<&str> {
-    split_outside_brackets(list, ',', |_| true)
+    split_outside_brackets(list, &[','], |_| true)
 }
 
-/// Splits `text` at each `separator` that is outside brackets and is followed by text that `starts_part` accepts.
-fn split_outside_brackets(text: &str, separator: char, starts_part: impl Fn(&str) -> bool) -> Vec<&str> {
+/// Splits `text` at each of the `separators` that is outside brackets and is followed by text that `starts_part` accepts.
+fn split_outside_brackets<'a>(text: &'a str, separators: &[char], starts_part: impl Fn(&str) -> bool) -> Vec<&'a str> {
     let mut parts = Vec::new();
     let mut part_start = 0;
     let mut depth = 0_i32;
@@ -112,7 +113,7 @@ fn split_outside_brackets(text: &str, separator: char, starts_part: impl Fn(&str
             depth += 1;
         } else if matches!(character, ')' | ']' | '}') {
             depth -= 1;
-        } else if character == separator && depth == 0 && starts_part(&text[position + 1..]) {
+        } else if separators.contains(&character) && depth == 0 && starts_part(&text[position + 1..]) {
             parts.push(&text[part_start..position]);
             part_start = position + 1;
         }
@@ -138,6 +139,14 @@ mod tests {
     fn lists_are_split_outside_of_brackets() {
         assert_eq!(split("self_claim,preassigned"), ["self_claim", "preassigned"]);
         assert_eq!(split("a={ lease: 30s, renew: true },b=[1, 2]"), ["a={ lease: 30s, renew: true }", "b=[1, 2]"]);
+    }
+
+    #[test]
+    fn spaces_separate_settings_as_plus_does() {
+        let settings = |text: &str| Variant::parse(text).expect("settings").settings;
+        for text in ["agents=8 limits.calls=50", " agents=8 + limits.calls=50 "] {
+            assert_eq!(settings(text), settings("agents=8+limits.calls=50"), "{text}");
+        }
     }
 
     #[test]

@@ -86,9 +86,19 @@ fn complete_from_candidates(
         return Err(error("is ambiguous", &format!("one of {CONFLICT_PROBABILITY}, {}", candidates.join(", "))));
     }
     match choose_candidate(root, candidates) {
+        // On the command line, `model` means what `--model` does, unless it can select a model of a learned profile.
+        Some("team.profile.model") if path == "model" && line == 0 && !may_be_learned(root) => {
+            Ok("prices.model".to_owned())
+        }
         Some(key) => Ok(key.to_owned()),
         None => Err(error("several keys have this name", &list_candidates(root, candidates))),
     }
+}
+
+/// Returns true if the team's profile has a learned behaviour, or refers to another profile, which may have one.
+fn may_be_learned(root: &Node) -> bool {
+    let Some(profile) = root.get("team.profile") else { return false };
+    profile.text().is_some() || ["base", "behaviour", "model"].iter().any(|key| profile.key(key).is_some())
 }
 
 /// Completes a path that is not the end of any key's path in this scenario.
