@@ -623,12 +623,21 @@ impl Job {
     ) -> Result<Answer<'_>, Problems> {
         let mut focus = focus.clone();
         let workflow = if focus.has_open_sizes {
-            focus.source = SweepSource::new(&self.scenario_over_sizes(&table.rows, None)?);
+            focus.source = SweepSource::new(&self.scenario_over_rows(&table.rows, None)?);
             self.workflow_from_rows(table.rows, None, sweep.replications())?
         } else {
             WorkflowSweep::new(&self.file, sweep, &table)?
         };
         let mut workflow = workflow.expect("a sweep of a workflow has rows");
+        if let Some(deadline) = focus.limits.deadline.filter(|_| workflow.has_default_pool_sizes())
+            && let Some(searched) = self.pool_with_sizes_around(deadline, &workflow, sweep.replications())?
+        {
+            workflow = searched;
+            let rows = &workflow.result.rows;
+            let added = (0..rows.len()).filter(|&row| workflow.searched_sizes.contains(&rows[row].agents));
+            search.added = Some(added.collect());
+            focus.source = SweepSource::new(&self.scenario_over_rows(rows, None)?);
+        }
 
         let end = limits::choose_concurrency(&self.file, &mut workflow, focus.limits, &mut search)?;
         let advice = self.workflow_advice(workflow, &focus, search);
@@ -708,7 +717,7 @@ impl Job {
             row.axes = vec![row.agents.to_string()];
         }
 
-        let file = self.scenario_over_sizes(&rows, variant)?;
+        let file = self.scenario_over_rows(&rows, variant)?;
         let sweep = Sweep::new(&file, replications);
         let result = SweepResult { rows, ..sweep.head() };
         let Some(mut answer) = WorkflowSweep::new(&file, &sweep, &result)? else { return Ok(None) };
@@ -720,14 +729,22 @@ impl Job {
     }
 
     /// Returns the scenario under `variant`, with the team sizes of `rows` as its only axis.
-    fn scenario_over_sizes(&self, rows: &[PointResult], variant: Option<&Variant>) -> Result<ScenarioFile, Problems> {
+    fn scenario_over_rows(&self, rows: &[PointResult], variant: Option<&Variant>) -> Result<ScenarioFile, Problems> {
+        let sizes: Vec<u32> = rows.iter().map(|row| row.agents).collect();
+        self.scenario_over_sizes(&sizes, variant)
+    }
+
+    pub(super) fn scenario_over_sizes(
+        &self,
+        sizes: &[u32],
+        variant: Option<&Variant>,
+    ) -> Result<ScenarioFile, Problems> {
         let mut settings = Vec::new();
         if let Some(variant) = variant {
             settings.extend(variant.settings.iter().map(|(path, value)| (path.clone(), value.to_string())));
         }
 
-        let sizes: Vec<String> = rows.iter().map(|row| row.agents.to_string()).collect();
-        settings.push(("sweep".to_owned(), format!("{{ agents: [{}] }}", sizes.join(", "))));
+        settings.push(("sweep".to_owned(), format!("{{ agents: {sizes:?} }}")));
         self.file.with(&settings)
     }
 

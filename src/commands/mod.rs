@@ -23,6 +23,7 @@ mod job;
 pub(crate) mod limits;
 pub(crate) mod opener;
 pub(crate) mod paper_names;
+mod pool_deadline;
 mod race;
 mod race_tally;
 mod recording;

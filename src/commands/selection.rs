@@ -26,7 +26,7 @@ use crate::experiment::compare::{self, Comparison};
 use crate::experiment::measured::MeasuredScale;
 use crate::experiment::optimal::{
     CandidateTeam, DeadlineOf, Objective, OptimalProgress, OptimalQuestion, OptimalResult, SearchedSelection,
-    SweepRuns, TeamStanding, is_stream, optimal_with_rows, search,
+    SweepRuns, TeamStanding, is_stream, optimal_with_rows, search, sizes_around_deadline,
 };
 use crate::experiment::requests::Bottleneck;
 use crate::experiment::size_search::SearchOutcome;
@@ -277,7 +277,7 @@ impl Job {
     /// recommends. They can differ, because the policy may prefer one agent or refuse to advise.
     pub(crate) fn optimal(
         &self,
-        question: OptimalQuestion,
+        mut question: OptimalQuestion,
         sizes: TriedSizes,
         deadline_of: DeadlineOf,
         sweep_runs: SweepRuns,
@@ -286,6 +286,12 @@ impl Job {
     ) -> Result<Selected<'_>, Problems> {
         let is_workflow = self.subject.is_workflow();
         let lists_sizes = matches!(sizes, TriedSizes::Listed { is_by_option: true });
+        let mut searched_sizes = Vec::new();
+        if let Some(deadline) = question.deadline.filter(|_| self.subject.is_pool() && !lists_sizes) {
+            searched_sizes = sizes_around_deadline(&self.file, &question.sizes, deadline);
+            question.sizes.extend(&searched_sizes);
+            question.sizes.sort_unstable();
+        }
         let (result, rows, larger_teams, mut size_search) = match sizes {
             TriedSizes::Listed { .. } => {
                 let (result, rows) = optimal_with_rows(&self.file, question, deadline_of, progress, sweep_runs)?;
@@ -306,8 +312,11 @@ impl Job {
         let replications = rows.first().map_or(sweep_runs.count(), |row| row.runs as u64);
         let runs = result.runs();
         let selected_index = selected_team_index(&result);
-        let SelectionAdvice { subject, policy, advised_index, workflow, shows_workflow } =
+        let SelectionAdvice { subject, policy, advised_index, mut workflow, shows_workflow } =
             self.advise_on_selection(&result, selected_index, &rows, replications)?;
+        if let Some(workflow) = &mut workflow {
+            workflow.searched_sizes = searched_sizes;
+        }
 
         let advised_team = advised_index.and_then(|index| result.team(index));
         let advised_choice = advised_team.and_then(|team| team_choice(&result.question.variants, team));

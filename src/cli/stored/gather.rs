@@ -119,10 +119,11 @@ fn read_assembled(plan: PlanFile, folder: &Path, table: &Path) -> Result<Gathere
     }
 
     let searched = searched_rows::read(&plan, folder)?;
-    if rows.len() > plan.points && plan.focus.may_add_rows() {
+    if rows.len() > plan.points {
         match &searched {
             Some(searched) => rows.retain(|row| !row.is_among(searched)),
-            None => rows = plan.focus.planned_rows(rows),
+            None if plan.focus.may_add_rows() => rows = plan.focus.planned_rows(rows),
+            None => {}
         }
     }
     if rows.len() != plan.points {

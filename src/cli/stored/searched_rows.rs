@@ -27,7 +27,9 @@ pub(super) fn write(answer: &SweepAnswer<'_>, folder: &Path) -> CommandResult {
 /// Reads the stored teams. Returns `None` if the folder has no record of a search.
 pub(in crate::cli) fn read(plan: &PlanFile, folder: &Path) -> Result<Option<Vec<PointResult>>, Failure> {
     let path = folder.join(FILE);
-    if !plan.focus.may_add_rows() || !path.is_file() {
+    // A pool gets further rows if it has a deadline.
+    let may_have_rows = plan.focus.may_add_rows() || plan.focus.subject.is_pool();
+    if !may_have_rows || !path.is_file() {
         return Ok(None);
     }
 

@@ -7,7 +7,7 @@ use crate::report::listed;
 use crate::report::render::number;
 use crate::report::selection::optimal::closest_to_being_on_time;
 use crate::report::selection::optimal_answer::{
-    deadline_reason, describe_skipped_sizes, why_no_advice, with_budget_risk,
+    deadline_reason, describe_cheapest, describe_skipped_sizes, why_no_advice, with_budget_risk,
 };
 use crate::report::selection::optimal_table::cost;
 use crate::report::wording::outcome;
@@ -34,12 +34,12 @@ pub(crate) fn verdict(
     }
 
     let mut lines = vec![why_no_advice(answer, terms.candidate())];
-    let misses_deadline_or_budget =
-        answer.teams.iter().any(|team| matches!(team.standing, TeamStanding::Late | TeamStanding::Dear));
-    if misses_deadline_or_budget {
-        lines.extend(closest_to_deadline(answer, terms));
-    } else {
-        lines.push(incomplete_runs_hint(answer));
+    match answer.closest_team().and_then(|index| answer.team(index)) {
+        Some(team) if team.standing == TeamStanding::Dear => {
+            lines.extend(describe_cheapest(answer, team, &terms.in_words(team.agents, &variant(answer, team))));
+        }
+        Some(_) => lines.extend(closest_to_deadline(answer, terms)),
+        None => lines.push(incomplete_runs_hint(answer)),
     }
     lines
 }

@@ -255,13 +255,7 @@ impl OptimalWords<'_> {
         let team = result.team(result.closest_team()?)?;
         let name = self.name(team);
         if team.standing == TeamStanding::Dear {
-            let which = if result.question.deadline.is_some() { " that is on time" } else { "" };
-            let amount = cost(team.runs.figure(Objective::Cost)?.mean, result.has_prices);
-            let costs = result.teams.iter().filter_map(|other| other.runs.figure(Objective::Cost));
-            if result.teams.len() > 1 && costs.into_iter().all(|other| cost(other.mean, result.has_prices) == amount) {
-                return Some(format!("Every team costs {amount} a run, so only fewer or cheaper tokens help."));
-            }
-            return Some(format!("The cheapest team{which} is {name}, at {amount} a run."));
+            return describe_cheapest(result, team, &name);
         }
 
         let share = team.on_time?;
@@ -277,6 +271,17 @@ impl OptimalWords<'_> {
         };
         Some(format!("The closest team is {name}: {figure}."))
     }
+}
+
+/// Gives the cost of the cheapest `team`, which still exceeds the budget.
+pub(super) fn describe_cheapest(result: &OptimalResult, team: &CandidateTeam, name: &str) -> Option<String> {
+    let which = if result.question.deadline.is_some() { " that is on time" } else { "" };
+    let amount = cost(team.runs.figure(Objective::Cost)?.mean, result.has_prices);
+    let costs = result.teams.iter().filter_map(|other| other.runs.figure(Objective::Cost));
+    if result.teams.len() > 1 && costs.into_iter().all(|other| cost(other.mean, result.has_prices) == amount) {
+        return Some(format!("Every team costs {amount} a run, so only fewer or cheaper tokens help."));
+    }
+    Some(format!("The cheapest team{which} is {name}, at {amount} a run."))
 }
 
 /// Adds to a `reason` how often the advised team exceeds the budget, unless that is rare.

@@ -105,8 +105,37 @@ fn pool_that_still_gains_gets_a_trade_off_or_meets_a_deadline() {
     let screen = run_outside_ci(&folder, "sweep calls.csv").done();
     assert!(screen.contains("more workers keep helping: 4 take 10m 40s, 16 take 2m 40s"), "{screen}");
     assert!(run_outside_ci(&folder, "sweep calls.csv -n 4,64").done().contains("use 64 workers"));
-    assert!(run_outside_ci(&folder, "sweep calls.csv --deadline 3m").done().contains("use 16 workers"));
+    assert!(run_outside_ci(&folder, "sweep calls.csv --deadline 3m").done().contains("use 15 workers"));
     assert!(run_outside_ci(&folder, "sweep calls.csv --deadline 5s").exits(1).stdout.starts_with("No "));
+
+    // 22 workers need 12 waves of 10 s, and 21 need 13.
+    for command in ["sweep", "optimal"] {
+        let screen = run_outside_ci(&folder, &format!("{command} calls.csv --deadline 125s")).done();
+        assert!(screen.contains("use 22 workers") && !screen.contains("not tried"), "{screen}");
+        let answer = run_outside_ci(&folder, &format!("{command} calls.csv --deadline 125s --format json")).json();
+        assert_eq!(answer["chosen"][0]["agents"], 22, "{command}");
+    }
+    run_outside_ci(&folder, "sweep calls.csv --deadline 125s -o out").done();
+    assert!(run_outside_ci(&folder, "report out").done().contains("use 22 workers"));
+}
+
+#[test]
+fn pool_that_is_on_time_but_too_expensive_is_told_its_cost() {
+    let folder = tempfile::tempdir().unwrap();
+    for command in ["sweep", "optimal"] {
+        let line = format!("{command} traces/run.jsonl --deadline 1m --budget 0.01usd");
+        let screen = run_outside_ci(&folder, &line).exits(1).stdout.replace('\n', " ");
+        assert!(screen.contains("Every team costs $0.15 a run"), "{screen}");
+    }
+}
+
+#[test]
+fn setting_of_the_model_sets_its_prices() {
+    let cost = |flags: &str| {
+        let answer = json(&format!("sweep --tasks 20 --input-tokens 4k --output-tokens 500 -n 2 -r 2 {flags}"));
+        answer["rows"][0]["cost.mean"].as_f64().unwrap()
+    };
+    assert!((cost("--set model=gpt-4.1") - 20.0 * (4000.0 * 2.0 + 500.0 * 8.0) / 1e6).abs() < 1e-9);
 }
 
 #[test]

@@ -56,6 +56,10 @@ fn optimal_gives_a_large_recording_few_runs_and_the_times_of_a_sweep() {
     let team = of_eight(&json("optimal log.csv -n 1..32")["teams"]);
     let row = of_eight(&json("sweep log.csv -n 8")["rows"]);
 
-    assert_eq!(team["runs"], 10);
+    assert_eq!(team["runs"], 4);
     assert!((team["makespan_s"]["mean"].as_f64().unwrap() - row["makespan_s.mean"].as_f64().unwrap()).abs() < 1e-6);
+
+    // The calls take 2,000 s, so 8 workers need just over 250 s.
+    let answer = json("optimal log.csv -n 1..32 --deadline 260s");
+    assert_eq!((&answer["chosen"][0]["agents"], &of_eight(&answer["teams"])["runs"]), (&8.into(), &4.into()));
 }

@@ -56,8 +56,8 @@ pub(super) fn points<'a>(answer: &'a WorkflowSweep, findings: &Findings) -> Grid
     GridData { sweep: &answer.result, terms, columns, marks: marks(answer, findings) }
 }
 
-/// Lays out the default sizes of a pool for a screen: the doublings, the recorded size, and the sizes that the sentences
-/// name, which are the advised and the largest.
+/// Lays out the default sizes of a pool for a screen: the doublings, the recorded size, the searched sizes, and those that
+/// the sentences name, which are the advised and the largest.
 pub(super) fn doublings_of_pool(answer: &WorkflowSweep, points: &GridData<'_>) -> Option<PointGrid> {
     if !answer.has_default_pool_sizes() {
         return None;
@@ -65,6 +65,7 @@ pub(super) fn doublings_of_pool(answer: &WorkflowSweep, points: &GridData<'_>) -
     let rows = &answer.result.rows;
     let mut named_sizes: Vec<u32> = answer.advised().map(|row| rows[row].agents).collect();
     named_sizes.push(answer.pool()?.workers as u32);
+    named_sizes.extend(&answer.searched_sizes);
     named_sizes.extend(rows.iter().map(|row| row.agents).max());
     points.fitting_sizes(&|size| size.is_power_of_two() || named_sizes.contains(&size))
 }

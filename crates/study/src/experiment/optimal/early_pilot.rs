@@ -74,10 +74,13 @@ impl Runs {
     /// Returns a lower bound on the share of runs within the `deadline`, from the lead of the mean time. It is 0 unless
     /// the pilot has ended early and all runs were on time.
     pub(super) fn share_on_time_by_lead(&self, deadline: f64) -> f64 {
-        let (Some(pilot), Some(time)) = (self.early_pilot, self.summary(Objective::Time)) else { return 0.0 };
         if self.within(Objective::Time, deadline) < self.len() {
             return 0.0;
         }
+        if self.are_all_equal {
+            return 1.0;
+        }
+        let (Some(pilot), Some(time)) = (self.early_pilot, self.summary(Objective::Time)) else { return 0.0 };
 
         // Constant task times make the time of a run move in steps, so a few equal runs do not prove that all are equal.
         let count = self.len() as f64;

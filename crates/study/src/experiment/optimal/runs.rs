@@ -67,6 +67,8 @@ pub struct Runs {
     pub(super) has_own_architecture: bool,
     /// True if the team is undecided under a deadline, and further runs would have taken too many events.
     pub(super) is_cut_short: bool,
+    /// True if nothing in the team's runs is random, and they have all had the same time and cost.
+    pub(super) are_all_equal: bool,
     /// Set if the team's pilot ended early because its time and cost were known.
     pub(super) early_pilot: Option<EarlyPilot>,
 }

@@ -84,6 +84,8 @@ pub struct WorkflowSweep {
     pub widest: usize,
     /// The highest concurrency of a row that can be compared with a measurement. The report fills this in.
     pub widest_measured: Option<u32>,
+    /// The sizes of a pool that were added to its default sizes in order to meet a deadline.
+    pub searched_sizes: Vec<u32>,
     pub gustafson: Option<GustafsonCheck>,
     /// The reason for the advice, if `impose` replaced the advised row to meet the user's own goal.
     pub reason: Option<String>,
@@ -176,6 +178,7 @@ impl WorkflowSweep {
             roles: workflow.roles(),
             widest,
             widest_measured: None,
+            searched_sizes: Vec::new(),
             gustafson: GustafsonCheck::new(question, recorded_items),
             reason: None,
             misses_goal: false,

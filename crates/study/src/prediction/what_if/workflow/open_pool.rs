@@ -6,12 +6,14 @@ use crate::prediction::what_if::recording::sizes_of_pool;
 use crate::prediction::what_if::workflow::WorkflowSweep;
 
 impl WorkflowSweep {
-    /// Returns true if each curve has the sizes that a pool gets unless the user states any.
+    /// Returns true if each curve has the sizes that a pool gets unless the user states any, apart from searched ones.
     pub fn has_default_pool_sizes(&self) -> bool {
         let Some(pool) = self.pool() else { return false };
         let default_sizes = sizes_of_pool(pool, self.widest);
-        let sizes_of = |curve: &[usize]| curve.iter().map(|&row| self.result.rows[row].agents).collect::<Vec<_>>();
-        self.curves.iter().all(|(curve, _)| sizes_of(curve) == default_sizes)
+        self.curves.iter().all(|(curve, _)| {
+            let sizes = curve.iter().map(|&row| self.result.rows[row].agents);
+            sizes.filter(|size| !self.searched_sizes.contains(size)).eq(default_sizes.iter().copied())
+        })
     }
 
     /// Returns a trade-off if the largest default size of a pool is advised, has fewer workers than tasks, and is still
