@@ -10,7 +10,7 @@ use crate::problem::Note;
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::pilot::{chart, tables, words};
 use crate::report::render::table::TERMINAL_WIDTH;
-use crate::report::sweeps::rows::Series;
+use crate::report::sweeps::rows::{Series, table_csv};
 use crate::report::{footer, with_header};
 
 /// The layouts for a screen, from the fullest to the shortest. The first one that fits is used.
@@ -168,6 +168,6 @@ impl Report for PilotReport<'_> {
     }
 
     fn csv(&self) -> String {
-        tables::rows(self.sweep).to_csv()
+        table_csv(&self.brief_columns())
     }
 }

@@ -296,6 +296,7 @@ fn pilot_html_plots_accuracy_against_cost_with_escaped_names() {
     let read = |name: &str| std::fs::read_to_string(folder.path().join(name)).expect(name);
     assert!(read("a.html").contains("Accuracy against cost per task") && !read("a.html").contains("<b>x"));
     assert!(read("out/curve.svg").contains("&lt;b&gt;x") && read("out/sweep.csv").starts_with("team,agreement.vote,"));
+    assert_eq!(read("out/sweep.csv").lines().filter(|row| row.ends_with(",true")).count(), 1);
 }
 
 #[test]
