@@ -11,7 +11,11 @@ use crate::report::sweeps::sweep_answer::SweepAnswer;
 /// Returns all columns, including `advised` and those that a row takes from the verdict on its curve.
 pub(crate) fn columns(answer: &SweepAnswer<'_>) -> Vec<Series> {
     let sweep = answer.sweep();
-    let mut columns = undecided_columns(sweep, &QueueNames::from_rows(&sweep.rows), &answer.findings().focus);
+    let focus = &answer.findings().focus;
+    let mut columns = undecided_columns(sweep, &QueueNames::from_rows(&sweep.rows), focus);
+    // The answer also knows the load of a team whose row has none.
+    let loads: Vec<_> = sweep.rows.iter().map(|row| row.load.or_else(|| focus.load(row))).collect();
+    rows::set_columns(&mut columns, rows::load_columns(&loads));
     rows::add_curve_columns(&mut columns, &answer.summary().verdicts, 0..sweep.rows.len());
     rows::add_advised_column(&mut columns, &answer.marked_rows(), 0..sweep.rows.len());
     columns.extend(on_time_column(answer));

@@ -120,6 +120,21 @@ fn slow_a_sweep_suggests_a_smaller_team_when_a_large_team_thrashes() {
 }
 
 #[test]
+fn rows_mark_the_same_overloads_as_the_answer_when_agents_may_crash() {
+    let scenario = "workload: { stream: { tasks: 20, interarrival: 15s } }
+team: { profile: { latency: 60s, recovery: never } }
+sweep: { crash_rate: [0, 0.000001], agents: [2, 8] }
+replications: 3";
+    let folder = tempfile::tempdir().unwrap();
+    std::fs::write(folder.path().join("s.yaml"), scenario).unwrap();
+    let answer = brooks("sweep s.yaml --set diagnosis.runs=0 --format json").within(&folder).run().json();
+
+    let marks: Vec<&Value> = answer["rows"].as_array().unwrap().iter().map(|row| &row["overloaded"]).collect();
+    assert_eq!(marks, [true, false, true, false]);
+    assert_eq!(answer["answer"]["overloaded"].as_array().unwrap().len(), 2);
+}
+
+#[test]
 fn scaling_laws_are_not_tested_for_a_stream_of_tasks() {
     let json = run("sweep", "-n 10,12,16 --set diagnosis.runs=0 --format json").json();
     assert_eq!(json["laws"][0]["amdahl"], "not tested");
