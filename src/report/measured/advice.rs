@@ -426,8 +426,8 @@ fn subject_of_time(findings: &Findings) -> &'static str {
     }
 }
 
-/// Describes the advised team's simulated time and cost, scaled to the measurements. If the team itself was measured,
-/// its measured figures come first. Returns `None` if neither time nor cost could be scaled.
+/// Describes the advised team's time and cost: as measured, or else as simulated and scaled to the measurements.
+/// Returns `None` if neither time nor cost could be scaled.
 ///
 /// The advised team must be `contest.row`, the team that the simulation favours.
 fn describe_scaled(contest: &MeasuredAdvice, measured: &MeasuredComparison, findings: &Findings) -> Option<String> {
@@ -435,23 +435,22 @@ fn describe_scaled(contest: &MeasuredAdvice, measured: &MeasuredComparison, find
     let basis = plural(any_scaled_figure.points, "measured point");
     let subject = if contest.time.is_some() { subject_of_time(findings) } else { "a run as advised" };
 
-    let scaled_time = contest.time.map(|time| number::seconds(time.value));
-    let scaled_cost = contest.cost.map(|cost| number::money(cost.value));
-    let scaled = takes_and_costs(scaled_time, scaled_cost);
-
     let measured_time = measured.value(contest.row, findings.focus.time().name()).map(number::seconds);
     let measured_cost = measured.value(contest.row, "cost").map(number::money);
+    let scaled_time = if measured_time.is_some() { None } else { contest.time.map(|time| number::seconds(time.value)) };
+    let scaled_cost = if measured_cost.is_some() { None } else { contest.cost.map(|cost| number::money(cost.value)) };
+
+    let scaled = takes_and_costs(scaled_time, scaled_cost);
     let as_measured = takes_and_costs(measured_time, measured_cost);
     if as_measured.is_empty() {
         return Some(format!("Scaled to {basis}, {subject} {scaled}."));
     }
 
     let measured_sentence = format!("As measured, {subject} {as_measured}{}.", scope_clause(measured, contest.row));
-    if as_measured == scaled {
+    if scaled.is_empty() {
         return Some(measured_sentence);
     }
-    // The two can differ, because the scale factor is a mean over the whole curve.
-    Some(format!("{measured_sentence} Scaled to {basis} by one factor, its simulation {scaled}."))
+    Some(format!("{measured_sentence} Scaled to {basis}, it {scaled}."))
 }
 
 /// Returns a clause that says if the measured means of a row cover only part of the work, or only the runs that

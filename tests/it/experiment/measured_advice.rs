@@ -102,10 +102,10 @@ fn sweep_confirms_scaling_law_only_if_measurements_agree() {
 }
 
 #[test]
-fn sweep_prints_measured_time_before_scaled_estimate() {
+fn sweep_prints_no_estimate_of_a_time_that_was_measured() {
     let screen = sweep("agents,seconds\n1,240\n8,120\n", "-t 1").0.done().replace('\n', " ");
-    let expected = "As measured, the advised team takes 2m 00s. Scaled to 2 measured points by one factor";
-    assert!(screen.contains(expected), "{screen}");
+    assert!(screen.contains("As measured, the advised team takes 2m 00s."), "{screen}");
+    assert!(!screen.contains("Scaled to"), "{screen}");
 }
 
 #[test]
@@ -298,8 +298,8 @@ fn unmeasured_size_is_judged_by_its_measured_neighbours() {
     assert_eq!(advice("agents,seconds\n12,20\n24,10\n")["advised_agents"], 24);
     assert!(headline("agents,seconds\n1,240\n4,60\n", "").contains("not measured"));
 
-    // Four and twelve agents take twice as long as simulated, so eight do too, whatever one agent takes.
-    let scaled = advice("agents,seconds\n1,2400\n4,120\n12,40\n")["scaled_time_s"]["value"].as_f64().unwrap();
+    // Four and nine agents take twice as long as simulated, so eight do too, whatever one agent takes.
+    let scaled = advice("agents,seconds\n1,2400\n4,120\n9,60\n")["scaled_time_s"]["value"].as_f64().unwrap();
     assert!((scaled - 60.0).abs() < 1e-6, "{scaled}");
 }
 

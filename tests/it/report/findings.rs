@@ -119,7 +119,7 @@ fn sweep_over_several_rate_limits_says_which_one_its_bottleneck_refers_to() {
     assert!(text.contains("time saved without the rate limit 83 % 67 %"), "{text}");
     assert!(text.contains("6 requests a minute 12 requests a minute no rate limit Amdahl's law"), "{text}");
     assert!(text.contains("tighter bound rate limit 1.0x rate limit 2.0x"), "{text}");
-    assert!(ceiling["text"].as_str().unwrap().starts_with("Amdahl's law with requests per minute "), "{ceiling}");
+    assert!(ceiling["text"].as_str().unwrap().starts_with("Amdahl's law with 12 requests a minute"), "{ceiling}");
 }
 
 #[test]
