@@ -30,9 +30,15 @@ def test_frame_dict_and_path_give_the_same_error(tmp_path: Path) -> None:
             assert document["measured"]["figures"]["makespan_s"]["error"] == pytest.approx(0.2)
 
 
+def test_measured_size_becomes_a_row() -> None:
+    swept = brooks.sweep(JOB, agents=[1, 2], measured=RUNS)
+    assert swept.to_pandas()["agents"].tolist() == [1, 2, 4]
+    assert swept.summary()["measured"]["points"] == 3
+
+
 def test_unmatched_rows_warn_and_invalid_tables_raise() -> None:
-    with pytest.warns(UserWarning, match="agents 4"):
-        brooks.prepare(JOB, agents=[1, 2], measured=RUNS)
+    with pytest.warns(UserWarning, match="architecture debate"):
+        brooks.prepare(JOB, measured={**RUNS, "architecture": ["self_claim", "self_claim", "debate"]})
     with pytest.raises(brooks.TableError):
         brooks.prepare(JOB, measured={"agents": [1], "colour": ["red"]})
 
