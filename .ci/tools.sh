@@ -63,7 +63,7 @@ need_modules() {
 }
 
 need_web() {
-    has npm || fail 'Node.js 20.19 or later is required'
+    has npm || fail 'Node.js 26 or later is required'
     [ -d "$(rustc --print target-libdir --target wasm32-unknown-unknown)" ] || rustup target add wasm32-unknown-unknown
     [ web/node_modules -nt web/package-lock.json ] || npm ci --prefix web --no-audit --no-fund
 }

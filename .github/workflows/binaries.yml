@@ -16,7 +16,7 @@ jobs:
         shell: bash
     steps:
       - uses: actions/checkout@v7
-      - run: rustup toolchain install 1.95 --profile default && rustup default 1.95
+      - run: rustup toolchain install 1.100 --profile default && rustup default 1.100
       - if: runner.os != 'Linux'
         run: cargo install --locked --profile dist --path . --root installed
       # A binary needs the glibc that it was linked against, so the runner's toolchain works in an older system.
@@ -42,8 +42,11 @@ jobs:
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v7
-      - run: rustup toolchain install 1.95 --profile default && rustup default 1.95
+      - run: rustup toolchain install 1.100 --profile default && rustup default 1.100
       - run: rustup target add wasm32-unknown-unknown && rustup component add rust-src
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - run: web/build --small
       - uses: actions/upload-artifact@v7
         with:
@@ -57,7 +60,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0
-      - run: rustup toolchain install 1.95 --profile default && rustup default 1.95
+      - run: rustup toolchain install 1.100 --profile default && rustup default 1.100
       - run: .ci/release
   draft-release:
     if: github.ref_type == 'tag'

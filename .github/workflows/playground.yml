@@ -36,8 +36,11 @@ jobs:
     environment: github-pages
     steps:
       - uses: actions/checkout@v7
-      - run: rustup toolchain install 1.95 --profile default && rustup default 1.95
+      - run: rustup toolchain install 1.100 --profile default && rustup default 1.100
       - run: rustup target add wasm32-unknown-unknown && rustup component add rust-src
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - run: web/build --small
       - uses: mamba-org/setup-micromamba@v3
       - run: .ci/book && install -D web/dist/brooks.html target/book/lessons/playground/index.html

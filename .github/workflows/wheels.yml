@@ -21,7 +21,7 @@ jobs:
           python-version: "3.12"
       - uses: PyO3/maturin-action@v1
         with:
-          rust-toolchain: "1.95"
+          rust-toolchain: "1.100"
           # Linux wheels are built in a container, and need glibc 2.17 whatever the runner has.
           manylinux: "2_17"
           args: --profile dist --locked --manifest-path python/Cargo.toml --out dist
@@ -34,7 +34,7 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v7
-      - run: rustup toolchain install 1.95 --profile default && rustup default 1.95
+      - run: rustup toolchain install 1.100 --profile default && rustup default 1.100
       - run: pipx run maturin sdist --manifest-path python/Cargo.toml --out dist
       - uses: actions/upload-artifact@v7
         with:

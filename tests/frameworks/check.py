@@ -31,7 +31,7 @@ FRAMEWORKS = {
     "strands": ("Strands", ["strands-agents[openai]"]),
     "litellm": ("LiteLLM", ["litellm"]),
     "openai": ("OpenAI client", ["openai==3.76.1"]),
-    "ai_sdk": ("Vercel AI SDK", ["ai@7.0.185", "@ai-sdk/openai@4.0.133"]),
+    "ai_sdk": ("Vercel AI SDK", ["ai@7.1.27", "@ai-sdk/openai@4.0.145"]),
 }
 # Turns off telemetry, remote tracing, version checks and downloads.
 OFFLINE = {

@@ -10,7 +10,7 @@ type Rows = Vec<(usize, PointResult)>;
 /// Runs a part of the points, and returns the results as bytes for [`complete`]. Returns `None` on an error.
 pub(crate) fn run_part(sweep: &Sweep<'_>, (part, parts): (usize, usize)) -> Option<Vec<u8>> {
     let rows = run(sweep, &mut (part..sweep.points()).step_by(parts.max(1))).ok()?;
-    postcard::to_allocvec(&rows).ok()
+    postcard::to_vec(&rows).ok()
 }
 
 /// Runs the points that other workers have not run, and returns the whole result. `parts` holds the concatenated

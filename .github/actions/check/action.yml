@@ -94,8 +94,8 @@ runs:
       if: steps.release.outputs.downloaded != 'true' && steps.cache.outputs.cache-hit != 'true'
       shell: bash
       run: |
-        rustup toolchain install 1.95 --profile minimal
-        cargo +1.95 install --locked --path "$GITHUB_ACTION_PATH/../../.." --root "$RUNNER_TEMP/brooks"
+        rustup toolchain install 1.100 --profile minimal
+        cargo +1.100 install --locked --path "$GITHUB_ACTION_PATH/../../.." --root "$RUNNER_TEMP/brooks"
     # Saved before the check, so that a job that fails fills the cache too.
     - name: Save brooks
       if: steps.release.outputs.downloaded != 'true' && steps.cache.outputs.cache-hit != 'true'

@@ -64,7 +64,7 @@ impl Visit<'_> for NumberKind {
         self.is_whole |= name == "usize" || name == "u32" || name == "u64";
     }
 
-    fn visit_type_bare_fn(&mut self, _: &syn::TypeBareFn) {}
+    fn visit_type_fn_ptr(&mut self, _: &syn::TypeFnPtr) {}
 }
 
 pub(super) fn in_file(file: &syn::File) -> Vec<String> {

@@ -295,15 +295,15 @@ pub(super) fn yaml(text: &str, first_line: u32) -> Option<Tree> {
 
         let (event, span) = event.ok()?;
         let value = match event {
-            Event::Scalar(text, ..) if matches!(&*text, "~" | "null") => Tree::Text(String::new()),
-            Event::Scalar(text, ..) => Tree::Text(text.to_string()),
-            Event::SequenceStart(..) | Event::MappingStart(..) if open_containers.len() < MAX_DEPTH => {
+            Event::Scalar { value: text, .. } if matches!(&*text, "~" | "null") => Tree::Text(String::new()),
+            Event::Scalar { value: text, .. } => Tree::Text(text.to_string()),
+            Event::SequenceStart { .. } | Event::MappingStart { .. } if open_containers.len() < MAX_DEPTH => {
                 open_containers.push(Vec::new());
                 continue;
             }
-            Event::SequenceStart(..) | Event::MappingStart(..) | Event::Alias(..) => return None,
-            Event::SequenceEnd => Tree::List(open_containers.pop()?.into_iter().map(|(_, item)| item).collect()),
-            Event::MappingEnd => map_from_alternating(&open_containers.pop()?),
+            Event::SequenceStart { .. } | Event::MappingStart { .. } | Event::Alias { .. } => return None,
+            Event::SequenceEnd { .. } => Tree::List(open_containers.pop()?.into_iter().map(|(_, item)| item).collect()),
+            Event::MappingEnd { .. } => map_from_alternating(&open_containers.pop()?),
             _ => continue,
         };
         let line = first_line + span.start.line() as u32 - 1;

@@ -50,7 +50,7 @@ pub fn parse(text: &str) -> Option<Instant> {
     }
 
     let civil: DateTime = PARSER.parse_datetime(text).ok()?;
-    let at = civil.to_zoned(TimeZone::UTC).ok()?.timestamp();
+    let at = civil.to_zoned_datetime(TimeZone::UTC).ok()?.timestamp();
     Some(Instant { at: micros(at)?, has_zone: false })
 }
 

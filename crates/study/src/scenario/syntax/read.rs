@@ -125,13 +125,13 @@ impl Builder {
         let line = mark.line() as u32;
         let column = mark.col() as u32 + 1;
         match event {
-            Event::DocumentStart(..) if self.root.is_some() => {
+            Event::DocumentStart { .. } if self.root.is_some() => {
                 Err(("syntax", line, "a second document starts; only one is allowed".to_owned()))
             }
-            Event::Scalar(text, style, anchor, tag) => {
+            Event::Scalar { value: text, style, anchor_id: anchor, tag, .. } => {
                 let is_text = match tag.as_deref() {
                     Some(tag) => means_text(tag, line)?,
-                    None => style != ScalarStyle::Plain,
+                    None => !matches!(style, ScalarStyle::Plain { .. }),
                 };
                 // Texts are printed in terminals, scripts and pictures, so they are put on one line. The line break
                 // that ends a block scalar is dropped.
@@ -140,19 +140,19 @@ impl Builder {
                 self.count(1, line)?;
                 self.close(Node { line, column, kind }, anchor, 1, line)
             }
-            Event::SequenceStart(_, anchor, tag) => {
+            Event::SequenceStart { anchor_id: anchor, tag, .. } => {
                 self.start(Node { line, column, kind: NodeKind::List(Vec::new()) }, anchor, tag.as_deref())
             }
-            Event::MappingStart(_, anchor, tag) => {
+            Event::MappingStart { anchor_id: anchor, tag, .. } => {
                 self.start(Node { line, column, kind: NodeKind::Map(Vec::new()) }, anchor, tag.as_deref())
             }
-            Event::SequenceEnd | Event::MappingEnd => match self.open.pop() {
+            Event::SequenceEnd { .. } | Event::MappingEnd { .. } => match self.open.pop() {
                 Some(open) => {
                     self.close(with_merged_keys(open.node)?, open.anchor, self.nodes - open.nodes_before, line)
                 }
                 None => Ok(()),
             },
-            Event::Alias(anchor) => self.copy_anchored_value(anchor, line),
+            Event::Alias { anchor_id, .. } => self.copy_anchored_value(anchor_id, line),
             _ => Ok(()),
         }
     }

@@ -42,7 +42,7 @@ pub fn encode(plan_hash: &str, points: Vec<Finished>) -> Result<Vec<u8>, String>
     let last = points.last().map_or(0, |point| point.number);
     let head = (plan_hash, first, last);
     let points: Vec<StoredPoint> = points.into_iter().map(StoredPoint::new).collect();
-    let plain = postcard::to_allocvec(&(head, Layout::current(), points)).map_err(|error| error.to_string())?;
+    let plain = postcard::to_vec(&(head, Layout::current(), points)).map_err(|error| error.to_string())?;
     pack(&plain).map_err(|error| error.to_string())
 }
 
@@ -66,7 +66,7 @@ pub fn pack(plain: &[u8]) -> std::io::Result<Vec<u8>> {
 pub fn head(packed: impl Read) -> Result<PartHead, String> {
     let (format, frame) = open(packed)?;
     if !migration::starts_with_head(format) {
-        let (head, ..) = migration::upgrade(format, &unpack(frame, MAX_BYTES)?).map_err(|error| error.to_string())?;
+        let (head, ..) = migration::upgrade(format, &unpack(frame, MAX_BYTES)?)?;
         return Ok(head);
     }
     parse(&unpack(frame, HEAD_BYTES)?)
@@ -99,7 +99,7 @@ pub fn decode_with_model(plan: &str, packed: impl Read) -> Result<(u32, Vec<Fini
     let (_head, layout, points): (PartHead, Layout, Vec<StoredPoint>) = if format == CURRENT_FORMAT {
         parse(&plain)?
     } else {
-        migration::upgrade(format, &plain).map_err(|error| error.to_string())?
+        migration::upgrade(format, &plain)?
     };
     Ok((layout.model, layout.restore(points)))
 }
@@ -181,7 +181,7 @@ mod tests {
         point.runs[0].numbers.reverse();
 
         let stored = (("plan", 0_usize, 0_usize), layout, vec![point]);
-        let bytes = pack(&postcard::to_allocvec(&stored).unwrap()).unwrap();
+        let bytes = pack(&postcard::to_vec(&stored).unwrap()).unwrap();
         let Finished { row, runs, .. } = decode("plan", &bytes[..]).unwrap().remove(0);
 
         assert_eq!(row.cost(), original.row.cost());
